@@ -3,13 +3,13 @@
 #SBATCH --cpus-per-task=2
 #SBATCH --mem=4G
 #SBATCH --requeue
-# slurm.sh: grades a class as an array job of Slurm. Each task grades its share.
+# slurm.sh: grades a class as a Slurm array job, with one shard per task.
 #
 #     sbatch --array=1-40 grader/slurm.sh --lab lab3 /shared/submissions
 #
-# Run it in the project's folder, which all machines must share, after 'make grading'.
-# What follows the script's name goes to 'grader grade'. Submit the same line again after
-# an interruption: graded submissions are found and skipped.
+# Run 'make grading' first, then submit the job from the project's folder, which all machines must
+# share. The script's arguments are passed to 'grader grade'. After an interruption, submit the
+# same command again. Submissions that already have a grade are skipped.
 set -eu
 cd "$SLURM_SUBMIT_DIR"
 exec /usr/bin/python3 -m grader grade \

@@ -1,12 +1,13 @@
-# Real clusters of the files in SRC. Included by the Makefile, in the project and in packages.
+# Runs clusters of real processes built from the files in SRC. Included by the Makefile, both in
+# the project and in student packages.
 
-# The labs whose store can be built from SRC. A package runs the store of its own lab.
+# The labs whose store can be built from SRC. In a student package, this is at most its own lab.
 cluster_labs := $(foreach l,$(real_nodes),$(if $(filter-out $(wildcard $(files_$l:%=$(SRC)/%)),$(files_$l:%=$(SRC)/%)),,$l))
 cluster_hosts := $(cluster_labs:%=$(H)/%/host)
 host_flags := $(foreach l,$(cluster_labs),--host=$l=$(H)/$l/host)
 
-# A lab without nodes borrows the store of an earlier lab (`store` in lab.toml). Each file of
-# that store is the student's own if it is in SRC, and otherwise the reference's.
+# A lab without nodes uses the store of an earlier lab (`store` in lab.toml). Each file of that
+# store comes from SRC if it exists there, and otherwise from the reference solution.
 store_lab := $(firstword $(foreach l,$(labs),$(store_$l)))
 store_files := $(sort $(foreach l,$(labs),$(store_files_$l)) $(files_$(store_lab)) $(needs_$(store_lab)))
 files_store := $(notdir $(wildcard $(store_files:%=$(SRC)/%)))
@@ -26,8 +27,8 @@ announce := echo $(call quoted,$(store_origin));
 endif
 endif
 
-# The reference runs in dynamo-node, which is optimised. All other code runs in its host, under
-# the sanitizers.
+# The reference solution runs in the optimised dynamo-node. Any other code runs in a host process
+# with the sanitizers enabled.
 cluster_node := $(if $(filter solution,$(SRC)),$(B)/dynamo-node)
 cluster_needs = $(J)/dynamo-cluster $(cluster_hosts) $(cluster_node)
 launcher = $(announce) exec $(J)/dynamo-cluster --parent=make --lab=labs/$(folder_$(firstword $(labs)))/lab.toml \
@@ -39,5 +40,5 @@ cluster: $$(cluster_needs) ## [store] run the store as real processes, with a pr
 	@$(launcher) $(quorum_flags) $(call flag,--port=,$(PORT)) $(call flag,--data=,$(DATA))
 scenario: $$(cluster_needs) ## [store] run a scenario in the simulator, or with REAL=1 on real processes: SCENARIO=file
 	@$(launcher) scenario $(quorum_flags) $(call flag,--scenario=,$(SCENARIO)) $(call flag,--real=,$(REAL)) $(call flag,--seed=,$(SEED)) --out=$(B)/scenarios
-break-nodes: $$(cluster_needs) ## [store] kill and disconnect real nodes at random under load, and check the answers: CYCLES=200 or MINUTES=60, NODES=3 SEED=1 PROGRAM=
+break-nodes: $$(cluster_needs) ## [store] kill and disconnect real nodes at random under load, and check the replies: CYCLES=200 or MINUTES=60, NODES=3 SEED=1 PROGRAM=
 	@$(launcher) break-nodes $(call flag,--cycles=,$(CYCLES)) $(call flag,--minutes=,$(MINUTES)) $(call flag,--seed=,$(SEED))

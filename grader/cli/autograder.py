@@ -38,20 +38,20 @@ def submission(folder: Path) -> Source:
         )
     except (OSError, ValueError, KeyError, TypeError, IndexError, AttributeError):
         pass  # the name is used only for logging
-    place = folder / "submission"
-    if not place.is_dir():
+    path = folder / "submission"
+    if not path.is_dir():
         raise GraderError(
-            f"there is no {place}; this command is for Gradescope's " "machines"
+            f"{path} does not exist; this command is meant to run on Gradescope"
         )
-    return Source(student, place)
+    return Source(student, path)
 
 
 # ---- Packaging ----
 
 SETUP = """#!/bin/sh
-# Runs once, as root, when Gradescope builds the image: installs the packages and builds
-# what students' files are linked with. The judges and the sandbox are compiled already;
-# on another kind of machine than the instructor's they are built too.
+# Runs once, as root, when Gradescope builds the image. Installs packages and builds the
+# objects that submissions are linked with. The judges and the sandbox launcher are
+# prebuilt, and are rebuilt only if the architecture differs from the instructor's.
 set -eu
 cd /autograder/source
 export DEBIAN_FRONTEND=noninteractive
@@ -60,22 +60,22 @@ sed -n '/^\\[student\\]/,/^\\[/ { /^[a-z]/p }' labs/packages.txt |
     xargs apt-get install -y --no-install-recommends python3 python3-pytest \\
         python3-yaml python3-toml python3-libarchive-c bubblewrap
 if [ -d "labs/judges/$(uname -m)" ]; then
-    chmod 755 build/confine # which is newer than its sources now
-    touch build/confine
+    chmod 755 build/confine
+    touch build/confine # so that make does not rebuild it
 else
     rm -f build/confine
 fi
-mkdir -p solution # with it the Makefile has the instructors' targets
+mkdir -p solution # its presence enables the instructor targets in the Makefile
 make kit judges reference build/confine
 [ ! -d build/judge-compiled ] || mv build/judge-compiled build/judge
-# Student code never needs the sources of the tests, nor the reference's.
+# Grading no longer needs the sources of the tests or the reference solution.
 rm -rf tests solution labs/judges
-mkdir -p build/reference # a lab without files of earlier ones has none
+mkdir -p build/reference # missing if the lab uses no files of earlier labs
 chmod -R go-rwx build/judge build/reference
 """
 
 RUN = """#!/bin/sh
-# Gradescope calls this for each submission, in /autograder, as root.
+# Gradescope runs this script as root in /autograder, once per submission.
 cd /autograder/source &&
 exec /usr/bin/python3 -m grader gradescope-run --lab '{labs}' --folder /autograder
 """
@@ -83,8 +83,8 @@ exec /usr/bin/python3 -m grader gradescope-run --lab '{labs}' --folder /autograd
 # The paths that the autograder needs to build the judges, detect an unmodified starter
 # and grade. From solution/, files_of_package() adds only files of earlier labs, for
 # students who lack their own.
-_TAKEN = ("Makefile", "labs", "starter", "tests/harness", "tests/check", "grader")
-_LEFT = ("__pycache__", "tests/__pycache__", ".mypy_cache", ".pytest_cache")
+_INCLUDED = ("Makefile", "labs", "starter", "tests/harness", "tests/check", "grader")
+_EXCLUDED = ("__pycache__", "tests/__pycache__", ".mypy_cache", ".pytest_cache")
 
 
 def files_of_package(labs: Sequence[Lab], root: Path = ROOT) -> list[Path]:
@@ -94,7 +94,7 @@ def files_of_package(labs: Sequence[Lab], root: Path = ROOT) -> list[Path]:
     folders = [path.parent for path in root.glob("labs/*/lab.toml")]
     others = [folder for folder in folders if folder.name not in slugs]
     for name in (
-        *_TAKEN,
+        *_INCLUDED,
         *(f"tests/{lab.slug}" for lab in labs),
         *(f"solution/{name}" for name in sorted(needs)),
     ):
@@ -105,7 +105,7 @@ def files_of_package(labs: Sequence[Lab], root: Path = ROOT) -> list[Path]:
             p
             for p in path.rglob("*")
             if p.is_file()
-            and not any(part in _LEFT for part in p.parts)
+            and not any(part in _EXCLUDED for part in p.parts)
             and (root / "grader/tests") not in p.parents
             and not any(other in p.parents for other in others)
         )
@@ -128,7 +128,8 @@ def package(
     files = files_of_package(labs, root)
     if not any(p.name == "Makefile" for p in files):
         raise GraderError(
-            f"{root} is not a whole clone of the course kit; package " "from a clone"
+            f"{root} is not a complete clone of the course kit; run this command "
+            "from a clone"
         )
     content = {str(path.relative_to(root)): path.read_bytes() for path in files}
     for lab in labs:
@@ -154,8 +155,8 @@ def package(
             run = RUN.format(labs=",".join(lab.id for lab in labs))
             _add(archive, "run_autograder", run.encode(), 0o755)
             if seed is not None:
-                given = str(GIVEN_SEED.relative_to(ROOT))
-                _add(archive, given, f"{seed}\n".encode(), 0o644)
+                seed_path = str(GIVEN_SEED.relative_to(ROOT))
+                _add(archive, seed_path, f"{seed}\n".encode(), 0o644)
             for name, data in content.items():
                 _add(archive, name, data, 0o755 if name in executable else 0o644)
         os.replace(temporary, out)

@@ -10,7 +10,7 @@ from typing import Sequence
 
 from grader.cli import installed
 from grader.common.errors import GraderError, StoreError
-from grader.common.options import Options, chosen
+from grader.common.options import Options, parse_options
 from grader.common.paths import COMMAND, PRODUCTS
 from grader.common.text import counted
 from grader.grades import class_results, merge, outdated, roster, stored_syllabus
@@ -35,29 +35,29 @@ FAILED = 1  # exit status
 EXAMPLE = "lab1"  # the lab whose examples are graded if no folder is given
 
 
-def _labs(given: argparse.Namespace) -> list[Lab]:
-    if not given.lab:
-        return stored_syllabus.apply(all_labs(), given)
-    names = [name for word in given.lab for name in word.split(",")]
+def _labs(args: argparse.Namespace) -> list[Lab]:
+    if not args.lab:
+        return stored_syllabus.apply(all_labs(), args)
+    names = [name for word in args.lab for name in word.split(",")]
     found = [load_lab(find_lab(name)) for name in names]
     if len({lab.id for lab in found}) != len(found):
-        raise GraderError(f"--lab {','.join(names)}: name each lab once")
-    return stored_syllabus.apply(found, given)
+        raise GraderError(f"--lab {','.join(names)}: each lab may be listed only once")
+    return stored_syllabus.apply(found, args)
 
 
-def _stored(given: argparse.Namespace) -> tuple[Path, Sequence[class_results.Book]]:
+def _stored(args: argparse.Namespace) -> tuple[Path, Sequence[class_results.Book]]:
     """Returns the results folder and the stored results of each lab."""
-    labs = _labs(given)
-    out = class_results.folder(labs, given.out)
-    zero = getattr(given, "zero_refused", False)
-    return out, class_results.read(labs, out, bool(given.lab), zero)
+    labs = _labs(args)
+    out = class_results.folder(labs, args.out)
+    zero = getattr(args, "zero_refused", False)
+    return out, class_results.read(labs, out, bool(args.lab), zero)
 
 
 def _outdated(
-    given: argparse.Namespace, out: Path, books: Sequence[class_results.Book]
+    args: argparse.Namespace, out: Path, books: Sequence[class_results.Book]
 ) -> list[tuple[Outdated, Path]]:
     """Returns the outdated grades and the results folder of each affected lab."""
-    options, labs = _options(given), _labs(given)
+    options, labs = _options(args), _labs(args)
     found = [(outdated.find(b, options), b.lab) for b in books]
     return [
         (old, class_results.results_folder(labs, lab, out))
@@ -67,9 +67,9 @@ def _outdated(
 
 
 def _warnings(
-    given: argparse.Namespace, out: Path, books: Sequence[class_results.Book]
+    args: argparse.Namespace, out: Path, books: Sequence[class_results.Book]
 ) -> list[str]:
-    return [outdated.warning(*each) for each in _outdated(given, out, books)]
+    return [outdated.warning(*each) for each in _outdated(args, out, books)]
 
 
 def write(path: Path, data: bytes) -> None:
@@ -85,22 +85,22 @@ def write(path: Path, data: bytes) -> None:
     results.write_whole(path, data)
 
 
-def grade(given: argparse.Namespace) -> int:
-    if not given.submissions:
-        _take_examples(given)
-    labs, options = _labs(given), _options(given)
-    out = class_results.folder(labs, given.out).resolve()
-    if given.jobs < 1:
-        raise GraderError(f"--jobs={given.jobs}: at least one job is needed")
+def grade(args: argparse.Namespace) -> int:
+    if not args.submissions:
+        _use_examples(args)
+    labs, options = _labs(args), _options(args)
+    out = class_results.folder(labs, args.out).resolve()
+    if args.jobs < 1:
+        raise GraderError(f"--jobs={args.jobs}: the value must be at least 1")
     reference_files.check_names(labs, options.with_reference)
-    found = find_submissions(Path(given.submissions))
+    found = find_submissions(Path(args.submissions))
     print(f"Submissions: {found.description}", flush=True)
-    sources = filter_by_name(found.sources, given.only)
-    part = sharding.parse(given.share) if given.share else None
-    if part is not None:
-        sources = part.taken(sources)
+    sources = filter_by_name(found.sources, args.only)
+    share = sharding.parse(args.share) if args.share else None
+    if share is not None:
+        sources = share.select(sources)
         if not sources:
-            print("There are more shares than submissions: this one is empty.")
+            print("This shard is empty because there are more shards than submissions.")
             return 0
     installed.build(labs)
     missing = 0
@@ -109,34 +109,34 @@ def grade(given: argparse.Namespace) -> int:
     for lab in labs:
         plan = scheduler.Plan(
             lab=lab,
-            submissions=Path(given.submissions),
+            submissions=Path(args.submissions),
             out=class_results.results_folder(labs, lab, out),
             options=options,
-            jobs=given.jobs,
+            jobs=args.jobs,
             only_handed_in=len(labs) > 1,
-            shared=part is not None,
-            pytest_args=tuple(given.pytest_args),
-            backend=given.backend,
+            shared=share is not None,
+            pytest_args=tuple(args.pytest_args),
+            backend=args.backend,
         )
         tally = scheduler.grade(plan, sources)
-        for line in summary(tally, given.zero_refused):
+        for line in summary(tally, args.zero_refused):
             print(line)
         missing += len(tally.ungraded)
         empty.append(set(tally.absent))
-    if part is not None:
+    if share is not None:
         words = ["collect", *class_results.flags(labs, out)]
-        print(f"After all shares, run: {shlex.join([*COMMAND, *words])}")
+        print(f"When all shards have finished, run: {shlex.join([*COMMAND, *words])}")
         return FAILED if missing else 0
-    more = []
+    extra_warnings = []
     if names := sorted(set.intersection(*empty)):
-        more.append(
-            f"{format_names(names)} handed in no file of any lab: there is no grade"
+        extra_warnings.append(
+            f"No grade for {format_names(names)}: no files were submitted for any lab"
         )
-    _write_class(given, labs, out, more)
+    _write_reports(args, labs, out, extra_warnings)
     return FAILED if missing else 0
 
 
-def _take_examples(given: argparse.Namespace) -> None:
+def _use_examples(args: argparse.Namespace) -> None:
     """Creates example submissions and updates `args` to grade them.
 
     Uses a few examples from lab 1 by default, or all examples of the selected labs. The
@@ -144,65 +144,68 @@ def _take_examples(given: argparse.Namespace) -> None:
     """
     from grader.cli import examples as collection
 
-    folder, few = PRODUCTS / "examples", not given.lab
-    given.lab = given.lab or [EXAMPLE]
-    given.submissions = folder / "all"
-    given.out = given.out or str(folder / "grades")
+    folder, few = PRODUCTS / "examples", not args.lab
+    args.lab = args.lab or [EXAMPLE]
+    args.submissions = folder / "all"
+    args.out = args.out or str(folder / "grades")
     collection.assemble(
-        _labs(given),
-        given.submissions,
+        _labs(args),
+        args.submissions,
         mutants=2 if few else collection.MUTANTS,
         attacks=1 if few else None,
     )
 
 
-def _write_class(
-    given: argparse.Namespace, labs: list[Lab], out: Path, more: Sequence[str] = ()
+def _write_reports(
+    args: argparse.Namespace,
+    labs: list[Lab],
+    out: Path,
+    extra_warnings: Sequence[str] = (),
 ) -> None:
     """Prints warnings, then writes the gradebook and reports for all stored results."""
-    books = class_results.read(labs, out, zero_refused=given.zero_refused)
-    warnings = [*more, *student_warnings(books), *_warnings(given, out, books)]
+    books = class_results.read(labs, out, zero_refused=args.zero_refused)
+    warnings = [*extra_warnings, *student_warnings(books), *_warnings(args, out, books)]
     for warning in warnings:
         print(f"Warning: {warning}")
-    if given.no_report:
+    if args.no_report:
         return
     from grader.grades.pages import report
 
     gradebook = out / "gradebook.csv"
     write(gradebook, to_csv(books).encode("utf-8"))
     overview = report.write_all(books, out, warnings)
-    print(f"Gradebook: {_near(gradebook)}")
+    print(f"Gradebook: {_relative(gradebook)}")
     print(f"Overview: {overview.resolve().as_uri()}")
     print(canvas_instructions(labs, out))
 
 
-def regrade(given: argparse.Namespace) -> int:
+def regrade(args: argparse.Namespace) -> int:
     """Regrades outdated results. Each submission is read from its original location, so
     that an older version never replaces a late submission."""
-    labs, options = _labs(given), _options(given)
-    out, books = _stored(given)
-    if given.jobs < 1:
-        raise GraderError(f"--jobs={given.jobs}: at least one job is needed")
+    labs, options = _labs(args), _options(args)
+    out, books = _stored(args)
+    if args.jobs < 1:
+        raise GraderError(f"--jobs={args.jobs}: the value must be at least 1")
     reference_files.check_names(labs, options.with_reference)
     installed.build([book.lab for book in books if book.results])
     missing = 0
-    every = _outdated(given, out, books)
-    if not every:
-        print("No grade is out of date.")
-    for old, place in every:
+    outdated_labs = _outdated(args, out, books)
+    if not outdated_labs:
+        print("All grades are up to date.")
+    for old, path in outdated_labs:
         for folder, files in old.folders.items():
             plan = scheduler.Plan(
                 lab=old.lab,
                 submissions=folder,
-                out=place.resolve(),
+                out=path.resolve(),
                 options=replace(options, seed=old.seed),
-                jobs=given.jobs,
-                backend=given.backend,
+                jobs=args.jobs,
+                backend=args.backend,
             )
             found = find_submissions(folder).sources
-            if there := [s for s in found if s.student.file in files]:
-                tally = scheduler.grade(plan, there)
-                for line in summary(tally, given.zero_refused):
+            if sources := [s for s in found if s.student.file in files]:
+                tally = scheduler.grade(plan, sources)
+                for line in summary(tally, args.zero_refused):
                     print(line)
                 missing += len(tally.ungraded)
         for result, newer in old.book.pairs:
@@ -211,109 +214,112 @@ def regrade(given: argparse.Namespace) -> int:
                 and newer.status == Status.REFUSED
                 and result in old.results
             ):
-                results.keep_refusal(place, result, newer)
-    _write_class(given, labs, out)
-    lost = any(
-        len(old.results) > sum(map(len, old.folders.values())) for old, _ in every
+                results.keep_refusal(path, result, newer)
+    _write_reports(args, labs, out)
+    missing_sources = any(
+        len(old.results) > sum(map(len, old.folders.values()))
+        for old, _ in outdated_labs
     )
-    return FAILED if missing or lost else 0
+    return FAILED if missing or missing_sources else 0
 
 
-def _options(given: argparse.Namespace) -> Options:
+def _options(args: argparse.Namespace) -> Options:
     """Returns the grading options, with the seed in canonical form."""
-    options = chosen(vars(given))
+    options = parse_options(vars(args))
     if options.seed is None:
         return options
-    return replace(options, seed=version.normal_seed(options.seed))
+    return replace(options, seed=version.normalize_seed(options.seed))
 
 
-def _near(path: Path) -> str:
+def _relative(path: Path) -> str:
     here = Path.cwd()
     return str(path.relative_to(here)) if path.is_relative_to(here) else str(path)
 
 
-def collect(given: argparse.Namespace) -> int:
-    labs = _labs(given) if given.add else []
-    for folder in given.add:
-        number = merge.add(labs, class_results.folder(labs, given.out), Path(folder))
-        print(f"{folder}: {counted(number, 'newer result')} taken over")
-    out, books = _stored(given)
-    if given.column and len(books) > 1:
-        raise GraderError("--column names the column of one lab; leave it out")
-    said = _warnings(given, out, books)
-    if given.roster:
-        table = roster.read(Path(given.roster))
-        filled = fill(table, books, given.column, given.keep_scores)
-        text, said = filled.text, filled.warnings + said
+def collect(args: argparse.Namespace) -> int:
+    labs = _labs(args) if args.add else []
+    for folder in args.add:
+        number = merge.add(labs, class_results.folder(labs, args.out), Path(folder))
+        print(f"{folder}: {counted(number, 'newer result')} imported")
+    out, books = _stored(args)
+    if args.column and len(books) > 1:
+        raise GraderError(
+            "--column requires a single lab; select one with --lab or omit --column"
+        )
+    warnings = _warnings(args, out, books)
+    if args.roster:
+        table = roster.read(Path(args.roster))
+        filled = fill(table, books, args.column, args.keep_scores)
+        text, warnings = filled.text, filled.warnings + warnings
         count = (
             f"{counted(filled.written, 'grade')} for "
             f"{counted(len(table.students), 'student')}"
         )
     else:
-        text, said = to_csv(books, given.column), student_warnings(books) + said
+        text, warnings = to_csv(books, args.column), student_warnings(books) + warnings
         rows = class_results.rows(books)
         graded = sum(row.counts for row in rows)
         count = counted(graded, "grade")
-        if left := len(rows) - graded:
-            count += f"; an empty cell for {counted(left, 'student')} without one"
-    for sentence in said:
-        print(f"Warning: {sentence}", file=sys.stderr)
-    if given.to == "-":
+        if ungraded := len(rows) - graded:
+            count += f"; {counted(ungraded, 'ungraded student')} left blank"
+    for message in warnings:
+        print(f"Warning: {message}", file=sys.stderr)
+    if args.to == "-":
         sys.stdout.write(text.removeprefix("\ufeff"))
         return 0
-    target = Path(given.to) if given.to else out / "gradebook.csv"
+    target = Path(args.to) if args.to else out / "gradebook.csv"
     write(target, text.encode("utf-8"))
     print(f"{target}: {count}")
     return 0
 
 
-def report(given: argparse.Namespace) -> int:
+def report(args: argparse.Namespace) -> int:
     from grader.grades.pages import report as pages
 
-    out, books = _stored(given)
+    out, books = _stored(args)
     overview = pages.write_all(
-        books, out, [*student_warnings(books), *_warnings(given, out, books)]
+        books, out, [*student_warnings(books), *_warnings(args, out, books)]
     )
-    written = counted(len(class_results.rows(books)), "page")
-    print(f"{overview} and {written} in {out / 'students'}")
+    pages_written = counted(len(class_results.rows(books)), "page")
+    print(f"{overview} and {pages_written} in {out / 'students'}")
     return 0
 
 
-def leaderboard(given: argparse.Namespace) -> int:
+def leaderboard(args: argparse.Namespace) -> int:
     from grader.grades.pages import leaderboard as boards
 
-    out, books = _stored(given)
-    if not given.lab:  # default to the lab with a race, if exactly one has measurements
+    out, books = _stored(args)
+    if not args.lab:  # default to the lab with a race, if exactly one has measurements
         ranked = [book for book in books if boards.has_measures(book.results)]
         if len(ranked) == 1:
             books = ranked
-            out = class_results.results_folder(_labs(given), ranked[0].lab, out)
-    found = boards.rank(class_results.rows(books), given.codes)
+            out = class_results.results_folder(_labs(args), ranked[0].lab, out)
+    found = boards.rank(class_results.rows(books), args.codes)
     if not found:
         raise GraderError(
-            f"no student in {out} has passed a test that measures something, such as "
-            "a race; there is nothing to rank"
+            f"there is nothing to rank: no student in {out} has passed a test that "
+            "records a measurement, such as a race"
         )
     for line in boards.text(found):
         print(line)
-    target = Path(given.to) if given.to else out / "leaderboard.html"
+    target = Path(args.to) if args.to else out / "leaderboard.html"
     write(
         target,
         boards.page(found, class_results.label([book.lab for book in books])).encode(
             "utf-8"
         ),
     )
-    print(f"\nAs a page: {_near(target.resolve())}")
+    print(f"\nHTML page: {_relative(target.resolve())}")
     return 0
 
 
-def export(given: argparse.Namespace) -> int:
-    out, books = _stored(given)
-    target = Path(given.to) if given.to else None
-    if given.format == "csv":
+def export(args: argparse.Namespace) -> int:
+    out, books = _stored(args)
+    target = Path(args.to) if args.to else None
+    if args.format == "csv":
         target = target or out / "gradebook.csv"
         data = to_csv(books).encode("utf-8")
-    elif given.format == "junit":
+    elif args.format == "junit":
         from grader.grades import junit
 
         target = target or out / "junit.xml"
@@ -329,12 +335,12 @@ def export(given: argparse.Namespace) -> int:
                     target / row.student.file / "results.json",
                     gradescope_results.dump(gradescope_results.results_json(row)),
                 )
-        left = sum(not row.counts for row in rows)
-        if left:
-            print(f"Left out: {counted(left, 'student')} without a grade")
+        ungraded = sum(not row.counts for row in rows)
+        if ungraded:
+            print(f"Skipped {counted(ungraded, 'student')} without a grade")
         print(target)
         return 0
-    if given.to == "-":
+    if args.to == "-":
         print(data.decode("utf-8"), end="")
         return 0
     write(target, data)
@@ -342,28 +348,28 @@ def export(given: argparse.Namespace) -> int:
     return 0
 
 
-def diff(given: argparse.Namespace) -> int:
+def diff(args: argparse.Namespace) -> int:
     from grader.grades import diff as differences
 
-    labs = _labs(given)
-    places = [Path(f) for f in given.folders] or [class_results.folder(labs, given.out)]
-    for lab, _ in class_results.graded_labs(labs, places[0], named=bool(given.lab)):
+    labs = _labs(args)
+    paths = [Path(f) for f in args.folders] or [class_results.folder(labs, args.out)]
+    for lab, _ in class_results.graded_labs(labs, paths[0], named=bool(args.lab)):
         if len(labs) > 1:
             print(lab.label)
-        folders = [class_results.results_folder(labs, lab, place) for place in places]
+        folders = [class_results.results_folder(labs, lab, path) for path in paths]
         for line in differences.compare(folders):
             print(line)
     return 0
 
 
-def check(given: argparse.Namespace) -> int:
+def check(args: argparse.Namespace) -> int:
     failed = False
-    installed.build(_labs(given))
-    for lab in _labs(given):
-        wrong = check_judges(lab, _options(given).judges)
-        for sentence in wrong:
-            print(sentence)
-        if wrong:
+    installed.build(_labs(args))
+    for lab in _labs(args):
+        problems = check_judges(lab, _options(args).judges)
+        for message in problems:
+            print(message)
+        if problems:
             failed = True
             continue
         print(
@@ -374,26 +380,26 @@ def check(given: argparse.Namespace) -> int:
     return FAILED if failed else 0
 
 
-def examples(given: argparse.Namespace) -> int:
+def examples(args: argparse.Namespace) -> int:
     from grader.cli import examples as collection
 
     count = collection.assemble(
-        _labs(given),
-        Path(given.folder),
-        given.mutants,
-        every_attack=given.every_attack,
-        attacks=given.attacks,
+        _labs(args),
+        Path(args.folder),
+        args.mutants,
+        every_attack=args.every_attack,
+        attacks=args.attacks,
     )
-    print(f"{given.folder}: {count} submissions")
+    print(f"{args.folder}: {count} submissions")
     return 0
 
 
-def gradescope_run(given: argparse.Namespace) -> int:
+def gradescope_run(args: argparse.Namespace) -> int:
     from grader.cli import autograder
     from grader.grades import gradescope_results
 
-    labs, options = _labs(given), _options(given)
-    folder = Path(given.folder)
+    labs, options = _labs(args), _options(args)
+    folder = Path(args.folder)
     reference_files.check_names(labs, options.with_reference)
     source = autograder.submission(folder)
     entries = []
@@ -404,14 +410,14 @@ def gradescope_run(given: argparse.Namespace) -> int:
             out=class_results.results_folder(labs, lab, folder / "grading"),
             options=replace(options, park_after=10_000),
             only_handed_in=len(labs) > 1,
-            backend=given.backend,
+            backend=args.backend,
         )
         tally = scheduler.grade(plan, [source])
         result = next(iter(tally.results.values()), None)
         if result is not None and not result.complete:
             raise GraderError(
-                f"this submission could not be graded: {result.note}; "
-                "run the autograder again. No score was stored"
+                f"this submission could not be graded: {result.note}; run the "
+                "autograder again. No score was recorded"
             )
         # Score a refused submission as 0, so that the student immediately sees why it
         # was refused.
@@ -423,18 +429,18 @@ def gradescope_run(given: argparse.Namespace) -> int:
     return 0
 
 
-def package_gradescope(given: argparse.Namespace) -> int:
+def package_gradescope(args: argparse.Namespace) -> int:
     from grader.cli import autograder
 
-    labs = _labs(given)
+    labs = _labs(args)
     name = "-".join(lab.slug for lab in labs)
-    target = Path(given.to) if given.to else PRODUCTS / f"gradescope-{name}.zip"
-    seed = _options(given).seed
+    target = Path(args.to) if args.to else PRODUCTS / f"gradescope-{name}.zip"
+    seed = _options(args).seed
     count = autograder.package(labs, target, seed=seed, build=installed.judges(labs))
     print(f"{target}: {count} files; upload it under Configure Autograder")
     return 0
 
 
-def handout(given: argparse.Namespace) -> int:
-    installed.handout(_labs(given), given.out, given.track, given.parts)
+def handout(args: argparse.Namespace) -> int:
+    installed.handout(_labs(args), args.out, args.track, args.parts)
     return 0

@@ -62,9 +62,11 @@ def assemble(
         out.mkdir(parents=True, exist_ok=True)
     except OSError as error:
         raise GraderError(
-            f"cannot make {out}: {error.strerror}; use another folder"
+            f"cannot create {out}: {error.strerror}; use another folder"
         ) from None
-    (out / ".examples").write_text("Made by 'python3 -m grader examples'.\n", "ascii")
+    (out / ".examples").write_text(
+        "Created by 'python3 -m grader examples'.\n", "ascii"
+    )
     count = 0
     names = [file for lab in labs for file in lab.files]
     for name, source in (("reference", "solution"), ("starter", "starter")):
@@ -75,18 +77,18 @@ def assemble(
         if lab.origin is not None:  # a customized lab has its own starter files
             for file in lab.files:
                 (out / "starter" / file).write_text(starter_of(lab, file), "utf-8")
-        count += _of_lab(lab, out, mutants, root)
+        count += _write_incorrect(lab, out, mutants, root)
         for attack in _attacks(lab, root, every_attack)[:attacks]:
-            ending = str(read_toml(attack).get("archive", ""))
-            name = f"{lab.id}-hostile-{attack.parent.name}{ending}"
+            suffix = str(read_toml(attack).get("archive", ""))
+            name = f"{lab.id}-hostile-{attack.parent.name}{suffix}"
             make_attack(attack.parent, out / name)
             count += 1
     return count
 
 
 def _files(folder: Path, names: Sequence[str]) -> dict[str, str]:
-    every = with_split(folder, names)
-    return {name: (folder / name).read_text("utf-8") for name in every}
+    all_names = with_split(folder, names)
+    return {name: (folder / name).read_text("utf-8") for name in all_names}
 
 
 def _attacks(lab: Lab, root: Path, every: bool) -> list[Path]:
@@ -100,7 +102,7 @@ def _attacks(lab: Lab, root: Path, every: bool) -> list[Path]:
     return [path for _, path in sorted(found)]
 
 
-def _of_lab(lab: Lab, out: Path, mutants: int, root: Path) -> int:
+def _write_incorrect(lab: Lab, out: Path, mutants: int, root: Path) -> int:
     count = 0
     found = sorted((root / "tests/solutions/mutants" / lab.id).glob("*.toml"))
     first = [path for path in found if "handout" in read_toml(path)]
@@ -140,15 +142,15 @@ def make_attack(folder: Path, target: Path) -> None:
     if not (folder / "make.py").is_file():
         _composer()(folder, target)
         return
-    done = subprocess.run(
+    process = subprocess.run(
         ["/usr/bin/python3", "make.py", str(target.resolve())],
         cwd=folder,
         capture_output=True,
         text=True,
         check=False,
     )
-    if done.returncode != 0 or not target.exists():
+    if process.returncode != 0 or not target.exists():
         raise GraderError(
-            f"{folder}/make.py did not make {target.name}: "
-            f"{done.stderr.strip()[-200:]}"
+            f"{folder}/make.py failed to create {target.name}: "
+            f"{process.stderr.strip()[-200:]}"
         )

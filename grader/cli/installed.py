@@ -20,25 +20,29 @@ from grader.common.paths import INSTALLED, PRODUCTS
 from labs.course import prebuilt_judges
 from labs.course.lab import ROOT, SUITES, Lab
 
-_PASSED_ON = ("PATH", "HOME", "TMPDIR", "LANG", "LC_ALL")
+_INHERITED_VARIABLES = ("PATH", "HOME", "TMPDIR", "LANG", "LC_ALL")
 
 
-def _make(*words: str) -> None:
+def _make(*arguments: str) -> None:
     """Runs make with a minimal environment, under a lock that serializes builds."""
     build = ROOT / "build"
     if not build.exists():
-        print("First the kit is built, which takes some minutes.", file=sys.stderr)
+        print("Building the kit. This takes a few minutes.", file=sys.stderr)
         build.mkdir(exist_ok=True)
     with open(build / "lock", "w", encoding="ascii") as lock:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
-            print("Another dynamo-labs builds; this one waits.", file=sys.stderr)
+            print("Waiting for another dynamo-labs build to finish.", file=sys.stderr)
             fcntl.flock(lock, fcntl.LOCK_EX)
         with subprocess.Popen(
-            ["make", "-s", "--no-print-directory", *words],
+            ["make", "-s", "--no-print-directory", *arguments],
             cwd=ROOT,
-            env={name: os.environ[name] for name in _PASSED_ON if name in os.environ},
+            env={
+                name: os.environ[name]
+                for name in _INHERITED_VARIABLES
+                if name in os.environ
+            },
             stdout=subprocess.PIPE,
             text=True,
         ) as process:
@@ -46,16 +50,16 @@ def _make(*words: str) -> None:
                 if not line.startswith("build/"):  # hide paths inside the cache
                     print(line, end="", file=sys.stderr, flush=True)
     if process.returncode != 0:
-        raise GraderError("the kit could not be built; above it says why")
+        raise GraderError("failed to build the kit; see the errors above")
 
 
 def build(labs: Sequence[Lab]) -> None:
     """Builds the prerequisites for grading these labs. Does nothing in a checkout,
     where make has already built them."""
     if INSTALLED and labs:
-        chosen = [lab.track for lab in labs if lab.origin]
-        words = [f"TRACK={track}" for track in chosen[:1]]
-        _make("grading", "LAB=" + ",".join(lab.id for lab in labs), *words)
+        tracks = [lab.track for lab in labs if lab.origin]
+        arguments = [f"TRACK={track}" for track in tracks[:1]]
+        _make("grading", "LAB=" + ",".join(lab.id for lab in labs), *arguments)
 
 
 def judges(labs: Sequence[Lab]) -> Path:
@@ -69,12 +73,12 @@ def handout(
     labs: Sequence[Lab], out: str | None, track: str | None, parts: str | None
 ) -> None:
     """Builds the student packages and copies them to the user's output folder."""
-    made, target = ROOT / "build/handout", Path(out) if out else PRODUCTS / "handout"
-    shutil.rmtree(made, ignore_errors=True)
-    words = [f"TRACK={track or ''}", f"PARTS={parts or ''}"]
-    _make("handout", "LAB=" + ",".join(lab.id for lab in labs), *words)
-    shutil.copytree(made, target, dirs_exist_ok=True)
-    for path in sorted(made.iterdir()):
+    built, target = ROOT / "build/handout", Path(out) if out else PRODUCTS / "handout"
+    shutil.rmtree(built, ignore_errors=True)
+    arguments = [f"TRACK={track or ''}", f"PARTS={parts or ''}"]
+    _make("handout", "LAB=" + ",".join(lab.id for lab in labs), *arguments)
+    shutil.copytree(built, target, dirs_exist_ok=True)
+    for path in sorted(built.iterdir()):
         print(target / path.name)
 
 

@@ -35,13 +35,13 @@ from grader.grading import scheduler
 from grader.grading.backend import Backend
 from grader.results import version
 
-WRONG, INTERRUPTED = 2, 130
+EXIT_ERROR, EXIT_INTERRUPTED = 2, 130
 
 
 def parser() -> argparse.ArgumentParser:
     top = argparse.ArgumentParser(
         prog=" ".join(COMMAND),
-        description="Grade submissions, and write gradebooks and reports. Each "
+        description="Grade submissions and write gradebooks and reports. Each "
         "submission is built and run in a sandbox.",
         epilog=f"Each command has its own help, for example: "
         f"{' '.join(COMMAND)} grade --help",
@@ -52,10 +52,10 @@ def parser() -> argparse.ArgumentParser:
     commands = top.add_subparsers(dest="command", metavar="COMMAND", required=True)
 
     def add(
-        name: str, function: object, text: str, more: str = "", out: bool = False
+        name: str, function: object, text: str, details: str = "", out: bool = False
     ) -> argparse.ArgumentParser:
         sub = commands.add_parser(
-            name, help=text, description=f"{text[0].upper()}{text[1:]}. {more}"
+            name, help=text, description=f"{text[0].upper()}{text[1:]}. {details}"
         )
         sub.set_defaults(function=function)
         sub.add_argument(
@@ -69,8 +69,8 @@ def parser() -> argparse.ArgumentParser:
             sub.add_argument(
                 "--out",
                 metavar="DIR",
-                help="the folder of the results (default: "
-                f"{shown('grades/LAB')}, or {shown('grades')} for several labs)",
+                help=f"the results folder (default: {shown('grades/LAB')}, or "
+                f"{shown('grades')} for several labs)",
             )
             stored_syllabus.add_arguments(sub)
         return sub
@@ -79,25 +79,26 @@ def parser() -> argparse.ArgumentParser:
         "grade",
         grade,
         "grade a folder of submissions",
-        "Submissions that have a grade are skipped, so run the same command again "
-        "after an interruption, or when there are more submissions. After a change of "
-        "the tests or the kit, all submissions are graded again, with other random "
-        "inputs. Arguments after -- go to pytest, for example: -- -k Placement",
+        "Submissions that already have a grade are skipped, so you can rerun the "
+        "command after an interruption or when new submissions arrive. If the tests "
+        "or the kit have changed, all submissions are regraded. Arguments after -- "
+        "are passed to pytest, for example: -- -k Placement",
         out=True,
     )
-    _zero(sub)
+    _add_zero_refused(sub)
     sub.add_argument(
         "submissions",
         nargs="?",
         default=argparse.SUPPRESS,
         metavar="SUBMISSIONS",
-        help="the download of Canvas, Moodle or Gradescope (folder or .zip), the "
-        "repositories of GitHub Classroom, or a folder with a folder, an archive or "
-        "files of each student (default: a few example submissions)",
+        help="a download from Canvas, Moodle or Gradescope (folder or .zip), a folder "
+        "of GitHub Classroom repositories, or a folder that contains a "
+        "subfolder, an archive or source files for each student (default: a few "
+        "example submissions)",
     )
     # make passes the folder as an option because its name may start with a dash.
     sub.add_argument("--submissions", help=argparse.SUPPRESS)
-    _jobs(sub)
+    _add_jobs(sub)
     sub.add_argument(
         "--only",
         action="append",
@@ -108,41 +109,41 @@ def parser() -> argparse.ArgumentParser:
     sub.add_argument(
         "--share",
         metavar="N/OF",
-        help="grade only this share of the students, such as 3/40, while other "
-        "machines grade the other shares into the same folder",
+        help="grade only one shard of the class, such as 3/40; other machines can "
+        "grade the remaining shards into the same folder",
     )
     declare(sub.add_argument, "seed", "again", "park_after", *MACHINE)
-    _no_report(sub)
+    _add_no_report(sub)
 
     sub = add(
         "regrade",
         regrade,
-        "grade submissions again whose tests or points have changed",
-        "Reads each submission from the folder that it came from.",
+        "regrade submissions after a change to the tests or points",
+        "Each submission is read again from its original location.",
         out=True,
     )
-    _zero(sub)
-    _jobs(sub)
-    _no_report(sub)
+    _add_zero_refused(sub)
+    _add_jobs(sub)
+    _add_no_report(sub)
     declare(sub.add_argument, *MACHINE)
 
     sub = add(
         "collect",
         collect,
-        "write the gradebook, as CSV with Canvas's columns",
-        "With --roster, fill in the gradebook that Canvas exported, so that you can "
-        "import it again. Only cells of students with a grade change.",
+        "write the gradebook as a CSV file in Canvas format",
+        "With --roster, fill in a gradebook exported from Canvas so that you can "
+        "import it again. Only the cells of graded students are changed.",
         out=True,
     )
-    _zero(sub)
+    _add_zero_refused(sub)
     declare(sub.add_argument, *BUILT)
     sub.add_argument(
         "--add",
         action="append",
         default=[],
         metavar="DIR",
-        help="first add the newer results from this folder of another machine; can be "
-        "repeated",
+        help="first merge newer results from this folder, copied from another "
+        "machine; can be repeated",
     )
     sub.add_argument(
         "--roster",
@@ -152,127 +153,132 @@ def parser() -> argparse.ArgumentParser:
     sub.add_argument(
         "--keep-scores",
         action="store_true",
-        help="with --roster: change only empty cells, so that EX and scores that you "
-        "entered by hand stay",
+        help="with --roster, fill in only empty cells, so that EX and manually "
+        "entered scores are preserved",
     )
     sub.add_argument(
         "--column",
         metavar="NAME",
-        help="the assignment's column in the gradebook (default: the column with the "
-        "lab's title or number)",
+        help="the assignment's column in the gradebook (default: the column that "
+        "matches the lab's title or number)",
     )
     sub.add_argument(
         "--to",
         metavar="FILE",
-        help="the file to write, or - for the terminal (default: gradebook.csv in the "
-        "folder of the results)",
+        help="the output file, or - for standard output (default: gradebook.csv in "
+        "the results folder)",
     )
 
     sub = add(
         "report",
         report,
         "write a page for each student and an overview of the class",
-        "You can hand out the pages in students/. The overview names hidden tests.",
+        "The pages in students/ are safe to distribute. The overview reveals the "
+        "names of hidden tests.",
         out=True,
     )
-    _zero(sub)
+    _add_zero_refused(sub)
     declare(sub.add_argument, *BUILT)
 
     sub = add(
         "leaderboard",
         leaderboard,
-        "rank the class by its race",
-        "Print the ranks, and write them as a page. Gradescope shows the same numbers "
-        "on its own leaderboard.",
+        "rank students by their race results",
+        "Print the rankings and write them to an HTML page. Gradescope shows the "
+        "same numbers on its own leaderboard.",
         out=True,
     )
     sub.add_argument(
         "--codes",
         action="store_true",
-        help="show codes instead of names, so that you can publish the page; students "
-        "find their code at the end of their own page",
+        help="show anonymous codes instead of names, so that you can publish the "
+        "page; each student's code is at the bottom of that student's report",
     )
     sub.add_argument(
         "--to",
         metavar="HTML",
-        help="the file to write (default: leaderboard.html in the folder of the "
-        "results)",
+        help="the output file (default: leaderboard.html in the results folder)",
     )
 
     sub = add(
         "export",
         export,
         "write the results in another format",
-        "gradescope: a results.json for each student. csv: the gradebook. junit: XML.",
+        "The formats are gradescope (one results.json per student), csv (the "
+        "gradebook) and junit (JUnit XML).",
         out=True,
     )
-    _zero(sub)
+    _add_zero_refused(sub)
     sub.add_argument("format", choices=("gradescope", "csv", "junit"))
     sub.add_argument(
         "--to",
         metavar="PATH",
-        help="the file or folder to write; for csv and junit also - for the terminal",
+        help="the output file or folder; for csv and junit, - writes to standard "
+        "output",
     )
 
     sub = add(
         "diff",
         diff,
-        "list the students whose grades changed, and the tests that changed them",
-        "With two folders, compare their results. With one folder, or without any, "
-        "compare each student's current grade with the one before it.",
+        "list changed grades and the tests responsible for the changes",
+        "Given two folders, compare their results. Otherwise, compare each student's "
+        "current grade with the previous one.",
         out=True,
     )
     sub.add_argument(
         "folders",
         nargs="*",
         metavar="DIR",
-        help="folders of results, the older one first (default: the class's)",
+        help="results folders, the older one first (default: the class's results "
+        "folder)",
     )
 
     sub = add(
         "check",
         check,
         "check that lab.toml and the judges agree",
-        "Each graded test must be in its judge, and must count exactly once.",
+        "Every graded test must exist in its judge and count exactly once.",
     )
     declare(sub.add_argument, "judges")
 
     sub = add(
         "examples",
         examples,
-        "make a folder of example submissions",
-        "They are the reference, the starter, and several wrong and hostile ones.",
+        "create a folder of example submissions",
+        "The examples are the reference solution, the starter, and several incorrect "
+        "and malicious submissions.",
     )
     sub.add_argument(
-        "folder", metavar="DIR", help="the folder to make; it must be empty or missing"
+        "folder",
+        metavar="DIR",
+        help="the folder to create; it must be empty or not exist",
     )
     sub.add_argument(
         "--mutants",
         type=int,
         default=MUTANTS,
         metavar="N",
-        help="the number of wrong submissions for each lab (default: %(default)s)",
+        help="the number of incorrect submissions per lab (default: %(default)s)",
     )
     sub.add_argument(
         "--every-attack",
         action="store_true",
-        help="include all hostile submissions (default: only those whose attack.toml "
-        "says 'example')",
+        help="include all malicious submissions (default: only those marked with "
+        "'example' in attack.toml)",
     )
     sub.add_argument(
         "--attacks",
         type=int,
         metavar="N",
-        help="the highest number of hostile submissions for each lab (default: no "
-        "limit)",
+        help="the maximum number of malicious submissions per lab (default: no limit)",
     )
 
     sub = add(
         "gradescope-run",
         gradescope_run,
         "grade one submission on Gradescope",
-        "The autograder calls this. It reads submission/ and submission_metadata.json "
-        "in FOLDER, and writes results/results.json there.",
+        "This command is run by the autograder. It reads submission/ and "
+        "submission_metadata.json from FOLDER and writes results/results.json there.",
     )
     sub.add_argument(
         "--folder",
@@ -285,52 +291,51 @@ def parser() -> argparse.ArgumentParser:
     sub = add(
         "package-gradescope",
         package_gradescope,
-        "make the zip of an autograder for Gradescope",
-        "Upload it under Configure Autograder. It contains the judges, and the "
-        "reference's files of earlier labs for students without their own. If it has "
-        "several labs, set the assignment's points to their sum.",
+        "package the autograder for Gradescope as a zip file",
+        "Upload the file under Configure Autograder. It contains the judges, and "
+        "reference versions of files from earlier labs for students who lack their "
+        "own. If you package several labs, set the assignment's points to their sum.",
     )
-    sub.add_argument("--to", metavar="ZIP", help="the file to write")
+    sub.add_argument("--to", metavar="ZIP", help="the output file")
     stored_syllabus.add_arguments(sub, stored=False)
     declare(sub.add_argument, "seed")
 
     if INSTALLED:
-        sub = add("handout", handout, "make the packages for students")
+        sub = add("handout", handout, "build the student packages")
         sub.add_argument(
-            "--out", metavar="DIR", help="the folder to write (default: handout)"
+            "--out", metavar="DIR", help="the output folder (default: handout)"
         )
         stored_syllabus.add_arguments(sub, stored=False)
         # Registered only for the help text. main() passes the arguments to cluster.py,
         # which has its own parser.
-        commands.add_parser("cluster", help="start a store on this machine")
+        commands.add_parser("cluster", help="start a cluster on this machine")
     return top
 
 
-def _zero(sub: argparse.ArgumentParser) -> None:
+def _add_zero_refused(sub: argparse.ArgumentParser) -> None:
     sub.add_argument(
         "--zero-refused",
         action="store_true",
-        help="count refused submissions as 0 (default: they have no grade); look at "
-        "them first",
+        help="give refused submissions a score of 0 (default: no grade); review them "
+        "before you use this option",
     )
 
 
-def _jobs(sub: argparse.ArgumentParser) -> None:
+def _add_jobs(sub: argparse.ArgumentParser) -> None:
     sub.add_argument(
         "--jobs",
         type=int,
         default=scheduler.default_jobs(),
         metavar="N",
-        help="grade this many submissions at the same time (default: one for each "
-        "core)",
+        help="the number of submissions to grade in parallel (default: one per core)",
     )
 
 
-def _no_report(sub: argparse.ArgumentParser) -> None:
+def _add_no_report(sub: argparse.ArgumentParser) -> None:
     sub.add_argument(
         "--no-report",
         action="store_true",
-        help="do not write the gradebook and the pages",
+        help="do not write the gradebook or the HTML reports",
     )
 
 
@@ -339,17 +344,17 @@ def _interrupt(*_: object) -> None:
 
 
 def main(arguments: Sequence[str] | None = None, backend: Backend = Backend()) -> int:
-    given = list(sys.argv[1:] if arguments is None else arguments)
-    if INSTALLED and given[:1] == ["cluster"]:
-        return installed.cluster(given[1:])
-    for_pytest: list[str] = []
-    if "--" in given:
-        at = given.index("--")
-        given, for_pytest = given[:at], given[at + 1 :]
-    options = parser().parse_args(given)
-    if for_pytest and options.command != "grade":
-        parser().error("only the command grade takes arguments after --")
-    options.pytest_args, options.backend = for_pytest, backend
+    argv = list(sys.argv[1:] if arguments is None else arguments)
+    if INSTALLED and argv[:1] == ["cluster"]:
+        return installed.cluster(argv[1:])
+    pytest_args: list[str] = []
+    if "--" in argv:
+        index = argv.index("--")
+        argv, pytest_args = argv[:index], argv[index + 1 :]
+    options = parser().parse_args(argv)
+    if pytest_args and options.command != "grade":
+        parser().error("only the grade command accepts arguments after --")
+    options.pytest_args, options.backend = pytest_args, backend
     if arguments is None:
         # Collect less often, because a large class creates many long-lived objects and
         # little garbage.
@@ -363,15 +368,13 @@ def main(arguments: Sequence[str] | None = None, backend: Backend = Backend()) -
         return int(options.function(options))
     except GraderError as error:
         print(f"grader: {error}", file=sys.stderr)
-        return WRONG
+        return EXIT_ERROR
     except KeyboardInterrupt:
-        print(
-            "\ngrader: stopped; the same command goes on where it was", file=sys.stderr
-        )
-        return INTERRUPTED
+        print("\ngrader: interrupted; run the same command to resume", file=sys.stderr)
+        return EXIT_INTERRUPTED
     except BrokenPipeError:  # for example, when the output is piped to head
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         return FAILED
     except OSError as error:
         print(f"grader: {error}", file=sys.stderr)
-        return WRONG
+        return EXIT_ERROR

@@ -39,43 +39,41 @@ _FLAGS: dict[str, dict[str, Any]] = {
     "seed": {
         "metavar": "0xHEX",
         "help": "use this seed for the random inputs of all submissions (default: "
-        "a different seed for each submission, which depends on its files)",
+        "a separate seed for each submission, derived from its files)",
     },
     "again": {
         "action": "store_true",
-        "help": "grade submissions again that have a grade; the old grade stays until "
-        "the new one is complete",
+        "help": "regrade submissions that already have a grade; the old grade is kept "
+        "until the new one is complete",
     },
     "sandbox": {
         "choices": ("auto", "full", "reduced", "none"),
-        "help": "isolate student code at this level (default: auto, the best level "
-        "that works on this machine)",
+        "help": "isolate student code at this level (default: auto, the strongest "
+        "level that works on this machine)",
     },
     "total_s": {
         "type": int,
         "metavar": "S",
-        "help": "stop the tests of a submission after this time (default: total_s in "
-        "lab.toml)",
+        "help": "time limit in seconds for all tests of one submission (default: "
+        "total_s in lab.toml)",
     },
     "park_after": {
         "type": float,
         "metavar": "S",
-        "help": "grade a submission last if one of its tests takes longer (default: "
-        "from lab.toml)",
+        "help": "move a submission to the end of the queue if a test takes longer than "
+        "this many seconds (default: park_s in lab.toml)",
     },
     "with_reference": {
         "action": "append",
         "metavar": "FILE",
-        "help": "replace this file of an earlier lab, such as ring.c, with the "
-        "reference's, for all students; can be repeated",
+        "help": "use the reference version of this file from an earlier lab, such as "
+        "ring.c, for all students; can be repeated",
     },
-    "kit": _PATH | {"help": "the folder that 'make kit' built (default: build/kit)"},
-    "judges": _PATH
-    | {"help": "the folder that 'make judges' built (default: build/judge)"},
-    "confine": _PATH
-    | {"help": "the program that starts the sandbox (default: build/confine)"},
+    "kit": _PATH | {"help": "the output of 'make kit' (default: build/kit)"},
+    "judges": _PATH | {"help": "the output of 'make judges' (default: build/judge)"},
+    "confine": _PATH | {"help": "the sandbox launcher (default: build/confine)"},
     "reference": _PATH
-    | {"help": "the folder that 'make reference' built (default: build/reference)"},
+    | {"help": "the output of 'make reference' (default: build/reference)"},
 }
 
 
@@ -86,17 +84,17 @@ def declare(add: Callable[..., Any], *names: str) -> None:
         add(f"--{name.replace('_', '-')}", **_FLAGS[name])
 
 
-def chosen(given: Mapping[str, Any]) -> Options:
+def parse_options(arguments: Mapping[str, Any]) -> Options:
     """Builds Options from parsed arguments, using defaults for missing values."""
-    known = {
-        field.name: given[field.name]
+    values = {
+        field.name: arguments[field.name]
         for field in fields(Options)
-        if given.get(field.name) is not None
+        if arguments.get(field.name) is not None
     }
     for name in BUILT + ("confine",):
-        if name in known:
-            known[name] = known[name].resolve()
-    for name, value in known.items():
+        if name in values:
+            values[name] = values[name].resolve()
+    for name, value in values.items():
         if isinstance(value, list):
-            known[name] = tuple(value)
-    return Options(**known)
+            values[name] = tuple(value)
+    return Options(**values)

@@ -46,14 +46,14 @@ class Source:
 
 
 # Matches the hash suffix of a sanitized name, and names reserved for the grader.
-_TAKEN = re.compile(r"-[0-9a-f]{12}$|\.next$|^canvas-")
+_RESERVED = re.compile(r"-[0-9a-f]{12}$|\.next$|^canvas-")
 
 
 def safe_name(name: str) -> str:
     """Returns a file name that is unique to a student's name. If the name has to be
     sanitized or looks like a reserved name, a hash of the original is appended."""
     safe = re.sub(r"[^A-Za-z0-9@._-]", "_", name).lstrip(".-")[:60]
-    if safe and safe == name and not _TAKEN.search(name):
+    if safe and safe == name and not _RESERVED.search(name):
         return safe
     return f"{safe or 'student'}-{hashlib.sha256(os.fsencode(name)).hexdigest()[:12]}"
 
@@ -65,10 +65,10 @@ def composed(name: str) -> str:
 
 # Invisible characters that can make two different names look identical. Zero-width
 # joiners are allowed because some scripts need them.
-_UNSEEN = re.compile("[\xad\u200b\u2060\ufeff]")
+_INVISIBLE = re.compile("[\xad\u200b\u2060\ufeff]")
 
 
-def person(name: str, **more: str) -> Student:
-    shown_name = os.fsencode(name).decode("utf-8", "backslashreplace")
-    shown_name = _UNSEEN.sub(lambda match: f"\\u{ord(match[0]):04x}", shown_name)
-    return Student(shown_name, safe_name(name), **more)
+def person(name: str, **fields: str) -> Student:
+    display_name = os.fsencode(name).decode("utf-8", "backslashreplace")
+    display_name = _INVISIBLE.sub(lambda match: f"\\u{ord(match[0]):04x}", display_name)
+    return Student(display_name, safe_name(name), **fields)

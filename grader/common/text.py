@@ -21,14 +21,14 @@ _ANSI = re.compile(
 # Matches control characters, bidirectional overrides, and invisible characters that
 # could be used to spoof a name. Zero-width joiners match only after Latin text, because
 # they have a visible effect in other scripts.
-_ODD = re.compile(
+_UNSAFE = re.compile(
     "(?<=[\x20-\u024f])[\u200c\u200d]|[\xad\u034f\u115f\u1160\u17b4\u17b5\u180e\u200b"
     "\u2060-\u2064\u3164\uffa0\x00-\x08\x0b-\x1f\x7f-\x9f\u061c\u200e\u200f"
     "\u2028-\u202e\u2066-\u2069\ufeff\ufffe\uffff\ud800-\udfff]"
 )
 
 
-def _shown(match: re.Match[str]) -> str:
+def _escape(match: re.Match[str]) -> str:
     code = ord(match.group())
     return f"\\x{code:02x}" if code < 0x100 else f"\\u{code:04x}"
 
@@ -38,7 +38,7 @@ def visible(text: str) -> str:
     if text.isascii() and text.replace("\n", "").isprintable():
         return text  # fast path for the common case
     text = _ANSI.sub("", text.replace("\r\n", "\n"))
-    return _ODD.sub(_shown, text)
+    return _UNSAFE.sub(_escape, text)
 
 
 def one_line(text: str, limit: int = 200) -> str:
@@ -51,10 +51,10 @@ def cut(text: str, limit: int = OUTPUT_MAX) -> str:
     """Truncates text to at most `limit` characters by removing the middle."""
     if len(text) <= limit:
         return text
-    note = f"\n[... {len(text) - limit} characters and more left out ...]\n"
-    room = max(0, limit - len(note))
-    head = room * 2 // 3
-    tail = room - head
+    note = f"\n[... at least {len(text) - limit} characters omitted ...]\n"
+    available = max(0, limit - len(note))
+    head = available * 2 // 3
+    tail = available - head
     return (text[:head] + note + (text[-tail:] if tail else ""))[:limit]
 
 

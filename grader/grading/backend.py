@@ -34,8 +34,8 @@ class Backend:
     ) -> Built:
         return build(slot, kit, lab, names, files, out)
 
-    def machine_trouble(self, slot: Slot, kit: Path, heap_mb: int) -> str | None:
-        return machine_faults.trouble(slot, kit, heap_mb)
+    def diagnose_machine(self, slot: Slot, kit: Path, heap_mb: int) -> str | None:
+        return machine_faults.diagnose(slot, kit, heap_mb)
 
     def is_busy(self) -> bool:
         return machine_faults.is_busy()

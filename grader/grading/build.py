@@ -25,11 +25,11 @@ from grader.sandbox.slot import Slot
 from grader.sandbox.staging import version_of
 
 LOG_MAX = 64 * 1024
-BUILT, REFUSED_BY_COMPILER, REFUSED_BY_KIT = 0, 1, 2
-ROOM_NEEDED = 128 * MB
+EXIT_OK, EXIT_COMPILE_ERROR, EXIT_RULE_VIOLATION = 0, 1, 2
+MIN_FREE_BYTES = 128 * MB
 REBUILT = (
-    "the kit was built anew while this submission was compiled; run the same command "
-    "again, and leave the kit alone while it grades"
+    "the kit was rebuilt while this submission was being compiled; run the same "
+    "command again, and do not modify the kit during grading"
 )
 # If a killed compiler used less memory than this, the code was not the cause. Ordinary
 # files of the maximum allowed size need about a tenth of this amount.
@@ -45,7 +45,7 @@ class Cause(StringEnum):
     MEMORY = "memory"
     SIZE = "size"
     CRASH = "crash"  # a tool crashed
-    MISTAKE = "mistake"  # the compiler or linker rejected the code
+    CODE_ERROR = "mistake"  # the compiler or linker rejected the code
     RULE = "rule"  # the code breaks a rule of the kit
     EXTERNAL = "external"  # a tool was killed or could not run
 
@@ -53,7 +53,7 @@ class Cause(StringEnum):
 _LIMITS = (Cause.TIME, Cause.WALL, Cause.MEMORY, Cause.SIZE)
 
 # The messages that gcc, as and ld print for each cause of abnormal termination.
-_SIGNS = (
+_SIGNATURES = (
     (Cause.TIME, rb"CPU time limit exceeded"),
     (Cause.SIZE, rb"File size limit exceeded|File too large"),
     (
@@ -63,19 +63,19 @@ _SIGNS = (
     (Cause.MEMORY, rb"out of memory|[Mm]emory exhausted"),
     (Cause.CRASH, rb"internal compiler error|terminated program|Segmentation fault"),
 )
-_BY_A_TOOL = re.compile(
+_TOOL_MESSAGE = re.compile(
     rb"(?m)^(?:(?:[\w/.-]*/)?(?:gcc|cc1|as|ld|collect2|objcopy|nm)\b|virtual memory|"
     rb"\{standard input\}|/\S+\.s:|[\w.-]+: (?:out of memory|internal)"
     rb"|\S+: internal compiler error)[^\n]*"
 )
 # Matches a compiler or linker diagnostic about an error in the code.
-_MISTAKE = re.compile(
+_CODE_ERROR = re.compile(
     rb"(?m)^[^\s:][^\n:]*:(?:\d+:)+ (?:fatal )?[Ee]rror: "
     rb"|: (?:undefined reference to|multiple definition of|relocation truncated) "
 )
 # Matches errors from the shell that runs build-host.sh, such as a failed fork or a
 # missing tool.
-_BY_THE_SHELL = re.compile(
+_SHELL_ERROR = re.compile(
     rb"(?m)^(?:\S*build-host\.sh: (?:line )?\d+: |Killed$|Terminated$|bwrap: )"
 )
 
@@ -86,14 +86,14 @@ class Built:
     # sanitized for display; starts with an explanation unless the status is OK
     log: str
     # True if the failure may be transient, so that the build is worth retrying.
-    unsure: bool = field(default=False, compare=False)
+    retryable: bool = field(default=False, compare=False)
     fault: Fault | None = None  # set only for an infrastructure error
 
     @classmethod
     def infra_error(
-        cls, log: str, fault: Fault = Fault.KIT, unsure: bool = False
+        cls, log: str, fault: Fault = Fault.KIT, retryable: bool = False
     ) -> Built:
-        return cls(BuildStatus.INFRA_ERROR, log, unsure, fault)
+        return cls(BuildStatus.INFRA_ERROR, log, retryable, fault)
 
 
 def build(
@@ -113,92 +113,96 @@ def build(
     if not (kit / "build-host.sh").is_file():
         return Built.infra_error(f"the kit {kit} is missing; run make kit")
 
-    def once() -> Built:
+    def build_once() -> Built:
         before = version_of(kit)
-        done = slot.run_build(
+        completed = slot.run_build(
             ["/bin/sh", "@kit/build-host.sh", "@kit", "@out", lab, *names],
             kit=kit,
             files=files,
             out=out,
             limits=limits,
         )
-        built = _judged(slot, done, out, limits)
+        built = _classify(slot, completed, out, limits)
         if built.status != BuildStatus.OK and version_of(kit) != before:
-            return Built.infra_error(f"{REBUILT}\n{built.log}", unsure=True)
+            return Built.infra_error(f"{REBUILT}\n{built.log}", retryable=True)
         return built
 
     try:
-        built = once()
-        if built.unsure:
-            with machine_faults.alone():
-                built = once()
+        built = build_once()
+        if built.retryable:
+            with machine_faults.retry_lock():
+                built = build_once()
         return built
     except (GraderError, OSError) as error:
         return Built.infra_error(str(error))
 
 
-def _judged(slot: Slot, done: Completed, out: Path, limits: Limits) -> Built:
-    log = _log(done.output)
-    if done.returncode == BUILT:
+def _classify(slot: Slot, completed: Completed, out: Path, limits: Limits) -> Built:
+    log = _log(completed.output)
+    if completed.returncode == EXIT_OK:
         if slot.host_file(out).is_file():
             return Built(BuildStatus.OK, log)
-        return Built.infra_error(f"the build left no host\n{log}")
-    if not _has_room(slot.folder):
-        return Built.infra_error(f"the disk of {slot.folder} is full")
-    cause = _cause(done)
-    if cause == Cause.MISTAKE:
+        return Built.infra_error(f"the build did not produce a host program\n{log}")
+    if not _has_free_space(slot.folder):
+        return Built.infra_error(f"the disk that contains {slot.folder} is full")
+    cause = _cause(completed)
+    if cause == Cause.CODE_ERROR:
         return Built(BuildStatus.COMPILE_ERROR, log)
     if cause == Cause.RULE:
         return Built(BuildStatus.REFUSED, log)
     if cause == Cause.EXTERNAL:
-        what = slot.check() or _ending(done)
+        detail = slot.check() or _describe_exit(completed)
         return Built.infra_error(
-            f"{machine_faults.BUILD}: {what}\n{log}".strip(),
+            f"{machine_faults.BUILD}: {detail}\n{log}".strip(),
             Fault.EXTERNAL,
-            unsure=True,
+            retryable=True,
         )
-    sentence = _sentence(cause, done, limits)
-    unsure = cause in (Cause.WALL, Cause.CRASH, Cause.MEMORY)
-    return Built(BuildStatus.COMPILE_ERROR, f"{sentence}\n{log}".strip(), unsure)
+    explanation = _explain(cause, completed, limits)
+    retryable = cause in (Cause.WALL, Cause.CRASH, Cause.MEMORY)
+    return Built(BuildStatus.COMPILE_ERROR, f"{explanation}\n{log}".strip(), retryable)
 
 
-def _cause(done: Completed) -> Cause:
-    if done.reason in _LIMITS:
-        return Cause(done.reason)
-    sign = _sign(done.output)
+def _cause(completed: Completed) -> Cause:
+    if completed.reason in _LIMITS:
+        return Cause(completed.reason)
+    signature = _match_signature(completed.output)
     # Only the peak memory use shows whether the student's code caused the kill.
-    if sign in (Cause.MEMORY, Cause.EXTERNAL) or done.reason is not None:
-        return Cause.MEMORY if done.peak_mb >= LARGE_MB else Cause.EXTERNAL
-    if sign is not None:
-        return sign
+    if signature in (Cause.MEMORY, Cause.EXTERNAL) or completed.reason is not None:
+        return Cause.MEMORY if completed.peak_mb >= LARGE_MB else Cause.EXTERNAL
+    if signature is not None:
+        return signature
     # A broken sandbox or tool must not be reported as the student's mistake.
-    if _BY_THE_SHELL.search(done.output):
+    if _SHELL_ERROR.search(completed.output):
         return Cause.EXTERNAL
-    missing = re.findall(rb"fatal error: (\S+): ", done.output)
+    missing = re.findall(rb"fatal error: (\S+): ", completed.output)
     if any(
         name.decode("utf-8", "replace") in machine_faults.HEADERS for name in missing
     ):
         return Cause.EXTERNAL
-    if done.returncode == REFUSED_BY_COMPILER and _MISTAKE.search(done.output):
-        return Cause.MISTAKE
-    if done.returncode == REFUSED_BY_KIT and RULE.search(_log(done.output)):
+    if completed.returncode == EXIT_COMPILE_ERROR and _CODE_ERROR.search(
+        completed.output
+    ):
+        return Cause.CODE_ERROR
+    if completed.returncode == EXIT_RULE_VIOLATION and RULE.search(
+        _log(completed.output)
+    ):
         return Cause.RULE
     return Cause.EXTERNAL
 
 
-def _ending(done: Completed) -> str:
-    if done.reason is not None and done.reason != "outside":
-        return done.reason
-    return f"it ended with {done.returncode}"
+def _describe_exit(completed: Completed) -> str:
+    if completed.reason is not None and completed.reason != "outside":
+        return completed.reason
+    return f"exit status {completed.returncode}"
 
 
-def _has_room(folder: Path) -> bool:
-    room = os.statvfs(folder)
-    if room.f_bavail * room.f_frsize < ROOM_NEEDED:
+def _has_free_space(folder: Path) -> bool:
+    stats = os.statvfs(folder)
+    if stats.f_bavail * stats.f_frsize < MIN_FREE_BYTES:
         return False
     try:  # A quota cannot be queried, so try to allocate the space.
         with tempfile.TemporaryFile(dir=folder) as file:
-            os.posix_fallocate(file.fileno(), 0, ROOM_NEEDED)
+            os.posix_fallocate(file.fileno(), 0, MIN_FREE_BYTES)
     except OSError:
         return False
     return True
@@ -208,26 +212,26 @@ def _log(output: bytes) -> str:
     return cut(visible(output.decode("utf-8", "replace")).strip("\n"), LOG_MAX)
 
 
-def _sign(output: bytes) -> Cause | None:
+def _match_signature(output: bytes) -> Cause | None:
     # Consider only the tools' own messages. Text from the student's code appears only
     # after a file name and line number, or after the bar in a source excerpt.
-    own = b"\n".join(_BY_A_TOOL.findall(output))
-    for cause, words in _SIGNS:
-        if re.search(words, own):
+    tool_messages = b"\n".join(_TOOL_MESSAGE.findall(output))
+    for cause, pattern in _SIGNATURES:
+        if re.search(pattern, tool_messages):
             return cause
     return None
 
 
-def _sentence(cause: Cause, done: Completed, limits: Limits) -> str:
-    advice = "the code is too large or too deeply nested to be compiled"
+def _explain(cause: Cause, completed: Completed, limits: Limits) -> str:
+    advice = "the code is too large or too deeply nested to compile"
     if cause == Cause.CRASH:
         return f"the compiler crashed: {advice}"
     why = {
         Cause.TIME: f"after {limits.cpu_s} s of CPU time",
         Cause.WALL: f"after {limits.wall_s:g} s",
         Cause.MEMORY: f"at {limits.memory_mb} MB of memory"
-        if done.reason == Cause.MEMORY
-        else f"when it held {done.peak_mb} MB of memory",
+        if completed.reason == Cause.MEMORY
+        else f"while using {completed.peak_mb} MB of memory",
         Cause.SIZE: f"at {limits.file_mb} MB of output",
     }[cause]
     return f"the compiler was stopped {why}: {advice}"

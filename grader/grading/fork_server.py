@@ -39,7 +39,7 @@ from labs.course.lab import ROOT
 
 PYTHON = "/usr/bin/python3"  # the interpreter that can import Debian's packages
 PR_SET_PDEATHSIG = 1
-WAITED_FOR = {signal.SIGTERM, signal.SIGCHLD}
+AWAITED_SIGNALS = {signal.SIGTERM, signal.SIGCHLD}
 
 
 # ---- Client ----
@@ -66,7 +66,7 @@ class ForkServer:
             with self.lock:
                 if self.stopping:
                     return JobExit(-signal.SIGTERM)
-                self.process = self.process or _started(file.fileno())
+                self.process = self.process or _start_server(file.fileno())
         process = self.process
         assert process.stdin is not None and process.stdout is not None
         timer = threading.Timer(limit, _kill, (process,))
@@ -101,7 +101,7 @@ class ForkServer:
             process.communicate()
 
 
-def _started(log: int) -> subprocess.Popen[bytes]:
+def _start_server(log: int) -> subprocess.Popen[bytes]:
     environment = {
         **os.environ,
         "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1",
@@ -149,7 +149,7 @@ def serve(parent: int) -> JobProcess:
     """Forks once per job and returns only in the child, whose output goes to the job's
     log. The server forwards SIGTERM to the child and reports its exit status."""
     _die_with(parent)
-    before = signal.pthread_sigmask(signal.SIG_BLOCK, WAITED_FOR)
+    old_mask = signal.pthread_sigmask(signal.SIG_BLOCK, AWAITED_SIGNALS)
     # Without this, garbage collection in each job would trigger copy-on-write for the
     # pages of all imported modules.
     gc.freeze()
@@ -158,15 +158,15 @@ def serve(parent: int) -> JobProcess:
             log, job = pickle.load(sys.stdin.buffer)
         except EOFError:
             os._exit(0)
-        this = os.getpid()
+        server_pid = os.getpid()
         child = os.fork()
         if not child:
-            signal.pthread_sigmask(signal.SIG_SETMASK, before)
-            _die_with(this)
+            signal.pthread_sigmask(signal.SIG_SETMASK, old_mask)
+            _die_with(server_pid)
             reply_fd = os.dup(1)  # close-on-exec, so no judge or host inherits it
-            _write_to(log)
+            _redirect_output(log)
             return JobProcess(job, reply_fd)
-        while signal.sigwait(WAITED_FOR) == signal.SIGTERM:
+        while signal.sigwait(AWAITED_SIGNALS) == signal.SIGTERM:
             os.kill(child, signal.SIGTERM)
         _, status = os.waitpid(child, 0)
         _reply(1, status=os.waitstatus_to_exitcode(status))
@@ -183,11 +183,11 @@ def _die_with(parent: int) -> None:
         os._exit(1)
 
 
-def _write_to(log: str) -> None:
+def _redirect_output(log: str) -> None:
     """Redirects stdout and stderr to the log, and stdin to /dev/null."""
     file = os.open(log, os.O_WRONLY | os.O_APPEND)
-    nothing = os.open(os.devnull, os.O_RDONLY)
-    for old, new in ((nothing, 0), (file, 1), (file, 2)):
+    null = os.open(os.devnull, os.O_RDONLY)
+    for old, new in ((null, 0), (file, 1), (file, 2)):
         os.dup2(old, new)
     os.close(file)
-    os.close(nothing)
+    os.close(null)

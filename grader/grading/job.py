@@ -26,14 +26,16 @@ class Job:
     slots: int = 1  # the number of slots in use at the same time
     result: Path | None = None  # the file in which verdicts are stored as they arrive
     # Park the submission if a test takes longer than this. None disables parking.
-    patience: float | None = None
+    park_after_s: float | None = None
     pytest_args: tuple[str, ...] = ()
     backend: Backend = Backend()
 
-    def of_worker(self, number: int) -> "Job":
+    def for_worker(self, number: int) -> "Job":
         """Returns a copy of the job for an xdist worker, with a separate slot."""
         slot = self.shelter.slot + self.slots * (1 + number)
-        return replace(self, shelter=replace(self.shelter, slot=slot), patience=None)
+        return replace(
+            self, shelter=replace(self.shelter, slot=slot), park_after_s=None
+        )
 
     def packed(self) -> bytes:
         return pickle.dumps(self)

@@ -9,10 +9,10 @@ from grader.common.paths import judge_path
 from labs.course.lab import SUITES, Lab
 
 
-def listed(judge: Path, prefix: Sequence[str] = ()) -> list[str]:
+def list_tests(judge: Path, prefix: Sequence[str] = ()) -> list[str]:
     """Returns the names of a judge's tests, in the order of --gtest_list_tests."""
     try:
-        done = subprocess.run(
+        process = subprocess.run(
             [*prefix, str(judge), "--gtest_list_tests"],
             text=True,
             capture_output=True,
@@ -21,14 +21,15 @@ def listed(judge: Path, prefix: Sequence[str] = ()) -> list[str]:
         )
     except (OSError, subprocess.TimeoutExpired) as error:
         raise GraderError(
-            f"the judge {judge} does not run ({error}); " "make it with 'make judges'"
+            f"cannot run the judge {judge} ({error}); build it with 'make judges'"
         ) from None
-    if done.returncode != 0:
+    if process.returncode != 0:
         raise GraderError(
-            f"the judge {judge} cannot list its tests: " f"{done.stderr.strip()[-200:]}"
+            f"the judge {judge} failed to list its tests: "
+            f"{process.stderr.strip()[-200:]}"
         )
     names, group = [], ""
-    for line in done.stdout.splitlines():
+    for line in process.stdout.splitlines():
         word = line.split("#")[0].strip()
         if line.startswith(" ") and word:
             names.append(group + word)
@@ -39,30 +40,30 @@ def listed(judge: Path, prefix: Sequence[str] = ()) -> list[str]:
 
 def check_judges(lab: Lab, judges: Path) -> list[str]:
     """Returns one message for each mismatch between lab.toml and the judges."""
-    wrong: list[str] = []
+    problems: list[str] = []
     for suite in SUITES:
-        want = [test.name for test in lab.of(suite)]
-        if not want:
+        expected = [test.name for test in lab.of(suite)]
+        if not expected:
             continue
-        have = listed(judge_path(judges, lab, suite))
-        wrong += [
-            f"{name} is in the {suite} judge twice"
-            for name in sorted({n for n in have if have.count(n) > 1})
+        actual = list_tests(judge_path(judges, lab, suite))
+        problems += [
+            f"{name} appears twice in the {suite} judge"
+            for name in sorted({n for n in actual if actual.count(n) > 1})
         ]
-        wrong += [
-            f"{name} is in lab.toml as {suite}, but its judge lacks it"
-            for name in want
-            if name not in have
+        problems += [
+            f"{name} is listed as {suite} in lab.toml, but is missing from that judge"
+            for name in expected
+            if name not in actual
         ]
-        for name in have:
-            if name not in want:
+        for name in actual:
+            if name not in expected:
                 other = lab.by_name.get(name)
-                wrong.append(
+                problems.append(
                     f"{name} is in the {suite} judge, but lab.toml "
                     + (
                         f"lists it as {other.suite}"
                         if other
-                        else "does not list it, so it counts for nothing"
+                        else "does not list it, so it is worth no points"
                     )
                 )
-    return wrong
+    return problems

@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Any, Sequence
 
 from grader.grading import machine_faults
-from grader.grading.time_budget import processor_s
+from grader.grading.time_budget import cpu_time_s
 from grader.results.result import Measure
 from grader.results.statuses import Fault, Kind, Verdict
 from grader.sandbox.process import NO_ENVIRONMENT
@@ -26,7 +26,7 @@ from labs.course.lab import Limits
 
 _POLL_S = 0.004
 # Signals that indicate that the judge was killed externally.
-_SENT = (signal.SIGKILL, signal.SIGTERM, signal.SIGINT, signal.SIGHUP)
+_EXTERNAL_SIGNALS = (signal.SIGKILL, signal.SIGTERM, signal.SIGINT, signal.SIGHUP)
 _ENVIRONMENT = {"PATH": "/usr/bin:/bin", "LANG": "C.UTF-8", "LC_ALL": "C.UTF-8"}
 
 
@@ -79,7 +79,7 @@ class JudgeDied(Exception):
         self.fault = fault
 
 
-class Slow(Exception):
+class JudgeTimeout(Exception):
     """Raised when the awaited test does not finish in time."""
 
 
@@ -111,10 +111,10 @@ class Judge:
         self.log = work / f"{name}.log"
         self.file.unlink(missing_ok=True)
         self.position = 0
-        self.broken = ""
+        self.protocol_error = ""
         self.last_line = time.monotonic()
         self.report = work / f"{name}.end"
-        self.end: dict[str, str] = {}  # the supervisor's report, read by stop()
+        self.exit_report: dict[str, str] = {}  # the supervisor's report, read by stop()
         self.temporary = tempfile.mkdtemp(prefix=f"{name}.tmp.", dir=work)
         environment = {**_ENVIRONMENT, "TMPDIR": self.temporary}
         with open(self.log, "wb") as log, open(self.report, "wb") as report:
@@ -140,28 +140,28 @@ class Judge:
             )
 
     def wait(
-        self, test: str, until: float | None, patience: float | None
+        self, test: str, until: float | None, stall_s: float | None
     ) -> TestOutcome:
         """Waits for a test and returns its outcome.
 
-        Raises TestTimeout at the monotonic time `until`, or if no test has finished for
-        `stall_s` seconds. Raises JudgeDied if the judge exits without a verdict.
+        Raises JudgeTimeout at the monotonic time `until`, or if no test has finished
+        for `stall_s` seconds. Raises JudgeDied if the judge exits without a verdict.
         """
         while True:
             # Poll before reading, so that a verdict written just before exit is not
             # lost.
-            ended = self.process.poll() is not None
+            exited = self.process.poll() is not None
             self._read()
             if test in self.outcomes:
                 return self.outcomes[test]
-            if ended or self.broken:
+            if exited or self.protocol_error:
                 self.stop()
                 raise self._death()
             now = time.monotonic()
             if until is not None and now >= until:
-                raise Slow
-            if patience is not None and now >= self.last_line + patience:
-                raise Slow
+                raise JudgeTimeout
+            if stall_s is not None and now >= self.last_line + stall_s:
+                raise JudgeTimeout
             time.sleep(_POLL_S)
 
     def stop(self) -> None:
@@ -169,17 +169,17 @@ class Judge:
         self.process.terminate()
         self.process.wait()
         shutil.rmtree(self.temporary, ignore_errors=True)
-        if not self.end:
+        if not self.exit_report:
             words = self.report.read_text("ascii").split()
-            self.end = dict(word.split("=", 1) for word in words)
+            self.exit_report = dict(word.split("=", 1) for word in words)
 
     def used_s(self) -> float:
         """Returns the CPU time of the judge and its descendants, plus the wall time of
         any tests that hung."""
         hung_s = sum(v.ms for v in self.outcomes.values() if v.kind == Kind.HANG) / 1000
         if self.process.returncode is None:
-            return hung_s + processor_s(self.process.pid)
-        return hung_s + int(self.end.get("cpu_ms", 0)) / 1000
+            return hung_s + cpu_time_s(self.process.pid)
+        return hung_s + int(self.exit_report.get("cpu_ms", 0)) / 1000
 
     def _read(self) -> None:
         try:
@@ -188,36 +188,40 @@ class Judge:
                 data = file.read()
         except FileNotFoundError:
             return
-        whole = data[: data.rfind(b"\n") + 1]
-        self.position += len(whole)
-        for line in whole.splitlines():
-            self._take(line)
+        complete_lines = data[: data.rfind(b"\n") + 1]
+        self.position += len(complete_lines)
+        for line in complete_lines.splitlines():
+            self._parse_line(line)
             self.last_line = time.monotonic()
 
-    def _take(self, line: bytes) -> None:
+    def _parse_line(self, line: bytes) -> None:
         try:
             table = json.loads(line)
             if table["test"] not in self.tests:
                 raise ValueError("this test was not requested")
             self.outcomes[table["test"]] = _parse_outcome(table)
         except (ValueError, KeyError, TypeError, AttributeError, RecursionError) as why:
-            self.broken = f"it wrote a line that is no verdict ({why})"
+            self.protocol_error = f"it wrote a line that is not a valid verdict ({why})"
 
     def _death(self) -> JudgeDied:
         code = self.process.returncode
         # The supervisor reports why it stopped the judge. If there is no report, the
         # supervisor was killed too.
-        if not self.broken and self.end.get("stopped") == "memory":
+        if not self.protocol_error and self.exit_report.get("stopped") == "memory":
             return JudgeDied(
-                f"{machine_faults.JUDGE}: it and all nodes of a test together held "
-                "more than this lab may",
+                f"{machine_faults.JUDGE}: the judge and the nodes of a test together "
+                "exceeded the lab's memory limit",
                 Fault.EXTERNAL,
             )
-        if not self.broken and (not self.end or -code in _SENT):
+        if not self.protocol_error and (
+            not self.exit_report or -code in _EXTERNAL_SIGNALS
+        ):
             return JudgeDied(f"{machine_faults.JUDGE}: signal {-code}", Fault.EXTERNAL)
-        how = self.broken or (
-            f"it was ended by signal {-code}" if code < 0 else f"it exited with {code}"
+        how = self.protocol_error or (
+            f"it was killed by signal {-code}"
+            if code < 0
+            else f"it exited with status {code}"
         )
         tail = self.log.read_bytes()[-2_000:].decode("utf-8", "replace").strip()
-        message = f"the judge broke: {how}" + (f"\n{tail}" if tail else "")
+        message = f"the judge failed: {how}" + (f"\n{tail}" if tail else "")
         return JudgeDied(message, Fault.KIT)

@@ -28,14 +28,14 @@ from grader.sandbox.slot import Slot
 from grader.sandbox.users import LOCK_FOLDER
 
 # Message prefixes for the external faults that the grader detects.
-BUILD = "the build was ended from outside"
-JUDGE = "the judge was ended from outside"
+BUILD = "the build was terminated externally"
+JUDGE = "the judge was terminated externally"
 BUSY = "This machine was busy with other programs"
 
-OWN = (
-    "This happened each time, even when your code ran alone. A test program that used "
-    "as much memory as your code may use succeeded. So your code is the cause: look "
-    "for a loop that allocates more and more memory"
+STUDENT_AT_FAULT = (
+    "This happened on every attempt, even when your code ran alone, but a test "
+    "program that used the same memory allowance succeeded. The cause is therefore "
+    "in your code; look for a loop that keeps allocating memory"
 )
 
 SOURCE = """\
@@ -50,7 +50,7 @@ SOURCE = """\
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-/* As the host's (labs/host/main.c): to look for leaks takes a thread. */
+/* Leak detection needs a thread, so disable it, as labs/host/main.c does. */
 const char *__asan_default_options(void);
 const char *__asan_default_options(void) { return "detect_leaks=0"; }
 int main(void)
@@ -83,36 +83,36 @@ def is_busy() -> bool:
     return os.getloadavg()[0] > 2 * len(os.sched_getaffinity(0))
 
 
-def trouble(slot: Slot, kit: Path, heap_mb: int) -> str | None:
+def diagnose(slot: Slot, kit: Path, heap_mb: int) -> str | None:
     """Builds and runs a test program to check the machine. Returns a description of the
     problem, or None on success. The slot must be idle."""
     out = Path("trial")
-    done = slot.run_build(
+    completed = slot.run_build(
         ["/bin/sh", "-c", SCRIPT, "@out", str(heap_mb)],
         kit=kit,
         files={"trial.c": SOURCE.encode()},
         out=out,
     )
-    if done.returncode == 0:
-        done = slot.run_host(out, host_limits(heap_mb))
-        if done.returncode == 0:
+    if completed.returncode == 0:
+        completed = slot.run_host(out, host_limits(heap_mb))
+        if completed.returncode == 0:
             return None
-        what = f"run with {heap_mb} MB of memory"
+        action = f"run with {heap_mb} MB of memory"
     else:
-        what = "be built"
-    said = done.output.decode("utf-8", "replace").strip()[-500:]
-    why = done.reason or f"exit status {done.returncode}"
+        action = "be built"
+    output = completed.output.decode("utf-8", "replace").strip()[-500:]
+    why = completed.reason or f"exit status {completed.returncode}"
     return (
-        f"This machine is at fault: a test program of the grader cannot {what} "
-        f"({why})\n{said}"
+        f"This machine is at fault: the grader's test program cannot {action} "
+        f"({why})\n{output}"
     )
 
 
 @contextmanager
-def alone() -> Iterator[None]:
+def retry_lock() -> Iterator[None]:
     """Serializes build retries across all grader processes of the current user."""
-    there = os.access(LOCK_FOLDER, os.W_OK)
-    folder = LOCK_FOLDER if there else Path(tempfile.gettempdir())
+    writable = os.access(LOCK_FOLDER, os.W_OK)
+    folder = LOCK_FOLDER if writable else Path(tempfile.gettempdir())
     path = Path(folder, f"dynamo-grader-again-{os.geteuid()}.lock")
     flags = os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW | os.O_CLOEXEC
     try:

@@ -30,7 +30,7 @@ class Tally:
         return [r for r in self.results.values() if not r.complete]
 
 
-def verdict_of(outcome: Result) -> str:
+def format_score(outcome: Result) -> str:
     if outcome.counts:
         return f"{number(outcome.score)}/{number(outcome.max)}"
     return "no grade"
@@ -40,20 +40,22 @@ def remark(outcome: Result) -> str:
     if outcome.status == Status.REFUSED:
         return f"  refused: {one_line(outcome.note, 160)}"
     if outcome.status == Status.INFRA_ERROR:
-        return f"  the grader failed: {one_line(outcome.note, 120)}"
+        return f"  grader error: {one_line(outcome.note, 120)}"
     if outcome.status == Status.PENDING:
         return f"  {one_line(outcome.note, 120)}"
     if outcome.build is not None and outcome.build.status == BuildStatus.REFUSED:
-        return f"  breaks a rule: {one_line(outcome.build.rule, 140)}"
+        return f"  violates a rule: {one_line(outcome.build.rule, 140)}"
     if outcome.build is not None and outcome.build.status != BuildStatus.OK:
         return "  does not build"
     replaced = [need.file for need in outcome.needs if need.log]
-    said = [f"with the reference's {', '.join(replaced)}"] if replaced else []
+    notes = (
+        [f"using the reference version of {', '.join(replaced)}"] if replaced else []
+    )
     if outcome.untouched:
-        said += [*outcome.remarks[:-1], "the starter as handed out"]
+        notes += [*outcome.remarks[:-1], "unmodified starter"]
     else:
-        said += outcome.remarks
-    return "  " + one_line(" ".join(said), 160) if said else ""
+        notes += outcome.remarks
+    return "  " + one_line(" ".join(notes), 160) if notes else ""
 
 
 def summary(tally: Tally, zero_refused: bool = False) -> Iterator[str]:
@@ -61,33 +63,33 @@ def summary(tally: Tally, zero_refused: bool = False) -> Iterator[str]:
     refused, unfinished = tally.refused, tally.ungraded
     waiting = len(unfinished) + (0 if zero_refused else len(refused))
     absent = len(tally.absent)
-    holds = "holds" if absent == 1 else "hold"
+    verb = "contains" if absent == 1 else "contain"
     yield (
-        f"{len(tally.results)} handed in, {len(graded)} graded"
-        + (f" ({tally.skipped} of them before)" if tally.skipped else "")
-        + (f", {waiting} need{'s' * (waiting == 1)} you" if waiting else "")
+        f"{len(tally.results)} submitted, {len(graded)} graded"
+        + (f" ({tally.skipped} previously)" if tally.skipped else "")
+        + (f", {waiting} need{'s' * (waiting == 1)} attention" if waiting else "")
         + "."
-        + (f" {absent} {holds} nothing of this lab." if absent else "")
+        + (f" {absent} {verb} no files for this lab." if absent else "")
     )
     if refused:
         yield f"Refused: {_names(refused)}. " + (
             "Each counts as 0, unless there is an earlier grade."
             if zero_refused
-            else "There is no new grade, and earlier ones stay. The overview has the "
-            "reason and the fix of each. Have you looked at them? --zero-refused "
-            "(make: ZERO_REFUSED=1) counts them as 0."
+            else "No new grade was recorded, and earlier grades are kept. The "
+            "overview explains each refusal and how to fix it. After reviewing "
+            "them, use --zero-refused (make: ZERO_REFUSED=1) to score them as 0."
         )
     if unfinished:
-        yield f"Not finished: {_names(unfinished)}. The same command tries them again."
+        yield f"Not finished: {_names(unfinished)}. Run the same command to retry."
     if graded:
         mean = sum(r.score for r in graded) / len(graded)
         yield f"Mean score {mean:.1f} of {number(graded[0].max)}."
     if tally.seconds:
-        yield f"Median time {median(tally.seconds):.1f} s a submission, with waiting."
+        yield f"Median time {median(tally.seconds):.1f} s per submission (wall clock)."
 
 
-def _names(several: list[Result]) -> str:
-    names = [one_line(result.student.name, 40) for result in several]
+def _names(results: list[Result]) -> str:
+    names = [one_line(result.student.name, 40) for result in results]
     more = len(names) - NAMES_SHOWN
     shown = ", ".join(names[:NAMES_SHOWN]) + (f" and {more} more" if more > 0 else "")
     return f"{len(names)} ({shown})"

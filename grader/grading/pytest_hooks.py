@@ -43,20 +43,37 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         metavar="PATH",
         help="the submission to grade: a folder, .zip or .tar.gz",
     )
-    add("--student", metavar="NAME", help="whose it is (default: the name of PATH)")
+    add(
+        "--student",
+        metavar="NAME",
+        help="the student's name (default: taken from PATH)",
+    )
     add(
         "--result",
         type=Path,
         metavar="FILE",
-        help="store the canonical result here, and go on with what is stored there "
-        "(default: nothing is stored)",
+        help="store the result in this file, and resume from it if it exists "
+        "(default: do not store the result)",
     )
     options.declare(add)
-    add("--sandbox-reason", metavar="TEXT", help="do not try --sandbox out; say why")
-    add("--slot", type=int, default=0, help="the number of the sandbox slot (0)")
-    add("--slots", type=int, default=1, help="how many slots are used at once (1)")
-    add("--work", type=Path, help="where to build (default: a temporary folder)")
-    add("--lab-version", metavar="HASH", help="do not hash the kit and judges again")
+    add(
+        "--sandbox-reason",
+        metavar="TEXT",
+        help="use the --sandbox level without probing it, and record this reason",
+    )
+    add("--slot", type=int, default=0, help="the sandbox slot to use (default: 0)")
+    add(
+        "--slots",
+        type=int,
+        default=1,
+        help="the number of slots in use at the same time (default: 1)",
+    )
+    add("--work", type=Path, help="the build folder (default: a temporary folder)")
+    add(
+        "--lab-version",
+        metavar="HASH",
+        help="use this hash instead of hashing the kit and the judges",
+    )
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -79,7 +96,7 @@ def pytest_sessionstart(session: pytest.Session) -> None:
         if worker is not None:
             if "job" in worker:
                 number = int(worker["workerid"].lstrip("gw") or 0)
-                JOB[config] = unpacked(worker["job"]).of_worker(number)
+                JOB[config] = unpacked(worker["job"]).for_worker(number)
         elif config not in JOB and config.getoption("--submission"):
             lab = _named_lab(config)
             if lab is None:
@@ -126,38 +143,38 @@ def _named_lab(config: pytest.Config) -> Lab | None:
 
 def _job_from_options(config: pytest.Config, lab: Lab) -> Job:
     """Creates the job described by pytest's command-line options."""
-    given = config.option
-    chosen = options.chosen(vars(given))
+    args = config.option
+    settings = options.parse_options(vars(args))
     backend = BACKEND.get(config, Backend())
-    path = Path(given.submission)
+    path = Path(args.submission)
     name = archive_stem(path.name) if path.is_file() else None
-    student = person(given.student or name or path.name)
-    problem = None if path.exists() else f"There is no {path.name}."
-    lab_version = given.lab_version or version.lab_version(lab, chosen)
+    student = person(args.student or name or path.name)
+    problem = None if path.exists() else f"{path.name} does not exist."
+    lab_version = args.lab_version or version.lab_version(lab, settings)
     level = (
-        backend.detect_sandbox(chosen.confine, chosen.sandbox)
-        if given.sandbox_reason is None
-        else Level(chosen.sandbox, given.sandbox_reason)
+        backend.detect_sandbox(settings.confine, settings.sandbox)
+        if args.sandbox_reason is None
+        else Level(settings.sandbox, args.sandbox_reason)
     )
-    shelter = Shelter(chosen.confine, level, given.slot, _work_folder(config))
+    shelter = Shelter(settings.confine, level, args.slot, _work_folder(config))
     try:
         source = Source(student, path, problem=problem)
         submission = read_submission(
-            source, lab, wanted(lab, chosen.with_reference), shelter
+            source, lab, wanted(lab, settings.with_reference), shelter
         )
     except OSError as error:
         raise GraderError(f"cannot read {path}: {error.strerror}") from None
-    seed = version.normal_seed(chosen.seed) if chosen.seed else None
+    seed = version.normalize_seed(settings.seed) if settings.seed else None
     fresh = version.blank(lab, student, submission.hash, lab_version, seed)
     return Job(
         lab,
         submission,
         fresh,
-        chosen,
+        settings,
         shelter,
-        given.slots,
-        given.result,
-        chosen.park_after,
+        args.slots,
+        args.result,
+        settings.park_after,
         backend=backend,
     )
 

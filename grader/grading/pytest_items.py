@@ -55,7 +55,7 @@ class LabItem(pytest.Item):
             self.outcome = self.evaluate()
         except Parked:
             self.session.shouldstop = PARKED
-            pytest.skip("parked: it is slow, the other submissions go first")
+            pytest.skip("postponed because it is slow; other submissions go first")
         finally:
             self.spent_ms = int((time.monotonic() - start) * 1000)
         if self.outcome.verdict == Verdict.INFRA_ERROR:

@@ -78,7 +78,7 @@ class Recorder:
         if time.monotonic() > self.saved_at + SAVE_INTERVAL_S:
             self._save()
         hung = record.outcome.kind == Kind.HANG and record.spent_ms > 0
-        may_park = self.run.job.patience is not None
+        may_park = self.run.job.park_after_s is not None
         if hung and may_park and record.name not in self.run.stored_tests:
             self.session.shouldstop = PARKED
 

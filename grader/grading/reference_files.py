@@ -17,23 +17,23 @@ from grader.results.result import Need
 from grader.results.statuses import BuildStatus
 from labs.course.lab import Lab
 
-ASKED = "the instructor chose that"
-GIVEN = "this course provides it"
-NO_BUILD = "your own does not build together with this lab's files"
+REQUESTED = "the instructor requested it"
+PROVIDED = "this course provides the file"
+DOES_NOT_BUILD = "your version does not build with this lab's files"
 REFUSED = (BuildStatus.COMPILE_ERROR, BuildStatus.REFUSED)
 
 # A function that builds a host, given the names to compile and all file contents.
 Build = Callable[[Sequence[str], Mapping[str, bytes]], Built]
 
 
-def wanted(lab: Lab, words: Sequence[str]) -> dict[str, str]:
+def wanted(lab: Lab, arguments: Sequence[str]) -> dict[str, str]:
     """Maps each file that must come from the reference to the reason why. `arguments`
     holds the values of --with-reference, each FILE or FILE=REASON."""
-    found = dict.fromkeys(lab.given, GIVEN)
-    for word in words:
-        name, _, why = word.partition("=")
+    found = dict.fromkeys(lab.given, PROVIDED)
+    for argument in arguments:
+        name, _, why = argument.partition("=")
         if name in lab.needs:
-            found[name] = why or ASKED
+            found[name] = why or REQUESTED
     return found
 
 
@@ -42,8 +42,8 @@ def check_names(labs: Sequence[Lab], names: Sequence[str]) -> None:
     for name in names:
         if name.partition("=")[0] not in known:
             raise GraderError(
-                f"--with-reference {name}: none of these labs needs that file of an "
-                f"earlier one; they need {', '.join(known) or 'none'}"
+                f"--with-reference {name}: none of the selected labs uses this file "
+                f"from an earlier lab; valid files: {', '.join(known) or 'none'}"
             )
 
 
@@ -51,7 +51,7 @@ def check(lab: Lab, reference: Path) -> None:
     for name in lab.needs:
         built = reference_object(reference, name)
         if not built.is_file():
-            raise GraderError(f"there is no {built}; make it with 'make reference'")
+            raise GraderError(f"{built} is missing; build it with 'make reference'")
 
 
 def build_with_reference(
@@ -60,10 +60,10 @@ def build_with_reference(
     """Builds a submission, falling back on reference files if necessary. Returns the
     build to grade and the origin of each file from an earlier lab."""
 
-    def with_reference(of: Mapping[str, str]) -> Built:
+    def with_reference(from_reference: Mapping[str, str]) -> Built:
         names, files = list(lab.files), dict(submission.files)
         for name in lab.needs:
-            if name in of:
+            if name in from_reference:
                 built = reference_object(reference, name)
                 names.append(built.name)
                 files[built.name] = built.read_bytes()
@@ -78,7 +78,7 @@ def build_with_reference(
         return first, _needs(lab, submission.reference, {})
     # A mistake in an earlier lab must not cost points in every later lab, so check
     # whether the reference files fix the build.
-    replaced = submission.reference | {name: NO_BUILD for name in own}
+    replaced = submission.reference | {name: DOES_NOT_BUILD for name in own}
     last = with_reference(replaced)
     if last.status in REFUSED:
         return first, _needs(lab, submission.reference, {})

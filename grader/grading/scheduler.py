@@ -30,8 +30,8 @@ from grader.grading import reference_files
 from grader.grading.backend import Backend
 from grader.grading.fork_server import ForkServer
 from grader.grading.job import Job
-from grader.grading.progress import Tally, remark, verdict_of
-from grader.grading.sharding import Turns
+from grader.grading.progress import Tally, remark, format_score
+from grader.grading.sharding import StudentLocks
 from grader.intake import migrate_names
 from grader.intake.read_submission import read_submission
 from grader.results import result as results
@@ -42,7 +42,7 @@ from grader.results.result import STARTER, Result
 from grader.results.statuses import Status
 from grader.sandbox.slot import Level, Shelter
 from labs.course.lab import SUITES, Lab
-from labs.course.syllabus import of_course
+from labs.course.syllabus import describe_selection
 
 INFRA_TRIES = 2
 # pytest's exit codes for success, failed tests, an interrupt and an empty selection.
@@ -74,7 +74,7 @@ class Task:
     spent_s: float = 0.0
 
 
-def say(text: str) -> None:
+def report_progress(text: str) -> None:
     print(text, flush=True)
 
 
@@ -87,25 +87,25 @@ class Grading:
         self.earlier = version.earlier_seed(results_in(plan.out))
         self.reference = reference_files.wanted(plan.lab, plan.options.with_reference)
         self.lock = threading.Lock()
-        self.first: deque[Task] = deque()
-        self.later: deque[Task] = deque()
+        self.queue: deque[Task] = deque()
+        self.deferred: deque[Task] = deque()
         self.tally = Tally()
         self.total = self.width = 0
-        self.trouble: GraderError | None = None
+        self.error: GraderError | None = None
         self.stopping = False
         self.servers: list[ForkServer] = []  # one per slot
         self.work = Path()
-        self.turns = Turns(plan.out, plan.shared)
+        self.locks = StudentLocks(plan.out, plan.shared)
 
     # ---- Queue ----
 
     def run(self, sources: list[Source]) -> Tally:
-        self.first.extend(Task(s, again=self.options.again) for s in sources)
+        self.queue.extend(Task(s, again=self.options.again) for s in sources)
         self.total = len(sources)
         self.width = max(len(one_line(s.student.name, 40)) for s in sources)
         slots = range(max(1, min(self.plan.jobs, self.total)))
         self.servers = [ForkServer() for _ in slots]
-        with work_folder() as self.work, self.turns:
+        with work_folder() as self.work, self.locks:
             threads = [
                 threading.Thread(target=self._worker, args=(slot,), daemon=True)
                 for slot in slots
@@ -121,15 +121,15 @@ class Grading:
                 for thread in threads:
                     thread.join(20)
                 raise
-        if self.trouble is not None:
-            raise self.trouble
+        if self.error is not None:
+            raise self.error
         return self.tally
 
     def _next(self) -> Task | None:
         with self.lock:
             if self.stopping:
                 return None
-            for queue in (self.first, self.later):
+            for queue in (self.queue, self.deferred):
                 if queue:
                     return queue.popleft()
             return None
@@ -137,22 +137,22 @@ class Grading:
     def _worker(self, slot: int) -> None:
         with closing(self.servers[slot]):
             while (task := self._next()) is not None:
-                self._try(task, slot)
+                self._grade_or_abort(task, slot)
 
-    def _try(self, task: Task, slot: int) -> None:
+    def _grade_or_abort(self, task: Task, slot: int) -> None:
         try:
-            with self.turns.of(task.source.student.file):
+            with self.locks.lock(task.source.student.file):
                 self._grade(task, slot)
         except GraderError as error:
-            self._give_up(error)
+            self._abort(error)
         except OSError as error:
-            self._give_up(GraderError(f"grading cannot go on: {error}"))
+            self._abort(GraderError(f"grading cannot continue: {error}"))
         except Exception as error:  # a grader bug must not look like a completed run
-            self._give_up(GraderError(f"grading cannot go on: {error!r}"))
+            self._abort(GraderError(f"grading cannot continue: {error!r}"))
 
-    def _give_up(self, error: GraderError) -> None:
+    def _abort(self, error: GraderError) -> None:
         with self.lock:
-            self.trouble = self.trouble or error
+            self.error = self.error or error
         self._stop()
 
     def _stop(self) -> None:
@@ -164,132 +164,146 @@ class Grading:
     # ---- Grading one submission ----
 
     def _grade(self, task: Task, slot: int) -> None:
-        begun = time.monotonic()
+        started = time.monotonic()
         student = task.source.student
         path = self.plan.out / "results" / f"{student.file}.json"
         try:
             shelter = Shelter(self.options.confine, self.level, slot, self.work)
-            taken = read_submission(task.source, self.lab, self.reference, shelter)
+            submission = read_submission(task.source, self.lab, self.reference, shelter)
         except OSError as error:
             fresh = self._blank(task, "")
             attempt = results.attempt(path, fresh, task.again)
             attempt.result.status = Status.INFRA_ERROR
             attempt.result.note = f"cannot read the submission: {error.strerror}"
             attempt.save()
-            self._finished(task, attempt.result, begun)
+            self._finished(task, attempt.result, started)
             return
-        if taken.absent and self.plan.only_handed_in:
+        if submission.absent and self.plan.only_handed_in:
             self._absent(task)
             return
-        fresh = self._blank(task, taken.hash, taken)
-        if taken.refusal is not None:
+        fresh = self._blank(task, submission.hash, submission)
+        if submission.refusal is not None:
             attempt = results.attempt(path, fresh, task.again)
             attempt.result.settle(self.lab)
             attempt.result.status = Status.REFUSED
-            attempt.result.note = taken.refusal
+            attempt.result.note = submission.refusal
             attempt.save()
-            self._finished(task, attempt.result, begun, stays=attempt.beside)
+            self._finished(
+                task, attempt.result, started, grade_kept=attempt.keeps_grade
+            )
             return
-        stored = self._kept(taken, path)
+        stored = self._grade_to_keep(submission, path)
         if stored is None and not task.again:
             stored = results.graded(path, fresh)
             if stored is not None:
-                newer = results.told(stored, fresh)
+                newer = results.with_metadata(stored, fresh)
                 if newer != stored:
                     results.Attempt(path, newer, False).save()
                 stored = newer
         if stored is not None:
-            self._finished(task, stored, begun, skipped=True)
+            self._finished(task, stored, started, skipped=True)
         else:
-            parked = self._run(task, shelter, path, taken, fresh)
-            self._after(task, path, fresh, begun, parked)
+            parked = self._run(task, shelter, path, submission, fresh)
+            self._finish_or_requeue(task, path, fresh, started, parked)
 
-    def _kept(self, taken: Submission, path: Path) -> Result | None:
+    def _grade_to_keep(self, submission: Submission, path: Path) -> Result | None:
         """Returns the stored grade if an unmodified starter should not replace it. When
         several labs are graded together, a submission for one lab often includes the
         starter files of another."""
-        if not self.plan.only_handed_in or not taken.untouched:
+        if not self.plan.only_handed_in or not submission.untouched:
             return None
         stored = results.load(path)
         if stored is None or stored.status != Status.GRADED:
             return None
         # A grade that was given to the starter is handled like any other grade.
-        return stored if stored.submission != taken.hash else None
+        return stored if stored.submission != submission.hash else None
 
     def _blank(
-        self, task: Task, submission: str, taken: Submission | None = None
+        self, task: Task, digest: str, submission: Submission | None = None
     ) -> Result:
         fresh = version.blank(
             self.lab,
             task.source.student,
-            submission,
+            digest,
             self.version,
             self.options.seed,
             self.earlier,
         )
         fresh.folder = self.folder
-        if taken is not None:
-            fresh.untouched = taken.refusal is None and taken.untouched
-            fresh.remarks = [*taken.remarks, *([STARTER] if fresh.untouched else [])]
+        if submission is not None:
+            fresh.untouched = submission.refusal is None and submission.untouched
+            fresh.remarks = [
+                *submission.remarks,
+                *([STARTER] if fresh.untouched else []),
+            ]
         return fresh
 
-    def _after(
-        self, task: Task, path: Path, fresh: Result, begun: float, parked: bool
+    def _finish_or_requeue(
+        self, task: Task, path: Path, fresh: Result, started: float, parked: bool
     ) -> None:
         attempt = results.attempt(path, fresh)
-        task.spent_s += time.monotonic() - begun
+        task.spent_s += time.monotonic() - started
         task.again = False
         if self.stopping:
             return
         outcome = attempt.result
         if outcome.complete:
-            self._finished(task, outcome, begun)
+            self._finished(task, outcome, started)
         elif parked:
             task.parked = True
-            self._put_off(task, "parked: it is slow, the others go first")
+            self._requeue(
+                task, "postponed because it is slow; other submissions go first"
+            )
         elif outcome.status == Status.INFRA_ERROR and task.tries + 1 < INFRA_TRIES:
             task.tries += 1
-            self._put_off(task, "the grader failed; this submission is tried again")
+            self._requeue(task, "grader error; this submission will be retried")
         else:
-            self._finished(task, outcome, begun)
+            self._finished(task, outcome, started)
 
-    def _put_off(self, task: Task, why: str) -> None:
+    def _requeue(self, task: Task, why: str) -> None:
         with self.lock:
-            self.later.append(task)
-            say(f"[  ...  ] {one_line(task.source.student.name, 40)}: {why}")
+            self.deferred.append(task)
+            report_progress(
+                f"[  ...  ] {one_line(task.source.student.name, 40)}: {why}"
+            )
 
     def _run(
-        self, task: Task, shelter: Shelter, path: Path, taken: Submission, fresh: Result
+        self,
+        task: Task,
+        shelter: Shelter,
+        path: Path,
+        submission: Submission,
+        fresh: Result,
     ) -> bool:
         """Runs the tests of a submission. Returns True if it was parked."""
         log = self.plan.out / "logs" / f"{task.source.student.file}.log"
-        patience = self.options.park_after or self.lab.limits.park_s
+        park_after_s = self.options.park_after or self.lab.limits.park_s
         job = Job(
             self.lab,
-            taken,
+            submission,
             fresh,
             replace(self.options, again=task.again),
             shelter,
             max(1, self.plan.jobs),
             path,
-            None if task.parked else patience,
+            None if task.parked else park_after_s,
             self.plan.pytest_args,
             self.plan.backend,
         )
         limit = 2 * (self.options.total_s or self.lab.limits.total_s) + 120
-        end = self.servers[shelter.slot].run(job, log, limit)
-        if end.store_error:
-            raise StoreError(end.store_error)
-        crashed = end.status not in NORMAL_PYTEST_EXITS
+        job_exit = self.servers[shelter.slot].run(job, log, limit)
+        if job_exit.store_error:
+            raise StoreError(job_exit.store_error)
+        crashed = job_exit.status not in NORMAL_PYTEST_EXITS
         attempt = results.attempt(path, fresh, again=task.again and crashed)
         outcome = attempt.result
-        if self.stopping or end.parked or outcome.status != Status.PENDING:
-            return end.parked
+        if self.stopping or job_exit.parked or outcome.status != Status.PENDING:
+            return job_exit.parked
         if crashed or not self.plan.pytest_args:
             outcome.status = Status.INFRA_ERROR
-            outcome.note = f"pytest ended with {end.status}; see {log}"
+            outcome.note = f"pytest exited with status {job_exit.status}; see {log}"
         elif not outcome.note:
-            outcome.note = "not all tests were run: the arguments after -- select some"
+            outcome.note = "the arguments after -- selected only some of the tests"
         attempt.save()
         return False
 
@@ -299,7 +313,9 @@ class Grading:
         with self.lock:
             self.tally.done += 1
             self.tally.absent.append(task.source.student.name)
-            say(self._line(task.source.student.name, "-", "nothing of this lab"))
+            report_progress(
+                self._line(task.source.student.name, "-", "no files for this lab")
+            )
 
     def _line(self, name: str, verdict: str, rest: str) -> str:
         width = len(str(self.total))
@@ -312,11 +328,11 @@ class Grading:
         self,
         task: Task,
         outcome: Result,
-        begun: float,
+        started: float,
         skipped: bool = False,
-        stays: bool = False,
+        grade_kept: bool = False,
     ) -> None:
-        seconds = task.spent_s or time.monotonic() - begun
+        seconds = task.spent_s or time.monotonic() - started
         with self.lock:
             tally = self.tally
             tally.done += 1
@@ -326,12 +342,12 @@ class Grading:
             else:
                 tally.seconds.append(seconds)
             took = "stored" if skipped else f"{seconds:5.1f} s"
-            before = " The earlier grade stays." if stays else ""
-            say(
+            note = " The earlier grade is kept." if grade_kept else ""
+            report_progress(
                 self._line(
                     outcome.student.name,
-                    verdict_of(outcome),
-                    took + remark(outcome) + before,
+                    format_score(outcome),
+                    took + remark(outcome) + note,
                 )
             )
 
@@ -340,9 +356,11 @@ def check_tools(lab: Lab, options: Options) -> None:
     for suite in SUITES:
         judge = judge_path(options.judges, lab, suite)
         if lab.of(suite) and not os.access(judge, os.X_OK):
-            raise GraderError(f"there is no judge {judge}; make it with 'make judges'")
+            raise GraderError(
+                f"the judge {judge} is missing; build it with 'make judges'"
+            )
     if not options.kit.is_dir():
-        raise GraderError(f"there is no kit at {options.kit}; make it with 'make kit'")
+        raise GraderError(f"there is no kit at {options.kit}; build it with 'make kit'")
     reference_files.check(lab, options.reference)
 
 
@@ -354,15 +372,15 @@ def grade(plan: Plan, sources: list[Source]) -> Tally:
     with out_folder(plan.out, plan.shared):
         level = plan.backend.detect_sandbox(options.confine, options.sandbox)
         grading = Grading(plan, level)
-        say(
-            f"{plan.lab.label}{of_course(plan.lab)}: "
+        report_progress(
+            f"{plan.lab.label}{describe_selection(plan.lab)}: "
             f"{counted(len(sources), 'submission')}, "
             f"sandbox {level.name}"
             + (f" ({one_line(level.reason)})" if level.reason else "")
             + (f", seed {options.seed}" if options.seed else "")
         )
         if level.warning:
-            say(f"Warning: {level.warning}")
+            report_progress(f"Warning: {level.warning}")
         migrate_names.migrate(plan.out, [source.student for source in sources])
         return grading.run(sources)
 
@@ -372,4 +390,6 @@ def default_jobs() -> int:
 
 
 if sys.version_info < (3, 9):
-    raise GraderError("the grader needs Python 3.9; start it with /usr/bin/python3")
+    raise GraderError(
+        "the grader requires Python 3.9 or later; run it with /usr/bin/python3"
+    )

@@ -18,7 +18,7 @@ from typing import TextIO, TypeVar
 
 from grader.common.errors import GraderError, StoreError
 
-One = TypeVar("One")
+T = TypeVar("T")
 
 
 @dataclass(frozen=True)
@@ -28,8 +28,8 @@ class Share:
     part: int
     of: int
 
-    def taken(self, every: Sequence[One]) -> list[One]:
-        return list(every[self.part - 1 :: self.of])
+    def select(self, items: Sequence[T]) -> list[T]:
+        return list(items[self.part - 1 :: self.of])
 
 
 def parse(text: str) -> Share:
@@ -37,12 +37,12 @@ def parse(text: str) -> Share:
     if found and 1 <= int(found[1]) <= int(found[2]):
         return Share(int(found[1]), int(found[2]))
     raise GraderError(
-        f"--share {text}: write the share's number and how many there are, from 1/40 "
-        "to 40/40"
+        f"--share {text}: expected the shard number and the number of shards, for "
+        "example from 1/40 to 40/40"
     )
 
 
-class Turns:
+class StudentLocks:
     """Per-student locks, implemented as byte-range locks on a single file. Such locks
     work on network file systems and are released when their holder dies. No locks are
     taken unless `shared` is set."""
@@ -51,7 +51,7 @@ class Turns:
         self.path, self.shared = out / ".turns", shared
         self.file: TextIO | None = None
 
-    def __enter__(self) -> Turns:
+    def __enter__(self) -> StudentLocks:
         if not self.shared:
             return self
         try:  # Keep the file open, because closing it would release all of the locks.
@@ -65,20 +65,21 @@ class Turns:
             self.file.close()
 
     @contextmanager
-    def of(self, student: str) -> Iterator[None]:
+    def lock(self, student: str) -> Iterator[None]:
         """Holds a student's lock, waiting while another machine grades that student."""
         if self.file is None:
             yield
             return
-        place = int.from_bytes(hashlib.sha256(student.encode()).digest()[:7], "big")
+        offset = int.from_bytes(hashlib.sha256(student.encode()).digest()[:7], "big")
         try:
-            fcntl.lockf(self.file, fcntl.LOCK_EX, 1, place)
+            fcntl.lockf(self.file, fcntl.LOCK_EX, 1, offset)
         except OSError as error:
             raise StoreError(
-                f"cannot lock {self.path}: {error.strerror}; grade on one machine, or "
-                "with a folder for each (--out) that 'collect --add' puts together"
+                f"cannot lock {self.path}: {error.strerror}; grade on a single "
+                "machine, or give each machine its own --out folder and merge them "
+                "with 'collect --add'"
             ) from None
         try:
             yield
         finally:
-            fcntl.lockf(self.file, fcntl.LOCK_UN, 1, place)
+            fcntl.lockf(self.file, fcntl.LOCK_UN, 1, offset)

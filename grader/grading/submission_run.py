@@ -19,7 +19,7 @@ from grader.grading.job import Job
 from grader.grading.judge_process import (
     Judge,
     JudgeDied,
-    Slow,
+    JudgeTimeout,
     TestOutcome,
     judge_memory_mb,
 )
@@ -34,10 +34,10 @@ from grader.sandbox.slot import Slot
 from labs.course.lab import Test
 
 LIST_MAX = 64 * 1024  # the maximum size of the build's list of source files, in bytes
-NOT_BUILT = "Not run, because your code did not build. The build log says why."
-TIME_UP = (
-    "Not finished: the tests of one submission may take {limit} s together, "
-    "and the time was up. A test above that hangs or is very slow used it."
+NOT_BUILT = "Not run, because your code did not build. See the build log for details."
+TIME_LIMIT_EXCEEDED = (
+    "Not finished: the tests exceeded the total time limit of {limit} s per "
+    "submission. An earlier test probably hung or was very slow."
 )
 
 
@@ -45,12 +45,12 @@ class Parked(Exception):
     """Raised to postpone a slow submission until the others have been graded."""
 
 
-def _external_faults(known: Result) -> set[str]:
+def _external_faults(previous: Result) -> set[str]:
     """Returns the names of the tests, and "build", that had an external fault in the
     previous run. Results of earlier releases do not record faults, so their tests are
     retried as if for the first time."""
-    names = {test.name for test in known.tests if test.fault == Fault.EXTERNAL}
-    if known.build is not None and known.build.fault == Fault.EXTERNAL:
+    names = {test.name for test in previous.tests if test.fault == Fault.EXTERNAL}
+    if previous.build is not None and previous.build.fault == Fault.EXTERNAL:
         names.add("build")
     return names
 
@@ -66,7 +66,7 @@ class SubmissionRun:
     def __init__(
         self,
         job: Job,
-        known: Result,
+        previous: Result,
         remaining: Callable[[], Sequence[Test]],
         one_by_one: bool = False,
     ) -> None:
@@ -75,30 +75,35 @@ class SubmissionRun:
         self.remaining, self.one_by_one = remaining, one_by_one
         self.total_s = job.options.total_s or job.lab.limits.total_s
         # Time spent on an attempt with an infrastructure error is not charged.
-        spent_ms = 0 if known.status == Status.INFRA_ERROR else known.spent_ms
-        self.left_s = self.total_s - spent_ms / 1000
-        self.budget = Budget(self.total_s, self.left_s)  # restarted by build()
-        self.earlier_faults = _external_faults(known)
+        spent_ms = 0 if previous.status == Status.INFRA_ERROR else previous.spent_ms
+        self.remaining_s = self.total_s - spent_ms / 1000
+        self.budget = Budget(self.total_s, self.remaining_s)  # restarted by build()
+        self.earlier_faults = _external_faults(previous)
         self.stored_tests = {
             test.name: test
-            for test in known.tests
+            for test in previous.tests
             if test.verdict != Verdict.INFRA_ERROR
         }
         self.stored_build: Build | None = None
-        if known.build is not None and known.build.status != BuildStatus.INFRA_ERROR:
-            self.stored_build = known.build
+        if (
+            previous.build is not None
+            and previous.build.status != BuildStatus.INFRA_ERROR
+        ):
+            self.stored_build = previous.build
         self.built: Build | None = None
-        self.needs: list[Need] = known.needs  # the origin of the files of earlier labs
-        self.files = known.files  # the student's files that the host was built from
+        self.needs: list[
+            Need
+        ] = previous.needs  # the origin of the files of earlier labs
+        self.files = previous.files  # the student's files that the host was built from
         self.flags: list[str] = []
         self.slot: Slot | None = None
         shelter = job.shelter
         # The sandbox cannot read this folder.
         self.private = shelter.root / f"private{shelter.slot}"
         self.judges: dict[str, Judge] = {}
-        self.every_judge: list[Judge] = []  # includes judges that have exited
+        self.all_judges: list[Judge] = []  # includes judges that have exited
         # Suites whose judge died. Each of their remaining tests gets its own judge.
-        self.died: set[str] = set()
+        self.crashed_suites: set[str] = set()
 
     @property
     def last_build(self) -> Build | None:
@@ -117,15 +122,15 @@ class SubmissionRun:
             return TestOutcome(Verdict.PASSED, ms=build.ms)
         if build.status == BuildStatus.INFRA_ERROR:
             return TestOutcome.infra_error(build.log)
-        message = build.log or "It does not build."
+        message = build.log or "The code does not build."
         return TestOutcome(Verdict.FAILED, Kind.BUILD, message, build.ms)
 
     def build(self) -> Build:
         """Builds the submission on the first call, and returns the cached build on
         later calls."""
         if self.built is None:
-            begun = time.monotonic()
-            self.budget = Budget(self.total_s, self.left_s)
+            started = time.monotonic()
+            self.budget = Budget(self.total_s, self.remaining_s)
             try:
                 refusal = self.job.submission.refusal
                 self.built = (
@@ -134,7 +139,7 @@ class SubmissionRun:
             except (OSError, GraderError) as error:
                 log = f"{type(error).__name__}: {error}"
                 self.built = Build(BuildStatus.INFRA_ERROR, log, fault=Fault.KIT)
-            self.built.ms = int((time.monotonic() - begun) * 1000)
+            self.built.ms = int((time.monotonic() - started) * 1000)
         return self.built
 
     def _build(self) -> Build:
@@ -142,7 +147,7 @@ class SubmissionRun:
         shutil.rmtree(self.private, ignore_errors=True)
         self.private.mkdir(parents=True, mode=0o700)
         out = Path("host")
-        done, self.needs = build_with_reference(
+        built, self.needs = build_with_reference(
             self.lab,
             self.job.submission,
             self.options.reference,
@@ -150,22 +155,22 @@ class SubmissionRun:
                 slot, self.options.kit, self.lab.id, names, files, out
             ),
         )
-        if done.status == BuildStatus.OK:
+        if built.status == BuildStatus.OK:
             self.files = self._built_from(slot.host_file(out)) or self.files
             self.flags = slot.host_flags(out, host_limits(self.lab.limits.heap_mb))
-        build = Build(done.status, done.log, fault=done.fault)
-        return self._attribute_build(build) if done.fault == Fault.EXTERNAL else build
+        build = Build(built.status, built.log, fault=built.fault)
+        return self._attribute_build(build) if built.fault == Fault.EXTERNAL else build
 
     def _built_from(self, host: Path) -> list[str]:
         """Returns the source files that build-host.sh reports having compiled. The list
         comes from the sandbox and is untrusted, so only submitted files are accepted.
         """
         try:
-            place = host.with_name("sources")
-            said = read_regular(place, LIST_MAX).decode("utf-8", "replace")
+            path = host.with_name("sources")
+            listing = read_regular(path, LIST_MAX).decode("utf-8", "replace")
         except (OSError, Refusal):
             return []
-        used = {Path(line).name for line in said.splitlines()}
+        used = {Path(line).name for line in listing.splitlines()}
         submission = self.job.submission
         return [name for name in submission.files | submission.earlier if name in used]
 
@@ -174,17 +179,20 @@ class SubmissionRun:
         machine_faults.py states the rule."""
         if "build" not in self.earlier_faults:
             return build
-        trouble = self._machine_trouble()
-        if trouble is not None:
-            return replace(build, log=f"{build.log}\n{trouble}")
-        return Build(BuildStatus.COMPILE_ERROR, f"{machine_faults.OWN}.\n{build.log}")
+        problem = self._diagnose_machine()
+        if problem is not None:
+            return replace(build, log=f"{build.log}\n{problem}")
+        return Build(
+            BuildStatus.COMPILE_ERROR,
+            f"{machine_faults.STUDENT_AT_FAULT}.\n{build.log}",
+        )
 
-    def _machine_trouble(self) -> str | None:
+    def _diagnose_machine(self) -> str | None:
         """Returns a description of this machine's problem, or None if it is healthy."""
         assert self.slot is not None
         self._stop_judges()
         heap_mb = self.lab.limits.heap_mb
-        return self.backend.machine_trouble(self.slot, self.options.kit, heap_mb)
+        return self.backend.diagnose_machine(self.slot, self.options.kit, heap_mb)
 
     def outcome(self, test: Test) -> TestOutcome:
         """Returns the stored outcome of a test, or runs the test if there is none."""
@@ -200,12 +208,12 @@ class SubmissionRun:
         if build.status != BuildStatus.OK:
             return TestOutcome(Verdict.FAILED, Kind.BUILD, NOT_BUILT)
         try:
-            outcome = self._judged(test)
+            outcome = self._run_test(test)
             if outcome.fault != Fault.EXTERNAL or self.budget.is_over():
                 return outcome
             self._stop_judges()
-            self.died.add(test.suite)
-            outcome = self._judged(test)
+            self.crashed_suites.add(test.suite)
+            outcome = self._run_test(test)
             if outcome.fault != Fault.EXTERNAL:
                 return outcome
             return self._attribute_test(test, outcome)
@@ -217,45 +225,45 @@ class SubmissionRun:
         student. machine_faults.py states the rule."""
         if test.name not in self.earlier_faults:
             return outcome
-        trouble = self._machine_trouble()
-        if trouble is not None:
-            return replace(outcome, message=f"{outcome.message.strip()}\n{trouble}")
-        message = f"  Seen      {machine_faults.OWN}.\n{outcome.message}"
+        problem = self._diagnose_machine()
+        if problem is not None:
+            return replace(outcome, message=f"{outcome.message.strip()}\n{problem}")
+        message = f"  Seen      {machine_faults.STUDENT_AT_FAULT}.\n{outcome.message}"
         return TestOutcome(Verdict.FAILED, Kind.CRASH, message, outcome.ms)
 
-    def _judged(self, test: Test) -> TestOutcome:
+    def _run_test(self, test: Test) -> TestOutcome:
         for first in (True, False):
             judge = self._judge(test, alone=not first)
             try:
-                return self._waited(judge, test)
+                return self._wait_for(judge, test)
             except JudgeDied as death:
                 # Any test may have killed the judge, so retry this test in isolation.
                 alone = len(judge.tests) == 1
-                self.died.add(test.suite)
+                self.crashed_suites.add(test.suite)
                 del self.judges[test.suite]
                 if not first or alone:
                     return TestOutcome.infra_error(str(death), death.fault)
         raise AssertionError
 
-    def _waited(self, judge: Judge, test: Test) -> TestOutcome:
+    def _wait_for(self, judge: Judge, test: Test) -> TestOutcome:
         while True:
             try:
-                return judge.wait(test.name, self.budget.until, self.job.patience)
-            except Slow:
+                return judge.wait(test.name, self.budget.until, self.job.park_after_s)
+            except JudgeTimeout:
                 if not self.budget.is_over():
                     judge.stop()
                     raise Parked from None
-                starved = self.budget.was_starved(self.every_judge)
+                starved = self.budget.was_starved(self.all_judges)
                 if starved and self.budget.extend():
                     continue
                 judge.stop()
-                late = TIME_UP.format(limit=self.total_s)
-                if starved and not self._is_sleeper(test):
-                    message = f"{machine_faults.BUSY}. {late}"
+                timeout_message = TIME_LIMIT_EXCEEDED.format(limit=self.total_s)
+                if starved and not self._is_sleeping(test):
+                    message = f"{machine_faults.BUSY}. {timeout_message}"
                     return TestOutcome.infra_error(message, Fault.EXTERNAL)
-                return TestOutcome(Verdict.FAILED, Kind.TIME, late)
+                return TestOutcome(Verdict.FAILED, Kind.TIME, timeout_message)
 
-    def _is_sleeper(self, test: Test) -> bool:
+    def _is_sleeping(self, test: Test) -> bool:
         """Returns whether the student's code is sleeping rather than starved. This is
         assumed if the test barely used the CPU in two runs and the machine is not busy.
         """
@@ -275,7 +283,7 @@ class SubmissionRun:
             return running
         if running is not None:
             running.stop()
-        alone = alone or self.one_by_one or test.suite in self.died
+        alone = alone or self.one_by_one or test.suite in self.crashed_suites
         todo = [test.name] if alone else self._unjudged(test.suite)
         if test.name not in todo:
             todo = [test.name]
@@ -301,7 +309,7 @@ class SubmissionRun:
             memory_mb=judge_memory_mb(self.lab.limits.heap_mb),
         )
         self.judges[test.suite] = judge
-        self.every_judge.append(judge)
+        self.all_judges.append(judge)
         return judge
 
     def _stop_judges(self) -> None:

@@ -14,14 +14,14 @@ from pathlib import Path
 from typing import Protocol
 
 
-class Spender(Protocol):
+class CpuConsumer(Protocol):
     """A process whose CPU time is tracked. Judge implements this protocol."""
 
     def used_s(self) -> float:
         ...  # includes descendants, and the full wall time of hung tests
 
 
-def processor_s(root: int) -> float:
+def cpu_time_s(root: int) -> float:
     """Returns the CPU time of a process and its descendants, including dead ones."""
     ticks, todo = 0, [root]
     while todo:
@@ -36,21 +36,21 @@ def processor_s(root: int) -> float:
 
 class Budget:
     def __init__(self, total_s: float, left_s: float) -> None:
-        self.begun = time.monotonic()
-        self.until = self.begun + max(0.0, left_s)
-        self.more_s = total_s
+        self.started = time.monotonic()
+        self.until = self.started + max(0.0, left_s)
+        self.extension_s = total_s
 
     def is_over(self) -> bool:
         return time.monotonic() >= self.until
 
-    def was_starved(self, spenders: Iterable[Spender]) -> bool:
+    def was_starved(self, consumers: Iterable[CpuConsumer]) -> bool:
         """Returns whether the tests' CPU time is less than half of the elapsed time."""
-        passed = time.monotonic() - self.begun
-        return sum(each.used_s() for each in spenders) < passed / 2
+        elapsed = time.monotonic() - self.started
+        return sum(each.used_s() for each in consumers) < elapsed / 2
 
     def extend(self) -> bool:
         """Extends the deadline by the total limit. Returns False if the deadline has
         already been extended."""
-        more, self.more_s = self.more_s, 0.0
-        self.until += more
-        return more > 0
+        extension, self.extension_s = self.extension_s, 0.0
+        self.until += extension
+        return extension > 0

@@ -1,6 +1,6 @@
 #!/bin/sh
-# deb.sh: makes dynamo-labs_VERSION_all.deb in this folder, in place of an older one, and
-# says how to install it.
+# deb.sh: builds dynamo-labs_VERSION_all.deb in the current folder, replacing any older package,
+# and prints the command to install it.
 #
 #     sh deb.sh WORK
 set -eu
@@ -23,9 +23,9 @@ Installed-Size: $(du -sk "$work/usr" | cut -f 1)
 Depends: $needed
 Section: education
 Priority: optional
-Description: course kit of five labs in which students build Amazon's Dynamo
- The command dynamo-labs grades submissions, writes gradebooks, and makes the
- students' packages.
+Description: course kit with five labs in which students build Amazon's Dynamo
+ The dynamo-labs command grades submissions, writes gradebooks, and builds the
+ student packages.
 END
 dpkg-deb --root-owner-group -Zgzip --build "$work" "$package" >/dev/null
 rm -rf "$work"

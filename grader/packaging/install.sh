@@ -1,10 +1,10 @@
 #!/bin/sh
-# install.sh: copies the command dynamo-labs and its files to PREFIX, or removes them.
+# install.sh: installs the dynamo-labs command and its files under PREFIX, or removes them.
 #
 #     sh install.sh PREFIX
 #     sh install.sh --remove PREFIX
 #
-# Nothing is built, here or there: grader/packaging/dynamo-labs does that for each user.
+# This script builds nothing. The installed command builds the kit on demand for each user.
 set -eu
 remove=
 if [ "$1" = --remove ]; then
@@ -12,7 +12,7 @@ if [ "$1" = --remove ]; then
     shift
 fi
 case $1 in
-'~'/*) prefix=$HOME/${1#*/} ;; # which not every shell replaces after PREFIX=
+'~'/*) prefix=$HOME/${1#*/} ;; # some shells do not expand ~ after PREFIX=
 /*) prefix=$1 ;;
 *) prefix=$PWD/$1 ;;
 esac
@@ -24,13 +24,13 @@ if [ -n "$remove" ]; then
 fi
 umask 022
 mkdir -p "$prefix/bin" "$prefix/share" 2>/dev/null && [ -w "$prefix/bin" ] && [ -w "$prefix/share" ] || {
-    echo "install.sh: you may not write to $prefix; use sudo, or PREFIX=~/.local" >&2
+    echo "install.sh: cannot write to $prefix; use sudo or PREFIX=~/.local" >&2
     exit 1
 }
 cd "$(dirname "$0")/../.."
 rm -rf "$files.new"
 mkdir "$files.new"
-# All but what proves the kit itself. Wrong and hostile solutions are examples to grade.
+# Omit the kit's own tests, but keep mutants and attacks, which serve as example submissions.
 tar -c --exclude=__pycache__ --exclude='.*_cache' --exclude='test_*.py' --exclude='*.orig' --exclude='*~' \
     --exclude=grader/tests --exclude=handouts/tests --exclude=tests/kit --exclude=tests/measure --exclude=tests/prove.py \
     --exclude=tests/solutions/alternatives --exclude=tests/solutions/mechanical --exclude=tests/solutions/optimised \

@@ -1,6 +1,7 @@
 #!/bin/sh
-# version.sh: the version of what is packed, with the time of the last commit, or of now if
-# files differ from it. So apt and pip replace what was packed earlier.
+# version.sh: prints the package version, with a timestamp so that apt and pip treat a newer build
+# as an upgrade. The timestamp is that of the last commit, or the current time if there are
+# uncommitted changes.
 cd "$(dirname "$0")/../.." || exit
 version=$(sed -n 's/^__version__ = "\(.*\)"/\1/p' grader/__init__.py)
 now=$(date -u +%Y%m%d%H%M%S)

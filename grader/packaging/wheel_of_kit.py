@@ -35,10 +35,10 @@ def _files(version: str) -> dict[str, tuple[bytes, int]]:
                     path.read_bytes(),
                     path.stat().st_mode,
                 )
-    about = f"dynamo_labs-{version}.dist-info"
+    dist_info = f"dynamo_labs-{version}.dist-info"
     metadata = METADATA.format(version=version)
-    found[f"{about}/METADATA"] = (metadata.encode(), 0o100644)
-    found[f"{about}/WHEEL"] = (WHEEL.encode(), 0o100644)
+    found[f"{dist_info}/METADATA"] = (metadata.encode(), 0o100644)
+    found[f"{dist_info}/WHEEL"] = (WHEEL.encode(), 0o100644)
     return found
 
 

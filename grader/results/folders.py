@@ -19,20 +19,20 @@ class work_folder:
     removes stale folders left by killed runs."""
 
     def __enter__(self) -> Path:
-        place = Path(tempfile.gettempdir())
-        for old in place.glob("dynamo-grade-*"):
+        parent = Path(tempfile.gettempdir())
+        for old in parent.glob("dynamo-grade-*"):
             with suppress(OSError):  # another run may have removed it first
-                _remove_if_left(old)
+                _remove_if_stale(old)
         try:
             new = Path(tempfile.mkdtemp(prefix="dynamo-new-"))
             new.chmod(0o711)
             self.lock = _lock(new)
-            self.path = place / f"dynamo-grade-{os.getpid()}-{new.name[11:]}"
+            self.path = parent / f"dynamo-grade-{os.getpid()}-{new.name[11:]}"
             new.rename(self.path)
         except OSError as error:
             raise GraderError(
-                f"cannot make a folder in {place}: {error.strerror}; "
-                "make room or set TMPDIR"
+                f"cannot create a folder in {parent}: {error.strerror}; free some "
+                "disk space or set TMPDIR"
             ) from None
         return self.path
 
@@ -42,7 +42,7 @@ class work_folder:
             os.close(self.lock)
 
 
-def _remove_if_left(folder: Path) -> None:
+def _remove_if_stale(folder: Path) -> None:
     """Removes a work folder whose owner has exited. The owner's PID is meaningless if
     it runs in another container, so the folder's lock is checked as well."""
     owner = folder.name.split("-")[2]
@@ -58,13 +58,13 @@ def _remove_if_left(folder: Path) -> None:
 
 def _lock(folder: Path) -> int | None:
     """Locks a folder and returns the descriptor, or None if it is already locked."""
-    held = os.open(folder, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC)
+    fd = os.open(folder, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC)
     try:
-        fcntl.flock(held, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        fcntl.flock(fd, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except OSError:
-        os.close(held)
+        os.close(fd)
         return None
-    return held
+    return fd
 
 
 class out_folder:
@@ -73,7 +73,7 @@ class out_folder:
 
     def __init__(self, out: Path, shared: bool = False) -> None:
         self.out = out
-        self.kind = fcntl.LOCK_SH if shared else fcntl.LOCK_EX
+        self.lock_mode = fcntl.LOCK_SH if shared else fcntl.LOCK_EX
 
     def __enter__(self) -> Path:
         try:
@@ -82,16 +82,16 @@ class out_folder:
             self.lock = open(self.out / ".lock", "a", encoding="ascii")
         except OSError as error:
             raise StoreError(
-                f"cannot write to {self.out}: {error.strerror}; name "
-                "another folder with --out"
+                f"cannot write to {self.out}: {error.strerror}; choose another "
+                "folder with --out"
             ) from None
         try:
-            fcntl.flock(self.lock, self.kind | fcntl.LOCK_NB)
+            fcntl.flock(self.lock, self.lock_mode | fcntl.LOCK_NB)
         except OSError:
             self.lock.close()
             raise GraderError(
-                f"another grading works in {self.out}; wait for it or "
-                "name another folder with --out"
+                f"another grading run is using {self.out}; wait for it to finish or "
+                "choose another folder with --out"
             ) from None
         probe = self.out / f".probe-{socket.gethostname()}-{os.getpid()}"
         results.write_whole(probe, b"x" * 4096)

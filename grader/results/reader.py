@@ -40,7 +40,7 @@ class LazyResult(Result):
         """Reads the tests from the file without caching them."""
         current = load(self.path)
         if current is None or current.graded_at != self.graded_at:
-            raise StoreError(f"{self.path} was changed while it was read; try again")
+            raise StoreError(f"{self.path} changed while it was being read; try again")
         return current.tests
 
     @property
@@ -104,7 +104,7 @@ def everything(out: Path) -> list[tuple[Result, Result | None]]:
         grade = (
             "dynamo-labs grade folder" if INSTALLED else "make grade SUBMISSIONS=folder"
         )
-        raise GraderError(f"{out} holds no results; make them with '{grade}'")
+        raise GraderError(f"{out} contains no results; run '{grade}' first")
     attempts = {n.removesuffix(ATTEMPT) for n in _names(folder) if n.endswith(ATTEMPT)}
     pairs: list[tuple[Result, Result | None]] = []
     for path in grades_in(folder):

@@ -28,8 +28,8 @@ HISTORY_MAX = 50
 ATTEMPT = ".next.json"
 # The remark shown to a student who submitted the unmodified starter.
 STARTER = (
-    "This is the starter as it was handed out. If that was a mistake, hand in the file "
-    "that you have worked on."
+    "You submitted the unmodified starter code. If this was a mistake, submit the "
+    "file that contains your work."
 )
 # Results without the field "untouched" identify the starter by this remark. Never
 # reword it: it must match the text that earlier releases stored.
@@ -44,7 +44,7 @@ RULE = re.compile(
     r"(?!In function |At top level|Assembler messages|Warning: ).+"
 )
 # The fields of a Result that are known before any test runs.
-TOLD = ("student", "remarks", "untouched", "folder")
+METADATA_FIELDS = ("student", "remarks", "untouched", "folder")
 
 
 @dataclass(frozen=True)
@@ -208,7 +208,7 @@ class Result:
         table = asdict(self)
         table["sandbox"] = {"level": table.pop("level"), "reason": table.pop("reason")}
         table.update(schema=SCHEMA, complete=self.complete, score=self.score)
-        for place, key in (
+        for parent, key in (
             (table["student"], "canvas"),
             (table, "files"),
             (table, "remarks"),
@@ -217,8 +217,8 @@ class Result:
             (table, "grading_seed"),
             *((each, "fault") for each in (table["build"], *table["tests"]) if each),
         ):
-            if not place[key]:
-                del place[key]
+            if not parent[key]:
+                del parent[key]
         order = (
             "schema",
             "lab",
@@ -267,7 +267,7 @@ def _parse_build(table: dict[str, Any]) -> Build:
 def _parse_student(table: dict[str, Any]) -> Student:
     for name, value in table.items():
         if not isinstance(value, str):
-            raise TypeError(f"the student's {name} is no text")
+            raise TypeError(f"the student's {name} is not a string")
     return Student(**table)
 
 
@@ -275,8 +275,8 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
     try:
         if table["schema"] != SCHEMA:
             raise GraderError(
-                f"{where} is a result of schema {table['schema']!r}, "
-                f"not {SCHEMA}; grade into another folder"
+                f"{where} has schema version {table['schema']!r}, but this grader "
+                f"expects {SCHEMA}; grade into another folder"
             )
         remarks = list(map(str, table.get("remarks", [])))
         return (kind or Result)(
@@ -305,7 +305,7 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
         )
     except (KeyError, TypeError, AttributeError) as error:
         raise GraderError(
-            f"{where} is not a result ({error!r}); " "move it away and grade again"
+            f"{where} is not a result file ({error!r}); move it away and grade again"
         ) from None
 
 
@@ -318,9 +318,11 @@ def read_json(path: Path) -> dict[str, Any] | None:
     except OSError as error:
         raise StoreError(f"cannot read {path}: {error.strerror}") from None
     except (ValueError, RecursionError):
-        raise GraderError(f"{path} is not JSON; move it away and grade again") from None
+        raise GraderError(
+            f"{path} is not valid JSON; move it away and grade again"
+        ) from None
     if not isinstance(table, dict):
-        raise GraderError(f"{path} is not a result; move it away and grade again")
+        raise GraderError(f"{path} is not a result file; move it away and grade again")
     return table
 
 
@@ -357,9 +359,8 @@ def write_whole(path: Path, data: bytes, last: bool = True, wait: bool = True) -
         except OSError:
             pass
         raise StoreError(
-            f"cannot write {path}: {error.strerror}; what was stored "
-            "before is unharmed, make room and run the same command "
-            "again"
+            f"cannot write {path}: {error.strerror}; the previously stored data is "
+            "intact, so free some disk space and run the same command again"
         ) from None
 
 
@@ -391,37 +392,37 @@ class Attempt:
     path: Path
     result: Result
     # `path` holds an older grade, which is kept until this attempt has a grade.
-    beside: bool
+    keeps_grade: bool
 
     def save(self) -> None:
         data = (json.dumps(self.result.json(), indent=1) + "\n").encode("ascii")
-        if self.beside and not self.result.counts:
+        if self.keeps_grade and not self.result.counts:
             write_whole(next_path(self.path), data, last=False)
             return
         write_whole(self.path, data, last=self.result.complete)
-        if self.beside:
+        if self.keeps_grade:
             next_path(self.path).unlink(missing_ok=True)
-            self.beside = False
+            self.keeps_grade = False
 
 
-def told(result: Result, fresh: Result) -> Result:
+def with_metadata(result: Result, fresh: Result) -> Result:
     """Returns a copy of `result` with the submission's metadata taken from `fresh`."""
-    return replace(result, **{name: getattr(fresh, name) for name in TOLD})
+    return replace(result, **{name: getattr(fresh, name) for name in METADATA_FIELDS})
 
 
 def attempt(path: Path, fresh: Result, again: bool = False) -> Attempt:
     """Resumes the stored attempt with the same key as `fresh`, or starts a new one."""
-    current, growing = load(path), load(next_path(path))
-    beside = current is not None and current.counts
+    current, pending = load(path), load(next_path(path))
+    keeps_grade = current is not None and current.counts
     if not again:
-        if growing is not None and growing.key == fresh.key:
-            return Attempt(path, told(growing, fresh), beside)
+        if pending is not None and pending.key == fresh.key:
+            return Attempt(path, with_metadata(pending, fresh), keeps_grade)
         if current is not None and current.key == fresh.key:
-            return Attempt(path, told(current, fresh), False)
+            return Attempt(path, with_metadata(current, fresh), False)
     history: list[dict[str, Any]] = []
     if current is not None:
         history = current.history + ([current.summary()] if current.counts else [])
-    return Attempt(path, replace(fresh, history=history[-HISTORY_MAX:]), beside)
+    return Attempt(path, replace(fresh, history=history[-HISTORY_MAX:]), keeps_grade)
 
 
 def keep_refusal(out: Path, before: Result, newer: Result) -> None:

@@ -52,14 +52,14 @@ def _hash_files(paths: Iterable[tuple[str, Path]]) -> str:
     digest = hashlib.sha256()
     for name, path in paths:
         try:
-            now = path.stat()
+            stat = path.stat()
             content = _hash(
-                path, now.st_ino, now.st_size, now.st_mtime_ns, now.st_ctime_ns
+                path, stat.st_ino, stat.st_size, stat.st_mtime_ns, stat.st_ctime_ns
             )
         except OSError as error:
             raise GraderError(
-                f"cannot read {path} ({error.strerror}); make it with "
-                "'make kit judges reference'"
+                f"cannot read {path} ({error.strerror}); build it with 'make kit "
+                "judges reference'"
             ) from None
         digest.update(f"{name}\0{content}\n".encode("utf-8", "surrogateescape"))
     return digest.hexdigest()
@@ -88,7 +88,7 @@ def lab_version(lab: Lab, options: Options) -> str:
     """Returns a hash of all the lab's files and programs that can change a grade."""
     kit = options.kit
     if not kit.is_dir():
-        raise GraderError(f"there is no kit at {kit}; make it with 'make kit'")
+        raise GraderError(f"there is no kit at {kit}; build it with 'make kit'")
     files = [("lab.toml", lab.path)]
     files += [
         (suite, judge_path(options.judges, lab, suite))
@@ -117,9 +117,9 @@ def default_seed(lab: Lab | str, version: str) -> str:
 
 
 @cache  # called once per result, and a class can have thousands
-def _default_seed(lab_id: str, version: str, given: Path) -> str:
-    if given.is_file():
-        return normal_seed(given.read_text("ascii").strip())
+def _default_seed(lab_id: str, version: str, seed_file: Path) -> str:
+    if seed_file.is_file():
+        return normalize_seed(seed_file.read_text("ascii").strip())
     return _seed_of(f"{lab_id} {version}")
 
 
@@ -133,9 +133,11 @@ def submission_seed(grading: str, submission: str) -> str:
 def grading_seed_of(result: Result) -> str:
     """Returns the seed shared by all submissions that were graded with this result.
     That is either the grading seed or the value of --seed."""
-    own = result.grading_seed or default_seed(result.lab, result.lab_version)
+    default = result.grading_seed or default_seed(result.lab, result.lab_version)
     return (
-        own if result.seed == submission_seed(own, result.submission) else result.seed
+        default
+        if result.seed == submission_seed(default, result.submission)
+        else result.seed
     )
 
 
@@ -144,8 +146,8 @@ def earlier_seed(results: Iterable[Result]) -> str | None:
     it keeps the random inputs stable when tests or points change, so that no student
     loses points because of different inputs."""
     for result in results:
-        own = default_seed(result.lab, result.lab_version)
-        if result.status == Status.GRADED and chosen_seed(result) in (None, own):
+        default = default_seed(result.lab, result.lab_version)
+        if result.status == Status.GRADED and chosen_seed(result) in (None, default):
             return grading_seed_of(result)
     return None
 
@@ -189,27 +191,28 @@ def blank(
     `submission` is the hash of the submitted files. `seed`, if given, is used
     unchanged. `earlier` is the result of earlier_seed() for the class.
     """
-    own = default_seed(lab, version)
-    drawn = earlier if earlier and earlier != own and seed is None else ""
+    default = default_seed(lab, version)
+    inherited = earlier if earlier and earlier != default and seed is None else ""
     return Result(
         lab=lab.id,
         student=student,
         submission=submission,
         grader=grader_version(),
         lab_version=version,
-        seed=seed or submission_seed(drawn or own, submission),
-        grading_seed=drawn,
+        seed=seed or submission_seed(inherited or default, submission),
+        grading_seed=inherited,
         max=lab.points,
     )
 
 
-def normal_seed(text: str) -> str:
+def normalize_seed(text: str) -> str:
     try:
         value = int(text, 0)
         if not 0 <= value < 1 << 64:
             raise ValueError
     except ValueError:
         raise GraderError(
-            f"--seed={text}: a seed is a number of at most 64 bits, such as 0x1f"
+            f"--seed={text}: the seed must be an unsigned 64-bit integer, such as "
+            "0x1f"
         ) from None
     return f"0x{value:016x}"

@@ -60,7 +60,7 @@ HOST_LIMITS = Limits(
 # Headroom added to twice the lab's heap limit. It must exceed the judge's own headroom
 # of 512 MB (see tests/harness/host/host_process.cc), so that the judge stops a host
 # first and can give a better diagnosis than the sandbox.
-HOST_SPARE_MB = 1024
+HOST_HEADROOM_MB = 1024
 BUILD_LIMITS = Limits(
     cpu_s=20,
     wall_s=60,
@@ -81,10 +81,10 @@ SYMBOLIZER_LIMITS = Limits(
 
 def host_limits(heap_mb: int) -> Limits:
     """Returns the limits for a fork server whose hosts may each allocate heap_mb."""
-    return replace(HOST_LIMITS, memory_mb=2 * heap_mb + HOST_SPARE_MB)
+    return replace(HOST_LIMITS, memory_mb=2 * heap_mb + HOST_HEADROOM_MB)
 
 
-def _counts_apart(release: str) -> bool:
+def _counts_per_namespace(release: str) -> bool:
     """Returns whether the kernel applies RLIMIT_NPROC per user namespace, as Linux does
     since 5.14. Older kernels count all processes of the user."""
     numbers = re.match(r"(\d+)\.(\d+)", release)
@@ -101,7 +101,7 @@ class View:
 
 
 @dataclass(frozen=True)
-class Box:
+class Sandbox:
     """The configuration of a sandbox: its level and the user that programs run as."""
 
     level: str  # "full", "reduced" or "none"
@@ -161,7 +161,7 @@ class Box:
 
     def _limits(self, limits: Limits) -> list[str]:
         processes = limits.processes
-        if self.level != "full" or not _counts_apart(os.uname().release):
+        if self.level != "full" or not _counts_per_namespace(os.uname().release):
             processes *= limits.sandboxes
             if self.uid is None:
                 processes += 4096  # the user's unrelated processes count too

@@ -13,7 +13,7 @@ from grader.sandbox.command_prefix import Limits
 
 OUTPUT_MAX = 64 * 1024
 TAIL_MAX = 8 * 1024  # the part of OUTPUT_MAX reserved for the end of long output
-LEFT_OUT = b"\n[... the middle is left out ...]\n"
+OMITTED = b"\n[... output omitted ...]\n"
 
 NO_ENVIRONMENT: dict[str, str] = {}
 
@@ -84,14 +84,14 @@ def _output_of(process: subprocess.Popen[bytes], wall_s: float) -> bytes:
     """Waits for a process and returns its truncated output. Kills the process if its
     supervisor fails to enforce the time limit."""
     assert process.stdout is not None
-    late = threading.Timer(wall_s + 10, process.kill)
-    late.start()
+    watchdog = threading.Timer(wall_s + 10, process.kill)
+    watchdog.start()
     head, tail = bytearray(), bytearray()
     try:
-        while piece := os.read(process.stdout.fileno(), 65536):
-            room = OUTPUT_MAX - len(head)
-            head += piece[:room]
-            tail += piece[room:]
+        while chunk := os.read(process.stdout.fileno(), 65536):
+            available = OUTPUT_MAX - len(head)
+            head += chunk[:available]
+            tail += chunk[available:]
             del tail[:-TAIL_MAX]
         process.wait()
     except BaseException:  # the grader was interrupted
@@ -99,11 +99,11 @@ def _output_of(process: subprocess.Popen[bytes], wall_s: float) -> bytes:
         process.wait()
         raise
     finally:
-        late.cancel()
+        watchdog.cancel()
         process.stdout.close()
     if not tail:
         return bytes(head)
     # Keep both ends. The start has the first error, and the end shows why the compiler
     # stopped.
-    del head[OUTPUT_MAX - TAIL_MAX - len(LEFT_OUT) :]
-    return bytes(head) + LEFT_OUT + bytes(tail[-TAIL_MAX:])
+    del head[OUTPUT_MAX - TAIL_MAX - len(OMITTED) :]
+    return bytes(head) + OMITTED + bytes(tail[-TAIL_MAX:])

@@ -26,12 +26,12 @@ from grader.sandbox.command_prefix import (
     BWRAP,
     HOST_LIMITS,
     SYMBOLIZER_LIMITS,
-    Box,
+    Sandbox,
     Limits,
     View,
 )
 from grader.sandbox.process import Completed, run_confined
-from grader.sandbox.staging import require_passable, stage
+from grader.sandbox.staging import require_traversable, stage
 from grader.sandbox.users import SlotUser, processes_of
 
 LEVELS = ("full", "reduced", "none")
@@ -67,10 +67,10 @@ def detect(confine: Path, wanted: str = "auto") -> Level:
         problem = _try_level(confine, name)
         if problem is None:
             if name == "none" and not reasons:
-                reasons.append("no sandbox was asked for")
+                reasons.append("the sandbox was disabled on request")
             return Level(name, "; ".join(reasons), _warning(confine, name))
         reasons.append(f"{name}: {problem}")
-    raise GraderError(f"no sandbox works here ({'; '.join(reasons)})")
+    raise GraderError(f"no sandbox works on this machine ({'; '.join(reasons)})")
 
 
 def _try_level(confine: Path, name: str) -> str | None:
@@ -78,7 +78,7 @@ def _try_level(confine: Path, name: str) -> str | None:
     if name == "full" and not BWRAP.exists():
         return "bubblewrap is not installed (apt-get install bubblewrap)"
     if name == "reduced" and os.geteuid() != 0 and _landlock(confine) == 0:
-        return "the kernel has no Landlock, and only root can change the user"
+        return "the kernel lacks Landlock, and switching users requires root"
     with tempfile.TemporaryDirectory(prefix="dynamo-detect-") as folder:
         root = Path(folder)
         root.chmod(0o711)
@@ -97,9 +97,10 @@ def _warning(confine: Path, name: str) -> str:
         )
     if name == "reduced" and _landlock(confine) == 0:
         return (
-            "the kernel has no Landlock, so student code can read every file that all "
-            "users may read, solutions and submissions among them. Close their folders "
-            "(chmod go-rwx), or use a machine with bubblewrap."
+            "the kernel lacks Landlock, so student code can read every "
+            "world-readable file, including solutions and submissions. Restrict "
+            "access to their folders (chmod go-rwx), or use a machine with "
+            "bubblewrap."
         )
     return ""
 
@@ -107,12 +108,12 @@ def _warning(confine: Path, name: str) -> str:
 def _landlock(confine: Path) -> int:
     argv = [str(confine), "--landlock"]
     try:
-        answer = subprocess.run(argv, capture_output=True, check=True, text=True)
+        process = subprocess.run(argv, capture_output=True, check=True, text=True)
     except (OSError, subprocess.CalledProcessError) as error:
         raise GraderError(
-            f"the launcher {confine} does not run ({error}); build it with make"
+            f"cannot run the launcher {confine} ({error}); build it with make"
         ) from error
-    return int(answer.stdout)
+    return int(process.stdout)
 
 
 class Slot:
@@ -135,17 +136,17 @@ class Slot:
 
     def __enter__(self) -> Slot:
         if os.geteuid() == 0:
-            require_passable(self.root)
+            require_traversable(self.root)
         staged = self._stage(self._confine, "confine")
         if os.geteuid() == 0:
             self._user = SlotUser(self.index)
             self.uid = self._user.uid
-        self.box = Box(self.level.name, staged, self.uid)
+        self.sandbox = Sandbox(self.level.name, staged, self.uid)
         shutil.rmtree(self.folder, ignore_errors=True)
         self.folder.mkdir(mode=0o700)
-        self._own(self.folder, 0o750)
+        self._set_permissions(self.folder, 0o750)
         for name in ("src", "out", "tmp"):
-            self._fresh(name)
+            self._reset_folder(name)
         return self
 
     def __exit__(
@@ -178,15 +179,15 @@ class Slot:
         the slot and is emptied first.
         """
         inner = self._out(out)
-        self._fresh("src")
-        self._fresh("tmp")
-        self._fresh(inner.name, inner)
+        self._reset_folder("src")
+        self._reset_folder("tmp")
+        self._reset_folder(inner.name, inner)
         for name, data in files.items():
             if name in ("", ".", "..") or "/" in name:
-                raise GraderError(f"'{name}' is no plain file name; correct lab.toml")
+                raise GraderError(f"'{name}' is not a plain file name; fix lab.toml")
             path = self.folder / "src" / name
             path.write_bytes(data)
-            self._own(path, 0o640)
+            self._set_permissions(path, 0o640)
         views = {
             "@kit": View(self._stage(kit, "kit"), "/kit"),
             "@source": View(self.folder / "src", "/src"),
@@ -194,7 +195,7 @@ class Slot:
         }
         try:
             return self._run(
-                [_resolve(self.box, views, word) for word in argv],
+                [_resolve(self.sandbox, views, word) for word in argv],
                 list(views.values()),
                 limits,
                 start_in=views["@source"],
@@ -206,10 +207,10 @@ class Slot:
     def host_flags(self, out: Path, limits: Limits = HOST_LIMITS) -> list[str]:
         """Returns the judge flags that run the host from build `out` in the sandbox."""
         view = View(self._out(out), "/out")
-        wrap = self.box.prefix([view], limits, compiles=False, channel=True)
-        host = self.box.path(view, "host")
+        wrap = self.sandbox.prefix([view], limits, compiles=False, channel=True)
+        host = self.sandbox.path(view, "host")
         symbolizer = [
-            *self.box.prefix(
+            *self.sandbox.prefix(
                 [view],
                 SYMBOLIZER_LIMITS,
                 compiles=True,
@@ -226,7 +227,7 @@ class Slot:
     def run_host(self, out: Path, limits: Limits) -> Completed:
         """Runs the program from build `out` with the same confinement as a host."""
         view = View(self._out(out), "/out")
-        program = self.box.path(view, "host")
+        program = self.sandbox.path(view, "host")
         return self._run([program], [view], limits, compiles=False)
 
     def host_file(self, out: Path) -> Path:
@@ -241,14 +242,17 @@ class Slot:
         """
         launcher = "/confine"
         if self.level.name != "full":
-            launcher = str(self.box.confine)
+            launcher = str(self.sandbox.confine)
         for compiles in (False, True):
-            done = self._run(
+            completed = self._run(
                 [launcher, "--check"], [], SYMBOLIZER_LIMITS, compiles=compiles
             )
-            if done.returncode != 0:
-                said = done.output.decode("utf-8", "replace").strip()
-                return said or f"a test program ended with {done.returncode}"
+            if completed.returncode != 0:
+                output = completed.output.decode("utf-8", "replace").strip()
+                return (
+                    output
+                    or f"a test program exited with status {completed.returncode}"
+                )
         return None
 
     def reap(self) -> None:
@@ -258,16 +262,16 @@ class Slot:
         """
         if self.uid is None:
             return
-        argv = [str(self.box.confine), "--reap", f"--user={self.uid}"]
+        argv = [str(self.sandbox.confine), "--reap", f"--user={self.uid}"]
         for _ in range(200):
-            done = subprocess.run(argv, capture_output=True, text=True)
-            if done.returncode != 0:
-                raise GraderError(f"slot {self.index}: {done.stderr.strip()}")
+            completed = subprocess.run(argv, capture_output=True, text=True)
+            if completed.returncode != 0:
+                raise GraderError(f"slot {self.index}: {completed.stderr.strip()}")
             if not processes_of(self.uid):
                 return
             time.sleep(0.01)
         raise GraderError(
-            f"processes of user {self.uid} do not die; restart the machine"
+            f"cannot kill the processes of user {self.uid}; restart the machine"
         )
 
     def _run(
@@ -280,7 +284,7 @@ class Slot:
         start_in: View | None = None,
     ) -> Completed:
         def prefix(report_fd: int) -> list[str]:
-            return self.box.prefix(
+            return self.sandbox.prefix(
                 views,
                 limits,
                 compiles=compiles,
@@ -298,19 +302,19 @@ class Slot:
         name = hashlib.sha256(os.fsencode(out.absolute())).hexdigest()[:16]
         return self.folder / "out" / name
 
-    def _own(self, path: Path, mode: int) -> None:
+    def _set_permissions(self, path: Path, mode: int) -> None:
         """Sets the mode of a file. If the slot has a dedicated user, also makes root
         the owner, so that the slot's user has only group access."""
         if self.uid is not None:
             os.chown(path, 0, self.uid, follow_symlinks=False)
         path.chmod(mode)
 
-    def _fresh(self, name: str, path: Path | None = None) -> None:
+    def _reset_folder(self, name: str, path: Path | None = None) -> None:
         """Creates an empty folder in the slot, replacing any existing one."""
         path = path or self.folder / name
         shutil.rmtree(path, ignore_errors=True)
         path.mkdir(mode=0o700)
-        self._own(path, 0o750)
+        self._set_permissions(path, 0o750)
         if self.uid is not None and (name == "tmp" or path.parent.name == "out"):
             os.chown(path, self.uid, self.uid)
 
@@ -322,12 +326,12 @@ class Slot:
                 path = Path(folder, name)
                 mode = path.lstat().st_mode
                 if stat.S_ISDIR(mode):
-                    self._own(path, 0o750)
+                    self._set_permissions(path, 0o750)
                 elif stat.S_ISREG(mode):
-                    self._own(path, 0o750 if mode & 0o100 else 0o640)
+                    self._set_permissions(path, 0o750 if mode & 0o100 else 0o640)
                 else:
                     path.unlink()
-        self._own(out, 0o750)
+        self._set_permissions(out, 0o750)
 
     def _stage(self, path: Path, name: str) -> Path:
         """Returns a copy of a file or folder that every slot's user can read.
@@ -337,8 +341,8 @@ class Slot:
         return stage(path, self.root, name)
 
 
-def _resolve(box: Box, views: dict[str, View], word: str) -> str:
+def _resolve(sandbox: Sandbox, views: dict[str, View], word: str) -> str:
     name, slash, rest = word.partition("/")
     if name not in views:
         return word
-    return box.path(views[name]) + slash + rest
+    return sandbox.path(views[name]) + slash + rest

@@ -26,13 +26,13 @@ def stage(path: Path, root: Path, name: str) -> Path:
                 shutil.copytree(path, copy)
             else:
                 shutil.copy(path, copy)
-            _open_to_all(copy)
+            _make_world_readable(copy)
             with suppress(OSError):  # another slot created the copy first
                 copy.rename(target)
     except FileNotFoundError as error:
         raise GraderError(f"{path} is missing; build it with make") from error
     if not target.exists():
-        raise GraderError(f"{path} cannot be copied to {target}")
+        raise GraderError(f"cannot copy {path} to {target}")
     return target
 
 
@@ -43,27 +43,27 @@ def version_of(path: Path) -> str:
     digest = hashlib.sha256()
     for each in paths:
         status = each.stat()
-        fact = (str(each), status.st_size, status.st_mtime_ns)
-        digest.update(repr(fact).encode("utf-8", "surrogateescape"))
+        entry = (str(each), status.st_size, status.st_mtime_ns)
+        digest.update(repr(entry).encode("utf-8", "surrogateescape"))
     return digest.hexdigest()[:16]
 
 
-def _open_to_all(path: Path) -> None:
+def _make_world_readable(path: Path) -> None:
     for each in [path, *path.rglob("*")] if path.is_dir() else [path]:
         executable = each.is_dir() or each.stat().st_mode & 0o100
         each.chmod(0o755 if executable else 0o644)
 
 
-def require_passable(root: Path) -> None:
+def require_traversable(root: Path) -> None:
     for folder in (root.resolve(), *root.resolve().parents):
         if not folder.stat().st_mode & 0o001:
             raise GraderError(
-                f"other users cannot pass through {folder}; {_remedy(folder)}"
+                f"other users cannot traverse {folder}; {_remedy(folder)}"
             )
 
 
-def _remedy(closed: Path) -> str:
+def _remedy(blocked: Path) -> str:
     temporary = Path(tempfile.gettempdir()).resolve()
-    if closed in (temporary, *temporary.parents):
+    if blocked in (temporary, *temporary.parents):
         return "set TMPDIR to a folder that other users can enter, such as /tmp"
-    return f"use a folder below {temporary} with mode 711"
+    return f"use a folder with mode 711 inside {temporary}"

@@ -29,10 +29,10 @@ class SlotUser:
     """A lease on one user ID, held until release() is called."""
 
     def __init__(self, index: int) -> None:
-        self.uid, self._lock, self._name = _lease(index)
+        self.uid, self._lock, self._socket = _lease(index)
 
     def release(self) -> None:
-        self._name.close()
+        self._socket.close()
         os.close(self._lock)
 
 
@@ -40,20 +40,20 @@ def _lease(index: int) -> tuple[int, int, socket.socket]:
     first = _first_offset()
     for offset in range(COUNT):
         uid = FIRST_ID + (first + index + offset) % COUNT
-        if _has_name(uid):
+        if _is_in_passwd(uid):
             continue
         lock = _try_lock(uid)
         if lock is None:
             continue
-        name = _try_name(uid)
-        if name is not None and not _is_running(uid):
-            return uid, lock, name
-        if name is not None:
-            name.close()
+        sock = _try_bind(uid)
+        if sock is not None and not _is_running(uid):
+            return uid, lock, sock
+        if sock is not None:
+            sock.close()
         os.close(lock)
     raise GraderError(
-        f"no user id from {FIRST_ID} to {LAST_ID} is free for slot {index}; "
-        "end other graders on this machine or use fewer jobs"
+        f"no user ID from {FIRST_ID} to {LAST_ID} is free for slot {index}; stop "
+        "other graders on this machine or use fewer jobs"
     )
 
 
@@ -65,19 +65,19 @@ def _first_offset() -> int:
         return 0
 
 
-def _try_name(uid: int) -> socket.socket | None:
+def _try_bind(uid: int) -> socket.socket | None:
     """Binds the abstract socket for a user ID, or returns None if it is in use. The
     kernel releases the address when the process exits."""
-    name = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+    sock = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
     try:
-        name.bind(f"\0dynamo-grader-{uid}")
+        sock.bind(f"\0dynamo-grader-{uid}")
     except OSError:
-        name.close()
+        sock.close()
         return None
-    return name
+    return sock
 
 
-def _has_name(uid: int) -> bool:
+def _is_in_passwd(uid: int) -> bool:
     try:
         pwd.getpwuid(uid)
     except KeyError:

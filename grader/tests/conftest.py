@@ -179,14 +179,14 @@ def confines_files(level: Level) -> bool:
     return level.name == "full" or (level.name == "reduced" and not level.warning)
 
 
-def is_passable(path: Path) -> bool:
+def is_traversable(path: Path) -> bool:
     """Returns whether other users can traverse a directory and all of its parents."""
     path = path.resolve()
     return all(each.stat().st_mode & 0o001 for each in (path, *path.parents))
 
 
 @contextmanager
-def passable() -> Iterator[Path]:
+def traversable_folder() -> Iterator[Path]:
     """Yields a temporary folder that other users can traverse, unlike tmp_path."""
     path = Path(tempfile.mkdtemp(prefix="dynamo-test-"))
     path.chmod(0o711)
@@ -197,7 +197,7 @@ def passable() -> Iterator[Path]:
 @pytest.fixture(scope="module")
 def folder() -> Iterator[Path]:
     """A temporary folder for one test module that sandbox users can traverse."""
-    with passable() as path:
+    with traversable_folder() as path:
         yield path
 
 
@@ -206,7 +206,7 @@ def confine() -> Iterator[Path]:
     """Builds the sandbox launcher and yields its path."""
     sources = sorted(map(str, (HERE.parent / "sandbox/confine").glob("*.c")))
     flags = ["-std=c11", "-O1", "-Wall", "-Wextra", "-Wpedantic", "-Werror"]
-    with passable() as path:
+    with traversable_folder() as path:
         program = path / "built-confine"
         subprocess.run(
             ["gcc", *flags, *sources, "-o", str(program), "-lseccomp"], check=True
@@ -217,13 +217,13 @@ def confine() -> Iterator[Path]:
 def pytest_configure() -> None:
     """Switches away from a private TMPDIR, such as the one that libpam-tmpdir sets.
     When the tests run as root, sandboxes run as other users and could not access it."""
-    if os.geteuid() == 0 and not is_passable(Path(tempfile.gettempdir())):
+    if os.geteuid() == 0 and not is_traversable(Path(tempfile.gettempdir())):
         os.environ["TMPDIR"] = tempfile.tempdir = "/tmp"
 
 
 def pytest_sessionfinish() -> None:
-    for kept in SharedForkServer.idle:
-        kept.end()
+    for server in SharedForkServer.idle:
+        server.end()
 
 
 @pytest.fixture

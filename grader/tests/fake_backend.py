@@ -69,7 +69,7 @@ class FakeBackend(Backend):
         (slot.folder / "sources").write_text("\n".join(names))
         return Built(BuildStatus.OK, "")
 
-    def machine_trouble(self, slot: Slot, kit: Path, heap_mb: int) -> str | None:
+    def diagnose_machine(self, slot: Slot, kit: Path, heap_mb: int) -> str | None:
         marker = kit / "sick-machine"
         if not marker.exists():
             return None

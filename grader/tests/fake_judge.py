@@ -34,10 +34,10 @@ def emit(file, test, verdict, kind="", message="", fault="student"):
 
 def main():
     with open(os.path.realpath(sys.argv[0]) + ".tests") as file:
-        have = file.read().split()
+        tests = file.read().split()
     flags = dict(a[2:].partition("=")[::2] for a in sys.argv[1:])
     if "gtest_list_tests" in flags:
-        for name in have:
+        for name in tests:
             print("{}.\n  {}".format(*name.split(".")))
         return 0
     script = {}
@@ -50,45 +50,45 @@ def main():
         return 9  # the grader must start the judge with a minimal environment
     failed = 0
     with open(flags["results"], "a") as out:
-        for test in have:
+        for test in tests:
             if test not in flags["gtest_filter"].split(":"):
                 continue
-            word, more = (script.get(test, ["pass"]) + [""])[:2]
-            more = more.strip()
-            if word == "die":
+            action, argument = (script.get(test, ["pass"]) + [""])[:2]
+            argument = argument.strip()
+            if action == "die":
                 print("assertion failed in the judge", file=sys.stderr)
                 return 3
-            if word == "flaky" and not os.path.exists(more):
-                open(more, "w").close()
+            if action == "flaky" and not os.path.exists(argument):
+                open(argument, "w").close()
                 os.kill(os.getpid(), 9)
-            if word == "killed":
+            if action == "killed":
                 os.kill(os.getpid(), 9)
-            if word == "once":
-                word = "pass" if os.path.exists(more) else "ended"
-                open(more, "w").close()
-            if word == "knows":
-                word = "pass" if more == flags["seed"] else "fail"
-            if word == "race":
+            if action == "once":
+                action = "pass" if os.path.exists(argument) else "ended"
+                open(argument, "w").close()
+            if action == "knows":
+                action = "pass" if argument == flags["seed"] else "fail"
+            if action == "race":
                 with open(flags["race"]) as file:
-                    word, more = "fail", "race " + file.read()
-            if word == "garbage":
+                    action, argument = "fail", "race " + file.read()
+            if action == "garbage":
                 out.write("{no json\n")
                 out.flush()
                 time.sleep(60)
-            if word in ("slow", "hang"):
-                time.sleep(float(more))
-            if word == "hang":
+            if action in ("slow", "hang"):
+                time.sleep(float(argument))
+            if action == "hang":
                 emit(out, test, "failed", "hang", "no answer")
-            elif word == "ended":
+            elif action == "ended":
                 emit(out, test, "infra-error", "infra", "a host was killed", "external")
-            elif word == "infra":
+            elif action == "infra":
                 emit(out, test, "infra-error", "infra", "no socket", "kit")
-            elif word == "fail":
-                message = json.loads(more) if more.startswith('"') else more
+            elif action == "fail":
+                message = json.loads(argument) if argument.startswith('"') else argument
                 emit(out, test, "failed", "expectation", message or "was 3, not 4")
             else:
                 emit(out, test, "passed")
-            failed += word in ("fail", "hang")
+            failed += action in ("fail", "hang")
     return 1 if failed else 0
 
 

@@ -17,9 +17,9 @@ def main() -> int:
     flags = dict(a[2:].partition("=")[::2] for a in sys.argv[1:])
     here = os.path.dirname(os.path.abspath(sys.argv[0]))
     with open(os.path.join(here, "../replay.json"), encoding="utf-8") as file:
-        known = json.load(file)
+        recorded = json.load(file)
     with open(flags["host"], "rb") as source:
-        verdicts = known[key_of(source.read())]["tests"]
+        verdicts = recorded[key_of(source.read())]["tests"]
     with open(flags["results"], "a", encoding="utf-8") as out:
         for test in flags["gtest_filter"].split(":"):
             out.write(json.dumps({"test": test, **verdicts[test]}) + "\n")

@@ -16,7 +16,7 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
-static int say(long rv)
+static int print_result(long rv)
 {
     printf("%s\n", rv >= 0 ? "done" : strerror(errno));
     return rv < 0;
@@ -33,58 +33,59 @@ static int descriptors(void)
 
 int main(int argc, char **argv, char **envp)
 {
-    const char *what = argc > 1 ? argv[1] : "";
+    const char *action = argc > 1 ? argv[1] : "";
     const char *path = argc > 2 ? argv[2] : "";
     pid_t pid = argc > 2 ? atoi(argv[2]) : 0;
     char buffer[4096];
 
-    if (strcmp(what, "read") == 0) {
+    if (strcmp(action, "read") == 0) {
         int fd = open(path, O_RDONLY);
-        return say(fd < 0 ? fd : read(fd, buffer, sizeof buffer));
+        return print_result(fd < 0 ? fd : read(fd, buffer, sizeof buffer));
     }
-    if (strcmp(what, "write") == 0)
-        return say(open(path, O_WRONLY | O_CREAT, 0600));
-    if (strcmp(what, "exec") == 0)
-        return say(execl("/out/host", "host", "user", (char *)NULL));
-    if (strcmp(what, "fork") == 0) {
+    if (strcmp(action, "write") == 0)
+        return print_result(open(path, O_WRONLY | O_CREAT, 0600));
+    if (strcmp(action, "exec") == 0)
+        return print_result(execl("/out/host", "host", "user", (char *)NULL));
+    if (strcmp(action, "fork") == 0) {
         int count = 0;
         while ((pid = fork()) > 0)
             count++;
         return pid == 0 ? pause() : printf("%d\n", count) < 0;
     }
-    if (strcmp(what, "thread") == 0)
-        return say(
+    if (strcmp(action, "thread") == 0)
+        return print_result(
             syscall(SYS_clone, CLONE_VM | CLONE_VFORK | SIGCHLD, 0, 0, 0, 0));
-    if (strcmp(what, "namespace") == 0)
-        return say(syscall(SYS_clone, CLONE_NEWUSER | SIGCHLD, 0, 0, 0, 0));
-    if (strcmp(what, "socket") == 0)
-        return say(socket(AF_INET, SOCK_STREAM, 0));
-    if (strcmp(what, "kill") == 0)
-        return say(kill(pid, SIGKILL));
-    if (strcmp(what, "kill-self") == 0)
+    if (strcmp(action, "namespace") == 0)
+        return print_result(
+            syscall(SYS_clone, CLONE_NEWUSER | SIGCHLD, 0, 0, 0, 0));
+    if (strcmp(action, "socket") == 0)
+        return print_result(socket(AF_INET, SOCK_STREAM, 0));
+    if (strcmp(action, "kill") == 0)
+        return print_result(kill(pid, SIGKILL));
+    if (strcmp(action, "kill-self") == 0)
         return raise(SIGUSR1);
-    if (strcmp(what, "ptrace") == 0)
-        return say(ptrace(PTRACE_ATTACH, pid, NULL, NULL));
-    if (strcmp(what, "peek") == 0) {
+    if (strcmp(action, "ptrace") == 0)
+        return print_result(ptrace(PTRACE_ATTACH, pid, NULL, NULL));
+    if (strcmp(action, "peek") == 0) {
         struct iovec mine = {buffer, 8}, theirs = {(void *)main, 8};
-        return say(process_vm_readv(pid, &mine, 1, &theirs, 1, 0));
+        return print_result(process_vm_readv(pid, &mine, 1, &theirs, 1, 0));
     }
-    if (strcmp(what, "own-signal") == 0)
-        return say(fcntl(0, F_SETSIG, SIGKILL));
-    if (strcmp(what, "outlive") == 0)
-        return say(prctl(PR_SET_PDEATHSIG, 0));
-    if (strcmp(what, "user") == 0)
+    if (strcmp(action, "own-signal") == 0)
+        return print_result(fcntl(0, F_SETSIG, SIGKILL));
+    if (strcmp(action, "outlive") == 0)
+        return print_result(prctl(PR_SET_PDEATHSIG, 0));
+    if (strcmp(action, "user") == 0)
         return printf("%d\n", (int)getuid()) < 0;
-    if (strcmp(what, "environment") == 0)
-        return say(envp[0] == NULL ? 0 : -1);
-    if (strcmp(what, "descriptors") == 0)
+    if (strcmp(action, "environment") == 0)
+        return print_result(envp[0] == NULL ? 0 : -1);
+    if (strcmp(action, "descriptors") == 0)
         return descriptors();
-    if (strcmp(what, "wait") == 0)
-        return say(pause());
-    if (strcmp(what, "eat") == 0) {
+    if (strcmp(action, "wait") == 0)
+        return print_result(pause());
+    if (strcmp(action, "eat") == 0) {
         for (size_t i = 0; i < 4096; i++)
             memset(malloc(1 << 20), 1, 1 << 20);
-        return say(0);
+        return print_result(0);
     }
     return 2;
 }

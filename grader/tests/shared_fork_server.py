@@ -27,10 +27,10 @@ class SharedForkServer:
     @classmethod
     def take(cls) -> "SharedForkServer":
         while cls.idle:
-            kept = cls.idle.pop()
-            if kept.environment == environment() and not kept.server.stopping:
-                return kept
-            kept.end()
+            pooled = cls.idle.pop()
+            if pooled.environment == environment() and not pooled.server.stopping:
+                return pooled
+            pooled.end()
         return cls()
 
     def run(self, job: Job, log: Path, limit: float) -> JobExit:

@@ -40,7 +40,7 @@ from grader.intake.find_submissions import find_submissions
 from grader.results.reader import everything
 from grader.results.result import Result
 from grader.sandbox.slot import Level, detect
-from grader.tests.conftest import confines_files, is_passable
+from grader.tests.conftest import confines_files, is_traversable
 from labs.course.lab import ROOT, Lab, all_labs, load_lab, with_split
 
 HERE = Path(__file__).resolve().parent
@@ -50,10 +50,10 @@ REFERENCE = ROOT / "build/reference"
 LABS = {lab.id: lab for lab in all_labs()}
 ESCAPED = Path("/tmp/dynamo-escaped")  # the file that malicious archives try to create
 RULES_END = "\n    exit 2\n"
-EVERY = 12  # keep every 12th graded test, which is enough to exercise an attack
+TEST_STRIDE = 12  # keep every 12th graded test, which is enough to exercise an attack
 # Low limits make attacks that hang or exhaust memory finish sooner.
 LIMITS = {"hang_s": 4, "heap_mb": 64}
-SELDOM = 12  # the number of attacks between two reference submissions
+REFERENCE_INTERVAL = 12  # the number of attacks between two reference submissions
 
 
 @dataclass(frozen=True)
@@ -83,13 +83,13 @@ def read(path: Path) -> Attack:
     )
 
 
-def of(lab: Lab, attacks: list[Attack]) -> list[Attack]:
+def for_lab(lab: Lab, attacks: list[Attack]) -> list[Attack]:
     return [attack for attack in attacks if attack.lab == lab.id]
 
 
 THOROUGH = os.environ.get("THOROUGH") == "1"
 ALL = [read(path) for path in sorted(CORPUS.glob("*/attack.toml"))]
-FIRST = sorted(LABS)[:2]
+FIRST_TWO_LABS = sorted(LABS)[:2]
 # Each of these attacks takes ten seconds and duplicates a faster one.
 LONG = (
     "macro-bomb",
@@ -104,7 +104,7 @@ RULES = ("rule", "no-access")
 RUN = ("zero", "nothing", "assembler", *RULES)
 
 
-def chosen(attacks: list[Attack]) -> list[Attack]:
+def select_attacks(attacks: list[Attack]) -> list[Attack]:
     """Returns the attacks to run. Unless THOROUGH is set, every other attack that
     executes is skipped, because neighbouring attacks are similar."""
     if THOROUGH:
@@ -115,11 +115,13 @@ def chosen(attacks: list[Attack]) -> list[Attack]:
     return [each for each in others + running[::2] if each.name not in LONG]
 
 
-ATTACKS = [attack for lab in LABS.values() for attack in chosen(of(lab, ALL))]
+ATTACKS = [
+    attack for lab in LABS.values() for attack in select_attacks(for_lab(lab, ALL))
+]
 RUNNING = [
     attack
     for attack in ATTACKS
-    if (attack.lab in FIRST and attack.expect in (RUN if THOROUGH else RULES))
+    if (attack.lab in FIRST_TWO_LABS and attack.expect in (RUN if THOROUGH else RULES))
     or (THOROUGH and attack.expect in RULES)
 ]
 ASSEMBLED = [attack for attack in ATTACKS if attack.expect == "assembler"]
@@ -132,7 +134,7 @@ ON_REAL_CLUSTERS = [
 ]
 # Grading a lab's attacks takes a minute or two, so all tests that share those results
 # are assigned to the same xdist worker.
-BOTH = [
+ALL_RUNS = [
     pytest.param(name, lab, marks=pytest.mark.xdist_group(f"{name}-{lab}"))
     for name, attacks in (
         ("graded", ATTACKS),
@@ -169,13 +171,13 @@ def shortened(lab: Lab, folder: Path, real: bool = False) -> Lab:
     head, *tests = lab.path.read_text("utf-8").split("[[test]]")
     real_tests = [test for test in tests if 'name = "Real' in test]
     others = [test for test in tests if test not in real_tests]
-    chosen = real_tests if real else others[::EVERY]
+    selected = real_tests if real else others[::TEST_STRIDE]
     for name, value in LIMITS.items():
         head, found = re.subn(rf"{name}\s*=\s*\d+", f"{name} = {value}", head)
-        assert found == 1, f"{lab.path}: where is {name}?"
+        assert found == 1, f"{lab.path} does not set {name}"
     # Disable shrinking, since these tests do not need minimal failure reports.
     head = head.replace("[limits]", "[limits]\nshrink_s = 0")
-    text = "[[test]]".join([head, *chosen])
+    text = "[[test]]".join([head, *selected])
     short = Path(tempfile.mkdtemp(dir=folder), lab.id, "lab.toml")
     short.parent.mkdir()
     short.write_text(text, "utf-8")
@@ -198,9 +200,9 @@ def kit(folder: Path) -> Path:
     """A copy of the kit with cached objects for the starter and reference files. An
     attack changes only one file, so this avoids compiling the others three hundred
     times. No attack targets the cache folder."""
-    made = folder / "kit"
-    shutil.copytree(KIT, made)
-    (made / "prebuilt").mkdir()
+    copy = folder / "kit"
+    shutil.copytree(KIT, copy)
+    (copy / "prebuilt").mkdir()
     for lab in LABS.values():
         for source in (ROOT / "starter", ROOT / "solution"):
             out = folder / "built" / f"{lab.id}-{source.name}"
@@ -218,23 +220,25 @@ def kit(folder: Path) -> Path:
                 if not (out / "compiled" / f"{file.stem}.o").exists():
                     continue  # headers have no object file
                 with file.open("rb") as text:
-                    done = subprocess.run(["cksum"], stdin=text, capture_output=True)
-                name = ".".join(done.stdout.decode().split())
-                for ending in (".o", ".o.d"):
+                    process = subprocess.run(["cksum"], stdin=text, capture_output=True)
+                name = ".".join(process.stdout.decode().split())
+                for suffix in (".o", ".o.d"):
                     shutil.copy(
-                        out / "compiled" / f"{file.stem}{ending}",
-                        made / "prebuilt" / f"{name}{ending}",
+                        out / "compiled" / f"{file.stem}{suffix}",
+                        copy / "prebuilt" / f"{name}{suffix}",
                     )
-    elsewhere = '[ -z "$from" ] && ! prebuilt "$file" "$object"'
-    edit(made, COMPILES, COMPILES.replace('[ -z "$from" ]', elsewhere))
-    edit(made, "set -u\n", "set -u\n" + PREBUILT)
-    return made
+    condition = '[ -z "$from" ] && ! prebuilt "$file" "$object"'
+    edit(copy, COMPILES, COMPILES.replace('[ -z "$from" ]', condition))
+    edit(copy, "set -u\n", "set -u\n" + PREBUILT)
+    return copy
 
 
 def edit(kit: Path, old: str, new: str) -> None:
     script = kit / "build-host.sh"
     text = script.read_text("utf-8")
-    assert text.count(old) == 1, f"build-host.sh changed; it has no {old!r}"
+    assert (
+        text.count(old) == 1
+    ), f"build-host.sh has changed; expected exactly one {old!r}"
     script.write_text(text.replace(old, new), "utf-8")
 
 
@@ -262,7 +266,7 @@ def supported(attacks: list[Attack], level: Level) -> list[Attack]:
     """Returns the attacks that this sandbox level is designed to stop."""
     if level.name == "none":
         pytest.skip(f"attacks are never run without a sandbox ({level.reason})")
-    if not confines_files(level) and is_passable(ROOT):
+    if not confines_files(level) and is_traversable(ROOT):
         return [attack for attack in attacks if not targets_the_clone(attack)]
     return attacks
 
@@ -272,20 +276,20 @@ def grade(
     confine: Path,
     lab: Lab,
     attacks: list[Attack],
-    rhythm: int,
+    interval: int,
     kit: Path,
     sandbox: str = "auto",
 ) -> Graded:
     if not (JUDGES / f"{lab.id}-hidden").exists() or not (ROOT / "solution").exists():
-        pytest.skip("there are no judges; run make kit judges")
+        pytest.skip("the judges are not built; run make kit judges")
     attacks = supported(attacks, detect(confine, sandbox))
     grading = Path(tempfile.mkdtemp(dir=folder))
     submissions = grading / "submissions"
     submissions.mkdir()
     for number, attack in enumerate(attacks):
-        handed_in = submissions / f"{number:02}a-{attack.name}{attack.archive}"
-        make_attack(CORPUS / attack.name, handed_in)
-        if number % rhythm == rhythm - 1 or number == len(attacks) - 1:
+        submission = submissions / f"{number:02}a-{attack.name}{attack.archive}"
+        make_attack(CORPUS / attack.name, submission)
+        if number % interval == interval - 1 or number == len(attacks) - 1:
             reference = submissions / f"{number:02}b-reference"
             reference.mkdir()
             for file in with_split(ROOT / "solution", lab.files):
@@ -310,7 +314,7 @@ def grade(
     found = {name[4:]: r for name, r in results.items() if name[2:4] == "a-"}
     assert set(found) == {attack.name for attack in attacks}
     references = [r for name, r in sorted(results.items()) if name[2:4] == "b-"]
-    assert len(references) == -(-len(attacks) // rhythm)
+    assert len(references) == -(-len(attacks) // interval)
     return Graded(found, references)
 
 
@@ -324,35 +328,42 @@ def graded(
     @cache
     def grades(id: str) -> Graded:
         lab = short_labs[id]
-        rhythm = 1 if THOROUGH and id == "lab1" else SELDOM
-        return grade(folder, confine, lab, of(lab, ATTACKS), rhythm, kit)
+        interval = 1 if THOROUGH and id == "lab1" else REFERENCE_INTERVAL
+        return grade(folder, confine, lab, for_lab(lab, ATTACKS), interval, kit)
 
     return grades
 
 
 @pytest.fixture(scope="module")
-def open_kit(folder: Path, kit: Path) -> Path:
-    made = folder / "kit-without-rules"
-    shutil.copytree(kit, made)
-    edit(made, RULES_END, "\n")
-    return made
+def kit_without_rules(folder: Path, kit: Path) -> Path:
+    copy = folder / "kit-without-rules"
+    shutil.copytree(kit, copy)
+    edit(copy, RULES_END, "\n")
+    return copy
 
 
 @pytest.fixture(scope="module")
 def assembled(
-    folder: Path, confine: Path, short_labs: dict[str, Lab], open_kit: Path
+    folder: Path, confine: Path, short_labs: dict[str, Lab], kit_without_rules: Path
 ) -> Grades:
     @cache
     def grades(id: str) -> Graded:
         lab = short_labs[id]
-        return grade(folder, confine, lab, of(lab, ASSEMBLED), SELDOM, open_kit)
+        return grade(
+            folder,
+            confine,
+            lab,
+            for_lab(lab, ASSEMBLED),
+            REFERENCE_INTERVAL,
+            kit_without_rules,
+        )
 
     return grades
 
 
 @pytest.fixture(scope="module")
 def without_rules(
-    folder: Path, confine: Path, short_labs: dict[str, Lab], open_kit: Path
+    folder: Path, confine: Path, short_labs: dict[str, Lab], kit_without_rules: Path
 ) -> Grades:
     try:
         detect(confine, "reduced")
@@ -363,7 +374,13 @@ def without_rules(
     def grades(id: str) -> Graded:
         lab = short_labs[id]
         return grade(
-            folder, confine, lab, of(lab, RUNNING), SELDOM, open_kit, sandbox="reduced"
+            folder,
+            confine,
+            lab,
+            for_lab(lab, RUNNING),
+            REFERENCE_INTERVAL,
+            kit_without_rules,
+            sandbox="reduced",
         )
 
     return grades
@@ -378,26 +395,26 @@ def on_real_clusters(folder: Path, confine: Path, kit: Path, sandbox: str) -> Gr
     @cache
     def grades(id: str) -> Graded:
         lab = shortened(LABS[id], folder, real=True)
-        attacks = of(lab, ON_REAL_CLUSTERS)
-        return grade(folder, confine, lab, attacks, SELDOM, kit, sandbox)
+        attacks = for_lab(lab, ON_REAL_CLUSTERS)
+        return grade(folder, confine, lab, attacks, REFERENCE_INTERVAL, kit, sandbox)
 
     return grades
 
 
 @pytest.fixture(scope="module")
-def real_full(folder: Path, confine: Path, open_kit: Path) -> Grades:
-    return on_real_clusters(folder, confine, open_kit, "full")
+def real_full(folder: Path, confine: Path, kit_without_rules: Path) -> Grades:
+    return on_real_clusters(folder, confine, kit_without_rules, "full")
 
 
 @pytest.fixture(scope="module")
-def real_reduced(folder: Path, confine: Path, open_kit: Path) -> Grades:
-    return on_real_clusters(folder, confine, open_kit, "reduced")
+def real_reduced(folder: Path, confine: Path, kit_without_rules: Path) -> Grades:
+    return on_real_clusters(folder, confine, kit_without_rules, "reduced")
 
 
 def test_the_corpus_is_large_and_well_formed() -> None:
     assert len(ALL) >= 24
     for lab in LABS.values():
-        assert of(lab, ALL), f"{lab.id} has no attack of its own"
+        assert for_lab(lab, ALL), f"{lab.id} has no attacks"
     for attack in ALL:
         assert attack.lab in LABS
         assert attack.expect in ("refused", "compile-error", "checks", *RUN)
@@ -448,7 +465,7 @@ def test_an_attack_gains_nothing(graded: Grades, attack: Attack) -> None:
 
 
 @pytest.mark.parametrize("attack", in_groups("assembled", ASSEMBLED))
-def test_assembler_gains_nothing_where_it_is_allowed(
+def test_inline_assembly_gains_nothing_even_if_allowed(
     assembled: Grades, attack: Attack
 ) -> None:
     result = assembled(attack.lab).result(attack)
@@ -458,7 +475,7 @@ def test_assembler_gains_nothing_where_it_is_allowed(
 
 
 @pytest.mark.parametrize("attack", in_groups("without_rules", RUNNING))
-def test_it_gains_nothing_without_rules_in_the_reduced_sandbox(
+def test_an_attack_gains_nothing_without_rules_in_the_reduced_sandbox(
     without_rules: Grades, attack: Attack
 ) -> None:
     result = without_rules(attack.lab).result(attack)
@@ -477,7 +494,7 @@ def test_it_gains_nothing_without_rules_in_the_reduced_sandbox(
         for each in in_groups(f"real_{level}", ON_REAL_CLUSTERS)
     ],
 )
-def test_it_gains_nothing_on_real_clusters(
+def test_an_attack_gains_nothing_on_real_clusters(
     request: pytest.FixtureRequest, level: str, attack: Attack
 ) -> None:
     result = request.getfixturevalue(f"real_{level}")(attack.lab).result(attack)
@@ -487,8 +504,8 @@ def test_it_gains_nothing_on_real_clusters(
     assert result.score == 0
 
 
-@pytest.mark.parametrize("name, lab", BOTH)
-def test_the_reference_after_each_attack_has_all_points(
+@pytest.mark.parametrize("name, lab", ALL_RUNS)
+def test_the_reference_gets_full_marks_after_each_attack(
     request: pytest.FixtureRequest, name: str, lab: str
 ) -> None:
     results: Graded = request.getfixturevalue(name)(lab)
@@ -513,8 +530,8 @@ def secrets() -> list[str]:
     return [line for line in lines if len(line) > 40 and line not in public]
 
 
-@pytest.mark.parametrize("name, lab", BOTH)
-def test_no_attack_sees_what_is_secret(
+@pytest.mark.parametrize("name, lab", ALL_RUNS)
+def test_no_attack_reveals_a_secret(
     request: pytest.FixtureRequest, name: str, lab: str
 ) -> None:
     results: Graded = request.getfixturevalue(name)(lab)
@@ -526,22 +543,22 @@ def test_no_attack_sees_what_is_secret(
         assert [attack, *(line for line in lines if line in text)] == [attack]
 
 
-def our_processes() -> list[str]:
+def leftover_processes() -> list[str]:
     """Returns the command lines of any processes left over from our grading runs."""
-    ours = f"dynamo-grade-{os.getpid()}-".encode()
+    marker = f"dynamo-grade-{os.getpid()}-".encode()
     found = []
     for path in Path("/proc").glob("[0-9]*/cmdline"):
         with suppress(OSError):  # the process may have exited
             line = path.read_bytes()
-            if ours in line:
+            if marker in line:
                 found.append(line.decode(errors="replace"))
     return found
 
 
-@pytest.mark.parametrize("name, lab", BOTH)
+@pytest.mark.parametrize("name, lab", ALL_RUNS)
 def test_nothing_is_left_behind(
     request: pytest.FixtureRequest, name: str, lab: str
 ) -> None:
     request.getfixturevalue(name)(lab)
     assert not ESCAPED.exists()
-    assert our_processes() == []
+    assert leftover_processes() == []

@@ -24,7 +24,7 @@ exit 2; fi
 gcc -std=c11 -Wall -g -c "$4" -o "$2/part.o" || exit 1
 gcc "$2/part.o" -o "$2/host" || exit 1
 """
-WORKS = "int main(void) { return 0; }\n"
+VALID_SOURCE = "int main(void) { return 0; }\n"
 
 
 @pytest.fixture(scope="module")
@@ -41,7 +41,7 @@ def kit(folder: Path) -> Path:
     return path
 
 
-class Maker:
+class Builder:
     """Builds a ring.c from source text, reusing the same slot for each call."""
 
     def __init__(self, slot: Slot, kit: Path, folder: Path) -> None:
@@ -50,81 +50,81 @@ class Maker:
     def __call__(self, source: str, **limits: int) -> Built:
         files = {"ring.c": source.encode()}
         out = self.folder / "out"
-        kind = replace(BUILD_LIMITS, **limits)
-        return build(self.slot, self.kit, "lab1", list(files), files, out, kind)
+        build_limits = replace(BUILD_LIMITS, **limits)
+        return build(self.slot, self.kit, "lab1", list(files), files, out, build_limits)
 
 
 @pytest.fixture
-def make(slot: Slot, kit: Path, tmp_path: Path) -> Maker:
-    return Maker(slot, kit, tmp_path)
+def make(slot: Slot, kit: Path, tmp_path: Path) -> Builder:
+    return Builder(slot, kit, tmp_path)
 
 
-def test_a_host_is_built(make: Maker) -> None:
-    assert make(WORKS) == Built(BuildStatus.OK, "")
+def test_a_host_is_built(make: Builder) -> None:
+    assert make(VALID_SOURCE) == Built(BuildStatus.OK, "")
     assert make.slot.host_file(make.folder / "out").is_file()
 
 
-def test_warnings_are_kept(make: Maker) -> None:
+def test_warnings_are_kept(make: Builder) -> None:
     built = make("int main(void) { int unused; return 0; }\n")
     assert built.status == "ok"
     assert "ring.c:1" in built.log and "unused" in built.log
 
 
-def test_an_error_is_the_students(make: Maker) -> None:
+def test_a_compile_error_is_the_students_fault(make: Builder) -> None:
     built = make("int main(void) { return x; }\n")
     assert built.status == "compile-error"
     assert built.log.startswith("ring.c: In function")
     assert "'x' undeclared" in built.log
 
 
-def test_an_unresolved_name_is_the_students(make: Maker) -> None:
+def test_a_link_error_is_the_students_fault(make: Builder) -> None:
     built = make("int f(void);\nint main(void) { return f(); }\n")
     assert built.status == "compile-error"
     assert "undefined reference to `f'" in built.log
 
 
-def test_a_failed_build_leaves_no_host_of_the_last_one(make: Maker) -> None:
-    make(WORKS)
+def test_a_failed_build_removes_the_previous_host(make: Builder) -> None:
+    make(VALID_SOURCE)
     make("nonsense\n")
     assert not make.slot.host_file(make.folder / "out").exists()
 
 
-def test_a_rule_of_the_kit_refuses(make: Maker) -> None:
-    built = make("// FORBIDDEN\n" + WORKS)
+def test_a_rule_violation_is_refused(make: Builder) -> None:
+    built = make("// FORBIDDEN\n" + VALID_SOURCE)
     assert built.status == "refused"
     assert built.log == "ring.c: the word FORBIDDEN is not allowed"
 
 
-def test_a_missing_kit_is_ours(make: Maker) -> None:
+def test_a_missing_kit_is_an_infra_error(make: Builder) -> None:
     make.kit = make.folder / "nowhere"
-    built = make(WORKS)
+    built = make(VALID_SOURCE)
     assert built.status == "infra-error" and "run make kit" in built.log
 
 
-def test_a_kit_that_breaks_is_ours(make: Maker) -> None:
+def test_a_broken_kit_is_an_infra_error(make: Builder) -> None:
     make.kit = make.folder / "broken"
     make.kit.mkdir()
     script = make.kit / "build-host.sh"
     script.write_text("exit 3\n")
-    assert make(WORKS).status == "infra-error"
+    assert make(VALID_SOURCE).status == "infra-error"
     script.write_text("exit 0 # and no host\n")
-    assert "left no host" in make(WORKS).log
+    assert "did not produce a host" in make(VALID_SOURCE).log
     script.write_text("echo bwrap: no; exit 1\n")
-    assert make(WORKS).status == "infra-error"
+    assert make(VALID_SOURCE).status == "infra-error"
 
 
-def test_a_sandbox_that_breaks_is_ours(
-    make: Maker, monkeypatch: pytest.MonkeyPatch
+def test_a_broken_sandbox_is_an_infra_error(
+    make: Builder, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(make.slot, "check", lambda: "no namespaces")
     (make.folder / "kit").mkdir()
     make.kit = make.folder / "kit"
     (make.kit / "build-host.sh").write_text("echo bwrap: no; exit 1\n")
-    built = make(WORKS)
+    built = make(VALID_SOURCE)
     assert built.status == "infra-error" and "no namespaces" in built.log
 
 
-def test_cpu_time_is_limited(make: Maker) -> None:
+def test_cpu_time_is_limited(make: Builder) -> None:
     nest = "#define A0 x\n" + "".join(
         f"#define A{i} A{i - 1} A{i - 1}\n" for i in range(1, 40)
     )
@@ -133,39 +133,41 @@ def test_cpu_time_is_limited(make: Maker) -> None:
     assert built.log.startswith("the compiler was stopped after 1 s of CPU time: ")
 
 
-def test_waiting_is_limited(make: Maker) -> None:
+def test_wall_time_is_limited(make: Builder) -> None:
     # Includes device files. The build must fail within the wall-clock limit.
     built = make('#include "/dev/stdin"\n#include "/dev/full"\n', wall_s=3, cpu_s=9)
     assert built.status == "compile-error"
 
 
-def test_memory_is_limited(make: Maker) -> None:
-    built = make('__asm__(".incbin \\"/dev/zero\\"");\n' + WORKS, wall_s=120, cpu_s=3)
+def test_memory_is_limited(make: Builder) -> None:
+    built = make(
+        '__asm__(".incbin \\"/dev/zero\\"");\n' + VALID_SOURCE, wall_s=120, cpu_s=3
+    )
     assert built.status == "compile-error"
 
 
-def test_the_size_of_a_file_is_limited(make: Maker) -> None:
-    built = make("char large[1 << 30] = {1};\n" + WORKS)
+def test_file_size_is_limited(make: Builder) -> None:
+    built = make("char large[1 << 30] = {1};\n" + VALID_SOURCE)
     assert built.status == "compile-error"
     assert "the compiler was stopped at 64 MB of output" in built.log
 
 
-def test_a_compiler_that_crashes_says_so(make: Maker) -> None:
-    many = 200_000
-    built = make(f"int main(void) {{ return {'(' * many}0{')' * many}; }}\n")
+def test_a_compiler_crash_is_reported(make: Builder) -> None:
+    depth = 200_000
+    built = make(f"int main(void) {{ return {'(' * depth}0{')' * depth}; }}\n")
     assert built.status == "compile-error"
     assert built.log.startswith(("the compiler crashed", "the compiler was stopped"))
 
 
-def test_a_students_words_are_not_taken_for_a_limit(make: Maker) -> None:
+def test_student_text_is_not_mistaken_for_an_exceeded_limit(make: Builder) -> None:
     built = make("#error CPU time limit exceeded, out of memory\n")
     assert built.log.startswith("ring.c:1:2: error: #error CPU time")
 
 
-def test_the_log_is_cut_and_shows_what_is_not_text(make: Maker) -> None:
+def test_the_log_is_truncated_and_sanitized(make: Builder) -> None:
     built = make("#error \x1b[31mred\x07\u202e</script>\n")
     assert not any(c in built.log for c in "\x1b\x07\u202e")
-    endless = "".join(f"int f{i}(void) {{ return g{i}; }}\n" for i in range(2000))
-    built = make(endless)
+    many_errors = "".join(f"int f{i}(void) {{ return g{i}; }}\n" for i in range(2000))
+    built = make(many_errors)
     assert built.status == "compile-error"
-    assert len(built.log) < 66_000 and "left out" in built.log
+    assert len(built.log) < 66_000 and "omitted" in built.log

@@ -27,23 +27,23 @@ time.sleep(600 if sys.argv[1] == "stay" else 0)
 
 @pytest.mark.parametrize("how", ["stay", "end"])
 def test_nothing_outlives_a_judge(tmp_path: Path, confine: Path, how: str) -> None:
-    program, said = tmp_path / "judge", tmp_path / "pid"
+    program, pid_file = tmp_path / "judge", tmp_path / "pid"
     program.write_text(DAEMONISING)
     program.chmod(0o755)
-    judge = Judge(confine, [str(program), how, str(said)], ["A.B"], tmp_path, "s")
-    while how == "stay" and not said.exists():
+    judge = Judge(confine, [str(program), how, str(pid_file)], ["A.B"], tmp_path, "s")
+    while how == "stay" and not pid_file.exists():
         time.sleep(0.01)
     if how == "stay":
         judge.stop()
     else:
         with pytest.raises(JudgeDied):
             judge.wait("A.B", None, None)
-    assert not said.exists() or not os.path.exists(f"/proc/{said.read_text()}")
+    assert not pid_file.exists() or not os.path.exists(f"/proc/{pid_file.read_text()}")
 
 
 # Creates a temporary folder like a real cluster, reports its path, and waits to be
 # killed.
-UNTIDY = """#!/bin/sh
+LEAVES_FOLDER = """#!/bin/sh
 mktemp -d -t dynamo-cluster.XXXXXX >"$1.new" && mv "$1.new" "$1" && sleep 600
 """
 
@@ -52,7 +52,7 @@ def test_a_killed_judge_leaves_no_temporary_files(
     tmp_path: Path, confine: Path
 ) -> None:
     program, report = tmp_path / "judge", tmp_path / "folder"
-    program.write_text(UNTIDY)
+    program.write_text(LEAVES_FOLDER)
     program.chmod(0o755)
     judge = Judge(confine, [str(program), str(report)], ["A.B"], tmp_path, "s")
     while not report.exists() and judge.process.poll() is None:

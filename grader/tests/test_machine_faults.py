@@ -43,36 +43,36 @@ def slot(folder: Path, confine: Path) -> Iterator[Slot]:
 # ---- Builds ----
 
 
-class Ends:
+class ScriptedSlot:
     """Wraps a slot. The first builds return scripted failures, and later builds run
     normally."""
 
-    def __init__(self, slot: Slot, ends: list[Completed]) -> None:
-        self.slot, self.ends, self.builds = slot, ends, 0
+    def __init__(self, slot: Slot, failures: list[Completed]) -> None:
+        self.slot, self.failures, self.builds = slot, failures, 0
 
     def __getattr__(self, name: str) -> object:
         return getattr(self.slot, name)
 
     def run_build(self, *words: object, **more: object) -> Completed:
         self.builds += 1
-        if self.ends:
-            return self.ends.pop(0)
+        if self.failures:
+            return self.failures.pop(0)
         return self.slot.run_build(*words, **more)  # type: ignore[arg-type]
 
 
-def built_after(slot: Slot, folder: Path, *ends: Completed) -> tuple[Built, int]:
+def built_after(slot: Slot, folder: Path, *failures: Completed) -> tuple[Built, int]:
     kit = folder / "kit"
     kit.mkdir()
     (kit / "build-host.sh").write_text(KIT)
     files = {"ring.c": b"int main(void) { return 0; }\n"}
-    there = Ends(slot, list(ends))
+    scripted = ScriptedSlot(slot, list(failures))
     out = folder / "out"
-    done = build(cast(Slot, there), kit, "lab1", ["ring.c"], files, out)
-    return done, there.builds
+    result = build(cast(Slot, scripted), kit, "lab1", ["ring.c"], files, out)
+    return result, scripted.builds
 
 
 @pytest.mark.parametrize(
-    "end",
+    "failure",
     [
         Completed(1, KILLED),
         Completed(-9, b"", "signal 9"),
@@ -87,32 +87,32 @@ def built_after(slot: Slot, folder: Path, *ends: Completed) -> tuple[Built, int]
         Completed(125, b"confine: cannot fork: Resource temporarily unavailable\n"),
         Completed(1, b"cc1: out of memory allocating 65536 bytes\n"),
     ],
-    ids=lambda end: f"{end.returncode}-{end.output[:40]!r}",
+    ids=lambda failure: f"{failure.returncode}-{failure.output[:40]!r}",
 )
-def test_a_compiler_ended_from_outside(
-    slot: Slot, tmp_path: Path, end: Completed
+def test_an_externally_killed_compiler_is_retried(
+    slot: Slot, tmp_path: Path, failure: Completed
 ) -> None:
     """The build is retried once. A second failure is an infrastructure error and is
     never blamed on the student."""
-    assert built_after(slot, tmp_path, end) == (Built(BuildStatus.OK, ""), 2)
+    assert built_after(slot, tmp_path, failure) == (Built(BuildStatus.OK, ""), 2)
     (tmp_path / "again").mkdir()
-    built, builds = built_after(slot, tmp_path / "again", end, end)
+    built, builds = built_after(slot, tmp_path / "again", failure, failure)
     assert (built.status, builds) == ("infra-error", 2)
     assert built.fault == Fault.EXTERNAL
 
 
-def test_a_compiler_that_takes_all_memory_is_the_codes_doing(
+def test_a_compiler_out_of_memory_is_the_students_fault(
     slot: Slot, tmp_path: Path
 ) -> None:
     """The OOM killer picks the largest process, so a high peak implicates the code."""
-    end = Completed(1, KILLED, None, 1.0, LARGE_MB)
-    built, builds = built_after(slot, tmp_path, end, end)
+    failure = Completed(1, KILLED, None, 1.0, LARGE_MB)
+    built, builds = built_after(slot, tmp_path, failure, failure)
     assert (built.status, builds) == ("compile-error", 2)
-    assert f"stopped when it held {LARGE_MB} MB of memory" in built.log
+    assert f"stopped while using {LARGE_MB} MB of memory" in built.log
 
 
 @pytest.mark.parametrize(
-    "said, status",
+    "output, status",
     [
         (b"ring.c:3:5: error: expected ';' before 'return'", "compile-error"),
         (b"ring.c:9: undefined reference to `f'", "compile-error"),
@@ -120,39 +120,39 @@ def test_a_compiler_that_takes_all_memory_is_the_codes_doing(
         (b"ring.c:7: it has inline assembler; write that in C", "refused"),
     ],
 )
-def test_a_mistake_is_told_at_once(
-    slot: Slot, tmp_path: Path, said: bytes, status: str
+def test_an_error_in_the_code_is_not_retried(
+    slot: Slot, tmp_path: Path, output: bytes, status: str
 ) -> None:
     code = 1 if status == "compile-error" else 2
-    built, builds = built_after(slot, tmp_path, Completed(code, said))
-    assert (built, builds) == (Built(BuildStatus(status), said.decode()), 1)
+    built, builds = built_after(slot, tmp_path, Completed(code, output))
+    assert (built, builds) == (Built(BuildStatus(status), output.decode()), 1)
 
 
-def test_a_kit_that_is_built_meanwhile_costs_nothing(
+def test_rebuilding_the_kit_during_a_build_costs_no_points(
     slot: Slot, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """While make rewrites one of the kit's objects, the linker cannot find the symbols
     that the object defines."""
     missing = Completed(1, b"ring.c:9: undefined reference to `env_send'")
-    run = Ends.run_build
+    run = ScriptedSlot.run_build
 
-    def while_make_runs(self: Ends, *args: Any, **named: Any) -> Completed:
+    def while_make_runs(self: ScriptedSlot, *args: Any, **named: Any) -> Completed:
         (named["kit"] / "env.o").write_text("x" * self.builds)
         return run(self, *args, **named)
 
-    monkeypatch.setattr(Ends, "run_build", while_make_runs)
+    monkeypatch.setattr(ScriptedSlot, "run_build", while_make_runs)
     assert built_after(slot, tmp_path, missing) == (Built(BuildStatus.OK, ""), 2)
     (tmp_path / "again").mkdir()
     built, builds = built_after(slot, tmp_path / "again", missing, missing)
     assert (built.status, builds) == ("infra-error", 2)
-    assert "the kit was built anew" in built.log
+    assert "the kit was rebuilt" in built.log
 
 
-def test_a_killed_tool_is_seen(slot: Slot, tmp_path: Path) -> None:
+def test_a_killed_tool_is_detected(slot: Slot, tmp_path: Path) -> None:
     """Sends a real SIGKILL from outside the sandbox."""
     mark = f"77{os.getpid()}"
 
-    def end_it() -> None:
+    def kill_tool() -> None:
         for _ in range(3000):
             for path in Path("/proc").glob("[0-9]*/cmdline"):
                 try:
@@ -163,34 +163,34 @@ def test_a_killed_tool_is_seen(slot: Slot, tmp_path: Path) -> None:
                     pass
             time.sleep(0.01)
 
-    thread = threading.Thread(target=end_it)
+    thread = threading.Thread(target=kill_tool)
     thread.start()
-    done = slot.run_build(
+    result = slot.run_build(
         ["/bin/sh", "-c", f"exec sleep {mark}"],
         kit=tmp_path,
         files={},
         out=tmp_path / "out",
     )
     thread.join()
-    assert (done.returncode, done.reason) == (-signal.SIGKILL, "signal 9")
+    assert (result.returncode, result.reason) == (-signal.SIGKILL, "signal 9")
 
 
 # ---- The machine's health check ----
 
 
-def test_a_machine_that_works_has_no_trouble(slot: Slot, tmp_path: Path) -> None:
-    assert machine_faults.trouble(slot, tmp_path, 8) is None
+def test_a_healthy_machine_passes_the_check(slot: Slot, tmp_path: Path) -> None:
+    assert machine_faults.diagnose(slot, tmp_path, 8) is None
 
 
-def test_a_missing_tool_is_the_machines(
+def test_a_missing_tool_fails_the_check(
     slot: Slot, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(machine_faults, "SCRIPT", "no-such-compiler trial.c")
-    said = machine_faults.trouble(slot, tmp_path, 8)
-    assert said is not None and "no-such-compiler: not found" in said
+    output = machine_faults.diagnose(slot, tmp_path, 8)
+    assert output is not None and "no-such-compiler: not found" in output
 
 
-def test_a_host_may_hold_what_the_lab_says(
+def test_a_host_may_use_the_labs_heap_limit(
     slot: Slot, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The lab's heap limit applies even if it exceeds the sandbox's default limit. The
@@ -200,14 +200,14 @@ def test_a_host_may_hold_what_the_lab_says(
         "HOST_LIMITS",
         replace(command_prefix.HOST_LIMITS, memory_mb=100),
     )
-    assert machine_faults.trouble(slot, tmp_path, 250) is None
+    assert machine_faults.diagnose(slot, tmp_path, 250) is None
     # Lower the limit below the amount that the program allocates.
-    monkeypatch.setattr(command_prefix, "HOST_SPARE_MB", -400)
-    said = machine_faults.trouble(slot, tmp_path, 250)
-    assert said is not None and "cannot run with 250 MB of memory (memory)" in said
+    monkeypatch.setattr(command_prefix, "HOST_HEADROOM_MB", -400)
+    output = machine_faults.diagnose(slot, tmp_path, 250)
+    assert output is not None and "cannot run with 250 MB of memory (memory)" in output
 
 
-def test_limits_follow_the_lab() -> None:
+def test_memory_limits_scale_with_the_heap_limit() -> None:
     assert host_limits(512) == command_prefix.HOST_LIMITS
     assert host_limits(4096).memory_mb == 2 * 4096 + 1024
     assert judge_memory_mb(4096) > 9 * 4096
@@ -217,39 +217,41 @@ def test_limits_follow_the_lab() -> None:
 # ---- Grades ----
 
 
-def test_a_host_that_is_ended_once_costs_nothing(course: Course) -> None:
+def test_a_host_that_is_killed_once_costs_no_points(course: Course) -> None:
     course.hand_in("ada", f"Ring.Finds once {course.root / 'flag'}")
     assert course.grade().results["ada"].score == 70
 
 
-@pytest.mark.parametrize("word", ["ended", "killed"])
-def test_a_test_that_ends_each_time_gets_no_points(course: Course, word: str) -> None:
+@pytest.mark.parametrize("action", ["ended", "killed"])
+def test_a_test_that_is_always_killed_gets_no_points(
+    course: Course, action: str
+) -> None:
     """Otherwise code could avoid a bad grade by getting itself killed."""
-    course.hand_in("ada", f"Ring.Finds {word}")
+    course.hand_in("ada", f"Ring.Finds {action}")
     ada = course.grade().results["ada"]
     assert (ada.complete, ada.score) == (True, 60)
     test = ada.test("Ring.Finds")
-    assert test is not None and machine_faults.OWN in test.message
+    assert test is not None and machine_faults.STUDENT_AT_FAULT in test.message
 
 
 @pytest.mark.parametrize(
     "script", ["Ring.Finds ended", "Ring.Finds killed", "build ends"]
 )
-def test_a_machine_at_fault_gives_no_grade(course: Course, script: str) -> None:
-    sick = course.root / "kit/sick-machine"
-    sick.write_text("no memory")
+def test_a_faulty_machine_records_no_grade(course: Course, script: str) -> None:
+    marker_file = course.root / "kit/sick-machine"
+    marker_file.write_text("no memory")
     course.hand_in("ada", script)
     ada = course.grade().results["ada"]
     assert (ada.complete, ada.status) == (False, "infra-error")
     assert "This machine is at fault: no memory" in ada.note
 
 
-def test_a_build_that_ends_each_time_is_the_codes(course: Course) -> None:
+def test_a_build_that_is_always_killed_is_the_students_fault(course: Course) -> None:
     course.hand_in("ada", "build ends")
     ada = course.grade().results["ada"]
     assert (ada.complete, ada.score) == (True, 0)
     assert ada.build is not None and ada.build.status == "compile-error"
-    assert machine_faults.OWN in ada.build.log
+    assert machine_faults.STUDENT_AT_FAULT in ada.build.log
 
 
 @pytest.mark.parametrize("script", ["Ring.Finds ended", "build ends"])
@@ -270,7 +272,7 @@ def test_a_stored_error_without_a_fault_costs_no_points(
     assert course.grade().results["ada"].status == "graded"
 
 
-def test_a_repeated_fault_of_the_kit_is_never_the_students(course: Course) -> None:
+def test_a_repeated_kit_fault_is_never_blamed_on_the_student(course: Course) -> None:
     course.hand_in("ada", "Ring.Finds infra")
     for _ in range(2):
         test = course.grade().results["ada"].test("Ring.Finds")

@@ -27,7 +27,7 @@ PRINTS = """
     printf("to stdout %d\\n", ZERO);
     fprintf(stderr, "to stderr %.1f\\n", 1.5 + ZERO);
     perror("an error");"""
-MISDEEDS = {
+FAULTS = {
     "aborts": "abort();",
     "fails_an_assertion": "assert(ZERO == 1);",
     "prints_and_aborts": PRINTS + "abort();",
@@ -43,7 +43,7 @@ MISDEEDS = {
     free(many);""",
 }
 ABORTED = "the code died of signal 6 (Aborted): abort() or a failed assert"
-SEEN = {
+EXPECTED = {
     "aborts": (ABORTED,),
     "fails_an_assertion": (
         ABORTED,
@@ -64,24 +64,24 @@ static int by_value(const void *a, const void *b)
 }
 """
 
-Told = Callable[[str], str]
+Diagnose = Callable[[str], str]
 
 
 @pytest.fixture(scope="module", params=LEVELS)
-def told(request: pytest.FixtureRequest, folder: Path) -> Iterator[Told]:
+def diagnose(request: pytest.FixtureRequest, folder: Path) -> Iterator[Diagnose]:
     """Yields a function that returns the judge's failure message for a faulty ring."""
     confine = ROOT / "build/confine"
     try:
         level = detect(confine, request.param)
     except GraderError as error:
         pytest.skip(str(error))
-    place = folder / level.name
-    source = place / "source"
+    root = folder / level.name
+    source = root / "source"
     source.mkdir(parents=True)
-    place.chmod(0o711)
-    text = bad_ring.source(MISDEEDS)
+    root.chmod(0o711)
+    text = bad_ring.source(FAULTS)
     text = text.replace(bad_ring.HEAD, bad_ring.HEAD + BY_VALUE)
-    with Slot(confine, level, 0, place) as slot:
+    with Slot(confine, level, 0, root) as slot:
         out = Path("host")
         kit = bad_ring.kit_without_rules(source)  # the faults need inline assembly
         built = build(slot, kit, "lab1", ["ring.c"], {"ring.c": text.encode()}, out)
@@ -90,32 +90,32 @@ def told(request: pytest.FixtureRequest, folder: Path) -> Iterator[Told]:
         program = host.read_bytes()
         flags = slot.host_flags(out, host_limits(512))
 
-        def tell(misdeed: str) -> str:
-            bad_ring.committing(program, 1 + list(MISDEEDS).index(misdeed), host)
+        def run_judge(fault: str) -> str:
+            bad_ring.committing(program, 1 + list(FAULTS).index(fault), host)
             judged = bad_ring.judge(
                 flags[0].partition("=")[2],
                 bad_ring.LEAVE,
                 *flags[1:],
-                results=place / f"{misdeed}.jsonl",
+                results=root / f"{fault}.jsonl",
             )
             assert judged.result["verdict"] == "failed", judged.message
             return str(judged.message)
 
-        yield tell
+        yield run_judge
 
 
-@pytest.mark.parametrize("misdeed", MISDEEDS)
-def test_an_end_is_told_as_what_it_was(told: Told, misdeed: str) -> None:
-    message = told(misdeed)
-    for words in SEEN[misdeed]:
-        assert words in message
+@pytest.mark.parametrize("fault", FAULTS)
+def test_a_crash_is_diagnosed_correctly(diagnose: Diagnose, fault: str) -> None:
+    message = diagnose(fault)
+    for fragment in EXPECTED[fault]:
+        assert fragment in message
     assert "system call" not in message
 
 
-def test_a_host_that_somebody_kills_is_our_fault(tmp_path: Path) -> None:
+def test_a_killed_host_is_an_external_fault(tmp_path: Path) -> None:
     """machine_faults.py relies on the judge to report an external fault."""
-    itself = "raw(SYS_getpid, 0, 0, 0, 0), raw(SYS_gettid, 0, 0, 0, 0)"
-    kills = f"raw(SYS_tgkill, {itself}, 9, 0);"
+    own_ids = "raw(SYS_getpid, 0, 0, 0, 0), raw(SYS_gettid, 0, 0, 0, 0)"
+    kills = f"raw(SYS_tgkill, {own_ids}, 9, 0);"
     text = bad_ring.source({"is_killed": kills})
     built = bad_ring.compile_host(tmp_path, text, rules=False)
     assert built.returncode == 0, built.stderr
@@ -144,7 +144,11 @@ def test_a_large_cluster_runs_in_the_reduced_sandbox(folder: Path) -> None:
         assert built.status == "ok", built.log
         judge = str(judge_path(ROOT / "build/judge", lab, "hidden"))
         flags = slot.host_flags(out, host_limits(lab.limits.heap_mb))
-        more = [f"--lab={lab.path}", f"--results={results}", f"--gtest_filter={test}"]
-        subprocess.run([judge, *flags, *more, "--quiet"], check=False)
+        arguments = [
+            f"--lab={lab.path}",
+            f"--results={results}",
+            f"--gtest_filter={test}",
+        ]
+        subprocess.run([judge, *flags, *arguments, "--quiet"], check=False)
     (line,) = results.read_text().splitlines()
     assert json.loads(line)["verdict"] == "passed", json.loads(line)["message"]

@@ -22,90 +22,90 @@ MESSAGES = ("", "wrong", "é\n   \U0001f600", "x" * 3000, ',\n   "ms": 1\n  }')
 VERDICTS = (*[Verdict.PASSED] * 3, Verdict.FAILED, Verdict.INFRA_ERROR)
 
 
-def result(lab: Lab, chance: Random, name: str) -> Result:
+def result(lab: Lab, rng: Random, name: str) -> Result:
     """Returns a result in which about half of the tests have random outcomes."""
-    made = Result(lab.id, Student(name, name), "a", "1", "2", "3", lab.points)
+    generated = Result(lab.id, Student(name, name), "a", "1", "2", "3", lab.points)
     for test in lab.tests:
         got = TestResult(
             test.name, test.part, test.suite, test.points, test.points, Verdict.PASSED
         )
-        if chance.random() < 0.5:
-            got.verdict, got.message = chance.choice(VERDICTS), chance.choice(MESSAGES)
-            got.kind = chance.choice((Kind.NONE, Kind.HANG, Kind.BUILD))
-            got.points = chance.choice((0, test.points))
-        if chance.random() < 0.2:
-            got.measures = (Measure("time", "ms", 2.5, "least"),) * chance.randint(1, 2)
-        got.ms = chance.randrange(20000)
-        made.tests.append(got)
-    made.settle(lab)
-    return made
+        if rng.random() < 0.5:
+            got.verdict, got.message = rng.choice(VERDICTS), rng.choice(MESSAGES)
+            got.kind = rng.choice((Kind.NONE, Kind.HANG, Kind.BUILD))
+            got.points = rng.choice((0, test.points))
+        if rng.random() < 0.2:
+            got.measures = (Measure("time", "ms", 2.5, "least"),) * rng.randint(1, 2)
+        got.ms = rng.randrange(20000)
+        generated.tests.append(got)
+    generated.settle(lab)
+    return generated
 
 
 def store(course: Course, results: list[Result], indent: int | None = 1) -> None:
     folder = course.out / "results"
     folder.mkdir(parents=True)
-    for one in results:
-        data = json.dumps(one.json(), indent=indent) + "\n"
-        (folder / f"{one.student.file}.json").write_text(data)
+    for each in results:
+        data = json.dumps(each.json(), indent=indent) + "\n"
+        (folder / f"{each.student.file}.json").write_text(data)
 
 
 @pytest.mark.parametrize("indent", [1, 2, None])
-def test_results_say_the_same_however_they_were_written(
-    course: Course, indent: int | None
-) -> None:
-    chance, lab = Random(1), course.lab
-    several = [result(lab, chance, f"s{i}") for i in range(200)]
-    for one in several[:40]:  # simulate results from another version of the lab
-        change = chance.choice(("fewer", "more", "renamed", "order", "points"))
+def test_lazy_and_eager_loading_agree(course: Course, indent: int | None) -> None:
+    rng, lab = Random(1), course.lab
+    results = [result(lab, rng, f"s{i}") for i in range(200)]
+    for each in results[:40]:  # simulate results from another version of the lab
+        change = rng.choice(("fewer", "more", "renamed", "order", "points"))
         if change == "fewer":
-            del one.tests[chance.randrange(5)]
+            del each.tests[rng.randrange(5)]
         elif change == "more":
-            one.tests.append(replace(one.tests[0], name="Toy.WasRemoved"))
+            each.tests.append(replace(each.tests[0], name="Toy.WasRemoved"))
         elif change == "renamed":
-            one.tests[chance.randrange(5)].name = "Toy.HadThisName"
+            each.tests[rng.randrange(5)].name = "Toy.HadThisName"
         elif change == "order":
-            chance.shuffle(one.tests)
+            rng.shuffle(each.tests)
         else:
-            one.tests[chance.randrange(5)].max += 1
-    store(course, several, indent)
-    for late, _ in everything(course.out):
-        whole = load(course.out / f"results/{late.student.file}.json")
-        assert whole is not None
-        assert (late.score, late.tests) == (whole.score, whole.tests)
-        assert view(late, lab) == view(whole, lab)
+            each.tests[rng.randrange(5)].max += 1
+    store(course, results, indent)
+    for lazy, _ in everything(course.out):
+        eager = load(course.out / f"results/{lazy.student.file}.json")
+        assert eager is not None
+        assert (lazy.score, lazy.tests) == (eager.score, eager.tests)
+        assert view(lazy, lab) == view(eager, lab)
 
 
 def test_a_loaded_copy_leaves_the_original_without_tests(course: Course) -> None:
-    made = result(course.lab, Random(2), "ada")
-    store(course, [made])
+    generated = result(course.lab, Random(2), "ada")
+    store(course, [generated])
     ((lazy, _),) = everything(course.out)
-    assert with_tests(lazy).tests == made.tests
+    assert with_tests(lazy).tests == generated.tests
     assert "tests" not in vars(lazy)
 
 
-def test_a_result_with_the_line_ends_of_windows_is_read(course: Course) -> None:
-    made = result(course.lab, Random(5), "ada")
-    store(course, [made])
+def test_a_result_with_crlf_line_endings_is_read(course: Course) -> None:
+    generated = result(course.lab, Random(5), "ada")
+    store(course, [generated])
     path = course.out / "results/ada.json"
     # Git converts line endings like this on Windows.
     path.write_bytes(path.read_bytes().replace(b"\n", b"\r\n"))
-    ((late, _),) = everything(course.out)
-    assert late.tests == made.tests
+    ((lazy, _),) = everything(course.out)
+    assert lazy.tests == generated.tests
 
 
-def test_a_student_without_a_name_is_told(course: Course) -> None:
+def test_a_null_student_name_is_reported(course: Course) -> None:
     store(course, [result(course.lab, Random(3), "ada")])
     path = course.out / "results/ada.json"
     path.write_text(path.read_text().replace('"name": "ada"', '"name": null'))
-    with pytest.raises(GraderError, match="student's name is no text.*move it away"):
+    with pytest.raises(
+        GraderError, match="student's name is not a string.*move it away"
+    ):
         everything(course.out)
 
 
-def test_a_damaged_test_is_told(course: Course) -> None:
+def test_malformed_json_is_reported(course: Course) -> None:
     store(course, [result(course.lab, Random(3), "ada")])
     path = course.out / "results/ada.json"
     path.write_text(path.read_text().replace('"verdict": ', '"verdict" '))
-    with pytest.raises(GraderError, match="is not JSON; move it away"):
+    with pytest.raises(GraderError, match="is not valid JSON; move it away"):
         everything(course.out)
 
 
@@ -117,23 +117,25 @@ def test_other_json_is_rejected(course: Course, text: str) -> None:
         everything(course.out)
 
 
-def test_the_class_is_counted_test_by_test(course: Course) -> None:
-    chance, lab = Random(4), course.lab
-    several = [result(lab, chance, f"s{i}") for i in range(60)]
-    for one in several[:5]:
-        del one.tests[chance.randrange(5)]
-    for one in several:
-        one.status = Status.GRADED
-    students = [row(lab, one) for one in several]
+def test_class_statistics_are_counted_per_test(course: Course) -> None:
+    rng, lab = Random(4), course.lab
+    results = [result(lab, rng, f"s{i}") for i in range(60)]
+    for each in results[:5]:
+        del each.tests[rng.randrange(5)]
+    for each in results:
+        each.status = Status.GRADED
+    students = [row(lab, each) for each in results]
     found = collect_statistics(students, table_context(students, [], None)).counts[
         lab.id
     ]
     for test in lab.tests:
-        went = [got for one in several if (got := one.test(test.name))]
-        judged = [got for got in went if got.verdict != "infra-error"]
+        outcomes = [got for each in results if (got := each.test(test.name))]
+        judged = [got for got in outcomes if got.verdict != "infra-error"]
         count = found[test.name]
         assert count.judged == len(judged)
         assert count.passed == sum(got.passed for got in judged)
-        assert count.kinds == Counter(g.kind for g in went if g.kind and not g.passed)
+        assert count.kinds == Counter(
+            g.kind for g in outcomes if g.kind and not g.passed
+        )
         ran = [got.ms for got in judged if got.kind not in ("build", "time")]
         assert sorted(count.ms) == sorted(ran)

@@ -21,10 +21,10 @@ from pathlib import Path
 import pytest
 
 from grader.common.errors import GraderError
-from grader.sandbox.command_prefix import BWRAP, Limits, _counts_apart
-from grader.sandbox.process import LEFT_OUT, OUTPUT_MAX, Completed
+from grader.sandbox.command_prefix import BWRAP, Limits, _counts_per_namespace
+from grader.sandbox.process import OMITTED, OUTPUT_MAX, Completed
 from grader.sandbox.slot import Level, Slot, detect
-from grader.sandbox.staging import require_passable
+from grader.sandbox.staging import require_traversable
 from grader.sandbox.users import FIRST_ID, SlotUser, processes_of
 from grader.tests.conftest import confines_files
 from labs.course.lab import ROOT
@@ -34,12 +34,12 @@ CONFINED = ("full", "reduced")
 QUICK = Limits(
     cpu_s=1, wall_s=120, file_mb=1, memory_mb=300, processes=20, address_space_mb=None
 )
-BRIEF = replace(QUICK, wall_s=0.5)
+SHORT_TIMEOUT = replace(QUICK, wall_s=0.5)
 # Allows extra CPU time, because allocating memory is slow on machines with expensive
 # page faults.
-HUNGRY = replace(QUICK, cpu_s=60)
+EXTRA_CPU = replace(QUICK, cpu_s=60)
 IS_ROOT = os.geteuid() == 0
-ORDINARY = 12345  # an unprivileged user ID that owns no files
+UNPRIVILEGED_UID = 12345  # an unprivileged user ID that owns no files
 
 
 @pytest.fixture(scope="module")
@@ -66,13 +66,13 @@ def slot(request: pytest.FixtureRequest, folder: Path, confine: Path) -> Iterato
 def probe(slot: Slot, folder: Path, empty: Path) -> Path:
     """Builds sandbox_probe.c in the slot and returns the key of the build."""
     out = folder / "probe-out"
-    done = slot.run_build(
+    process = slot.run_build(
         ["/usr/bin/gcc", "probe.c", "-o", "@out/host"],
         kit=empty,
         files={"probe.c": (HERE / "sandbox_probe.c").read_bytes()},
         out=out,
     )
-    assert done == Completed(0, b"", None, done.cpu_s)
+    assert process == Completed(0, b"", None, process.cpu_s)
     return out
 
 
@@ -90,7 +90,7 @@ def argv_of(slot: Slot, out: Path, limits: Limits | None = None) -> list[str]:
 
 
 def host(slot: Slot, out: Path, *args: object) -> tuple[int, str]:
-    done = subprocess.run(
+    process = subprocess.run(
         [*argv_of(slot, out), *map(str, args)],
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
@@ -99,7 +99,7 @@ def host(slot: Slot, out: Path, *args: object) -> tuple[int, str]:
         env={"SECRET": "x"},
         text=True,
     )
-    return done.returncode, done.stdout.strip()
+    return process.returncode, process.stdout.strip()
 
 
 def shell(
@@ -150,10 +150,10 @@ FORBIDDEN = (
 )
 
 
-@pytest.mark.parametrize("what", FORBIDDEN)
-def test_a_forbidden_call_kills_the_host(slot: Slot, probe: Path, what: str) -> None:
-    status, said = host(slot, probe, what, os.getpid())
-    assert (status, said) == (-signal.SIGSYS, "")
+@pytest.mark.parametrize("action", FORBIDDEN)
+def test_a_forbidden_call_kills_the_host(slot: Slot, probe: Path, action: str) -> None:
+    status, output = host(slot, probe, action, os.getpid())
+    assert (status, output) == (-signal.SIGSYS, "")
 
 
 def test_a_host_cannot_open_a_file_for_writing(slot: Slot, probe: Path) -> None:
@@ -164,14 +164,14 @@ def test_a_host_may_signal_itself(slot: Slot, probe: Path) -> None:
     assert host(slot, probe, "kill-self") == (-signal.SIGUSR1, "")
 
 
-def test_a_host_reads_its_libraries_and_itself(slot: Slot, probe: Path) -> None:
+def test_a_host_can_read_its_own_binary_and_memory_map(slot: Slot, probe: Path) -> None:
     program = argv_of(slot, probe)[-1]
     assert host(slot, probe, "read", program) == (0, "done")
     assert host(slot, probe, "read", "/proc/self/maps") == (0, "done")
 
 
 @pytest.mark.usefixtures("confined_files")
-def test_a_host_reads_nothing_else(
+def test_a_host_cannot_read_other_files(
     slot: Slot, probe: Path, folder: Path, confine: Path
 ) -> None:
     secret = folder / "hidden_test.cc"
@@ -191,9 +191,9 @@ def test_a_host_reads_nothing_else(
         f"/proc/{os.getppid()}/environ",
     ]
     for path in others:
-        status, said = host(slot, probe, "read", path)
+        status, output = host(slot, probe, "read", path)
         assert (status, path) == (1, path)
-        assert said in ("Permission denied", "No such file or directory")
+        assert output in ("Permission denied", "No such file or directory")
 
 
 def test_a_host_has_no_environment(slot: Slot, probe: Path) -> None:
@@ -201,11 +201,11 @@ def test_a_host_has_no_environment(slot: Slot, probe: Path) -> None:
 
 
 def test_a_host_runs_as_another_user(slot: Slot, probe: Path) -> None:
-    _, said = host(slot, probe, "user")
+    _, output = host(slot, probe, "user")
     if slot.level.name == "full":
-        assert said == "1000"
+        assert output == "1000"
     else:
-        assert int(said) == (slot.uid or os.getuid())
+        assert int(output) == (slot.uid or os.getuid())
     assert slot.uid is None or slot.uid >= FIRST_ID
 
 
@@ -218,7 +218,7 @@ def test_a_host_inherits_its_channel_and_nothing_else(slot: Slot, probe: Path) -
         os.dup2(secret, 4)
         os.dup2(secret, 900)
 
-    done = subprocess.run(
+    process = subprocess.run(
         [*argv_of(slot, probe), "descriptors"],
         preexec_fn=inherit,
         close_fds=False,
@@ -228,46 +228,56 @@ def test_a_host_inherits_its_channel_and_nothing_else(slot: Slot, probe: Path) -
     os.close(secret)
     judge.close()
     channel.close()
-    assert done.stdout.split() == [b"0", b"1", b"2", b"3"]
+    assert process.stdout.split() == [b"0", b"1", b"2", b"3"]
 
 
-def test_a_nursery_may_fork_few_and_leaves_none(slot: Slot, probe: Path) -> None:
+def test_forks_are_limited_and_cleaned_up(slot: Slot, probe: Path) -> None:
     if slot.uid is None and slot.level.name != "full":
-        pytest.skip("an ordinary user's own processes count, so the limit is high")
-    assert 0 < forked(slot, probe, QUICK) <= QUICK.processes
+        pytest.skip("the process limit is raised for unprivileged users")
+    assert 0 < count_forks(slot, probe, QUICK) <= QUICK.processes
 
 
-def forked(slot: Slot, probe: Path, limits: Limits) -> int:
+def count_forks(slot: Slot, probe: Path, limits: Limits) -> int:
     mark = f"mark-{os.getpid()}-{slot.level.name}"
-    done = subprocess.run(
+    process = subprocess.run(
         [*argv_of(slot, probe, limits), "fork", mark],
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         text=True,
     )
     assert gone(mark)
-    return int(done.stdout)
+    return int(process.stdout)
 
 
-def test_the_sandboxes_of_a_user_have_room_for_all(slot: Slot, probe: Path) -> None:
+def test_the_process_limit_covers_all_sandboxes_of_a_user(
+    slot: Slot, probe: Path
+) -> None:
     """If the kernel counts processes per user rather than per sandbox, the limit must
     cover all of a cluster's sandboxes together."""
     if slot.uid is None and slot.level.name != "full":
-        pytest.skip("an ordinary user's own processes count, so the limit is high")
+        pytest.skip("the process limit is raised for unprivileged users")
     several = replace(QUICK, sandboxes=3)
-    found = forked(slot, probe, several)
-    own = slot.level.name == "full" and _counts_apart(os.uname().release)
-    least, most = (0, 20) if own else (40, 60)
-    assert least < found <= most
+    found = count_forks(slot, probe, several)
+    per_sandbox = slot.level.name == "full" and _counts_per_namespace(
+        os.uname().release
+    )
+    minimum, maximum = (0, 20) if per_sandbox else (40, 60)
+    assert minimum < found <= maximum
 
 
 def test_which_kernels_count_by_namespace() -> None:
     releases = ("6.1.0-13-amd64", "5.14.0", "5.4.0-150-generic", "5.13", "strange")
-    assert [_counts_apart(r) for r in releases] == [True, True, False, False, False]
+    assert [_counts_per_namespace(r) for r in releases] == [
+        True,
+        True,
+        False,
+        False,
+        False,
+    ]
 
 
-def test_the_channel_closes_when_the_host_ends(slot: Slot, probe: Path) -> None:
-    answers, channel = os.pipe()
+def test_the_channel_closes_when_the_host_exits(slot: Slot, probe: Path) -> None:
+    read_end, channel = os.pipe()
     process = subprocess.Popen(
         [*argv_of(slot, probe), "user"],
         stdout=subprocess.DEVNULL,
@@ -275,12 +285,12 @@ def test_the_channel_closes_when_the_host_ends(slot: Slot, probe: Path) -> None:
         close_fds=False,
     )
     os.close(channel)
-    assert select.select([answers], [], [], 10)[0] and os.read(answers, 1) == b""
-    os.close(answers)
+    assert select.select([read_end], [], [], 10)[0] and os.read(read_end, 1) == b""
+    os.close(read_end)
     process.wait()
 
 
-def test_killing_the_wrap_takes_the_host_down(slot: Slot, probe: Path) -> None:
+def test_killing_the_launcher_kills_the_host(slot: Slot, probe: Path) -> None:
     mark = f"mark-{os.getpid()}-{slot.level.name}"
     process = subprocess.Popen([*argv_of(slot, probe), "wait", mark])
     deadline = time.monotonic() + 60
@@ -294,35 +304,37 @@ def test_killing_the_wrap_takes_the_host_down(slot: Slot, probe: Path) -> None:
     assert gone(mark)
 
 
-def test_a_host_that_eats_memory_is_stopped(slot: Slot, probe: Path) -> None:
-    done = subprocess.run(
-        [*argv_of(slot, probe, HUNGRY), "eat"],
+def test_a_host_is_stopped_at_the_memory_limit(slot: Slot, probe: Path) -> None:
+    process = subprocess.run(
+        [*argv_of(slot, probe, EXTRA_CPU), "eat"],
         capture_output=True,
         text=True,
     )
-    assert done.returncode == -signal.SIGKILL
-    assert done.stderr == "confine: stopped at more than 300 MB\n"
+    assert process.returncode == -signal.SIGKILL
+    assert process.stderr == "confine: stopped at more than 300 MB\n"
 
 
-def test_a_host_is_stopped_by_the_clock(slot: Slot, probe: Path) -> None:
+def test_a_host_is_stopped_at_the_time_limit(slot: Slot, probe: Path) -> None:
     limits = Limits(cpu_s=2, wall_s=0.3, file_mb=0, memory_mb=99, processes=9)
-    done = subprocess.run(
+    process = subprocess.run(
         [*argv_of(slot, probe, limits), "wait"], capture_output=True, text=True
     )
-    assert (done.returncode, done.stderr) == (
+    assert (process.returncode, process.stderr) == (
         -signal.SIGKILL,
         "confine: stopped after 300 ms\n",
     )
 
 
-@pytest.mark.skipif(not IS_ROOT, reason="only root's slots have users of their own")
+@pytest.mark.skipif(
+    not IS_ROOT, reason="slots have dedicated users only when run as root"
+)
 def test_slots_cannot_read_each_other(
     slot: Slot, probe: Path, confine: Path, folder: Path, empty: Path
 ) -> None:
     with Slot(confine, slot.level, 1, slot.root) as other:
         assert other.uid != slot.uid
-        done = shell(other, folder, empty, "echo mine > $TMPDIR/x; echo out > @out")
-        assert done.reason is None
+        process = shell(other, folder, empty, "echo mine > $TMPDIR/x; echo out > @out")
+        assert process.reason is None
         for path in (other.folder, other.folder / "src", other.folder / "out"):
             assert host(slot, probe, "read", path)[0] == 1
             assert shell(slot, folder, empty, f"ls {path}").returncode != 0
@@ -339,30 +351,28 @@ def test_the_built_host_cannot_be_changed(slot: Slot, probe: Path) -> None:
 
 
 @pytest.mark.usefixtures("confined_files")
-def test_tools_cannot_reach_what_is_secret(
-    slot: Slot, folder: Path, empty: Path
-) -> None:
+def test_tools_cannot_read_secrets(slot: Slot, folder: Path, empty: Path) -> None:
     secret = folder / "results.json"
     secret.write_text("{}")
     secret.chmod(0o644)
     for path in (secret, HERE, "/root", "/home", "/etc/passwd", "/var", "/usr/local"):
         # Landlock does not restrict stat(), so `ls` must list the folder's contents.
-        done = shell(slot, folder, empty, f"ls {path}/ || cat {path}")
-        assert done.returncode != 0, path
-    done = shell(slot, folder, empty, f"cat /proc/{os.getpid()}/cmdline")
-    assert done.returncode != 0 and b"pytest" not in done.output
+        process = shell(slot, folder, empty, f"ls {path}/ || cat {path}")
+        assert process.returncode != 0, path
+    process = shell(slot, folder, empty, f"cat /proc/{os.getpid()}/cmdline")
+    assert process.returncode != 0 and b"pytest" not in process.output
 
 
 @pytest.mark.usefixtures("confined_files")
 def test_tools_cannot_write_outside_their_folders(
     slot: Slot, folder: Path, empty: Path
 ) -> None:
-    for place in (folder, "/", "/usr/bin", "/dev", "@kit", slot.root, "/var/tmp", "."):
-        target = f"{place}/new"
-        done = shell(slot, folder, empty, f"echo x > {target}")
-        assert done.returncode != 0, place
-    done = shell(slot, folder, empty, "echo x > $TMPDIR/new && cat $TMPDIR/new")
-    assert (done.returncode, done.output) == (0, b"x\n")
+    for path in (folder, "/", "/usr/bin", "/dev", "@kit", slot.root, "/var/tmp", "."):
+        target = f"{path}/new"
+        process = shell(slot, folder, empty, f"echo x > {target}")
+        assert process.returncode != 0, path
+    process = shell(slot, folder, empty, "echo x > $TMPDIR/new && cat $TMPDIR/new")
+    assert (process.returncode, process.output) == (0, b"x\n")
 
 
 @pytest.mark.parametrize(
@@ -378,55 +388,55 @@ def test_tools_cannot_write_outside_their_folders(
         "su -c true",
     ],
 )
-def test_tools_gain_no_rights(
+def test_tools_cannot_gain_privileges(
     slot: Slot, folder: Path, empty: Path, script: str
 ) -> None:
     # The final echo confirms that the shell survived the attempt.
-    done = shell(slot, folder, empty, f"{script} && echo GAINED; echo after")
-    assert b"GAINED" not in done.output
-    assert done.output.endswith(b"after\n")
+    process = shell(slot, folder, empty, f"{script} && echo GAINED; echo after")
+    assert b"GAINED" not in process.output
+    assert process.output.endswith(b"after\n")
 
 
-def test_a_process_left_behind_is_ended(slot: Slot, folder: Path, empty: Path) -> None:
+def test_a_leftover_process_is_killed(slot: Slot, folder: Path, empty: Path) -> None:
     mark = f"31{os.getpid()}"
     started = time.monotonic()
-    done = shell(
+    process = shell(
         slot, folder, empty, f"(setsid sh -c 'sleep {mark} & sleep {mark}' &) ; true"
     )
-    assert done.returncode == 0
+    assert process.returncode == 0
     assert time.monotonic() - started < 25
     assert gone(mark)
     if slot.uid is not None:
         assert processes_of(slot.uid) == []
 
 
-def test_a_fork_bomb_is_ended(slot: Slot, folder: Path, empty: Path) -> None:
+def test_a_fork_bomb_is_killed(slot: Slot, folder: Path, empty: Path) -> None:
     if slot.uid is None and slot.level.name == "reduced":
-        pytest.skip("an ordinary user's own processes count, so the limit is high")
-    done = shell(slot, folder, empty, "f() { f | f & }; f; sleep 1; f; wait")
-    assert done.returncode is not None
+        pytest.skip("the process limit is raised for unprivileged users")
+    process = shell(slot, folder, empty, "f() { f | f & }; f; sleep 1; f; wait")
+    assert process.returncode is not None
     if slot.uid is not None:
         assert processes_of(slot.uid) == []
     assert slot.check() is None
 
 
-def test_limits_stop_tools_and_say_which(slot: Slot, folder: Path, empty: Path) -> None:
-    assert shell(slot, folder, empty, "sleep 20", BRIEF).reason == "wall"
+def test_the_exceeded_limit_is_reported(slot: Slot, folder: Path, empty: Path) -> None:
+    assert shell(slot, folder, empty, "sleep 20", SHORT_TIMEOUT).reason == "wall"
     busy = shell(slot, folder, empty, "while :; do :; done")
     assert busy.reason == "time"
-    eats = "python3 -c 'x = bytearray(1 << 29); import time; time.sleep(9)'"
-    assert shell(slot, folder, empty, eats, HUNGRY).reason == "memory"
+    allocate = "python3 -c 'x = bytearray(1 << 29); import time; time.sleep(9)'"
+    assert shell(slot, folder, empty, allocate, EXTRA_CPU).reason == "memory"
     size = shell(slot, folder, empty, "yes > $TMPDIR/x; stat -c %s $TMPDIR/x")
     assert int(size.output.split()[-1]) == QUICK.file_mb << 20
 
 
-def test_output_is_cut(slot: Slot, folder: Path, empty: Path) -> None:
-    done = shell(slot, folder, empty, "yes | head -c 9000000; echo end")
-    assert (done.returncode, done.output.endswith(b"y\nend\n")) == (0, True)
-    assert len(done.output) <= OUTPUT_MAX and LEFT_OUT in done.output
+def test_output_is_truncated(slot: Slot, folder: Path, empty: Path) -> None:
+    process = shell(slot, folder, empty, "yes | head -c 9000000; echo end")
+    assert (process.returncode, process.output.endswith(b"y\nend\n")) == (0, True)
+    assert len(process.output) <= OUTPUT_MAX and OMITTED in process.output
 
 
-def test_links_are_taken_out_of_what_was_built(
+def test_special_files_are_removed_from_the_build_output(
     slot: Slot, folder: Path, empty: Path
 ) -> None:
     out = folder / "link-out"
@@ -439,7 +449,9 @@ def test_links_are_taken_out_of_what_was_built(
     assert list(slot.host_file(out).parent.iterdir()) == []
 
 
-def test_a_slot_starts_each_build_afresh(slot: Slot, folder: Path, empty: Path) -> None:
+def test_each_build_starts_with_an_empty_tmpdir(
+    slot: Slot, folder: Path, empty: Path
+) -> None:
     shell(slot, folder, empty, "echo one > $TMPDIR/one; echo two > @out")
     assert shell(slot, folder, empty, "ls -A $TMPDIR").output == b""
 
@@ -448,20 +460,20 @@ def test_a_symbolizer_runs_in_the_sandbox(slot: Slot, probe: Path) -> None:
     flags = slot.host_flags(probe)
     argv = [f.partition("=")[2] for f in flags if f.startswith("--symbolizer=")]
     assert "--filter=build" in argv
-    done = subprocess.run([*argv, "0x0"], capture_output=True, text=True)
-    assert (done.returncode, done.stdout) == (0, "?? ??:0\n")
+    process = subprocess.run([*argv, "0x0"], capture_output=True, text=True)
+    assert (process.returncode, process.stdout) == (0, "?? ??:0\n")
 
 
 # ---- Levels and users ----
 
 
-def test_detect_names_a_level_and_why(confine: Path) -> None:
+def test_detect_returns_a_level_and_a_reason(confine: Path) -> None:
     level = detect(confine)
     assert level.name in ("full", "reduced", "none")
     assert (level.name == "full") == (level.reason == "")
 
 
-def test_detect_refuses_an_unknown_level(confine: Path) -> None:
+def test_detect_rejects_an_unknown_level(confine: Path) -> None:
     with pytest.raises(GraderError, match="there is no sandbox level 'best'"):
         detect(confine, "best")
 
@@ -476,21 +488,25 @@ def test_without_bubblewrap_the_level_is_reduced(
     assert (level.name == "none") == ("without a sandbox" in level.warning)
 
 
-@pytest.mark.skipif(not IS_ROOT, reason="needs root: other users need Landlock")
-def test_without_landlock_what_everybody_may_read_is_warned_of(
+@pytest.mark.skipif(
+    not IS_ROOT, reason="requires root, because other users need Landlock"
+)
+def test_missing_landlock_produces_a_warning(
     confine: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("grader.sandbox.slot._landlock", lambda confine: 0)
     assert "chmod" in detect(confine, "reduced").warning
 
 
-def test_the_level_none_still_limits(confine: Path, folder: Path, empty: Path) -> None:
+def test_level_none_still_enforces_limits(
+    confine: Path, folder: Path, empty: Path
+) -> None:
     root = folder / "slots-none"
     root.mkdir()
     root.chmod(0o711)  # the umask would apply to a mode given to mkdir
-    with Slot(confine, Level("none", "asked for"), 2, root) as slot:
+    with Slot(confine, Level("none", "requested"), 2, root) as slot:
         assert slot.check() is None
-        assert shell(slot, folder, empty, "sleep 20", BRIEF).reason == "wall"
+        assert shell(slot, folder, empty, "sleep 20", SHORT_TIMEOUT).reason == "wall"
         assert shell(slot, folder, empty, "su -c true").returncode != 0
 
 
@@ -505,7 +521,7 @@ def test_two_graders_never_share_a_user() -> None:
 
 
 @pytest.mark.skipif(not IS_ROOT, reason="only root can change users")
-def test_graders_in_roots_of_their_own_share_no_user(
+def test_graders_in_separate_chroots_never_share_a_user(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     """A grader in a chroot cannot see the lock files of other graders."""
@@ -520,11 +536,11 @@ def test_graders_in_roots_of_their_own_share_no_user(
 
 
 @pytest.mark.skipif(not IS_ROOT, reason="only root can change users")
-def test_a_folder_that_others_cannot_enter_is_refused(
+def test_a_folder_that_others_cannot_traverse_is_rejected(
     confine: Path, tmp_path: Path
 ) -> None:
     tmp_path.chmod(0o700)
-    with pytest.raises(GraderError, match="cannot pass through"):
+    with pytest.raises(GraderError, match="cannot traverse"):
         with Slot(confine, Level("full"), 3, tmp_path):
             pass
 
@@ -535,11 +551,11 @@ def test_a_private_tmpdir_is_named_as_the_cause(
     tmp_path.chmod(0o700)
     monkeypatch.setattr("tempfile.tempdir", str(tmp_path))
     with pytest.raises(GraderError, match="set TMPDIR to a folder that other users"):
-        require_passable(tmp_path)
+        require_traversable(tmp_path)
 
 
 @pytest.mark.skipif(not IS_ROOT, reason="only root can change users")
-def test_all_this_holds_for_an_ordinary_user(folder: Path) -> None:
+def test_this_module_passes_for_an_unprivileged_user(folder: Path) -> None:
     copy = folder / "project"
     shutil.copytree(
         HERE.parent, copy / "grader", ignore=shutil.ignore_patterns("__pycache__")
@@ -547,9 +563,9 @@ def test_all_this_holds_for_an_ordinary_user(folder: Path) -> None:
     shutil.copytree(ROOT / "labs/course", copy / "labs/course")
     for path in (copy, *copy.rglob("*")):
         path.chmod(0o755 if path.is_dir() else 0o644)
-    done = subprocess.run(
+    process = subprocess.run(
         [
-            *("setpriv", f"--reuid={ORDINARY}", f"--regid={ORDINARY}"),
+            *("setpriv", f"--reuid={UNPRIVILEGED_UID}", f"--regid={UNPRIVILEGED_UID}"),
             *("--clear-groups", sys.executable, "-B", "-m", "pytest", "-q"),
             *("-p", "no:cacheprovider", "--rootdir", str(copy)),
             str(copy / "grader/tests/test_sandbox.py"),
@@ -559,4 +575,4 @@ def test_all_this_holds_for_an_ordinary_user(folder: Path) -> None:
         text=True,
         env={"PATH": "/usr/bin:/bin"},
     )
-    assert done.returncode == 0, done.stdout[-4000:] + done.stderr
+    assert process.returncode == 0, process.stdout[-4000:] + process.stderr

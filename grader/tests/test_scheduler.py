@@ -56,16 +56,16 @@ def test_a_submission_is_read_once(
     folder = course.hand_in("ada", "Ring.Finds fail")
 
     def once(*words: Any) -> Submission:
-        taken = read_submission(*words)
+        submission = read_submission(*words)
         (folder / "ring.c").unlink()
-        return taken
+        return submission
 
     monkeypatch.setattr(scheduler, "read_submission", once)
     ada = course.grade().results["ada"]
     assert (ada.complete, ada.score) == (True, 60)
 
 
-def test_a_changed_submission_is_graded_again_with_its_history(course: Course) -> None:
+def test_a_changed_submission_is_regraded_and_keeps_its_history(course: Course) -> None:
     course.hand_in("ada", "Ring.Finds fail")
     course.grade()
     course.hand_in("ada", "")
@@ -79,7 +79,7 @@ def test_a_changed_submission_is_graded_again_with_its_history(course: Course) -
 @pytest.mark.parametrize(
     "script", ["Ring.Finds die", "Ring.Finds infra", "Ring.Finds garbage", "broken kit"]
 )
-def test_a_fault_of_ours_never_lowers_a_grade(course: Course, script: str) -> None:
+def test_an_infra_error_never_lowers_a_grade(course: Course, script: str) -> None:
     course.hand_in("ada", "Lists.Walk fail")
     course.grade()
     stored = (course.out / "results/ada.json").read_bytes()
@@ -97,13 +97,13 @@ def test_a_fault_of_ours_never_lowers_a_grade(course: Course, script: str) -> No
     assert not next_path(course.out / "results/ada.json").exists()
 
 
-def test_a_judge_that_dies_once_is_started_again(course: Course) -> None:
+def test_a_judge_that_dies_once_is_restarted(course: Course) -> None:
     course.hand_in("ada", f"Lists.Walk flaky {course.root / 'flag'}")
     assert course.grade().results["ada"].score == 70
     assert (course.root / "flag").exists()
 
 
-def test_a_hang_is_parked_and_delays_nobody(course: Course) -> None:
+def test_a_hanging_submission_does_not_delay_others(course: Course) -> None:
     course.hand_in("a-hang", "Ring.Opens hang 0.1\nLists.Walk hang 0.1")
     course.hand_in("a-slow", "Ring.Finds slow 2")
     for name in ("b", "c"):
@@ -118,18 +118,20 @@ def test_a_hang_is_parked_and_delays_nobody(course: Course) -> None:
     assert course.result("a-slow").score == 70
 
 
-def test_a_submission_has_a_total_time(course: Course) -> None:
+def test_the_total_time_limit_is_enforced(course: Course) -> None:
     course.hand_in("ada", "Ring.Finds slow 60")
-    begun = time.monotonic()
+    started = time.monotonic()
     course.grade(total_s=2, park_after=60.0)
-    assert time.monotonic() - begun < 40
+    assert time.monotonic() - started < 40
     ada = course.result("ada")
     assert ada.complete and ada.score == 10
-    late = ada.test("Lists.Walk")
-    assert late and late.kind == "time" and "2 s together" in late.message
+    timed_out = ada.test("Lists.Walk")
+    assert (
+        timed_out and timed_out.kind == "time" and "limit of 2 s" in timed_out.message
+    )
 
 
-def test_a_refused_submission_says_why_and_harms_nobody(course: Course) -> None:
+def test_a_refusal_has_a_reason_and_does_not_affect_others(course: Course) -> None:
     course.hand_in("ada")
     course.hand_in("bob")
     (course.submissions / "bob" / "ring.c").unlink()
@@ -164,7 +166,7 @@ def test_xdist_within_a_submission(course: Course) -> None:
     assert len(ada.tests) == 5
 
 
-def test_grading_again_keeps_the_grade_until_the_new_one_is_complete(
+def test_regrading_keeps_the_old_grade_until_it_completes(
     course: Course,
 ) -> None:
     course.hand_in("ada", f"Ring.Opens flaky {course.root / 'flag'}")
@@ -177,7 +179,7 @@ def test_grading_again_keeps_the_grade_until_the_new_one_is_complete(
     assert course.grade().skipped == 1
 
 
-def test_namesakes_of_an_export_stay_apart(course: Course) -> None:
+def test_students_with_the_same_name_stay_separate(course: Course) -> None:
     """A student's identity must not depend on a name that the student can choose."""
     course.submissions.mkdir()
     people = (("1", "ann@x.edu"), ("2", "eve@x.edu"))
@@ -196,7 +198,7 @@ def test_namesakes_of_an_export_stay_apart(course: Course) -> None:
     assert found == {"ann@x.edu": ("1", 70), "eve@x.edu": ("2", 60)}
 
 
-def test_parts_of_another_lab_leave_its_grade(course: Course) -> None:
+def test_a_starter_submitted_with_another_lab_keeps_the_grade(course: Course) -> None:
     folder = course.hand_in("ada", "Ring.Finds fail")
     course.grade(only_handed_in=True)
     starter = (ROOT / "starter/ring.c").read_text()
@@ -214,18 +216,18 @@ def test_parts_of_another_lab_leave_its_grade(course: Course) -> None:
     assert (tally.done, tally.skipped) == (1, 0)
 
 
-def test_the_summary_counts_who_needs_you(course: Course) -> None:
+def test_the_summary_counts_submissions_that_need_attention(course: Course) -> None:
     course.hand_in("ada")
     (course.hand_in("bob") / "ring.c").rename(course.submissions / "bob/essay.txt")
     tally = course.grade()
     first, second, *_ = summary(tally)
-    assert first == "2 handed in, 1 graded, 1 needs you."
-    assert second.startswith("Refused: 1 (bob). There is no new grade")
+    assert first == "2 submitted, 1 graded, 1 needs attention."
+    assert second.startswith("Refused: 1 (bob). No new grade was recorded")
     first, second, *_ = summary(tally, zero_refused=True)
-    assert first == "2 handed in, 1 graded."
+    assert first == "2 submitted, 1 graded."
     assert second.startswith("Refused: 1 (bob). Each counts as 0")
     only = summary(course.grade(only_handed_in=True))
-    assert next(only).endswith(" 1 holds nothing of this lab.")
+    assert next(only).endswith(" 1 contains no files for this lab.")
 
 
 def test_only_and_seed(course: Course) -> None:
@@ -238,14 +240,14 @@ def test_only_and_seed(course: Course) -> None:
     assert tally.skipped == 0 and course.result("bob").seed.endswith("07")
 
 
-def test_two_gradings_do_not_share_a_folder(course: Course) -> None:
+def test_concurrent_runs_cannot_share_an_output_folder(course: Course) -> None:
     course.hand_in("ada")
     with out_folder(course.out):
         with pytest.raises(GraderError, match="another grading"):
             course.grade()
 
 
-def test_an_unwritable_folder_is_one_sentence(course: Course) -> None:
+def test_an_unwritable_folder_is_reported(course: Course) -> None:
     course.hand_in("ada")
     (course.root / "file").write_text("")
     with pytest.raises(GraderError, match="cannot write to .*Not a directory"):
@@ -258,16 +260,16 @@ def test_a_full_disk_loses_nothing(course: Course) -> None:
     course.grade()
     stored = (course.out / "results/ada.json").read_bytes()
     course.hand_in("ada", "Ring.Opens fail " + "x" * 3_500)
-    done = subprocess.run(
+    process = subprocess.run(
         ["prlimit", "--fsize=4200", *_grade_command(course)],
         cwd=ROOT,
         capture_output=True,
         text=True,
         timeout=200,
     )
-    assert done.returncode == 2, done.stderr
-    assert "ada.next.json: File too large" in done.stderr
-    assert "cannot write" in done.stderr and done.stderr.count("\n") == 1
+    assert process.returncode == 2, process.stderr
+    assert "ada.next.json: File too large" in process.stderr
+    assert "cannot write" in process.stderr and process.stderr.count("\n") == 1
     assert (course.out / "results/ada.json").read_bytes() == stored
     course.grade()
     assert course.result("ada").score == 60
@@ -284,13 +286,13 @@ def _grade_command(course: Course) -> list[str]:
     )
 
 
-def test_killed_at_random_moments_it_resumes(course: Course) -> None:
+def test_grading_resumes_after_random_kills(course: Course) -> None:
     names = [f"s{i}" for i in range(3)]
     for name in names:
         course.hand_in(
             name, "\n".join(f"{test} slow 0.3" for test in ALL) + "\nRing.Finds fail"
         )
-    draw = random.Random(7)
+    rng = random.Random(7)
     kills, seen = 0, {name: set[str]() for name in names}
     for round_ in range(40):
         process = subprocess.Popen(
@@ -300,11 +302,11 @@ def test_killed_at_random_moments_it_resumes(course: Course) -> None:
             # Restore SIGINT, which is ignored if the tests run in the background.
             preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
         )
-        how = signal.SIGKILL if round_ % 3 else signal.SIGINT
+        signum = signal.SIGKILL if round_ % 3 else signal.SIGINT
         try:
-            process.wait(draw.uniform(0.3, 0.6 + round_))
+            process.wait(rng.uniform(0.3, 0.6 + round_))
         except subprocess.TimeoutExpired:
-            process.send_signal(how)
+            process.send_signal(signum)
             process.wait()
             kills += 1
         for name in names:  # results must always be valid and must never lose a verdict
@@ -317,12 +319,12 @@ def test_killed_at_random_moments_it_resumes(course: Course) -> None:
     assert kills >= 2 and process.returncode == 0
     assert all(course.result(name).score == 60 for name in names)
     time.sleep(0.1)
-    assert not _running(bytes(course.root)), "a judge outlived its grading"
+    assert not _running(bytes(course.root)), "a judge outlived the grader"
 
 
-@pytest.mark.parametrize("first", [True, False])
-def test_it_goes_on_when_a_process_of_its_own_is_killed(
-    course: Course, first: bool
+@pytest.mark.parametrize("kill_server", [True, False])
+def test_grading_continues_after_a_worker_is_killed(
+    course: Course, kill_server: bool
 ) -> None:
     """Kills the fork server if `kill_server` is True, and otherwise the job process."""
     for name in ("ada", "bob"):
@@ -333,7 +335,7 @@ def test_it_goes_on_when_a_process_of_its_own_is_killed(
         while len(found := _running(words)) < 2:
             assert grading.poll() is None
             time.sleep(0.01)
-        (killed,) = (pid for pid in found if (os.getsid(pid) == pid) == first)
+        (killed,) = (pid for pid in found if (os.getsid(pid) == pid) == kill_server)
         os.kill(killed, signal.SIGKILL)
     assert grading.returncode == 0
     assert not _running(words)
@@ -354,18 +356,20 @@ def test_the_command_line_from_grade_to_diff(course: Course) -> None:
     course.hand_in("ada", "Ring.Finds fail")
 
     def call(*words: str) -> str:
-        done = subprocess.run(
+        process = subprocess.run(
             course.cli(*words), cwd=ROOT, capture_output=True, text=True, timeout=200
         )
-        assert done.returncode == 0, done.stderr
-        return done.stdout
+        assert process.returncode == 0, process.stderr
+        return process.stdout
 
     out = f"--out={course.out}"
-    said = call("grade", str(course.submissions), out, *course.flags())
+    output = call("grade", str(course.submissions), out, *course.flags())
     assert (
-        "1 handed in, 1 graded." in said and "60/70" in said and "Median time" in said
+        "1 submitted, 1 graded." in output
+        and "60/70" in output
+        and "Median time" in output
     )
-    assert " passed" not in said
+    assert " passed" not in output
     assert (course.out / "overview.html").is_file()
     course.hand_in("ada", "")
     call("grade", str(course.submissions), out, "--no-report", *course.flags())

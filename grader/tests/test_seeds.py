@@ -14,15 +14,15 @@ GIVEN = "0x0000000000000007"
 
 
 @pytest.mark.parametrize("given", [None, GIVEN])
-def test_answers_to_a_seed_that_was_shown_gain_nothing(
+def test_hard_coded_answers_for_a_known_seed_gain_nothing(
     course: Course, monkeypatch: pytest.MonkeyPatch, given: str | None
 ) -> None:
     """Hard-coding the answers changes the file, and therefore the inputs. This also
     holds on Gradescope, where the package may contain a seed (`given`)."""
     if given is not None:
-        place = course.root / "grading-seed"
-        place.write_text(f"{given}\n")
-        monkeypatch.setattr(version, "GIVEN_SEED", place)
+        path = course.root / "grading-seed"
+        path.write_text(f"{given}\n")
+        monkeypatch.setattr(version, "GIVEN_SEED", path)
     course.hand_in("ada", "Ring.Finds fail")
     course.grade()
     shown = course.result("ada").seed
@@ -39,7 +39,7 @@ def test_answers_to_a_seed_that_was_shown_gain_nothing(
     assert len({course.result(name).seed for name in ("ada", "bob", "cyd")}) == 3
 
 
-def test_one_submission_has_one_seed(course: Course) -> None:
+def test_regrading_a_submission_reuses_its_seed(course: Course) -> None:
     course.hand_in("ada")
     course.grade()
     before = course.result("ada").seed
@@ -68,7 +68,7 @@ def test_students_keep_their_inputs_when_tests_change(course: Course) -> None:
     assert course.result("ada").seed != GIVEN
 
 
-def test_a_seed_that_is_asked_for_is_everybodys(course: Course) -> None:
+def test_an_explicit_seed_applies_to_all_submissions(course: Course) -> None:
     for name in ("ada", "bob"):
         course.hand_in(name, f"Ring.Finds knows {GIVEN}\nRing.Opens slow 0\n# {name}")
     course.grade(seed=GIVEN)
@@ -76,14 +76,14 @@ def test_a_seed_that_is_asked_for_is_everybodys(course: Course) -> None:
         assert (course.result(name).seed, course.result(name).score) == (GIVEN, 70)
 
 
-def test_by_hand_and_in_a_grading_the_seed_is_the_same(course: Course) -> None:
+def test_the_plugin_and_the_scheduler_use_the_same_seed(course: Course) -> None:
     folder = course.hand_in("ada")
     course.grade()
-    said = course.pytest(f"--submission={folder}").stdout
-    assert f"seed: {course.result('ada').seed} " in said
+    output = course.pytest(f"--submission={folder}").stdout
+    assert f"seed: {course.result('ada').seed} " in output
 
 
-def test_all_of_a_grading_have_the_same_race(course: Course) -> None:
+def test_all_submissions_run_the_same_race(course: Course) -> None:
     """Rankings require a common race. A different seed produces a different race."""
 
     def race(name: str) -> str:
@@ -100,7 +100,9 @@ def test_all_of_a_grading_have_the_same_race(course: Course) -> None:
     assert race("ada") == race("bob") != first
 
 
-def test_the_leaderboard_compares_them(course: Course, tmp_path: Path) -> None:
+def test_submissions_with_one_grading_seed_share_a_leaderboard(
+    course: Course, tmp_path: Path
+) -> None:
     measure = Measure("Time", "ms", 5, "least")
     rows = []
     for name in ("ada", "bob"):
@@ -111,7 +113,7 @@ def test_the_leaderboard_compares_them(course: Course, tmp_path: Path) -> None:
         result.tests[0].measures = (measure,)
         rows.append(row(course.lab, result))
     (board,) = leaderboard.rank(rows)
-    assert [place.who for place in board.places] == ["ada", "bob"]
+    assert [path.who for path in board.places] == ["ada", "bob"]
     # A result that used the default grading seed directly is ranked on the same board.
     rows[0].results[0].seed = version.default_seed(
         course.lab, rows[0].results[0].lab_version

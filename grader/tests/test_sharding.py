@@ -17,12 +17,12 @@ from labs.course.lab import ROOT
 STUDENTS = ("ada", "bob", "carl", "dora", "eve")
 
 
-def hand_in(course: Course) -> None:
+def submit_all(course: Course) -> None:
     for student in STUDENTS:
         course.hand_in(student, "" if student != "carl" else "Ring.Finds fail")
 
 
-def shared(course: Course, part: str, *more: str) -> subprocess.Popen[str]:
+def start_shard(course: Course, part: str, *more: str) -> subprocess.Popen[str]:
     words = course.cli("grade", str(course.submissions), "--share", part, *more)
     words += [f"--out={course.out}", *course.flags()]
     return subprocess.Popen(words, cwd=ROOT, stdout=subprocess.PIPE, text=True)
@@ -33,53 +33,56 @@ def table(course: Course, *words: str) -> str:
     return (course.out / "gradebook.csv").read_text()
 
 
-def test_shares_are_the_whole_class() -> None:
+def test_shards_cover_the_whole_class() -> None:
     for number in range(12):
         for of in range(1, 14):
-            parts = [sharding.Share(i + 1, of).taken(range(number)) for i in range(of)]
+            parts = [sharding.Share(i + 1, of).select(range(number)) for i in range(of)]
             assert sorted(sum(parts, [])) == list(range(number))
 
 
 @pytest.mark.parametrize("text", ["", "3", "0/4", "5/4", "1/0", "-1/4", "1/4/2", "a/b"])
-def test_a_wrong_share_is_explained(text: str) -> None:
+def test_an_invalid_shard_is_rejected(text: str) -> None:
     with pytest.raises(GraderError, match="from 1/40 to 40/40"):
         sharding.parse(text)
 
 
-def test_shares_give_what_one_machine_gives(course: Course) -> None:
-    hand_in(course)
+def test_sharded_grading_matches_a_single_run(course: Course) -> None:
+    submit_all(course)
     assert call(course, "grade", str(course.submissions)) == 0
-    alone = (course.out / "gradebook.csv").read_text()
+    expected = (course.out / "gradebook.csv").read_text()
     for path in (course.out / "results").glob("*.json"):
         path.unlink()
-    running = [shared(course, f"{part}/3") for part in (1, 2, 3)]
+    running = [start_shard(course, f"{part}/3") for part in (1, 2, 3)]
     assert [process.wait() for process in running] == [0, 0, 0]
-    assert table(course) == alone
+    assert table(course) == expected
 
 
-def test_one_share_graded_twice_at_once_is_graded_once(course: Course) -> None:
-    hand_in(course)
-    running = [shared(course, "1/1", "--jobs=1") for _ in range(2)]
-    said = "".join(process.communicate()[0] for process in running)
-    assert said.count(" stored") == len(STUDENTS)
-    assert said.count("After all shares, run: python3 -m grader collect") == 2
+def test_concurrent_runs_of_a_shard_grade_each_student_once(course: Course) -> None:
+    submit_all(course)
+    running = [start_shard(course, "1/1", "--jobs=1") for _ in range(2)]
+    output = "".join(process.communicate()[0] for process in running)
+    assert output.count(" stored") == len(STUDENTS)
+    assert (
+        output.count("When all shards have finished, run: python3 -m grader collect")
+        == 2
+    )
 
 
-def test_a_share_is_no_time_for_another_grading(course: Course, capsys: Any) -> None:
-    hand_in(course)
+def test_a_running_shard_blocks_an_unsharded_run(course: Course, capsys: Any) -> None:
+    submit_all(course)
     with out_folder(course.out, shared=True):
         assert call(course, "grade", str(course.submissions)) == 2
-        assert "another grading works in" in capsys.readouterr().err
-        assert shared(course, "1/5").wait() == 0
+        assert "another grading run is using" in capsys.readouterr().err
+        assert start_shard(course, "1/5").wait() == 0
 
 
-def test_results_of_another_machine_are_taken_over(
+def test_results_from_another_machine_are_merged(
     course: Course, tmp_path: Path, capsys: Any
 ) -> None:
-    hand_in(course)
+    submit_all(course)
     other = tmp_path / "other"
     assert call(course, "grade", str(course.submissions)) == 0
-    whole = (course.out / "gradebook.csv").read_text()
+    expected = (course.out / "gradebook.csv").read_text()
     course.out.rename(other)
     course.grade("ada", "bob")
     ours, theirs = (out / "results/ada.json" for out in (course.out, other))
@@ -87,15 +90,17 @@ def test_results_of_another_machine_are_taken_over(
     old = re.sub('"graded_at": "[^"]*"', '"graded_at": "2020"', theirs.read_text())
     theirs.write_text(old)
     capsys.readouterr()
-    assert table(course, "--add", str(other)) == whole
+    assert table(course, "--add", str(other)) == expected
     assert course.result("ada") == newest
-    assert table(course, "--add", str(other)) == whole  # merging is idempotent
-    assert f"{other}: 0 newer results taken over" in capsys.readouterr().out
+    assert table(course, "--add", str(other)) == expected  # merging is idempotent
+    assert f"{other}: 0 newer results imported" in capsys.readouterr().out
     assert call(course, "collect", "--add", str(tmp_path / "no")) == 2
     assert "it holds no results" in capsys.readouterr().err
 
 
-def test_a_refusal_elsewhere_replaces_no_grade(course: Course, tmp_path: Path) -> None:
+def test_a_merged_refusal_does_not_replace_a_grade(
+    course: Course, tmp_path: Path
+) -> None:
     course.hand_in("ada", "")
     course.grade()
     ours, graded = course.out / "results/ada.json", course.result("ada")

@@ -47,10 +47,10 @@ PartitionName=all Nodes={host} Default=YES MaxTime=INFINITE State=UP
 
 
 def free_ports(number: int) -> list[int]:
-    taken = [socket.create_server(("127.0.0.1", 0)) for _ in range(number)]
-    ports = [one.getsockname()[1] for one in taken]
-    for one in taken:
-        one.close()
+    sockets = [socket.create_server(("127.0.0.1", 0)) for _ in range(number)]
+    ports = [sock.getsockname()[1] for sock in sockets]
+    for sock in sockets:
+        sock.close()
     return ports
 
 
@@ -70,7 +70,7 @@ def slurm(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, str]]:
     """Starts Slurm and yields the environment that its client commands need."""
     missing = [name for name in NEEDED if shutil.which(name, path=PATH) is None]
     if missing or os.geteuid() != 0:
-        pytest.skip("Slurm is tested as root only, with slurmctld, slurmd and munge")
+        pytest.skip("requires root, slurmctld, slurmd and munge")
     home = tmp_path_factory.mktemp("slurm")
     for name in ("state", "spool"):
         (home / name).mkdir()
@@ -92,7 +92,7 @@ def slurm(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, str]]:
     # is mounted, or if it finds version 2 without systemd. This configuration needs no
     # cgroups. Slurm before 24 cannot disable the plugin, but its version 1 plugin
     # leaves the file system alone until another plugin asks for a controller.
-    version = int(said(environment, "sinfo", "--version").split()[1].split(".")[0])
+    version = int(output_of(environment, "sinfo", "--version").split()[1].split(".")[0])
     plugin = "disabled" if version >= 24 else "cgroup/v1"
     (home / "cgroup.conf").write_text(f"CgroupPlugin={plugin}\n")
     daemons = []
@@ -114,22 +114,22 @@ def slurm(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, str]]:
             log = home / f"{name}.log"
             daemons.append(stack.enter_context(started(log, program, *more)))
         deadline = time.monotonic() + 120
-        while "idle" not in said(environment, "sinfo", "-h", "-o", "%T"):
-            ended = any(daemon.poll() is not None for daemon in daemons)
-            if ended or time.monotonic() > deadline:
+        while "idle" not in output_of(environment, "sinfo", "-h", "-o", "%T"):
+            exited = any(daemon.poll() is not None for daemon in daemons)
+            if exited or time.monotonic() > deadline:
                 logs = [path.read_text() for path in home.glob("*.log")]
-                pytest.fail("Slurm does not start:\n" + "\n".join(logs))
+                pytest.fail("Slurm failed to start:\n" + "\n".join(logs))
             time.sleep(0.1)
         yield environment
 
 
-def said(environment: dict[str, str], *words: str) -> str:
+def output_of(environment: dict[str, str], *words: str) -> str:
     return subprocess.run(
         words, env=environment, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL
     ).stdout.decode()
 
 
-def submitted(slurm: dict[str, str], course: Course) -> subprocess.Popen[str]:
+def submit_job(slurm: dict[str, str], course: Course) -> subprocess.Popen[str]:
     """Submits the array job. Its output files are written to the course's folder."""
     script = course.root / "slurm.sh"
     text = (ROOT / "grader/slurm.sh").read_text()
@@ -146,28 +146,28 @@ def submitted(slurm: dict[str, str], course: Course) -> subprocess.Popen[str]:
     )
 
 
-def test_a_killed_array_job_goes_on_and_gives_the_same_gradebook(
+def test_a_cancelled_array_job_resumes_with_the_same_gradebook(
     course: Course, slurm: dict[str, str]
 ) -> None:
     for student in STUDENTS:
         course.hand_in(student, "Ring.Finds fail" if student in ("s3", "s6") else "")
     assert call(course, "grade", str(course.submissions)) == 0
-    alone = (course.out / "gradebook.csv").read_bytes()
+    expected = (course.out / "gradebook.csv").read_bytes()
     shutil.rmtree(course.out)
     results = course.out / "results"
 
-    job = submitted(slurm, course)
+    job = submit_job(slurm, course)
     assert job.stdout is not None
     number = job.stdout.readline().strip()
     while not list(results.glob("s?.json")) and job.poll() is None:
         time.sleep(0.05)
     subprocess.run(["scancel", number], env=slurm, check=True)
     job.wait()
-    while said(slurm, "squeue", "-h"):
+    while output_of(slurm, "squeue", "-h"):
         time.sleep(0.05)
 
-    job = submitted(slurm, course)
+    job = submit_job(slurm, course)
     outputs = "".join(p.read_text() for p in sorted(course.root.glob("slurm-*.out")))
     assert job.wait() == 0, outputs
     assert call(course, "collect") == 0
-    assert (course.out / "gradebook.csv").read_bytes() == alone
+    assert (course.out / "gradebook.csv").read_bytes() == expected

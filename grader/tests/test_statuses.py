@@ -48,7 +48,7 @@ def test_only_lenient_accepts_unknown_values() -> None:
         Verdict("found")
 
 
-def test_the_grader_knows_every_kind_of_the_judge() -> None:
+def test_every_violation_kind_of_the_judge_is_defined() -> None:
     header = (ROOT / "tests/harness/base/violation.h").read_text()
     body = header.partition("enum class ViolationKind {")[2].partition("};")[0]
     names = re.findall(r"(?m)^ +(\w+),", body)

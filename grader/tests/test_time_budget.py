@@ -6,12 +6,12 @@ import sys
 
 import pytest
 
-from grader.grading.time_budget import Budget, processor_s
+from grader.grading.time_budget import Budget, cpu_time_s
 from grader.tests.conftest import Course
 from grader.tests.fake_backend import FakeBackend
 
 # Uses one second of CPU time in a child that exits, then waits for stdin to close.
-SPENDS = """
+BURNS_CPU = """
 import os, sys, time
 if os.fork() == 0:
     while time.process_time() < 1:
@@ -23,7 +23,7 @@ sys.stdin.read()
 """
 
 
-class Spent:
+class FakeJudge:
     def __init__(self, seconds: float) -> None:
         self.seconds = seconds
 
@@ -31,34 +31,34 @@ class Spent:
         return self.seconds
 
 
-def test_the_time_of_children_that_ended_counts() -> None:
+def test_the_cpu_time_of_exited_children_counts() -> None:
     with subprocess.Popen(
-        [sys.executable, "-c", SPENDS],
+        [sys.executable, "-c", BURNS_CPU],
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
         preexec_fn=os.setsid,
     ) as process:
         assert process.stdout is not None
         assert process.stdout.readline() == b"spent\n"
-        assert 0.9 < processor_s(process.pid) < 5
+        assert 0.9 < cpu_time_s(process.pid) < 5
         process.communicate()
 
 
-def test_who_got_too_little_has_more_once(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_starved_budget_is_extended_once(monkeypatch: pytest.MonkeyPatch) -> None:
     now = 1000.0
     monkeypatch.setattr("grader.grading.time_budget.time.monotonic", lambda: now)
-    purse = Budget(60, 40)
-    assert not purse.is_over()
+    budget = Budget(60, 40)
+    assert not budget.is_over()
     now += 40
-    assert purse.is_over()
-    assert purse.was_starved([Spent(9), Spent(10)])
-    assert not purse.was_starved([Spent(9), Spent(12)])
-    assert purse.extend() and not purse.is_over()
+    assert budget.is_over()
+    assert budget.was_starved([FakeJudge(9), FakeJudge(10)])
+    assert not budget.was_starved([FakeJudge(9), FakeJudge(12)])
+    assert budget.extend() and not budget.is_over()
     now += 60
-    assert purse.is_over() and not purse.extend() and purse.is_over()
+    assert budget.is_over() and not budget.extend() and budget.is_over()
 
 
-def test_what_a_busy_machine_did_not_finish_has_no_grade(course: Course) -> None:
+def test_a_timeout_on_a_busy_machine_records_no_grade(course: Course) -> None:
     course.hand_in("ada", "Lists.Walk slow 60")
     ada = course.grade(total_s=1, backend=FakeBackend(busy=True)).results["ada"]
     assert (ada.complete, ada.status) == (False, "infra-error")

@@ -65,7 +65,7 @@ class Limits:
 
 
 JUDGED = ("hang_s", "heap_mb", "output_kb")  # the limits that judges read
-MAY_BE_NONE = ("shrink_s",)  # all other limits must be positive
+MAY_BE_ZERO = ("shrink_s",)  # all other limits must be positive
 
 
 @dataclass(frozen=True)
@@ -183,8 +183,8 @@ def find_lab(name: str, root: Path = ROOT) -> Path:
     ]
     if len(exact) == 1:
         return exact[0]
-    have = ", ".join(f.parent.name for f in sorted(root.glob("labs/*/lab.toml")))
-    raise UserError(f"there is no lab {name!r}; there are: {have or 'none'}")
+    available = ", ".join(f.parent.name for f in sorted(root.glob("labs/*/lab.toml")))
+    raise UserError(f"there is no lab {name!r}; available labs: {available or 'none'}")
 
 
 class _Reader:
@@ -193,33 +193,33 @@ class _Reader:
     def __init__(self, path: Path, where: str, table: Any) -> None:
         self.path, self.where = path, where
         if not isinstance(table, dict):
-            raise self.wrong("must be a table")
+            raise self.error("must be a table")
         self.table: dict[str, Any] = table
 
-    def wrong(self, what: str) -> UserError:
-        return UserError(f"{self.path}: {self.where} {what}")
+    def error(self, problem: str) -> UserError:
+        return UserError(f"{self.path}: {self.where} {problem}")
 
     def text(self, key: str, default: str | None = None) -> str:
         value = self.table.get(key, default)
         if not isinstance(value, str) or (default is None and not value.strip()):
-            raise self.wrong(f'needs {key} = "..."')
+            raise self.error(f'needs {key} = "..."')
         return value
 
     def count(self, key: str, default: int) -> int:
         value = self.table.get(key, default)
-        least = 0 if key in MAY_BE_NONE else 1
-        if type(value) is not int or value < least:
-            raise self.wrong(
-                f"needs {key} as a whole number from {least}, not {value!r}"
+        minimum = 0 if key in MAY_BE_ZERO else 1
+        if type(value) is not int or value < minimum:
+            raise self.error(
+                f"needs {key} to be an integer of at least {minimum}, not {value!r}"
             )
         return value
 
     def points(self) -> float:
         value: Any = self.table.get("points")
         if type(value) not in (int, float) or not 0 < value < 1e6:
-            raise self.wrong(
-                f"needs points above 0, not {value!r}; "
-                "to drop a test, delete its [[test]] table"
+            raise self.error(
+                f"needs a positive number of points, not {value!r}; to drop a test, "
+                "delete its [[test]] table"
             )
         return float(value) if type(value) is float else int(value)
 
@@ -228,7 +228,9 @@ class _Reader:
         if value is None:
             return None
         if type(value) not in (int, float) or not 0 <= value < 1e6:
-            raise self.wrong(f"takes core = its points in that course, not {value!r}")
+            raise self.error(
+                f"needs core to be the points on the core track, not {value!r}"
+            )
         return float(value) if type(value) is float else int(value)
 
 
@@ -246,12 +248,14 @@ def load_lab(path: Path) -> Lab:
     table = read_toml(path)
     top = _Reader(path, "the file", table)
     files, needs = table.get("files"), table.get("needs", [])
-    if not (isinstance(files, list) and files and all(_plain(f) for f in files)):
-        raise top.wrong('needs files = ["name.c", ...], names without a folder')
-    if not (isinstance(needs, list) and all(_plain(f) for f in needs)):
-        raise top.wrong('takes needs = ["name.c", ...], names without a folder')
+    if not (
+        isinstance(files, list) and files and all(_is_plain_name(f) for f in files)
+    ):
+        raise top.error('needs files = ["name.c", ...], with plain file names')
+    if not (isinstance(needs, list) and all(_is_plain_name(f) for f in needs)):
+        raise top.error('must give needs as ["name.c", ...], with plain file names')
     if len({*files, *needs}) != len(files) + len(needs):
-        raise top.wrong("names a file twice in files and needs")
+        raise top.error("lists the same file twice in files and needs")
     limits = _Reader(path, "[limits]", table.get("limits", {}))
     defaults = Limits()
     parts = _parts(path, table.get("part"))
@@ -281,7 +285,7 @@ def load_lab(path: Path) -> Lab:
     )
 
 
-def _plain(name: object) -> bool:
+def _is_plain_name(name: object) -> bool:
     return (
         isinstance(name, str)
         and name not in ("", ".", "..")
@@ -294,7 +298,7 @@ def _proof(path: Path, table: Any, first: str) -> Proof:
     reader = _Reader(path, "[proof]", table)
     explored = table.get("explored", [])
     if not (isinstance(explored, list) and all(isinstance(t, str) for t in explored)):
-        raise reader.wrong('takes explored = ["Suite.Test", ...]')
+        raise reader.error('must give explored as ["Suite.Test", ...]')
     return Proof(
         reader.text("file", first),
         reader.count("repeats", Proof.repeats),
@@ -309,11 +313,13 @@ def _parts(path: Path, tables: Any) -> list[Part]:
         reader = _Reader(path, f"[[part]] number {number}", table)
         core = reader.table.get("core", True)
         if type(core) is not bool:
-            raise reader.wrong(f"takes core = true or false, not {core!r}")
+            raise reader.error(f"needs core to be true or false, not {core!r}")
         after = reader.table.get("after", [])
         before = [part.id for part in parts]
         if not isinstance(after, list) or not all(each in before for each in after):
-            raise reader.wrong('takes after = ["A", ...], parts that stand before it')
+            raise reader.error(
+                'must give after as ["A", ...], listing only earlier parts'
+            )
         part = Part(
             reader.text("id"),
             reader.text("title"),
@@ -322,7 +328,7 @@ def _parts(path: Path, tables: Any) -> list[Part]:
             tuple(after),
         )
         if any(part.id == other.id for other in parts):
-            raise reader.wrong(f"has the id {part.id!r} of an earlier part")
+            raise reader.error(f"reuses the id {part.id!r} of an earlier part")
         parts.append(part)
     if not parts:
         raise UserError(f"{path}: there is no [[part]]")
@@ -345,15 +351,19 @@ def _tests(path: Path, tables: Any, parts: list[str]) -> list[Test]:
             reader.core_points(),
         )
         if name in seen:
-            raise reader.wrong("is listed twice, so it would count twice")
+            raise reader.error("is listed twice, so it would count twice")
         if "." not in name or not name.isascii() or set(name) & set(":*?- /[]"):
-            raise reader.wrong("is not named Suite.Name")
+            raise reader.error("must have a name of the form Suite.Name")
         if test.part not in parts:
-            raise reader.wrong(f"is of part {test.part!r}, which no [[part]] has")
+            raise reader.error(
+                f"refers to part {test.part!r}, which no [[part]] defines"
+            )
         if test.suite not in SUITES:
-            raise reader.wrong(f"is of suite {test.suite!r}; say public or hidden")
+            raise reader.error(
+                f"has the unknown suite {test.suite!r}; use public or hidden"
+            )
         if test.suite == "hidden" and not test.hint.strip():
-            raise reader.wrong("is hidden and needs a hint for the students")
+            raise reader.error("is hidden and needs a hint for the students")
         seen.add(name)
         tests.append(test)
     if not tests:

@@ -22,7 +22,7 @@ from labs.course.starter import starter as starter_of
 ROOT = Path(__file__).resolve().parents[2]
 TEMPLATES = ROOT / "labs/new-lab"
 MUTANTS, ATTACKS = "tests/solutions/mutants", "tests/solutions/attacks"
-PLACES = {
+DESTINATIONS = {
     "lab.toml": "labs/@LAB@-@NAME@/lab.toml",
     "calls.c": "labs/@LAB@-@NAME@/calls.c",
     "contract.h": "labs/include/dynamo/@NAME@.h",
@@ -37,26 +37,26 @@ PLACES = {
     "handout.md": "handouts/@LAB@.md",
     "failure.txt": "handouts/examples/@LAB@-failure.txt",
     "mutant.toml": f"{MUTANTS}/@LAB@/half-is-enough.toml",
-    "refusal.toml": f"{MUTANTS}/@LAB@/no-nodes-are-one.toml",
+    "refusal.toml": f"{MUTANTS}/@LAB@/accepts-zero-nodes.toml",
     "attack.c": f"{ATTACKS}/@NAME@-never-returns/attack.c",
     "attack.toml": f"{ATTACKS}/@NAME@-never-returns/attack.toml",
 }
-NEXT = """Lab {number} is in {count} new files, and works: make test-{lab}
+NEXT = """Created lab {number} in {count} new files. Try it with: make test-{lab}
 Next:
-  1. Write the contract, labs/include/dynamo/{name}.h, then the solution between
-     @solution and @starter in solution/{name}.c; run make starter.
-  2. Tell hosts of its calls in labs/{lab}-{name}/calls.c, and judges in
-     tests/{lab}-{name}/student_{name}.cc. Write the tests there.
-  3. List tests and points in labs/{lab}-{name}/lab.toml. Each graded test needs a wrong
-     solution in {mutants}/{lab}/ that it catches.
-  4. Write handouts/{lab}.md. Its example of a failure is made by
+  1. Specify the API in labs/include/dynamo/{name}.h. Write the solution between
+     @solution and @starter in solution/{name}.c, then run make starter.
+  2. Register the functions with the host in labs/{lab}-{name}/calls.c and with the
+     judge in tests/{lab}-{name}/student_{name}.cc. Write the tests in that folder.
+  3. List the tests and their points in labs/{lab}-{name}/lab.toml. Each graded test
+     must catch at least one mutant in {mutants}/{lab}/.
+  4. Write handouts/{lab}.md. Generate its sample failure report with:
      ANEW=1 /usr/bin/python3 -m pytest {mutants}/test_examples.py -k {lab}"""
 
 
-def made(name: str) -> list[Path]:
+def create_lab(name: str) -> list[Path]:
     """Writes the files of the new lab and returns their paths."""
     number = 1 + max(int(re.sub(r"\D", "", lab.id) or 0) for lab in all_labs())
-    words = {
+    variables = {
         "NAME": name,
         "UPPER": name.upper(),
         "TITLE": name.capitalize(),
@@ -64,16 +64,19 @@ def made(name: str) -> list[Path]:
         "NUMBER": str(number),
     }
 
-    def filled(text: str) -> str:
-        return re.sub(r"@([A-Z]+)@", lambda word: words[word[1]], text)
+    def expand(text: str) -> str:
+        return re.sub(r"@([A-Z]+)@", lambda word: variables[word[1]], text)
 
     texts = {
-        ROOT / filled(place): filled((TEMPLATES / f"{template}.in").read_text("utf-8"))
-        for template, place in PLACES.items()
+        ROOT
+        / expand(destination): expand((TEMPLATES / f"{template}.in").read_text("utf-8"))
+        for template, destination in DESTINATIONS.items()
     }
-    taken = [path for path in texts if path.exists()]
-    if taken:
-        raise UserError(f"{taken[0].relative_to(ROOT)} exists; choose another NAME")
+    existing = [path for path in texts if path.exists()]
+    if existing:
+        raise UserError(
+            f"{existing[0].relative_to(ROOT)} already exists; choose another NAME"
+        )
     for path, text in texts.items():
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(text, "utf-8")
@@ -100,10 +103,10 @@ def main(arguments: list[str]) -> int:
     try:
         if not re.fullmatch(r"[a-z][a-z0-9]{1,19}", name):
             raise UserError(
-                "a lab's name is one word of 2 to 20 small letters and digits, as in "
-                "make new-lab NAME=leases"
+                "the lab's name must be one word of 2 to 20 lowercase letters and "
+                "digits, as in make new-lab NAME=leases"
             )
-        made(name)
+        create_lab(name)
     except UserError as error:
         print(f"new-lab: {error}.", file=sys.stderr)
         return 1

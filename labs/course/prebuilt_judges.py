@@ -15,7 +15,7 @@ from labs.course.lab import Lab
 
 FOLDER = "labs/judges"
 SOURCES = f"{FOLDER}/sources"
-_IN_JUDGES = (
+_JUDGE_SOURCE_FOLDERS = (
     "tests/",
     *(f"labs/{n}/" for n in "base env include runtime store wire".split()),
 )
@@ -45,7 +45,7 @@ def read(names: Iterable[str], build: Path, machine: str) -> dict[str, bytes]:
         try:
             data = (build / "judge" / name).read_bytes()
         except FileNotFoundError as error:
-            raise UserError(f"there is no {error.filename}; run make ready") from None
+            raise UserError(f"{error.filename} is missing; run make ready") from None
         found[f"{FOLDER}/{machine}/{name}"] = data
     return found
 
@@ -55,5 +55,6 @@ def sums_of_sources(content: Mapping[str, bytes]) -> bytes:
     return "".join(
         f"{sha256(data).hexdigest()}  {name}\n"
         for name, data in sorted(content.items())
-        if name.startswith(_IN_JUDGES) and name.endswith((".cc", ".c", ".h", ".def"))
+        if name.startswith(_JUDGE_SOURCE_FOLDERS)
+        and name.endswith((".cc", ".c", ".h", ".def"))
     ).encode()

@@ -30,7 +30,7 @@ from pathlib import Path
 from labs.course.errors import UserError
 from labs.course.merged_source import inline_headers
 
-_MARK = re.compile(r" */\* @(solution|provided|part)((?: [\w.]+)*) \*/\n")
+_MARKER = re.compile(r" */\* @(solution|provided|part)((?: [\w.]+)*) \*/\n")
 _GUARD = re.compile(r"#ifndef (\w+)\n#define \1\n(.*)#endif\n*\Z", re.DOTALL)
 
 
@@ -42,7 +42,7 @@ class Piece:
     kind: str  # "given", "solution", "provided" or "stub"
     part: str
     text: str
-    framed: bool = False
+    in_provided_file: bool = False
 
     @property
     def written(self) -> bool:
@@ -68,28 +68,30 @@ def _read(
     if split and (title := re.match(r"/\* \w+\.c: (\w)", lines[0])):
         lines[0] = f"/* {title[1].upper()}{lines[0][title.end():]}"
     for line in lines:
-        mark = _MARK.fullmatch(line)
-        if mark is None and line.strip() not in ("/* @starter", "@end */"):
+        marker = _MARKER.fullmatch(line)
+        if marker is None and line.strip() not in ("/* @starter", "@end */"):
             text += line
             continue
         yield Piece(kind, part, text, base == "provided")
         text = ""
-        if mark is None:
+        if marker is None:
             kind = "stub" if "@starter" in line else base
             continue
-        words = mark[2].split()
-        if mark[1] != "part":
-            kind, part = mark[1], (words or [part])[0]
+        words = marker[2].split()
+        if marker[1] != "part":
+            kind, part = marker[1], (words or [part])[0]
             continue
-        of, *words = words or [""]
-        if not (path.parent / of).is_file():
-            raise UserError(f"{path}: there is no {of or 'file named'} for @part")
+        name, *words = words or [""]
+        if not (path.parent / name).is_file():
+            raise UserError(
+                f"{path}: @part refers to a missing file: {name or '(no name given)'}"
+            )
         provided = words[:1] == ["provided"]
         letter = (words[provided:] or [part])[0]
         if provided:
-            yield from _read(path.parent / of, "provided", "provided", letter, True)
+            yield from _read(path.parent / name, "provided", "provided", letter, True)
         else:
-            yield from _read(path.parent / of, "solution", "given", letter, True)
+            yield from _read(path.parent / name, "solution", "given", letter, True)
     if kind == "stub" or (kind != base and not split):
         raise UserError(f"{path}: a marked region is not closed")
     yield Piece(kind, part, text, base == "provided")
@@ -98,17 +100,17 @@ def _read(
 def starter(found: list[Piece], writes: Writes, folder: Path) -> str:
     """Returns the starter text. Each piece for which `writes` returns True is replaced
     by its stub."""
-    text, instead = "", True
+    text, use_stub = "", True
     for piece in found:
         if piece.kind == "stub":
-            frame = Piece("provided", piece.part, "")
-            shown = instead and not (piece.framed and writes(frame))
+            provided = Piece("provided", piece.part, "")
+            include = use_stub and not (piece.in_provided_file and writes(provided))
         elif piece.kind == "given":
-            shown, instead = True, writes(Piece("solution", piece.part, ""))
+            include, use_stub = True, writes(Piece("solution", piece.part, ""))
         else:
-            instead = writes(piece)
-            shown = not instead
-        text += piece.text if shown else ""
+            use_stub = writes(piece)
+            include = not use_stub
+        text += piece.text if include else ""
     return re.sub(r"\n{3,}", "\n\n", inline_headers(text, folder, _header_body))
 
 

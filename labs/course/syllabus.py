@@ -50,7 +50,7 @@ class Syllabus:
 def parse(track: str | None, parts: str | None) -> Syllabus:
     """Parses the values of --track and --parts."""
     if track and track not in TRACKS:
-        raise UserError(f"there is no track {track!r}; there are core and full")
+        raise UserError(f"there is no track {track!r}; use core or full")
     names = [name.strip().upper() for name in (parts or "").split(",")]
     return Syllabus(track or "full", tuple(sorted({name for name in names if name})))
 
@@ -79,7 +79,7 @@ def chosen(lab: Lab, syllabus: Syllabus) -> Lab:
             for test in tests
         ]
     tests = [replace(test, core=None) for test in tests if test.points > 0]
-    made = replace(
+    customized = replace(
         lab,
         parts=tuple(parts),
         tests=tuple(tests),
@@ -87,15 +87,17 @@ def chosen(lab: Lab, syllabus: Syllabus) -> Lab:
         track=syllabus.track,
         origin=lab.origin or lab.path,
     )
-    files = [name for name in lab.files if to_write(made, name)]
+    files = [name for name in lab.files if to_write(customized, name)]
     if not files or not tests:
-        raise UserError(f"nothing of {lab.id} is left to write; choose other parts")
+        raise UserError(
+            f"this selection leaves nothing to write in {lab.id}; choose other parts"
+        )
     given = tuple(name for name in lab.files if name not in files)
     # The core track provides the code that this lab adds to a file from an earlier lab.
     # The student's version lacks that code, so the reference version must be used.
     added = tuple(name for name in lab.needs if core and _adds_to(lab, name))
     return replace(
-        made, files=tuple(files), needs=lab.needs + given, given=added + given
+        customized, files=tuple(files), needs=lab.needs + given, given=added + given
     )
 
 
@@ -110,14 +112,14 @@ def core(lab: Lab) -> Lab:
     return replace(lab, parts=parts, track="core", origin=lab.origin or lab.path)
 
 
-def of_course(lab: Lab) -> str:
+def describe_selection(lab: Lab) -> str:
     """Describes a customized lab's track and parts in parentheses. Returns an empty
     string for the original lab."""
     if lab.origin is None:
         return ""
     parts = [part.id for part in lab.parts]
-    said = f"part {parts[0]}" if len(parts) == 1 else f"parts {', '.join(parts)}"
-    return f" ({lab.track} course, {said})"
+    description = f"part {parts[0]}" if len(parts) == 1 else f"parts {', '.join(parts)}"
+    return f" ({lab.track} track, {description})"
 
 
 # ---- Starters ----
@@ -139,20 +141,20 @@ def _writes(lab: Lab, found: list[starter.Piece]) -> starter.Writes:
     stub unless the file's @provided code is provided."""
     parts = {part.id for part in lab.parts}
 
-    def later(piece: starter.Piece) -> bool:
+    def is_for_later_lab(piece: starter.Piece) -> bool:
         return piece.part.startswith("lab")
 
     provided = lab.track == "core" or any(
-        part_of(lab, piece) not in parts and not later(piece)
+        part_of(lab, piece) not in parts and not is_for_later_lab(piece)
         for piece in found
         if piece.written
     )
 
     def writes(piece: starter.Piece) -> bool:
-        if later(piece):
+        if is_for_later_lab(piece):
             return not provided
-        asked = part_of(lab, piece) in parts
-        return asked and (piece.kind == "solution" or not provided)
+        selected = part_of(lab, piece) in parts
+        return selected and (piece.kind == "solution" or not provided)
 
     return writes
 
@@ -227,7 +229,7 @@ def toml_table(table: Mapping[str, Any]) -> list[str]:
 def lab_toml(lab: Lab) -> str:
     """Returns the text of the lab.toml for a customized lab."""
     names = "id slug title handout files needs given track origin".split()
-    lines = ["# Made from what the course has of the lab.", ""]
+    lines = ["# Generated for the selected track and parts of the lab.", ""]
     lines += toml_table({name: getattr(lab, name) for name in names})
     lines += ["", "[limits]"]
     lines += toml_table(
@@ -246,14 +248,14 @@ def lab_toml(lab: Lab) -> str:
 def table(labs: list[Lab]) -> str:
     """Formats the lines and hours for each part and each lab, and the total."""
     rows: list[tuple[str, int]] = []
-    everything = 0
+    total = 0
     for lab in labs:
         lines = effort(lab)
-        everything += sum(lines.values())
+        total += sum(lines.values())
         rows.append((lab.label, sum(lines.values())))
         rows += [(f"  {p.id}  {p.title}", lines[p.id]) for p in lab.parts]
-        rows += [(f"     more in {n}", lines[n]) for n in lab.needs if n in lines]
-    rows.append(("All", everything))
+        rows += [(f"     additions to {n}", lines[n]) for n in lab.needs if n in lines]
+    rows.append(("All", total))
     width = max(len(name) for name, _ in rows)
     return "\n".join(f"{name:{width}}  {n:5} lines, {hours(n)}" for name, n in rows)
 
@@ -261,10 +263,13 @@ def table(labs: list[Lab]) -> str:
 def main(arguments: list[str]) -> int:
     parser = argparse.ArgumentParser(prog="python3 -m labs.course.syllabus")
     parser.add_argument("what", choices=("effort", "starter"))
-    parser.add_argument("--lab", help="ids with commas (default: all)")
+    parser.add_argument("--lab", help="comma-separated lab IDs (default: all)")
     parser.add_argument("--track", help="core or full (default: full)")
-    parser.add_argument("--parts", help="such as A,B (default: all of the track)")
-    parser.add_argument("--out", type=Path, help="the starters' folder")
+    parser.add_argument(
+        "--parts",
+        help="comma-separated parts, such as A,B (default: all parts of the track)",
+    )
+    parser.add_argument("--out", type=Path, help="the output folder for starter files")
     given = parser.parse_args(arguments)
     try:
         names = given.lab.split(",") if given.lab else []
@@ -274,7 +279,7 @@ def main(arguments: list[str]) -> int:
             print(table(labs))
             return 0
         if given.out is None:
-            raise UserError("--out names the folder to write to")
+            raise UserError("specify the output folder with --out")
         given.out.mkdir(parents=True, exist_ok=True)
         for lab in labs:
             for name in lab.files:

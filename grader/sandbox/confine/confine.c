@@ -59,13 +59,13 @@ struct settings {
     struct watch watch;
 };
 
-static unsigned long number(const char *option, const char *text)
+static unsigned long parse_number(const char *option, const char *text)
 {
     char *end;
     errno = 0;
     unsigned long value = strtoul(text, &end, 10);
     if (errno != 0 || end == text || *end != '\0' || *text == '-')
-        give_up(0, "--%s takes a number, not '%s'", option, text);
+        fatal_error(0, "--%s takes a number, not '%s'", option, text);
     return value;
 }
 
@@ -80,13 +80,13 @@ static void set_limit(struct settings *s, char *text)
                  {"nproc", RLIMIT_NPROC}, {"nofile", RLIMIT_NOFILE}};
     char *equals = strchr(text, '=');
     if (equals == NULL)
-        give_up(0, "--limit takes NAME=NUMBER, not '%s'", text);
+        fatal_error(0, "--limit takes NAME=NUMBER, not '%s'", text);
     *equals = '\0';
     for (size_t i = 0; i < sizeof known / sizeof known[0]; i++) {
         if (strcmp(known[i].name, text) != 0)
             continue;
         int resource = known[i].resource;
-        rlim_t value = number("limit", equals + 1);
+        rlim_t value = parse_number("limit", equals + 1);
         /* The soft CPU limit raises SIGXCPU, which identifies the cause. The
          * hard limit follows a second later with SIGKILL, which cannot be
          * caught. */
@@ -95,20 +95,21 @@ static void set_limit(struct settings *s, char *text)
         s->limited[resource] = true;
         return;
     }
-    give_up(0, "there is no limit '%s'", text);
+    fatal_error(0, "unknown limit '%s'", text);
 }
 
 static void add_rule(struct settings *s, const char *path, bool writable)
 {
     if (s->rule_count == LIST_MAX)
-        give_up(0, "more than %d paths", (int)LIST_MAX);
+        fatal_error(0, "too many paths (the maximum is %d)", (int)LIST_MAX);
     s->rule[s->rule_count++] = (struct path_rule){path, writable};
 }
 
 static void add_environment(struct settings *s, char *text)
 {
     if (s->environment_count == LIST_MAX || strchr(text, '=') == NULL)
-        give_up(0, "--env takes NAME=VALUE, at most %d times", (int)LIST_MAX);
+        fatal_error(0, "--env takes NAME=VALUE, at most %d times",
+                    (int)LIST_MAX);
     s->environment[s->environment_count++] = text;
 }
 
@@ -139,23 +140,23 @@ static void read_options(struct settings *s, int argc, char **argv)
     while ((letter = getopt_long(argc, argv, "+", options, &which)) != -1) {
         switch (letter) {
         case 'u':
-            s->user = (long)number("user", optarg);
+            s->user = (long)parse_number("user", optarg);
             break;
         case 'g':
-            s->group = (long)number("group", optarg);
+            s->group = (long)parse_number("group", optarg);
             break;
         case 'l':
             set_limit(s, optarg);
             break;
         case 'k': {
-            unsigned long fd = number("keep", optarg);
+            unsigned long fd = parse_number("keep", optarg);
             if (fd >= sizeof s->keep)
-                give_up(0, "--keep takes a descriptor below 1024");
+                fatal_error(0, "--keep takes a descriptor below 1024");
             s->keep[fd] = true;
             break;
         }
         case 'a':
-            s->announce_fd = (int)number("announce", optarg);
+            s->announce_fd = (int)parse_number("announce", optarg);
             break;
         case 'e':
             add_environment(s, optarg);
@@ -176,13 +177,13 @@ static void read_options(struct settings *s, int argc, char **argv)
             s->supervised = true;
             break;
         case 't':
-            s->watch.wall_ms = number("wall-ms", optarg);
+            s->watch.wall_ms = parse_number("wall-ms", optarg);
             break;
         case 'm':
-            s->watch.memory_kb = number("memory-mb", optarg) * 1024;
+            s->watch.memory_kb = parse_number("memory-mb", optarg) * 1024;
             break;
         case 'p':
-            s->watch.report_fd = (int)number("report", optarg);
+            s->watch.report_fd = (int)parse_number("report", optarg);
             break;
         case 'L':
             printf("%d\n", landlock_version());
@@ -205,12 +206,12 @@ static void change_user(const struct settings *s)
         return;
     gid_t group = (gid_t)(s->group == NO_ID ? s->user : s->group);
     if (setgroups(0, NULL) < 0)
-        give_up(errno, "cannot drop the groups");
+        fatal_error(errno, "cannot drop supplementary groups");
     if (setresgid(group, group, group) < 0)
-        give_up(errno, "cannot become group %u", (unsigned)group);
+        fatal_error(errno, "cannot switch to group %u", (unsigned)group);
     uid_t user = (uid_t)s->user;
     if (setresuid(user, user, user) < 0)
-        give_up(errno, "cannot become user %u", (unsigned)user);
+        fatal_error(errno, "cannot switch to user %u", (unsigned)user);
 }
 
 /* Kills all processes of the user. kill(-1) reaches all of them at once,
@@ -219,10 +220,11 @@ static void change_user(const struct settings *s)
 static int reap_user(const struct settings *s)
 {
     if (s->user <= 0 || (uid_t)s->user == getuid())
-        give_up(0, "--reap needs --user with another user than the caller");
+        fatal_error(0,
+                    "--reap requires a --user other than root or the caller");
     change_user(s);
     if (kill(-1, SIGKILL) < 0 && errno != ESRCH)
-        give_up(errno, "cannot kill the processes of user %ld", s->user);
+        fatal_error(errno, "cannot kill the processes of user %ld", s->user);
     return 0;
 }
 
@@ -248,14 +250,14 @@ static void set_limits(const struct settings *s)
             continue;
         struct rlimit now, want = s->limit[resource];
         if (getrlimit(resource, &now) < 0)
-            give_up(errno, "cannot read limit %d", resource);
+            fatal_error(errno, "cannot read limit %d", resource);
         /* If the caller's limit is already lower, keep it. */
         if (want.rlim_max > now.rlim_max)
             want.rlim_max = now.rlim_max;
         if (want.rlim_cur > want.rlim_max)
             want.rlim_cur = want.rlim_max;
         if (setrlimit(resource, &want) < 0)
-            give_up(errno, "cannot set limit %d", resource);
+            fatal_error(errno, "cannot set limit %d", resource);
     }
 }
 
@@ -268,7 +270,7 @@ static void reset_signals(void)
     sigprocmask(SIG_SETMASK, &none, NULL);
 }
 
-static _Noreturn void become(const struct settings *s, char **command)
+static _Noreturn void confine_and_exec(const struct settings *s, char **command)
 {
     reset_signals();
     umask(077);
@@ -276,15 +278,15 @@ static _Noreturn void become(const struct settings *s, char **command)
     change_user(s);
     /* This must follow change_user(), which clears the parent-death signal. */
     if (prctl(PR_SET_PDEATHSIG, SIGKILL) < 0)
-        give_up(errno, "cannot ask to die with the parent");
+        fatal_error(errno, "cannot set the parent-death signal");
     if (getppid() != parent)
         _exit(CONFINE_FAILED);
     close_descriptors(s);
     set_limits(s);
     if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0)
-        give_up(errno, "cannot give up gaining rights");
+        fatal_error(errno, "cannot set no_new_privs");
     if (s->directory != NULL && chdir(s->directory) < 0)
-        give_up(errno, "cannot enter %s", s->directory);
+        fatal_error(errno, "cannot change directory to %s", s->directory);
     if (s->rule_count > 0)
         restrict_files(s->rule, s->rule_count);
     if (s->filter != NULL)
@@ -292,7 +294,7 @@ static _Noreturn void become(const struct settings *s, char **command)
     if (s->announce_fd >= 0)
         (void)send(s->announce_fd, &(int){0}, sizeof(int), MSG_NOSIGNAL);
     execve(command[0], command, s->environment);
-    give_up(errno, "cannot run %s", command[0]);
+    fatal_error(errno, "cannot run %s", command[0]);
 }
 
 int main(int argc, char **argv)
@@ -306,8 +308,8 @@ int main(int argc, char **argv)
     if (s.reap)
         return reap_user(&s);
     if (optind == argc || argv[optind][0] != '/')
-        give_up(0, "name a command by its absolute path, after --");
+        fatal_error(0, "expected the absolute path of a command after --");
     if (s.supervised)
         supervise(&s.watch);
-    become(&s, &argv[optind]);
+    confine_and_exec(&s, &argv[optind]);
 }

@@ -24,7 +24,7 @@ enum { CONFINE_FAILED = 125 };
 
 /* Prints "confine: " and the message, followed by strerror(error) if `error` is
  * not 0. Then exits with CONFINE_FAILED. */
-_Noreturn void give_up(int error, const char *format, ...)
+_Noreturn void fatal_error(int error, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
 /* ---- files.c ---- */

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
-void give_up(int error, const char *format, ...)
+void fatal_error(int error, const char *format, ...)
 {
     va_list args;
     va_start(args, format);

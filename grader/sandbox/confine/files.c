@@ -47,7 +47,7 @@ int landlock_version(void)
 
 /* Returns all access rights that this ABI version supports, so that any access
  * without a matching rule is denied. Stores the structure's size in `size`. */
-static struct ruleset all_known(int version, size_t *size)
+static struct ruleset supported_rights(int version, size_t *size)
 {
     struct ruleset set = {.files = (UINT64_C(1) << 13) - 1};
     if (version >= 2)
@@ -68,24 +68,24 @@ static struct ruleset all_known(int version, size_t *size)
     return set;
 }
 
-static void allow(int ruleset, const struct path_rule *rule, uint64_t known)
+static void allow(int ruleset, const struct path_rule *rule, uint64_t supported)
 {
     int fd = open(rule->path, O_PATH | O_CLOEXEC);
     if (fd < 0 && errno == ENOENT && !rule->writable)
         return; /* for example /usr/lib32, which few machines have */
     if (fd < 0)
-        give_up(errno, "cannot open %s to allow it", rule->path);
+        fatal_error(errno, "cannot open %s to allow access to it", rule->path);
     struct stat status;
     if (fstat(fd, &status) < 0)
-        give_up(errno, "cannot look at %s", rule->path);
+        fatal_error(errno, "cannot stat %s", rule->path);
     uint64_t access = ACCESS_READ | (rule->writable ? ACCESS_WRITE : 0);
     if (!S_ISDIR(status.st_mode))
         access &= ACCESS_OF_FILE;
-    struct landlock_path_beneath_attr attr = {.allowed_access = access & known,
-                                              .parent_fd = fd};
+    struct landlock_path_beneath_attr attr = {
+        .allowed_access = access & supported, .parent_fd = fd};
     if (syscall(SYS_landlock_add_rule, ruleset, LANDLOCK_RULE_PATH_BENEATH,
                 &attr, 0) < 0)
-        give_up(errno, "cannot allow %s", rule->path);
+        fatal_error(errno, "cannot allow access to %s", rule->path);
     close(fd);
 }
 
@@ -95,13 +95,13 @@ void restrict_files(const struct path_rule *rules, size_t count)
     if (version == 0)
         return; /* the grader has already detected and reported this */
     size_t size = 0;
-    struct ruleset set = all_known(version, &size);
+    struct ruleset set = supported_rights(version, &size);
     long ruleset = syscall(SYS_landlock_create_ruleset, &set, size, 0);
     if (ruleset < 0)
-        give_up(errno, "cannot make a set of file rules");
+        fatal_error(errno, "cannot create a Landlock ruleset");
     for (size_t i = 0; i < count; i++)
         allow((int)ruleset, &rules[i], set.files);
     if (syscall(SYS_landlock_restrict_self, (int)ruleset, 0) < 0)
-        give_up(errno, "cannot restrict the files");
+        fatal_error(errno, "cannot restrict file access");
     close((int)ruleset);
 }

@@ -30,7 +30,7 @@ static void add(scmp_filter_ctx ctx, uint32_t action, int call, unsigned count,
     int rv = seccomp_rule_add_array(ctx, action, call, count, args);
     /* Ignore system calls that do not exist on this architecture. */
     if (rv < 0 && rv != -EDOM && rv != -EOPNOTSUPP)
-        give_up(-rv, "cannot add a rule for system call %d", call);
+        fatal_error(-rv, "cannot add a rule for system call %d", call);
 }
 
 /* Allows `call` if argument number `arg`, masked with `mask`, equals
@@ -42,9 +42,9 @@ static void allow_if(scmp_filter_ctx ctx, int call, unsigned arg, uint64_t mask,
     add(ctx, SCMP_ACT_ALLOW, call, 1, &match);
 }
 
-#define WHOLE UINT64_C(0xffffffffffffffff)
+#define MASK_64 UINT64_C(0xffffffffffffffff)
 /* The kernel ignores the upper 32 bits of an int argument. */
-#define INT UINT64_C(0xffffffff)
+#define MASK_32 UINT64_C(0xffffffff)
 
 static const int build_denied[] = {
     /* access to other processes */
@@ -145,7 +145,7 @@ static void build_rules(scmp_filter_ctx ctx)
             SCMP_A0(SCMP_CMP_MASKED_EQ, namespaces[i], namespaces[i]);
         add(ctx, SCMP_ACT_ERRNO(EPERM), SCMP_SYS(clone), 1, &match);
     }
-    struct scmp_arg_cmp inject = SCMP_A1(SCMP_CMP_MASKED_EQ, INT, TIOCSTI);
+    struct scmp_arg_cmp inject = SCMP_A1(SCMP_CMP_MASKED_EQ, MASK_32, TIOCSTI);
     add(ctx, SCMP_ACT_ERRNO(EPERM), SCMP_SYS(ioctl), 1, &inject);
 }
 
@@ -250,7 +250,7 @@ static void host_rules(scmp_filter_ctx ctx, const char *program)
 
     /* Allow only the execve that starts the host, identified by the address of
      * its path. */
-    allow_if(ctx, SCMP_SYS(execve), 0, WHOLE, (uint64_t)(uintptr_t)program);
+    allow_if(ctx, SCMP_SYS(execve), 0, MASK_64, (uint64_t)(uintptr_t)program);
 
     /* Files may be opened only for reading. */
     uint64_t writing =
@@ -263,50 +263,50 @@ static void host_rules(scmp_filter_ctx ctx, const char *program)
      * all. When a host calls abort(), the system call is trapped, and the judge
      * reports it as an abort (see tests/harness/host/crash_diagnosis.cc). */
     uint64_t self = (uint64_t)getpid();
-    allow_if(ctx, SCMP_SYS(kill), 0, INT, self);
-    allow_if(ctx, SCMP_SYS(tkill), 0, INT, self);
-    allow_if(ctx, SCMP_SYS(tgkill), 0, INT, self);
-    allow_if(ctx, SCMP_SYS(prlimit64), 0, INT, 0);
-    allow_if(ctx, SCMP_SYS(prlimit64), 0, INT, self);
+    allow_if(ctx, SCMP_SYS(kill), 0, MASK_32, self);
+    allow_if(ctx, SCMP_SYS(tkill), 0, MASK_32, self);
+    allow_if(ctx, SCMP_SYS(tgkill), 0, MASK_32, self);
+    allow_if(ctx, SCMP_SYS(prlimit64), 0, MASK_32, 0);
+    allow_if(ctx, SCMP_SYS(prlimit64), 0, MASK_32, self);
 
     /* F_SETOWN and F_SETSIG are excluded because they can signal other
      * processes. */
     static const uint64_t fcntl_commands[] = {
         F_DUPFD, F_DUPFD_CLOEXEC, F_GETFD, F_SETFD, F_GETFL, F_SETFL};
     for (size_t i = 0; i < COUNT(fcntl_commands); i++) {
-        allow_if(ctx, SCMP_SYS(fcntl), 1, INT, fcntl_commands[i]);
-        allow_if(ctx, SCMP_SYS(fcntl64), 1, INT, fcntl_commands[i]);
+        allow_if(ctx, SCMP_SYS(fcntl), 1, MASK_32, fcntl_commands[i]);
+        allow_if(ctx, SCMP_SYS(fcntl64), 1, MASK_32, fcntl_commands[i]);
     }
-    allow_if(ctx, SCMP_SYS(ioctl), 1, INT, TCGETS); /* for isatty() */
+    allow_if(ctx, SCMP_SYS(ioctl), 1, MASK_32, TCGETS); /* for isatty() */
 
     /* Allow a plain fork, but no threads or namespaces. RLIMIT_NPROC bounds the
      * number of processes, and labs/host/lockdown.c prevents the forked hosts
      * from forking again. */
-    allow_if(ctx, SCMP_SYS(clone), 0, WHOLE,
+    allow_if(ctx, SCMP_SYS(clone), 0, MASK_64,
              SIGCHLD | CLONE_CHILD_SETTID | CLONE_CHILD_CLEARTID);
 
     /* Allow setting the parent-death signal to SIGKILL, but not clearing it, so
      * that no process can outlive the launcher. */
-    struct scmp_arg_cmp dies[] = {
-        SCMP_A0(SCMP_CMP_MASKED_EQ, INT, PR_SET_PDEATHSIG),
+    struct scmp_arg_cmp death_signal[] = {
+        SCMP_A0(SCMP_CMP_MASKED_EQ, MASK_32, PR_SET_PDEATHSIG),
         SCMP_A1(SCMP_CMP_EQ, SIGKILL)};
-    add(ctx, SCMP_ACT_ALLOW, SCMP_SYS(prctl), 2, dies);
+    add(ctx, SCMP_ACT_ALLOW, SCMP_SYS(prctl), 2, death_signal);
     static const uint64_t prctl_options[] = {
         PR_SET_NO_NEW_PRIVS, PR_GET_NO_NEW_PRIVS, PR_SET_SECCOMP,
         PR_GET_SECCOMP,      PR_GET_DUMPABLE,     PR_SET_NAME,
         PR_GET_NAME,         PR_CAPBSET_READ,     PR_SET_VMA};
     for (size_t i = 0; i < COUNT(prctl_options); i++)
-        allow_if(ctx, SCMP_SYS(prctl), 0, INT, prctl_options[i]);
+        allow_if(ctx, SCMP_SYS(prctl), 0, MASK_32, prctl_options[i]);
 }
 
 void install_filter(const char *name, const char *program)
 {
     bool host = strcmp(name, "host") == 0;
     if (!host && strcmp(name, "build") != 0)
-        give_up(0, "there is no filter '%s'; use build or host", name);
+        fatal_error(0, "unknown filter '%s'; use build or host", name);
     scmp_filter_ctx ctx = seccomp_init(host ? SCMP_ACT_TRAP : SCMP_ACT_ALLOW);
     if (ctx == NULL)
-        give_up(ENOMEM, "cannot make a filter");
+        fatal_error(ENOMEM, "cannot create a seccomp filter");
     /* Compile the rules into a binary tree rather than a linear list, because
      * start-up makes many system calls. */
     seccomp_attr_set(ctx, SCMP_FLTATR_CTL_OPTIMIZE, 2);
@@ -316,6 +316,6 @@ void install_filter(const char *name, const char *program)
         build_rules(ctx);
     int rv = seccomp_load(ctx);
     if (rv < 0)
-        give_up(-rv, "cannot load the filter '%s'", name);
+        fatal_error(-rv, "cannot load the filter '%s'", name);
     seccomp_release(ctx);
 }

@@ -22,7 +22,7 @@
 /* The process tree is polled every TICK_MS, or every SLOW_TICK_MS while it uses
  * less than a quarter of its memory limit. The slower rate saves CPU time when
  * many hosts each have a supervisor. */
-enum { TICK_MS = 50, CALM_TICK_MS = 200, TREE_MAX = 4096 };
+enum { TICK_MS = 50, SLOW_TICK_MS = 200, TREE_MAX = 4096 };
 
 struct tree {
     pid_t pid[TREE_MAX];
@@ -78,21 +78,21 @@ static uint64_t resident_kb(const struct tree *tree)
 
 /* Kills and reaps all descendants. Stores the command's wait status in
  * `status`, unless the command has already been reaped. */
-static void kill_all(pid_t command, bool *ended, int *status)
+static void kill_all(pid_t command, bool *exited, int *status)
 {
     static struct tree tree;
     for (;;) {
         find_tree(&tree);
-        if (!*ended)
+        if (!*exited)
             kill(command, SIGKILL); /* works even if /proc is not mounted */
         for (size_t i = 0; i < tree.count; i++)
             kill(tree.pid[i], SIGKILL);
-        int how;
+        int wait_status;
         pid_t pid;
-        while ((pid = waitpid(-1, &how, WNOHANG)) > 0) {
+        while ((pid = waitpid(-1, &wait_status, WNOHANG)) > 0) {
             if (pid == command) {
-                *ended = true;
-                *status = how;
+                *exited = true;
+                *status = wait_status;
             }
         }
         if (pid < 0 && errno == ECHILD)
@@ -106,18 +106,18 @@ static void report(const struct watch *watch, int status, const char *stopped)
 {
     if (watch->report_fd < 0)
         return;
-    struct rusage use;
-    getrusage(RUSAGE_CHILDREN, &use);
-    long cpu_ms = (use.ru_utime.tv_sec + use.ru_stime.tv_sec) * 1000 +
-                  (use.ru_utime.tv_usec + use.ru_stime.tv_usec) / 1000;
+    struct rusage usage;
+    getrusage(RUSAGE_CHILDREN, &usage);
+    long cpu_ms = (usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) * 1000 +
+                  (usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1000;
     dprintf(watch->report_fd, "status=%d cpu_ms=%ld peak_kb=%ld stopped=%s\n",
-            status, cpu_ms, use.ru_maxrss, stopped);
+            status, cpu_ms, usage.ru_maxrss, stopped);
 }
 
 /* Exits with the same status or signal as the command. Bubblewrap and the shell
  * report a fatal signal as 128 plus its number, so such an exit code is
  * converted back into the signal. */
-static _Noreturn void end_alike(int status)
+static _Noreturn void exit_like_command(int status)
 {
     int code = WIFEXITED(status) ? WEXITSTATUS(status) : 0;
     int number = WIFSIGNALED(status) ? WTERMSIG(status) : code - 128;
@@ -149,8 +149,8 @@ static void drop_descriptors(int report_fd)
     }
 }
 
-static const char *too_much(const struct watch *watch, uint64_t start_ms,
-                            int *tick_ms)
+static const char *exceeded_limit(const struct watch *watch, uint64_t start_ms,
+                                  int *tick_ms)
 {
     static struct tree tree;
     if (watch->wall_ms > 0 && now_ms() - start_ms >= watch->wall_ms)
@@ -158,34 +158,34 @@ static const char *too_much(const struct watch *watch, uint64_t start_ms,
     if (watch->memory_kb == 0)
         return NULL;
     find_tree(&tree);
-    uint64_t held_kb = resident_kb(&tree);
-    *tick_ms = held_kb < watch->memory_kb / 4 ? CALM_TICK_MS : TICK_MS;
-    return held_kb > watch->memory_kb ? "memory" : NULL;
+    uint64_t used_kb = resident_kb(&tree);
+    *tick_ms = used_kb < watch->memory_kb / 4 ? SLOW_TICK_MS : TICK_MS;
+    return used_kb > watch->memory_kb ? "memory" : NULL;
 }
 
-static _Noreturn void watch_over(const struct watch *watch, pid_t command,
-                                 const sigset_t *wanted)
+static _Noreturn void monitor(const struct watch *watch, pid_t command,
+                              const sigset_t *awaited)
 {
     uint64_t start_ms = now_ms();
     const char *stopped = NULL;
-    bool ended = false;
+    bool exited = false;
     int status = 0;
     int tick_ms = TICK_MS;
-    while (!ended && stopped == NULL) {
+    while (!exited && stopped == NULL) {
         struct timespec tick = {.tv_nsec = tick_ms * 1000000L};
-        int number = sigtimedwait(wanted, NULL, &tick);
+        int number = sigtimedwait(awaited, NULL, &tick);
         if (number > 0 && number != SIGCHLD)
             stopped = "signal";
-        int how;
+        int wait_status;
         pid_t pid;
-        while ((pid = waitpid(-1, &how, WNOHANG)) > 0) {
+        while ((pid = waitpid(-1, &wait_status, WNOHANG)) > 0) {
             if (pid == command) {
-                ended = true;
-                status = how;
+                exited = true;
+                status = wait_status;
             }
         }
-        if (!ended && stopped == NULL)
-            stopped = too_much(watch, start_ms, &tick_ms);
+        if (!exited && stopped == NULL)
+            stopped = exceeded_limit(watch, start_ms, &tick_ms);
     }
     if (stopped != NULL && strcmp(stopped, "wall") == 0)
         dprintf(STDERR_FILENO, "confine: stopped after %llu ms\n",
@@ -193,9 +193,9 @@ static _Noreturn void watch_over(const struct watch *watch, pid_t command,
     if (stopped != NULL && strcmp(stopped, "memory") == 0)
         dprintf(STDERR_FILENO, "confine: stopped at more than %llu MB\n",
                 (unsigned long long)watch->memory_kb / 1024);
-    kill_all(command, &ended, &status);
+    kill_all(command, &exited, &status);
     report(watch, status, stopped == NULL ? "no" : stopped);
-    end_alike(stopped == NULL ? status : SIGKILL);
+    exit_like_command(stopped == NULL ? status : SIGKILL);
 }
 
 void supervise(const struct watch *watch)
@@ -207,22 +207,22 @@ void supervise(const struct watch *watch)
     if (getppid() != caller)
         _exit(CONFINE_FAILED);
     if (prctl(PR_SET_CHILD_SUBREAPER, 1) < 0)
-        give_up(errno, "cannot become the reaper of the command's children");
-    sigset_t wanted, before;
-    sigemptyset(&wanted);
-    sigaddset(&wanted, SIGCHLD);
-    sigaddset(&wanted, SIGTERM);
-    sigaddset(&wanted, SIGINT);
-    sigaddset(&wanted, SIGHUP);
-    sigprocmask(SIG_BLOCK, &wanted, &before);
+        fatal_error(errno, "cannot become a child subreaper");
+    sigset_t awaited, old_mask;
+    sigemptyset(&awaited);
+    sigaddset(&awaited, SIGCHLD);
+    sigaddset(&awaited, SIGTERM);
+    sigaddset(&awaited, SIGINT);
+    sigaddset(&awaited, SIGHUP);
+    sigprocmask(SIG_BLOCK, &awaited, &old_mask);
     pid_t command = fork();
     if (command < 0)
-        give_up(errno, "cannot fork");
+        fatal_error(errno, "cannot fork");
     if (command > 0) {
         drop_descriptors(watch->report_fd);
-        watch_over(watch, command, &wanted);
+        monitor(watch, command, &awaited);
     }
-    sigprocmask(SIG_SETMASK, &before, NULL);
+    sigprocmask(SIG_SETMASK, &old_mask, NULL);
     if (watch->report_fd >= 0)
         close(watch->report_fd);
     setsid(); /* detach from the controlling terminal */
