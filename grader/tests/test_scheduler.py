@@ -234,7 +234,7 @@ def test_only_and_seed(course: Course) -> None:
     course.hand_in("ada")
     course.hand_in("bob")
     assert list(course.grade("bob").results) == ["bob"]
-    with pytest.raises(GraderError, match="no submission of that name"):
+    with pytest.raises(GraderError, match="no submission has that name"):
         course.grade("eve")
     tally = course.grade("bob", seed="0x0000000000000007")
     assert tally.skipped == 0 and course.result("bob").seed.endswith("07")

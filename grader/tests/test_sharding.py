@@ -95,7 +95,7 @@ def test_results_from_another_machine_are_merged(
     assert table(course, "--add", str(other)) == expected  # merging is idempotent
     assert f"{other}: 0 newer results imported" in capsys.readouterr().out
     assert call(course, "collect", "--add", str(tmp_path / "no")) == 2
-    assert "it holds no results" in capsys.readouterr().err
+    assert "contains no results" in capsys.readouterr().err
 
 
 def test_a_merged_refusal_does_not_replace_a_grade(
