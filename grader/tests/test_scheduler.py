@@ -259,7 +259,9 @@ def test_a_full_disk_loses_nothing(course: Course) -> None:
     course.hand_in("ada", "Ring.Opens fail")
     course.grade()
     stored = (course.out / "results/ada.json").read_bytes()
-    course.hand_in("ada", "Ring.Opens fail " + "x" * 3_500)
+    # The slow test outlasts SAVE_INTERVAL_S, so an unfinished attempt is written first.
+    script = f"Ring.Opens fail {'x' * 3_500}\n{HIDDEN[0]} slow 0.3"
+    course.hand_in("ada", script)
     process = subprocess.run(
         ["prlimit", "--fsize=4200", *_grade_command(course)],
         cwd=ROOT,
