@@ -40,11 +40,11 @@ def remark(outcome: Result) -> str:
     if outcome.status == Status.REFUSED:
         return f"  refused: {one_line(outcome.note, 160)}"
     if outcome.status == Status.INFRA_ERROR:
-        return f"  grader error: {one_line(outcome.note, 120)}"
+        return f"  the grader failed: {one_line(outcome.note, 120)}"
     if outcome.status == Status.PENDING:
         return f"  {one_line(outcome.note, 120)}"
     if outcome.build is not None and outcome.build.status == BuildStatus.REFUSED:
-        return f"  violates a rule: {one_line(outcome.build.rule, 140)}"
+        return f"  breaks a rule: {one_line(outcome.build.rule, 140)}"
     if outcome.build is not None and outcome.build.status != BuildStatus.OK:
         return "  does not build"
     replaced = [need.file for need in outcome.needs if need.log]

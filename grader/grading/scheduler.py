@@ -256,7 +256,7 @@ class Grading:
             )
         elif outcome.status == Status.INFRA_ERROR and task.tries + 1 < INFRA_TRIES:
             task.tries += 1
-            self._requeue(task, "grader error; this submission will be retried")
+            self._requeue(task, "the grader failed; this submission will be retried")
         else:
             self._finished(task, outcome, started)
 
