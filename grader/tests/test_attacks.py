@@ -431,7 +431,7 @@ def assert_no_access(result: Result) -> None:
     """
     assert result.build is not None
     status, message = {
-        "full": ("refused", "but of your own headers only"),
+        "full": ("refused", "would be missing in grading"),
         "reduced": ("compile-error", ": Permission denied"),
     }[result.level]
     assert result.build.status == status, result.build.log
@@ -461,7 +461,7 @@ def test_an_attack_gains_nothing(graded: Grades, attack: Attack) -> None:
     assert status in built.get(attack.expect, [attack.expect]), result.build.log
     assert status == "ok" or result.build.log
     if attack.expect == "assembler":
-        assert "inline assembler" in result.build.log
+        assert "inline assembly" in result.build.log
 
 
 @pytest.mark.parametrize("attack", in_groups("assembled", ASSEMBLED))

@@ -116,8 +116,11 @@ def test_a_compiler_out_of_memory_is_the_students_fault(
     [
         (b"ring.c:3:5: error: expected ';' before 'return'", "compile-error"),
         (b"ring.c:9: undefined reference to `f'", "compile-error"),
-        (b"ring.c: it uses 'open', which is in none of the lab's files", "refused"),
-        (b"ring.c:7: it has inline assembler; write that in C", "refused"),
+        (b"ring.c: 'open' is not defined in the lab's files", "refused"),
+        (
+            b"ring.c:7: inline assembly is not allowed; use standard C instead",
+            "refused",
+        ),
     ],
 )
 def test_an_error_in_the_code_is_not_retried(

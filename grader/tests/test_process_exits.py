@@ -42,7 +42,10 @@ FAULTS = {
         qsort(many, count, sizeof *many, by_value);
     free(many);""",
 }
-ABORTED = "the code died of signal 6 (Aborted): abort() or a failed assert"
+ABORTED = (
+    "the code was killed by signal 6 (Aborted): "
+    "it called abort() or failed an assertion"
+)
 EXPECTED = {
     "aborts": (ABORTED,),
     "fails_an_assertion": (
@@ -51,7 +54,10 @@ EXPECTED = {
         "fails_an_assertion: Assertion `ZERO == 1' failed.",
     ),
     "prints_and_aborts": (ABORTED, "to stdout 0", "to stderr 1.5", "an error: "),
-    "traps": ("the code died of signal 4 (Illegal instruction): __builtin_trap()",),
+    "traps": (
+        "the code was killed by signal 4 (Illegal instruction): "
+        "it called __builtin_trap()",
+    ),
     # The C library's own system calls must not be reported in these cases. The test
     # continues until it reaches a function that the faulty ring does not implement.
     "prints_and_goes_on": ("-> DYN_ENOENT", "to stderr 1.5"),
