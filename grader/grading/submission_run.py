@@ -58,9 +58,9 @@ def _external_faults(previous: Result) -> set[str]:
 class SubmissionRun:
     """Builds one submission and runs its tests.
 
-    `known` is the result that earlier runs of this grading stored. `remaining` returns
-    the selected tests that have no outcome yet. With `one_by_one`, each test gets its
-    own judge process.
+    `previous` is the result that earlier runs stored for this submission. `remaining`
+    returns the selected tests that have no outcome yet. With `one_by_one`, each test
+    gets its own judge process.
     """
 
     def __init__(

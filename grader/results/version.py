@@ -17,8 +17,8 @@ from grader.results.result import Result
 from grader.results.statuses import Status
 from labs.course.lab import ROOT, SUITES, Lab
 
-# Paths below grader/ whose code cannot change a grade. Everything else is hashed, so
-# a new file or folder counts until it is listed here.
+# Paths under grader/ whose code cannot change a grade. Everything else is hashed, so a
+# new file or folder affects the version unless it is listed here.
 _NOT_HASHED = (
     "__init__.py",
     "__main__.py",

@@ -53,7 +53,7 @@ void install_filter(const char *name, const char *program);
 
 struct watch {
     uint64_t wall_ms;   /* 0 for no limit */
-    uint64_t memory_kb; /* total for all processes; 0 for no limit */
+    uint64_t memory_kb; /* limit for all processes combined; 0 for none */
     int report_fd;      /* receives a one-line exit report; -1 to disable */
 };
 
