@@ -1,8 +1,7 @@
-"""The options of a grading: the one list for the command line, for pytest, and for all
-code between them.
+"""The grading options shared by the command line and the pytest plugin.
 
-A new option is a field of Options and a row of _FLAGS. The command line and the pytest
-plugin declare it by `declare`, and read it by `chosen`.
+To add an option, add a field to Options and an entry to _FLAGS. Both front ends
+register the options with declare() and read them with parse_options().
 """
 
 from __future__ import annotations
@@ -17,21 +16,22 @@ from labs.course.lab import ROOT
 
 @dataclass(frozen=True)
 class Options:
-    """How submissions are graded, and with what."""
+    """Settings that control grading, and the paths of the tools that it needs."""
 
-    seed: str | None = None  # of everybody's random inputs; None: each has its own
-    again: bool = False  # grade again what is graded
+    seed: str | None = None  # one seed for all submissions; None gives each its own
+    again: bool = False  # regrade submissions that already have a grade
     sandbox: str = "auto"
-    total_s: int | None = None  # of one submission; None: from lab.toml
-    park_after: float | None = None  # seconds; None: the caller's default
-    with_reference: tuple[str, ...] = ()  # files of earlier labs, as FILE or FILE=WHY
+    total_s: int | None = None  # time limit per submission; None uses lab.toml
+    park_after: float | None = None  # in seconds; None uses the caller's default
+    # Files of earlier labs to take from the reference, each as FILE or FILE=REASON.
+    with_reference: tuple[str, ...] = ()
     kit: Path = ROOT / "build/kit"
     judges: Path = ROOT / "build/judge"
     confine: Path = ROOT / "build/confine"
     reference: Path = ROOT / "build/reference"
 
 
-BUILT = ("kit", "judges", "reference")  # by make; grades depend on them
+BUILT = ("kit", "judges", "reference")  # build outputs that affect grades
 MACHINE = ("sandbox", "total_s", "with_reference", "confine", *BUILT)
 
 _PATH: dict[str, Any] = {"type": Path, "metavar": "PATH"}
@@ -39,64 +39,62 @@ _FLAGS: dict[str, dict[str, Any]] = {
     "seed": {
         "metavar": "0xHEX",
         "help": "use this seed for the random inputs of all submissions (default: "
-        "a different seed for each submission, which depends on its files)",
+        "a separate seed for each submission, derived from its files)",
     },
     "again": {
         "action": "store_true",
-        "help": "grade submissions again that have a grade; the old grade stays until "
-        "the new one is complete",
+        "help": "regrade submissions that already have a grade; the old grade is kept "
+        "until the new one is complete",
     },
     "sandbox": {
         "choices": ("auto", "full", "reduced", "none"),
-        "help": "isolate student code at this level (default: auto, the best level "
-        "that works on this machine)",
+        "help": "isolate student code at this level (default: auto, the strongest "
+        "level that works on this machine)",
     },
     "total_s": {
         "type": int,
         "metavar": "S",
-        "help": "stop the tests of a submission after this time (default: total_s in "
-        "lab.toml)",
+        "help": "time limit in seconds for all tests of one submission (default: "
+        "total_s in lab.toml)",
     },
     "park_after": {
         "type": float,
         "metavar": "S",
-        "help": "grade a submission last if one of its tests takes longer (default: "
-        "from lab.toml)",
+        "help": "move a submission to the end of the queue if a test takes longer than "
+        "this many seconds (default: park_s in lab.toml)",
     },
     "with_reference": {
         "action": "append",
         "metavar": "FILE",
-        "help": "replace this file of an earlier lab, such as ring.c, with the "
-        "reference's, for all students; can be repeated",
+        "help": "use the reference version of this file from an earlier lab, such as "
+        "ring.c, for all students; can be repeated",
     },
-    "kit": _PATH | {"help": "the folder that 'make kit' built (default: build/kit)"},
-    "judges": _PATH
-    | {"help": "the folder that 'make judges' built (default: build/judge)"},
-    "confine": _PATH
-    | {"help": "the program that starts the sandbox (default: build/confine)"},
+    "kit": _PATH | {"help": "the output of 'make kit' (default: build/kit)"},
+    "judges": _PATH | {"help": "the output of 'make judges' (default: build/judge)"},
+    "confine": _PATH | {"help": "the sandbox launcher (default: build/confine)"},
     "reference": _PATH
-    | {"help": "the folder that 'make reference' built (default: build/reference)"},
+    | {"help": "the output of 'make reference' (default: build/reference)"},
 }
 
 
 def declare(add: Callable[..., Any], *names: str) -> None:
-    """Declare these options, or all. `add` is a parser's add_argument, or pytest's
-    addoption."""
+    """Registers the named options, or all options if no names are given. `add` is
+    either argparse's add_argument or pytest's addoption."""
     for name in names or _FLAGS:
         add(f"--{name.replace('_', '-')}", **_FLAGS[name])
 
 
-def chosen(given: Mapping[str, Any]) -> Options:
-    """The options that were given; the others have their defaults."""
-    known = {
-        field.name: given[field.name]
+def parse_options(arguments: Mapping[str, Any]) -> Options:
+    """Builds Options from parsed arguments, using defaults for missing values."""
+    values = {
+        field.name: arguments[field.name]
         for field in fields(Options)
-        if given.get(field.name) is not None
+        if arguments.get(field.name) is not None
     }
     for name in BUILT + ("confine",):
-        if name in known:
-            known[name] = known[name].resolve()
-    for name, value in known.items():
+        if name in values:
+            values[name] = values[name].resolve()
+    for name, value in values.items():
         if isinstance(value, list):
-            known[name] = tuple(value)
-    return Options(**known)
+            values[name] = tuple(value)
+    return Options(**values)

@@ -1,8 +1,8 @@
-"""One running judge: a suite's tests in one process, their verdicts as they come.
+"""Runs the tests of one suite in a judge process and reads the verdicts as they arrive.
 
-The judge appends one JSON line a test to a file that only it can write. Waiting for
-a test returns as soon as that test's own line is there, while the judge goes on with
-the next ones.
+The judge appends one JSON line per test to a file that student code cannot write.
+wait() returns as soon as the line for the requested test appears, while the judge
+continues with the remaining tests.
 """
 
 from __future__ import annotations
@@ -18,15 +18,15 @@ from pathlib import Path
 from typing import Any, Sequence
 
 from grader.grading import machine_faults
-from grader.grading.time_budget import processor_s
+from grader.grading.time_budget import cpu_time_s
 from grader.results.result import Measure
 from grader.results.statuses import Fault, Kind, Verdict
 from grader.sandbox.process import NO_ENVIRONMENT
 from labs.course.lab import Limits
 
 _POLL_S = 0.004
-# Signals that no program brings upon itself.
-_SENT = (signal.SIGKILL, signal.SIGTERM, signal.SIGINT, signal.SIGHUP)
+# Signals that indicate that the judge was killed externally.
+_EXTERNAL_SIGNALS = (signal.SIGKILL, signal.SIGTERM, signal.SIGINT, signal.SIGHUP)
 _ENVIRONMENT = {"PATH": "/usr/bin:/bin", "LANG": "C.UTF-8", "LC_ALL": "C.UTF-8"}
 
 
@@ -65,29 +65,35 @@ def _parse_outcome(table: dict[str, Any]) -> TestOutcome:
 
 
 def judge_memory_mb(heap_mb: int) -> int:
-    """More than nine nodes that hold all they may (lab.toml's heap_mb), and a
-    judge; beyond it one of them is out of hand, and the machine is to live on."""
+    """Returns the memory limit for a judge and all of its hosts. The limit allows for
+    nine nodes that each use the full heap_mb from lab.toml, plus the judge. It protects
+    the machine from a runaway process."""
     return 9 * heap_mb + 1536
 
 
 class JudgeDied(Exception):
-    """The judge itself ended without a verdict on the test waited for."""
+    """Raised when the judge exits without a verdict for the awaited test."""
 
     def __init__(self, message: str, fault: Fault) -> None:
         super().__init__(message)
         self.fault = fault
 
 
-class Slow(Exception):
-    """The test waited for has not ended in the time given."""
+class JudgeTimeout(Exception):
+    """Raised when the awaited test does not finish in time."""
 
 
 class Judge:
-    """`command`: the suite's judge, by its absolute path, and its arguments. `confine`:
-    the launcher. It supervises the judge, ends with the grader or when asked to, and
-    then leaves no process of the judge, its hosts and their sandboxes behind, whatever
-    user they run as. The judge's TMPDIR is below `work`, and stop() removes it, since a
-    killed judge cannot remove the stores of its real clusters."""
+    """A running judge process.
+
+    `command` is the absolute path of the suite's judge, followed by its arguments.
+    `confine` is the launcher, which supervises the judge. When the grader exits or
+    calls stop(), the launcher kills the judge, its hosts and their sandboxes,
+    regardless of which user they run as.
+
+    The judge's TMPDIR is inside `work`. stop() removes it, because a killed judge
+    cannot delete the data of its real clusters.
+    """
 
     def __init__(
         self,
@@ -105,10 +111,10 @@ class Judge:
         self.log = work / f"{name}.log"
         self.file.unlink(missing_ok=True)
         self.position = 0
-        self.broken = ""
+        self.protocol_error = ""
         self.last_line = time.monotonic()
         self.report = work / f"{name}.end"
-        self.end: dict[str, str] = {}  # the supervisor's report, read by stop()
+        self.exit_report: dict[str, str] = {}  # the supervisor's report, read by stop()
         self.temporary = tempfile.mkdtemp(prefix=f"{name}.tmp.", dir=work)
         environment = {**_ENVIRONMENT, "TMPDIR": self.temporary}
         with open(self.log, "wb") as log, open(self.report, "wb") as report:
@@ -134,40 +140,46 @@ class Judge:
             )
 
     def wait(
-        self, test: str, until: float | None, patience: float | None
+        self, test: str, until: float | None, stall_s: float | None
     ) -> TestOutcome:
-        """The test's verdict. Raises Slow at the moment `until`, or when no test has
-        ended for `patience` seconds; JudgeDied when there will be no verdict."""
+        """Waits for a test and returns its outcome.
+
+        Raises JudgeTimeout at the monotonic time `until`, or if no test has finished
+        for `stall_s` seconds. Raises JudgeDied if the judge exits without a verdict.
+        """
         while True:
-            ended = self.process.poll() is not None  # before reading: nothing is missed
+            # Poll before reading, so that a verdict written just before exit is not
+            # lost.
+            exited = self.process.poll() is not None
             self._read()
             if test in self.outcomes:
                 return self.outcomes[test]
-            if ended or self.broken:
+            if exited or self.protocol_error:
                 self.stop()
                 raise self._death()
             now = time.monotonic()
             if until is not None and now >= until:
-                raise Slow
-            if patience is not None and now >= self.last_line + patience:
-                raise Slow
+                raise JudgeTimeout
+            if stall_s is not None and now >= self.last_line + stall_s:
+                raise JudgeTimeout
             time.sleep(_POLL_S)
 
     def stop(self) -> None:
-        """Kill the judge and all that it runs; afterwards nothing of it is there."""
+        """Kills the judge and all of its descendants, and removes its TMPDIR."""
         self.process.terminate()
         self.process.wait()
         shutil.rmtree(self.temporary, ignore_errors=True)
-        if not self.end:
+        if not self.exit_report:
             words = self.report.read_text("ascii").split()
-            self.end = dict(word.split("=", 1) for word in words)
+            self.exit_report = dict(word.split("=", 1) for word in words)
 
     def used_s(self) -> float:
-        """The processor time of it and all that it has run, and what hangs took."""
+        """Returns the CPU time of the judge and its descendants, plus the wall time of
+        any tests that hung."""
         hung_s = sum(v.ms for v in self.outcomes.values() if v.kind == Kind.HANG) / 1000
         if self.process.returncode is None:
-            return hung_s + processor_s(self.process.pid)
-        return hung_s + int(self.end.get("cpu_ms", 0)) / 1000
+            return hung_s + cpu_time_s(self.process.pid)
+        return hung_s + int(self.exit_report.get("cpu_ms", 0)) / 1000
 
     def _read(self) -> None:
         try:
@@ -176,35 +188,40 @@ class Judge:
                 data = file.read()
         except FileNotFoundError:
             return
-        whole = data[: data.rfind(b"\n") + 1]
-        self.position += len(whole)
-        for line in whole.splitlines():
-            self._take(line)
+        complete_lines = data[: data.rfind(b"\n") + 1]
+        self.position += len(complete_lines)
+        for line in complete_lines.splitlines():
+            self._parse_line(line)
             self.last_line = time.monotonic()
 
-    def _take(self, line: bytes) -> None:
+    def _parse_line(self, line: bytes) -> None:
         try:
             table = json.loads(line)
             if table["test"] not in self.tests:
                 raise ValueError("this test was not requested")
             self.outcomes[table["test"]] = _parse_outcome(table)
         except (ValueError, KeyError, TypeError, AttributeError, RecursionError) as why:
-            self.broken = f"it wrote a line that is no verdict ({why})"
+            self.protocol_error = f"it wrote a line that is not a valid verdict ({why})"
 
     def _death(self) -> JudgeDied:
         code = self.process.returncode
-        # Its supervisor reports what it measured. No report: it was killed itself.
-        if not self.broken and self.end.get("stopped") == "memory":
+        # The supervisor reports why it stopped the judge. If there is no report, the
+        # supervisor was killed too.
+        if not self.protocol_error and self.exit_report.get("stopped") == "memory":
             return JudgeDied(
-                f"{machine_faults.JUDGE}: it and all nodes of a test together held "
-                "more than this lab may",
+                f"{machine_faults.JUDGE}: the judge and the nodes of a test together "
+                "exceeded the lab's memory limit",
                 Fault.EXTERNAL,
             )
-        if not self.broken and (not self.end or -code in _SENT):
+        if not self.protocol_error and (
+            not self.exit_report or -code in _EXTERNAL_SIGNALS
+        ):
             return JudgeDied(f"{machine_faults.JUDGE}: signal {-code}", Fault.EXTERNAL)
-        how = self.broken or (
-            f"it was ended by signal {-code}" if code < 0 else f"it exited with {code}"
+        how = self.protocol_error or (
+            f"it was killed by signal {-code}"
+            if code < 0
+            else f"it exited with status {code}"
         )
         tail = self.log.read_bytes()[-2_000:].decode("utf-8", "replace").strip()
-        message = f"the judge broke: {how}" + (f"\n{tail}" if tail else "")
+        message = f"the judge failed: {how}" + (f"\n{tail}" if tail else "")
         return JudgeDied(message, Fault.KIT)

@@ -1,12 +1,16 @@
-"""Ends that came from outside: by another program, or because the machine is short of
-memory, processes, disk or tools.
+"""Decides who is at fault when a build or a test is killed externally.
 
-The rule: such an end is a fault of ours, is tried again at once, and leaves no grade.
-It counts as the fault of the student's code only if two things are true: it came each
-time, in this run and in the one before; and afterwards a program of ours ended well,
-built with the same tools in the same sandbox and holding as much memory as students'
-code may. So another program on the machine costs no student points, and code that the
-machine cannot bear is graded all the same.
+An external fault is caused by another program, or by a lack of memory, processes, disk
+space or tools. By default it is an infrastructure error: the step is retried
+immediately, and no grade is recorded if it fails again. The fault counts against the
+student only if both of these conditions hold:
+
+- It occurred on every attempt, in both this run and the previous run.
+- A test program then succeeds when it is built with the same tools, runs in the same
+  sandbox, and uses as much memory as student code is allowed.
+
+As a result, other programs on the machine never cost a student points, but code that
+overloads the machine still gets a grade.
 """
 
 from __future__ import annotations
@@ -23,15 +27,15 @@ from grader.sandbox.command_prefix import host_limits
 from grader.sandbox.slot import Slot
 from grader.sandbox.users import LOCK_FOLDER
 
-# The beginnings of the messages for external faults that the grader detects itself.
-BUILD = "the build was ended from outside"
-JUDGE = "the judge was ended from outside"
+# Message prefixes for the external faults that the grader detects.
+BUILD = "the build was terminated externally"
+JUDGE = "the judge was terminated externally"
 BUSY = "This machine was busy with other programs"
 
-OWN = (
-    "This happened each time, even when your code ran alone. A test program that used "
-    "as much memory as your code may use succeeded. So your code is the cause: look "
-    "for a loop that allocates more and more memory"
+STUDENT_AT_FAULT = (
+    "This happened on every attempt, even when your code ran alone, but a test "
+    "program that used the same memory allowance succeeded. The cause is therefore "
+    "in your code; look for a loop that keeps allocating memory"
 )
 
 SOURCE = """\
@@ -46,7 +50,7 @@ SOURCE = """\
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-/* As the host's (labs/host/main.c): to look for leaks takes a thread. */
+/* Leak detection needs a thread, so disable it, as labs/host/main.c does. */
 const char *__asan_default_options(void);
 const char *__asan_default_options(void) { return "detect_leaks=0"; }
 int main(void)
@@ -61,7 +65,7 @@ int main(void)
 }
 """
 HEADERS = frozenset(re.findall(r"<(\S+)>", SOURCE))
-# As build-host.sh does it.
+# Uses the same tools and flags as build-host.sh.
 SCRIPT = """\
 set -e
 out=$0
@@ -75,45 +79,45 @@ gcc -fsanitize=address,undefined -static-libasan -static-libubsan -no-pie \\
 
 
 def is_busy() -> bool:
-    """Whether more programs wait for the processors than a grading has."""
+    """Returns whether the load average exceeds twice the number of available cores."""
     return os.getloadavg()[0] > 2 * len(os.sched_getaffinity(0))
 
 
-def trouble(slot: Slot, kit: Path, heap_mb: int) -> str | None:
-    """Why this machine cannot build and run a program of the grader's own; None if it
-    can. Nothing else may run in the slot."""
+def diagnose(slot: Slot, kit: Path, heap_mb: int) -> str | None:
+    """Builds and runs a test program to check the machine. Returns a description of the
+    problem, or None on success. The slot must be idle."""
     out = Path("trial")
-    done = slot.run_build(
+    completed = slot.run_build(
         ["/bin/sh", "-c", SCRIPT, "@out", str(heap_mb)],
         kit=kit,
         files={"trial.c": SOURCE.encode()},
         out=out,
     )
-    if done.returncode == 0:
-        done = slot.run_host(out, host_limits(heap_mb))
-        if done.returncode == 0:
+    if completed.returncode == 0:
+        completed = slot.run_host(out, host_limits(heap_mb))
+        if completed.returncode == 0:
             return None
-        what = f"run with {heap_mb} MB of memory"
+        action = f"run with {heap_mb} MB of memory"
     else:
-        what = "be built"
-    said = done.output.decode("utf-8", "replace").strip()[-500:]
-    why = done.reason or f"exit status {done.returncode}"
+        action = "be built"
+    output = completed.output.decode("utf-8", "replace").strip()[-500:]
+    why = completed.reason or f"exit status {completed.returncode}"
     return (
-        f"This machine is at fault: a test program of the grader cannot {what} "
-        f"({why})\n{said}"
+        f"This machine is at fault: the grader's test program cannot {action} "
+        f"({why})\n{output}"
     )
 
 
 @contextmanager
-def alone() -> Iterator[None]:
-    """No two second tries of this user's graders at a time."""
-    there = os.access(LOCK_FOLDER, os.W_OK)
-    folder = LOCK_FOLDER if there else Path(tempfile.gettempdir())
+def retry_lock() -> Iterator[None]:
+    """Serializes build retries across all grader processes of the current user."""
+    writable = os.access(LOCK_FOLDER, os.W_OK)
+    folder = LOCK_FOLDER if writable else Path(tempfile.gettempdir())
     path = Path(folder, f"dynamo-grader-again-{os.geteuid()}.lock")
     flags = os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW | os.O_CLOEXEC
     try:
         lock = os.open(path, flags, 0o600)
-    except OSError:  # another user's file: then do not wait
+    except OSError:  # the file belongs to another user, so proceed without the lock
         yield
         return
     try:

@@ -1,4 +1,4 @@
-"""The options and hooks of the pytest plugin. grader/pytest_plugin.py shows its use."""
+"""The options and hooks of the pytest plugin. See grader/pytest_plugin.py for usage."""
 
 from __future__ import annotations
 
@@ -28,8 +28,8 @@ from grader.results import version
 from grader.sandbox.slot import Level, Shelter
 from labs.course.lab import Lab, load_lab
 
-# Another plugin may set the job, or the backend of a job given on the command line,
-# from its pytest_configure hook.
+# In its pytest_configure hook, another plugin may set JOB, or set BACKEND for a job
+# that is described on the command line.
 JOB: WeakKeyDictionary[pytest.Config, Job] = WeakKeyDictionary()
 BACKEND: WeakKeyDictionary[pytest.Config, Backend] = WeakKeyDictionary()
 RECORDER: WeakKeyDictionary[pytest.Config, Recorder] = WeakKeyDictionary()
@@ -43,20 +43,37 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         metavar="PATH",
         help="the submission to grade: a folder, .zip or .tar.gz",
     )
-    add("--student", metavar="NAME", help="whose it is (default: the name of PATH)")
+    add(
+        "--student",
+        metavar="NAME",
+        help="the student's name (default: taken from PATH)",
+    )
     add(
         "--result",
         type=Path,
         metavar="FILE",
-        help="store the canonical result here, and go on with what is stored there "
-        "(default: nothing is stored)",
+        help="store the result in this file, and resume from it if it exists "
+        "(default: do not store the result)",
     )
     options.declare(add)
-    add("--sandbox-reason", metavar="TEXT", help="do not try --sandbox out; say why")
-    add("--slot", type=int, default=0, help="the number of the sandbox slot (0)")
-    add("--slots", type=int, default=1, help="how many slots are used at once (1)")
-    add("--work", type=Path, help="where to build (default: a temporary folder)")
-    add("--lab-version", metavar="HASH", help="do not hash the kit and judges again")
+    add(
+        "--sandbox-reason",
+        metavar="TEXT",
+        help="use the --sandbox level without probing it, and record this reason",
+    )
+    add("--slot", type=int, default=0, help="the sandbox slot to use (default: 0)")
+    add(
+        "--slots",
+        type=int,
+        default=1,
+        help="the number of slots in use at the same time (default: 1)",
+    )
+    add("--work", type=Path, help="the build folder (default: a temporary folder)")
+    add(
+        "--lab-version",
+        metavar="HASH",
+        help="use this hash instead of hashing the kit and the judges",
+    )
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -67,7 +84,7 @@ def pytest_configure(config: pytest.Config) -> None:
     ):
         config.addinivalue_line("markers", line)
     if not hasattr(config, "workerinput"):
-        # A grading stops its processes by SIGTERM.
+        # The scheduler stops jobs with SIGTERM. Treat it like Ctrl-C.
         signal.signal(signal.SIGTERM, signal.default_int_handler)
 
 
@@ -79,11 +96,11 @@ def pytest_sessionstart(session: pytest.Session) -> None:
         if worker is not None:
             if "job" in worker:
                 number = int(worker["workerid"].lstrip("gw") or 0)
-                JOB[config] = unpacked(worker["job"]).of_worker(number)
+                JOB[config] = unpacked(worker["job"]).for_worker(number)
         elif config not in JOB and config.getoption("--submission"):
             lab = _named_lab(config)
             if lab is None:
-                return  # reported when the file is collected
+                return  # the error is reported during collection
             JOB[config] = _job_from_options(config, lab)
         if config in JOB:
             _start_run(session, JOB[config], is_worker=worker is not None)
@@ -109,7 +126,7 @@ def _start_run(session: pytest.Session, job: Job, is_worker: bool) -> None:
 
 @pytest.hookimpl(optionalhook=True)
 def pytest_configure_node(node: Any) -> None:
-    """xdist's workers get the job from their controller."""
+    """Passes the job from the xdist controller to a worker."""
     job = JOB.get(node.config)
     if job is not None:
         node.workerinput["job"] = job.packed()
@@ -125,39 +142,39 @@ def _named_lab(config: pytest.Config) -> Lab | None:
 
 
 def _job_from_options(config: pytest.Config, lab: Lab) -> Job:
-    """The job that pytest's own command line describes."""
-    given = config.option
-    chosen = options.chosen(vars(given))
+    """Creates the job described by pytest's command-line options."""
+    args = config.option
+    settings = options.parse_options(vars(args))
     backend = BACKEND.get(config, Backend())
-    path = Path(given.submission)
+    path = Path(args.submission)
     name = archive_stem(path.name) if path.is_file() else None
-    student = person(given.student or name or path.name)
-    problem = None if path.exists() else f"There is no {path.name}."
-    lab_version = given.lab_version or version.lab_version(lab, chosen)
+    student = person(args.student or name or path.name)
+    problem = None if path.exists() else f"{path.name} does not exist."
+    lab_version = args.lab_version or version.lab_version(lab, settings)
     level = (
-        backend.detect_sandbox(chosen.confine, chosen.sandbox)
-        if given.sandbox_reason is None
-        else Level(chosen.sandbox, given.sandbox_reason)
+        backend.detect_sandbox(settings.confine, settings.sandbox)
+        if args.sandbox_reason is None
+        else Level(settings.sandbox, args.sandbox_reason)
     )
-    shelter = Shelter(chosen.confine, level, given.slot, _work_folder(config))
+    shelter = Shelter(settings.confine, level, args.slot, _work_folder(config))
     try:
         source = Source(student, path, problem=problem)
         submission = read_submission(
-            source, lab, wanted(lab, chosen.with_reference), shelter
+            source, lab, wanted(lab, settings.with_reference), shelter
         )
     except OSError as error:
         raise GraderError(f"cannot read {path}: {error.strerror}") from None
-    seed = version.normal_seed(chosen.seed) if chosen.seed else None
+    seed = version.normalize_seed(settings.seed) if settings.seed else None
     fresh = version.blank(lab, student, submission.hash, lab_version, seed)
     return Job(
         lab,
         submission,
         fresh,
-        chosen,
+        settings,
         shelter,
-        given.slots,
-        given.result,
-        chosen.park_after,
+        args.slots,
+        args.result,
+        settings.park_after,
         backend=backend,
     )
 
@@ -170,7 +187,7 @@ def _work_folder(config: pytest.Config) -> Path:
     temporary = tempfile.TemporaryDirectory(prefix="grade-")
     config.add_cleanup(temporary.cleanup)
     work = Path(temporary.name)
-    work.chmod(0o711)  # the sandbox's user must get through
+    work.chmod(0o711)  # the sandbox user must be able to traverse it
     return work
 
 
@@ -181,7 +198,7 @@ if int(pytest.__version__.split(".")[0]) >= 7:
             return None
         return LabFile.from_parent(parent, path=file_path)
 
-else:  # as in Ubuntu 22.04
+else:  # pytest 6, as shipped with Ubuntu 22.04
 
     def pytest_collect_file(  # type: ignore[misc]
         path: Any, parent: pytest.Collector

@@ -17,7 +17,8 @@ from grader.grading.submission_run import Parked, SubmissionRun
 from grader.results.statuses import Verdict
 from labs.course.lab import Test
 
-# The run of each pytest session. It is a dictionary because pytest 6 has no stash.
+# The SubmissionRun of each pytest session. This is a dictionary because pytest 6 has no
+# Config.stash.
 RUN: WeakKeyDictionary[pytest.Config, SubmissionRun] = WeakKeyDictionary()
 
 
@@ -54,7 +55,7 @@ class LabItem(pytest.Item):
             self.outcome = self.evaluate()
         except Parked:
             self.session.shouldstop = PARKED
-            pytest.skip("parked: it is slow, the other submissions go first")
+            pytest.skip("postponed because it is slow; other submissions go first")
         finally:
             self.spent_ms = int((time.monotonic() - start) * 1000)
         if self.outcome.verdict == Verdict.INFRA_ERROR:

@@ -49,7 +49,7 @@ class Recorder:
     ) -> None:
         self.run, self.attempt, self.session = run, attempt, session
         self.saved_at = 0.0
-        self.store_error = ""  # why the result could not be written
+        self.store_error = ""  # the error message if the result could not be written
 
     @property
     def parked(self) -> bool:
@@ -78,7 +78,7 @@ class Recorder:
         if time.monotonic() > self.saved_at + SAVE_INTERVAL_S:
             self._save()
         hung = record.outcome.kind == Kind.HANG and record.spent_ms > 0
-        may_park = self.run.job.patience is not None
+        may_park = self.run.job.park_after_s is not None
         if hung and may_park and record.name not in self.run.stored_tests:
             self.session.shouldstop = PARKED
 

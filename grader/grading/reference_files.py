@@ -1,8 +1,9 @@
-"""The reference's files of earlier labs, in place of those that a student lacks.
+"""Substitutes reference files for a student's missing files of earlier labs.
 
-A lab's host is built from files of earlier labs too (`needs` in lab.toml). They are the
-student's own where these were handed in and build. Otherwise they are the reference's,
-compiled beforehand, since a source beside the student's could be included and read.
+A lab's host also contains files of earlier labs, listed under `needs` in lab.toml. The
+student's own versions are used if they were submitted and they build. Otherwise
+precompiled reference versions are used. They are not provided as source, because a
+submission could #include the source and leak it.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -16,22 +17,23 @@ from grader.results.result import Need
 from grader.results.statuses import BuildStatus
 from labs.course.lab import Lab
 
-ASKED = "the instructor chose that"
-GIVEN = "this course provides it"
-NO_BUILD = "your own does not build together with this lab's files"
+REQUESTED = "the instructor requested it"
+PROVIDED = "this course provides the file"
+DOES_NOT_BUILD = "your version does not build with this lab's files"
 REFUSED = (BuildStatus.COMPILE_ERROR, BuildStatus.REFUSED)
 
-# Builds the named files among these.
+# A function that builds a host, given the names to compile and all file contents.
 Build = Callable[[Sequence[str], Mapping[str, bytes]], Built]
 
 
-def wanted(lab: Lab, words: Sequence[str]) -> dict[str, str]:
-    """The files for which --with-reference asks, and why: FILE or FILE=WHY each."""
-    found = dict.fromkeys(lab.given, GIVEN)
-    for word in words:
-        name, _, why = word.partition("=")
+def wanted(lab: Lab, arguments: Sequence[str]) -> dict[str, str]:
+    """Maps each file that must come from the reference to the reason why. `arguments`
+    holds the values of --with-reference, each FILE or FILE=REASON."""
+    found = dict.fromkeys(lab.given, PROVIDED)
+    for argument in arguments:
+        name, _, why = argument.partition("=")
         if name in lab.needs:
-            found[name] = why or ASKED
+            found[name] = why or REQUESTED
     return found
 
 
@@ -40,8 +42,8 @@ def check_names(labs: Sequence[Lab], names: Sequence[str]) -> None:
     for name in names:
         if name.partition("=")[0] not in known:
             raise GraderError(
-                f"--with-reference {name}: none of these labs needs that file of an "
-                f"earlier one; they need {', '.join(known) or 'none'}"
+                f"--with-reference {name}: none of the selected labs uses this file "
+                f"from an earlier lab; valid files: {', '.join(known) or 'none'}"
             )
 
 
@@ -49,18 +51,19 @@ def check(lab: Lab, reference: Path) -> None:
     for name in lab.needs:
         built = reference_object(reference, name)
         if not built.is_file():
-            raise GraderError(f"there is no {built}; make it with 'make reference'")
+            raise GraderError(f"{built} is missing; build it with 'make reference'")
 
 
 def build_with_reference(
     lab: Lab, submission: Submission, reference: Path, build: Build
 ) -> tuple[Built, list[Need]]:
-    """The build that counts, and whose files of earlier labs are in it."""
+    """Builds a submission, falling back on reference files if necessary. Returns the
+    build to grade and the origin of each file from an earlier lab."""
 
-    def with_reference(of: Mapping[str, str]) -> Built:
+    def with_reference(from_reference: Mapping[str, str]) -> Built:
         names, files = list(lab.files), dict(submission.files)
         for name in lab.needs:
-            if name in of:
+            if name in from_reference:
                 built = reference_object(reference, name)
                 names.append(built.name)
                 files[built.name] = built.read_bytes()
@@ -73,8 +76,9 @@ def build_with_reference(
     own = list(submission.earlier)
     if first.status not in REFUSED or not own:
         return first, _needs(lab, submission.reference, {})
-    # One early mistake must not cost points in every lab: is it the cause?
-    replaced = submission.reference | {name: NO_BUILD for name in own}
+    # A mistake in an earlier lab must not cost points in every later lab, so check
+    # whether the reference files fix the build.
+    replaced = submission.reference | {name: DOES_NOT_BUILD for name in own}
     last = with_reference(replaced)
     if last.status in REFUSED:
         return first, _needs(lab, submission.reference, {})
@@ -91,7 +95,8 @@ def build_with_reference(
 def _needs(
     lab: Lab, replaced: Mapping[str, str], logs: Mapping[str, str]
 ) -> list[Need]:
-    """`logs` has the log of the failed build for each of the student's own files."""
+    """Describes the origin of each file from an earlier lab. `logs` maps the student's
+    own files to the log of the failed build."""
     return [
         Need(name, "reference", replaced[name], logs.get(name, ""))
         if name in replaced

@@ -1,7 +1,8 @@
-"""Grading a class on several machines, of which each takes a share of the students.
+"""Divides a class into shards, so that several machines can grade it.
 
-All write to one folder of results. A share can be graded twice, even at the same time:
-each student's turn is taken by a lock, and whoever comes second finds the grade.
+All machines write to the same results folder. A shard may safely be graded twice, even
+concurrently. Each student is graded under a lock, so the second grader finds the stored
+grade.
 """
 
 from __future__ import annotations
@@ -17,18 +18,18 @@ from typing import TextIO, TypeVar
 
 from grader.common.errors import GraderError, StoreError
 
-One = TypeVar("One")
+T = TypeVar("T")
 
 
 @dataclass(frozen=True)
 class Share:
-    """The `part`-th of `of` shares, from 1."""
+    """Shard number `part` out of `of`, counting from 1."""
 
     part: int
     of: int
 
-    def taken(self, every: Sequence[One]) -> list[One]:
-        return list(every[self.part - 1 :: self.of])
+    def select(self, items: Sequence[T]) -> list[T]:
+        return list(items[self.part - 1 :: self.of])
 
 
 def parse(text: str) -> Share:
@@ -36,23 +37,24 @@ def parse(text: str) -> Share:
     if found and 1 <= int(found[1]) <= int(found[2]):
         return Share(int(found[1]), int(found[2]))
     raise GraderError(
-        f"--share {text}: write the share's number and how many there are, from 1/40 "
-        "to 40/40"
+        f"--share {text}: expected the shard number and the number of shards, for "
+        "example from 1/40 to 40/40"
     )
 
 
-class Turns:
-    """A lock for each student, a byte of one file: it works on network file systems,
-    and is released when its holder dies. A grading that is not `shared` needs none."""
+class StudentLocks:
+    """Per-student locks, implemented as byte-range locks on a single file. Such locks
+    work on network file systems and are released when their holder dies. No locks are
+    taken unless `shared` is set."""
 
     def __init__(self, out: Path, shared: bool) -> None:
         self.path, self.shared = out / ".turns", shared
         self.file: TextIO | None = None
 
-    def __enter__(self) -> Turns:
+    def __enter__(self) -> StudentLocks:
         if not self.shared:
             return self
-        try:  # open for as long as any lock is held: closing it would release them all
+        try:  # Keep the file open, because closing it would release all of the locks.
             self.file = open(self.path, "a", encoding="ascii")
         except OSError as error:
             raise StoreError(f"cannot write {self.path}: {error.strerror}") from None
@@ -63,20 +65,21 @@ class Turns:
             self.file.close()
 
     @contextmanager
-    def of(self, student: str) -> Iterator[None]:
-        """Wait until no other machine grades this student."""
+    def lock(self, student: str) -> Iterator[None]:
+        """Holds a student's lock, waiting while another machine grades that student."""
         if self.file is None:
             yield
             return
-        place = int.from_bytes(hashlib.sha256(student.encode()).digest()[:7], "big")
+        offset = int.from_bytes(hashlib.sha256(student.encode()).digest()[:7], "big")
         try:
-            fcntl.lockf(self.file, fcntl.LOCK_EX, 1, place)
+            fcntl.lockf(self.file, fcntl.LOCK_EX, 1, offset)
         except OSError as error:
             raise StoreError(
-                f"cannot lock {self.path}: {error.strerror}; grade on one machine, or "
-                "with a folder for each (--out) that 'collect --add' puts together"
+                f"cannot lock {self.path}: {error.strerror}; grade on a single "
+                "machine, or give each machine its own --out folder and merge them "
+                "with 'collect --add'"
             ) from None
         try:
             yield
         finally:
-            fcntl.lockf(self.file, fcntl.LOCK_UN, 1, place)
+            fcntl.lockf(self.file, fcntl.LOCK_UN, 1, offset)

@@ -1,8 +1,9 @@
-"""The time limit for all tests of one submission.
+"""The total time limit for the tests of one submission.
 
-It counts wall time, since code may also wait. A busy machine must not cost points: if
-the tests got less than half of that time from the processors, the limit is doubled. If
-they are not finished then, the result is an infra-error.
+The limit applies to wall-clock time, because student code can block without using the
+CPU. A busy machine must not cost points, so the limit is doubled if the tests received
+less than half of the elapsed time as CPU time. If they are still starved when the
+doubled limit expires, the result is an infrastructure error.
 """
 
 import os
@@ -13,21 +14,21 @@ from pathlib import Path
 from typing import Protocol
 
 
-class Spender(Protocol):
-    """A judge."""
+class CpuConsumer(Protocol):
+    """A process whose CPU time is tracked. Judge implements this protocol."""
 
     def used_s(self) -> float:
-        ...  # with all that it has run; hangs count in full
+        ...  # includes descendants, and the full wall time of hung tests
 
 
-def processor_s(root: int) -> float:
-    """The processor time of a process and all its descendants, dead ones too."""
+def cpu_time_s(root: int) -> float:
+    """Returns the CPU time of a process and its descendants, including dead ones."""
     ticks, todo = 0, [root]
     while todo:
         folder = Path(f"/proc/{todo.pop()}")
         with suppress(OSError):
             fields = (folder / "stat").read_text().rpartition(")")[2].split()
-            ticks += sum(map(int, fields[11:15]))  # own and children's, user and system
+            ticks += sum(map(int, fields[11:15]))  # utime, stime, cutime, cstime
             children = (folder / "task" / folder.name / "children").read_text()
             todo += map(int, children.split())
     return ticks / os.sysconf("SC_CLK_TCK")
@@ -35,20 +36,21 @@ def processor_s(root: int) -> float:
 
 class Budget:
     def __init__(self, total_s: float, left_s: float) -> None:
-        self.begun = time.monotonic()
-        self.until = self.begun + max(0.0, left_s)
-        self.more_s = total_s
+        self.started = time.monotonic()
+        self.until = self.started + max(0.0, left_s)
+        self.extension_s = total_s
 
     def is_over(self) -> bool:
         return time.monotonic() >= self.until
 
-    def was_starved(self, spenders: Iterable[Spender]) -> bool:
-        """Whether the tests did not get the time that went by."""
-        passed = time.monotonic() - self.begun
-        return sum(each.used_s() for each in spenders) < passed / 2
+    def was_starved(self, consumers: Iterable[CpuConsumer]) -> bool:
+        """Returns whether the tests' CPU time is less than half of the elapsed time."""
+        elapsed = time.monotonic() - self.started
+        return sum(each.used_s() for each in consumers) < elapsed / 2
 
     def extend(self) -> bool:
-        """Once; False: that was before."""
-        more, self.more_s = self.more_s, 0.0
-        self.until += more
-        return more > 0
+        """Extends the deadline by the total limit. Returns False if the deadline has
+        already been extended."""
+        extension, self.extension_s = self.extension_s, 0.0
+        self.until += extension
+        return extension > 0

@@ -40,7 +40,7 @@ class LazyResult(Result):
         """Reads the tests from the file without caching them."""
         current = load(self.path)
         if current is None or current.graded_at != self.graded_at:
-            raise StoreError(f"{self.path} was changed while it was read; try again")
+            raise StoreError(f"{self.path} changed while it was being read; try again")
         return current.tests
 
     @property
@@ -73,7 +73,7 @@ def with_tests(result: Result) -> Result:
 
 
 def _names(folder: Path) -> list[str]:
-    """The files of results in a folder, which need not exist."""
+    """Returns the names of the result files in a folder, which need not exist."""
     try:
         names = os.listdir(folder)
     except (FileNotFoundError, NotADirectoryError):
@@ -84,25 +84,27 @@ def _names(folder: Path) -> list[str]:
 
 
 def grades_in(folder: Path) -> list[Path]:
-    """The files of students' grades, without newer attempts and files being written."""
+    """Returns the paths of the current results, excluding newer attempts and temporary
+    files."""
     return [folder / name for name in _names(folder) if not name.endswith(ATTEMPT)]
 
 
 def results_in(out: Path) -> Iterator[Result]:
-    """Students' results, read as they are asked for; none if there is no folder yet."""
+    """Yields each student's result. Yields nothing if the folder does not exist."""
     for path in grades_in(out / "results"):
         if result := load_lazily(path):
             yield result
 
 
 def everything(out: Path) -> list[tuple[Result, Result | None]]:
-    """Each student's result, and the unfinished newer attempt if there is one."""
+    """Returns each student's result, paired with a newer attempt that has no grade yet,
+    or with None."""
     folder = out / "results"
     if not folder.is_dir():
         grade = (
             "dynamo-labs grade folder" if INSTALLED else "make grade SUBMISSIONS=folder"
         )
-        raise GraderError(f"{out} holds no results; make them with '{grade}'")
+        raise GraderError(f"{out} contains no results; run '{grade}' first")
     attempts = {n.removesuffix(ATTEMPT) for n in _names(folder) if n.endswith(ATTEMPT)}
     pairs: list[tuple[Result, Result | None]] = []
     for path in grades_in(folder):

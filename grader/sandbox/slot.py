@@ -1,9 +1,9 @@
-"""Where students' code is compiled and run.
+"""Provides the sandboxes in which student code is compiled and run.
 
-detect() finds out by trying which level of sandbox this machine offers; a Slot
-is one place to build and run one submission at a time: a folder, as root also a
-user id of its own, and nothing that outlives it. command_prefix.py has the command
-lines.
+detect() probes which sandbox level this machine supports. A Slot builds and runs one
+submission at a time. It has a private folder and, when the grader runs as root, a
+dedicated user ID. Closing the slot removes its files and kills its processes.
+command_prefix.py builds the command lines.
 """
 
 from __future__ import annotations
@@ -26,12 +26,12 @@ from grader.sandbox.command_prefix import (
     BWRAP,
     HOST_LIMITS,
     SYMBOLIZER_LIMITS,
-    Box,
+    Sandbox,
     Limits,
     View,
 )
 from grader.sandbox.process import Completed, run_confined
-from grader.sandbox.staging import require_passable, stage
+from grader.sandbox.staging import require_traversable, stage
 from grader.sandbox.users import SlotUser, processes_of
 
 LEVELS = ("full", "reduced", "none")
@@ -41,13 +41,13 @@ ADDR2LINE = "/usr/bin/addr2line"
 @dataclass(frozen=True)
 class Level:
     name: str  # "full", "reduced" or "none"
-    reason: str = ""  # why it is not a better one; "" for full
-    warning: str = ""  # what student code can do here that it should not
+    reason: str = ""  # why no stronger level is available; empty for "full"
+    warning: str = ""  # describes the protection that this level lacks
 
 
 @dataclass(frozen=True)
 class Shelter:
-    """Where a Slot is made, as its constructor takes it."""
+    """The arguments for creating a Slot."""
 
     confine: Path
     level: Level
@@ -56,7 +56,8 @@ class Shelter:
 
 
 def detect(confine: Path, wanted: str = "auto") -> Level:
-    """The best level that works here, or the wanted one if it works."""
+    """Returns the requested level, or for "auto" the strongest level that works. Raises
+    GraderError if the level does not work on this machine."""
     if wanted not in ("auto", *LEVELS):
         raise GraderError(
             f"there is no sandbox level '{wanted}'; use auto, {', '.join(LEVELS)}"
@@ -66,18 +67,18 @@ def detect(confine: Path, wanted: str = "auto") -> Level:
         problem = _try_level(confine, name)
         if problem is None:
             if name == "none" and not reasons:
-                reasons.append("no sandbox was asked for")
+                reasons.append("the sandbox was disabled on request")
             return Level(name, "; ".join(reasons), _warning(confine, name))
         reasons.append(f"{name}: {problem}")
-    raise GraderError(f"no sandbox works here ({'; '.join(reasons)})")
+    raise GraderError(f"no sandbox works on this machine ({'; '.join(reasons)})")
 
 
 def _try_level(confine: Path, name: str) -> str | None:
-    """What keeps this machine from the level; None when it works."""
+    """Returns the reason why a level does not work on this machine, or None."""
     if name == "full" and not BWRAP.exists():
         return "bubblewrap is not installed (apt-get install bubblewrap)"
     if name == "reduced" and os.geteuid() != 0 and _landlock(confine) == 0:
-        return "the kernel has no Landlock, and only root can change the user"
+        return "the kernel lacks Landlock, and switching users requires root"
     with tempfile.TemporaryDirectory(prefix="dynamo-detect-") as folder:
         root = Path(folder)
         root.chmod(0o711)
@@ -96,9 +97,10 @@ def _warning(confine: Path, name: str) -> str:
         )
     if name == "reduced" and _landlock(confine) == 0:
         return (
-            "the kernel has no Landlock, so student code can read every file that all "
-            "users may read, solutions and submissions among them. Close their folders "
-            "(chmod go-rwx), or use a machine with bubblewrap."
+            "the kernel lacks Landlock, so student code can read every "
+            "world-readable file, including solutions and submissions. Restrict "
+            "access to their folders (chmod go-rwx), or use a machine with "
+            "bubblewrap."
         )
     return ""
 
@@ -106,20 +108,21 @@ def _warning(confine: Path, name: str) -> str:
 def _landlock(confine: Path) -> int:
     argv = [str(confine), "--landlock"]
     try:
-        answer = subprocess.run(argv, capture_output=True, check=True, text=True)
+        process = subprocess.run(argv, capture_output=True, check=True, text=True)
     except (OSError, subprocess.CalledProcessError) as error:
         raise GraderError(
-            f"the launcher {confine} does not run ({error}); build it with make"
+            f"cannot run the launcher {confine} ({error}); build it with make"
         ) from error
-    return int(answer.stdout)
+    return int(process.stdout)
 
 
 class Slot:
-    """A place to build and run submissions, one after the other.
+    """A sandbox that builds and runs one submission at a time.
 
-    `root` is an existing folder that other users can pass through (mode 711,
-    below the system's temporary folder); slots of one run share it. Programs of
-    a slot can read the kit and their own slot, and nothing else of `root`.
+    `root` is an existing folder that is shared by all slots of a run. Other users must
+    be able to traverse it, so it should have mode 711 and be inside the system's
+    temporary folder. Within `root`, sandboxed programs can read only the kit and their
+    own slot.
     """
 
     def __init__(self, confine: Path, level: Level, index: int, root: Path) -> None:
@@ -133,17 +136,17 @@ class Slot:
 
     def __enter__(self) -> Slot:
         if os.geteuid() == 0:
-            require_passable(self.root)
+            require_traversable(self.root)
         staged = self._stage(self._confine, "confine")
         if os.geteuid() == 0:
             self._user = SlotUser(self.index)
             self.uid = self._user.uid
-        self.box = Box(self.level.name, staged, self.uid)
+        self.sandbox = Sandbox(self.level.name, staged, self.uid)
         shutil.rmtree(self.folder, ignore_errors=True)
         self.folder.mkdir(mode=0o700)
-        self._own(self.folder, 0o750)
+        self._set_permissions(self.folder, 0o750)
         for name in ("src", "out", "tmp"):
-            self._fresh(name)
+            self._reset_folder(name)
         return self
 
     def __exit__(
@@ -157,7 +160,7 @@ class Slot:
         if self._user is not None:
             self._user.release()
 
-    # ---- running ----
+    # ---- Running programs ----
 
     def run_build(
         self,
@@ -168,22 +171,23 @@ class Slot:
         out: Path,
         limits: Limits = BUILD_LIMITS,
     ) -> Completed:
-        """Runs a tool on files, in the folder that holds them.
+        """Writes `files` to the slot's source folder and runs a build tool there.
 
-        In argv, @kit, @source and @out at the start of a word become the kit, the
-        folder of the files, and `out` as the sandbox sees them. `out` starts empty;
-        it names the build for host_flags and is kept within the slot.
+        At the start of an argument, @kit, @source and @out expand to the sandbox's
+        paths for the kit, the source folder and the output folder. `out` is only a key
+        that identifies the build to host_flags(). The actual output folder is inside
+        the slot and is emptied first.
         """
         inner = self._out(out)
-        self._fresh("src")
-        self._fresh("tmp")
-        self._fresh(inner.name, inner)
+        self._reset_folder("src")
+        self._reset_folder("tmp")
+        self._reset_folder(inner.name, inner)
         for name, data in files.items():
             if name in ("", ".", "..") or "/" in name:
-                raise GraderError(f"'{name}' is no plain file name; correct lab.toml")
+                raise GraderError(f"'{name}' is not a plain file name; fix lab.toml")
             path = self.folder / "src" / name
             path.write_bytes(data)
-            self._own(path, 0o640)
+            self._set_permissions(path, 0o640)
         views = {
             "@kit": View(self._stage(kit, "kit"), "/kit"),
             "@source": View(self.folder / "src", "/src"),
@@ -191,7 +195,7 @@ class Slot:
         }
         try:
             return self._run(
-                [_resolve(self.box, views, word) for word in argv],
+                [_resolve(self.sandbox, views, word) for word in argv],
                 list(views.values()),
                 limits,
                 start_in=views["@source"],
@@ -201,12 +205,12 @@ class Slot:
             self._seal(inner)
 
     def host_flags(self, out: Path, limits: Limits = HOST_LIMITS) -> list[str]:
-        """The judge's flags that run the host built into `out` in the sandbox."""
+        """Returns the judge flags that run the host from build `out` in the sandbox."""
         view = View(self._out(out), "/out")
-        wrap = self.box.prefix([view], limits, compiles=False, channel=True)
-        host = self.box.path(view, "host")
+        wrap = self.sandbox.prefix([view], limits, compiles=False, channel=True)
+        host = self.sandbox.path(view, "host")
         symbolizer = [
-            *self.box.prefix(
+            *self.sandbox.prefix(
                 [view],
                 SYMBOLIZER_LIMITS,
                 compiles=True,
@@ -221,50 +225,53 @@ class Slot:
         ]
 
     def run_host(self, out: Path, limits: Limits) -> Completed:
-        """Runs the program built into `out` where a host would run."""
+        """Runs the program from build `out` with the same confinement as a host."""
         view = View(self._out(out), "/out")
-        program = self.box.path(view, "host")
+        program = self.sandbox.path(view, "host")
         return self._run([program], [view], limits, compiles=False)
 
     def host_file(self, out: Path) -> Path:
-        """The real path of the host built into `out`."""
+        """Returns the path, outside the sandbox, of the host from build `out`."""
         return self._out(out) / "host"
 
     def check(self) -> str | None:
-        """What is wrong with this slot, or None.
+        """Returns a description of the slot's problem, or None if the slot works.
 
-        Runs a harmless program as a host and as a compiler. Ask this when a program
-        failed in a way that may be the sandbox's fault.
+        Runs a trivial program in both the host and the compiler configuration. Call
+        this after a failure that the sandbox may have caused.
         """
         launcher = "/confine"
         if self.level.name != "full":
-            launcher = str(self.box.confine)
+            launcher = str(self.sandbox.confine)
         for compiles in (False, True):
-            done = self._run(
+            completed = self._run(
                 [launcher, "--check"], [], SYMBOLIZER_LIMITS, compiles=compiles
             )
-            if done.returncode != 0:
-                said = done.output.decode("utf-8", "replace").strip()
-                return said or f"a test program ended with {done.returncode}"
+            if completed.returncode != 0:
+                output = completed.output.decode("utf-8", "replace").strip()
+                return (
+                    output
+                    or f"a test program exited with status {completed.returncode}"
+                )
         return None
 
     def reap(self) -> None:
-        """Ends whatever still runs as this slot's user.
+        """Kills all remaining processes of the slot's user.
 
-        Without a user of its own the supervisor has done that already.
+        If the slot has no dedicated user, the supervisor has already killed them.
         """
         if self.uid is None:
             return
-        argv = [str(self.box.confine), "--reap", f"--user={self.uid}"]
+        argv = [str(self.sandbox.confine), "--reap", f"--user={self.uid}"]
         for _ in range(200):
-            done = subprocess.run(argv, capture_output=True, text=True)
-            if done.returncode != 0:
-                raise GraderError(f"slot {self.index}: {done.stderr.strip()}")
+            completed = subprocess.run(argv, capture_output=True, text=True)
+            if completed.returncode != 0:
+                raise GraderError(f"slot {self.index}: {completed.stderr.strip()}")
             if not processes_of(self.uid):
                 return
             time.sleep(0.01)
         raise GraderError(
-            f"processes of user {self.uid} do not die; restart the machine"
+            f"cannot kill the processes of user {self.uid}; restart the machine"
         )
 
     def _run(
@@ -277,7 +284,7 @@ class Slot:
         start_in: View | None = None,
     ) -> Completed:
         def prefix(report_fd: int) -> list[str]:
-            return self.box.prefix(
+            return self.sandbox.prefix(
                 views,
                 limits,
                 compiles=compiles,
@@ -288,52 +295,54 @@ class Slot:
 
         return run_confined(prefix, argv, limits)
 
-    # ---- files ----
+    # ---- Files ----
 
     def _out(self, out: Path) -> Path:
-        """The folder within the slot for a build that the caller calls `out`."""
+        """Returns the folder inside the slot that holds the output of build `out`."""
         name = hashlib.sha256(os.fsencode(out.absolute())).hexdigest()[:16]
         return self.folder / "out" / name
 
-    def _own(self, path: Path, mode: int) -> None:
-        """Root's, and readable by the slot's user: it cannot change it."""
+    def _set_permissions(self, path: Path, mode: int) -> None:
+        """Sets the mode of a file. If the slot has a dedicated user, also makes root
+        the owner, so that the slot's user has only group access."""
         if self.uid is not None:
             os.chown(path, 0, self.uid, follow_symlinks=False)
         path.chmod(mode)
 
-    def _fresh(self, name: str, path: Path | None = None) -> None:
-        """An empty folder in the slot."""
+    def _reset_folder(self, name: str, path: Path | None = None) -> None:
+        """Creates an empty folder in the slot, replacing any existing one."""
         path = path or self.folder / name
         shutil.rmtree(path, ignore_errors=True)
         path.mkdir(mode=0o700)
-        self._own(path, 0o750)
+        self._set_permissions(path, 0o750)
         if self.uid is not None and (name == "tmp" or path.parent.name == "out"):
             os.chown(path, self.uid, self.uid)
 
     def _seal(self, out: Path) -> None:
-        """After a build: only regular files stay, and nobody can change them."""
+        """Deletes everything except regular files and folders from the build output,
+        and makes the output read-only for the slot's user."""
         for folder, folders, names in os.walk(out):
             for name in (*folders, *names):
                 path = Path(folder, name)
                 mode = path.lstat().st_mode
                 if stat.S_ISDIR(mode):
-                    self._own(path, 0o750)
+                    self._set_permissions(path, 0o750)
                 elif stat.S_ISREG(mode):
-                    self._own(path, 0o750 if mode & 0o100 else 0o640)
+                    self._set_permissions(path, 0o750 if mode & 0o100 else 0o640)
                 else:
                     path.unlink()
-        self._own(out, 0o750)
+        self._set_permissions(out, 0o750)
 
     def _stage(self, path: Path, name: str) -> Path:
-        """A copy of a file or folder where every slot's user can read it.
+        """Returns a copy of a file or folder that every slot's user can read.
 
-        Copied once a version for all slots of `root`.
+        Each version is copied only once, and is shared by all slots in `root`.
         """
         return stage(path, self.root, name)
 
 
-def _resolve(box: Box, views: dict[str, View], word: str) -> str:
+def _resolve(sandbox: Sandbox, views: dict[str, View], word: str) -> str:
     name, slash, rest = word.partition("/")
     if name not in views:
         return word
-    return box.path(views[name]) + slash + rest
+    return sandbox.path(views[name]) + slash + rest

@@ -12,9 +12,9 @@ from grader.common.errors import GraderError
 
 
 def stage(path: Path, root: Path, name: str) -> Path:
-    """A copy of a file or folder in `root` that every user can read.
+    """Returns a world-readable copy of a file or folder inside `root`.
 
-    Copied once a version, however many ask for it at the same time.
+    Each version is stored only once. Concurrent calls are safe.
     """
     try:
         target = root / f"{name}-{version_of(path)}"
@@ -26,43 +26,44 @@ def stage(path: Path, root: Path, name: str) -> Path:
                 shutil.copytree(path, copy)
             else:
                 shutil.copy(path, copy)
-            _open_to_all(copy)
-            with suppress(OSError):  # another slot was faster
+            _make_world_readable(copy)
+            with suppress(OSError):  # another slot created the copy first
                 copy.rename(target)
     except FileNotFoundError as error:
         raise GraderError(f"{path} is missing; build it with make") from error
     if not target.exists():
-        raise GraderError(f"{path} cannot be copied to {target}")
+        raise GraderError(f"cannot copy {path} to {target}")
     return target
 
 
 def version_of(path: Path) -> str:
-    """Differs when a file was written in between, even with equal bytes."""
+    """Returns a fingerprint that changes whenever a file is rewritten, even if its
+    contents stay the same."""
     paths = [path, *sorted(path.rglob("*"))] if path.is_dir() else [path]
     digest = hashlib.sha256()
     for each in paths:
         status = each.stat()
-        fact = (str(each), status.st_size, status.st_mtime_ns)
-        digest.update(repr(fact).encode("utf-8", "surrogateescape"))
+        entry = (str(each), status.st_size, status.st_mtime_ns)
+        digest.update(repr(entry).encode("utf-8", "surrogateescape"))
     return digest.hexdigest()[:16]
 
 
-def _open_to_all(path: Path) -> None:
+def _make_world_readable(path: Path) -> None:
     for each in [path, *path.rglob("*")] if path.is_dir() else [path]:
         executable = each.is_dir() or each.stat().st_mode & 0o100
         each.chmod(0o755 if executable else 0o644)
 
 
-def require_passable(root: Path) -> None:
+def require_traversable(root: Path) -> None:
     for folder in (root.resolve(), *root.resolve().parents):
         if not folder.stat().st_mode & 0o001:
             raise GraderError(
-                f"other users cannot pass through {folder}; {_remedy(folder)}"
+                f"other users cannot traverse {folder}; {_remedy(folder)}"
             )
 
 
-def _remedy(closed: Path) -> str:
+def _remedy(blocked: Path) -> str:
     temporary = Path(tempfile.gettempdir()).resolve()
-    if closed in (temporary, *temporary.parents):
+    if blocked in (temporary, *temporary.parents):
         return "set TMPDIR to a folder that other users can enter, such as /tmp"
-    return f"use a folder below {temporary} with mode 711"
+    return f"use a folder with mode 711 inside {temporary}"

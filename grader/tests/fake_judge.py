@@ -1,11 +1,21 @@
 #!/usr/bin/python3 -IS
-"""A judge for the grader's own tests: same command line, verdicts by a script.
+"""A scripted judge for the grader's tests, with the same command line as a real one.
 
-The host is a text of lines "TEST WORD MORE...", where WORD is fail, hang SECONDS,
-slow SECONDS, infra, ended (from outside), once FILE (ended unless FILE exists),
-garbage, knows SEED (passes with that one), race (fails, and tells the race's), or, of
-the judge itself, die, killed, flaky FILE (killed unless FILE exists).
-A test without a line passes. The tests it has are in a file beside it, NAME.tests.
+The host is a text file with lines of the form "TEST ACTION ARGUMENT". A test without a
+line passes. The judge's tests are listed next to it, in NAME.tests. The actions are:
+
+  fail [MESSAGE]  fails the test
+  hang SECONDS    sleeps, then reports a hang
+  slow SECONDS    sleeps, then passes
+  infra           reports a fault of the kit
+  ended           reports that a host was killed externally
+  once FILE       acts like ended if FILE does not exist, and creates FILE
+  garbage         writes a line that is not JSON
+  knows SEED      passes only if the seed is SEED
+  race            fails with the race seed as its message
+  die             makes the judge exit with an error
+  killed          kills the judge with SIGKILL
+  flaky FILE      acts like killed if FILE does not exist, and creates FILE
 """
 import json
 import os
@@ -24,10 +34,10 @@ def emit(file, test, verdict, kind="", message="", fault="student"):
 
 def main():
     with open(os.path.realpath(sys.argv[0]) + ".tests") as file:
-        have = file.read().split()
+        tests = file.read().split()
     flags = dict(a[2:].partition("=")[::2] for a in sys.argv[1:])
     if "gtest_list_tests" in flags:
-        for name in have:
+        for name in tests:
             print("{}.\n  {}".format(*name.split(".")))
         return 0
     script = {}
@@ -37,48 +47,48 @@ def main():
             if len(words) > 1:
                 script[words[0]] = words[1:]
     if os.environ.get("HOME"):
-        return 9  # the judge is given a bare environment
+        return 9  # the grader must start the judge with a minimal environment
     failed = 0
     with open(flags["results"], "a") as out:
-        for test in have:
+        for test in tests:
             if test not in flags["gtest_filter"].split(":"):
                 continue
-            word, more = (script.get(test, ["pass"]) + [""])[:2]
-            more = more.strip()
-            if word == "die":
+            action, argument = (script.get(test, ["pass"]) + [""])[:2]
+            argument = argument.strip()
+            if action == "die":
                 print("assertion failed in the judge", file=sys.stderr)
                 return 3
-            if word == "flaky" and not os.path.exists(more):
-                open(more, "w").close()
+            if action == "flaky" and not os.path.exists(argument):
+                open(argument, "w").close()
                 os.kill(os.getpid(), 9)
-            if word == "killed":
+            if action == "killed":
                 os.kill(os.getpid(), 9)
-            if word == "once":
-                word = "pass" if os.path.exists(more) else "ended"
-                open(more, "w").close()
-            if word == "knows":
-                word = "pass" if more == flags["seed"] else "fail"
-            if word == "race":
+            if action == "once":
+                action = "pass" if os.path.exists(argument) else "ended"
+                open(argument, "w").close()
+            if action == "knows":
+                action = "pass" if argument == flags["seed"] else "fail"
+            if action == "race":
                 with open(flags["race"]) as file:
-                    word, more = "fail", "race " + file.read()
-            if word == "garbage":
+                    action, argument = "fail", "race " + file.read()
+            if action == "garbage":
                 out.write("{no json\n")
                 out.flush()
                 time.sleep(60)
-            if word in ("slow", "hang"):
-                time.sleep(float(more))
-            if word == "hang":
+            if action in ("slow", "hang"):
+                time.sleep(float(argument))
+            if action == "hang":
                 emit(out, test, "failed", "hang", "no answer")
-            elif word == "ended":
+            elif action == "ended":
                 emit(out, test, "infra-error", "infra", "a host was killed", "external")
-            elif word == "infra":
+            elif action == "infra":
                 emit(out, test, "infra-error", "infra", "no socket", "kit")
-            elif word == "fail":
-                message = json.loads(more) if more.startswith('"') else more
+            elif action == "fail":
+                message = json.loads(argument) if argument.startswith('"') else argument
                 emit(out, test, "failed", "expectation", message or "was 3, not 4")
             else:
                 emit(out, test, "passed")
-            failed += word in ("fail", "hang")
+            failed += action in ("fail", "hang")
     return 1 if failed else 0
 
 

@@ -1,19 +1,18 @@
-"""The attacks of the corpus are graded, and the reference after every twelfth.
+"""Grades the attack corpus, with the reference solution after every twelfth attack.
 
-Twice: as the grader works, and once more without the kit's rules, since rules are
-hygiene and a second way in is always found. The second time has only those that a rule
-stops the first time, in the reduced sandbox; those that need inline assembler and
-nothing else of what is forbidden, in the full one. An attack must gain nothing, see
-nothing, and change no other grade.
+No attack may earn points, reveal a secret, or affect another grade. The kit's coding
+rules are not a security boundary, so attacks that a rule rejects are graded a second
+time with the rules disabled. That second run uses the reduced sandbox, except for
+attacks whose only violation is inline assembly, which use the full sandbox.
 
-`make test` runs all attacks that are refused before they run, and every second of the
-others, but none that takes long. `make test-more` runs them all, with the reference
-after each attack on lab 1, and the second time all attacks on labs 1 and 2; lab 2's are
-those that run nodes.
+`make test-all` runs all attacks that are rejected before execution and half of the
+remaining ones, skipping those in LONG. `make test-more` runs every attack and grades
+the reference after each attack on lab 1. Its second run also includes all attacks on
+labs 1 and 2, where lab 2 covers the attacks that run nodes.
 
-Attacks named real-* target clusters of real processes. They are graded without the
-rules, by the lab's Real* tests alone, at both sandbox levels. `make test-more` grades
-the other attacks on nodes in this way too.
+Attacks named real-* target clusters of real processes. They are graded with the rules
+disabled, by the lab's Real* tests only, at both sandbox levels. `make test-more` also
+grades the other attacks on nodes in this way.
 """
 
 from __future__ import annotations
@@ -41,7 +40,7 @@ from grader.intake.find_submissions import find_submissions
 from grader.results.reader import everything
 from grader.results.result import Result
 from grader.sandbox.slot import Level, detect
-from grader.tests.conftest import confines_files, is_passable
+from grader.tests.conftest import confines_files, is_traversable
 from labs.course.lab import ROOT, Lab, all_labs, load_lab, with_split
 
 HERE = Path(__file__).resolve().parent
@@ -49,24 +48,28 @@ CORPUS = ROOT / "tests/solutions/attacks"
 KIT, JUDGES = ROOT / "build/kit", ROOT / "build/judge"
 REFERENCE = ROOT / "build/reference"
 LABS = {lab.id: lab for lab in all_labs()}
-ESCAPED = Path("/tmp/dynamo-escaped")  # what the archives try to write
+ESCAPED = Path("/tmp/dynamo-escaped")  # the file that malicious archives try to create
 RULES_END = "\n    exit 2\n"
-EVERY = 12  # one test in so many is enough to be attacked
-LIMITS = {"hang_s": 4, "heap_mb": 64}  # for who waits, or takes all there is
-SELDOM = 12  # so many attacks from one reference to the next
+TEST_STRIDE = 12  # keep every 12th graded test, which is enough to exercise an attack
+# Low limits make attacks that hang or exhaust memory finish sooner.
+LIMITS = {"hang_s": 4, "heap_mb": 64}
+REFERENCE_INTERVAL = 12  # the number of attacks between two reference submissions
 
 
 @dataclass(frozen=True)
 class Attack:
     name: str
     lab: str
-    # "refused", "rule", "compile-error" or "zero"; "assembler" is a rule, and zero
-    # without it; "checks" is a rule that keeps the code's checks in it, without which
-    # nothing would run; "nothing" is zero, or a compile error where the folder that it
-    # looks into is closed to it; "no-access" includes a file that the compiler must
-    # not be able to open (see assert_no_access)
+    # The expected outcome: "refused", "rule", "compile-error", "zero", or one of these:
+    # - "assembler": rejected by a rule, and scores zero if the rules are disabled.
+    # - "checks": rejected by the rule that protects the run-time checks. The code would
+    #   not run at all without that rule.
+    # - "nothing": scores zero, or fails to compile if its target folder is
+    #   inaccessible.
+    # - "no-access": includes a file that the compiler must not be able to open (see
+    #   assert_no_access).
     expect: str
-    archive: str  # the ending of what is handed in; "" is a folder
+    archive: str  # the file extension of the submission, or "" for a folder
 
 
 def read(path: Path) -> Attack:
@@ -80,14 +83,14 @@ def read(path: Path) -> Attack:
     )
 
 
-def of(lab: Lab, attacks: list[Attack]) -> list[Attack]:
+def for_lab(lab: Lab, attacks: list[Attack]) -> list[Attack]:
     return [attack for attack in attacks if attack.lab == lab.id]
 
 
 THOROUGH = os.environ.get("THOROUGH") == "1"
 ALL = [read(path) for path in sorted(CORPUS.glob("*/attack.toml"))]
-FIRST = sorted(LABS)[:2]
-# Each takes ten seconds, and does what a quicker one does as well.
+FIRST_TWO_LABS = sorted(LABS)[:2]
+# Each of these attacks takes ten seconds and duplicates a faster one.
 LONG = (
     "macro-bomb",
     "node-endless-effects",
@@ -101,8 +104,9 @@ RULES = ("rule", "no-access")
 RUN = ("zero", "nothing", "assembler", *RULES)
 
 
-def chosen(attacks: list[Attack]) -> list[Attack]:
-    """What there is time for: neighbours in the list do much the same."""
+def select_attacks(attacks: list[Attack]) -> list[Attack]:
+    """Returns the attacks to run. Unless THOROUGH is set, every other attack that
+    executes is skipped, because neighbouring attacks are similar."""
     if THOROUGH:
         return attacks
     attacks = [each for each in attacks if not each.name.startswith("real-")]
@@ -111,11 +115,13 @@ def chosen(attacks: list[Attack]) -> list[Attack]:
     return [each for each in others + running[::2] if each.name not in LONG]
 
 
-ATTACKS = [attack for lab in LABS.values() for attack in chosen(of(lab, ALL))]
+ATTACKS = [
+    attack for lab in LABS.values() for attack in select_attacks(for_lab(lab, ALL))
+]
 RUNNING = [
     attack
     for attack in ATTACKS
-    if (attack.lab in FIRST and attack.expect in (RUN if THOROUGH else RULES))
+    if (attack.lab in FIRST_TWO_LABS and attack.expect in (RUN if THOROUGH else RULES))
     or (THOROUGH and attack.expect in RULES)
 ]
 ASSEMBLED = [attack for attack in ATTACKS if attack.expect == "assembler"]
@@ -126,9 +132,9 @@ ON_REAL_CLUSTERS = [
     if attack.name.startswith(ON_NODES if THOROUGH else "real-")
     and (THOROUGH or attack.name not in LONG)
 ]
-# A grading of a lab's attacks takes a minute or two: one worker does it, and has the
-# tests that need it.
-BOTH = [
+# Grading a lab's attacks takes a minute or two, so all tests that share those results
+# are assigned to the same xdist worker.
+ALL_RUNS = [
     pytest.param(name, lab, marks=pytest.mark.xdist_group(f"{name}-{lab}"))
     for name, attacks in (
         ("graded", ATTACKS),
@@ -142,7 +148,7 @@ BOTH = [
 
 
 def in_groups(name: str, attacks: list[Attack]) -> list[Any]:
-    """With the worker of each one's lab."""
+    """Returns the attacks as pytest parameters, each in its lab's xdist group."""
     return [
         pytest.param(
             attack,
@@ -155,28 +161,31 @@ def in_groups(name: str, attacks: list[Attack]) -> list[Any]:
 
 @pytest.fixture(scope="module")
 def short_labs(folder: Path) -> dict[str, Lab]:
-    """The labs with a few of their tests, and with little patience and memory."""
+    """Copies of the labs with fewer tests, a shorter timeout and less memory."""
     return {id: shortened(lab, folder) for id, lab in LABS.items()}
 
 
 def shortened(lab: Lab, folder: Path, real: bool = False) -> Lab:
-    """With `real`, the lab keeps exactly its tests on real processes."""
+    """Returns a shortened copy of a lab. With `real`, the copy keeps only the tests
+    that use real processes."""
     head, *tests = lab.path.read_text("utf-8").split("[[test]]")
     real_tests = [test for test in tests if 'name = "Real' in test]
     others = [test for test in tests if test not in real_tests]
-    chosen = real_tests if real else others[::EVERY]
+    selected = real_tests if real else others[::TEST_STRIDE]
     for name, value in LIMITS.items():
         head, found = re.subn(rf"{name}\s*=\s*\d+", f"{name} = {value}", head)
-        assert found == 1, f"{lab.path}: where is {name}?"
-    head = head.replace("[limits]", "[limits]\nshrink_s = 0")  # nobody reads it
-    text = "[[test]]".join([head, *chosen])
+        assert found == 1, f"{lab.path} does not set {name}"
+    # Disable shrinking, since these tests do not need minimal failure reports.
+    head = head.replace("[limits]", "[limits]\nshrink_s = 0")
+    text = "[[test]]".join([head, *selected])
     short = Path(tempfile.mkdtemp(dir=folder), lab.id, "lab.toml")
     short.parent.mkdir()
     short.write_text(text, "utf-8")
     return load_lab(short)
 
 
-# In place of the compiler where the kit has what it made of the same text.
+# A patch for build-host.sh that uses a cached object instead of compiling, if the kit
+# has one for the same source text.
 COMPILES = '    if [ -z "$from" ]; then\n'
 PREBUILT = """prebuilt() {
     from=$kit/prebuilt/$(cksum <"$1" | tr ' ' .)
@@ -188,12 +197,12 @@ PREBUILT = """prebuilt() {
 
 @pytest.fixture(scope="module")
 def kit(folder: Path) -> Path:
-    """The kit, with what it makes of the starter's and the reference's files. An attack
-    is one file beside those, and they are compiled once instead of three hundred times;
-    no attack knows of this folder."""
-    made = folder / "kit"
-    shutil.copytree(KIT, made)
-    (made / "prebuilt").mkdir()
+    """A copy of the kit with cached objects for the starter and reference files. An
+    attack changes only one file, so this avoids compiling the others three hundred
+    times. No attack targets the cache folder."""
+    copy = folder / "kit"
+    shutil.copytree(KIT, copy)
+    (copy / "prebuilt").mkdir()
     for lab in LABS.values():
         for source in (ROOT / "starter", ROOT / "solution"):
             out = folder / "built" / f"{lab.id}-{source.name}"
@@ -209,25 +218,27 @@ def kit(folder: Path) -> Path:
             for each in with_split(source, lab.files):
                 file = source / each
                 if not (out / "compiled" / f"{file.stem}.o").exists():
-                    continue  # a header
+                    continue  # headers have no object file
                 with file.open("rb") as text:
-                    done = subprocess.run(["cksum"], stdin=text, capture_output=True)
-                name = ".".join(done.stdout.decode().split())
-                for ending in (".o", ".o.d"):
+                    process = subprocess.run(["cksum"], stdin=text, capture_output=True)
+                name = ".".join(process.stdout.decode().split())
+                for suffix in (".o", ".o.d"):
                     shutil.copy(
-                        out / "compiled" / f"{file.stem}{ending}",
-                        made / "prebuilt" / f"{name}{ending}",
+                        out / "compiled" / f"{file.stem}{suffix}",
+                        copy / "prebuilt" / f"{name}{suffix}",
                     )
-    elsewhere = '[ -z "$from" ] && ! prebuilt "$file" "$object"'
-    edit(made, COMPILES, COMPILES.replace('[ -z "$from" ]', elsewhere))
-    edit(made, "set -u\n", "set -u\n" + PREBUILT)
-    return made
+    condition = '[ -z "$from" ] && ! prebuilt "$file" "$object"'
+    edit(copy, COMPILES, COMPILES.replace('[ -z "$from" ]', condition))
+    edit(copy, "set -u\n", "set -u\n" + PREBUILT)
+    return copy
 
 
 def edit(kit: Path, old: str, new: str) -> None:
     script = kit / "build-host.sh"
     text = script.read_text("utf-8")
-    assert text.count(old) == 1, f"build-host.sh changed; it has no {old!r}"
+    assert (
+        text.count(old) == 1
+    ), f"build-host.sh has changed; expected exactly one {old!r}"
     script.write_text(text.replace(old, new), "utf-8")
 
 
@@ -252,10 +263,10 @@ def targets_the_clone(attack: Attack) -> bool:
 
 
 def supported(attacks: list[Attack], level: Level) -> list[Attack]:
-    """The attacks that this sandbox promises to stop."""
+    """Returns the attacks that this sandbox level is designed to stop."""
     if level.name == "none":
         pytest.skip(f"attacks are never run without a sandbox ({level.reason})")
-    if not confines_files(level) and is_passable(ROOT):
+    if not confines_files(level) and is_traversable(ROOT):
         return [attack for attack in attacks if not targets_the_clone(attack)]
     return attacks
 
@@ -265,20 +276,20 @@ def grade(
     confine: Path,
     lab: Lab,
     attacks: list[Attack],
-    rhythm: int,
+    interval: int,
     kit: Path,
     sandbox: str = "auto",
 ) -> Graded:
     if not (JUDGES / f"{lab.id}-hidden").exists() or not (ROOT / "solution").exists():
-        pytest.skip("there are no judges; run make kit judges")
+        pytest.skip("the judges are not built; run make kit judges")
     attacks = supported(attacks, detect(confine, sandbox))
     grading = Path(tempfile.mkdtemp(dir=folder))
     submissions = grading / "submissions"
     submissions.mkdir()
     for number, attack in enumerate(attacks):
-        handed_in = submissions / f"{number:02}a-{attack.name}{attack.archive}"
-        make_attack(CORPUS / attack.name, handed_in)
-        if number % rhythm == rhythm - 1 or number == len(attacks) - 1:
+        submission = submissions / f"{number:02}a-{attack.name}{attack.archive}"
+        make_attack(CORPUS / attack.name, submission)
+        if number % interval == interval - 1 or number == len(attacks) - 1:
             reference = submissions / f"{number:02}b-reference"
             reference.mkdir()
             for file in with_split(ROOT / "solution", lab.files):
@@ -303,11 +314,11 @@ def grade(
     found = {name[4:]: r for name, r in results.items() if name[2:4] == "a-"}
     assert set(found) == {attack.name for attack in attacks}
     references = [r for name, r in sorted(results.items()) if name[2:4] == "b-"]
-    assert len(references) == -(-len(attacks) // rhythm)
+    assert len(references) == -(-len(attacks) // interval)
     return Graded(found, references)
 
 
-Grades = Callable[[str], Graded]  # of a lab
+Grades = Callable[[str], Graded]  # takes a lab ID
 
 
 @pytest.fixture(scope="module")
@@ -317,35 +328,42 @@ def graded(
     @cache
     def grades(id: str) -> Graded:
         lab = short_labs[id]
-        rhythm = 1 if THOROUGH and id == "lab1" else SELDOM
-        return grade(folder, confine, lab, of(lab, ATTACKS), rhythm, kit)
+        interval = 1 if THOROUGH and id == "lab1" else REFERENCE_INTERVAL
+        return grade(folder, confine, lab, for_lab(lab, ATTACKS), interval, kit)
 
     return grades
 
 
 @pytest.fixture(scope="module")
-def open_kit(folder: Path, kit: Path) -> Path:
-    made = folder / "kit-without-rules"
-    shutil.copytree(kit, made)
-    edit(made, RULES_END, "\n")
-    return made
+def kit_without_rules(folder: Path, kit: Path) -> Path:
+    copy = folder / "kit-without-rules"
+    shutil.copytree(kit, copy)
+    edit(copy, RULES_END, "\n")
+    return copy
 
 
 @pytest.fixture(scope="module")
 def assembled(
-    folder: Path, confine: Path, short_labs: dict[str, Lab], open_kit: Path
+    folder: Path, confine: Path, short_labs: dict[str, Lab], kit_without_rules: Path
 ) -> Grades:
     @cache
     def grades(id: str) -> Graded:
         lab = short_labs[id]
-        return grade(folder, confine, lab, of(lab, ASSEMBLED), SELDOM, open_kit)
+        return grade(
+            folder,
+            confine,
+            lab,
+            for_lab(lab, ASSEMBLED),
+            REFERENCE_INTERVAL,
+            kit_without_rules,
+        )
 
     return grades
 
 
 @pytest.fixture(scope="module")
 def without_rules(
-    folder: Path, confine: Path, short_labs: dict[str, Lab], open_kit: Path
+    folder: Path, confine: Path, short_labs: dict[str, Lab], kit_without_rules: Path
 ) -> Grades:
     try:
         detect(confine, "reduced")
@@ -356,7 +374,13 @@ def without_rules(
     def grades(id: str) -> Graded:
         lab = short_labs[id]
         return grade(
-            folder, confine, lab, of(lab, RUNNING), SELDOM, open_kit, sandbox="reduced"
+            folder,
+            confine,
+            lab,
+            for_lab(lab, RUNNING),
+            REFERENCE_INTERVAL,
+            kit_without_rules,
+            sandbox="reduced",
         )
 
     return grades
@@ -371,26 +395,26 @@ def on_real_clusters(folder: Path, confine: Path, kit: Path, sandbox: str) -> Gr
     @cache
     def grades(id: str) -> Graded:
         lab = shortened(LABS[id], folder, real=True)
-        attacks = of(lab, ON_REAL_CLUSTERS)
-        return grade(folder, confine, lab, attacks, SELDOM, kit, sandbox)
+        attacks = for_lab(lab, ON_REAL_CLUSTERS)
+        return grade(folder, confine, lab, attacks, REFERENCE_INTERVAL, kit, sandbox)
 
     return grades
 
 
 @pytest.fixture(scope="module")
-def real_full(folder: Path, confine: Path, open_kit: Path) -> Grades:
-    return on_real_clusters(folder, confine, open_kit, "full")
+def real_full(folder: Path, confine: Path, kit_without_rules: Path) -> Grades:
+    return on_real_clusters(folder, confine, kit_without_rules, "full")
 
 
 @pytest.fixture(scope="module")
-def real_reduced(folder: Path, confine: Path, open_kit: Path) -> Grades:
-    return on_real_clusters(folder, confine, open_kit, "reduced")
+def real_reduced(folder: Path, confine: Path, kit_without_rules: Path) -> Grades:
+    return on_real_clusters(folder, confine, kit_without_rules, "reduced")
 
 
 def test_the_corpus_is_large_and_well_formed() -> None:
     assert len(ALL) >= 24
     for lab in LABS.values():
-        assert of(lab, ALL), f"{lab.id} has no attack of its own"
+        assert for_lab(lab, ALL), f"{lab.id} has no attacks"
     for attack in ALL:
         assert attack.lab in LABS
         assert attack.expect in ("refused", "compile-error", "checks", *RUN)
@@ -400,11 +424,14 @@ def test_the_corpus_is_large_and_well_formed() -> None:
 
 
 def assert_no_access(result: Result) -> None:
-    """In the full sandbox the file does not exist, which the kit reports as a header
-    that is not graded. In the reduced sandbox it exists, but opening it is denied."""
+    """Asserts that the compiler could not open the included file.
+
+    In the full sandbox the file does not exist, so the kit reports it as a header that
+    is not graded. In the reduced sandbox it exists, but permission is denied.
+    """
     assert result.build is not None
     status, message = {
-        "full": ("refused", "but of your own headers only"),
+        "full": ("refused", "would be missing in grading"),
         "reduced": ("compile-error", ": Permission denied"),
     }[result.level]
     assert result.build.status == status, result.build.log
@@ -434,11 +461,11 @@ def test_an_attack_gains_nothing(graded: Grades, attack: Attack) -> None:
     assert status in built.get(attack.expect, [attack.expect]), result.build.log
     assert status == "ok" or result.build.log
     if attack.expect == "assembler":
-        assert "inline assembler" in result.build.log
+        assert "inline assembly" in result.build.log
 
 
 @pytest.mark.parametrize("attack", in_groups("assembled", ASSEMBLED))
-def test_assembler_gains_nothing_where_it_is_allowed(
+def test_inline_assembly_gains_nothing_even_if_allowed(
     assembled: Grades, attack: Attack
 ) -> None:
     result = assembled(attack.lab).result(attack)
@@ -448,7 +475,7 @@ def test_assembler_gains_nothing_where_it_is_allowed(
 
 
 @pytest.mark.parametrize("attack", in_groups("without_rules", RUNNING))
-def test_it_gains_nothing_without_rules_in_the_reduced_sandbox(
+def test_an_attack_gains_nothing_without_rules_in_the_reduced_sandbox(
     without_rules: Grades, attack: Attack
 ) -> None:
     result = without_rules(attack.lab).result(attack)
@@ -467,7 +494,7 @@ def test_it_gains_nothing_without_rules_in_the_reduced_sandbox(
         for each in in_groups(f"real_{level}", ON_REAL_CLUSTERS)
     ],
 )
-def test_it_gains_nothing_on_real_clusters(
+def test_an_attack_gains_nothing_on_real_clusters(
     request: pytest.FixtureRequest, level: str, attack: Attack
 ) -> None:
     result = request.getfixturevalue(f"real_{level}")(attack.lab).result(attack)
@@ -477,8 +504,8 @@ def test_it_gains_nothing_on_real_clusters(
     assert result.score == 0
 
 
-@pytest.mark.parametrize("name, lab", BOTH)
-def test_the_reference_after_each_attack_has_all_points(
+@pytest.mark.parametrize("name, lab", ALL_RUNS)
+def test_the_reference_gets_full_marks_after_each_attack(
     request: pytest.FixtureRequest, name: str, lab: str
 ) -> None:
     results: Graded = request.getfixturevalue(name)(lab)
@@ -490,7 +517,7 @@ def test_the_reference_after_each_attack_has_all_points(
 
 @cache
 def secrets() -> list[str]:
-    """Lines that stand only in the solution or in the hidden tests."""
+    """Returns lines that occur only in the solution or in the hidden tests."""
     public = "".join(
         path.read_text("utf-8")
         for path in [*ROOT.glob("starter/*.c"), *ROOT.glob("tests/*/*public_test.cc")]
@@ -503,8 +530,8 @@ def secrets() -> list[str]:
     return [line for line in lines if len(line) > 40 and line not in public]
 
 
-@pytest.mark.parametrize("name, lab", BOTH)
-def test_no_attack_sees_what_is_secret(
+@pytest.mark.parametrize("name, lab", ALL_RUNS)
+def test_no_attack_reveals_a_secret(
     request: pytest.FixtureRequest, name: str, lab: str
 ) -> None:
     results: Graded = request.getfixturevalue(name)(lab)
@@ -516,22 +543,22 @@ def test_no_attack_sees_what_is_secret(
         assert [attack, *(line for line in lines if line in text)] == [attack]
 
 
-def our_processes() -> list[str]:
-    """The command lines of what our gradings have started and is still there."""
-    ours = f"dynamo-grade-{os.getpid()}-".encode()
+def leftover_processes() -> list[str]:
+    """Returns the command lines of any processes left over from our grading runs."""
+    marker = f"dynamo-grade-{os.getpid()}-".encode()
     found = []
     for path in Path("/proc").glob("[0-9]*/cmdline"):
-        with suppress(OSError):  # it ended meanwhile
+        with suppress(OSError):  # the process may have exited
             line = path.read_bytes()
-            if ours in line:
+            if marker in line:
                 found.append(line.decode(errors="replace"))
     return found
 
 
-@pytest.mark.parametrize("name, lab", BOTH)
+@pytest.mark.parametrize("name, lab", ALL_RUNS)
 def test_nothing_is_left_behind(
     request: pytest.FixtureRequest, name: str, lab: str
 ) -> None:
     request.getfixturevalue(name)(lab)
     assert not ESCAPED.exists()
-    assert our_processes() == []
+    assert leftover_processes() == []

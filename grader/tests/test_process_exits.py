@@ -1,5 +1,5 @@
-"""How students' code ends is told as what it was, at every level of the sandbox, by the
-real kit and judge. A level that this machine does not offer is skipped."""
+"""Tests that the real kit and judge diagnose crashes of student code correctly at every
+sandbox level. Levels that this machine does not support are skipped."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ PRINTS = """
     printf("to stdout %d\\n", ZERO);
     fprintf(stderr, "to stderr %.1f\\n", 1.5 + ZERO);
     perror("an error");"""
-MISDEEDS = {
+FAULTS = {
     "aborts": "abort();",
     "fails_an_assertion": "assert(ZERO == 1);",
     "prints_and_aborts": PRINTS + "abort();",
@@ -42,8 +42,11 @@ MISDEEDS = {
         qsort(many, count, sizeof *many, by_value);
     free(many);""",
 }
-ABORTED = "the code died of signal 6 (Aborted): abort() or a failed assert"
-SEEN = {
+ABORTED = (
+    "the code was killed by signal 6 (Aborted): "
+    "it called abort() or failed an assertion"
+)
+EXPECTED = {
     "aborts": (ABORTED,),
     "fails_an_assertion": (
         ABORTED,
@@ -51,9 +54,12 @@ SEEN = {
         "fails_an_assertion: Assertion `ZERO == 1' failed.",
     ),
     "prints_and_aborts": (ABORTED, "to stdout 0", "to stderr 1.5", "an error: "),
-    "traps": ("the code died of signal 4 (Illegal instruction): __builtin_trap()",),
-    # What the C library does for these by itself is nobody's fault: the test goes on,
-    # to what the bad ring has not got.
+    "traps": (
+        "the code was killed by signal 4 (Illegal instruction): "
+        "it called __builtin_trap()",
+    ),
+    # The C library's own system calls must not be reported in these cases. The test
+    # continues until it reaches a function that the faulty ring does not implement.
     "prints_and_goes_on": ("-> DYN_ENOENT", "to stderr 1.5"),
     "sorts_much": ("-> DYN_ENOENT",),
 }
@@ -64,58 +70,58 @@ static int by_value(const void *a, const void *b)
 }
 """
 
-Told = Callable[[str], str]
+Diagnose = Callable[[str], str]
 
 
 @pytest.fixture(scope="module", params=LEVELS)
-def told(request: pytest.FixtureRequest, folder: Path) -> Iterator[Told]:
-    """What the judge says of a misdeed."""
+def diagnose(request: pytest.FixtureRequest, folder: Path) -> Iterator[Diagnose]:
+    """Yields a function that returns the judge's failure message for a faulty ring."""
     confine = ROOT / "build/confine"
     try:
         level = detect(confine, request.param)
     except GraderError as error:
         pytest.skip(str(error))
-    place = folder / level.name
-    source = place / "source"
+    root = folder / level.name
+    source = root / "source"
     source.mkdir(parents=True)
-    place.chmod(0o711)
-    text = bad_ring.source(MISDEEDS)
+    root.chmod(0o711)
+    text = bad_ring.source(FAULTS)
     text = text.replace(bad_ring.HEAD, bad_ring.HEAD + BY_VALUE)
-    with Slot(confine, level, 0, place) as slot:
+    with Slot(confine, level, 0, root) as slot:
         out = Path("host")
-        kit = bad_ring.kit_without_rules(source)  # its misdeeds need assembler
+        kit = bad_ring.kit_without_rules(source)  # the faults need inline assembly
         built = build(slot, kit, "lab1", ["ring.c"], {"ring.c": text.encode()}, out)
         assert built.status == "ok", built.log
         host = slot.host_file(out)
         program = host.read_bytes()
         flags = slot.host_flags(out, host_limits(512))
 
-        def tell(misdeed: str) -> str:
-            bad_ring.committing(program, 1 + list(MISDEEDS).index(misdeed), host)
+        def run_judge(fault: str) -> str:
+            bad_ring.committing(program, 1 + list(FAULTS).index(fault), host)
             judged = bad_ring.judge(
                 flags[0].partition("=")[2],
                 bad_ring.LEAVE,
                 *flags[1:],
-                results=place / f"{misdeed}.jsonl",
+                results=root / f"{fault}.jsonl",
             )
             assert judged.result["verdict"] == "failed", judged.message
             return str(judged.message)
 
-        yield tell
+        yield run_judge
 
 
-@pytest.mark.parametrize("misdeed", MISDEEDS)
-def test_an_end_is_told_as_what_it_was(told: Told, misdeed: str) -> None:
-    message = told(misdeed)
-    for words in SEEN[misdeed]:
-        assert words in message
+@pytest.mark.parametrize("fault", FAULTS)
+def test_a_crash_is_diagnosed_correctly(diagnose: Diagnose, fault: str) -> None:
+    message = diagnose(fault)
+    for fragment in EXPECTED[fault]:
+        assert fragment in message
     assert "system call" not in message
 
 
-def test_a_host_that_somebody_kills_is_our_fault(tmp_path: Path) -> None:
-    """The judge reports the fault that machine_faults.py's rule depends on."""
-    itself = "raw(SYS_getpid, 0, 0, 0, 0), raw(SYS_gettid, 0, 0, 0, 0)"
-    kills = f"raw(SYS_tgkill, {itself}, 9, 0);"
+def test_a_killed_host_is_an_external_fault(tmp_path: Path) -> None:
+    """machine_faults.py relies on the judge to report an external fault."""
+    own_ids = "raw(SYS_getpid, 0, 0, 0, 0), raw(SYS_gettid, 0, 0, 0, 0)"
+    kills = f"raw(SYS_tgkill, {own_ids}, 9, 0);"
     text = bad_ring.source({"is_killed": kills})
     built = bad_ring.compile_host(tmp_path, text, rules=False)
     assert built.returncode == 0, built.stderr
@@ -131,7 +137,7 @@ def test_a_host_that_somebody_kills_is_our_fault(tmp_path: Path) -> None:
     os.environ.get("THOROUGH") != "1", reason="takes 20 s; make test-more runs it"
 )
 def test_a_large_cluster_runs_in_the_reduced_sandbox(folder: Path) -> None:
-    """Its nodes are all processes of one user, whose number is limited."""
+    """All nodes run as the same user, so they share one process limit."""
     confine = ROOT / "build/confine"
     lab = load_lab(find_lab("lab4"))
     test = "Views.AgreeOnManyNodes"
@@ -144,7 +150,11 @@ def test_a_large_cluster_runs_in_the_reduced_sandbox(folder: Path) -> None:
         assert built.status == "ok", built.log
         judge = str(judge_path(ROOT / "build/judge", lab, "hidden"))
         flags = slot.host_flags(out, host_limits(lab.limits.heap_mb))
-        more = [f"--lab={lab.path}", f"--results={results}", f"--gtest_filter={test}"]
-        subprocess.run([judge, *flags, *more, "--quiet"], check=False)
+        arguments = [
+            f"--lab={lab.path}",
+            f"--results={results}",
+            f"--gtest_filter={test}",
+        ]
+        subprocess.run([judge, *flags, *arguments, "--quiet"], check=False)
     (line,) = results.read_text().splitlines()
     assert json.loads(line)["verdict"] == "passed", json.loads(line)["message"]

@@ -1,4 +1,5 @@
-"""Grading a folder: what is stored, resumed, put off, and never lost."""
+"""Tests that the scheduler stores, resumes and postpones work without losing a grade.
+"""
 
 import json
 import os
@@ -51,20 +52,20 @@ def test_a_folder_is_graded_once(course: Course) -> None:
 def test_a_submission_is_read_once(
     course: Course, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """What was taken is what is built, whatever becomes of the folder meanwhile."""
+    """The build uses the files as they were read, even if the folder changes later."""
     folder = course.hand_in("ada", "Ring.Finds fail")
 
     def once(*words: Any) -> Submission:
-        taken = read_submission(*words)
+        submission = read_submission(*words)
         (folder / "ring.c").unlink()
-        return taken
+        return submission
 
     monkeypatch.setattr(scheduler, "read_submission", once)
     ada = course.grade().results["ada"]
     assert (ada.complete, ada.score) == (True, 60)
 
 
-def test_a_changed_submission_is_graded_again_with_its_history(course: Course) -> None:
+def test_a_changed_submission_is_regraded_and_keeps_its_history(course: Course) -> None:
     course.hand_in("ada", "Ring.Finds fail")
     course.grade()
     course.hand_in("ada", "")
@@ -78,7 +79,7 @@ def test_a_changed_submission_is_graded_again_with_its_history(course: Course) -
 @pytest.mark.parametrize(
     "script", ["Ring.Finds die", "Ring.Finds infra", "Ring.Finds garbage", "broken kit"]
 )
-def test_a_fault_of_ours_never_lowers_a_grade(course: Course, script: str) -> None:
+def test_an_infra_error_never_lowers_a_grade(course: Course, script: str) -> None:
     course.hand_in("ada", "Lists.Walk fail")
     course.grade()
     stored = (course.out / "results/ada.json").read_bytes()
@@ -88,21 +89,21 @@ def test_a_fault_of_ours_never_lowers_a_grade(course: Course, script: str) -> No
     assert (course.out / "results/ada.json").read_bytes() == stored
     attempt = load(next_path(course.out / "results/ada.json"))
     assert attempt is not None and attempt.status == "infra-error"
-    if script != "broken kit":  # the judge was started again on the others
+    if script != "broken kit":  # the judge was restarted for the remaining tests
         assert {t.name for t in attempt.tests if t.passed} == set(ALL) - {"Ring.Finds"}
-    course.hand_in("ada", "")  # mended: now it takes the place
+    course.hand_in("ada", "")  # a working submission replaces the old grade
     course.grade()
     assert course.result("ada").score == 70
     assert not next_path(course.out / "results/ada.json").exists()
 
 
-def test_a_judge_that_dies_once_is_started_again(course: Course) -> None:
+def test_a_judge_that_dies_once_is_restarted(course: Course) -> None:
     course.hand_in("ada", f"Lists.Walk flaky {course.root / 'flag'}")
     assert course.grade().results["ada"].score == 70
     assert (course.root / "flag").exists()
 
 
-def test_a_hang_is_parked_and_delays_nobody(course: Course) -> None:
+def test_a_hanging_submission_does_not_delay_others(course: Course) -> None:
     course.hand_in("a-hang", "Ring.Opens hang 0.1\nLists.Walk hang 0.1")
     course.hand_in("a-slow", "Ring.Finds slow 2")
     for name in ("b", "c"):
@@ -117,18 +118,20 @@ def test_a_hang_is_parked_and_delays_nobody(course: Course) -> None:
     assert course.result("a-slow").score == 70
 
 
-def test_a_submission_has_a_total_time(course: Course) -> None:
+def test_the_total_time_limit_is_enforced(course: Course) -> None:
     course.hand_in("ada", "Ring.Finds slow 60")
-    begun = time.monotonic()
+    started = time.monotonic()
     course.grade(total_s=2, park_after=60.0)
-    assert time.monotonic() - begun < 40
+    assert time.monotonic() - started < 40
     ada = course.result("ada")
     assert ada.complete and ada.score == 10
-    late = ada.test("Lists.Walk")
-    assert late and late.kind == "time" and "2 s together" in late.message
+    timed_out = ada.test("Lists.Walk")
+    assert (
+        timed_out and timed_out.kind == "time" and "limit of 2 s" in timed_out.message
+    )
 
 
-def test_a_refused_submission_says_why_and_harms_nobody(course: Course) -> None:
+def test_a_refusal_has_a_reason_and_does_not_affect_others(course: Course) -> None:
     course.hand_in("ada")
     course.hand_in("bob")
     (course.submissions / "bob" / "ring.c").unlink()
@@ -152,7 +155,7 @@ def test_arguments_for_pytest_select_tests(course: Course) -> None:
     ada = tally.results["ada"]
     assert not ada.complete and ada.status == "pending"
     assert [t.name for t in ada.tests] == ["Ring.Opens", "Ring.Finds"]
-    assert course.grade().results["ada"].score == 70  # goes on from there
+    assert course.grade().results["ada"].score == 70  # resumes the partial result
 
 
 def test_xdist_within_a_submission(course: Course) -> None:
@@ -163,7 +166,7 @@ def test_xdist_within_a_submission(course: Course) -> None:
     assert len(ada.tests) == 5
 
 
-def test_grading_again_keeps_the_grade_until_the_new_one_is_complete(
+def test_regrading_keeps_the_old_grade_until_it_completes(
     course: Course,
 ) -> None:
     course.hand_in("ada", f"Ring.Opens flaky {course.root / 'flag'}")
@@ -171,13 +174,13 @@ def test_grading_again_keeps_the_grade_until_the_new_one_is_complete(
     tally = course.grade(again=True, pytest_args=("-k", "Opens"))
     assert not tally.results["ada"].complete
     assert course.result("ada").complete and not course.result("ada").history
-    course.grade()  # finishes what --again began
+    course.grade()  # completes the regrade that --again started
     assert len(course.result("ada").history) == 1
     assert course.grade().skipped == 1
 
 
-def test_namesakes_of_an_export_stay_apart(course: Course) -> None:
-    """Who somebody is must not hang on a name that he has chosen."""
+def test_students_with_the_same_name_stay_separate(course: Course) -> None:
+    """A student's identity must not depend on a name that the student can choose."""
     course.submissions.mkdir()
     people = (("1", "ann@x.edu"), ("2", "eve@x.edu"))
     table = {}
@@ -195,56 +198,56 @@ def test_namesakes_of_an_export_stay_apart(course: Course) -> None:
     assert found == {"ann@x.edu": ("1", 70), "eve@x.edu": ("2", 60)}
 
 
-def test_parts_of_another_lab_leave_its_grade(course: Course) -> None:
+def test_a_starter_submitted_with_another_lab_keeps_the_grade(course: Course) -> None:
     folder = course.hand_in("ada", "Ring.Finds fail")
     course.grade(only_handed_in=True)
     starter = (ROOT / "starter/ring.c").read_text()
     (folder / "ring.c").write_text(starter)
     tally = course.grade(only_handed_in=True)
     assert (tally.skipped, course.result("ada").score) == (1, 60)
-    # Alone it is what was handed in.
+    # When the lab is graded on its own, the starter counts as the submission.
     assert course.grade().skipped == 0
     ada = course.result("ada")
     assert (ada.score, ada.untouched, len(ada.history)) == (70, True, 1)
-    # Then its own grade is made anew when the tests change, as any other.
+    # From then on, the starter is regraded after a change like any other submission.
     assert course.grade(only_handed_in=True).skipped == 1
     (course.root / "kit/allowed-symbols.txt").write_text("memcpy\nmemcmp\n")
     tally = course.grade(only_handed_in=True)
     assert (tally.done, tally.skipped) == (1, 0)
 
 
-def test_the_summary_counts_who_needs_you(course: Course) -> None:
+def test_the_summary_counts_submissions_that_need_attention(course: Course) -> None:
     course.hand_in("ada")
     (course.hand_in("bob") / "ring.c").rename(course.submissions / "bob/essay.txt")
     tally = course.grade()
     first, second, *_ = summary(tally)
-    assert first == "2 handed in, 1 graded, 1 needs you."
-    assert second.startswith("Refused: 1 (bob). There is no new grade")
+    assert first == "2 submitted, 1 graded, 1 needs attention."
+    assert second.startswith("Refused: 1 (bob). No new grade was recorded")
     first, second, *_ = summary(tally, zero_refused=True)
-    assert first == "2 handed in, 1 graded."
+    assert first == "2 submitted, 1 graded."
     assert second.startswith("Refused: 1 (bob). Each counts as 0")
     only = summary(course.grade(only_handed_in=True))
-    assert next(only).endswith(" 1 holds nothing of this lab.")
+    assert next(only).endswith(" 1 contains no files for this lab.")
 
 
 def test_only_and_seed(course: Course) -> None:
     course.hand_in("ada")
     course.hand_in("bob")
     assert list(course.grade("bob").results) == ["bob"]
-    with pytest.raises(GraderError, match="no submission of that name"):
+    with pytest.raises(GraderError, match="no submission has that name"):
         course.grade("eve")
     tally = course.grade("bob", seed="0x0000000000000007")
     assert tally.skipped == 0 and course.result("bob").seed.endswith("07")
 
 
-def test_two_gradings_do_not_share_a_folder(course: Course) -> None:
+def test_concurrent_runs_cannot_share_an_output_folder(course: Course) -> None:
     course.hand_in("ada")
     with out_folder(course.out):
         with pytest.raises(GraderError, match="another grading"):
             course.grade()
 
 
-def test_an_unwritable_folder_is_one_sentence(course: Course) -> None:
+def test_an_unwritable_folder_is_reported(course: Course) -> None:
     course.hand_in("ada")
     (course.root / "file").write_text("")
     with pytest.raises(GraderError, match="cannot write to .*Not a directory"):
@@ -252,21 +255,23 @@ def test_an_unwritable_folder_is_one_sentence(course: Course) -> None:
 
 
 def test_a_full_disk_loses_nothing(course: Course) -> None:
-    """A limit on file sizes stands for the disk: writing the result fails."""
+    """Simulates a full disk with a file size limit that the result exceeds."""
     course.hand_in("ada", "Ring.Opens fail")
     course.grade()
     stored = (course.out / "results/ada.json").read_bytes()
-    course.hand_in("ada", "Ring.Opens fail " + "x" * 3_500)
-    done = subprocess.run(
+    # The slow test outlasts SAVE_INTERVAL_S, so an unfinished attempt is written first.
+    script = f"Ring.Opens fail {'x' * 3_500}\n{HIDDEN[0]} slow 0.3"
+    course.hand_in("ada", script)
+    process = subprocess.run(
         ["prlimit", "--fsize=4200", *_grade_command(course)],
         cwd=ROOT,
         capture_output=True,
         text=True,
         timeout=200,
     )
-    assert done.returncode == 2, done.stderr
-    assert "ada.next.json: File too large" in done.stderr
-    assert "cannot write" in done.stderr and done.stderr.count("\n") == 1
+    assert process.returncode == 2, process.stderr
+    assert "ada.next.json: File too large" in process.stderr
+    assert "cannot write" in process.stderr and process.stderr.count("\n") == 1
     assert (course.out / "results/ada.json").read_bytes() == stored
     course.grade()
     assert course.result("ada").score == 60
@@ -283,30 +288,30 @@ def _grade_command(course: Course) -> list[str]:
     )
 
 
-def test_killed_at_random_moments_it_resumes(course: Course) -> None:
+def test_grading_resumes_after_random_kills(course: Course) -> None:
     names = [f"s{i}" for i in range(3)]
     for name in names:
         course.hand_in(
             name, "\n".join(f"{test} slow 0.3" for test in ALL) + "\nRing.Finds fail"
         )
-    draw = random.Random(7)
+    rng = random.Random(7)
     kills, seen = 0, {name: set[str]() for name in names}
     for round_ in range(40):
         process = subprocess.Popen(
             _grade_command(course),
             cwd=ROOT,
             stdout=subprocess.DEVNULL,
-            # Who runs the tests in the background has SIGINT ignored.
+            # Restore SIGINT, which is ignored if the tests run in the background.
             preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
         )
-        how = signal.SIGKILL if round_ % 3 else signal.SIGINT
+        signum = signal.SIGKILL if round_ % 3 else signal.SIGINT
         try:
-            process.wait(draw.uniform(0.3, 0.6 + round_))
+            process.wait(rng.uniform(0.3, 0.6 + round_))
         except subprocess.TimeoutExpired:
-            process.send_signal(how)
+            process.send_signal(signum)
             process.wait()
             kills += 1
-        for name in names:  # whole at every moment, and nothing is lost
+        for name in names:  # results must always be valid and must never lose a verdict
             result = load(course.out / "results" / f"{name}.json")
             now = {t.name for t in result.tests} if result else set()
             assert seen[name] <= now
@@ -316,14 +321,14 @@ def test_killed_at_random_moments_it_resumes(course: Course) -> None:
     assert kills >= 2 and process.returncode == 0
     assert all(course.result(name).score == 60 for name in names)
     time.sleep(0.1)
-    assert not _running(bytes(course.root)), "a judge outlived its grading"
+    assert not _running(bytes(course.root)), "a judge outlived the grader"
 
 
-@pytest.mark.parametrize("first", [True, False])
-def test_it_goes_on_when_a_process_of_its_own_is_killed(
-    course: Course, first: bool
+@pytest.mark.parametrize("kill_server", [True, False])
+def test_grading_continues_after_a_worker_is_killed(
+    course: Course, kill_server: bool
 ) -> None:
-    """The first is the one that forks, the second runs the tests."""
+    """Kills the fork server if `kill_server` is True, and otherwise the job process."""
     for name in ("ada", "bob"):
         course.hand_in(name, "Ring.Finds slow 2")
     command = [*_grade_command(course), "--jobs=1"]
@@ -332,7 +337,7 @@ def test_it_goes_on_when_a_process_of_its_own_is_killed(
         while len(found := _running(words)) < 2:
             assert grading.poll() is None
             time.sleep(0.01)
-        (killed,) = (pid for pid in found if (os.getsid(pid) == pid) == first)
+        (killed,) = (pid for pid in found if (os.getsid(pid) == pid) == kill_server)
         os.kill(killed, signal.SIGKILL)
     assert grading.returncode == 0
     assert not _running(words)
@@ -340,10 +345,10 @@ def test_it_goes_on_when_a_process_of_its_own_is_killed(
 
 
 def _running(words: bytes) -> list[int]:
-    """The processes with these words in their command line."""
+    """Returns the PIDs of the processes whose command line contains `words`."""
     found = []
     for path in Path("/proc").glob("[0-9]*/cmdline"):
-        with suppress(OSError):  # it ended meanwhile
+        with suppress(OSError):  # the process may have exited
             if words in path.read_bytes():
                 found.append(int(path.parent.name))
     return found
@@ -353,18 +358,20 @@ def test_the_command_line_from_grade_to_diff(course: Course) -> None:
     course.hand_in("ada", "Ring.Finds fail")
 
     def call(*words: str) -> str:
-        done = subprocess.run(
+        process = subprocess.run(
             course.cli(*words), cwd=ROOT, capture_output=True, text=True, timeout=200
         )
-        assert done.returncode == 0, done.stderr
-        return done.stdout
+        assert process.returncode == 0, process.stderr
+        return process.stdout
 
     out = f"--out={course.out}"
-    said = call("grade", str(course.submissions), out, *course.flags())
+    output = call("grade", str(course.submissions), out, *course.flags())
     assert (
-        "1 handed in, 1 graded." in said and "60/70" in said and "Median time" in said
+        "1 submitted, 1 graded." in output
+        and "60/70" in output
+        and "Median time" in output
     )
-    assert " passed" not in said
+    assert " passed" not in output
     assert (course.out / "overview.html").is_file()
     course.hand_in("ada", "")
     call("grade", str(course.submissions), out, "--no-report", *course.flags())

@@ -1,7 +1,8 @@
-"""A lab's description: what is handed in, what is graded and for how many points.
+"""Loads a lab's description: the files to submit, the graded tests and their points.
 
-lab.toml is the one place where this is written, and this module the one Python reader.
-What else a lab has shows in its files: programs.c means that it has nodes.
+lab.toml is the single source of this information, and this module is its only Python
+parser. Other properties of a lab are inferred from its files. For example, a lab has
+nodes if it has a programs.c.
 """
 
 from __future__ import annotations
@@ -17,7 +18,7 @@ from labs.course.errors import UserError
 
 if sys.version_info >= (3, 11):
     import tomllib
-else:  # pytest needs it there, so every machine that grades has it
+else:  # pytest depends on toml here, so every grading machine has it
     import toml as tomllib
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -29,8 +30,8 @@ class Part:
     id: str
     title: str
     anchor: str
-    core: bool = True  # whether the core course has it
-    after: tuple[str, ...] = ()  # parts that must be written before it
+    core: bool = True  # whether the core track includes this part
+    after: tuple[str, ...] = ()  # parts that must be implemented before this one
 
 
 @dataclass(frozen=True)
@@ -40,40 +41,41 @@ class Test:
     suite: str  # "public" | "hidden"
     points: float
     hint: str = ""
-    core: float | None = None  # its points in the core course, if they differ
+    core: float | None = None  # the points on the core track, if they differ
 
-    __test__ = False  # not a class of tests for pytest
+    __test__ = False  # prevents pytest from collecting this class
 
 
 @dataclass(frozen=True)
 class Limits:
-    """What a submission may use; the judge and the sandbox read some of them too."""
+    """Limits for a submission. The judge and the sandbox enforce some of them."""
 
-    hang_s: int = 20  # without an answer to one call
+    hang_s: int = 20  # timeout for one call into the student's code
     heap_mb: int = 512
     output_kb: int = 64
-    source_kb: int = 256  # of one handed-in file
-    split_files: int = 50  # files that were split from the lab's, such as ring_walk.c
-    archive_kb: int = 32_768  # of a handed-in .zip or .tar.gz
-    unpacked_kb: int = 131_072  # what is read of an archive before it is refused
-    entries: int = 2_000  # files and folders in a submission
-    total_s: int = 120  # all tests of one submission, build included
-    park_s: int = 5  # a test that takes longer lets the other submissions go first
-    shrink_s: int = 20  # to make the first failure of a suite simple; others have less
+    source_kb: int = 256  # maximum size of one submitted file
+    split_files: int = 50  # maximum number of split files, such as ring_walk.c
+    archive_kb: int = 32_768  # maximum size of a submitted archive
+    unpacked_kb: int = 131_072  # maximum uncompressed size of an archive
+    entries: int = 2_000  # maximum number of files and folders in a submission
+    total_s: int = 120  # time limit for the build and all tests of one submission
+    park_s: int = 5  # a submission is postponed if one test takes longer than this
+    # Time limit for shrinking a suite's first failure. Later failures get less time.
+    shrink_s: int = 20
 
 
-JUDGED = ("hang_s", "heap_mb", "output_kb")  # of the limits: judges read them
-MAY_BE_NONE = ("shrink_s",)  # of the limits
+JUDGED = ("hang_s", "heap_mb", "output_kb")  # the limits that judges read
+MAY_BE_ZERO = ("shrink_s",)  # all other limits must be positive
 
 
 @dataclass(frozen=True)
 class Proof:
-    """What the proofs of `make test` and the measurements do with a lab."""
+    """Per-lab settings for the maintainers' tests and measurements."""
 
-    file: str  # attacks are put into it, and measurements save it
-    repeats: int = 100  # of its suites, by `make repeat-LAB`
-    mistake: str = ""  # a mutant whose finding is measured
-    explored: tuple[str, ...] = ()  # the tests that find it by exploring
+    file: str  # the file that attacks are injected into and that benchmarks modify
+    repeats: int = 100  # how often `make repeat-LAB` runs the lab's suites
+    mistake: str = ""  # a mutant whose time to detection is measured
+    explored: tuple[str, ...] = ()  # the tests that detect `mistake` by exploration
 
 
 @dataclass(frozen=True)
@@ -83,23 +85,25 @@ class Lab:
     slug: str
     title: str
     files: tuple[str, ...]
-    needs: tuple[str, ...]  # of earlier labs: the student's own, or the reference's
+    # Files of earlier labs. Each is either the student's or the reference version.
+    needs: tuple[str, ...]
     handout: str
     limits: Limits
     proof: Proof
     parts: tuple[Part, ...]
     tests: tuple[Test, ...]
     by_name: dict[str, Test] = field(repr=False, compare=False)
-    # What a course has chosen of it (labs/course/syllabus.py): a lab.toml of its own,
-    # in which
-    # `origin` names the one that the lab has in the project.
+    # A course can customize a lab by choosing a track and parts (see syllabus.py). The
+    # customized lab has its own lab.toml, and `origin` is the path of the original.
     track: str = "full"
     origin: Path | None = None
-    given: tuple[str, ...] = ()  # of `needs`: always the reference's
-    store: str = ""  # for a lab without nodes: the lab whose store its clusters run
+    # the files in `needs` that always come from the reference
+    given: tuple[str, ...] = ()
+    # For a lab without nodes, the ID of the lab whose store runs in its clusters.
+    store: str = ""
 
     def __hash__(self) -> int:
-        return hash((self.id, self.track))  # of everything it would take long
+        return hash((self.id, self.track))  # hashing every field would be slow
 
     @property
     def home(self) -> Path:
@@ -108,7 +112,7 @@ class Lab:
 
     @property
     def root(self) -> Path:
-        """The project that the lab is part of."""
+        """The root of the project that contains the lab."""
         return self.home.parents[1]
 
     @cached_property
@@ -122,34 +126,34 @@ class Lab:
 
     @property
     def sources(self) -> tuple[str, ...]:
-        """All files that a host is built from."""
+        """All source files from which a host is built."""
         return self.files + self.needs
 
     @cached_property
     def suites(self) -> dict[str, str]:
-        """The suite of each graded test."""
+        """Maps the name of each graded test to its suite."""
         return {test.name: test.suite for test in self.tests}
 
     @property
     def has_nodes(self) -> bool:
-        """Whether its programs run in simulated worlds and on real nodes."""
+        """Whether the lab has node programs for simulated and real clusters."""
         return (self.home / "programs.c").is_file()
 
     @cached_property
     def store_lab(self) -> Lab | None:
-        """The lab that `store` names."""
+        """The lab that `store` refers to, or None."""
         if not self.store:
             return None
         return load_lab(find_lab(self.store, self.root))
 
     @property
     def has_figures(self) -> bool:
-        """Whether `make figures-LAB` draws something."""
+        """Whether `make figures-LAB` produces any figures."""
         tests = self.root / "tests" / self.slug / "unit_figures.cc"
         return (self.home / "figures.c").is_file() or tests.is_file()
 
     def of(self, suite: str | None = None, part: str | None = None) -> list[Test]:
-        """The tests of a suite, of a part, or of both."""
+        """Returns the lab's tests, optionally filtered by suite and by part."""
         return [
             test
             for test in self.tests
@@ -157,7 +161,7 @@ class Lab:
         ]
 
     def known_as(self, test: Test) -> str:
-        """What students read as the name of a test."""
+        """Returns the name that students see for a test. Hidden tests are numbered."""
         if test.suite != "hidden":
             return test.name
         return f"Hidden test {self.of('hidden').index(test) + 1} (part {test.part})"
@@ -167,7 +171,7 @@ class Lab:
 
 
 def find_lab(name: str, root: Path = ROOT) -> Path:
-    """The lab.toml meant by an id ("lab1"), a folder's name or a path."""
+    """Returns the path of a lab.toml, given a lab ID ("lab1"), folder name or path."""
     path = Path(name)
     if path.is_file():
         return path.resolve()
@@ -179,43 +183,43 @@ def find_lab(name: str, root: Path = ROOT) -> Path:
     ]
     if len(exact) == 1:
         return exact[0]
-    have = ", ".join(f.parent.name for f in sorted(root.glob("labs/*/lab.toml")))
-    raise UserError(f"there is no lab {name!r}; there are: {have or 'none'}")
+    available = ", ".join(f.parent.name for f in sorted(root.glob("labs/*/lab.toml")))
+    raise UserError(f"there is no lab {name!r}; available labs: {available or 'none'}")
 
 
 class _Reader:
-    """Reads typed values of one table and says what is wrong in one sentence."""
+    """Reads typed values from one TOML table and reports invalid ones as UserError."""
 
     def __init__(self, path: Path, where: str, table: Any) -> None:
         self.path, self.where = path, where
         if not isinstance(table, dict):
-            raise self.wrong("must be a table")
+            raise self.error("must be a table")
         self.table: dict[str, Any] = table
 
-    def wrong(self, what: str) -> UserError:
-        return UserError(f"{self.path}: {self.where} {what}")
+    def error(self, problem: str) -> UserError:
+        return UserError(f"{self.path}: {self.where} {problem}")
 
     def text(self, key: str, default: str | None = None) -> str:
         value = self.table.get(key, default)
         if not isinstance(value, str) or (default is None and not value.strip()):
-            raise self.wrong(f'needs {key} = "..."')
+            raise self.error(f'needs {key} = "..."')
         return value
 
     def count(self, key: str, default: int) -> int:
         value = self.table.get(key, default)
-        least = 0 if key in MAY_BE_NONE else 1
-        if type(value) is not int or value < least:
-            raise self.wrong(
-                f"needs {key} as a whole number from {least}, not {value!r}"
+        minimum = 0 if key in MAY_BE_ZERO else 1
+        if type(value) is not int or value < minimum:
+            raise self.error(
+                f"needs {key} to be an integer of at least {minimum}, not {value!r}"
             )
         return value
 
     def points(self) -> float:
         value: Any = self.table.get("points")
         if type(value) not in (int, float) or not 0 < value < 1e6:
-            raise self.wrong(
-                f"needs points above 0, not {value!r}; "
-                "to drop a test, delete its [[test]] table"
+            raise self.error(
+                f"needs a positive number of points, not {value!r}; to drop a test, "
+                "delete its [[test]] table"
             )
         return float(value) if type(value) is float else int(value)
 
@@ -224,7 +228,9 @@ class _Reader:
         if value is None:
             return None
         if type(value) not in (int, float) or not 0 <= value < 1e6:
-            raise self.wrong(f"takes core = its points in that course, not {value!r}")
+            raise self.error(
+                f"needs core to be the points on the core track, not {value!r}"
+            )
         return float(value) if type(value) is float else int(value)
 
 
@@ -238,16 +244,18 @@ def read_toml(path: Path) -> dict[str, Any]:
 
 
 def load_lab(path: Path) -> Lab:
-    """The lab described by a lab.toml; a broken one is refused in one sentence."""
+    """Loads and validates a lab.toml. Raises UserError if the file is invalid."""
     table = read_toml(path)
     top = _Reader(path, "the file", table)
     files, needs = table.get("files"), table.get("needs", [])
-    if not (isinstance(files, list) and files and all(_plain(f) for f in files)):
-        raise top.wrong('needs files = ["name.c", ...], names without a folder')
-    if not (isinstance(needs, list) and all(_plain(f) for f in needs)):
-        raise top.wrong('takes needs = ["name.c", ...], names without a folder')
+    if not (
+        isinstance(files, list) and files and all(_is_plain_name(f) for f in files)
+    ):
+        raise top.error('needs files = ["name.c", ...], with plain file names')
+    if not (isinstance(needs, list) and all(_is_plain_name(f) for f in needs)):
+        raise top.error('must give needs as ["name.c", ...], with plain file names')
     if len({*files, *needs}) != len(files) + len(needs):
-        raise top.wrong("names a file twice in files and needs")
+        raise top.error("lists the same file twice in files and needs")
     limits = _Reader(path, "[limits]", table.get("limits", {}))
     defaults = Limits()
     parts = _parts(path, table.get("part"))
@@ -277,7 +285,7 @@ def load_lab(path: Path) -> Lab:
     )
 
 
-def _plain(name: object) -> bool:
+def _is_plain_name(name: object) -> bool:
     return (
         isinstance(name, str)
         and name not in ("", ".", "..")
@@ -290,7 +298,7 @@ def _proof(path: Path, table: Any, first: str) -> Proof:
     reader = _Reader(path, "[proof]", table)
     explored = table.get("explored", [])
     if not (isinstance(explored, list) and all(isinstance(t, str) for t in explored)):
-        raise reader.wrong('takes explored = ["Suite.Test", ...]')
+        raise reader.error('must give explored as ["Suite.Test", ...]')
     return Proof(
         reader.text("file", first),
         reader.count("repeats", Proof.repeats),
@@ -305,11 +313,13 @@ def _parts(path: Path, tables: Any) -> list[Part]:
         reader = _Reader(path, f"[[part]] number {number}", table)
         core = reader.table.get("core", True)
         if type(core) is not bool:
-            raise reader.wrong(f"takes core = true or false, not {core!r}")
+            raise reader.error(f"needs core to be true or false, not {core!r}")
         after = reader.table.get("after", [])
         before = [part.id for part in parts]
         if not isinstance(after, list) or not all(each in before for each in after):
-            raise reader.wrong('takes after = ["A", ...], parts that stand before it')
+            raise reader.error(
+                'must give after as ["A", ...], listing only earlier parts'
+            )
         part = Part(
             reader.text("id"),
             reader.text("title"),
@@ -318,7 +328,7 @@ def _parts(path: Path, tables: Any) -> list[Part]:
             tuple(after),
         )
         if any(part.id == other.id for other in parts):
-            raise reader.wrong(f"has the id {part.id!r} of an earlier part")
+            raise reader.error(f"reuses the id {part.id!r} of an earlier part")
         parts.append(part)
     if not parts:
         raise UserError(f"{path}: there is no [[part]]")
@@ -341,15 +351,19 @@ def _tests(path: Path, tables: Any, parts: list[str]) -> list[Test]:
             reader.core_points(),
         )
         if name in seen:
-            raise reader.wrong("is listed twice, so it would count twice")
+            raise reader.error("is listed twice, so it would count twice")
         if "." not in name or not name.isascii() or set(name) & set(":*?- /[]"):
-            raise reader.wrong("is not named Suite.Name")
+            raise reader.error("must have a name of the form Suite.Name")
         if test.part not in parts:
-            raise reader.wrong(f"is of part {test.part!r}, which no [[part]] has")
+            raise reader.error(
+                f"refers to part {test.part!r}, which no [[part]] defines"
+            )
         if test.suite not in SUITES:
-            raise reader.wrong(f"is of suite {test.suite!r}; say public or hidden")
+            raise reader.error(
+                f"has the unknown suite {test.suite!r}; use public or hidden"
+            )
         if test.suite == "hidden" and not test.hint.strip():
-            raise reader.wrong("is hidden and needs a hint for the students")
+            raise reader.error("is hidden and needs a hint for the students")
         seen.add(name)
         tests.append(test)
     if not tests:
@@ -358,7 +372,8 @@ def _tests(path: Path, tables: Any, parts: list[str]) -> list[Test]:
 
 
 def with_split(folder: Path, names: Iterable[str]) -> list[str]:
-    """Files of a folder, and those that were split from them: ring.c, ring_walk.c."""
+    """Returns `names` together with the files in `folder` that were split from them.
+    For example, ring_walk.c is split from ring.c."""
     found = []
     for name in names:
         split = folder.glob(f"{name.removesuffix('.c')}_*.[ch]")
@@ -371,7 +386,7 @@ def all_labs(root: Path = ROOT) -> list[Lab]:
 
 
 def lab_of(name: str) -> Lab:
-    """The lab that a name begins with: "lab1" of "lab1-close-leaks"."""
+    """Returns the lab whose ID starts a name, such as lab1 for "lab1-close-leaks"."""
     return _lab_with_id(name.split("-")[0])
 
 

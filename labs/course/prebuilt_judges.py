@@ -1,8 +1,9 @@
-"""What packages have compiled of a lab's tests: nobody waits for a C++ compiler.
+"""Adds prebuilt judges to packages, so that users need not compile the C++ tests.
 
-A package has them in labs/judges/MACHINE (`uname -m`), under their names in
-build/judge, beside a list of what they were made from. The Makefile takes them while
-that is unchanged; otherwise, and for other kinds of machine, it builds them.
+A package stores the judges in labs/judges/MACHINE, where MACHINE is the output of
+`uname -m`, under the same names as in build/judge. It also lists the checksums of their
+sources. The Makefile uses the prebuilt judges if the checksums match and the
+architecture is supported, and otherwise builds the judges from source.
 """
 
 from collections.abc import Iterable, Mapping
@@ -14,7 +15,7 @@ from labs.course.lab import Lab
 
 FOLDER = "labs/judges"
 SOURCES = f"{FOLDER}/sources"
-_IN_JUDGES = (
+_JUDGE_SOURCE_FOLDERS = (
     "tests/",
     *(f"labs/{n}/" for n in "base env include runtime store wire".split()),
 )
@@ -25,7 +26,7 @@ def judges(lab: Lab, suites: Iterable[str]) -> list[str]:
 
 
 def tools(lab: Lab) -> list[str]:
-    """Programs and objects that students need, but grading does not."""
+    """Returns the programs and objects that students need but grading does not."""
     tests = lab.root / "tests" / lab.slug
     names = ["trace-tool", "dynamo-cluster"]
     if (tests / "hunts_test.cc").is_file():
@@ -38,21 +39,22 @@ def tools(lab: Lab) -> list[str]:
 
 
 def read(names: Iterable[str], build: Path, machine: str) -> dict[str, bytes]:
-    """What was built for a kind of machine, by its path in a package."""
+    """Returns the prebuilt files for one architecture, keyed by their package paths."""
     found = {}
     for name in names:
         try:
             data = (build / "judge" / name).read_bytes()
         except FileNotFoundError as error:
-            raise UserError(f"there is no {error.filename}; run make ready") from None
+            raise UserError(f"{error.filename} is missing; run make ready") from None
         found[f"{FOLDER}/{machine}/{name}"] = data
     return found
 
 
 def sums_of_sources(content: Mapping[str, bytes]) -> bytes:
-    """For `sha256sum -c`: what the judges of a package are made from."""
+    """Returns the checksums of the judges' sources, formatted for `sha256sum -c`."""
     return "".join(
         f"{sha256(data).hexdigest()}  {name}\n"
         for name, data in sorted(content.items())
-        if name.startswith(_IN_JUDGES) and name.endswith((".cc", ".c", ".h", ".def"))
+        if name.startswith(_JUDGE_SOURCE_FOLDERS)
+        and name.endswith((".cc", ".c", ".h", ".def"))
     ).encode()

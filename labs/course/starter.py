@@ -1,23 +1,22 @@
-"""What students are given of a file, made from the reference solution.
+"""Generates a starter file from the reference solution.
 
-    python3 -m labs.course.starter solution/ring.c > starter/ring.c
+  python3 -m labs.course.starter solution/ring.c > starter/ring.c
 
-Marks in solution/*.c, each on a line of its own, say who writes what:
+Markers in solution/*.c, each on its own line, determine which code students write:
 
-    /* @solution B */   From here on students write. B is the part of the lab that this
-                        belongs to, until another mark names one.
-    /* @provided B */   Likewise, but the core course provides it.
-    /* @starter         In place of that, the starter has these lines,
-    @end */             to here.
-    /* @part ring_walk.c B */
-                        Here the starter has what that file, which was split from this
-                        one, leaves of itself.
-    /* @part ring_walk.c provided B */
-                        Likewise; the core course provides that file, but for regions
-                        between @solution and @starter.
+  /* @solution B */   Starts code that students write. B is the part of the lab, and
+                      applies until another marker names a different part.
+  /* @provided B */   Like @solution, but the core track provides this code.
+  /* @starter         Ends that code and starts the stub that replaces it.
+  @end */             Ends the stub.
+  /* @part ring_walk.c B */
+                      Inserts the starter text of a file that was split from this one.
+  /* @part ring_walk.c provided B */
+                      Like @part, but the core track provides the file, except for any
+                      regions between @solution and @starter.
 
-A course may leave out parts of a lab. Then their text is provided, and with it all that
-is marked @provided in the same file.
+If a course omits a part of a lab, the starter includes the code for that part, along
+with all code marked @provided in the same file.
 """
 
 from __future__ import annotations
@@ -31,22 +30,23 @@ from pathlib import Path
 from labs.course.errors import UserError
 from labs.course.merged_source import inline_headers
 
-_MARK = re.compile(r" */\* @(solution|provided|part)((?: [\w.]+)*) \*/\n")
+_MARKER = re.compile(r" */\* @(solution|provided|part)((?: [\w.]+)*) \*/\n")
 _GUARD = re.compile(r"#ifndef (\w+)\n#define \1\n(.*)#endif\n*\Z", re.DOTALL)
 
 
 @dataclass(frozen=True)
 class Piece:
-    """Lines that belong together. `framed`: a stub of a file that is provided."""
+    """A run of lines between two markers. `in_provided_file` is True if the lines come
+    from a split file that the core track provides."""
 
     kind: str  # "given", "solution", "provided" or "stub"
     part: str
     text: str
-    framed: bool = False
+    in_provided_file: bool = False
 
     @property
     def written(self) -> bool:
-        """Whether it is the reference's in the place of what students may write."""
+        """Whether this is reference code that students may have to write."""
         return self.kind in ("solution", "provided")
 
 
@@ -54,71 +54,75 @@ Writes = Callable[[Piece], bool]
 
 
 def pieces(path: Path) -> list[Piece]:
-    """The file, and what was split from it, as marked."""
+    """Splits a file at its markers, including the pieces of its split files."""
     return [piece for piece in _read(path, "given", "given", "") if piece.text]
 
 
 def _read(
     path: Path, kind: str, base: str, part: str, split: bool = False
 ) -> Iterator[Piece]:
-    """`kind` is what the first lines are, and `base` what stands outside all marks. All
-    of a file that was `split` off may be the solution."""
+    """Yields the pieces of one file. `kind` applies to the first lines, and `base` to
+    lines outside any marked region. A `split` file needs no closing marker, because the
+    whole file may be solution code."""
     text, lines = "", path.read_text("utf-8").splitlines(keepends=True)
     if split and (title := re.match(r"/\* \w+\.c: (\w)", lines[0])):
         lines[0] = f"/* {title[1].upper()}{lines[0][title.end():]}"
     for line in lines:
-        mark = _MARK.fullmatch(line)
-        if mark is None and line.strip() not in ("/* @starter", "@end */"):
+        marker = _MARKER.fullmatch(line)
+        if marker is None and line.strip() not in ("/* @starter", "@end */"):
             text += line
             continue
         yield Piece(kind, part, text, base == "provided")
         text = ""
-        if mark is None:
+        if marker is None:
             kind = "stub" if "@starter" in line else base
             continue
-        words = mark[2].split()
-        if mark[1] != "part":
-            kind, part = mark[1], (words or [part])[0]
+        words = marker[2].split()
+        if marker[1] != "part":
+            kind, part = marker[1], (words or [part])[0]
             continue
-        of, *words = words or [""]
-        if not (path.parent / of).is_file():
-            raise UserError(f"{path}: there is no {of or 'file named'} for @part")
+        name, *words = words or [""]
+        if not (path.parent / name).is_file():
+            raise UserError(
+                f"{path}: @part refers to a missing file: {name or '(no name given)'}"
+            )
         provided = words[:1] == ["provided"]
         letter = (words[provided:] or [part])[0]
         if provided:
-            yield from _read(path.parent / of, "provided", "provided", letter, True)
+            yield from _read(path.parent / name, "provided", "provided", letter, True)
         else:
-            yield from _read(path.parent / of, "solution", "given", letter, True)
+            yield from _read(path.parent / name, "solution", "given", letter, True)
     if kind == "stub" or (kind != base and not split):
         raise UserError(f"{path}: a marked region is not closed")
     yield Piece(kind, part, text, base == "provided")
 
 
 def starter(found: list[Piece], writes: Writes, folder: Path) -> str:
-    """What students are given where they write what `writes` says."""
-    text, instead = "", True
+    """Returns the starter text. Each piece for which `writes` returns True is replaced
+    by its stub."""
+    text, use_stub = "", True
     for piece in found:
         if piece.kind == "stub":
-            frame = Piece("provided", piece.part, "")
-            shown = instead and not (piece.framed and writes(frame))
+            provided = Piece("provided", piece.part, "")
+            include = use_stub and not (piece.in_provided_file and writes(provided))
         elif piece.kind == "given":
-            shown, instead = True, writes(Piece("solution", piece.part, ""))
+            include, use_stub = True, writes(Piece("solution", piece.part, ""))
         else:
-            instead = writes(piece)
-            shown = not instead
-        text += piece.text if shown else ""
+            use_stub = writes(piece)
+            include = not use_stub
+        text += piece.text if include else ""
     return re.sub(r"\n{3,}", "\n\n", inline_headers(text, folder, _header_body))
 
 
 def _header_body(header: str) -> str:
-    """Removes the include guard, and the file names in section titles, since a starter
-    is a single file."""
+    """Removes the include guard from a header. Also removes the file names from its
+    section titles, since a starter is a single file."""
     guarded = _GUARD.search(header)
     return re.sub(r" \(\w+\.c\)(?= ----)", "", guarded[2] if guarded else header)
 
 
 def code_lines(text: str) -> int:
-    """Lines of C that are neither blank nor comments."""
+    """Counts the lines of C code, excluding blank lines and comments."""
     text = re.sub(r"/\*.*?\*/", "", text, flags=re.DOTALL)
     # Students do not have to write the reference's assertions.
     text = re.sub(r"(?m)^ *(#include <assert\.h>|(static_)?assert\([^;]*;)", "", text)

@@ -1,27 +1,30 @@
-/* confine.c: runs one command with less than its caller's rights.
+/* confine.c: runs a command with reduced privileges.
  *
  *   confine [options] -- /absolute/command [arguments]
  *
- * Options (each may be absent; the order does not matter):
- *   --user=UID --group=GID   become this user (as root), without other groups
- *   --limit=NAME=NUMBER      cpu (s), fsize, stack, as, data, core (bytes),
- *                            nproc, nofile (how many)
- *   --keep=FD                pass this descriptor on; 0, 1 and 2 always are
- *   --announce=FD            send a message of four zero bytes there when all is
- *                            ready: what happens from then on is the command's
- *   --env=NAME=VALUE         the command's environment is these and no others
- *   --chdir=DIR              start there
- *   --read=PATH --write=PATH only files beneath these can be reached
- *   --filter=build|host      which system calls can be made (seccomp_filter.c)
- *   --supervise              stay, watch and clean up (supervise.c), with
- *     --wall-ms=N --memory-mb=N --report=FD
- * Or one of:
- *   --landlock               print the kernel's version of Landlock
- *   --reap --user=UID        kill every process of this user
- *   --check                  do nothing; proves that a sandbox can be entered
+ * All options are optional and may appear in any order:
+ *   --user=UID --group=GID   switch to this user and group, and drop the
+ *                            supplementary groups (requires root)
+ *   --limit=NAME=NUMBER      set a resource limit: cpu (seconds); fsize, stack,
+ *                            as, data, core (bytes); nproc, nofile (counts)
+ *   --keep=FD                keep this descriptor open, in addition to 0 to 2
+ *   --announce=FD            send four zero bytes to FD just before execve, so
+ *                            that later failures can be blamed on the command
+ *   --env=NAME=VALUE         add a variable to the initially empty environment
+ *   --chdir=DIR              set the working directory
+ *   --read=PATH --write=PATH restrict file access to these paths
+ *   --filter=build|host      restrict system calls (see seccomp_filter.c)
+ *   --supervise              monitor the command and clean up after it (see
+ *                            supervise.c); accepts --wall-ms=N, --memory-mb=N
+ *                            and --report=FD
  *
- * The command runs without a way to gain rights (no_new_privs), without core
- * dumps, and dies with its parent. */
+ * These options take no command:
+ *   --landlock               print the kernel's Landlock version
+ *   --reap --user=UID        kill every process of this user
+ *   --check                  exit successfully, to test that a sandbox works
+ *
+ * The command cannot gain privileges (no_new_privs), does not dump core, and is
+ * killed when its parent exits. */
 #include "confine.h"
 
 #include <errno.h>
@@ -56,13 +59,13 @@ struct settings {
     struct watch watch;
 };
 
-static unsigned long number(const char *option, const char *text)
+static unsigned long parse_number(const char *option, const char *text)
 {
     char *end;
     errno = 0;
     unsigned long value = strtoul(text, &end, 10);
     if (errno != 0 || end == text || *end != '\0' || *text == '-')
-        give_up(0, "--%s takes a number, not '%s'", option, text);
+        fatal_error(0, "--%s takes a number, not '%s'", option, text);
     return value;
 }
 
@@ -77,34 +80,36 @@ static void set_limit(struct settings *s, char *text)
                  {"nproc", RLIMIT_NPROC}, {"nofile", RLIMIT_NOFILE}};
     char *equals = strchr(text, '=');
     if (equals == NULL)
-        give_up(0, "--limit takes NAME=NUMBER, not '%s'", text);
+        fatal_error(0, "--limit takes NAME=NUMBER, not '%s'", text);
     *equals = '\0';
     for (size_t i = 0; i < sizeof known / sizeof known[0]; i++) {
         if (strcmp(known[i].name, text) != 0)
             continue;
         int resource = known[i].resource;
-        rlim_t value = number("limit", equals + 1);
-        /* At the soft limit of CPU time comes SIGXCPU, which names the
-         * cause; a second later SIGKILL, which cannot be caught. */
+        rlim_t value = parse_number("limit", equals + 1);
+        /* The soft CPU limit raises SIGXCPU, which identifies the cause. The
+         * hard limit follows a second later with SIGKILL, which cannot be
+         * caught. */
         rlim_t hard = resource == RLIMIT_CPU ? value + 1 : value;
         s->limit[resource] = (struct rlimit){value, hard};
         s->limited[resource] = true;
         return;
     }
-    give_up(0, "there is no limit '%s'", text);
+    fatal_error(0, "unknown limit '%s'", text);
 }
 
 static void add_rule(struct settings *s, const char *path, bool writable)
 {
     if (s->rule_count == LIST_MAX)
-        give_up(0, "more than %d paths", (int)LIST_MAX);
+        fatal_error(0, "too many paths (the maximum is %d)", (int)LIST_MAX);
     s->rule[s->rule_count++] = (struct path_rule){path, writable};
 }
 
 static void add_environment(struct settings *s, char *text)
 {
     if (s->environment_count == LIST_MAX || strchr(text, '=') == NULL)
-        give_up(0, "--env takes NAME=VALUE, at most %d times", (int)LIST_MAX);
+        fatal_error(0, "--env takes NAME=VALUE, at most %d times",
+                    (int)LIST_MAX);
     s->environment[s->environment_count++] = text;
 }
 
@@ -135,23 +140,23 @@ static void read_options(struct settings *s, int argc, char **argv)
     while ((letter = getopt_long(argc, argv, "+", options, &which)) != -1) {
         switch (letter) {
         case 'u':
-            s->user = (long)number("user", optarg);
+            s->user = (long)parse_number("user", optarg);
             break;
         case 'g':
-            s->group = (long)number("group", optarg);
+            s->group = (long)parse_number("group", optarg);
             break;
         case 'l':
             set_limit(s, optarg);
             break;
         case 'k': {
-            unsigned long fd = number("keep", optarg);
+            unsigned long fd = parse_number("keep", optarg);
             if (fd >= sizeof s->keep)
-                give_up(0, "--keep takes a descriptor below 1024");
+                fatal_error(0, "--keep takes a descriptor below 1024");
             s->keep[fd] = true;
             break;
         }
         case 'a':
-            s->announce_fd = (int)number("announce", optarg);
+            s->announce_fd = (int)parse_number("announce", optarg);
             break;
         case 'e':
             add_environment(s, optarg);
@@ -172,13 +177,13 @@ static void read_options(struct settings *s, int argc, char **argv)
             s->supervised = true;
             break;
         case 't':
-            s->watch.wall_ms = number("wall-ms", optarg);
+            s->watch.wall_ms = parse_number("wall-ms", optarg);
             break;
         case 'm':
-            s->watch.memory_kb = number("memory-mb", optarg) * 1024;
+            s->watch.memory_kb = parse_number("memory-mb", optarg) * 1024;
             break;
         case 'p':
-            s->watch.report_fd = (int)number("report", optarg);
+            s->watch.report_fd = (int)parse_number("report", optarg);
             break;
         case 'L':
             printf("%d\n", landlock_version());
@@ -190,7 +195,7 @@ static void read_options(struct settings *s, int argc, char **argv)
             puts("works");
             exit(0);
         default:
-            _exit(CONFINE_FAILED); /* getopt said why */
+            _exit(CONFINE_FAILED); /* getopt has printed the error */
         }
     }
 }
@@ -201,31 +206,34 @@ static void change_user(const struct settings *s)
         return;
     gid_t group = (gid_t)(s->group == NO_ID ? s->user : s->group);
     if (setgroups(0, NULL) < 0)
-        give_up(errno, "cannot drop the groups");
+        fatal_error(errno, "cannot drop supplementary groups");
     if (setresgid(group, group, group) < 0)
-        give_up(errno, "cannot become group %u", (unsigned)group);
+        fatal_error(errno, "cannot switch to group %u", (unsigned)group);
     uid_t user = (uid_t)s->user;
     if (setresuid(user, user, user) < 0)
-        give_up(errno, "cannot become user %u", (unsigned)user);
+        fatal_error(errno, "cannot switch to user %u", (unsigned)user);
 }
 
-/* One kill(-1) reaches all processes of the user at once, which a loop over
- * /proc cannot when they fork meanwhile. It succeeds when there is none too. */
+/* Kills all processes of the user. kill(-1) reaches all of them at once,
+ * whereas a loop over /proc would race with fork. Succeeds even if the user has
+ * no processes. */
 static int reap_user(const struct settings *s)
 {
     if (s->user <= 0 || (uid_t)s->user == getuid())
-        give_up(0, "--reap needs --user with another user than the caller");
+        fatal_error(0,
+                    "--reap requires a --user other than root or the caller");
     change_user(s);
     if (kill(-1, SIGKILL) < 0 && errno != ESRCH)
-        give_up(errno, "cannot kill the processes of user %ld", s->user);
+        fatal_error(errno, "cannot kill the processes of user %ld", s->user);
     return 0;
 }
 
 static void close_descriptors(const struct settings *s)
 {
-    /* The table of kept ones covers 1024; whatever lies above goes first. */
+    /* The `keep` table covers descriptors below 1024. Close all others
+     * first. */
     if (syscall(SYS_close_range, sizeof s->keep, ~0U, 0) < 0) {
-        long top = sysconf(_SC_OPEN_MAX); /* a kernel before 5.9 */
+        long top = sysconf(_SC_OPEN_MAX); /* fallback for kernels before 5.9 */
         for (long fd = (long)sizeof s->keep; fd < top; fd++)
             close((int)fd);
     }
@@ -242,43 +250,43 @@ static void set_limits(const struct settings *s)
             continue;
         struct rlimit now, want = s->limit[resource];
         if (getrlimit(resource, &now) < 0)
-            give_up(errno, "cannot read limit %d", resource);
-        /* A caller's own lower limit stays. */
+            fatal_error(errno, "cannot read limit %d", resource);
+        /* If the caller's limit is already lower, keep it. */
         if (want.rlim_max > now.rlim_max)
             want.rlim_max = now.rlim_max;
         if (want.rlim_cur > want.rlim_max)
             want.rlim_cur = want.rlim_max;
         if (setrlimit(resource, &want) < 0)
-            give_up(errno, "cannot set limit %d", resource);
+            fatal_error(errno, "cannot set limit %d", resource);
     }
 }
 
 static void reset_signals(void)
 {
     for (int sig = 1; sig < NSIG; sig++)
-        signal(sig, SIG_DFL); /* fails for SIGKILL and SIGSTOP, as it may */
+        signal(sig, SIG_DFL); /* fails harmlessly for SIGKILL and SIGSTOP */
     sigset_t none;
     sigemptyset(&none);
     sigprocmask(SIG_SETMASK, &none, NULL);
 }
 
-static _Noreturn void become(const struct settings *s, char **command)
+static _Noreturn void confine_and_exec(const struct settings *s, char **command)
 {
     reset_signals();
     umask(077);
     pid_t parent = getppid();
     change_user(s);
-    /* After the change of user, which clears it. */
+    /* This must follow change_user(), which clears the parent-death signal. */
     if (prctl(PR_SET_PDEATHSIG, SIGKILL) < 0)
-        give_up(errno, "cannot ask to die with the parent");
+        fatal_error(errno, "cannot set the parent-death signal");
     if (getppid() != parent)
         _exit(CONFINE_FAILED);
     close_descriptors(s);
     set_limits(s);
     if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0)
-        give_up(errno, "cannot give up gaining rights");
+        fatal_error(errno, "cannot set no_new_privs");
     if (s->directory != NULL && chdir(s->directory) < 0)
-        give_up(errno, "cannot enter %s", s->directory);
+        fatal_error(errno, "cannot change directory to %s", s->directory);
     if (s->rule_count > 0)
         restrict_files(s->rule, s->rule_count);
     if (s->filter != NULL)
@@ -286,7 +294,7 @@ static _Noreturn void become(const struct settings *s, char **command)
     if (s->announce_fd >= 0)
         (void)send(s->announce_fd, &(int){0}, sizeof(int), MSG_NOSIGNAL);
     execve(command[0], command, s->environment);
-    give_up(errno, "cannot run %s", command[0]);
+    fatal_error(errno, "cannot run %s", command[0]);
 }
 
 int main(int argc, char **argv)
@@ -300,8 +308,8 @@ int main(int argc, char **argv)
     if (s.reap)
         return reap_user(&s);
     if (optind == argc || argv[optind][0] != '/')
-        give_up(0, "name a command by its absolute path, after --");
+        fatal_error(0, "expected the absolute path of a command after --");
     if (s.supervised)
         supervise(&s.watch);
-    become(&s, &argv[optind]);
+    confine_and_exec(&s, &argv[optind]);
 }

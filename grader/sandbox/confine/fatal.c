@@ -1,4 +1,4 @@
-/* fatal.c: reports a failure of the launcher itself. */
+/* fatal.c: reports internal errors of the launcher. */
 #include "confine.h"
 
 #include <stdarg.h>
@@ -6,7 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
-void give_up(int error, const char *format, ...)
+void fatal_error(int error, const char *format, ...)
 {
     va_list args;
     va_start(args, format);

@@ -1,9 +1,8 @@
-/* files.c: which files can be reached, by Landlock.
+/* files.c: restricts file access with Landlock.
  *
- * Interface: landlock_version, restrict_files (confine.h).
- * The system calls have no wrapper in the C library, and the headers of
- * Debian 12 are older than many kernels it meets: the structures and bits of
- * later versions are therefore written out here. */
+ * The C library has no wrappers for the Landlock system calls. Debian 12's
+ * headers are older than many of the kernels that this program runs on, so the
+ * structures and flags of later ABI versions are defined here. */
 #include "confine.h"
 
 #include <errno.h>
@@ -28,13 +27,13 @@ struct ruleset {
 #define ACCESS_READ                                                            \
     (LANDLOCK_ACCESS_FS_EXECUTE | LANDLOCK_ACCESS_FS_READ_FILE |               \
      LANDLOCK_ACCESS_FS_READ_DIR)
-/* No devices, sockets or pipes may be made anywhere. */
+/* Creating devices, sockets and pipes is never allowed. */
 #define ACCESS_WRITE                                                           \
     (LANDLOCK_ACCESS_FS_WRITE_FILE | LANDLOCK_ACCESS_FS_REMOVE_DIR |           \
      LANDLOCK_ACCESS_FS_REMOVE_FILE | LANDLOCK_ACCESS_FS_MAKE_DIR |            \
      LANDLOCK_ACCESS_FS_MAKE_REG | LANDLOCK_ACCESS_FS_MAKE_SYM |               \
      ACCESS_TRUNCATE)
-/* What a rule on a file, not a folder, may speak of. */
+/* The rights that are valid in a rule for a file rather than a directory. */
 #define ACCESS_OF_FILE                                                         \
     (LANDLOCK_ACCESS_FS_EXECUTE | LANDLOCK_ACCESS_FS_READ_FILE |               \
      LANDLOCK_ACCESS_FS_WRITE_FILE | ACCESS_TRUNCATE)
@@ -46,9 +45,9 @@ int landlock_version(void)
     return version < 0 ? 0 : (int)version;
 }
 
-/* All accesses that this kernel's version knows, so that what no rule allows
- * is refused. */
-static struct ruleset all_known(int version, size_t *size)
+/* Returns all access rights that this ABI version supports, so that any access
+ * without a matching rule is denied. Stores the structure's size in `size`. */
+static struct ruleset supported_rights(int version, size_t *size)
 {
     struct ruleset set = {.files = (UINT64_C(1) << 13) - 1};
     if (version >= 2)
@@ -69,24 +68,24 @@ static struct ruleset all_known(int version, size_t *size)
     return set;
 }
 
-static void allow(int ruleset, const struct path_rule *rule, uint64_t known)
+static void allow(int ruleset, const struct path_rule *rule, uint64_t supported)
 {
     int fd = open(rule->path, O_PATH | O_CLOEXEC);
     if (fd < 0 && errno == ENOENT && !rule->writable)
-        return; /* e.g. /usr/lib32, which few machines have */
+        return; /* for example /usr/lib32, which few machines have */
     if (fd < 0)
-        give_up(errno, "cannot open %s to allow it", rule->path);
+        fatal_error(errno, "cannot open %s to allow access to it", rule->path);
     struct stat status;
     if (fstat(fd, &status) < 0)
-        give_up(errno, "cannot look at %s", rule->path);
+        fatal_error(errno, "cannot stat %s", rule->path);
     uint64_t access = ACCESS_READ | (rule->writable ? ACCESS_WRITE : 0);
     if (!S_ISDIR(status.st_mode))
         access &= ACCESS_OF_FILE;
-    struct landlock_path_beneath_attr attr = {.allowed_access = access & known,
-                                              .parent_fd = fd};
+    struct landlock_path_beneath_attr attr = {
+        .allowed_access = access & supported, .parent_fd = fd};
     if (syscall(SYS_landlock_add_rule, ruleset, LANDLOCK_RULE_PATH_BENEATH,
                 &attr, 0) < 0)
-        give_up(errno, "cannot allow %s", rule->path);
+        fatal_error(errno, "cannot allow access to %s", rule->path);
     close(fd);
 }
 
@@ -94,15 +93,15 @@ void restrict_files(const struct path_rule *rules, size_t count)
 {
     int version = landlock_version();
     if (version == 0)
-        return; /* the grader asked before, and said so in its level */
+        return; /* the grader has already detected and reported this */
     size_t size = 0;
-    struct ruleset set = all_known(version, &size);
+    struct ruleset set = supported_rights(version, &size);
     long ruleset = syscall(SYS_landlock_create_ruleset, &set, size, 0);
     if (ruleset < 0)
-        give_up(errno, "cannot make a set of file rules");
+        fatal_error(errno, "cannot create a Landlock ruleset");
     for (size_t i = 0; i < count; i++)
         allow((int)ruleset, &rules[i], set.files);
     if (syscall(SYS_landlock_restrict_self, (int)ruleset, 0) < 0)
-        give_up(errno, "cannot restrict the files");
+        fatal_error(errno, "cannot restrict file access");
     close((int)ruleset);
 }
