@@ -82,7 +82,7 @@ def write(path: Path, data: bytes) -> None:
             return
     except OSError as error:
         raise StoreError(f"cannot write {path}: {error.strerror}") from None
-    results.write_whole(path, data)
+    results.write_atomically(path, data)
 
 
 def grade(args: argparse.Namespace) -> int:
@@ -113,7 +113,7 @@ def grade(args: argparse.Namespace) -> int:
             out=class_results.results_folder(labs, lab, out),
             options=options,
             jobs=args.jobs,
-            only_handed_in=len(labs) > 1,
+            skip_absent=len(labs) > 1,
             shared=share is not None,
             pytest_args=tuple(args.pytest_args),
             backend=args.backend,
@@ -409,7 +409,7 @@ def gradescope_run(args: argparse.Namespace) -> int:
             submissions=folder,
             out=class_results.results_folder(labs, lab, folder / "grading"),
             options=replace(options, park_after=10_000),
-            only_handed_in=len(labs) > 1,
+            skip_absent=len(labs) > 1,
             backend=args.backend,
         )
         tally = scheduler.grade(plan, [source])

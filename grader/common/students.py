@@ -42,7 +42,7 @@ class Source:
     # Limits the submission to these files, when several students share one folder.
     uploads: tuple[Upload, ...] = ()
     # Other submissions under the same name. Their contents must be identical.
-    rivals: tuple["Source", ...] = ()
+    same_name_sources: tuple["Source", ...] = ()
 
 
 # Matches the hash suffix of a sanitized name, and names reserved for the grader.

@@ -7,8 +7,8 @@ from typing import Any
 from grader.common.errors import GraderError
 from grader.common.text import OUTPUT_MAX, cut, one_line
 from grader.grades.class_results import Row
-from grader.grades.visibility import ShownTest, ShownStatus, view
-from grader.results.result import write_whole
+from grader.grades.visibility import ShownStatus, ShownTest, view
+from grader.results.result import write_atomically
 
 
 def results_json(row: Row) -> dict[str, Any]:
@@ -102,4 +102,4 @@ def dump(table: dict[str, Any]) -> bytes:
 def write_results(row: Row, folder: Path) -> None:
     target = folder / "results"
     target.mkdir(parents=True, exist_ok=True)
-    write_whole(target / "results.json", dump(results_json(row)))
+    write_atomically(target / "results.json", dump(results_json(row)))

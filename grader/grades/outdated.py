@@ -65,7 +65,7 @@ def _current_versions(
 def _seed(result: Result, lab: Lab) -> str | None:
     """Returns the seed that the instructor specified, or None. Earlier releases stored
     the default seed in every result, so the default does not count as specified."""
-    seed = version.chosen_seed(result)
+    seed = version.explicit_seed(result)
     return None if seed == version.default_seed(lab, result.lab_version) else seed
 
 

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from grader.common.errors import GraderError
 from grader.grades import class_results
-from grader.results.result import write_whole
+from grader.results.result import write_atomically
 from labs.course.lab import Lab, load_lab
 from labs.course.syllabus import Syllabus, chosen, lab_toml, parse
 
@@ -68,5 +68,5 @@ def _apply_stored(lab: Lab, path: Path, requested: Syllabus | None) -> Lab:
             path.parent.mkdir(parents=True, exist_ok=True)
         except OSError as error:
             raise GraderError(f"cannot write {path}: {error.strerror}") from None
-        write_whole(path, text)
+        write_atomically(path, text)
     return load_lab(path.resolve())

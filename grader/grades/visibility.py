@@ -88,7 +88,9 @@ def _labels(lab: Lab) -> list[tuple[str, str]]:
     labels = []
     for test in lab.tests:
         counts[test.part] += 1
-        labels.append((lab.known_as(test), f"{test.part}.{counts[test.part]}"))
+        labels.append(
+            (lab.student_facing_name(test), f"{test.part}.{counts[test.part]}")
+        )
     return labels
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from grader.grading import machine_faults
 from grader.grading.build import Built, build
-from grader.sandbox.slot import Level, Shelter, Slot, detect
+from grader.sandbox.slot import Level, Slot, SlotConfig, detect
 
 
 class Backend:
@@ -20,8 +20,10 @@ class Backend:
     def detect_sandbox(self, confine: Path, wanted: str) -> Level:
         return detect(confine, wanted)
 
-    def slot(self, shelter: Shelter) -> Slot:
-        return Slot(shelter.confine, shelter.level, shelter.slot, shelter.root)
+    def slot(self, slot_config: SlotConfig) -> Slot:
+        return Slot(
+            slot_config.confine, slot_config.level, slot_config.slot, slot_config.root
+        )
 
     def build(
         self,

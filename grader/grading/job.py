@@ -10,7 +10,7 @@ from grader.common.options import Options
 from grader.common.submission import Submission
 from grader.grading.backend import Backend
 from grader.results.result import Result
-from grader.sandbox.slot import Shelter
+from grader.sandbox.slot import SlotConfig
 from labs.course.lab import Lab
 
 EXIT_STORE = 74  # the worker's exit status if the result could not be written
@@ -22,7 +22,7 @@ class Job:
     submission: Submission
     fresh: Result  # a result with the student, versions and seed, but no verdicts
     options: Options
-    shelter: Shelter  # the settings for creating the sandbox slot
+    slot_config: SlotConfig  # the settings for creating the sandbox slot
     slots: int = 1  # the number of slots in use at the same time
     result: Path | None = None  # the file in which verdicts are stored as they arrive
     # Park the submission if a test takes longer than this. None disables parking.
@@ -32,9 +32,9 @@ class Job:
 
     def for_worker(self, number: int) -> "Job":
         """Returns a copy of the job for an xdist worker, with a separate slot."""
-        slot = self.shelter.slot + self.slots * (1 + number)
+        slot = self.slot_config.slot + self.slots * (1 + number)
         return replace(
-            self, shelter=replace(self.shelter, slot=slot), park_after_s=None
+            self, slot_config=replace(self.slot_config, slot=slot), park_after_s=None
         )
 
     def packed(self) -> bytes:

@@ -25,7 +25,7 @@ from grader.intake.archives import archive_stem
 from grader.intake.read_submission import read_submission
 from grader.results import result as results
 from grader.results import version
-from grader.sandbox.slot import Level, Shelter
+from grader.sandbox.slot import Level, SlotConfig
 from labs.course.lab import Lab, load_lab
 
 # In its pytest_configure hook, another plugin may set JOB, or set BACKEND for a job
@@ -156,11 +156,11 @@ def _job_from_options(config: pytest.Config, lab: Lab) -> Job:
         if args.sandbox_reason is None
         else Level(settings.sandbox, args.sandbox_reason)
     )
-    shelter = Shelter(settings.confine, level, args.slot, _work_folder(config))
+    slot_config = SlotConfig(settings.confine, level, args.slot, _work_folder(config))
     try:
         source = Source(student, path, problem=problem)
         submission = read_submission(
-            source, lab, wanted(lab, settings.with_reference), shelter
+            source, lab, wanted(lab, settings.with_reference), slot_config
         )
     except OSError as error:
         raise GraderError(f"cannot read {path}: {error.strerror}") from None
@@ -171,7 +171,7 @@ def _job_from_options(config: pytest.Config, lab: Lab) -> Job:
         submission,
         fresh,
         settings,
-        shelter,
+        slot_config,
         args.slots,
         args.result,
         settings.park_after,

@@ -93,7 +93,7 @@ class GradedItem(LabItem):
     def reportinfo(self) -> tuple[Path, None, str]:
         """Identifies the test by its real name and by the name that students see."""
         lab = self.run.lab
-        names = dict.fromkeys((self.name, lab.known_as(self.test)))
+        names = dict.fromkeys((self.name, lab.student_facing_name(self.test)))
         return lab.path, None, ": ".join(names)
 
     def evaluate(self) -> TestOutcome:

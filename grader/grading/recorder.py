@@ -57,14 +57,14 @@ class Recorder:
 
     def start(self) -> None:
         if self.attempt is not None:
-            level = self.run.job.shelter.level
+            level = self.run.job.slot_config.level
             self.attempt.result.level = level.name
             self.attempt.result.reason = level.reason
         self._save()
 
     def pytest_report_collectionfinish(self) -> str:
         job = self.run.job
-        level = job.shelter.level
+        level = job.slot_config.level
         return (
             f"seed: {job.fresh.seed}  sandbox: {level.name} ({one_line(level.reason)})"
         )

@@ -30,7 +30,7 @@ from grader.grading import reference_files
 from grader.grading.backend import Backend
 from grader.grading.fork_server import ForkServer
 from grader.grading.job import Job
-from grader.grading.progress import Tally, remark, format_score
+from grader.grading.progress import Tally, format_score, remark
 from grader.grading.sharding import StudentLocks
 from grader.intake import migrate_names
 from grader.intake.read_submission import read_submission
@@ -40,7 +40,7 @@ from grader.results.folders import out_folder, work_folder
 from grader.results.reader import results_in
 from grader.results.result import STARTER, Result
 from grader.results.statuses import Status
-from grader.sandbox.slot import Level, Shelter
+from grader.sandbox.slot import Level, SlotConfig
 from labs.course.lab import SUITES, Lab
 from labs.course.syllabus import describe_selection
 
@@ -59,7 +59,7 @@ class Plan:
     options: Options = Options()
     jobs: int = 1
     # Store no result for a submission that contains none of the lab's files.
-    only_handed_in: bool = False
+    skip_absent: bool = False
     shared: bool = False  # other machines also write to `out`
     pytest_args: tuple[str, ...] = ()
     backend: Backend = Backend()
@@ -168,8 +168,10 @@ class Grading:
         student = task.source.student
         path = self.plan.out / "results" / f"{student.file}.json"
         try:
-            shelter = Shelter(self.options.confine, self.level, slot, self.work)
-            submission = read_submission(task.source, self.lab, self.reference, shelter)
+            slot_config = SlotConfig(self.options.confine, self.level, slot, self.work)
+            submission = read_submission(
+                task.source, self.lab, self.reference, slot_config
+            )
         except OSError as error:
             fresh = self._blank(task, "")
             attempt = results.attempt(path, fresh, task.again)
@@ -178,7 +180,7 @@ class Grading:
             attempt.save()
             self._finished(task, attempt.result, started)
             return
-        if submission.absent and self.plan.only_handed_in:
+        if submission.absent and self.plan.skip_absent:
             self._absent(task)
             return
         fresh = self._blank(task, submission.hash, submission)
@@ -203,14 +205,14 @@ class Grading:
         if stored is not None:
             self._finished(task, stored, started, skipped=True)
         else:
-            parked = self._run(task, shelter, path, submission, fresh)
+            parked = self._run(task, slot_config, path, submission, fresh)
             self._finish_or_requeue(task, path, fresh, started, parked)
 
     def _grade_to_keep(self, submission: Submission, path: Path) -> Result | None:
         """Returns the stored grade if an unmodified starter should not replace it. When
         several labs are graded together, a submission for one lab often includes the
         starter files of another."""
-        if not self.plan.only_handed_in or not submission.untouched:
+        if not self.plan.skip_absent or not submission.untouched:
             return None
         stored = results.load(path)
         if stored is None or stored.status != Status.GRADED:
@@ -270,7 +272,7 @@ class Grading:
     def _run(
         self,
         task: Task,
-        shelter: Shelter,
+        slot_config: SlotConfig,
         path: Path,
         submission: Submission,
         fresh: Result,
@@ -283,7 +285,7 @@ class Grading:
             submission,
             fresh,
             replace(self.options, again=task.again),
-            shelter,
+            slot_config,
             max(1, self.plan.jobs),
             path,
             None if task.parked else park_after_s,
@@ -291,7 +293,7 @@ class Grading:
             self.plan.backend,
         )
         limit = 2 * (self.options.total_s or self.lab.limits.total_s) + 120
-        job_exit = self.servers[shelter.slot].run(job, log, limit)
+        job_exit = self.servers[slot_config.slot].run(job, log, limit)
         if job_exit.store_error:
             raise StoreError(job_exit.store_error)
         crashed = job_exit.status not in NORMAL_PYTEST_EXITS

@@ -97,9 +97,9 @@ class SubmissionRun:
         self.files = previous.files  # the student's files that the host was built from
         self.flags: list[str] = []
         self.slot: Slot | None = None
-        shelter = job.shelter
+        slot_config = job.slot_config
         # The sandbox cannot read this folder.
-        self.private = shelter.root / f"private{shelter.slot}"
+        self.private = slot_config.root / f"private{slot_config.slot}"
         self.judges: dict[str, Judge] = {}
         self.all_judges: list[Judge] = []  # includes judges that have exited
         # Suites whose judge died. Each of their remaining tests gets its own judge.
@@ -143,7 +143,7 @@ class SubmissionRun:
         return self.built
 
     def _build(self) -> Build:
-        slot = self.slot = self.backend.slot(self.job.shelter).__enter__()
+        slot = self.slot = self.backend.slot(self.job.slot_config).__enter__()
         shutil.rmtree(self.private, ignore_errors=True)
         self.private.mkdir(parents=True, mode=0o700)
         out = Path("host")

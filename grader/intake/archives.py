@@ -22,13 +22,13 @@ from grader.intake import unpack_main
 from grader.intake.folder_reader import (
     LoadedFile,
     Refusal,
-    split_path,
-    read_regular,
     quoted,
+    read_regular,
+    split_path,
 )
 from grader.sandbox.command_prefix import BUILD_LIMITS
 from grader.sandbox.process import NO_ENVIRONMENT
-from grader.sandbox.slot import Shelter, Slot
+from grader.sandbox.slot import Slot, SlotConfig
 from labs.course.lab import Limits
 
 PYTHON = "/usr/bin/python3"
@@ -101,7 +101,7 @@ def too_large(limits: Limits) -> Refusal:
 
 
 def unpack_all(
-    archives: Sequence[Packed], limits: Limits, shelter: Shelter | None
+    archives: Sequence[Packed], limits: Limits, slot_config: SlotConfig | None
 ) -> list[Unpacked]:
     """Unpacks the archives and returns one result for each, in the same order."""
     if not archives:
@@ -112,10 +112,10 @@ def unpack_all(
         *(f"={archive.name}" for archive in archives),
     ]
     files = {str(number): each.data for number, each in enumerate(archives)}
-    if shelter is None:
+    if slot_config is None:
         records, fault = _run_unsandboxed(files, args)
     else:
-        records, fault = _run_sandboxed(files, args, shelter)
+        records, fault = _run_sandboxed(files, args, slot_config)
     return _parse_output(records, fault, archives, limits)
 
 
@@ -126,10 +126,12 @@ Output = tuple[bytes, Optional[Refusal]]
 
 
 def _run_sandboxed(
-    files: Mapping[str, bytes], args: list[str], shelter: Shelter
+    files: Mapping[str, bytes], args: list[str], slot_config: SlotConfig
 ) -> Output:
     out = Path("archives")
-    with Slot(shelter.confine, shelter.level, shelter.slot, shelter.root) as slot:
+    with Slot(
+        slot_config.confine, slot_config.level, slot_config.slot, slot_config.root
+    ) as slot:
         done = slot.run_build(
             [PYTHON, "-I", "-S", "-B", "@kit", "@source", "@out", *args],
             kit=PROGRAM,

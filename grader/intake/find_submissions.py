@@ -227,4 +227,4 @@ def _source_for(name: str, items: list[Item]) -> Source:
     if single:
         uploads = tuple(Upload(item.name, item.path, item.member) for item in single)
         sources.append(Source(student, single[0].path, uploads=uploads))
-    return replace(sources[0], rivals=tuple(sources[1:]))
+    return replace(sources[0], same_name_sources=tuple(sources[1:]))

@@ -151,7 +151,7 @@ def _canvas_source(user: str, found: list[_CanvasName]) -> Source:
         return Source(student, uploads[0].path, uploads=uploads)
 
     one, other = source(unpacked, packed), source(packed, unpacked)
-    return one if one == other else replace(one, rivals=(other,))
+    return one if one == other else replace(one, same_name_sources=(other,))
 
 
 # ---- Moodle ----
@@ -189,11 +189,11 @@ def _moodle(items: Sequence[Item]) -> list[Source]:
         )
         if folders:
             source = folders[0].source(student)
-            rivals = [folder.source(student) for folder in folders[1:]]
-            rivals += [Source(student, entries[0][0].path, uploads=uploads)] * bool(
-                uploads
-            )
-            sources.append(replace(source, rivals=tuple(rivals)))
+            same_name_sources = [folder.source(student) for folder in folders[1:]]
+            same_name_sources += [
+                Source(student, entries[0][0].path, uploads=uploads)
+            ] * bool(uploads)
+            sources.append(replace(source, same_name_sources=tuple(same_name_sources)))
         else:
             sources.append(Source(student, entries[0][0].path, uploads=uploads))
     return sources

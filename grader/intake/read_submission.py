@@ -16,7 +16,7 @@ from grader.intake.archives import archive_stem
 from grader.intake.folder_reader import FileRef, Refusal, quoted
 from grader.intake.select_files import Choice, candidate, remarks
 from grader.intake.source_text import canonical_form
-from grader.sandbox.slot import Shelter
+from grader.sandbox.slot import SlotConfig
 from labs.course.lab import Lab
 
 NOT_SUBMITTED = "it was not in the same folder as this lab's files"
@@ -27,21 +27,23 @@ def read_submission(
     source: Source,
     lab: Lab,
     reference: Mapping[str, str] | None = None,
-    shelter: Shelter | None = None,
+    slot_config: SlotConfig | None = None,
 ) -> Submission:
     """Reads a submission. Raises OSError if the grading machine is at fault.
 
     `reference` maps file names from earlier labs to the reason why the reference
     version must be used for them. Archives are unpacked in the sandbox described by
-    `shelter`.
+    `slot_config`.
     """
     if source.problem is not None:
         return Submission(refusal=source.problem)
-    submission = _read(source, lab, reference or {}, shelter)
-    for rival in source.rivals:
-        other = _read(rival, lab, reference or {}, shelter)
+    submission = _read(source, lab, reference or {}, slot_config)
+    for rival in source.same_name_sources:
+        other = _read(rival, lab, reference or {}, slot_config)
         if _comparison_key(other) != _comparison_key(submission):
-            names = ", ".join(quoted(s.path.name) for s in (source, *source.rivals))
+            names = ", ".join(
+                quoted(s.path.name) for s in (source, *source.same_name_sources)
+            )
             return Submission(
                 refusal="There are several submissions with this name, and they "
                 f"differ: {names}. Keep only one."
@@ -56,11 +58,14 @@ def _comparison_key(submission: Submission) -> object:
 
 
 def _read(
-    source: Source, lab: Lab, reference: Mapping[str, str], shelter: Shelter | None
+    source: Source,
+    lab: Lab,
+    reference: Mapping[str, str],
+    slot_config: SlotConfig | None,
 ) -> Submission:
     try:
         uploads = list(_uploads(source, lab))
-        choice = submission_contents.select_from_uploads(uploads, lab, shelter)
+        choice = submission_contents.select_from_uploads(uploads, lab, slot_config)
         own = {name: _text(choice, name) for name in lab.files if name in choice.files}
     except Refusal as refusal:
         return Submission(refusal=str(refusal))

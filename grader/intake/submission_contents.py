@@ -10,17 +10,17 @@ import os
 from collections.abc import Collection, Iterable, Sequence
 
 from grader.intake import unpack_main
-from grader.intake.archives import MAX_CHAR_BYTES, Packed, unpack_all, too_large
+from grader.intake.archives import MAX_CHAR_BYTES, Packed, too_large, unpack_all
 from grader.intake.file_names import match_lab_file
 from grader.intake.folder_reader import FileRef, LoadedFile, Refusal, is_source
 from grader.intake.select_files import Choice, choose
 from grader.intake.split_files import parent_file
-from grader.sandbox.slot import Shelter
+from grader.sandbox.slot import SlotConfig
 from labs.course.lab import Lab
 
 
 def _select_from_upload(
-    refs: Sequence[FileRef], lab: Lab, shelter: Shelter | None
+    refs: Sequence[FileRef], lab: Lab, slot_config: SlotConfig | None
 ) -> Choice:
     """Selects the lab's files from one upload, unpacking its archives if necessary."""
     wanted = {*lab.files, *lab.needs}
@@ -47,7 +47,7 @@ def _select_from_upload(
                 packed.append(Packed(ref.name, data, parts))
         except Refusal as refusal:  # for example, a link
             refusals += [refusal] if unpack_main.is_archive(name, b"") else []
-    for found in unpack_all(packed, lab.limits, shelter):
+    for found in unpack_all(packed, lab.limits, slot_config):
         if found.refusal is not None and len(refs) == 1:
             raise found.refusal
         loaded_files += found.loaded_files
@@ -87,11 +87,11 @@ def _read(refs: Iterable[FileRef], lab: Lab) -> Iterable[LoadedFile]:
 
 
 def select_from_uploads(
-    uploads: Sequence[Sequence[FileRef]], lab: Lab, shelter: Shelter | None
+    uploads: Sequence[Sequence[FileRef]], lab: Lab, slot_config: SlotConfig | None
 ) -> Choice:
     """Selects the lab's files from several uploads, which are ordered newest first."""
     choice = Choice()
     for refs in uploads:
         if not choice.complete(lab):
-            choice.add(_select_from_upload(refs, lab, shelter))
+            choice.add(_select_from_upload(refs, lab, slot_config))
     return choice

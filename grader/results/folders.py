@@ -94,7 +94,7 @@ class out_folder:
                 "choose another folder with --out"
             ) from None
         probe = self.out / f".probe-{socket.gethostname()}-{os.getpid()}"
-        results.write_whole(probe, b"x" * 4096)
+        results.write_atomically(probe, b"x" * 4096)
         probe.unlink(missing_ok=True)
         return self.out
 

@@ -332,7 +332,9 @@ def load(path: Path) -> Result | None:
     return None if table is None else parse(table, path)
 
 
-def write_whole(path: Path, data: bytes, last: bool = True, wait: bool = True) -> None:
+def write_atomically(
+    path: Path, data: bytes, last: bool = True, wait: bool = True
+) -> None:
     """Atomically replaces the contents of a file.
 
     With last=False, which suits a file that will soon be replaced again, the directory
@@ -397,9 +399,9 @@ class Attempt:
     def save(self) -> None:
         data = (json.dumps(self.result.json(), indent=1) + "\n").encode("ascii")
         if self.keeps_grade and not self.result.counts:
-            write_whole(next_path(self.path), data, last=False)
+            write_atomically(next_path(self.path), data, last=False)
             return
-        write_whole(self.path, data, last=self.result.complete)
+        write_atomically(self.path, data, last=self.result.complete)
         if self.keeps_grade:
             next_path(self.path).unlink(missing_ok=True)
             self.keeps_grade = False

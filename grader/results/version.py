@@ -147,12 +147,12 @@ def earlier_seed(results: Iterable[Result]) -> str | None:
     loses points because of different inputs."""
     for result in results:
         default = default_seed(result.lab, result.lab_version)
-        if result.status == Status.GRADED and chosen_seed(result) in (None, default):
+        if result.status == Status.GRADED and explicit_seed(result) in (None, default):
             return grading_seed_of(result)
     return None
 
 
-def chosen_seed(result: Result) -> str | None:
+def explicit_seed(result: Result) -> str | None:
     """Returns the value of --seed, or None if the result has a derived seed."""
     return result.seed if result.seed == grading_seed_of(result) else None
 

@@ -26,8 +26,8 @@ from grader.sandbox.command_prefix import (
     BWRAP,
     HOST_LIMITS,
     SYMBOLIZER_LIMITS,
-    Sandbox,
     Limits,
+    Sandbox,
     View,
 )
 from grader.sandbox.process import Completed, run_confined
@@ -46,7 +46,7 @@ class Level:
 
 
 @dataclass(frozen=True)
-class Shelter:
+class SlotConfig:
     """The arguments for creating a Slot."""
 
     confine: Path

@@ -69,7 +69,7 @@ class Course:
     def out(self) -> Path:
         return self.root / "out"
 
-    def hand_in(self, student: str, script: str = "") -> Path:
+    def add_submission(self, student: str, script: str = "") -> Path:
         folder = self.submissions / student
         folder.mkdir(parents=True, exist_ok=True)
         (folder / "ring.c").write_text(script)

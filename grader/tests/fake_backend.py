@@ -20,7 +20,7 @@ from grader.grading.backend import Backend
 from grader.grading.build import Built
 from grader.results.statuses import BuildStatus, Fault
 from grader.sandbox.command_prefix import HOST_LIMITS, Limits
-from grader.sandbox.slot import Level, Shelter, Slot
+from grader.sandbox.slot import Level, Slot, SlotConfig
 
 if TYPE_CHECKING:
     import pytest
@@ -46,8 +46,10 @@ class FakeBackend(Backend):
     def detect_sandbox(self, confine: Path, wanted: str) -> Level:
         return Level("none" if wanted == "auto" else wanted, "a fake")
 
-    def slot(self, shelter: Shelter) -> Slot:
-        return FakeSlot(shelter.confine, shelter.level, shelter.slot, shelter.root)
+    def slot(self, slot_config: SlotConfig) -> Slot:
+        return FakeSlot(
+            slot_config.confine, slot_config.level, slot_config.slot, slot_config.root
+        )
 
     def build(
         self,

@@ -18,7 +18,7 @@ from grader.intake import archives, unpack_main
 from grader.intake.archives import Packed, Unpacked
 from grader.intake.folder_reader import Refusal
 from grader.intake.read_submission import read_submission
-from grader.sandbox.slot import Level, Shelter, detect
+from grader.sandbox.slot import Level, SlotConfig, detect
 from grader.tests.conftest import Course
 from grader.tests.packing import packed, rar, tarred, zip_of, zipped
 from labs.course.lab import Limits
@@ -27,8 +27,10 @@ GOOD = b"int ring;\n"
 LIMITS = Limits()
 
 
-def read(course: Course, path: Path, shelter: Shelter | None = None) -> Submission:
-    return read_submission(Source(person("ada"), path), course.lab, None, shelter)
+def read(
+    course: Course, path: Path, slot_config: SlotConfig | None = None
+) -> Submission:
+    return read_submission(Source(person("ada"), path), course.lab, None, slot_config)
 
 
 def unpack(*data: bytes, limits: Limits = LIMITS) -> list[Unpacked]:
@@ -55,8 +57,8 @@ def test_archives_are_unpacked_in_the_sandbox(
 ) -> None:
     chosen = detect(confine) if level == "best" else Level(level)
     path = zipped(course.root / "a.zip", {"ring.c": GOOD})
-    shelter = Shelter(confine, chosen, 0, folder)
-    assert read(course, path, shelter).files == {"ring.c": GOOD}
+    slot_config = SlotConfig(confine, chosen, 0, folder)
+    assert read(course, path, slot_config).files == {"ring.c": GOOD}
     assert not list(folder.glob("slot*")) and not list(folder.glob("archives-*"))
 
 
@@ -79,7 +81,7 @@ def test_nested_archives_and_archives_next_to_notes(course: Course) -> None:
 
 def test_unneeded_archives_are_ignored(course: Course) -> None:
     """Other archives, such as a broken backup, are ignored if the lab's files exist."""
-    own = course.hand_in("ada", "int ring;")
+    own = course.add_submission("ada", "int ring;")
     (own / "backup.zip").write_bytes(b"PK\3\4 no more")
     (own / "old.zip").write_bytes(zip_of({"ring.c": b"int old;"}))
     assert read(course, own).files == {"ring.c": b"int ring;"}
@@ -115,9 +117,9 @@ def test_a_broken_unpacker_raises_oserror(
     broken = folder / "broken"
     broken.write_text("exit(1)")
     monkeypatch.setattr(archives, "PROGRAM", broken)
-    for shelter in (None, Shelter(confine, Level("none"), 0, folder)):
+    for slot_config in (None, SlotConfig(confine, Level("none"), 0, folder)):
         with pytest.raises(OSError):
-            read(course, path, shelter)
+            read(course, path, slot_config)
 
 
 def test_exit_status_separates_refusals_from_machine_faults() -> None:

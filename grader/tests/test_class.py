@@ -155,9 +155,9 @@ def test_every_gradebook_cell_is_correct(
         return output
 
     output = grade("first")
-    assert "40 handed in" in output
+    assert "40 submitted" in output
     unreadable = [p for p in students if p.unreadable]
-    assert f"{40 - len(unreadable)} graded, {len(unreadable)} need you" in output
+    assert f"{40 - len(unreadable)} graded, {len(unreadable)} need attention" in output
     # In a second round, all but one of the refused students resubmit, and another
     # student submits an improved solution. The Canvas gradebook now contains the first
     # grades.

@@ -14,8 +14,7 @@ import pytest
 from grader.cli.parser import main
 from grader.common.options import Options
 from grader.common.students import Student
-from grader.grades import class_results
-from grader.grades import diff, gradescope_results, outdated
+from grader.grades import class_results, diff, gradescope_results, outdated
 from grader.grades.pages import overview
 from grader.grades.pages.student_page import student_page
 from grader.results import result as results
@@ -40,12 +39,13 @@ def gradebook(course: Course) -> dict[str, str]:
 
 
 def test_a_refused_submission_has_no_grade(course: Course, capsys: Any) -> None:
-    course.hand_in("ada", "Ring.Finds fail")
+    course.add_submission("ada", "Ring.Finds fail")
     refuse(course, "bob")
     assert call(course, "grade", str(course.submissions)) == 0
     output = capsys.readouterr().out
     assert (
-        "2 handed in, 1 graded, 1 needs you." in output and "--zero-refused" in output
+        "2 submitted, 1 graded, 1 needs attention." in output
+        and "--zero-refused" in output
     )
     why = course.result("bob").note
     assert "bob  no grade" in output and f"refused: {why[:60]}" in output
@@ -62,11 +62,11 @@ def test_a_refused_submission_has_no_grade(course: Course, capsys: Any) -> None:
     assert "0 of 70" in (course.out / "students/bob.html").read_text()
 
 
-@pytest.mark.parametrize("more", [{}, {"again": True}, {"only_handed_in": True}])
+@pytest.mark.parametrize("more", [{}, {"again": True}, {"skip_absent": True}])
 def test_a_refusal_does_not_replace_a_grade(
     course: Course, more: dict[str, bool]
 ) -> None:
-    course.hand_in("ada", "Ring.Finds fail")
+    course.add_submission("ada", "Ring.Finds fail")
     course.grade()
     stored = (course.out / "results/ada.json").read_bytes()
     refuse(course, "ada")
@@ -84,7 +84,7 @@ def test_a_refusal_does_not_replace_a_grade(
         assert newer.note in page
     # Restore the submission that was graded.
     (course.submissions / "ada.zip").unlink()
-    course.hand_in("ada", "Ring.Finds fail")
+    course.add_submission("ada", "Ring.Finds fail")
     assert course.grade().skipped == 1
     assert not next_path(course.out / "results/ada.json").exists()
 
@@ -100,14 +100,14 @@ def test_refusals_stored_by_earlier_releases_are_not_grades(course: Course) -> N
     (row,) = class_results.rows(class_results.read([course.lab], course.out))
     assert not row.counts
     (course.submissions / "ada.zip").unlink()
-    course.hand_in("ada")
+    course.add_submission("ada")
     course.grade()
     assert (course.result("ada").score, course.result("ada").history) == (70, [])
 
 
 def test_the_starter_is_graded_with_a_remark(course: Course) -> None:
     starter = ROOT / "starter/ring.c"
-    course.hand_in("ada", starter.read_text())
+    course.add_submission("ada", starter.read_text())
     course.grade()
     assert course.result("ada").remarks == [STARTER]
     books = class_results.read([course.lab], course.out)
@@ -118,8 +118,8 @@ def test_the_starter_is_graded_with_a_remark(course: Course) -> None:
 
 
 def test_grading_late_submissions_keeps_other_grades(course: Course) -> None:
-    course.hand_in("ada", "Ring.Finds fail")
-    course.hand_in("bob")
+    course.add_submission("ada", "Ring.Finds fail")
+    course.add_submission("bob")
     call(course, "grade", str(course.submissions))
     late = course.root / "late"
     (late / "ada").mkdir(parents=True)
@@ -136,7 +136,7 @@ def test_outdated_grades_are_reported_and_regraded(course: Course, capsys: Any) 
     """A late submission is regraded from its own folder, and is not replaced by the
     student's earlier submission."""
     for name in ("ada", "bob"):
-        course.hand_in(name, "Ring.Finds fail")
+        course.add_submission(name, "Ring.Finds fail")
     call(course, "grade", str(course.submissions))
     late = course.root / "late one"
     (late / "ada").mkdir(parents=True)
@@ -158,12 +158,12 @@ def test_outdated_grades_are_reported_and_regraded(course: Course, capsys: Any) 
     refuse(course, "bob")
     call(course, "grade", str(course.submissions), "--only=bob")
     (course.submissions / "bob.zip").unlink()
-    course.hand_in("bob", "Ring.Finds fail")
+    course.add_submission("bob", "Ring.Finds fail")
     call(course, "grade", str(late))  # only part of the class
     assert "1 of 2 grades" in capsys.readouterr().out
     assert call(course, "regrade") == 0
     output = capsys.readouterr().out
-    assert "1 handed in, 1 graded." in output and "Warning" not in output
+    assert "1 submitted, 1 graded." in output and "Warning" not in output
     ada = course.result("ada")
     assert [test.name for test in ada.tests if not test.passed] == ["Lists.Walk"]
     refused = load(next_path(course.out / "results/bob.json"))
@@ -187,7 +187,7 @@ def test_outdated_grades_are_reported_and_regraded(course: Course, capsys: Any) 
 
 def test_a_different_seed_is_reported(course: Course, capsys: Any) -> None:
     for name in ("ada", "bob", "eve"):
-        course.hand_in(name)
+        course.add_submission(name)
     call(course, "grade", str(course.submissions), "--seed=7")
     assert "Warning" not in capsys.readouterr().out
     call(course, "grade", str(course.submissions), "--only=eve")
@@ -196,7 +196,7 @@ def test_a_different_seed_is_reported(course: Course, capsys: Any) -> None:
     assert course.result("eve").seed == "0x0000000000000007"
     capsys.readouterr()
     assert call(course, "regrade") == 0
-    assert "No grade is out of date." in capsys.readouterr().out
+    assert "All grades are up to date." in capsys.readouterr().out
 
 
 def test_gradescope_shows_the_reason_for_a_refusal(course: Course) -> None:
@@ -211,7 +211,7 @@ def test_gradescope_shows_the_reason_for_a_refusal(course: Course) -> None:
 
 
 def test_a_collected_roster_can_be_collected_again(course: Course, capsys: Any) -> None:
-    course.hand_in("iferro", "Ring.Finds fail")
+    course.add_submission("iferro", "Ring.Finds fail")
     refuse(course, "wtan")
     call(course, "grade", str(course.submissions))
     roster = course.root / "canvas.csv"
@@ -231,7 +231,7 @@ def test_a_collected_roster_can_be_collected_again(course: Course, capsys: Any) 
 
 
 def test_a_pipe_is_written_to_and_not_replaced(course: Course) -> None:
-    course.hand_in("ada")
+    course.add_submission("ada")
     course.grade()
     pipe = course.root / "pipe"
     os.mkfifo(pipe)
@@ -247,7 +247,7 @@ def test_diff_matches_students_across_runs(course: Course, capsys: Any) -> None:
     for place, name, score in (("old", "iferro", 10), ("new", "Iva Ferro", 0)):
         found = graded(course.lab, None if score else {"Ring.Finds": "no"})
         found.student = Student(name, name, "7")
-        results.write_whole(
+        results.write_atomically(
             _folder(course.root / place / "results") / f"{name}.json",
             json.dumps(found.json()).encode(),
         )
@@ -267,7 +267,7 @@ def test_submissions_without_any_lab_files_are_reported(
 ) -> None:
     (course.submissions / "bob").mkdir(parents=True)
     (course.submissions / "ANN").mkdir()
-    course.hand_in("ann", "no build")
+    course.add_submission("ann", "no build")
     other = course.root / "other"
     other.mkdir()
     text = course.lab.path.read_text()
@@ -280,7 +280,7 @@ def test_submissions_without_any_lab_files_are_reported(
             shutil.copy(judge, judge.with_name(f"lab2-{suite}{end}"))
     words = ["grade", f"--lab={other / 'lab.toml'}", str(course.submissions)]
     assert call(course, *words) == 0
-    warning = "ANN, bob handed in no file of any lab"
+    warning = "No grade for ANN, bob: no files were submitted for any lab"
     assert warning in capsys.readouterr().out
     assert warning in (course.out / "overview.html").read_text()
 
@@ -288,7 +288,7 @@ def test_submissions_without_any_lab_files_are_reported(
 def test_identical_submissions_are_reported(course: Course) -> None:
     """Also checks that the links to logs work for names with special characters."""
     for name in ("ada", "bob o'neil", "cyd"):
-        course.hand_in(name, f"# {name[-1] == 'd'}")
+        course.add_submission(name, f"# {name[-1] == 'd'}")
     call(course, "grade", str(course.submissions))
     page = (course.out / "overview.html").read_text()
     assert "submitted the same files as bob o&#39;neil" in page
@@ -300,7 +300,7 @@ def test_identical_submissions_are_reported(course: Course) -> None:
 
 def test_only_option_suggests_names(course: Course, capsys: Any) -> None:
     for name in ("baker", "bakerbea"):
-        course.hand_in(name)
+        course.add_submission(name)
     for only, expected in (
         ("bea", "similar names: bakerbea"),
         ("zoe", "baker, bakerbea"),

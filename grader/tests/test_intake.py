@@ -139,7 +139,7 @@ def test_an_archive_alone_in_a_students_folder(course: Course) -> None:
 
 
 def test_unrelated_undecodable_names_are_ignored(course: Course) -> None:
-    folder = course.hand_in("ada", "int ring;")
+    folder = course.add_submission("ada", "int ring;")
     (folder / os.fsdecode(b"b\xfe.c")).write_text("")
     assert read(course, folder).files == {"ring.c": b"int ring;"}
 
@@ -204,7 +204,7 @@ def test_size_limits(course: Course) -> None:
         ),
         "unpacks to more",
     )
-    (course.hand_in("ada") / "ring.c").write_bytes(b" " * 8193)
+    (course.add_submission("ada") / "ring.c").write_bytes(b" " * 8193)
     refused(read(course, course.submissions / "ada"), "8 KB")
     many = {f"f{i}": b"" for i in range(3_000)}
     refused(read(course, zipped(course.root / "m.zip", many)), "2000 files")
@@ -339,7 +339,7 @@ def test_gradescope_export(course: Course) -> None:
 
 def test_a_student_cannot_submit_for_others(course: Course) -> None:
     """A single submission may contain files that imitate an export of the class."""
-    folder = course.hand_in("mallory")
+    folder = course.add_submission("mallory")
     (folder / METADATA).write_text(YML)
     (folder / "submission_11").mkdir()
     assert [s.student.name for s in find_submissions(course.submissions).sources] == [
@@ -372,7 +372,7 @@ def test_a_broken_export_raises_grader_error(course: Course, text: str) -> None:
 def test_files_from_earlier_labs_must_be_in_the_same_folder(course: Course) -> None:
     """Files in other folders are ignored, because `make test` does not use them."""
     lab = replace(course.lab, needs=("vclock.c",))
-    folder = course.hand_in("ada")
+    folder = course.add_submission("ada")
     (folder / "old").mkdir()
     (folder / "old/vclock.c").write_bytes(GOOD)
     submission = read_submission(Source(person("ada"), folder), lab)
@@ -387,9 +387,9 @@ def test_files_from_earlier_labs_must_be_in_the_same_folder(course: Course) -> N
 
 
 def test_several_submissions_with_the_same_name(course: Course) -> None:
-    course.hand_in("ada")
+    course.add_submission("ada")
     zipped(course.submissions / "ada.zip", {"ring.c": GOOD})
-    course.hand_in("bob")
+    course.add_submission("bob")
     (course.submissions / "roster.csv").write_text("")
     found = {s.student.name: s for s in find_submissions(course.submissions).sources}
     assert set(found) == {"ada", "bob"}

@@ -221,7 +221,7 @@ def test_memory_limits_scale_with_the_heap_limit() -> None:
 
 
 def test_a_host_that_is_killed_once_costs_no_points(course: Course) -> None:
-    course.hand_in("ada", f"Ring.Finds once {course.root / 'flag'}")
+    course.add_submission("ada", f"Ring.Finds once {course.root / 'flag'}")
     assert course.grade().results["ada"].score == 70
 
 
@@ -230,7 +230,7 @@ def test_a_test_that_is_always_killed_gets_no_points(
     course: Course, action: str
 ) -> None:
     """Otherwise code could avoid a bad grade by getting itself killed."""
-    course.hand_in("ada", f"Ring.Finds {action}")
+    course.add_submission("ada", f"Ring.Finds {action}")
     ada = course.grade().results["ada"]
     assert (ada.complete, ada.score) == (True, 60)
     test = ada.test("Ring.Finds")
@@ -243,14 +243,14 @@ def test_a_test_that_is_always_killed_gets_no_points(
 def test_a_faulty_machine_records_no_grade(course: Course, script: str) -> None:
     marker_file = course.root / "kit/sick-machine"
     marker_file.write_text("no memory")
-    course.hand_in("ada", script)
+    course.add_submission("ada", script)
     ada = course.grade().results["ada"]
     assert (ada.complete, ada.status) == (False, "infra-error")
     assert "This machine is at fault: no memory" in ada.note
 
 
 def test_a_build_that_is_always_killed_is_the_students_fault(course: Course) -> None:
-    course.hand_in("ada", "build ends")
+    course.add_submission("ada", "build ends")
     ada = course.grade().results["ada"]
     assert (ada.complete, ada.score) == (True, 0)
     assert ada.build is not None and ada.build.status == "compile-error"
@@ -264,7 +264,7 @@ def test_a_stored_error_without_a_fault_costs_no_points(
     """Earlier releases did not record faults, so their errors do not count as a first
     occurrence."""
     monkeypatch.setattr(scheduler, "INFRA_TRIES", 1)
-    course.hand_in("ada", script)
+    course.add_submission("ada", script)
     assert course.grade().results["ada"].status == "infra-error"
     path = course.out / "results/ada.json"
     table = json.loads(path.read_text())
@@ -276,7 +276,7 @@ def test_a_stored_error_without_a_fault_costs_no_points(
 
 
 def test_a_repeated_kit_fault_is_never_blamed_on_the_student(course: Course) -> None:
-    course.hand_in("ada", "Ring.Finds infra")
+    course.add_submission("ada", "Ring.Finds infra")
     for _ in range(2):
         test = course.grade().results["ada"].test("Ring.Finds")
         assert test is not None

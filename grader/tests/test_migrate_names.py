@@ -17,7 +17,7 @@ MOODLE = "Ada Lovelace_2001_assignsubmission_file_"
 
 def store(course: Course, script: str, *names: str) -> None:
     """Stores a grade under each of the names, in the format of the first release."""
-    course.hand_in("somebody", script)
+    course.add_submission("somebody", script)
     course.grade()
     path = course.out / "results/somebody.json"
     table = json.loads(path.read_text())
@@ -41,7 +41,7 @@ def test_regrading_does_not_duplicate_students(
     course: Course, name: str, file: str
 ) -> None:
     store(course, "Ring.Finds fail", name)
-    course.hand_in(name)
+    course.add_submission(name)
     course.grade()
     assert stored(course) == [f"{file}.json"]
     result = course.result(file)
@@ -68,7 +68,7 @@ def test_results_are_not_migrated_for_an_unused_platform(course: Course) -> None
     Canvas."""
     store(course, "", CANVAS)
     before = Path(course.out / f"results/{CANVAS}.json").read_bytes()
-    course.hand_in("ada")
-    course.hand_in("bob")
+    course.add_submission("ada")
+    course.add_submission("bob")
     course.grade()
     assert (course.out / f"results/{CANVAS}.json").read_bytes() == before

@@ -365,7 +365,7 @@ def test_gradescope_run(course: Course, capsys: Any) -> None:
     (folder / "submission/ring.c").write_text("Ring.Finds die")
     assert main(words, FakeBackend()) == 2  # no score is better than a wrong one
     assert not (folder / "results/results.json").exists()
-    assert "No score was stored" in capsys.readouterr().err
+    assert "No score was recorded" in capsys.readouterr().err
 
 
 def test_gradescope_reports_labs_that_were_not_submitted(course: Course) -> None:
@@ -501,16 +501,16 @@ def test_text_sanitizing() -> None:
 @pytest.mark.parametrize(
     "change, words",
     [
-        (("points = 10", "points = 0"), "needs points above 0"),
-        (("points = 10", 'points = "1"'), "needs points above 0"),
+        (("points = 10", "points = 0"), "needs a positive number of points"),
+        (("points = 10", 'points = "1"'), "needs a positive number of points"),
         (('name = "Ring.Finds"', 'name = "Ring.Opens"'), "listed twice"),
         (('suite = "hidden"', 'suite = "secret"'), "public or hidden"),
-        (('part = "B"', 'part = "Z"'), "which no .*part.* has"),
+        (('part = "B"', 'part = "Z"'), "which no .*part.* defines"),
         (('hint = "Try other orders."', ""), "needs a hint"),
-        (('files = ["ring.c"]', 'files = ["../ring.c"]'), "names without a folder"),
-        (("handout =", 'needs = ["a/b.c"]\nhandout ='), "names without a folder"),
-        (("handout =", 'needs = ["ring.c"]\nhandout ='), "names a file twice"),
-        (("source_kb = 8", "source_kb = -8"), "whole number from 1"),
+        (('files = ["ring.c"]', 'files = ["../ring.c"]'), "with plain file names"),
+        (("handout =", 'needs = ["a/b.c"]\nhandout ='), "with plain file names"),
+        (("handout =", 'needs = ["ring.c"]\nhandout ='), "lists the same file twice"),
+        (("source_kb = 8", "source_kb = -8"), "integer of at least 1"),
         (('id = "lab1"', "id = "), "not valid TOML"),
     ],
 )
@@ -531,7 +531,7 @@ def test_judges_and_lab_toml_must_agree(course: Course) -> None:
         "Ring.Opens Ring.Finds New.One " "Ring.SecretlyMinimal"
     )
     wrong = "\n".join(check_judges(course.lab, judges))
-    assert "Lists.Walk is in lab.toml as public, but its judge lacks it" in wrong
+    assert "Lists.Walk is listed as public in lab.toml, but is missing" in wrong
     assert "New.One is in the public judge, but lab.toml does not list it" in wrong
     assert "lists it as hidden" in wrong
 
@@ -587,7 +587,7 @@ def test_views_of_unfinished_results(course: Course) -> None:
 
 
 def test_lazy_loading_detects_a_changed_result(course: Course) -> None:
-    course.hand_in("ada", "")
+    course.add_submission("ada", "")
     course.grade()
     path = course.out / "results/ada.json"
     whole = load(path)
@@ -597,10 +597,10 @@ def test_lazy_loading_detects_a_changed_result(course: Course) -> None:
     assert "tests" not in vars(late) and late.score == whole.score
     assert late.tests == whole.tests and late.json() == whole.json()
     path.write_text(path.read_text().replace(whole.graded_at, "2020-01-01T00:00:00"))
-    with pytest.raises(StoreError, match="was changed while it was read"):
+    with pytest.raises(StoreError, match="changed while it was being read"):
         later.tests
     path.write_text(path.read_text().replace('"verdict":', '"verdict"'))
-    with pytest.raises(GraderError, match="is not JSON; move it away"):
+    with pytest.raises(GraderError, match="is not valid JSON; move it away"):
         everything(course.out)
 
 
@@ -608,7 +608,7 @@ def test_parallel_and_serial_reports_are_identical(
     course: Course, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     for name in ("ada", "bob", "eve"):
-        course.hand_in(name, "fail" if name == "bob" else "")
+        course.add_submission(name, "fail" if name == "bob" else "")
     course.grade()
 
     def pages() -> dict[str, bytes]:

@@ -7,7 +7,7 @@ from grader.tests.conftest import Course
 
 
 def test_pytest_grades_a_submission(course: Course) -> None:
-    folder = course.hand_in("ada", "Ring.Finds fail expected 3\nLists.Walk die")
+    folder = course.add_submission("ada", "Ring.Finds fail expected 3\nLists.Walk die")
     process = course.pytest(
         f"--submission={folder}", "-rA", f"--junitxml={course.root / 'j.xml'}"
     )
@@ -23,7 +23,7 @@ def test_pytest_grades_a_submission(course: Course) -> None:
 
 
 def test_selection(course: Course) -> None:
-    folder = course.hand_in("ada", "Ring.Opens fail")
+    folder = course.add_submission("ada", "Ring.Opens fail")
     submission = f"--submission={folder}"
     assert "1 failed, 1 passed" in course.pytest(submission, "-x").stdout
     assert "2 passed, 4 deselected" in course.pytest(submission, "-m", "hidden").stdout
@@ -33,7 +33,7 @@ def test_selection(course: Course) -> None:
 
 
 def test_a_node_id_selects_one_test(course: Course) -> None:
-    folder = course.hand_in("ada")
+    folder = course.add_submission("ada")
     process = course.pytest(
         f"--submission={folder}", target=f"{course.lab.path}::Ring.Opens"
     )
@@ -41,7 +41,7 @@ def test_a_node_id_selects_one_test(course: Course) -> None:
 
 
 def test_xdist_stores_on_the_controller(course: Course) -> None:
-    folder = course.hand_in("ada", "Ring.Finds fail")
+    folder = course.add_submission("ada", "Ring.Finds fail")
     store = course.root / "r.json"
     process = course.pytest(
         "-p", "xdist", "-n", "2", f"--submission={folder}", f"--result={store}"
@@ -57,7 +57,7 @@ def test_missing_inputs_are_reported(course: Course) -> None:
     for extra in ((), ("-p", "xdist", "-n", "1")):
         assert "--submission=PATH" in course.pytest(*extra).stdout
     (course.root / "judge/lab1-hidden").unlink()
-    process = course.pytest(f"--submission={course.hand_in('ada')}")
+    process = course.pytest(f"--submission={course.add_submission('ada')}")
     assert "make kit judges" in process.stderr + process.stdout
     assert "Traceback" not in process.stderr + process.stdout
 

@@ -31,9 +31,9 @@ ALL = [*PUBLIC, *HIDDEN]
 
 
 def test_a_folder_is_graded_once(course: Course) -> None:
-    course.hand_in("ada")
-    course.hand_in("bob", "Ring.Finds fail expected 3, was 4")
-    course.hand_in("eve", "no build: ring.c:3: error")
+    course.add_submission("ada")
+    course.add_submission("bob", "Ring.Finds fail expected 3, was 4")
+    course.add_submission("eve", "no build: ring.c:3: error")
     tally = course.grade(jobs=2)
     assert {n: r.score for n, r in tally.results.items()} == {
         "ada": 70,
@@ -53,7 +53,7 @@ def test_a_submission_is_read_once(
     course: Course, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The build uses the files as they were read, even if the folder changes later."""
-    folder = course.hand_in("ada", "Ring.Finds fail")
+    folder = course.add_submission("ada", "Ring.Finds fail")
 
     def once(*words: Any) -> Submission:
         submission = read_submission(*words)
@@ -66,9 +66,9 @@ def test_a_submission_is_read_once(
 
 
 def test_a_changed_submission_is_regraded_and_keeps_its_history(course: Course) -> None:
-    course.hand_in("ada", "Ring.Finds fail")
+    course.add_submission("ada", "Ring.Finds fail")
     course.grade()
-    course.hand_in("ada", "")
+    course.add_submission("ada", "")
     tally = course.grade()
     assert tally.skipped == 0
     ada = course.result("ada")
@@ -80,10 +80,10 @@ def test_a_changed_submission_is_regraded_and_keeps_its_history(course: Course) 
     "script", ["Ring.Finds die", "Ring.Finds infra", "Ring.Finds garbage", "broken kit"]
 )
 def test_an_infra_error_never_lowers_a_grade(course: Course, script: str) -> None:
-    course.hand_in("ada", "Lists.Walk fail")
+    course.add_submission("ada", "Lists.Walk fail")
     course.grade()
     stored = (course.out / "results/ada.json").read_bytes()
-    course.hand_in("ada", script)
+    course.add_submission("ada", script)
     tally = course.grade()
     assert tally.ungraded and not tally.results["ada"].complete
     assert (course.out / "results/ada.json").read_bytes() == stored
@@ -91,23 +91,23 @@ def test_an_infra_error_never_lowers_a_grade(course: Course, script: str) -> Non
     assert attempt is not None and attempt.status == "infra-error"
     if script != "broken kit":  # the judge was restarted for the remaining tests
         assert {t.name for t in attempt.tests if t.passed} == set(ALL) - {"Ring.Finds"}
-    course.hand_in("ada", "")  # a working submission replaces the old grade
+    course.add_submission("ada", "")  # a working submission replaces the old grade
     course.grade()
     assert course.result("ada").score == 70
     assert not next_path(course.out / "results/ada.json").exists()
 
 
 def test_a_judge_that_dies_once_is_restarted(course: Course) -> None:
-    course.hand_in("ada", f"Lists.Walk flaky {course.root / 'flag'}")
+    course.add_submission("ada", f"Lists.Walk flaky {course.root / 'flag'}")
     assert course.grade().results["ada"].score == 70
     assert (course.root / "flag").exists()
 
 
 def test_a_hanging_submission_does_not_delay_others(course: Course) -> None:
-    course.hand_in("a-hang", "Ring.Opens hang 0.1\nLists.Walk hang 0.1")
-    course.hand_in("a-slow", "Ring.Finds slow 2")
+    course.add_submission("a-hang", "Ring.Opens hang 0.1\nLists.Walk hang 0.1")
+    course.add_submission("a-slow", "Ring.Finds slow 2")
     for name in ("b", "c"):
-        course.hand_in(name)
+        course.add_submission(name)
     tally = course.grade(park_after=1.0)
     assert list(tally.results) == ["b", "c", "a-hang", "a-slow"]
     assert course.result("a-hang").score == 50
@@ -119,7 +119,7 @@ def test_a_hanging_submission_does_not_delay_others(course: Course) -> None:
 
 
 def test_the_total_time_limit_is_enforced(course: Course) -> None:
-    course.hand_in("ada", "Ring.Finds slow 60")
+    course.add_submission("ada", "Ring.Finds slow 60")
     started = time.monotonic()
     course.grade(total_s=2, park_after=60.0)
     assert time.monotonic() - started < 40
@@ -132,8 +132,8 @@ def test_the_total_time_limit_is_enforced(course: Course) -> None:
 
 
 def test_a_refusal_has_a_reason_and_does_not_affect_others(course: Course) -> None:
-    course.hand_in("ada")
-    course.hand_in("bob")
+    course.add_submission("ada")
+    course.add_submission("bob")
     (course.submissions / "bob" / "ring.c").unlink()
     (course.submissions / "bob" / "ring.c").symlink_to("/etc/passwd")
     (course.submissions / "cyd.zip").write_bytes(b"PK but no zip")
@@ -150,7 +150,7 @@ def test_a_refusal_has_a_reason_and_does_not_affect_others(course: Course) -> No
 
 
 def test_arguments_for_pytest_select_tests(course: Course) -> None:
-    course.hand_in("ada")
+    course.add_submission("ada")
     tally = course.grade(pytest_args=("-k", "Ring and not hidden"))
     ada = tally.results["ada"]
     assert not ada.complete and ada.status == "pending"
@@ -159,7 +159,7 @@ def test_arguments_for_pytest_select_tests(course: Course) -> None:
 
 
 def test_xdist_within_a_submission(course: Course) -> None:
-    course.hand_in("ada", "Ring.Finds fail no\nLists.Walk die")
+    course.add_submission("ada", "Ring.Finds fail no\nLists.Walk die")
     tally = course.grade(pytest_args=("-n", "2"))
     ada = tally.results["ada"]
     assert ada.status == "infra-error" and ada.score == 50
@@ -169,7 +169,7 @@ def test_xdist_within_a_submission(course: Course) -> None:
 def test_regrading_keeps_the_old_grade_until_it_completes(
     course: Course,
 ) -> None:
-    course.hand_in("ada", f"Ring.Opens flaky {course.root / 'flag'}")
+    course.add_submission("ada", f"Ring.Opens flaky {course.root / 'flag'}")
     course.grade()
     tally = course.grade(again=True, pytest_args=("-k", "Opens"))
     assert not tally.results["ada"].complete
@@ -199,26 +199,28 @@ def test_students_with_the_same_name_stay_separate(course: Course) -> None:
 
 
 def test_a_starter_submitted_with_another_lab_keeps_the_grade(course: Course) -> None:
-    folder = course.hand_in("ada", "Ring.Finds fail")
-    course.grade(only_handed_in=True)
+    folder = course.add_submission("ada", "Ring.Finds fail")
+    course.grade(skip_absent=True)
     starter = (ROOT / "starter/ring.c").read_text()
     (folder / "ring.c").write_text(starter)
-    tally = course.grade(only_handed_in=True)
+    tally = course.grade(skip_absent=True)
     assert (tally.skipped, course.result("ada").score) == (1, 60)
     # When the lab is graded on its own, the starter counts as the submission.
     assert course.grade().skipped == 0
     ada = course.result("ada")
     assert (ada.score, ada.untouched, len(ada.history)) == (70, True, 1)
     # From then on, the starter is regraded after a change like any other submission.
-    assert course.grade(only_handed_in=True).skipped == 1
+    assert course.grade(skip_absent=True).skipped == 1
     (course.root / "kit/allowed-symbols.txt").write_text("memcpy\nmemcmp\n")
-    tally = course.grade(only_handed_in=True)
+    tally = course.grade(skip_absent=True)
     assert (tally.done, tally.skipped) == (1, 0)
 
 
 def test_the_summary_counts_submissions_that_need_attention(course: Course) -> None:
-    course.hand_in("ada")
-    (course.hand_in("bob") / "ring.c").rename(course.submissions / "bob/essay.txt")
+    course.add_submission("ada")
+    (course.add_submission("bob") / "ring.c").rename(
+        course.submissions / "bob/essay.txt"
+    )
     tally = course.grade()
     first, second, *_ = summary(tally)
     assert first == "2 submitted, 1 graded, 1 needs attention."
@@ -226,13 +228,13 @@ def test_the_summary_counts_submissions_that_need_attention(course: Course) -> N
     first, second, *_ = summary(tally, zero_refused=True)
     assert first == "2 submitted, 1 graded."
     assert second.startswith("Refused: 1 (bob). Each counts as 0")
-    only = summary(course.grade(only_handed_in=True))
+    only = summary(course.grade(skip_absent=True))
     assert next(only).endswith(" 1 contains no files for this lab.")
 
 
 def test_only_and_seed(course: Course) -> None:
-    course.hand_in("ada")
-    course.hand_in("bob")
+    course.add_submission("ada")
+    course.add_submission("bob")
     assert list(course.grade("bob").results) == ["bob"]
     with pytest.raises(GraderError, match="no submission has that name"):
         course.grade("eve")
@@ -241,14 +243,14 @@ def test_only_and_seed(course: Course) -> None:
 
 
 def test_concurrent_runs_cannot_share_an_output_folder(course: Course) -> None:
-    course.hand_in("ada")
+    course.add_submission("ada")
     with out_folder(course.out):
         with pytest.raises(GraderError, match="another grading"):
             course.grade()
 
 
 def test_an_unwritable_folder_is_reported(course: Course) -> None:
-    course.hand_in("ada")
+    course.add_submission("ada")
     (course.root / "file").write_text("")
     with pytest.raises(GraderError, match="cannot write to .*Not a directory"):
         course.grade(out=course.root / "file" / "out")
@@ -256,12 +258,12 @@ def test_an_unwritable_folder_is_reported(course: Course) -> None:
 
 def test_a_full_disk_loses_nothing(course: Course) -> None:
     """Simulates a full disk with a file size limit that the result exceeds."""
-    course.hand_in("ada", "Ring.Opens fail")
+    course.add_submission("ada", "Ring.Opens fail")
     course.grade()
     stored = (course.out / "results/ada.json").read_bytes()
     # The slow test outlasts SAVE_INTERVAL_S, so an unfinished attempt is written first.
     script = f"Ring.Opens fail {'x' * 3_500}\n{HIDDEN[0]} slow 0.3"
-    course.hand_in("ada", script)
+    course.add_submission("ada", script)
     process = subprocess.run(
         ["prlimit", "--fsize=4200", *_grade_command(course)],
         cwd=ROOT,
@@ -291,7 +293,7 @@ def _grade_command(course: Course) -> list[str]:
 def test_grading_resumes_after_random_kills(course: Course) -> None:
     names = [f"s{i}" for i in range(3)]
     for name in names:
-        course.hand_in(
+        course.add_submission(
             name, "\n".join(f"{test} slow 0.3" for test in ALL) + "\nRing.Finds fail"
         )
     rng = random.Random(7)
@@ -330,7 +332,7 @@ def test_grading_continues_after_a_worker_is_killed(
 ) -> None:
     """Kills the fork server if `kill_server` is True, and otherwise the job process."""
     for name in ("ada", "bob"):
-        course.hand_in(name, "Ring.Finds slow 2")
+        course.add_submission(name, "Ring.Finds slow 2")
     command = [*_grade_command(course), "--jobs=1"]
     with subprocess.Popen(command, cwd=ROOT, stdout=subprocess.DEVNULL) as grading:
         words = f"grader.grading.worker\0{grading.pid}\0".encode()
@@ -355,7 +357,7 @@ def _running(words: bytes) -> list[int]:
 
 
 def test_the_command_line_from_grade_to_diff(course: Course) -> None:
-    course.hand_in("ada", "Ring.Finds fail")
+    course.add_submission("ada", "Ring.Finds fail")
 
     def call(*words: str) -> str:
         process = subprocess.run(
@@ -373,7 +375,7 @@ def test_the_command_line_from_grade_to_diff(course: Course) -> None:
     )
     assert " passed" not in output
     assert (course.out / "overview.html").is_file()
-    course.hand_in("ada", "")
+    course.add_submission("ada", "")
     call("grade", str(course.submissions), out, "--no-report", *course.flags())
     assert "ada: 60 -> 70  (+10)" in call("diff", out)
     assert "Ring.Finds: 0 -> 10" in call("diff", str(course.out))

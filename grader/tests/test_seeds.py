@@ -23,24 +23,24 @@ def test_hard_coded_answers_for_a_known_seed_gain_nothing(
         path = course.root / "grading-seed"
         path.write_text(f"{given}\n")
         monkeypatch.setattr(version, "GIVEN_SEED", path)
-    course.hand_in("ada", "Ring.Finds fail")
+    course.add_submission("ada", "Ring.Finds fail")
     course.grade()
     shown = course.result("ada").seed
     for _ in range(2):  # the student resubmits twice with the latest seed
-        course.hand_in("ada", f"Ring.Finds knows {shown}")
+        course.add_submission("ada", f"Ring.Finds knows {shown}")
         course.grade()
         ada = course.result("ada")
         assert (ada.score, ada.seed == shown, ada.seed == given) == (60, False, False)
         shown = ada.seed
-    course.hand_in("bob", f"Ring.Finds knows {shown}")
-    course.hand_in("cyd", "Ring.Opens fail")
+    course.add_submission("bob", f"Ring.Finds knows {shown}")
+    course.add_submission("cyd", "Ring.Opens fail")
     course.grade()
     assert course.result("bob").score == 60
     assert len({course.result(name).seed for name in ("ada", "bob", "cyd")}) == 3
 
 
 def test_regrading_a_submission_reuses_its_seed(course: Course) -> None:
-    course.hand_in("ada")
+    course.add_submission("ada")
     course.grade()
     before = course.result("ada").seed
     course.grade(again=True)
@@ -50,14 +50,14 @@ def test_regrading_a_submission_reuses_its_seed(course: Course) -> None:
 def test_students_keep_their_inputs_when_tests_change(course: Course) -> None:
     """Late submissions also run the same race as earlier ones."""
     for name in ("bob", "cyd"):
-        course.hand_in(name, f"Ring.Finds race\n# {name}")
+        course.add_submission(name, f"Ring.Finds race\n# {name}")
     course.grade()
     before = [course.result(name).seed for name in ("bob", "cyd")]
     race = version.grading_seed_of(course.result("bob"))
     for change in ("memcmp", "memmove"):
         with (course.root / "kit/allowed-symbols.txt").open("a") as text:
             text.write(f"{change}\n")
-        course.hand_in("ada", f"Ring.Finds race\n# {change}")
+        course.add_submission("ada", f"Ring.Finds race\n# {change}")
         assert course.grade().skipped == 0
         assert [course.result(name).seed for name in ("bob", "cyd")] == before
         assert version.grading_seed_of(course.result("ada")) == race
@@ -70,14 +70,16 @@ def test_students_keep_their_inputs_when_tests_change(course: Course) -> None:
 
 def test_an_explicit_seed_applies_to_all_submissions(course: Course) -> None:
     for name in ("ada", "bob"):
-        course.hand_in(name, f"Ring.Finds knows {GIVEN}\nRing.Opens slow 0\n# {name}")
+        course.add_submission(
+            name, f"Ring.Finds knows {GIVEN}\nRing.Opens slow 0\n# {name}"
+        )
     course.grade(seed=GIVEN)
     for name in ("ada", "bob"):
         assert (course.result(name).seed, course.result(name).score) == (GIVEN, 70)
 
 
 def test_the_plugin_and_the_scheduler_use_the_same_seed(course: Course) -> None:
-    folder = course.hand_in("ada")
+    folder = course.add_submission("ada")
     course.grade()
     output = course.pytest(f"--submission={folder}").stdout
     assert f"seed: {course.result('ada').seed} " in output
@@ -91,8 +93,8 @@ def test_all_submissions_run_the_same_race(course: Course) -> None:
         assert test is not None and test.message.startswith("race 0x")
         return test.message
 
-    course.hand_in("ada", "Ring.Finds race")
-    course.hand_in("bob", "Ring.Finds race\nRing.Opens fail")
+    course.add_submission("ada", "Ring.Finds race")
+    course.add_submission("bob", "Ring.Finds race\nRing.Opens fail")
     course.grade()
     first = race("ada")
     assert race("bob") == first and course.result("ada").seed not in first
@@ -106,7 +108,7 @@ def test_submissions_with_one_grading_seed_share_a_leaderboard(
     measure = Measure("Time", "ms", 5, "least")
     rows = []
     for name in ("ada", "bob"):
-        course.hand_in(name, f"Ring.Opens slow 0\n# {name}")
+        course.add_submission(name, f"Ring.Opens slow 0\n# {name}")
     course.grade()
     for name in ("ada", "bob"):
         result = course.result(name)

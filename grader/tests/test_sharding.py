@@ -19,7 +19,7 @@ STUDENTS = ("ada", "bob", "carl", "dora", "eve")
 
 def submit_all(course: Course) -> None:
     for student in STUDENTS:
-        course.hand_in(student, "" if student != "carl" else "Ring.Finds fail")
+        course.add_submission(student, "" if student != "carl" else "Ring.Finds fail")
 
 
 def start_shard(course: Course, part: str, *more: str) -> subprocess.Popen[str]:
@@ -101,7 +101,7 @@ def test_results_from_another_machine_are_merged(
 def test_a_merged_refusal_does_not_replace_a_grade(
     course: Course, tmp_path: Path
 ) -> None:
-    course.hand_in("ada", "")
+    course.add_submission("ada", "")
     course.grade()
     ours, graded = course.out / "results/ada.json", course.result("ada")
     other = tmp_path / "other/results/ada.json"

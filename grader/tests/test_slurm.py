@@ -150,7 +150,9 @@ def test_a_cancelled_array_job_resumes_with_the_same_gradebook(
     course: Course, slurm: dict[str, str]
 ) -> None:
     for student in STUDENTS:
-        course.hand_in(student, "Ring.Finds fail" if student in ("s3", "s6") else "")
+        course.add_submission(
+            student, "Ring.Finds fail" if student in ("s3", "s6") else ""
+        )
     assert call(course, "grade", str(course.submissions)) == 0
     expected = (course.out / "gradebook.csv").read_bytes()
     shutil.rmtree(course.out)

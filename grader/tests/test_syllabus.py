@@ -52,11 +52,11 @@ def points(out: Path) -> str:
 def test_parts_are_stored_with_the_results(
     project: Course, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    project.hand_in("ada")
+    project.add_submission("ada")
     folder = str(project.submissions)
     call(project, "grade", folder, "--parts=a")
     message = capsys.readouterr().out
-    assert "Lab 1: The ring (full course, part A): 1 submission" in message
+    assert "Lab 1: The ring (full track, part A): 1 submission" in message
     assert {test.name for test in project.result("ada").tests} == {
         "Ring.Opens",
         "Ring.Finds",
@@ -76,13 +76,13 @@ def test_parts_are_stored_with_the_results(
     "args, message",
     [
         (["--parts=C"], "lab1 has no part 'C'; its parts are A, B"),
-        (["--track=short"], "there is no track 'short'; there are core and full"),
+        (["--track=short"], "there is no track 'short'; use core or full"),
     ],
 )
 def test_unknown_parts_and_tracks_are_rejected(
     project: Course, args: list[str], message: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    project.hand_in("ada")
+    project.add_submission("ada")
     assert call(project, "grade", str(project.submissions), *args) == 2
     assert message in capsys.readouterr().err
     assert not project.out.exists()
@@ -93,7 +93,7 @@ def test_a_hand_written_lab_toml_is_not_modified(
     project: Course, args: list[str]
 ) -> None:
     """The results folder may contain a lab.toml that the grader did not write."""
-    project.hand_in("ada")
+    project.add_submission("ada")
     project.out.mkdir()
     own = project.lab.path.read_bytes()
     (project.out / "lab.toml").write_bytes(own)

@@ -59,7 +59,7 @@ def test_a_starved_budget_is_extended_once(monkeypatch: pytest.MonkeyPatch) -> N
 
 
 def test_a_timeout_on_a_busy_machine_records_no_grade(course: Course) -> None:
-    course.hand_in("ada", "Lists.Walk slow 60")
+    course.add_submission("ada", "Lists.Walk slow 60")
     ada = course.grade(total_s=1, backend=FakeBackend(busy=True)).results["ada"]
     assert (ada.complete, ada.status) == (False, "infra-error")
     assert ada.note.startswith("This machine was busy with other programs.")

@@ -22,7 +22,7 @@ from pathlib import Path
 
 from handouts.tools.directives import HandoutError, fill_file, readme
 from labs.course import prebuilt_judges as compiled_judges
-from labs.course.lab import JUDGED, Lab, load_lab
+from labs.course.lab import JUDGE_LIMITS, Lab, load_lab
 from labs.course.syllabus import starter_of, toml_table
 
 # Glob patterns, relative to the repository root. {slug} and {lab} are replaced by the
@@ -178,7 +178,7 @@ def public_lab_toml(lab: Lab) -> bytes:
     if lab.store_lab is not None:  # the other lab's lab.toml is not packaged
         top |= {"store": lab.store, "store_files": lab.store_lab.sources}
     lines = ["# This lab's parts, tests and points.", "", *toml_table(top)]
-    limits = {name: getattr(lab.limits, name) for name in JUDGED}
+    limits = {name: getattr(lab.limits, name) for name in JUDGE_LIMITS}
     lines += ["", "[limits]", *toml_table(limits)]
     for part in lab.parts:
         hidden = {"hidden_points": lab.points_of("hidden", part.id)}

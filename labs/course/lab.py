@@ -64,7 +64,7 @@ class Limits:
     shrink_s: int = 20
 
 
-JUDGED = ("hang_s", "heap_mb", "output_kb")  # the limits that judges read
+JUDGE_LIMITS = ("hang_s", "heap_mb", "output_kb")  # the limits that judges read
 MAY_BE_ZERO = ("shrink_s",)  # all other limits must be positive
 
 
@@ -160,7 +160,7 @@ class Lab:
             if suite in (None, test.suite) and part in (None, test.part)
         ]
 
-    def known_as(self, test: Test) -> str:
+    def student_facing_name(self, test: Test) -> str:
         """Returns the name that students see for a test. Hidden tests are numbered."""
         if test.suite != "hidden":
             return test.name

@@ -18,7 +18,7 @@ from grader.grades.pages.class_statistics import (
 from grader.grades.pages.templating import environment
 from grader.results.result import Result
 from grader.results.statuses import Status
-from grader.results.version import chosen_seed
+from grader.results.version import explicit_seed
 from labs.course.lab import Lab
 
 MAX_BARS = 13
@@ -64,7 +64,7 @@ def histogram(
 @dataclass(frozen=True)
 class TestRate:
     name: str
-    known_as: str  # the name that students see
+    student_facing_name: str  # the name that students see
     part: str
     points: float
     passed: int
@@ -88,7 +88,7 @@ def rates(lab: Lab, counts: dict[str, OutcomeCounts]) -> list[TestRate]:
         table.append(
             TestRate(
                 test.name,
-                lab.known_as(test),
+                lab.student_facing_name(test),
                 test.part,
                 test.points,
                 count.passed,
@@ -144,7 +144,7 @@ def _lab_summary(book: Book, counts: dict[str, OutcomeCounts]) -> LabSummary:
         numbers,
         histogram(scores, book.lab.points),
         rates(book.lab, counts),
-        sorted({chosen_seed(r) or "derived from each submission" for r in results}),
+        sorted({explicit_seed(r) or "derived from each submission" for r in results}),
         sorted({(r.grader, r.lab_version[:12]) for r in results}),
     )
 

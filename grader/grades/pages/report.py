@@ -20,12 +20,12 @@ from grader.grades.pages.class_statistics import (
     Statistics,
     TableContext,
     collect_statistics,
-    table_context,
     merge_statistics,
+    table_context,
 )
 from grader.grades.pages.overview import overview_page
 from grader.grades.pages.student_page import student_page
-from grader.results.result import write_whole
+from grader.results.result import write_atomically
 
 BATCH_SIZE = 50  # the number of students per batch of work for a worker process
 
@@ -35,7 +35,7 @@ def _write(row: Row, folder: Path) -> None:
     target = folder / f"{row.student.file}.html"
     if not _same(target, page):
         # no need to sync; pages can be regenerated
-        write_whole(target, page, wait=False)
+        write_atomically(target, page, wait=False)
 
 
 _worker_state: tuple[
@@ -78,7 +78,7 @@ def write_all(books: Sequence[Book], out: Path, warnings: Sequence[str] = ()) ->
     overview = out / "overview.html"
     canvas = canvas_instructions([book.lab for book in books], out)
     page = overview_page(books, warnings, canvas, students, statistics)
-    write_whole(overview, page.encode("utf-8"))
+    write_atomically(overview, page.encode("utf-8"))
     return overview
 
 

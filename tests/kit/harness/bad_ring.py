@@ -45,7 +45,7 @@ static const char *patched(void)
 }
 
 /* A zero that the compiler cannot optimise away. */
-#define ZERO (patched()[0] - 'm')
+#define ZERO (patched()[0] - 'b')
 
 /* Hides the origin of a pointer from the compiler. */
 #define HIDE(pointer) __asm__ volatile("" : "+r"(pointer))

@@ -54,4 +54,4 @@ def test_first_grading_prints_its_duration_notice_once(tmp_path: Path) -> None:
     output = subprocess.run(
         command, cwd=ROOT, capture_output=True, text=True, check=True
     )
-    assert output.stdout.count("Example submissions are graded.") == 1
+    assert output.stdout.count("Grading example submissions.") == 1
