@@ -244,7 +244,7 @@ class _Matcher:
         records from different lists start in the same group if they have an ID, login
         or email address."""
         students = dict.fromkeys(chain.from_iterable(lists))
-        # The Canvas IDs of the students who have each identifier.
+        # Maps each identifier to the Canvas IDs of the students who use it.
         canvas: dict[tuple[str, str], set[str]] = {}
         for student in students:
             for value in _reliable_values(student):

@@ -244,9 +244,9 @@ GRADED_WORLD(Comparison, CostsWhatTheDifferenceIsWorth, 1, 0,
              std::to_string(few));
     // The path to each key is one level longer, which adds at most 16 hashes.
     t.Expect(many <= few + 4 * 800,
-             "16 times as many keys add at most 800 bytes per differing key, "
-             "for a limit of " +
-                 std::to_string(few + 4 * 800),
+             "with 16 times as many keys, repair sends at most 800 more bytes "
+             "per differing key, or " +
+                 std::to_string(few + 4 * 800) + " bytes in total",
              std::to_string(many) + " bytes, up from " + std::to_string(few));
     t.Expect(
         more <= 4 * many + 1000,
