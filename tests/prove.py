@@ -317,7 +317,8 @@ def run_all(chosen: list[Step], jobs: int) -> list[Counts]:
         running = []
         for step in chosen:
             cores = min(step.cores, jobs)
-            for _ in range(cores):  # only this thread acquires, so it cannot deadlock
+            # Only this thread acquires the semaphore, so there is no risk of deadlock.
+            for _ in range(cores):
                 free.acquire()
             running.append(pool.submit(run_and_free, step, cores))
         return [each.result() for each in running]

@@ -80,9 +80,9 @@ cd /autograder/source &&
 exec /usr/bin/python3 -m grader gradescope-run --lab '{labs}' --folder /autograder
 """
 
-# The paths that the autograder needs to build the judges, detect an unmodified starter
-# and grade. From solution/, files_of_package() adds only files of earlier labs, for
-# students who lack their own.
+# The paths that the autograder needs in order to build the judges, detect an unmodified
+# starter and grade submissions. The only files that files_of_package() adds from
+# solution/ are those of earlier labs, for students who have no version of their own.
 _INCLUDED = ("Makefile", "labs", "starter", "tests/harness", "tests/check", "grader")
 _EXCLUDED = ("__pycache__", "tests/__pycache__", ".mypy_cache", ".pytest_cache")
 

@@ -56,7 +56,8 @@ def _stored(args: argparse.Namespace) -> tuple[Path, Sequence[class_results.Book
 def _outdated(
     args: argparse.Namespace, out: Path, books: Sequence[class_results.Book]
 ) -> list[tuple[Outdated, Path]]:
-    """Returns the outdated grades and the results folder of each affected lab."""
+    """Returns an (outdated grades, results folder) pair for each lab that has outdated
+    grades."""
     options, labs = _options(args), _labs(args)
     found = [(outdated.find(b, options), b.lab) for b in books]
     return [

@@ -356,8 +356,8 @@ def main(arguments: Sequence[str] | None = None, backend: Backend = Backend()) -
         parser().error("only the grade command accepts arguments after --")
     options.pytest_args, options.backend = pytest_args, backend
     if arguments is None:
-        # Collect less often, because a large class creates many long-lived objects and
-        # little garbage.
+        # Run the garbage collector less often, because grading many students creates
+        # many long-lived objects and little garbage.
         gc.set_threshold(100_000)
         signal.signal(signal.SIGTERM, _interrupt)
         for stream in (sys.stdout, sys.stderr):

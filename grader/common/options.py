@@ -18,7 +18,8 @@ from labs.course.lab import ROOT
 class Options:
     """Settings that control grading, and the paths of the tools that it needs."""
 
-    seed: str | None = None  # one seed for all submissions; None gives each its own
+    # A seed shared by all submissions. If None, each submission gets its own seed.
+    seed: str | None = None
     again: bool = False  # regrade submissions that already have a grade
     sandbox: str = "auto"
     total_s: int | None = None  # time limit per submission; None uses lab.toml

@@ -39,13 +39,14 @@ class Source:
     path: Path
     prefix: str | None = None  # the submission's folder inside a bulk export zip
     problem: str | None = None  # an error detected without reading the submission
-    # Limits the submission to these files, when several students share one folder.
+    # If several students share one folder, the files that belong to this submission.
     uploads: tuple[Upload, ...] = ()
     # Other submissions under the same name. Their contents must be identical.
     same_name_sources: tuple["Source", ...] = ()
 
 
-# Matches the hash suffix of a sanitized name, and names reserved for the grader.
+# Matches names that end in a hash, as sanitized names do, and names that are reserved
+# for the grader.
 _RESERVED = re.compile(r"-[0-9a-f]{12}$|\.next$|^canvas-")
 
 

@@ -31,8 +31,9 @@ REBUILT = (
     "the kit was rebuilt while this submission was being compiled; run the same "
     "command again, and do not modify the kit during grading"
 )
-# If a killed compiler used less memory than this, the code was not the cause. Ordinary
-# files of the maximum allowed size need about a tenth of this amount.
+# A killed compiler is blamed on the student's code only if it used at least this much
+# memory. Compiling an ordinary file of the maximum allowed size takes about a tenth of
+# this amount.
 LARGE_MB = BUILD_LIMITS.memory_mb // 4
 
 
@@ -166,7 +167,8 @@ def _cause(completed: Completed) -> Cause:
     if completed.reason in _LIMITS:
         return Cause(completed.reason)
     signature = _match_signature(completed.output)
-    # Only the peak memory use shows whether the student's code caused the kill.
+    # Peak memory use is the only evidence of whether the student's code caused the
+    # process to be killed.
     if signature in (Cause.MEMORY, Cause.EXTERNAL) or completed.reason is not None:
         return Cause.MEMORY if completed.peak_mb >= LARGE_MB else Cause.EXTERNAL
     if signature is not None:
@@ -200,7 +202,7 @@ def _has_free_space(folder: Path) -> bool:
     stats = os.statvfs(folder)
     if stats.f_bavail * stats.f_frsize < MIN_FREE_BYTES:
         return False
-    try:  # A quota cannot be queried, so try to allocate the space.
+    try:  # Allocate the space to detect a disk quota, which statvfs omits.
         with tempfile.TemporaryFile(dir=folder) as file:
             os.posix_fallocate(file.fileno(), 0, MIN_FREE_BYTES)
     except OSError:

@@ -150,8 +150,8 @@ def serve(parent: int) -> JobProcess:
     log. The server forwards SIGTERM to the child and reports its exit status."""
     _die_with(parent)
     old_mask = signal.pthread_sigmask(signal.SIG_BLOCK, AWAITED_SIGNALS)
-    # Without this, garbage collection in each job would trigger copy-on-write for the
-    # pages of all imported modules.
+    # Freeze existing objects. Otherwise garbage collection in each job would trigger
+    # copy-on-write for the pages of all imported modules.
     gc.freeze()
     while True:
         try:

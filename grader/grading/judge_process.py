@@ -49,8 +49,8 @@ class TestOutcome:
 
 
 def _parse_outcome(table: dict[str, Any]) -> TestOutcome:
-    """Converts one line of the judge's results. Raises ValueError for a verdict that
-    graded tests never have."""
+    """Converts one line of the judge's results to a TestOutcome. Raises ValueError if
+    the verdict is not valid for a graded test."""
     verdict, fault = Verdict(table["verdict"]), None
     if verdict == Verdict.INFRA_ERROR:
         fault = Fault.EXTERNAL if table.get("fault") == Fault.EXTERNAL else Fault.KIT

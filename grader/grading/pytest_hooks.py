@@ -28,8 +28,8 @@ from grader.results import version
 from grader.sandbox.slot import Level, SlotConfig
 from labs.course.lab import Lab, load_lab
 
-# In its pytest_configure hook, another plugin may set JOB, or set BACKEND for a job
-# that is described on the command line.
+# Another plugin may set JOB in its pytest_configure hook. If the job comes from
+# command-line options, that plugin may set BACKEND instead.
 JOB: WeakKeyDictionary[pytest.Config, Job] = WeakKeyDictionary()
 BACKEND: WeakKeyDictionary[pytest.Config, Backend] = WeakKeyDictionary()
 RECORDER: WeakKeyDictionary[pytest.Config, Recorder] = WeakKeyDictionary()

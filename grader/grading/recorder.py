@@ -17,7 +17,8 @@ from grader.grading.submission_run import SubmissionRun
 from grader.results.result import Attempt, Build, Need, Result, TestResult
 from grader.results.statuses import Kind, Verdict
 
-PARKED = "parked"  # the value of session.shouldstop, and the note of the result
+# Marks a parked submission, both in session.shouldstop and in the result's note.
+PARKED = "parked"
 SAVE_INTERVAL_S = 0.1  # at most this much work is lost if the process is killed
 
 

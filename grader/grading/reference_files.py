@@ -27,8 +27,9 @@ Build = Callable[[Sequence[str], Mapping[str, bytes]], Built]
 
 
 def wanted(lab: Lab, arguments: Sequence[str]) -> dict[str, str]:
-    """Maps each file that must come from the reference to the reason why. `arguments`
-    holds the values of --with-reference, each FILE or FILE=REASON."""
+    """Returns the files that must come from the reference solution, each mapped to the
+    reason. `arguments` holds the values of --with-reference, in the form FILE or
+    FILE=REASON."""
     found = dict.fromkeys(lab.given, PROVIDED)
     for argument in arguments:
         name, _, why = argument.partition("=")

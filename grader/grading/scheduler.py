@@ -209,15 +209,15 @@ class Grading:
             self._finish_or_requeue(task, path, fresh, started, parked)
 
     def _grade_to_keep(self, submission: Submission, path: Path) -> Result | None:
-        """Returns the stored grade if an unmodified starter should not replace it. When
-        several labs are graded together, a submission for one lab often includes the
-        starter files of another."""
+        """Returns the stored grade if the submission is an unmodified starter that
+        should not replace that grade. When several labs are graded together, a
+        submission for one lab often includes the starter files of another."""
         if not self.plan.skip_absent or not submission.untouched:
             return None
         stored = results.load(path)
         if stored is None or stored.status != Status.GRADED:
             return None
-        # A grade that was given to the starter is handled like any other grade.
+        # If the stored grade is for this same starter, it needs no protection.
         return stored if stored.submission != submission.hash else None
 
     def _blank(

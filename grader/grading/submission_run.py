@@ -46,9 +46,9 @@ class Parked(Exception):
 
 
 def _external_faults(previous: Result) -> set[str]:
-    """Returns the names of the tests, and "build", that had an external fault in the
-    previous run. Results of earlier releases do not record faults, so their tests are
-    retried as if for the first time."""
+    """Returns the names of the tests that had an external fault in the previous run,
+    plus "build" if the build had one. Results from earlier releases do not record
+    faults, so a fault in the current run then counts as the first occurrence."""
     names = {test.name for test in previous.tests if test.fault == Fault.EXTERNAL}
     if previous.build is not None and previous.build.fault == Fault.EXTERNAL:
         names.add("build")
@@ -74,7 +74,8 @@ class SubmissionRun:
         self.backend = job.backend
         self.remaining, self.one_by_one = remaining, one_by_one
         self.total_s = job.options.total_s or job.lab.limits.total_s
-        # Time spent on an attempt with an infrastructure error is not charged.
+        # An attempt that ended in an infrastructure error does not count against the
+        # time limit.
         spent_ms = 0 if previous.status == Status.INFRA_ERROR else previous.spent_ms
         self.remaining_s = self.total_s - spent_ms / 1000
         self.budget = Budget(self.total_s, self.remaining_s)  # restarted by build()
@@ -264,9 +265,9 @@ class SubmissionRun:
                 return TestOutcome(Verdict.FAILED, Kind.TIME, timeout_message)
 
     def _is_sleeping(self, test: Test) -> bool:
-        """Returns whether the student's code is sleeping rather than starved. This is
-        assumed if the test barely used the CPU in two runs and the machine is not busy.
-        """
+        """Returns whether the student's code is sleeping rather than starved of CPU
+        time. The code is assumed to be sleeping if the test barely used the CPU in two
+        runs and the machine is not busy."""
         return test.name in self.earlier_faults and not self.backend.is_busy()
 
     def _unjudged(self, suite: str) -> list[str]:

@@ -1,8 +1,8 @@
 """Reads all results in a folder.
 
-The tests of 5,000 students would take gigabytes of memory, and most commands need only
-the scores. The tests are therefore dropped after reading, and are loaded again on
-demand.
+The per-test results of 5,000 students would take gigabytes of memory, and most commands
+need only the scores. Per-test results are therefore discarded after reading, and are
+reloaded on demand.
 """
 
 from __future__ import annotations
@@ -97,8 +97,8 @@ def results_in(out: Path) -> Iterator[Result]:
 
 
 def everything(out: Path) -> list[tuple[Result, Result | None]]:
-    """Returns each student's result, paired with a newer attempt that has no grade yet,
-    or with None."""
+    """Returns a (result, attempt) pair for each student. `attempt` is a newer attempt
+    that has no grade yet, or None."""
     folder = out / "results"
     if not folder.is_dir():
         grade = (

@@ -117,8 +117,8 @@ class Result:
     lab_version: str
     seed: str
     max: float
-    # The seed from which `seed` was derived, or empty if that seed is the default for
-    # `lab_version`.
+    # The grading seed from which `seed` was derived. Empty if the default grading seed
+    # for `lab_version` was used.
     grading_seed: str = ""
     level: str = ""
     reason: str = ""
@@ -130,7 +130,8 @@ class Result:
     files: list[str] = field(default_factory=list)
     # Notes for the student about how the submitted files were interpreted.
     remarks: list[str] = field(default_factory=list)
-    untouched: bool = False  # the unmodified starter; the last remark then says so
+    # True for the unmodified starter. The last remark then tells the student about it.
+    untouched: bool = False
     folder: str = ""
     tests: list[TestResult] = field(default_factory=list)
     spent_ms: int = 0
@@ -381,7 +382,7 @@ def graded(path: Path, fresh: Result) -> Result | None:
         return None
     attempt = load(next_path(path))
     if attempt is not None and attempt.status == Status.REFUSED:
-        # The student has gone back to the graded submission, so drop the refusal.
+        # The student has reverted to the graded submission, so drop the refusal.
         next_path(path).unlink(missing_ok=True)
         return current
     return None if attempt is not None and attempt.key == fresh.key else current

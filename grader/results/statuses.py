@@ -50,8 +50,9 @@ class Kind(StringEnum):
 
 
 class Fault(StringEnum):
-    """The cause of an infrastructure error. The judge also reports "student" for a
-    failed test, which the grader ignores because the verdict implies it."""
+    """The cause of an infrastructure error. The judge also reports the fault "student"
+    for a failed test. The grader ignores that value because it is implied by the
+    verdict."""
 
     # A process was killed externally or could not start, or the machine was overloaded.
     # grading/machine_faults.py explains when this counts against the student.

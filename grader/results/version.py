@@ -106,7 +106,8 @@ def lab_version(lab: Lab, options: Options) -> str:
     return _hash_files(files)
 
 
-# In a Gradescope package, this file holds the --seed that it was packaged with.
+# In a Gradescope package, this file holds the value of --seed that was given when the
+# package was built.
 GIVEN_SEED = ROOT / "grader/grading-seed"
 
 
@@ -131,8 +132,8 @@ def submission_seed(grading: str, submission: str) -> str:
 
 
 def grading_seed_of(result: Result) -> str:
-    """Returns the seed shared by all submissions that were graded with this result.
-    That is either the grading seed or the value of --seed."""
+    """Returns the seed shared by all submissions in the run that produced `result`.
+    This is either the grading seed or the value of --seed."""
     default = result.grading_seed or default_seed(result.lab, result.lab_version)
     return (
         default
@@ -164,13 +165,13 @@ def _seed_of(text: str) -> str:
 
 @cache
 def race_seed(judges: Path, lab: Lab, seed: str) -> str:
-    """Returns the seed for races, which is derived from the grading seed and is
-    therefore the same for all submissions.
+    """Returns the seed for races. It is derived from the grading seed and is therefore
+    the same for all submissions.
 
     The race seed never appears in any output, because it would allow students to
-    predict each node's behaviour. They cannot compute it either, since it depends on
-    the hidden judge. They can still learn about a race by taking part in it, but a
-    different grading seed produces a different race.
+    predict each node's behaviour. Students cannot compute the seed either, since it
+    depends on the hidden judge. They can still learn about a race by taking part in it,
+    but a different grading seed produces a different race.
     """
     files = (
         (suite, judge_path(judges, lab, suite)) for suite in SUITES if lab.of(suite)

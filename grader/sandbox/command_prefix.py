@@ -42,9 +42,10 @@ class Limits:
     cpu_s: int
     wall_s: float
     file_mb: int
-    memory_mb: int  # the total across all of its processes
+    memory_mb: int  # total memory of all processes in the sandbox
     processes: int
-    # The number of concurrent sandboxes per user, each allowed `processes` processes.
+    # The number of concurrent sandboxes per user. The `processes` limit applies to each
+    # sandbox separately.
     sandboxes: int = 1
     address_space_mb: int | None = None  # must be None under AddressSanitizer
     scratch_mb: int = 256  # the size of the private /tmp in the full sandbox

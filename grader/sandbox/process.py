@@ -103,7 +103,7 @@ def _output_of(process: subprocess.Popen[bytes], wall_s: float) -> bytes:
         process.stdout.close()
     if not tail:
         return bytes(head)
-    # Keep both ends. The start has the first error, and the end shows why the compiler
-    # stopped.
+    # Keep the start and the end of the output. The start contains the first error, and
+    # the end shows why the compiler stopped.
     del head[OUTPUT_MAX - TAIL_MAX - len(OMITTED) :]
     return bytes(head) + OMITTED + bytes(tail[-TAIL_MAX:])

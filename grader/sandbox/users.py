@@ -1,10 +1,11 @@
-"""Allocates a user ID to each slot, so that limits and kills affect only that slot.
+"""Allocates a user ID to each slot, so that resource limits and process cleanup affect
+only that slot.
 
 Switching users requires root. The IDs have no entry in the password file. Two graders
 must never share an ID, because each grader cleans up by killing all processes of that
 user. An ID is therefore reserved with a lock file, and also with an abstract Unix
-socket, which is visible to graders in a chroot. Containers share neither of these, so
-each container starts searching at a different ID.
+socket, which is visible to graders in a chroot. Neither is shared between containers,
+so each container starts its search at a different ID.
 """
 
 from __future__ import annotations

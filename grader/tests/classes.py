@@ -209,7 +209,7 @@ HELPERS = ("helper write", "helper open")
 
 
 def forty_students() -> list[FakeStudent]:
-    """Returns the class with its first submissions."""
+    """Returns the forty students, each with an initial submission."""
     students = []
     packagings = [*PACKAGINGS, *UNREADABLE]
     for number, name in enumerate(NAMES):

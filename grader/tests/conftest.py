@@ -150,7 +150,7 @@ class Course:
 
 
 def call(course: Course, *words: str, tools: bool = True) -> int:
-    """Runs a grader command on the course in this process and returns its status."""
+    """Runs a grader command in-process against `course` and returns the exit status."""
     more = course.flags() if words[0] in ("grade", "regrade") else course.flags()[:2]
     out = [f"--out={course.out}", *(more if tools else [])]
     return main([words[0], f"--lab={course.lab.path}", *words[1:], *out], FakeBackend())
@@ -174,8 +174,8 @@ def write_lab(root: Path) -> Lab:
 
 
 def confines_files(level: Level) -> bool:
-    """Returns False if Landlock is missing, so that only file permissions restrict
-    access."""
+    """Returns whether the sandbox restricts file access. Without Landlock, the reduced
+    sandbox relies on file permissions alone."""
     return level.name == "full" or (level.name == "reduced" and not level.warning)
 
 
@@ -215,8 +215,9 @@ def confine() -> Iterator[Path]:
 
 
 def pytest_configure() -> None:
-    """Switches away from a private TMPDIR, such as the one that libpam-tmpdir sets.
-    When the tests run as root, sandboxes run as other users and could not access it."""
+    """Replaces a private TMPDIR, such as the one that libpam-tmpdir sets, with /tmp.
+    When the tests run as root, sandboxes run as other users, who cannot access a
+    private folder."""
     if os.geteuid() == 0 and not is_traversable(Path(tempfile.gettempdir())):
         os.environ["TMPDIR"] = tempfile.tempdir = "/tmp"
 

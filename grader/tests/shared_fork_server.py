@@ -21,7 +21,8 @@ class SharedForkServer:
     def __init__(self) -> None:
         self.server = ForkServer()
         self.environment = environment()
-        # The server is killed when the thread that started it exits, so keep one alive.
+        # The server is killed when the thread that started it exits, so start it from a
+        # long-lived thread.
         self.thread = ThreadPoolExecutor(1)
 
     @classmethod

@@ -90,7 +90,7 @@ def for_lab(lab: Lab, attacks: list[Attack]) -> list[Attack]:
 THOROUGH = os.environ.get("THOROUGH") == "1"
 ALL = [read(path) for path in sorted(CORPUS.glob("*/attack.toml"))]
 FIRST_TWO_LABS = sorted(LABS)[:2]
-# Each of these attacks takes ten seconds and duplicates a faster one.
+# Each of these attacks takes ten seconds and tests the same thing as a faster attack.
 LONG = (
     "macro-bomb",
     "node-endless-effects",

@@ -134,7 +134,8 @@ def test_cpu_time_is_limited(make: Builder) -> None:
 
 
 def test_wall_time_is_limited(make: Builder) -> None:
-    # Includes device files. The build must fail within the wall-clock limit.
+    # The source #includes device files. The build must fail within the wall-clock
+    # limit.
     built = make('#include "/dev/stdin"\n#include "/dev/full"\n', wall_s=3, cpu_s=9)
     assert built.status == "compile-error"
 

@@ -19,7 +19,8 @@ pytestmark = pytest.mark.xdist_group("class")  # judge each solution only once
 HERE = Path(__file__).parent
 THOROUGH = os.environ.get("THOROUGH") == "1"
 GRADER = "grader" if THOROUGH else "grader.tests.replay_backend"
-# Expected scores. The mutant is omitted, because it only has to lose some points.
+# Expected scores. The mutant is omitted, because any score below the maximum is
+# acceptable for it.
 EXPECTED_SCORES = {
     "right": 100,
     "helper write": 100,

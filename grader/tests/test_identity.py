@@ -40,7 +40,8 @@ ROSTER = [
 
 
 def found(*lists: list[Student]) -> dict[str, list[str]]:
-    """Maps each student in the first list (the roster) to the names matched to them."""
+    """Maps each student in the first list (the roster) to the matching names from the
+    other lists."""
     people = join(lists, roster=0)
     return {
         f"{group[0].student.name} {group[0].student.canvas}".strip(): [

@@ -355,7 +355,7 @@ def test_a_student_cannot_submit_for_others(course: Course) -> None:
         },
     )
     assert len(find_submissions(archive).sources) == 4
-    # Nor may they make a plain zip file of the class look like an export.
+    # Such files must not make a plain zip of all submissions look like an export.
     zipped(archive, {"ada/ring.c": GOOD, f"mallory/{METADATA}": YML.encode()})
     with pytest.raises(GraderError, match="not a download"):
         find_submissions(archive).sources

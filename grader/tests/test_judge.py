@@ -41,8 +41,8 @@ def test_nothing_outlives_a_judge(tmp_path: Path, confine: Path, how: str) -> No
     assert not pid_file.exists() or not os.path.exists(f"/proc/{pid_file.read_text()}")
 
 
-# Creates a temporary folder like a real cluster, reports its path, and waits to be
-# killed.
+# Creates a temporary folder as a real cluster does, reports the folder's path, and
+# waits to be killed.
 LEAVES_FOLDER = """#!/bin/sh
 mktemp -d -t dynamo-cluster.XXXXXX >"$1.new" && mv "$1.new" "$1" && sleep 600
 """

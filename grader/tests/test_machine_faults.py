@@ -229,7 +229,7 @@ def test_a_host_that_is_killed_once_costs_no_points(course: Course) -> None:
 def test_a_test_that_is_always_killed_gets_no_points(
     course: Course, action: str
 ) -> None:
-    """Otherwise code could avoid a bad grade by getting itself killed."""
+    """Student code must not be able to avoid a bad grade by getting itself killed."""
     course.add_submission("ada", f"Ring.Finds {action}")
     ada = course.grade().results["ada"]
     assert (ada.complete, ada.score) == (True, 60)

@@ -98,7 +98,8 @@ def test_the_newest_upload_counts(course: Course) -> None:
 def test_two_browser_numbered_versions_are_ambiguous(
     course: Course,
 ) -> None:
-    """Canvas's -1 suffix implies an order, but a browser's (1) suffix does not."""
+    """The suffix "-1" that Canvas adds shows which file is newer, but the suffix "(1)"
+    that a browser adds does not."""
     place = write_files(
         course.submissions,
         {"a_1_100_ring (1).c": b"int one;", "a_1_101_ring (2).c": b"int two;"},

@@ -58,8 +58,9 @@ EXPECTED = {
         "the code was killed by signal 4 (Illegal instruction): "
         "it called __builtin_trap()",
     ),
-    # The C library's own system calls must not be reported in these cases. The test
-    # continues until it reaches a function that the faulty ring does not implement.
+    # In these cases, system calls made internally by the C library must not be reported
+    # as violations. The test continues until it reaches a function that the faulty ring
+    # does not implement.
     "prints_and_goes_on": ("-> DYN_ENOENT", "to stderr 1.5"),
     "sorts_much": ("-> DYN_ENOENT",),
 }

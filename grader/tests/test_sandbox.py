@@ -57,7 +57,7 @@ def slot(request: pytest.FixtureRequest, folder: Path, confine: Path) -> Iterato
         pytest.skip(str(error))
     root = folder / f"slots-{request.param}"
     root.mkdir()
-    root.chmod(0o711)  # the umask would apply to a mode given to mkdir
+    root.chmod(0o711)  # mkdir's mode argument is subject to the umask
     with Slot(confine, level, 0, root) as slot:
         yield slot
 
@@ -294,7 +294,8 @@ def test_killing_the_launcher_kills_the_host(slot: Slot, probe: Path) -> None:
     mark = f"mark-{os.getpid()}-{slot.level.name}"
     process = subprocess.Popen([*argv_of(slot, probe), "wait", mark])
     deadline = time.monotonic() + 60
-    # The launchers also carry the mark, so wait until the host has started.
+    # The launchers also have `mark` as an argument, so wait for the host process
+    # itself.
     while time.monotonic() < deadline and not any(
         Path(f"/proc/{pid}/comm").read_text() == "host\n" for pid in marked(mark)
     ):
@@ -503,7 +504,7 @@ def test_level_none_still_enforces_limits(
 ) -> None:
     root = folder / "slots-none"
     root.mkdir()
-    root.chmod(0o711)  # the umask would apply to a mode given to mkdir
+    root.chmod(0o711)  # mkdir's mode argument is subject to the umask
     with Slot(confine, Level("none", "requested"), 2, root) as slot:
         assert slot.check() is None
         assert shell(slot, folder, empty, "sleep 20", SHORT_TIMEOUT).reason == "wall"

@@ -209,7 +209,8 @@ def test_a_starter_submitted_with_another_lab_keeps_the_grade(course: Course) ->
     assert course.grade().skipped == 0
     ada = course.result("ada")
     assert (ada.score, ada.untouched, len(ada.history)) == (70, True, 1)
-    # From then on, the starter is regraded after a change like any other submission.
+    # From then on, the starter is treated like any other submission, so it is regraded
+    # when the kit changes.
     assert course.grade(skip_absent=True).skipped == 1
     (course.root / "kit/allowed-symbols.txt").write_text("memcpy\nmemcmp\n")
     tally = course.grade(skip_absent=True)

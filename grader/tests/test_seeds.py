@@ -26,7 +26,8 @@ def test_hard_coded_answers_for_a_known_seed_gain_nothing(
     course.add_submission("ada", "Ring.Finds fail")
     course.grade()
     shown = course.result("ada").seed
-    for _ in range(2):  # the student resubmits twice with the latest seed
+    # The student resubmits twice, each time hard-coding the seed from the last report.
+    for _ in range(2):
         course.add_submission("ada", f"Ring.Finds knows {shown}")
         course.grade()
         ada = course.result("ada")

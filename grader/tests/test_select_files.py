@@ -100,7 +100,7 @@ def test_a_modified_file_is_preferred_to_the_starter(
 
 
 def test_a_core_starter_from_an_earlier_release_is_recognized(course: Course) -> None:
-    """The provided code in that starter has private names that have since changed."""
+    """Private identifiers in that starter's provided code have since been renamed."""
     lab = load_lab(find_lab("lab3"))
     released = (Path(__file__).parent / "golden/released-vclock.c.txt").read_bytes()
     work = released.replace(b"return DYN_ETODO;", b"return DYN_OK;", 1)
@@ -164,7 +164,8 @@ def test_a_lab_with_several_files(course: Course, large_lab: Lab) -> None:
     files = {**{f"starter/{n}": d for n, d in starter.items()}, "quorum.c": b"int q;"}
     submission = submit(course, files, lab)
     assert submission.files == {**starter, "quorum.c": b"int q;"}
-    # The same work is also in an older kit, whose starter has different includes.
+    # The submission also contains the same work inside an older kit, whose starter has
+    # different #include lines.
     older = re.sub(rb'#include "dynamo/.*\n', b"", starter["register.c"], count=1)
     assert older != starter["register.c"]
     kits = {"old/quorum.c": b"int q;", "old/register.c": older}

@@ -90,8 +90,9 @@ def slurm(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, str]]:
     environment = {**os.environ, "PATH": PATH, "SLURM_CONF": str(conf)}
     # By default slurmd detects the cgroup version, and exits if no cgroup file system
     # is mounted, or if it finds version 2 without systemd. This configuration needs no
-    # cgroups. Slurm before 24 cannot disable the plugin, but its version 1 plugin
-    # leaves the file system alone until another plugin asks for a controller.
+    # cgroups, but the cgroup plugin cannot be disabled before Slurm 24. Older releases
+    # therefore use the cgroup/v1 plugin, which does not touch the file system until
+    # another plugin requests a controller.
     version = int(output_of(environment, "sinfo", "--version").split()[1].split(".")[0])
     plugin = "disabled" if version >= 24 else "cgroup/v1"
     (home / "cgroup.conf").write_text(f"CgroupPlugin={plugin}\n")

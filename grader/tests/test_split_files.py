@@ -54,7 +54,7 @@ def test_helper_files_are_accepted(course: Course) -> None:
 def test_helper_files_are_accepted_from_every_platform(
     course: Course, write: Callable[[Path, list[FakeStudent]], Path]
 ) -> None:
-    """Covers resubmitted files as well, to which Canvas appends a number."""
+    """Also covers resubmitted files, whose names get a numeric suffix from Canvas."""
 
     class Splitting(FakeStudent):
         @property
@@ -150,8 +150,8 @@ def test_helper_files_affect_the_submission_hash(course: Course) -> None:
 
 
 def test_copies_in_other_folders(course: Course) -> None:
-    """Helpers are found next to an identical ring.c, but conflicting helpers cause a
-    refusal."""
+    """Helper files are also accepted from a folder with an identical copy of ring.c. If
+    such folders have conflicting helpers, the submission is refused."""
     files = {f"src/{name}": data for name, data in SPLIT.items()}
     assert submit(course, files | {"ring.c": RING}).files == SPLIT
     other = {f"b/{name}": data + b"int b;" for name, data in SPLIT.items()}

@@ -18,7 +18,7 @@ from labs.course.errors import UserError
 
 if sys.version_info >= (3, 11):
     import tomllib
-else:  # pytest depends on toml here, so every grading machine has it
+else:  # Before Python 3.11, pytest depends on toml, so every grading machine has it.
     import toml as tomllib
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -73,7 +73,7 @@ class Proof:
     """Per-lab settings for the maintainers' tests and measurements."""
 
     file: str  # the file that attacks are injected into and that benchmarks modify
-    repeats: int = 100  # how often `make repeat-LAB` runs the lab's suites
+    repeats: int = 100  # how many times `make repeat-LAB` runs the lab's suites
     mistake: str = ""  # a mutant whose time to detection is measured
     explored: tuple[str, ...] = ()  # the tests that detect `mistake` by exploration
 
@@ -99,7 +99,8 @@ class Lab:
     origin: Path | None = None
     # the files in `needs` that always come from the reference
     given: tuple[str, ...] = ()
-    # For a lab without nodes, the ID of the lab whose store runs in its clusters.
+    # If this lab has no node programs, the ID of the lab that provides the store for
+    # its clusters.
     store: str = ""
 
     def __hash__(self) -> int:
@@ -386,7 +387,8 @@ def all_labs(root: Path = ROOT) -> list[Lab]:
 
 
 def lab_of(name: str) -> Lab:
-    """Returns the lab whose ID starts a name, such as lab1 for "lab1-close-leaks"."""
+    """Returns the lab whose ID is the prefix of `name`, such as lab1 for
+    "lab1-close-leaks"."""
     return _lab_with_id(name.split("-")[0])
 
 

@@ -61,9 +61,9 @@ def pieces(path: Path) -> list[Piece]:
 def _read(
     path: Path, kind: str, base: str, part: str, split: bool = False
 ) -> Iterator[Piece]:
-    """Yields the pieces of one file. `kind` applies to the first lines, and `base` to
-    lines outside any marked region. A `split` file needs no closing marker, because the
-    whole file may be solution code."""
+    """Yields the pieces of one file. `kind` is the kind of the lines before the first
+    marker, and `base` is the kind of later lines outside any marked region. A `split`
+    file needs no closing marker, because the whole file may be solution code."""
     text, lines = "", path.read_text("utf-8").splitlines(keepends=True)
     if split and (title := re.match(r"/\* \w+\.c: (\w)", lines[0])):
         lines[0] = f"/* {title[1].upper()}{lines[0][title.end():]}"

@@ -31,8 +31,8 @@ from labs.course.errors import UserError
 from labs.course.lab import Lab, Limits, all_labs, find_lab, load_lab
 
 TRACKS = ("core", "full")
-# The estimated range of finished lines of C that a student writes per hour, including
-# time for reading and testing.
+# Low and high estimates of how many lines of finished C code a student writes per hour,
+# including time for reading and testing.
 SLOW, QUICK = 40, 50
 
 
@@ -131,14 +131,15 @@ def _pieces(path: Path) -> list[starter.Piece]:
 
 
 def part_of(lab: Lab, piece: starter.Piece) -> str:
-    """Returns the part that a piece belongs to, which defaults to the first part."""
+    """Returns the ID of a piece's part. An unlabelled piece belongs to the first part."""
     return piece.part or lab.parts[0].id
 
 
 def _writes(lab: Lab, found: list[starter.Piece]) -> starter.Writes:
-    """Returns a predicate that says whether students write a piece. Code that a later
-    lab adds to a file is marked with that lab's ID instead of a part, and remains a
-    stub unless the file's @provided code is provided."""
+    """Returns a predicate that is true for the pieces that students must write. Code
+    that a later lab adds to a file is marked with that lab's ID instead of a part. Such
+    code is replaced by its stub, unless the starter includes the file's @provided code.
+    """
     parts = {part.id for part in lab.parts}
 
     def is_for_later_lab(piece: starter.Piece) -> bool:

@@ -230,8 +230,8 @@ static int reap_user(const struct settings *s)
 
 static void close_descriptors(const struct settings *s)
 {
-    /* The `keep` table covers descriptors below 1024. Close all others
-     * first. */
+    /* The `keep` table covers only descriptors below 1024, so first close all
+     * higher descriptors. */
     if (syscall(SYS_close_range, sizeof s->keep, ~0U, 0) < 0) {
         long top = sysconf(_SC_OPEN_MAX); /* fallback for kernels before 5.9 */
         for (long fd = (long)sizeof s->keep; fd < top; fd++)

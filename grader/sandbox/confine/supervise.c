@@ -202,7 +202,8 @@ void supervise(const struct watch *watch)
 {
     pid_t supervisor = getpid();
     pid_t caller = getppid();
-    /* Use SIGTERM, because the supervisor must survive to clean up. */
+    /* Request SIGTERM rather than SIGKILL when the parent exits, because the
+     * supervisor must survive to clean up. */
     prctl(PR_SET_PDEATHSIG, SIGTERM);
     if (getppid() != caller)
         _exit(CONFINE_FAILED);

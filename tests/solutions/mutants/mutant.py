@@ -50,7 +50,7 @@ LABS = sorted({name.split("-")[0] for name in NAMES})
 # The graded tests must catch a mutant on their own, because student code does not have
 # the reference solution's assertions.
 NO_ASSERTIONS = "#define NDEBUG\n"
-REPLAY_EVERY = 8  # `make test-all` replays the failure of one in this many mutants
+REPLAY_EVERY = 8  # `make test-all` replays the failure of every Nth mutant
 SEED_AND_CASE = re.compile(r"SEED=(0x[0-9a-f]+) CASE=(\d+)")
 
 
@@ -107,7 +107,7 @@ def edited(mutant: Mutant) -> dict[str, str]:
 
 @cache
 def selected_mutants(lab_id: str) -> dict[str, list[str]]:
-    """Maps each of the lab's mutants that will be checked to the tests that must fail.
+    """Selects the lab's mutants to check, and maps each to the tests that must fail.
 
     With THOROUGH=1, all mutants are selected. Otherwise the selection has enough
     mutants to cover every graded test, plus the mutants that the build must reject.

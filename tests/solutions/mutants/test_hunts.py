@@ -1,7 +1,8 @@
-"""Checks that each of lab 3's searches finds its anomaly only in code that has it.
+"""Checks that each of lab 3's searches finds its anomaly only in implementations that
+exhibit the anomaly.
 
-A search (see the lab's hunts_test.cc) succeeds when it finds a run that violates its
-rule.
+A search (see the lab's hunts_test.cc) succeeds when it finds a run that violates the
+search's rule.
 """
 
 from __future__ import annotations

@@ -70,7 +70,8 @@ def test_failure_is_reproducible(name: str) -> None:
 
 @pytest.mark.parametrize("lab", LABS)
 def test_every_graded_test_is_needed(lab: str) -> None:
-    """Every graded test must catch a mutant. Otherwise its points may be free."""
+    """Every graded test must catch at least one mutant. A test that catches none might
+    award points to any implementation."""
     needed: set[str] = set()
     # Iterate in reverse to avoid waiting for other workers, which start at the front.
     for name in reversed(SELECTED):
