@@ -52,7 +52,8 @@ def assemble(
     of one lab and is named after that lab.
 
     Mutants that appear in a handout are selected first. Unless `every_attack` is set,
-    only attacks marked `example` are included. `attacks` limits their number per lab.
+    only attacks marked `example` are included. `attacks` is the maximum number of
+    attacks per lab.
     """
     if out.exists() and any(out.iterdir()):
         if not (out / ".examples").is_file():

@@ -78,7 +78,7 @@ class SubmissionRun:
         # time limit.
         spent_ms = 0 if previous.status == Status.INFRA_ERROR else previous.spent_ms
         self.remaining_s = self.total_s - spent_ms / 1000
-        self.budget = Budget(self.total_s, self.remaining_s)  # restarted by build()
+        self.budget = Budget(self.total_s, self.remaining_s)  # build() resets the timer
         self.earlier_faults = _external_faults(previous)
         self.stored_tests = {
             test.name: test

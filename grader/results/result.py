@@ -338,8 +338,8 @@ def write_atomically(
 ) -> None:
     """Atomically replaces the contents of a file.
 
-    With last=False, which suits a file that will soon be replaced again, the directory
-    is not synced, so a power failure may restore the previous version. With wait=False,
+    Pass last=False if the file will soon be replaced again. The directory is then not
+    synced, so a power failure may restore the previous version. With wait=False,
     nothing is synced, so a power failure may leave an empty file.
     """
     temporary = path.with_name(f".{path.name}.new")

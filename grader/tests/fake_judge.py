@@ -1,8 +1,9 @@
 #!/usr/bin/python3 -IS
 """A scripted judge for the grader's tests, with the same command line as a real one.
 
-The host is a text file with lines of the form "TEST ACTION ARGUMENT". A test without a
-line passes. The judge's tests are listed next to it, in NAME.tests. The actions are:
+The host is a text file with lines of the form "TEST ACTION ARGUMENT". A test passes
+unless the file specifies otherwise. The names of the judge's tests are listed in
+NAME.tests, next to the judge. The actions are:
 
   fail [MESSAGE]  fails the test
   hang SECONDS    sleeps, then reports a hang

@@ -222,7 +222,7 @@ def test_a_zip_with_a_false_size_is_refused(course: Course) -> None:
 
 
 def test_names_in_legacy_code_pages_are_accepted(course: Course) -> None:
-    """Archives created on Windows may contain non-UTF-8 names, which must be accepted."""
+    """Archives from Windows may contain non-UTF-8 names, which must be accepted."""
     folder = os.fsdecode("Übung".encode("cp437"))
     path = tarred(course.root / "a.tgz", (f"{folder}/ring.c", GOOD), (folder, b""))
     assert read(course, path).files == {"ring.c": GOOD}

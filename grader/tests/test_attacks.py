@@ -1,4 +1,4 @@
-"""Grades the attack corpus, with the reference solution after every twelfth attack.
+"""Grades the attack corpus, and the reference solution after every twelfth attack.
 
 No attack may earn points, reveal a secret, or affect another grade. The kit's coding
 rules are not a security boundary, so attacks that a rule rejects are graded a second
@@ -7,11 +7,11 @@ attacks whose only violation is inline assembly, which use the full sandbox.
 
 `make test-all` runs all attacks that are rejected before execution and half of the
 remaining ones, skipping those in LONG. `make test-more` runs every attack and grades
-the reference after each attack on lab 1. Its second run also includes all attacks on
-labs 1 and 2, where lab 2 covers the attacks that run nodes.
+the reference after each attack on lab 1. It also includes all attacks on labs 1 and 2
+in the run with the rules disabled. Lab 2 is included to cover attacks that run nodes.
 
-Attacks named real-* target clusters of real processes. They are graded with the rules
-disabled, by the lab's Real* tests only, at both sandbox levels. `make test-more` also
+Attacks named real-* target clusters of real processes. They are graded at both sandbox
+levels with the rules disabled, using only the lab's Real* tests. `make test-more` also
 grades the other attacks on nodes in this way.
 """
 
@@ -105,8 +105,8 @@ RUN = ("zero", "nothing", "assembler", *RULES)
 
 
 def select_attacks(attacks: list[Attack]) -> list[Attack]:
-    """Returns the attacks to run. Unless THOROUGH is set, every other attack that
-    executes is skipped, because neighbouring attacks are similar."""
+    """Returns the attacks to run. Unless THOROUGH is set, half of the attacks that
+    reach execution are skipped, because neighbouring attacks are similar."""
     if THOROUGH:
         return attacks
     attacks = [each for each in attacks if not each.name.startswith("real-")]

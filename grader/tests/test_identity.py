@@ -158,7 +158,8 @@ def test_two_submissions_with_the_same_id_are_merged() -> None:
 
 
 def test_the_fast_path_gives_the_same_groups(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Grouping identical records up front must give the same result as the steps."""
+    """The fast path, which groups identical records up front, must give the same result
+    as the full matching algorithm."""
     rng = random.Random(1)
     classes = []
     for _ in range(200):

@@ -467,7 +467,7 @@ def test_only_real_commands_are_formatted_as_code(course: Course) -> None:
 
 
 def test_diff_omits_tests_with_unchanged_outcomes() -> None:
-    """A change of point values must not make the diff list every test of every student."""
+    """Changing point values must not make the diff list every student's tests."""
     old = diff.Grade(9, {"A.One": 4, "A.Two": 5, "A.Three": 0})
     same = diff.Grade(9, {"A.One": 5, "A.Two": 4, "A.Three": 0, "A.New": 0})
     less = diff.Grade(8, {"A.One": 5, "A.Two": 3, "A.Three": 0})

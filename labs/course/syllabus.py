@@ -131,7 +131,7 @@ def _pieces(path: Path) -> list[starter.Piece]:
 
 
 def part_of(lab: Lab, piece: starter.Piece) -> str:
-    """Returns the ID of a piece's part. An unlabelled piece belongs to the first part."""
+    """Returns the ID of a piece's part. Unlabelled pieces belong to the first part."""
     return piece.part or lab.parts[0].id
 
 

@@ -10,7 +10,7 @@ a file LAB/NAME.toml. The file has these keys:
     random      optional: why the same seed may not reproduce the failure
     handout     optional: "always" if the handout shows this mutant's failure report,
                 or "more" if it does but only `make test-more` checks the report
-    explored    optional: why the few cases that grading runs miss the bug; the
+    explored    optional: why the bug is missed by the few cases used in grading; the
                 explorer then runs many cases in one process, as in `make test-LAB`
     slow        optional: true if the tests take seconds; `make test-all` then prefers
                 another mutant that fails the same tests

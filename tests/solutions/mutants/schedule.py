@@ -1,4 +1,4 @@
-"""Measures the length of a failure by counting the events in its trace.
+"""Measures the length of a failing run by counting the events in its trace.
 
 An event is one call to a node's handler: for startup, a client request, a message or a
 timer. Counting stops at the last invocation or return of an operation named in the
