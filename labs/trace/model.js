@@ -139,18 +139,12 @@ function operationsOf(violation) {
     .sort((a, b) => a.invoke - b.invoke);
 }
 
-// Matches a reply count such as "from 1 node (W=2)" in an operation's summary of replies.
-const answerCounts = /(from (?:no|\d+) nodes?(?: \([RW]=\d+\))?)/g;
-
-// Returns whether the operation succeeded with fewer replies than its quorum requires.
-function isTooFew(operation, count) {
-  const [nodes, wanted] = count.match(/\bno\b|\d+/g);
-  return operation.how === "ok" && (nodes === "no" || Number(nodes) < Number(wanted));
-}
+// Returns whether a piece of the summary of replies shows that the operation succeeded with fewer
+// replies than its quorum requires.
+const isTooFew = (operation, piece) => operation.how === "ok" && piece.tooFew;
 
 const hadTooFew = (operation) =>
-  (operation.answers ?? "").match(answerCounts)?.some((count) => isTooFew(operation, count)) ??
-  false;
+  (operation.answerPieces ?? []).some((piece) => isTooFew(operation, piece));
 
 // Returns the operation that the reader should examine first for this violation. In order of
 // preference, this is:

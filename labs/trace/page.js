@@ -297,9 +297,8 @@ function linked(text) {
 
 // Formats the replies that the coordinator received, highlighting counts below the quorum.
 function answersOf(operation) {
-  return operation.answers.split(answerCounts).map((part, i) =>
-    // odd indexes hold the counts
-    i % 2 === 1 && isTooFew(operation, part) ? html("b", { class: "few" }, part) : part,
+  return operation.answerPieces.map((piece) =>
+    isTooFew(operation, piece) ? html("b", { class: "few" }, piece.text) : piece.text,
   );
 }
 

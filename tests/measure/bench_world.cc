@@ -14,6 +14,7 @@
 #include "harness/base/options.h"
 #include "harness/host/host_pool.h"
 #include "harness/runner/cpu_affinity.h"
+#include "harness/trace/reader.h"
 #include "harness/world/world.h"
 
 #include <algorithm>
@@ -90,13 +91,9 @@ std::string Mix(uint64_t seed)
 
     t.Trace("");
     RunWorld(t);
-    for (const auto &[mark, name] : kinds) {
-        const std::string tag = "\"e\":\"" + mark + "\"";
-
-        for (size_t at = 0;
-             (at = t.TheTrace().find(tag, at)) != std::string::npos; at++)
-            count[name]++;
-    }
+    for (const TraceEvent &event : ReadTrace(t.TheTrace()).events)
+        if (const auto kind = kinds.find(event.kind); kind != kinds.end())
+            count[kind->second]++;
     for (const auto &[name, number] : count)
         total += number;
     for (const auto &[name, number] : count)

@@ -19,6 +19,7 @@
 
 #include <chrono>
 #include <cstdlib>
+#include <nlohmann/json.hpp>
 #include <sstream>
 
 namespace judge
@@ -221,15 +222,14 @@ class Runner
     {
         std::istringstream in(trace);
         std::vector<std::string> lines;
-        const std::string printed = std::string("\"text\":\"") + kPrints,
-                          arg = ",\"arg\":";
 
         for (std::string line; std::getline(in, line);) {
-            if (line.find(printed) != std::string::npos)
+            auto event = nlohmann::ordered_json::parse(line);
+
+            if (event.value("text", "").rfind(kPrints, 0) == 0)
                 continue;
-            if (const size_t at = line.find(arg); at != std::string::npos)
-                line.erase(at, line.find_first_of(",}", at + 1) - at);
-            lines.push_back(line);
+            event.erase("arg");
+            lines.push_back(event.dump());
         }
         return lines;
     }
@@ -250,6 +250,8 @@ class Runner
         StopIdleHosts();
         SetNodeHostFill(fill);
         tracing_ = !TheOptions().trace.empty();
+        if (first.trace == second.trace)
+            return;
         const auto before = ComparableLines(first.trace),
                    after = ComparableLines(second.trace);
         size_t at = 0;

@@ -56,11 +56,18 @@ json LinksFor(const Trace &trace, const TraceLinks &links)
              link.op ? json(*link.op) : json(),
              link.key ? json(*link.key) : json(), link.causes});
     }
-    for (const auto &[number, operation] : links.operations)
+    for (const auto &[number, operation] : links.operations) {
+        json pieces = json::array();
+
+        for (const auto &piece :
+             SummarizeReplicaReplies(trace, links, operation))
+            pieces.push_back({{"text", piece.text}, {"tooFew", piece.too_few}});
         operations[std::to_string(number)] = {
             {"words", DescribeClientOp(trace, operation)},
             {"outcome", DescribeOutcome(trace, operation)},
-            {"answers", DescribeReplicaReplies(trace, links, operation)}};
+            {"answers", DescribeReplicaReplies(trace, links, operation)},
+            {"answerPieces", pieces}};
+    }
     return {{"test", DescribeTest(trace.run)},
             {"setup", DescribeSetup(trace.run)},
             {"decimals", trace.time_decimals},

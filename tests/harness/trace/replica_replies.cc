@@ -264,20 +264,40 @@ std::string DescribeSenders(const ReplicaReplies &replies)
     return text;
 }
 
+std::vector<SummaryPiece>
+SummarizeReplicaReplies(const Trace &trace, const TraceLinks &links,
+                        const OperationLink &operation)
+{
+    std::vector<SummaryPiece> pieces;
+
+    for (const ReplicaReplies &it : ReplicaRepliesTo(trace, links, operation)) {
+        const size_t nodes = it.from.size() - it.late;
+        const std::string count = "from " +
+                                  (nodes == 0 ? "no" : std::to_string(nodes)) +
+                                  (nodes > 1 ? " nodes" : " node");
+        const std::string requirement =
+            it.required == 0 ? "" : " (" + DescribeRequirement(it) + ")";
+
+        pieces.push_back({(pieces.empty() ? "\"" : "; \"") + it.label + "\" "});
+        if (it.quorum.empty()) {
+            pieces.push_back({count, nodes == 0});
+            pieces.push_back({requirement});
+        } else {
+            pieces.push_back(
+                {count + requirement, nodes == 0 || nodes < it.required});
+        }
+        pieces.push_back({DescribeSenders(it)});
+    }
+    return pieces;
+}
+
 std::string DescribeReplicaReplies(const Trace &trace, const TraceLinks &links,
                                    const OperationLink &operation)
 {
     std::string text;
 
-    for (const ReplicaReplies &it : ReplicaRepliesTo(trace, links, operation)) {
-        const size_t nodes = it.from.size() - it.late;
-
-        text += (text.empty() ? "\"" : "; \"") + it.label + "\" from " +
-                (nodes == 0 ? "no" : std::to_string(nodes)) +
-                (nodes > 1 ? " nodes" : " node") +
-                (it.required == 0 ? "" : " (" + DescribeRequirement(it) + ")") +
-                DescribeSenders(it);
-    }
+    for (const auto &piece : SummarizeReplicaReplies(trace, links, operation))
+        text += piece.text;
     return text;
 }
 

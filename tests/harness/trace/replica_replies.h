@@ -46,9 +46,19 @@ std::string DescribeRequirement(const ReplicaReplies &replies);
 // empty string if there are none.
 std::string DescribeSenders(const ReplicaReplies &replies);
 
-// Summarises all replies, as in: "stored" from 2 nodes (W=2): n1, n2. Returns
-// an empty string if there is nothing to report. The trace viewer parses the
-// counts in this text (answerCounts in labs/trace/model.js).
+struct SummaryPiece {
+    std::string text;
+    bool too_few = false; // a count of zero, or one below R or W
+};
+
+// Summarises all replies, as in: "stored" from 2 nodes (W=2): n1, n2. Each
+// count is a separate piece, so that the trace viewer can highlight it.
+std::vector<SummaryPiece>
+SummarizeReplicaReplies(const Trace &trace, const TraceLinks &links,
+                        const OperationLink &operation);
+
+// Returns that summary as one string, which is empty if there is nothing to
+// report.
 std::string DescribeReplicaReplies(const Trace &trace, const TraceLinks &links,
                                    const OperationLink &operation);
 
