@@ -45,7 +45,9 @@ def _labs(args: argparse.Namespace) -> list[Lab]:
     return stored_syllabus.apply(found, args)
 
 
-def _stored(args: argparse.Namespace) -> tuple[Path, Sequence[class_results.Book]]:
+def _stored(
+    args: argparse.Namespace,
+) -> tuple[Path, Sequence[class_results.LabResults]]:
     """Returns the results folder and the stored results of each lab."""
     labs = _labs(args)
     out = class_results.folder(labs, args.out)
@@ -54,12 +56,14 @@ def _stored(args: argparse.Namespace) -> tuple[Path, Sequence[class_results.Book
 
 
 def _outdated(
-    args: argparse.Namespace, out: Path, books: Sequence[class_results.Book]
+    args: argparse.Namespace,
+    out: Path,
+    course_results: Sequence[class_results.LabResults],
 ) -> list[tuple[Outdated, Path]]:
     """Returns an (outdated grades, results folder) pair for each lab that has outdated
     grades."""
     options, labs = _options(args), _labs(args)
-    found = [(outdated.find(b, options), b.lab) for b in books]
+    found = [(outdated.find(b, options), b.lab) for b in course_results]
     return [
         (old, class_results.results_folder(labs, lab, out))
         for old, lab in found
@@ -68,9 +72,11 @@ def _outdated(
 
 
 def _warnings(
-    args: argparse.Namespace, out: Path, books: Sequence[class_results.Book]
+    args: argparse.Namespace,
+    out: Path,
+    course_results: Sequence[class_results.LabResults],
 ) -> list[str]:
-    return [outdated.warning(*each) for each in _outdated(args, out, books)]
+    return [outdated.warning(*each) for each in _outdated(args, out, course_results)]
 
 
 def write(path: Path, data: bytes) -> None:
@@ -164,8 +170,12 @@ def _write_reports(
     extra_warnings: Sequence[str] = (),
 ) -> None:
     """Prints warnings, then writes the gradebook and reports for all stored results."""
-    books = class_results.read(labs, out, zero_refused=args.zero_refused)
-    warnings = [*extra_warnings, *student_warnings(books), *_warnings(args, out, books)]
+    course_results = class_results.read(labs, out, zero_refused=args.zero_refused)
+    warnings = [
+        *extra_warnings,
+        *student_warnings(course_results),
+        *_warnings(args, out, course_results),
+    ]
     for warning in warnings:
         print(f"Warning: {warning}")
     if args.no_report:
@@ -173,8 +183,8 @@ def _write_reports(
     from grader.grades.pages import report
 
     gradebook = out / "gradebook.csv"
-    write(gradebook, to_csv(books).encode("utf-8"))
-    overview = report.write_all(books, out, warnings)
+    write(gradebook, to_csv(course_results).encode("utf-8"))
+    overview = report.write_all(course_results, out, warnings)
     print(f"Gradebook: {_relative(gradebook)}")
     print(f"Overview: {overview.resolve().as_uri()}")
     print(canvas_instructions(labs, out))
@@ -184,13 +194,15 @@ def regrade(args: argparse.Namespace) -> int:
     """Regrades outdated results. Each submission is read from its original location, so
     that an older version never replaces a late submission."""
     labs, options = _labs(args), _options(args)
-    out, books = _stored(args)
+    out, course_results = _stored(args)
     if args.jobs < 1:
         raise GraderError(f"--jobs={args.jobs}: the value must be at least 1")
     reference_files.check_names(labs, options.with_reference)
-    installed.build([book.lab for book in books if book.results])
+    installed.build(
+        [lab_results.lab for lab_results in course_results if lab_results.results]
+    )
     missing = 0
-    outdated_labs = _outdated(args, out, books)
+    outdated_labs = _outdated(args, out, course_results)
     if not outdated_labs:
         print("All grades are up to date.")
     for old, path in outdated_labs:
@@ -209,7 +221,7 @@ def regrade(args: argparse.Namespace) -> int:
                 for line in summary(tally, args.zero_refused):
                     print(line)
                 missing += len(tally.ungraded)
-        for result, newer in old.book.pairs:
+        for result, newer in old.lab_results.pairs:
             if (
                 newer is not None
                 and newer.status == Status.REFUSED
@@ -242,23 +254,26 @@ def collect(args: argparse.Namespace) -> int:
     for folder in args.add:
         number = merge.add(labs, class_results.folder(labs, args.out), Path(folder))
         print(f"{folder}: {counted(number, 'newer result')} imported")
-    out, books = _stored(args)
-    if args.column and len(books) > 1:
+    out, course_results = _stored(args)
+    if args.column and len(course_results) > 1:
         raise GraderError(
             "--column requires a single lab; select one with --lab or omit --column"
         )
-    warnings = _warnings(args, out, books)
+    warnings = _warnings(args, out, course_results)
     if args.roster:
         table = roster.read(Path(args.roster))
-        filled = fill(table, books, args.column, args.keep_scores)
+        filled = fill(table, course_results, args.column, args.keep_scores)
         text, warnings = filled.text, filled.warnings + warnings
         count = (
             f"{counted(filled.written, 'grade')} for "
             f"{counted(len(table.students), 'student')}"
         )
     else:
-        text, warnings = to_csv(books, args.column), student_warnings(books) + warnings
-        rows = class_results.rows(books)
+        text, warnings = (
+            to_csv(course_results, args.column),
+            student_warnings(course_results) + warnings,
+        )
+        rows = class_results.rows(course_results)
         graded = sum(row.counts for row in rows)
         count = counted(graded, "grade")
         if ungraded := len(rows) - graded:
@@ -277,11 +292,13 @@ def collect(args: argparse.Namespace) -> int:
 def report(args: argparse.Namespace) -> int:
     from grader.grades.pages import report as pages
 
-    out, books = _stored(args)
+    out, course_results = _stored(args)
     overview = pages.write_all(
-        books, out, [*student_warnings(books), *_warnings(args, out, books)]
+        course_results,
+        out,
+        [*student_warnings(course_results), *_warnings(args, out, course_results)],
     )
-    pages_written = counted(len(class_results.rows(books)), "page")
+    pages_written = counted(len(class_results.rows(course_results)), "page")
     print(f"{overview} and {pages_written} in {out / 'students'}")
     return 0
 
@@ -289,13 +306,17 @@ def report(args: argparse.Namespace) -> int:
 def leaderboard(args: argparse.Namespace) -> int:
     from grader.grades.pages import leaderboard as boards
 
-    out, books = _stored(args)
+    out, course_results = _stored(args)
     if not args.lab:  # default to the lab with a race, if exactly one has measurements
-        ranked = [book for book in books if boards.has_measures(book.results)]
+        ranked = [
+            lab_results
+            for lab_results in course_results
+            if boards.has_measures(lab_results.results)
+        ]
         if len(ranked) == 1:
-            books = ranked
+            course_results = ranked
             out = class_results.results_folder(_labs(args), ranked[0].lab, out)
-    found = boards.rank(class_results.rows(books), args.codes)
+    found = boards.rank(class_results.rows(course_results), args.codes)
     if not found:
         raise GraderError(
             f"there is nothing to rank: no student in {out} has passed a test that "
@@ -306,30 +327,33 @@ def leaderboard(args: argparse.Namespace) -> int:
     target = Path(args.to) if args.to else out / "leaderboard.html"
     write(
         target,
-        boards.page(found, class_results.label([book.lab for book in books])).encode(
-            "utf-8"
-        ),
+        boards.page(
+            found,
+            class_results.label([lab_results.lab for lab_results in course_results]),
+        ).encode("utf-8"),
     )
     print(f"\nHTML page: {_relative(target.resolve())}")
     return 0
 
 
 def export(args: argparse.Namespace) -> int:
-    out, books = _stored(args)
+    out, course_results = _stored(args)
     target = Path(args.to) if args.to else None
     if args.format == "csv":
         target = target or out / "gradebook.csv"
-        data = to_csv(books).encode("utf-8")
+        data = to_csv(course_results).encode("utf-8")
     elif args.format == "junit":
         from grader.grades import junit
 
         target = target or out / "junit.xml"
-        data = junit.to_xml(r for book in books for r in book.results)
+        data = junit.to_xml(
+            r for lab_results in course_results for r in lab_results.results
+        )
     else:
         from grader.grades import gradescope_results
 
         target = target or out / "gradescope"
-        rows = class_results.rows(books)
+        rows = class_results.rows(course_results)
         for row in rows:
             if row.counts:
                 write(

@@ -21,7 +21,7 @@ Pair = tuple[Result, Optional[Result]]
 
 
 @dataclass(frozen=True)
-class Book:
+class LabResults:
     """All results for one lab."""
 
     lab: Lab
@@ -32,7 +32,7 @@ class Book:
         return [result for result, _ in self.pairs]
 
 
-class Books(tuple[Book, ...]):
+class CourseResults(tuple[LabResults, ...]):
     """The results of several labs. Caches the matching of students across the labs."""
 
     @cached_property
@@ -146,17 +146,21 @@ def graded_labs(
 
 def read(
     labs: Sequence[Lab], out_dir: Path, named: bool = True, zero_refused: bool = False
-) -> Sequence[Book]:
+) -> Sequence[LabResults]:
     """Loads the stored results. With `zero_refused`, refused submissions count as 0."""
-    books = [
-        Book(lab, everything(path)) for lab, path in graded_labs(labs, out_dir, named)
+    course_results = [
+        LabResults(lab, everything(path))
+        for lab, path in graded_labs(labs, out_dir, named)
     ]
     if zero_refused:
-        books = [
-            Book(book.lab, [(_zero(result), newer) for result, newer in book.pairs])
-            for book in books
+        course_results = [
+            LabResults(
+                lab_results.lab,
+                [(_zero(result), newer) for result, newer in lab_results.pairs],
+            )
+            for lab_results in course_results
         ]
-    return Books(books)
+    return CourseResults(course_results)
 
 
 def _zero(result: Result) -> Result:
@@ -190,31 +194,44 @@ def student(known: Iterable[Student]) -> Student:
     return replace(people[0], name=(with_full_name or people)[0].name, **identifiers)
 
 
-def people(books: Sequence[Book]) -> identity.People:
-    return books.people if isinstance(books, Books) else _people(books)
+def people(course_results: Sequence[LabResults]) -> identity.People:
+    return (
+        course_results.people
+        if isinstance(course_results, CourseResults)
+        else _people(course_results)
+    )
 
 
-def _people(books: Sequence[Book]) -> identity.People:
-    return identity.join([[r.student for r in book.results] for book in books])
+def _people(course_results: Sequence[LabResults]) -> identity.People:
+    return identity.join(
+        [[r.student for r in lab_results.results] for lab_results in course_results]
+    )
 
 
-def rows(books: Sequence[Book]) -> list[Row]:
+def rows(course_results: Sequence[LabResults]) -> list[Row]:
     """Returns one row per student, sorted by `student.file`."""
-    return books.rows if isinstance(books, Books) else _rows(books)
+    return (
+        course_results.rows
+        if isinstance(course_results, CourseResults)
+        else _rows(course_results)
+    )
 
 
-def _rows(books: Sequence[Book]) -> list[Row]:
-    found = [row_of(books, group) for group in people(books).groups]
+def _rows(course_results: Sequence[LabResults]) -> list[Row]:
+    found = [row_of(course_results, group) for group in people(course_results).groups]
     return sorted(found, key=lambda row: row.student.file)
 
 
-def row_of(books: Sequence[Book], group: identity.Group, first: int = 0) -> Row:
-    """Builds a student's row. `first` is the Member.list_index of the first book."""
+def row_of(
+    course_results: Sequence[LabResults], group: identity.Group, first: int = 0
+) -> Row:
+    """Builds a student's row. `first` is the Member.list_index of the first lab."""
     entries = [
         entry(
-            book.lab, [book.pairs[m.index] for m in group if m.list_index == list_index]
+            lab_results.lab,
+            [lab_results.pairs[m.index] for m in group if m.list_index == list_index],
         )
-        for list_index, book in enumerate(books, first)
+        for list_index, lab_results in enumerate(course_results, first)
     ]
     return Row(
         student(m.student for m in group if m.list_index >= first), tuple(entries)

@@ -27,7 +27,7 @@ from grader.common.errors import GraderError
 from grader.common.paths import COMMAND
 from grader.common.text import Advice, number, one_line, visible
 from grader.grades import class_results, identity
-from grader.grades.class_results import Book, Row
+from grader.grades.class_results import LabResults, Row
 from grader.grades.identity import normalize_text
 from grader.grades.roster import Roster, importable
 from grader.results.result import Result
@@ -85,9 +85,9 @@ def scores(row: Row) -> list[str]:
     return cells
 
 
-def rows(books: Sequence[Book]) -> list[list[str]]:
+def rows(course_results: Sequence[LabResults]) -> list[list[str]]:
     table = []
-    for row in class_results.rows(books):
+    for row in class_results.rows(course_results):
         student = row.student
         # Fall back to the name, because a folder name is usually a login. This does not
         # apply to names parsed from Canvas file names.
@@ -97,29 +97,30 @@ def rows(books: Sequence[Book]) -> list[list[str]]:
     return table
 
 
-def to_csv(books: Sequence[Book], column: str | None = None) -> str:
+def to_csv(course_results: Sequence[LabResults], column: str | None = None) -> str:
     text = io.StringIO(newline="")
     writer = csv.writer(text, lineterminator="\r\n")
-    titles = [column or book.lab.label for book in books]
-    possible = [book.lab.points for book in books]
-    if len(books) > 1:
+    titles = [column or lab_results.lab.label for lab_results in course_results]
+    possible = [lab_results.lab.points for lab_results in course_results]
+    if len(course_results) > 1:
         titles.append(TOTAL_COLUMN)
         possible.append(sum(possible))
     writer.writerow([*COLUMNS, *(cell(title) for title in titles)])
     blank = [""] * (len(COLUMNS) - 1)
     writer.writerow(["    Points Possible", *blank, *map(number, possible)])
-    for row in rows(books):
+    for row in rows(course_results):
         writer.writerow([cell(value) for value in row])
     return text.getvalue()
 
 
-def student_warnings(books: Sequence[Book]) -> list[str]:
+def student_warnings(course_results: Sequence[LabResults]) -> list[str]:
     """Returns warnings about duplicate submissions and uncertain student matches."""
     found = [
-        f"{a} and {b}" for a, b in map(_names, class_results.people(books).uncertain)
+        f"{a} and {b}"
+        for a, b in map(_names, class_results.people(course_results).uncertain)
     ]
     return [
-        *_duplicate_warnings(books),
+        *_duplicate_warnings(course_results),
         *(
             [
                 "listed separately, but possibly the same student: "
@@ -136,11 +137,11 @@ def _names(pair: tuple[identity.Group, identity.Group]) -> tuple[str, str]:
     return one, other
 
 
-def _duplicate_warnings(books: Sequence[Book]) -> list[str]:
+def _duplicate_warnings(course_results: Sequence[LabResults]) -> list[str]:
     """Returns a warning about students with several submissions for one lab, if any."""
     found = [
         f"{row.student.name} ({entry.lab.id})"
-        for row in class_results.rows(books)
+        for row in class_results.rows(course_results)
         for entry in row.entries
         if entry.others
     ]
@@ -216,8 +217,10 @@ class Filled:
 
 
 class _RosterWriter:
-    def __init__(self, roster: Roster, books: Sequence[Book], keep: bool) -> None:
-        self.roster, self.books, self.keep = roster, books, keep
+    def __init__(
+        self, roster: Roster, course_results: Sequence[LabResults], keep: bool
+    ) -> None:
+        self.roster, self.course_results, self.keep = roster, course_results, keep
         self.result = Filled(warnings=list(roster.warnings))
         self.columns: list[int] = []
         self.replaced: list[str] = []
@@ -238,7 +241,7 @@ class _RosterWriter:
         return len(roster.header) - 1
 
     def find_columns(self, wanted: str | None) -> None:
-        for lab in (book.lab for book in self.books):
+        for lab in (lab_results.lab for lab_results in self.course_results):
             index = find_column(self.roster, lab, wanted)
             if index is None:
                 index = self.add_column(lab, wanted or lab.label)
@@ -280,22 +283,25 @@ def value(text: str) -> float | None:
 
 def fill(
     roster: Roster,
-    books: Sequence[Book],
+    course_results: Sequence[LabResults],
     column: str | None = None,
     keep: bool = False,
 ) -> Filled:
     """Writes all grades into the roster. With `keep`, fills only empty cells."""
-    filler = _RosterWriter(roster, books, keep)
+    filler = _RosterWriter(roster, course_results, keep)
     filler.find_columns(column)
     lines = list(roster.students)
     lists = [list(roster.students.values())]
-    lists += [[result.student for result in book.results] for book in books]
+    lists += [
+        [result.student for result in lab_results.results]
+        for lab_results in course_results
+    ]
     people = identity.join(lists, roster=0)
     unlisted = []
     for group in people.groups:
         if group[-1].list_index == 0:
             continue  # on the roster, but has no submissions
-        row = class_results.row_of(books, group, first=1)
+        row = class_results.row_of(course_results, group, first=1)
         own_lines = [lines[member.index] for member in group if member.list_index == 0]
         for line in own_lines:
             filler.write(line, row, roster.students[line].name)
@@ -320,7 +326,7 @@ def fill(
     ):
         if names:
             warnings.append(f"{message}: {format_names(names)}")
-    warnings += _duplicate_warnings(books)
+    warnings += _duplicate_warnings(course_results)
     if not importable(roster.header):
         warnings.append(
             "Canvas cannot import this roster, because it does not start with "

@@ -13,7 +13,7 @@ from grader.common.options import Options
 from grader.common.paths import COMMAND, INSTALLED
 from grader.common.text import Advice
 from grader.grades import class_results
-from grader.grades.class_results import Book
+from grader.grades.class_results import LabResults
 from grader.results import version
 from grader.results.result import Result
 from grader.results.statuses import Status
@@ -24,7 +24,7 @@ from labs.course.lab import Lab
 class Outdated:
     """The outdated grades of one lab and the reasons why they are outdated."""
 
-    book: Book
+    lab_results: LabResults
     results: list[Result]
     reasons: list[str]
     graded: int  # the total number of grades, including current ones
@@ -32,7 +32,7 @@ class Outdated:
 
     @property
     def lab(self) -> Lab:
-        return self.book.lab
+        return self.lab_results.lab
 
     @property
     def folders(self) -> dict[Path, set[str]]:
@@ -92,22 +92,26 @@ def _reason(
     return "" if same_seed else "a different seed"
 
 
-def find(book: Book, options: Options) -> Outdated:
-    grades = [r for r in book.results if r.status == Status.GRADED]
+def find(lab_results: LabResults, options: Options) -> Outdated:
+    grades = [r for r in lab_results.results if r.status == Status.GRADED]
     if not grades:
-        return Outdated(book, [], [], 0, None)
-    current = _current_versions(book.lab, options, grades)
-    seeds = [_seed(r, book.lab) for r in grades]
+        return Outdated(lab_results, [], [], 0, None)
+    current = _current_versions(lab_results.lab, options, grades)
+    seeds = [_seed(r, lab_results.lab) for r in grades]
     seed_counts = Counter(seeds)
     # Use the most common seed. In a tie, prefer the default.
     seed = max(seed_counts, key=lambda s: (seed_counts[s], s is None, s or ""))
-    changed = _changed(book.lab, grades, current[1])
+    changed = _changed(lab_results.lab, grades, current[1])
     found = [
         (r, _reason(r, current, changed, own == seed)) for r, own in zip(grades, seeds)
     ]
     old = [result for result, reason in found if reason]
     return Outdated(
-        book, old, sorted({reason for _, reason in found if reason}), len(grades), seed
+        lab_results,
+        old,
+        sorted({reason for _, reason in found if reason}),
+        len(grades),
+        seed,
     )
 
 

@@ -142,11 +142,19 @@ def test_every_gradebook_cell_is_correct(
             "grade", "--lab", "lab1", "--out", out, *tools, place, module=GRADER
         )
         classes.write_roster(roster, students, cells)
-        book = tmp_path / f"{round_}.csv"
+        lab_results = tmp_path / f"{round_}.csv"
         output += grader(
-            "collect", "--lab", "lab1", "--out", out, "--roster", roster, "--to", book
+            "collect",
+            "--lab",
+            "lab1",
+            "--out",
+            out,
+            "--roster",
+            roster,
+            "--to",
+            lab_results,
         )
-        text = book.read_text("utf-8-sig")
+        text = lab_results.read_text("utf-8-sig")
         wanted = expected(students, cells, solutions)
         assert cells_of(text, students) == {
             number: float(cell) if cell not in ("", "EX") else cell

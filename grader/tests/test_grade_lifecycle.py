@@ -73,13 +73,13 @@ def test_a_refusal_does_not_replace_a_grade(
     tally = course.grade(**more)
     assert [r.status for r in tally.results.values()] == ["refused"]
     assert (course.out / "results/ada.json").read_bytes() == stored
-    books = class_results.read([course.lab], course.out, zero_refused=True)
-    assert class_results.rows(books)[0].score == 60
+    course_results = class_results.read([course.lab], course.out, zero_refused=True)
+    assert class_results.rows(course_results)[0].score == 60
     newer = load(next_path(course.out / "results/ada.json"))
     assert newer and newer.note
     for page in (
-        overview.overview_page(books),
-        student_page(*class_results.rows(books)),
+        overview.overview_page(course_results),
+        student_page(*class_results.rows(course_results)),
     ):
         assert newer.note in page
     # Restore the submission that was graded.
@@ -110,9 +110,9 @@ def test_the_starter_is_graded_with_a_remark(course: Course) -> None:
     course.add_submission("ada", starter.read_text())
     course.grade()
     assert course.result("ada").remarks == [STARTER]
-    books = class_results.read([course.lab], course.out)
-    assert "submitted the unmodified starter" in overview.overview_page(books)
-    (row,) = class_results.rows(books)
+    course_results = class_results.read([course.lab], course.out)
+    assert "submitted the unmodified starter" in overview.overview_page(course_results)
+    (row,) = class_results.rows(course_results)
     assert STARTER in student_page(row)
     assert gradescope_results.results_json(row)["output"] == STARTER
 
@@ -174,8 +174,8 @@ def test_outdated_grades_are_reported_and_regraded(course: Course, capsys: Any) 
         del table["folder"]
         old = {"grader": "1.0+old", "seed": default_seed("lab1", table["lab_version"])}
         path.write_text(json.dumps(table | old))
-    (book,) = class_results.read([course.lab], course.out)
-    assert outdated.find(book, Options()).seed is None  # no seed was specified
+    (lab_results,) = class_results.read([course.lab], course.out)
+    assert outdated.find(lab_results, Options()).seed is None  # no seed was specified
     call(course, "collect")
     output = capsys.readouterr().err
     assert "a different version of the grader" in output

@@ -22,7 +22,7 @@ from grader.common.errors import GraderError, StoreError
 from grader.common.students import Student
 from grader.common.text import cut, storable, visible
 from grader.grades import diff, gradebook, gradescope_results, junit
-from grader.grades.class_results import Book, Entry, Row, read, row
+from grader.grades.class_results import Entry, LabResults, Row, read, row
 from grader.grades.gradebook import cell
 from grader.grades.pages import class_statistics, leaderboard, overview, report
 from grader.grades.pages.student_page import student_page
@@ -84,8 +84,8 @@ def graded(
     return replace(result, graded_at="2024-01-31T12:00:00+00:00")
 
 
-def book(lab: Lab, *several: Result) -> Book:
-    return Book(lab, [(result, None) for result in several])
+def lab_results(lab: Lab, *several: Result) -> LabResults:
+    return LabResults(lab, [(result, None) for result in several])
 
 
 def _as(result: Result, file: str) -> Result:
@@ -120,7 +120,7 @@ def test_golden_files(course: Course) -> None:
             gradescope_results.results_json(row(course.lab, result))
         ).decode(),
     )
-    golden("gradebook.csv", gradebook.to_csv([book(course.lab, result)]))
+    golden("gradebook.csv", gradebook.to_csv([lab_results(course.lab, result)]))
     golden("junit.xml", junit.to_xml([result]).decode())
 
 
@@ -182,7 +182,7 @@ def test_pages_are_inert_and_self_contained(course: Course) -> None:
     pages.append(
         overview.overview_page(
             [
-                Book(
+                LabResults(
                     course.lab,
                     [
                         (result, trouble),
@@ -235,7 +235,7 @@ def test_spreadsheet_formulas_are_escaped(course: Course) -> None:
         _as(r, f"student-{i:02}")
         for i, r in enumerate(graded(course.lab, name=n) for n in names)
     ]
-    text = gradebook.to_csv([book(course.lab, *each)])
+    text = gradebook.to_csv([lab_results(course.lab, *each)])
     table = list(csv.reader(io.StringIO(text, newline="")))
     assert table[0][:5] == ["Student", "ID", "SIS User ID", "SIS Login ID", "Section"]
     for line in table[2:]:
@@ -248,7 +248,7 @@ def test_a_missing_grade_leaves_the_cell_empty(course: Course) -> None:
     bad = graded(course.lab)
     bad.add(replace(bad.tests[0], verdict=Verdict.INFRA_ERROR, points=0), course.lab)
     bad.settle(course.lab)
-    rows = gradebook.rows([book(course.lab, bad)])
+    rows = gradebook.rows([lab_results(course.lab, bad)])
     assert rows[0][5] == ""
     with pytest.raises(GraderError, match="no complete grade"):
         gradescope_results.results_json(row(course.lab, bad))
@@ -451,8 +451,8 @@ def test_student_page_lists_failed_tests_first(course: Course) -> None:
 def test_the_overview_starts_with_a_summary(course: Course) -> None:
     refused = graded(course.lab)
     refused.student, refused.status = Student("bob", "bob"), Status.REFUSED
-    books = [book(course.lab, graded(course.lab), refused)]
-    page = report.write_all(books, course.out).read_text("utf-8")
+    course_results = [lab_results(course.lab, graded(course.lab), refused)]
+    page = report.write_all(course_results, course.out).read_text("utf-8")
     head = " ".join(page[page.index("<header>") : page.index("</header>")].split())
     assert "2 submitted, 1 graded, <b" in head and "1 without a grade" in head
     assert f"collect --lab {course.lab.path} --out {course.out} --roster" in head
@@ -461,7 +461,9 @@ def test_the_overview_starts_with_a_summary(course: Course) -> None:
 def test_only_real_commands_are_formatted_as_code(course: Course) -> None:
     out = course.root / "a,b"
     warnings = ["Canvas will make an assignment"]
-    page = report.write_all([book(course.lab, graded(course.lab))], out, warnings)
+    page = report.write_all(
+        [lab_results(course.lab, graded(course.lab))], out, warnings
+    )
     (command,) = re.findall("<code>(.*?)</code>", page.read_text("utf-8"))
     assert command.endswith(f"--out {out} --roster canvas.csv --to import.csv")
 
@@ -612,8 +614,8 @@ def test_parallel_and_serial_reports_are_identical(
     course.grade()
 
     def pages() -> dict[str, bytes]:
-        books = read([course.lab], course.out)
-        report.write_all(books, course.out)
+        course_results = read([course.lab], course.out)
+        report.write_all(course_results, course.out)
         return {path.name: path.read_bytes() for path in course.out.rglob("*.html")}
 
     alone = pages()

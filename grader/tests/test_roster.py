@@ -11,7 +11,7 @@ import pytest
 from grader.common.errors import GraderError
 from grader.common.students import Student
 from grader.grades import gradebook, roster
-from grader.grades.class_results import Book
+from grader.grades.class_results import LabResults
 from grader.results.result import Result
 from grader.results.statuses import Status
 from grader.tests.conftest import Course
@@ -41,8 +41,10 @@ def filled(
 ) -> gradebook.Filled:
     path = course.root / "canvas.csv"
     path.write_bytes(data if isinstance(data, bytes) else data.encode())
-    book = Book(course.lab, [(each, None) for each in results])
-    return gradebook.fill(roster.read(path), [book], None, more.get("keep", False))
+    lab_results = LabResults(course.lab, [(each, None) for each in results])
+    return gradebook.fill(
+        roster.read(path), [lab_results], None, more.get("keep", False)
+    )
 
 
 def cells(text: str, delimiter: str = ",") -> list[list[str]]:

@@ -15,7 +15,7 @@ import pytest
 
 from grader.common.errors import GraderError
 from grader.common.submission import Submission
-from grader.grades.class_results import Book
+from grader.grades.class_results import LabResults
 from grader.grades.class_results import rows as rows_of
 from grader.grading import scheduler
 from grader.grading.progress import summary
@@ -193,7 +193,7 @@ def test_students_with_the_same_name_stay_separate(course: Course) -> None:
         table[key] = {":submitters": [{":name": "Ann", ":email": mail, ":sid": number}]}
     (course.submissions / METADATA).write_text(json.dumps(table))
     course.grade()
-    rows = rows_of([Book(course.lab, everything(course.out))])
+    rows = rows_of([LabResults(course.lab, everything(course.out))])
     found = {row.student.login: (row.student.id, row.score) for row in rows}
     assert found == {"ann@x.edu": ("1", 70), "eve@x.edu": ("2", 60)}
 

@@ -20,7 +20,7 @@ from selenium import webdriver
 from grader.grades.class_results import row
 from grader.grades.pages import leaderboard, overview
 from grader.grades.pages.student_page import student_page
-from grader.tests.test_outputs import book, graded, raced
+from grader.tests.test_outputs import graded, lab_results, raced
 from handouts import build
 from handouts.plots import common
 from handouts.tools import directives
@@ -158,7 +158,9 @@ def grader_pages() -> dict[str, str]:
     entries = [raced(lab, "Ada", 8.5, 7000, "a"), raced(lab, "A" * 60, 6.25, 7500, "b")]
     boards = leaderboard.rank([row(lab, result) for result in entries])
     return {
-        "overview": overview.overview_page([book(lab, failed, refused)], ["Run make."]),
+        "overview": overview.overview_page(
+            [lab_results(lab, failed, refused)], ["Run make."]
+        ),
         "report": student_page(row(lab, failed)),
         "refused": student_page(row(lab, refused)),
         "leaderboard": leaderboard.page(boards, "Lab 5"),

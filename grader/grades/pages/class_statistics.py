@@ -11,7 +11,7 @@ from typing import Iterable, Sequence
 
 from markupsafe import Markup
 
-from grader.grades.class_results import Book, Entry, Row
+from grader.grades.class_results import Entry, LabResults, Row
 from grader.grades.pages.templating import render
 from grader.results.result import Result, TestResult
 from grader.results.statuses import BuildStatus, Kind, Status, Verdict
@@ -107,12 +107,12 @@ class TableContext:
 
 
 def table_context(
-    students: Sequence[Row], books: Sequence[Book], out: Path | None
+    students: Sequence[Row], course_results: Sequence[LabResults], out: Path | None
 ) -> TableContext:
     """Builds the context. If the output folder `out` is given, rows link to logs."""
     slowest = max((row.spent_ms for row in students), default=0) or 1
     return TableContext(
-        slowest, {b.lab.id: logs_of(b.lab, out) for b in books} if out else {}
+        slowest, {b.lab.id: logs_of(b.lab, out) for b in course_results} if out else {}
     )
 
 

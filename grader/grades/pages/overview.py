@@ -8,7 +8,7 @@ from statistics import mean, median
 from typing import Any, Sequence
 
 from grader.common.text import number, visible
-from grader.grades.class_results import Book, Row, label, rows
+from grader.grades.class_results import LabResults, Row, label, rows
 from grader.grades.pages.class_statistics import (
     OutcomeCounts,
     Statistics,
@@ -127,8 +127,10 @@ class LabSummary:
     versions: list[tuple[str, str]]
 
 
-def _lab_summary(book: Book, counts: dict[str, OutcomeCounts]) -> LabSummary:
-    results = book.results
+def _lab_summary(
+    lab_results: LabResults, counts: dict[str, OutcomeCounts]
+) -> LabSummary:
+    results = lab_results.results
     complete = [result for result in results if result.counts]
     scores = [result.score for result in complete]
     ran = [result.spent_ms / 1000 for result in results if result.build is not None]
@@ -140,10 +142,10 @@ def _lab_summary(book: Book, counts: dict[str, OutcomeCounts]) -> LabSummary:
         "seconds": median(ran) if ran else None,
     }
     return LabSummary(
-        book.lab,
+        lab_results.lab,
         numbers,
-        histogram(scores, book.lab.points),
-        rates(book.lab, counts),
+        histogram(scores, lab_results.lab.points),
+        rates(lab_results.lab, counts),
         sorted({explicit_seed(r) or "derived from each submission" for r in results}),
         sorted({(r.grader, r.lab_version[:12]) for r in results}),
     )
@@ -219,7 +221,7 @@ def _to_review(
 
 
 def overview_page(
-    books: Sequence[Book],
+    course_results: Sequence[LabResults],
     warnings: Sequence[str] = (),
     canvas: str = "",
     students: list[Row] | None = None,
@@ -227,20 +229,23 @@ def overview_page(
 ) -> str:
     """Renders the overview. The rows and statistics are computed unless the caller
     provides them."""
-    students = rows(books) if students is None else students
+    students = rows(course_results) if students is None else students
     statistics = statistics or collect_statistics(
-        students, table_context(students, books, None)
+        students, table_context(students, course_results, None)
     )
     return (
         environment()
         .get_template("overview.html")
         .render(
-            title=label([book.lab for book in books]),
+            title=label([lab_results.lab for lab_results in course_results]),
             classes=[
-                _lab_summary(b, statistics.counts.get(b.lab.id, {})) for b in books
+                _lab_summary(b, statistics.counts.get(b.lab.id, {}))
+                for b in course_results
             ],
             submissions=statistics.rows,
-            levels=sorted({r.level for b in books for r in b.results if r.level}),
+            levels=sorted(
+                {r.level for b in course_results for r in b.results if r.level}
+            ),
             ungraded=_ungraded(students),
             to_review=_to_review(students, statistics.to_review),
             warnings=warnings,

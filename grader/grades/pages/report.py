@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Sequence
 
 from grader.common.errors import StoreError
-from grader.grades.class_results import Book, Row, rows
+from grader.grades.class_results import LabResults, Row, rows
 from grader.grades.gradebook import canvas_instructions
 from grader.grades.pages.class_statistics import (
     Statistics,
@@ -56,15 +56,17 @@ def _write_batch(start: int) -> Statistics:
     return collect_statistics(batch, table)
 
 
-def write_all(books: Sequence[Book], out: Path, warnings: Sequence[str] = ()) -> Path:
+def write_all(
+    course_results: Sequence[LabResults], out: Path, warnings: Sequence[str] = ()
+) -> Path:
     """Writes all pages and returns the path of the overview, which shows `warnings`."""
     folder = out / "students"
     try:
         folder.mkdir(parents=True, exist_ok=True)
     except OSError as error:
         raise StoreError(f"cannot write to {folder}: {error.strerror}") from None
-    students = rows(books)
-    state = students, folder, table_context(students, books, out)
+    students = rows(course_results)
+    state = students, folder, table_context(students, course_results, out)
     batches = range(0, len(students), BATCH_SIZE)
     jobs = min(len(os.sched_getaffinity(0)), len(batches))
     if jobs < 2:
@@ -76,8 +78,10 @@ def write_all(books: Sequence[Book], out: Path, warnings: Sequence[str] = ()) ->
         with ProcessPoolExecutor(jobs, fork, _init_worker, state) as pool:
             statistics = merge_statistics(pool.map(_write_batch, batches))
     overview = out / "overview.html"
-    canvas = canvas_instructions([book.lab for book in books], out)
-    page = overview_page(books, warnings, canvas, students, statistics)
+    canvas = canvas_instructions(
+        [lab_results.lab for lab_results in course_results], out
+    )
+    page = overview_page(course_results, warnings, canvas, students, statistics)
     write_atomically(overview, page.encode("utf-8"))
     return overview
 
