@@ -30,7 +30,7 @@ PROGRAMS = {
 RENAMED = ("send", "reply", "get", "put")
 # Layers abort when an allocation fails (see layer_check), so tests that inject
 # allocation failures are skipped.
-ALLOCATION_FAILURE_CHECK = "ExpectStoreBearsNoMemory"
+ALLOCATION_FAILURE_CHECK = "ExpectStoreSurvivesAllocationFailures"
 
 
 @dataclass(frozen=True)
