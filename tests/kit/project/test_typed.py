@@ -64,7 +64,7 @@ def test_the_program_receives_the_value_unchanged(tmp_path: Path) -> None:
     output = subprocess.run(
         command, cwd=ROOT, env=CLEAN, capture_output=True, text=True, check=True
     )
-    assert json.loads(output.stdout) == ["labs/course/new_lab.py", SPECIAL]
+    assert json.loads(output.stdout) == ["-m", "labs.course.new_lab", SPECIAL]
 
 
 def test_src_may_contain_special_characters(tmp_path: Path) -> None:
