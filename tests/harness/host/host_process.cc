@@ -4,7 +4,6 @@
 #include "harness/base/printable.h"
 #include "harness/base/violation.h"
 #include "harness/host/crash_diagnosis.h"
-#include "harness/host/timed_read.h"
 
 #include <cerrno>
 #include <chrono>
@@ -22,7 +21,7 @@ namespace
 
 using Clock = std::chrono::steady_clock;
 
-constexpr int kPollMs = 50;
+constexpr int kPollMs = 50, kFastPathMs = 5;
 constexpr size_t kFrameMax = 8u << 20; // maximum reply size in bytes
 
 struct Pipe {
@@ -88,8 +87,7 @@ HostProcess::HostProcess(const HostLimits &limits) : limits_(limits)
     replies_ = replies.read;
     out_ = out.read;
     err_ = err.read;
-    // The reply pipe stays in blocking mode (see timed_read.h).
-    for (int fd : {calls_, out_, err_})
+    for (int fd : {calls_, replies_, out_, err_})
         fcntl(fd, F_SETFL, fcntl(fd, F_GETFL) | O_NONBLOCK);
 }
 
@@ -244,7 +242,7 @@ void HostProcess::Send(const std::vector<uint8_t> &out, size_t *sent)
 bool HostProcess::Receive(std::vector<uint8_t> *in)
 {
     uint8_t buffer[65536];
-    const ssize_t got = TimedRead(replies_, buffer, sizeof buffer);
+    const ssize_t got = read(replies_, buffer, sizeof buffer);
     uint32_t size;
 
     if (got > 0)
@@ -281,7 +279,9 @@ void HostProcess::Pump(const std::vector<uint8_t> &out,
     Send(out, &sent);
     // Fast path: most replies arrive immediately, so wait briefly for the reply
     // before polling the host's output as well.
-    bool complete = sent == out.size() && Receive(in);
+    pollfd reply = {replies_, POLLIN, 0};
+    bool complete =
+        sent == out.size() && poll(&reply, 1, kFastPathMs) > 0 && Receive(in);
     while (!complete) {
         const int sending = sent < out.size() ? calls_ : -1;
         pollfd fds[4] = {{replies_, POLLIN, 0},

@@ -13,7 +13,6 @@
 #include "harness/host/crash_diagnosis.cc"
 #include "harness/host/fork_server.cc"
 #include "harness/host/host_process.cc"
-#include "harness/host/timed_read.cc"
 #include "harness/report/failure_timeline.cc"
 #include "harness/report/timeline_lines.cc"
 #include "harness/runner/cpu_affinity.cc"

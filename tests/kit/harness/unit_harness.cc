@@ -10,5 +10,4 @@
 #include "placement_test.cc"
 #include "ring_model_test.cc"
 #include "store_test.cc"
-#include "timed_read_test.cc"
 #include "wire_test.cc"
