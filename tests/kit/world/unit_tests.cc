@@ -7,7 +7,6 @@
 #include "fault_script_parser_test.cc"
 #include "fault_script_test.cc"
 #include "heap_test.cc"
-#include "md5_test.cc"
 #include "network_test.cc"
 #include "nodes_test.cc"
 #include "run_test.cc"
