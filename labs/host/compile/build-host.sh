@@ -15,9 +15,6 @@
 # static library. A leftover ring_old.c is therefore harmless. Any file may include
 # headers named ring_*.h.
 #
-# The environment variable BESIDE may name a folder that contains several OUT folders.
-# Objects that one of them compiled from identical files are reused.
-#
 # The code is built with AddressSanitizer and UndefinedBehaviorSanitizer. It is not
 # optimised, so that it builds quickly and is easy to debug. A file is recompiled when
 # its contents or the contents of its headers change.
@@ -106,31 +103,6 @@ reject_header() {
     print_rules_hint "$file"
 }
 
-# Copies the object from another lab's host if it was compiled from identical files.
-# That build writes its .from file last, so the file is read before and after the copy
-# to detect a concurrent rebuild.
-reuse_object() {
-    for list in "$BESIDE"/*/compiled/"${object##*/}.from"; do
-        read -r from 2>/dev/null <"$list" || continue
-        # The other ring.o may have been compiled from the reference solution, before
-        # the student had a ring.c.
-        case "$from " in *" $file "*) ;; *) continue ;; esac
-        theirs=${list%.from}
-        for end in '' .d .said .broken; do
-            cp "$theirs$end" "$object$end" 2>/dev/null || continue 2
-        done
-        read -r mine <<END
-$(input_checksums "$file")
-END
-        read -r after 2>/dev/null <"$list" || continue
-        if [ "$after" = "$from" ] && [ "${mine#* }" = "${from#* }" ]; then
-            printf '%s\n' "$mine" >"$object.from"
-            return 0
-        fi
-    done
-    return 1
-}
-
 # Compiles $1 to $object, unless the object is up to date. Returns 1 for a compiler
 # error and 2 for a rule violation. Warnings are saved in $object.said.
 compile() {
@@ -144,7 +116,6 @@ compile() {
     case $made in *"$newline$from$newline"*) ;; *) from= ;; esac
     if [ -z "$from" ]; then
         rm -f "$object.from"
-        [ -z "${BESIDE-}" ] || ! reuse_object || return 0
         # Check the source rules in parallel with the compilation.
         # shellcheck disable=SC2086
         { gcc $flags -imacros "$kit/same-view.h" -I"$kit/include" -w -E "$file" 2>/dev/null && echo '# end'; } |
