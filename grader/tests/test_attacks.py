@@ -211,7 +211,6 @@ def kit(folder: Path) -> Path:
             subprocess.run(
                 ["sh", KIT / "build-host.sh", KIT, out, lab.id, *files],
                 cwd=ROOT,
-                env={**os.environ, "BESIDE": "build/hosts/solution"},
                 check=True,
                 capture_output=True,
             )

@@ -15,9 +15,11 @@ from labs.course.lab import Lab
 
 FOLDER = "labs/judges"
 SOURCES = f"{FOLDER}/sources"
-_JUDGE_SOURCE_FOLDERS = (
+_JUDGE_SOURCE_PREFIXES = (
     "tests/",
     *(f"labs/{n}/" for n in "base env include runtime store wire".split()),
+    "labs/host/markers.h",
+    "labs/host/md5_count.",
 )
 
 
@@ -55,6 +57,6 @@ def sums_of_sources(content: Mapping[str, bytes]) -> bytes:
     return "".join(
         f"{sha256(data).hexdigest()}  {name}\n"
         for name, data in sorted(content.items())
-        if name.startswith(_JUDGE_SOURCE_FOLDERS)
+        if name.startswith(_JUDGE_SOURCE_PREFIXES)
         and name.endswith((".cc", ".c", ".h", ".def"))
     ).encode()

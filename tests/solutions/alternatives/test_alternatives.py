@@ -60,7 +60,7 @@ def check_passed(results: dict[str, workbench.Result], tests: list[str]) -> None
 def test_correct_solution_passes(lab: Lab, folder: Path, suite: str) -> None:
     workbench.require_built(lab)
     out = ROOT / "build" / "alternatives" / f"{lab.id}-{folder.name}-{suite}"
-    code, output = workbench.build(lab, folder, out, beside=out.parent)
+    code, output = workbench.build(lab, folder, out)
     assert code == 0, output
     assert not output, f"The solution builds with warnings:\n{output}"
     tests = [test for test, of in lab.suites.items() if of == suite]
@@ -92,7 +92,7 @@ def test_edited_reference_passes(path: Path) -> None:
 def test_a_cluster_of_two_solutions_passes(folder: Path, suite: str) -> None:
     lab = lab_of(folder.name)
     out = ROOT / "build" / "alternatives" / f"mixed-{folder.name}-{suite}"
-    code, output = workbench.build(lab, folder, out, beside=out.parent)
+    code, output = workbench.build(lab, folder, out)
     assert code == 0, output
     tests = list(world_tests(lab, suite))
     assert len(tests) > 3

@@ -159,16 +159,11 @@ def run_build_script(
     files: Iterable[Path],
     out: Path,
     kit: Path = KIT,
-    beside: Path | None = None,
 ) -> tuple[int, str]:
-    """Runs build-host.sh and returns its exit status and output.
-
-    The script reuses matching object files from the hosts in the directory `beside`.
-    """
+    """Runs build-host.sh and returns its exit status and output."""
     process = subprocess.run(
         ["sh", kit / "build-host.sh", kit, out, lab.id, *files],
         cwd=ROOT,
-        env={**os.environ, "BESIDE": str(beside or "")},
         capture_output=True,
         text=True,
         errors="replace",
@@ -183,16 +178,12 @@ def reference_objects(lab_id: str) -> Path:
     lab = lab_of(lab_id)
     out = WORK / "references" / lab_id
     with file_lock(out / "lock"):
-        code, output = run_build_script(
-            lab, sources(lab, out / "nothing"), out, beside=out.parent
-        )
+        code, output = run_build_script(lab, sources(lab, out / "nothing"), out)
     assert code == 0, output
     return out
 
 
-def build(
-    lab: Lab, folder: Path, out: Path, beside: Path | None = None
-) -> tuple[int, str]:
+def build(lab: Lab, folder: Path, out: Path) -> tuple[int, str]:
     """Builds a host the same way as for a student. Returns the exit status and output.
 
     Most source files come from the reference solution. They are compiled only once, and
@@ -214,7 +205,7 @@ def build(
         # Also copy the final object file, which is the one that gets linked.
         linked = f"{path.stem}.o"
         shutil.copy2(reference / linked, out / linked)
-    return run_build_script(lab, sources(lab, folder), out, beside=beside)
+    return run_build_script(lab, sources(lab, folder), out)
 
 
 def link_explorer(lab: Lab, out: Path) -> Path:

@@ -158,7 +158,6 @@ def build(layer: Layer, lab: str, text: str, name: str) -> Path:
             [Path("solution", file) for file in files],
             common,
             common / "kit",
-            beside=workbench.HOSTS,
         )
         assert code == 0, output
         shutil.copy2(common / "host", out / "host")
