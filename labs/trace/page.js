@@ -276,21 +276,23 @@ function link(text, index, className = "") {
 
 const eventLink = (index) => link(`#${events[index].fields.i}`, index);
 
-// Turns references to operations ("put 1", "op 1") and events ("event 7", "events 7 to 9") in
-// `text` into links.
+// Turns references to operations ("put 1", "op 1") and events ("#7", "event 7", "events 7 to 9")
+// in `text` into links.
 function linked(text) {
   text = text.replaceAll(" -> ", " → "); // a line can break inside "->"
   const indexOf = new Map(events.map((event) => [event.fields.i, event.index]));
-  const parts = text.split(/("(?:[^"\\]|\\.)*"|\b(?:put|get|op) \d+\b|\bevents? \d+(?: to \d+)?)/);
+  const parts = text.split(
+    /("(?:[^"\\]|\\.)*"|\b(?:put|get|op) \d+\b|#\d+|\bevents? \d+(?: to \d+)?)/,
+  );
   return parts.flatMap((part) => {
     const [, what, number] = /^(put|get|op) (\d+)$/.exec(part) ?? [];
     const operation = operations.get(Number(number));
     if (operation && (what === "op" || what === operation.do))
       return [link(part, operation.invoke)];
-    if (!/^events? /.test(part)) return [part];
-    return part.split(/(\d+)/).map((piece) => {
-      const index = indexOf.get(/^\d+$/.test(piece) ? Number(piece) : null);
-      return index === undefined ? piece : link(`#${piece}`, index);
+    if (!/^(#\d|events? )/.test(part)) return [part];
+    return part.split(/(#?\d+)/).map((piece) => {
+      const index = indexOf.get(Number(/\d+/.exec(piece)?.[0]));
+      return index === undefined ? piece : eventLink(index);
     });
   });
 }

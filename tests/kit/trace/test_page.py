@@ -402,10 +402,10 @@ def test_the_evidence_comes_first_and_is_never_truncated(
 
     # The full explanation appears only in the box at the top.
     text = page.text(".broken .text").replace("#", "")
-    assert "returned the older" in text
+    assert '"a" is older' in text
     page.run("document.querySelector('.broken .top [data-to]').click()")
     assert page.values("[aria-current]", "class") == ["row violation"]
-    assert "returned the older" not in page.text("#details") + page.text("#list")
+    assert '"a" is older' not in page.text("#details") + page.text("#list")
     assert page.console_is_clean()
 
 
