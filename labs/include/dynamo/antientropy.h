@@ -76,7 +76,7 @@ int antientropy_storing(struct antientropy *antientropy, struct slice key,
  * merkle_compare turns the reply into either subtrees or keys. Subtrees are
  * requested next, one request at a time. Keys are synchronised with these
  * messages:
- *     "versions?"  Sent for all of the keys at once. The node merges each
+ *     "versions?"  One is sent for each key, all at once. The node merges each
  *                  reply into its own set (coordinator_merge, which calls
  *                  antientropy_storing).
  *     "merge"      Sent with the node's set if, after merging, that set

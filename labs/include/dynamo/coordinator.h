@@ -169,9 +169,9 @@
  *     At least FORWARDS_KEPT    You may reply DYN_EUNAVAILABLE without
  *     of them are higher.       creating a version.
  *
- * Timing. Until it replies to the client, the coordinator sends its request
- * every retry_ms to each of the N replicas that has not replied, whether or not
- * that replica was contacted before. */
+ * Timing. Until a client request has been answered, the node that handles it
+ * sends its message every retry_ms to each of the N replicas that has not
+ * replied, whether or not that replica was contacted before. */
 
 enum { FORWARDS_KEPT = 64 };
 

@@ -10,7 +10,7 @@
  * first, unless the comment says otherwise. A NULL pointer is reported before
  * any other error.
  *
- * DYN_ENOMEM may take precedence over the remaining errors. A decoder may
+ * DYN_ENOMEM may take precedence over the remaining errors: a decoder may
  * allocate memory before it has fully validated its input, but never more
  * memory than an input of that size could require. */
 #ifndef DYNAMO_ERR_H

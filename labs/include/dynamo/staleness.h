@@ -37,9 +37,9 @@
  *
  * The value reaches a replica after the `write` delay, and the acknowledgement
  * returns after a further `ack` delay. The get's request reaches the replica
- * after the `read` delay, and the reply returns after a further `response`
- * delay. No messages are lost, there is no read repair, and no other put is in
- * progress. */
+ * after the `read` delay, measured from the start of the get, and the reply
+ * returns after a further `response` delay. No messages are lost, there is no
+ * read repair, and no other put is in progress. */
 
 struct staleness_delays { /* the delays of one replica */
     uint32_t write_us, ack_us, read_us, response_us;
@@ -52,11 +52,11 @@ struct staleness_outcome {
     uint64_t put_us;
     /* The time from the start of a get until r replicas have replied. */
     uint64_t get_us;
-    /* How long after the put returns the get must start in order to be fresh,
-     * or 0 if the get is fresh immediately. The get uses the first r replies,
-     * with ties broken by the order of the replicas. The get is fresh if the
-     * value reached at least one of those replicas no later than the get's
-     * request did. */
+    /* The minimum time from the put's return to the start of the get for which
+     * the get is fresh, or 0 if the get is fresh immediately. The get uses the
+     * first r replies, with ties broken by the order of the replicas. The get
+     * is fresh if the value reached at least one of those replicas no later
+     * than the get's request did. */
     uint32_t fresh_after_us;
 };
 
