@@ -1,8 +1,8 @@
-/* coordinator.h: Dynamo's get and put operations (sections 4.3 to 4.5). The
- * store never loses an acknowledged write, and keeps concurrent versions until
- * a client reconciles them. You implement vclock_program in coordinator.c
- * (lab 3, part C). dvv_program (dvv.c) is the same program with a different
- * kind of version set.
+/* coordinator.h: Dynamo's get and put operations (sections 4.3 to 4.5). Under
+ * the conditions given below, the store never loses an acknowledged write, and
+ * keeps concurrent versions until a client reconciles them. You implement
+ * vclock_program in coordinator.c (lab 3, part C). dvv_program (dvv.c) is the
+ * same program with a different kind of version set.
  *
  *     get(key) -> (context, values)     put(key, context, value)
  *
