@@ -338,6 +338,8 @@ void ExpectMaskingNullsRefused(Trial &t)
                             json::array({nullptr, 2, 0, 0}), false},
                            {"masking_choose(..., NULL)", "masking_choose",
                             json::array({none, 0, 0, 1}), false},
+                           {"masking_counter(NULL, 2, ...)", "masking_counter",
+                            json::array({nullptr, 2, 0, 0}), false},
                            {"masking_counter(NULL, 1, ...)", "masking_counter",
                             json::array({nullptr, 1, 0, 0}), false},
                            {"masking_counter(..., NULL)", "masking_counter",
