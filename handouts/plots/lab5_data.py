@@ -460,8 +460,8 @@ def check_experiments(data: Data) -> list[str]:
     p = data.percentile(990000)
     if p.service * 10 > p.latency:
         problems.append(
-            f"the 99th percentile of load_service ({ms_text(p.service)}) is more "
-            f"than a tenth of that of load_latency ({ms_text(p.latency)})"
+            f"the 99th percentile of load_service ({ms_text(p.service)}) exceeds "
+            f"a tenth of load_latency's ({ms_text(p.latency)})"
         )
     for store in data.stores.values():
         if store.factor <= 2:

@@ -154,12 +154,13 @@ static bool check_list(const struct store *store, struct position at, size_t n)
         return false;
     if (memcmp(list, right, n * sizeof *list) == 0)
         return true;
-    printf("wrong: Nodes %s are in places %s, and the walk from the position "
-           "visits %s. The expected list of %zu is %s, but yours is %s.\n",
-           format_list(nodes, store->nodes, store->count),
-           format_list(places, store->places, store->count),
-           format_list(walked, walk, store->count), n,
-           format_list(expected, right, n), format_list(actual, list, n));
+    printf(
+        "wrong: Nodes %s are in places %s, and the walk from the position "
+        "visits %s. The expected list of %zu nodes is %s, but yours is %s.\n",
+        format_list(nodes, store->nodes, store->count),
+        format_list(places, store->places, store->count),
+        format_list(walked, walk, store->count), n,
+        format_list(expected, right, n), format_list(actual, list, n));
     return false;
 }
 

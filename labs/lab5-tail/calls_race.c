@@ -20,9 +20,9 @@ enum {
     RACE_TIME_PASSES,
     RACE_GET_BEGINS,
     RACE_NODE_ANSWERS,
-    /* Maximum number of requests per event. This is more than all gets of a run
-     * can send in total, so the judge reports an infinite loop if the limit is
-     * reached. */
+    /* Maximum number of requests per event. It exceeds the total number of
+     * requests that the gets of a run can send, so the judge reports an
+     * infinite loop if the limit is reached. */
     RACE_ASKED_MAX = 24001,
 };
 

@@ -81,22 +81,24 @@ GRADED_WORLD(Comparison, BelievesOnlyWhatItHasAskedFor, 1, 0,
     const std::string tree = theirs.Describe({});
     OwnedMessage wrong = asked;
     wrong.operation++;
-    replica.ExpectNothing(replica.Answer(1, wrong, tree),
-                          "after a \"tree\" with the wrong operation number");
+    replica.ExpectNothing(
+        replica.Answer(1, wrong, tree),
+        "after a \"tree\" message with the wrong operation number");
     wrong = asked;
     wrong.range = RangeName({1, 2, 4});
     replica.ExpectNothing(replica.Answer(1, wrong, tree),
-                          "after a \"tree\" for a different range");
+                          "after a \"tree\" message for a different range");
     wrong = asked;
     wrong.path = std::string(1, '\0');
     replica.ExpectNothing(replica.Answer(1, wrong, MerkleModel().Describe({})),
-                          "after a \"tree\" for a different subtree");
+                          "after a \"tree\" message for a different subtree");
     replica.ExpectNothing(replica.Answer(3, asked, tree),
-                          "after a \"tree\" from a different node");
+                          "after a \"tree\" message from a different node");
     for (const std::string &none : {std::string("L"), std::string("X"),
                                     tree + "x", std::string("N") + tree})
-        replica.ExpectNothing(replica.Answer(1, asked, none),
-                              "after a \"tree\" with an invalid description");
+        replica.ExpectNothing(
+            replica.Answer(1, asked, none),
+            "after a \"tree\" message with an invalid description");
     // Now send the valid reply.
     SentMessages sent = replica.Answer(1, asked, tree);
     // Each request may have its own operation number.
@@ -123,15 +125,16 @@ GRADED_WORLD(Comparison, BelievesOnlyWhatItHasAskedFor, 1, 0,
     };
     const std::string set = SetNumber(7);
     replica.ExpectNothing(versions(3, operation, keys[1], set),
-                          "after a \"versions\" from a different node");
-    replica.ExpectNothing(versions(1, operation + 1, keys[1], set),
-                          "after a \"versions\" with the wrong operation "
-                          "number");
+                          "after a \"versions\" message from a different node");
+    replica.ExpectNothing(
+        versions(1, operation + 1, keys[1], set),
+        "after a \"versions\" message with the wrong operation "
+        "number");
     replica.ExpectNothing(versions(1, operation, keys[2], set),
-                          "after a \"versions\" for a key that was not "
+                          "after a \"versions\" message for a key that was not "
                           "requested");
     replica.ExpectNothing(versions(1, operation, keys[1], "no set"),
-                          "after a \"versions\" with an invalid set");
+                          "after a \"versions\" message with an invalid set");
     for (const size_t i : {1, 2})
         t.Expect(replica.Held(keys[i]).empty(),
                  "the node holds no versions of \"" + keys[i] + "\"",

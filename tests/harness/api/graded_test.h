@@ -102,7 +102,7 @@ class Trial
     }
     void ExpectCode(int expected, int seen, const std::string &of);
 
-    // Marks any subsequent violation as the one that a search is looking for.
+    // In a search, declares that the next violation counts as a match.
     void Hit()
     {
         hit_ = true;
