@@ -21,14 +21,18 @@ MISTAKES = {
     "breaks ties in favour of the last place": (
         "if (there < fewest)",
         "if (there <= fewest)",
-        "The expected list of 2 is",
+        "The expected list of 2 nodes is",
     ),
     "alternates between places instead of choosing the least used": (
         "size_t there = in_place(ring, places, place, order, met);",
         "size_t there = met > 0 && in_place(ring, places, place, order + met - 1, 1);",
-        "The expected list of 3 is",
+        "The expected list of 3 nodes is",
     ),
-    "ignores the places": ("there < fewest", "i == met", "The expected list of 3 is"),
+    "ignores the places": (
+        "there < fewest",
+        "i == met",
+        "The expected list of 3 nodes is",
+    ),
     "changes the order of the walk": (
         "memmove(order + met + 1, order + met, (best - met) * sizeof *order);",
         "order[best] = order[met];",
