@@ -1,6 +1,6 @@
 // schedule_enumerator.h: enumerates all event schedules up to a bound.
 //
-//     Odometer enumerator(2);
+//     ScheduleEnumerator enumerator(2);
 //     while (enumerator.Next()) {
 //         try {
 //             run(enumerator.TheChoices());

@@ -25,7 +25,7 @@ void World::State::HandleAsByzantine(uint32_t node, const InFlight &sent)
     if (message_decode(&incoming, Slice(sent.bytes)) != DYN_OK)
         return;
     const std::string key(View(incoming.key));
-    // Remember the first version of each key, for Lie::Replay.
+    // Remember the first version of each key, for ByzantineMode::Replay.
     const auto old = state.stored.find(key);
     if (incoming.kind == MESSAGE_STORE && old == state.stored.end()) {
         std::string first(12, '\0');
