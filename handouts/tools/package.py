@@ -53,6 +53,7 @@ HANDED_OUT = [
     "starter/{file}",
     "tests/harness/*.h",
     "tests/harness/{folder}/*",
+    "tests/harness/world/monitors/*",
     "tests/scenarios/{lab}-*.scenario",
     "tests/nemesis/*.nemesis",
     "tests/nemesis/README.md",

@@ -23,6 +23,7 @@ else:  # Before Python 3.11, pytest depends on toml, so every grading machine ha
 
 ROOT = Path(__file__).resolve().parents[2]
 SUITES = ("public", "hidden")
+MAX_ROBUSTNESS_SHARE = 0.15
 
 
 @dataclass(frozen=True)
@@ -42,6 +43,9 @@ class Test:
     points: float
     hint: str = ""
     core: float | None = None  # the points on the core track, if they differ
+    # Whether the test checks only argument validation, allocation failures or corrupt
+    # encodings. Such tests are together worth at most MAX_ROBUSTNESS_SHARE of a lab.
+    robustness: bool = False
 
     __test__ = False  # prevents pytest from collecting this class
 
@@ -215,6 +219,12 @@ class _Reader:
             )
         return value
 
+    def flag(self, key: str, default: bool) -> bool:
+        value = self.table.get(key, default)
+        if not isinstance(value, bool):
+            raise self.error(f"needs {key} to be true or false, not {value!r}")
+        return value
+
     def points(self) -> float:
         value: Any = self.table.get("points")
         if type(value) not in (int, float) or not 0 < value < 1e6:
@@ -312,9 +322,7 @@ def _parts(path: Path, tables: Any) -> list[Part]:
     parts: list[Part] = []
     for number, table in enumerate(tables if isinstance(tables, list) else [], 1):
         reader = _Reader(path, f"[[part]] number {number}", table)
-        core = reader.table.get("core", True)
-        if type(core) is not bool:
-            raise reader.error(f"needs core to be true or false, not {core!r}")
+        core = reader.flag("core", True)
         after = reader.table.get("after", [])
         before = [part.id for part in parts]
         if not isinstance(after, list) or not all(each in before for each in after):
@@ -350,6 +358,7 @@ def _tests(path: Path, tables: Any, parts: list[str]) -> list[Test]:
             reader.points(),
             reader.text("hint", ""),
             reader.core_points(),
+            reader.flag("robustness", False),
         )
         if name in seen:
             raise reader.error("is listed twice, so it would count twice")

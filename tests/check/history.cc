@@ -32,6 +32,17 @@ Finding Broken(const std::string &rule, const std::string &text)
     return {Finding::Verdict::Broken, rule, text, {}, {}, ""};
 }
 
+Harm HarmOf(const Finding &finding)
+{
+    if (finding.pattern == "lost write" || finding.pattern == "too few writes")
+        return Harm::LostWrite;
+    if (finding.pattern == "doubled write")
+        return Harm::DuplicatePut;
+    // Any other finding with a position is about the result of a get.
+    return finding.at && finding.pattern != "unanswered read" ? Harm::StaleRead
+                                                              : Harm::None;
+}
+
 bool Succeeded(const Operation &operation)
 {
     return operation.returned != kNever && operation.code == DYN_OK;

@@ -2,6 +2,8 @@
 // report about them.
 #pragma once
 
+#include "harness/base/harm.h"
+
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -67,6 +69,9 @@ struct Finding {
 
 // Returns a finding that reports a violation of `rule`, explained by `text`.
 Finding Broken(const std::string &rule, const std::string &text);
+
+// Returns the harm that a Broken finding demonstrates.
+Harm HarmOf(const Finding &finding);
 
 // Returns whether the operation completed with DYN_OK.
 bool Succeeded(const Operation &operation);

@@ -63,6 +63,7 @@ Violation Trial::ViolationOf(const std::string &expected,
     if (!unimplemented_ && session_ != nullptr &&
         session_->EndsWithUnimplemented())
         violation.unimplemented = Unimplemented{session_->LastUnimplemented()};
+    violation.harm = harm_;
     return violation;
 }
 

@@ -82,6 +82,14 @@ class Trial
     // called.
     Violation ViolationOf(const std::string &expected,
                           const std::string &seen) const;
+    // Declares the harm that a failure of the following expectations would
+    // demonstrate, until the next call. Only public tests may declare harm, so
+    // that students can find every harmful mistake at home. Monitors and
+    // history checkers determine the harm of their own findings.
+    void Guards(Harm harm)
+    {
+        harm_ = harm;
+    }
     // Records that student code returned DYN_ETODO. Only the first occurrence
     // is kept.
     void SawUnimplemented(const Unimplemented &where = {})
@@ -242,6 +250,7 @@ class Trial
     std::shared_ptr<Session> session_, first_session_;
     Choices choices_;
     int handles_ = 0;
+    Harm harm_ = Harm::None;
     std::optional<Violation> violation_;
     std::optional<Unimplemented> unimplemented_;
     bool tracing_ = false, hit_ = false, drew_faults_ = false;

@@ -101,6 +101,8 @@ void ParseOptions(int *argc, char **argv)
             options.trace = value;
         else if (flag == "--nemesis")
             options.nemesis = value;
+        else if (flag == "--unmonitored")
+            options.unmonitored.insert(value);
         else if (flag == "--explore")
             options.explore = true;
         else if (flag == "--first")

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -29,6 +30,9 @@ struct Options {
     uint64_t first = 0;
     // The fault script for simulated clusters (fault_script.h), if not empty.
     std::string nemesis;
+    // The names of the protocol monitors to disable, for testing nodes that
+    // deliberately give up a guarantee.
+    std::set<std::string> unmonitored;
     uint64_t cases = 0; // if nonzero, overrides the test's number of cases
     uint64_t seed = 0;
     bool seed_given = false;

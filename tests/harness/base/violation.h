@@ -2,6 +2,8 @@
 // broke a rule, and InfraError if the judge could not run the test.
 #pragma once
 
+#include "harness/base/harm.h"
+
 #include <cerrno>
 #include <cstring>
 #include <optional>
@@ -52,6 +54,7 @@ struct Violation {
     std::optional<Unimplemented> unimplemented = {};
     // The location of a sanitizer error, such as "take at coordinator.c:737".
     std::string site = {};
+    Harm harm = Harm::None;
 };
 
 // The party responsible for a test that did not pass.

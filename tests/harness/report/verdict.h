@@ -46,6 +46,7 @@ struct Verdict {
     std::string message;               // the full failure report
     std::string summary; // printed instead of `message` after several failures
     std::string site;    // see Violation::site
+    Harm harm = Harm::None;
     // Set if the test failed because it reached a stub.
     std::optional<Place> unimplemented;
     uint64_t seed = 0;
@@ -70,6 +71,7 @@ struct Verdict {
     {
         status = Status::InfraError;
         kind.reset();
+        harm = Harm::None;
         unimplemented.reset();
         fault = cause;
         message = text;

@@ -90,6 +90,8 @@ bool WriteResult(const Verdict &v)
         {"events", v.events}};
     if (!v.Succeeded())
         line["fault"] = FaultName(v.fault);
+    if (v.harm != Harm::None)
+        line["harm"] = HarmName(v.harm);
     if (v.unimplemented)
         line["unimplemented"] = {{"function", v.unimplemented->function},
                                  {"file", v.unimplemented->file}};

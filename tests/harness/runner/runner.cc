@@ -358,6 +358,7 @@ class Runner
     {
         verdict->kind = violation.kind;
         verdict->site = violation.site;
+        verdict->harm = violation.unimplemented ? Harm::None : violation.harm;
         verdict->unimplemented.reset();
         if (violation.unimplemented)
             verdict->unimplemented = FindStubFor(*violation.unimplemented);

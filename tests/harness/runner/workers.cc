@@ -69,7 +69,7 @@ std::string SerializeVerdict(size_t at, const Verdict &v)
         {"test", v.test},       {"status", v.status},   {"fault", v.fault},
         {"message", v.message}, {"summary", v.summary}, {"site", v.site},
         {"seed", v.seed},       {"ms", v.ms},           {"events", v.events},
-        {"remark", v.remark},   {"search", v.search}};
+        {"remark", v.remark},   {"search", v.search},   {"harm", v.harm}};
 
     if (v.kind)
         fields["kind"] = *v.kind;
@@ -92,6 +92,7 @@ Verdict DeserializeVerdict(const nlohmann::json &fields)
     v.message = fields.at("message");
     v.summary = fields.at("summary");
     v.site = fields.at("site");
+    v.harm = fields.at("harm");
     v.seed = fields.at("seed");
     v.ms = fields.at("ms");
     v.events = fields.at("events");

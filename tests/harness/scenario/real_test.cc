@@ -223,6 +223,7 @@ void RealTest::Expect(const std::function<Finding(const History &)> &checker)
         finding = cited;
         finding.text += (where.empty() ? "" : ". ") + where;
     }
+    t_.Guards(HarmOf(finding));
     Break(finding.rule, finding.text, finding.operations, finding.missing);
 }
 

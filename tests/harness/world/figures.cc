@@ -2,6 +2,7 @@
 
 #include "harness/base/options.h"
 #include "harness/base/violation.h"
+#include "harness/world/monitors/monitor_list.h"
 
 #include <algorithm>
 #include <cstdio>
@@ -76,6 +77,7 @@ void StopFigures(const std::string &sentence)
 int PrintFigures(const std::function<std::string()> &measure,
                  const std::string &code, const std::string &command)
 {
+    DisableMonitors();
     try {
         std::printf("%s", measure().c_str());
     } catch (const Violation &violation) {

@@ -91,7 +91,10 @@ uint64_t World::NowUs() const
 
 const std::string &World::ContextOf(int op) const
 {
-    return state_->contexts.at(static_cast<size_t>(op));
+    static const std::string none;
+    const size_t index = static_cast<size_t>(op);
+
+    return state_->history.at(index).is_put ? none : state_->contexts[index];
 }
 
 void World::Quiet(uint64_t ms)
@@ -100,7 +103,7 @@ void World::Quiet(uint64_t ms)
 
     while (state_->Step(until))
         continue;
-    state_->now = until;
+    state_->AdvanceTo(until);
 }
 
 void World::Cut(uint32_t from, uint32_t to)
@@ -266,7 +269,9 @@ void World::Expect(const Finding &finding)
         }
         state_->Mark(finding.rule, text, finding.operations, {},
                      finding.missing);
-        throw state_->t.ViolationOf(finding.rule, text);
+        Violation violation = state_->t.ViolationOf(finding.rule, text);
+        violation.harm = HarmOf(finding);
+        throw violation;
     }
 }
 

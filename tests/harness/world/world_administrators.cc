@@ -37,6 +37,7 @@ std::optional<int> World::State::SendCommand(uint32_t node, node_id who,
     Guarded(node, [&] {
         effects = state.host->Request(ClockMs(node), command, Slice(bytes));
     });
+    Notify(&Monitor::OnCommand, state.id, who, weight);
     Apply(node, effects);
     joined[who] = command_result && IsCommandApplied(*command_result)
                       ? std::optional<bool>(weight > 0)

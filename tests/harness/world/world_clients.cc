@@ -105,7 +105,7 @@ int World::State::StartOperation(int client, uint32_t node, bool is_put,
     operation.node = state.id;
     operation.context_of = carried.get;
     history.push_back(operation);
-    contexts.emplace_back();
+    contexts.push_back(carried.context);
     op_ids.push_back(
         client < 0 ? MixSeed(0, op)
                    : MixSeed(client + 1, clients[client].request_count++));
@@ -159,6 +159,7 @@ void World::State::DeliverRequest(uint32_t node, uint64_t request, int op,
     Guarded(node, [&] {
         effects = state.host->Request(ClockMs(node), request, Slice(bytes));
     });
+    Notify(&Monitor::OnRequest, history[op], contexts[op]);
     Apply(node, effects);
 }
 

@@ -34,6 +34,7 @@ void World::State::Wipe(uint32_t node)
     for (auto &member : joined)
         member.second.reset();
     Log("wipe", node);
+    Notify(&Monitor::OnWipe, state.id);
     for (const auto &[number, message] : in_flight)
         if (message.from == node)
             sent.push_back(number);

@@ -91,6 +91,8 @@ void World::State::Apply(uint32_t node, const Effects &effects)
         return;
     }
     state.effects_done += count;
+    if (count == effects.count)
+        Notify(&Monitor::OnHandlerEnd, state.id);
     if (dies && state.host != nullptr) {
         const size_t kept = CrashNow(node);
         // A mostly idle node may crash after its planned restart time has
@@ -139,6 +141,7 @@ void World::State::Put(slice key, const slice *value)
         state.stored.erase(std::string(View(key)));
         Log("delete", current).Text("key", View(key));
     }
+    Notify(&Monitor::OnWrite, state.id, View(key), value);
 }
 
 void World::State::Note(slice text)
@@ -196,6 +199,7 @@ void World::State::Reply(uint64_t request, slice bytes)
             t.SawUnimplemented();
         Log("note", current)
             .Whole("text", "replies with " + std::string(CodeName(reply.code)));
+        Notify(&Monitor::OnCommandReply, state.id, reply.code);
     }
     if (found == state.requests.end())
         return; // a duplicate reply, or a request from before a crash
@@ -243,6 +247,7 @@ void World::State::Reply(uint64_t request, slice bytes)
                  std::to_string(reply.count) +
                  (reply.count == 1 ? " value" : " values"),
              {op});
+    Notify(&Monitor::OnReply, operation, View(reply.context));
     Finished(op);
 }
 

@@ -70,6 +70,7 @@ void World::State::Fire(const Event &event)
         effects = state.host->Timer(ClockMs(event.node), event.id, timer.kind,
                                     timer.arg);
     });
+    Notify(&Monitor::OnTimer, state.id);
     Apply(event.node, effects);
 }
 
@@ -109,7 +110,7 @@ bool World::State::Step(uint64_t until)
         return false;
     const Event event = queue.top();
     queue.pop();
-    now = std::max(now, event.time);
+    AdvanceTo(event.time);
     if (event.kind != EventKind::FaultTick) {
         steps_before = steps_at == now ? steps_before : steps;
         steps_at = now;

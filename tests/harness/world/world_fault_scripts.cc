@@ -404,7 +404,7 @@ bool World::State::ApplyDueFault(uint64_t until)
     if (next.time == event &&
         (now == event ? StepsNow() : 0) < next.after_events)
         return false;
-    now = std::max(now, next.time);
+    AdvanceTo(next.time);
     ScheduledFault fault = next;
     next_fault++;
     ApplyScheduledFault(&fault);

@@ -179,6 +179,7 @@ void World::State::PauseNow(uint32_t node)
 {
     nodes[node].paused = true;
     Log("pause", node);
+    Notify(&Monitor::OnClockFault, nodes[node].id);
 }
 
 void World::State::ResumeNow(uint32_t node)
@@ -190,6 +191,7 @@ void World::State::ResumeNow(uint32_t node)
         return;
     state.paused = false;
     Log("resume", node);
+    Notify(&Monitor::OnClockFault, nodes[node].id);
     parked.swap(state.parked);
     for (const Event &event : parked) {
         if (event.kind == EventKind::Next) {
@@ -234,6 +236,7 @@ void World::State::SkewBy(uint32_t node, int64_t ms)
 {
     nodes[node].skew_ms = ms;
     Log("skew", node).Signed("ms", ms);
+    Notify(&Monitor::OnClockFault, nodes[node].id);
 }
 
 } // namespace judge

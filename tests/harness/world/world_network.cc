@@ -29,6 +29,10 @@ void World::State::Send(node_id to, slice message)
              "node " + std::to_string(nodes[current].id) +
                  " sent a message to node " + std::to_string(to) +
                  ", which does not exist");
+    struct message decoded;
+    if (nodes[current].lie == ByzantineMode::None && !monitors.empty() &&
+        message_decode(&decoded, message) == DYN_OK)
+        Notify(&Monitor::OnSend, nodes[current].id, to, decoded);
     if (setup.on_send)
         setup.on_send(current, *target, View(message));
     Transmit(current, *target, View(message), number);
@@ -166,6 +170,10 @@ void World::State::Deliver(const Event &event)
         effects = state.host->Message(ClockMs(event.node), nodes[taken.from].id,
                                       Slice(taken.bytes), &decoded);
     });
+    message received;
+    if (!monitors.empty() &&
+        message_decode(&received, Slice(taken.bytes)) == DYN_OK)
+        Notify(&Monitor::OnReceive, state.id, nodes[taken.from].id, received);
     Apply(event.node, effects);
 }
 

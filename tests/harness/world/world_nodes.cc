@@ -65,6 +65,7 @@ void World::State::Start(uint32_t node)
              DescribeOpenFailure(opened, code, effects,
                                  "open on node " + std::to_string(state.id)));
     }
+    Notify(&Monitor::OnOpen, state.id);
     Apply(node, effects);
 }
 
@@ -78,7 +79,7 @@ void World::State::Fail(const std::string &expected, const std::string &seen,
 void World::State::Mark(const std::string &rule, const std::string &text,
                         const std::vector<int> &ops,
                         std::optional<uint32_t> node,
-                        std::optional<int> missing)
+                        std::optional<int> missing, std::optional<uint64_t> at)
 {
     std::string list;
 
@@ -91,6 +92,8 @@ void World::State::Mark(const std::string &rule, const std::string &text,
         line.Signed("missing", *missing);
     if (node)
         line.Number("n", nodes[*node].id);
+    if (at)
+        line.Number("at", *at);
 }
 
 void World::State::Die(uint32_t node, size_t unsynced_kept)
@@ -122,6 +125,7 @@ void World::State::Die(uint32_t node, size_t unsynced_kept)
         Lose(event, "down");
     state.parked.clear();
     Log("crash", node).Number("lost", lost);
+    Notify(&Monitor::OnCrash, state.id);
     for (const auto &[request, op] : state.requests)
         Abandon(op);
     state.requests.clear();

@@ -6,7 +6,9 @@
 // exception.
 #pragma once
 
+#include "harness/api/placement_model.h"
 #include "harness/base/violation.h"
+#include "harness/world/monitors/monitor_list.h"
 #include "harness/world/trace_message.h"
 #include "harness/world/world.h"
 
@@ -27,7 +29,7 @@ namespace judge
 // faults that `limits` does not allow.
 std::shared_ptr<const Nemesis> ScriptFor(Trial &t, const Faults &limits);
 
-struct World::State {
+struct World::State final : MonitoredCluster {
     static constexpr uint64_t kMs = 1000;        // microseconds per millisecond
     static constexpr uint64_t kLatencyUs = 1000; // default message latency
     // The time allowed for operations to finish in the healing phase.
@@ -167,7 +169,8 @@ struct World::State {
     std::unordered_map<uint64_t, InFlight> in_flight;
     std::vector<bool> cut; // indexed by from * nodes.size() + to
     History history;
-    // The context that each get returned, by operation number.
+    // The context that each get returned or each put carried, by operation
+    // number.
     std::vector<std::string> contexts;
     TraceLog trace;
 
@@ -204,6 +207,9 @@ struct World::State {
     size_t unfinished = 0;
     std::vector<struct slice> values =
         std::vector<struct slice>(REPLY_VALUES_MAX);
+    std::optional<Placement> placement; // built on first use
+    std::map<std::string, std::vector<node_id>, std::less<>> owners;
+    std::vector<std::unique_ptr<Monitor>> monitors;
 
     State(Trial &trial, const Setup &initial) : t(trial), setup(initial)
     {
@@ -228,6 +234,7 @@ struct World::State {
             nodes[i].lie =
                 lie == setup.liars.end() ? ByzantineMode::None : lie->second;
         }
+        monitors = MonitorsFor(setup.program, *this);
         for (const auto &[node, ms] : setup.ahead_ms)
             SkewBy(node, ms);
         for (uint32_t i = 0; i < setup.nodes; i++)
@@ -256,7 +263,38 @@ struct World::State {
         Mix(std::hash<std::string_view>()(View(bytes)));
     }
 
+    // ---- Monitors (monitors/monitor.h) ----
+
+    // Reports an event to every monitor.
+    template <typename Callback, typename... Arguments>
+    void Notify(Callback callback, const Arguments &...arguments)
+    {
+        for (const std::unique_ptr<Monitor> &monitor : monitors)
+            (monitor.get()->*callback)(arguments...);
+    }
+
+    NodeSetup ConfigOf(node_id node) const override;
+    const Entries &StoreOf(node_id node) const override;
+    bool IsByzantine(node_id node) const override;
+    bool IsPaused(node_id node) const override;
+    const std::vector<node_id> &OwnersOf(std::string_view key) override;
+    const History &Operations() const override
+    {
+        return history;
+    }
+    uint64_t NowUs() const override
+    {
+        return now;
+    }
+    uint64_t LatestEvent() const override
+    {
+        return trace.Next() - 1;
+    }
+    [[noreturn]] void Break(const BrokenRule &broken) override;
+
     // ---- Time ----
+
+    void AdvanceTo(uint64_t time); // does nothing if `time` has passed
 
     void At(uint64_t time, EventKind kind, uint32_t node, uint64_t id,
             uint32_t incarnation = 0)
@@ -300,7 +338,7 @@ struct World::State {
 
     void Mark(const std::string &rule, const std::string &text,
               const std::vector<int> &ops, std::optional<uint32_t> node,
-              std::optional<int> missing = {});
+              std::optional<int> missing = {}, std::optional<uint64_t> at = {});
 
     void Die(uint32_t node, size_t unsynced_kept);
 

@@ -56,7 +56,8 @@ def includes() -> list[Include]:
 
 
 def folder_of(file: str) -> str:
-    return str(PurePosixPath(file).parent)
+    """Returns the folder that determines a file's layer. Subfolders are ignored."""
+    return "/".join(PurePosixPath(file).parent.parts[:2])
 
 
 def module_of(file: str) -> str:

@@ -14,6 +14,8 @@ a file LAB/NAME.toml. The file has these keys:
                 explorer then runs many cases in one process, as in `make test-LAB`
     slow        optional: true if the tests take seconds; `make test-all` then prefers
                 another mutant that fails the same tests
+    harm        optional: true if the mistake can lose an acknowledged write, return a
+                stale read or execute a put twice; a public test must report that harm
     [[edit]]    file (any of the lab's files), find (must occur exactly once), replace
 
 `make test-all` checks enough mutants to make every graded test fail at least once, and
@@ -64,6 +66,7 @@ class Mutant:
     explored: str
     handout: str
     slow: bool
+    harm: bool
     edits: list[dict[str, str]]
 
     @property
@@ -96,6 +99,7 @@ def load(name: str) -> Mutant:
         data.get("explored", ""),
         data.get("handout", ""),
         data.get("slow", False),
+        data.get("harm", False),
         data["edit"],
     )
 

@@ -53,6 +53,11 @@ def test_mutant_is_caught(name: str) -> None:
             f"{name}: {test} should have failed, but its verdict is "
             f"'{results[test].verdict}'.\n{mutant.story}\n{results[test].message}"
         )
+    if mutant.harm and required_tests(mutant) == mutant.caught_by:
+        assert any(
+            result.harm and mutant.lab.suites[result.test] == "public"
+            for result in found.results
+        ), f"{name}: no public test in caught_by reports the mistake as harmful."
 
 
 @pytest.mark.parametrize("name", SELECTED)

@@ -52,6 +52,7 @@ class Result:
     kind: str
     message: str
     events: int | None  # length of the failing run, or None if there is no trace
+    harm: str = ""  # for example, "lost write"
 
 
 def judge_of(lab: Lab, suite: str) -> Path:
@@ -267,6 +268,7 @@ def read_results(out: Path) -> dict[str, Result]:
             line["kind"],
             line["message"],
             count_events(out / "steps" / f"{line['test']}.jsonl"),
+            line.get("harm", ""),
         )
         for line in map(json.loads, lines)
     }

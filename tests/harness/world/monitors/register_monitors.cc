@@ -1,0 +1,11 @@
+#include "harness/world/monitors/register_monitors.h"
+
+namespace judge
+{
+
+std::vector<MonitorKind> RegisterMonitors()
+{
+    return {};
+}
+
+} // namespace judge

@@ -1,0 +1,11 @@
+#include "harness/world/monitors/repair_monitors.h"
+
+namespace judge
+{
+
+std::vector<MonitorKind> RepairMonitors()
+{
+    return {};
+}
+
+} // namespace judge

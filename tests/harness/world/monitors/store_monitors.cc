@@ -1,0 +1,11 @@
+#include "harness/world/monitors/store_monitors.h"
+
+namespace judge
+{
+
+std::vector<MonitorKind> StoreMonitors()
+{
+    return {};
+}
+
+} // namespace judge
