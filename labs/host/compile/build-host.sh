@@ -34,7 +34,7 @@ shift 3
 sanitize='-fsanitize=address,undefined -fno-sanitize-recover=all'
 # Use DWARF 4, because with DWARF 5, addr2line 2.40 attributes a function in a header to
 # the .c file. Use -fsigned-char so that Arm machines match the grading machines.
-flags="-std=c11 -fsigned-char -D_DEFAULT_SOURCE= -gdwarf-4 -O0 -Wall -Wextra -Wpedantic -fno-omit-frame-pointer -fno-common $sanitize"
+flags="-std=c11 -fsigned-char -D_DEFAULT_SOURCE= -gdwarf-4 -O0 -Wall -Wextra -Wpedantic -fno-omit-frame-pointer -fno-common -fdata-sections $sanitize"
 link="$sanitize -Wl,--build-id=none" # the build ID is never used
 own=$(echo "$kit/obj/$lab"-*)
 if [ ! -d "$own" ]; then
