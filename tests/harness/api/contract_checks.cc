@@ -1,5 +1,6 @@
 #include "harness/api/contract_checks.h"
 
+#include "harness/api/allocation_passes.h"
 #include "harness/base/bytes.h"
 #include "harness/base/contract.h"
 #include "harness/host/host_reply.h"
@@ -156,24 +157,41 @@ void ExpectHandlesAllocationFailures(Trial &t, const std::string &what,
                                      const std::function<void()> &unchanged)
 {
     constexpr uint64_t kMaxAllocations = 5000;
+    uint64_t nth = BeginAllocationCheck();
+    const uint64_t held = nth > 0 ? t.HeldBytes() : 0;
 
-    // Fail each of the first 256 allocations in turn, then use increasingly
-    // large steps, because each attempt may use up one of the host's object
-    // slots.
-    for (uint64_t nth = 1; nth <= kMaxAllocations; nth += 1 + nth / 256) {
+    while (nth > 0) {
+        t.Expect(nth <= kMaxAllocations,
+                 what + " succeeds if enough memory is available",
+                 "it made more than " + std::to_string(kMaxAllocations) +
+                     " allocations");
         t.FailAllocation(nth);
         const int code = call();
+        const uint64_t attempted =
+            AnswerUint(t.Host().Quiet("heap_count", json::array()), 0);
         t.FailAllocation(0);
-        if (code == DYN_OK)
+
+        // Fail each of the first 256 allocations in turn, then use increasingly
+        // large steps, because each attempt may use up one of the host's object
+        // slots.
+        const uint64_t next = nth + 1 + nth / 256;
+        if (code == DYN_OK) {
+            if (attempted >= nth)
+                ResumeAllocationCheckAt(next);
             return;
+        }
         t.ExpectCode(DYN_ENOMEM, code,
                      what + ", when allocation number " + std::to_string(nth) +
                          " fails,");
+        const bool kept_memory = t.HeldBytes() != held;
         unchanged();
+        if (kept_memory) {
+            ResumeAllocationCheckAt(next);
+            break;
+        }
+        nth = next;
     }
-    t.Fail(what + " succeeds if enough memory is available",
-           "it made more than " + std::to_string(kMaxAllocations) +
-               " allocations");
+    t.ExpectCode(DYN_OK, call(), what + ", when no allocation fails,");
 }
 
 void ExpectQueryHandlesAllocationFailures(

@@ -76,9 +76,9 @@ std::string MutateEncoding(Trial &t, std::string bytes, size_t head,
 // Overwrites up to three bytes with random values.
 std::string Overwritten(Trial &t, std::string bytes);
 
-// Runs `call` repeatedly, making its first allocation fail, then its second,
-// and so on until the call succeeds. Each failed call must return DYN_ENOMEM.
-// `unchanged` is called after each failure to verify the state.
+// Fails each allocation of `call` in turn, and returns once it has succeeded.
+// A failed call must return DYN_ENOMEM, and `unchanged` then verifies the
+// state. The test body may run several times (allocation_passes.h).
 void ExpectHandlesAllocationFailures(Trial &t, const std::string &what,
                                      const std::function<int()> &call,
                                      const std::function<void()> &unchanged);

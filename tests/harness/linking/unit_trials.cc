@@ -1,4 +1,5 @@
 // unit_trials.cc: unity build of the test API, the runner and failure reports.
+#include "harness/api/allocation_passes.cc"
 #include "harness/api/contract_checks.cc"
 #include "harness/api/graded_test.cc"
 #include "harness/api/null_calls.cc"

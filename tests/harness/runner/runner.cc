@@ -2,6 +2,7 @@
 // verdict.
 #include "harness/runner/runner.h"
 
+#include "harness/api/allocation_passes.h"
 #include "harness/base/options.h"
 #include "harness/base/printable.h"
 #include "harness/cases/case_sequence.h"
@@ -305,8 +306,21 @@ class Runner
         return true;
     }
 
+    // Runs one case. Only tests of allocation failures can need more than one
+    // pass.
+    Outcome Attempt(const Choices &choices, HostChoice host_choice)
+    {
+        Outcome outcome;
+
+        FirstAllocationPass();
+        do
+            outcome = RunPass(choices, host_choice);
+        while (!outcome.violation && NextAllocationPass());
+        return outcome;
+    }
+
     // Runs the test body once, in either an idle host or a fresh host.
-    Outcome Attempt(Choices choices, HostChoice host_choice)
+    Outcome RunPass(Choices choices, HostChoice host_choice)
     {
         const std::shared_ptr<Session> host = TakeHost(host_choice);
         Outcome outcome;
