@@ -16,6 +16,9 @@ namespace
 {
 
 constexpr uint64_t kCopyTimeMs = 1000;
+// Request IDs are never reused (env.h), and a node may rely on that. A copy's
+// IDs are therefore higher than those of any simulated run.
+constexpr uint64_t kFirstCopyRequest = 1000 * 1000 * 1000;
 // Guards against a copy that keeps sending messages to itself.
 constexpr size_t kMaxCopyMessages = 1000;
 constexpr size_t kMaxCachedProbeBytes = 8 << 20;
@@ -88,7 +91,7 @@ void NodeCopy::Close()
 
 SentMessages NodeCopy::Request(const request &client_request)
 {
-    return Collect(host_->Request(kCopyTimeMs, ++requests_,
+    return Collect(host_->Request(kCopyTimeMs, kFirstCopyRequest + requests_++,
                                   Slice(RequestBytes(client_request))));
 }
 
