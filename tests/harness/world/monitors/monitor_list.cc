@@ -27,9 +27,9 @@ std::vector<std::unique_ptr<Monitor>> MonitorsFor(const std::string &program,
 
     if (program == "register" || program == "masking")
         add(RegisterMonitors());
-    if (program == "vclock" || program == "dvv" || program == "failure")
+    if (program == "vclock" || program == "dvv" || program == "dynamo")
         add(StoreMonitors());
-    if (program == "failure")
+    if (program == "dynamo")
         add(RepairMonitors());
     return monitors;
 }
