@@ -9,6 +9,7 @@ from typing import Any, Iterator, Optional
 from grader.common.errors import GraderError
 from grader.common.text import number, one_line
 from grader.grades import identity
+from grader.results.deduction import Deduction
 from grader.results.reader import everything
 from grader.results.result import Result
 
@@ -18,6 +19,7 @@ class Grade:
     score: float | None  # None if there is no complete grade
     tests: dict[str, float]
     max: float | None = None  # None if unknown
+    deduction: Deduction | None = None
 
 
 def of_result(result: Result) -> Grade:
@@ -25,6 +27,7 @@ def of_result(result: Result) -> Grade:
         result.score if result.counts else None,
         {test.name: test.points for test in result.tests},
         result.max,
+        result.deduction,
     )
 
 
@@ -32,7 +35,8 @@ def of_history(result: Result) -> Grade | None:
     if not result.history:
         return None
     last: dict[str, Any] = result.history[-1]
-    return Grade(last["score"], dict(last["tests"]), last.get("max"))
+    deduction = Deduction(**last["deduction"]) if "deduction" in last else None
+    return Grade(last["score"], dict(last["tests"]), last.get("max"), deduction)
 
 
 # (old, new) grades, keyed by the student's unique file name and display name.
@@ -70,7 +74,7 @@ def within(out: Path) -> Pairs:
 def lines(pairs: Pairs) -> Iterator[str]:
     unchanged = 0
     for (_, name), (old, new) in pairs.items():
-        changed = list(_tests(old, new))
+        changed = [*_tests(old, new), *_deduction(old, new)]
         # Scores are not comparable if the maximum changed, so show both maximums.
         other_max = bool(old and new and old.max and new.max and old.max != new.max)
         scores = _score(old, other_max), _score(new, other_max)
@@ -112,6 +116,16 @@ def _tests(old: Grade | None, new: Grade | None) -> Iterator[str]:
             changed = (before > 0) != (after > 0)
         if changed:
             yield f"{name}: {_points(before)} -> {_points(after)}"
+
+
+def _deduction(old: Grade | None, new: Grade | None) -> Iterator[str]:
+    """Yields a line if the deduction changed between two complete grades."""
+    if old is None or new is None or old.score is None or new.score is None:
+        return
+    before, after = (g.deduction.points if g.deduction else 0 for g in (old, new))
+    if before != after:
+        reason = f". {one_line(new.deduction.reason, 240)}" if new.deduction else ""
+        yield f"deduction: {number(before)} -> {number(after)}{reason}"
 
 
 def _points(points: float | None) -> str:

@@ -2,8 +2,8 @@
 
 The columns are Student, ID, SIS User ID, SIS Login ID, Section and one column per lab.
 With several labs, a last column named "Final Points" holds the total, and Canvas
-ignores it on import. The header is followed by a "Points Possible" row and one row per
-student.
+ignores it on import. If any score includes a deduction, one more column explains it.
+The header is followed by a "Points Possible" row and one row per student.
 
 A student who has no grade or did not submit a lab gets an empty cell, never a zero.
 
@@ -35,6 +35,7 @@ from labs.course.lab import Lab
 
 COLUMNS = ("Student", "ID", "SIS User ID", "SIS Login ID", "Section")
 TOTAL_COLUMN = "Final Points"
+NOTES_COLUMN = "Final Points Notes"  # Canvas ignores titles that contain "Final Points"
 NAME_WIDTH = 40  # warnings truncate names to 2 * NAME_WIDTH characters
 MAX_NAMES = 10  # maximum number of names in one warning
 
@@ -85,15 +86,27 @@ def scores(row: Row) -> list[str]:
     return cells
 
 
+def _notes(row: Row) -> str:
+    """Returns the explanations of a student's deductions."""
+    several = len(row.entries) > 1
+    return " ".join(
+        (f"{result.lab}: " if several else "") + result.deduction_reason
+        for result in row.results
+        if result.deduction_reason
+    )
+
+
 def rows(course_results: Sequence[LabResults]) -> list[list[str]]:
     table = []
-    for row in class_results.rows(course_results):
+    students = class_results.rows(course_results)
+    with_notes = any(map(_notes, students))
+    for row in students:
         student = row.student
         # Fall back to the name, because a folder name is usually a login. This does not
         # apply to names parsed from Canvas file names.
         login = student.login or ("" if student.canvas else student.name)
         known = [student.name, student.canvas, student.id, login, ""]
-        table.append(known + scores(row))
+        table.append(known + scores(row) + [_notes(row)] * with_notes)
     return table
 
 
@@ -105,9 +118,12 @@ def to_csv(course_results: Sequence[LabResults], column: str | None = None) -> s
     if len(course_results) > 1:
         titles.append(TOTAL_COLUMN)
         possible.append(sum(possible))
-    writer.writerow([*COLUMNS, *(cell(title) for title in titles)])
+    with_notes = any(map(_notes, class_results.rows(course_results)))
+    writer.writerow([*COLUMNS, *map(cell, titles), *[NOTES_COLUMN] * with_notes])
     blank = [""] * (len(COLUMNS) - 1)
-    writer.writerow(["    Points Possible", *blank, *map(number, possible)])
+    writer.writerow(
+        ["    Points Possible", *blank, *map(number, possible), *[""] * with_notes]
+    )
     for row in rows(course_results):
         writer.writerow([cell(value) for value in row])
     return text.getvalue()

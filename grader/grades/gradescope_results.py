@@ -29,6 +29,7 @@ def results_json(row: Row) -> dict[str, Any]:
             continue
         student_view = view(entry.result, entry.lab)
         paragraphs = [student_view.note] if student_view.note else []
+        paragraphs += [student_view.deduction] if student_view.deduction else []
         paragraphs += [f"{n.message}\n{n.log}".strip() for n in student_view.needs]
         paragraphs += (
             [f"Build log:\n{student_view.build_log}"] if student_view.build_log else []
@@ -37,6 +38,18 @@ def results_json(row: Row) -> dict[str, Any]:
             output.append(heading + "\n\n".join(paragraphs))
         prefix = f"{entry.lab.id.removeprefix('lab')}." if several else ""
         tests += [_test(test, prefix) for test in student_view.tests]
+        if entry.result.deduction is not None:
+            # This entry makes the tests' scores add up to the total.
+            tests.append(
+                {
+                    "name": "Deduction" + (f" ({entry.lab.label})" if several else ""),
+                    "score": -entry.result.deduction.points,
+                    "max_score": 0,
+                    "visibility": "visible",
+                    "status": ShownStatus.FAILED,
+                    "output": student_view.deduction,
+                }
+            )
     table: dict[str, Any] = {
         "score": row.score,
         "execution_time": round(row.spent_ms / 1000),

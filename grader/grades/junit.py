@@ -28,6 +28,7 @@ def to_xml(results: Iterable[Result]) -> bytes:
         )
         if result.graded_at:
             suite.set("timestamp", result.graded_at)
+        deduction = visible(result.deduction_reason)
         properties = xml.SubElement(suite, "properties")
         for name, value in (
             ("score", result.score),
@@ -35,6 +36,7 @@ def to_xml(results: Iterable[Result]) -> bytes:
             ("status", result.status),
             ("seed", result.seed),
             ("sandbox", result.level),
+            *([("deduction", deduction)] if deduction else []),
         ):
             xml.SubElement(properties, "property", name=name, value=str(value))
         for test in result.tests:

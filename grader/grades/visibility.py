@@ -48,6 +48,7 @@ class View:
     build_log: str
     note: str
     needs: list[Notice]
+    deduction: str  # the reason why the score is less than the sum of the tests
 
 
 @dataclass(frozen=True)
@@ -74,11 +75,15 @@ def _message(test: Test, result: TestResult | None) -> str:
             return ""
         if result.kind == Kind.BUILD:
             return "Not run, because your code did not build."
-        return f"Hint: {test.hint}"
+        return f"Hint: {test.hint}{_harm_note(result)}"
     if result.passed and result.measures:
         lines = (f"{m.name}: {number(m.value)} {m.unit}" for m in result.measures)
         return "\n".join(lines)
-    return result.message
+    return result.message + _harm_note(result)
+
+
+def _harm_note(result: TestResult) -> str:
+    return f"\nThis failure shows a {result.harm}." if result.harm else ""
 
 
 @cache
@@ -145,6 +150,7 @@ def view(result: Result, lab: Lab) -> View:
                 if need.file not in lab.given
             ),
         ],
+        visible(result.deduction_reason),
     )
 
 

@@ -40,6 +40,7 @@ class TestOutcome:
     ms: int = 0
     measures: tuple[Measure, ...] = ()
     fault: Fault | None = None  # set only for an infrastructure error
+    harm: str = ""  # set only for a failure; see results/deduction.py
 
     __test__ = False
 
@@ -61,6 +62,7 @@ def _parse_outcome(table: dict[str, Any]) -> TestOutcome:
         int(table.get("ms") or 0),
         tuple(Measure(**each) for each in table.get("measures", ())),
         fault,
+        str(table.get("harm") or "") if verdict == Verdict.FAILED else "",
     )
 
 

@@ -55,7 +55,8 @@ def remark(outcome: Result) -> str:
         notes += [*outcome.remarks[:-1], "unmodified starter"]
     else:
         notes += outcome.remarks
-    return "  " + one_line(" ".join(notes), 160) if notes else ""
+    notes = [one_line(" ".join(notes), 160), one_line(outcome.deduction_reason, 240)]
+    return "".join(f"  {note}" for note in notes if note)
 
 
 def summary(tally: Tally, zero_refused: bool = False) -> Iterator[str]:

@@ -106,6 +106,7 @@ class Recorder:
             ms=outcome.ms,
             measures=outcome.measures,
             fault=outcome.fault,
+            harm=outcome.harm,
         )
         result.add(stored, self.run.lab)
 

@@ -20,6 +20,7 @@ from typing import Any, Literal
 from grader.common.errors import GraderError, StoreError
 from grader.common.students import Student
 from grader.common.text import cut, storable
+from grader.results.deduction import Deduction, for_harm
 from grader.results.statuses import BuildStatus, Fault, Kind, Status, Verdict
 from labs.course.lab import Lab
 
@@ -74,6 +75,7 @@ class TestResult:
     ms: int = 0
     measures: tuple[Measure, ...] = ()
     fault: Fault | None = None  # set only for an infrastructure error
+    harm: str = ""  # the harm that a failure showed, such as "lost write"
 
     __test__ = False
 
@@ -134,6 +136,7 @@ class Result:
     untouched: bool = False
     folder: str = ""
     tests: list[TestResult] = field(default_factory=list)
+    deduction: Deduction | None = None  # kept up to date by add()
     spent_ms: int = 0
     graded_at: str = ""
     history: list[dict[str, Any]] = field(default_factory=list)
@@ -154,7 +157,15 @@ class Result:
 
     @property
     def score(self) -> float:
-        return sum(test.points for test in self.tests)
+        earned = sum(test.points for test in self.tests)
+        if self.deduction is None:
+            return earned
+        return round(earned - self.deduction.points, 6)
+
+    @property
+    def deduction_reason(self) -> str:
+        """The explanation of a grade's deduction, or "" if there is none."""
+        return self.deduction.reason if self.deduction and self.counts else ""
 
     @property
     def key(self) -> tuple[str, str, str, str, str]:
@@ -175,6 +186,8 @@ class Result:
         kept = [t for t in self.tests if t.name != test.name]
         test.message = cut(storable(test.message))
         self.tests = sorted([*kept, test], key=lambda t: order.get(t.name, 0))
+        failures = [(t.harm, t.max) for t in self.tests if t.harm]
+        self.deduction = for_harm(lab, failures, sum(t.points for t in self.tests))
 
     def settle(self, lab: Lab, note: str = "") -> None:
         """Updates the status and the timestamp to reflect the current verdicts."""
@@ -194,6 +207,7 @@ class Result:
         self.graded_at = datetime.now(timezone.utc).isoformat(timespec="seconds")
 
     def summary(self) -> dict[str, Any]:
+        deduction = {"deduction": asdict(self.deduction)} if self.deduction else {}
         return {
             "submission": self.submission,
             "grader": self.grader,
@@ -203,6 +217,7 @@ class Result:
             "score": self.score,
             "max": self.max,
             "tests": {test.name: test.points for test in self.tests},
+            **deduction,
         }
 
     def json(self) -> dict[str, Any]:
@@ -216,6 +231,8 @@ class Result:
             (table, "untouched"),
             (table, "folder"),
             (table, "grading_seed"),
+            (table, "deduction"),
+            *((each, "harm") for each in table["tests"]),
             *((each, "fault") for each in (table["build"], *table["tests"]) if each),
         ):
             if not parent[key]:
@@ -242,6 +259,7 @@ class Result:
             "untouched",
             "folder",
             "tests",
+            "deduction",
             "spent_ms",
             "graded_at",
             "history",
@@ -280,6 +298,7 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
                 f"expects {SCHEMA}; grade into another folder"
             )
         remarks = list(map(str, table.get("remarks", [])))
+        deduction = table.get("deduction")
         return (kind or Result)(
             lab=table["lab"],
             submission=table["submission"],
@@ -303,6 +322,7 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
             folder=str(table.get("folder", "")),
             grading_seed=str(table.get("grading_seed", "")),
             tests=list(map(_parse_test, table["tests"])),
+            deduction=Deduction(**deduction) if deduction else None,
         )
     except (KeyError, TypeError, AttributeError) as error:
         raise GraderError(

@@ -6,6 +6,7 @@ unless the file specifies otherwise. The names of the judge's tests are listed i
 NAME.tests, next to the judge. The actions are:
 
   fail [MESSAGE]  fails the test
+  harm HARM       fails the test with a harm, such as "lost write"
   hang SECONDS    sleeps, then reports a hang
   slow SECONDS    sleeps, then passes
   infra           reports a fault of the kit
@@ -24,9 +25,9 @@ import sys
 import time
 
 
-def emit(file, test, verdict, kind="", message="", fault="student"):
+def emit(file, test, verdict, kind="", message="", fault="student", **more):
     line = {"test": test, "verdict": verdict, "kind": kind, "message": message}
-    line.update(seed="0x1", ms=1)
+    line.update(seed="0x1", ms=1, **more)
     if verdict != "passed":
         line["fault"] = fault
     file.write(json.dumps(line) + "\n")
@@ -84,12 +85,14 @@ def main():
                 emit(out, test, "infra-error", "infra", "a host was killed", "external")
             elif action == "infra":
                 emit(out, test, "infra-error", "infra", "no socket", "kit")
+            elif action == "harm":
+                emit(out, test, "failed", "expectation", "was 3, not 4", harm=argument)
             elif action == "fail":
                 message = json.loads(argument) if argument.startswith('"') else argument
                 emit(out, test, "failed", "expectation", message or "was 3, not 4")
             else:
                 emit(out, test, "passed")
-            failed += action in ("fail", "hang")
+            failed += action in ("fail", "hang", "harm")
     return 1 if failed else 0
 
 

@@ -172,7 +172,7 @@ def selected(lab: Lab) -> list[str]:
 def public_lab_toml(lab: Lab) -> bytes:
     """Returns a lab.toml in which the hidden tests are replaced by their total points
     per part."""
-    names = ("id", "slug", "title", "handout", "files", "needs")
+    names = ("id", "slug", "title", "handout", "files", "needs", "harm_share")
     top = {name: getattr(lab, name) for name in names}
     if lab.origin is not None:
         top["track"] = lab.track

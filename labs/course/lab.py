@@ -24,6 +24,7 @@ else:  # Before Python 3.11, pytest depends on toml, so every grading machine ha
 ROOT = Path(__file__).resolve().parents[2]
 SUITES = ("public", "hidden")
 MAX_ROBUSTNESS_SHARE = 0.15
+DEFAULT_HARM_SHARE = 0.1  # the same as in tests/harness/base/lab_file.h
 
 
 @dataclass(frozen=True)
@@ -106,6 +107,9 @@ class Lab:
     # If this lab has no node programs, the ID of the lab that provides the store for
     # its clusters.
     store: str = ""
+    # Failures that show a lost write, a stale read or a duplicate put together cost at
+    # least this fraction of the lab's points.
+    harm_share: float = DEFAULT_HARM_SHARE
 
     def __hash__(self) -> int:
         return hash((self.id, self.track))  # hashing every field would be slow
@@ -225,6 +229,12 @@ class _Reader:
             raise self.error(f"needs {key} to be true or false, not {value!r}")
         return value
 
+    def fraction(self, key: str, default: float) -> float:
+        value: Any = self.table.get(key, default)
+        if type(value) not in (int, float) or not 0 <= value <= 1:
+            raise self.error(f"needs {key} to be a number from 0 to 1, not {value!r}")
+        return float(value)
+
     def points(self) -> float:
         value: Any = self.table.get("points")
         if type(value) not in (int, float) or not 0 < value < 1e6:
@@ -268,6 +278,8 @@ def load_lab(path: Path) -> Lab:
     if len({*files, *needs}) != len(files) + len(needs):
         raise top.error("lists the same file twice in files and needs")
     limits = _Reader(path, "[limits]", table.get("limits", {}))
+    if "harm_share" in limits.table:
+        raise limits.error("cannot contain harm_share; move it above the first table")
     defaults = Limits()
     parts = _parts(path, table.get("part"))
     tests = _tests(path, table.get("test"), [part.id for part in parts])
@@ -293,6 +305,7 @@ def load_lab(path: Path) -> Lab:
         origin=Path(top.text("origin")) if "origin" in table else None,
         given=tuple(table.get("given", [])),
         store=top.text("store", ""),
+        harm_share=top.fraction("harm_share", DEFAULT_HARM_SHARE),
     )
 
 

@@ -229,7 +229,7 @@ def toml_table(table: Mapping[str, Any]) -> list[str]:
 
 def lab_toml(lab: Lab) -> str:
     """Returns the text of the lab.toml for a customized lab."""
-    names = "id slug title handout files needs given track origin".split()
+    names = "id slug title handout files needs given track origin harm_share".split()
     lines = ["# Generated for the selected track and parts of the lab.", ""]
     lines += toml_table({name: getattr(lab, name) for name in names})
     lines += ["", "[limits]"]

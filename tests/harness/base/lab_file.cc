@@ -55,6 +55,11 @@ LabFile LoadLab(const std::string &path)
     lab.title = RequiredString(root, "title", path);
     lab.handout = RequiredString(root, "handout", path);
     lab.is_subset = root.contains("track");
+    if (root.contains("harm_share"))
+        lab.harm_share = root["harm_share"].value_or(-1.0);
+    if (!(lab.harm_share >= 0 && lab.harm_share <= 1))
+        throw std::runtime_error(path +
+                                 ": 'harm_share' must be a number from 0 to 1");
     const auto limit = [&](const char *key, int *into) {
         if (!root["limits"][key])
             return;

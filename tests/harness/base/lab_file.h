@@ -34,6 +34,8 @@ struct LabFile {
     std::map<std::string, GradedTest> tests; // keyed by "Suite.Name"
     // True if a course has selected only some of the lab's tests.
     bool is_subset = false;
+    // Failures with a Harm together cost at least this fraction of the points.
+    double harm_share = 0.1;
 };
 
 // Parses the file at `path`. On error, throws std::runtime_error with a message

@@ -6,9 +6,11 @@
 
 #include <cerrno>
 #include <cinttypes>
+#include <cmath>
 #include <cstdio>
 #include <cstring>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <stdexcept>
 #include <unistd.h>
 
@@ -27,6 +29,12 @@ int reports = 0; // failure reports so far
 constexpr int kMaxFullReports = 5;
 // Maps the location of each sanitizer error to the first test that reported it.
 std::map<std::string, std::string> memory_errors;
+// The failures that showed a harm.
+struct {
+    std::set<std::string> harms;
+    std::string first_test;
+    double points = 0;
+} harmful;
 
 bool Colour()
 {
@@ -133,6 +141,32 @@ void PrintPoints()
                     hidden == 1 ? "" : "s");
 }
 
+// Explains the deduction that grader/results/deduction.py will compute. It is
+// only an upper bound, because tests that did not run may show a harm too.
+void PrintHarmDeduction()
+{
+    double total = 0;
+    std::string harms;
+
+    for (const Part &part : TheLab().parts)
+        total += part.hidden_points;
+    for (const auto &entry : TheLab().tests)
+        total += entry.second.points;
+    const double missing = TheLab().harm_share * total - harmful.points;
+    const double deduction = std::ceil(missing * 100 - 1e-6) / 100;
+
+    if (harmful.harms.empty() || deduction <= 0)
+        return;
+    for (const std::string &harm : harmful.harms)
+        harms += (harms.empty() ? "a " : " or a ") + harm;
+    std::printf("  Failures that show %s together cost\n"
+                "  at least %g%% of the lab's points; these tests are worth "
+                "only %g, so grading\n"
+                "  reduces the score by up to another %g. Start with %s.\n",
+                harms.c_str(), TheLab().harm_share * 100, harmful.points,
+                deduction, harmful.first_test.c_str());
+}
+
 void PrintCounts()
 {
     std::printf(searches > 0 ? "\n%d found, %d not found"
@@ -150,8 +184,10 @@ void PrintSummary()
         std::printf("\n  Only the first %d failures are shown in full. To see "
                     "another one, run: make test-%s T=Suite.Test\n",
                     kMaxFullReports, TheLab().id.c_str());
-    if (searches == 0)
+    if (searches == 0) {
         PrintPoints();
+        PrintHarmDeduction();
+    }
     PrintCounts();
     std::fputs(todo_list.Next().c_str(), stdout);
 }
@@ -184,6 +220,12 @@ bool Record(const Verdict &v, bool shown)
     part.second += test.points;
     if (v.status == Status::Passed)
         part.first += test.points;
+    if (v.status == Status::Failed && v.harm != Harm::None && test.points > 0) {
+        if (harmful.harms.empty())
+            harmful.first_test = v.test;
+        harmful.harms.insert(HarmName(v.harm));
+        harmful.points += test.points;
+    }
     if (results != nullptr && !WriteResult(v))
         return false;
     // Tests that reached a stub are listed together at the end.

@@ -60,6 +60,17 @@ class LabFileTest : public testing::Test
         testing::TempDir() + "lab-" + std::to_string(getpid()) + ".toml";
 };
 
+TEST_F(LabFileTest, HasAHarmShareFromZeroToOne)
+{
+    const std::string head = kHead;
+
+    EXPECT_EQ(Load(head).harm_share, 0.1);
+    EXPECT_EQ(Load(head + "harm_share = 0\n").harm_share, 0);
+    EXPECT_EQ(Load(head + "harm_share = 0.25\n").harm_share, 0.25);
+    ExpectRejected(head + "harm_share = 10\n", "from 0 to 1");
+    ExpectRejected(head + "harm_share = \"10%\"\n", "from 0 to 1");
+}
+
 TEST_F(LabFileTest, IsParsed)
 {
     const LabFile lab =
