@@ -20,10 +20,13 @@ from typing import Any, Optional
 
 from grader.intake import unpack_main
 from grader.intake.folder_reader import (
+    BrokenLink,
+    Corrupt,
     LoadedFile,
     Refusal,
     quoted,
     read_regular,
+    source_too_large,
     split_path,
 )
 from grader.sandbox.command_prefix import BUILD_LIMITS
@@ -281,21 +284,25 @@ def _add_record(
     if kind >= unpack_main.REFUSED:
         raise _refusal_for(kind, os.fsdecode(data) or archive.name, limits)
     parts = (*archive.parts, *member_path(name))
-    if kind == unpack_main.LISTED or not parts:
+    if not parts or not unpack_main.is_wanted(os.fsencode(name)):
+        return
+    if kind == unpack_main.LISTED:
         return
     problem = {
-        unpack_main.LARGE: f"{quoted(name)} is larger than {limits.source_kb} KB.",
-        unpack_main.ENCRYPTED: (
+        unpack_main.LARGE: source_too_large(name, limits),
+        unpack_main.ENCRYPTED: Refusal(
             f"{quoted(name)} is encrypted. Create the archive without a password."
         ),
-        unpack_main.BROKEN: (
+        unpack_main.BROKEN: Corrupt(
             f"{quoted(name)} cannot be unpacked. Create a new .zip file and check "
             "its contents before you submit it."
         ),
+        unpack_main.LINK: BrokenLink(
+            f"{quoted(name)} is a device, or a link to a file that is not in the "
+            "archive. Submit the actual file instead."
+        ),
     }.get(kind)
-    loaded_files.append(
-        LoadedFile(parts, data if problem is None else Refusal(problem))
-    )
+    loaded_files.append(LoadedFile(parts, problem or data))
 
 
 def _refusal_for(kind: int, name: str, limits: Limits) -> Refusal:
@@ -307,9 +314,6 @@ def _refusal_for(kind: int, name: str, limits: Limits) -> Refusal:
         unpack_main.TOO_BIG: (
             f"The archive unpacks to more than {limits.unpacked_kb} KB. "
             "Submit only the files for this lab."
-        ),
-        unpack_main.LINK: (
-            f"{quoted(name)} is a link or a device. Submit regular files only."
         ),
         unpack_main.PASSWORD: "The archive is encrypted. Create it without a password.",
         unpack_main.TOO_DEEP: (

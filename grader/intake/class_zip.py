@@ -11,7 +11,7 @@ from pathlib import Path
 from grader.common.errors import GraderError
 from grader.intake import unpack_main
 from grader.intake.archives import member_path
-from grader.intake.folder_reader import FileRef, Refusal, quoted
+from grader.intake.folder_reader import Corrupt, FileRef, Refusal, quoted
 from labs.course.lab import Limits
 
 
@@ -34,7 +34,7 @@ class ClassZip:
             with self.file.open(info) as stream:
                 return stream.read(limit)
         except (zipfile.BadZipFile, zlib.error, RuntimeError, EOFError):
-            raise Refusal(
+            raise Corrupt(
                 f"{quoted(name)} cannot be read from the platform's zip file. "
                 "Download the zip file again."
             ) from None

@@ -30,6 +30,14 @@ class Refusal(Exception):
     """A submission cannot be accepted. The message is shown to the student."""
 
 
+class Corrupt(Refusal):
+    """A file in an archive fails its checksum or cannot be decompressed."""
+
+
+class BrokenLink(Refusal):
+    """An archive entry is a device, or a link to something outside the archive."""
+
+
 @dataclass(frozen=True)
 class LoadedFile:
     """A submitted file with its contents, or with the reason why they are unusable."""
@@ -54,6 +62,13 @@ def quoted(name: str) -> str:
     """Returns a file name in quotes, escaped and shortened for use in a message."""
     raw = name.encode("utf-8", "surrogateescape").decode("utf-8", "backslashreplace")
     return f"'{one_line(raw, 80)}'"
+
+
+def source_too_large(name: str, limits: Limits) -> Refusal:
+    return Refusal(
+        f"{quoted(name)} is larger than {limits.source_kb} KB. Remove unused code and "
+        "generated data from it."
+    )
 
 
 def split_path(name: str) -> tuple[str, ...]:

@@ -18,7 +18,13 @@ from pathlib import Path
 
 from grader.intake import split_files
 from grader.intake.file_names import lab_file_names, match_lab_file
-from grader.intake.folder_reader import LoadedFile, Refusal, is_source, quoted
+from grader.intake.folder_reader import (
+    LoadedFile,
+    Refusal,
+    is_source,
+    quoted,
+    source_too_large,
+)
 from grader.intake.source_text import definitions, canonical_form, decode_source
 from labs.course.lab import ROOT, Lab, load_lab
 from labs.course.syllabus import core, starter_of
@@ -107,6 +113,7 @@ class Choice:
     split: dict[str, LoadedFile] = field(default_factory=dict)  # see split_files.py
     # similarly named files that were not selected
     similar: list[str] = field(default_factory=list)
+    ignored: list[str] = field(default_factory=list)  # remarks about unusable files
 
     def complete(self, lab: Lab) -> bool:
         """Returns whether all lab files are present and at least one was modified."""
@@ -123,6 +130,7 @@ class Choice:
                     own[name] = candidate
         self.split = older.split | self.split
         self.similar += older.similar
+        self.ignored += older.ignored
 
 
 def candidate(lab: Lab, file: str, loaded: LoadedFile) -> Candidate:
@@ -131,9 +139,7 @@ def candidate(lab: Lab, file: str, loaded: LoadedFile) -> Candidate:
             raise loaded.data
         text = decode_source(loaded.name, loaded.data)
         if len(text) > lab.limits.source_kb * 1024:
-            raise Refusal(
-                f"{quoted(loaded.name)} is larger than {lab.limits.source_kb} KB."
-            )
+            raise source_too_large(loaded.name, lab.limits)
         return Candidate(file, loaded, text, _content(lab, file, text))
     except Refusal as refusal:
         return Candidate(file, loaded, refusal, None)
@@ -455,3 +461,4 @@ def remarks(choice: Choice) -> Iterable[str]:
             remark += f"; {' and '.join(selected.others)} differ and were ignored"
         if not selected.exact or selected.others or len(folders) > 1:
             yield remark + "."
+    yield from choice.ignored

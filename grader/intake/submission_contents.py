@@ -12,11 +12,20 @@ from collections.abc import Collection, Iterable, Sequence
 from grader.intake import unpack_main
 from grader.intake.archives import MAX_CHAR_BYTES, Packed, too_large, unpack_all
 from grader.intake.file_names import match_lab_file
-from grader.intake.folder_reader import FileRef, LoadedFile, Refusal, is_source
+from grader.intake.folder_reader import (
+    BrokenLink,
+    Corrupt,
+    FileRef,
+    LoadedFile,
+    Refusal,
+    is_source,
+)
 from grader.intake.select_files import Choice, choose
 from grader.intake.split_files import parent_file
 from grader.sandbox.slot import SlotConfig
 from labs.course.lab import Lab
+
+IGNORED_MAX = 5  # the maximum number of remarks about broken links
 
 
 def _select_from_upload(
@@ -26,7 +35,7 @@ def _select_from_upload(
     wanted = {*lab.files, *lab.needs}
     first = [ref for ref in refs if _may_be_lab_file(ref.name, wanted)]
     loaded_files = list(_read(first, lab))
-    choice = choose(loaded_files, lab)
+    choice = _choose(loaded_files, lab)
     if choice.complete(lab):
         return choice
     rest = [ref for ref in refs if not _may_be_lab_file(ref.name, wanted)]
@@ -53,9 +62,36 @@ def _select_from_upload(
         loaded_files += found.loaded_files
         refusals += [r for r in (found.refusal, found.inner) if r is not None]
     loaded_files += _read([ref for ref in rest if is_source(ref.name)], lab)
-    choice = choose(loaded_files, lab)
+    choice = _choose(loaded_files, lab)
     if refusals and all(c.is_starter for c in choice.files.values()):
         raise refusals[0]
+    return choice
+
+
+def _choose(loaded_files: Sequence[LoadedFile], lab: Lab) -> Choice:
+    """Selects the lab's files. Broken links are ignored if the selection is complete
+    without them. A corrupt lab file causes a refusal unless it is an old copy in a
+    subfolder, because grading without it would not grade the student's work."""
+    links = [each for each in loaded_files if isinstance(each.data, BrokenLink)]
+    usable = [each for each in loaded_files if not isinstance(each.data, BrokenLink)]
+    choice = choose(usable, lab)
+    if links and not choice.complete(lab):
+        choice = choose(loaded_files, lab)
+    else:
+        choice.ignored += [
+            f"{link.quoted_path} was ignored, because it is a link to a file that is "
+            "not in the archive."
+            for link in links
+            if _may_be_lab_file(link.name, lab.sources)
+        ][:IGNORED_MAX]
+    folders = {found.loaded.folder for found in choice.files.values()}
+    for each in loaded_files:
+        if isinstance(each.data, Corrupt) and _may_be_lab_file(each.name, lab.sources):
+            parents = {each.folder[:depth] for depth in range(len(each.folder))}
+            if each.folder in folders or not (
+                choice.complete(lab) and parents & folders
+            ):
+                raise each.data
     return choice
 
 

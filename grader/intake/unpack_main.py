@@ -21,6 +21,7 @@ import os
 import resource
 import struct
 import sys
+import zlib
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -28,16 +29,17 @@ if TYPE_CHECKING:
     from typing import Any, BinaryIO
 
     Write = Callable[..., None]
+    Record = tuple[int, bytes, bytes]  # kind, path, data
 
 HEAD = struct.Struct(">BBII")  # kind, nesting depth, name length, data length
 # Record kinds. A kind of REFUSED or above gives the reason for rejecting an archive.
-READY, LISTED, FILE, LARGE, ENCRYPTED, BROKEN, END = range(7)
+READY, LISTED, FILE, LARGE, ENCRYPTED, BROKEN, LINK, END = range(8)
 REFUSED = 10
-DAMAGED, TOO_MANY, TOO_BIG, LINK, PASSWORD, TOO_DEEP, BAD_NAME = range(
-    REFUSED, REFUSED + 7
-)
+DAMAGED, TOO_MANY, TOO_BIG, PASSWORD, TOO_DEEP, BAD_NAME = range(REFUSED, REFUSED + 6)
 
 DEPTH_MAX = 3  # maximum nesting depth of archives
+CHAIN_MAX = 8  # maximum length of a chain of symbolic links or compression layers
+HEADERS_MAX = 32 << 20  # bytes of tar headers that do not count as unpacked data
 OUTPUT_MAX = 32 << 20  # maximum total bytes of file contents in the output
 NAME_MAX = 1_000  # longer names are truncated here and refused by the grader
 MEMORY_MAX = 1 << 30  # address space limit in bytes
@@ -78,9 +80,10 @@ MAGIC_MAX = 262
 
 FORMATS = "tar zip 7zip rar rar5 cab lha cpio xar iso9660 ar raw".split()
 # Omit filters that run external programs, and formats that refer to external files
-# (mtree).
-FILTERS = "gzip bzip2 compress lzip lzma xz lz4 zstd uu rpm".split()
-ZIP, RAW = 0x50000, 0x90000  # return values of archive_format()
+# (mtree). zlib handles gzip, because libarchive ignores gzip's checksum.
+GZIP = b"\x1f\x8b"
+FILTERS = "bzip2 compress lzip lzma xz lz4 zstd uu rpm".split()
+ZIP, RAW, RAR4 = 0x50000, 0x90000, 0xD0000  # return values of archive_format()
 KIND, REGULAR, FOLDER = 0o170000, 0o100000, 0o040000
 
 
@@ -96,6 +99,15 @@ def is_archive(name: bytes, start: bytes) -> bool:
     if any(start[at : at + len(magic)] == magic for at, magic in MAGIC):
         return not name.lower().endswith(DOCUMENTS)
     return name.lower().endswith(ARCHIVES)
+
+
+def is_wanted(path: bytes) -> bool:
+    """Returns whether the grader needs the contents of a file."""
+    return path.lower().endswith(SOURCES + HEADER if b"_" in path else SOURCES)
+
+
+class Unreadable(Exception):
+    """An entry's data is corrupt, or is compressed in an unsupported way."""
 
 
 class Refused(Exception):
@@ -137,31 +149,43 @@ class Library:
         get("format", [pointer], c_int)
         get("filter_count", [pointer], c_int)
         get("entry_hardlink", [pointer], c_char_p)
+        get("entry_symlink", [pointer], c_char_p)
 
-    def open(self, data: bytes) -> Any:
+    def open(self, data: bytes, formats: list[str], filters: list[str]) -> Any:
         archive = self.ffi.read_new()
-        for name in FORMATS:
+        for name in formats:
             getattr(self.ffi, f"read_support_format_{name}")(archive)
-        for name in FILTERS:
+        for name in filters:
             getattr(self.ffi, f"read_support_filter_{name}")(archive)
         self.ffi.read_open_memory(archive, data, len(data))
         return archive
 
 
 class Archive:
-    """A sequential reader for one archive."""
+    """A sequential reader for one archive. `raw_name` is the name of the only entry if
+    the data is a plain file, or None if a plain file is not acceptable."""
 
-    def __init__(self, library: Library, data: bytes, name: bytes) -> None:
-        self.library, self.ffi, self.name = library, library.ffi, name
+    def __init__(
+        self,
+        library: Library,
+        data: bytes,
+        raw_name: bytes | None,
+        formats: list[str] = FORMATS,
+        filters: list[str] | None = None,
+    ) -> None:
+        self.library, self.ffi, self.raw_name = library, library.ffi, raw_name
         self.data = data  # keep the buffer alive, because libarchive does not copy it
         self.entry = self.ffi.entry_new()
         self.archive = None
         try:
-            self.archive = library.open(data)
+            self.archive = library.open(data, formats, filters or [])
         except library.error:
             raise Refused(DAMAGED) from None
 
-    def close(self) -> None:
+    def __enter__(self) -> Archive:
+        return self
+
+    def __exit__(self, *_: object) -> None:
         self.ffi.entry_free(self.entry)
         if self.archive is not None:
             self.ffi.read_free(self.archive)
@@ -179,15 +203,13 @@ class Archive:
             if name is None:  # the name is flagged as Unicode but is invalid
                 raise Refused(BAD_NAME)
             if self.ffi.format(self.archive) == RAW:
-                if self.ffi.filter_count(self.archive) < 2:
+                if self.raw_name is None:
                     raise Refused(DAMAGED)  # neither an archive nor a compressed file
-                name = self.name.rpartition(b".")[0] or b"data"
+                name = self.raw_name
             yield name.replace(b"\\", b"/")  # normalize Windows path separators
 
     @property
     def kind(self) -> int:
-        if self.ffi.entry_hardlink(self.entry):
-            return 0
         return int(self.ffi.entry_filetype(self.entry)) & KIND or REGULAR
 
     @property
@@ -206,82 +228,201 @@ class Archive:
         found, buffer = bytearray(), self.library.buffer
         while len(found) < limit:
             maximum = min(len(buffer), limit - len(found))
-            size = self.ffi.read_data(self.archive, buffer, maximum)
+            try:
+                size = self.ffi.read_data(self.archive, buffer, maximum)
+            except self.library.error:
+                raise Unreadable from None
+            if size < 0:  # older versions of libarchive only warn about a bad checksum
+                raise Unreadable
             if size == 0:
                 break
             found += buffer.raw[:size]
         return bytes(found)
+
+    def verify(self, contents: bytes) -> None:
+        """Checks the entire contents of the current entry. libarchive ignores the CRC
+        of an uncompressed RAR 4 entry and does not expose it, so search for it."""
+        if self.ffi.format(self.archive) == RAR4:
+            if struct.pack("<I", zlib.crc32(contents)) not in self.data:
+                raise Unreadable
+
+
+# ---- Compression ----
+
+
+def _gunzip(data: bytes, limit: int) -> bytes:
+    """Decompresses up to `limit` bytes of a gzip file, which may have many members."""
+    found = bytearray()
+    while data.startswith(GZIP) and len(found) < limit:
+        member = zlib.decompressobj(16 + zlib.MAX_WBITS)
+        found += member.decompress(data, limit - len(found))
+        if not member.eof and len(found) < limit:
+            raise Unreadable
+        data = member.unused_data
+    return bytes(found)
+
+
+def decompress(library: Library, data: bytes, budget: Budget) -> bytes | None:
+    """Removes all layers of compression, or returns None if there are none.
+
+    A compressed stream ends with its checksum, so it must be read to the end before any
+    of its contents can be trusted. A tar reader would stop before that.
+    """
+    limit = max(0, budget.bytes) + HEADERS_MAX
+    for layers in range(CHAIN_MAX):
+        try:
+            if data.startswith(GZIP):
+                data = _gunzip(data, limit)
+            else:
+                with Archive(library, data, b"data", ["raw"], FILTERS) as stream:
+                    if library.ffi.filter_count(stream.archive) < 2:
+                        return data if layers else None
+                    next(stream.names(), None)
+                    data = stream.read(limit)
+        except (Unreadable, zlib.error):
+            raise Refused(DAMAGED) from None
+        if len(data) >= limit:
+            raise Refused(TOO_BIG)
+    raise Refused(DAMAGED)
+
+
+# ---- Links ----
+
+
+def find_contents(archive: Archive) -> list[tuple[bytes, int | None]]:
+    """Returns each entry's path, and the index of the entry that holds its contents.
+    The index is None for a device, and for a link to anything but a file of this
+    archive. Links are resolved by name only, never through the file system."""
+    paths: list[bytes] = []
+    by_path: dict[bytes, int] = {}
+    inodes: dict[int, int] = {}  # maps an entry to the first entry of the same file
+    holders: dict[int, int] = {}  # maps that first entry to the entry with the data
+    symlinks: dict[int, bytes] = {}
+    for index, path in enumerate(archive.names()):
+        hardlink = archive.ffi.entry_hardlink(archive.entry)
+        symlink = archive.ffi.entry_symlink(archive.entry)
+        inodes[index] = index
+        if hardlink:
+            first = by_path.get(os.path.normpath(hardlink.replace(b"\\", b"/")))
+            inodes[index] = index if first is None else inodes[first]
+            if archive.ffi.entry_size(archive.entry) > 0:  # cpio stores the data last
+                holders[inodes[index]] = index
+        elif symlink:
+            target = os.path.join(os.path.dirname(path), symlink)
+            symlinks[index] = os.path.normpath(target)
+        elif archive.kind == REGULAR:
+            holders[index] = index
+        paths.append(path)
+        by_path[os.path.normpath(path)] = index
+
+    def holder_of(index: int) -> int | None:
+        for _ in range(CHAIN_MAX):
+            if inodes[index] not in symlinks:
+                return holders.get(inodes[index])
+            if symlinks[inodes[index]] not in by_path:
+                break
+            index = by_path[symlinks[inodes[index]]]
+        return None
+
+    return [(path, holder_of(index)) for index, path in enumerate(paths)]
+
+
+# ---- Entries ----
 
 
 def unpack(
     library: Library, data: bytes, name: bytes, depth: int, budget: Budget, write: Write
 ) -> None:
     """Writes records for all entries of an archive and of its nested archives."""
-    inner: list[tuple[bytes, bytes]] = []
-    archive = Archive(library, data, name.rpartition(b"/")[2])
+    raw_name = None
+    if (plain := decompress(library, data, budget)) is not None:
+        data, raw_name = plain, os.path.basename(name).rpartition(b".")[0] or b"data"
+    with Archive(library, data, raw_name) as archive:
+        contents = find_contents(archive)
     prefix = name + b"/" if depth else b""
+    found: list[Record] = []
     try:
-        for path in archive.names():
-            if is_tool_metadata(path.split(b"/")):
-                budget.unpack(archive.skipped)
-                continue
-            budget.entries -= 1
-            if budget.entries < 0:
-                raise Refused(TOO_MANY)
-            kind = archive.kind
-            if kind not in (REGULAR, FOLDER):
-                raise Refused(LINK, path)
-            full = prefix + path
-            if kind == FOLDER or path.endswith(b"/"):
-                write(LISTED, depth, full)
-                budget.unpack(archive.skipped)
-            elif (
-                found := _file(archive, path, full, depth, budget, write)
-            ) is not None:
-                inner.append((full, found))
+        with Archive(library, data, raw_name) as archive:
+            for record in _entries(archive, contents, budget):
+                found.append(record)
+    except Refused as refused:
+        if refused.kind == DAMAGED:  # the remaining files could be an older version
+            found.clear()
+        raise
     finally:
-        archive.close()
-    for path, found in inner:
+        for kind, path, text in found:
+            write(kind, depth, prefix + path, text if kind == FILE else b"")
+    for kind, path, inner in found:
         try:
-            if depth + 1 >= DEPTH_MAX:
-                raise Refused(TOO_DEEP)
-            unpack(library, found, path, depth + 1, budget, write)
+            if kind == BROKEN and is_archive(path, b""):
+                raise Refused(DAMAGED)
+            if kind == LISTED and inner:
+                if depth + 1 >= DEPTH_MAX:
+                    raise Refused(TOO_DEEP)
+                unpack(library, inner, prefix + path, depth + 1, budget, write)
         # Record the refusal and continue. An unreadable nested archive matters only if
         # the lab's files are not found elsewhere.
         except Refused as refused:
-            write(refused.kind, depth + 1, path, refused.name)
+            write(refused.kind, depth + 1, prefix + path, refused.name)
 
 
-def _file(
-    archive: Archive, path: bytes, full: bytes, depth: int, budget: Budget, write: Write
-) -> bytes | None:
-    """Writes the record for one file. Returns its contents if it is an archive."""
-    header = b"_" in path and path.lower().endswith(HEADER)
-    wanted = header or path.lower().endswith(SOURCES)
+def _entries(
+    archive: Archive, contents: list[tuple[bytes, int | None]], budget: Budget
+) -> Iterator[Record]:
+    """Yields a record for each entry. `contents` is the result of find_contents()."""
+    names: dict[int | None, list[bytes]] = {}
+    for path, holder in contents:
+        if not is_tool_metadata(path.split(b"/")):
+            names.setdefault(holder, []).append(path)
+    for index, path in enumerate(archive.names()):
+        if not is_tool_metadata(path.split(b"/")):
+            budget.entries -= 1
+            if budget.entries < 0:
+                raise Refused(TOO_MANY)
+            if contents[index][1] is None:
+                unusable = archive.kind != FOLDER and is_wanted(path)
+                yield LINK if unusable else LISTED, path, b""
+        if index in names:
+            yield from _file(archive, names[index], budget)
+        else:
+            budget.unpack(archive.skipped)
+
+
+def _file(archive: Archive, paths: list[bytes], budget: Budget) -> Iterator[Record]:
+    """Reads the current entry, and yields a record for each of its names. The record of
+    a nested archive is LISTED and has data."""
+    wanted = [path for path in paths if is_wanted(path)]
+    others = [path for path in paths if not is_wanted(path)]
     if archive.encrypted:
-        write(ENCRYPTED if wanted else LISTED, depth, full)
-        return None
+        yield from ((ENCRYPTED, path, b"") for path in wanted)
+        yield from ((LISTED, path, b"") for path in others)
+        return
     try:
         start = archive.read(budget.file + 1 if wanted else MAGIC_MAX)
-        if is_archive(path, start):
+        packed = [path for path in paths if is_archive(path, start)]
+        if packed:
             start += archive.read(budget.archive + 1 - len(start))
-            budget.unpack(max(archive.skipped, len(start)))
-            write(LISTED, depth, full)
-            return start if len(start) <= budget.archive else None
-    except archive.library.error:
-        write(BROKEN if wanted else LISTED, depth, full)
-        return None
+        if len(start) <= (budget.archive if packed else budget.file if wanted else -1):
+            archive.verify(start)
+    except Unreadable:
+        yield from ((BROKEN, path, b"") for path in paths)
+        return
     budget.unpack(max(archive.skipped, len(start)))
-    if not wanted or (header and len(start) > budget.output):
-        write(LISTED, depth, full)
-    elif len(start) > budget.file:
-        write(LARGE, depth, full)
-    else:
-        budget.output -= len(start)
-        if budget.output < 0:
-            raise Refused(TOO_BIG)
-        write(FILE, depth, full, start)
-    return None
+    if packed:
+        yield from ((LISTED, path, b"") for path in paths if path != packed[0])
+        yield LISTED, packed[0], start if len(start) <= budget.archive else b""
+        return
+    yield from ((LISTED, path, b"") for path in others)
+    for path in wanted:
+        if path.lower().endswith(HEADER) and len(start) > budget.output:
+            yield LISTED, path, b""
+        elif len(start) > budget.file:
+            yield LARGE, path, b""
+        else:
+            budget.output -= len(start)
+            if budget.output < 0:
+                raise Refused(TOO_BIG)
+            yield FILE, path, start
 
 
 def records(file: BinaryIO) -> Write:

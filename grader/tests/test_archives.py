@@ -2,12 +2,15 @@
 archives."""
 
 import errno
+import gzip
 import io
 import os
 import random
 import struct
+import subprocess
 import tarfile
 import zipfile
+import zlib
 from pathlib import Path
 
 import pytest
@@ -229,3 +232,128 @@ def test_names_in_legacy_code_pages_are_accepted(course: Course) -> None:
     path = zipped(course.root / "a.zip", {"Ubung/ring.c": GOOD, "Ubung/x": b""})
     path.write_bytes(path.read_bytes().replace(b"Ubung", b"\x9abung"))
     assert read(course, path).files == {"ring.c": GOOD}
+
+
+# ---- Checksums ----
+
+# Varied text, so that most bytes of an archive belong to its compressed data.
+VARIED = "".join(f"int v{i * i};\n" for i in range(60)).encode()
+
+
+def with_wrong_crc(members: dict[str, bytes], name: str) -> bytes:
+    crc = struct.pack("<I", zlib.crc32(members[name]))
+    return zip_of(members).replace(crc, b"\1\2\3\4")
+
+
+@pytest.mark.parametrize(
+    "form", ["zip", "7zip", "xar", "rar", "gzip", "bzip2", "xz", "lzip", "lz4"]
+)
+def test_a_flipped_bit_never_changes_a_file(form: str) -> None:
+    members = {"notes.txt": b"Dear reader,\n" * 9, "ring.c": VARIED}
+    if form == "rar":
+        intact = rar(members)
+    elif form == "xar":  # libarchive's xar writer pads every file but the first
+        intact = packed({"ring.c": VARIED}, form)
+    elif form in ("zip", "7zip"):
+        intact = packed(members, form)
+    else:
+        intact = packed(members, "ustar", form)
+    positions = range(0, len(intact.rstrip(b"\0")), 3)
+    damaged = [intact[:i] + bytes([intact[i] ^ 4]) + intact[i + 1 :] for i in positions]
+    results = unpack(intact, *damaged, limits=Limits(entries=100_000))
+    texts = [
+        [each.data for each in found.loaded_files if each.name == "ring.c"]
+        for found in results
+    ]
+    assert texts[0] == [VARIED]
+    assert {t for each in texts for t in each if isinstance(t, bytes)} == {VARIED}
+    assert texts.count([VARIED]) < len(texts) * 0.8
+
+
+def test_the_checksum_at_the_end_of_a_stream_is_verified() -> None:
+    """A tar reader stops at the end marker, long before this stream ends."""
+    tar = packed({"ring.c": GOOD}, "ustar") + bytes(500_000)
+    intact = gzip.compress(tar[:600]) + gzip.compress(tar[600:]) + bytes(9)
+    wrong = gzip.compress(tar)[:-8] + bytes(8)
+    good, *bad = unpack(intact, wrong, gzip.compress(wrong), gzip.compress(tar)[:-3])
+    assert [each.data for each in good.loaded_files] == [GOOD]
+    for found in bad:
+        assert "damaged" in str(found.refusal) and not found.loaded_files
+
+
+@pytest.mark.parametrize("name", ["ring.c", "ring_walk.c"])
+def test_a_corrupt_file_is_not_replaced_or_omitted(course: Course, name: str) -> None:
+    members = {
+        "notes.txt": b"Dear reader,\n" * 6000,
+        "ring (1).c": b"int old;",
+        "ring.c": GOOD,
+        "ring_walk.c": b"int walk;",
+    }
+    path = course.root / "a.zip"
+    path.write_bytes(with_wrong_crc(members, name))
+    assert f"'{name}' cannot be unpacked" in str(read(course, path).refusal)
+
+
+def test_a_corrupt_file_that_is_not_graded_is_ignored(course: Course) -> None:
+    members = {"notes.txt": b"Hello", "old/ring.c": b"int old;", "ring.c": GOOD}
+    path = course.root / "a.zip"
+    for name in ("notes.txt", "old/ring.c"):
+        path.write_bytes(with_wrong_crc(members, name))
+        assert read(course, path).files == {"ring.c": GOOD}
+
+
+def test_a_corrupt_nested_archive_is_reported(course: Course) -> None:
+    path = course.root / "a.zip"
+    path.write_bytes(with_wrong_crc({"b.zip": zip_of({"ring.c": GOOD})}, "b.zip"))
+    assert "damaged" in str(read(course, path).refusal)
+
+
+# ---- Links ----
+
+
+@pytest.mark.parametrize(
+    "script",
+    [
+        "cd starter && tar czf $0 ring.c *.c",
+        "ln -s build/compile_commands.json . && mkfifo pipe && tar czf $0 .",
+        "ln starter/ring.c backup && tar czf $0 backup starter",
+        "mkdir .history && ln starter/ring.c .history && tar czf $0 .history starter",
+        "mv starter/ring.c work && ln -s ../work starter/ring.c && tar czf $0 .",
+        "ln -s $PWD/starter/ring.c ring.c && tar czf $0 .",
+        "mkdir lab && ln -s ring.c lab/ring.c && ln -s . loop && tar czf $0 .",
+        "truncate -s 3M core && tar czSf $0 .",
+    ],
+)
+def test_links_in_an_archive_are_accepted(course: Course, script: str) -> None:
+    home, path = course.root / "home", course.root / "a.tgz"
+    (home / "starter").mkdir(parents=True)
+    (home / "starter/ring.c").write_bytes(GOOD)
+    subprocess.run(["sh", "-c", script, path], cwd=home, check=True)
+    assert read(course, path).files == {"ring.c": GOOD}
+
+
+def test_a_hard_link_may_precede_its_data() -> None:
+    """The newc format of cpio stores a file's data with its last name."""
+
+    def entry(name: bytes, data: bytes) -> bytes:
+        fields = (7, 0o100644, 0, 0, 2, 0, len(data), 0, 0, 0, 0, len(name) + 1, 0)
+        head = b"070701" + b"".join(b"%08x" % each for each in fields) + name + b"\0"
+        return head + bytes(-len(head) % 4) + data + bytes(-len(data) % 4)
+
+    cpio = entry(b"ring.c", b"") + entry(b"backup", GOOD) + entry(b"TRAILER!!!", b"")
+    (found,) = unpack(cpio)
+    assert [(each.name, each.data) for each in found.loaded_files] == [("ring.c", GOOD)]
+
+
+@pytest.mark.parametrize("kind", [tarfile.SYMTYPE, tarfile.LNKTYPE])
+def test_links_never_lead_out_of_the_archive(
+    course: Course, folder: Path, kind: bytes
+) -> None:
+    outside = folder / "outside.c"
+    outside.write_bytes(GOOD)
+    outside.chmod(0o644)
+    for target in (str(outside), "../" * 20 + str(outside)):
+        link = tarfile.TarInfo("ring.c")
+        link.type, link.linkname = kind, target
+        submission = read(course, tarred(course.root / "a.tgz", link))
+        assert "Submit the actual file" in str(submission.refusal)

@@ -157,7 +157,11 @@ def test_unrelated_undecodable_names_are_ignored(course: Course) -> None:
     ids=lambda info: info.name,
 )
 def test_links_and_devices_in_a_tar(course: Course, member: tarfile.TarInfo) -> None:
-    refused(read(course, tarred(course.root / "a.tgz", member)), member.name)
+    """A link or device is never a lab file, and does not affect other files."""
+    path = course.root / "a.tgz"
+    refused(read(course, tarred(path, member)), "ring.c")
+    work = ("lab1/ring.c", b"int ring;")
+    assert read(course, tarred(path, member, work)).files == {"ring.c": work[1]}
 
 
 def test_links_and_devices_in_a_zip(course: Course) -> None:

@@ -165,7 +165,8 @@ def test_limits(course: Course) -> None:
     submission = submit(course, SPLIT | large)
     assert submission.files == SPLIT
     assert submission.remarks == (
-        "'ring_table.c' was ignored: 'ring_table.c' is larger than 8 KB.",
+        "'ring_table.c' was ignored: 'ring_table.c' is larger than 8 KB. Remove unused "
+        "code and generated data from it.",
     )
     many = {f"ring_{number}.c": b"int x;" for number in range(60)}
     refusal = submit(course, SPLIT | many).refusal
