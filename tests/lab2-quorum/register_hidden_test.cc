@@ -4,7 +4,6 @@
 #include "check/linearizable.h"
 #include "check/quorum_sizes.h"
 #include "harness/world/single_node.h"
-#include "harness/world/student_program.h"
 #include "lab2-quorum/worlds_model.h"
 
 namespace judge
@@ -244,40 +243,6 @@ GRADED_WORLD(Register, TakesNoAnswerToAnEarlierLife, 1, 0,
     world.Close();
 }
 
-// Catches an implementation that reserves only about a thousand operation
-// numbers per restart, and reuses numbers once that range is exhausted.
-GRADED_TEST(Register, KnowsItsAnswersAfterALongLife,
-            "After a restart, a node ignores replies to requests that it "
-            "sent before the crash, no matter how many requests it had sent.")
-{
-    constexpr int kGets = 1100;
-    const Setup setup = RegisterOf(4, 3, 2, 2);
-    StudentProgram node(
-        t, NodeOf(setup, OthersThan(setup, ReplicasOf(setup, "x"))[0] + 1));
-
-    t.ExpectCode(DYN_OK, node.Open(), "open");
-    const StudentProgram::Questions before = node.BeginGets("x", kGets);
-    // The node is not a replica, so a get that sent no requests must have
-    // failed. Report its error code.
-    if (before.empty())
-        t.ExpectCode(DYN_OK, node.Serve("x", {}).replied.value_or(DYN_OK),
-                     "a get");
-    t.Expect(!before.empty(), "a get queries the key's replicas",
-             "no requests were sent");
-    node.Close();
-    t.ExpectCode(DYN_OK, node.Open(),
-                 "open with the local store left by the first run");
-    for (const auto &[to, operation] : node.BeginGets("x", kGets))
-        if (before.count({to, operation}) > 0)
-            t.Expect(!node.Tell(to, {MESSAGE_VALUE, operation, "x", {}, ""}),
-                     "a reply to a get from before the restart does not "
-                     "count towards a new get",
-                     "the reply was counted, because both gets use operation "
-                     "number " +
-                         std::to_string(operation));
-    node.Close();
-}
-
 // Catches an implementation that counts a reply twice, or counts a reply to an
 // earlier request.
 GRADED_WORLD(RegisterSizes, CountEveryAnswerOnce, 24, 0,
@@ -373,17 +338,6 @@ GRADED_WORLD(Register, HoldsWhatItAcknowledged, 8, 0,
     world.Expect(AcknowledgedSurvive(world.Operations()));
     world.Expect(NoInventedValues(world.Operations()));
     world.Close();
-}
-
-// Catches an implementation that crashes, and so drops all pending requests,
-// when one request runs out of memory.
-GRADED_TEST(Register, BearsThatThereIsNoMemory,
-            "When an allocation fails, a node either replies DYN_ENOMEM or "
-            "completes the request anyway. It keeps running and leaks "
-            "nothing.")
-{
-    ExpectSurvivesAllocationFailures(t, NodeOf(RegisterOf(3, 3, 2, 2), 1),
-                                     [] { return "x"; });
 }
 
 // Catches an implementation that starts with an invalid configuration or local

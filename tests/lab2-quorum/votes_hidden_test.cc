@@ -61,23 +61,6 @@ GRADED_TEST(Quorum, HasNoLimitOfVoters,
                  "quorum_open with the last voter equal to the first");
 }
 
-GRADED_TEST(Quorum, SaysWhenThereIsNoMemory,
-            "quorum_open returns DYN_ENOMEM when it runs out of memory, and "
-            "leaks nothing.")
-{
-    for (uint64_t nth = 1; nth <= 3; nth++) {
-        t.FailAllocation(nth);
-        const int code = StudentOpenQuorum(t, {1, 2, 3}, 3, 2);
-        t.FailAllocation(0);
-        t.Expect(code == DYN_ENOMEM || code == DYN_OK,
-                 "DYN_ENOMEM, or DYN_OK if the failed allocation is not "
-                 "needed",
-                 CodeName(code));
-    }
-    t.ExpectCode(DYN_OK, StudentOpenQuorum(t, {1, 2, 3}, 3, 2),
-                 "quorum_open when no allocation fails");
-}
-
 // Adding or doubling 32-bit sizes can overflow 32 bits.
 GRADED_TEST(QuorumFacts, HoldForTheLargestNumbers,
             "quorum_facts handles all valid sizes, including those close to "

@@ -1,9 +1,11 @@
 // votes_public_test.cc: public tests of quorum.h and the standalone functions
 // in masking.h. They cover vote counting, quorum sizes, and choosing among
 // replies when some replicas are Byzantine.
+#include "harness/api/contract_checks.h"
 #include "lab2-quorum/votes_model.h"
 
 #include <algorithm>
+#include <numeric>
 
 namespace judge
 {
@@ -273,6 +275,20 @@ GRADED_PROPERTY(MaskingFacts, SayWhetherLiarsAreOutvoted, 60,
              live ? "masking_live is true" : "masking_live is false",
              facts.masking_live ? "masking_live is true"
                                 : "masking_live is false");
+}
+
+GRADED_TEST(Quorum, SaysWhenThereIsNoMemory,
+            "quorum_open returns DYN_ENOMEM when it runs out of memory, and "
+            "leaks nothing.")
+{
+    for (const node_id count : {3, 100}) {
+        std::vector<node_id> voters(count);
+
+        std::iota(voters.begin(), voters.end(), 1);
+        ExpectHandlesAllocationFailures(
+            t, "quorum_open",
+            [&] { return StudentOpenQuorum(t, voters, count, 2); }, [] {});
+    }
 }
 
 // ---- Part C: choosing among replies ----

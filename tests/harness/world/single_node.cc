@@ -219,6 +219,7 @@ SentMessages SingleNode::Wait(uint64_t ms)
     constexpr uint64_t kMaxFirings = 100 * 1000;
     const uint64_t until = now_ms_ + ms;
     SentMessages sent;
+    std::optional<int> replied;
 
     for (uint64_t fired = 0;; fired++) {
         if (fired > kMaxFirings)
@@ -245,7 +246,9 @@ SentMessages SingleNode::Wait(uint64_t ms)
         for (const auto &message :
              ApplyAndDeliver(host_->Timer(now_ms_, id, timer.kind, timer.arg)))
             sent.push_back(message);
+        replied = replied ? replied : replied_;
     }
+    replied_ = replied;
     now_ms_ = until;
     return sent;
 }

@@ -36,8 +36,8 @@ class SingleNode
     // node sends. The put carries no context.
     SentMessages Get(const std::string &key);
     SentMessages Put(const std::string &key, const std::string &value);
-    // Returns the code of the last handler's reply to a client or
-    // administrator, or nullopt if the handler did not reply.
+    // Returns the code of the node's reply to a client or administrator during
+    // the last call, or nullopt if it did not reply.
     std::optional<int> Replied() const
     {
         return replied_;

@@ -4,6 +4,7 @@
 #include "harness/world/monitors/register_monitors.h"
 #include "harness/world/monitors/repair_monitors.h"
 #include "harness/world/monitors/store_monitors.h"
+#include "harness/world/monitors/timing_monitors.h"
 
 namespace judge
 {
@@ -17,6 +18,9 @@ bool monitors_disabled = false;
 std::vector<std::unique_ptr<Monitor>> MonitorsFor(const std::string &program,
                                                   MonitoredCluster &cluster)
 {
+    const bool is_register = program == "register" || program == "masking";
+    const bool is_store =
+        program == "vclock" || program == "dvv" || program == "dynamo";
     std::vector<std::unique_ptr<Monitor>> monitors;
     const auto add = [&](const std::vector<MonitorKind> &kinds) {
         for (const MonitorKind &kind : kinds)
@@ -25,12 +29,14 @@ std::vector<std::unique_ptr<Monitor>> MonitorsFor(const std::string &program,
                 monitors.push_back(kind.create(cluster));
     };
 
-    if (program == "register" || program == "masking")
+    if (is_register)
         add(RegisterMonitors());
-    if (program == "vclock" || program == "dvv" || program == "dynamo")
+    if (is_store)
         add(StoreMonitors());
     if (program == "dynamo")
         add(RepairMonitors());
+    if (is_register || is_store)
+        add({DeadlineMonitor(), RetryMonitor()});
     return monitors;
 }
 

@@ -5,7 +5,8 @@ namespace judge
 
 std::vector<MonitorKind> RegisterMonitors()
 {
-    return {};
+    return {RegisterReplicaMonitor(), RegisterUniquenessMonitor(),
+            RegisterQuorumMonitor()};
 }
 
 } // namespace judge

@@ -8,4 +8,9 @@ namespace judge
 
 std::vector<MonitorKind> RegisterMonitors();
 
+// Each of these is defined in the file register_NAME.cc.
+MonitorKind RegisterReplicaMonitor();
+MonitorKind RegisterUniquenessMonitor();
+MonitorKind RegisterQuorumMonitor();
+
 } // namespace judge

@@ -1,0 +1,435 @@
+// register_edges_public_test.cc: public tests that take the register (part B)
+// through every quorum size, every crash point and unusual message patterns.
+// Most mistakes in these runs are found by the monitors (world/monitors/).
+#include "check/linearizable.h"
+#include "harness/world/single_node.h"
+#include "harness/world/student_program.h"
+#include "lab2-quorum/worlds_model.h"
+
+extern "C" {
+#include "wire/wire.h"
+}
+
+#include <algorithm>
+#include <set>
+
+namespace judge
+{
+namespace
+{
+
+// Leaves a put unfinished on R replicas, and lets a get hear from exactly those
+// replicas first. Their replies agree, but a later get could miss all of them.
+void ReadUnfinishedPut(World *world, const Setup &setup,
+                       const std::vector<uint32_t> &replicas)
+{
+    const std::vector<uint32_t> reached(
+        replicas.begin(), replicas.begin() + std::min(setup.r, setup.w - 1));
+    const uint32_t reader = reached.back();
+
+    StartStalledPut(world, setup, reached.front(), "x", "unfinished", reached);
+    world->Crash(reached.front());
+    world->Restart(reached.front());
+    JoinAll(world);
+    CutFrom(world, reader, OthersThan(setup, reached));
+    const int get = world->Invoke(reader, false, "x", "");
+    world->Quiet(2 * setup.retry_ms + 20);
+    JoinAll(world);
+    Await(world, get, 4 * setup.retry_ms);
+    ExpectReplyCode(world, get, DYN_OK,
+                    "a get completes soon after the network recovers");
+}
+
+void RunWithSizes(Trial &t, uint32_t n, uint32_t r, uint32_t w)
+{
+    const char *const rule =
+        "an operation completes if it can reach max(R, W) replicas";
+    Setup setup = RegisterOf(std::min(n + 1, 5u), n, r, w);
+    const uint64_t wait_ms = 4 * setup.retry_ms + 20;
+    std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
+    std::set<uint32_t> recipients; // of the last put
+    setup.on_send = [&](uint32_t, uint32_t to, std::string_view bytes) {
+        struct message m;
+
+        if (message_decode(&m, Slice(bytes)) == DYN_OK &&
+            m.kind == MESSAGE_STORE && m.version.counter > 0 &&
+            m.value.size == 0)
+            recipients.insert(to);
+    };
+    World world(t, setup);
+
+    std::rotate(replicas.begin(),
+                replicas.begin() + static_cast<std::ptrdiff_t>(t.Choose(n)),
+                replicas.end());
+    PutNow(&world, static_cast<uint32_t>(t.Choose(setup.nodes)), "x", "a",
+           wait_ms, rule);
+    if (w > 1)
+        ReadUnfinishedPut(&world, setup, replicas);
+    // Keep the replicas that the unfinished put was least likely to reach.
+    for (uint32_t i = 0; i < n - std::max(r, w); i++)
+        world.Crash(replicas[i]);
+    const std::vector<uint32_t> others = OthersThan(setup, replicas);
+    const uint32_t writer = others.empty() ? replicas.back() : others[0];
+    const int put = world.Invoke(writer, true, "x", "");
+    world.Quiet(wait_ms);
+    ExpectReplyCode(&world, put, DYN_OK, rule);
+    const int get = world.Invoke(replicas.back(), false, "x", "");
+    world.Quiet(wait_ms);
+    ExpectReplyCode(&world, get, DYN_OK, rule);
+    for (const uint32_t replica : replicas) {
+        if (recipients.count(replica) == 0 && replica != writer)
+            world.Quiet(setup.give_up_ms);
+        if (recipients.count(replica) == 0 && replica != writer)
+            world.Break("a put is sent to all N replicas, including those that "
+                        "did not reply to its query",
+                        NodeName(world.Nodes()[replica]) +
+                            " was never sent a \"store\" for " +
+                            Name(OperationOf(world, put)),
+                        {put});
+    }
+    if (r + w > n)
+        world.Expect(Linearizable(world.Operations()));
+    world.Close();
+}
+
+// Catches an implementation that is correct only for the usual quorum sizes,
+// for example because it skips the write-back whenever R replies agree.
+GRADED_WORLD(RegisterSizes, WorkInEveryCombination, 1, 8,
+             "The register works with every N, R and W up to five nodes.")
+{
+    for (uint32_t n = 1; n <= 5; n++)
+        for (uint32_t r = 1; r <= n; r++)
+            for (uint32_t w = 1; w <= n; w++)
+                RunWithSizes(t, n, r, w);
+}
+
+// Runs one operation through `coordinator`, during which `victim` crashes after
+// the given number of effects, and then uses the victim again. Returns false if
+// the victim has fewer effects than that.
+bool RunWithCrash(Trial &t, const Setup &setup, bool is_put,
+                  uint32_t coordinator, uint32_t victim, uint64_t effects)
+{
+    const char *const rule = "an operation succeeds after a node has restarted";
+    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
+    const uint64_t wait_ms = 4 * setup.retry_ms + 20;
+    const Nemesis crash =
+        ParseNemesis("at 0 crash " + std::to_string(victim + 1) + " after " +
+                         std::to_string(effects),
+                     "");
+    World world(t, setup);
+
+    if (!is_put) { // Leave a value that the get has to write back.
+        StartStalledPut(&world, setup, replicas[0], "x", "a", {});
+        world.Crash(replicas[0]);
+        world.Restart(replicas[0]);
+        JoinAll(&world);
+    }
+    // Without the last replica, the other two form the only quorum.
+    CutFromAll(&world, replicas[2]);
+    world.Follow(crash.lines[0]);
+    world.Quiet(0);
+    world.Invoke(coordinator, is_put, "x", is_put ? "a" : "");
+    world.Quiet(wait_ms);
+    const bool crashed = !world.IsUp(victim);
+    world.Heal();
+    if (crashed) {
+        // Use a quorum that the interrupted operation did not use.
+        CutFromAll(&world, replicas[victim == replicas[1] ? 0 : 1]);
+        PutNow(&world, victim, "x", "b", wait_ms, rule);
+        JoinAll(&world);
+        const int get = world.Invoke(replicas[1], false, "x", "");
+        Await(&world, get, wait_ms);
+        ExpectReplyCode(&world, get, DYN_OK, rule);
+        world.Expect(Linearizable(world.Operations()));
+    }
+    world.Close();
+    return crashed;
+}
+
+// Catches an implementation that sends a message before it has stored the state
+// that the message depends on.
+GRADED_WORLD(Register, SurvivesACrashAfterEachEffect, 1, 0,
+             "The register stays linearizable if a coordinator or a replica "
+             "crashes after any one effect of a put or a get.")
+{
+    constexpr uint64_t kMaxEffects = 60; // ends the loop for periodic timers
+    const Setup setup = RegisterOf(4, 3, 2, 2);
+    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
+    const uint32_t other = OthersThan(setup, replicas)[0];
+    const std::pair<uint32_t, uint32_t> roles[] = {
+        {other, other}, {replicas[0], replicas[0]}, {other, replicas[1]}};
+
+    for (const bool is_put : {true, false})
+        for (const auto &[coordinator, victim] : roles)
+            for (uint64_t effects = 1; effects <= kMaxEffects; effects++)
+                if (!RunWithCrash(t, setup, is_put, coordinator, victim,
+                                  effects))
+                    break;
+}
+
+// Catches an implementation that lets overlapping operations share replies.
+GRADED_WORLD(
+    Register, UsesOnlyItsOwnReplies, 1, 0,
+    "An operation waits for R replies to its own queries, and does not "
+    "count those that an earlier operation has collected.")
+{
+    const char *const rule =
+        "an operation completes soon after the network recovers";
+    const Setup setup = RegisterOf(5, 4, 3, 2);
+    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
+    const uint32_t other = OthersThan(setup, replicas)[0];
+    const std::vector<uint32_t> first = {replicas[0], replicas[1]},
+                                last = {replicas[2], replicas[3]};
+    const uint64_t wait_ms = 4 * setup.retry_ms + 20;
+
+    for (const bool earlier_is_put : {false, true})
+        for (const bool later_is_put : {false, true}) {
+            World world(t, setup);
+
+            // The earlier operation gets all but one of its replies.
+            CutFrom(&world, other, last);
+            const int earlier = world.Invoke(other, earlier_is_put, "x", "a");
+            world.Quiet(wait_ms);
+            // Meanwhile, a put makes those replies obsolete.
+            PutNow(&world, replicas[0], "x", "b", wait_ms, rule);
+            CutFrom(&world, other, first);
+            const int later = world.Invoke(other, later_is_put, "x", "c");
+            JoinTo(&world, other, {last[0]});
+            world.Quiet(wait_ms);
+            JoinAll(&world);
+            world.Quiet(wait_ms);
+            ExpectReplyCode(&world, earlier, DYN_OK, rule);
+            ExpectReplyCode(&world, later, DYN_OK, rule);
+            world.Expect(Linearizable(world.Operations()));
+            world.Close();
+        }
+}
+
+// Catches an implementation that overlooks the highest version if it is in a
+// particular one of the R replies.
+GRADED_WORLD(Register, ConsidersEveryReply, 1, 0,
+             "A put and a get both take the highest version among their R "
+             "replies, whichever reply contains it.")
+{
+    const char *const rule = "an operation that reaches all replicas succeeds";
+    const Setup setup = RegisterOf(5, 4, 4, 1);
+    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
+    const uint32_t other = OthersThan(setup, replicas)[0];
+
+    for (const bool is_put : {false, true})
+        for (const uint32_t holder : replicas) {
+            World world(t, setup);
+
+            // With W = 1, these puts complete on a single replica.
+            for (const char *value : {"a", "b"}) {
+                StartStalledPut(&world, setup, holder, "x", value, {});
+                world.Crash(holder);
+                world.Restart(holder);
+                JoinAll(&world);
+            }
+            const int op = world.Invoke(other, is_put, "x", "c");
+            Await(&world, op, 4 * setup.retry_ms);
+            ExpectReplyCode(&world, op, DYN_OK, rule);
+            world.Expect(Linearizable(world.Operations()));
+            world.Close();
+        }
+}
+
+// Returns an honest replica's reply to a request for a key that it has never
+// stored.
+OwnedMessage ReplyTo(const OwnedMessage &request)
+{
+    return {request.kind == MESSAGE_STORE  ? MESSAGE_STORED
+            : request.kind == MESSAGE_READ ? MESSAGE_VALUE
+                                           : MESSAGE_VERSION,
+            request.operation, request.key, request.version};
+}
+
+void ExpectRequests(Trial &t, const SentMessages &sent)
+{
+    t.Expect(!sent.empty(), "each phase starts sending requests immediately",
+             "the node sent no request");
+}
+
+// Lets the replicas reply to a put's query until the node starts to store the
+// value, and returns those messages.
+SentMessages CompleteQueryPhase(Trial &t, SingleNode *node, const Setup &setup,
+                                const OwnedMessage &query)
+{
+    SentMessages stores;
+
+    for (const uint32_t replica : ReplicasOf(setup, query.key))
+        for (const auto &sent : node->Tell(replica + 1, ReplyTo(query)))
+            if (sent.second.kind == MESSAGE_STORE)
+                stores.push_back(sent);
+    ExpectRequests(t, stores);
+    return stores;
+}
+
+// Catches an implementation that restarts its retry timer or its timeout
+// whenever a reply arrives, so that one replica's duplicates can delay both.
+GRADED_TEST(Register, KeepsItsScheduleWhileRepliesArrive,
+            "Replies, including duplicates, postpone neither the retries to "
+            "the silent replicas nor the timeout.")
+{
+    Setup setup = RegisterOf(4, 3, 2, 2);
+    const node_id self = OthersThan(setup, ReplicasOf(setup, "x"))[0] + 1;
+    const uint64_t step_ms = setup.retry_ms / 2;
+
+    setup.give_up_ms = 8 * setup.retry_ms;
+    for (const message_kind phase :
+         {MESSAGE_READ, MESSAGE_ASK_VERSION, MESSAGE_STORE}) {
+        SingleNode node(t, NodeOf(setup, self));
+        SentMessages sent =
+            phase == MESSAGE_READ ? node.Get("x") : node.Put("x", "a");
+        uint64_t ms = 0, retried_ms = 0;
+
+        ExpectRequests(t, sent);
+        if (phase == MESSAGE_STORE)
+            sent = CompleteQueryPhase(t, &node, setup, sent[0].second);
+        const auto [repeater, request] = sent.back();
+        while (!node.Replied()) {
+            (void)node.Tell(repeater, ReplyTo(request));
+            t.Guards(phase == MESSAGE_READ ? Harm::StaleRead : Harm::LostWrite);
+            t.Expect(node.Replied() != DYN_OK,
+                     "duplicates of one replica's reply do not form a quorum",
+                     "the node replied to the client with DYN_OK");
+            t.Guards(Harm::None);
+            if (node.Replied())
+                break;
+            for (const auto &[to, message] : node.Wait(step_ms))
+                retried_ms = to != repeater ? ms + step_ms : retried_ms;
+            ms += step_ms;
+            t.Expect(ms >= setup.give_up_ms ||
+                         ms - retried_ms <= 2 * setup.retry_ms,
+                     "every retry_ms, the coordinator sends its request to "
+                     "each replica that has not replied",
+                     "while " + NodeName(repeater) +
+                         " kept repeating its reply, no other replica was sent "
+                         "a request for " +
+                         std::to_string(ms - retried_ms) + " ms");
+            t.Expect(node.Replied() ||
+                         ms < setup.give_up_ms + 2 * setup.retry_ms + step_ms,
+                     "a request times out give_up_ms after it arrived",
+                     "while " + NodeName(repeater) +
+                         " kept repeating its reply, the client had no reply "
+                         "after " +
+                         std::to_string(ms) + " ms; give_up_ms is " +
+                         std::to_string(setup.give_up_ms));
+        }
+        node.Close();
+    }
+}
+
+// Catches an implementation that counts any node's reply, although only the
+// quorums of a key's replicas are certain to intersect.
+GRADED_TEST(Register, CountsOnlyTheRepliesOfReplicas,
+            "A reply from a node that is not a replica of the key does not "
+            "count towards R or W.")
+{
+    const Setup setup = RegisterOf(6, 3, 2, 2);
+    const std::vector<uint32_t> others =
+        OthersThan(setup, ReplicasOf(setup, "x"));
+
+    for (const message_kind phase :
+         {MESSAGE_READ, MESSAGE_ASK_VERSION, MESSAGE_STORE}) {
+        SingleNode node(t, NodeOf(setup, others[0] + 1));
+        SentMessages sent =
+            phase == MESSAGE_READ ? node.Get("x") : node.Put("x", "a");
+
+        ExpectRequests(t, sent);
+        if (phase == MESSAGE_STORE)
+            sent = CompleteQueryPhase(t, &node, setup, sent[0].second);
+        for (const uint32_t stranger : {others[1], others[2]}) {
+            const SentMessages next =
+                node.Tell(stranger + 1, ReplyTo(sent[0].second));
+
+            t.Expect(!node.Replied() &&
+                         (next.empty() ||
+                          next[0].second.kind == sent[0].second.kind),
+                     "only the replies of the key's replicas count",
+                     "the node completed a phase after a reply from " +
+                         NodeName(stranger + 1) +
+                         ", which is not a replica of \"x\"");
+        }
+        node.Close();
+    }
+}
+
+// Catches an implementation that keeps its own state and the clients' keys in
+// the same namespace, so that a client can read or overwrite that state.
+GRADED_WORLD(Register, KeepsItsOwnStateApartFromKeys, 1, 0,
+             "A client may use any key, including the keys under which a node "
+             "stores its own state.")
+{
+    const char *const rule = "a get returns the value of the last put, or no "
+                             "value if the key was never written";
+    World world(t, RegisterOf(2, 2, 1, 2));
+    std::set<std::string> keys;
+
+    PutNow(&world, 0, "x", "a", 120, rule);
+    for (const auto &[key, value] : world.Stored(0))
+        for (const std::string &part : {key, key.substr(1)})
+            if (part != "x" && !part.empty() && part.size() <= KEY_SIZE_MAX &&
+                keys.size() < 12)
+                keys.insert(part);
+    for (const std::string &key : keys) {
+        GetNow(&world, 0, key, std::nullopt, 120, rule);
+        PutNow(&world, 0, key, "of " + key, 120, rule);
+    }
+    world.Crash(0);
+    world.Restart(0);
+    GetNow(&world, 0, "x", "a", 120, rule);
+    for (const std::string &key : keys)
+        GetNow(&world, 0, key, "of " + key, 120, rule);
+    world.Close();
+}
+
+// Catches an implementation that reserves only about a thousand operation
+// numbers per restart, and reuses numbers once that range is exhausted.
+GRADED_TEST(Register, KnowsItsAnswersAfterALongLife,
+            "After a restart, a node ignores replies to requests that it "
+            "sent before the crash, no matter how many requests it had sent.")
+{
+    constexpr int kGets = 1100;
+    const Setup setup = RegisterOf(4, 3, 2, 2);
+    StudentProgram node(
+        t, NodeOf(setup, OthersThan(setup, ReplicasOf(setup, "x"))[0] + 1));
+
+    t.ExpectCode(DYN_OK, node.Open(), "open");
+    const StudentProgram::Questions before = node.BeginGets("x", kGets);
+    // The node is not a replica, so a get that sent no requests must have
+    // failed. Report its error code.
+    if (before.empty())
+        t.ExpectCode(DYN_OK, node.Serve("x", {}).replied.value_or(DYN_OK),
+                     "a get");
+    t.Expect(!before.empty(), "a get queries the key's replicas",
+             "no requests were sent");
+    node.Close();
+    t.ExpectCode(DYN_OK, node.Open(),
+                 "open with the local store left by the first run");
+    t.Guards(Harm::StaleRead);
+    for (const auto &[to, operation] : node.BeginGets("x", kGets))
+        if (before.count({to, operation}) > 0)
+            t.Expect(!node.Tell(to, {MESSAGE_VALUE, operation, "x", {}, ""}),
+                     "a reply to a get from before the restart does not "
+                     "count towards a new get",
+                     "the reply was counted, because both gets use operation "
+                     "number " +
+                         std::to_string(operation));
+    node.Close();
+}
+
+// Catches an implementation that crashes, and so drops all pending requests,
+// when one request runs out of memory.
+GRADED_TEST(Register, BearsThatThereIsNoMemory,
+            "When an allocation fails, a node either replies DYN_ENOMEM or "
+            "completes the request anyway. It keeps running and leaks "
+            "nothing.")
+{
+    ExpectSurvivesAllocationFailures(t, NodeOf(RegisterOf(3, 3, 2, 2), 1),
+                                     [] { return "x"; });
+}
+
+} // namespace
+} // namespace judge
