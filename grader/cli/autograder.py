@@ -48,67 +48,92 @@ def submission(folder: Path) -> Source:
 
 # ---- Packaging ----
 
+MACHINE = "x86_64"  # the architecture of Gradescope's machines
+
 SETUP = """#!/bin/sh
 # Runs once, as root, when Gradescope builds the image. Installs packages and builds the
-# objects that submissions are linked with. The judges and the sandbox launcher are
-# prebuilt, and are rebuilt only if the architecture differs from the instructor's.
+# objects that submissions are linked with.
 set -eu
 cd /autograder/source
+chmod go-rwx . # student code runs as another user, and needs nothing in this folder
 export DEBIAN_FRONTEND=noninteractive
 apt-get update
 sed -n '/^\\[student\\]/,/^\\[/ { /^[a-z]/p }' labs/packages.txt |
     xargs apt-get install -y --no-install-recommends python3 python3-pytest \\
         python3-yaml python3-toml python3-libarchive-c bubblewrap
-if [ -d "labs/judges/$(uname -m)" ]; then
-    chmod 755 build/confine
-    touch build/confine # so that make does not rebuild it
-else
-    rm -f build/confine
+# The judges are prebuilt, because the image's C++ libraries may be too old for them.
+chmod -R u+x labs/judges
+mkdir -p build/reference
+for judge in "labs/judges/$(uname -m)"/*-* labs/judges/*/*-*; do
+    if "$judge" --gtest_list_tests >/dev/null 2>&1; then
+        mv "${judge%/*}" build/judge
+        break
+    fi
+done
+if [ ! -d build/judge ]; then
+    echo "This autograder has no judges for $(uname -m). Use an x86_64 image." >&2
+    exit 1
 fi
 mkdir -p solution # its presence enables the instructor targets in the Makefile
-make kit judges reference build/confine
-[ ! -d build/judge-compiled ] || mv build/judge-compiled build/judge
-# Grading no longer needs the sources of the tests or the reference solution.
-rm -rf tests solution labs/judges
-mkdir -p build/reference # missing if the lab uses no files of earlier labs
+make -o build/deps-student kit reference
+# The sandbox launcher is prebuilt only for the instructor's own architecture.
+mv build/judge/confine build 2>/dev/null || make -o build/deps-student build/confine
+rm -rf solution labs/judges
 chmod -R go-rwx build/judge build/reference
 """
 
 RUN = """#!/bin/sh
-# Gradescope runs this script as root in /autograder, once per submission.
+# Gradescope runs this script as root in /autograder, once per submission. Student code
+# runs as another user, who must not read the tests, the logs or earlier results.
+chmod go-rwx /autograder /autograder/source &&
 cd /autograder/source &&
 exec /usr/bin/python3 -m grader gradescope-run --lab '{labs}' --folder /autograder
 """
 
-# The paths that the autograder needs in order to build the judges, detect an unmodified
-# starter and grade submissions. The only files that files_of_package() adds from
-# solution/ are those of earlier labs, for students who have no version of their own.
-_INCLUDED = ("Makefile", "labs", "starter", "tests/harness", "tests/check", "grader")
-_EXCLUDED = ("__pycache__", "tests/__pycache__", ".mypy_cache", ".pytest_cache")
+# Glob patterns for everything that the autograder contains besides its prebuilt
+# programs. {slug} stands for each packaged lab.
+_INCLUDED = (
+    "Makefile",
+    "grader/*.py",
+    "grader/project.mk",
+    *(f"grader/{name}/*.py" for name in "cli common grades grading results".split()),
+    "grader/intake/*.py",
+    "grader/intake/released_starters.txt",
+    "grader/sandbox/*.py",
+    "grader/sandbox/confine/*.[ch]",
+    "labs/cluster.mk",
+    "labs/course/*.py",
+    "labs/packages.txt",
+    "labs/scripts/*",
+    # The sources of the kit, which students have too.
+    *(f"labs/{name}/*.[ch]" for name in "base env host store wire".split()),
+    "labs/host/compile/*",
+    "labs/include/dynamo/*",
+    "labs/{slug}/lab.toml",
+    "labs/{slug}/**/*.[ch]",
+    # These files are needed only to recognize copies of them in a submission.
+    "labs/runtime/*.c",
+    "starter/*.c",
+)
 
 
 def files_of_package(labs: Sequence[Lab], root: Path = ROOT) -> list[Path]:
-    found: list[Path] = []
+    """Returns the files to copy. The only reference sources among them are those of
+    earlier labs, for students who have no version of their own."""
     needs = with_split(root / "solution", {name for lab in labs for name in lab.needs})
-    slugs = {lab.slug for lab in labs}
-    folders = [path.parent for path in root.glob("labs/*/lab.toml")]
-    others = [folder for folder in folders if folder.name not in slugs]
-    for name in (
-        *_INCLUDED,
-        *(f"tests/{lab.slug}" for lab in labs),
-        *(f"solution/{name}" for name in sorted(needs)),
-    ):
-        path = root / name
-        if path.is_file():
-            found.append(path)
-        found += sorted(
-            p
-            for p in path.rglob("*")
-            if p.is_file()
-            and not any(part in _EXCLUDED for part in p.parts)
-            and (root / "grader/tests") not in p.parents
-            and not any(other in p.parents for other in others)
-        )
+    patterns = {each.format(slug=lab.slug) for each in _INCLUDED for lab in labs}
+    patterns |= {f"solution/{name}" for name in needs}
+    return sorted({p for each in patterns for p in root.glob(each) if p.is_file()})
+
+
+def _programs(labs: Sequence[Lab], build: Path, cross: Path | None) -> dict[str, bytes]:
+    """Returns the prebuilt judges and sandbox launcher, keyed by their paths."""
+    judges = [name for lab in labs for name in prebuilt_judges.judges(lab, SUITES)]
+    own = platform.machine()
+    found = prebuilt_judges.read(judges, build, own)
+    found[f"{prebuilt_judges.FOLDER}/{own}/confine"] = (build / "confine").read_bytes()
+    if cross is not None:
+        found |= prebuilt_judges.read(judges, cross, MACHINE)
     return found
 
 
@@ -118,12 +143,14 @@ def package(
     root: Path = ROOT,
     seed: str | None = None,
     build: Path | None = None,
+    cross: Path | None = None,
 ) -> int:
     """Writes the autograder's zip file and returns the number of files in it.
 
     `seed` replaces the default grading seed (see version.py), from which each
-    submission's seed is derived. `build` is the folder with the prebuilt judges and
-    sandbox launcher. If it is None, the autograder builds them during setup.
+    submission's seed is derived. `build` is this machine's build folder, by default the
+    one in `root`. `cross` is the build folder for MACHINE, which is needed if this
+    machine has another architecture.
     """
     files = files_of_package(labs, root)
     if not any(p.name == "Makefile" for p in files):
@@ -141,12 +168,7 @@ def package(
     executable = {
         str(path.relative_to(root)) for path in files if os.access(path, os.X_OK)
     }
-    if build is not None:
-        judges = [name for lab in labs for name in prebuilt_judges.judges(lab, SUITES)]
-        content[prebuilt_judges.SOURCES] = prebuilt_judges.sums_of_sources(content)
-        content |= prebuilt_judges.read(judges, build, platform.machine())
-        content["build/confine"] = (build / "confine").read_bytes()
-        executable.add("build/confine")
+    content |= _programs(labs, build or root / "build", cross)
     temporary = out.with_name(f".{out.name}.new")
     try:
         out.parent.mkdir(parents=True, exist_ok=True)

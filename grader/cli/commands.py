@@ -2,6 +2,7 @@
 """
 
 import argparse
+import platform
 import shlex
 import sys
 from dataclasses import replace
@@ -461,7 +462,10 @@ def package_gradescope(args: argparse.Namespace) -> int:
     name = "-".join(lab.slug for lab in labs)
     target = Path(args.to) if args.to else PRODUCTS / f"gradescope-{name}.zip"
     seed = _options(args).seed
-    count = autograder.package(labs, target, seed=seed, build=installed.judges(labs))
+    build, cross = installed.judges(labs), None
+    if platform.machine() != autograder.MACHINE:
+        cross = installed.cross_judges(labs, autograder.MACHINE)
+    count = autograder.package(labs, target, seed=seed, build=build, cross=cross)
     print(f"{target}: {count} files; upload it under Configure Autograder")
     return 0
 

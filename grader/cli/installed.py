@@ -69,6 +69,20 @@ def judges(labs: Sequence[Lab]) -> Path:
     return ROOT / "build"
 
 
+def cross_judges(labs: Sequence[Lab], machine: str) -> Path:
+    """Builds the labs' judges for another architecture. Returns their build folder."""
+    print(f"Compiling the judges for {machine}.", file=sys.stderr)
+    try:
+        ids = ",".join(lab.id for lab in labs)
+        _make("cross-judges", f"MACHINE={machine}", f"LAB={ids}")
+    except GraderError:
+        raise GraderError(
+            f"cannot compile the judges for {machine}; fix the errors above, or run "
+            f"this command on an {machine} machine"
+        ) from None
+    return ROOT / "build/cross" / machine
+
+
 def handout(
     labs: Sequence[Lab], out: str | None, track: str | None, parts: str | None
 ) -> None:

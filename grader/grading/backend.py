@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from contextlib import AbstractContextManager
 from pathlib import Path
 
 from grader.grading import machine_faults
 from grader.grading.build import Built, build
+from grader.sandbox.private_paths import made_private
 from grader.sandbox.slot import Level, Slot, SlotConfig, detect
 
 
@@ -19,6 +21,11 @@ class Backend:
 
     def detect_sandbox(self, confine: Path, wanted: str) -> Level:
         return detect(confine, wanted)
+
+    def hide(self, level: Level, paths: Sequence[Path]) -> AbstractContextManager[None]:
+        """Returns a context in which student code cannot read `paths`, provided that
+        the sandbox hides files or runs the code as another user."""
+        return made_private(() if level.hides_files else paths)
 
     def slot(self, slot_config: SlotConfig) -> Slot:
         return Slot(

@@ -41,7 +41,7 @@ from grader.results.reader import results_in
 from grader.results.result import STARTER, Result
 from grader.results.statuses import Status
 from grader.sandbox.slot import Level, SlotConfig
-from labs.course.lab import SUITES, Lab
+from labs.course.lab import ROOT, SUITES, Lab
 from labs.course.syllabus import describe_selection
 
 INFRA_TRIES = 2
@@ -384,7 +384,17 @@ def grade(plan: Plan, sources: list[Source]) -> Tally:
         if level.warning:
             report_progress(f"Warning: {level.warning}")
         migrate_names.migrate(plan.out, [source.student for source in sources])
-        return grading.run(sources)
+        lab = plan.lab
+        secrets = [
+            ROOT,
+            lab.home,
+            lab.path,
+            options.judges,
+            options.reference,
+            plan.out,
+        ]
+        with plan.backend.hide(level, secrets):
+            return grading.run(sources)
 
 
 def default_jobs() -> int:

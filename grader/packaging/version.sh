@@ -1,8 +1,9 @@
 #!/bin/sh
 # version.sh: prints the package version, with a timestamp so that apt and pip treat a newer build
 # as an upgrade. The timestamp is that of the last commit, or the current time if there are
-# uncommitted changes.
+# uncommitted changes. An unpacked source archive keeps the version that it was built with.
 cd "$(dirname "$0")/../.." || exit
+[ ! -f PKG-INFO ] || exec sed -n 's/^Version: //p' PKG-INFO
 version=$(sed -n 's/^__version__ = "\(.*\)"/\1/p' grader/__init__.py)
 now=$(date -u +%Y%m%d%H%M%S)
 if changed=$(git status --porcelain -uno 2>/dev/null) && [ -z "$changed" ]; then

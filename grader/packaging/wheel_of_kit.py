@@ -7,8 +7,11 @@ which interpreter runs pip.
 
 import base64
 import hashlib
+import io
 import subprocess
+import tarfile
 import tempfile
+import time
 import zipfile
 from pathlib import Path
 from typing import Any
@@ -26,7 +29,8 @@ def _files(version: str) -> dict[str, tuple[bytes, int]]:
     """Returns the content and mode of each file, keyed by its path in the wheel."""
     found = {}
     with tempfile.TemporaryDirectory() as prefix:
-        subprocess.run(["sh", KIT / "grader/packaging/install.sh", prefix], check=True)
+        command = ["sh", str(KIT / "grader/packaging/install.sh"), prefix]
+        subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
         for path in sorted(Path(prefix).rglob("*")):
             if path.is_file():
                 name = str(path.relative_to(prefix))
@@ -42,22 +46,57 @@ def _files(version: str) -> dict[str, tuple[bytes, int]]:
     return found
 
 
-def build_wheel(folder: str, _settings: Any = None, _metadata: Any = None) -> str:
+def _version() -> str:
     command = ["sh", str(KIT / "grader/packaging/version.sh")]
-    version = subprocess.run(command, check=True, capture_output=True, text=True)
-    name = f"dynamo_labs-{version.stdout.strip()}"
+    process = subprocess.run(command, check=True, capture_output=True, text=True)
+    return process.stdout.strip()
+
+
+# Frontends may pass arguments by keyword, so the hooks use the names from PEP 517.
+
+
+def build_sdist(sdist_directory: str, config_settings: Any = None) -> str:
+    """Writes a source archive, which holds the installed files in their original layout
+    and the metadata that is needed to build the wheel from them."""
+    version = _version()
+    name = f"dynamo_labs-{version}"
+    installed = f"{name}.data/data/share/dynamo-labs/"
+    files = {
+        path.removeprefix(installed): file
+        for path, file in _files(version).items()
+        if path.startswith(installed)
+    }
+    files["pyproject.toml"] = ((KIT / "pyproject.toml").read_bytes(), 0o644)
+    files["PKG-INFO"] = (METADATA.format(version=version).encode(), 0o644)
+    Path(sdist_directory).mkdir(parents=True, exist_ok=True)
+    target = Path(sdist_directory, f"{name}.tar.gz")
+    with tarfile.open(target, "w:gz", format=tarfile.PAX_FORMAT) as archive:
+        for path, (data, mode) in files.items():
+            info = tarfile.TarInfo(f"{name}/{path}")
+            info.size, info.mode, info.mtime = len(data), mode & 0o777, int(time.time())
+            archive.addfile(info, io.BytesIO(data))
+    return target.name
+
+
+def build_wheel(
+    wheel_directory: str, config_settings: Any = None, metadata_directory: Any = None
+) -> str:
+    version = _version()
+    name = f"dynamo_labs-{version}"
+    Path(wheel_directory).mkdir(parents=True, exist_ok=True)
+    target = Path(wheel_directory, f"{name}-py3-none-any.whl")
     record = ""
-    with zipfile.ZipFile(Path(folder, f"{name}-py3-none-any.whl"), "w") as wheel:
+    with zipfile.ZipFile(target, "w") as wheel:
 
         def add(path: str, data: bytes, mode: int) -> None:
             info = zipfile.ZipInfo(path)
             info.external_attr = mode << 16
             wheel.writestr(info, data, zipfile.ZIP_DEFLATED)
 
-        for path, (data, mode) in _files(version.stdout.strip()).items():
+        for path, (data, mode) in _files(version).items():
             digest = base64.urlsafe_b64encode(hashlib.sha256(data).digest())
             record += f"{path},sha256={digest.decode().rstrip('=')},{len(data)}\n"
             add(path, data, mode)
         path = f"{name}.dist-info/RECORD"
         add(path, f"{record}{path},,\n".encode(), 0o100644)
-    return f"{name}-py3-none-any.whl"
+    return target.name

@@ -148,8 +148,8 @@ class Sandbox:
             inner += [f"--env=TMPDIR={temporary}", f"--env=HOME={temporary}"]
         if channel:
             inner += ANNOUNCE
-        if start_in is not None:
-            inner += [f"--chdir={self.path(start_in)}"]
+        # An inherited working directory would bypass the permissions of its parents.
+        inner += [f"--chdir={self.path(start_in) if start_in else '/'}"]
         if self.level != "none":
             inner += ["--filter=build" if compiles else "--filter=host"]
         if self.level == "full":

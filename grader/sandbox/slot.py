@@ -44,6 +44,11 @@ class Level:
     reason: str = ""  # why no stronger level is available; empty for "full"
     warning: str = ""  # describes the protection that this level lacks
 
+    @property
+    def hides_files(self) -> bool:
+        """Whether file access is restricted by more than file permissions."""
+        return self.name == "full" or (self.name == "reduced" and not self.warning)
+
 
 @dataclass(frozen=True)
 class SlotConfig:
@@ -98,9 +103,9 @@ def _warning(confine: Path, name: str) -> str:
     if name == "reduced" and _landlock(confine) == 0:
         return (
             "the kernel lacks Landlock, so student code can read every "
-            "world-readable file, including solutions and submissions. Restrict "
-            "access to their folders (chmod go-rwx), or use a machine with "
-            "bubblewrap."
+            "world-readable file outside the kit and the results folder. Restrict "
+            "access to the submissions and to other copies of the kit (chmod o-rwx), "
+            "or use a machine with bubblewrap."
         )
     return ""
 

@@ -17,7 +17,6 @@ from grader.grading import scheduler
 from grader.grading.progress import Tally
 from grader.intake.find_submissions import filter_by_name, find_submissions
 from grader.results.result import Result, load
-from grader.sandbox.slot import Level
 from grader.tests.fake_backend import FakeBackend
 from grader.tests.shared_fork_server import SharedForkServer
 from labs.course.lab import ROOT, Lab, load_lab
@@ -171,12 +170,6 @@ def write_lab(root: Path) -> Lab:
         shutil.copy(HERE / "fake_judge.py", judge)
         judge.with_name(judge.name + ".tests").write_text("\n".join(names))
     return load_lab(root / "lab.toml")
-
-
-def confines_files(level: Level) -> bool:
-    """Returns whether the sandbox restricts file access. Without Landlock, the reduced
-    sandbox relies on file permissions alone."""
-    return level.name == "full" or (level.name == "reduced" and not level.warning)
 
 
 def is_traversable(path: Path) -> bool:

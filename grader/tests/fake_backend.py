@@ -12,6 +12,7 @@ from __future__ import annotations
 import shutil
 import sys
 from collections.abc import Mapping, Sequence
+from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -45,6 +46,9 @@ class FakeBackend(Backend):
 
     def detect_sandbox(self, confine: Path, wanted: str) -> Level:
         return Level("none" if wanted == "auto" else wanted, "a fake")
+
+    def hide(self, level: Level, paths: Sequence[Path]) -> AbstractContextManager[None]:
+        return nullcontext()
 
     def slot(self, slot_config: SlotConfig) -> Slot:
         return FakeSlot(

@@ -40,7 +40,7 @@ from grader.intake.find_submissions import find_submissions
 from grader.results.reader import everything
 from grader.results.result import Result
 from grader.sandbox.slot import Level, detect
-from grader.tests.conftest import confines_files, is_traversable
+from grader.tests.conftest import is_traversable
 from labs.course.lab import ROOT, Lab, all_labs, load_lab, with_split
 
 HERE = Path(__file__).resolve().parent
@@ -265,7 +265,7 @@ def supported(attacks: list[Attack], level: Level) -> list[Attack]:
     """Returns the attacks that this sandbox level is designed to stop."""
     if level.name == "none":
         pytest.skip(f"attacks are never run without a sandbox ({level.reason})")
-    if not confines_files(level) and is_traversable(ROOT):
+    if not level.hides_files and is_traversable(ROOT):
         return [attack for attack in attacks if not targets_the_clone(attack)]
     return attacks
 

@@ -386,6 +386,9 @@ def test_gradescope_package(course: Course, tmp_path: Path) -> None:
         "grader/cli/parser.py",
         "grader/tests/x.py",
         "solution/ring.c",
+        "build/confine",
+        "build/judge/lab1-public",
+        "build/judge/lab1-hidden",
     ):
         (root / name).parent.mkdir(parents=True, exist_ok=True)
         (root / name).write_text(name)
@@ -398,8 +401,9 @@ def test_gradescope_package(course: Course, tmp_path: Path) -> None:
         assert file.read("grader/grading-seed") == b"0x0000000000000007\n"
         for name in ("setup.sh", "run_autograder"):
             assert file.getinfo(name).external_attr >> 16 == stat.S_IFREG | 0o755
-    assert "grader/cli/parser.py" in names and "tests/lab1-ring/hidden_test.cc" in names
-    assert not [n for n in names if n.startswith(("solution", "grader/tests"))]
+    assert "grader/cli/parser.py" in names
+    assert [n for n in names if n.endswith("/lab1-hidden")]
+    assert not [n for n in names if n.startswith(("solution", "tests", "grader/tests"))]
 
 
 def test_diff_names_students_and_tests(course: Course) -> None:

@@ -26,7 +26,6 @@ from grader.sandbox.process import OMITTED, OUTPUT_MAX, Completed
 from grader.sandbox.slot import Level, Slot, detect
 from grader.sandbox.staging import require_traversable
 from grader.sandbox.users import FIRST_ID, SlotUser, processes_of
-from grader.tests.conftest import confines_files
 from labs.course.lab import ROOT
 
 HERE = Path(__file__).resolve().parent
@@ -78,7 +77,7 @@ def probe(slot: Slot, folder: Path, empty: Path) -> Path:
 
 @pytest.fixture
 def confined_files(slot: Slot) -> None:
-    if not confines_files(slot.level):
+    if not slot.level.hides_files:
         pytest.skip("without Landlock, the reduced sandbox does not restrict files")
 
 

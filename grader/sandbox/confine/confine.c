@@ -38,7 +38,6 @@
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 enum { LIST_MAX = 64, NO_ID = -1 };
@@ -232,7 +231,7 @@ static void close_descriptors(const struct settings *s)
 {
     /* The `keep` table covers only descriptors below 1024, so first close all
      * higher descriptors. */
-    if (syscall(SYS_close_range, sizeof s->keep, ~0U, 0) < 0) {
+    if (syscall(CALL_CLOSE_RANGE, sizeof s->keep, ~0U, 0) < 0) {
         long top = sysconf(_SC_OPEN_MAX); /* fallback for kernels before 5.9 */
         for (long fd = (long)sizeof s->keep; fd < top; fd++)
             close((int)fd);

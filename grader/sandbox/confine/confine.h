@@ -18,6 +18,18 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+/* System calls that Debian 11's headers may lack. Calls that were added since
+ * Linux 5.1 have the same number on x86 and Arm. */
+enum {
+    CALL_CLOSE_RANGE = 436,
+    CALL_FACCESSAT2 = 439,
+    CALL_PROCESS_MADVISE = 440,
+    CALL_MOUNT_SETATTR = 442,
+    CALL_LANDLOCK_CREATE_RULESET = 444,
+    CALL_LANDLOCK_ADD_RULE = 445,
+    CALL_LANDLOCK_RESTRICT_SELF = 446,
+};
+
 /* ---- fatal.c ---- */
 
 enum { CONFINE_FAILED = 125 };

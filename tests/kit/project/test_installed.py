@@ -138,8 +138,29 @@ def test_a_debian_package_has_the_same_files(prefix: Path, tmp_path: Path) -> No
     assert content(tmp_path / "root/usr") == content(prefix)
 
 
+def test_the_source_archive_builds_the_same_wheel(prefix: Path, tmp_path: Path) -> None:
+    name = wheel_of_kit.build_sdist(sdist_directory=str(tmp_path), config_settings=None)
+    subprocess.run(["tar", "-xf", name], cwd=tmp_path, check=True)
+    source = tmp_path / name.removesuffix(".tar.gz")
+    assert "wheel_of_kit" in (source / "pyproject.toml").read_text()
+    script = "import wheel_of_kit; wheel_of_kit.build_wheel('..')"
+    subprocess.run(
+        ["/usr/bin/python3", "-B", "-c", script],
+        cwd=source,
+        env={"PATH": "/usr/bin:/bin", "PYTHONPATH": "grader/packaging"},
+        check=True,
+    )
+    with zipfile.ZipFile(tmp_path / f"{source.name}-py3-none-any.whl") as wheel:
+        wheel.extractall(tmp_path)
+    data = tmp_path / f"{source.name}.data"
+    (data / "scripts").rename(data / "data/bin")
+    assert content(data / "data") == content(prefix)
+
+
 def test_the_wheel_has_the_same_files(prefix: Path, tmp_path: Path) -> None:
-    name = wheel_of_kit.build_wheel(str(tmp_path))
+    name = wheel_of_kit.build_wheel(
+        wheel_directory=str(tmp_path), config_settings=None, metadata_directory=None
+    )
     with zipfile.ZipFile(tmp_path / name) as wheel:
         wheel.extractall(tmp_path)
         modes = {info.filename: info.external_attr >> 16 for info in wheel.infolist()}

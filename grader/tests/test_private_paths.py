@@ -1,0 +1,66 @@
+"""Tests that secrets are unreadable even if the sandbox does not hide files."""
+
+import os
+import subprocess
+import tempfile
+from pathlib import Path
+
+import pytest
+
+from grader.grading.backend import Backend
+from grader.sandbox.private_paths import made_private
+from grader.sandbox.slot import Level, Slot
+
+pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="requires root")
+
+
+@pytest.fixture
+def checkout(folder: Path) -> Path:
+    """A world-readable folder that contains a secret."""
+    path = Path(tempfile.mkdtemp(dir=folder))
+    (path / "solution").mkdir()
+    (path / "solution/ring.c").write_text("secret")
+    subprocess.run(["chmod", "-R", "u=rwX,go=rX", path], check=True)
+    return path
+
+
+def test_the_sandbox_user_is_locked_out_during_grading(
+    checkout: Path, folder: Path, confine: Path, tmp_path: Path
+) -> None:
+    level = Level("none")
+
+    def read() -> bytes:
+        command = ["/bin/cat", f"{checkout}/solution/ring.c"]
+        return slot.run_build(command, kit=tmp_path, files={}, out=tmp_path).output
+
+    with Slot(confine, level, 0, folder) as slot:
+        assert read() == b"secret"
+        with Backend().hide(level, [checkout, checkout / "missing"]):
+            assert b"Permission denied" in read()
+    assert checkout.stat().st_mode & 0o777 == 0o755
+
+
+def test_a_host_does_not_inherit_the_working_directory(
+    checkout: Path, folder: Path, confine: Path, tmp_path: Path
+) -> None:
+    with Slot(confine, Level("none"), 0, folder) as slot:
+        flags = slot.host_flags(tmp_path)
+        wrap = [f.partition("=")[2] for f in flags if f.startswith("--wrap=")]
+        assert subprocess.check_output([*wrap, "/bin/pwd"], cwd=checkout) == b"/\n"
+
+
+def test_a_path_stays_private_while_another_grader_runs(checkout: Path) -> None:
+    first = made_private([checkout])
+    first.__enter__()
+    with made_private([checkout]):
+        first.__exit__(None, None, None)
+        assert checkout.stat().st_mode & 0o007 == 0
+
+
+def test_a_parent_of_the_sandbox_is_left_alone(
+    checkout: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setattr(tempfile, "tempdir", str(checkout / "solution"))
+    with made_private([checkout]):
+        assert checkout.stat().st_mode & 0o777 == 0o755
+    assert "cannot hide" in capsys.readouterr().out
