@@ -20,6 +20,7 @@ from typing import Any, Optional
 
 from grader.intake import unpack_main
 from grader.intake.folder_reader import (
+    ONLY_SOURCES,
     BrokenLink,
     Corrupt,
     LoadedFile,
@@ -97,10 +98,7 @@ def member_path(name: str) -> tuple[str, ...]:
 
 
 def too_large(limits: Limits) -> Refusal:
-    return Refusal(
-        f"The archive is larger than {limits.archive_kb} KB. Submit only the files "
-        "for this lab."
-    )
+    return Refusal(f"The archive is larger than {limits.archive_kb} KB. {ONLY_SOURCES}")
 
 
 def unpack_all(
@@ -214,8 +212,7 @@ def _check_exit(
         )
     if reason in ("time", "memory") or status == -24:  # SIGXCPU
         return Refusal(
-            "Unpacking the archive takes too much time or memory. Create a new .zip "
-            "file that contains only the files for this lab."
+            "Unpacking the archive takes too much time or memory. " f"{ONLY_SOURCES}"
         )
     return Refusal(DAMAGED)
 
@@ -308,12 +305,11 @@ def _add_record(
 def _refusal_for(kind: int, name: str, limits: Limits) -> Refusal:
     messages = {
         unpack_main.TOO_MANY: (
-            f"The archive contains more than {limits.entries} files. "
-            "Submit only the files for this lab."
+            f"The archive contains more than {limits.entries} files. " f"{ONLY_SOURCES}"
         ),
         unpack_main.TOO_BIG: (
             f"The archive unpacks to more than {limits.unpacked_kb} KB. "
-            "Submit only the files for this lab."
+            f"{ONLY_SOURCES}"
         ),
         unpack_main.PASSWORD: "The archive is encrypted. Create it without a password.",
         unpack_main.TOO_DEEP: (

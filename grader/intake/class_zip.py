@@ -11,7 +11,7 @@ from pathlib import Path
 from grader.common.errors import GraderError
 from grader.intake import unpack_main
 from grader.intake.archives import member_path
-from grader.intake.folder_reader import Corrupt, FileRef, Refusal, quoted
+from grader.intake.folder_reader import ONLY_SOURCES, Corrupt, FileRef, Refusal, quoted
 from labs.course.lab import Limits
 
 
@@ -58,7 +58,7 @@ class ClassZip:
             if remaining < 0:
                 raise Refusal(
                     f"The submission contains more than {limits.entries} files. "
-                    "Submit only the files for this lab."
+                    f"{ONLY_SOURCES}"
                 )
             parts = member_path(inside)
             if parts and not name.endswith("/"):

@@ -24,6 +24,7 @@ NAME_MAX, DEPTH_MAX = unpack_main.NAME_MAX, 30
 # Control characters and bidirectional overrides. Undecodable bytes are allowed, because
 # they are harmless and common in zip files created on Windows.
 _CONTROL_CHARS = re.compile("[\x00-\x1f\x7f\u202a-\u202e\u2066-\u2069]")
+ONLY_SOURCES = "Submit only the .c and .h files from your starter/ folder."
 
 
 class Refusal(Exception):
@@ -84,7 +85,10 @@ def split_path(name: str) -> tuple[str, ...]:
         )
     parts = tuple(p for p in name.split("/") if p not in ("", "."))
     if len(parts) > DEPTH_MAX:
-        raise Refusal(f"The path {quoted(name)} is more than {DEPTH_MAX} folders deep.")
+        raise Refusal(
+            f"The path {quoted(name)} is more than {DEPTH_MAX} folders deep. "
+            f"{ONLY_SOURCES}"
+        )
     return parts
 
 
@@ -154,7 +158,7 @@ def files(folder: Path, limits: Limits) -> Iterator[FileRef]:
             if remaining < 0:
                 raise Refusal(
                     f"The submission contains more than {limits.entries} files. "
-                    "Submit only the files for this lab."
+                    f"{ONLY_SOURCES}"
                 )
             if item.is_dir(follow_symlinks=False):
                 todo.append((Path(item.path), inside))

@@ -112,7 +112,8 @@ def _missing_message(
 ) -> str:
     message = (
         f"{', '.join(missing)} {'is' if len(missing) == 1 else 'are'} missing. "
-        f"Submit {', '.join(lab.files)} at the top level or in a single folder."
+        f"Submit {', '.join(lab.files)} at the top level or in a single folder, even "
+        "if unfinished, together with any files that you split off."
     )
     if choice.similar:
         return f"{message} If you meant to submit {choice.similar[0]}, rename it."

@@ -103,8 +103,8 @@ def _decode(name: str, data: bytes, encoding: str) -> str:
 
 def _not_text(name: str, reason: str) -> Refusal:
     return Refusal(
-        f"{quoted(name)} is not a text file: {reason}. Save it as plain text (UTF-8) "
-        "and check its contents before you submit it."
+        f"{quoted(name)} is not a text file: {reason}. Submit your C source code "
+        "under this name, saved as plain text (UTF-8)."
     )
 
 

@@ -71,6 +71,11 @@ def defines_lab_function(text: object, file: str) -> bool:
     return isinstance(text, bytes) and bool(functions(text) & starter_functions(file))
 
 
+def is_complete(text: object, file: str) -> bool:
+    """Returns whether `text` defines every function of the starter for `file`."""
+    return isinstance(text, bytes) and functions(text) >= starter_functions(file)
+
+
 def is_version(text: bytes, file: str, others: Iterable[bytes]) -> bool:
     """Returns whether `text` is another version of the lab's `file` rather than a
     helper. This is the case if `text` and one of `others` define the same starter
@@ -92,7 +97,7 @@ def missing_header(
             if header in missing:
                 return (
                     f"{quoted(header)}, which {file} includes, is missing. Submit "
-                    "both files."
+                    "both files in the same folder."
                 )
     return None
 

@@ -13,6 +13,7 @@ from grader.intake import unpack_main
 from grader.intake.archives import MAX_CHAR_BYTES, Packed, too_large, unpack_all
 from grader.intake.file_names import match_lab_file
 from grader.intake.folder_reader import (
+    ONLY_SOURCES,
     BrokenLink,
     Corrupt,
     FileRef,
@@ -75,7 +76,8 @@ def _choose(loaded_files: Sequence[LoadedFile], lab: Lab) -> Choice:
     links = [each for each in loaded_files if isinstance(each.data, BrokenLink)]
     usable = [each for each in loaded_files if not isinstance(each.data, BrokenLink)]
     choice = choose(usable, lab)
-    if links and not choice.complete(lab):
+    renamed = {name for name, found in choice.files.items() if not found.exact}
+    if any(not choice.complete(lab) or link.name in renamed for link in links):
         choice = choose(loaded_files, lab)
     else:
         choice.ignored += [
@@ -115,10 +117,7 @@ def _read(refs: Iterable[FileRef], lab: Lab) -> Iterable[LoadedFile]:
         except Refusal as refusal:
             data = refusal
         if remaining < 0:
-            raise Refusal(
-                "The total size of the C files is too large. Submit only the files "
-                "for this lab."
-            )
+            raise Refusal(f"The C files are too large in total. {ONLY_SOURCES}")
         yield LoadedFile(ref.parts, data)
 
 

@@ -73,7 +73,8 @@ def test_canvas_download(course: Course) -> None:
             "canvas-504": b"int nameless;",
             "canvas-505": b"int dana;",
             "canvas-507": "ring.c is missing. Submit ring.c at the top level or in a "
-            "single folder. The submission contains only 'notes.txt'.",
+            "single folder, even if unfinished, together with any files that you split "
+            "off. The submission contains only 'notes.txt'.",
             "canvas-anon-x7Yq2": b"int anon;",
         }
         ada = sources["canvas-501"].student
