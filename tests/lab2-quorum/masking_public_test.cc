@@ -33,6 +33,32 @@ GRADED_WORLD(Masking, IsSafeAmongLiars, 8, 300,
     world.Close();
 }
 
+// Catches an implementation that hard-codes f = 1, or that trusts a value
+// reported by only f replicas.
+GRADED_WORLD(Masking, IsSafeAmongTwoLiars, 12, 0,
+             "Nine replicas tolerate two Byzantine nodes, just as five "
+             "replicas tolerate one.")
+{
+    Setup setup = MaskingOf(9, 7, 2);
+    const uint32_t first = static_cast<uint32_t>(t.Choose(9));
+    const uint32_t second = (first + 1 + uint32_t(t.Choose(8))) % 9;
+    // Usually make both Byzantine nodes behave the same way.
+    const ByzantineMode lie = kLies[t.Choose(4)];
+
+    setup.liars = {{first, lie},
+                   {second, t.Choose(4) < 3 ? lie : kLies[t.Choose(4)]}};
+    setup.faults.loss = 150;
+    setup.faults.late = 150;
+    setup.faults.jitter_us = 10000;
+    setup.faults = DrawFaults(t, setup.faults);
+    setup.final_reads_must_succeed = false;
+    World world(t, setup);
+    AddClients(t, &world, Load{});
+    world.Run();
+    world.Expect(Safe(world.Operations()));
+    world.Close();
+}
+
 // Catches an implementation that is safe only as long as every correct replica
 // replies.
 GRADED_WORLD(Masking, IsSafeWhileCorrectNodesFail, 8, 300,

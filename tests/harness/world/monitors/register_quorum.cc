@@ -7,6 +7,7 @@
 #include "harness/world/monitors/register_versions.h"
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 
 namespace judge
@@ -83,6 +84,8 @@ class RegisterQuorum : public Monitor
                 pending.replies.try_emplace(from, kHighestVersion)
                     .first->second;
             lowest = std::min(lowest, VersionIn(message));
+            if (masking_ && message.kind == MESSAGE_VALUE)
+                pending.vouchers[std::string(View(message.value))].insert(from);
         }
     }
 
@@ -99,7 +102,9 @@ class RegisterQuorum : public Monitor
         CheckReplyCount(operation, pending, "completed");
         if (operation.is_put)
             CheckPut(operation);
-        else if (!masking_)
+        else if (masking_)
+            CheckVouched(operation, pending);
+        else
             CheckGet(operation, pending);
     }
 
@@ -129,6 +134,8 @@ class RegisterQuorum : public Monitor
         Completed completed;  // at that event
         // Each replica's lowest reply to the queries sent since that event.
         std::map<node_id, TraceVersion> replies;
+        // The replicas that have returned each value in those replies.
+        std::map<std::string, std::set<node_id>, std::less<>> vouchers;
     };
 
     struct KeyState {
@@ -186,13 +193,15 @@ class RegisterQuorum : public Monitor
                  {operation.id}});
     }
 
-    // Returns whether some R of the replies are all at most `version`.
+    // Returns whether some R of the replies are all at most `version`, not
+    // counting up to f replies that may be forged.
     bool CoversQuorum(const Pending &pending, const TraceVersion &version) const
     {
-        return std::count_if(pending.replies.begin(), pending.replies.end(),
-                             [&](const auto &reply) {
-                                 return reply.second <= version;
-                             }) >= config_.r;
+        uint32_t covered = masking_ ? config_.f : 0;
+
+        for (const auto &[from, reply] : pending.replies)
+            covered += reply <= version;
+        return covered >= config_.r;
     }
 
     void CheckNewVersion(node_id node, const message &store)
@@ -226,7 +235,7 @@ class RegisterQuorum : public Monitor
                  Harm::LostWrite,
                  node,
                  {put->id, pending.completed.op}});
-        if (!masking_ && !CoversQuorum(pending, version))
+        if (!CoversQuorum(pending, version))
             cluster_.Break(
                 {"a new version is higher than the versions of the "
                  "R replicas that the put queried",
@@ -298,6 +307,29 @@ class RegisterQuorum : public Monitor
                      Harm::StaleRead);
         if (versions.front() > key.completed.version)
             key.completed = {versions.front(), get.id};
+    }
+
+    void CheckVouched(const Operation &get, const Pending &pending)
+    {
+        const auto found =
+            pending.vouchers.find(get.values.empty() ? "" : get.values.front());
+        std::set<node_id> vouchers;
+
+        if (found != pending.vouchers.end())
+            vouchers = found->second;
+        const size_t replies = vouchers.size();
+        if (pending.replies.count(get.node) > 0)
+            vouchers.insert(get.node);
+        if (vouchers.size() <= config_.f)
+            cluster_.Break(
+                {"a get returns only a value that f + 1 distinct replicas have "
+                 "vouched for",
+                 DescribeOperation(get) + " returned " + Outcome(get) +
+                     ", which only " + Count(replies, "replica") +
+                     " had reported; f is " + std::to_string(config_.f),
+                 Harm::StaleRead,
+                 get.node,
+                 {get.id}});
     }
 
     size_t PutsOfValue(const Operation &get) const
