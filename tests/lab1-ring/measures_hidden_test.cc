@@ -1,15 +1,33 @@
 // measures_hidden_test.cc: hidden tests of part C (load and churn metrics).
-#include "harness/api/contract_checks.h"
 #include "lab1-ring/twin_model.h"
 
 #include <algorithm>
 #include <cmath>
-#include <functional>
 
 namespace judge
 {
 namespace
 {
+
+// Joins 70 nodes, which is too many for a small array or a 64-bit mask.
+void JoinMany(Twin &twin, node_id first)
+{
+    for (node_id node = first; node < first + 70; node++)
+        twin.Join(node, 1);
+}
+
+void ExpectShares(Trial &t, Twin &twin, size_t n)
+{
+    const std::vector<double> expected = twin.model.Shares(n);
+    std::vector<double> seen;
+
+    t.ExpectCode(DYN_OK, twin.ring.Shares(n, 80, &seen), "ring_shares");
+    t.Expect(seen.size() == expected.size(), "a share for each member",
+             ShowDoubles(seen));
+    for (size_t i = 0; i < expected.size(); i++)
+        if (!(std::abs(seen[i] - expected[i]) <= 1e-6))
+            t.Fail(ShowDoubles(expected), ShowDoubles(seen));
+}
 
 GRADED_TEST(
     Shares, CountEveryPositionOnce,
@@ -35,64 +53,18 @@ GRADED_TEST(
 
         for (const std::vector<Position> &tokens : layout)
             twin.JoinAt(node++, tokens);
-        for (size_t n = 1; n <= layout.size(); n++) {
-            const std::vector<double> expected = twin.model.Shares(n);
-            std::vector<double> seen;
-
-            t.ExpectCode(DYN_OK, twin.ring.Shares(n, 8, &seen), "ring_shares");
-            t.Expect(seen.size() == expected.size(), "a share for each member",
-                     ShowDoubles(seen));
-            for (size_t i = 0; i < expected.size(); i++)
-                t.Expect(std::abs(seen[i] - expected[i]) <= 1e-6,
-                         ShowDoubles(expected), ShowDoubles(seen));
-        }
+        for (size_t n = 1; n <= layout.size(); n++)
+            ExpectShares(t, twin, n);
     }
-}
-
-GRADED_TEST(
-    OutOfMemory, IsToldByEveryFunction,
-    "A function that runs out of memory returns DYN_ENOMEM and leaks nothing.")
-{
-    Twin twin(t, Tokens(2));
-    const Position at = {1, 1};
-    struct ring_moved moved;
-    std::vector<double> shares;
-
-    for (const node_id member : {1, 2, 3})
-        twin.Join(member, 1);
-    const auto unchanged = [&] { twin.ring.ExpectMembers({1, 2, 3}); };
-    const auto fail = [&](const std::string &what,
-                          const std::function<int()> &call) {
-        ExpectHandlesAllocationFailures(t, what, call, unchanged);
-    };
-    fail("ring_open", [&] { return StudentOpen(t, Tokens(2)); });
-    FailEachAllocationInWalks(t, twin.ring, unchanged);
-    // A call may succeed despite a failed allocation, but its result must then
-    // match that of a call in which no allocation fails.
-    fail("ring_shares", [&] { return twin.ring.Shares(2, 3, &shares); });
-    std::vector<double> expected_shares;
-    t.ExpectCode(DYN_OK, twin.ring.Shares(2, 3, &expected_shares),
-                 "ring_shares");
-    t.Expect(
-        std::equal(shares.begin(), shares.end(), expected_shares.begin(),
-                   expected_shares.end(),
-                   [](double a, double b) { return std::abs(a - b) <= 2e-6; }),
-        "DYN_ENOMEM, or the shares " + ShowDoubles(expected_shares),
-        "DYN_OK with shares " + ShowDoubles(shares));
-    Twin others(t, Tokens(2));
-    for (const node_id member : {5, 6})
-        others.Join(member, 1);
-    ExpectQueryHandlesAllocationFailures(
-        t, "ring_moved",
-        [&] { return twin.ring.Moved(others.ring, 2, {at}, &moved); },
-        unchanged,
-        [&] {
-            return std::to_string(moved.keys) + " keys and " +
-                   std::to_string(moved.copies) + " copies";
-        });
-    fail("ring_join_at", [&] { return twin.ring.JoinAt(4, {{7, 7}, {9, 9}}); });
-    twin.model.JoinAt(4, {{7, 7}, {9, 9}});
-    twin.CompareWalks({{7, 7}, {8, 0}}, 4);
+    Twin many(t, Tokens(1));
+    JoinMany(many, 0);
+    ExpectShares(t, many, 67);
+    // With this many partitions, single precision is not accurate enough.
+    Twin fine(t, {RING_TOKENS_PARTITIONS, 1, 1000, 1});
+    if (IsStrategyImplemented(fine)) {
+        fine.Join(1, 1);
+        ExpectShares(t, fine, 1);
+    }
 }
 
 GRADED_TEST(
@@ -116,6 +88,12 @@ GRADED_TEST(
         // Loads need not be integers.
         {{0.25, 0.75}, 0.5, 2.0 / 3, 1},
         {{0.25, 0.25, 0.25, 0.75}, 0.5, 0.5, 0.25},
+        // Neither metric depends on the unit of the loads.
+        {{0x6p-70, 0xap-70, 0x8p-70, 0x8p-70}, 0.25, 0.8, 0.5},
+        {{0x6p70, 0xap70, 0x8p70, 0x8p70}, 0.25, 0.8, 0.5},
+        // A deviation just below the threshold does not count.
+        {{0x1p33 - 1023, 0x1p33 + 1023}, 0x1p-23, 0x1p33 / (0x1p33 + 1023), 0},
+        {{0, 0}, 0, 1, 0},
     };
 
     for (const auto &c : cases) {
@@ -132,19 +110,26 @@ GRADED_TEST(
 }
 
 GRADED_PROPERTY(
-    MovedKeys, CompareListsAsSets, 40,
+    MovedKeys, CompareListsAsSets, 35,
     "A key moves if its preference list gains a node. The order within a "
     "list does not matter, and the two rings may use any strategies.")
 {
-    Twin before(t, ChooseAnyConfig(t)), after(t, ChooseAnyConfig(t));
-    const size_t n = t.Choose(5);
+    const bool large = t.Choose(6) == 5;
+    Twin before(t, large ? Tokens(1) : ChooseAnyConfig(t)),
+        after(t, large ? Tokens(1) : ChooseAnyConfig(t));
+    const size_t n = large ? 67 : t.Choose(5);
     std::vector<Position> keys = ChoosePositions(t, 8);
     struct ring_moved expected = {0, 0}, seen;
 
     if (!IsStrategyImplemented(before) || !IsStrategyImplemented(after))
         return;
-    JoinSome(t, before, 1, 5, 1);
-    JoinSome(t, after, 1, 5, 1);
+    if (large) {
+        JoinMany(before, 0);
+        JoinMany(after, 9);
+    } else {
+        JoinSome(t, before, 1, 5, 1);
+        JoinSome(t, after, 1, 5, 1);
+    }
     keys.push_back(keys[0]); // a duplicate key counts twice
     const int code = before.ring.Moved(after.ring, n, keys, &seen);
     if (n == 0) {

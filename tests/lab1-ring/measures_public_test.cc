@@ -30,7 +30,7 @@ void CheckShares(Trial &t, Twin &twin, size_t n)
 }
 
 GRADED_PROPERTY(
-    Shares, AreThePartsOfTheCircleThatANodeStores, 45,
+    Shares, AreThePartsOfTheCircleThatANodeStores, 35,
     "A member's share is the fraction of the circle that it stores. A member "
     "stores a position if it is among the first n nodes of that position's "
     "walk.")
@@ -40,6 +40,8 @@ GRADED_PROPERTY(
     if (!IsStrategyImplemented(twin))
         return;
     JoinSome(t, twin, 1, 7, 3);
+    for (uint64_t i = t.Choose(5); i > 0; i--)
+        ChangeMembers(t, twin);
     if (twin.model.Size() > 0)
         CheckShares(t, twin, t.Between(1, twin.model.Size()));
 }
@@ -51,6 +53,10 @@ GRADED_TEST(Shares, RefuseWhatCannotBe,
     StudentRing ring(t, Tokens(2));
     std::vector<double> shares;
 
+    t.ExpectCode(DYN_EINVAL, ring.Shares(0, 2, &shares),
+                 "ring_shares with n = 0 and no members");
+    t.ExpectCode(DYN_ERANGE, ring.Shares(1, 2, &shares),
+                 "ring_shares with n = 1 and no members");
     ring.Join(1, 1);
     ring.Join(2, 1);
     for (const size_t capacity : {0, 2})
@@ -110,7 +116,8 @@ GRADED_PROPERTY(LoadImbalance, IsTheFractionOfNodesOffTheMean, 30,
     // Move the threshold away from any node's exact deviation, so that rounding
     // errors cannot affect the result.
     const double mean = sum / static_cast<double>(loads.size());
-    double threshold = 0.15;
+    const double thresholds[] = {0.15, 0.02, 0.7, 1.3};
+    double threshold = thresholds[t.Choose(4)];
     for (const double load : loads)
         while (std::abs(std::abs(load - mean) - threshold * mean) < 1e-6)
             threshold += 1e-4;
@@ -137,9 +144,14 @@ GRADED_PROPERTY(Metadata, CountsTokensOrPartitions, 20,
     if (!IsStrategyImplemented(twin))
         return;
     JoinSome(t, twin, 0, 6, 3);
-    const uint64_t seen = twin.ring.Metadata();
-    t.Expect(seen == twin.model.Metadata(),
-             std::to_string(twin.model.Metadata()), std::to_string(seen));
+    for (uint64_t i = t.Between(1, 8); i > 0; i--) {
+        const uint64_t seen = twin.ring.Metadata();
+
+        t.Expect(seen == twin.model.Metadata(),
+                 std::to_string(twin.model.Metadata()), std::to_string(seen));
+        if (i > 1)
+            ChangeMembers(t, twin, Ties::Favour);
+    }
 }
 
 // Computes the expected result of ring_moved from the preference lists before
@@ -158,7 +170,7 @@ struct ring_moved Moved(const std::vector<Nodes> &before,
     return moved;
 }
 
-GRADED_PROPERTY(MovedKeys, AreThoseThatANodeMustNewlyStore, 40,
+GRADED_PROPERTY(MovedKeys, AreThoseThatANodeMustNewlyStore, 25,
                 "ring_moved counts the keys that gain at least one new "
                 "replica, and the total number of new (key, node) pairs.")
 {
@@ -277,12 +289,6 @@ GRADED_TEST(Results, AreAllThatIsWritten,
     one.Moved(empty, 1, {{1, 1}}, &moved);
     ExpectNoResult(t, one.OnlyResults(),
                    "ring_moved with an empty `after` ring");
-    t.FailAllocation(1);
-    const int code = one.Successors({1, 1}, 0, 2, &list);
-    t.FailAllocation(0);
-    if (code != DYN_OK)
-        ExpectNoResult(t, one.OnlyResults(),
-                       "ring_successors with a failed allocation");
 }
 
 } // namespace

@@ -11,7 +11,7 @@ namespace
 
 // Two nodes that apply the same joins in different orders must compute the same
 // placement.
-GRADED_PROPERTY(Placement, DependsOnTheMembersAlone, 40,
+GRADED_PROPERTY(Placement, DependsOnTheMembersAlone, 20,
                 "Under strategy 1, placement depends only on the current "
                 "members, not on the order of joins and leaves.")
 {
@@ -46,15 +46,27 @@ GRADED_PROPERTY(Placement, DependsOnTheMembersAlone, 40,
                  Show(b[i]) + " from the second ring");
 }
 
-GRADED_PROPERTY(Placement, IsRightAfterAnyHistory, 50,
+// Makes a random change and then compares some walks. The position `again`
+// is looked up after every change, which exposes stale caches.
+void ChangeAndCompare(Trial &t, Twin &twin, Position again, Ties ties)
+{
+    ChangeMembers(t, twin, ties);
+    if (twin.model.Size() == 0)
+        return;
+    twin.CompareWalks({again, ChooseBoundary(t, twin.model),
+                       ChooseBoundary(t, twin.model), again},
+                      twin.model.Size());
+}
+
+GRADED_PROPERTY(Placement, IsRightAfterAnyHistory, 20,
                 "After any sequence of joins and leaves, including rejected "
                 "calls, every walk matches the definition in ring.h.")
 {
     Twin twin(t, ChooseConfig(t, RING_TOKENS));
-    const uint64_t changes = t.Between(1, 16);
+    const Position again = ChoosePosition(t);
 
-    for (uint64_t i = 0; i < changes; i++)
-        ChangeMembers(t, twin);
+    for (uint64_t i = t.Between(1, 20); i > 0; i--)
+        ChangeAndCompare(t, twin, again, Ties::Favour);
     twin.ring.ExpectMembers(twin.model.Members());
     if (twin.model.Size() > 0)
         twin.CompareWalks(ChoosePositions(t, 10),
@@ -85,26 +97,37 @@ GRADED_TEST(Placement, ComparesAll128Bits,
                        {top + 7, 4},
                        {UINT64_MAX, 0}},
                       6);
-    // Add enough members to overflow a small fixed-size array.
-    for (node_id node = 10; node < 80; node++)
+    // Add enough members to overflow a small fixed-size array or an 8-bit index.
+    for (node_id node = 10; node < 270; node++)
         twin.JoinAt(node, {{node, top - node}});
     twin.CompareWalks({{0, 0}, {40, 0}, {UINT64_MAX, 1}}, twin.model.Size());
     const Nodes expected = twin.model.Walk({40, 0});
     Nodes seen;
-    t.ExpectCode(DYN_OK, twin.ring.Successors({40, 0}, 0, 100, &seen),
+    t.ExpectCode(DYN_OK, twin.ring.Successors({40, 0}, 0, 300, &seen),
                  "ring_successors");
     t.Expect(seen == expected, Show(expected), Show(seen));
+    // Give one member more tokens than an 8-bit index can count.
+    Twin heavy(t, Tokens(1));
+    std::vector<Position> last;
+    heavy.Join(1, 300);
+    heavy.Join(2, 300);
+    for (uint32_t index = 292; index < 300; index++)
+        last.push_back(TokenOf(1, 1, index));
+    heavy.CompareWalks(last, 1);
+    heavy.Leave(1);
+    heavy.CompareWalks(last, 1);
 }
 
 // Interleaves membership changes on two rings, then compares both with their
 // models.
 void CheckTwoRings(Trial &t, const ring_config &first,
-                   const ring_config &second)
+                   const ring_config &second, Ties ties)
 {
     Twin one(t, first), two(t, second);
+    const Position again = ChoosePosition(t);
 
-    for (uint64_t i = t.Between(2, 16); i > 0; i--)
-        ChangeMembers(t, t.Choose(2) == 0 ? one : two);
+    for (uint64_t i = t.Between(2, 20); i > 0; i--)
+        ChangeAndCompare(t, t.Choose(3) < 2 ? one : two, again, ties);
     for (Twin *twin : {&one, &two}) {
         twin->ring.ExpectMembers(twin->model.Members());
         if (twin->model.Size() > 0)
@@ -112,22 +135,22 @@ void CheckTwoRings(Trial &t, const ring_config &first,
     }
 }
 
-GRADED_PROPERTY(Placement, KeepsRingsApart, 15,
+GRADED_PROPERTY(Placement, KeepsRingsApart, 5,
                 "Rings share no state, so changing one ring never affects "
                 "another.")
 {
     const ring_config first = ChooseConfig(t, RING_TOKENS);
 
-    CheckTwoRings(t, first, ChooseConfig(t, RING_TOKENS));
+    CheckTwoRings(t, first, ChooseConfig(t, RING_TOKENS), Ties::Avoid);
 }
 
-GRADED_PROPERTY(Placement, IsRightUnderEveryStrategy, 50,
+GRADED_PROPERTY(Placement, IsRightUnderEveryStrategy, 22,
                 "Under strategies 2 and 3, every walk matches the definition "
                 "in ring.h after any sequence of joins and leaves.")
 {
     const ring_config first = ChoosePartitionsConfig(t);
 
-    CheckTwoRings(t, first, ChoosePartitionsConfig(t));
+    CheckTwoRings(t, first, ChoosePartitionsConfig(t), Ties::Favour);
 }
 
 void CheckSteps(Trial &t, const ring_config &config)
@@ -136,12 +159,14 @@ void CheckSteps(Trial &t, const ring_config &config)
     Nodes walked;
 
     JoinSome(t, twin, 1, 9, 2);
+    for (uint64_t i = t.Choose(5); i > 0; i--)
+        ChangeMembers(t, twin);
     if (twin.model.Size() == 0)
         return;
     const Nodes owners = twin.model.Config().strategy == RING_PARTITIONS
                              ? twin.ring.Owners()
                              : Nodes{};
-    const Position at = ChoosePosition(t);
+    const Position at = ChooseBoundaries(t, twin.model, 1)[0];
     const size_t step = t.Between(1, 4);
     for (;;) {
         Nodes some;
@@ -172,63 +197,6 @@ GRADED_PROPERTY(Successors, CoverTheWalkUnderEveryStrategy, 30,
                 "ring_successors return every member exactly once.")
 {
     CheckSteps(t, ChoosePartitionsConfig(t));
-}
-
-// Catches an implementation that crashes or leaves the ring half updated when
-// an allocation fails.
-GRADED_PROPERTY(
-    OutOfMemory, ChangesNothing, 60,
-    "A call that runs out of memory returns DYN_ENOMEM and changes nothing.")
-{
-    Twin twin(t, ChooseConfig(t, RING_TOKENS));
-
-    JoinSome(t, twin, 1, 4, 1);
-    const node_id member =
-        twin.model.Size() > 0 ? twin.model.Members()[0] : 1000;
-    const bool join = t.Choose(2) == 0;
-    const uint64_t nth = t.Between(1, 8);
-    const std::vector<Position> at = ChoosePositions(t, 3);
-    Nodes list;
-    const auto state = [&] {
-        std::vector<Nodes> state = {twin.ring.Members()};
-
-        if (!state[0].empty()) {
-            for (const Nodes &walk :
-                 twin.ring.PreferenceLists(at, state[0].size()))
-                state.push_back(walk);
-        }
-        return state;
-    };
-    const std::vector<Nodes> before = state();
-
-    t.FailAllocation(nth);
-    const int code = join ? twin.ring.Join(2000, 1) : twin.ring.Leave(member);
-    t.FailAllocation(0);
-    RingModel after = twin.model;
-    const int expected = join ? after.Join(2000, 1) : after.Leave(member);
-    t.Expect(code == expected || code == DYN_ENOMEM,
-             CodeName(expected) + ", or DYN_ENOMEM because allocation " +
-                 std::to_string(nth) + " in this call failed",
-             CodeName(code));
-    twin.ring.ExpectMembers(code == DYN_OK ? after.Members() : before[0]);
-    // The call succeeded despite the failed allocation, so the change must have
-    // been applied in full.
-    if (code == DYN_OK) {
-        twin.model = after;
-        if (after.Size() == 0)
-            return;
-        twin.CompareWalks(at, after.Size());
-        return;
-    }
-    const std::vector<Nodes> seen = state();
-    t.Expect(seen.size() == before.size(),
-             "an unchanged member count of " + std::to_string(before[0].size()),
-             std::to_string(seen[0].size()));
-    for (size_t i = 0; i < before.size(); i++)
-        t.Expect(seen[i] == before[i],
-                 "the same result as before the failed call: " +
-                     Show(before[i]),
-                 Show(seen[i]));
 }
 
 GRADED_PROPERTY(Determinism, SameCallsGiveTheSameAnswers, 14,

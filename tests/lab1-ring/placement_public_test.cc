@@ -15,7 +15,7 @@ GRADED_PROPERTY(RingPosition, IsTheMd5OfTheKeyBigEndian, 30,
                 "A key's position is its MD5 digest, read as one big-endian "
                 "number (section 4.2).")
 {
-    std::string key(t.Choose(80), '\0');
+    std::string key(t.Choose(t.Choose(4) < 3 ? 80 : 600), '\0');
 
     for (char &byte : key)
         byte = static_cast<char>(t.Choose(256));
@@ -31,7 +31,8 @@ GRADED_PROPERTY(RingToken, IsTheMd5OfSeedNodeAndIndex, 30,
     const uint64_t seed =
         t.Choose(2) == 0 ? t.Choose(256) : t.Choose(UINT64_MAX);
     const node_id node = ChooseNode(t);
-    const uint32_t index = static_cast<uint32_t>(t.Choose(RING_TOKENS_MAX));
+    const uint32_t index = static_cast<uint32_t>(
+        t.Choose(t.Choose(2) == 0 ? RING_TOKENS_MAX : UINT32_MAX));
     const Position expected = TokenOf(seed, node, index);
     const Position seen = StudentToken(t, seed, node, index);
 
@@ -74,6 +75,12 @@ GRADED_TEST(
     twin.Join(5, 0); // DYN_EINVAL takes precedence over DYN_EEXIST
     twin.JoinAt(5, {{1, 1}});
     twin.ring.ExpectMembers({5});
+    // Exactly RING_TOKENS_MAX tokens are allowed. Use an existing member, so
+    // that a slow implementation does not have to sort that many tokens.
+    Twin full(t, Tokens(128));
+    full.JoinAt(5, {{1, 1}});
+    full.Join(5, RING_TOKENS_MAX / 128);
+    full.Join(5, RING_TOKENS_MAX / 128 + 1);
 }
 
 GRADED_TEST(RingJoin, TakesTokensOnlyWhereTheyMeanSomething,
@@ -91,6 +98,8 @@ GRADED_TEST(RingJoin, TakesTokensOnlyWhereTheyMeanSomething,
     // Both errors apply here, and DYN_EINVAL takes precedence over DYN_EEXIST.
     t.ExpectCode(DYN_EINVAL, one.JoinAt(1, {}, 0),
                  "ring_join_at with an existing member and no tokens");
+    t.ExpectCode(DYN_EEXIST, one.JoinAt(1, {}, RING_TOKENS_MAX),
+                 "ring_join_at with an existing member and 65,536 tokens");
 }
 
 GRADED_TEST(RingLeave, RefusesStrangersAndSecondLeaves,
@@ -177,7 +186,7 @@ GRADED_TEST(RingLookup, FailsInAnEmptyRing,
 }
 
 // Two replicas on the same physical node would fail together.
-GRADED_PROPERTY(PreferenceList, NamesDistinctNodesInTheOrderOfTheWalk, 40,
+GRADED_PROPERTY(PreferenceList, NamesDistinctNodesInTheOrderOfTheWalk, 30,
                 "A preference list contains n distinct physical nodes, in "
                 "the order in which the walk first reaches them (section "
                 "4.3).")
@@ -202,6 +211,11 @@ GRADED_TEST(PreferenceList, PutsTheSmallerNodeFirstWhereTokensCollide,
         }
         twin.JoinAt(9, {{70, 0}});
         twin.CompareWalks({{10, 0}, {50, 0}, {50, 1}, {80, 0}, {91, 0}}, 4);
+        // A leave removes only the tokens of the leaving node.
+        for (const node_id node : {upwards ? 3 : 5, 4}) {
+            twin.Leave(node);
+            twin.CompareWalks({{50, 0}, {80, 0}}, twin.model.Size());
+        }
     }
     // A node_id is unsigned and may use all 32 bits.
     Twin far(t, Tokens(1));
@@ -266,13 +280,14 @@ GRADED_TEST(Successors, AreNoneWhereNoMoreNodesExist,
 
 // A machine with twice the disk space should store twice as many keys (section
 // 4.2).
-GRADED_PROPERTY(Weights, MultiplyTheTokensOfANode, 25,
+GRADED_PROPERTY(Weights, MultiplyTheTokensOfANode, 15,
                 "A node of weight w gets tokens 0 .. w*T-1.")
 {
     Twin twin(t, ChooseConfig(t, RING_TOKENS));
 
     JoinSome(t, twin, 1, 5, 5);
-    twin.CompareWalks(ChoosePositions(t, 12), t.Between(1, twin.model.Size()));
+    twin.CompareWalks(ChooseBoundaries(t, twin.model, 6),
+                      t.Between(1, twin.model.Size()));
 }
 
 // Checks the defining property of consistent hashing: a join or leave moves
@@ -309,14 +324,14 @@ void CheckChurn(Trial &t, bool join)
     }
 }
 
-GRADED_PROPERTY(Churn, OnlyTheJoiningNodeGainsKeys, 40,
+GRADED_PROPERTY(Churn, OnlyTheJoiningNodeGainsKeys, 20,
                 "Under strategy 1, a join adds only the joining node to "
                 "preference lists, never any other node (section 6.2).")
 {
     CheckChurn(t, true);
 }
 
-GRADED_PROPERTY(Churn, OnlyTheLeavingNodeLosesKeys, 40,
+GRADED_PROPERTY(Churn, OnlyTheLeavingNodeLosesKeys, 30,
                 "Under strategy 1, a leave removes only the leaving node "
                 "from preference lists, never any other node (section 6.2).")
 {

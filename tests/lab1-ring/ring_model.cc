@@ -124,30 +124,42 @@ uint32_t RingModel::PartitionOf(Position at) const
                                  (uint64_t{1} << 32));
 }
 
-Nodes RingModel::Walk(Position at, const Nodes &owners) const
+Position RingModel::PartitionStart(uint32_t partition) const
 {
-    std::vector<node_id> order; // token or partition owners, clockwise
+    const uint64_t q = config_.partitions;
+    const uint64_t top = ((uint64_t{partition} << 32) + q - 1) / q;
+
+    return {top << 32, 0};
+}
+
+Nodes RingModel::Walk(Position at, size_t n, const Nodes &owners) const
+{
+    Nodes order, walk; // `order` lists the token or partition owners clockwise
+    size_t first = 0;
     std::set<node_id> visited;
-    Nodes walk;
 
     if (config_.strategy == RING_PARTITIONS) {
-        const uint32_t first = PartitionOf(at);
-
-        for (uint32_t i = 0; i < config_.partitions; i++)
-            order.push_back(owners.at((first + i) % config_.partitions));
+        order = owners;
+        first = PartitionOf(at);
     } else {
-        const auto tokens = Tokens();
-
         at = WalkStart(at);
-        for (int turn = 0; turn < 2; turn++)
-            for (const auto &[token, node] : tokens)
-                if ((turn == 0) == !(token < at))
-                    order.push_back(node);
+        for (const auto &[token, node] : Tokens()) {
+            order.push_back(node);
+            first += token < at;
+        }
     }
-    for (const node_id node : order)
+    for (size_t i = 0; i < order.size() && walk.size() < n; i++) {
+        const node_id node = order[(first + i) % order.size()];
+
         if (visited.insert(node).second)
             walk.push_back(node);
+    }
     return walk;
+}
+
+Nodes RingModel::Walk(Position at, const Nodes &owners) const
+{
+    return Walk(at, SIZE_MAX, owners);
 }
 
 // Abbreviates a position. The first eight hex digits are enough to distinguish
@@ -165,13 +177,9 @@ static std::string Brief(const Position &at)
 
 Position RingModel::WalkStart(Position at) const
 {
-    if (config_.strategy != RING_TOKENS_PARTITIONS)
-        return at;
-    // Compute the first position of the next partition.
-    const uint64_t q = config_.partitions, p = PartitionOf(at);
-    const uint64_t top = ((p + 1) * (uint64_t{1} << 32) + q - 1) / q;
-
-    return {top << 32, 0}; // 2^32 wraps around to position 0
+    return config_.strategy == RING_TOKENS_PARTITIONS
+               ? PartitionStart(PartitionOf(at) + 1)
+               : at;
 }
 
 std::string RingModel::ExplainWalk(Position at, const Nodes &owners) const
@@ -226,14 +234,6 @@ std::string RingModel::FieldAt(size_t offset) const
         return "the owner of partition " +
                std::to_string((offset - owners) / 4);
     return "the MD5 checksum";
-}
-
-Nodes RingModel::Walk(Position at, size_t n, const Nodes &owners) const
-{
-    Nodes walk = Walk(at, owners);
-
-    walk.resize(std::min(n, walk.size()));
-    return walk;
 }
 
 std::vector<double> RingModel::Shares(size_t n, const Nodes &owners) const
@@ -306,6 +306,33 @@ std::map<node_id, Quota> RingModel::Quotas() const
         quotas[node] = {product / sum, (product + sum - 1) / sum};
     }
     return quotas;
+}
+
+bool RingModel::MeetsQuotas(const Nodes &owners) const
+{
+    std::map<node_id, uint64_t> counts = Count(owners);
+
+    for (const auto &[node, quota] : Quotas())
+        if (counts[node] < quota.least || counts[node] > quota.most)
+            return false;
+    return counts.size() == Size();
+}
+
+Nodes RingModel::SkewedTable() const
+{
+    const uint64_t q = config_.partitions, sum = TotalWeight();
+    std::set<std::pair<uint64_t, node_id>> remainders;
+    Nodes owners;
+
+    for (const auto &[node, member] : members_) {
+        owners.insert(owners.end(), q * member.weight / sum, node);
+        if (q * member.weight % sum > 0)
+            remainders.insert({q * member.weight % sum, node});
+    }
+    for (const auto &[remainder, node] : remainders)
+        if (owners.size() < q)
+            owners.push_back(node);
+    return owners;
 }
 
 uint64_t RingModel::FewestMoves(const std::map<node_id, uint64_t> &owned) const

@@ -57,10 +57,18 @@ class RingModel
     Nodes Walk(Position at, const Nodes &owners = {}) const;
     Nodes Walk(Position at, size_t n, const Nodes &owners = {}) const;
     uint32_t PartitionOf(Position at) const;
+    Position PartitionStart(uint32_t partition) const; // Q wraps around to 0
+    std::vector<std::pair<Position, node_id>> Tokens() const; // sorted
     std::vector<double> Shares(size_t n, const Nodes &owners = {}) const;
     uint64_t Metadata() const;
 
     std::map<node_id, Quota> Quotas() const;
+    // Returns whether only members own partitions, each within its quota.
+    bool MeetsQuotas(const Nodes &owners) const;
+    // Returns a valid table of owners in which the shares with the smallest
+    // fractional parts are the ones that are rounded up. After such a table,
+    // changes often have to move a partition between two existing members.
+    Nodes SkewedTable() const;
     // Returns the minimum number of partitions that must change owner to
     // satisfy the current quotas. `owned` is each node's partition count before
     // the change.
@@ -86,7 +94,6 @@ class RingModel
     std::string FieldAt(size_t offset) const;
 
   private:
-    std::vector<std::pair<Position, node_id>> Tokens() const; // sorted
     uint64_t TotalWeight() const;
 
     // Returns the position at which a walk starts (strategies 1 and 2).

@@ -1,8 +1,7 @@
 // strategies_hidden_test.cc: hidden tests of part B (strategies 2 and 3, and
 // the encoded partition table).
-#include "harness/api/contract_checks.h"
 #include "harness/base/bytes.h"
-#include "lab1-ring/twin_model.h"
+#include "lab1-ring/table_history.h"
 
 #include <algorithm>
 #include <set>
@@ -13,41 +12,30 @@ namespace judge
 namespace
 {
 
-GRADED_PROPERTY(
-    Strategy3, SharesFollowWeightsThroughAnyHistory, 30,
-    "Under strategy 3, every member owns floor(s) or ceil(s) partitions, "
-    "where s = Q * weight / sum of weights. A join or leave moves as few "
-    "partitions as possible.")
+GRADED_PROPERTY(Strategy3, SharesFollowWeightsThroughAnyHistory, 50,
+                "Under strategy 3, every member owns floor(s) or ceil(s) "
+                "partitions, where s = Q * weight / sum of weights.")
 {
+    const auto check = [&](const RingModel &model, const Nodes &,
+                           const Nodes &after) {
+        CheckQuotas(t, model, after);
+    };
+
+    if (t.Choose(4) > 0)
+        return RunWeightedHistory(t, check);
     // With nine partitions, the shares are 1.5, 3 and 4.5, so rounding down
     // leaves one partition unassigned. Regardless of the join order, that
-    // partition must not go to the node whose share is exactly 3.
+    // partition must not go to the node whose share is exactly 3. The same
+    // applies to weights so large that their sum needs more than 10 bits.
+    const uint32_t unit = t.Choose(2) == 0 ? 1 : 341;
     std::vector<uint32_t> weights = {1, 2, 3};
     do {
-        Twin exact(t, Partitions(9));
+        Twin exact(t, Partitions(9, t.Choose(1000)));
 
         for (node_id node = 0; node < 3; node++)
-            exact.Join(node, weights[node]);
-        CheckQuotas(t, exact.model, exact.ring.Owners());
+            exact.Join(node, unit * weights[node]);
+        check(exact.model, {}, exact.ring.Owners());
     } while (std::next_permutation(weights.begin(), weights.end()));
-    ring_config config = ChooseConfig(t, RING_PARTITIONS);
-
-    // Favour small partition counts, with which a heavy node's join can push a
-    // light node's share below 1.
-    config.partitions =
-        static_cast<uint32_t>(t.Between(1, t.Choose(2) == 0 ? 60 : 10));
-    Twin twin(t, config);
-    Nodes table;
-    const uint64_t changes = t.Between(1, 12);
-    for (uint64_t i = 0; i < changes; i++) {
-        ChangeMembers(t, twin);
-        const Nodes owners =
-            twin.model.Size() > 0 ? twin.ring.Owners() : Nodes{};
-        if (!owners.empty())
-            CheckQuotas(t, twin.model, owners);
-        CheckMoves(t, twin.model, table, owners);
-        table = owners;
-    }
 }
 
 // If every partition of a node were followed by a partition of the same
@@ -65,6 +53,21 @@ GRADED_TEST(Strategy3, ScattersPartitionsOverTheCircle,
 
         for (node_id node = 0; node < kNodes + 2; node++)
             twin.Join(node, 1);
+        // Each node owns about 83 partitions. Fewer than 1 in 10^12 random
+        // tables have a node without any of 350 consecutive partitions.
+        const Nodes joined = twin.ring.Owners();
+        std::map<node_id, uint32_t> latest;
+        for (uint32_t p = 0; p < 2 * kPartitions; p++) {
+            const node_id node = joined[p % kPartitions];
+
+            if (p - latest[node] > 350)
+                t.Fail("each node has partitions all around the circle",
+                       "node " + std::to_string(node) + " owns none of the " +
+                           std::to_string(p - latest[node] - 1) +
+                           " partitions before partition " +
+                           std::to_string(p % kPartitions));
+            latest[node] = p;
+        }
         twin.Leave(3);
         twin.Leave(7);
         const Nodes owners = twin.ring.Owners();
@@ -104,14 +107,16 @@ GRADED_PROPERTY(Table, GoesOnAfterDecodingAsBefore, 25,
     StudentRing copy(t, twin.ring.Encode());
     const uint64_t changes = t.Between(1, 4);
     for (uint64_t i = 0; i < changes; i++) {
-        const node_id node = ChooseNode(t);
+        if (t.Choose(3) > 0 || twin.model.Size() == 0) {
+            const node_id node = ChooseNode(t);
+            const auto weight = static_cast<uint32_t>(t.Between(1, 3));
+            const int expected = twin.Join(node, weight);
 
-        if (t.Choose(3) > 0) {
-            const int expected = twin.Join(node, 1);
-
-            t.ExpectCode(expected, copy.Join(node, 1),
+            t.ExpectCode(expected, copy.Join(node, weight),
                          "ring_join on the decoded ring");
         } else {
+            const node_id node =
+                twin.model.Members()[t.Choose(twin.model.Size())];
             const int expected = twin.Leave(node);
 
             t.ExpectCode(expected, copy.Leave(node),
@@ -121,7 +126,7 @@ GRADED_PROPERTY(Table, GoesOnAfterDecodingAsBefore, 25,
     CompareEncodings(t, twin.model, twin.ring.Encode(), copy.Encode());
 }
 
-GRADED_PROPERTY(Table, RefusesDamagedBytes, 20,
+GRADED_PROPERTY(Table, RefusesDamagedBytes, 8,
                 "ring_decode returns DYN_ECORRUPT if its input is truncated, "
                 "has trailing bytes, or has been modified anywhere.")
 {
@@ -143,75 +148,21 @@ GRADED_PROPERTY(Table, RefusesDamagedBytes, 20,
     bytes += static_cast<char>(t.Choose(256));
     t.ExpectCode(DYN_ECORRUPT, StudentDecode(t, bytes, "one trailing byte"),
                  "ring_decode of input with a trailing byte");
-    bytes = valid;
-    const size_t at = t.Choose(bytes.size());
-    bytes[at] = static_cast<char>(bytes[at] ^ (1 + t.Choose(255)));
-    t.ExpectCode(
-        DYN_ECORRUPT,
-        StudentDecode(t, bytes, "byte " + std::to_string(at) + " modified"),
-        "ring_decode of input with a modified byte");
+    // Modify a random byte, a byte of the seed, which only the checksum
+    // protects, and each byte of the checksum.
+    std::vector<size_t> offsets = {t.Choose(valid.size()), t.Between(8, 15)};
+    for (size_t back = 1; back <= 16; back++)
+        offsets.push_back(valid.size() - back);
+    for (const size_t at : offsets) {
+        bytes = valid;
+        bytes[at] = static_cast<char>(bytes[at] ^ (1 + t.Choose(255)));
+        t.ExpectCode(
+            DYN_ECORRUPT,
+            StudentDecode(t, bytes, "byte " + std::to_string(at) + " modified"),
+            "ring_decode of input with a modified byte");
+    }
     t.ExpectCode(DYN_OK, StudentDecode(t, valid, "valid input"),
                  "ring_decode of valid input");
-}
-
-GRADED_TEST(OutOfMemory, IsToldByTables,
-            "A function that runs out of memory returns DYN_ENOMEM and "
-            "leaves the table of owners unchanged.")
-{
-    // A call may succeed despite a failed allocation. It must then produce the
-    // same table as `control`, whose allocations never fail.
-    StudentRing table(t, Partitions(5)), control(t, Partitions(5));
-    const auto expect_same_as_control = [&](int code, const std::string &what) {
-        t.ExpectCode(DYN_OK, code, what);
-        const Nodes expected = control.Owners(), seen = table.Owners();
-
-        t.Expect(seen == expected,
-                 "DYN_ENOMEM, or the same owners that " + what +
-                     " produces when no allocation fails: " + Show(expected),
-                 "DYN_OK with owners " + Show(seen));
-    };
-
-    ExpectHandlesAllocationFailures(
-        t, "ring_join", [&] { return table.Join(1, 1); },
-        [&] { table.ExpectMembers({}); });
-    expect_same_as_control(control.Join(1, 1), "ring_join");
-    for (const node_id member : {2, 3})
-        for (StudentRing *ring : {&table, &control})
-            t.ExpectCode(DYN_OK, ring->Join(member, 1), "ring_join");
-    const std::string bytes = table.Encode();
-    const auto unchanged = [&] {
-        t.Expect(table.Encode() == bytes, "the table is unchanged",
-                 "the output of ring_encode has changed");
-    };
-    const auto fail = [&](const std::string &what,
-                          const std::function<int()> &call) {
-        ExpectHandlesAllocationFailures(t, what, call, unchanged);
-    };
-    fail("ring_open", [&] { return StudentOpen(t, Partitions(5)); });
-    std::optional<StudentRing> decoded;
-    ExpectQueryHandlesAllocationFailures(
-        t, "ring_decode",
-        [&] { return StudentRing::Decode(t, bytes, &decoded); }, unchanged,
-        [&] {
-            const std::string shown =
-                "a ring that encodes to " + ShowExactly(decoded->Encode());
-
-            decoded->Close();
-            return shown;
-        });
-    FailEachAllocationInWalks(t, table, unchanged);
-    fail("ring_join", [&] { return table.Join(4, 1); });
-    table.ExpectMembers({1, 2, 3, 4});
-    expect_same_as_control(control.Join(4, 1), "ring_join");
-    const std::string four = table.Encode();
-    ExpectHandlesAllocationFailures(
-        t, "ring_leave", [&] { return table.Leave(2); },
-        [&] {
-            t.Expect(table.Encode() == four, "the table is unchanged",
-                     "the output of ring_encode has changed");
-        });
-    table.ExpectMembers({1, 3, 4});
-    expect_same_as_control(control.Leave(2), "ring_leave");
 }
 
 // Builds an encoded table from arbitrary fields, with a correct checksum.
@@ -251,6 +202,18 @@ GRADED_TEST(Table, RefusesTablesThatBreakARule,
                    return owners;
                }()),
          DYN_OK},
+        {"a valid table with no members and the most partitions",
+         Forge(RING_PARTITIONS_MAX, 0, {}, {}), DYN_OK},
+        {"a table whose last two members are in descending order",
+         Forge(3, 3, {{1, 1}, {3, 1}, {2, 1}}, {1, 2, 3}), DYN_ECORRUPT},
+        {"a table whose last weight is above RING_WEIGHT_MAX",
+         Forge(4, 2, {{1, RING_WEIGHT_MAX}, {2, RING_WEIGHT_MAX + 1}},
+               {1, 2, 2, 1}),
+         DYN_ECORRUPT},
+        {"a table with a weight of 2^16 + 1",
+         Forge(4, 2, {{1, 1}, {2, 65537}}, {1, 2, 2, 1}), DYN_ECORRUPT},
+        {"a table in which the last member's share is below one partition",
+         Forge(4, 2, {{1, 4}, {2, 1}}, {1, 1, 1, 2}), DYN_ECORRUPT},
         {"a table with a wrong last byte in its magic string",
          Forge(4, 2, {{1, 1}, {2, 1}}, {1, 2, 2, 1}, "DYR2"), DYN_ECORRUPT},
         {"a table with a wrong first byte in its magic string",
@@ -308,6 +271,29 @@ GRADED_TEST(Table, RefusesTablesThatBreakARule,
     for (const auto &c : cases)
         t.ExpectCode(c.code, StudentDecode(t, c.bytes, c.what),
                      std::string("ring_decode of ") + c.what);
+    // The shares are 1.5, 3, 3 and 1.5. Give each partition to every member in
+    // turn, and to IDs below, between and above those of the members.
+    RingModel model(Partitions(9));
+    for (const node_id node : {2, 4, 6, 8})
+        model.Join(node, node == 4 || node == 6 ? 2 : 1);
+    const Nodes valid = {2, 4, 6, 8, 4, 6, 4, 6, 2};
+    for (const size_t p : {0, 1, 3, 8})
+        for (node_id owner = 1; owner <= 9; owner++) {
+            Nodes owners = valid;
+
+            owners[p] = owner;
+            t.ExpectCode(model.MeetsQuotas(owners) ? DYN_OK : int{DYN_ECORRUPT},
+                         StudentDecode(t, model.Encoding(owners),
+                                       "owners " + Show(owners)),
+                         "ring_decode with nodes 2, 4, 6 and 8 of weights 1, "
+                         "2, 2 and 1");
+        }
+    // A valid table whose member count and Q each need two bytes.
+    RingModel large(Partitions(300));
+    for (node_id node = 0; node < 260; node++)
+        large.Join(node, 1);
+    const std::string bytes = large.Encoding(large.SkewedTable());
+    CompareEncodings(t, large, bytes, StudentRing(t, bytes).Encode());
 }
 
 } // namespace

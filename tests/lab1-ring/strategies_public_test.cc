@@ -1,7 +1,7 @@
 // strategies_public_test.cc: public tests of part B (strategies 2 and 3, and
 // the encoded partition table).
 #include "lab1-ring/student_nulls.h"
-#include "lab1-ring/twin_model.h"
+#include "lab1-ring/table_history.h"
 
 namespace judge
 {
@@ -22,7 +22,7 @@ GRADED_PROPERTY(RingPartition, IsTheShareOfTheTopmost32Bits, 40,
             RING_PARTITIONS_MAX - static_cast<uint32_t>(t.Choose(1000));
     StudentRing ring(t, config);
     const RingModel model(config);
-    for (const Position &at : ChoosePositions(t, 8)) {
+    for (const Position &at : ChooseBoundaries(t, model, 5)) {
         const uint32_t expected = model.PartitionOf(at);
 
         t.ExpectCode(DYN_OK, ring.Partition(at, &seen), "ring_partition");
@@ -48,6 +48,11 @@ GRADED_TEST(BadInput, IsRefusedUnderStrategies2And3,
                    {{three, UINT32_MAX, RING_PARTITIONS_MAX, 1}, DYN_OK},
                    {{three, 4, 0, 1}, DYN_EINVAL},
                    {{three, 4, RING_PARTITIONS_MAX + 1, 1}, DYN_EINVAL}});
+    // Strategy 2 has the same limit on tokens as strategy 1.
+    Twin full(t, {two, 128, 8, 1});
+    full.JoinAt(5, {{1, 1}});
+    full.Join(5, RING_TOKENS_MAX / 128);
+    full.Join(5, RING_TOKENS_MAX / 128 + 1);
     ExpectNullsRefused(t, true);
 }
 
@@ -68,6 +73,8 @@ GRADED_TEST(RingPartition, ExistsOnlyUnderStrategies2And3,
     uint32_t partition;
     node_id node;
 
+    t.ExpectCode(DYN_EINVAL, one.Owner(0, &node),
+                 "ring_owner on an empty ring under strategy 1");
     one.Join(1, 1);
     t.ExpectCode(DYN_EINVAL, one.Partition({1, 1}, &partition),
                  "ring_partition under strategy 1");
@@ -119,52 +126,26 @@ GRADED_TEST(Strategy2, WalksFromTheEndOfThePartition,
     thirds.CompareWalks({{0, 0}, {begin - 1, 7}, {begin, 0}}, 3);
 }
 
-GRADED_PROPERTY(Strategy2, PlacesWholePartitions, 40,
+GRADED_PROPERTY(Strategy2, PlacesWholePartitions, 25,
                 "Under strategy 2, all positions in a partition have the "
                 "same walk, and that walk depends only on the tokens.")
 {
     Twin twin(t, ChooseConfig(t, RING_TOKENS_PARTITIONS));
 
     JoinSome(t, twin, 1, 8, 3);
-    twin.CompareWalks(ChoosePositions(t, 12), t.Between(1, twin.model.Size()));
-    // ring_owner must return the first node of the partition's walk.
-    const uint32_t p =
-        static_cast<uint32_t>(t.Choose(twin.model.Config().partitions));
-    const uint64_t q = twin.model.Config().partitions;
-    const Position begin = {(((uint64_t{p} << 32) + q - 1) / q) << 32, 0};
-    const Nodes expected = twin.model.Walk(begin, 1);
-    node_id seen;
-    t.ExpectCode(DYN_OK, twin.ring.Owner(p, &seen), "ring_owner");
-    t.Expect(seen == expected[0], "node " + std::to_string(expected[0]),
-             "node " + std::to_string(seen));
-}
+    twin.JoinAt(1000, ChooseTokens(t, twin.model, Ties::Avoid));
+    twin.CompareWalks(ChooseBoundaries(t, twin.model, 6),
+                      t.Between(1, twin.model.Size()));
+    const Nodes owners = twin.ring.Owners();
+    for (uint32_t p = 0; p < owners.size(); p++) {
+        const Position start = twin.model.PartitionStart(p);
+        const node_id expected = twin.model.Walk(start, 1)[0];
 
-// Runs a random sequence of joins and leaves under strategy 3, with weights up
-// to `max_weight`. After each change, calls `check` with the old and new tables
-// of owners.
-template <class Check>
-void History(Trial &t, uint32_t max_weight, size_t changes, Check check)
-{
-    ring_config config = ChooseConfig(t, RING_PARTITIONS);
-
-    config.partitions = static_cast<uint32_t>(t.Between(1, 60));
-    Twin twin(t, config);
-    Nodes before;
-    const uint64_t count = t.Between(1, changes);
-    for (uint64_t i = 0; i < count; i++) {
-        // Make joins twice as likely as leaves, so that the ring tends to grow.
-        if (t.Choose(3) < 2 || twin.model.Size() == 0) {
-            twin.Join(ChooseNode(t),
-                      static_cast<uint32_t>(t.Between(1, max_weight)));
-        } else {
-            const Nodes members = twin.model.Members();
-
-            twin.Leave(members[t.Choose(members.size())]);
-        }
-        const Nodes after =
-            twin.model.Size() > 0 ? twin.ring.Owners() : Nodes{};
-        check(twin, before, after);
-        before = after;
+        if (owners[p] != expected)
+            t.Fail("node " + std::to_string(expected) + " owns partition " +
+                       std::to_string(p) + ": " +
+                       twin.model.ExplainWalk(start, {}),
+                   "node " + std::to_string(owners[p]));
     }
 }
 
@@ -172,24 +153,49 @@ GRADED_PROPERTY(Strategy3, GivesEveryNodeItsShareOfPartitions, 30,
                 "Under strategy 3, each of S members of equal weight owns "
                 "Q/S partitions, rounded up or down (section 6.2).")
 {
-    History(t, 1, 12, [&](Twin &twin, const Nodes &, const Nodes &after) {
-        if (twin.model.Size() > 0)
-            CheckQuotas(t, twin.model, after);
-    });
+    RunEqualHistory(t,
+                    [&](const RingModel &model, const Nodes &,
+                        const Nodes &after) { CheckQuotas(t, model, after); });
+}
+
+// Other tests check the quotas. If a table violates them, this check accepts
+// the partition counts that the ring chose, so that one mistake does not cost
+// points twice.
+void CheckMoves(Trial &t, const RingModel &model, const Nodes &before,
+                const Nodes &after)
+{
+    std::map<node_id, uint64_t> had = Count(before), has = Count(after);
+    uint64_t moved = 0, fewest = 0;
+
+    // Otherwise a ring that never moves a partition would pass.
+    for (const node_id node : model.Members())
+        t.Expect(has[node] > 0, "every member owns a partition",
+                 "node " + std::to_string(node) + " owns none");
+    if (before.empty() || after.empty())
+        return;
+    for (size_t p = 0; p < after.size(); p++)
+        moved += before[p] != after[p];
+    if (model.MeetsQuotas(after))
+        fewest = model.FewestMoves(had);
+    else
+        for (const auto &[node, count] : has)
+            fewest += count - std::min(count, had[node]);
+    if (moved > fewest)
+        t.Fail("at most " + std::to_string(fewest) + " of " +
+                   std::to_string(after.size()) + " partitions change owner",
+               std::to_string(moved) + " changed: " + Show(before) +
+                   " before, " + Show(after) + " after");
 }
 
 // Every partition that changes owner has to be copied over the network.
-GRADED_PROPERTY(Strategy3, MovesAsFewPartitionsAsItCan, 30,
+GRADED_PROPERTY(Strategy3, MovesAsFewPartitionsAsItCan, 45,
                 "A join or leave reassigns only as many partitions as are "
                 "needed to give every member its share (section 6.2).")
 {
-    History(t, 1, 12, [&](Twin &twin, const Nodes &before, const Nodes &after) {
-        CheckMoves(t, twin.model, before, after);
-        // Check the quotas too, or a ring that never moves a partition would
-        // pass.
-        if (twin.model.Size() > 0)
-            CheckQuotas(t, twin.model, after);
-    });
+    const auto run = t.Choose(3) == 0 ? RunEqualHistory : RunWeightedHistory;
+
+    run(t, [&](const RingModel &model, const Nodes &before,
+               const Nodes &after) { CheckMoves(t, model, before, after); });
 }
 
 GRADED_TEST(Strategy3, RefusesMoreNodesThanPartitions,
@@ -211,6 +217,14 @@ GRADED_TEST(Strategy3, RefusesMoreNodesThanPartitions,
     heavy.Join(2, 7);
     heavy.Join(3, 1);
     heavy.ring.ExpectMembers({1, 2});
+    // A rejected join leaves the table unchanged, and a leave makes room again.
+    const Nodes before = heavy.ring.Owners();
+    heavy.Join(0, 2);
+    const Nodes after = heavy.ring.Owners();
+    t.Expect(after == before, "the same owners as before: " + Show(before),
+             Show(after));
+    heavy.Leave(1);
+    heavy.Join(3, 49);
 }
 
 GRADED_TEST(Strategy3, HasNoTokens,
@@ -226,11 +240,13 @@ GRADED_TEST(Strategy3, HasNoTokens,
         twin.Join(6, 2);
         t.ExpectCode(DYN_EINVAL, twin.ring.JoinAt(7, {{1, 1}}),
                      "ring_join_at under strategy 3");
+        t.ExpectCode(DYN_EINVAL, twin.ring.JoinAt(6, {{1, 1}}),
+                     "ring_join_at with an existing member under strategy 3");
         twin.ring.ExpectMembers({5, 6});
     }
 }
 
-GRADED_PROPERTY(Strategy3, WalksTheOwnersOfThePartitions, 30,
+GRADED_PROPERTY(Strategy3, WalksTheOwnersOfThePartitions, 20,
                 "Under strategy 3, a walk visits the owner of the position's "
                 "partition, then the owners of the following partitions.")
 {
@@ -240,7 +256,8 @@ GRADED_PROPERTY(Strategy3, WalksTheOwnersOfThePartitions, 30,
     JoinSome(t, twin, 1, 8, 2);
     if (twin.model.Size() == 0)
         return;
-    twin.CompareWalks(ChoosePositions(t, 12), t.Between(1, twin.model.Size()));
+    twin.CompareWalks(ChooseBoundaries(t, twin.model, 6),
+                      t.Between(1, twin.model.Size()));
     const Position at = ChoosePosition(t);
     Nodes expected = twin.model.Walk(at, twin.ring.Owners());
     expected.erase(expected.begin());
@@ -255,7 +272,12 @@ GRADED_PROPERTY(Table, IsEncodedAsTheContractSays, 25,
 {
     Twin twin(t, ChooseConfig(t, RING_PARTITIONS));
 
-    JoinSome(t, twin, 0, 8, 3);
+    // Use weights that need two bytes too, and rings that are empty again.
+    JoinSome(t, twin, 0, 8, t.Choose(3) < 2 ? 3 : RING_WEIGHT_MAX);
+    if (t.Choose(3) == 2)
+        for (const node_id node : twin.model.Members())
+            if (t.Choose(4) > 0)
+                twin.Leave(node);
     const Nodes owners = twin.model.Size() > 0 ? twin.ring.Owners() : Nodes{};
     const std::string expected = twin.model.Encoding(owners);
     CompareEncodings(t, twin.model, expected, twin.ring.Encode());
@@ -286,6 +308,9 @@ GRADED_TEST(Table, SaysHowMuchRoomItNeeds,
                  "nothing is written to bytes[] if the encoding does not fit",
                  "bytes[] was modified");
     }
+    StudentRing empty(t, Partitions(5));
+    t.ExpectCode(DYN_OK, empty.Encode(36).code,
+                 "ring_encode of a ring with no members with capacity 36");
     for (const uint64_t capacity : {0, 1000})
         t.ExpectCode(DYN_EINVAL, one.Encode(capacity).code,
                      "ring_encode under strategy 1");

@@ -71,22 +71,17 @@ bool IsPartitionFunction(const Call &call)
     return false;
 }
 
-} // namespace
-
-void ExpectNullsRefused(Trial &t, bool partition_functions)
+// In an empty ring, makes only the calls that must return DYN_EINVAL.
+void MakeCalls(Trial &t, const StudentRing &ring, bool partition_functions,
+               bool empty)
 {
-    StudentRing ring(t, partition_functions ? Partitions(4) : Tokens(1));
-
-    for (const node_id node : {1, 2})
-        t.ExpectCode(DYN_OK, ring.Join(node, 1), "ring_join");
-    t.Host().Call("ring_close(NULL)", "ring_close",
-                  nlohmann::json::array({nullptr}));
-    t.Host().Answered("done");
     uint64_t number = 0;
+
     for (const Call &call : kCalls) {
         const uint64_t called = number++;
 
-        if (IsPartitionFunction(call) != partition_functions)
+        if (IsPartitionFunction(call) != partition_functions ||
+            (empty && call.expected != DYN_EINVAL))
             continue;
         const int seen = AnswerCode(
             t.Host().Call(
@@ -104,6 +99,22 @@ void ExpectNullsRefused(Trial &t, bool partition_functions)
                          std::to_string(call.expected),
                      std::to_string(seen));
     }
+}
+
+} // namespace
+
+void ExpectNullsRefused(Trial &t, bool partition_functions)
+{
+    StudentRing ring(t, partition_functions ? Partitions(4) : Tokens(1));
+
+    // A NULL pointer takes precedence over the errors of an empty ring.
+    MakeCalls(t, ring, partition_functions, true);
+    for (const node_id node : {1, 2})
+        t.ExpectCode(DYN_OK, ring.Join(node, 1), "ring_join");
+    t.Host().Call("ring_close(NULL)", "ring_close",
+                  nlohmann::json::array({nullptr}));
+    t.Host().Answered("done");
+    MakeCalls(t, ring, partition_functions, false);
 }
 
 } // namespace judge

@@ -288,6 +288,34 @@ node_id StudentRing::Lookup(Position at)
     return node;
 }
 
+Nodes StudentRing::Lookups(const std::vector<Position> &at)
+{
+    std::vector<std::string> texts;
+    std::vector<json> arguments;
+    Nodes nodes;
+
+    for (const Position &position : at) {
+        texts.push_back("ring_lookup(" + Name() + ", " + Show(position) + ")");
+        arguments.push_back(json::array({handle_, position.hi, position.lo}));
+    }
+    const std::vector<json> answers =
+        t_->Host().CallAll(texts, "ring_lookup", arguments);
+    for (size_t i = 0; i < answers.size(); i++) {
+        const int code = AnswerCode(answers[i], 0);
+        const size_t later = answers.size() - 1 - i;
+
+        nodes.push_back(static_cast<node_id>(AnswerUint(answers[i], 1)));
+        t_->Host().RecordEarlierResult(
+            later, code == DYN_OK ? "node " + std::to_string(nodes[i])
+                                  : CodeText(code));
+        if (code != DYN_OK || AnswerBool(answers[i], 2))
+            t_->Host().DropLastSteps(later);
+        t_->ExpectCode(DYN_OK, code, "ring_lookup");
+        CheckStored(code, AnswerBool(answers[i], 2), "ring_lookup");
+    }
+    return nodes;
+}
+
 int StudentRing::PreferenceList(Position at, size_t n, Nodes *list)
 {
     const json &answer = t_->Host().Call(
@@ -554,31 +582,6 @@ int StudentDecode(Trial &t, const std::string &bytes, const std::string &what,
         t.Host().Answered("done");
     }
     return code;
-}
-
-void FailEachAllocationInWalks(Trial &t, StudentRing &ring,
-                               const std::function<void()> &unchanged)
-{
-    // Try positions all around the circle, so that an incorrect result cannot
-    // match the real owner every time by chance.
-    for (uint64_t eighth = 0; eighth < 8; eighth++) {
-        const Position at = {eighth << 61, 1};
-        node_id node = 0;
-        Nodes list;
-        const auto listed = [&] { return Show(list); };
-
-        ExpectQueryHandlesAllocationFailures(
-            t, "ring_lookup", [&] { return ring.Lookup(at, &node); }, unchanged,
-            [&] { return "node " + std::to_string(node); });
-        ExpectQueryHandlesAllocationFailures(
-            t, "ring_preference_list",
-            [&] { return ring.PreferenceList(at, 3, &list); }, unchanged,
-            listed);
-        ExpectQueryHandlesAllocationFailures(
-            t, "ring_successors",
-            [&] { return ring.Successors(at, 1, 3, &list); }, unchanged,
-            listed);
-    }
 }
 
 double StudentEfficiency(Trial &t, const std::vector<double> &loads)

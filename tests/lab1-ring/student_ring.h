@@ -65,6 +65,7 @@ class StudentRing
 
     int Lookup(Position at, node_id *node);
     node_id Lookup(Position at);
+    Nodes Lookups(const std::vector<Position> &at); // in one round trip
     int PreferenceList(Position at, size_t n, Nodes *list);
     Nodes PreferenceList(Position at, size_t n);
     // Looks up many positions in one round trip. Each call still appears as a
@@ -118,11 +119,6 @@ class StudentRing
     bool only_results_ = true;
     std::shared_ptr<bool> open_;
 };
-
-// Tests ring_lookup, ring_preference_list and ring_successors under allocation
-// failures. The ring must have three members.
-void FailEachAllocationInWalks(Trial &t, StudentRing &ring,
-                               const std::function<void()> &unchanged);
 
 // The remaining proxies wrap calls that do not take a ring, or whose arguments
 // may be invalid.

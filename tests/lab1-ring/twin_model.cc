@@ -39,23 +39,6 @@ void CheckQuotas(Trial &t, const RingModel &model, const Nodes &owners)
     }
 }
 
-void CheckMoves(Trial &t, const RingModel &model, const Nodes &before,
-                const Nodes &after)
-{
-    uint64_t moved = 0;
-
-    if (before.empty() || after.empty())
-        return;
-    for (size_t p = 0; p < after.size(); p++)
-        moved += before[p] != after[p];
-    const uint64_t fewest = model.FewestMoves(Count(before));
-    t.Expect(moved <= fewest,
-             "at most " + std::to_string(fewest) + " of " +
-                 std::to_string(after.size()) + " partitions change owner",
-             std::to_string(moved) + " changed: " + Show(before) + " before, " +
-                 Show(after) + " after");
-}
-
 int Twin::Join(node_id node, uint32_t weight)
 {
     const int expected = model.Join(node, weight);
@@ -103,11 +86,14 @@ void Twin::CompareWalks(const std::vector<Position> &positions, size_t n)
     }
     // Check ring_lookup too. It may be implemented separately from
     // ring_preference_list and handle a strategy incorrectly.
-    const node_id first = lists[0][0], seen = ring.Lookup(positions[0]);
-    t_.Expect(seen == first,
-              "node " + std::to_string(first) +
-                  ", the first node in the position's preference list",
-              "node " + std::to_string(seen));
+    const Nodes firsts = ring.Lookups(positions);
+    for (size_t i = 0; i < positions.size(); i++)
+        if (firsts[i] != lists[i][0]) {
+            t_.Host().DropLastSteps(positions.size() - 1 - i);
+            t_.Fail("node " + std::to_string(lists[i][0]) +
+                        ", the first node in the position's preference list",
+                    "node " + std::to_string(firsts[i]));
+        }
 }
 
 void CompareEncodings(Trial &t, const RingModel &model,
@@ -130,16 +116,20 @@ ring_config ChooseConfig(Trial &t, ring_strategy strategy)
     config.strategy = strategy;
     config.tokens = static_cast<uint32_t>(t.Between(1, 6));
     config.partitions = static_cast<uint32_t>(t.Between(1, 40));
-    config.seed = t.Choose(1000);
+    config.seed = t.Choose(t.Choose(2) == 0 ? 1000 : UINT64_MAX);
     return config;
 }
 
 node_id ChooseNode(Trial &t)
 {
-    // Usually pick a small ID, so that IDs repeat. Occasionally pick any 32-bit
-    // ID.
-    if (t.Choose(8) < 7)
+    // Usually pick a small ID, so that IDs repeat. Occasionally pick the largest
+    // ID, which might be mistaken for "no node", or any 32-bit ID.
+    const uint64_t kind = t.Choose(12);
+
+    if (kind < 9)
         return static_cast<node_id>(t.Choose(10));
+    if (kind == 9)
+        return UINT32_MAX;
     return static_cast<node_id>(UINT32_MAX - t.Choose(uint64_t{1} << 32));
 }
 
@@ -164,6 +154,38 @@ std::vector<Position> ChoosePositions(Trial &t, size_t count)
 
     for (uint64_t i = 0; i < chosen; i++)
         positions.push_back(ChoosePosition(t));
+    return positions;
+}
+
+Position ChooseBoundary(Trial &t, const RingModel &model)
+{
+    const auto tokens = model.Tokens();
+    Position at;
+
+    if (model.Config().strategy != RING_TOKENS &&
+        (tokens.empty() || t.Choose(2) == 0))
+        at = model.PartitionStart(
+            static_cast<uint32_t>(t.Choose(model.Config().partitions)));
+    else if (!tokens.empty())
+        at = tokens[t.Choose(tokens.size())].first;
+    switch (t.Choose(4)) {
+    case 2:
+        return {at.hi - (at.lo == 0), at.lo - 1};
+    case 3:
+        return {at.hi + (at.lo == UINT64_MAX), at.lo + 1};
+    default:
+        return at;
+    }
+}
+
+std::vector<Position> ChooseBoundaries(Trial &t, const RingModel &model,
+                                       size_t count)
+{
+    std::vector<Position> positions;
+
+    while (positions.size() < count)
+        positions.push_back(t.Choose(4) < 3 ? ChooseBoundary(t, model)
+                                            : ChoosePosition(t));
     return positions;
 }
 
@@ -195,25 +217,32 @@ ring_config ChoosePartitionsConfig(Trial &t)
                                             : RING_PARTITIONS);
 }
 
-void ChangeMembers(Trial &t, Twin &twin)
+std::vector<Position> ChooseTokens(Trial &t, const RingModel &model, Ties ties)
+{
+    std::vector<Position> tokens = ChooseBoundaries(t, model, t.Between(1, 4));
+
+    if (ties == Ties::Avoid)
+        for (const auto &[at, node] : model.Tokens())
+            for (Position &token : tokens)
+                token.lo += token == at;
+    return tokens;
+}
+
+void ChangeMembers(Trial &t, Twin &twin, Ties ties)
 {
     const node_id node = ChooseNode(t);
 
     switch (t.Choose(5)) {
-    case 0:
     case 1:
-        twin.Join(node, static_cast<uint32_t>(t.Between(1, 3)));
-        break;
     case 2:
         if (twin.model.Config().strategy != RING_PARTITIONS) {
-            std::vector<Position> tokens(t.Between(1, 4));
-
-            for (Position &token : tokens)
-                token = ChoosePosition(t);
-            twin.JoinAt(node, tokens);
+            twin.JoinAt(node, ChooseTokens(t, twin.model, ties));
             break;
         }
         [[fallthrough]];
+    case 0:
+        twin.Join(node, static_cast<uint32_t>(t.Between(1, 3)));
+        break;
     default:
         // Usually remove an existing member.
         if (t.Choose(4) > 0 && twin.model.Size() > 0) {

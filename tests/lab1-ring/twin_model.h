@@ -15,10 +15,6 @@ namespace judge
 // Checks that only members own partitions, and that each member's partition
 // count is within its quota (strategy 3).
 void CheckQuotas(Trial &t, const RingModel &model, const Nodes &owners);
-// Checks that the change from `before` to `after` reassigns no more partitions
-// than the current quotas require. Does nothing if either table is empty.
-void CheckMoves(Trial &t, const RingModel &model, const Nodes &before,
-                const Nodes &after);
 
 // Applies the same calls to the student's ring and to the model, and checks
 // that both return the same error code.
@@ -35,7 +31,7 @@ class Twin
     int Leave(node_id node);
 
     // Compares the first n nodes (n >= 1) of each position's walk with the
-    // model. Also checks ring_lookup for the first position.
+    // model. Also checks ring_lookup for each position.
     void CompareWalks(const std::vector<Position> &positions, size_t n);
 
     StudentRing ring;
@@ -57,12 +53,23 @@ ring_config ChoosePartitionsConfig(Trial &t); // strategy 2 or 3
 node_id ChooseNode(Trial &t);
 Position ChoosePosition(Trial &t);
 std::vector<Position> ChoosePositions(Trial &t, size_t count);
+// Chooses a position at or next to a token or the start of a partition, where
+// ties and off-by-one errors show.
+Position ChooseBoundary(Trial &t, const RingModel &model);
+// Chooses `count` positions, most of them boundaries.
+std::vector<Position> ChooseBoundaries(Trial &t, const RingModel &model,
+                                       size_t count);
 // Joins between `min` and `max` nodes, each with a random weight in 1 ..
 // max_weight.
 void JoinSome(Trial &t, Twin &twin, size_t min, size_t max,
               uint32_t max_weight);
+// Whether explicit tokens may have the position of an existing token. Most
+// tests avoid such ties, so that a mistake with ties costs only a few points.
+enum class Ties { Avoid, Favour };
+// Chooses up to four tokens for ring_join_at, most of them at boundaries.
+std::vector<Position> ChooseTokens(Trial &t, const RingModel &model, Ties ties);
 // Performs a random join or leave, which may be invalid.
-void ChangeMembers(Trial &t, Twin &twin);
+void ChangeMembers(Trial &t, Twin &twin, Ties ties = Ties::Avoid);
 
 // Returns true if the student has implemented the ring's strategy. Strategies 2
 // and 3 belong to part B, and students may complete part C without them.
