@@ -1,2 +1,12 @@
 // unit_store.cc: unity build of the monitors for labs 3 and 4.
+#include "store_durability.cc"
+#include "store_fanout.cc"
+#include "store_forwarding.cc"
 #include "store_monitors.cc"
+#include "store_puts.cc"
+#include "store_quorums.cc"
+#include "store_read_repair.cc"
+#include "store_replies.cc"
+#include "store_state.cc"
+#include "store_versions.cc"
+#include "version_set.cc"

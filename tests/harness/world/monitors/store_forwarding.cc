@@ -1,0 +1,440 @@
+// store_forwarding.cc: the rules of "Forwarding" in coordinator.h, both for the
+// node that forwards a put (its origin) and for the put's coordinator.
+//
+// Crashes are rare in a run, so restarted copies of the nodes show at a few
+// points whether numbers and deduplication records would survive one.
+#include "harness/api/graded_test.h"
+#include "harness/world/monitors/node_copy.h"
+#include "harness/world/monitors/store_puts.h"
+#include "harness/world/monitors/store_rules.h"
+
+#include <algorithm>
+
+extern "C" {
+#include "dynamo/coordinator.h"
+}
+
+namespace judge::stores
+{
+namespace
+{
+
+// The number of restarted copies per run for each of the three probes below.
+constexpr int kMaxForwardProbes = 3;
+
+const char *const kNumberRule =
+    "a node numbers its forwarded puts from 1 up in the order in which it "
+    "received them, and never reuses a number, even after a restart";
+
+// Returns whether two disk numbers in messages are equal. Both 0 and 1 denote
+// the first disk.
+bool IsSameDisk(uint64_t a, uint64_t b)
+{
+    return std::max<uint64_t>(a, 1) == std::max<uint64_t>(b, 1);
+}
+
+class ForwardingRules : public StoreRules
+{
+  public:
+    using StoreRules::StoreRules;
+
+    void OnSend(const KeyMessage &sent) override
+    {
+        if (IsForward(sent.raw.kind) &&
+            origins_[sent.node]
+                .puts.emplace(sent.put->arrived, sent.put)
+                .second) {
+            CheckNumber(*sent.put);
+            CheckChoice(sent.key, *sent.put);
+            ProbeNumbers(sent.key, *sent.put);
+        } else if (sent.raw.kind == MESSAGE_FORWARDED && sent.put == nullptr) {
+            state_.Break({"\"forwarded\" echoes the operation and the key of a "
+                          "forwarded put",
+                          SendText(sent) + ", but " + NodeText(sent.peer) +
+                              " has not forwarded a put of that key with "
+                              "operation " +
+                              std::to_string(sent.raw.operation),
+                          Harm::None, sent.node});
+        }
+    }
+
+    void OnReceive(const KeyMessage &received) override
+    {
+        if (received.put == nullptr)
+            return;
+        if (IsForward(received.raw.kind))
+            ReceiveForward(received);
+        else if (received.peer == received.put->forward->to)
+            ReceiveResult(received);
+    }
+
+    void OnNewVersion(Key &key, const Put &put, const SetRef &) override
+    {
+        if (!put.forward)
+            return;
+        const Forward &forward = *put.forward;
+        if (state_.lab4 && !IsSameDisk(forward.disk, put.disk))
+            Fail("a node does not execute a put that was forwarded to one of "
+                 "its earlier disks",
+                 put.coordinator, put,
+                 NodeText(put.coordinator) + " is on disk " +
+                     std::to_string(put.disk) + ", but created the version " +
+                     Text(*put.version, state_.dotted) + " for " +
+                     state_.NameOf(put) + ", whose " + Label(forward.kind) +
+                     " names disk " + std::to_string(forward.disk),
+                 Harm::DuplicatePut);
+        Discharge(put.coordinator, put, Duty::Execute);
+
+        // Probe after the first two puts of an origin, and after a put that was
+        // overtaken by a later one.
+        Link &link = links_[{put.coordinator, put.node}];
+        if (link.latest != nullptr && link.latest->disk == put.disk &&
+            link.latest->forward->number > forward.number) {
+            if (reordered_probes_++ < kMaxForwardProbes) {
+                ProbeDuplicate(*link.latest_key, *link.latest);
+                ProbeDuplicate(key, put);
+            }
+            return;
+        }
+        link.latest = &put;
+        link.latest_key = &key;
+        if (++link.executed <= 2 && duplicate_probes_++ < kMaxForwardProbes)
+            ProbeDuplicate(key, put);
+    }
+
+    void OnPutResult(node_id node, Key &, const Put &put, int code) override
+    {
+        if (!put.forward)
+            return;
+        if (node == put.forward->to) {
+            links_[{node, put.node}].answered.insert(put.forward->number);
+            Discharge(node, put, Duty::Repeat);
+            if (code != DYN_EUNAVAILABLE)
+                Discharge(node, put, Duty::Execute);
+        }
+        if (node != put.node ||
+            state_.cluster.Operations()[put.op].returned == kNever)
+            return;
+        Discharge(node, put, Duty::Relay);
+        const std::set<int> &codes = results_[put.op];
+        if ((code == DYN_OK || IsRejection(code)) && codes.count(code) == 0)
+            Fail("a node that has forwarded a put relays the result from the "
+                 "\"forwarded\" reply",
+                 node, put,
+                 NodeText(node) + " answered " + state_.NameOf(put) + " with " +
+                     CodeName(code) +
+                     ", but has not received that result from " +
+                     NodeText(put.forward->to),
+                 code == DYN_OK ? Harm::LostWrite : Harm::DuplicatePut);
+        if (code == DYN_EUNAVAILABLE && !codes.empty() &&
+            codes.count(code) == 0 && !interrupted_.Has(node) &&
+            HasTimeLeft(put))
+            Fail("a node that has forwarded a put relays the result from the "
+                 "\"forwarded\" reply",
+                 node, put,
+                 NodeText(node) + " answered " + state_.NameOf(put) +
+                     " with DYN_EUNAVAILABLE, but received " +
+                     CodeName(*codes.begin()) + " from " +
+                     NodeText(put.forward->to),
+                 Harm::None);
+    }
+
+    void OnInterruption(node_id node, bool crashed) override
+    {
+        duties_.remove_if([&](const Duty &duty) { return duty.node == node; });
+        if (!crashed) {
+            interrupted_.Add(node);
+            return;
+        }
+        origins_[node].crashed = state_.cluster.LatestEvent();
+        for (auto &[ends, link] : links_)
+            if (ends.first == node && !link.received.empty()) {
+                link.before_crash = *link.received.rbegin();
+                link.answered.clear();
+            }
+    }
+
+    void OnTimeAdvance(uint64_t) override
+    {
+        const char *const kRules[] = {
+            "a coordinator executes a forwarded put that it has not seen "
+            "before, even if it has seen up to FORWARDS_KEPT - 1 later ones",
+            "a coordinator replies to every retransmission of a forwarded put "
+            "that has finished",
+            "a node that has forwarded a put relays the result from the "
+            "\"forwarded\" reply"};
+        const char *const kFailures[] = {
+            " did not create a version when it first received ",
+            " did not reply to a retransmission of ",
+            " did not answer the client when it received the result of "};
+
+        for (const Duty &duty : duties_)
+            if (duty.key->monitored && !StoreState::IsLarge(*duty.key))
+                state_.Break({kRules[duty.kind],
+                              NodeText(duty.node) + kFailures[duty.kind] +
+                                  state_.NameOf(*duty.put) + ", which " +
+                                  NodeText(duty.put->node) +
+                                  " forwarded as operation " +
+                                  std::to_string(duty.put->forward->number),
+                              Harm::None,
+                              duty.node,
+                              {duty.put->op},
+                              duty.event});
+        duties_.clear();
+    }
+
+  private:
+    // The puts that a node has forwarded.
+    struct Origin {
+        std::map<uint64_t, const Put *> puts; // by the event of their arrival
+        uint64_t crashed = 0;                 // the event of the latest crash
+        // The number with which the node would continue after a crash,
+        // according to the latest probe.
+        uint64_t reserved = 0;
+    };
+
+    // The puts that one node has received from one origin.
+    struct Link {
+        std::set<uint64_t> received;
+        uint64_t before_crash = 0;   // the highest number at the latest crash
+        std::set<uint64_t> answered; // since the latest crash
+        int executed = 0;
+        const Put *latest = nullptr; // the executed put with the highest number
+        Key *latest_key = nullptr;
+    };
+
+    // An action that a node must take before time advances.
+    struct Duty {
+        enum Kind { Execute, Repeat, Relay } kind;
+        node_id node;
+        const Key *key;
+        const Put *put;
+        uint64_t event;
+    };
+
+    [[noreturn]] void Fail(const std::string &rule, node_id node,
+                           const Put &put, const std::string &seen, Harm harm)
+    {
+        state_.Break({rule, seen, harm, node, {put.op}});
+    }
+
+    void Require(Duty::Kind kind, const KeyMessage &received)
+    {
+        duties_.push_back({kind, received.node, &received.key, received.put,
+                           state_.cluster.LatestEvent()});
+    }
+
+    void Discharge(node_id node, const Put &put, Duty::Kind kind)
+    {
+        duties_.remove_if([&](const Duty &duty) {
+            return duty.node == node && duty.put == &put && duty.kind == kind;
+        });
+    }
+
+    // Returns whether the put's timeout is still at least 1 ms away.
+    bool HasTimeLeft(const Put &put) const
+    {
+        return state_.cluster.NowUs() + 1000 <
+               state_.cluster.Operations()[put.op].invoked_us +
+                   uint64_t{state_.config.give_up_ms} * 1000;
+    }
+
+    // ---- The origin ----
+
+    void CheckNumber(const Put &put)
+    {
+        const auto &puts = origins_[put.node].puts;
+        const auto at = puts.find(put.arrived);
+
+        if (put.forward->number == 0)
+            Fail(kNumberRule, put.node, put,
+                 NodeText(put.node) + " forwarded " + state_.NameOf(put) +
+                     " as operation 0",
+                 Harm::None);
+        if (at != puts.begin())
+            CheckOrder(*std::prev(at)->second, put);
+        if (std::next(at) != puts.end())
+            CheckOrder(put, *std::next(at)->second);
+    }
+
+    // A coordinator mistakes a reused number for a duplicate, and acknowledges
+    // the put without executing it.
+    void CheckOrder(const Put &earlier, const Put &later)
+    {
+        const uint64_t first = earlier.forward->number,
+                       second = later.forward->number;
+        const bool restarted = earlier.arrived < origins_[later.node].crashed;
+
+        if (first >= second)
+            state_.Break(
+                {kNumberRule,
+                 NodeText(later.node) + " forwarded " + state_.NameOf(earlier) +
+                     " as operation " + std::to_string(first) + ", and " +
+                     state_.NameOf(later) + ", which it received " +
+                     (restarted ? "after a restart" : "later") +
+                     ", as operation " + std::to_string(second),
+                 first == second || restarted ? Harm::LostWrite : Harm::None,
+                 later.node,
+                 {later.op, earlier.op}});
+    }
+
+    void CheckChoice(const Key &key, const Put &put)
+    {
+        const node_id to = put.forward->to;
+
+        if (state_.lab4 && state_.IsFixedOwner(key, put.node))
+            Fail("a node that is one of a key's targets does not forward puts "
+                 "of that key",
+                 put.node, put,
+                 NodeText(put.node) + " owns the key, but forwarded " +
+                     state_.NameOf(put) + " to " + NodeText(to),
+                 Harm::None);
+        for (const Round &seek : state_.rounds) {
+            if (seek.put != &put || seek.kind != Round::Seek || to == put.node)
+                continue;
+            const Reply *first = nullptr;
+            bool has_replied = false;
+
+            for (const Reply &reply : seek.replies) {
+                has_replied = has_replied || reply.from == to;
+                if (first == nullptr && reply.own)
+                    first = &reply;
+            }
+            if (!has_replied ||
+                (seek.exact && first != nullptr && first->from != to &&
+                 seek.replies[0].from != to))
+                Fail("a put is forwarded to the first replica that replies",
+                     put.node, put,
+                     NodeText(put.node) + " forwarded " + state_.NameOf(put) +
+                         " to " + NodeText(to) +
+                         (has_replied ? ", but " + NodeText(first->from) +
+                                            " replied first"
+                                      : ", which has not replied"),
+                     Harm::None);
+        }
+    }
+
+    // Has a restarted copy of the origin forward another put.
+    void ProbeNumbers(const Key &key, const Put &put)
+    {
+        Origin &origin = origins_[put.node];
+        const uint64_t used = put.forward->number;
+
+        if (used < origin.reserved || number_probes_++ >= kMaxForwardProbes)
+            return;
+        const auto forward_put = [&](NodeCopy &copy) {
+            for (auto [to, query] : copy.Put(key.name, "probe"))
+                if (query.kind == MESSAGE_ASK_VERSIONS && to != put.node) {
+                    query.kind = MESSAGE_VERSIONS;
+                    return copy.Deliver(to, query);
+                }
+            return SentMessages();
+        };
+        for (const auto &[to, sent] :
+             ProbeCopy(state_.cluster.ConfigOf(put.node),
+                       state_.cluster.StoreOf(put.node),
+                       "forward a put of " + key.name, forward_put)) {
+            if (!IsForward(sent.kind))
+                continue;
+            origin.reserved = sent.operation;
+            if (sent.operation <= used)
+                Fail(kNumberRule, put.node, put,
+                     NodeText(put.node) + " forwarded " + state_.NameOf(put) +
+                         " as operation " + std::to_string(used) +
+                         ". If it crashed at that moment and restarted, it "
+                         "would forward its next put as operation " +
+                         std::to_string(sent.operation),
+                     Harm::LostWrite);
+        }
+    }
+
+    void ReceiveResult(const KeyMessage &received)
+    {
+        const Put &put = *received.put;
+
+        results_[put.op].insert(received.raw.code);
+        if (state_.cluster.Operations()[put.op].returned == kNever &&
+            origins_[put.node].crashed < put.arrived)
+            Require(Duty::Relay, received);
+    }
+
+    // ---- The coordinator ----
+
+    void ReceiveForward(const KeyMessage &received)
+    {
+        const node_id node = received.node;
+        const uint64_t number = received.raw.operation;
+        Link &link = links_[{node, received.peer}];
+        const auto [at, is_new] = link.received.insert(number);
+
+        if (link.answered.count(number) > 0)
+            Require(Duty::Repeat, received);
+        else if (is_new && number > link.before_crash &&
+                 std::distance(at, link.received.end()) <= FORWARDS_KEPT &&
+                 (!state_.lab4 ||
+                  IsSameDisk(received.raw.disk, state_.disks[node])))
+            Require(Duty::Execute, received);
+    }
+
+    // Delivers an executed put once more, to a restarted copy of its
+    // coordinator.
+    void ProbeDuplicate(Key &key, const Put &put)
+    {
+        const node_id node = put.coordinator;
+        OwnedMessage forward, query;
+
+        query.kind = MESSAGE_ASK_VERSIONS;
+        query.key = forward.key = key.name;
+        forward.kind = put.forward->kind;
+        forward.operation = put.forward->number;
+        forward.owner = put.forward->owner;
+        forward.disk = put.forward->disk;
+        forward.value = state_.cluster.Operations()[put.op].value;
+        forward.context = put.forward->context;
+        const auto retransmit = [&](NodeCopy &copy) {
+            SentMessages replies = copy.Deliver(node, query);
+
+            (void)copy.Deliver(put.node, forward);
+            for (auto &reply : copy.Deliver(node, query))
+                replies.push_back(std::move(reply));
+            return replies;
+        };
+        std::vector<SetRef> sets; // before and after the duplicate
+
+        for (const auto &[to, reply] : ProbeCopy(
+                 state_.cluster.ConfigOf(node), state_.cluster.StoreOf(node),
+                 "from " + NodeText(put.node) + " " + BytesOf(forward),
+                 retransmit))
+            if (reply.kind == MESSAGE_VERSIONS)
+                if (const SetRef set = key.decoder.Decode(reply.versions))
+                    sets.push_back(set);
+        if (sets.size() == 2 && !Includes(*sets[0], *sets[1]))
+            Fail("a forwarded put is executed at most once, even if its "
+                 "coordinator crashes",
+                 node, put,
+                 NodeText(node) + " has executed " + state_.NameOf(put) +
+                     ", which " + NodeText(put.node) +
+                     " forwarded as operation " +
+                     std::to_string(forward.operation) +
+                     ". If it crashed now and restarted, a retransmission "
+                     "would change its set from " +
+                     Text(*sets[0]) + " to " + Text(*sets[1]),
+                 Harm::DuplicatePut);
+    }
+
+    std::map<node_id, Origin> origins_;
+    std::map<std::pair<node_id, node_id>, Link> links_; // (coordinator, origin)
+    std::map<int, std::set<int>> results_; // the codes that origins received
+    std::list<Duty> duties_;
+    NodeSet interrupted_; // the nodes whose timeouts may have been disturbed
+    int number_probes_ = 0, duplicate_probes_ = 0, reordered_probes_ = 0;
+};
+
+} // namespace
+
+std::unique_ptr<StoreRules> CreateForwardingRules(StoreState &state)
+{
+    return std::make_unique<ForwardingRules>(state);
+}
+
+} // namespace judge::stores
