@@ -11,7 +11,13 @@ from pathlib import Path
 
 from grader.common.students import Source, Upload
 from grader.common.submission import Submission
-from grader.intake import class_zip, folder_reader, split_files, submission_contents
+from grader.intake import (
+    class_zip,
+    folder_reader,
+    split_files,
+    submission_contents,
+    unextended,
+)
 from grader.intake.archives import archive_stem
 from grader.intake.folder_reader import FileRef, Refusal, quoted
 from grader.intake.select_files import Choice, candidate, remarks
@@ -91,6 +97,10 @@ def _read(
     ]
     own |= {name: text for name, text in parts.items() if isinstance(text, bytes)}
     added = split_files.reference_helpers(own | earlier)
+    coordinator = earlier.get(unextended.FILE)
+    if coordinator is not None and unextended.is_unextended(coordinator, own | added):
+        del earlier[unextended.FILE]
+        replaced[unextended.FILE] = unextended.REASON
     header_error = split_files.missing_header(own, {*parts, *added})
     if header_error is not None:
         return Submission(refusal=header_error)

@@ -248,6 +248,10 @@ def _versions(found: list[Candidate]) -> list[Candidate]:
     parts = [
         c for c in found if split_files.parent_file(c.loaded.name, [file]) is not None
     ]
+    # If the lab file itself is unusable, report that instead of grading a helper or a
+    # backup in its place.
+    if any(c.exact and c.canonical is None for c in found):
+        return [c for c in found if c not in parts]
     main_texts = [c.text for c in found if c not in parts and isinstance(c.text, bytes)]
     versions = [
         c

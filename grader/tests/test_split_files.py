@@ -169,8 +169,18 @@ def test_limits(course: Course) -> None:
         "code and generated data from it.",
     )
     many = {f"ring_{number}.c": b"int x;" for number in range(60)}
-    refusal = submit(course, SPLIT | many).refusal
+    assert submit(course, SPLIT | many).files == SPLIT | many
+    limits = replace(course.lab.limits, split_files=50)
+    refusal = submit(course, SPLIT | many, limits=limits).refusal
     assert refusal is not None and "More than 50 files" in refusal
+
+
+def test_an_oversized_lab_file_is_not_replaced_by_a_helper(course: Course) -> None:
+    large = {"ring.c": RING + b" " * 9000}
+    leave = {"ring_leave.c": b"int ring_leave(struct ring *r) { return 0; }"}
+    for others in (leave, leave | {"ring_v1.c": RING}):
+        refusal = submit(course, SPLIT | large | others).refusal
+        assert (refusal or "").startswith("'ring.c' is larger than 8 KB. ")
 
 
 def test_helper_files_from_earlier_labs_are_accepted(course: Course) -> None:

@@ -150,9 +150,11 @@ def test_a_stub_is_reported(tmp_path):
     assert not list((tmp_path / "data").glob("node-*"))
 
 
-def test_a_lab_3_coordinator_is_rejected_in_lab_4(tmp_path):
+def test_an_unfinished_coordinator_is_rejected_in_lab_4(tmp_path):
+    """The extension has been started, so the build does not replace the file."""
     pieces = starter.pieces(SOLUTION / "coordinator.c")
     text = starter.starter(pieces, lambda piece: piece.part == "lab4", SOLUTION)
+    text = text.replace("    (void)around;\n", "    node->around = *around;\n")
     source = sources("old-coordinator", "lab4", {"coordinator.c": text})
     with cluster(tmp_path, f"SRC={source}") as (terminal, printed):
         assert "your coordinator.c does not support lab 4" in printed

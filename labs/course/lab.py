@@ -59,7 +59,7 @@ class Limits:
     heap_mb: int = 512
     output_kb: int = 64
     source_kb: int = 256  # maximum size of one submitted file
-    split_files: int = 50  # maximum number of split files, such as ring_walk.c
+    split_files: int = 500  # maximum number of split files, such as ring_walk.c
     archive_kb: int = 32_768  # maximum size of a submitted archive
     unpacked_kb: int = 131_072  # maximum uncompressed size of an archive
     entries: int = 2_000  # maximum number of files and folders in a submission

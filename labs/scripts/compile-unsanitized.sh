@@ -1,7 +1,9 @@
 #!/bin/sh
 # Compiles C files without sanitizers and prints the paths of the object files.
 #
-#     sh labs/scripts/compile-unsanitized.sh FOLDER FLAG... -- FILE.c...
+#     sh labs/scripts/compile-unsanitized.sh FOLDER FLAG... -- FILE...
+#
+# A FILE is a .c file, or a student's file that build-host.sh has preprocessed (.i).
 #
 # An object file in FOLDER is reused if the flags, its source and the headers are
 # unchanged. Programs that share source files therefore compile them only once, even
@@ -19,14 +21,22 @@ mkdir -p "$folder" || exit 1
 headers=$(cat labs/include/*/*.h | cksum)
 
 object() { # SOURCE; prints the path of its object file, without the .o
-    printf '%s/%s' "$folder" "$(printf %s "${1%.c}" | tr / _)"
+    case $1 in
+    *.i) printf '%s/%s' "$folder" "${1##*/}" ;;
+    *) printf '%s/%s' "$folder" "$(printf %s "${1%.c}" | tr / _)" ;;
+    esac
 }
 
 compile() { # SOURCE OBJECT
     now=$flags$headers$(cat "$1" "${1%/*}"/*.h 2>/dev/null | cksum)
     if [ ! -e "$2.o" ] || [ "$now" != "$(cat "$2.from" 2>/dev/null)" ]; then
+        # A student's file may contain a leftover main function, and unused functions
+        # that do not link. gcc 14 needs -fpermissive, as in build-host.sh.
         # shellcheck disable=SC2086 # $flags must be split into words
-        gcc $flags -c -o "$2.o" "$1" && printf '%s\n' "$now" >"$2.from"
+        case $1 in
+        *.i) gcc $flags -fpermissive -ffunction-sections -c -o "$2.o" "$1" && objcopy -L main "$2.o" ;;
+        *) gcc $flags -c -o "$2.o" "$1" ;;
+        esac && printf '%s\n' "$now" >"$2.from"
     fi
 }
 

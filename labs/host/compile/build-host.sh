@@ -3,10 +3,11 @@
 #
 #     sh build-host.sh KIT OUT LAB FILE...
 #
-#   KIT   The kit's build folder, with include/, obj/FOLDER/*.o, allowed-symbols.txt,
-#         heap.syms, *.awk and same-view.h.
+#   KIT   The kit's build folder, with include/, obj/FOLDER/*.o and a copy of this
+#         script's folder.
 #   OUT   The folder for the objects and the executable OUT/host, created if necessary.
 #         OUT/sources and OUT/objects list the files that were compiled and linked.
+#         OUT/compiled/NAME.o.i is the text that was compiled for NAME.c.
 #   LAB   The lab whose calls the host supports: lab1, lab2, and so on.
 #   FILE  A student's .c file, or a precompiled reference .o file, which is only linked.
 #
@@ -14,6 +15,12 @@
 # linked only if it defines a symbol that the other files need, like a member of a
 # static library. A leftover ring_old.c is therefore harmless. Any file may include
 # headers named ring_*.h.
+#
+# If SOURCE_KB and SPLIT_FILES are set, the limits of those names in lab.toml apply as
+# they do in the grader.
+#
+# Each file is preprocessed once and rewritten by normalize.awk. The resulting text is
+# both checked by source-rules.awk and compiled.
 #
 # The code is built with AddressSanitizer and UndefinedBehaviorSanitizer. It is not
 # optimised, so that it builds quickly and is easy to debug. A file is recompiled when
@@ -34,8 +41,12 @@ shift 3
 sanitize='-fsanitize=address,undefined -fno-sanitize-recover=all'
 # Use DWARF 4, because with DWARF 5, addr2line 2.40 attributes a function in a header to
 # the .c file. Use -fsigned-char so that Arm machines match the grading machines.
-flags="-std=c11 -fsigned-char -D_DEFAULT_SOURCE= -gdwarf-4 -O0 -Wall -Wextra -Wpedantic -fno-omit-frame-pointer -fno-common -fdata-sections $sanitize"
-link="$sanitize -Wl,--build-id=none" # the build ID is never used
+language='-std=c11 -fsigned-char -D_DEFAULT_SOURCE= -O0 -Wall -Wextra -Wpedantic'
+# gcc 14 turned several warnings into errors, which this option undoes.
+case $(gcc -dumpversion) in 1[4-9]* | [2-9][0-9]*) language="$language -fpermissive" ;; esac
+flags="$language -gdwarf-4 -fno-omit-frame-pointer -fno-common -fdata-sections -ffunction-sections $sanitize"
+link="$sanitize -Wl,-z,relro -Wl,--build-id=none" # the build ID is never used
+PREPROCESSED_MB=8
 own=$(echo "$kit/obj/$lab"-*)
 if [ ! -d "$own" ]; then
     echo "build-host.sh: the kit has no lab '$lab'; run make kit" >&2
@@ -43,8 +54,8 @@ if [ ! -d "$own" ]; then
 fi
 
 # Prints one line per object, "OBJECT SUM FILE SUM FILE ...", with the checksums of its
-# inputs. The inputs are this script, source-rules.awk, and every file that the compiler
-# read except for system headers. Checksums are used instead of timestamps because a
+# inputs. The inputs are the build scripts, and every file that the compiler read except
+# for system headers. Checksums are used instead of timestamps because a
 # restored file can be older than its object. This runs on every save, so it handles all
 # the objects with only a few processes.
 input_checksums() {
@@ -60,8 +71,9 @@ input_checksums() {
     # shellcheck disable=SC2086
     files=$(awk '{ sub(/^[^ ]*: */, ""); sub(/\\$/, ""); for (i = 1; i <= NF; i++) if ($i !~ /^\/usr\// && !seen[$i]++) print $i }' $lists)
     # shellcheck disable=SC2086
-    cksum "$0" "$kit/source-rules.awk" $files 2>/dev/null | awk '
-        FNR == NR { sum[$3] = $1 "." $2; if (NR <= 2) script = script sum[$3]; next }
+    cksum "$0" "$kit/includes.sh" "$kit/c-tokens.awk" "$kit/normalize.awk" "$kit/source-rules.awk" \
+        $files 2>/dev/null | awk '
+        FNR == NR { sum[$3] = $1 "." $2; if (NR <= 5) script = script sum[$3]; next }
         FNR == 1 { line = substr(FILENAME, 1, length(FILENAME) - 2) " " script }
         { sub(/^[^ ]*: */, "")
           last = !sub(/\\$/, "")
@@ -75,32 +87,63 @@ print_rules_hint() {
     echo "${1##*/}: not built; see \"Coding rules\" in the handout" >&2
 }
 
-# Succeeds if the file $1, which $file includes, will also be present in grading.
-# `stems` holds the names of the lab's files without their extensions.
-is_graded() {
-    case " $given " in *" $1 "*) return 0 ;; esac
-    place=${1%"${1##*/}"}
-    # -ef is in POSIX.1-2024, and dash supports it.
-    # shellcheck disable=SC3013
-    [ "${place:-.}" -ef "${folder:-.}" ] || return 1
-    for stem in $stems; do
-        case ${1##*/} in "$stem"_*.[ch]) return 0 ;; esac
-    done
-    return 1
+run_gcc() {
+    gcc -imacros "$kit/same-view.h" -I"$kit/include" -I"$forwarded" "$@"
 }
 
-# Rejects a header that would be missing in grading, and suggests a valid name.
-reject_header() {
-    line=$(grep -nF -- "$1" "$file" | head -n 1 | cut -d : -f 1)
-    for stem in $stems; do
-        case ${file##*/} in "$stem".c | "$stem"_*) break ;; esac
-    done
-    better=${1##*/}
-    better=${stem}_${better#"${stem}_"}
-    echo "${file##*/}:${line:+$line:} $1 would be missing in grading, where your headers must" \
-        "be named ${stem}_*.h and be in the same folder as $stem.c; copy it to $better and" \
-        "include that file" >&2
+cannot_check() {
+    echo "build-host.sh: cannot check ${file##*/} against the coding rules" >&2
+    exit 3
+}
+
+# Writes the text to check and compile to $1. Returns like compile().
+prepare_text() {
+    preprocess "$object.raw" || return
+    check_includes || return
+    : >"$object.broken"
+    if [ "$(wc -c <"$object.raw")" -gt $((PREPROCESSED_MB << 20)) ]; then
+        echo "${file##*/}: its macros and headers expand to more than $PREPROCESSED_MB MB;" \
+            "replace the largest macros with functions" >"$object.broken"
+    else
+        # awk and gcc disagree on whether these two characters end a line.
+        tr '\0\r' '  ' <"$object.raw" | awk -v unsupported="$object.broken" \
+            -f "$kit/c-tokens.awk" -f "$kit/normalize.awk" >"$1" || cannot_check
+    fi
+    rm -f "$object.raw"
+    [ -s "$object.broken" ] || return 0
+    cat "$object.broken" >&2
     print_rules_hint "$file"
+    return 2
+}
+
+# Checks and compiles the text in $1. Returns 1 for a compiler error.
+# shellcheck disable=SC2086
+compile_text() {
+    awk -f "$kit/c-tokens.awk" -f "$kit/source-rules.awk" "$1" >"$object.broken" &
+    rules=$!
+    # Some warnings, such as misleading indentation, need the original file.
+    run_gcc $language -fsyntax-only "$file" 2>"$object.original" &
+    syntax=$!
+    gcc $flags -c "$1" -o "$object" 2>"$object.said"
+    status=$?
+    wait "$syntax"
+    original=$?
+    # Diagnostics for the original file have the right columns and explain macros. Show
+    # them instead, unless only one of the two texts compiles or the compiler crashed.
+    if [ "$status" = 0 ] && [ "$original" = 0 ]; then
+        if [ -s "$object.said" ] || [ -s "$object.original" ]; then
+            ! run_gcc $language -S -o - "$file" >/dev/null 2>"$object.original" ||
+                mv "$object.original" "$object.said"
+        fi
+    elif [ "$status" = 1 ] && [ "$original" = 1 ]; then
+        # Ignore errors in the original that normalize.awk has repaired.
+        [ "$(grep -c ' error: ' "$object.original")" != "$(grep -c ' error: ' "$object.said")" ] ||
+            mv "$object.original" "$object.said"
+    fi
+    wait "$rules" || [ "$status" != 0 ] || cannot_check
+    [ "$status" != 0 ] || return 0
+    cat "$object.said" >&2
+    return 1
 }
 
 # Compiles $1 to $object, unless the object is up to date. Returns 1 for a compiler
@@ -116,54 +159,33 @@ compile() {
     case $made in *"$newline$from$newline"*) ;; *) from= ;; esac
     if [ -z "$from" ]; then
         rm -f "$object.from"
-        # Check the source rules in parallel with the compilation.
-        # shellcheck disable=SC2086
-        { gcc $flags -imacros "$kit/same-view.h" -I"$kit/include" -w -E "$file" 2>/dev/null && echo '# end'; } |
-            awk -f "$kit/source-rules.awk" >"$object.broken" &
-        rules=$!
-        # shellcheck disable=SC2086
-        if ! gcc $flags -imacros "$kit/same-view.h" -I"$kit/include" -MD -MF "$object.d" -c "$file" -o "$object" 2>"$object.said"; then
-            kill "$rules" 2>/dev/null
-            # In grading, a header with an invalid name has been removed, so explain the
-            # rule instead of showing the compiler's error.
-            absent=$(sed -n 's/^.* fatal error: \(.*\): No such file or directory$/\1/p' "$object.said")
-            case $absent in '' | dynamo/*) ;; *)
-                if grep -q "include[ \t]*\"$absent\"" "$file" && ! is_graded "$folder$absent"; then
-                    reject_header "$absent"
-                    return 2
-                fi
-                ;;
-            esac
-            cat "$object.said" >&2
-            return 1
-        fi
-        wait "$rules" || { echo "build-host.sh: cannot check ${file##*/} against the coding rules" >&2; exit 3; }
-        while read -r names; do
-            blank=
-            for name in $names; do
-                # "a\ b.h" is a single name, and a lone "\" continues the line.
-                after_blank=$blank blank=
-                case $name in \\) continue ;; *\\) blank=1; continue ;; esac
-                [ -z "$after_blank" ] || continue
-                case $name in "$file" | *:) continue ;; */../*) name=$(readlink -f "$name") ;; esac
-                # Allow the kit's headers and the usual locations of system headers.
-                case $name in "$kit"/* | /usr/* | /opt/* | /nix/*) continue ;; esac
-                is_graded "$name" && continue
-                reject_header "${name#"$folder"}"
-                return 2
-            done
-        done <"$object.d"
+        prepare_text "$object.i" || return
+        compile_text "$object.i" || return
+        rm -f "$object.original"
         input_checksums "$file" >"$object.from"
     fi
 }
 
 newline='
 '
+# shellcheck source=labs/host/compile/includes.sh
+. "$kit/includes.sh"
 mkdir -p "$out/compiled" || exit 3
-rm -f "$out/host" "$out/unbuilt"
+rm -rf "$out/host" "$out/unbuilt" "$out/forwarded"
 
-given="$*" stems='' ours='' split=''
+refuse() { echo "$1" >&2; exit 2; }
+
+# Succeeds if the file $1 exceeds SOURCE_KB, and then sets `problem`.
+is_too_large() {
+    case $large in *"$newline$1$newline"*) ;; *) return 1 ;; esac
+    problem="'${1##*/}' is larger than $SOURCE_KB KB. Remove unused code and generated data from it."
+}
+
+# `graded` lists the student's files that grading would receive, one per line.
+given="$*" stems='' ours='' sources='' split='' graded=$newline parts=0 large=''
 beside=${1%"${1##*/}"}
+[ -z "${SOURCE_KB:-}" ] ||
+    large=$newline$(find -L "${beside:-./}" -maxdepth 1 -name '*.[ch]' -size +"$SOURCE_KB"k -printf "$beside%f\n")$newline
 for file in "$@"; do
     stem=${file##*/}
     stem=${stem%.?}
@@ -172,21 +194,31 @@ for file in "$@"; do
     # may depend on them.
     case $file in
     *.o) ours="$ours $file" folder=$beside ;;
-    *) folder=${file%"${file##*/}"} ;;
+    *) folder=${file%"${file##*/}"} sources="$sources $file" graded=$graded$file$newline ;;
     esac
-    for part in "$folder$stem"_*.c; do
-        # Skip the unexpanded pattern "ring_*.c", and copies such as "ring_old (2).c".
-        case ${part##*/} in *[!A-Za-z0-9_.-]*) continue ;; esac
+    ! is_too_large "$file" || refuse "$problem"
+    for part in "$folder$stem"_*.[ch]; do
+        # Skip the unexpanded pattern, and copies such as "ring_old (2).c".
+        case ${part##*/} in *[!A-Za-z0-9_.-]*.c | *[]\(]*) continue ;; esac
         case " $given$split " in *" $part "* | *"/${part##*/} "*) continue ;; esac
-        [ ! -f "$part" ] || split="$split $part"
+        [ -f "$part" ] || continue
+        parts=$((parts + 1))
+        [ "$parts" != 1 ] || first_part=${part##*/}
+        if is_too_large "$part"; then
+            echo "'${part##*/}' was ignored: $problem" >&2
+            continue
+        fi
+        graded=$graded$part$newline
+        case $part in *.c) split="$split $part" ;; esac
     done
 done
+[ "$parts" -le "${SPLIT_FILES:-$parts}" ] ||
+    refuse "More than $SPLIT_FILES files have names like $first_part. Submit only the files that your code needs."
 
 # shellcheck disable=SC2086
 made=$newline$(input_checksums "$@" $split)$newline
 objects='' used=''
-for file in "$@"; do
-    case $file in *.o) continue ;; esac
+for file in $sources; do
     compile "$file" || exit
     objects="$objects $object"
     [ ! -s "$object.said" ] || cat "$object.said" >&2
@@ -201,35 +233,54 @@ select_split_files() {
         -f "$kit/split-files.awk" "$kit/allowed-symbols.txt" "$kit"/include/dynamo/*.h - >"$out/needed" || exit 3
 }
 
-if [ -n "$split" ]; then
-    select_split_files
-    if [ -s "$out/lacking" ]; then
-        compiled=''
-        for part in $split; do
-            if compile "$part" 2>"$out/refused"; then
-                compiled="$compiled $object"
-            else
-                [ $? = 1 ] && refusal=1
-                cat "$out/refused" >>"$out/unbuilt"
-            fi
-        done
-        # shellcheck disable=SC2086
-        select_split_files $compiled
-        for part in $split; do
-            object=${part##*/}
-            object=$out/compiled/${object%.c}.o
-            grep -qxF "$object" "$out/needed" || continue
-            objects="$objects $object" used="$used $part"
-            [ ! -s "$object.said" ] || cat "$object.said" >&2
-        done
-        # Report errors in a split file only if it might define a missing symbol.
-        if [ -s "$out/unbuilt" ] && grep -v '^-' "$out/lacking" >"$out/refused"; then
-            sed "s/\(.*\) \(.*\)/\1: '\2' is not defined in any file that compiles/" "$out/refused" >&2
-            cat "$out/unbuilt" >&2
-            exit "${refusal:-2}"
+# Compile split files until no symbol is missing or no file could supply one.
+tried='' compiled='' backups='' regular_failed=''
+while [ -n "$split" ]; do
+    # shellcheck disable=SC2086
+    select_split_files $compiled
+    [ -s "$out/lacking" ] || break
+    # shellcheck disable=SC2086
+    awk -v split_files="$split" -v tried="$tried" -f "$kit/split-candidates.awk" \
+        "$out/lacking" $sources $split >"$out/candidates" || exit 3
+    [ -s "$out/candidates" ] || break
+    while read -r kind part <&3; do
+        tried="$tried $part"
+        [ "$kind" = regular ] || backups="$backups $part"
+        if compile "$part" 2>"$out/refused" 3<&-; then
+            compiled="$compiled $object"
+        else
+            [ $? = 1 ] && refusal=1
+            [ "$kind" = backup ] || regular_failed=${part##*/}
+            cat "$out/refused" >>"$out/unbuilt"
         fi
-    fi
-fi
+    done 3<"$out/candidates"
+done
+for part in $tried; do
+    object=${part##*/}
+    object=$out/compiled/${object%.c}.o
+    grep -qxF "$object" "$out/needed" || continue
+    objects="$objects $object" used="$used $part"
+    [ ! -s "$object.said" ] || cat "$object.said" >&2
+    case ${regular_failed:+"$backups "} in *" $part "*)
+        cat "$out/unbuilt" >&2
+        echo "$regular_failed does not build, and ${part##*/} was used although it looks like a" \
+            "backup. Fix the errors above, or delete $regular_failed if you do not need it." >&2
+        regular_failed=
+        ;;
+    esac
+done
+
+# Reports the errors in split files if these might define a symbol that object-rules.awk
+# found missing.
+report_unbuilt() {
+    [ -s "$out/unbuilt" ] || return 0
+    while read -r name symbol; do
+        ! grep -qF "'$symbol'" "$out/refused" || [ "$name" = - ] ||
+            echo "$name: '$symbol' is not defined in any file that compiles"
+    done <"$out/lacking" | grep . >&2 || return 0
+    cat "$out/unbuilt" >&2
+    exit "${refusal:-2}"
+}
 
 # Collect all rule violations, one per line, so that they are reported together.
 for object in $objects; do
@@ -237,13 +288,14 @@ for object in $objects; do
 done >"$out/refused"
 others=
 for file in "$beside"*.c; do
-    [ ! -f "$file" ] || others=$others$file$newline
+    [ ! -f "$file" ] || is_too_large "$file" || others=$others$file$newline
 done
 : >"$out/names" # remains empty if all files are precompiled
 # shellcheck disable=SC2086
 readelf -SsW $objects $ours | BESIDE_C=$others awk -v objects="${objects# }" -v names="$out/names" \
     -f "$kit/object-rules.awk" "$kit/allowed-symbols.txt" "$kit/heap.syms" "$kit"/include/dynamo/*.h - >>"$out/refused" || exit 3
 if [ -s "$out/refused" ]; then
+    report_unbuilt
     cat "$out/refused" >&2
     for object in $objects; do
         name=${object##*/}

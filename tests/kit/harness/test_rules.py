@@ -7,6 +7,7 @@ tests/solutions/alternatives/test_honest_code.py checks that valid code is accep
 
 from __future__ import annotations
 
+import os
 import re
 import subprocess
 from pathlib import Path
@@ -75,12 +76,21 @@ FORBIDDEN = [
         INTRINSIC,
     ),
     ("unsigned long long f2(void) { return __builtin_ia32_rdtsc(); }", INTRINSIC),
-    ("void f3(int *a) { _mm_stream_si32(a, 0); }", INTRINSIC),
-    ('#include "/proc/self/maps"', "files in /proc must not be included"),
+    ("void f3(int *a) { __builtin_ia32_movnti(a, 0); }", INTRINSIC),
+    ("int f4(int *a) { return *(__seg_gs int *)(long)a; }", INTRINSIC),
+    # Text that could make the checker lose track of where the code resumes.
+    (r'const char j1[] = "\"O2"; __asm__("nop"); const char j2[] = "";', ASSEMBLY),
+    ("""const char j3 = '"'; __asm__("nop"); const char j4 = '"';""", ASSEMBLY),
+    ("__attribute__((aligned(sizeof(struct { int a; })), naked)) int j5();", "'naked'"),
+    ('void j6(void) __asm__("__asan_" "unpoison_memory_region");', SANITIZER),
+    ('#pragma GCC pch_preprocess "ring.gch"', PRAGMA.format("GCC pch_preprocess")),
     # Lines that pretend to come from a system header.
     ('# 900 "/usr/include/stdio.h" 1 3\n__asm__("syscall");', ASSEMBLY),
     ("int HAS(no_sanitize_address) h1(void);", "no_sanitize_address"),
     ("int __attribute__((\nno_sanitize_undefined)) h2(void);", "no_sanitize_undefined"),
+    ("long h3(void) { return __builtin_ia32_rdtsc(); }", INTRINSIC),
+    ('extern void h4(void *, long) __asm__("__asan_poison_memory_region");', SANITIZER),
+    ("extern int h5(void)\nHAS(no_sanitize_thread);", "no_sanitize_thread"),
 ]
 
 
@@ -151,10 +161,16 @@ def test_source_violations_are_reported_with_their_lines(tmp_path: Path) -> None
     source = tmp_path / "ring.c"
     source.write_text(lines_of(FORBIDDEN))
     command = (
-        f"{{ gcc -std=c11 -w -E -I{bad_ring.KIT}/include {source} && echo '# end'; }} |"
-        f" awk -f {bad_ring.KIT}/source-rules.awk"
+        f"gcc -std=c11 -w -E -Iinclude {source} |"
+        " awk -v unsupported=/dev/stderr -f c-tokens.awk -f normalize.awk |"
+        " awk -f c-tokens.awk -f source-rules.awk"
     )
-    done = subprocess.run(["sh", "-c", command], capture_output=True, text=True)
+    done = subprocess.run(
+        ["sh", "-c", f"export LC_ALL=C; {command}"],
+        cwd=bad_ring.KIT,
+        capture_output=True,
+        text=True,
+    )
     assert (done.returncode, done.stderr) == (0, "")
     check(done.stdout, FORBIDDEN, numbered=True)
 
@@ -168,7 +184,10 @@ def test_object_violations_are_rejected(judge_built: None, tmp_path: Path) -> No
 
 def test_truncated_input_fails_the_check(tmp_path: Path) -> None:
     done = subprocess.run(
-        ["awk", "-f", f"{bad_ring.KIT}/source-rules.awk"], input="", text=True
+        ["awk", "-f", "c-tokens.awk", "-f", "source-rules.awk"],
+        cwd=bad_ring.KIT,
+        env={**os.environ, "LC_ALL": "C"},
+        input=b"",
     )
     assert done.returncode == 1
 
@@ -230,7 +249,7 @@ def test_a_misspelled_header_is_a_compile_error(tmp_path: Path) -> None:
 
 
 def test_headers_in_other_folders_are_rejected(tmp_path: Path) -> None:
-    """Such a file could show different text to the rule checker and the compiler."""
+    """Such a file would be missing in grading."""
     place = tmp_path / "elsewhere"
     place.mkdir()
     (place / "helper.h").write_text("#define HELPER 1\n")
@@ -239,8 +258,14 @@ def test_headers_in_other_folders_are_rejected(tmp_path: Path) -> None:
     assert f"ring.c:1: {place}/helper.h would be missing in grading" in built.stderr
 
 
+def test_files_in_proc_are_rejected(tmp_path: Path) -> None:
+    built = bad_ring.compile_host(tmp_path, '#include "/proc/self/cmdline"\n')
+    assert built.returncode == 2
+    assert built.stderr.startswith("ring.c:1: /proc/self/cmdline would be missing")
+
+
 def test_has_include_is_always_false(tmp_path: Path) -> None:
-    """The compiler and the rule checker see the same text, whatever files exist."""
+    """The same code is compiled at home and in grading, whatever files exist."""
     probe = '#if __has_include("ring.c") || __has_include(<stdio.h>)\n'
     built = bad_ring.compile_host(tmp_path, probe + "#error a file was found\n#endif\n")
     assert "a file was found" not in built.stderr

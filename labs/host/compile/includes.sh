@@ -1,0 +1,118 @@
+# includes.sh: makes #include find the same files at home and in grading. Sourced by
+# build-host.sh.
+#
+# Grading has only the kit's headers and the student's files in `graded`, which are all
+# in one folder. A relative path to such a file, such as "../starter/ring_parts.h", works
+# in both places. Any other file of the student's is rejected in both places.
+# shellcheck shell=sh disable=SC2154
+
+# Holds headers that forward to the file of the same name. It is nested so that paths
+# that start with ../ stay inside $out/forwarded.
+forwarded=$out/forwarded/1/2/3/4/5/6/7/8/9/10/11/12
+
+# Succeeds if a file with the name $1 is next to $file, and will be there in grading.
+is_graded() {
+    case $graded in *"$newline$folder$1$newline"*) return 0 ;; esac
+    return 1
+}
+
+# Makes `#include "$1"` find the student's or the kit's file of the same name. Fails if
+# there is none.
+forward() {
+    if is_graded "${1##*/}"; then
+        target=\"$(cd "${folder:-.}" && pwd)/${1##*/}\"
+    elif [ -f "$kit/include/dynamo/${1##*/}" ]; then
+        target="<dynamo/${1##*/}>"
+    else
+        return 1
+    fi
+    case $1 in /*) return 1 ;; esac
+    case $(realpath -m "$forwarded/$1") in "$(realpath -m "$out")"/forwarded/*) ;; *) return 1 ;; esac
+    [ ! -e "$forwarded/$1" ] && mkdir -p "$forwarded" "$(dirname "$forwarded/$1")" &&
+        printf '#include %s\n' "$target" >"$forwarded/$1"
+}
+
+# Prints the location, such as "ring.c:3", at which $file or a header includes "$1".
+# $2 and $3 can replace the quotes.
+find_include() {
+    for each in "$file" $graded; do
+        case $each in "$file" | *.h) ;; *) continue ;; esac
+        line=$(grep -snF -- "${2:-\"}$1${3:-\"}" "$each" | sed -n 's/^\([0-9]*\):.*include.*/\1/p;T;q')
+        [ -z "$line" ] || { echo "${each##*/}:$line" && return; }
+    done
+    return 1
+}
+
+# Rejects `#include "$1"`, and explains how to include that file instead.
+reject_header() {
+    for stem in $stems; do
+        case ${file##*/} in "$stem".c | "$stem"_*) break ;; esac
+    done
+    name=${1##*/}
+    better=$(printf %s "${name%.*}" | tr -c 'A-Za-z0-9_.-' _)
+    better=${stem}_${better#"${stem}_"}.h
+    if is_graded "$name"; then
+        advice="where your files are all in one folder; write #include \"$name\""
+    elif [ -f "$kit/include/dynamo/$name" ]; then
+        advice="which has only the course's own $name; write #include \"dynamo/$name\", and"
+        advice="$advice move any declarations that you added to ${stem}_helpers.h"
+    else
+        advice="where your headers must be named ${stem}_*.h and be in the same folder as"
+        advice="$advice $stem.c; copy it to $better and include that file"
+    fi
+    printf '%s: %s would be missing in grading, %s\n' \
+        "$(find_include "$1" || echo "${file##*/}")" "$1" "$advice" >&2
+    print_rules_hint "$file"
+}
+
+# Preprocesses $file into $1. Returns 1 for a compiler error, and 2 for a header that
+# the student must rename. In grading, such a header has been removed.
+preprocess() {
+    # shellcheck disable=SC2086
+    until run_gcc $flags -w -MD -MF "$object.d" -E "$file" -o "$1" 2>"$object.said"; do
+        absent=$(sed -n 's/^.* fatal error: \(.*\): No such file or directory$/\1/p;T;q' "$object.said")
+        [ -z "$absent" ] || ! forward "$absent" || continue
+        for stem in $stems; do
+            case $absent in */*) ;; "$stem"_*.[ch]) absent= ;; esac
+        done
+        case $absent in '' | dynamo/*) ;; *)
+            if find_include "$absent" >/dev/null; then
+                reject_header "$absent"
+                return 2
+            fi
+            ;;
+        esac
+        cat "$object.said" >&2
+        return 1
+    done
+}
+
+# Rejects the first file in the compiler's dependency list that grading will not have.
+check_includes() {
+    # Print one name per line. In the list, "a\ b.h" is a single name.
+    sed '1s/^[^:]*://; s/ \\$//; s/\([^\\]\) /\1\n/g; s/^ *//; s/\\\([ #]\)/\1/g; s/\$\$/$/g' "$object.d" |
+        while IFS= read -r path; do
+            case $path in '' | "$file" | "$out"/forwarded/*) continue ;; esac
+            real=$path
+            case ${path#"$kit"/} in */../*) real=$(realpath "$path") ;; esac
+            case $real in
+            */include/stdbit.h | */include/stdckdint.h)
+                echo "$(find_include "${path##*/}" '<' '>' || echo "${file##*/}"): <${path##*/}> is" \
+                    "not part of C11, and older compilers lack it; write the operation in standard C" >&2
+                print_rules_hint "$file"
+                exit 2
+                ;;
+            "$kit"/include/* | "$kit"/same-view.h | /usr/include/* | /usr/*/include/* | \
+                /opt/*/include/* | */lib*/gcc*/*/include*/* | /nix/store/*) continue ;;
+            esac
+            name=${path##*/}
+            # An absolute path would lead nowhere in grading.
+            case $path in /*) ! find_include "$path" >/dev/null || { reject_header "$path"; exit 2; } ;; esac
+            # -ef is in POSIX.1-2024, and dash supports it.
+            # shellcheck disable=SC3013
+            if is_graded "$name" && [ "$path" -ef "$folder$name" ]; then continue; fi
+            cmp -s "$path" "$kit/include/dynamo/$name" && continue
+            reject_header "${path#"$folder"}"
+            exit 2
+        done
+}

@@ -1,0 +1,36 @@
+#!/bin/sh
+# replaced-files.sh: lists the student's files from earlier labs that grading would
+# replace with the reference version, even if they build.
+#
+#     sh replaced-files.sh FOLDER SOURCE_KB "GIVEN..." FILE...
+#
+# Prints FILE:REASON for each such FILE. The Makefile has the text for each reason.
+# grader/intake/read_submission.py applies the same rules.
+set -u
+export LC_ALL=C
+folder=$1 source_kb=$2 given=$3
+shift 3
+
+# Succeeds if none of the functions of surroundings.h is more than a stub.
+# grader/intake/unextended.py uses the same patterns.
+is_unextended() {
+    name='coordinator_(surround|rules|next|merge|drop)'
+    stub='(\(void\)[A-Za-z0-9_]*;)*(return(NULL|0|DYN_[A-Z]*)?;)?\}'
+    for each in "$folder/coordinator.c" "$folder"/coordinator_*.[ch]; do
+        [ ! -f "$each" ] || { cat "$each" && echo; }
+    done | tr '\0' ' ' |
+        sed -zE 's#//[^\n]*|/\*([^*]|\*+[^*/])*\*+/|"([^"\\\n]|\\.)*"|'"'([^'\\\\\n]|\\\\.)*'"'##g
+            s/[[:space:]]//g; s/'"$name"'\([^(){};]*\)\{'"$stub"'//g' |
+        { ! grep -aqE "$name"'\([^(){};]*\)\{'; }
+}
+
+for file; do
+    case " $given " in *" $file "*) echo "$file:given" && continue ;; esac
+    if [ "$(wc -c <"$folder/$file")" -gt $((source_kb * 1024)) ]; then
+        echo "$file:large"
+    elif cmp -s "$folder/$file" "labs/starter/${file%.c}"; then
+        echo "$file:starter"
+    elif [ "$file" = coordinator.c ] && is_unextended; then
+        echo "$file:unextended"
+    fi
+done
