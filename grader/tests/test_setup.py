@@ -104,6 +104,7 @@ def test_the_launcher_compiles_with_old_kernel_headers(tmp_path: Path) -> None:
         landlock_create_ruleset landlock_restrict_self""".split()
     (tmp_path / "old.h").write_text(
         "#define _GNU_SOURCE\n#include <seccomp.h>\n#include <sys/syscall.h>\n"
+        "#include <sys/prctl.h>\n#undef PR_SET_VMA\n"
         + "".join(
             f"#undef {p}{c}\n" for p in ("__NR_", "__SNR_", "SYS_") for c in calls
         )
@@ -139,15 +140,15 @@ def test_setup_uses_the_prebuilt_judges(image: Path) -> None:
 @pytest.mark.skipif(os.geteuid() != 0, reason="requires root to switch users")
 def test_student_code_cannot_read_the_autograder_without_landlock(image: Path) -> None:
     old_kernel = image / "tools/without_landlock"
-    compile_ = ["gcc", HERE / "without_landlock.c", "-o", old_kernel, "-lseccomp"]
-    subprocess.run(compile_, check=True)
+    source = HERE / "without_landlock.c"
+    subprocess.run(["gcc", source, "-o", old_kernel, "-lseccomp"], check=True)
     (image / "submission").mkdir()
     for name in lab_of("lab2").files:
         shutil.copy(ROOT / "starter" / name, image / "submission")
     secret = image / "source/labs/lab2-quorum/lab.toml"
     (image / "submission/quorum.c").write_text(f'#include "{secret}"\n')
     script = (image / "source/run_autograder").read_text()
-    command = [old_kernel, "sh", "-c", script.replace("/autograder", str(image))]
+    command = [str(old_kernel), "sh", "-c", script.replace("/autograder", str(image))]
     subprocess.run(command, check=True, capture_output=True)
     results = json.loads((image / "results/results.json").read_text())
     assert (results["score"], results["extra_data"]["sandbox"]) == (0, "reduced")

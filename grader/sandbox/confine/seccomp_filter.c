@@ -22,6 +22,10 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#ifndef PR_SET_VMA
+#define PR_SET_VMA 0x53564d41 /* since Linux 5.17 */
+#endif
+
 #define COUNT(array) (sizeof(array) / sizeof(array)[0])
 
 static void add(scmp_filter_ctx ctx, uint32_t action, int call, unsigned count,
