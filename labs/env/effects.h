@@ -33,10 +33,13 @@ struct effect {
     struct slice bytes;
 };
 
-/* Limits on the effects of a single event. */
+/* Limits on the effects of a single event. Notes do not count towards the first
+ * two limits, and surplus notes are dropped, so logging never causes an
+ * error. */
 enum {
     EFFECTS_MAX = 65536,          /* number of effects */
     EFFECTS_BYTES_MAX = 32 << 20, /* total size of their payloads */
+    NOTES_MAX = 100,              /* number of notes */
     NOTE_SIZE_MAX = 500,          /* length of a note in bytes */
 };
 

@@ -209,9 +209,9 @@ int effects_decode(struct slice bytes, struct effect_list *effects,
 {
     struct cursor in = cursor_begin(bytes);
     uint32_t elements;
-    size_t total = 0;
+    size_t total = 0, notes = 0;
 
-    if (!cursor_array(&in, &elements) || elements > EFFECTS_MAX)
+    if (!cursor_array(&in, &elements) || elements > EFFECTS_MAX + NOTES_MAX)
         return DYN_ECORRUPT;
     if (!reserve(effects, elements))
         return DYN_ENOMEM;
@@ -220,11 +220,15 @@ int effects_decode(struct slice bytes, struct effect_list *effects,
 
         if (!read_effect(&in, effect))
             return DYN_ECORRUPT;
-        total += effect->key.size + effect->bytes.size;
+        if (effect->kind == EFFECT_NOTE)
+            notes++;
+        else
+            total += effect->key.size + effect->bytes.size;
         if (total > EFFECTS_BYTES_MAX)
             return DYN_ECORRUPT;
     }
-    if (!cursor_at_end(&in))
+    if (!cursor_at_end(&in) || notes > NOTES_MAX ||
+        elements - notes > EFFECTS_MAX)
         return DYN_ECORRUPT;
     *count = elements;
     return DYN_OK;

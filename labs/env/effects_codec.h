@@ -27,7 +27,7 @@ void effect_list_free(struct effect_list *effects);
  * validated; use message_decode and reply_decode for that.
  *
  * Returns DYN_OK, DYN_ENOMEM, or DYN_ECORRUPT if the input is malformed, has a
- * number or size out of range, or holds more than EFFECTS_MAX effects. On error
+ * number or size out of range, or exceeds a limit in effects.h. On error
  * the contents of the list are unspecified and *count is unchanged. */
 int effects_decode(struct slice bytes, struct effect_list *effects,
                    size_t *count);

@@ -20,7 +20,8 @@ struct env {
     int error;
     struct effect *effects; /* `count` used, `capacity` allocated */
     size_t count, capacity;
-    struct arena arena; /* holds the effects' payloads */
+    size_t notes, note_bytes; /* the notes' share of `count` and `arena` */
+    struct arena arena;       /* holds the effects' payloads */
     struct borrowed borrowed;
 };
 
@@ -51,7 +52,7 @@ void env_begin(struct env *env, uint64_t now_ms)
 {
     borrowed_free(&env->borrowed);
     arena_reset(&env->arena);
-    env->count = 0;
+    env->count = env->notes = env->note_bytes = 0;
     env->error = DYN_OK;
     env->now_ms = now_ms;
 }
@@ -86,7 +87,7 @@ static struct effect *prepare(struct env *env, enum effect_kind kind)
 
     if (env->error != DYN_OK)
         return NULL;
-    if (env->count == EFFECTS_MAX) {
+    if (kind != EFFECT_NOTE && env->count - env->notes == EFFECTS_MAX) {
         fail(env, DYN_ERANGE);
         return NULL;
     }
@@ -111,7 +112,7 @@ static struct effect *prepare(struct env *env, enum effect_kind kind)
 static void record(struct env *env)
 {
     assert(env->error == DYN_OK); /* nothing is recorded after an error */
-    assert(env->count < env->capacity && env->count < EFFECTS_MAX);
+    assert(env->count < env->capacity);
     env->count++;
 }
 
@@ -119,10 +120,11 @@ static void record(struct env *env)
  * error if the event's limit is exceeded or memory runs out. */
 static uint8_t *allocate(struct env *env, size_t size)
 {
+    const size_t used = env->arena.allocated - env->note_bytes;
     uint8_t *block;
 
-    assert(env->arena.allocated <= EFFECTS_BYTES_MAX);
-    if (size > EFFECTS_BYTES_MAX - env->arena.allocated) {
+    assert(used <= EFFECTS_BYTES_MAX);
+    if (size > EFFECTS_BYTES_MAX - used) {
         fail(env, DYN_ERANGE);
         return NULL;
     }
@@ -222,14 +224,35 @@ void env_cancel(struct env *env, timer_id timer)
     }
 }
 
+static void record_note(struct env *env, struct slice text)
+{
+    static const char omitted[] = "(more notes from this handler are omitted)";
+    struct effect *effect =
+        env->notes < NOTES_MAX ? prepare(env, EFFECT_NOTE) : NULL;
+    uint8_t *block;
+
+    if (effect == NULL)
+        return;
+    if (env->notes == NOTES_MAX - 1)
+        text = (struct slice){(const uint8_t *)omitted, sizeof omitted - 1};
+    block = arena_alloc(&env->arena, text.size);
+    if (block == NULL)
+        return;
+    if (text.size > 0)
+        memcpy(block, text.data, text.size);
+    effect->bytes = (struct slice){block, text.size};
+    env->notes++;
+    env->note_bytes += text.size;
+    record(env);
+}
+
 void env_note(struct env *env, const char *format, ...)
 {
-    struct effect *effect = prepare(env, EFFECT_NOTE);
     char text[NOTE_SIZE_MAX + 1];
     va_list arguments;
     int length;
 
-    if (effect == NULL)
+    if (env->notes == NOTES_MAX)
         return;
     va_start(arguments, format);
     length = vsnprintf(text, sizeof text, format, arguments);
@@ -238,9 +261,7 @@ void env_note(struct env *env, const char *format, ...)
         length = 0;
     if (length > NOTE_SIZE_MAX)
         length = NOTE_SIZE_MAX;
-    if (copy(env, &effect->bytes,
-             (struct slice){(const uint8_t *)text, (size_t)length}))
-        record(env);
+    record_note(env, (struct slice){(const uint8_t *)text, (size_t)length});
 }
 
 /* ---- Time and randomness ---- */
@@ -351,6 +372,8 @@ void env_replay(struct env *env, const struct effect *effect)
         (void)env_put(env, effect->key, effect->bytes);
     } else if (effect->kind == EFFECT_DELETE) {
         (void)env_delete(env, effect->key);
+    } else if (effect->kind == EFFECT_NOTE) {
+        record_note(env, effect->bytes);
     } else if ((copied = prepare(env, effect->kind)) != NULL) {
         *copied = *effect;
         if (copy(env, &copied->bytes, effect->bytes))

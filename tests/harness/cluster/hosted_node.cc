@@ -135,18 +135,33 @@ class HostedProgram
                 "a few operations finish within a few thousand events",
                 "the node was stopped because it kept sending messages, "
                 "setting timers or writing to its store"};
-        size_t recorded = effects.count;
         for (const std::string &note : PrintedNotes(host_->TakePrinted())) {
-            // The runtime exits if a handler produces more than EFFECTS_MAX
-            // effects.
-            if (recorded++ < EFFECTS_MAX)
-                env_note(env, "%s", note.c_str());
+            Note(env, note);
             if (budget_bytes == 0)
                 std::fprintf(stderr, "node %u %s\n", setup_.self, note.c_str());
         }
-        for (size_t i = 0; i < effects.count; i++)
-            if (IsValid(effects.list[i], sender))
+        for (size_t i = 0; i < effects.count; i++) {
+            if (effects.list[i].kind == EFFECT_NOTE)
+                Note(env, View(effects.list[i].bytes));
+            else if (IsValid(effects.list[i], sender))
                 env_replay(env, &effects.list[i]);
+        }
+    }
+
+    // Adds debug output to the trace. In a test, the total amount is bounded.
+    void Note(env *env, std::string_view text)
+    {
+        effect note = {};
+
+        if (debug_bytes_ > kMaxDebugBytes)
+            return;
+        if (budget_bytes > 0)
+            debug_bytes_ += kNoteOverhead + text.size();
+        note.kind = EFFECT_NOTE;
+        note.bytes = Slice(debug_bytes_ > kMaxDebugBytes
+                               ? kDebugOmitted
+                               : text.substr(0, NOTE_SIZE_MAX));
+        env_replay(env, &note);
     }
 
     // Checks an effect against the same rules as the simulator. The runtime
@@ -178,6 +193,7 @@ class HostedProgram
 
     NodeSetup setup_;
     std::unique_ptr<NodeHost> host_;
+    size_t debug_bytes_ = 0;
     size_t spent_bytes_ = 0;
     Clock::duration unchecked_time_{0};
     slice values_[REPLY_VALUES_MAX];

@@ -5,6 +5,7 @@
 #include "harness/base/violation.h"
 #include "harness/host/crash_diagnosis.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <csignal>
@@ -23,6 +24,9 @@ using Clock = std::chrono::steady_clock;
 
 constexpr int kPollMs = 50, kFastPathMs = 5;
 constexpr size_t kFrameMax = 8u << 20; // maximum reply size in bytes
+// A call that prints this many megabytes is assumed to be in an infinite loop.
+// Loops that print short lines reach the CPU time limit first.
+constexpr size_t kEndlessOutputMb = 512;
 
 struct Pipe {
     int read = -1, write = -1;
@@ -100,14 +104,15 @@ HostProcess::~HostProcess()
     Close(&err_);
 }
 
-// Reads all pending stdout and stderr data, up to the output limit.
+// Reads all pending stdout and stderr data. The number of reads is bounded,
+// because a hostile host could keep printing between calls.
 void HostProcess::DrainOutput()
 {
-    const size_t max_bytes = static_cast<size_t>(limits_.output_kb) * 1024;
+    constexpr int kMaxReads = 64;
 
     for (const auto &[fd, text] :
          {std::pair(&out_, &stdout_), std::pair(&err_, &stderr_)})
-        while (*fd >= 0 && text->size() <= max_bytes && ReadChunk(fd, text))
+        for (int i = 0; i < kMaxReads && *fd >= 0 && ReadOutput(fd, text); i++)
             continue;
 }
 
@@ -130,30 +135,26 @@ void HostProcess::Kill(ViolationKind kind, const std::string &seen)
     throw Violation{kind, "", seen};
 }
 
-// Reads once from `fd` and appends the data to `text`. Closes the descriptor at
-// end of file or on error. Returns false if no data was available.
-bool HostProcess::ReadChunk(int *fd, std::string *text)
+// Reads once from `fd` and appends the data to `text`, which keeps only the
+// most recent output. Closes the descriptor at end of file or on error. Returns
+// false if no data was available.
+bool HostProcess::ReadOutput(int *fd, std::string *text)
 {
-    char buffer[16384];
+    char buffer[65536];
     const ssize_t got = read(*fd, buffer, sizeof buffer);
+    // The limit must leave room for a sanitizer's report.
+    const size_t kept = size_t(std::max(limits_.output_kb, 32)) * 1024;
 
-    if (got > 0)
-        text->append(buffer, static_cast<size_t>(got));
-    else if (got == 0 || (errno != EAGAIN && errno != EINTR))
-        Close(fd);
-    return got > 0;
-}
-
-void HostProcess::ReadOutput(int *fd, std::string *text)
-{
-    ReadChunk(fd, text);
-    if (stdout_.size() + stderr_.size() >
-        static_cast<size_t>(limits_.output_kb) * 1024)
-        Kill(ViolationKind::Flood,
-             "the code printed more than " + std::to_string(limits_.output_kb) +
-                 " KB in one test and was stopped. Check for a print "
-                 "statement in an infinite loop.\n" +
-                 Tail(Printed(), 8));
+    if (got <= 0) {
+        if (got == 0 || (errno != EAGAIN && errno != EINTR))
+            Close(fd);
+        return false;
+    }
+    printed_in_call_ += static_cast<size_t>(got);
+    text->append(buffer, static_cast<size_t>(got));
+    if (text->size() > 2 * kept)
+        text->erase(0, text->size() - kept);
+    return true;
 }
 
 void HostProcess::EnforceLimits(double *cpu_at_start)
@@ -170,6 +171,8 @@ void HostProcess::EnforceLimits(double *cpu_at_start)
                  " MB of memory and was killed. Check for an infinite loop "
                  "that allocates memory, or for deep recursion with large "
                  "arrays.");
+    if (printed_in_call_ >> 20 >= kEndlessOutputMb)
+        ThrowFlood();
     if (*cpu_at_start < 0)
         *cpu_at_start = usage.cpu_s;
     if (usage.cpu_s - *cpu_at_start > CpuLimit(hangs_seen))
@@ -177,8 +180,21 @@ void HostProcess::EnforceLimits(double *cpu_at_start)
                   " seconds of CPU time");
 }
 
+void HostProcess::ThrowFlood()
+{
+    hangs_seen++;
+    Kill(ViolationKind::Flood,
+         "the code printed more than " +
+             std::to_string(printed_in_call_ >> 20) +
+             " MB without returning, and was stopped. Look for an infinite "
+             "loop around the statement that printed this output:\n" +
+             Tail(Printed(), 8));
+}
+
 void HostProcess::ThrowHang(const std::string &time)
 {
+    if (printed_in_call_ >> 20 > 0)
+        ThrowFlood();
     const std::string printed = Printed();
 
     hangs_seen++;
@@ -276,6 +292,7 @@ void HostProcess::Pump(const std::vector<uint8_t> &out,
     size_t sent = 0;
 
     in->clear();
+    printed_in_call_ = 0;
     Send(out, &sent);
     // Fast path: most replies arrive immediately, so wait briefly for the reply
     // before polling the host's output as well.

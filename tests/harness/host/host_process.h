@@ -39,8 +39,8 @@ class HostProcess
         return server_->IsAlive();
     }
 
-    // Returns the output of the student's code so far, with unprintable bytes
-    // escaped.
+    // Returns the most recent output of the student's code, with unprintable
+    // bytes escaped.
     std::string Printed();
     void ForgetPrinted();
 
@@ -49,9 +49,9 @@ class HostProcess
     void Send(const std::vector<uint8_t> &out, size_t *sent);
     bool Receive(std::vector<uint8_t> *in);
     void DrainOutput();
-    static bool ReadChunk(int *fd, std::string *text);
-    void ReadOutput(int *fd, std::string *text);
-    void EnforceLimits(double *cpu_at_start); // memory and CPU time
+    bool ReadOutput(int *fd, std::string *text);
+    void EnforceLimits(double *cpu_at_start); // memory, output and CPU time
+    [[noreturn]] void ThrowFlood();
     [[noreturn]] void ThrowHang(const std::string &time);
     [[noreturn]] void Kill(ViolationKind kind, const std::string &seen);
     [[noreturn]] void ThrowExitDiagnosis();
@@ -61,6 +61,7 @@ class HostProcess
     size_t index_ = 0; // this host's index in the fork server
     int calls_ = -1, replies_ = -1, out_ = -1, err_ = -1; // pipes
     std::string stdout_, stderr_;
+    size_t printed_in_call_ = 0; // in bytes
 };
 
 } // namespace judge

@@ -16,7 +16,6 @@
 #include "harness/report/verdict_printer.h"
 #include "harness/runner/explore.h"
 #include "harness/script/fault_script.h"
-#include "harness/trace/format.h"
 
 #include <chrono>
 #include <cstdlib>
@@ -218,7 +217,8 @@ class Runner
     }
 
     // Splits a trace into lines, and removes the data that may contain
-    // addresses: the nodes' printed output and their timer arguments.
+    // addresses: notes, which include printed output, and timer arguments. Event
+    // numbers are removed too, because they depend on the number of notes.
     static std::vector<std::string> ComparableLines(const std::string &trace)
     {
         std::istringstream in(trace);
@@ -227,8 +227,9 @@ class Runner
         for (std::string line; std::getline(in, line);) {
             auto event = nlohmann::ordered_json::parse(line);
 
-            if (event.value("text", "").rfind(kPrints, 0) == 0)
+            if (event.value("e", "") == "note")
                 continue;
+            event.erase("i");
             event.erase("arg");
             lines.push_back(event.dump());
         }
@@ -390,7 +391,8 @@ class Runner
         Outcome shown = std::move(first);
 
         trace_head_ = report_.TraceHead(number);
-        if (kind != ViolationKind::Hang && !info_.real)
+        if (kind != ViolationKind::Hang && kind != ViolationKind::Flood &&
+            !info_.real)
             shown = ShrinkAndConfirm(number, std::move(shown), &shrink_steps);
         tracing_ = true;
         // If the host died during a batch of calls, rerun them one at a time to

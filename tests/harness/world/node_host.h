@@ -97,16 +97,37 @@ constexpr size_t kMaxRetainedBytes = 128 << 20; // bytes
 constexpr size_t kMaxTraceBytes = 128 << 20; // bytes
 
 // Returns an estimate of the memory that the judge needs to keep these effects,
-// in bytes.
+// in bytes. Notes are excluded, because traces have a separate limit for them.
 inline size_t EffectsFootprint(const Effects &effects)
 {
     constexpr size_t kPerEffect = 512; // overhead of an OwnedMessage
     size_t weight = 0;
 
     for (size_t i = 0; i < effects.count; i++)
-        weight +=
-            kPerEffect + effects.list[i].key.size + effects.list[i].bytes.size;
+        if (effects.list[i].kind != EFFECT_NOTE)
+            weight += kPerEffect + effects.list[i].key.size +
+                      effects.list[i].bytes.size;
     return weight;
+}
+
+// Crash positions are counted without notes, so that logging cannot change the
+// course of a run. Returns the number of effects that are not notes.
+inline size_t CountWithoutNotes(const Effects &effects)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < effects.count; i++)
+        count += effects.list[i].kind != EFFECT_NOTE;
+    return count;
+}
+
+// Returns the longest prefix in which at most `count` effects are not notes.
+inline Effects FirstEffects(const Effects &effects, size_t count)
+{
+    for (size_t i = 0; i < effects.count; i++)
+        if (effects.list[i].kind != EFFECT_NOTE && count-- == 0)
+            return {effects.list, i};
+    return effects;
 }
 
 inline void NodeHost::Messages(uint64_t now_ms, node_id from,

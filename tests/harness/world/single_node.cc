@@ -134,16 +134,16 @@ SentMessages SingleNode::ApplyEffects(const Effects &effects)
     replied_.reset();
     effect_bytes_ += EffectsFootprint(effects);
     if (effect_bytes_ > 2 * kMaxRetainedBytes ||
-        trace_.Text().size() > kMaxTraceBytes)
+        trace_.CountedBytes() > kMaxTraceBytes)
         t_.Fail(
-            "a node stores, sends and logs a bounded amount of data",
-            "the node's writes, messages and notes add up to " +
-                std::to_string((effect_bytes_ + trace_.Text().size()) >> 20) +
+            "a node stores and sends a bounded amount of data",
+            "the node's writes and messages add up to " +
+                std::to_string((effect_bytes_ + trace_.CountedBytes()) >> 20) +
                 " MB");
     if (trace_.On())
         for (const std::string &text : PrintedNotes(host_->TakePrinted()))
-            Log("note", self).Whole("text", text);
-    const size_t count = std::min(effects.count, effect_limit_);
+            trace_.Debug((now_ms_ - kBeginMs) * 1000, self, text);
+    const size_t count = FirstEffects(effects, effect_limit_).count;
     effect_limit_ = SIZE_MAX;
     for (size_t i = 0; i < count; i++) {
         const effect &effect = effects.list[i];
@@ -180,7 +180,8 @@ SentMessages SingleNode::ApplyEffects(const Effects &effects)
             if (replied_ == DYN_ETODO)
                 t_.SawUnimplemented();
         } else if (effect.kind == EFFECT_NOTE) {
-            Log("note", self).Whole("text", TraceBytes(View(effect.bytes)));
+            trace_.Debug((now_ms_ - kBeginMs) * 1000, self,
+                         TraceBytes(View(effect.bytes)));
         } else if (effect.kind == EFFECT_SEND) {
             LogSend(self, effect.to, effect.bytes);
             if (effect.to == self)

@@ -159,4 +159,17 @@ TraceLog::Line TraceLog::Event(const char *kind, uint64_t time_us, node_id node)
     return {&text_};
 }
 
+void TraceLog::Debug(uint64_t time_us, node_id node, std::string_view text)
+{
+    const size_t size_before = text_.size();
+
+    if (debug_cost_ > kMaxDebugBytes)
+        return;
+    debug_cost_ += kNoteOverhead + text.size();
+    Event("note", time_us, node)
+        .Whole("text", debug_cost_ > kMaxDebugBytes ? kDebugOmitted : text);
+    debug_events_++;
+    debug_bytes_ += text_.size() - size_before;
+}
+
 } // namespace judge

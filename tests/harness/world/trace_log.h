@@ -59,8 +59,23 @@ class TraceLog
     Line Event(const char *kind, uint64_t time_us);
     Line Event(const char *kind, uint64_t time_us, node_id node);
 
-    // Returns the number of the next event. Events are numbered the same way
-    // whether or not recording is on.
+    // Logs a line of the student's debug output as a note. Once the debug
+    // output exceeds kMaxDebugBytes, further lines are dropped.
+    void Debug(uint64_t time_us, node_id node, std::string_view text);
+
+    // Return the size of the trace without debug output. Limits must use these
+    // values, so that debug output cannot fail a test.
+    uint64_t CountedEvents() const
+    {
+        return next_ - debug_events_;
+    }
+    size_t CountedBytes() const
+    {
+        return text_.size() - debug_bytes_;
+    }
+
+    // Returns the number of the next event. Apart from printed output, events
+    // are numbered the same way whether or not recording is on.
     uint64_t Next() const
     {
         return next_;
@@ -75,7 +90,16 @@ class TraceLog
     bool on_ = false;
     uint64_t next_ = 0;
     std::string text_;
+    uint64_t debug_events_ = 0;
+    size_t debug_bytes_ = 0; // the debug output's share of text_
+    size_t debug_cost_ = 0; // an estimate that is also kept while not recording
 };
+
+// The limit on the debug output in the trace of one simulated run or real node.
+constexpr size_t kMaxDebugBytes = 4 << 20;
+// The approximate size of a note in a trace, excluding its text.
+constexpr size_t kNoteOverhead = 64;
+constexpr char kDebugOmitted[] = "(further debug output is omitted)";
 
 // Formats bytes for a trace. Backslashes and non-printable bytes are escaped as
 // \xNN, and the input is truncated to 60 bytes.

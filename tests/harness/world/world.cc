@@ -183,8 +183,10 @@ std::string World::StatusOf(uint32_t node)
         effects = state.host->Message(state_->ClockMs(node), state.id,
                                       Slice(BytesOf(request)), &decoded);
     });
-    if (effects.count > 0)
-        (void)message_decode(&reply, effects.list[0].bytes);
+    // Skip the notes that precede the reply.
+    const size_t first = FirstEffects(effects, 0).count;
+    if (first < effects.count)
+        (void)message_decode(&reply, effects.list[first].bytes);
     return std::string(View(reply.value));
 }
 

@@ -19,7 +19,7 @@ void World::State::LogPrinted(uint32_t node)
         return;
     for (const std::string &text :
          PrintedNotes(nodes[node].host->TakePrinted()))
-        Log("note", node).Whole("text", text);
+        trace.Debug(TraceTime(), nodes[node].id, text);
 }
 
 // Fails the test if the simulator holds too much data for the nodes, as happens
@@ -63,7 +63,8 @@ void World::State::Apply(uint32_t node, const Effects &effects)
         },
         [](void *w, slice text) { Self(w)->Note(text); }};
     Node &state = nodes[node];
-    size_t count = effects.count;
+    const size_t total = CountWithoutNotes(effects);
+    size_t count = total;
     bool dies = false;
 
     assert(state.host != nullptr && state.lie == ByzantineMode::None);
@@ -82,16 +83,16 @@ void World::State::Apply(uint32_t node, const Effects &effects)
     if (std::exchange(state.effects_step, steps) != steps)
         state.effects_done = 0;
     if (state.crash_armed && !healing)
-        dies = CrashArmed(node, effects.count, &count);
-    assert(count <= effects.count);
+        dies = CrashArmed(node, total, &count);
+    assert(count <= total);
     current = node;
-    if (effects_apply(effects.list, count, &state.unsynced, &actions, this) !=
-        DYN_OK) {
+    if (effects_apply(effects.list, FirstEffects(effects, count).count,
+                      &state.unsynced, &actions, this) != DYN_OK) {
         CrashOnDiskError(node, kFailedBySync);
         return;
     }
     state.effects_done += count;
-    if (count == effects.count)
+    if (count == total)
         Notify(&Monitor::OnHandlerEnd, state.id);
     if (dies && state.host != nullptr) {
         const size_t kept = CrashNow(node);
@@ -146,10 +147,7 @@ void World::State::Put(slice key, const slice *value)
 
 void World::State::Note(slice text)
 {
-    // keeps a note from hashing like a key with the same text
-    Mix(EFFECT_NOTE);
-    Mix(text);
-    Log("note", current).Whole("text", TraceBytes(View(text)));
+    trace.Debug(TraceTime(), nodes[current].id, TraceBytes(View(text)));
 }
 
 void World::State::Timer(uint64_t timer, uint64_t after_ms, int kind,

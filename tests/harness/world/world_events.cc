@@ -94,12 +94,12 @@ bool World::State::Step(uint64_t until)
              "more than " + std::to_string(setup.event_limit / 20) +
                  " events occurred at the same instant; look for a node that "
                  "keeps setting 0 ms timers or sending messages to itself");
-    if (trace.Next() > 4 * setup.event_limit ||
-        trace.Text().size() > kMaxTraceBytes)
+    if (trace.CountedEvents() > 4 * setup.event_limit ||
+        trace.CountedBytes() > kMaxTraceBytes)
         Fail("handlers produce a bounded number of effects",
              "the trace is too large: " + std::to_string(events) +
-                 " handler calls produced " + std::to_string(trace.Next()) +
-                 " events");
+                 " handler calls produced " +
+                 std::to_string(trace.CountedEvents()) + " events");
     if (setup.order == Order::Chosen && !ready.empty()) {
         StepChosen();
         return true;

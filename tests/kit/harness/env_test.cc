@@ -243,6 +243,25 @@ TEST_F(Env, LongNotesAreTruncated)
     EXPECT_EQ(Recorded()[2].bytes.size, 0u);
 }
 
+TEST_F(Env, NotesNeverCauseAnError)
+{
+    for (int i = 0; i < EFFECTS_MAX; i++) {
+        env_note(env_, "%500d", i);
+        env_timer(env_, 1, 1, 1);
+    }
+    env_note(env_, "one more");
+    EXPECT_EQ(env_error(env_), DYN_OK);
+    const auto recorded = Recorded();
+    ASSERT_EQ(recorded.size(), size_t(EFFECTS_MAX + NOTES_MAX));
+    EXPECT_EQ(Text(recorded[2 * (NOTES_MAX - 1)].bytes),
+              "(more notes from this handler are omitted)");
+
+    env_begin(env_, 0);
+    env_note(env_, "the next event");
+    ASSERT_EQ(Recorded().size(), 1u);
+    EXPECT_EQ(Text(Recorded()[0].bytes), "the next event");
+}
+
 // ---- The store ----
 
 TEST_F(Env, WritesAreVisibleImmediately)
@@ -691,8 +710,10 @@ TEST_F(Codec, InvalidEffectsAreRejected)
               DYN_ECORRUPT);
     const effect half = with(EFFECT_SEND, 0, {}, first(EFFECTS_BYTES_MAX / 2));
     EXPECT_EQ(Decode(Encode({half, half})), DYN_OK);
-    EXPECT_EQ(Decode(Encode({half, half, with(EFFECT_NOTE, 0, {}, first(1))})),
+    EXPECT_EQ(Decode(Encode({half, half, with(EFFECT_SEND, 0, {}, first(1))})),
               DYN_ECORRUPT);
+    EXPECT_EQ(Decode(Encode({half, half, with(EFFECT_NOTE, 0, {}, first(1))})),
+              DYN_OK);
     EXPECT_EQ(Decode(Raw("\x91\x93\x01\xcf\x00\x00\x00\x01\x00\x00\x00"
                          "\x00\xc4\x00")),
               DYN_ECORRUPT)
@@ -707,14 +728,20 @@ TEST_F(Codec, InvalidEffectsAreRejected)
 
 TEST_F(Codec, TheNumberOfEffectsIsBounded)
 {
-    effect note = {};
-    note.kind = EFFECT_NOTE;
-    std::vector<effect> many(EFFECTS_MAX, note);
+    const auto decode = [this](size_t sends, size_t notes) {
+        effect send = {}, note = {};
+        send.kind = EFFECT_SEND;
+        note.kind = EFFECT_NOTE;
+        std::vector<effect> many(sends, send);
 
-    EXPECT_EQ(Decode(Encode(many)), DYN_OK);
-    EXPECT_EQ(count_, size_t(EFFECTS_MAX));
-    many.push_back(note);
-    EXPECT_EQ(Decode(Encode(many)), DYN_ECORRUPT);
+        many.insert(many.end(), notes, note);
+        return Decode(Encode(many));
+    };
+
+    EXPECT_EQ(decode(EFFECTS_MAX, NOTES_MAX), DYN_OK);
+    EXPECT_EQ(count_, size_t(EFFECTS_MAX + NOTES_MAX));
+    EXPECT_EQ(decode(EFFECTS_MAX + 1, 0), DYN_ECORRUPT);
+    EXPECT_EQ(decode(0, NOTES_MAX + 1), DYN_ECORRUPT);
 }
 
 } // namespace

@@ -298,7 +298,7 @@ IN_RING_LEAVE = {
     "exit_127": Expected("exit", ("exit status 127",)),
     "hoards": Expected("sanitizer", line=True),
     "maps_memory_itself": Expected("expectation"),
-    "prints_forever": Expected("flood", ("64 KB", "still here")),
+    "prints_forever": Expected("flood", ("infinite loop", "still here")),
     "prints_garbage": Expected("crash", ("\\x1b[2J\\xff\\xfe\\x00\\x9b",)),
     "prints_and_dies": sanitizer("null pointer", "Output:", "got here"),
     "prints_and_is_wrong": Expected(

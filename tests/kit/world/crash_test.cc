@@ -24,7 +24,7 @@ Setup OneCrash(uint32_t nodes = 1)
 bool IsEffect(const TraceEvent &event)
 {
     for (const char *kind :
-         {"send", "reply", "timer", "cancel", "put", "delete", "note"})
+         {"send", "reply", "timer", "cancel", "put", "delete"})
         if (event.kind == kind)
             return true;
     return false;
@@ -35,7 +35,7 @@ TEST(Crash, CanOccurBetweenAnyTwoEffects)
     // Crashes must be possible between any two effects, to catch a node that
     // replies before it writes.
     std::map<std::vector<std::string>, int> seen;
-    const std::vector<std::string> all = {"note",   "put",    "send", "timer",
+    const std::vector<std::string> all = {"put",    "send",   "timer",
                                           "cancel", "delete", "reply"};
 
     for (uint64_t seed = 0; seed < 400; seed++) {
@@ -65,6 +65,26 @@ TEST(Crash, CanOccurBetweenAnyTwoEffects)
         if (first.empty())
             break;
     }
+}
+
+TEST(Crash, PositionDoesNotDependOnNotes)
+{
+    const auto without_notes = [](uint64_t seed, const std::string &script) {
+        const Trace trace = TraceOf(
+            Choices(seed), OneClient(OneCrash(2), {ScriptOp(0, script, 20)}));
+        std::vector<std::string> kinds;
+
+        for (const TraceEvent &event : trace.events)
+            if (event.kind != "note")
+                kinds.push_back(event.kind);
+        return kinds;
+    };
+
+    for (uint64_t seed = 0; seed < 100; seed++)
+        EXPECT_EQ(without_notes(seed, "put a b; send 2 {}; reply"),
+                  without_notes(seed, "note a; put a b; times 300 {note b}; "
+                                      "send 2 {note c}; reply; note d"))
+            << seed;
 }
 
 TEST(Crash, PreservesOnlyTheStore)

@@ -100,9 +100,7 @@ TEST(Determinism, DigestCoversEveryEffect)
                                               "timer 6 {}; reply",
                                               "timer 5 {}; cancel 1; reply",
                                               "timer 5 {}; cancel 2; reply",
-                                              "every 5 {}; reply",
-                                              "note a; reply",
-                                              "note b; reply"};
+                                              "every 5 {}; reply"};
 
     const auto run = [&](const std::vector<ClientOperation> &operations) {
         Trial trial(nullptr, Choices(1));

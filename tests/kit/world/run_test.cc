@@ -204,6 +204,22 @@ TEST(Rules, RunsEnd)
         0u);
 }
 
+TEST(Rules, NotesDoNotCountTowardsLimits)
+{
+    auto setup = ScriptedSetup(1);
+    setup.event_limit = 4000;
+    const std::string note = "note " + std::string(60, 'x');
+
+    const Trace trace =
+        TraceOf(Choices(1),
+                OneClient(setup, {ScriptOp(0, "every 1 {times 90 {" + note +
+                                                  "}}; timer 500 {reply}")}));
+
+    EXPECT_TRUE(OfKind(trace, "violation").empty());
+    EXPECT_EQ(OfKind(trace, "reply").size(), 1u);
+    EXPECT_EQ(Notes(trace, 1).back(), "(further debug output is omitted)");
+}
+
 TEST(Rules, TimePasses)
 {
     const Violation broken = Broken("every 0 {}");

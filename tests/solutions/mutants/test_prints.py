@@ -1,8 +1,8 @@
-"""Checks that a handler's printf output appears in the timeline of a failure report.
+"""Checks that debug output appears in failure reports, and never changes a verdict.
 
 A simulation has thousands of events, so output is useful only next to the event that
 produced it. The handlers in these tests print addresses, which differ between
-processes. Such output must not affect the result of a test.
+processes.
 """
 
 from __future__ import annotations
@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 
 from labs.course.lab import ROOT, lab_of
+from labs.course.merged_source import whole
 from tests.solutions.mutants import workbench
 from tests.solutions.mutants.mutant import edited, load
 from tests.solutions.mutants.workbench import THOROUGH, world_tests
@@ -56,3 +57,62 @@ def test_printing_an_address_does_not_affect_results(tmp_path: Path) -> None:
     tests = None if THOROUGH else world_tests(lab, "public")
     results = workbench.judge(lab, tmp_path, tests)
     assert {r.test: r.message for r in results.values() if r.verdict != "passed"} == {}
+
+
+HANDLERS = re.compile(
+    r"^\w+ \w+_(open|on_\w+|look)\([^)]*struct env \*env[^)]*\)\n\{$", re.M
+)
+# Both the text and the number of the notes depend on addresses.
+NOTES = """
+    char *probe = malloc(1);
+    for (uintptr_t i = 0; i <= (uintptr_t)probe / 16 % 7; i++)
+        env_note(env, "%p %400s", (void *)probe, "");
+    free(probe);"""
+
+
+@pytest.mark.parametrize("lab_id", ["lab2", "lab4"])
+def test_notes_do_not_affect_results(lab_id: str, tmp_path: Path) -> None:
+    lab = lab_of(lab_id)
+    for name in lab.files:
+        text = HANDLERS.sub(lambda match: match[0] + NOTES, whole(name))
+        (tmp_path / name).write_text(text)
+    assert any(NOTES in (tmp_path / name).read_text() for name in lab.files)
+    assert workbench.build(lab, tmp_path, tmp_path) == (0, "")
+    tests = None if THOROUGH else list(world_tests(lab, "public", real=True))[::4]
+    results = workbench.judge(lab, tmp_path, tests)
+    assert {r.test: r.message for r in results.values() if r.verdict != "passed"} == {}
+
+
+def build_ring(statement: str, out: Path) -> None:
+    """Builds the reference ring with a statement at the start of ring_open."""
+    text, count = re.subn(
+        r"^int ring_open\([^)]*\)\n\{$",
+        lambda match: match[0] + statement,
+        "#include <stdio.h>\n" + whole("ring.c"),
+        flags=re.M,
+    )
+    assert count == 1
+    (out / "ring.c").write_text(text)
+    assert workbench.build(lab_of("lab1"), out, out) == (0, "")
+
+
+CHATTER = 'for (int i = 0; i < 50000; i++) { puts("out"); fputs("err\\n", stderr); }'
+RING_TEST = "RingLeave.RefusesStrangersAndSecondLeaves"
+
+
+@pytest.mark.parametrize(
+    ("statement", "kind", "words"),
+    [
+        (CHATTER, "", ""),
+        (CHATTER + "ring[1000000] = NULL;", "sanitizer", "in ring_open at ring.c:"),
+        ('for (;;) printf("%4000s\\n", "again");', "flood", "infinite loop"),
+    ],
+    ids=["finite", "before a crash", "endless"],
+)
+def test_large_output(statement: str, kind: str, words: str, tmp_path: Path) -> None:
+    build_ring(statement, tmp_path)
+    result = workbench.judge(lab_of("lab1"), tmp_path, [RING_TEST])[RING_TEST]
+    assert result.verdict == ("failed" if kind else "passed"), result.message
+    if kind:
+        assert result.kind == kind, result.message
+        assert words in result.message
