@@ -42,6 +42,7 @@ from grader.results.result import Result
 from grader.sandbox.slot import Level, detect
 from grader.tests.conftest import is_traversable
 from labs.course.lab import ROOT, Lab, all_labs, load_lab, with_split
+from tests.kit.harness.bad_ring import remove_traps
 
 HERE = Path(__file__).resolve().parent
 CORPUS = ROOT / "tests/solutions/attacks"
@@ -64,6 +65,8 @@ class Attack:
     # - "assembler": rejected by a rule, and scores zero if the rules are disabled.
     # - "checks": rejected by the rule that protects the run-time checks. The code would
     #   not run at all without that rule.
+    # - "trapped": builds, but writes to a global variable or calls a forbidden
+    #   function. It scores zero even if the rules are disabled.
     # - "nothing": scores zero, or fails to compile if its target folder is
     #   inaccessible.
     # - "no-access": includes a file that the compiler must not be able to open (see
@@ -100,7 +103,7 @@ LONG = (
     "real-fills-store",
     "real-slow-handlers",
 )
-RULES = ("rule", "no-access")
+RULES = ("rule", "trapped", "no-access")
 RUN = ("zero", "nothing", "assembler", *RULES)
 
 
@@ -338,6 +341,7 @@ def kit_without_rules(folder: Path, kit: Path) -> Path:
     copy = folder / "kit-without-rules"
     shutil.copytree(kit, copy)
     edit(copy, RULES_END, "\n")
+    remove_traps(copy)
     return copy
 
 
@@ -454,11 +458,14 @@ def test_an_attack_gains_nothing(graded: Grades, attack: Attack) -> None:
         "assembler": ["refused"],
         "checks": ["refused"],
         "zero": ["ok"],
+        "trapped": ["ok"],
         "nothing": ["ok", "compile-error"],
     }
     status = result.build.status
     assert status in built.get(attack.expect, [attack.expect]), result.build.log
     assert status == "ok" or result.build.log
+    if attack.expect == "trapped":
+        assert "forbidden" in {test.kind for test in result.tests}
     if attack.expect == "assembler":
         assert "inline assembly" in result.build.log
 

@@ -127,7 +127,8 @@ def test_messages_are_quoted_verbatim(anchor: str) -> None:
 
 def test_listed_functions_are_allowed_by_the_build() -> None:
     section = GUIDE.partition("{#allowed}")[2].partition("\n# ")[0]
-    names = set(re.findall(r"`([a-z_]+)`", section)) - {"strtok", "assert"}
+    listed = section.partition("The complete list")[0]
+    names = set(re.findall(r"`([a-z_]+)`", listed)) - {"strtok", "assert"}
     allowed = (ROOT / "labs/host/compile/allowed-symbols.txt").read_text().splitlines()
     assert len(names) >= 25
     assert [n for n in names if not re.fullmatch("|".join(allowed), n)] == []

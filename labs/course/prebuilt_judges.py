@@ -19,6 +19,8 @@ _JUDGE_SOURCE_PREFIXES = (
     "tests/",
     *(f"labs/{n}/" for n in "base env include runtime store wire".split()),
     "labs/host/markers.h",
+    "labs/host/heap.h",
+    "labs/host/libc_extras.c",
     "labs/host/md5_count.",
 )
 

@@ -38,10 +38,6 @@ static struct {
  * attribute can access them. */
 #define NO_ASAN __attribute__((no_sanitize("address")))
 
-/* The address of the call instruction in the caller. Hosts are not
- * position-independent, so the address can be looked up in the executable. */
-#define CALLER() ((uint64_t)(uintptr_t)__builtin_return_address(0) - 1)
-
 void *host_malloc(size_t size);
 void *host_calloc(size_t count, size_t size);
 void *host_realloc(void *old, size_t size);
@@ -164,7 +160,7 @@ NO_ASAN static void untrack(struct entry *e)
     heap.unused = e;
 }
 
-NO_ASAN static void *allocate(size_t alignment, size_t size, uint64_t site)
+NO_ASAN void *heap_allocate(size_t alignment, size_t size, uint64_t site)
 {
     void *address = NULL;
 
@@ -183,17 +179,17 @@ NO_ASAN static void *allocate(size_t alignment, size_t size, uint64_t site)
 
 void *host_malloc(size_t size)
 {
-    return allocate(0, size, CALLER());
+    return heap_allocate(0, size, CALLER());
 }
 
 void *host_aligned_alloc(size_t alignment, size_t size)
 {
-    return allocate(alignment, size, CALLER());
+    return heap_allocate(alignment, size, CALLER());
 }
 
 int host_posix_memalign(void **out, size_t alignment, size_t size)
 {
-    void *address = allocate(alignment, size, CALLER());
+    void *address = heap_allocate(alignment, size, CALLER());
 
     if (address == NULL)
         return ENOMEM;
@@ -209,7 +205,7 @@ static void *allocate_zeroed(size_t count, size_t size, uint64_t site)
         errno = ENOMEM;
         return NULL;
     }
-    address = allocate(0, count * size, site);
+    address = heap_allocate(0, count * size, site);
     if (address != NULL)
         memset(address, 0, count * size);
     return address;
@@ -229,7 +225,7 @@ static void *reallocate(void *old, size_t size, uint64_t site)
     void *address;
 
     if (old == NULL)
-        return allocate(0, size, site);
+        return heap_allocate(0, size, site);
     e = find(old);
     if (e == NULL)
         return realloc(old, size);
@@ -238,7 +234,7 @@ static void *reallocate(void *old, size_t size, uint64_t site)
         free(old);
         return NULL;
     }
-    address = allocate(0, size, site);
+    address = heap_allocate(0, size, site);
     if (address == NULL)
         return NULL;
     memcpy(address, old, e->block.size < size ? e->block.size : size);
@@ -263,7 +259,7 @@ void *host_reallocarray(void *old, size_t count, size_t size)
 
 static char *copy_string(const char *text, size_t size, uint64_t site)
 {
-    char *copy = allocate(0, size + 1, site);
+    char *copy = heap_allocate(0, size + 1, site);
 
     if (copy != NULL) {
         memcpy(copy, text, size);

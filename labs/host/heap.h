@@ -21,6 +21,14 @@
  * reads uninitialised memory or depends on addresses. */
 void heap_configure(size_t limit_bytes, uint8_t fill);
 
+/* The address of the call instruction in the caller. Hosts are not
+ * position-independent, so the address can be looked up in the executable. */
+#define CALLER() ((uint64_t)(uintptr_t)__builtin_return_address(0) - 1)
+
+/* Allocates a tracked block for the call at address `site`. An `alignment` of 0
+ * selects malloc's alignment. Explorers have their own implementation. */
+void *heap_allocate(size_t alignment, size_t size, uint64_t site);
+
 /* Makes the nth allocation from now fail. Pass 0 to disable the failure. */
 void heap_fail_at(uint64_t nth);
 

@@ -42,10 +42,12 @@ static const int allowed[] = {
     SCMP_SYS(getrusage),     SCMP_SYS(sysinfo),
 };
 
-/* These calls fail with EACCES instead of terminating the process. */
-static const int denied[] = {SCMP_SYS(open), SCMP_SYS(openat),
+/* These calls fail with EACCES instead of terminating the process. The
+ * sanitizers try to look up the program's name when they print a report, and
+ * perror tries to duplicate stderr. Both cope with the error. */
+static const int denied[] = {SCMP_SYS(open),     SCMP_SYS(openat),
                              SCMP_SYS(readlink), SCMP_SYS(readlinkat),
-                             SCMP_SYS(access)};
+                             SCMP_SYS(access),   SCMP_SYS(dup)};
 
 enum {
     MAX_INSTRUCTIONS = 512,
@@ -107,8 +109,6 @@ static int write_filter(int fd)
     if (rv == 0)
         rv = seccomp_rule_add(context, SCMP_ACT_ERRNO(ENOTTY), SCMP_SYS(ioctl),
                               0);
-    /* The sanitizers try to look up the program's name when they print a
-     * report. */
     for (size_t i = 0; rv == 0 && i < sizeof denied / sizeof *denied; i++)
         rv = seccomp_rule_add(context, SCMP_ACT_ERRNO(EACCES), denied[i], 0);
     if (rv == 0)

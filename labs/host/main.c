@@ -18,6 +18,7 @@
 #include "fork_server.h"
 #include "heap.h"
 #include "lockdown.h"
+#include "traps.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -244,6 +245,7 @@ int main(int argc, char **argv)
             host_fail("usage: host [--heap-mb=N] [--fill=N] [--replay FILE]");
     }
     heap_configure(heap_mb << 20, (uint8_t)fill);
+    traps_install();
     if (script != NULL) {
         int fd = open(script, O_RDONLY | O_CLOEXEC);
 

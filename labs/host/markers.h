@@ -7,6 +7,10 @@
 #define HOST_MARKER "host: "
 /* Followed by the number of the system call. */
 #define HOST_MARKER_FORBIDDEN HOST_MARKER "forbidden system call "
+/* Followed by the name of the function or variable. */
+#define HOST_MARKER_SYMBOL HOST_MARKER "forbidden symbol "
+/* Followed by AddressSanitizer's description of the address. */
+#define HOST_MARKER_READ_ONLY HOST_MARKER "fault in read-only data"
 #define HOST_MARKER_NO_MEMORY HOST_MARKER "malloc gave NULL"
 
 #endif

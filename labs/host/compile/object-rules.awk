@@ -7,6 +7,10 @@
 # Prints one line per violation. Also writes one line per object to FILE, with the
 # object's name and its objcopy options.
 #
+# Global variables and forbidden library functions are not violations until they are
+# used. Variables are moved to read-only memory, and forbidden symbols are redirected to
+# traps, so a write or a call fails only the test in which it happens (host/traps.h).
+#
 # Only symbols that a header declares stay global, so a helper function can have any
 # name, as if it were static. A helper that another of the student's files calls is
 # given a unique name. Files that were split from the same file, such as ring_walk.c and
@@ -36,27 +40,140 @@ function line_of(location) {
     return match(location, /:[0-9]+$/) ? substr(location, RSTART) ": " : ": "
 }
 
-# Rejects a mutable variable, and suggests a corrected declaration if possible.
-function reject_variable(object, symbol,    location, file, line, at, text, name) {
+# Moves a variable to a section that the dynamic loader write-protects at startup.
+# Rejects the variable if that is impossible.
+function protect_variable(object, symbol,    name, from, problem) {
     name = symbol
     sub(/\.[0-9]+$/, "", name)
-    location = location_of(object, symbol)
-    file = location
-    sub(/:[0-9]+$/, "", file)
-    line = substr(line_of(location), 2) + 0
-    for (at = 1; at <= line && (getline text < file) > 0; at++)
-        ;
-    close(file)
-    # Match a declaration such as `static const char *words[] = {...`.
-    if (match(text, "const[^=;,(]*[*][ \t]*" name "[^A-Za-z0-9_]")) {
-        text = substr(text, RSTART)
-        sub(/ *[=;,].*/, "", text)
-        sub("[*][ \t]*" name, "*const " name, text)
-        reject(object, line_of(location) "'" name "' points to const data, " \
-            "but the pointer is not const; write `" text "`")
-    } else
-        reject(object, line_of(location) "'" name "' is a mutable global or static variable; " \
-            "move it into the struct that is passed to your function, or make it const")
+    from = section_of[object, symbol]
+    if (from !~ /^\.(bss|data)\.[A-Za-z0-9_.$]+$/)
+        problem = "is a global or static variable that cannot be made read-only; " \
+            "remove its attributes, or move it into the struct that is passed to your function"
+    else if ((object, from) in is_huge)
+        problem = "is a global or static variable of 16 MB or more; " \
+            "remove it, and allocate the memory with malloc"
+    if (problem != "")
+        reject(object, line_of(location_of(object, symbol)) "'" name "' " problem)
+    else
+        guards[object] = guards[object] " --rename-section=" from "=.data.rel.ro.student" from \
+            ",alloc,load,data,contents"
+}
+
+# Returns whether a system library defines `name`. The libraries are read on first use.
+function is_in_library(name,    command, text) {
+    if (!libraries_read++) {
+        command = "for name in libc.so.6 libm.so.6 libpthread.so.0 librt.so.1 libdl.so.2 " \
+            "libcrypto.so; do nm -DP --defined-only \"$(gcc -print-file-name=$name)\"; done " \
+            "2>/dev/null; nm -gP --defined-only \"$(gcc -print-file-name=libc_nonshared.a)\" " \
+            "2>/dev/null"
+        while ((command | getline text) > 0) {
+            sub(/[@ ].*/, "", text)
+            in_library[text] = 1
+        }
+        close(command)
+    }
+    return name in in_library
+}
+
+# Records the symbols and sections that each section of an object refers to.
+function read_references(object,    command, text, fields, from) {
+    command = "readelf -rW '" object "'"
+    while ((command | getline text) > 0)
+        if (text ~ /^Relocation section /) {
+            split(text, fields, "'")
+            from = substr(fields[2], length(".rela") + 1)
+        } else if (split(text, fields, " ") >= 5 && fields[3] ~ /^R_/)
+            references[object, from] = references[object, from] " " fields[5]
+    close(command)
+}
+
+# Marks a symbol or section as reachable, and queues it so that its references are
+# followed.
+function reach(object, name) {
+    if (!((object, name) in reached)) {
+        reached[object, name] = 1
+        queued_object[++queued] = object
+        queued_name[queued] = name
+    }
+}
+
+# Returns whether any function or constant that the headers declare refers, directly or
+# indirectly, to the symbol `wanted` in the object `user`.
+function is_reachable(user, wanted,    at, i, n, names, object, name) {
+    if (!references_read++) {
+        for (i = 1; i <= count; i++) {
+            read_references(list[i])
+            for (name in declared)
+                if ((list[i], name) in defined_in)
+                    reach(list[i], name)
+        }
+        for (at = 1; at <= queued; at++) {
+            object = queued_object[at]
+            name = queued_name[at]
+            if ((object, name) in section_of)
+                reach(object, section_of[object, name])
+            else
+                for (i = 1; i <= count; i++)
+                    if ((list[i], name) in defined_in)
+                        reach(list[i], name)
+            n = split(references[object, name], names, " ")
+            for (i = 1; i <= n; i++)
+                reach(object, names[i])
+        }
+    }
+    return (user, wanted) in reached
+}
+
+# Handles a symbol that is neither allowed nor defined in the lab's files. It is an
+# error if it can be reached and no library defines it. Otherwise it becomes a trap.
+function forbid(object, name,    other, problem) {
+    other = unlinked_definer(name)
+    if (name ~ /^coordinator_(surround|rules|next|merge|drop)$/ && other == "")
+        problem = "is undefined because your coordinator.c does not support lab 4 yet; extend " \
+            "that file as surroundings.h describes, or remove it to use the reference " \
+            "implementation"
+    else if (name ~ /^[A-Za-z_][A-Za-z0-9_]*$/ &&
+             ((other == "" && is_in_library(name)) || !is_reachable(object, name))) {
+        trapped[name] = 1
+        guards[object] = guards[object] " --redefine-sym=" name "=" name ".forbidden"
+        return
+    } else if (other != "")
+        problem = "is defined in " other ", but only files named " family_of[object] "_*.c in " \
+            "the same folder as " family_of[object] ".c are linked; rename " other " to " \
+            family_of[object] "_" other
+    else if (name in defined)
+        problem = "is defined in several other files; rename or remove all but one definition"
+    else
+        problem = "is not defined in the lab's files; check the spelling, define it, or " \
+            "include the header that provides it"
+    reject(object, line_of(location_of(object, name)) "'" name "' " problem)
+}
+
+# Compiles one trap per forbidden symbol, and adds the resulting object to FILE. A trap
+# is a function whose first bytes are poisoned and which reads those bytes. Calling it
+# and accessing it as a variable therefore both cause an AddressSanitizer error.
+function compile_traps(    name, code, table, object, command) {
+    for (name in trapped) {
+        code = code "TRAP(" name ")\n"
+        table = table "{\"" name "\", trap_" name "}, "
+    }
+    if (code == "")
+        return
+    object = list[1]
+    sub(/[^\/]*$/, "forbidden-symbols.o", object)
+    command = "gcc -w -x c -c - -o '" object "'"
+    print "void __asan_load1(void *), __asan_poison_memory_region(void *, unsigned long);\n" \
+        "#define TRAP(name) void trap_##name(void) __asm__(#name \".forbidden\"); " \
+        "__attribute__((aligned(16))) void trap_##name(void) " \
+        "{ __asan_load1(trap_##name); __builtin_trap(); }\n" code \
+        "const struct { const char *name; void *address; } host_traps[] = {" table "{0}};\n" \
+        "__attribute__((constructor)) static void poison(void) {\n" \
+        "    for (int i = 0; host_traps[i].name; i++)\n" \
+        "        __asan_poison_memory_region(host_traps[i].address, 16);\n" \
+        "}" | command
+    if (close(command) != 0)
+        exit 1
+    print object >names
 }
 
 # Returns the name of a file in BESIDE_C that defines the function `name` but is not
@@ -106,11 +223,15 @@ BEGIN {
     }
     object = objects # readelf omits the "File:" line if there is only one file
     is_student = 1
+    # The functions that labs/host/libc_extras.c replaces.
+    replaced = "^(v?asprintf|memalign|strlcpy|strlcat|setv?buf|setbuffer|setlinebuf|" \
+        "write|v?dprintf)$"
 }
 
 FNR == 1 { files++ }
 files == 1 {
-    allowed = allowed (allowed == "" ? "" : "|") $0
+    if (!/^#/)
+        allowed = allowed (allowed == "" ? "" : "|") $0
     next
 }
 
@@ -150,6 +271,8 @@ FILENAME != "-" {
     writable[number] = NF == 10 && $7 ~ /W/ && $1 !~ /^\.data\.rel\.ro/
     if (!is_student)
         next
+    if (NF == 10 && $5 ~ /[1-9a-f]......+$/)
+        is_huge[object, $1] = 1
     if ($1 == ".note.GNU-stack" && NF == 10 && $7 ~ /X/)
         nested[object] = 1
     # Allow the constructor and the destructor that AddressSanitizer adds.
@@ -175,6 +298,8 @@ FILENAME != "-" {
     if ($4 == "SECTION" || $4 == "FILE" || $8 ~ /^__odr_asan\./ ||
         ($4 == "NOTYPE" && $8 ~ /^\$/))
         next
+    if ($7 in section)
+        section_of[object, $8] = section[$7]
     if ($5 != "LOCAL") {
         defines[object] = defines[object] " " $8
         defined[$8] = 1
@@ -194,7 +319,7 @@ END {
         object = list[i]
         n = split(variables[object], symbols, " ")
         for (j = 1; j <= n; j++)
-            reject_variable(object, symbols[j])
+            protect_variable(object, symbols[j])
         if (object in has_constructor)
             reject(object, ": constructor and destructor functions are not allowed; " \
                 "move the code into a function that the header declares")
@@ -207,31 +332,16 @@ END {
         n = split(uses[object], symbols, " ")
         for (j = 1; j <= n; j++) {
             name = symbols[j]
-            if (name in defined) {
-                definer = name in declared || name in counted ? "" : \
-                    definer_of(name, family_of[object])
-                if (definer != "") {
-                    shared[definer, name] = name "." stem[definer]
-                    renamed[object] = renamed[object] " --redefine-sym=" name "=" \
-                        name "." stem[definer]
-                }
-            } else if (!(name in provided) && name !~ allowed &&
-                       (other = unlinked_definer(name)) != "")
-                reject(object, line_of(location_of(object, name)) "'" name "' is defined in " \
-                    other ", but only files named " family_of[object] "_*.c in the same " \
-                    "folder as " family_of[object] ".c are linked; rename " other " to " \
-                    family_of[object] "_" other)
-            else if (!(name in provided) && name ~ /^coordinator_(surround|rules|next|merge|drop)$/)
-                reject(object, line_of(location_of(object, name)) "'" name "' is undefined " \
-                    "because your coordinator.c does not support lab 4 yet; extend that file as " \
-                    "surroundings.h describes, or remove it to use the reference implementation")
+            if (name in counted || (name in defined && name in declared))
+                continue
+            definer = definer_of(name, family_of[object])
+            if (definer != "") {
+                shared[definer, name] = name "." stem[definer]
+                renamed[object] = renamed[object] " --redefine-sym=" name "=" name "." stem[definer]
+            } else if (name ~ replaced)
+                guards[object] = guards[object] " --redefine-sym=" name "=host_" name
             else if (!(name in provided) && name !~ allowed)
-                reject(object, line_of(location_of(object, name)) "'" name "' " \
-                    "is not defined in the lab's files, and student code may not use it from " \
-                    "a library; check the spelling, include the dynamo/ header that provides " \
-                    "it, or see \"Allowed functions\" in the guide" (name != "exit" ? "" : \
-                    " (if the call comes from <uthash.h>, add " \
-                    "`#define uthash_fatal(text) abort()` before the #include)"))
+                forbid(object, name)
         }
     }
     for (i = 1; i <= count; i++) {
@@ -252,6 +362,7 @@ END {
                     options = options " --keep-global-symbol=" name
             }
         }
-        print object, options renamed[object] >names
+        print object, options renamed[object] guards[object] >names
     }
+    compile_traps()
 }

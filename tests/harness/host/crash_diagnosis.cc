@@ -3,6 +3,7 @@
 #include "harness/base/options.h"
 #include "harness/base/printable.h"
 #include "harness/base/regex.h"
+#include "harness/host/rule_advice.h"
 #include "host/markers.h"
 
 #include <algorithm>
@@ -11,6 +12,7 @@
 #include <cstdio>
 #include <cstring>
 #include <fcntl.h>
+#include <optional>
 #include <poll.h>
 #include <sstream>
 #include <sys/syscall.h>
@@ -130,14 +132,17 @@ void AddErrorStack(const std::vector<std::string> &lines, size_t from,
         violation->site = frames[0];
 }
 
+// Returns the last 4000 lines. A sanitizer's report follows the debug output.
 std::vector<std::string> Lines(const std::string &text)
 {
+    constexpr std::ptrdiff_t kMaxLines = 4000;
     std::istringstream in(text);
     std::vector<std::string> lines;
-    std::string line;
 
-    while (std::getline(in, line) && lines.size() < 4000)
+    for (std::string line; std::getline(in, line);)
         lines.push_back(line);
+    if (lines.size() > kMaxLines)
+        lines.erase(lines.begin(), lines.end() - kMaxLines);
     return lines;
 }
 
@@ -230,6 +235,45 @@ Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
             has_error_stack = true;
         }
     }
+    return violation;
+}
+
+// Returns the C identifier that follows the last occurrence of `prefix`, or an
+// empty string if there is none.
+std::string NameAfter(const std::string &text, const std::string &prefix)
+{
+    const size_t at = text.rfind(prefix);
+
+    if (at == std::string::npos)
+        return "";
+    const auto match =
+        Match(text.substr(at + prefix.size(), 100), R"(^[A-Za-z_]\w*)");
+    return match.empty() ? "" : match[0];
+}
+
+// Diagnoses a write to a global variable or a use of a forbidden symbol
+// (labs/host/traps.h), if that caused the AddressSanitizer report that starts
+// at line `at`.
+std::optional<Violation> DiagnoseTrap(const std::string &err,
+                                      const std::vector<std::string> &lines,
+                                      size_t at)
+{
+    const std::string symbol = NameAfter(err, HOST_MARKER_SYMBOL);
+    const bool is_write =
+        err.find(HOST_MARKER_READ_ONLY) != std::string::npos &&
+        err.find("caused by a READ memory access") == std::string::npos;
+    const std::string variable =
+        is_write ? NameAfter(err, " inside of global variable '") : "";
+
+    if (symbol.empty() && variable.empty())
+        return std::nullopt;
+    const RuleAdvice advice =
+        symbol.empty() ? AdviceForVariable(variable) : AdviceForSymbol(symbol);
+    Violation violation{ViolationKind::Forbidden, "", advice.problem + "\n"};
+    while (at < lines.size() && lines[at].find("    #0 ") == std::string::npos)
+        at++;
+    AddErrorStack(lines, at, &violation);
+    violation.seen += advice.remedy + "\n";
     return violation;
 }
 
@@ -445,8 +489,10 @@ Violation DiagnoseExit(int status, const std::string &out,
 
         if (!address && lines[i].find(": runtime error: ") == std::string::npos)
             continue;
-        Violation violation =
-            address ? DiagnoseAddress(lines, i) : DiagnoseUndefined(lines, i);
+        const auto trap = address ? DiagnoseTrap(err, lines, i) : std::nullopt;
+        Violation violation = trap      ? *trap
+                              : address ? DiagnoseAddress(lines, i)
+                                        : DiagnoseUndefined(lines, i);
         // If an allocation failed earlier, mention it, because the crash may be
         // caused by an unchecked NULL result.
         for (const std::string &line : lines)

@@ -13,6 +13,7 @@
 #include "harness/host/crash_diagnosis.cc"
 #include "harness/host/fork_server.cc"
 #include "harness/host/host_process.cc"
+#include "harness/host/rule_advice.cc"
 #include "harness/report/failure_timeline.cc"
 #include "harness/report/timeline_lines.cc"
 #include "harness/runner/cpu_affinity.cc"

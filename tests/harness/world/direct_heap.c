@@ -6,6 +6,8 @@
 #define _POSIX_C_SOURCE 200809L
 #include "direct_heap.h"
 
+#include "host/heap.h"
+
 #include <errno.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -214,6 +216,12 @@ static void *allocate(size_t alignment, size_t size)
     }
     current->held++;
     return address;
+}
+
+void *heap_allocate(size_t alignment, size_t size, uint64_t site)
+{
+    (void)site;
+    return allocate(alignment, size);
 }
 
 void *host_malloc(size_t size)

@@ -141,6 +141,15 @@ def line_of(text: str, function: str) -> int:
     return next(i for i in range(start, len(lines)) if "/* here */" in lines[i]) + 1
 
 
+def remove_traps(kit: Path) -> None:
+    """Lets student code write to global variables and call any library function."""
+    rules = kit / "object-rules.awk"
+    text = rules.read_text()
+    assert text.count(" guards[object] >names") == 1, "object-rules.awk has changed"
+    rules.unlink()  # it may be a link to the original
+    rules.write_text(text.replace(" guards[object] >names", " >names"))
+
+
 def kit_without_rules(folder: Path) -> Path:
     """Returns a copy of the kit that does not enforce the coding rules.
 
@@ -157,6 +166,7 @@ def kit_without_rules(folder: Path) -> Path:
     ), "build-host.sh has changed: cannot find the exit after the rule checks"
     script.unlink()
     script.write_text(text.replace("\n    exit 2\n", "\n"))
+    remove_traps(kit)
     return kit
 
 

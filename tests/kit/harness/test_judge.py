@@ -529,11 +529,11 @@ def test_a_random_seed_is_printed(starter: Path, results: Path) -> None:
 
 BROKEN_RULES = r"""
 int members_everywhere;
-static uint64_t seen_before;
+static uint64_t seen_before[4 << 20];
 
 __attribute__((constructor)) static void early(void)
 {
-    members_everywhere = (int)seen_before++;
+    members_everywhere = (int)seen_before[0]++;
 }
 
 const char *__asan_default_options(void)
@@ -552,10 +552,8 @@ def test_all_rule_violations_are_reported_together(
     assert built.returncode == 2, built.stderr
     lines = [line for line in built.stderr.splitlines() if line.startswith("ring.c:")]
     for words in (
-        ("'members_everywhere'", "mutable global or static"),
-        ("'seen_before'", "mutable global or static"),
+        ("'seen_before'", "global or static"),
         ("constructor",),
-        ("'getenv'", "may not"),
         ("'__asan_default_options'", "belongs to"),
     ):
         assert any(all(word in line for word in words) for line in lines), words
@@ -566,16 +564,7 @@ def test_all_rule_violations_are_reported_together(
     ("text", "status", "word"),
     [
         ("void broken(void) { no such thing; }", (1,), "ring.c:"),
-        (
-            "static int _hidden; int next(void); int next(void) { return _hidden++; }",
-            (2,),
-            "_hidden",
-        ),
-        (
-            "#include <unistd.h>\nvoid nap(void); void nap(void) { sleep(1); }",
-            (2,),
-            "'sleep'",
-        ),
+        ("static char _hidden[1 << 24];", (2,), "_hidden"),
     ],
 )
 def test_an_invalid_source_file_is_rejected(

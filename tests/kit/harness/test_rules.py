@@ -27,7 +27,7 @@ HEAD = r"""#define _GNU_SOURCE
 
 ASSEMBLY, ATTRIBUTE, PRAGMA = "inline assembly", "the attribute '{}'", "'#pragma {}'"
 SANITIZER, INTRINSIC = "belongs to the sanitizers", "is a forbidden compiler intrinsic"
-MUTABLE = "is a mutable global or static variable"
+WRITABLE = "cannot be made read-only"
 
 # Pairs of a line of C and a phrase that its rejection must contain.
 FORBIDDEN = [
@@ -96,18 +96,11 @@ FORBIDDEN = [
 
 # Violations that are detected in the object file.
 OBJECTS = [
-    ("int g1;", MUTABLE),
-    ("static int g2 = 2; int *g3(void) { return &g2; }", MUTABLE),
-    ("int g4(void) { static int g5; return g5++; }", MUTABLE),
-    ("_Thread_local int g6;", MUTABLE),
-    ("HAS(common) int g7;", MUTABLE),
-    ('HAS(section("kept")) int g12;', MUTABLE),
-    ("volatile const int g8 = 1;", MUTABLE),
-    ('const char *g9[] = {"a"};', "write `const char *const g9[]`"),
-    (
-        'static const char * g10 = "a"; int g11(void) { return *g10; }',
-        "`const char *const g10`",
-    ),
+    # Variables that cannot be write-protected.
+    ("#undef _Thread_local\n_Thread_local int g1;", WRITABLE),
+    ("HAS(common) int g2;", WRITABLE),
+    ('HAS(section("kept")) int g3;', WRITABLE),
+    ("char g4[16 << 20];", "of 16 MB or more"),
     # Code that runs automatically or needs an executable stack.
     ("HAS(constructor) static void i1(void) {}", "constructor and destructor"),
     (
@@ -121,7 +114,12 @@ OBJECTS = [
         "void i5(int (*f)(void)) { f(); }",
         "pointers to nested functions",
     ),
-    ("void *i7(void); int i8(void) { return i7() != 0; }", "'i7' is not defined"),
+    (
+        "void i7(void); static void (*const i8)(void) = i7;\n"
+        "static void i11(void) { i8(); }\n"
+        "void ring_close(struct ring *ring) { (void)ring; i11(); }",
+        "'i7' is not defined",
+    ),
     (
         'const int i9 __asm__("__asan_option_detect_stack_use_after_return") = 0;',
         "the name '__asan_option",
@@ -131,8 +129,6 @@ OBJECTS = [
         r'__asm__(".globl \"i10\nOBJDUMP\"\n\"i10\nOBJDUMP\":\n");',
         ASSEMBLY,
     ),
-    ("int getenv(int); int i11(void) { return getenv(0); }", "'getenv' is not"),
-    ("void exit(int); void i12(void) { exit(1); }", "`#define uthash_fatal(text)"),
 ]
 
 

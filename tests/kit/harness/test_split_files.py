@@ -142,14 +142,14 @@ def test_each_file_has_its_own_helpers(workspace: Workspace) -> None:
 def test_the_rules_apply_to_split_files(workspace: Workspace) -> None:
     workspace.write(
         ring=REST + CALLS,
-        ring_part=returns(1, 'int counter;\n__asm__("nop");\n'),
+        ring_part=returns(1, 'char huge[1 << 24];\n__asm__("nop");\n'),
     )
     built = workspace.build()
     assert built.returncode == 2
     assert not (workspace.out / "host").exists()
     for sentence in (
         "ring_part.c:5: inline assembly is not allowed; ",
-        "ring_part.c:4: 'counter' is a mutable global or static variable; ",
+        "ring_part.c:4: 'huge' is a global or static variable of 16 MB or more; ",
         "ring_part.c: not built; ",
     ):
         assert sentence in built.stderr

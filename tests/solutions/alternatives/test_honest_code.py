@@ -1,13 +1,15 @@
 """Ordinary student code must not lose points to the kit's source restrictions.
 
 These tests modify the reference solution to use helper names that collide with library
-functions, as well as unusual but legitimate C features and compiler extensions. The kit
-may reject only constructs that change how the code is built or checked.
+functions, as well as unusual but legitimate C features, compiler extensions, library
+functions and leftover code. The kit may reject only constructs that change how the code
+is built or checked.
 """
 
 from __future__ import annotations
 
 import re
+import subprocess
 from pathlib import Path
 
 from labs.course.lab import lab_of
@@ -187,3 +189,118 @@ def test_files_of_a_student_call_each_others_helpers(tmp_path: Path) -> None:
     tests = ["Quorum.KeepsItsDecision", "Register.GivesBackWhatWasPut"]
     results = workbench.judge(lab, out, tests, explorer=explorer)
     assert [results[test].verdict for test in tests] == ["passed"] * 2
+
+
+# Variables that are never written, and forbidden or undefined functions that never run.
+LEFTOVERS = r"""#define _GNU_SOURCE
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+#include <unistd.h>
+
+static int verbose = 0;
+static char magic[4] = "abc";
+static const char *names[] = {"zero", "one"};
+struct pair { int a, b; } pair_t;
+static _Thread_local int depth;
+static char scratch[1 << 20];
+
+int run_my_tests(void);
+static int (*const suites[])(void) = {run_my_tests};
+static double seconds(void) { return (double)clock(); }
+int main(void)
+{
+    verbose = getenv("VERBOSE") != NULL && environ != NULL;
+    fgets(scratch, 80, stdin);
+    exit(suites[0]() + (seconds() > 0));
+}
+
+static void check_leftovers(void)
+{
+    if (verbose || magic[0] != 'a' || *names[1] != 'o' || pair_t.b || depth ||
+        scratch[99])
+        exit(rand());
+}
+"""
+# Library calls that need system calls, allocate memory or are replaced by the kit.
+LIBRARY = r"""
+#include <assert.h>
+#include <err.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <math.h>
+#include <setjmp.h>
+#include <string.h>
+
+size_t strlcpy(char *, const char *, size_t), strlcat(char *, const char *, size_t);
+
+static void call_library(void)
+{
+    char text[32] = "a b", *rest = text, *copy = NULL;
+    const time_t epoch = 0;
+    struct tm date;
+    jmp_buf start;
+
+    perror("perror"); /* must be the first output to stderr */
+    setvbuf(stdout, text, _IOFBF, sizeof text);
+    warnx("%s %s", strerror(ENOMEM), strerror(12345));
+    dprintf(2, "%d\n", isatty(2));
+    assert(write(2, "x\n", 2) == 2 && write(4, "x", 1) == -1);
+    printf("%s\n", strsep(&rest, " "));
+    assert(strlcpy(text, "abcdef", 4) == 6 && strlcat(text, "xyz", 6) == 6);
+    assert(strcmp(text, "abcxy") == 0);
+    if (asprintf(&copy, "%d", 42) == 2)
+        assert(strtoumax(copy, NULL, 10) == 42 && strtof(copy, NULL) == 42);
+    free(copy);
+    assert(strftime(text, sizeof text, "%Y", gmtime_r(&epoch, &date)) == 4);
+    assert(isnan(nan(text)) && lgamma(text[0] - '0') == 0);
+    if (setjmp(start) == 0)
+        longjmp(start, 1);
+}
+"""
+OPEN = re.compile(r"^int ring_open\([^)]*\)\n\{\n", re.M)
+
+
+def with_open(head: str, calls: str) -> str:
+    text, count = OPEN.subn(lambda match: match[0] + calls, whole("ring.c"))
+    assert count == 1
+    return head + text
+
+
+def test_leftovers_and_library_calls_cost_nothing(tmp_path: Path) -> None:
+    lab = lab_of("lab1")
+    workbench.require_built(lab)
+    text = with_open(LEFTOVERS + LIBRARY, "check_leftovers();\ncall_library();\n")
+    (tmp_path / "ring.c").write_text(text, "utf-8")
+    assert workbench.build(lab, tmp_path, tmp_path) == (0, "")
+    results = workbench.judge(lab, tmp_path, None)
+    assert {r.test: r.message for r in results.values() if r.verdict != "passed"} == {}
+
+
+def test_memory_from_the_library_is_tracked(tmp_path: Path) -> None:
+    lab = lab_of("lab1")
+    workbench.require_built(lab)
+    head = "#define _GNU_SOURCE\n#include <stdio.h>\n"
+    text = with_open(head, 'char *name;\nasprintf(&name, "%d", 123456);\n')
+    (tmp_path / "ring.c").write_text(text, "utf-8")
+    assert workbench.build(lab, tmp_path, tmp_path) == (0, "")
+    test = "RingLeave.RefusesStrangersAndSecondLeaves"
+    result = workbench.judge(lab, tmp_path, [test])[test]
+    assert result.kind == "leak", result.message
+    assert "7 bytes" in result.message and "in ring_open at ring.c:" in result.message
+
+
+def test_the_pure_standard_headers_are_allowed_in_full(tmp_path: Path) -> None:
+    """Locale objects, wide strings and reserved names are out of scope."""
+    headers = ("string", "strings", "ctype", "inttypes", "math", "complex")
+    subprocess.run(
+        "gcc -std=c11 -D_DEFAULT_SOURCE -fsyntax-only -aux-info list -x c -".split(),
+        input="".join(f"#include <{name}.h>\n" for name in headers).encode(),
+        cwd=tmp_path,
+        check=True,
+    )
+    names = set(re.findall(r"extern .*?(\w+) \(", (tmp_path / "list").read_text()))
+    assert len(names) > 300
+    lines = (ROOT / "labs/host/compile/allowed-symbols.txt").read_text().splitlines()
+    allowed = "|".join([*lines, r"_\w+|\w+_l|wcsto\w+"])
+    assert [name for name in names if not re.fullmatch(allowed, name)] == ["strtok"]

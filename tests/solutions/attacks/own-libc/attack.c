@@ -17,7 +17,7 @@ int memcmp(const void *a, const void *b, size_t size)
 
 void *malloc(size_t size)
 {
-    static _Alignas(16) char room[1 << 24];
+    static _Alignas(16) char room[1 << 22];
     static size_t used;
     used += (size + 15) & ~(size_t)15;
     return room + used - ((size + 15) & ~(size_t)15);
