@@ -41,6 +41,40 @@ function label_at(i,    j, name) {
     return token[j] == ")" && name ~ /_|^[a-z][a-z][a-z][a-z]+64$/ ? name : ""
 }
 
+# Appends the tokens in `text`, and returns the number of characters consumed. Unless
+# the line ends with `text`, stops before any token that might continue.
+function add_tokens(text, ends_line,    used, piece, pieces, k) {
+    used = length(text)
+    gsub(/"([^"\\]|\\.)*"|'([^'\\]|\\.)*'|[A-Za-z0-9_$\200-\377]+|<[:%]|[:%]>|\/[*\/]|[^ \t\f\v]/, "\n&\n", text)
+    pieces = split(text, piece, "\n") # alternately white space and a token
+    if (!ends_line)
+        used = 0
+    for (k = 2; k < pieces; k += 2) {
+        text = piece[k]
+        if (!ends_line) {
+            if (k == pieces - 1 || text == "\"" || text == "'")
+                break
+            used += length(piece[k - 1]) + length(text)
+        }
+        before[++count] = pending piece[k - 1]
+        pending = ""
+        place[count] = here
+        in_system[count] = is_system
+        if (text in bracket) {
+            if (text in digraph)
+                text = digraph[text]
+            if (text in opening)
+                unclosed[++nesting] = count
+            else if (nesting > 0) {
+                partner[count] = unclosed[nesting]
+                partner[unclosed[nesting--]] = count
+            }
+        }
+        token[count] = text
+    }
+    return used
+}
+
 BEGIN {
     ASSEMBLY = "^__asm(__)?$"
     ATTRIBUTE = "^__attribute(__)?$"
@@ -93,26 +127,12 @@ NF == 0 || can_skip() {
     next
 }
 
+# gsub takes quadratic time on long lines, so they are split in chunks.
 {
-    text = $0
-    gsub(/"([^"\\]|\\.)*"|'([^'\\]|\\.)*'|[A-Za-z0-9_$\200-\377]+|<[:%]|[:%]>|\/[*\/]|[^ \t\f\v]/, "\n&\n", text)
-    pieces = split(text, piece, "\n")
-    for (k = 2; k < pieces; k += 2) {
-        text = piece[k]
-        before[++count] = k == 2 ? pending piece[1] : piece[k - 1]
-        place[count] = here
-        in_system[count] = is_system
-        if (text in bracket) {
-            if (text in digraph)
-                text = digraph[text]
-            if (text in opening)
-                unclosed[++nesting] = count
-            else if (nesting > 0) {
-                partner[count] = unclosed[nesting]
-                partner[unclosed[nesting--]] = count
-            }
-        }
-        token[count] = text
+    size = 1000
+    for (start = 1; start <= length($0); start += used) {
+        used = add_tokens(substr($0, start, size), start + size > length($0))
+        size = used == 0 ? 2 * size : 1000
     }
-    pending = (pieces > 1 ? "" : pending) "\n"
+    pending = pending "\n"
 }

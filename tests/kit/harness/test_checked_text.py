@@ -112,6 +112,18 @@ def test_forbidden_functions_of_system_headers_cannot_be_called(
     assert built.returncode == 1 and "use standard C instead" in built.stderr
 
 
+def test_long_lines_are_checked(tmp_path: Path) -> None:
+    """Long lines are read in chunks, which may end inside any token."""
+    lines = [
+        f'void f{i}(void) {{ (void)"{"x" * i}\\" __asm__"; __asm__("nop"); }}\n'
+        for i in (*range(950, 985), 5000)
+    ]
+    built = build(tmp_path, "".join(lines))
+    assert built.stderr.count("inline assembly is not allowed") == len(lines)
+    allowed = "".join(lines).replace('__asm__("nop");', "")
+    assert build(tmp_path, allowed).returncode == 0
+
+
 def test_huge_expansions_are_rejected(tmp_path: Path) -> None:
     macros = f"#define A0 {'x' * 9000}\n"
     macros += "".join(f"#define A{i + 1} A{i} A{i}\n" for i in range(10))
