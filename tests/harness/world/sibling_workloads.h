@@ -5,6 +5,7 @@
 #include "check/causal.h"
 #include "harness/world/test_helpers.h"
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,12 @@ struct ReadModifyWriteLoad {
     // write a key through the same replica, as vclock_program requires. There
     // must be no more clients than replicas.
     bool apart = false;
+    // If true, each client has a key of its own and always reads before it
+    // writes, which also satisfies vclock_program. `keys` is then ignored.
+    bool own_keys = false;
+    // If set, all clients contact the node with this index. Not for use with
+    // `apart`.
+    std::optional<uint32_t> node = {};
 };
 void AddReadModifyWriteClients(Trial &t, World *world, const Setup &setup,
                                const ReadModifyWriteLoad &shoppers);
@@ -36,8 +43,24 @@ void ExpectWorkloadLosesNothing(Trial &t, const Setup &setup,
                                 const ReadModifyWriteLoad &shoppers,
                                 const CausalRules &rules = {});
 // Checks that no write is lost when two clients each read and write a key
-// twice, with all puts going through the same coordinator.
-void ExpectRacingPutsLoseNothing(Trial &t, const Setup &setup);
+// `rounds` times, with all puts going through the same coordinator.
+void ExpectRacingPutsLoseNothing(Trial &t, const Setup &setup,
+                                 uint32_t rounds = 2);
+
+// The part that a node plays in a put or a get.
+enum class NodeRole {
+    PutCoordinator,
+    Replica,              // it receives the put from the coordinator
+    ForwardingNode,       // it receives the put but is not a replica
+    ForwardedCoordinator, // it receives the put from the forwarding node
+    GetCoordinator,       // it is a stale replica, and repairs itself
+};
+// Crashes the node with the given role after each of its effects in turn, in a
+// new cluster each time. Further puts and gets then check that no write is lost
+// or duplicated. `setup` must have four nodes, N = 3 and R = W = 2.
+void ExpectSurvivesCrashAfterEachEffect(Trial &t, const Setup &setup,
+                                        NodeRole role,
+                                        const CausalRules &rules = {});
 
 // Runs a get, checks that it returns `values` in any order within `ms`, and
 // returns its operation number. `because` lists related operations to include
@@ -45,6 +68,13 @@ void ExpectRacingPutsLoseNothing(Trial &t, const Setup &setup);
 int GetValues(World *world, uint32_t node, const std::string &key,
               std::vector<std::string> values, uint64_t ms,
               const std::string &rule, const std::vector<int> &because = {});
+// Like GetValues, for a get that the contract requires to return exactly
+// `values`. Other values count as a lost write or a stale read, so only public
+// tests may call this function.
+int GetLatestValues(Trial &t, World *world, uint32_t node,
+                    const std::string &key, std::vector<std::string> values,
+                    uint64_t ms, const std::string &rule,
+                    const std::vector<int> &because = {});
 // Runs a put, checks that it succeeds within `ms`, and returns its operation
 // number. The put carries the context of the operation `get`, or no context if
 // `get` is -1.

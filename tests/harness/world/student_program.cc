@@ -11,15 +11,13 @@ extern "C" {
 #include "wire/wire.h"
 }
 
-#include <deque>
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 namespace judge
 {
 
 using nlohmann::json;
-
-static constexpr uint64_t kNowMs = 1000;
 
 static Unimplemented
 UnimplementedInEncodedOpen(const NodeSetup &setup,
@@ -57,7 +55,7 @@ int StudentProgram::Open()
 #define CONFIG_VALUE(name, least, most, usual, text)                           \
     arguments.push_back(setup_.name);
 #include "dynamo/config.def"
-    for (const json &last : {json(setup_.disk), json(kNowMs), json(1), store})
+    for (const json &last : {json(setup_.disk), json(now_ms_), json(1), store})
         arguments.push_back(last);
     const json &response = t_.Host().Call(
         "open the program \"" + setup_.program + "\"", "node_open", arguments);
@@ -66,6 +64,7 @@ int StudentProgram::Open()
     std::vector<Sent> ignored_messages;
 
     t_.Host().Answered(CodeText(code));
+    timers_.clear();
     if (code == DYN_OK)
         ApplyEffects(AnswerBytes(response, 3), &ignored_result,
                      &ignored_messages);
@@ -79,6 +78,13 @@ void StudentProgram::Close()
 {
     t_.Host().Call("close the node", "node_close", json::array());
     t_.Host().Answered("done");
+}
+
+void StudentProgram::Reopen(const Entries &stored)
+{
+    Close();
+    stored_ = stored;
+    t_.ExpectCode(DYN_OK, Open(), "open with a store that the node wrote");
 }
 
 // Applies a handler's effects, and appends its outgoing messages to *sent.
@@ -98,17 +104,26 @@ void StudentProgram::ApplyEffects(const std::vector<uint8_t> &bytes,
         struct slice values[REPLY_VALUES_MAX];
         struct reply reply;
 
-        if (effect.kind == EFFECT_SEND)
+        if (effect.kind == EFFECT_SEND) {
             sent->push_back({effect.to, std::string(View(effect.bytes))});
-        else if (effect.kind == EFFECT_TIMER)
+        } else if (effect.kind == EFFECT_TIMER) {
             served->waits = true;
-        else if (effect.kind == EFFECT_PUT)
+            timers_[effect.id] = {
+                now_ms_ + std::min(effect.after_ms, UINT64_MAX - now_ms_),
+                effect.timer_kind, effect.arg};
+        } else if (effect.kind == EFFECT_CANCEL) {
+            timers_.erase(effect.id);
+        } else if (effect.kind == EFFECT_PUT) {
             stored_[std::string(View(effect.key))] = View(effect.bytes);
-        else if (effect.kind == EFFECT_DELETE)
+        } else if (effect.kind == EFFECT_DELETE) {
             stored_.erase(std::string(View(effect.key)));
-        else if (effect.kind == EFFECT_REPLY && !served->replied &&
-                 reply_decode(&reply, values, effect.bytes) == DYN_OK)
+        } else if (effect.kind == EFFECT_REPLY && !served->replied &&
+                   reply_decode(&reply, values, effect.bytes) == DYN_OK) {
             served->replied = reply.code;
+            served->context = View(reply.context);
+            for (size_t k = 0; k < reply.count; k++)
+                served->values.emplace_back(View(reply.values[k]));
+        }
     }
     effect_list_free(&effects);
     if (served->replied == DYN_ETODO)
@@ -146,11 +161,12 @@ StudentProgram::Questions StudentProgram::BeginGets(const std::string &key,
                                 : std::to_string(count) +
                                       " client requests: get " + key);
     for (int i = 0; i < count; i++)
-        ApplyEffects(AnswerBytes(t_.Host().Quiet(
-                                     "node_request",
-                                     json::array({kNowMs, ++requests_, bytes})),
-                                 1),
-                     &served, &sent);
+        ApplyEffects(
+            AnswerBytes(
+                t_.Host().Quiet("node_request",
+                                json::array({now_ms_, ++requests_, bytes})),
+                1),
+            &served, &sent);
     for (const Sent &one : sent)
         if (message_decode(&decoded, Slice(one.message)) == DYN_OK)
             requests.insert({one.to, decoded.operation});
@@ -160,6 +176,12 @@ StudentProgram::Questions StudentProgram::BeginGets(const std::string &key,
 std::optional<int> StudentProgram::Tell(node_id from,
                                         const OwnedMessage &message)
 {
+    return Deliver(from, message).replied;
+}
+
+StudentProgram::Served StudentProgram::Deliver(node_id from,
+                                               const OwnedMessage &message)
+{
     Served served;
     std::vector<Sent> sent;
 
@@ -167,9 +189,10 @@ std::optional<int> StudentProgram::Tell(node_id from,
                message_label(message.kind) + "\" for operation " +
                std::to_string(message.operation),
            "node_message",
-           json::array({kNowMs, from, Binary(BytesOf(message))}), &served,
+           json::array({now_ms_, from, Binary(BytesOf(message))}), &served,
            &sent);
-    return served.replied;
+    DeliverAll(std::move(sent), false, &served);
+    return served;
 }
 
 // Returns the reply that a peer with an empty store would send, if any.
@@ -191,6 +214,8 @@ static std::optional<OwnedMessage> EmptyPeerReply(const message &req)
         response.kind = MESSAGE_MERGED;
     else if (req.kind == MESSAGE_FORWARD)
         response.kind = MESSAGE_FORWARDED;
+    else if (req.kind == MESSAGE_PING)
+        response.kind = MESSAGE_PONG;
     else
         return std::nullopt;
     if (req.kind == MESSAGE_STORE)
@@ -198,22 +223,13 @@ static std::optional<OwnedMessage> EmptyPeerReply(const message &req)
     return response;
 }
 
-StudentProgram::Served
-StudentProgram::Serve(const std::string &key,
-                      const std::optional<std::string> &value)
+// Delivers the node's messages to itself and, if `peers_reply` is true, the
+// replies of its peers. Continues until the node sends nothing more.
+void StudentProgram::DeliverAll(std::vector<Sent> sent, bool peers_reply,
+                                Served *served)
 {
     constexpr size_t kLimit = 1000; // guards against infinite loops
-    request req = {};
-    Served served;
-    std::vector<Sent> sent;
 
-    req.kind = value ? REQUEST_PUT : REQUEST_GET;
-    req.key = Slice(key);
-    req.value = Slice(value ? *value : "");
-    Handle(std::string("client request: ") + (value ? "put " : "get ") + key,
-           "node_request",
-           json::array({kNowMs, ++requests_, Binary(RequestBytes(req))}),
-           &served, &sent);
     for (size_t i = 0; i < sent.size() && i < kLimit; i++) {
         const Sent one = sent[i];
         std::string bytes = one.message;
@@ -225,7 +241,8 @@ StudentProgram::Serve(const std::string &key,
             const std::optional<OwnedMessage> response =
                 EmptyPeerReply(decoded);
 
-            if (!response)
+            served->sent.emplace_back(one.to, Owned(decoded));
+            if (!response || !peers_reply)
                 continue;
             bytes = BytesOf(*response);
             message_decode(&decoded, Slice(bytes));
@@ -233,16 +250,61 @@ StudentProgram::Serve(const std::string &key,
         std::vector<Sent> more;
         Handle("node " + std::to_string(one.to) + " sends \"" +
                    message_label(decoded.kind) + "\"",
-               "node_message", json::array({kNowMs, one.to, Binary(bytes)}),
-               &served, &more);
+               "node_message", json::array({now_ms_, one.to, Binary(bytes)}),
+               served, &more);
         sent.insert(sent.end(), more.begin(), more.end());
+    }
+}
+
+StudentProgram::Served
+StudentProgram::Serve(const std::string &key,
+                      const std::optional<std::string> &value)
+{
+    const std::string bytes = value.value_or("");
+    request req = {};
+    Served served;
+    std::vector<Sent> sent;
+
+    req.kind = value ? REQUEST_PUT : REQUEST_GET;
+    req.key = Slice(key);
+    req.value = Slice(bytes);
+    Handle(std::string("client request: ") + (value ? "put " : "get ") + key,
+           "node_request",
+           json::array({now_ms_, ++requests_, Binary(RequestBytes(req))}),
+           &served, &sent);
+    DeliverAll(std::move(sent), true, &served);
+    return served;
+}
+
+StudentProgram::Served StudentProgram::AwaitReply()
+{
+    constexpr int kLimit = 10 * 1000; // guards against infinite loops
+    // A node may check its deadlines only when it retries.
+    const uint64_t until_ms = now_ms_ + setup_.give_up_ms + setup_.retry_ms;
+    Served served;
+
+    for (int fired = 0; fired < kLimit && !served.replied; fired++) {
+        const auto next = std::min_element(
+            timers_.begin(), timers_.end(), [](const auto &a, const auto &b) {
+                return a.second.at_ms < b.second.at_ms;
+            });
+
+        if (next == timers_.end() || next->second.at_ms > until_ms)
+            break;
+        const auto [id, timer] = *next;
+        std::vector<Sent> sent;
+        timers_.erase(next);
+        now_ms_ = std::max(now_ms_, timer.at_ms);
+        Handle("timer " + std::to_string(id) + " fires", "node_timer",
+               json::array({now_ms_, id, timer.kind, timer.arg}), &served,
+               &sent);
+        DeliverAll(std::move(sent), true, &served);
     }
     return served;
 }
 
-// Runs `action` repeatedly, failing its first allocation, then its second, and
-// so on, until it completes without a failed allocation.
-static void FailEachAllocation(Trial &t, const std::function<void()> &action)
+void FailEachAllocation(Trial &t, const std::function<void()> &action,
+                        const std::function<void()> &after)
 {
     constexpr uint64_t kLimit = 500;
     bool failed = true;
@@ -252,6 +314,7 @@ static void FailEachAllocation(Trial &t, const std::function<void()> &action)
         action();
         failed = t.Host().Quiet("heap_count", json::array())[0] >= nth;
         t.FailAllocation(0);
+        after();
     }
 }
 
@@ -278,31 +341,56 @@ void ExpectSurvivesAllocationFailures(
             return node.Serve(key, put ? std::optional<std::string>("a")
                                        : std::nullopt);
         };
-        FailEachAllocation(t, [&] {
-            const StudentProgram::Served served = serve();
-            const int code = served.replied.value_or(DYN_OK);
+        std::optional<int> code;
+        const auto check = [&] {
+            const bool waited = !code;
 
-            t.Expect((served.replied || served.waits) &&
-                         (code == DYN_OK || code == DYN_ENOMEM ||
-                          codes.count(code) > 0),
-                     "the node replies with DYN_OK or DYN_ENOMEM, or sets a "
-                     "timer to retry",
-                     served.replied
-                         ? CodeName(code)
-                         : "the node neither replied nor set a timer");
-        });
+            if (waited)
+                code = node.AwaitReply().replied;
+            t.Expect(code.has_value(),
+                     "every request gets a reply, at the latest when it times "
+                     "out",
+                     "the node did not reply within give_up_ms");
+            t.Expect(code == DYN_OK || code == DYN_ENOMEM ||
+                         codes.count(*code) > 0 ||
+                         (waited && code == DYN_EUNAVAILABLE),
+                     "the node replies with DYN_OK or DYN_ENOMEM, or the "
+                     "request times out",
+                     CodeName(*code));
+        };
+
+        FailEachAllocation(
+            t, [&] { code = serve().replied; }, check);
         t.ExpectCode(DYN_OK, serve().replied.value_or(DYN_EUNAVAILABLE),
                      "the next request, once memory is available again,");
     }
-    for (OwnedMessage &message : messages)
-        FailEachAllocation(t, [&] {
-            message.operation++;
-            (void)node.Tell(setup.members.back(), message);
-        });
-    t.ExpectCode(
-        DYN_OK,
-        node.Serve(key, std::nullopt).replied.value_or(DYN_EUNAVAILABLE),
-        "a final get, once memory is available again,");
+    const auto expect_working = [&] {
+        t.ExpectCode(
+            DYN_OK,
+            node.Serve(key, std::nullopt).replied.value_or(DYN_EUNAVAILABLE),
+            "a get, once memory is available again,");
+    };
+    for (OwnedMessage &message : messages) {
+        const Entries original = node.Stored();
+        Entries before = original;
+
+        // A message that has taken effect makes fewer allocations when it is
+        // repeated, so go back to the original store.
+        FailEachAllocation(
+            t,
+            [&] {
+                message.operation++;
+                (void)node.Tell(setup.members.back(), message);
+            },
+            [&] {
+                if (node.Stored() == before)
+                    return;
+                expect_working();
+                node.Reopen(original);
+                before = node.Stored();
+            });
+    }
+    expect_working();
     node.Close();
 }
 
