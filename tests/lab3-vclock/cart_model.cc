@@ -81,14 +81,20 @@ std::optional<Cart> CartOf(const std::string &bytes)
 
 Cart ChooseCart(Trial &t)
 {
-    static const std::string items[] = {"a", "ab", "b", "book", "~", "!"};
+    static const std::string items[] = {
+        "a", "ab", "b", "book", "~", "!",
+        // "a!" sorts after "a", although '!' sorts before '='.
+        "a!", "B", std::string(CART_ITEM_MAX - 1, 'x') + "1",
+        std::string(CART_ITEM_MAX - 1, 'x') + "2"};
+    const uint64_t large[] = {4000000000, 4000000001, 10,
+                              100,        1000000000, UINT32_MAX};
     Cart cart;
 
     if (t.Choose(5) == 0)
         return cart;
     for (const std::string &item : items)
-        if (const uint64_t count = t.Choose(4))
-            cart[item] = count == 3 ? 4000000000 + t.Choose(2) : count;
+        if (const uint64_t choice = t.Choose(6); choice >= 3)
+            cart[item] = choice == 5 ? large[t.Choose(6)] : choice - 2;
     return cart;
 }
 

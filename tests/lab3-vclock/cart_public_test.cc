@@ -1,6 +1,6 @@
 // cart_public_test.cc: public tests of cart.h.
 #include "harness/api/contract_checks.h"
-#include "lab3-vclock/cart_model.h"
+#include "lab3-vclock/harm_checks.h"
 
 namespace judge
 {
@@ -30,7 +30,7 @@ GRADED_PROPERTY(Cart, HoldsWhatWasAdded, 60,
             if (count > 0)
                 model[item] += count;
         }
-        ExpectCart(t, cart, model, "the cart");
+        ExpectSameCart(t, cart, model, "the cart");
     }
 }
 
@@ -44,13 +44,13 @@ GRADED_PROPERTY(
     const StudentCart from(t, b);
 
     t.ExpectCode(DYN_OK, into.Merge(from), "cart_merge");
-    ExpectCart(t, into, MergedCarts(a, b),
-               Show(a) + ", merged with " + Show(b));
-    ExpectCart(t, from, b, "the `from` cart is unchanged");
+    ExpectSameCart(t, into, MergedCarts(a, b),
+                   Show(a) + ", merged with " + Show(b));
+    ExpectSameCart(t, from, b, "the `from` cart is unchanged");
     t.ExpectCode(DYN_OK, into.Merge(from),
                  "cart_merge of the same cart a second time");
     t.ExpectCode(DYN_OK, into.Merge(into), "cart_merge of a cart with itself");
-    ExpectCart(t, into, MergedCarts(a, b), "the cart is unchanged");
+    ExpectSameCart(t, into, MergedCarts(a, b), "the cart is unchanged");
 }
 
 GRADED_PROPERTY(CartReconcile, MergesAllSiblings, 60,
@@ -69,11 +69,11 @@ GRADED_PROPERTY(CartReconcile, MergesAllSiblings, 60,
     }
     t.ExpectCode(DYN_OK, StudentCart::Reconcile(t, values, &cart),
                  "cart_reconcile");
-    ExpectCart(t, *cart, merged, "the merge of all values");
+    ExpectSameCart(t, *cart, merged, "the merge of all values");
     std::reverse(values.begin(), values.end());
     t.ExpectCode(DYN_OK, StudentCart::Reconcile(t, values, &back),
                  "cart_reconcile of the same values in reverse order");
-    ExpectCart(t, *back, merged, "the merge of all values");
+    ExpectSameCart(t, *back, merged, "the merge of all values");
 }
 
 GRADED_PROPERTY(
@@ -103,7 +103,7 @@ GRADED_PROPERTY(
     }
     t.ExpectCode(DYN_OK, StudentCart::Decode(t, bytes, &back),
                  "cart_decode of a valid encoding");
-    ExpectCart(t, *back, model, "the decoded cart");
+    ExpectSameCart(t, *back, model, "the decoded cart");
 }
 
 GRADED_TEST(CartBytes, AreRefusedWhereTheyAreDamaged,
@@ -120,6 +120,14 @@ GRADED_TEST(CartBytes, AreRefusedWhereTheyAreDamaged,
         {"with an invalid count", "book=2x"},
         {"with a negative count", "book=-2"},
         {"with a count of 2^32", "book=4294967296"},
+        {"with a count of 2^32 + 1", "book=4294967297"},
+        {"with a count of 9,999,999,999", "book=9999999999"},
+        {"with a plus sign", "book=+2"},
+        {"with a trailing newline", "book=2\n"},
+        {"with only a space", " "},
+        {"with an item after a longer name that starts with it", "ab=1 a=1"},
+        {"with only its last two items out of order", "a=1 c=1 b=1"},
+        {"with byte 127 in an item name", "b\x7f=1"},
         {"with a count of 2^64 + 1", "book=18446744073709551617"},
         {"with a leading space", " book=2"},
         {"with a trailing space", "book=2 "},
@@ -147,6 +155,10 @@ GRADED_TEST(CartBytes, AreRefusedWhereTheyAreDamaged,
                      StudentCart::Reconcile(t, {"a=1", bad, "c=1"}, &cart),
                      "cart_reconcile of three values, the second " + what);
     }
+    t.ExpectCode(DYN_ECORRUPT, StudentCart::Reconcile(t, {"a", "c=1"}, &cart),
+                 "cart_reconcile of two values, the first without a count");
+    t.ExpectCode(DYN_ECORRUPT, StudentCart::Reconcile(t, {"a=1", "c"}, &cart),
+                 "cart_reconcile of two values, the last without a count");
 }
 
 GRADED_TEST(BadInput, CartRefusesWhatIsOutOfRange,
@@ -177,6 +189,7 @@ GRADED_TEST(BadInput, CartRefusesWhatIsOutOfRange,
     t.ExpectCode(DYN_OK, cart.Add("pen", 1), "cart_add of 1 more unit");
     t.ExpectCode(DYN_ERANGE, cart.Add("pen", UINT32_MAX),
                  "cart_add of UINT32_MAX more units");
+    t.ExpectCode(DYN_EINVAL, cart.Add("pen", 0), "cart_add of 0 more units");
     ExpectCart(t, cart, {{"pen", UINT32_MAX}, {longest, 1}}, "the cart");
     t.ExpectCode(DYN_ENOENT, cart.At(2, &item, &count),
                  "cart_at with index 2 on a cart of two items");

@@ -98,36 +98,6 @@ GRADED_PROPERTY(Clock, IsRightAfterAnyHistory, 50,
                     "clock number " + std::to_string(i));
 }
 
-GRADED_TEST(Clock, HasNoLimitOfPairs, "A clock may have any number of entries.")
-{
-    StudentClock even(t), odd(t);
-    Clock both;
-
-    for (node_id node = 0; node < 600; node++) {
-        StudentClock &clock = node % 2 == 0 ? even : odd;
-
-        both[node * 7000001u] = {node + 1, node};
-        t.ExpectCode(DYN_OK, clock.Raise(node * 7000001u, node + 1, node),
-                     "vclock_raise");
-    }
-    t.Expect(even.Compare(odd) == VCLOCK_CONCURRENT, "VCLOCK_CONCURRENT",
-             ShowOrder(even.Compare(odd)));
-    t.ExpectCode(DYN_OK, even.Merge(odd), "vclock_merge");
-    ExpectClock(t, even, both, "the merged clock");
-    ExpectBytes(t, even.Bytes(), BytesOf(both),
-                "the encoding of the merged clock");
-    std::optional<StudentClock> back;
-    t.ExpectCode(DYN_OK, StudentClock::Decode(t, BytesOf(both), &back),
-                 "vclock_decode of a valid encoding");
-    ExpectClock(t, *back, both, "the decoded clock");
-    // Compare two clocks that differ only in their last entry.
-    const node_id last = both.rbegin()->first;
-    t.ExpectCode(DYN_OK, back->Raise(last, both[last].counter + 1, 7),
-                 "vclock_raise");
-    t.Expect(even.Compare(*back) == VCLOCK_BEFORE, "VCLOCK_BEFORE",
-             ShowOrder(even.Compare(*back)));
-}
-
 GRADED_PROPERTY(
     ClockBytes, AreRefusedOrComeBackAsTheyWere, 80,
     "vclock_decode accepts only input that vclock_encode could have produced.")
@@ -144,39 +114,6 @@ GRADED_PROPERTY(
     else
         t.ExpectCode(DYN_ECORRUPT, code,
                      "vclock_decode of an invalid encoding");
-}
-
-GRADED_TEST(Clock, SaysWhenThereIsNoMemory,
-            "A call that runs out of memory returns DYN_ENOMEM, changes "
-            "nothing, and leaks nothing.")
-{
-    const Clock a = {{1, {1, 5}}, {9, {2, 5}}},
-                b = {{2, {1, 5}}, {3, {1, 5}}, {4, {1, 5}}, {5, {1, 5}},
-                     {6, {1, 5}}, {7, {1, 5}}, {9, {3, 6}}};
-    StudentClock clock(t, a);
-    const StudentClock from(t, b);
-    std::optional<StudentClock> back;
-    const auto same = [&] {
-        ExpectClock(t, clock, a, "the clock is unchanged");
-    };
-
-    ExpectHandlesAllocationFailures(
-        t, "vclock_decode",
-        [&] { return StudentClock::Decode(t, BytesOf(b), &back); }, [] {});
-    ExpectClock(t, *back, b, "the decoded clock");
-    ExpectHandlesAllocationFailures(
-        t, "vclock_merge", [&] { return clock.Merge(from); }, same);
-    ExpectClock(t, clock, Merged(a, b), "the merged clock");
-    // Add enough entries to force a reallocation, whatever the initial capacity
-    // is.
-    Clock grown = Merged(a, b);
-    for (node_id node = 100; node < 200; node++) {
-        ExpectHandlesAllocationFailures(
-            t, "vclock_increment", [&] { return clock.Increment(node, 1); },
-            [&] { ExpectClock(t, clock, grown, "the clock is unchanged"); });
-        grown[node] = {1, 1};
-    }
-    ExpectClock(t, clock, grown, "the clock");
 }
 
 // ---- Part D ----

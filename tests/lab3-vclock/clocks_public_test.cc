@@ -1,6 +1,6 @@
 // clocks_public_test.cc: public tests of vclock.h.
 #include "harness/api/contract_checks.h"
-#include "lab3-vclock/versions_model.h"
+#include "lab3-vclock/harm_checks.h"
 
 namespace judge
 {
@@ -46,6 +46,13 @@ GRADED_TEST(Clock, CountsTheWritesOfEachNode,
                  "vclock_increment of a counter that is already 2^64 - 1");
     ExpectCounter(t, clock, 1, kMax);
     ExpectCounter(t, clock, 2, 0);
+    // A new timestamp replaces the old one even if it is earlier.
+    t.ExpectCode(DYN_OK, clock.Increment(3, 999), "vclock_increment");
+    t.ExpectCode(DYN_OK, clock.Raise(0, kMax - 1, 5), "vclock_raise");
+    t.ExpectCode(DYN_OK, clock.Increment(0, 6),
+                 "vclock_increment from 2^64 - 2");
+    ExpectClock(t, clock, {{0, {kMax, 6}}, {1, {kMax, 0}}, {3, {3, 999}}},
+                "the clock");
 }
 
 GRADED_TEST(ClockPairs, AreListedAsFarAsThereIsRoom,
@@ -89,18 +96,12 @@ GRADED_PROPERTY(ClockOrder, IsThatOfAllCounters, 150,
                 "higher counter in a than in b. A node with no entry has "
                 "counter 0, and timestamps are ignored.")
 {
-    const Clock a = ChooseClock(t, 3, 2), b = ChooseClock(t, 3, 2);
+    const NumberRange range(t);
+    const Clock a = range.Choose(3, 2), b = range.Choose(3, 2);
     const StudentClock x(t, a), y(t, b);
-    const int expected = OrderOf(a, b), seen = x.Compare(y);
 
-    t.Expect(seen == expected,
-             ShowOrder(expected) + " for " + Show(a) + " and " + Show(b),
-             ShowOrder(seen));
-    const int back = y.Compare(x), expected_reverse = OrderOf(b, a);
-    t.Expect(back == expected_reverse,
-             ShowOrder(expected_reverse) + " for " + Show(b) + " and " +
-                 Show(a),
-             ShowOrder(back));
+    ExpectOrder(t, x.Compare(y), a, b);
+    ExpectOrder(t, y.Compare(x), b, a);
     t.Expect(x.Compare(x) == VCLOCK_EQUAL,
              "VCLOCK_EQUAL when a clock is compared with itself",
              ShowOrder(x.Compare(x)));
@@ -114,13 +115,14 @@ GRADED_PROPERTY(ClockMerge, IsTheLeastUpperBound, 100,
                 "counter. If the counters are equal, it keeps the later "
                 "timestamp.")
 {
-    const Clock a = ChooseClock(t, 4, 3), b = ChooseClock(t, 4, 3);
+    const NumberRange range(t);
+    const Clock a = range.Choose(4, 3), b = range.Choose(4, 3);
     StudentClock x(t, a);
     const StudentClock y(t, b);
 
     t.ExpectCode(DYN_OK, x.Merge(y), "vclock_merge");
-    ExpectClock(t, x, Merged(a, b),
-                "the merge of " + Show(a) + " and " + Show(b));
+    ExpectSameClock(t, x, Merged(a, b),
+                    "the merge of " + Show(a) + " and " + Show(b));
     ExpectClock(t, y, b, "the `from` clock is unchanged");
 }
 
@@ -186,7 +188,7 @@ GRADED_PROPERTY(ClockBytes, AreThoseOfTheContract, 60,
                 "the encoding of " + Show(clock));
     t.ExpectCode(DYN_OK, StudentClock::Decode(t, BytesOf(clock), &back),
                  "vclock_decode of a valid encoding");
-    ExpectClock(t, *back, clock, "the decoded clock");
+    ExpectSameClock(t, *back, clock, "the decoded clock");
 }
 
 int DecodeClock(Trial &t, const std::string &bytes)
@@ -220,6 +222,8 @@ GRADED_TEST(ClockBytes, AreRefusedWhereTheyAreDamaged,
          {"with a counter of 0", changed(15, 0)},
          {"with two entries for node 1", changed(27, 1)},
          {"with node 1 listed before node 0", changed(27, 0)},
+         {"with two entries for node 0", changed(7, 0).replace(27, 1, 1, '\0')},
+         {"whose last entry has a counter of 0", changed(35, 0)},
          {"with a count of 2^32 - 1 but no entries",
           std::string("\xff\xff\xff\xff", 4)}},
         DecodeClock);
@@ -256,8 +260,9 @@ GRADED_PROPERTY(
     "most `most` remain. If timestamps are equal, the entry with the "
     "smallest node ID is removed first.")
 {
-    const Clock clock = ChooseClock(t, 6, 2);
-    const uint64_t most = t.Choose(7);
+    const uint64_t nodes = t.Choose(8) == 7 ? 30 : 6;
+    const Clock clock = ChooseClock(t, nodes, 2);
+    const uint64_t most = t.Choose(nodes + 1);
     StudentClock made(t, clock);
 
     t.ExpectCode(DYN_OK, made.Truncate(most), "vclock_truncate");

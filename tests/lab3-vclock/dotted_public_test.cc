@@ -1,6 +1,6 @@
 // dotted_public_test.cc: public tests of dvv.h.
 #include "harness/api/contract_checks.h"
-#include "lab3-vclock/versions_model.h"
+#include "lab3-vclock/harm_checks.h"
 
 namespace judge
 {
@@ -46,15 +46,15 @@ GRADED_TEST(DottedPut, KeepsWhatItsClientHasNotRead,
     const Clock read = twin.model.Context();
     PutTo(t, &twin, read, 1, 1001, "x");
     PutTo(t, &twin, read, 1, 1002, "y");
-    ExpectVersions(t, twin.set, twin.model,
-                   "'x' and 'y', which both descend from 'old'");
+    ExpectSameVersions(t, twin.set, twin.model,
+                       "'x' and 'y', which both descend from 'old'");
     PutTo(t, &twin, {}, 1, 1003, "blind");
-    ExpectVersions(t, twin.set, twin.model,
-                   "'x', 'y' and 'blind', which was written with an empty "
-                   "context");
+    ExpectSameVersions(t, twin.set, twin.model,
+                       "'x', 'y' and 'blind', which was written with an empty "
+                       "context");
     PutTo(t, &twin, twin.model.Context(), 2, 1004, "all");
-    ExpectVersions(t, twin.set, twin.model,
-                   "only 'all', which descends from all other versions");
+    ExpectSameVersions(t, twin.set, twin.model,
+                       "only 'all', which descends from all other versions");
 }
 
 GRADED_PROPERTY(DottedPut, IsRightForAnyContext, 80,
@@ -62,13 +62,18 @@ GRADED_PROPERTY(DottedPut, IsRightForAnyContext, 80,
                 "and adds a new version with the coordinator's next counter.")
 {
     DottedTwin twin(t);
+    const NumberRange range(t);
     const uint64_t puts = t.Between(1, 5);
 
-    for (uint64_t i = 0; i < puts; i++)
-        PutTo(t, &twin, ChooseClock(t, 3, 3),
-              static_cast<node_id>(t.Between(1, 3)), t.Choose(4),
-              std::string(1, static_cast<char>('a' + i)));
-    ExpectVersions(t, twin.set, twin.model, "the set");
+    for (uint64_t i = 0; i < puts; i++) {
+        const Clock context = range.Choose(3, 3);
+        const node_id node = range.Node(t.Between(1, 3));
+
+        // Two puts of the same value are still distinct versions.
+        PutTo(t, &twin, context, node, range.Time(t.Choose(4)),
+              std::string(1, static_cast<char>('a' + i / 2)));
+    }
+    ExpectSameVersions(t, twin.set, twin.model, "the set");
 }
 
 // A version that has been superseded on one replica must be removed from the
@@ -86,26 +91,39 @@ GRADED_TEST(DottedMerge, DropsWhatTheOtherHasSeenReplaced,
     // Two puts of the same value are still distinct versions.
     PutTo(t, &a, {}, 1, 12, "w");
     MergeInto(t, &a, b);
-    ExpectVersions(t, a.set, a.model,
-                   "both versions with value 'w', but not 'v'");
+    ExpectSameVersions(t, a.set, a.model,
+                       "both versions with value 'w', but not 'v'");
     MergeInto(t, &b, old);
-    ExpectVersions(t, b.set, b.model,
-                   "only 'w', because 'v' must not reappear");
+    ExpectSameVersions(t, b.set, b.model,
+                       "only 'w', because 'v' must not reappear");
     MergeInto(t, &old, b);
-    ExpectVersions(t, old.set, old.model,
-                   "only 'w', because 'v' has been superseded");
+    ExpectSameVersions(t, old.set, old.model,
+                       "only 'w', because 'v' has been superseded");
     MergeInto(t, &b, a);
-    ExpectVersions(t, b.set, b.model, "both versions with value 'w'");
+    ExpectSameVersions(t, b.set, b.model, "both versions with value 'w'");
+    // A set without versions can still have a clock.
+    DottedTwin none(t), other(t);
+    PutTo(t, &none, {{1, {9, 13}}, {4, {1, 13}}}, 3, 14, "x");
+    PutTo(t, &other, {{3, {1, 14}}}, 4, 13, "y");
+    MergeInto(t, &none, other);
+    ExpectSameVersions(t, none.set, none.model,
+                       "each set's clock covers the other set's version");
+    MergeInto(t, &b, none);
+    ExpectSameVersions(t, b.set, b.model, "only the version of node 2");
+    MergeInto(t, &none, a);
+    ExpectSameVersions(t, none.set, none.model, "only the version of node 2");
 }
 
 // Simulates several replicas that merge each other's sets, and clients that put
 // with possibly stale contexts.
-GRADED_PROPERTY(DottedMerge, IsRightAfterAnyHistory, 150,
+GRADED_PROPERTY(DottedMerge, IsRightAfterAnyHistory, 100,
                 "If only one of two sets contains a version, a merge keeps "
                 "that version unless the other set's clock covers its dot.")
 {
     std::vector<DottedTwin> replicas;
-    std::vector<Clock> contexts = {{}};
+    const NumberRange range(t);
+    // One context comes from replicas that the test does not simulate.
+    std::vector<Clock> contexts = {{}, range.Choose(4, 3)};
     const uint64_t replica_count = t.Between(2, 3), steps = t.Choose(20);
 
     for (uint64_t i = 0; i < replica_count; i++)
@@ -117,7 +135,7 @@ GRADED_PROPERTY(DottedMerge, IsRightAfterAnyHistory, 150,
         switch (t.Choose(3)) {
         case 0:
             PutTo(t, &replica, contexts[t.Choose(contexts.size())],
-                  static_cast<node_id>(chosen + 1), 1000 + i,
+                  range.Node(chosen + 1), 1000 + i * 7 % 20,
                   std::string(1, static_cast<char>('a' + i)));
             break;
         case 1:
@@ -126,7 +144,7 @@ GRADED_PROPERTY(DottedMerge, IsRightAfterAnyHistory, 150,
         default:
             MergeInto(t, &replica, replicas[t.Choose(replica_count)]);
         }
-        ExpectVersions(t, replica.set, replica.model, replica.set.Name());
+        ExpectSameVersions(t, replica.set, replica.model, replica.set.Name());
     }
 }
 
@@ -160,7 +178,7 @@ GRADED_PROPERTY(
         for (const size_t i : order)
             MergeInto(t, &merged, sets[i]);
         MergeInto(t, &merged, merged);
-        ExpectVersions(t, merged.set, merged.model, "the merged set");
+        ExpectSameVersions(t, merged.set, merged.model, "the merged set");
         const std::string seen = merged.set.Bytes();
         if (!bytes.empty())
             ExpectBytes(t, seen, bytes,
@@ -187,7 +205,7 @@ GRADED_PROPERTY(
                 "the encoding of the set");
     t.ExpectCode(DYN_OK, StudentDvv::Decode(t, twin.model.Bytes(), &decoded),
                  "dvv_decode of a valid encoding");
-    ExpectVersions(t, *decoded, twin.model, "the decoded set");
+    ExpectSameVersions(t, *decoded, twin.model, "the decoded set");
 }
 
 int DecodeDotted(Trial &t, const std::string &bytes)
@@ -295,6 +313,12 @@ GRADED_TEST(BadInput, DottedSetsRefuseWhatIsOutOfRange,
                  "dvv_at with index 2^64 - 1");
     PutTo(t, &twin, {{1, {1, 0}}, {2, {UINT64_MAX, 3}}}, 2, 4, "b");
     ExpectVersions(t, twin.set, twin.model, "the set is unchanged");
+    PutTo(t, &twin, {{1, {1, 0}}, {2, {UINT64_MAX - 1, 3}}}, 2, 4, "c");
+    PutTo(t, &twin, {{3, {1, 0}}}, 2, 5, "d");
+    t.ExpectCode(DYN_EINVAL, twin.set.Put(empty, 2, 0, longest + "v"),
+                 "dvv_put with an oversized value and the counter 2^64 - 1");
+    PutTo(t, &twin, {}, 1, 6, "e");
+    ExpectSameVersions(t, twin.set, twin.model, "'c' and 'e'");
 }
 
 } // namespace

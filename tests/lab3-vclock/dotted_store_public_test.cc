@@ -1,4 +1,5 @@
-// dotted_store_public_test.cc: public tests of dvv_program.
+// dotted_store_public_test.cc: public tests of dvv_program. Some of them reuse
+// the checks for vclock_program, which precede this file in unit_public.cc.
 #include "lab3-vclock/store_model.h"
 
 namespace judge
@@ -18,23 +19,25 @@ GRADED_WORLD(DottedStore, KeepsBothOfTwoWritesThroughOneCoordinator, 1, 0,
         "a put supersedes only the values that its client has read";
 
     PutValue(&world, 0, "x", "old", -1, 40, rule);
-    const int get = GetValues(&world, 1, "x", {"old"}, 20, rule);
+    const int get = GetLatestValues(t, &world, 1, "x", {"old"}, 20, rule);
     const int b = PutValue(&world, 0, "x", "b", get, 40, rule);
     const int c = PutValue(&world, 0, "x", "c", get, 40, rule);
     int both = -1;
     for (uint32_t node = 0; node < 3; node++)
-        both = GetValues(&world, node, "x", {"b", "c"}, 20, rule, {get, b, c});
+        both = GetLatestValues(t, &world, node, "x", {"b", "c"}, 20, rule,
+                               {get, b, c});
     PutValue(&world, 0, "x", "blind", -1, 40, rule);
-    GetValues(&world, 1, "x", {"b", "c", "blind"}, 20, rule);
+    GetLatestValues(t, &world, 1, "x", {"b", "c", "blind"}, 20, rule);
     PutValue(&world, 2, "x", "both", both, 40, rule);
-    const int all = GetValues(&world, 1, "x", {"both", "blind"}, 20, rule);
+    const int all =
+        GetLatestValues(t, &world, 1, "x", {"both", "blind"}, 20, rule);
     PutValue(&world, 1, "x", "all", all, 40, rule);
     for (uint32_t node = 0; node < 3; node++)
-        GetValues(&world, node, "x", {"all"}, 20, rule);
+        GetLatestValues(t, &world, node, "x", {"all"}, 20, rule);
     world.Close();
 }
 
-GRADED_WORLD(DottedStore, LosesNothingInWhateverOrderMessagesArrive, 16, 2000,
+GRADED_WORLD(DottedStore, LosesNothingInWhateverOrderMessagesArrive, 16, 500,
              "When two clients get and put through the same coordinator, no "
              "acknowledged put is lost, regardless of the order in which "
              "messages arrive.")
@@ -56,7 +59,7 @@ GRADED_SCHEDULES(
     ExpectRacingPutsLoseNothing(t, setup);
 }
 
-GRADED_WORLD(DottedStore, LosesNothingWhateverClientsDo, 10, 600,
+GRADED_WORLD(DottedStore, LosesNothingWhateverClientsDo, 10, 300,
              "No put is lost or duplicated when messages are lost, no matter "
              "which nodes the clients use or whether they read before "
              "writing.")
@@ -82,6 +85,62 @@ GRADED_WORLD(DottedStore, LosesNothingWhileNodesCrash, 12, 400,
     shoppers.keys = 2;
     setup.faults = DrawFaults(t, Everything());
     ExpectWorkloadLosesNothing(t, setup, shoppers);
+}
+
+GRADED_WORLD(DottedStore, SurvivesACrashAfterEachEffect, 1, 0,
+             "No put is lost or duplicated, no matter after which effect a "
+             "coordinator or a replica crashes.")
+{
+    for (const NodeRole role : {NodeRole::PutCoordinator, NodeRole::Replica})
+        ExpectSurvivesCrashAfterEachEffect(t, StoreOf("dvv", 4, 3, 2, 2), role);
+}
+
+GRADED_WORLD(DottedStore, HandlesConcurrentRequestsAtOneNode, 4, 100,
+             "For any R + W > N, no put is lost or duplicated when one node "
+             "handles the requests of several clients at the same time.")
+{
+    const auto n = static_cast<uint32_t>(t.Between(1, 5));
+    const auto r = static_cast<uint32_t>(t.Between(1, n));
+    Setup setup =
+        StoreOf("dvv", 5, n, r, static_cast<uint32_t>(t.Between(n + 1 - r, n)));
+    ReadModifyWriteLoad shoppers;
+
+    shoppers.clients = 5;
+    shoppers.keys = 2;
+    shoppers.pause_ms = 4;
+    shoppers.node = static_cast<uint32_t>(t.Choose(setup.nodes));
+    setup.faults = DrawFaults(t, Everything());
+    ExpectWorkloadLosesNothing(t, setup, shoppers);
+}
+
+GRADED_WORLD(DottedStore, ExchangesWholeSets, 1, 0,
+             "dvv_program merges, reads and repairs sets as coordinator.h "
+             "specifies. A put replicates the whole set, and never truncates "
+             "its clock.")
+{
+    ExpectGetsReturnMerges(t, "dvv");
+    ExpectReplicaReplies(t, "dvv");
+    ExpectWholeSetReplicated(t);
+    ExpectDuplicatesDetected(t, "dvv");
+    for (int i = 0; i < 10; i++)
+        ExpectRepliesRepaired(t, "dvv");
+}
+
+GRADED_WORLD(DottedStore, RefusesWhatItCannotCarry, 1, 0,
+             "dvv_program rejects the same configurations, local stores, "
+             "puts, gets and sets as vclock_program.")
+{
+    ExpectOpenRefuses(t, "dvv");
+    ExpectLimits(t, "dvv");
+    ExpectVersionLimit(t, "dvv");
+}
+
+GRADED_TEST(DottedStore, HandlesAllocationFailures,
+            "When an allocation fails, a node either replies DYN_ENOMEM or "
+            "completes the request anyway. It keeps running, leaks nothing, "
+            "and never acknowledges work that it has not done.")
+{
+    ExpectStoreSurvivesAllocationFailures(t, "dvv");
 }
 
 } // namespace

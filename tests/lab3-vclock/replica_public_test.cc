@@ -1,248 +1,81 @@
-// replica_public_test.cc: public tests that run a single vclock_program node.
-// The test takes the role of the node's peers.
-#include "harness/base/bytes.h"
-#include "harness/world/single_node.h"
-#include "lab3-vclock/store_model.h"
+// replica_public_test.cc: public tests that run a single node as a replica or
+// as the coordinator of a get or put. The test takes the role of its peers.
+#include "harness/world/student_program.h"
+#include "lab3-vclock/harm_checks.h"
 
-extern "C" {
-#include "dynamo/coordinator.h"
-}
+#include <algorithm>
 
 namespace judge
 {
 namespace
 {
 
-// ---- Part C ----
+constexpr uint64_t kSingleNodeStartMs = 1000; // the initial time of its clock
 
-// Checks a put whose context already has the maximum number of entries, all
-// with the timestamp `time_ms`.
-void ExpectTruncated(Trial &t, uint64_t time_ms)
+// ---- Replicas ----
+
+void ExpectReplicaReplies(Trial &t, const std::string &program)
 {
-    constexpr uint64_t kNowMs = 1000; // the time on the node's clock
-    const std::string rule =
-        "a put whose context has VCLOCK_PAIRS_MAX entries with timestamp " +
-        std::to_string(time_ms) + " ms, received at " + std::to_string(kNowMs) +
-        " ms";
-    const Setup setup = StoreOf("vclock", 4, 3, 2, 1);
-    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
-    const node_id self = replicas[0] + 1,
-                  from = OthersThan(setup, replicas)[0] + 1;
-    SingleNode node(t, NodeOf(setup, self));
-    SiblingsModel model;
-    Clock clock;
-    OwnedMessage merge, forward, ask;
-
-    for (node_id other = 1; other <= VCLOCK_PAIRS_MAX; other++)
-        clock[100 + other] = {1, time_ms};
-    model.Add(clock, "a");
-    merge.kind = MESSAGE_MERGE;
-    merge.key = forward.key = ask.key = "x";
-    merge.versions = model.Bytes();
-    (void)node.Ask(replicas[1] + 1, merge, rule);
-    forward.kind = MESSAGE_FORWARD;
-    forward.operation = 1;
-    forward.value = "b";
-    forward.context = ContextBytes("x", clock);
-    const int code = node.Ask(from, forward, rule).code;
-    const PutOutcome kept =
-        OutcomesOfPut(model, clock, self, kNowMs, "b", VCLOCK_PAIRS_MAX)[0];
-    ask.kind = MESSAGE_ASK_VERSIONS;
-    const std::string held = node.Ask(9, ask, rule).versions;
-    // If the new entry is the oldest, the put may be rejected. DYN_OK with an
-    // unchanged set is also accepted (see OutcomesOfPut).
-    if (time_ms > kNowMs && held == model.Bytes()) {
-        t.Expect(code == DYN_EEXIST || code == DYN_OK,
-                 rule + ", returns DYN_OK or DYN_EEXIST", CodeName(code));
-    } else {
-        t.ExpectCode(DYN_OK, code, rule);
-        ExpectBytes(t, held, kept.set.Bytes(), "the set after " + rule);
-    }
-    node.Close();
-}
-
-// Checks that two puts forwarded by the same node are both applied if they
-// arrive out of order.
-void ExpectReorderedPutsApplied(Trial &t)
-{
-    const Setup setup = StoreOf("vclock", 5, 3, 2, 1);
-    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
-    const node_id from = OthersThan(setup, replicas)[0] + 1;
-    SingleNode node(t, NodeOf(setup, replicas[0] + 1));
-    const std::string rule =
-        "a put is applied even if it arrives after a later put from the same "
-        "sender";
-    OwnedMessage forward;
-
-    forward.kind = MESSAGE_FORWARD;
-    forward.key = "x";
-    for (const uint64_t operation : {8, 7}) {
-        forward.operation = operation;
-        forward.value = operation == 8 ? "later" : "overtaken";
-        t.ExpectCode(DYN_OK, node.Ask(from, forward, rule).code,
-                     rule + ", so operation " + std::to_string(operation));
-    }
-    node.Close();
-}
-
-// Applying a put twice creates a second version, which resurfaces after the
-// first version has been superseded.
-GRADED_WORLD(Forward, MakesOneVersionOfAPut, 3, 0,
-             "A put is applied only once, even if its \"forward\" is "
-             "duplicated, arrives after a later put, or is retransmitted "
-             "after the coordinator crashes. The new version's clock has at "
-             "most VCLOCK_PAIRS_MAX entries.")
-{
-    ExpectReorderedPutsApplied(t);
-    Setup setup = StoreOf("vclock", 5, 3, 2, 1);
-    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
-    SingleNode node(t, NodeOf(setup, replicas[0] + 1));
-    const node_id from = OthersThan(setup, replicas)[0] + 1;
-    const std::string rule =
-        "a put that is forwarded repeatedly is applied at most once";
-    OwnedMessage forward, ask;
-
-    forward.kind = MESSAGE_FORWARD;
-    forward.operation = 7;
-    forward.key = ask.key = "x";
-    forward.value = "a";
-    ask.kind = MESSAGE_ASK_VERSIONS;
-    ask.operation = 1;
-    // `alternative` is a second acceptable code, for puts that were first
-    // received before a crash.
-    const auto expect = [&](const OwnedMessage &message, int code,
-                            int alternative = 1) {
-        const OwnedMessage answer = node.Ask(from, message, rule);
-
-        t.Expect(answer.kind == MESSAGE_FORWARDED &&
-                     answer.operation == message.operation &&
-                     answer.key == message.key &&
-                     (answer.code == code || answer.code == alternative),
-                 rule + ": the reply to \"forward\" with operation " +
-                     std::to_string(message.operation) +
-                     " is \"forwarded\" with the same operation and " +
-                     CodeName(code),
-                 std::string("\"") + message_label(answer.kind) +
-                     "\" with operation " + std::to_string(answer.operation) +
-                     " and " + CodeName(answer.code));
+    SingleNode node(t, NodeOf(StoreOf(program, 3, 3, 2, 2), 1));
+    VersionSet model(program), other(program);
+    const auto expect_set = [&](const std::string &what) {
+        ExpectSameSet(t, AskVersions(t, &node, 9, "x"), model.Bytes(), what);
     };
-    const auto held = [&] { return node.Ask(from, ask, rule).versions; };
+    const auto merge = [&](const VersionSet &set) {
+        const std::string what = "the set after merging " +
+                                 ShowSet(set.Bytes()) + " into " +
+                                 ShowSet(model.Bytes());
 
-    expect(forward, DYN_OK);
-    const std::string once = held();
-    expect(forward, DYN_OK);
-    ExpectBytes(t, held(), once,
-                "the set is unchanged by a duplicate \"forward\"");
+        AskMerge(t, &node, 2, "x", set.Bytes());
+        model.Merge(set);
+        expect_set(what);
+    };
+    const auto expect_ignored = [&] {
+        t.Expect(
+            node.Tell(2, MessageOf(MESSAGE_MERGE, 4, "x", "no set")).empty(),
+            "a replica does not reply to a \"merge\" whose set cannot be "
+            "decoded",
+            "the replica replied");
+        expect_set("the set is unchanged by an invalid \"merge\"");
+    };
+
+    expect_set("the set of a key that was never stored is zero bytes");
+    expect_ignored();
+    AskMerge(t, &node, 2, "y", "");
+    const VersionSet first = other.Put({}, 2, 5, "a");
+    merge(first);
+    merge(first);
+    // The next set supersedes the first one, and has the same size.
+    merge(other.Put(other.Context(), 2, 6, "b"));
+    merge(first);
+    merge(VersionSet(program));
+    merge(VersionSet(program).Put({}, 3, 6, "b"));
+    merge(VersionSet(program).Put({}, 4, 6, "").Put({}, 5, 6, "c"));
+    merge(other.Put(other.Context(), 6, 7, std::string(1000, 'd')));
     node.CrashAndRestart();
-    expect(forward, DYN_EUNAVAILABLE, DYN_OK);
-    ExpectBytes(
-        t, held(), once,
-        "the set is unchanged by a duplicate \"forward\" after a crash");
-    forward.operation = 8;
-    expect(forward, DYN_OK);
-    t.Expect(
-        held() != once,
-        "a \"forward\" with a new operation number is applied as a new put",
-        "the set is unchanged");
-    forward.operation = 9;
-    forward.context = "damaged";
-    expect(forward, DYN_ECORRUPT);
-    forward.context.clear();
-    // Send operation 100, and then enough later operations to fill the node's
-    // deduplication window (FORWARDS_KEPT). Hold back operation 101 so that it
-    // arrives late.
-    for (uint64_t i = 0; i < FORWARDS_KEPT; i++) {
-        forward.operation = i == 0 ? 100 : 101 + i;
-        expect(forward, DYN_OK);
-    }
-    const std::string all = held();
-    forward.operation = 100;
-    expect(forward, DYN_OK);
-    ExpectBytes(t, held(), all,
-                "the set is unchanged when a \"forward\" is repeated after " +
-                    std::to_string(FORWARDS_KEPT - 1) + " later puts");
-    forward.operation = 101;
-    expect(forward, DYN_OK);
-    t.Expect(held() != all, "a put that arrives late is still applied",
-             "the set is unchanged");
-    node.Close();
-    if (!CanTruncate(t))
-        return;
-    ExpectTruncated(t, 500);
-    // Here the new entry is the oldest. If truncation dropped it, the new
-    // version would not supersede the old version.
-    ExpectTruncated(t, 5000);
-}
-
-void ExpectReplicaReplies(Trial &t)
-{
-    Setup setup = StoreOf("vclock", 3, 3, 2, 2);
-    SingleNode node(t, NodeOf(setup, 1));
-    const std::string rule =
-        "a replica replies as specified in message.def and coordinator.h";
-    SiblingsModel model, more;
-    OwnedMessage ask, merge;
-
-    ask.kind = MESSAGE_ASK_VERSIONS;
-    ask.operation = 3;
-    ask.key = merge.key = "x";
-    merge.kind = MESSAGE_MERGE;
-    merge.operation = 4;
-    const auto holds = [&](const std::string &expected) {
-        const OwnedMessage answer = node.Ask(9, ask, rule);
-
-        t.Expect(answer.kind == MESSAGE_VERSIONS && answer.operation == 3 &&
-                     answer.key == "x",
-                 rule + ": the reply to \"versions?\" is \"versions\" with the "
-                        "same operation and key",
-                 std::string("\"") + message_label(answer.kind) + "\"");
-        ExpectBytes(t, answer.versions, expected, "the set in \"versions\"");
-    };
-    const auto merged = [&](const std::string &versions) {
-        merge.versions = versions;
-        const OwnedMessage answer = node.Ask(2, merge, rule);
-
-        t.Expect(answer.kind == MESSAGE_MERGED && answer.operation == 4 &&
-                     answer.key == "x",
-                 rule + ": the reply to \"merge\" is \"merged\" with the same "
-                        "operation and key",
-                 std::string("\"") + message_label(answer.kind) + "\"");
-    };
-
-    holds("");
-    model.Add({{1, {1, 5}}}, "a");
-    merged(model.Bytes());
-    holds(model.Bytes());
-    more.Add({{2, {1, 6}}}, "b");
-    more.Add({{3, {1, 6}}}, std::string(1000, 'c'));
-    merged(more.Bytes());
-    model.Merge(more);
-    holds(model.Bytes());
-    more = {};
-    more.Add({{1, {2, 7}}, {2, {1, 6}}}, "d");
-    merged(more.Bytes());
-    model.Merge(more);
-    node.CrashAndRestart();
-    holds(model.Bytes());
+    expect_set("the set after a restart");
     // Once "merged" has been sent, the set must be durable, no matter where in
     // the handler the node crashes.
-    more = {};
-    more.Add({{4, {1, 8}}}, "e");
-    merge.versions = more.Bytes();
+    other.Put(model.Context(), 3, 8, "e");
     bool replied = false;
-    for (size_t effects = 0; effects < 100 && !replied; effects++) {
+    for (size_t effects = 1; effects < 100 && !replied; effects++) {
         node.FailAfter(effects);
-        replied = !node.Tell(2, merge).empty();
+        replied = !node.Tell(2, MessageOf(MESSAGE_MERGE, 4, "x", other.Bytes()))
+                       .empty();
         node.CrashAndRestart();
+        t.Guards(Harm::LostWrite);
+        if (const std::string set = AskVersions(t, &node, 9, "x");
+            set != other.Bytes())
+            ExpectSet(t, set, model.Bytes(),
+                      "a crash during \"merge\" leaves the merged set or the "
+                      "previous set");
+        t.Guards(Harm::None);
     }
-    model.Merge(more);
-    holds(model.Bytes());
-    merge.versions = "no set";
-    t.Expect(node.Tell(2, merge).empty(),
-             "a replica does not reply to a \"merge\" whose set cannot be "
-             "decoded",
-             "the replica replied");
-    holds(model.Bytes());
+    if (replied)
+        model.Merge(other);
+    expect_set("the set is stored before \"merged\" is sent");
+    merge(other);
+    expect_ignored();
     node.Close();
 }
 
@@ -250,7 +83,244 @@ GRADED_WORLD(Replica, AnswersAsTheMessagesSay, 1, 0,
              "A replica replies to \"versions?\" with its set. It replies to "
              "\"merge\" with \"merged\" once it has stored the merged set.")
 {
-    ExpectReplicaReplies(t);
+    ExpectReplicaReplies(t, "vclock");
+}
+
+// ---- Gets ----
+
+// Generates the sets of `count` replicas. They may be empty, equal, concurrent
+// or descendants of each other, and different sets often have the same size.
+std::vector<VersionSet> ChooseReplicaSets(Trial &t, const std::string &program,
+                                          size_t count)
+{
+    std::vector<VersionSet> sets;
+    VersionSet chain(program); // successive writes through one node
+    const bool only_chain = t.Choose(4) == 3;
+
+    for (node_id i = 0; i < count; i++) {
+        VersionSet set(program);
+
+        for (uint64_t merges = i > 0 ? t.Choose(3) : 0; merges > 0; merges--)
+            set.Merge(sets[t.Choose(i)]);
+        switch (only_chain ? 4 : t.Choose(5)) {
+        case 0:
+            break;
+        case 1:
+            set.Put(set.Context(), 11 + i, 5, ValueName(i));
+            break;
+        case 2:
+            set.Put({}, 11 + i, 5, ValueName(i));
+            break;
+        case 3:
+            set = VersionSet(program).Put({}, 11 + i, 5, ValueName(i));
+            break;
+        default:
+            set = chain.Put(chain.Context(), 10, 5, ValueName(i));
+        }
+        sets.push_back(set);
+    }
+    for (size_t i = count; i > 1; i--)
+        std::swap(sets[i - 1], sets[t.Choose(i)]);
+    return sets;
+}
+
+// Runs a get at a node that is not a replica, with R = N. The replicas reply
+// with the given sets.
+void ExpectGetReturnsMerge(Trial &t, const std::string &program,
+                           const std::string &key,
+                           const std::vector<VersionSet> &sets)
+{
+    const auto n = static_cast<uint32_t>(sets.size());
+    const Setup setup = StoreOf(program, n + 1, n, n, 1);
+    StudentProgram node(t, NodeOf(setup, RolesOf(setup, key).others[0]));
+    StudentProgram::Served served;
+    VersionSet merged(program);
+    std::string replies;
+    size_t replied = 0;
+
+    t.ExpectCode(DYN_OK, node.Open(), "open");
+    for (const auto &[to, operation] : node.BeginGets(key, 1)) {
+        const VersionSet &set = sets[replied++ % n];
+
+        served = node.Deliver(
+            to, MessageOf(MESSAGE_VERSIONS, operation, key, set.Bytes()));
+        merged.Merge(set);
+        replies += (replies.empty() ? "" : ", ") + ShowSet(set.Bytes());
+    }
+    const std::string get = "a get with the replies " + replies;
+    t.Expect(served.replied == DYN_OK, get + " returns DYN_OK",
+             served.replied ? CodeName(*served.replied) : "no reply");
+    const std::multiset<std::string> values(served.values.begin(),
+                                            served.values.end());
+    t.Guards(HarmOfValues(values, merged.Values()));
+    t.Expect(values == merged.Values(),
+             get + " returns " + ShowValues(merged.Values()),
+             ShowValues(values));
+    const std::string context = ContextBytes(key, merged.Context());
+    t.Guards(HarmOfClock(ClockInContext(served.context), merged.Context()));
+    // An empty context is equivalent to one with an empty clock.
+    t.Expect(served.context == context ||
+                 (served.context.empty() && merged.Context().empty()),
+             "the context of " + get + " is " + ShowContext(key, context),
+             ShowContext(key, served.context));
+    t.Guards(Harm::None);
+    node.Close();
+}
+
+void ExpectGetsReturnMerges(Trial &t, const std::string &program)
+{
+    std::vector<VersionSet> sets(4, VersionSet(program));
+
+    for (int i = 0; i < 12; i++)
+        ExpectGetReturnsMerge(t, program, "x",
+                              ChooseReplicaSets(t, program, t.Between(2, 4)));
+    // These versions have equal and empty values. Their context has more than
+    // VCLOCK_PAIRS_MAX entries, and the key's length needs two bytes.
+    for (node_id i = 0; i < 4; i++) {
+        Clock read;
+
+        for (node_id k = 0; k < 6; k++)
+            read[100 + 6 * i + k] = {uint64_t{1} << (12 * k), k};
+        sets[i].Put(read, 11 + i, 7, i < 2 ? "same" : "");
+    }
+    ExpectGetReturnsMerge(t, program, std::string(KEY_SIZE_MAX, 'k'), sets);
+}
+
+GRADED_PROPERTY(Get, ReturnsTheMergeOfTheReplies, 2,
+                "A get returns the value of every version in the replies that "
+                "none of them supersedes, and the context of the merged set.")
+{
+    ExpectGetsReturnMerges(t, "vclock");
+}
+
+// Runs a get whose replies arrive in a random order, and at random times until
+// just before the coordinator may discard the get. If the coordinator is a
+// replica, it also receives other versions during the get.
+void ExpectRepliesRepaired(Trial &t, const std::string &program)
+{
+    const auto n = static_cast<uint32_t>(t.Between(2, 5));
+    Setup setup =
+        StoreOf(program, 5, n, static_cast<uint32_t>(t.Between(1, n)), 1);
+    const Roles roles = RolesOf(setup, "x");
+    const bool is_replica = n == 5 || t.Choose(2) == 0;
+    const node_id self = is_replica ? roles.replicas[0] : roles.others[0];
+    const std::vector<VersionSet> sets = ChooseReplicaSets(t, program, n);
+    // The values that each other replica has replied with or has been sent.
+    std::map<node_id, std::multiset<std::string>> known;
+    std::map<node_id, uint64_t> queries;
+    VersionSet replies(program), written(program);
+    // The time left for late replies, once the client has its reply.
+    std::optional<uint64_t> left_ms;
+
+    setup.retry_ms = t.Choose(2) == 0 ? 50 : 300;
+    SingleNode node(t, NodeOf(setup, self));
+    const auto observe = [&](const SentMessages &sent) {
+        for (const auto &[to, message] : sent)
+            if (message.kind == MESSAGE_ASK_VERSIONS)
+                queries[to] = message.operation;
+            else if (message.kind == MESSAGE_MERGE && known.count(to) > 0)
+                known[to].merge(ValuesOf(message.versions));
+    };
+    const auto observe_get = [&](const SentMessages &sent) {
+        observe(sent);
+        if (node.Replied() && !left_ms)
+            left_ms = setup.retry_ms - 1;
+    };
+
+    if (is_replica) {
+        AskMerge(t, &node, roles.replicas[1], "x", sets[0].Bytes());
+        replies.Merge(sets[0]);
+    }
+    observe_get(node.Get("x"));
+    for (size_t i = is_replica; i < n; i++) {
+        const node_id from = roles.replicas[i];
+        const uint64_t ms =
+            t.Choose(3) * left_ms.value_or(setup.retry_ms - 1) / 2;
+
+        if (left_ms && t.Choose(5) == 4)
+            continue; // this replica never replies
+        observe(node.Wait(ms));
+        if (left_ms)
+            *left_ms -= ms;
+        if (is_replica && t.Choose(3) == 2) {
+            const VersionSet set =
+                VersionSet(program).Put({}, 21 + i, 6, "new " + ValueName(i));
+
+            AskMerge(t, &node, from, "x", set.Bytes());
+            written.Merge(set);
+        }
+        known[from] = sets[i].Values();
+        replies.Merge(sets[i]);
+        for (uint64_t copies = t.Between(1, 2); copies > 0; copies--)
+            observe_get(
+                node.Tell(from, MessageOf(MESSAGE_VERSIONS, queries[from], "x",
+                                          sets[i].Bytes())));
+    }
+    observe(node.Wait(setup.retry_ms));
+    if (is_replica) {
+        const std::string set = AskVersions(t, &node, roles.replicas[1], "x");
+
+        known[self] = ValuesOf(set);
+        t.Guards(Harm::LostWrite);
+        for (const std::string &value : written.Values())
+            t.Expect(known[self].count(value) > 0,
+                     "read repair keeps the versions that the coordinator "
+                     "stored during the get, such as " +
+                         Quoted(value),
+                     "its set is now " + ShowSet(set));
+        t.Guards(Harm::None);
+    }
+    for (const auto &[replica, values] : known)
+        for (const std::string &value : replies.Values())
+            t.Expect(values.count(value) > 0,
+                     "every replica that replied receives the merged set, " +
+                         ShowSet(replies.Bytes()),
+                     "node " + std::to_string(replica) + " replied without " +
+                         Quoted(value) + " and never received that version");
+    node.Close();
+}
+
+GRADED_WORLD(ReadRepair, HandlesRepliesInAnyOrder, 60, 300,
+             "Every replica that replies within retry_ms of a get's completion "
+             "ends up with the merge of all replies. Read repair never removes "
+             "a version that the coordinator stored in the meantime.")
+{
+    ExpectRepliesRepaired(t, "vclock");
+}
+
+// ---- Puts ----
+
+// Checks the set that a dvv_program coordinator creates and replicates.
+void ExpectWholeSetReplicated(Trial &t)
+{
+    const Setup setup = StoreOf("dvv", 4, 3, 2, 3);
+    const Roles roles = RolesOf(setup, "x");
+    const node_id self = roles.replicas[0];
+    SingleNode node(t, NodeOf(setup, self));
+    VersionSet model("dvv");
+
+    // dvv_program must not truncate this long clock.
+    for (node_id i = 0; i < VCLOCK_PAIRS_MAX + 2; i++)
+        model.Put(model.Context(), 100 + i, i, "read");
+    const Clock read = model.Context();
+    model.Put({}, self, 20, "unread").Put({}, roles.replicas[1], 21, "");
+    AskMerge(t, &node, roles.replicas[1], "x", model.Bytes());
+    node.Wait(7);
+    model.Put(read, self, kSingleNodeStartMs + 7, "a");
+    SentMessages sent = node.Tell(
+        roles.others[0], ForwardOf(1, "x", "a", ContextBytes("x", read)));
+    const std::string set = AskVersions(t, &node, roles.replicas[1], "x");
+    // With other counters in its clock, superseded versions would reappear.
+    if (ShowSet(set) != ShowSet(model.Bytes()))
+        t.Guards(Harm::StaleRead);
+    ExpectSet(t, set, model.Bytes(), "the coordinator's set after a put");
+    for (const auto &retry : node.Wait(setup.retry_ms))
+        sent.push_back(retry);
+    for (const auto &[to, merge] : OfKind(sent, MESSAGE_MERGE, self))
+        ExpectSameSet(t, merge.versions, model.Bytes(),
+                      "the coordinator sends its whole set to node " +
+                          std::to_string(to));
+    node.Close();
 }
 
 } // namespace

@@ -52,87 +52,6 @@ GRADED_PROPERTY(Siblings, AreRightAfterAnyHistory, 40,
                     "the encoding of the set");
 }
 
-GRADED_TEST(Siblings, HaveNoLimit, "A set may have any number of siblings.")
-{
-    StudentSiblings set(t);
-    SiblingsModel model;
-    Clock all;
-
-    for (node_id node = 1; node <= 300; node++) {
-        const Clock clock = {{node, {1, node}}};
-        const StudentClock made(t, clock);
-
-        all[node] = {1, node};
-        model.Add(clock, "v");
-        t.ExpectCode(DYN_OK, set.Add(made, "v"), "siblings_add");
-    }
-    ExpectVersions(t, set, model, "300 siblings");
-    ExpectBytes(t, set.Bytes(), model.Bytes(), "the encoding of the set");
-    std::optional<StudentSiblings> back;
-    t.ExpectCode(DYN_OK, StudentSiblings::Decode(t, model.Bytes(), &back),
-                 "siblings_decode of a valid encoding");
-    StudentSiblings merged(t);
-    t.ExpectCode(DYN_OK, merged.Merge(*back), "siblings_merge");
-    ExpectVersions(t, merged, model,
-                   "the decoded set, merged into an empty set");
-    // A clock may have more than ten entries if truncation is disabled or the
-    // truncation limit is above ten.
-    for (const size_t most : {0, 12}) {
-        const StudentClock context(t, Truncated(all, 11));
-        SiblingsModel expected;
-        StudentSiblings put(t);
-
-        expected.Put(Truncated(all, 11), 400, 500, "w", most);
-        t.ExpectCode(DYN_OK, put.Put(context, 400, 500, "w", most),
-                     "siblings_put");
-        ExpectVersions(t, put, expected,
-                       "a version whose clock has 12 entries");
-    }
-    ExpectClock(t, set.Context(), all, "the context of the set");
-}
-
-GRADED_TEST(Siblings, SayWhenThereIsNoMemory,
-            "A call that runs out of memory returns DYN_ENOMEM, changes "
-            "nothing, and leaks nothing.")
-{
-    const Clock below = {{1, {1, 5}}}, concurrent = {{2, {1, 5}}},
-                above = {{1, {2, 6}}}, third = {{3, {1, 5}}};
-    StudentSiblings set(t), from(t);
-    SiblingsModel model, other;
-    const StudentClock a(t, below), b(t, concurrent), c(t, above), d(t, third);
-    std::optional<StudentSiblings> back;
-    const auto same = [&] {
-        ExpectVersions(t, set, model, "the set is unchanged");
-    };
-    const auto made = [&] {
-        ExpectVersions(t, set, model, "the set after the call");
-    };
-
-    ExpectHandlesAllocationFailures(
-        t, "siblings_add", [&] { return set.Add(a, "a"); }, same);
-    model.Add(below, "a");
-    ExpectHandlesAllocationFailures(
-        t, "siblings_add", [&] { return set.Add(b, "b"); }, same);
-    model.Add(concurrent, "b");
-    t.ExpectCode(DYN_OK, from.Add(c, "c"), "siblings_add");
-    t.ExpectCode(DYN_OK, from.Add(d, "d"), "siblings_add");
-    other.Add(above, "c");
-    other.Add(third, "d");
-    ExpectHandlesAllocationFailures(
-        t, "siblings_merge", [&] { return set.Merge(from); }, same);
-    model.Merge(other);
-    made();
-    ExpectHandlesAllocationFailures(
-        t, "siblings_put", [&] { return set.Put(a, 1, 9, "e", 0); }, same);
-    model.Put(below, 1, 9, "e", 0);
-    made();
-    ExpectHandlesAllocationFailures(
-        t, "siblings_decode",
-        [&] { return StudentSiblings::Decode(t, model.Bytes(), &back); },
-        [] {});
-    ExpectVersions(t, *back, model, "the decoded set");
-}
-
 GRADED_PROPERTY(SiblingsBytes, AreRefusedOrComeBackAsTheyWere, 60,
                 "siblings_decode accepts only input that siblings_encode "
                 "could have produced.")
@@ -153,43 +72,6 @@ GRADED_PROPERTY(SiblingsBytes, AreRefusedOrComeBackAsTheyWere, 60,
 
 // ---- Part E: dotted version vectors ----
 
-GRADED_TEST(Dotted, SaysWhenThereIsNoMemory,
-            "A call that runs out of memory returns DYN_ENOMEM, changes "
-            "nothing, and leaks nothing.")
-{
-    StudentDvv set(t), from(t);
-    DvvModel model, other;
-    const StudentClock empty(t), first(t, {{1, {1, 5}}});
-    std::optional<StudentDvv> back;
-    const auto same = [&] {
-        ExpectVersions(t, set, model, "the set is unchanged");
-    };
-    const auto made = [&] {
-        ExpectVersions(t, set, model, "the set after the call");
-    };
-
-    ExpectHandlesAllocationFailures(
-        t, "dvv_put", [&] { return set.Put(empty, 1, 5, "a"); }, same);
-    model.Put({}, 1, 5, "a");
-    made();
-    ExpectHandlesAllocationFailures(
-        t, "dvv_put", [&] { return set.Put(first, 1, 6, "b"); }, same);
-    model.Put({{1, {1, 5}}}, 1, 6, "b");
-    made();
-    t.ExpectCode(DYN_OK, from.Put(empty, 2, 5, "c"), "dvv_put");
-    t.ExpectCode(DYN_OK, from.Put(empty, 2, 6, "d"), "dvv_put");
-    other.Put({}, 2, 5, "c");
-    other.Put({}, 2, 6, "d");
-    ExpectHandlesAllocationFailures(
-        t, "dvv_merge", [&] { return set.Merge(from); }, same);
-    model.Merge(other);
-    made();
-    ExpectHandlesAllocationFailures(
-        t, "dvv_decode",
-        [&] { return StudentDvv::Decode(t, model.Bytes(), &back); }, [] {});
-    ExpectVersions(t, *back, model, "the decoded set");
-}
-
 GRADED_PROPERTY(
     DottedBytes, AreRefusedOrComeBackAsTheyWere, 60,
     "dvv_decode accepts only input that dvv_encode could have produced.")
@@ -205,29 +87,6 @@ GRADED_PROPERTY(
         ExpectDecoded(t, code, set, bytes);
     else
         t.ExpectCode(DYN_ECORRUPT, code, "dvv_decode of an invalid encoding");
-}
-
-GRADED_TEST(Dotted, HasNoLimit, "A set may have any number of versions.")
-{
-    StudentDvv set(t);
-    DvvModel model;
-    const StudentClock empty(t);
-
-    for (uint64_t i = 0; i < 300; i++) {
-        const node_id node = static_cast<node_id>(i % 3 + 1);
-
-        model.Put({}, node, i, "v");
-        t.ExpectCode(DYN_OK, set.Put(empty, node, i, "v"), "dvv_put");
-    }
-    ExpectVersions(t, set, model, "300 versions");
-    ExpectBytes(t, set.Bytes(), model.Bytes(), "the encoding of the set");
-    std::optional<StudentDvv> back;
-    t.ExpectCode(DYN_OK, StudentDvv::Decode(t, model.Bytes(), &back),
-                 "dvv_decode of a valid encoding");
-    StudentDvv merged(t);
-    t.ExpectCode(DYN_OK, merged.Merge(*back), "dvv_merge");
-    ExpectVersions(t, merged, model,
-                   "the decoded set, merged into an empty set");
 }
 
 } // namespace

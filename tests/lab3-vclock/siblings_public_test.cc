@@ -1,7 +1,9 @@
 // siblings_public_test.cc: public tests of siblings.h.
 #include "harness/api/contract_checks.h"
 #include "harness/base/bytes.h"
-#include "lab3-vclock/versions_model.h"
+#include "lab3-vclock/harm_checks.h"
+
+#include <algorithm>
 
 namespace judge
 {
@@ -26,9 +28,12 @@ void AddTo(Trial &t, SetTwin *twin, const Clock &clock,
 {
     const StudentClock made(t, clock);
     const int expected = twin->model.Add(clock, value);
+    const int code = twin->set.Add(made, value);
 
+    if (expected == DYN_OK && code == DYN_EEXIST)
+        t.Guards(Harm::LostWrite);
     t.ExpectCode(
-        expected, twin->set.Add(made, value),
+        expected, code,
         expected == DYN_OK
             ? "siblings_add of a version that no version in the set supersedes"
             : "siblings_add of a version that is already in the set or is "
@@ -47,12 +52,13 @@ GRADED_PROPERTY(Siblings, AreTheVersionsThatNothingReplaces, 100,
                 "supersedes, regardless of the order in which they were "
                 "added.")
 {
+    const NumberRange range(t);
     SetTwin twin(t);
     const uint64_t adds = t.Choose(8);
 
     for (uint64_t i = 0; i < adds; i++) {
-        AddTo(t, &twin, ChooseClock(t, 3, 2), Value(i));
-        ExpectVersions(t, twin.set, twin.model, "the set");
+        AddTo(t, &twin, range.Choose(3, 2), Value(i));
+        ExpectSameVersions(t, twin.set, twin.model, "the set");
     }
 }
 
@@ -65,13 +71,13 @@ GRADED_TEST(
 
     AddTo(t, &twin, {{1, {2, 0}}, {2, {1, 0}}}, "a");
     AddTo(t, &twin, {{1, {2, 0}}, {3, {1, 0}}}, "b");
-    ExpectVersions(t, twin.set, twin.model, "two siblings");
+    ExpectSameVersions(t, twin.set, twin.model, "two siblings");
     AddTo(t, &twin, {{1, {2, 0}}}, "c");
     AddTo(t, &twin, {{1, {2, 9}}, {2, {1, 9}}}, "d");
-    ExpectVersions(t, twin.set, twin.model, "the same two siblings");
+    ExpectSameVersions(t, twin.set, twin.model, "the same two siblings");
     AddTo(t, &twin, {{1, {2, 0}}, {2, {1, 0}}, {3, {1, 0}}}, "e");
-    ExpectVersions(t, twin.set, twin.model,
-                   "one version that supersedes both siblings");
+    ExpectSameVersions(t, twin.set, twin.model,
+                       "one version that supersedes both siblings");
 }
 
 // Replicas that receive the same versions in different orders must converge.
@@ -79,11 +85,12 @@ GRADED_PROPERTY(SiblingsMerge, GivesTheMaximalVersions, 80,
                 "A merge keeps exactly the versions from both sets that no "
                 "other version supersedes, regardless of the merge order.")
 {
+    const NumberRange range(t);
     SetTwin a(t), b(t), c(t);
 
     for (SetTwin *twin : {&a, &b, &c})
         for (uint64_t adds = t.Choose(4); adds > 0; adds--) {
-            const Clock clock = ChooseClock(t, 3, 2);
+            const Clock clock = range.Choose(3, 2);
 
             // Derive the value from the clock, so that a version has the same
             // value in every set.
@@ -98,14 +105,14 @@ GRADED_PROPERTY(SiblingsMerge, GivesTheMaximalVersions, 80,
         t.ExpectCode(DYN_OK, right.set.Merge(from->set), "siblings_merge");
         right.model.Merge(from->model);
     }
-    ExpectVersions(t, left.set, left.model,
-                   "the merge of the first, second and third sets");
-    ExpectVersions(t, right.set, right.model,
-                   "the merge of the third, first and second sets");
-    ExpectVersions(t, a.set, a.model, "the `from` set is unchanged");
+    ExpectSameVersions(t, left.set, left.model,
+                       "the merge of the first, second and third sets");
+    ExpectSameVersions(t, right.set, right.model,
+                       "the merge of the third, first and second sets");
+    ExpectSameVersions(t, a.set, a.model, "the `from` set is unchanged");
     t.ExpectCode(DYN_OK, a.set.Merge(a.set),
                  "siblings_merge of a set with itself");
-    ExpectVersions(t, a.set, a.model, "the set is unchanged");
+    ExpectSameVersions(t, a.set, a.model, "the set is unchanged");
 }
 
 // If the context covers only one sibling, the client's next put fails to
@@ -115,14 +122,15 @@ GRADED_PROPERTY(
     "The context that a get returns is the merge of the clocks of all "
     "versions in the set.")
 {
+    const NumberRange range(t);
     SetTwin twin(t);
     const uint64_t adds = t.Choose(5);
 
     for (uint64_t i = 0; i < adds; i++)
-        AddTo(t, &twin, ChooseClock(t, 4, 2), Value(i));
-    ExpectClock(t, twin.set.Context(), twin.model.Context(),
-                "the context of the set");
-    ExpectVersions(t, twin.set, twin.model, "the set is unchanged");
+        AddTo(t, &twin, range.Choose(4, 2), Value(i));
+    ExpectSameClock(t, twin.set.Context(), twin.model.Context(),
+                    "the context of the set");
+    ExpectSameVersions(t, twin.set, twin.model, "the set is unchanged");
 }
 
 void PutTo(Trial &t, SetTwin *twin, const Clock &context, node_id node,
@@ -152,14 +160,14 @@ GRADED_TEST(SiblingsPut, ReplacesWhatTheClientHasRead,
     PutTo(t, &twin, {}, 1, 1000, "a", 0);
     const Clock read = twin.model.Context();
     PutTo(t, &twin, read, 2, 1001, "b", 0);
-    ExpectVersions(t, twin.set, twin.model,
-                   "only 'b', which descends from 'a'");
+    ExpectSameVersions(t, twin.set, twin.model,
+                       "only 'b', which descends from 'a'");
     PutTo(t, &twin, read, 3, 1002, "c", 0);
-    ExpectVersions(t, twin.set, twin.model,
-                   "'b' and 'c', which both descend from 'a'");
+    ExpectSameVersions(t, twin.set, twin.model,
+                       "'b' and 'c', which both descend from 'a'");
     PutTo(t, &twin, twin.model.Context(), 1, 1003, "d", 0);
-    ExpectVersions(t, twin.set, twin.model,
-                   "only 'd', which descends from 'b' and 'c'");
+    ExpectSameVersions(t, twin.set, twin.model,
+                       "only 'd', which descends from 'b' and 'c'");
 }
 
 // Reusing a counter gives two writes the same clock. Each replica then keeps
@@ -174,16 +182,25 @@ GRADED_TEST(SiblingsPut, CountsTheWritesOfTheKey,
     AddTo(t, &twin, {{2, {3, 10}}}, "b");
     // This client read the key before 'a' was written.
     PutTo(t, &twin, {{1, {3, 7}}}, 1, 20, "c", 0);
-    ExpectVersions(t, twin.set, twin.model,
-                   "'b', and 'c' with counter 6 for node 1");
+    ExpectSameVersions(t, twin.set, twin.model,
+                       "'b', and 'c' with counter 6 for node 1");
     // This client has read a version that this replica has not received.
     PutTo(t, &twin, {{2, {8, 7}}}, 2, 21, "d", 0);
-    ExpectVersions(t, twin.set, twin.model,
-                   "'c', and 'd' with counter 9 for node 2");
+    ExpectSameVersions(t, twin.set, twin.model,
+                       "'c', and 'd' with counter 9 for node 2");
     PutTo(t, &twin, {{7, {UINT64_MAX, 0}}}, 7, 22, "e", 0);
     AddTo(t, &twin, {{7, {UINT64_MAX, 0}}}, "e");
     PutTo(t, &twin, {}, 7, 22, "f", 0);
-    ExpectVersions(t, twin.set, twin.model, "the set is unchanged");
+    ExpectSameVersions(t, twin.set, twin.model, "the set is unchanged");
+    // Only the coordinator's own counter can overflow.
+    PutTo(t, &twin, {{7, {UINT64_MAX, 0}}, {8, {UINT64_MAX - 1, 0}}}, 8, 23,
+          "g", 0);
+    ExpectSameVersions(t, twin.set, twin.model, "'c', 'd' and 'g'");
+    AddTo(t, &twin, {{9, {(1ull << 63) + 5, 0}}}, "h");
+    PutTo(t, &twin, {{10, {1, 0}}}, 9, 24, "i", 0);
+    ExpectSameVersions(
+        t, twin.set, twin.model,
+        "'c', 'd', 'g', and 'i' with counter 2^63 + 6 for node 9");
 }
 
 // If truncation drops the new entry, the new version does not supersede the
@@ -199,24 +216,37 @@ GRADED_TEST(SiblingsPut, IsNotLostWhereTheNodesClockIsSlow,
 
     AddTo(t, &twin, read, "a");
     PutTo(t, &twin, read, 1, 6, "slow", most);
-    ExpectVersions(t, twin.set, twin.model, "the set after the put");
+    const std::vector<ClockedVersion> all = twin.set.All();
+    if (std::none_of(all.begin(), all.end(),
+                     [](const auto &each) { return each.value == "slow"; }))
+        t.Guards(Harm::LostWrite);
+    ExpectVersions(t, all, twin.model, "the set after the put");
+    t.Guards(Harm::None);
     PutTo(t, &twin, read, 1, 102, "in time", most);
     ExpectVersions(t, twin.set, twin.model, "the set after a later put");
 }
 
 GRADED_PROPERTY(
-    SiblingsPut, IsRightForAnyContext, 80,
+    SiblingsPut, IsRightForAnyContext, 150,
     "A put's clock is its context, updated with the coordinator's next "
     "counter and the current time, and then truncated.")
 {
+    const NumberRange range(t);
     SetTwin twin(t);
     const uint64_t adds = t.Choose(4);
 
     for (uint64_t i = 0; i < adds; i++)
-        AddTo(t, &twin, ChooseClock(t, 3, 2), Value(i));
-    PutTo(t, &twin, ChooseClock(t, 4, 3), static_cast<node_id>(t.Between(1, 4)),
-          t.Choose(6), "z", CanTruncate(t) ? t.Choose(4) : 0);
-    ExpectVersions(t, twin.set, twin.model, "the set");
+        AddTo(t, &twin, range.Choose(3, 2), Value(i));
+    const Clock context = range.Choose(4, 3);
+    const node_id node = range.Node(t.Between(1, 4));
+    const uint64_t time_ms = range.Time(t.Choose(6));
+    const size_t most = CanTruncate(t) && t.Choose(3) > 0 ? t.Between(1, 4) : 0;
+    PutTo(t, &twin, context, node, time_ms, "z", most);
+    // The store's guarantees do not apply to truncated clocks.
+    if (most > 0)
+        ExpectVersions(t, twin.set, twin.model, "the set");
+    else
+        ExpectSameVersions(t, twin.set, twin.model, "the set");
 }
 
 GRADED_PROPERTY(
@@ -242,7 +272,7 @@ GRADED_PROPERTY(
     t.ExpectCode(DYN_OK,
                  StudentSiblings::Decode(t, twin.model.Bytes(), &decoded),
                  "siblings_decode of a valid encoding");
-    ExpectVersions(t, *decoded, twin.model, "the decoded set");
+    ExpectSameVersions(t, *decoded, twin.model, "the decoded set");
 }
 
 int DecodeSiblings(Trial &t, const std::string &bytes)
@@ -275,6 +305,9 @@ GRADED_TEST(
     const ClockedVersion a = {{{1, {1, 5}}}, "a"}, b = {{{2, {1, 5}}}, "bc"},
                          above = {{{1, {1, 5}}, {2, {1, 5}}}, "d"},
                          same = {{{1, {1, 6}}}, "e"},
+                         later = {{{1, {1, 6}}, {2, {1, 5}}}, "h"},
+                         earlier = {{{1, {1, 5}}, {2, {2, 5}}}, "i"},
+                         unrelated = {{{3, {1, 5}}}, "j"},
                          zero = {{{1, {0, 6}}}, "f"},
                          large = {a.clock,
                                   std::string(VALUE_SIZE_MAX + 1, 'g')};
@@ -305,6 +338,12 @@ GRADED_TEST(
          {"with a duplicate version", SetOf({a, a})},
          {"with two versions that have equal clocks", SetOf({a, same})},
          {"in which one version supersedes another", SetOf({a, above})},
+         {"in which the third version supersedes the first",
+          SetOf({a, unrelated, above})},
+         {"in which the first version supersedes the second",
+          SetOf({earlier, later})},
+         {"in which only the last two versions are out of order",
+          SetOf({a, unrelated, b})},
          {"with a clock that has a counter of 0", SetOf({zero})},
          {"with a value of VALUE_SIZE_MAX + 1 bytes", SetOf({large})}},
         DecodeSiblings);
@@ -344,10 +383,19 @@ GRADED_TEST(
                  "siblings_at on an empty set");
     t.ExpectCode(DYN_OK, set.Add(clock, longest),
                  "siblings_add with a value of VALUE_SIZE_MAX bytes");
+    t.ExpectCode(DYN_EINVAL, set.Add(clock, longest + "v"),
+                 "siblings_add of a duplicate version with an oversized value");
     t.ExpectCode(DYN_ENOENT, set.At(1, &version),
                  "siblings_at with index 1 on a set of one version");
     t.ExpectCode(DYN_ENOENT, set.At(UINT64_MAX, &version),
                  "siblings_at with index 2^64 - 1");
+    t.ExpectCode(DYN_OK, set.Put(clock, 1, 0, longest, 0),
+                 "siblings_put with a value of VALUE_SIZE_MAX bytes");
+    t.ExpectCode(
+        DYN_EINVAL,
+        set.Put(StudentClock(t, {{1, {UINT64_MAX, 0}}}), 1, 0, longest + "v",
+                0),
+        "siblings_put with an oversized value and the counter 2^64 - 1");
 }
 
 } // namespace

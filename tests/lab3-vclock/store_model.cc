@@ -1,8 +1,7 @@
 #include "lab3-vclock/store_model.h"
 
-extern "C" {
-#include "dynamo/hash.h"
-}
+#include "harness/world/set_text.h"
+#include "harness/world/student_program.h"
 
 namespace judge
 {
@@ -10,13 +9,274 @@ namespace judge
 std::string ContextBytes(const std::string &key, const Clock &clock)
 {
     const std::string bytes = BytesOf(clock);
-    std::string all(4, '\0');
+    const Digest checksum = Md5(BigEndian(key.size(), 4) + key + bytes);
 
-    all[2] = static_cast<char>(key.size() >> 8);
-    all[3] = static_cast<char>(key.size());
-    all += key + bytes;
-    const digest sealed = md5(Slice(all));
-    return bytes + std::string(reinterpret_cast<const char *>(sealed.byte), 16);
+    return bytes + std::string(checksum.begin(), checksum.end());
+}
+
+Clock ClockInContext(std::string_view bytes)
+{
+    constexpr size_t kEntrySize = 20;
+    Clock clock;
+
+    for (size_t at = 4; at + kEntrySize + sizeof(Digest) <= bytes.size();
+         at += kEntrySize)
+        clock[static_cast<node_id>(FromBigEndian(bytes.substr(at, 4)))] = {
+            FromBigEndian(bytes.substr(at + 4, 8)),
+            FromBigEndian(bytes.substr(at + 12, 8))};
+    return clock;
+}
+
+std::string ShowContext(const std::string &key, const std::string &context)
+{
+    const Clock clock = ClockInContext(context);
+
+    if (context == ContextBytes(key, clock))
+        return "the clock " + Show(clock) + " with its checksum";
+    if (context.substr(0, context.size() - sizeof(Digest)) == BytesOf(clock))
+        return "the clock " + Show(clock) + " with an incorrect checksum";
+    return Count(context.size(), "byte") +
+           " that are not an encoded clock followed by a 16-byte checksum";
+}
+
+VersionSet &VersionSet::Put(const Clock &context, node_id node,
+                            uint64_t time_ms, const std::string &value)
+{
+    if (dotted_)
+        dvv_.Put(context, node, time_ms, value);
+    else
+        siblings_.Put(context, node, time_ms, value, 0);
+    return *this;
+}
+
+void VersionSet::Merge(const VersionSet &from)
+{
+    siblings_.Merge(from.siblings_);
+    dvv_.Merge(from.dvv_);
+}
+
+Clock VersionSet::Context() const
+{
+    return dotted_ ? dvv_.Context() : siblings_.Context();
+}
+
+std::multiset<std::string> VersionSet::Values() const
+{
+    return ValuesOf(Bytes());
+}
+
+std::string VersionSet::Bytes() const
+{
+    if (Context().empty())
+        return "";
+    return dotted_ ? dvv_.Bytes() : siblings_.Bytes();
+}
+
+std::string ShowSet(const std::string &bytes)
+{
+    constexpr size_t kMaxLength = 400;
+    const std::string text = bytes.empty() ? "" : SetText(Slice(bytes));
+
+    if (text.size() <= kMaxLength)
+        return "{" + text + "}";
+    return "{" + text.substr(0, kMaxLength) + " ...} (" +
+           Count(SetValues(bytes).size(), "version") + ")";
+}
+
+std::multiset<std::string> ValuesOf(const std::string &bytes)
+{
+    const std::vector<std::string> values = SetValues(bytes);
+
+    return {values.begin(), values.end()};
+}
+
+std::string ShowValues(const std::multiset<std::string> &values)
+{
+    std::string text;
+
+    for (const std::string &value : values)
+        text += (text.empty() ? "" : ", ") + ShowValue(value);
+    return values.empty() ? "no values" : text;
+}
+
+void ExpectSet(Trial &t, const std::string &seen, const std::string &expected,
+               const std::string &what)
+{
+    if (seen == expected)
+        return;
+    std::string text = ShowSet(seen);
+    if (text == ShowSet(expected))
+        text += seen.size() == expected.size()
+                    ? ", but with different timestamps or value bytes"
+                    : ", encoded in " + Count(seen.size(), "byte") +
+                          " instead of " + std::to_string(expected.size());
+    t.Fail(what + ": " + ShowSet(expected), text);
+}
+
+// ---- Messages ----
+
+OwnedMessage MessageOf(message_kind kind, uint64_t operation,
+                       const std::string &key, const std::string &versions)
+{
+    OwnedMessage message;
+
+    message.kind = kind;
+    message.operation = operation;
+    message.key = key;
+    message.versions = versions;
+    return message;
+}
+
+OwnedMessage ForwardOf(uint64_t operation, const std::string &key,
+                       const std::string &value, const std::string &context)
+{
+    OwnedMessage forward = MessageOf(MESSAGE_FORWARD, operation, key);
+
+    forward.value = value;
+    forward.context = context;
+    return forward;
+}
+
+SentMessages OfKind(const SentMessages &sent, message_kind kind, node_id self)
+{
+    SentMessages found;
+
+    for (const auto &each : sent)
+        if (each.first != self && each.second.kind == kind)
+            found.push_back(each);
+    return found;
+}
+
+Roles RolesOf(const Setup &setup, const std::string &key)
+{
+    const std::vector<uint32_t> replicas = ReplicasOf(setup, key);
+    Roles roles;
+
+    for (const uint32_t index : replicas)
+        roles.replicas.push_back(index + 1);
+    for (const uint32_t index : OthersThan(setup, replicas))
+        roles.others.push_back(index + 1);
+    return roles;
+}
+
+static OwnedMessage AskReplica(Trial &t, SingleNode *node, node_id from,
+                               const OwnedMessage &request, message_kind kind)
+{
+    const auto describe = [&](message_kind of, const OwnedMessage &message) {
+        return Quoted(message_label(of)) + " with operation " +
+               std::to_string(message.operation) + " and key " +
+               Quoted(message.key);
+    };
+    const std::string rule = "a replica replies to " +
+                             Quoted(message_label(request.kind)) + " with " +
+                             describe(kind, request);
+    const OwnedMessage reply = node->Ask(from, request, rule);
+
+    t.Expect(reply.kind == kind && reply.operation == request.operation &&
+                 reply.key == request.key,
+             rule, describe(reply.kind, reply));
+    return reply;
+}
+
+std::string AskVersions(Trial &t, SingleNode *node, node_id from,
+                        const std::string &key)
+{
+    return AskReplica(t, node, from, MessageOf(MESSAGE_ASK_VERSIONS, 3, key),
+                      MESSAGE_VERSIONS)
+        .versions;
+}
+
+void AskMerge(Trial &t, SingleNode *node, node_id from, const std::string &key,
+              const std::string &versions)
+{
+    AskReplica(t, node, from, MessageOf(MESSAGE_MERGE, 4, key, versions),
+               MESSAGE_MERGED);
+}
+
+// ---- Checks that public and hidden tests share ----
+
+// Encodes a set of `count` concurrent versions. A context with the counter 1
+// for node 100 covers exactly one of them.
+static std::string ManyVersions(const std::string &program, uint32_t count)
+{
+    if (program == "dvv") {
+        VersionSet set(program);
+
+        for (uint32_t i = 0; i < count; i++)
+            set.Put({}, 100, 5, "v");
+        return set.Bytes();
+    }
+    // SiblingsModel would take quadratic time for this.
+    std::string bytes = BigEndian(count, 4);
+    for (node_id node = 100; node < 100 + count; node++) {
+        const std::string clock = BytesOf(Clock{{node, {1, 5}}});
+
+        bytes += BigEndian(clock.size(), 4) + clock + BigEndian(1, 4) + "v";
+    }
+    return bytes;
+}
+
+std::pair<std::optional<int>, size_t>
+GetManyVersions(Trial &t, const std::string &program, uint32_t count)
+{
+    const Setup setup = StoreOf(program, 2, 1, 1, 1);
+    StudentProgram node(t, NodeOf(setup, RolesOf(setup, "x").others[0]));
+    StudentProgram::Served served;
+
+    t.ExpectCode(DYN_OK, node.Open(), "open");
+    for (const auto &[to, operation] : node.BeginGets("x", 1))
+        served = node.Deliver(to, MessageOf(MESSAGE_VERSIONS, operation, "x",
+                                            ManyVersions(program, count)));
+    node.Close();
+    return {served.replied, served.values.size()};
+}
+
+void ExpectVersionLimit(Trial &t, const std::string &program)
+{
+    const auto [code, values] = GetManyVersions(t, program, REPLY_VALUES_MAX);
+    t.Expect(values == REPLY_VALUES_MAX,
+             "a get that finds REPLY_VALUES_MAX versions returns all of them",
+             code ? CodeName(*code) + " with " + Count(values, "value")
+                  : "no valid reply");
+
+    const Setup setup = StoreOf(program, 2, 1, 1, 1);
+    const Roles roles = RolesOf(setup, "x");
+    const node_id from = roles.others[0];
+    const std::string full = ManyVersions(program, REPLY_VALUES_MAX);
+    SingleNode node(t, NodeOf(setup, roles.replicas[0]));
+    const auto expect_put = [&](int expected, const OwnedMessage &forward,
+                                const std::string &what) {
+        t.ExpectCode(expected,
+                     node.Ask(from, forward, what + " gets a reply").code,
+                     what);
+    };
+
+    AskMerge(t, &node, from, "x", full);
+    expect_put(DYN_ERANGE, ForwardOf(1, "x", "a"),
+               "a put that would result in REPLY_VALUES_MAX + 1 versions");
+    ExpectSet(t, AskVersions(t, &node, from, "x"), full,
+              "the set is unchanged by the rejected put");
+    expect_put(DYN_OK,
+               ForwardOf(2, "x", "b", ContextBytes("x", {{100, {1, 5}}})),
+               "a put that supersedes one of REPLY_VALUES_MAX versions");
+    // The limit on the number of versions does not apply to "merge".
+    AskMerge(t, &node, from, "x",
+             VersionSet(program).Put({}, 99, 5, "c").Bytes());
+    const std::string set = AskVersions(t, &node, from, "x");
+    t.Expect(ValuesOf(set).size() == REPLY_VALUES_MAX + 1,
+             "the set has REPLY_VALUES_MAX + 1 versions after the \"merge\"",
+             ShowSet(set));
+    node.Close();
+}
+
+void ExpectOpenRefuses(Trial &t, const std::string &program)
+{
+    const NodeSetup setup = NodeOf(StoreOf(program, 4, 3, 2, 2), 2);
+
+    ExpectOpenValidatesConfig(t, setup);
+    t.ExpectCode(DYN_ECORRUPT, CodeOfOpen(setup, {{"?", "rubbish"}}),
+                 "open with a local store that contains only the value "
+                 "\"rubbish\" under the key \"?\"");
 }
 
 } // namespace judge

@@ -2,18 +2,98 @@
 #pragma once
 
 #include "harness/world/sibling_workloads.h"
+#include "harness/world/single_node.h"
 #include "lab3-vclock/versions_model.h"
 
 extern "C" {
+#include "dynamo/coordinator.h"
 #include "wire/wire.h"
 }
 
+#include <optional>
+#include <set>
 #include <string>
+#include <utility>
+#include <vector>
 
 namespace judge
 {
 
 // Encodes the context for a key and clock, as specified in coordinator.h.
 std::string ContextBytes(const std::string &key, const Clock &clock);
+// Extracts the entries from a context, without validating it.
+Clock ClockInContext(std::string_view context);
+// Describes a context of `key`: its clock, and whether the checksum is correct.
+std::string ShowContext(const std::string &key, const std::string &context);
+
+// A model of the kind of set that a program uses, so that one test can check
+// both programs.
+class VersionSet
+{
+  public:
+    explicit VersionSet(const std::string &program) : dotted_(program == "dvv")
+    {
+    }
+
+    // Adds a version without truncating its clock, and returns *this.
+    VersionSet &Put(const Clock &context, node_id node, uint64_t time_ms,
+                    const std::string &value);
+    void Merge(const VersionSet &from);
+    Clock Context() const;
+    std::multiset<std::string> Values() const;
+    std::string Bytes() const; // zero bytes if the set is empty
+
+  private:
+    bool dotted_;
+    SiblingsModel siblings_;
+    DvvModel dvv_;
+};
+
+// Formats an encoded set, as in "{<1:2> a | <2:1> b}".
+std::string ShowSet(const std::string &bytes);
+std::multiset<std::string> ValuesOf(const std::string &bytes);
+std::string ShowValues(const std::multiset<std::string> &values);
+// Checks that two encoded sets are equal.
+void ExpectSet(Trial &t, const std::string &seen, const std::string &expected,
+               const std::string &what);
+
+// ---- Messages ----
+
+// `versions` is used only by "merge" and "versions".
+OwnedMessage MessageOf(message_kind kind, uint64_t operation,
+                       const std::string &key,
+                       const std::string &versions = "");
+OwnedMessage ForwardOf(uint64_t operation, const std::string &key,
+                       const std::string &value,
+                       const std::string &context = "");
+// Returns the messages of one kind that were sent to nodes other than `self`.
+SentMessages OfKind(const SentMessages &sent, message_kind kind, node_id self);
+
+// The IDs of a key's replicas, in preference list order, and of all other
+// nodes.
+struct Roles {
+    std::vector<node_id> replicas, others;
+};
+Roles RolesOf(const Setup &setup, const std::string &key);
+
+// These send a request from the node `from`, and check the reply's kind,
+// operation number and key. AskVersions returns the set in the reply.
+std::string AskVersions(Trial &t, SingleNode *node, node_id from,
+                        const std::string &key);
+void AskMerge(Trial &t, SingleNode *node, node_id from, const std::string &key,
+              const std::string &versions);
+
+// ---- Checks that public and hidden tests share ----
+
+// Runs a get whose only reply has `count` concurrent versions. Returns the code
+// of the reply to the client, if any, and the number of values in it.
+std::pair<std::optional<int>, size_t>
+GetManyVersions(Trial &t, const std::string &program, uint32_t count);
+// Checks gets, puts and merges that result in exactly REPLY_VALUES_MAX versions,
+// and puts and merges that result in one more.
+void ExpectVersionLimit(Trial &t, const std::string &program);
+
+// Checks that open rejects invalid configurations and a foreign store.
+void ExpectOpenRefuses(Trial &t, const std::string &program);
 
 } // namespace judge

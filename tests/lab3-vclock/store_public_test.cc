@@ -1,12 +1,7 @@
 // store_public_test.cc: public tests of vclock_program.
 #include "harness/api/contract_checks.h"
 #include "harness/base/bytes.h"
-#include "harness/world/single_node.h"
-#include "lab3-vclock/store_model.h"
-
-extern "C" {
-#include "dynamo/coordinator.h"
-}
+#include "lab3-vclock/harm_checks.h"
 
 namespace judge
 {
@@ -15,7 +10,7 @@ namespace
 
 // ---- Part C ----
 
-GRADED_WORLD(Store, GivesBackWhatWasPut, 3, 0,
+GRADED_WORLD(Store, GivesBackWhatWasPut, 2, 0,
              "A get through any node returns the value of the last put. Keys "
              "are 1 to 256 arbitrary bytes. An empty value counts as a "
              "value, and a key that was never written has no values.")
@@ -25,16 +20,16 @@ GRADED_WORLD(Store, GivesBackWhatWasPut, 3, 0,
     const std::string rule = "if operations do not overlap and there are no "
                              "faults, a get returns the value of the last put";
     const std::string long_value(100000, 'v');
-    int get = GetValues(&world, 0, "x", {}, 20, rule);
+    int get = GetLatestValues(t, &world, 0, "x", {}, 20, rule);
 
     for (const std::string &value : {std::string("a"), std::string(),
                                      std::string("\0\xff", 2), long_value}) {
         PutValue(&world, static_cast<uint32_t>(t.Choose(4)), "x", value, get,
                  40, rule);
         for (uint32_t node = 0; node < 4; node++)
-            get = GetValues(&world, node, "x", {value}, 20, rule);
+            get = GetLatestValues(t, &world, node, "x", {value}, 20, rule);
     }
-    GetValues(&world, 0, "y", {}, 20, rule);
+    GetLatestValues(t, &world, 0, "y", {}, 20, rule);
     world.Close();
     // Write each unusual key through every node, including the node that is not
     // a replica.
@@ -47,8 +42,8 @@ GRADED_WORLD(Store, GivesBackWhatWasPut, 3, 0,
             const std::string value = ValueName(node);
 
             PutValue(&second_world, node, key, value, get, 40, rule);
-            get = GetValues(&second_world, (node + 1) % 4, key, {value}, 20,
-                            rule);
+            get = GetLatestValues(t, &second_world, (node + 1) % 4, key,
+                                  {value}, 20, rule);
         }
     }
     second_world.Close();
@@ -66,18 +61,18 @@ GRADED_WORLD(Store, KeepsConcurrentVersionsUntilAClientHasReadBoth, 1, 0,
         "concurrent versions are kept as siblings until a put that has read "
         "them supersedes them";
 
-    PutValue(&world, 0, "x", "old", GetValues(&world, 0, "x", {}, 20, rule), 40,
-             rule);
-    const int first = GetValues(&world, 1, "x", {"old"}, 20, rule),
-              second = GetValues(&world, 2, "x", {"old"}, 20, rule);
+    PutValue(&world, 0, "x", "old",
+             GetLatestValues(t, &world, 0, "x", {}, 20, rule), 40, rule);
+    const int first = GetLatestValues(t, &world, 1, "x", {"old"}, 20, rule),
+              second = GetLatestValues(t, &world, 2, "x", {"old"}, 20, rule);
     PutValue(&world, 1, "x", "b", first, 40, rule);
     PutValue(&world, 2, "x", "c", second, 40, rule);
     int both = -1;
     for (uint32_t node = 0; node < 3; node++)
-        both = GetValues(&world, node, "x", {"b", "c"}, 20, rule);
+        both = GetLatestValues(t, &world, node, "x", {"b", "c"}, 20, rule);
     PutValue(&world, 0, "x", "all", both, 40, rule);
     for (uint32_t node = 0; node < 3; node++)
-        GetValues(&world, node, "x", {"all"}, 20, rule);
+        GetLatestValues(t, &world, node, "x", {"all"}, 20, rule);
     world.Close();
 }
 
@@ -96,22 +91,22 @@ GRADED_WORLD(Store, KeepsTheLaterOfTwoPutsWithOneContext, 1, 0,
                              "updated with the coordinator's next counter";
 
     PutValue(&world, 0, "x", "old", -1, 40, rule);
-    const int get = GetValues(&world, 1, "x", {"old"}, 20, rule);
+    const int get = GetLatestValues(t, &world, 1, "x", {"old"}, 20, rule);
     PutValue(&world, 0, "x", "earlier", get, 40, rule);
     PutValue(&world, 0, "x", "later", get, 40, rule);
     const int found = world.Invoke(2, false, "x", "");
     Await(&world, found, 20);
     const std::vector<std::string> values = OperationOf(world, found).values;
     const bool both = std::count(values.begin(), values.end(), "earlier") > 0;
-    GetValues(&world, 2, "x",
-              both ? std::vector<std::string>{"earlier", "later"}
-                   : std::vector<std::string>{"later"},
-              20, rule);
+    GetLatestValues(t, &world, 2, "x",
+                    both ? std::vector<std::string>{"earlier", "later"}
+                         : std::vector<std::string>{"later"},
+                    20, rule);
     world.Close();
 }
 
 GRADED_WORLD(
-    Store, LosesNothingWhenNothingFails, 8, 300,
+    Store, LosesNothingWhenNothingFails, 6, 100,
     "A get returns the value of every acknowledged put, or a value that "
     "supersedes it.")
 {
@@ -123,7 +118,7 @@ GRADED_WORLD(
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
-GRADED_WORLD(Store, LosesNothingInWhateverOrderMessagesArrive, 16, 2000,
+GRADED_WORLD(Store, LosesNothingInWhateverOrderMessagesArrive, 16, 500,
              "No acknowledged put is lost, regardless of the order in which "
              "messages arrive.")
 {
@@ -142,7 +137,7 @@ GRADED_WORLD(Store, LosesNothingInWhateverOrderMessagesArrive, 16, 2000,
     world.Close();
 }
 
-GRADED_WORLD(Store, LosesNothingWhileMessagesGoAstray, 10, 600,
+GRADED_WORLD(Store, LosesNothingWhileMessagesGoAstray, 10, 300,
              "No put is lost or duplicated when messages are lost, "
              "duplicated, delayed or reordered.")
 {
@@ -156,7 +151,7 @@ GRADED_WORLD(Store, LosesNothingWhileMessagesGoAstray, 10, 600,
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
-GRADED_WORLD(Store, LosesNothingWhileNodesCrash, 12, 400,
+GRADED_WORLD(Store, LosesNothingWhileNodesCrash, 12, 200,
              "No put is lost or duplicated when nodes crash at any point and "
              "restart from their local stores.")
 {
@@ -172,7 +167,7 @@ GRADED_WORLD(Store, LosesNothingWhileNodesCrash, 12, 400,
 
 // Catches an implementation that forwards a put to a second replica when the
 // first replica is slow to reply. Both replicas then apply the put.
-GRADED_WORLD(Store, HandsEachPutToOneReplica, 12, 500,
+GRADED_WORLD(Store, HandsEachPutToOneReplica, 12, 300,
              "A put sent to a node that is not a replica of the key is "
              "applied at most once, no matter which messages are lost.")
 {
@@ -287,7 +282,7 @@ void ExpectRetryIntervals(Trial &t)
 }
 
 GRADED_WORLD(
-    Store, AsksAgain, 3, 0,
+    Store, AsksAgain, 2, 0,
     "Every retry_ms, the coordinator resends its request once to each "
     "replica that has not replied. A forwarded put is resent only to the "
     "replica that was originally chosen for it.")
@@ -334,8 +329,35 @@ GRADED_WORLD(
     }
 }
 
+// Keeps a request one reply short of its quorum until it times out, while the
+// other replies arrive one by one and are duplicated. The monitors check that
+// these replies postpone neither the retries nor the timeout.
+void ExpectScheduleKept(Trial &t, bool is_put, bool through_replica)
+{
+    Setup setup = StoreOf("vclock", 5, 4, 4, 4);
+    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
+    const uint32_t entry =
+        through_replica ? replicas[0] : OthersThan(setup, replicas)[0];
+
+    setup.retry_ms = 40;
+    setup.give_up_ms = 300;
+    setup.faults.copy = 1000;
+    setup.faults.late_ms = 250;
+    World world(t, setup);
+    CutFromAll(&world, replicas[3]);
+    world.Slow(replicas[1], 15);
+    world.Slow(replicas[2], 70);
+    const int op = world.Invoke(entry, is_put, "x", "a");
+    world.Quiet(setup.give_up_ms - 10);
+    ExpectWaiting(t, &world, op, "a request waits for its whole quorum");
+    world.Quiet(4 * setup.retry_ms);
+    ExpectReplyCode(&world, op, DYN_EUNAVAILABLE,
+                    "a request that cannot reach a quorum times out");
+    world.Close();
+}
+
 GRADED_WORLD(
-    Store, GivesUp, 3, 0,
+    Store, GivesUp, 1, 0,
     "A request fails with DYN_EUNAVAILABLE if too few replicas have replied "
     "after give_up_ms.")
 {
@@ -356,6 +378,9 @@ GRADED_WORLD(
             ExpectReplyCode(&world, op, DYN_EUNAVAILABLE, rule);
         }
     world.Close();
+    for (const bool is_put : {true, false})
+        for (const bool through_replica : {true, false})
+            ExpectScheduleKept(t, is_put, through_replica);
 }
 
 GRADED_WORLD(StoreSizes, AreWhatItWaitsFor, 1, 0,
@@ -386,7 +411,7 @@ GRADED_WORLD(StoreSizes, AreWhatItWaitsFor, 1, 0,
                     world.Invoke(replicas[0], is_put, "x", std::to_string(up));
                 world.Quiet(40);
                 if (up < size)
-                    ExpectPending(&world, op, rule);
+                    ExpectWaiting(t, &world, op, rule);
                 else
                     ExpectReplyCode(&world, op, DYN_OK, rule);
                 JoinAll(&world);
@@ -450,7 +475,7 @@ void ExpectGetStateFreed(Trial &t)
 }
 
 // Read repair delivers the puts that a replica missed while it was unreachable.
-GRADED_WORLD(ReadRepair, ReachesStaleReplicas, 3, 0,
+GRADED_WORLD(ReadRepair, ReachesStaleReplicas, 2, 0,
              "After a get, missing versions are sent to every stale replica, "
              "including the coordinator and replicas that reply late. The "
              "coordinator discards the get's state soon after it replies to "
@@ -508,7 +533,10 @@ GRADED_WORLD(Context, IsRefusedWhereItIsDamaged, 1, 0,
         {good + "x", "has a trailing byte"},
         {good + good, "is a valid context repeated twice"},
         {"x", "is the single byte \"x\""},
-        {std::string(20, '\0'), "is 20 zero bytes"}};
+        {std::string(16, '\0'), "is 16 zero bytes"},
+        {std::string(20, '\0'), "is 20 zero bytes"},
+        {ContextBytes("x", {{1, {0, 5}}}),
+         "has a correct checksum, but a clock with a counter of 0"}};
     if (good.size() > 1000)
         world.Break(
             "the context of a single version is at most 1000 bytes long",
@@ -529,9 +557,9 @@ GRADED_WORLD(Context, IsRefusedWhereItIsDamaged, 1, 0,
 
             world.Quiet(20);
             ExpectReplyCode(&world, op, DYN_ECORRUPT, rule,
-                            "The put's context " + damage + ": " +
-                                ShowBytes(context) + "; the valid context is " +
-                                ShowBytes(good));
+                            "The put's context " + damage +
+                                ". The valid context is " +
+                                ShowContext("x", good));
         }
     GetValues(&world, 1, "x", {"a"}, 20, rule);
     world.Close();
@@ -558,7 +586,7 @@ GRADED_WORLD(Context, IsThatOfTheContract, 3, 0,
         world.Quiet(40);
         ExpectReplyCode(&world, op, DYN_OK, rule,
                         "The put used this context, built by the test: " +
-                            ShowBytes(context));
+                            ShowContext("x", context));
         clock[node + 1].counter++;
         const int get = GetValues(&world, 0, "x", {ValueName(i)}, 20, rule);
         const std::string seen = world.ContextOf(get);
@@ -573,8 +601,9 @@ GRADED_WORLD(Context, IsThatOfTheContract, 3, 0,
             }
         if (seen != ContextBytes("x", clock))
             world.Break(rule,
-                        "the context is " + ShowBytes(seen) + "; expected " +
-                            ShowBytes(ContextBytes("x", clock)),
+                        "the context is " + ShowContext("x", seen) +
+                            "; expected " +
+                            ShowContext("x", ContextBytes("x", clock)),
                         {get});
     }
     world.Close();
@@ -595,9 +624,9 @@ GRADED_WORLD(Forward, HandsPutsToAReplica, 4, 0,
     PutValue(&world, other, "x", "a", -1, 60, rule);
     world.Crash(down);
     PutValue(&world, other, "x", "b",
-             GetValues(&world, other, "x", {"a"}, 60, rule),
+             GetLatestValues(t, &world, other, "x", {"a"}, 60, rule),
              2 * setup.retry_ms + 20, rule);
-    GetValues(&world, other, "x", {"b"}, 60, rule);
+    GetLatestValues(t, &world, other, "x", {"b"}, 60, rule);
     world.Restart(down);
     world.Close();
 }

@@ -92,11 +92,22 @@ StudentClock::StudentClock(Trial &t, const Clock &clock)
 
 StudentClock StudentClock::Copy() const
 {
-    StudentClock copy(*t_, Unopened{});
+    std::optional<StudentClock> copy;
 
-    copy.CreateOrFail("vclock_copy(" + copy.Name() + ", " + Name() + ")",
-                      "vclock_copy", json::array({copy.handle_, handle_}));
-    return copy;
+    t_->ExpectCode(DYN_OK, Copy(&copy), "vclock_copy");
+    return *copy;
+}
+
+int StudentClock::Copy(std::optional<StudentClock> *copy) const
+{
+    StudentClock created(*t_, Unopened{});
+    const int code =
+        created.Make("vclock_copy(" + created.Name() + ", " + Name() + ")",
+                     "vclock_copy", json::array({created.handle_, handle_}));
+
+    if (code == DYN_OK)
+        *copy = created;
+    return code;
 }
 
 int StudentClock::Decode(Trial &t, const std::string &bytes,

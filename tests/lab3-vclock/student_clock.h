@@ -50,6 +50,7 @@ class StudentClock : public StudentObject
     explicit StudentClock(Trial &t, const Clock &clock = {});
     // Calls vclock_copy, which must succeed.
     StudentClock Copy() const;
+    int Copy(std::optional<StudentClock> *copy) const; // returns the error code
     // Calls vclock_decode and returns its error code. Sets *clock on success.
     static int Decode(Trial &t, const std::string &bytes,
                       std::optional<StudentClock> *clock);

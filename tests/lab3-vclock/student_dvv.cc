@@ -94,12 +94,22 @@ std::map<Dot, std::string> StudentDvv::All() const
 
 StudentClock StudentDvv::Context() const
 {
-    StudentClock context(*t_, StudentClock::Unopened{});
+    std::optional<StudentClock> context;
 
-    context.CreateOrFail("dvv_context(" + Name() + ", " + context.Name() + ")",
-                         "dvv_context",
-                         json::array({handle_, context.handle_}));
-    return context;
+    t_->ExpectCode(DYN_OK, Context(&context), "dvv_context");
+    return *context;
+}
+
+int StudentDvv::Context(std::optional<StudentClock> *context) const
+{
+    StudentClock created(*t_, StudentClock::Unopened{});
+    const int code =
+        created.Make("dvv_context(" + Name() + ", " + created.Name() + ")",
+                     "dvv_context", json::array({handle_, created.handle_}));
+
+    if (code == DYN_OK)
+        *context = created;
+    return code;
 }
 
 std::string StudentDvv::Bytes() const

@@ -35,6 +35,7 @@ class StudentDvv : public StudentObject
     // appears twice.
     std::map<Dot, std::string> All() const;
     StudentClock Context() const;
+    int Context(std::optional<StudentClock> *context) const;
     Encoded Encode(std::optional<uint64_t> capacity) const
     {
         return EncodeInto(capacity);

@@ -78,12 +78,22 @@ std::vector<ClockedVersion> StudentSiblings::All() const
 
 StudentClock StudentSiblings::Context() const
 {
-    StudentClock context(*t_, StudentClock::Unopened{});
+    std::optional<StudentClock> context;
 
-    context.CreateOrFail(
-        "siblings_context(" + Name() + ", " + context.Name() + ")",
-        "siblings_context", json::array({handle_, context.handle_}));
-    return context;
+    t_->ExpectCode(DYN_OK, Context(&context), "siblings_context");
+    return *context;
+}
+
+int StudentSiblings::Context(std::optional<StudentClock> *context) const
+{
+    StudentClock created(*t_, StudentClock::Unopened{});
+    const int code = created.Make(
+        "siblings_context(" + Name() + ", " + created.Name() + ")",
+        "siblings_context", json::array({handle_, created.handle_}));
+
+    if (code == DYN_OK)
+        *context = created;
+    return code;
 }
 
 int StudentSiblings::Put(const StudentClock &context, node_id node,

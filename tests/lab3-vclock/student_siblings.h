@@ -35,6 +35,7 @@ class StudentSiblings : public StudentObject
     // Returns all versions, using siblings_count and siblings_at.
     std::vector<ClockedVersion> All() const;
     StudentClock Context() const; // fails the test on error
+    int Context(std::optional<StudentClock> *context) const;
     int Put(const StudentClock &context, node_id node, uint64_t time_ms,
             const std::string &value, uint64_t most);
     Encoded Encode(std::optional<uint64_t> capacity) const

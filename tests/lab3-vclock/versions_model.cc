@@ -282,6 +282,41 @@ Clock ChooseWideClock(Trial &t)
     return clock;
 }
 
+NumberRange::NumberRange(Trial &t) : t_(t)
+{
+    if (const uint64_t choice = t.Choose(8); choice >= 5)
+        wide_ = choice - 5;
+}
+
+node_id NumberRange::Node(uint64_t small) const
+{
+    const node_id nodes[] = {256, 0, (1u << 31) + 256, UINT32_MAX};
+
+    return wide_ ? nodes[small - 1] : static_cast<node_id>(small);
+}
+
+uint64_t NumberRange::Time(uint64_t small) const
+{
+    const uint64_t times[] = {
+        0, 7, (1ull << 32) + 1, (1ull << 63) + 9, UINT64_MAX - 1, UINT64_MAX};
+
+    return wide_ ? times[small] : small;
+}
+
+Clock NumberRange::Choose(uint64_t nodes, uint64_t most) const
+{
+    const uint64_t counters[][3] = {{5, (1ull << 32) + 1, (1ull << 33) + 1},
+                                    {255, (1ull << 63) + 300, UINT64_MAX - 100},
+                                    {UINT32_MAX, (1ull << 33) - 1, 1ull << 53}};
+    Clock clock;
+
+    for (const auto &[node, stamp] : ChooseClock(t_, nodes, most))
+        clock[Node(node)] = {wide_ ? counters[*wide_][stamp.counter - 1]
+                                   : stamp.counter,
+                             Time(stamp.time_ms)};
+    return clock;
+}
+
 bool CanTruncate(Trial &t)
 {
     return StudentClock(t).Truncate(0) != DYN_ETODO;
@@ -292,8 +327,12 @@ bool CanTruncate(Trial &t)
 void ExpectClock(Trial &t, const StudentClock &seen, const Clock &expected,
                  const std::string &what)
 {
-    const Clock all = seen.All();
+    ExpectClock(t, seen, seen.All(), expected, what);
+}
 
+void ExpectClock(Trial &t, const StudentClock &seen, const Clock &all,
+                 const Clock &expected, const std::string &what)
+{
     t.Expect(all == expected, what + ": " + Show(expected), Show(all));
     // vclock_counter must agree with the entries that vclock_pairs returned.
     for (const auto &[node, stamp] : expected) {
@@ -323,9 +362,15 @@ bool HasVersions(const StudentSiblings &seen, const SiblingsModel &expected)
 void ExpectVersions(Trial &t, const StudentSiblings &seen,
                     const SiblingsModel &expected, const std::string &what)
 {
+    ExpectVersions(t, seen.All(), expected, what);
+}
+
+void ExpectVersions(Trial &t, const std::vector<ClockedVersion> &seen,
+                    const SiblingsModel &expected, const std::string &what)
+{
     std::map<std::string, ClockedVersion> all;
 
-    for (const ClockedVersion &version : seen.All())
+    for (const ClockedVersion &version : seen)
         t.Expect(all.emplace(BytesOf(version.clock), version).second,
                  "each version appears in the set only once",
                  "the version " + Show(version.clock) + " appears twice");
@@ -339,13 +384,17 @@ void ExpectVersions(Trial &t, const StudentSiblings &seen,
     t.Expect(equal, what + ": " + Show(expected.Versions()), Show(all));
 }
 
+void ExpectVersions(Trial &t, const std::map<Dot, std::string> &seen,
+                    const DvvModel &expected, const std::string &what)
+{
+    t.Expect(seen == expected.Versions(),
+             what + ": " + Show(expected.Versions()), Show(seen));
+}
+
 void ExpectVersions(Trial &t, const StudentDvv &seen, const DvvModel &expected,
                     const std::string &what)
 {
-    const std::map<Dot, std::string> all = seen.All();
-
-    t.Expect(all == expected.Versions(),
-             what + ": " + Show(expected.Versions()), Show(all));
+    ExpectVersions(t, seen.All(), expected, what);
     ExpectClock(t, seen.Context(), expected.Context(),
                 what + " (checking the set's clock)");
 }

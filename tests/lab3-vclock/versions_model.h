@@ -113,12 +113,37 @@ Clock ChooseClock(Trial &t, uint64_t nodes, uint64_t most);
 // values.
 Clock ChooseWideClock(Trial &t);
 
+// Maps small node IDs, counters and timestamps to the ones that a case uses.
+// Most cases keep them. The others use numbers whose order changes if they are
+// truncated to 32 bits or treated as signed.
+class NumberRange
+{
+  public:
+    explicit NumberRange(Trial &t);
+
+    node_id Node(uint64_t small) const;  // for 1 .. 4
+    uint64_t Time(uint64_t small) const; // for 0 .. 5
+    // Like ChooseClock, for up to four nodes and counters up to 3.
+    Clock Choose(uint64_t nodes, uint64_t most) const;
+
+  private:
+    Trial &t_;
+    std::optional<size_t> wide_; // the row of the table of counters
+};
+
 // ---- Checks ----
 
 void ExpectClock(Trial &t, const StudentClock &seen, const Clock &expected,
                  const std::string &what);
+// The same, given the result of seen.All().
+void ExpectClock(Trial &t, const StudentClock &seen, const Clock &all,
+                 const Clock &expected, const std::string &what);
 void ExpectVersions(Trial &t, const StudentSiblings &seen,
                     const SiblingsModel &expected, const std::string &what);
+void ExpectVersions(Trial &t, const std::vector<ClockedVersion> &seen,
+                    const SiblingsModel &expected, const std::string &what);
+void ExpectVersions(Trial &t, const std::map<Dot, std::string> &seen,
+                    const DvvModel &expected, const std::string &what);
 bool HasVersions(const StudentSiblings &seen, const SiblingsModel &expected);
 // Compares both the versions and the clock of a set with the model.
 void ExpectVersions(Trial &t, const StudentDvv &seen, const DvvModel &expected,

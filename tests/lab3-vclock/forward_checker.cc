@@ -1,0 +1,255 @@
+#include "lab3-vclock/forward_checker.h"
+
+#include "harness/api/placement_model.h"
+
+#include <algorithm>
+
+namespace judge
+{
+
+static constexpr char kForwardedKey[] = "x";
+
+static NodeSetup CoordinatorOf(const std::string &program, uint32_t w,
+                               const std::vector<node_id> &members)
+{
+    NodeSetup setup = NodeOf(StoreOf(program, 5, 3, 2, w), 1);
+
+    setup.members = members;
+    setup.self = Placement(setup.ring, members).Owners(kForwardedKey, 3)[0];
+    setup.give_up_ms = 2 * setup.retry_ms; // keeps traces short
+    return setup;
+}
+
+ForwardChecker::ForwardChecker(Trial &t, const std::string &program, uint32_t w,
+                               const std::vector<node_id> &members)
+    : t_(t), setup_(CoordinatorOf(program, w, members)),
+      replicas_(Placement(setup_.ring, members).Owners(kForwardedKey, 3)),
+      node_(t, setup_)
+{
+    for (const node_id id : members)
+        if (std::count(replicas_.begin(), replicas_.end(), id) == 0)
+            senders_.push_back({id, {}, 0});
+}
+
+ForwardChecker::Put &ForwardChecker::FindOrCreate(size_t sender,
+                                                  uint64_t number, bool corrupt)
+{
+    const auto [found, is_new] = senders_.at(sender).puts.try_emplace(number);
+    Put &put = found->second;
+    Clock read;
+
+    if (!is_new)
+        return put;
+    if (versions_ > 0)
+        read[setup_.self] = {versions_, 0};
+    put.sender = senders_[sender].id;
+    put.message =
+        ForwardOf(number, kForwardedKey, ValueName(puts_++),
+                  corrupt ? "corrupt" : ContextBytes(kForwardedKey, read));
+    put.corrupt = corrupt;
+    put.crashes_before = crashes_;
+    return put;
+}
+
+std::string ForwardChecker::Describe(const Put &put) const
+{
+    return "the put of " + Quoted(put.message.value) + " (operation " +
+           std::to_string(put.message.operation) + " from node " +
+           std::to_string(put.sender) + ")";
+}
+
+void ForwardChecker::Forward(size_t sender, uint64_t number)
+{
+    Deliver(sender, &FindOrCreate(sender, number, false), std::nullopt);
+}
+
+void ForwardChecker::ForwardCorrupt(size_t sender, uint64_t number)
+{
+    Deliver(sender, &FindOrCreate(sender, number, true), std::nullopt);
+}
+
+bool ForwardChecker::ForwardAndCrash(size_t sender, uint64_t number,
+                                     size_t effects)
+{
+    return Deliver(sender, &FindOrCreate(sender, number, false), effects);
+}
+
+// Delivers a "forward" and checks what the coordinator does. Returns whether
+// the coordinator replied.
+bool ForwardChecker::Deliver(size_t sender, Put *put,
+                             std::optional<size_t> crash_after)
+{
+    const Sender &from = senders_[sender];
+    const uint64_t number = put->message.operation;
+    const auto higher = static_cast<size_t>(
+        std::distance(from.puts.upper_bound(number), from.puts.end()));
+    std::string facts = "The coordinator has received " +
+                        Count(higher, "higher number") + " from that node";
+    const Entries stored = node_.Stored();
+    const std::string before = set_;
+
+    if (crashes_ > put->crashes_before)
+        facts += ", and has restarted since the put first arrived";
+    if (higher >= FORWARDS_KEPT || number <= from.highest_before_crash)
+        put->may_be_unavailable = true;
+    if (crash_after)
+        node_.FailAfter(*crash_after);
+    const SentMessages sent = node_.Tell(from.id, put->message);
+    const SentMessages replies = OfKind(sent, MESSAGE_FORWARDED, setup_.self);
+    if (crash_after)
+        node_.CrashAndRestart();
+    if (node_.Stored() != stored)
+        set_ = AskVersions(t_, &node_, replicas_[1], kForwardedKey);
+
+    if (set_ != before) {
+        const std::string change = "the set changed from " + ShowSet(before) +
+                                   " to " + ShowSet(set_) + ". " + facts;
+
+        t_.Guards(Harm::DuplicatePut);
+        t_.Expect(put->version == 0,
+                  "a duplicate \"forward\" creates no second version",
+                  Describe(*put) + " was applied again: " + change);
+        t_.Guards(Harm::None);
+        t_.Expect(!put->corrupt,
+                  "a put with a corrupt context creates no version", change);
+        t_.Guards(Harm::LostWrite);
+        t_.Expect(ValuesOf(set_).count(put->message.value) == 1,
+                  "the set contains the value of " + Describe(*put), change);
+        t_.Guards(Harm::None);
+        put->version = ++versions_;
+        put->unfinished = true;
+        for (const auto &[to, merge] : OfKind(sent, MESSAGE_MERGE, setup_.self))
+            merges_.push_back({to, merge.operation, put});
+    }
+    CheckReplies(sent);
+    const bool replied =
+        std::any_of(replies.begin(), replies.end(), [&](const auto &reply) {
+            return reply.first == from.id && reply.second.operation == number;
+        });
+    if (crash_after)
+        ForgetUnfinished();
+    else
+        t_.Expect(replied || (put->unfinished && setup_.w > 1),
+                  "the coordinator replies to \"forward\", unless the put is "
+                  "still waiting for W replicas",
+                  "there was no reply to " + Describe(*put) + ". " + facts);
+    return replied;
+}
+
+void ForwardChecker::CheckReplies(const SentMessages &sent)
+{
+    for (const auto &[to, reply] :
+         OfKind(sent, MESSAGE_FORWARDED, setup_.self)) {
+        Put *put = nullptr;
+
+        for (Sender &sender : senders_)
+            if (sender.id == to && sender.puts.count(reply.operation) > 0)
+                put = &sender.puts[reply.operation];
+        t_.Expect(put != nullptr && reply.key == kForwardedKey,
+                  "\"forwarded\" goes to the sender of a \"forward\", and "
+                  "echoes its operation number and key",
+                  "it was sent to node " + std::to_string(to) +
+                      " with operation " + std::to_string(reply.operation) +
+                      " and key " + Quoted(reply.key));
+        CheckReply(put, reply.code);
+        put->unfinished = false;
+    }
+}
+
+void ForwardChecker::CheckReply(Put *put, int code)
+{
+    const std::string seen = Describe(*put) + " returned " + CodeName(code);
+
+    if (code == DYN_OK) {
+        size_t holders = 1;
+
+        for (const auto &[replica, version] : acknowledged_)
+            holders += version >= put->version;
+        t_.Guards(Harm::LostWrite);
+        t_.Expect(put->version > 0, "a put that returns DYN_OK has a version",
+                  seen + ", but it was never applied. The set is " +
+                      ShowSet(set_));
+        t_.Expect(holders >= setup_.w,
+                  "a forwarded put returns DYN_OK only after W = " +
+                      std::to_string(setup_.w) + " replicas have stored it",
+                  seen + " when " + Count(holders, "replica") +
+                      " had stored it");
+    } else if (code == DYN_EUNAVAILABLE) {
+        t_.Expect(put->may_be_unavailable,
+                  "a forwarded put returns DYN_EUNAVAILABLE only if it has "
+                  "timed out, may have arrived before a crash, or is below at "
+                  "least FORWARDS_KEPT other numbers from its sender",
+                  seen + ", although none of these applies");
+    } else {
+        t_.Guards(code == DYN_ENOMEM ? Harm::None : Harm::DuplicatePut);
+        t_.Expect(put->version == 0,
+                  "a put that has been applied returns DYN_OK or "
+                  "DYN_EUNAVAILABLE, because other errors mean that it had no "
+                  "effect",
+                  seen);
+        t_.Guards(Harm::None);
+        t_.Expect(put->corrupt && code == DYN_ECORRUPT,
+                  put->corrupt
+                      ? "a put with a corrupt context returns DYN_ECORRUPT"
+                      : "a valid put returns DYN_OK",
+                  seen);
+    }
+    t_.Guards(Harm::None);
+}
+
+void ForwardChecker::Acknowledge(size_t index)
+{
+    const Merge merge = merges_.at(index);
+    Put &put = *merge.put;
+
+    merges_.erase(merges_.begin() + static_cast<std::ptrdiff_t>(index));
+    // Each version supersedes the earlier ones, so the coordinator may count
+    // this reply for earlier puts too.
+    acknowledged_[merge.to] = std::max(acknowledged_[merge.to], put.version);
+    put.acknowledged.insert(merge.to);
+    CheckReplies(node_.Tell(
+        merge.to, MessageOf(MESSAGE_MERGED, merge.operation, kForwardedKey)));
+    t_.Expect(!put.unfinished || put.acknowledged.size() + 1 < setup_.w,
+              "the coordinator sends \"forwarded\" once W replicas have stored "
+              "the put",
+              "there was no reply to " + Describe(put));
+}
+
+void ForwardChecker::TimeOut()
+{
+    for (Sender &sender : senders_)
+        for (auto &[number, put] : sender.puts)
+            put.may_be_unavailable |= put.unfinished;
+    CheckReplies(node_.Wait(setup_.give_up_ms + setup_.retry_ms));
+    for (const Sender &sender : senders_)
+        for (const auto &[number, put] : sender.puts)
+            t_.Expect(!put.unfinished,
+                      "the coordinator sends \"forwarded\" with "
+                      "DYN_EUNAVAILABLE when a put times out",
+                      "there was no reply to " + Describe(put));
+}
+
+void ForwardChecker::Crash()
+{
+    node_.CrashAndRestart();
+    ForgetUnfinished();
+}
+
+// Records that the coordinator has lost its volatile state.
+void ForwardChecker::ForgetUnfinished()
+{
+    crashes_++;
+    merges_.clear();
+    for (Sender &sender : senders_)
+        for (auto &[number, put] : sender.puts) {
+            put.unfinished = false;
+            sender.highest_before_crash = number;
+        }
+}
+
+void ForwardChecker::Close()
+{
+    node_.Close();
+}
+
+} // namespace judge

@@ -1,0 +1,571 @@
+// forward_public_test.cc: public tests of forwarded puts, for both the node
+// that forwards a put and the replica that coordinates it.
+#include "lab3-vclock/forward_checker.h"
+#include "lab3-vclock/harm_checks.h"
+
+namespace judge
+{
+namespace
+{
+
+// ---- The coordinator ----
+
+// Sends puts that overtake each other, a corrupt put, and duplicates of all of
+// them before and after a crash.
+void ExpectDuplicatesDetected(Trial &t, const std::string &program)
+{
+    // The largest numbers catch a counter that is stored in too few bytes.
+    for (const uint64_t base : {uint64_t{6}, UINT64_MAX - 9}) {
+        ForwardChecker checker(t, program, 1);
+
+        for (const uint64_t offset : {2, 2, 1, 1})
+            checker.Forward(0, base + offset);
+        checker.Forward(1, base + 1);
+        checker.Crash();
+        for (const uint64_t offset : {2, 1, 0, 3, 2, 3})
+            checker.Forward(0, base + offset);
+        checker.ForwardCorrupt(0, base + 5);
+        checker.Forward(0, base + 5);
+        checker.Forward(0, base + 4);
+        checker.TimeOut(); // a coordinator must not forget puts over time
+        checker.Forward(0, base + 4);
+        checker.Crash();
+        checker.Forward(0, base + 4);
+        checker.Forward(1, base + 1);
+        checker.Forward(1, base + 2);
+        checker.Close();
+    }
+}
+
+// Checks both sides of FORWARDS_KEPT. The limit counts the puts that were
+// received, so the gaps between their numbers must not matter.
+void ExpectWindowRespected(Trial &t, const std::string &program)
+{
+    constexpr uint64_t kGap = 100, kLast = FORWARDS_KEPT + 4;
+    ForwardChecker checker(t, program, 1);
+    const auto forward = [&](uint64_t i) { checker.Forward(0, kGap * i); };
+
+    checker.Forward(1, 1);
+    forward(2);
+    for (uint64_t i = 4; i < 4 + FORWARDS_KEPT - 1; i++)
+        forward(i);
+    // FORWARDS_KEPT - 1 numbers are higher than put 2 and put 3, until put 3
+    // arrives.
+    for (const uint64_t i : {2, 3, 3, 2, 1, 1, 2, 3})
+        forward(i);
+    for (uint64_t i = 4 + FORWARDS_KEPT - 1; i <= kLast; i++)
+        forward(i);
+    for (uint64_t i = 1; i <= kLast; i++)
+        forward(i);
+    checker.Forward(1, 1); // the other sender has its own window
+    checker.Crash();
+    for (const uint64_t i : {uint64_t{2}, kLast, kLast + 1, kLast - 1})
+        forward(i);
+    checker.Close();
+}
+
+// Fills the window in descending order, with puts that are still waiting for a
+// second replica. Their results must not get mixed up when they leave the
+// window.
+void ExpectUnfinishedPutsTracked(Trial &t, const std::string &program)
+{
+    constexpr uint64_t kLast = FORWARDS_KEPT + 4;
+    ForwardChecker checker(t, program, 2);
+
+    for (uint64_t i = FORWARDS_KEPT + 1; i >= 1; i--)
+        checker.Forward(0, i);
+    for (uint64_t i = FORWARDS_KEPT + 2; i <= kLast; i++)
+        checker.Forward(0, i);
+    for (const uint64_t i : {2, 3, 5})
+        checker.Forward(0, i);
+    // Leave the three latest puts, with two requests each, unacknowledged.
+    while (checker.Unacknowledged() > 6)
+        checker.Acknowledge(0);
+    for (uint64_t i = 1; i <= kLast; i++)
+        checker.Forward(0, i);
+    checker.TimeOut();
+    checker.Forward(0, kLast);
+    checker.Close();
+}
+
+// Uses many senders, whose IDs differ only in their upper 16 bits.
+void ExpectSendersKeptApart(Trial &t, const std::string &program)
+{
+    std::vector<node_id> members;
+
+    for (node_id i = 0; i < 21; i++)
+        members.push_back((i << 16) + 1);
+    ForwardChecker checker(t, program, 1, members);
+    const auto forward_from_all = [&](uint64_t first, bool ascending) {
+        for (size_t i = 0; i < checker.Senders(); i++)
+            checker.Forward(i, ascending ? first + i : first - i);
+    };
+
+    forward_from_all(1, true);
+    forward_from_all(90, false);
+    forward_from_all(90, false);
+    checker.Crash();
+    forward_from_all(90, false);
+    forward_from_all(91, false);
+    checker.Close();
+}
+
+// If the new version survives a crash, the record of its "forward" must survive
+// too.
+void ExpectForwardSurvivesCrashes(Trial &t, const std::string &program)
+{
+    ForwardChecker checker(t, program, 1);
+    bool replied = false;
+
+    for (size_t effects = 1; effects < 30 && !replied; effects++) {
+        replied = checker.ForwardAndCrash(0, effects, effects);
+        checker.Forward(0, effects);
+    }
+    checker.Close();
+}
+
+// Runs a random sequence of forwards, acknowledgements, timeouts and crashes.
+void ExpectRandomForwardsAppliedOnce(Trial &t, const std::string &program)
+{
+    ForwardChecker checker(t, program, static_cast<uint32_t>(t.Between(1, 3)));
+    uint64_t recent[] = {3, 3};
+
+    for (uint64_t steps = t.Choose(80); steps > 0; steps--) {
+        const size_t sender = t.Choose(2);
+        const uint64_t action = t.Choose(40);
+
+        // The numbers drift upwards, so that duplicates are common.
+        recent[sender] += t.Choose(3) / 2;
+        const uint64_t number = recent[sender] + t.Choose(5) - 2;
+        if (action == 39)
+            checker.ForwardAndCrash(sender, number, t.Choose(8));
+        else if (action == 38)
+            checker.Crash();
+        else if (action >= 36)
+            checker.TimeOut();
+        else if (action == 35)
+            checker.ForwardCorrupt(sender, number);
+        else if (action >= 23 && checker.Unacknowledged() > 0)
+            checker.Acknowledge(t.Choose(checker.Unacknowledged()));
+        else
+            checker.Forward(sender, number);
+    }
+    checker.Close();
+}
+
+// Checks a put whose context already has the maximum number of entries, all
+// with the timestamp `time_ms`.
+void ExpectTruncated(Trial &t, uint64_t time_ms)
+{
+    constexpr uint64_t kNowMs = 1000; // the time on the node's clock
+    const std::string rule =
+        "a put whose context has VCLOCK_PAIRS_MAX entries with timestamp " +
+        std::to_string(time_ms) + " ms, received at " + std::to_string(kNowMs) +
+        " ms";
+    const Setup setup = StoreOf("vclock", 4, 3, 2, 1);
+    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
+    const node_id self = replicas[0] + 1,
+                  from = OthersThan(setup, replicas)[0] + 1;
+    SingleNode node(t, NodeOf(setup, self));
+    SiblingsModel model;
+    Clock clock;
+    OwnedMessage merge, forward, ask;
+
+    for (node_id other = 1; other <= VCLOCK_PAIRS_MAX; other++)
+        clock[100 + other] = {1, time_ms};
+    model.Add(clock, "a");
+    merge.kind = MESSAGE_MERGE;
+    merge.key = forward.key = ask.key = "x";
+    merge.versions = model.Bytes();
+    (void)node.Ask(replicas[1] + 1, merge, rule);
+    forward.kind = MESSAGE_FORWARD;
+    forward.operation = 1;
+    forward.value = "b";
+    forward.context = ContextBytes("x", clock);
+    const int code = node.Ask(from, forward, rule).code;
+    const PutOutcome kept =
+        OutcomesOfPut(model, clock, self, kNowMs, "b", VCLOCK_PAIRS_MAX)[0];
+    ask.kind = MESSAGE_ASK_VERSIONS;
+    const std::string held = node.Ask(9, ask, rule).versions;
+    // If the new entry is the oldest, the put may be rejected. DYN_OK with an
+    // unchanged set is also accepted (see OutcomesOfPut).
+    if (time_ms > kNowMs && held == model.Bytes()) {
+        t.Expect(code == DYN_EEXIST || code == DYN_OK,
+                 rule + ", returns DYN_OK or DYN_EEXIST", CodeName(code));
+    } else {
+        t.ExpectCode(DYN_OK, code, rule);
+        ExpectSameSet(t, held, kept.set.Bytes(), "the set after " + rule);
+    }
+    node.Close();
+}
+
+// Applying a put twice creates a second version, which resurfaces after the
+// first version has been superseded.
+GRADED_WORLD(Forward, MakesOneVersionOfAPut, 1, 0,
+             "A put is applied only once, even if its \"forward\" is "
+             "duplicated, arrives after any number of later puts, or is "
+             "retransmitted after the coordinator crashes. The new version's "
+             "clock has at most VCLOCK_PAIRS_MAX entries.")
+{
+    ExpectDuplicatesDetected(t, "vclock");
+    ExpectForwardSurvivesCrashes(t, "vclock");
+    ExpectWindowRespected(t, "vclock");
+    ExpectUnfinishedPutsTracked(t, "vclock");
+    ExpectSendersKeptApart(t, "vclock");
+    if (!CanTruncate(t))
+        return;
+    ExpectTruncated(t, 500);
+    // Here the new entry is the oldest. If truncation dropped it, the new
+    // version would not supersede the old version.
+    ExpectTruncated(t, 5000);
+}
+
+GRADED_WORLD(Forward, MakesEachPutOnce, 6, 100,
+             "\"forward\" messages may be reordered or duplicated, and may "
+             "come from several nodes. A put that returns DYN_OK is applied "
+             "exactly once, and a rejected put is never applied.")
+{
+    ExpectRandomForwardsAppliedOnce(t, "vclock");
+}
+
+GRADED_WORLD(Forward, IsAnsweredWhenWHoldIt, 1, 0,
+             "Like any other put, a forwarded put is acknowledged once W "
+             "replicas have stored it, and times out after give_up_ms "
+             "otherwise.")
+{
+    const std::string rule = "a forwarded put is acknowledged once W replicas "
+                             "have stored it, and no sooner";
+    Setup setup = StoreOf("vclock", 4, 3, 2, 2);
+    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
+    const uint32_t other = OthersThan(setup, replicas)[0];
+
+    setup.retry_ms = 30;
+    setup.give_up_ms = 500;
+    World world(t, setup);
+    const auto separate_replicas = [&] {
+        for (const uint32_t node : replicas)
+            CutFrom(&world, node, replicas);
+    };
+
+    separate_replicas();
+    int put = world.Invoke(other, true, "x", "a");
+    world.Quiet(400);
+    ExpectWaiting(t, &world, put, rule);
+    JoinAll(&world);
+    world.Quiet(setup.retry_ms + 20);
+    ExpectReplyCode(&world, put, DYN_OK, rule);
+    // The next put finds a coordinator only after several retries, so the two
+    // nodes have different deadlines.
+    separate_replicas();
+    CutFromAll(&world, other);
+    put = world.Invoke(other, true, "x", "b");
+    world.Quiet(100);
+    JoinTo(&world, other, replicas);
+    world.Quiet(setup.give_up_ms - 110);
+    ExpectWaiting(t, &world, put, rule);
+    world.Quiet(setup.retry_ms + 20);
+    ExpectReplyCode(&world, put, DYN_EUNAVAILABLE,
+                    "a forwarded put times out give_up_ms after the client's "
+                    "request arrived");
+    world.Quiet(2 * setup.give_up_ms);
+    world.Close();
+}
+
+// ---- The forwarding node ----
+
+// Returns the operation number of the "versions?" request with which a
+// non-replica looks for a coordinator.
+uint64_t ProbeNumber(Trial &t, const SentMessages &sent, node_id to)
+{
+    for (const auto &[recipient, message] : sent)
+        if (recipient == to && message.kind == MESSAGE_ASK_VERSIONS)
+            return message.operation;
+    t.Fail("a node that is not a replica sends \"versions?\" to all replicas",
+           "it sent no \"versions?\" to node " + std::to_string(to));
+}
+
+// Returns the "forward" that a node sent in response to the first "versions".
+OwnedMessage TheForward(Trial &t, const SentMessages &sent, node_id to)
+{
+    const SentMessages forwards = OfKind(sent, MESSAGE_FORWARD, 0);
+
+    t.Expect(forwards.size() == 1 && forwards[0].first == to,
+             "the node sends one \"forward\" to node " + std::to_string(to) +
+                 ", the first replica that replies",
+             forwards.size() == 1
+                 ? "it was sent to node " + std::to_string(forwards[0].first)
+                 : "the node sent " + std::to_string(forwards.size()));
+    return forwards[0].second;
+}
+
+void ExpectResultRelayed(Trial &t, const std::string &program, int code)
+{
+    const Setup setup = StoreOf(program, 5, 3, 2, 2);
+    const Roles roles = RolesOf(setup, "x");
+    const node_id chosen = roles.replicas[t.Choose(3)];
+    SingleNode node(t, NodeOf(setup, roles.others[0]));
+    const SentMessages probes = node.Put("x", "a");
+    const auto reply_from = [&](node_id from, node_id probed) {
+        return node.Tell(from, MessageOf(MESSAGE_VERSIONS,
+                                         ProbeNumber(t, probes, probed), "x"));
+    };
+
+    t.Expect(
+        OfKind(reply_from(roles.others[1], chosen), MESSAGE_FORWARD, 0).empty(),
+        "\"versions\" from a node that is not a replica is ignored",
+        "the node sent \"forward\"");
+    const OwnedMessage forward =
+        TheForward(t, reply_from(chosen, chosen), chosen);
+    const auto expect_same_put = [&](const SentMessages &sent) {
+        for (const auto &[to, message] : sent) {
+            const bool is_forward = message.kind == MESSAGE_FORWARD;
+
+            t.Guards(is_forward ? Harm::DuplicatePut : Harm::None);
+            t.Expect(
+                to == chosen &&
+                    (!is_forward || message.operation == forward.operation),
+                "after forwarding a put to node " + std::to_string(chosen) +
+                    " as operation " + std::to_string(forward.operation) +
+                    ", the node only retransmits that message",
+                "it sent " + Quoted(message_label(message.kind)) +
+                    " with operation " + std::to_string(message.operation) +
+                    " to node " + std::to_string(to));
+            t.Guards(Harm::None);
+        }
+    };
+
+    // Late and duplicate replies must not cause another "forward" or complete
+    // the put, however long the coordinator stays silent.
+    for (const uint64_t ms : {setup.retry_ms / 2, setup.give_up_ms / 2}) {
+        const SentMessages retries = node.Wait(ms);
+
+        for (const auto &[to, probe] : OfKind(retries, MESSAGE_ASK_VERSIONS, 0))
+            expect_same_put(node.Tell(
+                to, MessageOf(MESSAGE_VERSIONS, probe.operation, "x")));
+        expect_same_put(retries);
+        for (const node_id replica : roles.replicas) {
+            expect_same_put(reply_from(replica, replica));
+            t.Guards(node.Replied() == DYN_OK ? Harm::LostWrite : Harm::None);
+            t.Expect(!node.Replied(),
+                     "the client gets its reply only after \"forwarded\"",
+                     "the node replied after \"versions\"");
+        }
+    }
+    OwnedMessage result = MessageOf(MESSAGE_FORWARDED, forward.operation, "x");
+    result.code = code;
+    const SentMessages sent = node.Tell(chosen, result);
+    const std::optional<int> relayed = node.Replied();
+    // A node that starts over after an error reveals that by its next forward.
+    for (const auto &[to, probe] : OfKind(sent, MESSAGE_ASK_VERSIONS, 0))
+        expect_same_put(
+            node.Tell(to, MessageOf(MESSAGE_VERSIONS, probe.operation, "x")));
+    expect_same_put(sent);
+    t.Guards(relayed == DYN_OK ? Harm::LostWrite : Harm::None);
+    t.Expect(relayed == code,
+             "the node relays " + CodeName(code) + " to the client",
+             relayed ? CodeName(*relayed) : "no reply");
+    t.Guards(Harm::None);
+    node.Close();
+}
+
+void ExpectForwardingNodeFollowsRules(Trial &t, const std::string &program)
+{
+    const Setup setup = StoreOf(program, 5, 3, 1, 1);
+    const Roles roles = RolesOf(setup, "x");
+
+    for (const int code : {DYN_OK, DYN_EUNAVAILABLE, DYN_ENOMEM, DYN_ERANGE,
+                           DYN_ECORRUPT, DYN_EEXIST})
+        ExpectResultRelayed(t, program, code);
+    SingleNode node(t, NodeOf(setup, roles.others[0]));
+    const SentMessages sent =
+        node.Tell(roles.others[1], ForwardOf(1, "x", "a"));
+    t.Expect(sent.empty(),
+             "a node that is not a replica of the key ignores \"forward\"",
+             sent.empty()
+                 ? ""
+                 : "it sent " + Quoted(message_label(sent[0].second.kind)));
+    node.Close();
+}
+
+GRADED_WORLD(Forward, RelaysTheResultOfOneReplica, 1, 0,
+             "A node that is not a replica forwards a put to the first "
+             "replica that replies, and to no other node. It relays the "
+             "result to the client, whatever the result is.")
+{
+    ExpectForwardingNodeFollowsRules(t, "vclock");
+}
+
+// A node that forwards puts to the only replica of a key, with a record of the
+// operation numbers that it has used.
+class Forwarder
+{
+  public:
+    Forwarder(Trial &t, const std::string &program, const Entries &stored = {})
+        : t_(t), setup_(StoreOf(program, 2, 1, 1, 1)),
+          roles_(RolesOf(setup_, "x")),
+          node_(t, NodeOf(setup_, roles_.others[0]), stored)
+    {
+    }
+
+    SingleNode &Node()
+    {
+        return node_;
+    }
+    uint64_t Highest() const
+    {
+        return highest_;
+    }
+    // Starts a put, and returns the reply that makes the node forward it.
+    OwnedMessage BeginPut()
+    {
+        const SentMessages sent = node_.Put("x", ValueName(puts_++));
+
+        return MessageOf(MESSAGE_VERSIONS, ProbeNumber(t_, sent, Replica()),
+                         "x");
+    }
+    uint64_t NumberAfter(const OwnedMessage &versions)
+    {
+        return TheForward(t_, node_.Tell(Replica(), versions), Replica())
+            .operation;
+    }
+    // Checks the number of the next put, in the order of their arrival.
+    void Record(uint64_t number)
+    {
+        // The coordinator would acknowledge a put with a reused number without
+        // applying it. Numbers that restart too low are reused sooner or later.
+        t_.Guards(used_.count(number) > 0 || restarted_ ? Harm::LostWrite
+                                                        : Harm::None);
+        t_.Expect(number > highest_,
+                  "forwarded puts are numbered from 1 up, in the order in "
+                  "which the node received them, even across crashes",
+                  "a put was forwarded as operation " + std::to_string(number) +
+                      (highest_ > 0 ? ", but an earlier put was forwarded as "
+                                      "operation " +
+                                          std::to_string(highest_)
+                                    : ""));
+        t_.Guards(Harm::None);
+        used_.insert(number);
+        highest_ = number;
+        restarted_ = false;
+    }
+    void Crash()
+    {
+        node_.CrashAndRestart();
+        restarted_ = true;
+    }
+    void Put()
+    {
+        Record(NumberAfter(BeginPut()));
+        node_.Tell(Replica(), MessageOf(MESSAGE_FORWARDED, highest_, "x"));
+    }
+    void Get()
+    {
+        node_.Tell(Replica(),
+                   MessageOf(MESSAGE_VERSIONS,
+                             ProbeNumber(t_, node_.Get("x"), Replica()), "x"));
+    }
+    // Starts a put, and crashes after `effects` effects of the handler that
+    // forwards it. Returns whether "forward" was sent.
+    bool PutAndCrash(size_t effects)
+    {
+        const OwnedMessage versions = BeginPut();
+
+        node_.FailAfter(effects);
+        const SentMessages sent =
+            OfKind(node_.Tell(Replica(), versions), MESSAGE_FORWARD, 0);
+        if (!sent.empty())
+            Record(sent[0].second.operation);
+        Crash();
+        return !sent.empty();
+    }
+    // Returns the number that the next put would get if the node crashed now.
+    uint64_t NumberAfterCrash()
+    {
+        Forwarder copy(t_, setup_.program, node_.Stored());
+
+        copy.Put();
+        copy.Node().Close();
+        return copy.Highest();
+    }
+
+  private:
+    node_id Replica() const
+    {
+        return roles_.replicas[0];
+    }
+
+    Trial &t_;
+    Setup setup_;
+    Roles roles_;
+    SingleNode node_;
+    uint64_t puts_ = 0, highest_ = 0;
+    std::set<uint64_t> used_;
+    bool restarted_ = false; // since the last forwarded put
+};
+
+void ExpectNumbersIncrease(Trial &t, const std::string &program)
+{
+    Forwarder forwarder(t, program);
+    const OwnedMessage first = forwarder.BeginPut(),
+                       second = forwarder.BeginPut();
+
+    // The second put finds a coordinator before the first one does.
+    const uint64_t second_number = forwarder.NumberAfter(second);
+    forwarder.Record(forwarder.NumberAfter(first));
+    forwarder.Record(second_number);
+    for (int restarts = 0; restarts < 2; restarts++) {
+        forwarder.Crash();
+        forwarder.Put();
+    }
+    forwarder.Crash();
+    for (size_t effects = 1; effects < 30; effects++)
+        if (forwarder.PutAndCrash(effects))
+            break;
+    forwarder.Put();
+    forwarder.Node().Close();
+}
+
+// A node may reserve a block of operation numbers with a single write. Uses up
+// such a block with puts or with gets, and crashes the node at any point at
+// which a crash would make it reuse a number.
+void ExpectNumbersOutlastABlock(Trial &t, const std::string &program, bool gets)
+{
+    constexpr uint64_t kMaxBlock = 5000; // larger blocks take too long
+    Forwarder forwarder(t, program);
+
+    forwarder.Put();
+    uint64_t after_crash = forwarder.NumberAfterCrash();
+    const uint64_t block = after_crash - forwarder.Highest();
+    Entries stored = forwarder.Node().Stored();
+    for (uint64_t i = 0; block <= kMaxBlock && i < block + 4; i++) {
+        if (gets && i <= block) {
+            forwarder.Get();
+            continue;
+        }
+        forwarder.Put();
+        if (forwarder.Node().Stored() != stored) {
+            stored = forwarder.Node().Stored();
+            after_crash = forwarder.NumberAfterCrash();
+        }
+        if (after_crash <= forwarder.Highest())
+            break;
+    }
+    forwarder.Crash();
+    forwarder.Put();
+    forwarder.Node().Close();
+}
+
+// If a node reuses an operation number, the coordinator treats the new put as a
+// duplicate of an earlier put and never applies it.
+GRADED_WORLD(Forward, NumbersPutsAnewInEveryLife, 1, 0,
+             "A node numbers the puts that it forwards in the order of their "
+             "arrival. It never reuses a number, even after many requests or "
+             "a restart.")
+{
+    ExpectNumbersIncrease(t, "vclock");
+    ExpectNumbersOutlastABlock(t, "vclock", false);
+    ExpectNumbersOutlastABlock(t, "vclock", true);
+}
+
+} // namespace
+} // namespace judge

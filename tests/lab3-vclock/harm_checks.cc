@@ -1,0 +1,119 @@
+#include "lab3-vclock/harm_checks.h"
+
+#include <algorithm>
+
+namespace judge
+{
+
+Harm HarmOfValues(const std::multiset<std::string> &seen,
+                  const std::multiset<std::string> &expected)
+{
+    if (!std::includes(seen.begin(), seen.end(), expected.begin(),
+                       expected.end()))
+        return Harm::LostWrite;
+    return seen == expected ? Harm::None : Harm::StaleRead;
+}
+
+Harm HarmOfClock(const Clock &seen, const Clock &expected)
+{
+    const int order = OrderOf(seen, expected);
+
+    if (order == VCLOCK_EQUAL)
+        return Harm::None;
+    return order == VCLOCK_BEFORE ? Harm::StaleRead : Harm::LostWrite;
+}
+
+void ExpectOrder(Trial &t, int seen, const Clock &a, const Clock &b)
+{
+    const int expected = OrderOf(a, b);
+
+    // A false conflict keeps a superseded version, and a false order discards a
+    // current one. Either of two equal versions may be discarded.
+    if (seen == VCLOCK_CONCURRENT)
+        t.Guards(Harm::StaleRead);
+    else if (seen >= VCLOCK_EQUAL && seen <= VCLOCK_AFTER &&
+             expected != VCLOCK_EQUAL)
+        t.Guards(Harm::LostWrite);
+    t.Expect(seen == expected,
+             ShowOrder(expected) + " for " + Show(a) + " and " + Show(b),
+             ShowOrder(seen));
+    t.Guards(Harm::None);
+}
+
+void ExpectWaiting(Trial &t, World *world, int op, const std::string &rule)
+{
+    const Operation &operation = OperationOf(*world, op);
+
+    if (Succeeded(operation))
+        t.Guards(operation.is_put ? Harm::LostWrite : Harm::StaleRead);
+    ExpectPending(world, op, rule);
+}
+
+void ExpectSameClock(Trial &t, const StudentClock &seen, const Clock &expected,
+                     const std::string &what)
+{
+    const Clock all = seen.All();
+
+    t.Guards(HarmOfClock(all, expected));
+    ExpectClock(t, seen, all, expected, what);
+    t.Guards(Harm::None);
+}
+
+void ExpectSameVersions(Trial &t, const StudentSiblings &seen,
+                        const SiblingsModel &expected, const std::string &what)
+{
+    const std::vector<ClockedVersion> all = seen.All();
+    std::multiset<std::string> values, expected_values;
+    Clock context;
+
+    for (const ClockedVersion &version : all) {
+        values.insert(version.value);
+        context = Merged(context, version.clock);
+    }
+    for (const auto &[bytes, version] : expected.Versions())
+        expected_values.insert(version.value);
+    t.Guards(values != expected_values
+                 ? HarmOfValues(values, expected_values)
+                 : HarmOfClock(context, expected.Context()));
+    ExpectVersions(t, all, expected, what);
+    t.Guards(Harm::None);
+}
+
+void ExpectSameVersions(Trial &t, const StudentDvv &seen,
+                        const DvvModel &expected, const std::string &what)
+{
+    const std::map<Dot, std::string> all = seen.All();
+    const auto &versions = expected.Versions();
+
+    // A version with the wrong dot counts as missing, because a merge may
+    // discard it.
+    t.Guards(
+        std::includes(all.begin(), all.end(), versions.begin(), versions.end())
+            ? Harm::StaleRead
+            : Harm::LostWrite);
+    ExpectVersions(t, all, expected, what);
+    t.Guards(Harm::None);
+    ExpectSameClock(t, seen.Context(), expected.Context(),
+                    what + " (checking the set's clock)");
+}
+
+void ExpectSameSet(Trial &t, const std::string &seen,
+                   const std::string &expected, const std::string &what)
+{
+    if (seen != expected)
+        t.Guards(HarmOfValues(ValuesOf(seen), ValuesOf(expected)));
+    ExpectSet(t, seen, expected, what);
+}
+
+void ExpectSameCart(Trial &t, const StudentCart &seen, const Cart &expected,
+                    const std::string &what)
+{
+    const Cart all = seen.All();
+
+    // The cart lacks units that a client has added.
+    if (MergedCarts(all, expected) != all)
+        t.Guards(Harm::LostWrite);
+    t.Expect(all == expected, what + ": " + Show(expected), Show(all));
+}
+
+} // namespace judge

@@ -1,0 +1,365 @@
+// quorum_public_test.cc: public tests of which replies count towards a quorum,
+// for all quorum sizes and with many requests in progress.
+#include "lab3-vclock/harm_checks.h"
+
+#include <algorithm>
+
+namespace judge
+{
+namespace
+{
+
+// Checks that replies from non-replicas do not count towards a quorum. Such a
+// reply can come from a node that was a replica until recently.
+void ExpectNonReplicasIgnored(Trial &t)
+{
+    const Setup setup = StoreOf("vclock", 5, 3, 1, 2);
+    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x"),
+                                others = OthersThan(setup, replicas);
+    const node_id other = others[1] + 1;
+
+    for (const bool put : {false, true}) {
+        const node_id self = (put ? replicas[0] : others[0]) + 1;
+        SingleNode node(t, NodeOf(setup, self));
+        const std::string description =
+                              put ? "a put with W = 2" : "a get with R = 1",
+                          reply_label = put ? "\"merged\"" : "\"versions\"";
+        OwnedMessage answer;
+
+        answer.kind = put ? MESSAGE_MERGED : MESSAGE_VERSIONS;
+        answer.key = "x";
+        const auto sent = put ? node.Put("x", "a") : node.Get("x");
+        for (const bool counts : {false, true}) {
+            std::optional<int> code;
+
+            for (const auto &[to, request] : sent) {
+                if (to == self || code)
+                    continue;
+                answer.operation = request.operation;
+                node.Tell(counts ? to : other, answer);
+                code = node.Replied();
+            }
+            if (!counts && code == DYN_OK)
+                t.Guards(put ? Harm::LostWrite : Harm::StaleRead);
+            t.Expect(code == (counts ? std::optional(DYN_OK) : std::nullopt),
+                     counts ? description +
+                                  " returns DYN_OK when a replica replies " +
+                                  reply_label
+                            : description +
+                                  " keeps waiting when a node that is not a "
+                                  "replica replies " +
+                                  reply_label,
+                     code ? CodeName(*code) : "no reply to the client");
+        }
+        node.Close();
+    }
+}
+
+void ExpectOneReplicaSuffices(Trial &t, const std::string &rule)
+{
+    World world(t, StoreOf("vclock", 3, 1, 1, 1));
+    int get = GetLatestValues(t, &world, 0, "x", {}, 60, rule);
+
+    for (uint32_t node = 0; node < 3; node++) {
+        const std::string value = "a" + std::to_string(node);
+
+        PutValue(&world, node, "x", value, get, 60, rule);
+        get = GetLatestValues(t, &world, node, "x", {value}, 60, rule);
+    }
+    world.Close();
+}
+
+// Catches an implementation that stores a key on the wrong nodes, or that
+// counts a non-replica coordinator towards a quorum.
+GRADED_WORLD(StorePlacement, KeepsToThePreferenceList, 4, 0,
+             "A key is stored on the first N nodes of its preference list. "
+             "No other node is needed, no matter which node the client "
+             "contacts.")
+{
+    const std::string rule =
+        "an operation needs only its coordinator and the key's replicas";
+    const Setup setup = StoreOf("vclock", 6, 3, 2, 2);
+
+    ExpectNonReplicasIgnored(t);
+    ExpectOneReplicaSuffices(t, rule);
+    World world(t, setup);
+
+    for (uint64_t i = 0; i < 4; i++) {
+        const std::string key =
+            "key" + std::to_string(1000 * i + t.Choose(1000));
+        const std::vector<uint32_t> replicas = ReplicasOf(setup, key),
+                                    others = OthersThan(setup, replicas);
+        const uint32_t other = others[t.Choose(others.size())];
+
+        for (const uint32_t node : others)
+            CutFromAll(&world, node);
+        int get = GetLatestValues(t, &world, replicas[t.Choose(3)], key, {}, 60,
+                                  rule);
+        PutValue(&world, replicas[t.Choose(3)], key, "a" + std::to_string(i),
+                 get, 60, rule);
+        JoinTo(&world, other, replicas);
+        get = GetLatestValues(t, &world, other, key, {"a" + std::to_string(i)},
+                              60, rule);
+        PutValue(&world, other, key, "b" + std::to_string(i), get, 60, rule);
+        GetLatestValues(t, &world, replicas[t.Choose(3)], key,
+                        {"b" + std::to_string(i)}, 60, rule);
+        // The coordinator is not a replica and can now reach only one replica.
+        CutFrom(&world, other, {replicas[0], replicas[1]});
+        const int few = world.Invoke(other, false, key, "");
+        world.Quiet(300);
+        ExpectWaiting(t, &world, few, "a get waits for R replicas");
+        world.Quiet(setup.give_up_ms);
+        JoinAll(&world);
+    }
+    world.Close();
+}
+
+// Starts an operation while the replicas are paused, and resumes them one at a
+// time. The operation must complete with replica number `needed`.
+int RunWithLateReplicas(Trial &t, World *world, const Setup &setup,
+                        uint32_t entry, uint32_t needed,
+                        const std::function<int()> &invoke)
+{
+    const std::string rule =
+        "with N = " + std::to_string(setup.n) +
+        ", a get completes once R = " + std::to_string(setup.r) +
+        " replicas have replied, and a put once W = " +
+        std::to_string(setup.w) + " replicas have stored it";
+    // The first replica keeps running. It may be the entry node.
+    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
+
+    for (size_t i = 1; i < replicas.size(); i++)
+        world->Pause(replicas[i]);
+    const int op = invoke();
+    world->Quiet(entry == replicas[0] ? 0 : 4);
+    for (uint32_t running = 1; running <= setup.n; running++) {
+        if (running > 1)
+            world->Resume(replicas[running - 1]);
+        world->Quiet(4);
+        if (running < needed)
+            ExpectWaiting(t, world, op, rule);
+        else
+            ExpectReplyCode(world, op, DYN_OK, rule);
+    }
+    world->Quiet(4);
+    return op;
+}
+
+// Gives every replica a different version. A get then collects and repairs
+// them, and a put supersedes them.
+void ExpectQuorumsRespected(Trial &t, Setup setup, bool through_replica)
+{
+    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
+    const uint32_t entry = through_replica || setup.n == setup.nodes
+                               ? replicas[0]
+                               : OthersThan(setup, replicas)[0];
+    std::vector<std::string> values;
+    std::vector<int> puts;
+
+    setup.give_up_ms = setup.retry_ms + 20;
+    World world(t, setup);
+    for (const uint32_t node : replicas) {
+        CutFromAll(&world, node);
+        values.push_back(values.empty() ? "" : ValueName(values.size()));
+        puts.push_back(world.Invoke(node, true, "x", values.back()));
+    }
+    world.Quiet(setup.give_up_ms + setup.retry_ms);
+    for (const int put : puts) {
+        if (setup.w > 1 && Succeeded(OperationOf(world, put)))
+            t.Guards(Harm::LostWrite);
+        ExpectReplyCode(&world, put, setup.w == 1 ? DYN_OK : DYN_EUNAVAILABLE,
+                        "a put at an isolated replica succeeds if W = 1, and "
+                        "times out otherwise");
+    }
+    JoinAll(&world);
+    const int first =
+        RunWithLateReplicas(t, &world, setup, entry, setup.r, [&] {
+            return world.Invoke(entry, false, "x", "");
+        });
+    for (uint32_t i = 0; i < setup.r; i++) {
+        const Operation &get = OperationOf(world, first);
+
+        if (std::count(get.values.begin(), get.values.end(), values[i]) == 1)
+            continue;
+        t.Guards(Harm::StaleRead);
+        world.Break("a get returns the versions of all replicas that replied",
+                    DescribeOperation(get) + " returned " + Outcome(get) +
+                        ", but node " + std::to_string(replicas[i] + 1) +
+                        " had replied with " + Quoted(values[i]),
+                    {first, puts[i]});
+    }
+    const int all = GetValues(&world, replicas.back(), "x", values, 20,
+                              "after read repair, every replica holds the "
+                              "versions from all replies",
+                              {first});
+    const int put = RunWithLateReplicas(t, &world, setup, entry, setup.w, [&] {
+        return world.PutAfter(entry, "x", "all", all);
+    });
+    GetValues(&world, replicas.back(), "x", {"all"}, 20,
+              "a put reaches all N replicas, and supersedes the values that "
+              "it has read",
+              {put});
+    world.Close();
+}
+
+GRADED_WORLD(Quorums, WorkForEveryNRAndW, 1, 0,
+             "For every N, R and W with up to five nodes, a get waits for "
+             "exactly R replicas and a put for exactly W. Both eventually "
+             "update all N replicas.")
+{
+    const uint64_t phase = t.Choose(2);
+
+    for (uint32_t n = 1; n <= 5; n++)
+        for (uint32_t r = 1; r <= n; r++)
+            for (uint32_t w = 1; w <= n; w++)
+                for (uint32_t role = 0; role < 2; role++)
+                    // To save time, larger clusters alternate between the roles.
+                    if (n <= 2 || role == (r + w + phase) % 2)
+                        ExpectQuorumsRespected(
+                            t, StoreOf("vclock", std::min(n + 1, 5u), n, r, w),
+                            role == 0);
+}
+
+enum class EarlierRequest { IsPending, HasTimedOut, WasLostInACrash };
+
+// Delays the replies to a first request until a second request for the same key
+// is in progress. The node's messages for the second request are lost, so that
+// request must not succeed.
+void ExpectEarlierRepliesIgnored(Trial &t, const std::string &program,
+                                 bool through_replica, bool first_is_put,
+                                 bool is_put, EarlierRequest earlier)
+{
+    constexpr uint32_t kDelayMs = 30;
+    Setup setup = StoreOf(program, 4, 3, 2, 2);
+    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
+    const uint32_t entry =
+        through_replica ? replicas[0] : OthersThan(setup, replicas)[0];
+    const message_kind delayed = !first_is_put     ? MESSAGE_VERSIONS
+                                 : through_replica ? MESSAGE_MERGED
+                                                   : MESSAGE_FORWARDED;
+
+    setup.latencies_us[delayed] = {kDelayMs * 1000};
+    if (earlier == EarlierRequest::HasTimedOut)
+        setup.give_up_ms = kDelayMs - 5;
+    World world(t, setup);
+    const int first = world.Invoke(entry, first_is_put, "x", "a");
+    world.Quiet(kDelayMs - 4);
+    if (earlier == EarlierRequest::WasLostInACrash) {
+        world.Crash(entry);
+        world.Restart(entry);
+    }
+    // A second put may find its coordinator, but its "forward" is lost.
+    const bool forwards = is_put && delayed == MESSAGE_FORWARDED;
+    int second = forwards ? world.Invoke(entry, true, "x", "b") : -1;
+    world.Quiet(1);
+    for (const uint32_t node : OthersThan(setup, {entry}))
+        world.Cut(entry, node);
+    if (!forwards)
+        second = world.Invoke(entry, is_put, "x", "b");
+    world.Quiet(15);
+    if (Succeeded(OperationOf(world, second)))
+        t.Guards(is_put ? Harm::LostWrite : Harm::StaleRead);
+    ExpectPending(&world, second,
+                  "replies to an earlier request do not count towards the "
+                  "quorum of a later request",
+                  first);
+    world.Close();
+}
+
+void ExpectEarlierRepliesIgnored(Trial &t, const std::string &program)
+{
+    for (const EarlierRequest earlier :
+         {EarlierRequest::IsPending, EarlierRequest::HasTimedOut,
+          EarlierRequest::WasLostInACrash})
+        for (const bool through_replica : {true, false})
+            for (const bool first_is_put : {false, true})
+                for (const bool is_put : {false, true})
+                    ExpectEarlierRepliesIgnored(t, program, through_replica,
+                                                first_is_put, is_put, earlier);
+}
+
+GRADED_WORLD(Quorums, IgnoreRepliesToEarlierRequests, 1, 0,
+             "A reply counts only for the request that caused it, even if "
+             "that request has timed out or the node has restarted since.")
+{
+    ExpectEarlierRepliesIgnored(t, "vclock");
+}
+
+GRADED_WORLD(Store, SurvivesACrashAfterEachEffect, 1, 0,
+             "No put is lost or duplicated, no matter after which effect a "
+             "coordinator, a replica or a forwarding node crashes.")
+{
+    for (const NodeRole role :
+         {NodeRole::PutCoordinator, NodeRole::Replica, NodeRole::ForwardingNode,
+          NodeRole::ForwardedCoordinator, NodeRole::GetCoordinator})
+        ExpectSurvivesCrashAfterEachEffect(t, StoreOf("vclock", 4, 3, 2, 2),
+                                           role);
+}
+
+GRADED_WORLD(Store, HandlesConcurrentRequestsAtOneNode, 4, 100,
+             "No put is lost or duplicated when one node handles the requests "
+             "of several clients for different keys at the same time.")
+{
+    Setup setup =
+        StoreOf("vclock", 4, static_cast<uint32_t>(t.Between(2, 3)), 2, 2);
+    ReadModifyWriteLoad shoppers;
+
+    shoppers.clients = 5;
+    shoppers.pause_ms = 4;
+    shoppers.own_keys = true;
+    shoppers.node = static_cast<uint32_t>(t.Choose(setup.nodes));
+    setup.faults = DrawFaults(t, MessageFaultLimits());
+    ExpectWorkloadLosesNothing(t, setup, shoppers);
+}
+
+// Catches a table of operations that has a fixed size, and client keys that
+// collide with the node's own records in its store.
+GRADED_WORLD(Store, KeepsKeysApart, 1, 0,
+             "A node can handle many requests at once. Every key has its own "
+             "set, even if a node uses the same bytes as a key in its store.")
+{
+    constexpr size_t kRequests = 70, kMaxKeys = 12;
+    const std::string rule = "a get returns only what was put for its key";
+    const Setup setup = StoreOf("vclock", 3, 2, 1, 2);
+    std::set<std::string> keys;
+    World world(t, setup);
+
+    for (const bool is_put : {true, false}) {
+        std::vector<int> ops;
+
+        for (size_t i = 0; i < kRequests; i++)
+            ops.push_back(world.Invoke(0, is_put, "client key " + ValueName(i),
+                                       ValueName(i)));
+        world.Quiet(20);
+        for (size_t i = 0; i < kRequests; i++) {
+            ExpectReplyCode(&world, ops[i], DYN_OK,
+                            "a node handles any number of requests at once");
+            t.Guards(Harm::StaleRead);
+            if (!is_put)
+                ExpectFound(&world, ops[i], ValueName(i), rule);
+            t.Guards(Harm::None);
+        }
+    }
+    // Collect the keys of the nodes' own records, with and without a prefix
+    // byte.
+    for (uint32_t node = 0; node < setup.nodes; node++)
+        for (const auto &[key, value] : world.Stored(node))
+            if (key.find("client key") == std::string::npos)
+                for (const std::string &part : {key, key.substr(1)})
+                    if (!part.empty() && part.size() <= KEY_SIZE_MAX &&
+                        keys.size() < kMaxKeys)
+                        keys.insert(part);
+    for (const std::string &key : keys)
+        PutValue(&world, 0, key, "a",
+                 GetLatestValues(t, &world, 1, key, {}, 20, rule), 20, rule);
+    for (uint32_t node = 0; node < setup.nodes; node++) {
+        world.Crash(node);
+        world.Restart(node);
+    }
+    for (const std::string &key : keys)
+        GetLatestValues(t, &world, 0, key, {"a"}, 20, rule);
+    world.Close();
+}
+
+} // namespace
+} // namespace judge
