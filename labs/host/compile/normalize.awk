@@ -40,9 +40,16 @@ function directive(text) {
 function can_skip() {
     if (!is_system || nesting > 0 || /inline|[{}]/ || !(in_prototype || /^extern /))
         return in_prototype = 0
+    if (!in_prototype) {
+        match($0, /[A-Za-z0-9_]+ \(/)
+        prototype_name = substr($0, RSTART, RLENGTH - 2)
+    }
     in_prototype = !/; *$/
-    if (match($0, /[A-Za-z0-9_]+ \(/))
-        has_linkage[substr($0, RSTART, RLENGTH - 2)] = 1
+    if (prototype_name in prototypes) {
+        $0 = ""
+        return 1
+    }
+    has_linkage[prototype_name] = 1
     if (!/returns_twice|noreturn/)
         gsub(/__attribute__ *\(\( *(__)?([a-mo-z]|not)[^()]*(\([^()]*\)[^()]*)*\)\)/, "")
     return 1
@@ -150,6 +157,8 @@ function separate_labels(first,    i, starts, open_colons) {
 function declaration(first,    i, seen, name, inline_at) {
     for (i = first; i <= count && token[i] != ";"; i = after(i)) {
         seen[token[i]] = 1
+        if (token[i] in prototypes && !("=" in seen))
+            delete prototypes[token[i]]
         if (token[i] ~ /^(inline|__inline(__)?)$/)
             inline_at = i
         else if ("typedef" in seen && is_word(token[i]) && token[i + 1] ~ /^([;,[]$|__attr)/)
@@ -206,6 +215,16 @@ BEGIN {
         "symver target_clones weak weakref")
     add_words(type_keywords, "void char short int long float double signed unsigned _Bool")
     add_words(qualifiers, "* const volatile restrict register")
+    # Only glibc 2.38 and later declare these functions by default. They are declared here
+    # instead, unless the student's file has its own function of that name.
+    prototypes["asprintf"] = "int asprintf(char **, const char *, ...);"
+    prototypes["vasprintf"] = "int vasprintf(char **, const char *, __builtin_va_list);"
+    prototypes["memmem"] = "void *memmem(const void *, unsigned long, const void *, unsigned long);"
+    prototypes["mempcpy"] = "void *mempcpy(void *, const void *, unsigned long);"
+    prototypes["strcasestr"] = "char *strcasestr(const char *, const char *);"
+    prototypes["strchrnul"] = "char *strchrnul(const char *, int);"
+    prototypes["strlcat"] = "unsigned long strlcat(char *, const char *, unsigned long);"
+    prototypes["strlcpy"] = "unsigned long strlcpy(char *, const char *, unsigned long);"
 }
 
 END {
@@ -233,6 +252,8 @@ END {
         } else if (!in_system[i])
             check_support(i)
     }
+    for (name in prototypes)
+        before[1] = before[1] prototypes[name]
     for (i = 1; i <= count; i++)
         printf "%s%s%s", before[i], token[i], i in suffix ? suffix[i] : ""
     printf "%s", pending

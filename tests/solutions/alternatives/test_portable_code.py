@@ -81,8 +81,14 @@ __attribute__((malloc, malloc(free, 1), access(none, 1))) void *allocates(void *
 __attribute__((unavailable)) static int three(void) { return 3; }
 struct [[gnu::packed]] tight { char a; int b; };
 
+/* Newer C libraries declare strlcat and memmem, and older ones do not. */
+static int strlcat(int a) { return a; }
+
 static bool works(void)
 {
+    const char text[] = "abc";
+    if (memmem(text, 3, "bc", 2) != text + 1 || strlcat(8) != 8)
+        return false;
     struct pair pairs[] = {{2, 0}, {1, 0}}, zero = {};
     int unused;
     long address = pairs;
