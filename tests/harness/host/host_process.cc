@@ -24,9 +24,6 @@ using Clock = std::chrono::steady_clock;
 
 constexpr int kPollMs = 50, kFastPathMs = 5;
 constexpr size_t kFrameMax = 8u << 20; // maximum reply size in bytes
-// A call that prints this many megabytes is assumed to be in an infinite loop.
-// Loops that print short lines reach the CPU time limit first.
-constexpr size_t kEndlessOutputMb = 512;
 
 struct Pipe {
     int read = -1, write = -1;
@@ -58,6 +55,17 @@ double CpuLimit(int hangs)
 }
 
 int hangs_seen = 0;
+
+// Returns the amount of output, in megabytes, after which a call is assumed to
+// be in an infinite loop. A loop that prints short lines reaches the CPU time
+// limit first. Once the code has shown such a loop, later calls are stopped
+// much sooner.
+size_t EndlessOutputMb(bool loop_seen)
+{
+    return loop_seen ? 4 : 512;
+}
+
+bool flood_seen = false;
 
 // A call that uses more CPU time than this counts as slow. Most calls take
 // about a millisecond.
@@ -171,7 +179,7 @@ void HostProcess::EnforceLimits(double *cpu_at_start)
                  " MB of memory and was killed. Check for an infinite loop "
                  "that allocates memory, or for deep recursion with large "
                  "arrays.");
-    if (printed_in_call_ >> 20 >= kEndlessOutputMb)
+    if (printed_in_call_ >> 20 >= EndlessOutputMb(flood_seen))
         ThrowFlood();
     if (*cpu_at_start < 0)
         *cpu_at_start = usage.cpu_s;
@@ -182,7 +190,7 @@ void HostProcess::EnforceLimits(double *cpu_at_start)
 
 void HostProcess::ThrowFlood()
 {
-    hangs_seen++;
+    flood_seen = true;
     Kill(ViolationKind::Flood,
          "the code printed more than " +
              std::to_string(printed_in_call_ >> 20) +
