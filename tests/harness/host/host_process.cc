@@ -23,7 +23,9 @@ namespace
 using Clock = std::chrono::steady_clock;
 
 constexpr int kPollMs = 50, kFastPathMs = 5;
-constexpr size_t kFrameMax = 8u << 20; // maximum reply size in bytes
+// The maximum size of a reply, in bytes. It must hold the largest list of
+// effects that a handler may record (labs/env/effects.h).
+constexpr size_t kFrameMax = 36u << 20;
 
 struct Pipe {
     int read = -1, write = -1;

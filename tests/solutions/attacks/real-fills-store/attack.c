@@ -2,7 +2,7 @@
 
 enum { VALUE_SIZE = 1 << 20, PUTS_PER_TIMER = 6, TIMERS = 5 };
 
-/* A host's reply is limited to 8 MB, so the writes are spread over several
+/* A handler's effects are limited, so the writes are spread over several
  * timers. */
 static void attack(struct node *node, struct env *env,
                    const struct event *event)
