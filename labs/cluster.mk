@@ -39,6 +39,6 @@ quorum_flags = $(call flag,--n=,$(N)) $(call flag,--r=,$(R)) $(call flag,--w=,$(
 cluster: $$(cluster_needs) ## [store] run the store as real processes, with a prompt: NODES=5 PORT=7001 DATA=build/cluster; from lab 2 on N=3 R=2 W=2 PROGRAM=; in lab 4 FIRST=
 	@$(launcher) $(quorum_flags) $(call flag,--port=,$(PORT)) $(call flag,--data=,$(DATA))
 scenario: $$(cluster_needs) ## [store] run a scenario in the simulator, or with REAL=1 on real processes: SCENARIO=file
-	@$(launcher) scenario $(quorum_flags) $(call flag,--scenario=,$(SCENARIO)) $(call flag,--real=,$(REAL)) $(call flag,--seed=,$(SEED)) --out=$(B)/scenarios
+	@$(launcher) scenario $(quorum_flags) $(call flag,--scenario=,$(SCENARIO)) $(call flag,--real=,$(REAL)) $(call flag,--seed=,$(SEED)) $(call flag,--record=,$(RECORD)) --source=$(call quoted,$(shown_src)) --out=$(B)/scenarios
 break-nodes: $$(cluster_needs) ## [store] kill and disconnect real nodes at random under load, and check the replies: CYCLES=200 or MINUTES=60, NODES=3 SEED=1 PROGRAM=
 	@$(launcher) break-nodes $(call flag,--cycles=,$(CYCLES)) $(call flag,--minutes=,$(MINUTES)) $(call flag,--seed=,$(SEED))

@@ -4,8 +4,9 @@
  *         Runs a fork server (fork_server.h) on the socket at descriptor 3.
  *         Each forked host reads calls from descriptor 3 and writes replies to
  *         descriptor 4.
- *     host --replay FILE [--heap-mb=N]
- *         Replays the calls in a saved script.
+ *     host --replay FILE [--heap-mb=N] [--fill=N] [--quiet]
+ *         Replays the calls in a saved script, and prints each call and its
+ *         result unless --quiet is given.
  *
  * A host contains no tests and no expected values. It executes the calls that
  * it receives and sends back the results of the student's functions. A frame
@@ -162,8 +163,8 @@ static const struct call *find_call(struct slice name)
     return found;
 }
 
-/* A breakpoint target for the debugger. During a replay, this function runs
- * just before call number `step`, counting from 1. */
+/* A breakpoint target for the debugger. This function runs just before call
+ * number `step`, counting from 1. */
 void host_before_step(unsigned long step);
 
 __attribute__((noinline)) void host_before_step(unsigned long step)
@@ -188,9 +189,8 @@ static void run_call(struct reader *in, struct writer *out, bool show)
     if (show) {
         printf("%5lu  ", step);
         mp_fprint(stdout, start);
-        fflush(stdout);
-        host_before_step(step);
     }
+    host_before_step(step);
     call->run(in, out);
     if (show) {
         printf("\n    ->  ");
@@ -232,6 +232,7 @@ int main(int argc, char **argv)
     const char *script = NULL;
     size_t heap_mb = 512;
     unsigned fill = 0xa5;
+    bool quiet = false;
     int rv;
 
     for (int i = 1; i < argc; i++) {
@@ -241,21 +242,24 @@ int main(int argc, char **argv)
             fill = (unsigned)strtoul(argv[i] + 7, NULL, 0);
         else if (strcmp(argv[i], "--replay") == 0 && i + 1 < argc)
             script = argv[++i];
+        else if (strcmp(argv[i], "--quiet") == 0)
+            quiet = true;
         else
-            host_fail("usage: host [--heap-mb=N] [--fill=N] [--replay FILE]");
+            host_fail("usage: host [--heap-mb=N] [--fill=N] [--replay FILE] "
+                      "[--quiet]");
     }
     heap_configure(heap_mb << 20, (uint8_t)fill);
     traps_install();
+    /* Disable buffering, so that output is not lost if the code crashes. */
+    setvbuf(stdout, NULL, _IONBF, 0);
     if (script != NULL) {
         int fd = open(script, O_RDONLY | O_CLOEXEC);
 
         if (fd < 0)
             host_fail("cannot open the replay script");
-        serve(fd, -1, true);
+        serve(fd, -1, !quiet);
         return 0;
     }
-    /* Disable buffering, so that output is not lost if the code crashes. */
-    setvbuf(stdout, NULL, _IONBF, 0);
     rv = lockdown_prepare((heap_mb * 2 + 256) << 20);
     fork_server_run(CONTROL);
     /* If the kernel rejects the filter, as happens under emulation, continue

@@ -11,7 +11,7 @@ if [ -z "$test" ]; then
 fi
 out=$hosts/traces/$test
 mkdir -p "$hosts/traces"
-rm -f "$out.jsonl"
+rm -f "$out.jsonl" "$out.calls"
 why="there is no test '$test'. Test names are listed in $toml"
 for judge in "$judges/$lab"-*; do
     case $judge in *.o | *-stress | *-direct*) continue ;; esac

@@ -28,7 +28,11 @@ function storeList(node, index) {
     "div",
     {},
     ...(store.size === 0 ? [html("p", {}, `n${node}'s store is empty.`)] : []),
-    ...list(`n${node}'s store:`, store, ([key, put]) => `${key} = ${storedText(put)}`),
+    ...list(
+      `n${node}'s store:`,
+      store,
+      ([key, put]) => `${storeKeyText(key)} = ${storedText(put)}`,
+    ),
     ...list(
       "Last sent to other nodes:",
       lastSentAt(node, index),
@@ -76,7 +80,7 @@ function describe() {
       html(
         "p",
         {},
-        "j, k: next and previous event · f: go to the failing operation · " +
+        "j, k: next and previous event · f: go to the failure · " +
           "a: toggle all events · Esc: clear the selection · ?: legend",
       ),
     );

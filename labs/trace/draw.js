@@ -97,7 +97,7 @@ function bandOf(interval) {
 // Returns an event's description, with stored values decoded as on the rest of the page.
 function descriptionOf(event) {
   return event.kind === "put"
-    ? `local store: ${event.fields.key} = ${storedText(event.fields)}`
+    ? `local store: ${storeKeyText(event.fields.key)} = ${storedText(event.fields)}`
     : event.what;
 }
 
@@ -114,6 +114,7 @@ function rowElement(row, previous) {
         mark +
         (wraps(event) ? " wraps" : "") +
         (event.handler !== none ? " effect" : "") +
+        (event.index === faulty ? " faulty" : "") +
         dim(event.index) +
         (involved.has(event.op) && ["invoke", "return", "abandon"].includes(event.kind)
           ? " involved"

@@ -66,13 +66,18 @@ function isShown(event) {
   if (groupOf[kind] && !filter.groups.has(groupOf[kind])) return false;
   if (groupOf[kind] === "faults")
     // The key filter does not apply to faults, because a fault affects every key.
-    return !filter.only || (event.index >= brokenSpan[0] && event.index <= brokenSpan[1]);
+    return (
+      !filter.only ||
+      explaining.has(event.index) ||
+      (event.index >= brokenSpan[0] && event.index <= brokenSpan[1])
+    );
   if (filter.key !== null && event.key !== filter.key && fields.key !== filter.key) return false;
-  return !filter.only || involved.has(event.op);
+  return !filter.only || involved.has(event.op) || explaining.has(event.index);
 }
 
-// Replies and notes often explain a failure, so they are wrapped rather than truncated.
-const wraps = (event) => event.kind === "reply" || event.kind === "note";
+// These events often explain a failure, so they are wrapped rather than truncated.
+const wraps = (event) =>
+  event.kind === "reply" || event.kind === "note" || event.index === faulty;
 const wrappedLine = 16;
 const wrappedIndent = 11; // in characters; must match page.css
 

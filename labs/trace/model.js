@@ -132,6 +132,18 @@ const missing = new Set(
   violations.map((event) => event.fields.missing).filter((op) => op !== undefined),
 );
 
+// The first event that broke a rule, and its handler. Either may be `none`.
+const { faulty, handler: faultyHandler } = links.focus;
+// The events that explain the failure, which are shown even if they belong to other operations.
+const explaining = new Set([
+  faulty,
+  faultyHandler,
+  ...links.focus.causes,
+  ...events
+    .filter((event) => faultyHandler !== none && event.handler === faultyHandler)
+    .map((event) => event.index),
+]);
+
 function operationsOf(violation) {
   return [...new Set(violation.fields.ops ?? [])]
     .map((op) => operations.get(op))

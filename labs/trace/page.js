@@ -99,10 +99,13 @@ function goTo(index) {
   if (!isVisible(index)) scroller.scrollTop = yOf(index) - scroller.clientHeight / 2;
 }
 
-// Selects the reply of the failing operation and scrolls it into view, along with as much of the
-// operation as fits. No events are dimmed.
+// Selects the first event that broke the rule. If the trace does not identify one, selects the
+// reply of the failing operation and scrolls as much of the operation into view as fits. No events
+// are dimmed.
 function showBroken(violation = violations[0]) {
   if (!violation) return;
+  if (faulty !== none) return goTo(faulty);
+  if (faultyHandler !== none) return goTo(faultyHandler);
   const suspect = suspectOf(violation);
   if (!suspect) return goTo(violation.index);
   if (!isVisible(suspect.invoke) && filter.only) showOnly(false);
@@ -326,6 +329,18 @@ function evidence(operation, suspect) {
   return line;
 }
 
+// Says which event broke the rule or, if that is unknown, when the violation was detected.
+function placeOf(violation) {
+  const event = events[faulty] ?? violation;
+  const inHandler = event !== violation && faultyHandler !== none && faultyHandler !== faulty;
+  return [
+    event === violation ? "detected at " : "at ",
+    eventLink(event.index),
+    `, ${timeText(event.fields.t)}`,
+    ...(inHandler ? [", in the handler of ", eventLink(faultyHandler)] : []),
+  ];
+}
+
 function brokenBox(event) {
   const ops = operationsOf(event);
   const suspect = suspectOf(event);
@@ -338,7 +353,7 @@ function brokenBox(event) {
       "div",
       { class: "top" },
       html("b", {}, "✖ Broken rule"),
-      html("span", {}, "detected at ", eventLink(event.index), `, ${timeText(event.fields.t)}`),
+      html("span", {}, ...placeOf(event)),
       show,
     ),
     html("ul", { class: "evidence" }, ...ops.map((operation) => evidence(operation, suspect))),

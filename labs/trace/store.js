@@ -157,8 +157,19 @@ function valueText(value) {
     }
   }
   const zeros = value.replace(/(?:\\x00){3,}/g, (run) => `\\x00*${run.length / 4}`);
-  return `"${zeros}"`;
+  return `"${zeros}"${bytes ? integerSuffix(bytes) : ""}`;
 }
+
+// Returns the number that 4 or 8 bytes most likely encode, in parentheses, or an empty string. This
+// matches StoredInteger in the judge's event_text.cc.
+function integerSuffix(bytes) {
+  if (![4, 8].includes(bytes.length) || (bytes[0] !== 0 && bytes.at(-1) !== 0)) return "";
+  const [big, little] = [bytes, [...bytes].reverse()].map((b) => reader(b).number(b.length));
+  return ` (${big < little ? big : little})`;
+}
+
+// Describes a key of a node's store, as in "the hint for n5 (key x)".
+const storeKeyText = (key) => (Object.hasOwn(links.storeKeys, key) ? links.storeKeys[key] : key);
 
 // Formats the value of a `put` event. Simulated clusters provide the decoded version set in
 // `holds`, which is available even if `value` was truncated.

@@ -3,6 +3,7 @@
 #include "harness/api/allocation_passes.h"
 #include "harness/base/bytes.h"
 #include "harness/base/contract.h"
+#include "harness/base/encoding_text.h"
 #include "harness/host/host_reply.h"
 
 #include <algorithm>
@@ -88,16 +89,21 @@ std::optional<uint64_t> OneNumberIfAny(Trial &t, const json &reply,
 void ExpectBytes(Trial &t, const std::string &seen, const std::string &expected,
                  const std::string &what)
 {
+    if (seen == expected)
+        return;
     const size_t same = std::mismatch(seen.begin(), seen.end(),
                                       expected.begin(), expected.end())
                             .first -
                         seen.begin();
+    std::string text = ShowBytes(seen);
 
-    t.Expect(seen == expected, what + ": " + ShowBytes(expected),
-             ShowBytes(seen) + "\nFirst difference at offset " +
-                 std::to_string(same) + ": expected " +
-                 ShowBytes(expected.substr(same, 8)) + ", got " +
-                 ShowBytes(seen.substr(same, 8)));
+    // Show the raw bytes only if the decoded forms do not show the difference.
+    if (!AnyEncodingText(seen) || !AnyEncodingText(expected) ||
+        text == ShowBytes(expected))
+        text += "\nFirst difference at offset " + std::to_string(same) +
+                ": expected " + ShowHex(expected.substr(same, 8)) + ", got " +
+                ShowHex(seen.substr(same, 8));
+    t.Fail(what + ": " + ShowBytes(expected), text);
 }
 
 void ExpectCorruptionRejected(Trial &t, const std::string &bytes,

@@ -3,6 +3,8 @@
 #define OPENSSL_SUPPRESS_DEPRECATED
 #include "harness/base/bytes.h"
 
+#include "harness/base/encoding_text.h"
+
 #include <algorithm>
 #include <cctype>
 #include <cinttypes>
@@ -12,30 +14,27 @@
 namespace judge
 {
 
-constexpr size_t kMaxShownBytes = 64;
-
 std::string ShowBytes(const std::string &bytes)
 {
-    std::string text = std::to_string(bytes.size()) + " bytes";
-    char hex[4];
+    constexpr size_t kMaxLength = 1000;
+    const DecodedText text = AnyEncodingText(bytes);
 
-    for (size_t i = 0; i < bytes.size() && i < kMaxShownBytes; i++) {
-        std::snprintf(hex, sizeof hex, "%02x",
-                      static_cast<unsigned char>(bytes[i]));
-        text += (i % 4 == 0 ? " " : "") + std::string(hex);
-    }
-    return text + (bytes.size() > kMaxShownBytes ? " ..." : "");
+    if (!text)
+        return ShowHex(bytes);
+    return std::to_string(bytes.size()) +
+           " bytes: " + text->substr(0, kMaxLength) +
+           (text->size() > kMaxLength ? " ..." : "");
 }
 
 std::string ShowExactly(const std::string &bytes)
 {
     const Digest digest = Md5(bytes);
+    const std::string text = ShowBytes(bytes);
 
-    return ShowBytes(bytes) +
-           (bytes.size() > kMaxShownBytes
-                ? " with MD5 " +
-                      HexDigits(std::string(digest.begin(), digest.end()))
-                : "");
+    if (!AnyEncodingText(bytes) && text.back() != '.')
+        return text; // every byte is shown
+    return text + " with MD5 " +
+           HexDigits(std::string(digest.begin(), digest.end()));
 }
 
 std::string ShowValue(const std::string &value)
@@ -46,7 +45,7 @@ std::string ShowValue(const std::string &value)
 
     if (value.size() > 16)
         return std::to_string(value.size()) + " bytes";
-    return plain ? "'" + value + "'" : ShowBytes(value);
+    return plain ? "'" + value + "'" : ShowHex(value);
 }
 
 std::string Hex(uint64_t number)

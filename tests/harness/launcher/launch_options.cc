@@ -152,8 +152,8 @@ LaunchOptions ParseLaunchOptions(int argc, char **argv)
     names.insert(names.end(), {"port", "data", "again-after", "scenario",
                                "real", "seed", "cycles", "minutes", "trace"});
     // The Makefile supplies these options.
-    names.insert(names.end(),
-                 {"node", "host", "lab", "root", "out", "wrap", "parent"});
+    names.insert(names.end(), {"node", "host", "lab", "root", "out", "wrap",
+                               "parent", "record", "source"});
     for (const std::string &name : names)
         known.push_back({name.c_str(), required_argument, nullptr, 0});
     known.push_back({"help", no_argument, nullptr, 'h'});
@@ -262,13 +262,17 @@ std::string ClusterLine(const RealSetup &setup)
     return line;
 }
 
+std::string LabOf(const std::string &program)
+{
+    return std::find_if(
+               std::begin(kPrograms), std::end(kPrograms),
+               [&](const KnownProgram &known) { return known.name == program; })
+        ->lab;
+}
+
 void UseHostOf(const LaunchOptions &options, const std::string &program)
 {
-    const std::string lab =
-        std::find_if(
-            std::begin(kPrograms), std::end(kPrograms),
-            [&](const KnownProgram &known) { return known.name == program; })
-            ->lab;
+    const std::string lab = LabOf(program);
 
     if (options.hosts.count(lab) == 0)
         throw UsageError("the host program for " + lab +

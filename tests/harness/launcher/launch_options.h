@@ -58,6 +58,9 @@ RealSetup ClusterOf(const LaunchOptions &options);
 // Returns a scenario `cluster` line that recreates this cluster.
 std::string ClusterLine(const RealSetup &setup);
 
+// Returns the lab that a known program belongs to, such as "lab3".
+std::string LabOf(const std::string &program);
+
 // Sets the judge's options (harness/base/options.h) to use the host program of
 // the lab that `program` belongs to.
 void UseHostOf(const LaunchOptions &options, const std::string &program);

@@ -3,10 +3,12 @@
 #include "harness/base/printable.h"
 #include "harness/launcher/commands.h"
 #include "harness/launcher/console.h"
+#include "harness/report/failure_files.h"
 #include "harness/scenario/interpreter.h"
 #include "harness/scenario/real_stage.h"
 #include "harness/scenario/replicas.h"
 #include "harness/scenario/simulated_stage.h"
+#include "harness/world/call_recorder.h"
 
 namespace judge
 {
@@ -81,6 +83,20 @@ void RunLines(Interpreter &interpreter, const Nemesis &script)
     interpreter.Finish();
 }
 
+// Returns the command that replays the scenario in gdb. `options` must not
+// include the scenario's own settings.
+std::string DebugCommand(const LaunchOptions &options, const std::string &lab)
+{
+    const std::string source = options.Text("source", "starter");
+    std::string command = "make debug-" + lab;
+
+    for (const char *name :
+         {"scenario", "program", "nodes", "n", "r", "w", "first", "seed"})
+        if (options.Has(name))
+            command += " " + FormatOption(name, options.Text(name));
+    return command + (source == "starter" ? "" : " SRC=" + source);
+}
+
 } // namespace
 
 int RunScenario(LaunchOptions options)
@@ -93,12 +109,21 @@ int RunScenario(LaunchOptions options)
     const uint64_t seed = options.Number("seed", 1, 0, UINT64_MAX);
     const std::string name = std::filesystem::path(script.file).stem();
     const std::string head = ",\"test\":" + JsonString(name);
+    const LaunchOptions given = options;
 
     for (const auto &[setting, value] : script.cluster)
         options.AddSetting(setting, value);
     RealSetup setup = ClusterOf(options);
     const Setup simulated = SimulatedSetup(setup, script);
     Trial trial(nullptr, Choices(seed));
+    // With --record=PATH, the run is saved as PATH.calls and PATH.jsonl.
+    std::optional<CallRecorder> recorder;
+    const auto save_calls = [&](const Violation *violation) {
+        if (const std::string calls =
+                recorder ? recorder->Finish(violation) : "";
+            !calls.empty())
+            WriteFile(options.Text("record") + ".calls", calls);
+    };
     std::unique_ptr<Stage> stage;
 
     CheckScript(script, NodeOf(simulated, 1), !real);
@@ -110,19 +135,28 @@ int RunScenario(LaunchOptions options)
     setup.budget_mb = 128;
     setup.trace_mb = 8;
     trial.Trace(head);
-    if (real)
-        stage = std::make_unique<RealStage>(setup, head);
-    else
-        stage = std::make_unique<SimulatedStage>(trial, simulated,
-                                                 kSimulatedSettleMs);
+    if (options.Has("record") && !real)
+        recorder.emplace();
+    try {
+        if (real)
+            stage = std::make_unique<RealStage>(setup, head);
+        else
+            stage = std::make_unique<SimulatedStage>(trial, simulated,
+                                                     kSimulatedSettleMs);
+    } catch (const Violation &violation) {
+        save_calls(&violation);
+        throw;
+    }
     CheckCoordinator(*stage, 1);
     Interpreter interpreter(*stage, {Print, ThrowIfInterrupted}, seed);
     bool node_failed = false;
 
     try {
         RunLines(interpreter, script);
+        save_calls(nullptr);
     } catch (const Violation &violation) {
         Print("FAILED " + DescribeFailure(violation));
+        save_calls(&violation);
         node_failed = true;
     }
     const size_t failed = interpreter.FailedExpectations();
@@ -130,11 +164,16 @@ int RunScenario(LaunchOptions options)
         Print(failed == 0 ? "\nNo expectation failed.\n"
                           : "\n" + Count(failed, "expectation") + " failed.\n");
     Print("Page: " +
-          WriteTracePage(interpreter.Trace(),
-                         options.Text("out", ".") + "/" + name,
-                         options.Root()) +
+          WriteTracePage(
+              interpreter.Trace(),
+              options.Text("record", options.Text("out", ".") + "/" + name),
+              options.Root()) +
           "\n");
-    return node_failed || failed > 0 ? 1 : 0;
+    if (!node_failed && failed == 0)
+        return 0;
+    if (!real && !recorder)
+        Print("Debug: " + DebugCommand(given, LabOf(setup.program)) + "\n");
+    return 1;
 }
 
 } // namespace judge

@@ -3,6 +3,7 @@
 #include "harness/api/placement_model.cc"
 #include "harness/api/stored_hints.cc"
 #include "harness/base/bytes.cc"
+#include "harness/base/encoding_text.cc"
 #include "harness/host/host_reply.cc"
 #include "harness/host/session.cc"
 #include "harness/report/stub_finder.cc"
@@ -10,3 +11,4 @@
 #include "harness/report/verdict_printer.cc"
 #include "harness/trace/html_page.cc"
 #include "harness/trace/reader.cc"
+#include "harness/trace/violation_event.cc"

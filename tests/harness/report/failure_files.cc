@@ -77,7 +77,7 @@ void FailureFiles::Remove(const char *extension) const
 void FailureFiles::RemoveAll() const
 {
     for (const char *extension :
-         {".gdb", ".steps", ".jsonl", ".html", ".nemesis"})
+         {".gdb", ".steps", ".calls", ".jsonl", ".html", ".nemesis"})
         Remove(extension);
 }
 
@@ -141,6 +141,16 @@ bool FailureFiles::SaveCalls(const Session &session) const
         .write(reinterpret_cast<const char *>(script.data()),
                static_cast<std::streamsize>(script.size()));
     std::ofstream gdb(Path(".gdb"));
+    // These calls run a program's handlers, whose names are not known here.
+    if (function.rfind("node_", 0) == 0) {
+        const std::string event = function.substr(5);
+
+        gdb << "source labs/scripts/replay.gdb\nrun-to-handler "
+            << session.ScriptCalls()
+            << (event == "open" || event == "close" ? " " : " on_") << event
+            << "\n";
+        return static_cast<bool>(gdb);
+    }
     gdb << "set breakpoint pending on\n"
         << "set confirm off\n"
         << "set print frame-arguments all\n"
@@ -150,6 +160,14 @@ bool FailureFiles::SaveCalls(const Session &session) const
         << "tbreak " << function << "\n"
         << "continue\n";
     return static_cast<bool>(gdb);
+}
+
+void FailureFiles::SaveNodeCalls(const std::string &calls) const
+{
+    if (TheOptions().steps.empty() || calls.empty())
+        return;
+    CreateParentDirectories(Path(".calls"));
+    std::ofstream(Path(".calls")) << calls;
 }
 
 } // namespace judge

@@ -4,6 +4,7 @@
 //     Suite.Test.jsonl, .html   the trace of a cluster run, and its HTML page
 //     Suite.Test.nemesis        the injected faults, as a fault script
 //     Suite.Test.steps, .gdb    the calls, for replaying in a host under gdb
+//     Suite.Test.calls          the calls to a cluster's nodes, likewise
 //
 // The files are written to the --steps directory. If that option is empty, no
 // files are written.
@@ -41,6 +42,9 @@ class FailureFiles
     // Saves the session's calls, and a gdb script that stops at the last call.
     // Returns true if the files were written.
     bool SaveCalls(const Session &session) const;
+
+    // Saves the calls to a cluster's nodes (trace/recording.h), if any.
+    void SaveNodeCalls(const std::string &calls) const;
 
   private:
     std::string test_;

@@ -35,15 +35,14 @@ std::string GeneralRule(ViolationKind kind)
     if (kind == ViolationKind::Sanitizer)
         return "Your code makes no invalid memory accesses and has no "
                "undefined behaviour.";
-    if (kind == ViolationKind::Hang)
+    if (kind == ViolationKind::Hang || kind == ViolationKind::Flood)
         return "Every call into your code returns.";
     if (kind == ViolationKind::Exit || kind == ViolationKind::Crash)
         return "Every call into your code returns, for any arguments that the "
                "header allows.";
-    if (kind == ViolationKind::Flood || kind == ViolationKind::Channel ||
-        kind == ViolationKind::Forbidden)
-        return "Your code performs no I/O, apart from a small amount of "
-               "debugging output.";
+    if (kind == ViolationKind::Channel || kind == ViolationKind::Forbidden)
+        return "Your code keeps no global state, calls only the allowed "
+               "functions, and performs no I/O apart from debugging output.";
     if (kind == ViolationKind::Memory)
         return "Your code's memory usage is proportional to the amount of data "
                "that it stores.";
@@ -189,6 +188,30 @@ std::string Printed(const Outcome &outcome)
     return "  Printed   " + Indented(Tail(printed, 12));
 }
 
+// Returns the report's "Event" field, or an empty string if no event is known
+// to be faulty.
+std::string EventField(const FailureTimeline &timeline)
+{
+    std::istringstream lines(timeline.faulty_event);
+    std::string text;
+
+    for (std::string line; std::getline(lines, line);)
+        text += Paragraph(text.empty() ? "  Event     " : "            ", line);
+    return text;
+}
+
+// Returns whether the failure occurred in a simulated node, rather than in a
+// direct call to one of the student's functions.
+bool FailedInNode(const Outcome &outcome)
+{
+    const std::vector<Step> &steps = outcome.session->Steps();
+
+    if (outcome.session->Script().empty())
+        return outcome.events > 0 || !outcome.calls.empty();
+    return !outcome.trace.empty() &&
+           (steps.empty() || !steps.back().answer.empty());
+}
+
 } // namespace
 
 FailureReport::FailureReport(const TrialInfo &info, uint64_t seed)
@@ -200,6 +223,10 @@ FailureReport::FailureReport(const TrialInfo &info, uint64_t seed)
 FailureText FailureReport::Text(uint64_t number, int shrink_steps,
                                 const Outcome &outcome) const
 {
+    // Files from an earlier failure would describe a different run.
+    for (const char *extension :
+         {".gdb", ".steps", ".calls", ".jsonl", ".html"})
+        files_.Remove(extension);
     return outcome.trace.empty() ? TextOfCalls(number, shrink_steps, outcome)
                                  : TextOfRun(number, shrink_steps, outcome);
 }
@@ -271,20 +298,30 @@ FailureText FailureReport::TextOfRun(uint64_t number, int shrink_steps,
         outcome.trace, violation.expected,
         violation.kind == ViolationKind::Leak ? kLinesForLeak : kLines,
         kColumns - 4);
-    std::string text =
-        Paragraph("  Rule      ", Rule(violation)) + Place(violation);
+    const bool is_other_rule =
+        timeline.broken_rule && !IsSameRule(info_.rule, violation.expected);
     std::string finding;
 
-    if (timeline.broken_rule && !IsSameRule(info_.rule, violation.expected))
+    if (is_other_rule)
         finding += Paragraph("  Broken    ", violation.expected);
     else if (!timeline.broken_rule && !violation.expected.empty())
         finding += Paragraph("  Expected  ", violation.expected);
+    finding += EventField(timeline);
     // Other kinds of violation, such as sanitizer reports, are already
     // formatted.
     finding += violation.kind == ViolationKind::Expectation
                    ? OneSentencePerLine("  Seen      ", violation.seen)
                    : "  Seen      " + Indented(violation.seen);
-    text += finding + Printed(outcome);
+    // A monitor's rule is usually unrelated to the purpose of the test, so it
+    // comes first.
+    std::string text = is_other_rule && timeline.blames_node &&
+                               violation.kind == ViolationKind::Expectation
+                           ? finding +
+                                 Paragraph("  Test      ", Rule(violation)) +
+                                 Place(violation)
+                           : Paragraph("  Rule      ", Rule(violation)) +
+                                 Place(violation) + finding;
+    text += Printed(outcome);
     if (!timeline.operations.empty())
         text += "\n" + Shifted(timeline.operations) + "\n";
     text += "  What happened\n" + Shifted(timeline.run) +
@@ -293,6 +330,14 @@ FailureText FailureReport::TextOfRun(uint64_t number, int shrink_steps,
         text += Paragraph("  Found     ",
                           Found(number, shrink_steps) + ". " + timeline.length);
     text += Faults(number, shrink_steps, outcome) + Commands(number, outcome);
+    if (!info_.real && FailedInNode(outcome))
+        text += violation.kind == ViolationKind::Expectation &&
+                        !timeline.suspect_handler.empty()
+                    ? "            (stops in the handler of " +
+                          timeline.suspect_handler +
+                          "; add EVENT=NUMBER to choose another event)\n"
+                    : "            (add EVENT=NUMBER to stop in the handler of "
+                      "an event)\n";
     const std::string picture = files_.SaveTrace(outcome.trace);
     std::string summary = Shifted(finding, kSummaryIndent);
     if (!timeline.missed_quorum.empty())
@@ -381,10 +426,14 @@ std::string FailureReport::Faults(uint64_t number, int shrink_steps,
 std::string FailureReport::Commands(uint64_t number,
                                     const Outcome &outcome) const
 {
-    return "  Again     " + Command("test", number) + "\n" +
-           (files_.SaveCalls(*outcome.session)
-                ? "  Debug     " + Command("debug", number) + "\n"
-                : "");
+    const std::string again = "  Again     " + Command("test", number) + "\n";
+    const std::string debug = "  Debug     " + Command("debug", number) + "\n";
+
+    if (info_.real || !FailedInNode(outcome))
+        return again + (files_.SaveCalls(*outcome.session) ? debug : "");
+    // If there is no recording, the command runs the test again to create one.
+    files_.SaveNodeCalls(outcome.calls);
+    return again + debug;
 }
 
 // Returns the make command that reruns case `number`.

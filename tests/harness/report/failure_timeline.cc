@@ -3,6 +3,7 @@
 #include "harness/base/columns.h"
 #include "harness/report/timeline_lines.h"
 #include "harness/trace/event_text.h"
+#include "harness/trace/faulty_event.h"
 #include "harness/trace/format.h"
 #include "harness/trace/replica_replies.h"
 
@@ -54,9 +55,16 @@ class TimelineWriter
         timeline.left_out = OmissionNote();
         timeline.length = Length();
         timeline.missed_quorum = MissedQuorum();
-        for (const size_t index : links_.violations)
-            timeline.broken_rule |=
-                trace_.events[index].rule == PlainText(rule);
+        timeline.faulty_event = DescribeFaultyEvent();
+        if (const size_t handler = SuspectHandler(trace_, links_);
+            handler != kNoEvent)
+            timeline.suspect_handler = Number(handler);
+        for (const size_t index : links_.violations) {
+            const TraceEvent &violation = trace_.events[index];
+
+            timeline.broken_rule |= violation.rule == PlainText(rule);
+            timeline.blames_node |= violation.n && violation.at;
+        }
         return timeline;
     }
 
@@ -64,6 +72,20 @@ class TimelineWriter
     std::string Number(size_t index) const
     {
         return "#" + std::to_string(trace_.events[index].number);
+    }
+
+    std::string DescribeFaultyEvent() const
+    {
+        const size_t faulty = FaultyEvent(trace_, links_);
+        const size_t handler = HandlerOf(trace_, links_, faulty);
+
+        if (faulty == kNoEvent)
+            return "";
+        std::string text = SummarizeEvent(trace_, links_, faulty);
+        if (handler != kNoEvent && handler != faulty)
+            text += "\nin the handler of " +
+                    SummarizeEvent(trace_, links_, handler);
+        return text;
     }
 
     std::vector<uint64_t> InOrder() const
@@ -265,14 +287,8 @@ class TimelineWriter
             line.times == 1 ? ""
                             : "  [" + std::to_string(line.times) +
                                   " times, last at " + Number(line.last) + "]";
-        const bool fits = Width(first + line.what + op + line.after + also +
-                                times) <= columns_;
-        const bool fits_without =
-            Width(first + line.what + line.after + also + times) <= columns_;
 
-        return Paragraph(first,
-                         line.what + (fits || !fits_without ? op : "") +
-                             line.after + also + times,
+        return Paragraph(first, line.what + op + line.after + also + times,
                          columns_);
     }
 

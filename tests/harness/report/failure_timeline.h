@@ -25,6 +25,13 @@ struct FailureTimeline {
     // A sentence about the first operation that completed before enough
     // replicas had replied. Empty if there is none.
     std::string missed_quorum;
+    // The first event that broke the rule, followed on a second line by its
+    // handler. Empty if the violation names no event.
+    std::string faulty_event;
+    // The event whose handler the debugger stops in, such as "#12", if any.
+    std::string suspect_handler;
+    // Whether the violation blames a node for that event, as monitors do.
+    bool blames_node = false;
     // Whether the violated rule is the `rule` passed to BuildFailureTimeline.
     bool broken_rule = false;
 };

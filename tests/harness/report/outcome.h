@@ -19,8 +19,9 @@ struct Outcome {
     std::vector<uint64_t> taken;      // the choices that the run made
     std::shared_ptr<Session> session; // host session at the end of the run
     std::string trace;                // empty unless tracing was enabled
-    uint64_t events = 0;              // number of simulated events
-    bool hit = false; // the run found what a search is looking for
+    std::string calls;   // the nodes' calls (trace/recording.h), if recorded
+    uint64_t events = 0; // number of simulated events
+    bool hit = false;    // the run found what a search is looking for
     // For a test that injects random faults, `faults` lists them as a script
     // (fault_script.h), and `drawn` is the number of choices made before the
     // run began. `refusal` explains why the user's script was ignored, if it

@@ -2,6 +2,7 @@
 
 #include "harness/base/columns.h"
 #include "harness/trace/event_text.h"
+#include "harness/trace/faulty_event.h"
 #include "harness/trace/format.h"
 #include "harness/trace/suspect_events.h"
 
@@ -26,6 +27,7 @@ class LineBuilder
     LineBuilder(const Trace &trace, const TraceLinks &links,
                 const std::set<uint64_t> &ops)
         : trace_(trace), links_(links), ops_(ops),
+          faulty_(FaultyEvent(trace, links)),
           suspects_(FindSuspectEvents(trace, links, ops))
     {
         FindEnd();
@@ -33,21 +35,42 @@ class LineBuilder
         FindReplies();
         FindLostWrites();
         FindPinnedEvents();
-        for (size_t i = 0; i < trace_.events.size(); i++)
-            if (i <= end_ || trace_.events[i].kind == "violation")
+        FindFocus();
+        for (size_t i = 0; i < trace_.events.size(); i++) {
+            const size_t before = lines.size();
+
+            if (i <= end_ || focus_.count(i) > 0 ||
+                trace_.events[i].kind == "violation")
                 AddEvent(i);
+            if (lines.size() > before && focus_.count(i) > 0)
+                lines.back().focus = true;
+            if (lines.size() > before && i == faulty_) {
+                lines.back().mark = "=>";
+                lines.back().after += "  [BREAKS THE RULE]";
+            }
+        }
     }
 
     std::vector<TimelineLine> lines;
 
   private:
     // Returns whether an event belongs to an operation involved in the
-    // violation. If the violation names no operations, every event qualifies.
+    // violation. If the violation names no operations, every event qualifies
+    // unless it concerns a different key than the faulty event.
     bool Involved(size_t index) const
     {
         const std::optional<uint64_t> &op = links_.events[index].op;
 
+        if (ops_.empty() && faulty_ != kNoEvent && !trace_.run.tested)
+            return links_.events[index].key == links_.events[faulty_].key;
         return ops_.empty() || (op && ops_.count(*op) > 0);
+    }
+
+    // Returns whether the event occurs on a node that the test only simulates.
+    // The tested node's own events already show these messages.
+    bool IsOnSimulatedPeer(const TraceEvent &event) const
+    {
+        return trace_.run.tested && event.n && event.n != trace_.run.tested;
     }
 
     // Finds the last relevant event, which is the end of the last operation
@@ -97,6 +120,7 @@ class LineBuilder
             if (event.kind == "send" && handler != kNoEvent &&
                 trace_.events[handler].kind == "recv" &&
                 trace_.events[handler].from == event.to &&
+                !IsQueryLabel(*event.label) &&
                 !IsReply(links_.events[handler].send) &&
                 replies_.emplace(handler, i).second)
                 is_reply_.insert(i);
@@ -125,7 +149,7 @@ class LineBuilder
         }
     }
 
-    // Finds suspicious deletions and the writes that the violation's text
+    // Finds suspicious deletions and the events that the violation's text
     // mentions. Each of these events is shown together with the message that
     // caused it, even if it belongs to an unrelated operation.
     void FindPinnedEvents()
@@ -142,7 +166,8 @@ class LineBuilder
                  ReferencesIn(*trace_.events[index].text, kEventPrefix))
                 numbers.insert(number);
         for (size_t i = 0; i < trace_.events.size(); i++)
-            if (Is(trace_.events[i], {"put", "delete"}) &&
+            if ((faulty_ != kNoEvent ||
+                 Is(trace_.events[i], {"put", "delete"})) &&
                 numbers.count(trace_.events[i].number) > 0) {
                 const size_t handler = links_.events[i].handler;
 
@@ -152,6 +177,49 @@ class LineBuilder
                      !Involved(handler)))
                     pinned_.insert(handler);
             }
+    }
+
+    // Finds the faulty event, its handler with the handler's effects, and the
+    // events that led to that handler. For a single tested node, the suspect
+    // handler is shown in this way even if no event is known to be faulty.
+    void FindFocus()
+    {
+        constexpr size_t kMaxEffects = 12;
+        const size_t handler = trace_.run.tested
+                                   ? SuspectHandler(trace_, links_)
+                                   : HandlerOf(trace_, links_, faulty_);
+        size_t effects = 0;
+
+        focus_handler_ = handler;
+        if (faulty_ != kNoEvent) {
+            focus_ = pinned_;
+            focus_.insert(faulty_);
+            replies_.erase(links_.events[faulty_].handler);
+        }
+        if (handler != kNoEvent) {
+            focus_.insert(handler);
+            replies_.erase(handler); // show the effects in their real order
+            for (const size_t cause : EventsLeadingTo(trace_, links_, handler))
+                focus_.insert(cause);
+            for (size_t i = trace_.events.size(); i-- > handler;)
+                if (links_.events[i].handler == handler &&
+                    !Is(trace_.events[i], {"sync", "cancel"}) &&
+                    effects++ < kMaxEffects)
+                    focus_.insert(i);
+        }
+        pinned_.insert(focus_.begin(), focus_.end());
+        // A tested node's writes are shown, so they must precede its reply.
+        for (size_t i = 0; trace_.run.tested && i < trace_.events.size(); i++)
+            if (Is(trace_.events[i], {"put", "delete"}))
+                replies_.erase(links_.events[i].handler);
+    }
+
+    // Returns whether a send is shown on the line of the message it replies to.
+    bool IsShownAsReply(size_t send) const
+    {
+        const auto reply = replies_.find(links_.events[send].handler);
+
+        return reply != replies_.end() && reply->second == send;
     }
 
     std::string MessageOf(size_t index) const
@@ -165,6 +233,10 @@ class LineBuilder
     {
         const MessageLink &message = links_.messages.at(*trace_.events[send].m);
 
+        // A monitor stops the run before the faulty handler's messages arrive.
+        if (message.end == kNoEvent && faulty_ != kNoEvent &&
+            links_.events[send].handler == links_.events[faulty_].handler)
+            return "";
         if (message.end == kNoEvent)
             return " [never arrives]";
         const TraceEvent &end = trace_.events[message.end];
@@ -197,10 +269,10 @@ class LineBuilder
     {
         const std::string key = line.who + "|" + line.what + "|" + line.after +
                                 "|" + std::to_string(line.op.value_or(0)) +
-                                "|" + std::to_string(crashes_);
+                                "|" + std::to_string(epoch_);
         const auto [at, is_new] = known_.emplace(key, lines.size());
 
-        if (is_new) {
+        if (is_new || pinned_.count(line.index) > 0) {
             lines.push_back(std::move(line));
             return;
         }
@@ -212,6 +284,8 @@ class LineBuilder
     {
         const TraceEvent &event = trace_.events[index];
 
+        if (IsOnSimulatedPeer(event))
+            return;
         if (Is(event,
                {"cut", "join", "pause", "resume", "slow", "skew", "crash",
                 "wipe", "full", "room", "fail", "open", "phase"}))
@@ -220,7 +294,9 @@ class LineBuilder
             AddViolation(index);
         else if (lost_in_.count(index) > 0)
             AddLostWrite(index);
-        else if (pinned_.count(index) > 0 && event.kind != "recv")
+        else if (pinned_.count(index) > 0 &&
+                 !Is(event,
+                     {"recv", "send", "invoke", "return", "abandon", "reply"}))
             AddPinned(index);
         else if (Involved(index) || pinned_.count(index) > 0)
             AddStep(index);
@@ -231,7 +307,8 @@ class LineBuilder
         TimelineLine line = Plain(index);
 
         line.child = line.what;
-        line.op = links_.events[index].op;
+        if (!trace_.events[index].op) // otherwise the text includes it
+            line.op = links_.events[index].op;
         line.important = true;
         lines.push_back(std::move(line));
     }
@@ -249,10 +326,11 @@ class LineBuilder
                          });
         TimelineLine line = Plain(index);
 
-        if (first_start || (event.kind == "phase" && event.name == "faults"))
+        if ((first_start && focus_.count(index) == 0) ||
+            (event.kind == "phase" && event.name == "faults"))
             return;
         if (Is(event, {"crash", "wipe"})) {
-            crashes_++; // do not collapse repetitions across a crash
+            epoch_++;
             line.mark = "!!";
         } else if (event.kind == "phase") {
             line.mark = "==";
@@ -325,9 +403,22 @@ class LineBuilder
             AddRequest(index);
         else if (event.kind == "note" || event.kind == "lose")
             AddOther(index);
+        else if (trace_.run.tested && Is(event, {"put", "delete"}))
+            AddWrite(index);
         else if (!Is(event,
                      {"timer", "cancel", "put", "delete", "sync", "copy"}))
             AddOnce(Plain(index));
+    }
+
+    void AddWrite(size_t index)
+    {
+        TimelineLine line = Plain(index);
+
+        if (line.handler == 0) // the first start only initialises the store
+            return;
+        epoch_++;
+        line.child = line.what;
+        lines.push_back(std::move(line));
     }
 
     // Adds one line for a received message and the reply to it. The receipt of
@@ -338,6 +429,12 @@ class LineBuilder
         const auto reply = replies_.find(index);
         TimelineLine line = Plain(index);
 
+        // Only a test's final queries matter, because it accepted the replies
+        // to the earlier ones.
+        if (trace_.run.tested && index < focus_handler_ &&
+            reply != replies_.end() && pinned_.count(index) == 0 &&
+            IsQuery(trace_, links_, index))
+            return;
         line.op = links_.events[index].op;
         if (send != kNoEvent && is_reply_.count(send) > 0) {
             line.after = EarlierReplies(index, send);
@@ -347,9 +444,11 @@ class LineBuilder
         if (const auto why = suspects_.mistaken.find(index);
             why != suspects_.mistaken.end())
             line.after = why->second;
+        else if (index == focus_handler_)
+            line.after += NumberMismatch(index);
         if (reply != replies_.end()) {
-            line.after +=
-                "; reply: " + MessageOf(reply->second) + LossOf(reply->second);
+            line.after += "; reply: " + ReplyText(send, reply->second) +
+                          LossOf(reply->second);
             if (Lost(reply->second))
                 line.mark = "xx";
         }
@@ -359,6 +458,33 @@ class LineBuilder
         } else if (!MergeWithPrevious(line)) {
             AddOnce(std::move(line));
         }
+    }
+
+    // Describes a reply, without its operation number if it matches the
+    // request's.
+    std::string ReplyText(size_t request, size_t reply) const
+    {
+        TraceEvent message = trace_.events[reply];
+
+        if (request != kNoEvent &&
+            trace_.events[request].operation == message.operation)
+            message.operation.reset();
+        return DescribeMessage(message);
+    }
+
+    // Points out a reply whose operation number matches no request.
+    std::string NumberMismatch(size_t receipt) const
+    {
+        const size_t index = RequestAnsweredBy(trace_, links_, receipt);
+
+        if (index == kNoEvent)
+            return "";
+        const TraceEvent &request = trace_.events[index];
+        if (request.operation ==
+            trace_.events[links_.events[receipt].send].operation)
+            return "";
+        return ", but the request at #" + std::to_string(request.number) +
+               " has " + DescribeOperationNumber(request.operation.value_or(0));
     }
 
     // Lists the other nodes whose replies of the same kind arrived earlier.
@@ -391,7 +517,7 @@ class LineBuilder
         const TraceEvent &event = trace_.events[line.index];
 
         if (first.kind != "recv" || first.time_us != event.time_us ||
-            first.from != event.from || before.times > 1 ||
+            first.from != event.from || before.times > 1 || before.focus ||
             before.what != line.what || before.op != line.op ||
             before.after != line.after)
             return false;
@@ -408,20 +534,25 @@ class LineBuilder
         TimelineLine line = Plain(index);
         std::vector<size_t> sends;
 
-        if (is_reply_.count(index) > 0 || shown_.count(index) > 0)
+        if (IsShownAsReply(index) || shown_.count(index) > 0)
             return;
         for (size_t i = index; i < trace_.events.size(); i++) {
             const TraceEvent &other = trace_.events[i];
 
             if (other.n != event.n)
                 continue;
-            if (Is(other, {"open", "request", "recv", "fire"}))
+            if (BeginsHandler(other))
                 break; // the node's next handler starts here
             if (other.kind == "send" &&
                 links_.events[i].handler == line.handler &&
-                is_reply_.count(i) == 0 && MessageOf(i) == MessageOf(index)) {
+                !IsShownAsReply(i) && (i == faulty_) == (index == faulty_) &&
+                MessageOf(i) == MessageOf(index)) {
                 sends.push_back(i);
                 shown_.insert(i);
+                if (focus_.count(i) > 0)
+                    focus_.insert(index);
+                if (pinned_.count(i) > 0)
+                    pinned_.insert(index);
             }
         }
         line.what = MessageOf(index);
@@ -453,7 +584,8 @@ class LineBuilder
         TimelineLine line = Plain(index);
 
         // Skip the node's reply if the client receives it at the same instant.
-        if (event.kind == "reply" && operation.end != kNoEvent &&
+        if (event.kind == "reply" && index != faulty_ &&
+            operation.end != kNoEvent &&
             trace_.events[operation.end].kind == "return" &&
             trace_.events[operation.end].time_us == event.time_us)
             return;
@@ -515,13 +647,18 @@ class LineBuilder
     std::map<size_t, size_t> lost_in_; // maps a lost write to its crash
     // Events that are shown even if they belong to an unrelated operation.
     std::set<size_t> pinned_;
+    std::set<size_t> focus_; // see FindFocus; a subset of pinned_
+    size_t focus_handler_ = kNoEvent;
+    const size_t faulty_;
     const SuspectEvents suspects_;
     // Maps (recipient, operation, label) to the nodes that have replied so far.
     std::map<std::tuple<uint64_t, std::optional<uint64_t>, std::string>,
              std::set<uint64_t>>
         replied_;
     std::map<std::string, size_t> known_;
-    size_t crashes_ = 0;
+    // Repetitions are collapsed only within an epoch. A crash starts a new one,
+    // and so does a write by a tested node.
+    size_t epoch_ = 0;
 };
 
 // Maps each operation to the indexes of its lines.
@@ -531,9 +668,10 @@ void ChooseEnds(size_t count, size_t budget, std::set<size_t> &chosen)
 {
     const size_t head = std::min(count, budget / 3);
 
-    for (size_t i = 0; i < count; i++)
-        if (i < head || i + (budget - head) >= count)
-            chosen.insert(i);
+    for (size_t i = 0; i < head; i++)
+        budget -= chosen.insert(i).second;
+    for (size_t i = count; budget > 0 && i-- > 0;)
+        budget -= chosen.insert(i).second;
 }
 
 // Selects up to `budget` lines by visiting the operations round-robin and
@@ -568,17 +706,25 @@ std::set<size_t> SelectTimelineLines(const std::vector<TimelineLine> &lines,
                                      const std::set<uint64_t> &missing,
                                      size_t max_lines)
 {
+    constexpr size_t kMaxCrashLines = 5;
     std::set<size_t> chosen;
     LinesByOperation of_missing, rest;
 
     for (size_t i = 0; i < lines.size(); i++) {
         const std::optional<uint64_t> &op = links.events[lines[i].index].op;
 
-        if (lines.size() <= max_lines || (lines[i].important && !ops.empty()))
+        if (lines.size() <= max_lines || lines[i].focus ||
+            (lines[i].important && !ops.empty()))
             chosen.insert(i);
         else
             (op && missing.count(*op) > 0 ? of_missing : rest)[op].push_back(i);
     }
+    // Without the latest crashes, the remaining lines would be misleading.
+    for (size_t i = lines.size(), left = kMaxCrashLines; left > 0 && i-- > 0;)
+        if (lines[i].mark == "!!") {
+            chosen.insert(i);
+            left--;
+        }
     size_t budget = max_lines - std::min(max_lines, chosen.size());
     if (ops.empty()) {
         ChooseEnds(lines.size(), budget, chosen);

@@ -21,10 +21,11 @@ struct TimelineLine {
     // Replaces `who` when the line is indented below its handler.
     std::string child;
     size_t handler = kNoEvent;  // the handler that produced the event
-    std::optional<uint64_t> op; // printed after `what` if it fits
+    std::optional<uint64_t> op; // printed after `what`
     std::string after;          // printed after `op`
     std::vector<uint64_t> also; // other nodes with the same action
     bool important = false;     // shown even if the run is too long
+    bool focus = false; // the faulty event, its handler or one of its causes
 };
 
 // Returns the lines for the operations `ops` and for the faults in the run.
@@ -34,7 +35,7 @@ std::vector<TimelineLine> BuildTimelineLines(const Trace &trace,
                                              const std::set<uint64_t> &ops);
 
 // Selects about `max_lines` lines and returns their indexes. Important lines
-// are always selected. The puts in `missing` get up to two thirds of the
+// and the lines in focus are always selected. The puts in `missing` get up to two thirds of the
 // remaining space, and the other operations share the rest equally, with later
 // lines preferred. If `ops` is empty, the space is instead split 1:2 between
 // the start and the end of the run.

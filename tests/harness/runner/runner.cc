@@ -16,11 +16,16 @@
 #include "harness/report/verdict_printer.h"
 #include "harness/runner/explore.h"
 #include "harness/script/fault_script.h"
+#include "harness/trace/reader.h"
+#include "harness/trace/violation_event.h"
+#include "harness/world/call_recorder.h"
 
 #include <chrono>
 #include <cstdlib>
+#include <filesystem>
 #include <nlohmann/json.hpp>
 #include <sstream>
+#include <utility>
 
 namespace judge
 {
@@ -40,6 +45,7 @@ uint64_t HashName(const std::string &name)
 }
 
 int failures_shrunk = 0; // number of failures shrunk so far
+bool hang_repeated = false;
 
 class Runner
 {
@@ -80,6 +86,7 @@ class Runner
                                   ExploreAndConfirm(&verdict);
             if (!TheOptions().trace.empty() || info_.real) {
                 tracing_ = true;
+                recording_ = !info_.real;
                 trace_head_ = report_.TraceHead(only.value_or(0));
             }
             if (only && !explored)
@@ -182,7 +189,7 @@ class Runner
         Outcome outcome = Attempt(std::move(choices), HostChoice::Reuse);
 
         if (!TheOptions().trace.empty())
-            WriteFile(TheOptions().trace, outcome.trace);
+            SaveRequestedTrace(outcome);
         verdict->events += outcome.events;
         verdict->measures = outcome.measures;
         verdict->remark = RemarkOnScript(outcome);
@@ -190,6 +197,23 @@ class Runner
             verdict->status = Status::Failed;
             ReportFailure(number, std::move(outcome), verdict);
         }
+    }
+
+    // Writes the file that --trace names, and the recording next to it.
+    static void SaveRequestedTrace(const Outcome &outcome)
+    {
+        std::filesystem::path path = TheOptions().trace;
+
+        WriteFile(path, outcome.trace);
+        if (path.extension() == ".jsonl" && !outcome.calls.empty())
+            WriteFile(path.replace_extension(".calls"), outcome.calls);
+    }
+
+    // Returns whether to record failing runs for `make debug-labN`. Nobody
+    // debugs the runs of a quiet judge, such as the grader's.
+    static bool RecordsFailures()
+    {
+        return !TheOptions().steps.empty() && !TheOptions().quiet;
     }
 
     // Returns a warning if the test ignored the fault script. Without the
@@ -236,6 +260,16 @@ class Runner
         return lines;
     }
 
+    // Returns the number of the event on a line of ComparableLines(trace).
+    static std::optional<uint64_t> EventOfLine(const std::string &trace,
+                                               size_t line)
+    {
+        for (const TraceEvent &event : ReadTrace(trace).events)
+            if (event.kind != "note" && --line == 0)
+                return event.number;
+        return std::nullopt;
+    }
+
     // Checks for nondeterminism by running case `i` twice, in processes with
     // different memory addresses and different contents in uninitialised
     // memory. The two traces must match.
@@ -265,6 +299,14 @@ class Runner
         const auto line = [at](const std::vector<std::string> &lines) {
             return at < lines.size() ? lines[at] : "(end of trace)";
         };
+        if (RecordsFailures()) {
+            recording_ = true;
+            StopIdleHosts();
+            SetNodeHostFill(fill ^ 0xff);
+            second = Attempt(ChoicesForCase(i), HostChoice::Reuse);
+            StopIdleHosts();
+            SetNodeHostFill(fill);
+        }
         second.violation = Violation{
             ViolationKind::Nondeterminism,
             "a node behaves identically when given the same events, clock "
@@ -277,6 +319,11 @@ class Runner
                 line(before) + "\n  run 2: " + line(after) +
                 "\nLook for reads of uninitialised memory, and for code that "
                 "sorts or hashes by address.\n"};
+        second.trace =
+            WithViolation(second.trace, {second.violation->expected,
+                                         second.violation->seen,
+                                         {},
+                                         EventOfLine(second.trace, at)});
         verdict->status = Status::Failed;
         verdict->kind = ViolationKind::Nondeterminism;
         SetText(report_.Text(i, 0, second), verdict);
@@ -327,6 +374,9 @@ class Runner
         Outcome outcome;
 
         host->Stepwise(stepwise_);
+        std::optional<CallRecorder> recorder;
+        if (recording_)
+            recorder.emplace();
         Trial trial(host, std::move(choices));
         if (tracing_)
             trial.Trace(trace_head_);
@@ -347,6 +397,12 @@ class Runner
         outcome.taken = trial.TheChoices().Taken();
         outcome.session = trial.TheSession();
         outcome.trace = trial.TheTrace();
+        if (outcome.violation)
+            outcome.trace =
+                WithViolation(outcome.trace, EventFor(*outcome.violation));
+        if (recorder)
+            outcome.calls = recorder->Finish(
+                outcome.violation ? &*outcome.violation : nullptr);
         outcome.events = trial.Events();
         outcome.hit = trial.IsHit();
         outcome.measures = trial.Measures();
@@ -361,6 +417,17 @@ class Runner
         else
             DropSecondHost();
         return outcome;
+    }
+
+    // Describes a violation that the cluster did not record in its trace.
+    ViolationEvent EventFor(const Violation &violation) const
+    {
+        if (violation.kind == ViolationKind::Expectation)
+            return {info_.rule, "expected: " + violation.expected +
+                                    "; seen: " + violation.seen};
+        ViolationEvent event = {KindName(violation.kind), violation.seen};
+        event.in_last_handler = violation.kind != ViolationKind::Leak;
+        return event;
     }
 
     static void SetText(const FailureText &text, Verdict *verdict)
@@ -391,10 +458,20 @@ class Runner
         Outcome shown = std::move(first);
 
         trace_head_ = report_.TraceHead(number);
-        if (kind != ViolationKind::Hang && kind != ViolationKind::Flood &&
-            !info_.real)
+        const bool is_endless =
+            kind == ViolationKind::Hang || kind == ViolationKind::Flood;
+        if (!is_endless && !info_.real)
             shown = ShrinkAndConfirm(number, std::move(shown), &shrink_steps);
         tracing_ = true;
+        // Reproducing a hang takes seconds, so only the first one is recorded.
+        if (is_endless && !info_.real && RecordsFailures() &&
+            shown.session->Script().empty() &&
+            !std::exchange(hang_repeated, true)) {
+            recording_ = true;
+            Outcome again = Attempt(Choices(shown.taken), HostChoice::Fresh);
+            if (again.violation && again.violation->kind == kind)
+                shown = std::move(again);
+        }
         // If the host died during a batch of calls, rerun them one at a time to
         // find the call that was responsible.
         if (shown.violation->kind != ViolationKind::Expectation &&
@@ -426,6 +503,7 @@ class Runner
             shrinks ? ShrinkChoices(failure, shrink_steps) : failure.taken;
 
         tracing_ = true;
+        recording_ = RecordsFailures();
         Outcome again = Attempt(Choices(choices), HostChoice::Fresh);
         if (!again.violation && shrinks) {
             *shrink_steps = 0;
@@ -485,7 +563,7 @@ class Runner
     const std::string name_;
     const uint64_t seed_;
     const FailureReport report_;
-    bool stepwise_ = false, tracing_ = false;
+    bool stepwise_ = false, tracing_ = false, recording_ = false;
     std::string trace_head_;
     int explorer_shrink_steps_ =
         0; // shrinking steps already made by the explorer

@@ -213,7 +213,7 @@ std::string Interpreter::Trace()
             event["name"] = name->second;
         trace += event.dump(-1, ' ', true) + "\n";
     }
-    return trace;
+    return first_failure_ ? WithViolation(trace, *first_failure_) : trace;
 }
 
 } // namespace judge

@@ -4,6 +4,7 @@
 
 #include "harness/scenario/background_load.h"
 #include "harness/scenario/stage.h"
+#include "harness/trace/violation_event.h"
 
 #include <deque>
 #include <functional>
@@ -52,7 +53,8 @@ class Interpreter
         return failed_expectations_;
     }
 
-    // Returns the stage's trace, with client names added.
+    // Returns the stage's trace, with client names and the first failed
+    // expectation added.
     std::string Trace();
 
   private:
@@ -101,6 +103,7 @@ class Interpreter
     std::set<std::pair<node_id, node_id>> cuts_;
     std::unique_ptr<BackgroundLoad> load_;
     size_t failed_expectations_ = 0;
+    std::optional<ViolationEvent> first_failure_;
 };
 
 // Returns whether the line needs a feature that only the simulator has.

@@ -156,9 +156,18 @@ void Interpreter::Expect(const NemesisLine &line)
     if (expected == LastOutcome() ||
         (expected == "ok" && Succeeded(stage_.Operations()[size_t(*last_op_)])))
         return;
+    const Operation &operation = stage_.Operations()[size_t(*last_op_)];
+    const std::string text =
+        "expected " + expected + ", but got " + LastOutcome();
+
+    if (!first_failure_) {
+        first_failure_ = ViolationEvent{
+            "the scenario's expectations hold", text, {*last_op_}};
+        if (stage_.IsSimulated() && operation.returned != kNever)
+            first_failure_->at = operation.returned;
+    }
     failed_expectations_++;
-    hooks_.print("FAILED: expected " + expected + ", but got " + LastOutcome() +
-                 "\n");
+    hooks_.print("FAILED: " + text + "\n");
 }
 
 } // namespace judge

@@ -224,7 +224,8 @@ void RealTest::Expect(const std::function<Finding(const History &)> &checker)
         finding.text += (where.empty() ? "" : ". ") + where;
     }
     t_.Guards(HarmOf(finding));
-    Break(finding.rule, finding.text, finding.operations, finding.missing);
+    Break(finding.rule, finding.text, finding.operations, finding.missing,
+          cited.verdict == Finding::Verdict::Broken ? cited.at : std::nullopt);
 }
 
 void RealTest::ExpectWithin(uint32_t ms, const std::string &rule,
@@ -245,7 +246,8 @@ void RealTest::ExpectWithin(uint32_t ms, const std::string &rule,
 }
 
 void RealTest::Break(const std::string &rule, const std::string &text,
-                     const std::vector<int> &ops, std::optional<int> missing)
+                     const std::vector<int> &ops, std::optional<int> missing,
+                     std::optional<uint64_t> at)
 {
     nlohmann::ordered_json event = {{"e", "violation"},
                                     {"rule", rule},
@@ -254,6 +256,8 @@ void RealTest::Break(const std::string &rule, const std::string &text,
 
     if (missing)
         event["missing"] = *missing;
+    if (at)
+        event["at"] = *at;
     Cluster().TraceEvent(event.dump());
     throw t_.ViolationOf(rule, text);
 }

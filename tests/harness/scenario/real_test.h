@@ -78,10 +78,12 @@ class RealTest : public RealStage
     void ExpectWithin(uint32_t ms, const std::string &rule,
                       const std::function<std::string()> &problem);
 
-    // Fails the test. `ops` are the operations that the report should show.
+    // Fails the test. `ops` are the operations that the report should show,
+    // and `at` is the event that broke the rule.
     [[noreturn]] void Break(const std::string &rule, const std::string &text,
                             const std::vector<int> &ops = {},
-                            std::optional<int> missing = std::nullopt);
+                            std::optional<int> missing = std::nullopt,
+                            std::optional<uint64_t> at = std::nullopt);
 
   private:
     void OnFailure(node_id node, const NodeFailure &failure) override;

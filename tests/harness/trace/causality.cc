@@ -8,12 +8,6 @@ namespace judge
 namespace
 {
 
-bool BeginsHandler(const std::string &kind)
-{
-    return kind == "open" || kind == "recv" || kind == "request" ||
-           kind == "fire";
-}
-
 bool IsEffect(const std::string &kind)
 {
     return kind == "send" || kind == "timer" || kind == "cancel" ||
@@ -229,7 +223,8 @@ struct Linker {
                 Cause(link, index, last->second);
             latest[link.host] = index;
         }
-        if (IsEffect(event.kind) && event.n && handlers.count(*event.n) > 0) {
+        if (IsEffect(event.kind) && !BeginsHandler(event) && event.n &&
+            handlers.count(*event.n) > 0) {
             link.handler = handlers[*event.n];
             Inherit(link, link.handler);
         }
@@ -257,12 +252,21 @@ struct Linker {
         } else if (!link.key && event.key) {
             link.key = event.key;
         }
-        if (BeginsHandler(event.kind))
+        // The peers of a tested node are simulated, and run no handlers.
+        if (BeginsHandler(event) &&
+            (!trace.run.tested || event.n == trace.run.tested))
             handlers[*event.n] = index;
     }
 };
 
 } // namespace
+
+bool BeginsHandler(const TraceEvent &event)
+{
+    return event.kind == "open" || event.kind == "recv" ||
+           event.kind == "request" || event.kind == "fire" ||
+           (event.kind == "note" && event.request);
+}
 
 const char *QuorumOf(const std::string &label)
 {

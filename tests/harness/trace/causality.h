@@ -51,6 +51,10 @@ struct TraceLinks {
     std::vector<size_t> violations;
 };
 
+// Returns whether the event starts a handler. A note does so if it stands for a
+// request that is not part of the client history.
+bool BeginsHandler(const TraceEvent &event);
+
 // Returns "R" if `label` denotes a reply to a read, "W" for a reply to a write,
 // and "" otherwise.
 const char *QuorumOf(const std::string &label);

@@ -1,6 +1,7 @@
 #include "harness/trace/event_text.h"
 
 #include "dynamo/timers.h"
+#include "harness/base/bytes.h"
 #include "harness/base/contract.h"
 #include "harness/trace/format.h"
 #include "harness/trace/replica_replies.h"
@@ -9,6 +10,7 @@
 #include <cstdio>
 
 extern "C" {
+#include "dynamo/gossip.h"
 #include "dynamo/handoff.h"
 }
 
@@ -20,6 +22,35 @@ namespace
 std::string Quoted(const std::string &text)
 {
     return "\"" + text + "\"";
+}
+
+// Reverses the \xNN escapes in a key or value of a trace.
+std::string Unescaped(const std::string &text)
+{
+    std::string bytes;
+
+    for (size_t at = 0; at < text.size(); at++)
+        if (text.compare(at, 2, "\\x") == 0 && at + 4 <= text.size()) {
+            bytes += FromHexDigits(text.substr(at + 2, 2));
+            at += 3;
+        } else {
+            bytes += text[at];
+        }
+    return bytes;
+}
+
+// Returns the number that a stored value of 4 or 8 bytes most likely encodes.
+// The byte order is the program's choice, so this picks the order that yields
+// the smaller number. Returns nullopt unless its most significant byte is 0.
+std::optional<uint64_t> StoredInteger(std::string bytes)
+{
+    if ((bytes.size() != 4 && bytes.size() != 8) ||
+        (bytes.front() != '\0' && bytes.back() != '\0'))
+        return std::nullopt;
+    const uint64_t big_endian = FromBigEndian(bytes);
+
+    std::reverse(bytes.begin(), bytes.end());
+    return std::min(big_endian, FromBigEndian(bytes));
 }
 
 // Quotes a stored value and abbreviates runs of zero bytes, which are common in
@@ -41,7 +72,10 @@ std::string DescribeStoredValue(const std::string &value)
         result += zero + "*" + std::to_string(count);
         at += count * zero.size();
     }
-    return Quoted(result);
+    const std::optional<uint64_t> number = StoredInteger(Unescaped(value));
+
+    return Quoted(result) +
+           (number ? " (" + std::to_string(*number) + ")" : "");
 }
 
 // Formats a key without quotes, unless that would be ambiguous.
@@ -98,28 +132,6 @@ std::string DescribeResult(const TraceEvent &event, bool is_put)
            (values.size() > 1
                 ? " (" + std::to_string(values.size()) + " siblings)"
                 : "");
-}
-
-std::string DescribeMessage(const TraceEvent &send, bool numbered)
-{
-    std::string result = *send.label;
-    const bool is_forwarding =
-        result == "forward" || result == "stand in" || result == "forwarded";
-
-    if (send.key)
-        result += " " + DescribeKey(*send.key);
-    if (!VersionOf(send).empty())
-        result += " " + VersionOf(send);
-    if (send.value)
-        result += " " + Quoted(*send.value);
-    for (const auto &[name, value] : send.others)
-        result += " " + name + "=" + value;
-    if (numbered && is_forwarding && send.operation)
-        result += " number=" + std::to_string(*send.operation);
-    if (send.code.value_or(0) != 0)
-        result +=
-            std::string(": ") + dyn_error_name(static_cast<int>(*send.code));
-    return result;
 }
 
 std::string DescribeTimer(const TraceEvent &event)
@@ -190,16 +202,9 @@ struct EventFormatter {
         return link.send == kNoEvent ? nullptr : &trace.events[link.send];
     }
 
-    // Returns whether to show the operation numbers of forwarded puts. In a
-    // trace without client operations, nothing else identifies a put.
-    bool IsNumbered() const
-    {
-        return links.operations.empty();
-    }
-
     std::string Message() const
     {
-        return Send() != nullptr ? DescribeMessage(*Send(), IsNumbered())
+        return Send() != nullptr ? DescribeMessage(*Send())
                                  : "message " + std::to_string(*event.m);
     }
 
@@ -213,7 +218,7 @@ struct EventFormatter {
         else if (trace.events[message.end].kind == "lose")
             loss = "  [lost: " + *trace.events[message.end].why + "]";
         return {NodeName(*event.n) + " -> " + NodeName(*event.to),
-                DescribeMessage(event, IsNumbered()) + loss};
+                DescribeMessage(event) + loss};
     }
 
     EventDescription Received() const
@@ -419,6 +424,37 @@ struct EventFormatter {
 
 } // namespace
 
+std::string DescribeOperationNumber(uint64_t number)
+{
+    // Components often mark their numbers by setting a high bit.
+    for (int bit = 32; bit < 64; bit++)
+        if (const uint64_t rest = number - (uint64_t{1} << bit); rest < 1000000)
+            return "number=2^" + std::to_string(bit) + "+" +
+                   std::to_string(rest);
+    return "number=" + std::to_string(number);
+}
+
+std::string DescribeMessage(const TraceEvent &send)
+{
+    std::string result = *send.label;
+
+    if (send.key)
+        result += " " + DescribeKey(*send.key);
+    if (!VersionOf(send).empty())
+        result += " " + VersionOf(send);
+    if (send.value)
+        result += " " + Quoted(*send.value);
+    for (const auto &[name, value] : send.others)
+        result += " " + name + "=" + value;
+    // Probes and gossip leave the number at 0, because they do not use it.
+    if (send.operation && (*send.operation != 0 || send.key))
+        result += " " + DescribeOperationNumber(*send.operation);
+    if (send.code.value_or(0) != 0)
+        result +=
+            std::string(": ") + dyn_error_name(static_cast<int>(*send.code));
+    return result;
+}
+
 std::string DescribeFiring(const TraceEvent &fire)
 {
     return "fires (" + TimerDetail(fire) + ")";
@@ -440,6 +476,8 @@ std::string DescribeStoreKey(const std::string &key)
 
     if (prefix == NAME_KEY && at == key.size())
         return "the number of retired actor IDs";
+    if (prefix == GOSSIP_VIEW_KEY && at == key.size())
+        return "the view";
     if (prefix != HINT_PREFIX)
         return DescribeKey(key);
     unsigned long owner = 0;
@@ -458,6 +496,18 @@ EventDescription DescribeEvent(const Trace &trace, const TraceLinks &links,
         .Format();
 }
 
+std::string SummarizeEvent(const Trace &trace, const TraceLinks &links,
+                           size_t index)
+{
+    const EventDescription description = DescribeEvent(trace, links, index);
+    const TraceEvent &event = trace.events[index];
+
+    // Omit the fate of a message, since the run may have stopped at the send.
+    return kEventPrefix + std::to_string(event.number) + " " + description.who +
+           ": " +
+           (event.kind == "send" ? DescribeMessage(event) : description.what);
+}
+
 std::string DescribeMessage(const Trace &trace, const TraceLinks &links,
                             size_t index)
 {
@@ -466,7 +516,7 @@ std::string DescribeMessage(const Trace &trace, const TraceLinks &links,
 
     return send == kNoEvent
                ? "message " + std::to_string(*trace.events[index].m)
-               : DescribeMessage(trace.events[send], links.operations.empty());
+               : DescribeMessage(trace.events[send]);
 }
 
 std::string DescribeClientOp(const Trace &trace, const OperationLink &operation)

@@ -18,10 +18,18 @@ struct EventDescription {
 EventDescription DescribeEvent(const Trace &trace, const TraceLinks &links,
                                size_t index);
 
+// Describes an event on a single line, as in: #12 n2 <- n1: read? x number=4
+std::string SummarizeEvent(const Trace &trace, const TraceLinks &links,
+                           size_t index);
+
 // Describes the message of a send, recv, lose or copy event, as in: store x 3.1
-// "b"
+// "b" number=7
+std::string DescribeMessage(const TraceEvent &send);
 std::string DescribeMessage(const Trace &trace, const TraceLinks &links,
                             size_t index);
+
+// Formats a message's `operation` field, as in "number=7" or "number=2^63+7".
+std::string DescribeOperationNumber(uint64_t number);
 
 // Describes a "fire" event without naming its timer.
 std::string DescribeFiring(const TraceEvent &fire);

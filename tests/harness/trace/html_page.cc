@@ -1,6 +1,7 @@
 #include "harness/trace/html_page.h"
 
 #include "harness/trace/event_text.h"
+#include "harness/trace/faulty_event.h"
 #include "harness/trace/replica_replies.h"
 
 #include <fstream>
@@ -39,17 +40,41 @@ json MessageKinds()
     return kinds;
 }
 
+// Returns the event at which the page opens, the handler of that event, and the
+// events that led to it. Without a faulty event, the page opens at a tested
+// node's suspect handler, or else chooses an operation by itself.
+json FocusOf(const Trace &trace, const TraceLinks &links)
+{
+    const size_t faulty = FaultyEvent(trace, links);
+    const size_t handler = trace.run.tested && !links.violations.empty()
+                               ? SuspectHandler(trace, links)
+                               : HandlerOf(trace, links, faulty);
+    const auto index = [](size_t i) {
+        return i == kNoEvent ? json(-1) : json(i);
+    };
+
+    return {{"faulty", index(faulty)},
+            {"handler", index(handler)},
+            {"causes", handler == kNoEvent
+                           ? std::vector<size_t>{}
+                           : EventsLeadingTo(trace, links, handler)}};
+}
+
 // Returns the descriptions, handlers and causes of all events, so that the page
 // need not recompute them. Each event is an array [who, what, host, handler,
 // op, key, causes].
 json LinksFor(const Trace &trace, const TraceLinks &links)
 {
-    json events = json::array(), operations = json::object();
+    json events = json::array(), operations = json::object(),
+         store_keys = json::object();
 
     for (size_t i = 0; i < trace.events.size(); i++) {
         const EventLink &link = links.events[i];
         const EventDescription description = DescribeEvent(trace, links, i);
 
+        if (trace.events[i].kind == "put")
+            store_keys[*trace.events[i].key] =
+                DescribeStoreKey(*trace.events[i].key);
         events.push_back(
             {description.who, description.what, link.host,
              link.handler == kNoEvent ? json(-1) : json(link.handler),
@@ -72,6 +97,8 @@ json LinksFor(const Trace &trace, const TraceLinks &links)
             {"setup", DescribeSetup(trace.run)},
             {"decimals", trace.time_decimals},
             {"kinds", MessageKinds()},
+            {"focus", FocusOf(trace, links)},
+            {"storeKeys", store_keys},
             {"events", events},
             {"operations", operations}};
 }

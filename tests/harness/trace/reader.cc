@@ -54,7 +54,8 @@ const std::map<std::string, Member> &Members()
         {"values", &TraceEvent::values},
         {"ops", &TraceEvent::ops},
         {"holds", &TraceEvent::holds},
-        {"missing", &TraceEvent::missing}};
+        {"missing", &TraceEvent::missing},
+        {"at", &TraceEvent::at}};
     return members;
 }
 
@@ -232,6 +233,8 @@ TraceRun ParseRunHeader(const json &object)
                        : ParseString(1, "seed", object["seed"]);
     if (object.contains("case"))
         run.case_number = ParseUnsigned(1, "case", object["case"]);
+    if (object.contains("tested"))
+        run.tested = ParseUnsigned(1, "tested", object["tested"]);
     if (object.contains("nodes")) {
         if (!object["nodes"].is_array())
             RejectLine(1, "has a field 'nodes' that is not an array");

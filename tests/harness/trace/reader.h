@@ -16,6 +16,8 @@ struct TraceRun {
     std::string world, test, seed, program, lab, page;
     std::optional<uint64_t> case_number;
     std::vector<uint64_t> nodes;
+    // The only node that runs, if the test plays the part of all other nodes.
+    std::optional<uint64_t> tested;
 #define CONFIG_VALUE(name, min, max, fallback, text) uint64_t name = 0;
 #define CONFIG_VALUE_LAB4(name, min, max, fallback, text)
 #include "dynamo/config.def"
@@ -28,7 +30,7 @@ struct TraceEvent {
     uint64_t number = 0, time_us = 0;
     std::string kind;
     std::optional<uint64_t> n, to, from, m, of, op, request, timer, after_ms,
-        arg, lost, factor, operation, missing;
+        arg, lost, factor, operation, missing, at;
     std::optional<int64_t> code, ms;
     std::optional<int64_t> client;     // -1 if issued by the test
     std::optional<int64_t> timer_kind; // a timer's `kind` field

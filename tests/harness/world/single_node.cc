@@ -3,6 +3,7 @@
 #include "check/history.h"
 #include "harness/base/violation.h"
 #include "harness/trace/event_text.h"
+#include "harness/world/call_recorder.h"
 #include "harness/world/open_failure.h"
 #include "harness/world/requests.h"
 #include "harness/world/trace_message.h"
@@ -21,7 +22,9 @@ SingleNode::SingleNode(Trial &t, const NodeSetup &setup, Entries stored)
 {
     trace_.Record(t.Tracing());
     if (trace_.On())
-        BeginTrace(&trace_, t.TraceHead(), setup_, setup_.members);
+        BeginTrace(&trace_,
+                   t.TraceHead() + ",\"tested\":" + std::to_string(setup_.self),
+                   setup_, setup_.members);
     Open();
 }
 
@@ -34,7 +37,7 @@ SingleNode::~SingleNode()
             .Whole("text", broken->seen)
             .Raw("ops", "[]")
             .Number("n", setup_.self);
-    t_.KeepRun(trace_.Text(), "", events_, t_.NextMoment());
+    t_.KeepRun(trace_.Text(), "", events_, last_moment_);
 }
 
 TraceLog::Line SingleNode::Log(const char *kind)
@@ -44,6 +47,7 @@ TraceLog::Line SingleNode::Log(const char *kind)
 
 TraceLog::Line SingleNode::Log(const char *kind, node_id node)
 {
+    last_moment_ = t_.NextMoment();
     return trace_.Event(kind, (now_ms_ - kBeginMs) * 1000, node);
 }
 
@@ -62,6 +66,7 @@ void SingleNode::Open()
     Effects effects;
 
     host_ = MakeNode();
+    CallRecorder::TraceNextNode(trace_);
     const int code = host_->Open(setup_, now_ms_, 1, stored_, &effects);
     Log("open", setup_.self).Signed("code", code);
     if (code == DYN_ETODO)
@@ -81,7 +86,7 @@ SentMessages SingleNode::ApplyAndDeliver(const Effects &effects)
     if (fails) // The power fails before any of the messages is delivered.
         self_messages_.clear();
     for (int delivered = 0; !self_messages_.empty(); delivered++) {
-        const std::string bytes = std::move(self_messages_.front());
+        const auto [number, bytes] = std::move(self_messages_.front());
         const std::optional<int> replied = replied_;
         int decoded = DYN_OK;
 
@@ -90,6 +95,9 @@ SentMessages SingleNode::ApplyAndDeliver(const Effects &effects)
             t_.Fail("a node eventually stops sending messages to itself",
                     "the node sent itself " + std::to_string(delivered) +
                         " messages in a row");
+        Log("recv", setup_.self)
+            .Number("from", setup_.self)
+            .Number("m", number);
         for (const auto &message : ApplyEffects(
                  host_->Message(now_ms_, setup_.self, Slice(bytes), &decoded)))
             sent.push_back(message);
@@ -185,8 +193,9 @@ SentMessages SingleNode::ApplyEffects(const Effects &effects)
         } else if (effect.kind == EFFECT_SEND) {
             LogSend(self, effect.to, effect.bytes);
             if (effect.to == self)
-                self_messages_.emplace_back(View(effect.bytes));
-            arrivals.emplace_back(effect.to, messages_);
+                self_messages_.emplace_back(messages_, View(effect.bytes));
+            else
+                arrivals.emplace_back(effect.to, messages_);
             if (message_decode(&message, effect.bytes) != DYN_OK)
                 continue;
             sent.emplace_back(effect.to, Owned(message));
@@ -275,7 +284,9 @@ std::optional<int> SingleNode::SendCommand(node_id who, uint32_t weight)
 {
     const std::string bytes = AdminCommandBytes(who, weight);
 
-    Log("note", setup_.self).Whole("text", AdminCommandText(who, weight));
+    Log("note", setup_.self)
+        .Whole("text", AdminCommandText(who, weight))
+        .Number("request", requests_ + 1);
     ApplyAndDeliver(host_->Request(now_ms_, ++requests_, Slice(bytes)));
     if (replied_)
         Log("note", setup_.self)
@@ -291,7 +302,8 @@ SentMessages SingleNode::Get(const std::string &key)
     client_request.key = Slice(key);
     const std::string bytes = RequestBytes(client_request);
     Log("note", setup_.self)
-        .Whole("text", "client request: get \"" + TraceBytes(key) + "\"");
+        .Whole("text", "client request: get \"" + TraceBytes(key) + "\"")
+        .Number("request", requests_ + 1);
     return ApplyAndDeliver(host_->Request(now_ms_, ++requests_, Slice(bytes)));
 }
 
@@ -305,7 +317,8 @@ SentMessages SingleNode::Put(const std::string &key, const std::string &value)
     const std::string bytes = RequestBytes(client_request);
     Log("note", setup_.self)
         .Whole("text", "client request: put \"" + TraceBytes(key) + "\" \"" +
-                           TraceBytes(value) + "\"");
+                           TraceBytes(value) + "\"")
+        .Number("request", requests_ + 1);
     return ApplyAndDeliver(host_->Request(now_ms_, ++requests_, Slice(bytes)));
 }
 
@@ -336,7 +349,7 @@ size_t SingleNode::DeliverMany(node_id from,
 
     for (const OwnedMessage &message : messages)
         bytes.push_back(BytesOf(message));
-    Log("note", setup_.self).Whole("text", line);
+    Log("note", setup_.self).Whole("text", line).Number("request", 0);
     trace_.Record(false);
     host_->Messages(now_ms_, from, bytes, [&](const Effects &effects) {
         sent += ApplyEffects(effects).size();

@@ -84,12 +84,12 @@ class SingleNode
     Entries stored_;
     uint64_t now_ms_ = kBeginMs, messages_ = 0, events_ = 0, requests_ = 0;
     size_t effect_limit_ = SIZE_MAX;
-    // the node's undelivered messages to itself
-    std::deque<std::string> self_messages_;
+    // the node's undelivered messages to itself, with their numbers in the trace
+    std::deque<std::pair<uint64_t, std::string>> self_messages_;
     size_t effect_bytes_ = 0;    // total size of all effects, in bytes
     std::optional<int> replied_; // the last handler's reply code
     std::map<uint64_t, PendingTimer> timers_;
-    std::map<node_id, uint64_t> sent_; // the last message to each node
+    uint64_t last_moment_ = 0; // Trial::NextMoment of the last event
 
     static constexpr uint64_t kBeginMs = 1000;
 

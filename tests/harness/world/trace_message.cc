@@ -1,6 +1,7 @@
 #include "harness/world/trace_message.h"
 
 #include "harness/base/bytes.h"
+#include "harness/base/encoding_text.h"
 #include "harness/world/set_text.h"
 
 extern "C" {
@@ -50,15 +51,13 @@ std::string PathText(std::string_view path)
     return text.empty() ? "all" : text;
 }
 
-// Summarises a subtree description, as in "the same", "N" or "L 3 keys".
-std::string TreeText(std::string_view tree)
+// Returns `text`, or a description of `bytes` if they could not be decoded as a
+// `noun`.
+std::string DecodedOrSize(const DecodedText &text, slice bytes,
+                          const char *noun)
 {
-    if (tree.empty())
-        return "the same";
-    if (tree[0] != 'L' || tree.size() < 3)
-        return std::string(1, tree[0]);
-    const uint64_t count = FromBigEndian(tree.substr(1, 2));
-    return "L " + std::to_string(count) + (count == 1 ? " key" : " keys");
+    return Truncate(text.value_or(std::to_string(bytes.size) +
+                                  " bytes (not a valid " + noun + ")"));
 }
 
 // The sizes of the header and of each change in an encoded view (view.h).
@@ -75,31 +74,6 @@ uint64_t NumberAt(std::string_view bytes, size_t at, size_t size)
     return FromBigEndian(bytes.substr(at, size));
 }
 
-std::string ChangesText(std::string_view view)
-{
-    const size_t count = (view.size() - kViewHead) / kViewChange;
-
-    return std::to_string(count) + (count == 1 ? " change" : " changes");
-}
-
-// Describes a view by its number of changes and its last change, because these
-// best distinguish one view from another.
-std::string ViewText(std::string_view view)
-{
-    if (!IsView(view))
-        return std::to_string(view.size()) + " bytes (not a valid view)";
-    const std::string text = ChangesText(view);
-    if (view.size() == kViewHead)
-        return text;
-    const std::string_view last = view.substr(view.size() - kViewChange);
-    return text + ", ending with " + std::to_string(NumberAt(last, 0, 8)) +
-           " by " + std::to_string(NumberAt(last, 8, 4)) + ": " +
-           std::to_string(NumberAt(last, 12, 4)) +
-           (NumberAt(last, 16, 1) == VIEW_LEAVE
-                ? " leaves"
-                : " joins, weight " + std::to_string(NumberAt(last, 17, 4)));
-}
-
 // Describes a view by its members, as in "members 1 2 5, after 6 changes".
 std::string MembersText(std::string_view view)
 {
@@ -113,7 +87,9 @@ std::string MembersText(std::string_view view)
             members.erase(NumberAt(view, at + 12, 4));
     for (const uint64_t member : members)
         text += " " + std::to_string(member);
-    return text + ", after " + ChangesText(view);
+    const size_t count = (view.size() - kViewHead) / kViewChange;
+    return text + ", after " + std::to_string(count) +
+           (count == 1 ? " change" : " changes");
 }
 
 } // namespace
@@ -164,15 +140,20 @@ void LogMessage(TraceLog::Line *line, slice bytes)
         line->Whole("range", RangeText(View(m.range)));
         line->Whole("path", PathText(View(m.path)));
         if (m.kind == MESSAGE_TREE)
-            line->Text("tree", TreeText(View(m.tree)));
+            line->Whole("tree", m.tree.size == 0
+                                    ? "the same"
+                                    : DecodedOrSize(SubtreeText(View(m.tree)),
+                                                    m.tree, "description"));
         return;
     }
     if (m.kind == MESSAGE_ASK_VIEW || m.kind == MESSAGE_VIEW) {
         if (m.kind == MESSAGE_VIEW)
-            line->Whole("view", ViewText(View(m.view)));
+            line->Whole("view", DecodedOrSize(ViewText(View(m.view), 2), m.view,
+                                              "view"));
         return;
     }
-    line->Text("key", View(m.key));
+    if (m.kind != MESSAGE_PING && m.kind != MESSAGE_PONG)
+        line->Text("key", View(m.key));
     if (m.version.counter != 0 || m.version.writer != 0)
         line->Version("version", m.version);
     if (m.value.size > 0)
@@ -180,6 +161,9 @@ void LogMessage(TraceLog::Line *line, slice bytes)
     if (m.kind == MESSAGE_VERSIONS || m.kind == MESSAGE_MERGE ||
         m.kind == MESSAGE_HINT)
         line->Whole("versions", Truncate(SetText(m.versions)));
+    if (m.context.size > 0)
+        line->Whole("context", DecodedOrSize(ContextText(View(m.context)),
+                                             m.context, "context"));
     if (m.kind == MESSAGE_FORWARDED)
         line->Signed("code", m.code);
     if (m.kind == MESSAGE_HINT || m.kind == MESSAGE_HINTED ||

@@ -179,10 +179,13 @@ std::string World::StatusOf(uint32_t node)
     int decoded = DYN_OK;
 
     request.kind = MESSAGE_ASK_STATUS;
-    state_->Guarded(node, [&] {
-        effects = state.host->Message(state_->ClockMs(node), state.id,
-                                      Slice(BytesOf(request)), &decoded);
-    });
+    state_->Guarded(
+        node,
+        [&] {
+            effects = state.host->Message(state_->ClockMs(node), state.id,
+                                          Slice(BytesOf(request)), &decoded);
+        },
+        false);
     // Skip the notes that precede the reply.
     const size_t first = FirstEffects(effects, 0).count;
     if (first < effects.count)
@@ -270,7 +273,7 @@ void World::Expect(const Finding &finding)
             text += (where.empty() ? "" : ". ") + where;
         }
         state_->Mark(finding.rule, text, finding.operations, {},
-                     finding.missing);
+                     finding.missing, finding.at);
         Violation violation = state_->t.ViolationOf(finding.rule, text);
         violation.harm = HarmOf(finding);
         throw violation;

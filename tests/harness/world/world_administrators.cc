@@ -29,7 +29,9 @@ std::optional<int> World::State::SendCommand(uint32_t node, node_id who,
         return std::nullopt;
     command = state.request_count++ * nodes.size() + node + 1;
     command_result.reset();
-    Log("note", node).Whole("text", AdminCommandText(who, weight));
+    Log("note", node)
+        .Whole("text", AdminCommandText(who, weight))
+        .Number("request", command);
     RecordNodeEvent(node, EventKind::Command, MixSeed(who, weight),
                     state.depth + 1);
     events++;

@@ -1,4 +1,5 @@
 // world_nodes.cc: starting and crashing nodes.
+#include "harness/world/call_recorder.h"
 #include "harness/world/open_failure.h"
 #include "harness/world/world_state.h"
 
@@ -51,10 +52,14 @@ void World::State::Start(uint32_t node)
     // are 0.
     const uint64_t seed = MixSeed(t.Choose(1u << 30),
                                   uint64_t{state.id} << 32 | state.incarnation);
-    Guarded(node, [&] {
-        code = state.host->Open(opened, ClockMs(node), seed, state.stored,
-                                &effects);
-    });
+    CallRecorder::TraceNextNode(trace);
+    Guarded(
+        node,
+        [&] {
+            code = state.host->Open(opened, ClockMs(node), seed, state.stored,
+                                    &effects);
+        },
+        false);
     Log("open", node).Signed("code", code);
     events++;
     if (code != DYN_OK) {

@@ -170,7 +170,8 @@ void World::State::Close()
 {
     for (uint32_t i = 0; i < nodes.size(); i++)
         if (nodes[i].host != nullptr) {
-            Guarded(i, [&] { nodes[i].host->Close(); });
+            Guarded(
+                i, [&] { nodes[i].host->Close(); }, false);
             nodes[i].host.reset();
         }
 }

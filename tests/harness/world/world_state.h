@@ -316,9 +316,10 @@ struct World::State final : MonitoredCluster {
     void Start(uint32_t node);
 
     // Runs `action`. If it throws a Violation, adds the node and the time to
-    // the message and records the violation in the trace.
+    // the message and records the violation in the trace. `is_logged` means
+    // that the action runs the handler of the latest event.
     template <typename F>
-    void Guarded(uint32_t node, F &&action)
+    void Guarded(uint32_t node, F &&action, bool is_logged = true)
     {
         try {
             action();
@@ -328,7 +329,8 @@ struct World::State final : MonitoredCluster {
                              " ms: " + violation.seen;
             Mark(violation.expected.empty() ? KindName(violation.kind)
                                             : violation.expected,
-                 violation.seen, {}, node);
+                 violation.seen, {}, node, {},
+                 is_logged ? std::optional(LatestEvent()) : std::nullopt);
             throw;
         }
     }

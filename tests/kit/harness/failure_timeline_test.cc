@@ -48,19 +48,22 @@ TEST(FailureTimelineTest, OmitsTimersAndLocalWrites)
         "register on 2 nodes, N=2, R=1, W=2 (isolated world)\n"
         ">>     #2       1.0 ms  client 0    put x \"b\" begins (op 0), sent "
         "to n1\n"
-        "xx     #6       1.0 ms  n1 ->       store x 1.1 \"b\" (op 0) to n2 "
+        "xx     #6       1.0 ms  n1 ->       store x 1.1 \"b\" number=1 (op 0) "
+        "to n2 "
         "[lost: loss], n1\n"
-        "      #11       1.1 ms  n1 <- n1    store x 1.1 \"b\" (op 0); reply: "
+        "      #11       1.1 ms  n1 <- n1    store x 1.1 \"b\" number=1 (op "
+        "0); reply: "
         "stored x 1.1\n"
-        "      #13       1.2 ms  n1 <- n1    stored x 1.1 (op 0)\n"
+        "      #13       1.2 ms  n1 <- n1    stored x 1.1 number=1 (op 0)\n"
         "<<    #15       1.2 ms  client 0    put x \"b\" ends (op 0): ok, "
         "after 0.2 ms\n"
         "!!    #16       1.3 ms  n1          CRASHES\n"
         ">>    #17       2.0 ms  client 1    get x begins (op 1), sent to n2\n"
-        "      #19       2.0 ms  n2 -> n2    read? x (op 1)\n"
-        "      #20       2.1 ms  n2 <- n2    read? x (op 1); reply: value x "
+        "      #19       2.0 ms  n2 -> n2    read? x number=1 (op 1)\n"
+        "      #20       2.1 ms  n2 <- n2    read? x number=1 (op 1); reply: "
+        "value x "
         "0.0\n"
-        "      #22       2.2 ms  n2 <- n2    value x 0.0 (op 1)\n"
+        "      #22       2.2 ms  n2 <- n2    value x 0.0 number=1 (op 1)\n"
         "<<    #24       2.2 ms  client 1    get x ends (op 1): nothing, after "
         "0.2 ms\n"
         "!!    #25       2.2 ms  n2          the judge detected the failure "
@@ -281,7 +284,7 @@ TEST(FailureTimelineTest, ShowsAnOperationThatNeverEnds)
          R"("e":"lose","m":1,"n":2,"from":1,"why":"cut")",
          R"("e":"violation","rule":"R","text":"t","ops":[1])"}));
 
-    EXPECT_NE(timeline.run.find("version? x (op 1) [lost: cut]"),
+    EXPECT_NE(timeline.run.find("version? x number=1 (op 1) [lost: cut]"),
               std::string::npos)
         << timeline.run;
 }
@@ -305,7 +308,7 @@ TEST(FailureTimelineTest, MergesIdenticalSimultaneousEvents)
         << BuildTimeline(trace).run;
     trace.replace(trace.find("\"t\":500"), 7, "\"t\":400");
     EXPECT_NE(BuildTimeline(trace).run.find(
-                  "n2 <- n1    version? x (op 1); same at n1"),
+                  "n2 <- n1    version? x number=1 (op 1); same at n1"),
               std::string::npos)
         << BuildTimeline(trace).run;
 }
@@ -328,9 +331,10 @@ TEST(FailureTimelineTest, CollapsesRepeatedEvents)
     }
     events.push_back(R"("e":"return","op":1,"client":0,"code":-8,"values":[])");
     events.push_back(R"("e":"violation","rule":"R","text":"t","ops":[1])");
-    const std::string run = BuildTimeline(TraceOf(events)).run;
+    const std::string run = BuildTimeline(TraceOf(events), 40, 120).run;
 
-    EXPECT_NE(run.find("-x n2  read? x [lost: cut]  [50 times, last at #199]"),
+    EXPECT_NE(run.find("-x n2  read? x number=1 (op 1) [lost: cut]  [50 times, "
+                       "last at #199]"),
               std::string::npos)
         << run;
     EXPECT_EQ(std::count(run.begin(), run.end(), '\n'), 7) << run;
@@ -420,7 +424,7 @@ op 1   #2 to #3        get x by client 0 at n1: nothing
 op 4   #10 to #11      get x by client 0 at n1: nothing
 )");
     EXPECT_NE(timeline.run.find(R"(
-       #7       0.7 ms  n2 <- n1    merge x (op 2)
+       #7       0.7 ms  n2 <- n1    merge x number=2 (op 2)
        #8       0.8 ms                local store: kx = (1, 1) b of <1:1> (op 2)
 >>    #10)"),
               std::string::npos)

@@ -37,11 +37,11 @@ TEST(ShiVizTest, WritesItsFormat)
         "n1 {\"client0\":1,\"n1\":4} 1.0ms #5\n"
         "n1: local store is synced\n"
         "n1 {\"client0\":1,\"n1\":5} 1.0ms #6\n"
-        "n1 -> n2: store x 1.1 \"b\"  [lost: loss]\n"
+        "n1 -> n2: store x 1.1 \"b\" number=1  [lost: loss]\n"
         "network {\"client0\":1,\"n1\":5,\"network\":1} 1.0ms #7\n"
-        "n1 => n2: store x 1.1 \"b\" is duplicated by the network\n"
+        "n1 => n2: store x 1.1 \"b\" number=1 is duplicated by the network\n"
         "network {\"client0\":1,\"n1\":5,\"network\":2} 1.0ms #8\n"
-        "n1 -x n2: store x 1.1 \"b\" is lost: dropped by the network\n"
+        "n1 -x n2: store x 1.1 \"b\" number=1 is lost: dropped by the network\n"
         "n1 {\"client0\":1,\"n1\":6} 1.0ms #9\n";
 
     EXPECT_EQ(log.substr(0, begin.size()), begin);
@@ -52,7 +52,7 @@ TEST(ShiVizTest, WritesItsFormat)
           // A duplicate carries the original's clock, and no node's clock
           // includes the judge.
           "\nn2 {\"client0\":1,\"client1\":1,\"n1\":5,\"n2\":8} 2.5ms #26\nn2 "
-          "<- n1: store x 1.1 \"b\"  [duplicate]\n"})
+          "<- n1: store x 1.1 \"b\" number=1  [duplicate]\n"})
         EXPECT_NE(log.find(part), std::string::npos) << part << log;
 }
 

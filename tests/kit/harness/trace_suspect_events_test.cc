@@ -38,7 +38,8 @@ TEST(SuspectEventsTest, ShowsDeletions)
         {kHintIsSent, kHintArrives, kOwnerReplies, kReplyArrives,
          kHintIsDropped, R"("e":"violation","rule":"R","text":"t")"});
 
-    EXPECT_NE(timeline.find("n1 <- n2    merged x\n"), std::string::npos)
+    EXPECT_NE(timeline.find("n1 <- n2    merged x number=5\n"),
+              std::string::npos)
         << timeline;
     EXPECT_NE(
         timeline.find("local store: the hint for n2 (key x) is deleted\n"),
@@ -90,8 +91,10 @@ TEST(SuspectEventsTest, ShowsAMisattributedReply)
 
     EXPECT_NE(
         timeline.find(
-            "value x 0.0, a reply to op 3; op 4 uses the same number, 0\n"),
+            "value x 0.0 number=0 (op 3), a reply to op 3; op 4 uses the\n"),
         std::string::npos)
+        << timeline;
+    EXPECT_NE(timeline.find(" same number, 0\n"), std::string::npos)
         << timeline;
 }
 

@@ -2,6 +2,7 @@
 #include "choices_test.cc"
 #include "cpu_affinity_test.cc"
 #include "crash_diagnosis_test.cc"
+#include "encoding_text_test.cc"
 #include "env_test.cc"
 #include "failure_timeline_test.cc"
 #include "host_reply_test.cc"

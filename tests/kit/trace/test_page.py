@@ -373,6 +373,29 @@ def test_opens_at_the_operation_that_broke_the_rule(
         assert page.console_is_clean()
 
 
+def test_opens_at_the_first_event_that_broke_the_rule(
+    chromium: Chrome, make_page: MakePage
+) -> None:
+    """The event is far from both ends of the trace, and belongs to none of the
+    violation's operations."""
+    lines = sample("--events=2000").splitlines()
+    events = [json.loads(line) for line in lines[1:]]
+    faulty = next(e["i"] for e in events[len(events) // 2 :] if e["e"] == "send")
+    violation = {"e": "violation", "rule": "R", "text": "t", "ops": [0], "at": faulty}
+    violation |= {"i": events[-1]["i"] + 1, "t": events[-1]["t"]}
+    page = Page(chromium, make_page("\n".join([*lines, json.dumps(violation)]) + "\n"))
+    handler = page.run("return events[arguments[0]].handler", faulty)
+
+    for view in ("only", "all"):
+        page.view(view)
+        assert page.values(".row.faulty[aria-current]", "data-row") == [str(faulty)]
+        assert page.is_in_view(".row.faulty")
+        assert handler in page.rows()
+    assert f"at #{faulty}, " in page.text(".broken .top")
+    assert f"in the handler of #{handler}" in page.text(".broken .top")
+    assert page.console_is_clean()
+
+
 def test_a_click_on_a_gap_shows_all_events(
     chromium: Chrome, make_page: MakePage
 ) -> None:
