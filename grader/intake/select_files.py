@@ -259,11 +259,8 @@ def _versions(found: list[Candidate]) -> list[Candidate]:
         if not isinstance(c.text, bytes)
         or split_files.is_version(c.text, file, main_texts)
     ]
-    if not main_texts and len(parts) < len(found):
-        # The lab file is unreadable, and only a complete version can stand in for it.
-        versions = [c for c in parts if split_files.is_complete(c.text, file)]
-    elif not main_texts:
-        # One of the files that look like helpers must be the renamed lab file.
+    # One of the files that look like helpers must be the renamed lab file.
+    if len(parts) == len(found):
         versions = [
             c for c in parts if split_files.defines_lab_function(c.text, file)
         ] or parts

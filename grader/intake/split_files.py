@@ -71,11 +71,6 @@ def defines_lab_function(text: object, file: str) -> bool:
     return isinstance(text, bytes) and bool(functions(text) & starter_functions(file))
 
 
-def is_complete(text: object, file: str) -> bool:
-    """Returns whether `text` defines every function of the starter for `file`."""
-    return isinstance(text, bytes) and functions(text) >= starter_functions(file)
-
-
 def is_version(text: bytes, file: str, others: Iterable[bytes]) -> bool:
     """Returns whether `text` is another version of the lab's `file` rather than a
     helper. This is the case if `text` and one of `others` define the same starter

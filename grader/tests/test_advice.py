@@ -74,7 +74,7 @@ MISTAKES = {
 
 @pytest.mark.parametrize("mistake", MISTAKES)
 def test_following_the_advice_works(course: Course, mistake: str) -> None:
-    limits = replace(course.lab.limits, entries=90, unpacked_kb=1000)
+    limits = replace(course.lab.limits, entries=90, unpacked_kb=1000, split_files=50)
     lab = replace(course.lab, limits=limits)
     home, upload = course.root / "home", course.root / "upload"
     (home / "starter").mkdir(parents=True)
