@@ -34,7 +34,8 @@ compile() { # SOURCE OBJECT
         # that do not link. gcc 14 needs -fpermissive, as in build-host.sh.
         # shellcheck disable=SC2086 # $flags must be split into words
         case $1 in
-        *.i) gcc $flags -fpermissive -ffunction-sections -c -o "$2.o" "$1" && objcopy -L main "$2.o" ;;
+        *.i) gcc $flags -fpermissive -ffunction-sections -c -o "$2.o" "$1" &&
+            objcopy -L main "$2.o" ;;
         *) gcc $flags -c -o "$2.o" "$1" ;;
         esac && printf '%s\n' "$now" >"$2.from"
     fi

@@ -44,7 +44,8 @@ sanitize='-fsanitize=address,undefined -fno-sanitize-recover=all'
 language='-std=c11 -fsigned-char -D_DEFAULT_SOURCE= -O0 -Wall -Wextra -Wpedantic'
 # gcc 14 turned several warnings into errors, which this option undoes.
 case $(gcc -dumpversion) in 1[4-9]* | [2-9][0-9]*) language="$language -fpermissive" ;; esac
-flags="$language -gdwarf-4 -fno-omit-frame-pointer -fno-common -fdata-sections -ffunction-sections $sanitize"
+flags="$language -gdwarf-4 -fno-omit-frame-pointer -fno-common $sanitize"
+flags="$flags -fdata-sections -ffunction-sections" # object-rules.awk needs these
 link="$sanitize -Wl,-z,relro -Wl,--build-id=none" # the build ID is never used
 PREPROCESSED_MB=8
 own=$(echo "$kit/obj/$lab"-*)
@@ -173,19 +174,21 @@ newline='
 mkdir -p "$out/compiled" || exit 3
 rm -rf "$out/host" "$out/unbuilt" "$out/forwarded"
 
-refuse() { echo "$1" >&2; exit 2; }
+refuse() { echo "$*" >&2; exit 2; }
 
 # Succeeds if the file $1 exceeds SOURCE_KB, and then sets `problem`.
 is_too_large() {
     case $large in *"$newline$1$newline"*) ;; *) return 1 ;; esac
-    problem="'${1##*/}' is larger than $SOURCE_KB KB. Remove unused code and generated data from it."
+    problem="'${1##*/}' is larger than $SOURCE_KB KB."
+    problem="$problem Remove unused code and generated data from it."
 }
 
 # `graded` lists the student's files that grading would receive, one per line.
 given="$*" stems='' ours='' sources='' split='' graded=$newline parts=0 large=''
 beside=${1%"${1##*/}"}
 [ -z "${SOURCE_KB:-}" ] ||
-    large=$newline$(find -L "${beside:-./}" -maxdepth 1 -name '*.[ch]' -size +"$SOURCE_KB"k -printf "$beside%f\n")$newline
+    large=$newline$(find -L "${beside:-./}" -maxdepth 1 -name '*.[ch]' -size +"$SOURCE_KB"k \
+        -printf "$beside%f\n")$newline
 for file in "$@"; do
     stem=${file##*/}
     stem=${stem%.?}
@@ -213,7 +216,8 @@ for file in "$@"; do
     done
 done
 [ "$parts" -le "${SPLIT_FILES:-$parts}" ] ||
-    refuse "More than $SPLIT_FILES files have names like $first_part. Submit only the files that your code needs."
+    refuse "More than $SPLIT_FILES files have names like $first_part." \
+        "Submit only the files that your code needs."
 
 # shellcheck disable=SC2086
 made=$newline$(input_checksums "$@" $split)$newline

@@ -45,7 +45,8 @@ function label_at(i,    j, name) {
 # the line ends with `text`, stops before any token that might continue.
 function add_tokens(text, ends_line,    used, piece, pieces, k) {
     used = length(text)
-    gsub(/"([^"\\]|\\.)*"|'([^'\\]|\\.)*'|[A-Za-z0-9_$\200-\377]+|<[:%]|[:%]>|\/[*\/]|[^ \t\f\v]/, "\n&\n", text)
+    gsub(/"([^"\\]|\\.)*"|'([^'\\]|\\.)*'|[A-Za-z0-9_$\200-\377]+|<[:%]|[:%]>|\/[*\/]|[^ \t\f\v]/,
+        "\n&\n", text)
     pieces = split(text, piece, "\n") # alternately white space and a token
     if (!ends_line)
         used = 0

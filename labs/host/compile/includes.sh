@@ -27,7 +27,10 @@ forward() {
         return 1
     fi
     case $1 in /*) return 1 ;; esac
-    case $(realpath -m "$forwarded/$1") in "$(realpath -m "$out")"/forwarded/*) ;; *) return 1 ;; esac
+    case $(realpath -m "$forwarded/$1") in
+    "$(realpath -m "$out")"/forwarded/*) ;;
+    *) return 1 ;;
+    esac
     [ ! -e "$forwarded/$1" ] && mkdir -p "$forwarded" "$(dirname "$forwarded/$1")" &&
         printf '#include %s\n' "$target" >"$forwarded/$1"
 }
@@ -37,7 +40,8 @@ forward() {
 find_include() {
     for each in "$file" $graded; do
         case $each in "$file" | *.h) ;; *) continue ;; esac
-        line=$(grep -snF -- "${2:-\"}$1${3:-\"}" "$each" | sed -n 's/^\([0-9]*\):.*include.*/\1/p;T;q')
+        line=$(grep -snF -- "${2:-\"}$1${3:-\"}" "$each" |
+            sed -n 's/^\([0-9]*\):.*include.*/\1/p;T;q')
         [ -z "$line" ] || { echo "${each##*/}:$line" && return; }
     done
     return 1
@@ -70,7 +74,8 @@ reject_header() {
 preprocess() {
     # shellcheck disable=SC2086
     until run_gcc $flags -w -MD -MF "$object.d" -E "$file" -o "$1" 2>"$object.said"; do
-        absent=$(sed -n 's/^.* fatal error: \(.*\): No such file or directory$/\1/p;T;q' "$object.said")
+        absent=$(sed -n 's/^.* fatal error: \(.*\): No such file or directory$/\1/p;T;q' \
+            "$object.said")
         [ -z "$absent" ] || ! forward "$absent" || continue
         for stem in $stems; do
             case $absent in */*) ;; "$stem"_*.[ch]) absent= ;; esac
@@ -90,15 +95,17 @@ preprocess() {
 # Rejects the first file in the compiler's dependency list that grading will not have.
 check_includes() {
     # Print one name per line. In the list, "a\ b.h" is a single name.
-    sed '1s/^[^:]*://; s/ \\$//; s/\([^\\]\) /\1\n/g; s/^ *//; s/\\\([ #]\)/\1/g; s/\$\$/$/g' "$object.d" |
+    sed '1s/^[^:]*://; s/ \\$//; s/\([^\\]\) /\1\n/g; s/^ *//; s/\\\([ #]\)/\1/g; s/\$\$/$/g' \
+        "$object.d" |
         while IFS= read -r path; do
             case $path in '' | "$file" | "$out"/forwarded/*) continue ;; esac
             real=$path
             case ${path#"$kit"/} in */../*) real=$(realpath "$path") ;; esac
             case $real in
             */include/stdbit.h | */include/stdckdint.h)
-                echo "$(find_include "${path##*/}" '<' '>' || echo "${file##*/}"): <${path##*/}> is" \
-                    "not part of C11, and older compilers lack it; write the operation in standard C" >&2
+                echo "$(find_include "${path##*/}" '<' '>' || echo "${file##*/}"):" \
+                    "<${path##*/}> is not part of C11, and older compilers lack it;" \
+                    "write the operation in standard C" >&2
                 print_rules_hint "$file"
                 exit 2
                 ;;
@@ -107,7 +114,10 @@ check_includes() {
             esac
             name=${path##*/}
             # An absolute path would lead nowhere in grading.
-            case $path in /*) ! find_include "$path" >/dev/null || { reject_header "$path"; exit 2; } ;; esac
+            if [ "$path" != "${path#/}" ] && find_include "$path" >/dev/null; then
+                reject_header "$path"
+                exit 2
+            fi
             # -ef is in POSIX.1-2024, and dash supports it.
             # shellcheck disable=SC3013
             if is_graded "$name" && [ "$path" -ef "$folder$name" ]; then continue; fi

@@ -20,7 +20,9 @@ function is_word(text) {
 
 # Returns whether `text` selects only optimisations that do not change what code means.
 function is_optimisation(text) {
-    return text ~ /^([-", ()]|O([0-3sgz]|fast)?|[0-3]|f?(unroll-(all-)?loops|(tree-)?vectorize|inline(-functions)?|fast-math|no-stack-protector|omit-frame-pointer))*$/
+    return text ~ ("^([-\", ()]|O([0-3sgz]|fast)?|[0-3]|f?(unroll-(all-)?loops|" \
+        "(tree-)?vectorize|inline(-functions)?|fast-math|no-stack-protector|" \
+        "omit-frame-pointer))*$")
 }
 
 # Drops directives that only affect warnings or speed, or that gcc does not know. This
@@ -186,7 +188,8 @@ function declaration(first,    i, seen, name, inline_at) {
 }
 
 function refuse(i, what, remedy) {
-    print place[i] ": " what " is not part of C11, and older compilers reject it; " remedy >unsupported
+    print place[i] ": " what " is not part of C11, and older compilers reject it; " \
+        remedy >unsupported
 }
 
 # Reports a construct at token i that only gcc 13 or later accepts.

@@ -17,7 +17,7 @@ function stem_of(path) {
 # Recognises names such as ring_old.c, and ring_walk.2.c next to ring_walk.c.
 function has_backup_name(path,    stem) {
     stem = stem_of(path)
-    if (tolower(stem) ~ /[-_.](old|older|bak|backup|copy|orig|original|prev|previous)[0-9]*([-_.]|$)/)
+    if (tolower(stem) ~ /[-_.](old(er)?|bak|backup|copy|orig(inal)?|prev)[0-9]*([-_.]|$)/)
         return 1
     return sub(/[-.].*/, "", stem) && stem in stems
 }

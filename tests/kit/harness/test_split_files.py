@@ -112,6 +112,8 @@ def test_a_duplicate_definition_is_reported(workspace: Workspace) -> None:
     workspace.write(ring=REST + CALLS, ring_one=returns(1), ring_two=returns(2))
     stderr = workspace.must_use("ring_one.c")
     assert stderr.startswith("ring_one.c and ring_two.c both define 'helper': ")
+    (workspace.folder / "ring_one.c").unlink()  # as the message advises
+    assert workspace.must_use("ring_two.c") == ""
 
 
 def test_each_file_has_its_own_helpers(workspace: Workspace) -> None:
