@@ -60,9 +60,9 @@ def review_reasons(entry: Entry) -> list[str]:
         (Kind.HANG, "hangs or is far too slow"),
         (Kind.TIME, "exceeded the total time limit"),
         (Kind.MEMORY, "ran out of memory"),
-        (Kind.FLOOD, "produces too much output"),
+        (Kind.FLOOD, "prints in an infinite loop"),
         (Kind.CHANNEL, "interfered with the channel to the judge"),
-        (Kind.FORBIDDEN, "made a forbidden system call"),
+        (Kind.FORBIDDEN, "wrote to a global variable or made a forbidden call"),
     ):
         if count := kinds[kind]:
             reasons.append(f"{description} ({count} test{'s' if count > 1 else ''})")

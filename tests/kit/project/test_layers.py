@@ -89,7 +89,7 @@ def cycle(edges: Iterable[Include]) -> list[str]:
 
 
 def test_every_folder_has_a_layer() -> None:
-    assert {str(path.parent.relative_to(TESTS)) for path in sources()} == set(LEVEL)
+    assert {folder_of(str(path.relative_to(TESTS))) for path in sources()} == set(LEVEL)
 
 
 def test_includes_only_point_to_lower_layers() -> None:
