@@ -1,5 +1,4 @@
 // admission_hidden_test.cc: hidden graded tests for admission.h.
-#include "harness/api/contract_checks.h"
 #include "lab5-tail/admission_model.h"
 
 namespace judge
@@ -41,6 +40,9 @@ GRADED_TEST(AdmissionSlices, GrowToTheMost,
     admission.Note(20000, 5000);
     for (const uint64_t now : {20001, 20002, 20003, 20010})
         admission.Slices(now);
+    // All slices of a period can be taken, even if there are hundreds.
+    AdmissionTwin busy(t, {0, 1, 1, 990000, 100, 260, 2});
+    busy.TakeAll(300);
 }
 
 GRADED_TEST(AdmissionPatience, CountsPeriodsThatNobodySaw,
@@ -55,40 +57,11 @@ GRADED_TEST(AdmissionPatience, CountsPeriodsThatNobodySaw,
     admission.Note(760, 400);
     admission.TakeAll(1250);
     admission.Slices(1350);
-}
-
-GRADED_TEST(AdmissionMemory, ChangesNothingWhereThereIsNone,
-            "A call that runs out of memory returns DYN_ENOMEM and changes "
-            "nothing. A request for which admission_note fails is not "
-            "recorded.")
-{
-    AdmissionTwin admission(t, {0, 100, 3, 500000, 50, 8, 2});
-    std::optional<StudentAdmission> opened;
-    uint32_t slices = 0;
-
-    ExpectHandlesAllocationFailures(
-        t, "admission_open",
-        [&] {
-            return StudentAdmission::Open(t, {0, 100, 3, 500000, 50, 8, 2},
-                                          &opened);
-        },
-        [] {});
-    for (uint64_t i = 0; i < 6; i++) {
-        const uint64_t now = 100 * i + 10, us = i % 3 == 2 ? 400 : 20 + i;
-
-        ExpectHandlesAllocationFailures(
-            t, "admission_note", [&] { return admission.seen.Note(now, us); },
-            [] {});
-        admission.model.Note(now, us);
-        ExpectHandlesAllocationFailures(
-            t, "admission_slices",
-            [&] { return admission.seen.Slices(now + 100, &slices); }, [] {});
-        t.Expect(slices == admission.model.Slices(now + 100),
-                 std::to_string(admission.model.Slices(now + 100)) +
-                     " slices " + admission.model.Why(now + 100),
-                 std::to_string(slices));
-        admission.TakeAll(now + 100);
-    }
+    // A limit of 2^8 + 1 periods must not be truncated to 1.
+    AdmissionTwin patient(t, {0, 100, 6, 500000, 50, 8, 257});
+    patient.Note(50, 400);
+    for (const uint64_t now : {250, 350, 650, 750})
+        patient.Slices(now);
 }
 
 } // namespace

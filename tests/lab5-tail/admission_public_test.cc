@@ -179,21 +179,24 @@ GRADED_PROPERTY(Admission, IsRightWhateverHappens, 60,
                 "slices that admission.h specifies.")
 {
     const uint64_t period = t.Between(1, 50);
-    AdmissionTwin admission(t, {t.Choose(1000), period,
-                                static_cast<uint32_t>(t.Between(1, 5)),
-                                static_cast<uint32_t>(t.Choose(1000001)), 100,
-                                static_cast<uint32_t>(t.Between(1, 8)),
-                                static_cast<uint32_t>(t.Choose(4))});
-    uint64_t now = 1000;
+    const uint32_t shares[] = {500000, 0, 1000000, 750000, 333334};
+    const uint64_t threshold = t.Choose(4) < 3 ? 50 : 0;
+    const auto window = static_cast<uint32_t>(t.Between(1, 5));
+    const uint64_t begin = t.Choose(1000);
+    AdmissionTwin admission(t,
+                            {begin, period, window, shares[t.Choose(5)],
+                             threshold, static_cast<uint32_t>(t.Between(1, 12)),
+                             static_cast<uint32_t>(t.Choose(4))});
+    uint64_t now = begin + (t.Choose(2) == 0 ? 0 : t.Choose(20 * period));
 
     for (uint64_t steps = t.Choose(60); steps > 0; steps--) {
-        switch (t.Choose(5)) {
+        // Latencies below 100 us are exact, so they can test the threshold.
+        const uint64_t latencies[] = {0, threshold, threshold + 1, 1000};
+
+        switch (t.Choose(7)) {
         case 0:
         case 1:
-            // Avoid latencies so close to the threshold that the histogram's 1
-            // % error matters.
-            admission.Note(now, t.Choose(2) == 0 ? t.Between(1, 80)
-                                                 : t.Between(120, 1000));
+            admission.Note(now, latencies[t.Choose(4)]);
             break;
         case 2:
             admission.Take(now);
@@ -201,8 +204,17 @@ GRADED_PROPERTY(Admission, IsRightWhateverHappens, 60,
         case 3:
             admission.Slices(now);
             break;
+        case 4:
+            // Go to the last or first microsecond of a period.
+            now += period - (now - begin) % period - t.Choose(2);
+            break;
+        case 5:
+            // Sometimes stay idle for about as long as the window, or longer.
+            now += t.Choose(t.Choose(4) < 3 ? 2 * period
+                                            : (2 * window + 4) * period);
+            break;
         default:
-            now += t.Choose(4 * period);
+            admission.Slices(now += period);
         }
     }
     admission.TakeAll(now);
@@ -227,6 +239,8 @@ GRADED_TEST(AdmissionInput, IsRefusedOutOfRange,
           admission_config{0, 1, 1, 1, 1, 1, ADMISSION_PATIENCE_MAX + 1}})
         t.ExpectCode(DYN_EINVAL, StudentAdmission::Open(t, config),
                      "admission_open");
+    AdmissionTwin extreme(t, {late - 1, 1, 1, 0, 0, 1, 0});
+    extreme.TakeAll(late - 1);
     ExpectAdmissionNullsRefused(t);
 }
 

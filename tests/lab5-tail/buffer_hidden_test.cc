@@ -1,5 +1,4 @@
 // buffer_hidden_test.cc: hidden graded tests for buffer.h.
-#include "harness/api/contract_checks.h"
 #include "lab5-tail/buffer_model.h"
 
 namespace judge
@@ -66,42 +65,6 @@ GRADED_TEST(BufferDurable, MayWaitByTheHundred,
     buffer.Answer();
     buffer.WriteOne();
     buffer.WriteOne();
-}
-
-GRADED_TEST(
-    BufferMemory, ChangesNothingWhereThereIsNone,
-    "A call that runs out of memory returns DYN_ENOMEM and changes nothing.")
-{
-    std::optional<StudentBuffer> opened;
-
-    ExpectHandlesAllocationFailures(
-        t, "buffer_open", [&] { return StudentBuffer::Open(t, 3, &opened); },
-        [] {});
-    BufferTwin buffer(t, 3);
-    uint64_t put = 0, right = 0;
-    for (const char *key : {"tea", "pot", "tea"}) {
-        const Stored object = {key, std::to_string(right)};
-
-        for (const bool durable : {false, true}) {
-            ExpectHandlesAllocationFailures(
-                t, "buffer_put",
-                [&] { return buffer.seen.Put(object, durable, &put); },
-                [&] {
-                    buffer.Get(key);
-                    buffer.AtRisk();
-                });
-            t.ExpectCode(DYN_OK, buffer.model.Put(object, durable, &right),
-                         "buffer_put");
-            t.Expect(put == right, "put " + std::to_string(right),
-                     "put " + std::to_string(put));
-        }
-        buffer.Next();
-    }
-    buffer.WriteOne(); // finishes the write in progress
-    while (buffer.Next())
-        buffer.WriteOne();
-    buffer.Written();
-    buffer.Answer();
 }
 
 } // namespace

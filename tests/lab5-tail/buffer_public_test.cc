@@ -1,8 +1,7 @@
 // buffer_public_test.cc: public graded tests for buffer.h.
 #include "harness/api/contract_checks.h"
 #include "lab5-tail/buffer_model.h"
-
-#include <map>
+#include "lab5-tail/buffered_node.h"
 
 namespace judge
 {
@@ -176,98 +175,121 @@ GRADED_TEST(BufferRisk, IsWhatWasAnsweredAndIsNotOnTheDisk,
     buffer.AtRisk();
 }
 
-// The simulated disk contains exactly the values that buffer_next returned for
-// completed writes.
-GRADED_PROPERTY(BufferCrash, TakesNothingThatWasPromised, 60,
-                "After a crash at any point, the disk holds every "
-                "acknowledged durable put, or a later put of the same key. "
-                "buffer_at_risk counts exactly the objects that lose an "
-                "acknowledged put in the crash.")
+// Chooses from a few short strings, which may be empty, be prefixes of each
+// other, or differ only after a zero byte.
+std::string ChooseBytes(Trial &t)
 {
-    StudentBuffer buffer(t, 4);
-    // Each map stores a put number plus one for each key, so that 0 can mean
-    // "no put".
-    std::map<std::string, uint64_t> disk, durable_acked, buffered_acked;
-    std::vector<std::string> keys; // the key of each put, by put number
-    std::optional<Stored> writing;
-    const auto raise = [](uint64_t *number, uint64_t to) {
-        *number = std::max(*number, to);
-    };
+    const std::string choices[] = {"a", "b",         "ab",
+                                   "",  {"a\0b", 3}, {"a\0c", 3}};
 
-    for (uint64_t steps = t.Choose(40); steps > 0; steps--) {
-        const uint64_t action = t.Choose(6);
-
-        if (action < 3) {
-            const std::string key(1, static_cast<char>('a' + t.Choose(4)));
-            const bool durable = t.Choose(2) == 1;
-            uint64_t put = 0;
-
-            t.ExpectCode(DYN_OK,
-                         buffer.Put({key, std::to_string(keys.size() + 1)},
-                                    durable, &put),
-                         "buffer_put");
-            keys.push_back(key);
-            if (!durable)
-                raise(&buffered_acked[key], keys.size());
-        } else if (action == 3 && !writing) {
-            writing = buffer.Next();
-        } else if (action == 4 && writing) {
-            t.ExpectCode(DYN_OK, buffer.Written(), "buffer_written");
-            uint64_t value = 0;
-            for (const char digit : writing->value.substr(0, 9))
-                value = 10 * value + static_cast<uint64_t>(digit - '0');
-            t.Expect(value >= 1 && value <= keys.size() &&
-                         keys[value - 1] == writing->key,
-                     "the value written to disk comes from a put of \"" +
-                         writing->key + "\"",
-                     "\"" + writing->value + "\"");
-            disk[writing->key] = value;
-            writing.reset();
-        } else if (action == 5) {
-            const std::optional<uint64_t> put = buffer.Answer();
-
-            t.Expect(!put || *put < keys.size(),
-                     "buffer_answer returns the number of an existing put",
-                     "put " + std::to_string(put.value_or(0)));
-            if (put)
-                raise(&durable_acked[keys[*put]], *put + 1);
-        }
-    }
-    const uint64_t at_risk = buffer.AtRisk();
-    uint64_t lost = 0;
-    for (const auto &[key, number] : durable_acked)
-        t.Expect(disk[key] >= number,
-                 "the disk holds put " + std::to_string(number - 1) + " of " +
-                     ShowValue(key) +
-                     " or a later put, because that durable put was "
-                     "acknowledged",
-                 disk[key] == 0 ? "the disk has no value for that key"
-                                : "put " + std::to_string(disk[key] - 1));
-    for (const auto &[key, number] : buffered_acked)
-        lost += number > disk[key];
-    t.Expect(at_risk == lost,
-             std::to_string(lost) +
-                 ", the number of objects that would lose an acknowledged "
-                 "put if the node crashed now",
-             std::to_string(at_risk));
+    return choices[t.Choose(6)];
 }
 
-GRADED_PROPERTY(Buffer, IsRightWhateverHappens, 60,
+// Chooses a value for a put. Values sometimes repeat, because a buffer must not
+// skip a put whose value it already has.
+std::string ChooseValue(Trial &t, uint64_t step)
+{
+    return t.Choose(3) < 2 ? std::to_string(step) : ChooseBytes(t);
+}
+
+// Chooses the keys for one history. With few keys, puts often meet a write.
+std::vector<std::string> ChooseKeys(Trial &t)
+{
+    std::vector<std::string> keys(t.Between(1, 7));
+
+    for (std::string &key : keys)
+        key = ChooseBytes(t);
+    return keys;
+}
+
+GRADED_PROPERTY(BufferCrash, TakesNothingThatWasPromised, 50,
+                "After a crash at any point, the disk holds every "
+                "acknowledged durable put, or a later put of the same key. "
+                "Without a crash, every acknowledged put can be read and "
+                "reaches the disk. buffer_at_risk counts exactly the objects "
+                "that lose an acknowledged put in a crash.")
+{
+    BufferedNode node(t, static_cast<uint32_t>(5 - t.Choose(5)));
+    const std::vector<std::string> keys = ChooseKeys(t);
+
+    for (uint64_t steps = t.Choose(50); steps > 0; steps--) {
+        const uint64_t action = t.Choose(8);
+        const std::string &key = keys[t.Choose(keys.size())];
+
+        if (action < 3) {
+            const std::string value = ChooseValue(t, steps);
+
+            node.Put(key, value, t.Choose(2) == 1);
+        } else if (action < 6) {
+            if (!node.StartWrite())
+                node.FinishWrite();
+        } else {
+            node.Acknowledge();
+        }
+        if (action % 2 == 0)
+            node.Read(key);
+    }
+    const uint64_t at_risk = node.AtRisk(), reported = node.ReportedAtRisk();
+    node.Drain();
+    t.Expect(reported == at_risk,
+             "buffer_at_risk returns " + std::to_string(at_risk) +
+                 ", the number of objects that would have lost an "
+                 "acknowledged put in a crash at that moment",
+             std::to_string(reported));
+}
+
+// Catches fixed-size keys, values, queues and counters, and hash tables that
+// confuse or drop entries.
+GRADED_TEST(BufferCrash, LosesNothingUnderLoad,
+            "No acknowledged put is lost or hidden, even with long keys and "
+            "values, hundreds of objects, and hundreds of waiting puts.")
+{
+    BufferedNode node(t, 300);
+    const std::string prefix(300, 'k'), large(70000, 'v');
+    const auto key = [](int i) { return "key " + std::to_string(i % 310); };
+
+    node.Put(prefix + "1", large + "1", true);
+    node.Put(prefix + "2", large + "2");
+    node.Put(prefix + "2", large + "3");
+    node.Read(prefix + "1");
+    node.Read(prefix + "2");
+    node.Drain();
+    // Overfill the buffer while the disk is stalled.
+    node.Put(key(0), "first", true);
+    node.StartWrite();
+    for (int i = 0; i < 320; i++)
+        node.Put(key(i), std::to_string(i), i % 8 > 0);
+    // Keep putting while the disk catches up.
+    for (int i = 0; i < 150; i++) {
+        node.FinishWrite();
+        node.StartWrite();
+        node.Acknowledge();
+        node.Put(key(7 * i), std::to_string(-i), i % 2 == 0);
+        node.Read(key(309 - 2 * i));
+    }
+    node.Drain();
+}
+
+GRADED_PROPERTY(Buffer, IsRightWhateverHappens, 50,
                 "After any sequence of puts, gets, writes and "
                 "acknowledgements, the buffer holds and writes exactly the "
                 "objects that buffer.h specifies.")
 {
-    BufferTwin buffer(t, static_cast<uint32_t>(t.Between(1, 5)));
+    BufferTwin buffer(t, static_cast<uint32_t>(5 - t.Choose(5)));
+    const std::vector<std::string> keys = ChooseKeys(t);
 
-    for (uint64_t steps = t.Choose(60); steps > 0; steps--) {
-        const std::string key(t.Choose(6), 'k');
+    for (uint64_t steps = t.Choose(70); steps > 0; steps--) {
+        const std::string &key = keys[t.Choose(keys.size())];
 
         switch (t.Choose(8)) {
         case 0:
         case 1:
-        case 2:
-            buffer.Put(key, std::to_string(steps), t.Choose(2) == 1);
+        case 2: {
+            const std::string value = ChooseValue(t, steps);
+
+            buffer.Put(key, value, t.Choose(2) == 1);
             break;
+        }
         case 3:
             buffer.Get(key);
             break;
@@ -281,9 +303,15 @@ GRADED_PROPERTY(Buffer, IsRightWhateverHappens, 60,
             buffer.Answer();
             break;
         default:
-            buffer.AtRisk();
+            buffer.Written();
+            buffer.Next();
         }
+        buffer.AtRisk();
     }
+    // Close half of the buffers while they are still busy.
+    if (t.Choose(2) == 1)
+        for (size_t i = 0; i <= keys.size(); i++)
+            buffer.WriteOne();
 }
 
 GRADED_TEST(BufferInput, IsRefusedOutOfRange,
@@ -293,6 +321,13 @@ GRADED_TEST(BufferInput, IsRefusedOutOfRange,
     for (const uint32_t capacity : {0, BUFFER_OBJECTS_MAX + 1})
         t.ExpectCode(DYN_EINVAL, StudentBuffer::Open(t, capacity),
                      "buffer_open");
+    // A capacity of 2^16 + 1 must not be truncated to 1.
+    for (const uint32_t capacity : {65537, int{BUFFER_OBJECTS_MAX}}) {
+        BufferTwin largest(t, capacity);
+
+        largest.Put("tea", "green");
+        largest.Put("pot", "blue");
+    }
     ExpectBufferNullsRefused(t);
 }
 

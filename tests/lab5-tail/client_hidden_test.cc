@@ -1,5 +1,4 @@
 // client_hidden_test.cc: hidden graded tests for client.h.
-#include "harness/api/contract_checks.h"
 #include "lab5-tail/client_model.h"
 
 #include <numeric>
@@ -33,6 +32,9 @@ GRADED_TEST(Client, KnowsTheLargestNumbers,
     client.Coordinator(999);
     client.Missing(UINT32_MAX);
     client.Ask(late, UINT64_MAX);
+    client.Next();
+    client.Missing(nodes[300]);
+    client.Missing(nodes[300 - 256]);
     ClientTwin wide(t, {{0}, 1, 10, 10});
     wide.Learn(RoundRobinView(0, {0, 1}, CLIENT_PARTITIONS_MAX, 1));
     wide.Answer(wide.Get(CLIENT_PARTITIONS_MAX - 1), 0);
@@ -87,41 +89,6 @@ GRADED_PROPERTY(ClientView, MayGrowAndShrink, 20,
         client.Answer(get, nodes[t.Choose(nodes.size())]);
         client.Coordinator(static_cast<uint32_t>(t.Choose(8)));
         client.Ask(stamp * 100, t.Choose(1000));
-    }
-}
-
-GRADED_TEST(
-    ClientMemory, ChangesNothingWhereThereIsNone,
-    "A call that runs out of memory returns DYN_ENOMEM and changes nothing.")
-{
-    const ClientConfig config = {{1, 2, 3}, 2, 1000, 100};
-    std::optional<StudentClient> opened;
-    StartedGet begun = {}, right = {};
-
-    ExpectHandlesAllocationFailures(
-        t, "client_open",
-        [&] { return StudentClient::Open(t, config, &opened); }, [] {});
-    ClientTwin client(t, config);
-    client.Ask(0, 0);
-    for (uint64_t stamp = 1; stamp < 3; stamp++) {
-        const StoreView view = RoundRobinView(stamp, {1, 2, 3, 4}, 4, 3);
-
-        ExpectHandlesAllocationFailures(
-            t, "client_learn", [&] { return client.seen.Learn(view); },
-            [&] {
-                client.Next();
-                client.Coordinator(2);
-            });
-        client.model.Learn(view);
-        ExpectHandlesAllocationFailures(
-            t, "client_get", [&] { return client.seen.Get(1, &begun); },
-            [&] { client.Coordinator(1); });
-        t.ExpectCode(DYN_OK, client.model.Get(1, &right), "client_get");
-        t.Expect(begun.get == right.get, "get " + std::to_string(right.get),
-                 "get " + std::to_string(begun.get));
-        client.Answer(right.get, 2);
-        client.Missing(3);
-        client.Next();
     }
 }
 

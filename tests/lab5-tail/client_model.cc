@@ -191,7 +191,7 @@ void ClientTwin::Missing(uint32_t node)
     t->ExpectCode(model.Missing(node), code, "client_missing");
 }
 
-uint64_t ClientTwin::Get(uint32_t partition)
+StartedGet ClientTwin::Start(uint32_t partition)
 {
     StartedGet begun = {}, right = {};
     const int code = seen.Get(partition, &begun);
@@ -202,7 +202,7 @@ uint64_t ClientTwin::Get(uint32_t partition)
                   ShowNodes(right.nodes) + " in this order",
               "get " + std::to_string(begun.get) + ", querying " +
                   ShowNodes(begun.nodes));
-    return right.get;
+    return right;
 }
 
 void ClientTwin::Answer(uint64_t get, uint32_t node)
@@ -250,6 +250,36 @@ StoreView RoundRobinView(uint64_t stamp, const std::vector<uint32_t> &nodes,
         for (uint32_t i = 0; i < n; i++)
             view.replicas.push_back(nodes[(part + i) % nodes.size()]);
     return view;
+}
+
+StoreView ChooseView(Trial &t, uint64_t stamp, uint32_t r, uint32_t partitions)
+{
+    const auto choose_some = [&t](std::vector<uint32_t> nodes, size_t count) {
+        for (size_t i = 0; i < count; i++)
+            std::swap(nodes[i], nodes[i + t.Choose(nodes.size() - i)]);
+        nodes.resize(count);
+        return nodes;
+    };
+    StoreView view = {stamp, {}, partitions, r, {}};
+
+    view.nodes = choose_some({0, 1, 2, 3, 4, 5}, t.Between(r, 6));
+    view.n = static_cast<uint32_t>(t.Between(r, view.nodes.size()));
+    for (uint32_t part = 0; part < partitions; part++)
+        for (const uint32_t node : choose_some(view.nodes, view.n))
+            view.replicas.push_back(node);
+    return view;
+}
+
+std::vector<uint64_t> ChooseStamps(Trial &t)
+{
+    if (t.Choose(3) < 2)
+        return {0, 1, 2, 3, 4, 5};
+    return {0,
+            1,
+            uint64_t{1} << 32,
+            (uint64_t{1} << 63) + 1,
+            UINT64_MAX - 1,
+            UINT64_MAX};
 }
 
 CoordinationLatencies CompareCoordination(Trial &t, uint64_t gets)

@@ -75,8 +75,13 @@ struct ClientTwin {
     void Next() const;
     void Learn(const StoreView &view);
     void Missing(uint32_t node);
-    // Returns the get's number.
-    uint64_t Get(uint32_t partition);
+    // Calls client_get. The result has no nodes if the call failed.
+    StartedGet Start(uint32_t partition);
+    // Like Start, but returns only the get's number.
+    uint64_t Get(uint32_t partition)
+    {
+        return Start(partition).get;
+    }
     void Answer(uint64_t get, uint32_t node);
     void GiveUp(uint64_t get);
     void Coordinator(uint32_t partition) const;
@@ -90,6 +95,14 @@ struct ClientTwin {
 // wrapping around at the end of the list.
 StoreView RoundRobinView(uint64_t stamp, const std::vector<uint32_t> &nodes,
                          uint32_t partitions, uint32_t n);
+
+// Builds a view of between r and 6 nodes with IDs from 0 to 5, in which the
+// order of the members, N and the replicas of each partition are random.
+StoreView ChooseView(Trial &t, uint64_t stamp, uint32_t r, uint32_t partitions);
+
+// Chooses six ascending stamps. They may include 0, and stamps that differ only
+// in their upper bits.
+std::vector<uint64_t> ChooseStamps(Trial &t);
 
 struct CoordinationLatencies {
     Latencies by_client, by_server;

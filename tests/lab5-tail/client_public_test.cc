@@ -1,6 +1,7 @@
 // client_public_test.cc: public graded tests for client.h.
 #include "harness/api/contract_checks.h"
 #include "lab5-tail/client_model.h"
+#include "lab5-tail/quorum_reader.h"
 
 #include <numeric>
 
@@ -195,6 +196,85 @@ GRADED_TEST(ClientGet, GoesOnWhereItBegan,
     client.Answer(now, 6);
 }
 
+std::vector<uint32_t> FirstNodes(size_t count)
+{
+    std::vector<uint32_t> nodes(count);
+
+    std::iota(nodes.begin(), nodes.end(), 1);
+    return nodes;
+}
+
+// Chooses one of the latest gets, and usually one of the nodes that it queried.
+std::pair<uint64_t, uint32_t> ChooseReply(Trial &t,
+                                          const std::vector<StartedGet> &gets)
+{
+    if (gets.empty() || t.Choose(12) == 11)
+        return {t.Choose(gets.size() + 1), t.Choose(6)};
+    const StartedGet &get =
+        gets[gets.size() - 1 - t.Choose(std::min<size_t>(gets.size(), 3))];
+
+    return {get.get, t.Choose(5) < 4 ? get.nodes[t.Choose(get.nodes.size())]
+                                     : t.Choose(6)};
+}
+
+// A get that completes without R replies from the current replicas can miss an
+// acknowledged put.
+GRADED_PROPERTY(ClientGet, ReadsFromAQuorumOfTheNewestView, 50,
+                "A get queries the replicas that the newest view lists, and "
+                "does not complete before R different ones have replied.")
+{
+    const auto r = static_cast<uint32_t>(t.Between(1, 4));
+    QuorumReader reader(t, r);
+    std::vector<StoreView> views;
+    std::vector<StartedGet> gets;
+
+    for (const uint64_t stamp : ChooseStamps(t))
+        views.push_back(ChooseView(t, stamp, r, 3));
+    reader.Learn(views[t.Choose(3)]);
+    for (uint64_t steps = t.Choose(60); steps > 0; steps--) {
+        const uint64_t action = t.Choose(12);
+        const auto [get, node] = ChooseReply(t, gets);
+
+        if (action < 6) {
+            reader.Answer(get, node);
+        } else if (action < 8) {
+            if (const auto begun =
+                    reader.Get(static_cast<uint32_t>(t.Choose(3))))
+                gets.push_back(*begun);
+        } else if (action < 10) {
+            reader.Learn(views[t.Choose(views.size())]);
+        } else if (action == 10) {
+            reader.Missing(node);
+        } else {
+            reader.GiveUp(get);
+        }
+    }
+}
+
+// Catches sets of replies that are too small for 64 replicas, and tables of
+// gets that confuse their entries.
+GRADED_TEST(ClientGet, ReadsFromAQuorumAtScale,
+            "No get completes before R different replicas have replied, even "
+            "with 64 replicas or hundreds of gets in progress.")
+{
+    QuorumReader wide(t, CLIENT_REPLICAS_MAX), busy(t, 2);
+    std::vector<StartedGet> gets;
+
+    wide.Learn(RoundRobinView(1, FirstNodes(70), 300, CLIENT_REPLICAS_MAX));
+    if (const std::optional<StartedGet> get = wide.Get(299))
+        for (const uint32_t node : get->nodes)
+            for (int again = 0; again < 2; again++)
+                wide.Answer(get->get, node);
+    busy.Learn(RoundRobinView(1, {1, 2, 3}, 3, 3));
+    for (uint32_t i = 0; i < 270; i++)
+        if (const std::optional<StartedGet> get = busy.Get(i % 3)) {
+            busy.Answer(get->get, get->nodes[0]);
+            gets.push_back(*get);
+        }
+    for (size_t i = 0; i < gets.size(); i += 9)
+        busy.Answer(gets[i].get, gets[i].nodes[0]);
+}
+
 GRADED_TEST(ClientPut, IsCoordinatedByWhoAnsweredLastFirst,
             "A put goes to the replica that replied first to the partition's "
             "latest answered get, unless that replica is missing.")
@@ -289,63 +369,63 @@ GRADED_TEST(
             latencies.by_server.Percentile(999000));
 }
 
-GRADED_PROPERTY(Client, IsRightWhateverHappens, 60,
+GRADED_PROPERTY(Client, IsRightWhateverHappens, 50,
                 "For any sequence of views, replies and missing nodes, the "
                 "client contacts the nodes that client.h specifies, at the "
                 "specified times.")
 {
     const auto r = static_cast<uint32_t>(t.Between(1, 3));
-    ClientTwin client(t, {{1, 2}, r, t.Between(50, 300), t.Between(1, 50)});
-    uint64_t now = 0, gets = 0;
-    const auto node = [&t] { return static_cast<uint32_t>(t.Choose(6)); };
-    const auto learn = [&] {
-        const uint64_t stamp = t.Choose(5) + 1;
-        const uint32_t first = static_cast<uint32_t>(t.Choose(3));
-        client.Learn(RoundRobinView(stamp,
-                                    {first, first + 1, first + 2, first + 3}, 4,
-                                    std::max(r, 2U)));
-    };
+    ClientTwin client(t, {{2, 7, 1}, r, t.Between(50, 300), t.Between(1, 50)});
+    const std::vector<uint64_t> stamps = ChooseStamps(t);
+    std::vector<StartedGet> gets;
+    StoreView view = ChooseView(t, 0, r, 2);
+    uint64_t now = t.Choose(2) << 40, latest = 0;
 
-    for (uint64_t steps = t.Choose(60); steps > 0; steps--) {
-        const auto partition = static_cast<uint32_t>(t.Choose(4));
+    for (uint64_t steps = t.Choose(80); steps > 0; steps--) {
+        const auto partition = static_cast<uint32_t>(t.Choose(9) / 4);
+        const auto [get, node] = ChooseReply(t, gets);
+        const uint64_t due = client.model.Next();
 
-        switch (t.Choose(9)) {
+        switch (t.Choose(12)) {
         case 0:
-            learn();
-            break;
         case 1:
-            client.Ask(now, t.Choose(10));
+            // Most views are not newer, so that nodes stay missing for a while.
+            latest += latest < 5 && t.Choose(3) == 2;
+            if (t.Choose(2) == 1)
+                view = ChooseView(t, 0, r, 2);
+            view.stamp = stamps[latest - (latest > 0 && t.Choose(4) == 3)];
+            client.Learn(view);
             break;
         case 2:
-            client.Missing(node());
+            now += t.Choose(100);
+            client.Ask(now, t.Choose(60));
             break;
         case 3:
-            gets = client.Get(partition) + 1;
+            // Poll just before, exactly at, or just after the due time.
+            now = std::max(now + 1, due + t.Choose(3)) - 1;
+            client.Ask(now,
+                       t.Choose(2) == 0 ? t.Choose(60) : t.Choose(UINT64_MAX));
             break;
         case 4:
         case 5:
-            client.Answer(t.Choose(gets + 1), node());
+            client.Missing(node);
             break;
         case 6:
-            client.Coordinator(partition);
-            break;
         case 7:
-            if (t.Choose(4) == 0)
-                client.GiveUp(t.Choose(gets + 1));
+            if (const StartedGet begun = client.Start(partition);
+                !begun.nodes.empty())
+                gets.push_back(begun);
+            break;
+        case 8:
+            if (t.Choose(2) == 1)
+                client.GiveUp(get);
             break;
         default:
-            now += t.Choose(100);
+            client.Answer(get, node);
         }
+        client.Next();
+        client.Coordinator(partition);
     }
-    client.Next();
-}
-
-std::vector<uint32_t> FirstNodes(size_t count)
-{
-    std::vector<uint32_t> nodes(count);
-
-    std::iota(nodes.begin(), nodes.end(), 1);
-    return nodes;
 }
 
 GRADED_TEST(ClientInput, IsRefusedOutOfRange,
@@ -381,11 +461,19 @@ GRADED_TEST(ClientInput, IsRefusedOutOfRange,
           RoundRobinView(5, {1, 2, 3}, CLIENT_PARTITIONS_MAX + 1, 2)})
         t.ExpectCode(DYN_EINVAL, client.seen.Learn(view), "client_learn");
     client.Next(); // the poll is still unanswered
+    t.ExpectCode(DYN_OK, StudentClient::Open(t, {one, 1, 1, 1}),
+                 "client_open with the smallest valid settings");
     client.Learn(right);
     for (const uint64_t stamp : {4, 6})
         t.ExpectCode(DYN_EINVAL,
                      client.seen.Learn(RoundRobinView(stamp, {1, 2, 3}, 4, 2)),
                      "client_learn with a different number of partitions");
+    // A view is validated even if it is not newer, and a rejected view does not
+    // replace the current one.
+    for (const uint64_t stamp : {4, 6})
+        t.ExpectCode(DYN_EINVAL,
+                     client.seen.Learn(RoundRobinView(stamp, {7, 8, 9}, 3, 1)),
+                     "client_learn with fewer than R replicas");
     client.Get(2);
     client.Get(3);
     client.Coordinator(3);

@@ -60,6 +60,11 @@ GRADED_TEST(FanoutPercentile, IsThatOfTheSlowestCall,
     ExpectPagePercentile(one, 1000, 1);
     days.Record(uint64_t{1} << 40); // more than twelve days
     ExpectPagePercentile(days, 10, 999999);
+    // Latencies use the full 64-bit range.
+    days.Record(0);
+    days.Record(UINT64_MAX / 4 * 3);
+    for (const uint32_t share : {1u, 400000u, 999999u})
+        ExpectPagePercentile(days, 2, share);
 }
 
 GRADED_PROPERTY(Fanout, IsRightForAnyCalls, 60,
@@ -124,6 +129,12 @@ GRADED_TEST(FanoutInput, IsRefusedOutOfRange,
                  "fanout_over on an empty histogram");
     t.ExpectCode(DYN_ENOENT, empty.FanoutPercentile(3, 500000, &us),
                  "fanout_percentile on an empty histogram");
+    // DYN_EINVAL takes precedence over DYN_ENOENT.
+    t.ExpectCode(DYN_EINVAL, empty.FanoutOver(0, 1, &share),
+                 "fanout_over with no calls on an empty histogram");
+    t.ExpectCode(
+        DYN_EINVAL, empty.FanoutPercentile(3, 0, &us),
+        "fanout_percentile with a fraction of 0 on an empty histogram");
     ExpectFanoutNullsRefused(t);
 }
 

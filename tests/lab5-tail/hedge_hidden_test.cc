@@ -1,5 +1,4 @@
 // hedge_hidden_test.cc: hidden graded tests for hedge.h.
-#include "harness/api/contract_checks.h"
 #include "lab5-tail/hedge_model.h"
 
 namespace judge
@@ -35,6 +34,17 @@ GRADED_TEST(Hedge, KnowsTheLargestNumbers,
     hedge.Answer(0, 0, late + HEDGE_US_MAX);
     hedge.ExpectLatency();
     hedge.ExpectFirst();
+    // HEDGE_US_MAX limits first_us, but not a delay that was learned.
+    const uint64_t hours = uint64_t{1} << 33;
+    HedgeTwin slow(t, {500000, 10, 1000});
+    for (uint64_t read = 0; read < HEDGE_LEARNED; read++)
+        slow.Begin(0, {1});
+    for (uint64_t read = 0; read < HEDGE_LEARNED; read++)
+        slow.GiveUp(read, hours);
+    slow.Begin(hours, {1, 2});
+    slow.Next();
+    slow.Answer(HEDGE_LEARNED + (uint64_t{1} << 32), 1, hours);
+    slow.ExpectLatency();
 }
 
 GRADED_TEST(
@@ -78,7 +88,7 @@ GRADED_TEST(
 // Each delay is fixed when its read starts, so the delay of a later read may
 // expire first.
 GRADED_PROPERTY(
-    HedgeDelay, MayBeShorterForALaterRead, 20,
+    HedgeDelay, MayBeShorterForALaterRead, 12,
     "A read keeps the delay that it started with, even if later samples "
     "change the percentile.")
 {
@@ -104,59 +114,6 @@ GRADED_PROPERTY(
     }
     hedge.AskAll(now + 1000);
     hedge.AskAll(now + 4000);
-}
-
-GRADED_TEST(HedgeMemory, ChangesNothingWhereThereIsNone,
-            "A call that runs out of memory returns DYN_ENOMEM and changes "
-            "nothing. A read for which hedge_begin fails has not started.")
-{
-    HedgeTwin hedge(t, {950000, 50, 1000});
-    std::optional<StudentHedge> opened;
-
-    ExpectHandlesAllocationFailures(
-        t, "hedge_open",
-        [&] {
-            return StudentHedge::Open(t, {950000, 50, 1000}, &opened);
-        },
-        [] {});
-    for (uint64_t i = 0; i < 6; i++) {
-        uint64_t read = 0;
-
-        ExpectHandlesAllocationFailures(
-            t, "hedge_begin",
-            [&] {
-                return hedge.seen.Begin(100 * i, {1, 2}, &read);
-            },
-            [&] { hedge.Next(); });
-        t.Expect(read == hedge.model.Begin(100 * i, {1, 2}, 50),
-                 "read " + std::to_string(i), "read " + std::to_string(read));
-        hedge.AskAll(100 * i + 60);
-        ExpectHandlesAllocationFailures(
-            t, "hedge_answered",
-            [&] { return hedge.seen.Answered(i, 2, 100 * i + 70 + i); },
-            [&] { hedge.ExpectLatency(); });
-        hedge.model.Answered(i, 2, 100 * i + 70 + i);
-        ExpectHandlesAllocationFailures(
-            t, "hedge_give_up",
-            [&] { return hedge.seen.GiveUp(i, 100 * i + 90); },
-            [&] { hedge.ExpectFirst(); });
-        hedge.model.GiveUp(i, 100 * i + 90);
-    }
-    hedge.Next();
-    hedge.ExpectLatency();
-    hedge.ExpectFirst();
-    // A failed hedge_begin must not add credit. With a budget of 600, counting
-    // this read twice would add enough credit for a hedged request.
-    HedgeTwin low_budget(t, {950000, 50, 600});
-    uint64_t first = 0;
-    ExpectHandlesAllocationFailures(
-        t, "hedge_begin",
-        [&] {
-            return low_budget.seen.Begin(0, {1, 2}, &first);
-        },
-        [] {});
-    low_budget.model.Begin(0, {1, 2}, 50);
-    low_budget.Next();
 }
 
 } // namespace

@@ -325,48 +325,81 @@ GRADED_TEST(HedgeTail, IsNotFedByItself,
     t.Expect(with.hedges > 0, "at least one hedged request", "none");
 }
 
-GRADED_PROPERTY(Hedge, IsRightWhateverHappens, 60,
+// Brings hedge_first to just below HEDGE_LEARNED samples, and returns the number
+// of reads. A few reads have so far been answered only by their second replica,
+// so hedge_latency has more samples than hedge_first.
+uint64_t AlmostLearn(Trial &t, HedgeTwin &hedge, uint64_t *now)
+{
+    const uint64_t reads = HEDGE_LEARNED - t.Choose(3), step = t.Choose(4);
+
+    for (uint64_t read = 0; read < reads; read++)
+        hedge.Begin(*now, {0, 1});
+    for (uint64_t read = 0; read + 2 < reads; read++)
+        if (read % 10 == 0)
+            hedge.GiveUp(read, *now += step);
+        else
+            hedge.Answer(read, 0, *now += step);
+    hedge.AskAll(*now += hedge.config.first_us);
+    hedge.Answer(reads - 2, 1, *now);
+    hedge.Answer(reads - 1, 1, *now);
+    return reads;
+}
+
+GRADED_PROPERTY(Hedge, IsRightWhateverHappens, 50,
                 "For any sequence of started, answered and abandoned reads, "
                 "hedged requests are sent exactly when hedge.h specifies.")
 {
-    HedgeTwin hedge(t, {static_cast<uint32_t>(t.Choose(1000001)), t.Choose(300),
-                        static_cast<uint32_t>(t.Choose(1001))});
-    uint64_t now = t.Choose(1000), reads = 0;
+    const uint32_t shares[] = {500000, 0, 1000000, 950000, 123456};
+    HedgeTwin hedge(t, {shares[t.Choose(5)], t.Choose(300),
+                        static_cast<uint32_t>(1000 - t.Choose(900))});
+    uint64_t now = t.Choose(1000);
+    uint64_t reads = t.Choose(4) == 3 ? AlmostLearn(t, hedge, &now) : 0;
 
-    for (uint64_t steps = t.Choose(60); steps > 0; steps--) {
-        const uint64_t read = t.Choose(reads + 1);
+    for (uint64_t steps = t.Choose(70); steps > 0; steps--) {
+        // Choose one of the latest reads, or the one that has not started yet.
+        const uint64_t read =
+            reads - t.Choose(std::min<uint64_t>(reads, 5) + 1);
+        const auto replica = static_cast<uint32_t>(t.Choose(3));
 
-        switch (t.Choose(7)) {
+        switch (t.Choose(10)) {
         case 0:
         case 1: {
-            const auto first = static_cast<uint32_t>(t.Choose(3));
-            std::vector<uint32_t> replicas = {first};
+            std::vector<uint32_t> replicas = {replica, (replica + 1) % 3,
+                                              (replica + 2) % 3};
 
-            if (t.Choose(8) > 0)
-                replicas.push_back((first + 1) % 3);
+            replicas.resize(3 - t.Choose(5) / 2);
             hedge.Begin(now, replicas);
             reads++;
             break;
         }
         case 2:
-            hedge.Answer(read, static_cast<uint32_t>(t.Choose(3)), now);
-            break;
         case 3:
-            hedge.AskAll(now);
-            break;
         case 4:
-            hedge.Next();
+        case 5:
+            hedge.Answer(read, replica, now);
             hedge.Coordinator();
             break;
-        case 5:
-            if (t.Choose(4) == 0)
+        case 6:
+            hedge.Due(now);
+            break;
+        case 7:
+            // Call hedge_due just before or exactly at the next due time.
+            now = std::max(now + 1,
+                           hedge.model.Next().value_or(0) + 1 - t.Choose(2)) -
+                  1;
+            hedge.AskAll(now);
+            break;
+        case 8:
+            if (t.Choose(2) == 1) {
                 hedge.GiveUp(read, now);
+                hedge.Coordinator();
+            }
             break;
         default:
             now += t.Choose(200);
         }
+        hedge.Next();
     }
-    hedge.Next();
     hedge.ExpectLatency();
     hedge.ExpectFirst();
 }
@@ -385,13 +418,17 @@ GRADED_TEST(HedgeInput, IsRefusedOutOfRange,
         t.ExpectCode(DYN_EINVAL, StudentHedge::Open(t, config), "hedge_open");
     HedgeTwin hedge(t, {950000, 50, 300});
     for (const std::vector<uint32_t> &replicas :
-         {std::vector<uint32_t>{}, std::vector<uint32_t>{3, 3}, many})
+         {std::vector<uint32_t>{}, std::vector<uint32_t>{3, 3},
+          std::vector<uint32_t>{3, 3, 4}, many})
         t.ExpectCode(DYN_EINVAL, hedge.seen.Begin(0, replicas, &read),
                      "hedge_begin");
     // The rejected calls must not have used up a read number or added credit.
     hedge.Begin(10, {1, 2, 2, 1});
     hedge.Next();
     hedge.Answer(0, 1, 20);
+    hedge.Begin(30, {1, 2, 1});
+    hedge.Begin(30, {1, 2});
+    hedge.Next();
     ExpectHedgeNullsRefused(t);
 }
 

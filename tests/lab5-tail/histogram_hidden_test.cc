@@ -66,6 +66,18 @@ GRADED_TEST(Histogram, KnowsTheLargestNumbers,
     twin.ExpectMatchesModel("at the end");
     HistogramTwin again(t, twin.model);
     again.ExpectMatchesModel("after decoding");
+    for (const uint64_t us : {UINT64_MAX, BucketMax(HISTOGRAM_BUCKETS - 2)})
+        again.ExpectOver(us);
+    // A merge may bring the count to exactly 2^64 - 1.
+    HistogramTwin rest(t);
+    rest.Record(UINT64_MAX / 3 * 2, UINT64_MAX - 2);
+    other.Merge(rest);
+    other.ExpectMatchesModel("after merging up to 2^64 - 1 requests");
+    // Every bucket may be in use.
+    HistogramModel full;
+    for (uint64_t bucket = 0; bucket < HISTOGRAM_BUCKETS; bucket++)
+        full.Record(BucketMin(bucket), 1);
+    HistogramTwin(t, full).ExpectMatchesModel("with a request in each bucket");
 }
 
 // A histogram that stores every sample eventually runs out of memory,
@@ -115,47 +127,8 @@ GRADED_PROPERTY(HistogramBytes, BelieveNothing, 200,
                  StudentHistogram::Decode(t, bytes, &histogram),
                  "histogram_decode");
     if (right)
-        ExpectBytes(t, histogram->Bytes(), bytes,
-                    "histogram_encode reproduces the decoded input");
-}
-
-GRADED_TEST(
-    HistogramMemory, ChangesNothingWhereThereIsNone,
-    "A call that runs out of memory returns DYN_ENOMEM and changes nothing.")
-{
-    HistogramTwin twin(t), other(t);
-    std::optional<StudentHistogram> decoded;
-    const auto unchanged = [&] {
-        twin.ExpectMatchesModel("after a failed allocation");
-    };
-
-    ExpectHandlesAllocationFailures(
-        t, "histogram_open", [&] { return StudentHistogram::Open(t); },
-        unchanged);
-    ExpectHandlesAllocationFailures(
-        t, "histogram_record", [&] { return twin.seen.Record(5, 7); },
-        unchanged);
-    twin.model.Record(5, 7);
-    other.Record(1000000, 2);
-    other.Record(3, 2);
-    ExpectHandlesAllocationFailures(
-        t, "histogram_merge", [&] { return twin.seen.Merge(other.seen); },
-        unchanged);
-    twin.model.Merge(other.model);
-    unchanged();
-    Encoded encoded;
-    ExpectQueryHandlesAllocationFailures(
-        t, "histogram_encode",
-        [&] { return (encoded = twin.seen.Encode(4096)).code; }, unchanged,
-        [&] { return ShowExactly(encoded.bytes); });
-    ExpectHandlesAllocationFailures(
-        t, "histogram_decode",
-        [&] {
-            return StudentHistogram::Decode(t, twin.model.Bytes(), &decoded);
-        },
-        unchanged);
-    ExpectBytes(t, decoded->Bytes(), twin.model.Bytes(),
-                "histogram_encode reproduces the decoded input");
+        ExpectEncoding(t, histogram->Bytes(), bytes,
+                       "histogram_encode reproduces the decoded input");
 }
 
 } // namespace

@@ -161,6 +161,40 @@ bool HistogramModel::IsValidEncoding(const std::string &bytes)
            (requests > 1 || min_us == max_us);
 }
 
+// Formats the fields of an encoding. Lists at most six buckets, starting with
+// the one that contains byte offset `from`.
+static std::string ShowHistogram(const std::string &bytes, size_t from)
+{
+    const auto number = [&](size_t at, size_t size) {
+        return std::to_string(
+            FromBigEndian(std::string_view(bytes).substr(at, size)));
+    };
+    std::string text = std::to_string(bytes.size()) + " bytes";
+    size_t at = from < 20 ? 20 : from - from % 10;
+
+    if (bytes.size() < 20)
+        return text;
+    text += ": minimum " + number(0, 8) + " us, maximum " + number(8, 8) +
+            " us, " + number(16, 4) + " buckets" + (at > 20 ? ", ..." : "");
+    for (int shown = 0; shown < 6 && at + 10 <= bytes.size(); shown++, at += 10)
+        text += ", " + number(at + 2, 8) + " in bucket " + number(at, 2);
+    return text + (at < bytes.size() ? ", ..." : "");
+}
+
+void ExpectEncoding(Trial &t, const std::string &seen,
+                    const std::string &expected, const std::string &what)
+{
+    const size_t same = std::mismatch(seen.begin(), seen.end(),
+                                      expected.begin(), expected.end())
+                            .first -
+                        seen.begin();
+
+    if (seen != expected)
+        t.Fail(what + ": " + ShowHistogram(expected, same),
+               ShowHistogram(seen, same) + "\nFirst difference at offset " +
+                   std::to_string(same));
+}
+
 bool IsNear(uint64_t seen, uint64_t expected)
 {
     const uint64_t error = seen > expected ? seen - expected : expected - seen;
@@ -286,7 +320,7 @@ void HistogramTwin::ExpectMatchesModel(const std::string &when) const
         t->ExpectCode(DYN_ENOENT, seen.Mean(&mean),
                       "histogram_mean on an empty histogram");
     }
-    ExpectBytes(*t, seen.Bytes(), model.Bytes(), "the encoding " + when);
+    ExpectEncoding(*t, seen.Bytes(), model.Bytes(), "the encoding " + when);
 }
 
 void ExpectTimes(Trial &t, const StudentHistogram &seen,

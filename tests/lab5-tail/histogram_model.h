@@ -65,6 +65,10 @@ struct Latencies {
 // fraction of calls that are slow.
 double PagesOf(double calls_over, uint32_t calls);
 
+// Checks that two encoded histograms are equal, and shows their fields if not.
+void ExpectEncoding(Trial &t, const std::string &seen,
+                    const std::string &expected, const std::string &what);
+
 // Returns whether `seen` is within 1 % of `expected`.
 bool IsNear(uint64_t seen, uint64_t expected);
 

@@ -139,7 +139,7 @@ GRADED_TEST(HistogramPercentile, LiesBetweenTheShortestAndTheLongest,
 }
 
 // Generates up to `max_count` random latencies that span many orders of
-// magnitude.
+// magnitude and may be 0.
 std::vector<Recorded> DrawTimes(Trial &t, uint64_t max_count)
 {
     std::vector<Recorded> times;
@@ -147,7 +147,7 @@ std::vector<Recorded> DrawTimes(Trial &t, uint64_t max_count)
     for (uint64_t left = t.Between(1, max_count); left > 0; left--) {
         const uint64_t scale = uint64_t{1} << t.Choose(31);
 
-        times.emplace_back(scale + t.Choose(scale),
+        times.emplace_back(scale - 1 + t.Choose(scale + 1),
                            t.Choose(4) == 0 ? t.Between(1, 1000) : 1);
     }
     return times;
@@ -175,6 +175,9 @@ GRADED_PROPERTY(HistogramMean, IsExactToOnePercent, 30,
     // The mean of these latencies is not an integer.
     two.RecordAll({{1, 1}, {2, 1}});
     two.ExpectMean();
+    // Requests that took no time count too.
+    two.Record(0, 2);
+    two.ExpectMean();
 }
 
 GRADED_TEST(HistogramOver, CountsTheBucketsAbove,
@@ -183,6 +186,7 @@ GRADED_TEST(HistogramOver, CountsTheBucketsAbove,
 {
     HistogramTwin twin(t);
 
+    twin.ExpectOver(0);
     twin.RecordAll({{0, 1},
                     {50, 2},
                     {127, 4},
@@ -219,9 +223,17 @@ GRADED_TEST(HistogramMerge, IsAsIfAllHadBeenRecordedThere,
         part->ExpectMatchesModel("for a source histogram after the merges");
     sum.Merge(sum);
     sum.ExpectMatchesModel("after merging the histogram with itself");
+    // A minimum or maximum of 0 does not mean that a histogram is empty.
+    HistogramTwin zero(t);
+    zero.Record(0);
+    fast.Merge(zero);
+    fast.ExpectMatchesModel("after merging a histogram whose maximum is 0");
+    zero.Merge(slow);
+    zero.ExpectMatchesModel(
+        "after merging into a histogram whose maximum is 0");
 }
 
-GRADED_PROPERTY(Histogram, IsRightAfterAnyHistory, 40,
+GRADED_PROPERTY(Histogram, IsRightAfterAnyHistory, 30,
                 "After any sequence of calls, a histogram's results match "
                 "the requests that were recorded in it.")
 {
@@ -232,6 +244,11 @@ GRADED_PROPERTY(Histogram, IsRightAfterAnyHistory, 40,
     for (uint64_t left = t.Choose(10); left > 0; left--) {
         HistogramTwin &twin = twins[t.Choose(twins.size())];
 
+        // Query before each change too, which exposes stale caches.
+        if (twin.model.Count() > 0) {
+            twin.ExpectPercentile(500000);
+            twin.ExpectMean();
+        }
         switch (t.Choose(4)) {
         case 0:
             twin.Merge(twins[t.Choose(twins.size())]);
@@ -243,8 +260,11 @@ GRADED_PROPERTY(Histogram, IsRightAfterAnyHistory, 40,
             twin.RecordAll(DrawTimes(t, 6));
         }
     }
-    for (const HistogramTwin &twin : twins)
+    for (const HistogramTwin &twin : twins) {
+        if (twin.model.Count() > 0)
+            twin.ExpectPercentile(500000);
         twin.ExpectMatchesModel("at the end");
+    }
 }
 
 GRADED_TEST(HistogramBytes, AreThoseOfTheContract,
@@ -307,6 +327,16 @@ GRADED_TEST(HistogramBytes, AreRefusedWhereTheyAreDamaged,
         t, good,
         {{"with buckets that are out of order",
           BytesOf(50, 129, {{60, 9}, {50, 2}, {128, 1}})},
+         {"with inner buckets that are out of order",
+          BytesOf(50, 129, {{50, 2}, {70, 1}, {60, 9}, {128, 1}})},
+         {"with a duplicate first bucket 0", BytesOf(0, 0, {{0, 1}, {0, 1}})},
+         {"with an empty last bucket", BytesOf(50, 60, {{50, 2}, {60, 0}})},
+         {"with a number of buckets whose size overflows 32 bits",
+          good.substr(0, 16) + BigEndian((1u << 31) + 3, 4) + good.substr(20)},
+         {"with more than 2^64 - 1 requests in the first buckets",
+          BytesOf(50, 70, {{50, UINT64_MAX}, {60, UINT64_MAX}, {70, 1}})},
+         {"with a minimum below the first bucket",
+          BytesOf(49, 129, {{50, 2}, {60, 9}, {128, 1}})},
          {"with a duplicate bucket",
           BytesOf(50, 129, {{50, 2}, {60, 9}, {60, 9}, {128, 1}})},
          {"with an empty bucket",
@@ -360,6 +390,8 @@ GRADED_TEST(HistogramInput, IsRefusedOutOfRange,
     HistogramTwin twin(t);
     uint64_t us = 0, max_us = 0;
 
+    t.ExpectCode(DYN_EINVAL, twin.seen.Percentile(1000001, &us),
+                 "histogram_percentile on an empty histogram");
     twin.Record(70, 2);
     t.ExpectCode(DYN_EINVAL, twin.seen.Record(80, 0), "histogram_record");
     for (const uint32_t share : {1000001u, UINT32_MAX})

@@ -1,5 +1,4 @@
 // load_hidden_test.cc: hidden graded tests for load.h.
-#include "harness/api/contract_checks.h"
 #include "lab5-tail/load_model.h"
 
 namespace judge
@@ -31,6 +30,20 @@ GRADED_TEST(Load, KnowsTheLargestNumbers,
     load.Next();
     load.ExpectLatency();
     load.ExpectService();
+    // The number of elapsed intervals and the service time exceed 32 bits.
+    const uint64_t later = (uint64_t{1} << 32) + 3;
+    LoadTwin dense(t, {0, 1, many, 1});
+    dense.Due(0);
+    dense.Late(later);
+    dense.Answer(0, later);
+    dense.ExpectService();
+    // Due times may lie beyond the latest possible time.
+    LoadTwin last(t, {INT64_MAX, LOAD_US_MAX, 2, 2});
+    last.Late(0);
+    last.SendAll(0);
+    last.SendAll(INT64_MAX);
+    last.Next();
+    last.Late(INT64_MAX);
 }
 
 GRADED_TEST(Load, FillsAllConnections,
@@ -48,44 +61,6 @@ GRADED_TEST(Load, FillsAllConnections,
     load.SendAll(6001);
     load.Late(6001);
     load.ExpectLatency();
-}
-
-GRADED_TEST(LoadMemory, ChangesNothingWhereThereIsNone,
-            "A call that runs out of memory returns DYN_ENOMEM and changes "
-            "nothing. A reply that could not be recorded counts as not "
-            "received.")
-{
-    LoadTwin load(t, {0, 100, 10, 2});
-    std::optional<StudentLoad> opened;
-
-    ExpectHandlesAllocationFailures(
-        t, "load_open",
-        [&] {
-            return StudentLoad::Open(t, {0, 100, 10, 20}, &opened);
-        },
-        [] {});
-    // The generator that the successful load_open returned must be fully
-    // functional.
-    t.Expect(opened->Due(0).has_value(), "request 0 is sent at 0 us",
-             "nothing to send (DYN_ENOENT)");
-    t.ExpectCode(DYN_OK, opened->Answered(0, 50), "load_answered");
-    t.Expect(opened->Latency().Count() == 1 && opened->Service().Count() == 1,
-             "load_latency and load_service each contain one request",
-             "at least one of them has a different count");
-    for (uint64_t i = 0; i < 8; i++) {
-        const uint64_t sent = 100 * i + 30, now = sent + 2 * i;
-
-        load.Due(sent);
-        ExpectHandlesAllocationFailures(
-            t, "load_answered", [&] { return load.seen.Answered(0, now); },
-            [&] {
-                load.ExpectLatency();
-                load.ExpectService();
-            });
-        load.model.Answered(0, now);
-    }
-    load.ExpectLatency();
-    load.ExpectService();
 }
 
 } // namespace

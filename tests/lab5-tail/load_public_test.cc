@@ -170,25 +170,24 @@ GRADED_TEST(LoadLatency, TellsOfAStall,
     load.ExpectService();
 }
 
-GRADED_PROPERTY(Load, IsRightWhateverTheStoreDoes, 60,
+GRADED_PROPERTY(Load, IsRightWhateverTheStoreDoes, 40,
                 "For any sequence of calls, requests are sent in order, as "
                 "soon as they are due and a connection is free. Every "
                 "request that gets a reply is measured.")
 {
     const uint32_t connections = static_cast<uint32_t>(t.Between(1, 4));
     const uint64_t requests = t.Between(1, 20);
-    LoadTwin load(t,
-                  {t.Choose(1000), t.Between(1, 100), requests, connections});
-    uint64_t now = load.model.DueTime(0);
+    // With a short interval, calls often fall exactly on a due time.
+    const uint64_t interval = t.Between(1, t.Choose(2) == 0 ? 100 : 3);
+    LoadTwin load(
+        t, {2 * interval + t.Choose(1000), interval, requests, connections});
+    uint64_t now = load.model.DueTime(0) - t.Choose(2 * interval);
 
-    for (uint64_t steps = t.Choose(40); steps > 0; steps--) {
-        switch (t.Choose(5)) {
+    for (uint64_t steps = t.Choose(50); steps > 0; steps--) {
+        switch (t.Choose(6)) {
         case 0:
-            load.Answer(static_cast<uint32_t>(t.Choose(connections)), now);
-            break;
         case 1:
-            load.Late(now);
-            load.Next();
+            load.Answer(static_cast<uint32_t>(t.Choose(connections)), now);
             break;
         case 2:
             load.Due(now);
@@ -197,8 +196,10 @@ GRADED_PROPERTY(Load, IsRightWhateverTheStoreDoes, 60,
             load.SendAll(now);
             break;
         default:
-            now += t.Choose(300);
+            now += t.Choose(4 * interval);
         }
+        load.Late(now);
+        load.Next();
     }
     load.Next();
     load.ExpectLatency();

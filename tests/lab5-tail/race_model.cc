@@ -211,7 +211,7 @@ class RaceSimulation
         if (begun_ == race_.gets)
             return UINT64_MAX;
         if (race_.users == 0)
-            return begun_ * race_.every_us;
+            return race_.begin_us + begun_ * race_.every_us;
         return begun_ < result_.latencies_us.size() + race_.users ? now_
                                                                   : UINT64_MAX;
     }

@@ -62,6 +62,7 @@ class RaceStore
 // loop). Otherwise `users` gets are kept in progress (closed loop).
 struct Race {
     uint64_t gets, every_us, users = 0;
+    uint64_t begin_us = 0; // start time of the first get, if `users` is 0
 };
 
 struct RaceResult : Latencies {

@@ -62,15 +62,18 @@ GRADED_PROPERTY(
     "reports the time of the next query.")
 {
     const uint64_t gets = 1 + t.Choose(100), every_us = t.Choose(300);
+    // Sometimes start just before the time exceeds 32 bits.
+    const uint64_t begin_us = t.Choose(3) < 2 ? 0 : UINT32_MAX - 2000;
 
     for (const uint64_t replicas : {uint64_t{RaceStore::kReplicas}, uint64_t{1},
                                     t.Between(2, RACE_REPLICAS_MAX)}) {
-        const RaceStore store(
-            t, static_cast<uint32_t>(t.Between(replicas, RACE_NODES_MAX)),
-            static_cast<uint32_t>(replicas));
+        const uint64_t nodes[] = {t.Between(replicas, RACE_NODES_MAX), replicas,
+                                  RACE_NODES_MAX};
+        const RaceStore store(t, static_cast<uint32_t>(nodes[t.Choose(3)]),
+                              static_cast<uint32_t>(replicas));
         StudentRace client(t, store.Nodes());
 
-        Run(t, &client, store, {gets, every_us});
+        Run(t, &client, store, {gets, every_us, 0, begin_us});
         client.Close();
     }
     StudentRace::CloseNull(t);

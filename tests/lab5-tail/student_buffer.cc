@@ -62,7 +62,7 @@ std::optional<std::string> StudentBuffer::Get(const std::string &key) const
     return std::nullopt;
 }
 
-std::optional<Stored> StudentBuffer::Next()
+int StudentBuffer::Next(Stored *started)
 {
     const json &answer =
         t_->Host().Call("buffer_next(" + Name() + ")", "buffer_next",
@@ -75,10 +75,18 @@ std::optional<Stored> StudentBuffer::Next()
                                              " = " + ShowValue(object.value)
                                        : CodeText(code));
     ExpectBothUntouched(*t_, code, untouched, "buffer_next");
-    if (code == DYN_OK) {
-        writing_ = object;
+    if (code == DYN_OK)
+        writing_ = *started = object;
+    return code;
+}
+
+std::optional<Stored> StudentBuffer::Next()
+{
+    Stored object;
+    const int code = Next(&object);
+
+    if (code == DYN_OK)
         return object;
-    }
     t_->ExpectCode(DYN_ENOENT, code, "buffer_next either succeeds or");
     return std::nullopt;
 }

@@ -34,6 +34,8 @@ class StudentBuffer : public StudentObject
     std::optional<std::string> Get(const std::string &key) const;
     std::optional<Stored> Next();
     std::optional<uint64_t> Answer();
+    // Like Next, but returns the result code. Sets *object only on success.
+    int Next(Stored *object);
     // Calls buffer_written, and checks that the key and value returned by
     // buffer_next stayed unchanged until this call.
     int Written();

@@ -53,7 +53,7 @@ int StudentHedge::Begin(uint64_t now_us, const std::vector<uint32_t> &replicas,
     return OneNumber(*t_, answer, "hedge_begin", read, {"read ", ""});
 }
 
-std::optional<HedgedRequest> StudentHedge::Due(uint64_t now_us)
+int StudentHedge::Due(uint64_t now_us, HedgedRequest *request)
 {
     const json &answer =
         t_->Host().Call("hedge_due(" + Name() + AtTime(now_us), "hedge_due",
@@ -68,6 +68,16 @@ std::optional<HedgedRequest> StudentHedge::Due(uint64_t now_us)
                                   " for read " + std::to_string(seen.read)
                             : CodeText(code));
     ExpectBothUntouched(*t_, code, untouched, "hedge_due");
+    if (code == DYN_OK)
+        *request = seen;
+    return code;
+}
+
+std::optional<HedgedRequest> StudentHedge::Due(uint64_t now_us)
+{
+    HedgedRequest seen = {};
+    const int code = Due(now_us, &seen);
+
     if (code == DYN_OK)
         return seen;
     t_->ExpectCode(DYN_ENOENT, code, "hedge_due either succeeds or");

@@ -31,6 +31,7 @@ class StudentHedge : public StudentObject
 
     int Begin(uint64_t now_us, const std::vector<uint32_t> &replicas,
               uint64_t *read);
+    int Due(uint64_t now_us, HedgedRequest *request);
     // These methods return nullopt for DYN_ENOENT. Any other error fails the
     // test.
     std::optional<HedgedRequest> Due(uint64_t now_us);

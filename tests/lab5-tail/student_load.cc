@@ -39,7 +39,7 @@ int StudentLoad::Open(Trial &t, const load_config &config,
     return code;
 }
 
-std::optional<Departure> StudentLoad::Due(uint64_t now_us)
+int StudentLoad::Due(uint64_t now_us, Departure *request)
 {
     const json &answer = t_->Host().Call(
         "load_due(" + Name() + ", at " + std::to_string(now_us) + " us)",
@@ -54,6 +54,16 @@ std::optional<Departure> StudentLoad::Due(uint64_t now_us)
                              " on connection " + std::to_string(seen.connection)
                        : CodeText(code));
     ExpectBothUntouched(*t_, code, untouched, "load_due");
+    if (code == DYN_OK)
+        *request = seen;
+    return code;
+}
+
+std::optional<Departure> StudentLoad::Due(uint64_t now_us)
+{
+    Departure seen = {};
+    const int code = Due(now_us, &seen);
+
     if (code == DYN_OK)
         return seen;
     t_->ExpectCode(DYN_ENOENT, code, "load_due either succeeds or");

@@ -29,6 +29,7 @@ class StudentLoad : public StudentObject
     static int Open(Trial &t, const load_config &config,
                     std::optional<StudentLoad> *load = nullptr);
 
+    int Due(uint64_t now_us, Departure *request);
     // These methods return nullopt for DYN_ENOENT. Any other error fails the
     // test.
     std::optional<Departure> Due(uint64_t now_us);

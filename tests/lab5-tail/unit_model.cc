@@ -2,11 +2,13 @@
 // student's code.
 #include "admission_model.cc"
 #include "buffer_model.cc"
+#include "buffered_node.cc"
 #include "client_model.cc"
 #include "fanout_model.cc"
 #include "hedge_model.cc"
 #include "histogram_model.cc"
 #include "load_model.cc"
+#include "quorum_reader.cc"
 #include "race_model.cc"
 #include "student_admission.cc"
 #include "student_buffer.cc"

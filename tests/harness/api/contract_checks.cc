@@ -164,13 +164,13 @@ void ExpectHandlesAllocationFailures(Trial &t, const std::string &what,
 {
     constexpr uint64_t kMaxAllocations = 5000;
     uint64_t nth = BeginAllocationCheck();
-    const uint64_t held = nth > 0 ? t.HeldBytes() : 0;
 
     while (nth > 0) {
         t.Expect(nth <= kMaxAllocations,
                  what + " succeeds if enough memory is available",
                  "it made more than " + std::to_string(kMaxAllocations) +
                      " allocations");
+        const uint64_t held = t.HeldBytes();
         t.FailAllocation(nth);
         const int code = call();
         const uint64_t attempted =
