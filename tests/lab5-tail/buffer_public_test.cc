@@ -202,7 +202,7 @@ std::vector<std::string> ChooseKeys(Trial &t)
     return keys;
 }
 
-GRADED_PROPERTY(BufferCrash, TakesNothingThatWasPromised, 50,
+GRADED_PROPERTY(BufferCrash, TakesNothingThatWasPromised, 60,
                 "After a crash at any point, the disk holds every "
                 "acknowledged durable put, or a later put of the same key. "
                 "Without a crash, every acknowledged put can be read and "
@@ -213,7 +213,7 @@ GRADED_PROPERTY(BufferCrash, TakesNothingThatWasPromised, 50,
     const std::vector<std::string> keys = ChooseKeys(t);
 
     for (uint64_t steps = t.Choose(50); steps > 0; steps--) {
-        const uint64_t action = t.Choose(8);
+        const uint64_t action = t.Choose(9);
         const std::string &key = keys[t.Choose(keys.size())];
 
         if (action < 3) {
@@ -221,13 +221,14 @@ GRADED_PROPERTY(BufferCrash, TakesNothingThatWasPromised, 50,
 
             node.Put(key, value, t.Choose(2) == 1);
         } else if (action < 6) {
-            if (!node.StartWrite())
-                node.FinishWrite();
-        } else {
-            node.Acknowledge();
+            node.StartWrite();
+        } else if (action < 8) {
+            node.FinishWrite();
         }
-        if (action % 2 == 0)
-            node.Read(key);
+        // Sometimes let ready puts wait, and sometimes acknowledge all of them.
+        for (int left = action > 6 ? 50 : 0; left > 0 && node.Acknowledge();)
+            left--;
+        node.Read(key);
     }
     const uint64_t at_risk = node.AtRisk(), reported = node.ReportedAtRisk();
     node.Drain();
@@ -264,6 +265,7 @@ GRADED_TEST(BufferCrash, LosesNothingUnderLoad,
         node.FinishWrite();
         node.StartWrite();
         node.Acknowledge();
+        node.StartWrite(); // must do nothing, because the disk is busy
         node.Put(key(7 * i), std::to_string(-i), i % 2 == 0);
         node.Read(key(309 - 2 * i));
     }

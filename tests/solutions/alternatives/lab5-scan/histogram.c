@@ -147,7 +147,7 @@ int histogram_percentile(const struct histogram *histogram,
     /* Interpolate linearly within the bucket, but stay within 1 % of both of
      * its bounds. */
     low = last - last / 100 > first ? last - last / 100 : first;
-    high = first + first / 100 < last ? first + first / 100 : last;
+    high = first / 100 < last - first ? first + first / 100 : last;
     found =
         first + (uint64_t)((wide)(last - first) * rank / in(histogram, bucket));
     found = found < low ? low : found > high ? high : found;
