@@ -97,7 +97,7 @@ GRADED_TEST(Placement, ComparesAll128Bits,
                        {top + 7, 4},
                        {UINT64_MAX, 0}},
                       6);
-    // Add enough members to overflow a small fixed-size array or an 8-bit index.
+    // Add enough members to overflow a small array or an 8-bit index.
     for (node_id node = 10; node < 270; node++)
         twin.JoinAt(node, {{node, top - node}});
     twin.CompareWalks({{0, 0}, {40, 0}, {UINT64_MAX, 1}}, twin.model.Size());

@@ -122,8 +122,8 @@ ring_config ChooseConfig(Trial &t, ring_strategy strategy)
 
 node_id ChooseNode(Trial &t)
 {
-    // Usually pick a small ID, so that IDs repeat. Occasionally pick the largest
-    // ID, which might be mistaken for "no node", or any 32-bit ID.
+    // Usually pick a small ID, so that IDs repeat. Occasionally pick the
+    // largest ID, which might be mistaken for "no node", or any 32-bit ID.
     const uint64_t kind = t.Choose(12);
 
     if (kind < 9)

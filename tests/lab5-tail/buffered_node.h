@@ -42,7 +42,7 @@ class BufferedNode
     {
         return buffer_.AtRisk();
     }
-    // Returns the number of keys that would lose an acknowledged put in a crash.
+    // Returns how many keys would lose an acknowledged put in a crash.
     uint64_t AtRisk() const;
 
   private:

@@ -325,9 +325,9 @@ GRADED_TEST(HedgeTail, IsNotFedByItself,
     t.Expect(with.hedges > 0, "at least one hedged request", "none");
 }
 
-// Brings hedge_first to just below HEDGE_LEARNED samples, and returns the number
-// of reads. A few reads have so far been answered only by their second replica,
-// so hedge_latency has more samples than hedge_first.
+// Brings hedge_first to just below HEDGE_LEARNED samples, and returns the
+// number of reads. The last two reads get a reply only from their second
+// replica, so hedge_latency has more samples than hedge_first.
 uint64_t AlmostLearn(Trial &t, HedgeTwin &hedge, uint64_t *now)
 {
     const uint64_t reads = HEDGE_LEARNED - t.Choose(3), step = t.Choose(4);

@@ -250,8 +250,8 @@ int ring_shares(const struct ring *ring, size_t n, double *shares,
                 size_t capacity);
 
 /* Returns the number of membership metadata entries that every node must keep.
- * Strategies 1 and 2 need one entry per token. Strategy 3 needs one entry per
- * partition, even if there are no members. */
+ * Strategies 1 and 2 need one entry per token, even if tokens share a position.
+ * Strategy 3 needs one entry per partition, even if there are no members. */
 size_t ring_metadata(const struct ring *ring);
 
 /* The amount of data that a membership change moves. */
