@@ -28,7 +28,7 @@ ForwardChecker::ForwardChecker(Trial &t, const std::string &program, uint32_t w,
 {
     for (const node_id id : members)
         if (std::count(replicas_.begin(), replicas_.end(), id) == 0)
-            senders_.push_back({id, {}, 0});
+            senders_.push_back({id, {}});
 }
 
 ForwardChecker::Put &ForwardChecker::FindOrCreate(size_t sender,
@@ -79,7 +79,7 @@ bool ForwardChecker::ForwardAndCrash(size_t sender, uint64_t number,
 bool ForwardChecker::Deliver(size_t sender, Put *put,
                              std::optional<size_t> crash_after)
 {
-    const Sender &from = senders_[sender];
+    Sender &from = senders_[sender];
     const uint64_t number = put->message.operation;
     const auto higher = static_cast<size_t>(
         std::distance(from.puts.upper_bound(number), from.puts.end()));
@@ -89,7 +89,14 @@ bool ForwardChecker::Deliver(size_t sender, Put *put,
     const std::string before = set_;
 
     if (crashes_ > put->crashes_before)
-        facts += ", and has restarted since the put first arrived";
+        facts += ", and has restarted since the put first arrived. Before the "
+                 "restart, the highest number from that node was " +
+                 std::to_string(from.highest_before_crash) +
+                 " and the most recent was " +
+                 std::to_string(from.last_before_crash);
+    else if (higher >= FORWARDS_KEPT)
+        facts += " (FORWARDS_KEPT is " + std::to_string(FORWARDS_KEPT) + ")";
+    from.last = number;
     if (higher >= FORWARDS_KEPT || number <= from.highest_before_crash)
         put->may_be_unavailable = true;
     if (crash_after)
@@ -244,6 +251,7 @@ void ForwardChecker::ForgetUnfinished()
         for (auto &[number, put] : sender.puts) {
             put.unfinished = false;
             sender.highest_before_crash = number;
+            sender.last_before_crash = sender.last;
         }
 }
 

@@ -62,7 +62,8 @@ class ForwardChecker
     struct Sender {
         node_id id = 0;
         std::map<uint64_t, Put> puts;
-        uint64_t highest_before_crash = 0;
+        uint64_t last = 0; // the number of its most recent "forward"
+        uint64_t highest_before_crash = 0, last_before_crash = 0;
     };
     struct Merge {
         node_id to;

@@ -194,7 +194,9 @@ void ExpectTruncated(Trial &t, uint64_t time_ms)
                  rule + ", returns DYN_OK or DYN_EEXIST", CodeName(code));
     } else {
         t.ExpectCode(DYN_OK, code, rule);
-        ExpectSameSet(t, held, kept.set.Bytes(), "the set after " + rule);
+        t.Guards(ValuesOf(held).count("b") == 0 ? Harm::LostWrite : Harm::None);
+        ExpectSet(t, held, kept.set.Bytes(), "the set after " + rule);
+        t.Guards(Harm::None);
     }
     node.Close();
 }

@@ -176,8 +176,12 @@ GRADED_TEST(SiblingsPut, CountsTheWritesOfTheKey,
             "A put's counter is one more than the highest counter that the "
             "coordinator has in the context or in any version in the set.")
 {
-    SetTwin twin(t);
+    SetTwin twin(t), large(t);
 
+    AddTo(t, &large, {{1, {(1ull << 63) + 5, 0}}}, "a");
+    PutTo(t, &large, {{2, {1, 0}}}, 1, 20, "b", 0);
+    ExpectSameVersions(t, large.set, large.model,
+                       "only 'b', with counter 2^63 + 6 for node 1");
     AddTo(t, &twin, {{1, {5, 10}}}, "a");
     AddTo(t, &twin, {{2, {3, 10}}}, "b");
     // This client read the key before 'a' was written.
@@ -196,11 +200,6 @@ GRADED_TEST(SiblingsPut, CountsTheWritesOfTheKey,
     PutTo(t, &twin, {{7, {UINT64_MAX, 0}}, {8, {UINT64_MAX - 1, 0}}}, 8, 23,
           "g", 0);
     ExpectSameVersions(t, twin.set, twin.model, "'c', 'd' and 'g'");
-    AddTo(t, &twin, {{9, {(1ull << 63) + 5, 0}}}, "h");
-    PutTo(t, &twin, {{10, {1, 0}}}, 9, 24, "i", 0);
-    ExpectSameVersions(
-        t, twin.set, twin.model,
-        "'c', 'd', 'g', and 'i' with counter 2^63 + 6 for node 9");
 }
 
 // If truncation drops the new entry, the new version does not supersede the
@@ -217,8 +216,9 @@ GRADED_TEST(SiblingsPut, IsNotLostWhereTheNodesClockIsSlow,
     AddTo(t, &twin, read, "a");
     PutTo(t, &twin, read, 1, 6, "slow", most);
     const std::vector<ClockedVersion> all = twin.set.All();
-    if (std::none_of(all.begin(), all.end(),
-                     [](const auto &each) { return each.value == "slow"; }))
+    if (std::none_of(all.begin(), all.end(), [](const auto &each) {
+            return each.value == "slow" && each.clock.count(1) > 0;
+        }))
         t.Guards(Harm::LostWrite);
     ExpectVersions(t, all, twin.model, "the set after the put");
     t.Guards(Harm::None);

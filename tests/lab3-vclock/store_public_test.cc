@@ -391,7 +391,9 @@ GRADED_WORLD(StoreSizes, AreWhatItWaitsFor, 1, 0,
     const std::string rule = "a get waits for R replicas and a put waits for "
                              "W, including the coordinator";
 
-    for (uint32_t size = 1; size <= 3; size++)
+    // Start with the largest quorum, because too small a quorum is the more
+    // harmful mistake.
+    for (uint32_t size = 3; size >= 1; size--)
         for (const bool is_put : {true, false}) {
             Setup setup =
                 StoreOf("vclock", 3, 3, is_put ? 1 : size, is_put ? size : 1);
