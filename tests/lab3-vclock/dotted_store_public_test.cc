@@ -126,11 +126,25 @@ GRADED_WORLD(DottedStore, ExchangesWholeSets, 1, 0,
         ExpectRepliesRepaired(t, "dvv");
 }
 
+// Returns the store of a vclock_program node that holds one key.
+Entries StoreOfVclockNode(Trial &t)
+{
+    SingleNode node(t, NodeOf(StoreOf("vclock", 1, 1, 1, 1), 1));
+
+    node.Put("x", "a");
+    node.Close();
+    return node.Stored();
+}
+
 GRADED_WORLD(DottedStore, RefusesWhatItCannotCarry, 1, 0,
              "dvv_program rejects the same configurations, local stores, "
              "puts, gets and sets as vclock_program.")
 {
     ExpectOpenRefuses(t, "dvv");
+    t.ExpectCode(
+        DYN_ECORRUPT,
+        CodeOfOpen(NodeOf(StoreOf("dvv", 1, 1, 1, 1), 1), StoreOfVclockNode(t)),
+        "open of dvv_program with a store that vclock_program wrote");
     ExpectLimits(t, "dvv");
     ExpectVersionLimit(t, "dvv");
 }

@@ -1,5 +1,6 @@
 // forward_public_test.cc: public tests of forwarded puts, for both the node
 // that forwards a put and the replica that coordinates it.
+#include "harness/api/placement_model.h"
 #include "lab3-vclock/forward_checker.h"
 #include "lab3-vclock/harm_checks.h"
 
@@ -88,13 +89,14 @@ void ExpectUnfinishedPutsTracked(Trial &t, const std::string &program)
     checker.Close();
 }
 
-// Uses many senders, whose IDs differ only in their upper 16 bits.
+// Uses many senders, whose IDs differ only in their upper 16 bits. One of
+// the IDs is 0.
 void ExpectSendersKeptApart(Trial &t, const std::string &program)
 {
     std::vector<node_id> members;
 
     for (node_id i = 0; i < 21; i++)
-        members.push_back((i << 16) + 1);
+        members.push_back(i << 16);
     ForwardChecker checker(t, program, 1, members);
     const auto forward_from_all = [&](uint64_t first, bool ascending) {
         for (size_t i = 0; i < checker.Senders(); i++)
@@ -289,7 +291,7 @@ uint64_t ProbeNumber(Trial &t, const SentMessages &sent, node_id to)
 // Returns the "forward" that a node sent in response to the first "versions".
 OwnedMessage TheForward(Trial &t, const SentMessages &sent, node_id to)
 {
-    const SentMessages forwards = OfKind(sent, MESSAGE_FORWARD, 0);
+    const SentMessages forwards = OfKind(sent, MESSAGE_FORWARD);
 
     t.Expect(forwards.size() == 1 && forwards[0].first == to,
              "the node sends one \"forward\" to node " + std::to_string(to) +
@@ -300,20 +302,35 @@ OwnedMessage TheForward(Trial &t, const SentMessages &sent, node_id to)
     return forwards[0].second;
 }
 
-void ExpectResultRelayed(Trial &t, const std::string &program, int code)
+// Lets the replica with the given index reply first, and report `code` later.
+void ExpectResultRelayed(Trial &t, const std::string &program, size_t index,
+                         int code)
 {
-    const Setup setup = StoreOf(program, 5, 3, 2, 2);
-    const Roles roles = RolesOf(setup, "x");
-    const node_id chosen = roles.replicas[t.Choose(3)];
-    SingleNode node(t, NodeOf(setup, roles.others[0]));
-    const SentMessages probes = node.Put("x", "a");
+    NodeSetup setup = NodeOf(StoreOf(program, 5, 3, 2, 2), 1);
+    Roles roles;
+    std::string key;
+
+    // Node 0 is a replica, because no ID may stand for "no coordinator yet".
+    setup.members = {0, 1, 2, 3, 4};
+    const Placement placement(setup.ring, setup.members);
+    for (uint64_t i = 0; roles.replicas.empty() || roles.replicas[0] != 0;
+         i++) {
+        key = ValueName(i);
+        roles.replicas = placement.Owners(key, setup.members.size());
+    }
+    roles.others = {roles.replicas[3], roles.replicas[4]};
+    roles.replicas.resize(setup.n);
+    setup.self = roles.others[0];
+    const node_id chosen = roles.replicas[index];
+    SingleNode node(t, setup);
+    const SentMessages probes = node.Put(key, "a");
     const auto reply_from = [&](node_id from, node_id probed) {
         return node.Tell(from, MessageOf(MESSAGE_VERSIONS,
-                                         ProbeNumber(t, probes, probed), "x"));
+                                         ProbeNumber(t, probes, probed), key));
     };
 
     t.Expect(
-        OfKind(reply_from(roles.others[1], chosen), MESSAGE_FORWARD, 0).empty(),
+        OfKind(reply_from(roles.others[1], chosen), MESSAGE_FORWARD).empty(),
         "\"versions\" from a node that is not a replica is ignored",
         "the node sent \"forward\"");
     const OwnedMessage forward =
@@ -332,6 +349,12 @@ void ExpectResultRelayed(Trial &t, const std::string &program, int code)
                 "it sent " + Quoted(message_label(message.kind)) +
                     " with operation " + std::to_string(message.operation) +
                     " to node " + std::to_string(to));
+            t.Guards(Harm::LostWrite);
+            t.Expect(!is_forward ||
+                         (message.key == key && message.value == "a"),
+                     "every \"forward\" has the key and value of the put",
+                     "key " + Quoted(message.key) + " and value " +
+                         Quoted(message.value));
             t.Guards(Harm::None);
         }
     };
@@ -341,9 +364,9 @@ void ExpectResultRelayed(Trial &t, const std::string &program, int code)
     for (const uint64_t ms : {setup.retry_ms / 2, setup.give_up_ms / 2}) {
         const SentMessages retries = node.Wait(ms);
 
-        for (const auto &[to, probe] : OfKind(retries, MESSAGE_ASK_VERSIONS, 0))
+        for (const auto &[to, probe] : OfKind(retries, MESSAGE_ASK_VERSIONS))
             expect_same_put(node.Tell(
-                to, MessageOf(MESSAGE_VERSIONS, probe.operation, "x")));
+                to, MessageOf(MESSAGE_VERSIONS, probe.operation, key)));
         expect_same_put(retries);
         for (const node_id replica : roles.replicas) {
             expect_same_put(reply_from(replica, replica));
@@ -353,14 +376,14 @@ void ExpectResultRelayed(Trial &t, const std::string &program, int code)
                      "the node replied after \"versions\"");
         }
     }
-    OwnedMessage result = MessageOf(MESSAGE_FORWARDED, forward.operation, "x");
+    OwnedMessage result = MessageOf(MESSAGE_FORWARDED, forward.operation, key);
     result.code = code;
     const SentMessages sent = node.Tell(chosen, result);
     const std::optional<int> relayed = node.Replied();
     // A node that starts over after an error reveals that by its next forward.
-    for (const auto &[to, probe] : OfKind(sent, MESSAGE_ASK_VERSIONS, 0))
+    for (const auto &[to, probe] : OfKind(sent, MESSAGE_ASK_VERSIONS))
         expect_same_put(
-            node.Tell(to, MessageOf(MESSAGE_VERSIONS, probe.operation, "x")));
+            node.Tell(to, MessageOf(MESSAGE_VERSIONS, probe.operation, key)));
     expect_same_put(sent);
     t.Guards(relayed == DYN_OK ? Harm::LostWrite : Harm::None);
     t.Expect(relayed == code,
@@ -374,10 +397,11 @@ void ExpectForwardingNodeFollowsRules(Trial &t, const std::string &program)
 {
     const Setup setup = StoreOf(program, 5, 3, 1, 1);
     const Roles roles = RolesOf(setup, "x");
+    size_t index = 0;
 
     for (const int code : {DYN_OK, DYN_EUNAVAILABLE, DYN_ENOMEM, DYN_ERANGE,
                            DYN_ECORRUPT, DYN_EEXIST})
-        ExpectResultRelayed(t, program, code);
+        ExpectResultRelayed(t, program, index++ % setup.n, code);
     SingleNode node(t, NodeOf(setup, roles.others[0]));
     const SentMessages sent =
         node.Tell(roles.others[1], ForwardOf(1, "x", "a"));
@@ -474,7 +498,7 @@ class Forwarder
 
         node_.FailAfter(effects);
         const SentMessages sent =
-            OfKind(node_.Tell(Replica(), versions), MESSAGE_FORWARD, 0);
+            OfKind(node_.Tell(Replica(), versions), MESSAGE_FORWARD);
         if (!sent.empty())
             Record(sent[0].second.operation);
         Crash();

@@ -74,9 +74,6 @@ void ExpectOversizedGetFails(Trial &t, const std::string &program)
 // lost.
 void ExpectSizeLimit(Trial &t, const std::string &program)
 {
-    // A host's reply is limited to 8 MB. A coordinator that stores a full set
-    // and also sends it to itself would exceed that.
-    constexpr size_t kMargin = 64 << 10;
     LoneCoordinator coordinator(t, program);
     const node_id self = coordinator.roles.replicas[0];
     const auto one_version = [&](node_id node, size_t size) {
@@ -87,7 +84,7 @@ void ExpectSizeLimit(Trial &t, const std::string &program)
     for (node_id node = 100; node < 103; node++)
         three.Put({}, node, 5, std::string(VALUE_SIZE_MAX, 'v'));
     const std::string bytes = three.Bytes();
-    // the size of a fourth value that fills the set exactly
+    // the size of a fourth value that fills the set again
     const size_t room =
         STORE_VALUE_MAX - VersionSet(three).Put({}, self, 5, "").Bytes().size();
     const OwnedMessage rejected = ForwardOf(1, "x", std::string(room + 1, 'r'));
@@ -109,10 +106,9 @@ void ExpectSizeLimit(Trial &t, const std::string &program)
     ExpectSameSet(t, coordinator.Set(), bytes,
                   "the set is unchanged by the oversized \"merge\"");
     t.ExpectCode(DYN_OK,
-                 coordinator.Forward(
-                     ForwardOf(2, "x", std::string(room - kMargin, 'v'))),
-                 "a put that results in a set of almost STORE_VALUE_MAX bytes");
-    // This version supersedes the previous one, and fills the set exactly.
+                 coordinator.Forward(ForwardOf(2, "x", std::string(room, 'v'))),
+                 "a put that results in a set of STORE_VALUE_MAX bytes");
+    // This version supersedes the previous one, and fills the set again.
     coordinator.Merge(
         VersionSet(program)
             .Put({{self, {1, 5}}}, self, 5, std::string(room, 'w'))
@@ -182,7 +178,7 @@ GRADED_WORLD(StoreLimits, RefuseWhatAReplyCannotCarry, 1, 0,
 std::optional<OwnedMessage> FirstOfKind(const StudentProgram::Served &served,
                                         message_kind kind)
 {
-    const SentMessages sent = OfKind(served.sent, kind, 0);
+    const SentMessages sent = OfKind(served.sent, kind);
 
     return sent.empty() ? std::nullopt : std::optional(sent[0].second);
 }

@@ -137,7 +137,8 @@ OwnedMessage ForwardOf(uint64_t operation, const std::string &key,
     return forward;
 }
 
-SentMessages OfKind(const SentMessages &sent, message_kind kind, node_id self)
+SentMessages OfKind(const SentMessages &sent, message_kind kind,
+                    std::optional<node_id> self)
 {
     SentMessages found;
 

@@ -66,8 +66,9 @@ OwnedMessage MessageOf(message_kind kind, uint64_t operation,
 OwnedMessage ForwardOf(uint64_t operation, const std::string &key,
                        const std::string &value,
                        const std::string &context = "");
-// Returns the messages of one kind that were sent to nodes other than `self`.
-SentMessages OfKind(const SentMessages &sent, message_kind kind, node_id self);
+// Returns the messages of one kind, except those that were sent to `self`.
+SentMessages OfKind(const SentMessages &sent, message_kind kind,
+                    std::optional<node_id> self = std::nullopt);
 
 // The IDs of a key's replicas, in preference list order, and of all other
 // nodes.
