@@ -365,8 +365,9 @@ void ExpectResultRelayed(Trial &t, const std::string &program, size_t index,
         const SentMessages retries = node.Wait(ms);
 
         for (const auto &[to, probe] : OfKind(retries, MESSAGE_ASK_VERSIONS))
-            expect_same_put(node.Tell(
-                to, MessageOf(MESSAGE_VERSIONS, probe.operation, key)));
+            if (to != chosen)
+                expect_same_put(node.Tell(
+                    to, MessageOf(MESSAGE_VERSIONS, probe.operation, key)));
         expect_same_put(retries);
         for (const node_id replica : roles.replicas) {
             expect_same_put(reply_from(replica, replica));
