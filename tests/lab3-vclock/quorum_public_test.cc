@@ -213,7 +213,7 @@ GRADED_WORLD(Quorums, WorkForEveryNRAndW, 1, 0,
         for (uint32_t r = 1; r <= n; r++)
             for (uint32_t w = 1; w <= n; w++)
                 for (uint32_t role = 0; role < 2; role++)
-                    // To save time, larger clusters alternate between the roles.
+                    // Larger clusters alternate between roles to save time.
                     if (n <= 2 || role == (r + w + phase) % 2)
                         ExpectQuorumsRespected(
                             t, StoreOf("vclock", std::min(n + 1, 5u), n, r, w),

@@ -90,8 +90,8 @@ void AskMerge(Trial &t, SingleNode *node, node_id from, const std::string &key,
 // of the reply to the client, if any, and the number of values in it.
 std::pair<std::optional<int>, size_t>
 GetManyVersions(Trial &t, const std::string &program, uint32_t count);
-// Checks gets, puts and merges that result in exactly REPLY_VALUES_MAX versions,
-// and puts and merges that result in one more.
+// Checks gets, puts and merges that result in exactly REPLY_VALUES_MAX
+// versions, and puts and merges that result in one more.
 void ExpectVersionLimit(Trial &t, const std::string &program);
 
 // Checks that open rejects invalid configurations and a foreign store.
