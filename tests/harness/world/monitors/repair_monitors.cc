@@ -5,7 +5,9 @@ namespace judge
 
 std::vector<MonitorKind> RepairMonitors()
 {
-    return {};
+    return {{"hints", CreateHintMonitor},
+            {"comparisons", CreateComparisonMonitor},
+            {"views", CreateViewMonitor}};
 }
 
 } // namespace judge
