@@ -217,17 +217,22 @@ static size_t list_items(const struct subtree *tree, struct item **list)
     return tree->count;
 }
 
+/* Frees a subtree but not its items. */
+static void free_nodes(struct subtree *tree)
+{
+    for (size_t i = 0; tree != NULL && tree->split && i < FANOUT; i++)
+        free_nodes(tree->children[i]);
+    free(tree);
+}
+
 /* Turns a split subtree with at most MERKLE_LEAF_MAX keys back into a leaf. */
 static inline void collapse(struct subtree *tree)
 {
     struct item *items[MERKLE_LEAF_MAX];
 
     (void)list_items(tree, items);
-    for (size_t i = 0; i < FANOUT; i++) {
-        if (tree->children[i] != NULL && !tree->children[i]->split)
-            tree->children[i]->count = 0; /* do not free the moved items */
-        free_subtree(tree->children[i]);
-    }
+    for (size_t i = 0; i < FANOUT; i++)
+        free_nodes(tree->children[i]);
     tree->split = false;
     move(tree->items, items, tree->count);
 }
