@@ -2,10 +2,6 @@
 #include "harness/world/single_node.h"
 #include "lab4-failure/antientropy_model.h"
 
-extern "C" {
-#include "wire/wire.h"
-}
-
 #include <algorithm>
 #include <optional>
 
@@ -38,6 +34,12 @@ GRADED_WORLD(Tree, IsToldToItsOwnersAlone, 1, 0,
                          "if the owners are not in ascending order");
     replica.ExpectNoTree(1, RangeName({1, 2, 2}), "",
                          "if the range lists an owner twice");
+    replica.ExpectNoTree(1, RangeName({1, 3, 2}), "",
+                         "if the last two owners are in descending order");
+    replica.ExpectNoTree(1, range + '\0', "",
+                         "if the range's name has a trailing byte");
+    replica.ExpectNoTree(1, range, digit + '\x10',
+                         "if the second digit of the path is 16");
     replica.ExpectNoTree(1, range.substr(1), "",
                          "if the range's name is truncated");
     replica.ExpectNoTree(1, range, std::string(1, '\x10'),
@@ -52,12 +54,18 @@ GRADED_WORLD(Tree, IsToldToItsOwnersAlone, 1, 0,
     deep.depth = 32;
     deep.path.fill(0xff);
     replica.ExpectTree({1, 2, 3}, deep, other, MerkleModel().Describe(deep));
-    const SentMessages sent = replica.AskTree(1, range, digit, "short");
-    t.Expect(sent.size() == 1 && !sent[0].second.tree.empty(),
-             "the reply describes the subtree, because a hash of the wrong "
-             "size never matches",
-             sent.empty() ? "no reply"
-                          : "an empty description, or more than one message");
+    // The subtree is empty, so its hash is 16 zero bytes.
+    for (const size_t size : {0, 5, 15, 17}) {
+        const SentMessages sent = replica.AskTree(
+            1, range, digit + digit + digit, std::string(size, '\0'));
+
+        t.Expect(sent.size() == 1 && !sent[0].second.tree.empty(),
+                 "the reply describes the subtree, because a hash of " +
+                     std::to_string(size) + " bytes never matches",
+                 sent.empty()
+                     ? "no reply"
+                     : "an empty description, or more than one message");
+    }
     replica.node.Close();
 }
 
@@ -113,44 +121,39 @@ GRADED_WORLD(Comparison, BelievesOnlyWhatItHasAskedFor, 1, 0,
     replica.ExpectNothing(replica.Answer(1, asked, tree),
                           "after a duplicate of the same \"tree\"");
     const uint64_t operation = operations[keys[1]];
-    const auto versions = [&](node_id from, uint64_t number,
-                              const std::string &key, const std::string &set) {
-        OwnedMessage message;
-
-        message.kind = MESSAGE_VERSIONS;
-        message.operation = number;
-        message.key = key;
-        message.versions = set;
-        return Replica::AntiEntropyMessages(replica.node.Tell(from, message));
-    };
     const std::string set = SetNumber(7);
-    replica.ExpectNothing(versions(3, operation, keys[1], set),
-                          "after a \"versions\" message from a different node");
+    const auto expect_ignored = [&](node_id from, const OwnedMessage &reply,
+                                    const std::string &why) {
+        const Entries before = replica.node.Stored();
+        const std::string what = DescribeMessage(reply) + " from node " +
+                                 std::to_string(from) + ", because " + why;
+
+        replica.ExpectNothing(
+            Replica::AntiEntropyMessages(replica.node.Tell(from, reply)),
+            "after " + what);
+        t.Expect(replica.node.Stored() == before, "the node ignores " + what,
+                 "the node stored the versions in the reply");
+    };
+    const OwnedMessage valid =
+        MessageOf(MESSAGE_VERSIONS, operation, keys[1], set);
+    expect_ignored(3, valid, "the request was sent to node 1");
+    expect_ignored(1, MessageOf(valid.kind, operation + 1, keys[1], set),
+                   "the request has operation " + std::to_string(operation));
+    expect_ignored(1, MessageOf(valid.kind, operation, keys[2], set),
+                   "that key was not requested");
+    expect_ignored(1, MessageOf(valid.kind, operation, keys[1], "no set"),
+                   "its set is invalid");
     replica.ExpectNothing(
-        versions(1, operation + 1, keys[1], set),
-        "after a \"versions\" message with the wrong operation "
-        "number");
-    replica.ExpectNothing(versions(1, operation, keys[2], set),
-                          "after a \"versions\" message for a key that was not "
-                          "requested");
-    replica.ExpectNothing(versions(1, operation, keys[1], "no set"),
-                          "after a \"versions\" message with an invalid set");
-    for (const size_t i : {1, 2})
-        t.Expect(replica.Held(keys[i]).empty(),
-                 "the node holds no versions of \"" + keys[i] + "\"",
-                 "the node has stored versions of that key");
-    replica.ExpectNothing(
-        versions(1, operation, keys[1], set),
+        Replica::AntiEntropyMessages(replica.node.Tell(1, valid)),
         "if the peer already has all of this node's versions and another "
         "request is still outstanding");
-    t.Expect(replica.Held(keys[1]) == set,
-             "the node stores the versions from the reply",
-             "the node's set differs from the set in the reply");
+    ExpectSet(t, replica.Held(keys[1]), set,
+              "after a valid reply, the node's set");
     replica.node.Close();
 }
 
 GRADED_WORLD(
-    Comparison, IsRightForAnyTwoReplicas, 8, 0,
+    Comparison, IsRightForAnyTwoReplicas, 4, 0,
     "After a comparison, both replicas hold the same versions, and no key "
     "was requested that was already identical on both.")
 {
@@ -342,188 +345,6 @@ GRADED_WORLD(
                "if the peer starts the comparison");
     }
     replica.node.Close();
-}
-
-// ---- Part G ----
-
-GRADED_WORLD(NewDisk, CountsUnderANewName, 3, 0,
-             "After a node loses its disk, its new versions never reuse the "
-             "dots of its earlier versions, so no put is lost.")
-{
-    Setup setup = RepairedStoreOf(5, 3, 1, 1);
-    World world(t, setup);
-    const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
-    const uint32_t wiped = owners[t.Choose(3)];
-    const uint64_t puts = t.Between(1, 3);
-    const std::string rule = "a put succeeds in a healthy cluster";
-    std::vector<std::string> values;
-
-    for (uint64_t i = 0; i < puts; i++) {
-        values.push_back(ValueName(i));
-        PutValue(&world, wiped, "x", values.back(), -1, setup.give_up_ms, rule);
-    }
-    ExpectReplicasAgree(&world, setup, {"x"});
-    world.RestartEmpty(wiped);
-    // Write without a context, before the node can recover any data.
-    CutFromAll(&world, wiped);
-    for (uint64_t i = 0; i < puts; i++) {
-        values.push_back(ValueName(puts + i));
-        PutValue(&world, wiped, "x", values.back(), -1, setup.give_up_ms, rule);
-    }
-    JoinAll(&world);
-    ExpectReplicasAgree(&world, setup, {"x"});
-    for (uint32_t node = 0; node < setup.nodes; node++)
-        GetValues(&world, node, "x", values, setup.give_up_ms,
-                  "a get returns every value that was put, because none was "
-                  "overwritten");
-    world.Close();
-}
-
-// A coordinator deduplicates forwarded puts by their sender and operation
-// number.
-GRADED_WORLD(NewDisk, NumbersItsPutsAnew, 3, 0,
-             "After a node loses its disk, the puts that it forwards are not "
-             "mistaken for duplicates of earlier puts.")
-{
-    Setup setup = RepairedStoreOf(5, 3, 2, 2);
-    World world(t, setup);
-    const uint32_t wiped =
-        OthersThan(setup, ReplicasOf(setup, "x"))[t.Choose(2)];
-    const std::string rule = "a put succeeds in a healthy cluster";
-    std::vector<std::string> values;
-
-    for (uint64_t disk = 0; disk < 3; disk++) {
-        for (uint64_t i = 0; i < 1 + t.Choose(3); i++) {
-            values.push_back(ValueName(values.size()));
-            PutValue(&world, wiped, "x", values.back(), -1, setup.give_up_ms,
-                     rule);
-        }
-        GetValues(&world, wiped, "x", values, setup.give_up_ms,
-                  "a get returns every value that was put, because none was "
-                  "overwritten");
-        world.RestartEmpty(wiped);
-    }
-    world.Close();
-}
-
-// A coordinator that has lost its disk has no record of the puts that it has
-// applied.
-GRADED_WORLD(NewDisk, MakesNoForwardedPutASecondTime, 4, 0,
-             "If a node loses its disk after applying a forwarded put, it "
-             "does not apply a retry of that put.")
-{
-    Setup setup = RepairedStoreOf(5, 3, 2, 2);
-    setup.sync_ms = 0; // disable anti-entropy
-    setup.sloppy = static_cast<uint32_t>(t.Choose(2));
-    World world(t, setup);
-    const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
-    const uint32_t asked = OthersThan(setup, owners)[t.Choose(2)];
-    std::vector<Entries> before;
-    std::optional<uint32_t> coordinator;
-    size_t holders = 0;
-
-    for (const uint32_t owner : owners)
-        before.push_back(world.Stored(owner));
-    const int put = world.Invoke(asked, true, "x", "a");
-    // The first node to store anything is the put's coordinator. Wipe its disk
-    // after another owner has stored the put, but before the client gets a
-    // reply.
-    for (uint64_t ms = 0; ms < setup.retry_ms && holders < 2; ms++) {
-        world.Quiet(1);
-        holders = 0;
-        for (size_t i = 0; i < owners.size(); i++)
-            if (world.Stored(owners[i]) != before[i]) {
-                coordinator = coordinator.value_or(owners[i]);
-                holders++;
-            }
-    }
-    t.Expect(holders >= 2 && OperationOf(world, put).returned == kNever,
-             "a forwarded put is stored by the coordinating owner, then by "
-             "the other owners, and only then acknowledged",
-             std::to_string(holders) + " owners have stored data");
-    world.RestartEmpty(*coordinator);
-    world.Quiet(setup.give_up_ms + 10);
-    GetValues(&world, asked, "x", {"a"}, setup.give_up_ms,
-              "a put creates only one version, no matter how often it is "
-              "retried",
-              {put});
-    ExpectReplyCode(&world, put, DYN_EUNAVAILABLE,
-                    "a coordinator that has lost its disk replies "
-                    "DYN_EUNAVAILABLE, because it cannot tell whether it "
-                    "already applied the put");
-    // A put that is forwarded with the new disk number must be applied. Cut off
-    // the other owners, so that the put has to go through the wiped node.
-    for (const uint32_t owner : owners)
-        if (owner != *coordinator)
-            CutFrom(&world, asked, {owner});
-    PutValue(
-        &world, asked, "x", "b", -1, setup.give_up_ms,
-        "a put succeeds if one owner is reachable and that owner can reach "
-        "the other owners");
-    world.Close();
-}
-
-GRADED_WORLD(NewDisk, IsToldToWhoForwards, 1, 0,
-             "A node's \"versions\" replies carry its disk number. The node "
-             "does not apply a forwarded put that carries a different disk "
-             "number.")
-{
-    Setup setup = RepairedStoreOf(5, 3, 1, 1);
-    const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
-    const node_id asker = OthersThan(setup, owners)[0] + 1;
-    NodeSetup node = NodeOf(setup, owners[0] + 1);
-    node.disk = 3;
-    SingleNode lone(t, node);
-    OwnedMessage message;
-    const auto expect_refused = [&](uint64_t operation, uint64_t disk) {
-        message.operation = operation;
-        message.disk = disk;
-        const OwnedMessage answer =
-            lone.Ask(asker, message, "the node replies to a forwarded put");
-        t.Expect(
-            answer.kind == MESSAGE_FORWARDED && answer.operation == operation &&
-                answer.code == DYN_EUNAVAILABLE,
-            "\"forwarded\" with " + CodeName(DYN_EUNAVAILABLE) +
-                " in reply to " +
-                (message.kind == MESSAGE_FORWARD ? "\"forward\""
-                                                 : "\"stand in\"") +
-                " for disk " + std::to_string(std::max<uint64_t>(disk, 1)) +
-                ", because the node's current disk is 3",
-            std::string("\"") + message_label(answer.kind) + "\" with " +
-                CodeName(answer.code));
-    };
-
-    message.kind = MESSAGE_ASK_VERSIONS;
-    message.operation = 7;
-    message.key = "x";
-    const OwnedMessage held =
-        lone.Ask(asker, message, "a replica replies to \"versions?\"");
-    t.Expect(held.disk == 3, "the \"versions\" reply carries disk number 3",
-             "the reply carries disk number " + std::to_string(held.disk));
-    for (const message_kind kind : {MESSAGE_FORWARD, MESSAGE_STAND_IN}) {
-        message.kind = kind;
-        message.value = "a";
-        message.owner = kind == MESSAGE_STAND_IN ? owners[1] + 1 : 0;
-        expect_refused(8, 0);
-        expect_refused(9, 2);
-    }
-    message.kind = MESSAGE_ASK_VERSIONS;
-    message.operation = 10;
-    t.Expect(lone.Ask(asker, message, "a replica replies to \"versions?\"")
-                 .versions.empty(),
-             "the rejected puts create no versions",
-             "the node holds versions of the key");
-    message.kind = MESSAGE_FORWARD;
-    message.operation = 11;
-    message.value = "b";
-    message.disk = 3;
-    const OwnedMessage accepted =
-        lone.Ask(asker, message, "the node replies to a forwarded put");
-    t.Expect(accepted.kind == MESSAGE_FORWARDED && accepted.code == DYN_OK,
-             "\"forwarded\" with DYN_OK in reply to \"forward\" for disk 3",
-             std::string("\"") + message_label(accepted.kind) + "\" with " +
-                 CodeName(accepted.code));
-    lone.Close();
 }
 
 } // namespace

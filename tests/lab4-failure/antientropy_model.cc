@@ -8,10 +8,6 @@
 #include <algorithm>
 #include <deque>
 
-extern "C" {
-#include "wire/wire.h"
-}
-
 namespace judge
 {
 
@@ -89,41 +85,6 @@ std::string MergedSets(Trial &t, const std::string &a, const std::string &b)
 }
 
 // ---- One replica ----
-
-namespace
-{
-
-std::string ShowSent(const std::pair<node_id, OwnedMessage> &sent)
-{
-    const OwnedMessage &message = sent.second;
-    std::string text = std::string("\"") + message_label(message.kind) +
-                       "\" to node " + std::to_string(sent.first);
-
-    if (message.kind == MESSAGE_ASK_TREE || message.kind == MESSAGE_TREE) {
-        Owners owners;
-
-        for (size_t at = 0; at + 4 <= message.range.size(); at += 4)
-            owners.push_back(static_cast<node_id>(
-                FromBigEndian(message.range.substr(at, 4))));
-        text += " for the range of nodes " + ShowOwners(owners) +
-                ", with a path of " + std::to_string(message.path.size()) +
-                " hex digits";
-    } else {
-        text += " for key \"" + message.key + "\"";
-    }
-    return text;
-}
-
-std::string ShowSent(const SentMessages &sent)
-{
-    std::string text;
-
-    for (const auto &one : sent)
-        text += (text.empty() ? "" : "; ") + ShowSent(one);
-    return text.empty() ? "no message" : text;
-}
-
-} // namespace
 
 Replica::Replica(Trial &trial, const Setup &cluster, node_id id, Entries stored)
     : t(&trial), setup(cluster), self(id),
@@ -228,7 +189,7 @@ void Replica::ExpectTree(const Owners &owners, const MerkleNode &where,
               "the node immediately replies to \"tree?\" with a \"tree\" "
               "that has the same operation, range and path: " +
                   about,
-              ShowSent(sent));
+              DescribeSent(sent));
     if (sent[0].second.tree != tree)
         t->Fail(
             about + ": " +
@@ -244,7 +205,7 @@ void Replica::ExpectNoTree(node_id from, const std::string &range,
     const SentMessages sent = AskTree(from, range, path, std::string(16, 'h'));
 
     t->Expect(sent.empty(), "the node does not reply to \"tree?\" " + why,
-              ShowSent(sent));
+              DescribeSent(sent));
 }
 
 void Replica::ExpectTreeOf(const Owners &owners, const MerkleModel &model)
@@ -297,11 +258,12 @@ OwnedMessage Replica::ExpectTreeRequest(const SentMessages &sent, node_id to,
                   sent[0].second.kind == MESSAGE_ASK_TREE &&
                   sent[0].second.range == RangeName(owners) &&
                   sent[0].second.path == PathBytes(where),
-              rule, ShowSent(sent));
+              rule, DescribeSent(sent));
     t->Expect(sent[0].second.hash == std::string(hash.begin(), hash.end()),
-              "the \"tree?\" carries the sender's hash of the subtree, " +
-                  Show(hash),
-              ShowBytes(sent[0].second.hash));
+              "the \"tree?\" carries the result of merkle_hash for " +
+                  Show(where) + " in the sender's tree of that range",
+              "a different hash of " +
+                  std::to_string(sent[0].second.hash.size()) + " bytes");
     t->Expect(sent[0].second.operation >> 63 != 0,
               "the operation number has its highest bit set",
               std::to_string(sent[0].second.operation));
@@ -311,7 +273,7 @@ OwnedMessage Replica::ExpectTreeRequest(const SentMessages &sent, node_id to,
 void Replica::ExpectNothing(const SentMessages &sent, const std::string &when)
 {
     t->Expect(sent.empty(), "no anti-entropy message is sent " + when,
-              ShowSent(sent));
+              DescribeSent(sent));
 }
 
 SentMessages Replica::Answer(node_id from, const OwnedMessage &asked,
@@ -355,14 +317,14 @@ Replica::Traffic Replica::ActAsPeer(node_id peer,
                   "after " + std::to_string(traffic.trees) + " \"tree?\" and " +
                       std::to_string(traffic.versions) +
                       " \"versions?\" requests, the node is still sending: " +
-                      ShowSent(sent));
+                      DescribeSent(sent));
         const auto [to, message] = sent.front();
         OwnedMessage answer;
         SentMessages more;
 
         sent.erase(sent.begin());
         t->Expect(to == peer, "a comparison involves only one peer",
-                  ShowSent({{to, message}}));
+                  DescribeSent({{to, message}}));
         traffic.wire += BytesOf(message).size();
         answer.operation = message.operation;
         answer.key = message.key;
@@ -446,7 +408,7 @@ Replica::Traffic Replica::ActAsRequester(const Owners &owners,
                       sent[0].second.kind == MESSAGE_TREE,
                   "the node replies with \"tree\" to a \"tree?\" for " +
                       Show(where),
-                  ShowSent(sent));
+                  DescribeSent(sent));
         const std::string &bytes = sent[0].second.tree;
         traffic.wire += BytesOf(sent[0].second).size();
         if (bytes.empty())

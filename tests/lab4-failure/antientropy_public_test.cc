@@ -1,6 +1,7 @@
 // antientropy_public_test.cc: public graded tests for anti-entropy.
 #include "harness/world/single_node.h"
 #include "lab4-failure/antientropy_model.h"
+#include "lab4-failure/comparison_model.h"
 
 #include <algorithm>
 
@@ -50,6 +51,18 @@ GRADED_WORLD(
     expect();
     for (const std::string &key : replica.KeysOf(ranges[0], 2))
         replica.Merge(key, SetNumber(4));
+    expect();
+    // A put and a read repair also modify the node's own sets.
+    const std::vector<std::string> keys = replica.KeysOf(ranges[1], 5);
+    (void)replica.node.Put(keys[3], "");
+    for (const auto &[to, ask] : replica.node.Get(keys[4]))
+        if (to != 2)
+            (void)replica.node.Tell(to,
+                                    MessageOf(MESSAGE_VERSIONS, ask.operation,
+                                              ask.key, SetNumber(5)));
+    for (const std::string &key : {keys[3], keys[4]})
+        if (const std::string set = replica.Held(key); !set.empty())
+            replica.holds[key] = set;
     expect();
     replica.node.CrashAndRestart();
     expect();
@@ -201,16 +214,10 @@ void ExpectExchange(Trial &t, Replica *replica, const Owners &owners,
                  std::to_string(differing.size()),
              std::to_string(traffic.keys.size()) + " keys were requested");
     for (const std::string &key : keys) {
-        t.Expect(replica->Held(key) == all[key],
-                 "after the comparison, the node holds the merge of both "
-                 "sets for \"" +
-                     key + "\"",
-                 "the node holds a different set");
-        t.Expect(theirs[key] == all[key],
-                 "after the comparison, the peer has received all versions "
-                 "of \"" +
-                     key + "\" that it lacked",
-                 "the peer does not hold the merged set");
+        ExpectSet(t, replica->Held(key), all[key],
+                  "after the comparison, the node's set for \"" + key + "\"");
+        ExpectSet(t, theirs[key], all[key],
+                  "after the comparison, the peer's set for \"" + key + "\"");
     }
     t.Expect(traffic.merges <= differing.size(),
              "the node sends at most one \"merge\" for each key that differs",
@@ -388,6 +395,14 @@ GRADED_WORLD(Comparison, PassesOverWhoIsSuspected, 1, 0,
     replica.node.Close();
 }
 
+GRADED_WORLD(Comparison, FollowsTheContractInAnyHistory, 24, 0,
+             "After any sequence of rounds, writes and replies, a node has "
+             "sent the requests that antientropy.h specifies. It ignores any "
+             "reply that does not match an outstanding request.")
+{
+    ExpectComparisonsMatchModel(t);
+}
+
 GRADED_WORLD(Replicas, AgreeThoughNobodyReads, 3, 0,
              "A replica that was down or partitioned during some puts "
              "receives all of them soon after it recovers, without hints and "
@@ -419,42 +434,19 @@ GRADED_WORLD(Replicas, AgreeThoughNobodyReads, 3, 0,
 
 // Without anti-entropy, a replica can stay stale forever.
 GRADED_WORLD(
-    Replicas, AgreeInTheEndWhateverFails, 8, 80,
+    Replicas, AgreeInTheEndWhateverFails, 6, 60,
     "Soon after all faults have ended, all replicas of every key hold the "
     "same versions (eventual consistency), and no acknowledged put is lost.")
 {
     Setup setup =
         SyncedStoreOf(static_cast<uint32_t>(t.Between(3, 6)), 3, 1, 1);
 
+    VaryQuorums(t, &setup);
     setup.faults = DrawFaults(t, Everything());
     // Drop at least one message in four, so that some replica always misses a
     // write.
     setup.faults.loss = std::max(setup.faults.loss, 250u);
     ExpectNothingIsLostInTheEnd(t, setup, {3, 4, 3, 60, false});
-}
-
-// ---- Part G ----
-
-GRADED_WORLD(
-    NewDisk, IsFilledByTheOthers, 3, 0,
-    "A node that restarts with an empty disk soon recovers all keys that it "
-    "owns.")
-{
-    Setup setup = RepairedStoreOf(5, 3, 2, 2);
-    World world(t, setup);
-    const uint32_t wiped = static_cast<uint32_t>(t.Choose(5));
-    std::vector<std::string> keys;
-
-    for (int i = 0; i < 20; i++) {
-        keys.push_back("key" + std::to_string(i));
-        PutValue(&world, static_cast<uint32_t>(t.Choose(5)), keys.back(),
-                 ValueName(static_cast<uint64_t>(i)), -1, setup.give_up_ms,
-                 "a put succeeds in a healthy cluster");
-    }
-    ExpectReplicasAgree(&world, setup, keys);
-    world.RestartEmpty(wiped);
-    ExpectReplicasAgree(&world, setup, keys);
-    world.Close();
 }
 
 } // namespace

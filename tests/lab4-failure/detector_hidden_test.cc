@@ -83,32 +83,5 @@ GRADED_TEST(DetectorProbes, GoOnForEver,
     }
 }
 
-GRADED_TEST(
-    DetectorMemory, ChangesNothingWhereThereIsNone,
-    "A call that runs out of memory returns DYN_ENOMEM and changes nothing.")
-{
-    const detector_config config = {100, 50, 400};
-
-    for (const node_id others : {0, 1, 8, 9, 40}) {
-        StudentDetector seen(t, config);
-        DetectorModel model(config);
-        std::vector<node_id> nodes = {77};
-
-        for (node_id node = 100; node < 100 + others; node++) {
-            nodes.push_back(node);
-            model.Asked(node, node);
-            t.ExpectCode(DYN_OK, seen.Asked(node, node), "detector_asked");
-        }
-        ExpectHandlesAllocationFailures(
-            t, "detector_asked", [&] { return seen.Asked(77, 400); },
-            [&] { ExpectDetector(t, seen, &model, nodes, 400); });
-        model.Asked(77, 400);
-        ExpectDetector(t, seen, &model, nodes, 600);
-    }
-    ExpectHandlesAllocationFailures(
-        t, "detector_open", [&] { return StudentDetector::Refused(t, config); },
-        [] {});
-}
-
 } // namespace
 } // namespace judge

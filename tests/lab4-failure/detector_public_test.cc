@@ -185,7 +185,7 @@ GRADED_TEST(DetectorProbes, AreToldBeforeTheyAreDue,
     twin.Check({}, 5000);
 }
 
-GRADED_PROPERTY(Detector, IsRightAfterAnyHistory, 60,
+GRADED_PROPERTY(Detector, IsRightAfterAnyHistory, 40,
                 "After any sequence of requests, replies and probes, the "
                 "detector suspects and probes the nodes that detector.h "
                 "specifies.")
@@ -194,24 +194,25 @@ GRADED_PROPERTY(Detector, IsRightAfterAnyHistory, 60,
     DetectorTwin twin(t, {static_cast<uint32_t>(t.Between(1, 60)), probe,
                           probe + static_cast<uint32_t>(t.Choose(200))});
     uint64_t now = t.Choose(1000);
+    const std::vector<node_id> nodes = {1, 2, 0, 1u << 31, UINT32_MAX};
 
-    for (uint64_t steps = t.Choose(20); steps > 0; steps--) {
-        const node_id node = static_cast<node_id>(t.Between(1, 4));
+    for (uint64_t steps = t.Choose(40); steps > 0; steps--) {
+        const node_id node = nodes[t.Choose(nodes.size())];
 
-        switch (t.Choose(4)) {
+        switch (t.Choose(7) % 4) {
         case 0:
             twin.Asked(node, now);
             break;
         case 1:
-            twin.Heard(node, now);
+            now += t.Choose(120);
             break;
         case 2:
             twin.Due(now, t.Between(1, 4));
             break;
         default:
-            now += t.Choose(120);
+            twin.Heard(node, now);
         }
-        twin.Check({1, 2, 3, 4}, now);
+        twin.Check(nodes, now);
     }
 }
 

@@ -3,7 +3,6 @@
 #include "lab4-failure/gossip_model.h"
 
 #include "harness/base/bytes.h"
-#include "harness/world/student_program.h"
 
 namespace judge
 {
@@ -53,12 +52,13 @@ GRADED_WORLD(Gossip, HasNoLimitOfChanges, 1, 0,
              "a single message.")
 {
     GossipNode subject(t, GossipStoreOf(6, 4), 2);
-    ViewModel theirs = subject.view;
+    Changes changes = subject.view.All();
 
     for (int i = 0; i < 1500; i++) {
-        (void)theirs.Join(1, 5, 1);
-        (void)theirs.Leave(1, 5);
+        changes.push_back({changes.size() + 1, 1, 5, VIEW_JOIN, 1});
+        changes.push_back({changes.size() + 1, 1, 5, VIEW_LEAVE, 0});
     }
+    const ViewModel theirs = ViewModel::Read(ViewBytesOf(changes)).value();
     subject.Joins(6);
     subject.view.Merge(theirs);
     subject.ExpectView(subject.SendView(1, theirs.Bytes()), 1,
@@ -70,47 +70,19 @@ GRADED_WORLD(Gossip, HasNoLimitOfChanges, 1, 0,
     subject.node.Close();
 }
 
-// Catches an implementation that crashes, losing all pending client requests,
-// when a single request or message exhausts its memory.
-GRADED_TEST(Membership, BearsThatThereIsNoMemory,
-            "If an allocation fails, the node either replies DYN_ENOMEM or "
-            "completes the request anyway. It keeps running and leaks "
-            "nothing.")
-{
-    const Setup setup = GossipStoreOf(4, 3);
-    OwnedMessage hint, versions, tree, ask, view;
-    ViewModel theirs = FirstView(setup);
-    int keys = 0;
-
-    hint.kind = MESSAGE_HINT;
-    hint.key = versions.key = "x";
-    hint.versions = SetOf({{3, 1, "b"}});
-    hint.owner = 2;
-    versions.kind = MESSAGE_ASK_VERSIONS;
-    tree.kind = MESSAGE_ASK_TREE;
-    tree.range = BigEndian(1, 4) + BigEndian(2, 4) + BigEndian(3, 4);
-    ask.kind = MESSAGE_ASK_VIEW;
-    view.kind = MESSAGE_VIEW;
-    (void)theirs.Join(2, 4, 1);
-    view.view = theirs.Bytes();
-    ExpectSurvivesAllocationFailures(
-        t, NodeOf(setup, 1), [&] { return "x" + std::to_string(keys++); },
-        {hint, versions, tree, ask, view}, {DYN_EUNAVAILABLE});
-}
-
 // ---- Whole clusters ----
 
 GRADED_WORLD(Views, AgreeOnManyNodes, 1, 0,
-             "A change submitted to one of 64 nodes reaches all of them "
+             "A change submitted to one of 40 nodes reaches all of them "
              "within 34 gossip rounds.")
 {
-    Setup setup = GossipStoreOf(64, 60);
+    Setup setup = GossipStoreOf(40, 36);
 
     setup.sync_ms = 0;
     setup.handoff_ms = 1000;
     World world(t, setup);
-    AdminJoin(&world, static_cast<uint32_t>(t.Choose(64)), 61);
-    AdminLeave(&world, static_cast<uint32_t>(t.Choose(64)), 7);
+    AdminJoin(&world, static_cast<uint32_t>(t.Choose(40)), 37);
+    AdminLeave(&world, static_cast<uint32_t>(t.Choose(40)), 7);
     (void)ExpectViewsAgree(&world, setup);
     world.Close();
 }

@@ -38,6 +38,13 @@ std::string HashOf(const ViewModel &view)
     return {hash.begin(), hash.end()};
 }
 
+std::string ShowView(const std::string &bytes)
+{
+    const std::optional<ViewModel> view = ViewModel::Read(bytes);
+
+    return view ? Show(view->All()) : "an invalid view encoding";
+}
+
 // ---- One node ----
 
 namespace
@@ -48,13 +55,6 @@ Setup WithoutAntiEntropy(Setup setup)
     // Disable anti-entropy, leaving only gossip and handoff messages.
     setup.sync_ms = 0;
     return setup;
-}
-
-std::string ShowView(const std::string &bytes)
-{
-    const std::optional<ViewModel> view = ViewModel::Read(bytes);
-
-    return view ? Show(view->All()) : "an invalid view encoding";
 }
 
 void ExpectAnswered(Trial &t, const std::string &command, int expected,
@@ -177,6 +177,38 @@ void GossipNode::ExpectReportsView(const std::string &when)
     ExpectView(Ask(self % setup.nodes + 1, std::string(16, '\xff')),
                self % setup.nodes + 1,
                "in reply to a \"view?\" with a different hash, " + when);
+}
+
+std::string GossipNode::ReportedView()
+{
+    const SentMessages sent = Ask(self % setup.nodes + 1, "");
+
+    t->Expect(sent.size() == 1 && sent[0].second.kind == MESSAGE_VIEW,
+              "the node replies to a \"view?\" with a different hash",
+              ShowSent(sent));
+    return sent[0].second.view;
+}
+
+void GossipNode::ExpectSurvivesCrash(const std::string &revealed,
+                                     const std::string &how)
+{
+    node.CrashAndRestart();
+    const std::string after = ReportedView();
+    const std::optional<ViewModel> was = ViewModel::Read(revealed),
+                                   is = ViewModel::Read(after);
+
+    if (!was || !is)
+        return; // other checks report invalid encodings
+    const Changes kept = is->All();
+    // A node that returns to an earlier ring reads from former owners.
+    t->Guards(Harm::StaleRead);
+    for (const Change &change : was->All())
+        t->Expect(std::count(kept.begin(), kept.end(), change) > 0,
+                  "after a crash, the node still has the change \"" +
+                      Show(change) + "\", because it must store its view " +
+                      "before " + how,
+                  "after the restart, its view is " + ShowView(after));
+    t->Guards(Harm::None);
 }
 
 // ---- Whole clusters ----

@@ -24,6 +24,8 @@ Setup GossipStoreOf(uint32_t nodes, uint32_t first);
 // Returns the initial view of every node (see gossip_open).
 ViewModel FirstView(const Setup &setup);
 std::string HashOf(const ViewModel &view);
+// Formats the changes in an encoded view.
+std::string ShowView(const std::string &bytes);
 
 // A single node under test. The test plays the role of all other nodes. `view`
 // is the view that the node is expected to have.
@@ -53,6 +55,12 @@ struct GossipNode {
     // queried. ExpectStored checks that the node's store holds that view.
     void ExpectReportsView(const std::string &when);
     void ExpectStored(const std::string &when);
+    // Returns the view that the node reports when queried.
+    std::string ReportedView();
+    // Crashes and restarts the node, and checks that it still has every change
+    // in `revealed`. `how` says how others have learned of these changes.
+    void ExpectSurvivesCrash(const std::string &revealed,
+                             const std::string &how);
 
     Trial *t;
     Setup setup;

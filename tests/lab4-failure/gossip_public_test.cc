@@ -3,7 +3,6 @@
 #include "lab4-failure/antientropy_model.h"
 #include "lab4-failure/gossip_model.h"
 
-#include "harness/api/contract_checks.h"
 #include "harness/base/bytes.h"
 
 #include <algorithm>
@@ -127,8 +126,12 @@ GRADED_WORLD(Gossip, AsksAnyOtherMemberOrSeed, 1, 0,
         t.Expect(message.kind == MESSAGE_ASK_VIEW,
                  "every message sent in a gossip round is a \"view?\"",
                  GossipNode::ShowSent({sent[i]}));
-        ExpectBytes(t, message.hash, HashOf(subject.view),
-                    "the hash in the \"view?\"");
+        if (message.hash != HashOf(subject.view))
+            t.Fail("the \"view?\" carries the result of view_hash for the "
+                   "node's view, " +
+                       Show(subject.view.All()),
+                   "a different hash of " +
+                       std::to_string(message.hash.size()) + " bytes");
         asked[to]++;
         in_a_row += i > 0 && sent[i - 1].first == to;
     }
@@ -163,6 +166,8 @@ GRADED_WORLD(Gossip, AnswersWhoHasAnotherHash, 1, 0,
         subject.ExpectView(subject.Ask(4, other), 4, "when the hashes differ");
         subject.ExpectView(subject.Ask(3, hash.substr(0, 15)), 3,
                            "when the hash has the wrong size");
+        subject.ExpectView(subject.Ask(3, hash + '\0'), 3,
+                           "when the hash has a trailing byte");
         subject.Joins(4);
     }
     subject.node.Close();
@@ -318,8 +323,10 @@ GRADED_WORLD(Gossip, TellsOnlyWhatItKeeps, 1, 0,
         subject.Joins(4);
         (void)theirs.Join(1, 5, 1);
         subject.node.FailAfter(effects);
-        replied = !subject.SendView(1, theirs.Bytes()).empty();
-        subject.node.CrashAndRestart();
+        const SentMessages sent = subject.SendView(1, theirs.Bytes());
+        replied = !sent.empty();
+        subject.ExpectSurvivesCrash(replied ? sent[0].second.view : "",
+                                    "it sends that view");
         if (replied) {
             subject.view.Merge(theirs);
             subject.ExpectReportsView(
@@ -332,13 +339,127 @@ GRADED_WORLD(Gossip, TellsOnlyWhatItKeeps, 1, 0,
              "the node did not reply");
 }
 
+// Adds a random join or leave to another node's view. The cluster has five
+// nodes.
+void IssueConcurrentChange(Trial &t, ViewModel *view, node_id by)
+{
+    const auto who = static_cast<node_id>(t.Between(1, 5));
+
+    if (view->Leave(by, who) != DYN_OK)
+        (void)view->Join(by, who, static_cast<uint32_t>(t.Between(1, 2)));
+}
+
+// Sends the node a view, and checks the reply and the result in *changed. The
+// provided node pings its peers if and only if *changed is true.
+void ExpectViewIsMerged(Trial &t, GossipNode *subject, const ViewModel &theirs)
+{
+    const std::string before = subject->view.Bytes();
+    const node_id from = subject->self % 5 + 1;
+    OwnedMessage message = MessageOf(MESSAGE_VIEW);
+
+    message.view = theirs.Bytes();
+    const SentMessages all = subject->node.Tell(from, message),
+                       sent = GossipNode::Gossip(all);
+    subject->view.Merge(theirs);
+    if (subject->view.Bytes() == message.view)
+        subject->ExpectNothing(sent, "after receiving a view that has all of "
+                                     "the node's changes");
+    else
+        subject->ExpectView(sent, from,
+                            "in reply to a view that lacks a change");
+    const bool changed = subject->view.Bytes() != before;
+    t.Guards(changed ? Harm::StaleRead : Harm::None);
+    t.Expect(changed == (all.size() > sent.size()),
+             std::string("gossip_take sets *changed to ") +
+                 (changed ? "true, because the message added a change"
+                          : "false, because the message added no change") +
+                 "; the node's view was " + ShowView(before) +
+                 ", and the message's view was " + ShowView(message.view),
+             changed ? "the node did not start to switch rings"
+                     : "the node started to switch rings");
+    t.Guards(Harm::None);
+}
+
+// Checks that the node gossips with all members and seeds, and with nobody else.
+void ExpectPeersAreChosen(Trial &t, GossipNode *subject)
+{
+    const std::vector<node_id> members = subject->view.Members();
+    const std::string hash = HashOf(subject->view);
+    std::set<node_id> peers(members.begin(), members.end()), chosen;
+
+    for (node_id seed = 1; seed <= subject->setup.first; seed++)
+        peers.insert(seed);
+    peers.erase(subject->self);
+    // The chance of missing one of four peers in 80 rounds is below 1e-9.
+    for (int round = 0; round < 80 && (round < 10 || chosen != peers); round++)
+        for (const auto &[to, message] : subject->RunRound(1)) {
+            chosen.insert(to);
+            t.Expect(message.hash == hash,
+                     "each \"view?\" carries the hash of the current view",
+                     "a different hash");
+        }
+    t.Expect(chosen == peers,
+             "the node gossips with the members and seeds other than itself: " +
+                 ShowNodes({peers.begin(), peers.end()}),
+             ShowNodes({chosen.begin(), chosen.end()}));
+}
+
+// A change must be stored even if the members stay the same. It may determine a
+// weight, the order of the changes, or the stamp of the next change.
+GRADED_WORLD(Gossip, StoresEveryChange, 12, 0,
+             "After any sequence of commands and exchanges, a node has stored "
+             "every change in its view, even a change that leaves the members "
+             "as they were, and has replied as gossip.h specifies.")
+{
+    Setup setup = GossipStoreOf(5, static_cast<uint32_t>(t.Between(2, 4)));
+
+    setup.n = setup.r = setup.w = setup.ring.tokens = 1;
+    GossipNode subject(t, setup, static_cast<node_id>(t.Between(1, 5)));
+    ViewModel others[] = {subject.view, subject.view};
+    const std::string initial = subject.view.Bytes();
+
+    for (uint64_t steps = t.Choose(24); steps > 0; steps--) {
+        const uint64_t step = t.Choose(6), which = t.Choose(2);
+        const auto who = static_cast<node_id>(t.Between(1, 5));
+
+        if (step < 3) {
+            for (uint64_t changes = t.Choose(3); changes > 0; changes--)
+                IssueConcurrentChange(t, &others[which], who);
+            ExpectViewIsMerged(t, &subject, others[which]);
+        } else if (step == 3) {
+            others[which].Merge(subject.view);
+        } else if (step == 4 || subject.view.Members().size() <= setup.n) {
+            subject.Joins(who, static_cast<uint32_t>(1 + which));
+        } else {
+            subject.Leaves(who);
+        }
+        const std::string reported = subject.ReportedView();
+        const auto stored = subject.node.Stored().find(ViewStoreKey());
+        // Crash if the store looks out of date, to show the consequence.
+        if (t.Choose(12) == 11 ||
+            reported != (stored == subject.node.Stored().end()
+                             ? initial
+                             : stored->second))
+            subject.ExpectSurvivesCrash(reported,
+                                        "it sends any message or reply");
+        subject.ExpectReportsView("after the last step");
+        if (subject.view.Bytes() != initial)
+            subject.ExpectStored("after the last step");
+        subject.ExpectNothing(
+            subject.Ask(subject.self % 5 + 1, HashOf(subject.view)),
+            "when the hashes match");
+    }
+    ExpectPeersAreChosen(t, &subject);
+    subject.node.Close();
+}
+
 // ---- Whole clusters ----
 
 GRADED_WORLD(Views, AgreeSoon, 2, 0,
              "A change submitted to one node reaches all n nodes within "
              "O(log n) gossip rounds.")
 {
-    const uint32_t first = static_cast<uint32_t>(t.Between(3, 30)),
+    const uint32_t first = static_cast<uint32_t>(t.Between(3, 20)),
                    nodes = first + 2;
     Setup setup = GossipStoreOf(nodes, first);
 
@@ -372,9 +493,9 @@ GRADED_WORLD(Membership, MovesWhatTheStoreHolds, 2, 0,
     AdminJoin(&world, static_cast<uint32_t>(t.Choose(6)), 6);
     ExpectSettled(&world, setup, keys);
     for (uint64_t i = 0; i < keys.size(); i++)
-        GetValues(&world, static_cast<uint32_t>(t.Choose(6)), keys[i],
-                  {ValueName(i)}, setup.give_up_ms,
-                  "a get returns the value from the key's new owners");
+        GetLatestValues(t, &world, static_cast<uint32_t>(t.Choose(6)), keys[i],
+                        {ValueName(i)}, setup.give_up_ms,
+                        "a get returns the value from the key's new owners");
     world.Close();
 }
 
@@ -407,19 +528,54 @@ GRADED_WORLD(Membership, TakesPutsWhileItChanges, 2, 0,
             PutValue(&world, static_cast<uint32_t>(t.Choose(7)), keys.back(),
                      ValueName(keys.size()), -1, setup.give_up_ms / 2,
                      "a put succeeds while the membership changes");
-            GetValues(&world, static_cast<uint32_t>(t.Choose(7)), keys.back(),
-                      {ValueName(keys.size())}, setup.give_up_ms,
-                      "a get returns the value immediately, even though some "
-                      "nodes have not learned of a membership change yet");
+            GetLatestValues(
+                t, &world, static_cast<uint32_t>(t.Choose(7)), keys.back(),
+                {ValueName(keys.size())}, setup.give_up_ms,
+                "a get returns the value immediately, even though some "
+                "nodes have not learned of a membership change yet");
             world.Quiet(t.Choose(100));
         }
         (void)ExpectViewsAgree(&world, setup);
     }
     ExpectSettled(&world, setup, keys);
     for (size_t i = 0; i < keys.size(); i++)
-        GetValues(&world, static_cast<uint32_t>(t.Choose(7)), keys[i],
-                  {ValueName(i + 1)}, setup.give_up_ms,
-                  "a get returns the value from the key's new owners");
+        GetLatestValues(t, &world, static_cast<uint32_t>(t.Choose(7)), keys[i],
+                        {ValueName(i + 1)}, setup.give_up_ms,
+                        "a get returns the value from the key's new owners");
+    world.Close();
+}
+
+// The node's counter for the key is in a hint, not in the set that it now holds
+// as an owner.
+GRADED_WORLD(Membership, TurnsAFallbackNodeIntoAnOwner, 1, 0,
+             "No put is lost if a node coordinates one put as a fallback node, "
+             "becomes an owner, and coordinates another put.")
+{
+    Setup setup = GossipStoreOf(4, 4);
+
+    setup.r = setup.w = 1;
+    World world(t, setup);
+    const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
+    const uint32_t node = OthersThan(setup, owners)[0];
+    const uint64_t ms = FailoverMs(setup, 3);
+    const std::string rule = "the store stays writable in a partition";
+
+    CutFromAll(&world, node);
+    const int first = PutValue(&world, node, "x", "a", -1, ms, rule);
+    // Crash before the node has stored hints for the other owners, which would
+    // be moved to its own set when one of them leaves.
+    world.Crash(node);
+    world.Restart(node);
+    AdminLeave(&world, node, owners[2] + 1);
+    world.Quiet(ms);
+    const int second = PutValue(&world, node, "x", "b", -1, ms, rule);
+    JoinAll(&world);
+    world.Quiet(ConvergenceMs(setup));
+    GetLatestValues(t, &world, owners[0], "x", {"a", "b"}, ms,
+                    "a get returns every value that was put, because none was "
+                    "overwritten",
+                    {first, second});
+    ExpectSettled(&world, setup, {"x"});
     world.Close();
 }
 

@@ -11,38 +11,6 @@ namespace
 
 // ---- Part C ----
 
-// A node that has used up its actor IDs must keep any hint that contains its
-// last ID. Wrapping around to the first ID would make the node's new dots
-// collide with its old dots.
-void ExpectActorIdExhaustion(Trial &t)
-{
-    const Setup setup = SloppyStoreOf(6, 3, 2, 1);
-    const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
-    const NodeSetup node = NodeOf(setup, OthersThan(setup, owners)[0] + 1);
-    const std::string name(1, static_cast<char>(NAME_KEY)),
-        store_key = HintStoreKey(owners[0] + 1, "x"),
-        set = SetOf({{(HANDOFF_NAMES - 1) << 10 | node.self, 1, "a"}});
-    SingleNode first(t, node);
-    Entries stored = first.Stored();
-
-    first.Close();
-    stored[name] = "123";
-    t.ExpectCode(DYN_ECORRUPT, CodeOfOpen(node, stored),
-                 "opening a node that has 3 bytes stored under NAME_KEY");
-    stored[name] = BigEndian(HANDOFF_NAMES - 1, 4);
-    stored[store_key] = set;
-    SingleNode last(t, node, stored);
-    OwnedMessage merged;
-    merged.kind = MESSAGE_MERGED;
-    merged.operation = HandoffNumber(set);
-    merged.key = "x";
-    (void)last.Tell(owners[0] + 1, merged);
-    t.Expect(last.Stored().count(store_key) == 1,
-             "a node that has used up all of its actor IDs keeps the hint",
-             "the hint was deleted");
-    last.Close();
-}
-
 GRADED_WORLD(HandoffOpen, RefusesWhatItCannotName, 1, 0,
              "handoff_open rejects a node ID or disk number that is out of "
              "range, because the node's actor IDs would collide with those "
@@ -64,7 +32,17 @@ GRADED_WORLD(HandoffOpen, RefusesWhatItCannotName, 1, 0,
     t.ExpectCode(DYN_EINVAL, code(4, 0), "opening a node with disk number 0");
     t.ExpectCode(DYN_EINVAL, code(4, HANDOFF_DISKS + 1),
                  "opening a node with disk number 257");
-    ExpectActorIdExhaustion(t);
+    const NodeSetup node = NodeOf(SloppyStoreOf(3, 3, 2, 2), 1);
+    SingleNode first(t, node);
+    Entries stored = first.Stored();
+
+    first.Close();
+    for (const size_t size : {0, 3, 5}) {
+        stored[{static_cast<char>(NAME_KEY)}] = std::string(size, '\0');
+        t.ExpectCode(DYN_ECORRUPT, CodeOfOpen(node, stored),
+                     "opening a node that has " + std::to_string(size) +
+                         " bytes stored under NAME_KEY");
+    }
 }
 
 // A node must also hand off its hints after it recovers from a crash.
@@ -89,15 +67,6 @@ GRADED_WORLD(SloppyStore, LosesNothingOnManyNodes, 6, 200,
 
     setup.faults = DrawFaults(t, Everything());
     ExpectNothingIsLostInTheEnd(t, setup, {5, 8, 3, 40, false});
-}
-
-// Returns the stored hint for key "x" and the given owner, or an empty string
-// if there is none.
-std::string HintFor(const Entries &stored, node_id owner)
-{
-    const auto at = stored.find(HintStoreKey(owner, "x"));
-
-    return at == stored.end() ? "" : at->second;
 }
 
 // Catches an implementation that sends every put twice in a healthy cluster,
@@ -195,7 +164,8 @@ GRADED_WORLD(SloppyStore, KeepsForEveryOwnerWhatWasPut, 2, 0,
         for (size_t i = 0; i < setup.n; i++)
             t.Expect(
                 acknowledged.count(list[i]) > 0 ||
-                    HintFor(lone.Stored(), list[i]) != HintFor(before, list[i]),
+                    StoredHint(lone.Stored(), list[i], "x") !=
+                        StoredHint(before, list[i], "x"),
                 "node " + std::to_string(list[i]) +
                     ", an owner of \"x\", has either acknowledged put " +
                     std::to_string(put) +
@@ -211,8 +181,8 @@ GRADED_WORLD(SloppyStore, KeepsForEveryOwnerWhatWasPut, 2, 0,
 GRADED_WORLD(SloppySizes, MayBeAny, 9, 200,
              "No acknowledged put is lost, for any values of N, R and W.")
 {
-    const uint32_t n = static_cast<uint32_t>(t.Between(1, 4));
-    Setup setup = SloppyStoreOf(n + static_cast<uint32_t>(t.Between(1, 3)), n,
+    const uint32_t n = static_cast<uint32_t>(t.Between(1, 5));
+    Setup setup = SloppyStoreOf(n + static_cast<uint32_t>(t.Between(0, 2)), n,
                                 static_cast<uint32_t>(t.Between(1, n)),
                                 static_cast<uint32_t>(t.Between(1, n)));
 

@@ -82,9 +82,9 @@ GRADED_PROPERTY(MerkleCompare, BelievesNothing, 150,
 GRADED_TEST(MerkleExchange, CostsLittleAmongManyKeys,
             "The size of an exchange grows with the number of differing keys "
             "and with the logarithm of the total number of keys, even for "
-            "200,000 keys.")
+            "100,000 keys.")
 {
-    ExpectCheapExchange(t, 200000, 10);
+    ExpectCheapExchange(t, 100000, 10);
 }
 
 // A node that has lost its disk starts with an empty tree, and must discover
@@ -104,6 +104,48 @@ GRADED_TEST(MerkleExchange, RefillsAnEmptyTree,
 
         t.Expect(exchange.keys.size() == 3000, "the exchange finds 3000 keys",
                  std::to_string(exchange.keys.size()));
+    }
+}
+
+// Keeps about MERKLE_LEAF_MAX keys with a common prefix in a tree, so that
+// several levels are split and collapsed again and again.
+void ExpectDeepHistory(Trial &t)
+{
+    static const std::vector<std::string> deep = KeysWithCommonPrefix(22, 2);
+    const auto draw_key = [&] {
+        return t.Choose(5) == 4 ? ManyKey(t.Choose(3))
+                                : deep[t.Choose(deep.size())];
+    };
+    MerkleTwin twin(t);
+    MerkleModel earlier;
+
+    for (size_t i = 0; i < MERKLE_LEAF_MAX; i++)
+        twin.Put(deep[i], "v");
+    for (uint64_t steps = t.Choose(60); steps > 0; steps--) {
+        const std::string key = draw_key();
+        const MerkleNode node =
+            NodeOfKey(draw_key(), static_cast<uint32_t>(t.Choose(5)));
+
+        if (t.Choose(3) == 0)
+            twin.Remove(key);
+        else
+            twin.Put(key, t.Choose(2) == 0 ? "v" : "");
+        switch (t.Choose(5)) {
+        case 0:
+            twin.ExpectRoot("after the last step");
+            break;
+        case 1:
+            twin.ExpectHash(node, Show(node));
+            break;
+        case 2:
+            twin.ExpectDescription(node);
+            break;
+        case 3:
+            twin.ExpectDifference(node, earlier.Describe(node));
+            break;
+        default:
+            earlier = twin.model;
+        }
     }
 }
 
@@ -131,59 +173,7 @@ GRADED_PROPERTY(Merkle, IsRightAfterAnyHistory, 12,
                                           static_cast<uint32_t>(t.Choose(4)));
         twin.ExpectDescription(node);
     }
-}
-
-GRADED_TEST(
-    MerkleMemory, ChangesNothingWhereThereIsNone,
-    "A call that runs out of memory returns DYN_ENOMEM and changes nothing.")
-{
-    for (const uint64_t keys : {0, 1, 15, 16, 17, 40}) {
-        MerkleTwin twin(t), other(t);
-        MerkleDifference found;
-        Encoded encoded;
-        Digest hash = {};
-
-        if (keys > 0)
-            twin.PutMany(0, keys, 1);
-        other.PutMany(0, 17, 2);
-        const auto unchanged = [&] {
-            twin.ExpectRoot("after a failed allocation");
-        };
-        ExpectHandlesAllocationFailures(
-            t, "merkle_put with a new key",
-            [&] { return twin.tree.Put("new", "v"); }, unchanged);
-        twin.model.Put("new", "v");
-        unchanged();
-        ExpectHandlesAllocationFailures(
-            t, "merkle_put with an existing key",
-            [&] { return twin.tree.Put("new", "w"); }, unchanged);
-        twin.model.Put("new", "w");
-        unchanged();
-        ExpectQueryHandlesAllocationFailures(
-            t, "merkle_hash", [&] { return twin.tree.Hash({}, &hash); },
-            unchanged, [&] { return Show(hash); });
-        ExpectQueryHandlesAllocationFailures(
-            t, "merkle_describe",
-            [&] {
-                return (encoded =
-                            twin.tree.Describe({}, MERKLE_DESCRIPTION_MAX))
-                    .code;
-            },
-            unchanged, [&] { return ShowExactly(encoded.bytes); });
-        ExpectQueryHandlesAllocationFailures(
-            t, "merkle_compare",
-            [&] {
-                return twin.tree.Compare({}, other.model.Describe({}), &found);
-            },
-            unchanged, [&] { return Show(found); });
-        ExpectHandlesAllocationFailures(
-            t, "merkle_remove", [&] { return twin.tree.Remove("new"); },
-            unchanged);
-        twin.model.Remove("new");
-        unchanged();
-    }
-    ExpectHandlesAllocationFailures(
-        t, "merkle_open", [&] { return StudentMerkle::Open(t); }, [] {});
+    ExpectDeepHistory(t);
 }
 
 } // namespace

@@ -70,6 +70,20 @@ MerkleNode NodeOfKey(const std::string &key, uint32_t depth)
     return node;
 }
 
+std::vector<std::string> KeysWithCommonPrefix(size_t count, uint32_t depth)
+{
+    const MerkleNode node = NodeOfKey("neighbour", depth);
+    std::vector<std::string> keys;
+
+    for (uint64_t i = 0; keys.size() < count; i++) {
+        const std::string key = "n" + std::to_string(i);
+
+        if (NodeOfKey(key, depth) == node)
+            keys.push_back(key);
+    }
+    return keys;
+}
+
 std::string ManyKey(uint64_t number)
 {
     return "key-" + std::to_string(number);

@@ -52,6 +52,9 @@ std::vector<MerkleNode> ChildrenOf(const MerkleNode &node);
 // Returns the subtree at the given depth that contains `key`.
 MerkleNode NodeOfKey(const std::string &key, uint32_t depth);
 
+// Returns `count` keys whose positions share their first `depth` hex digits.
+std::vector<std::string> KeysWithCommonPrefix(size_t count, uint32_t depth);
+
 // These functions return the key (such as "key-17") and the value that
 // merkle_put_many generates for `number`.
 std::string ManyKey(uint64_t number);

@@ -89,21 +89,6 @@ GRADED_TEST(
     }
 }
 
-// Returns `count` keys whose positions share their first `depth` hex digits.
-std::vector<std::string> KeysWithCommonPrefix(size_t count, uint32_t depth)
-{
-    const MerkleNode node = NodeOfKey("neighbour", depth);
-    std::vector<std::string> keys;
-
-    for (uint64_t i = 0; keys.size() < count; i++) {
-        const std::string key = "n" + std::to_string(i);
-
-        if (NodeOfKey(key, depth) == node)
-            keys.push_back(key);
-    }
-    return keys;
-}
-
 GRADED_TEST(MerkleHash, GoesAsDeepAsItMust,
             "A subtree with more than 16 keys is split into 16 children, "
             "even if all of its keys fall into the same child.")
@@ -228,6 +213,12 @@ GRADED_PROPERTY(
         t.Choose(2) == 0 ? MerkleNode() : ChooseNode(t, keys);
     ours.ExpectDifference(node, theirs.model.Describe(node));
     theirs.ExpectDifference(node, ours.model.Describe(node));
+    if (keys != MERKLE_LEAF_MAX)
+        return;
+    // Two full leaves can differ in twice as many keys.
+    MerkleModel disjoint;
+    disjoint.PutMany(1000, MERKLE_LEAF_MAX, 1);
+    ours.ExpectDifference({}, disjoint.Describe({}));
 }
 
 // A faulty or malicious peer could send any of these descriptions.
@@ -297,6 +288,24 @@ GRADED_TEST(MerkleCompare, RefusesWhatIsNoDescription,
     t.ExpectCode(DYN_ECORRUPT,
                  small.tree.Compare(NodeOfKey("tea", 32), inner, &none),
                  "merkle_compare with an 'N' description at the maximum depth");
+    // Each key of a longer description in turn is misplaced or repeated.
+    std::map<Digest, std::string> entries;
+    const std::vector<std::string> keys = KeysWithCommonPrefix(3, 1);
+    const auto entry = [](const std::string &key) {
+        return BigEndian(key.size(), 2) + key + std::string(16, 'h');
+    };
+    for (const std::string &key : keys)
+        entries[Md5(key)] = entry(key);
+    for (const std::string &extra : {keys[0], keys[1], keys[2], ManyKey(0),
+                                     ManyKey(1), ManyKey(2), ManyKey(3)}) {
+        std::multimap<Digest, std::string> all(entries.begin(), entries.end());
+        std::string bytes = "L" + BigEndian(4, 2);
+
+        all.emplace(Md5(extra), entry(extra));
+        for (const auto &[position, encoded] : all)
+            bytes += encoded;
+        large.ExpectDifference(NodeOfKey(keys[0], 1), bytes);
+    }
     small.ExpectDifference({}, good);
     large.ExpectDifference({}, inner);
 }
@@ -351,8 +360,8 @@ GRADED_TEST(
 {
     ExpectCheapExchange(t, 1000, 1);
     ExpectCheapExchange(t, 1000, 20);
-    ExpectCheapExchange(t, 30000, 1);
-    ExpectCheapExchange(t, 30000, 20);
+    ExpectCheapExchange(t, 10000, 1);
+    ExpectCheapExchange(t, 10000, 20);
 }
 
 // Every put updates a tree. Rehashing all keys each time would cost more than

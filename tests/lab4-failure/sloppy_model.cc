@@ -3,11 +3,11 @@
 namespace judge
 {
 
-void ExpectTargets(Trial &t, const std::vector<node_id> &list,
-                   const std::vector<bool> &suspected, size_t n)
+std::vector<target> TargetsOf(const std::vector<node_id> &list,
+                              const std::vector<bool> &suspected, size_t n)
 {
     std::vector<node_id> stand_ins;
-    std::vector<target> expected, seen;
+    std::vector<target> expected;
 
     for (size_t i = list.size(); i-- > n;)
         if (!suspected[i])
@@ -19,6 +19,15 @@ void ExpectTargets(Trial &t, const std::vector<node_id> &list,
             stand_ins.pop_back();
         }
     }
+    return expected;
+}
+
+void ExpectTargets(Trial &t, const std::vector<node_id> &list,
+                   const std::vector<bool> &suspected, size_t n)
+{
+    const std::vector<target> expected = TargetsOf(list, suspected, n);
+    std::vector<target> seen;
+
     t.ExpectCode(DYN_OK, SloppyTargets(t, list, suspected, n, &seen),
                  "sloppy_targets");
     t.Expect(ShowTargets(seen) == ShowTargets(expected),

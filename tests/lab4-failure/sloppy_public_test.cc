@@ -50,7 +50,7 @@ GRADED_PROPERTY(SloppyTargets, AreRightForAnySuspicion, 60,
     std::vector<bool> suspected;
 
     for (size_t i = 0; i < count; i++) {
-        list.push_back(static_cast<node_id>(i * 7 % 11 + 1));
+        list.push_back(static_cast<node_id>((i + 1) * 7 % 9));
         suspected.push_back(t.Choose(2) == 1);
     }
     ExpectTargets(t, list, suspected, n);
@@ -76,7 +76,7 @@ GRADED_TEST(BadInput, SloppyTargetsRefuseWhatIsOutOfRange,
 
 // This is Dynamo's main goal: a customer can add an item to a cart even while
 // nodes are failing.
-GRADED_WORLD(SloppyStore, StaysWritableWhileOwnersAreDown, 6, 30,
+GRADED_WORLD(SloppyStore, StaysWritableWhileOwnersAreDown, 4, 30,
              "A put succeeds as long as any W healthy nodes are reachable, "
              "and a get returns the value as long as any R healthy nodes are "
              "reachable.")
@@ -204,7 +204,7 @@ GRADED_WORLD(
                  std::string("\"") + message_label(message.kind) +
                      "\" to node " + std::to_string(to) + ", owner " +
                      std::to_string(message.owner));
-        ExpectBytes(t, message.versions, set, "the set in the \"hint\"");
+        ExpectSet(t, message.versions, set, "the set in the \"hint\"");
     }
     t.Expect(get_until([&] { return asked.count(stand_in) == 0; }),
              "node " + std::to_string(stand_in) +
@@ -236,6 +236,9 @@ GRADED_WORLD(StrictStore, RefusesWhatASloppyOneTakes, 3, 0,
     const int put = world.Invoke(others[t.Choose(3)], true, "x", "c");
     const int get = world.Invoke(others[t.Choose(3)], false, "x", "");
     world.Quiet(setup.give_up_ms + 20);
+    if (OperationOf(world, put).returned != kNever &&
+        OperationOf(world, put).code == DYN_OK)
+        t.Guards(Harm::LostWrite);
     ExpectReplyCode(&world, put, DYN_EUNAVAILABLE, rule);
     ExpectReplyCode(&world, get, DYN_EUNAVAILABLE, rule);
     world.Close();
@@ -285,13 +288,15 @@ GRADED_WORLD(
     world.Close();
 }
 
-GRADED_WORLD(StrictStore, LosesNothingWhateverFails, 6, 200,
+GRADED_WORLD(StrictStore, LosesNothingWhateverFails, 6, 120,
              "Without sloppy quorums, a get reflects every put that was "
              "acknowledged before the get began, as in lab 3.")
 {
     Setup setup =
         HintlessStoreOf(static_cast<uint32_t>(t.Between(3, 6)), 3, 2, 2);
 
+    VaryQuorums(t, &setup);
+    setup.r = std::max(setup.r, setup.n + 1 - setup.w);
     setup.sloppy = 0;
     setup.faults = DrawFaults(t, Everything());
     ExpectWorkloadLosesNothing(t, setup, {3, 4, 2, 60, false});

@@ -2,12 +2,14 @@
 #include "lab4-failure/gossip_model.h"
 
 #include "harness/base/bytes.h"
+#include "harness/world/monitors/node_copy.h"
 #include "harness/world/set_text.h"
 #include "harness/world/trace_log.h"
 
 extern "C" {
 #include "dynamo/handoff.h"
 #include "dynamo/hash.h"
+#include "wire/wire.h"
 }
 
 #include <set>
@@ -79,6 +81,16 @@ Setup RepairedStoreOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w)
 
     setup.handoff_ms = 100;
     return setup;
+}
+
+void VaryQuorums(Trial &t, Setup *setup)
+{
+    if (t.Choose(2) == 0)
+        return;
+    setup->n = static_cast<uint32_t>(t.Between(1, 5));
+    setup->nodes = static_cast<uint32_t>(t.Between(setup->n, 5));
+    setup->r = static_cast<uint32_t>(t.Between(1, setup->n));
+    setup->w = static_cast<uint32_t>(t.Between(1, setup->n));
 }
 
 uint64_t ConvergenceMs(const Setup &setup)
@@ -160,7 +172,72 @@ uint64_t FailoverMs(const Setup &setup, uint32_t down)
     return (down + 1) * (kTimeoutRetries + 2) * setup.retry_ms;
 }
 
+// ---- Messages ----
+
+OwnedMessage MessageOf(message_kind kind, uint64_t operation,
+                       const std::string &key, const std::string &versions)
+{
+    OwnedMessage message;
+
+    message.kind = kind;
+    message.operation = operation;
+    message.key = key;
+    message.versions = versions;
+    return message;
+}
+
+std::string DescribeMessage(const OwnedMessage &message)
+{
+    std::string text = std::string("\"") + message_label(message.kind) +
+                       "\" (operation " + std::to_string(message.operation);
+
+    if (message.kind == MESSAGE_ASK_TREE || message.kind == MESSAGE_TREE) {
+        text += ", range";
+        for (size_t at = 0; at + 4 <= message.range.size(); at += 4)
+            text += " " +
+                    std::to_string(FromBigEndian(message.range.substr(at, 4)));
+        text += message.path.empty() ? ", the whole tree" : ", subtree ";
+        for (const char digit : message.path.substr(0, 40))
+            text +=
+                digit >= 0 && digit < 16 ? "0123456789abcdef"[int{digit}] : '?';
+    } else {
+        text += ", key \"" + TraceBytes(message.key) + "\"";
+    }
+    if (message.kind == MESSAGE_HINT || message.kind == MESSAGE_HINTED ||
+        message.kind == MESSAGE_STAND_IN)
+        text += ", owner " + std::to_string(message.owner);
+    return text + ")";
+}
+
+std::string DescribeSent(const SentMessages &sent)
+{
+    constexpr size_t kMaxListed = 6;
+    std::string text;
+
+    for (size_t i = 0; i < sent.size() && i < kMaxListed; i++)
+        text += (i > 0 ? "; " : "") + DescribeMessage(sent[i].second) +
+                " to node " + std::to_string(sent[i].first);
+    if (sent.size() > kMaxListed)
+        text += "; and " + std::to_string(sent.size() - kMaxListed) + " more";
+    return text.empty() ? "no message" : text;
+}
+
 // ---- Hints ----
+
+std::string StoredHint(const Entries &stored, node_id owner,
+                       const std::string &key)
+{
+    const auto at = stored.find(HintStoreKey(owner, key));
+
+    return at == stored.end() ? "" : at->second;
+}
+
+uint64_t RetiredActorIds(const Entries &stored)
+{
+    const auto at = stored.find(std::string(1, static_cast<char>(NAME_KEY)));
+
+    return at == stored.end() ? 0 : FromBigEndian(at->second.substr(0, 8));
+}
 
 namespace
 {
@@ -179,6 +256,35 @@ std::string FirstHint(const Entries &stored)
            "\": " + SetText(Slice(set));
 }
 
+// Returns whether some hint has a version that its owner has never received.
+bool IsAnyHintUndelivered(const World &world, const Setup &setup)
+{
+    for (uint32_t node = 0; node < setup.nodes; node++)
+        for (const auto &[store_key, set] : world.Stored(node)) {
+            if (store_key.size() <= 5 ||
+                static_cast<uint8_t>(store_key[0]) != HINT_PREFIX)
+                continue;
+            const auto owner =
+                static_cast<node_id>(FromBigEndian(store_key.substr(1, 4)));
+            if (owner < 1 || owner > setup.nodes || owner == node + 1)
+                return true;
+            const std::string key = store_key.substr(5);
+            NodeCopy copy(NodeOf(setup, owner), world.Stored(owner - 1));
+            const auto held = [&] {
+                const SentMessages sent = copy.Deliver(
+                    node + 1, MessageOf(MESSAGE_ASK_VERSIONS, 1, key));
+
+                return sent.empty() ? "" : sent[0].second.versions;
+            };
+            const std::string before = held();
+
+            (void)copy.Deliver(node + 1, MessageOf(MESSAGE_MERGE, 2, key, set));
+            if (held() != before)
+                return true;
+        }
+    return false;
+}
+
 } // namespace
 
 Finding NoHintsRemain(const World &world)
@@ -195,7 +301,7 @@ Finding NoHintsRemain(const World &world)
     return {};
 }
 
-void ExpectHintsDelivered(World *world, uint64_t ms)
+void ExpectHintsDelivered(World *world, const Setup &setup, uint64_t ms)
 {
     for (uint64_t waited = 0;; waited += 50) {
         Finding finding = NoHintsRemain(*world);
@@ -204,8 +310,12 @@ void ExpectHintsDelivered(World *world, uint64_t ms)
             return;
         finding.text =
             std::to_string(ms) + " ms later, " + std::move(finding.text);
-        if (waited >= ms)
+        if (waited >= ms) {
+            // A hint that is delivered but never deleted does no harm.
+            if (IsAnyHintUndelivered(*world, setup))
+                finding.pattern = "lost write";
             world->Expect(finding);
+        }
         world->Quiet(50);
     }
 }
@@ -216,60 +326,6 @@ uint64_t HandoffNumber(const std::string &set)
 
     return FromBigEndian({reinterpret_cast<const char *>(hash.data()), 8}) |
            uint64_t{1} << 63;
-}
-
-// ---- Sets ----
-
-std::string SetOf(const std::vector<DottedValue> &versions)
-{
-    std::map<node_id, uint64_t> clock;
-    std::string entries, rest;
-
-    for (const DottedValue &version : versions) {
-        clock[version.name] = std::max(clock[version.name], version.counter);
-        rest += BigEndian(version.name, 4) + BigEndian(version.counter, 8) +
-                BigEndian(version.value.size(), 4) + version.value;
-    }
-    for (const auto &[name, counter] : clock)
-        entries += BigEndian(name, 4) + BigEndian(counter, 8) + BigEndian(0, 8);
-    entries = BigEndian(clock.size(), 4) + entries;
-    return BigEndian(entries.size(), 4) + entries +
-           BigEndian(versions.size(), 4) + rest;
-}
-
-std::optional<std::vector<DottedValue>> ReadSet(const std::string &set)
-{
-    std::vector<DottedValue> versions;
-    size_t at = 0;
-    bool complete = true;
-    const auto take = [&](size_t size) {
-        complete = complete && size <= set.size() - at;
-        at += complete ? size : 0;
-        return complete ? set.substr(at - size, size) : "";
-    };
-    const auto number = [&](size_t size) { return FromBigEndian(take(size)); };
-
-    if (set.empty())
-        return versions;
-    take(number(4));
-    for (uint64_t left = number(4); complete && left > 0; left--) {
-        DottedValue version;
-
-        version.name = static_cast<node_id>(number(4));
-        version.counter = number(8);
-        version.value = take(number(4));
-        versions.push_back(version);
-    }
-    return complete ? std::optional(versions) : std::nullopt;
-}
-
-std::vector<DottedValue> VersionsOf(Trial &t, const std::string &set)
-{
-    const auto versions = ReadSet(set);
-
-    t.Expect(versions.has_value(), "a set encoded as specified in dvv.h",
-             "a truncated encoding: " + ShowBytes(set));
-    return *versions;
 }
 
 // ---- Runs ----
@@ -312,6 +368,14 @@ uint64_t ReadAll(World *world, const Setup &setup)
 
 } // namespace
 
+void ExpectFinalReadsLoseNothing(World *world, const Setup &setup)
+{
+    if (setup.sync_ms == 0 && setup.gossip_ms == 0)
+        (void)ReadAll(world, setup);
+    const uint64_t agreed = ReadAll(world, setup);
+    world->Expect(NothingIsLost(world->Operations(), {agreed}));
+}
+
 void ExpectNothingIsLostInTheEnd(Trial &t, Setup setup,
                                  const ReadModifyWriteLoad &shoppers,
                                  const std::vector<AdminCommand> &commands)
@@ -334,15 +398,11 @@ void ExpectNothingIsLostInTheEnd(Trial &t, Setup setup,
     if (setup.gossip_ms > 0) {
         ExpectSettled(&world, setup, KeysPut(world));
     } else {
-        ExpectHintsDelivered(&world, kHandoffTimeoutMs);
-        if (setup.sync_ms > 0) {
+        ExpectHintsDelivered(&world, setup, kHandoffTimeoutMs);
+        if (setup.sync_ms > 0)
             ExpectReplicasAgree(&world, setup, KeysPut(world));
-        } else {
-            (void)ReadAll(&world, setup); // triggers read repair
-        }
     }
-    const uint64_t agreed = ReadAll(&world, setup);
-    world.Expect(NothingIsLost(world.Operations(), {agreed}));
+    ExpectFinalReadsLoseNothing(&world, setup);
     world.Close();
 }
 

@@ -5,6 +5,7 @@
 #include "harness/api/stored_hints.h"
 #include "harness/world/owned_message.h"
 #include "harness/world/sibling_workloads.h"
+#include "lab4-failure/set_model.h"
 
 extern "C" {
 #include "dynamo/handoff.h"
@@ -35,6 +36,9 @@ Setup HintlessStoreOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w);
 Setup SyncedStoreOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w);
 // Like SyncedStoreOf, but with hints.
 Setup RepairedStoreOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w);
+// Gives half of all cases another legal combination of N, R and W, in a cluster
+// of at most five nodes.
+void VaryQuorums(Trial &t, Setup *setup);
 // Returns the time allowed for all replicas to converge once the faults have
 // ended.
 uint64_t ConvergenceMs(const Setup &setup);
@@ -56,33 +60,37 @@ uint64_t FailoverMs(const Setup &setup, uint32_t down);
 // recovered.
 uint64_t RecoveryDetectionMs(const Setup &setup);
 
+// ---- Messages ----
+
+OwnedMessage MessageOf(message_kind kind, uint64_t operation = 0,
+                       const std::string &key = "",
+                       const std::string &versions = "");
+// Formats a message's kind and the fields that identify it, as in "versions"
+// (operation 7, key "x").
+std::string DescribeMessage(const OwnedMessage &message);
+// Formats the first few messages and their recipients.
+std::string DescribeSent(const SentMessages &sent);
+
 // ---- Hints ----
 
+// Returns the hint for an owner and key, or an empty string if there is none.
+std::string StoredHint(const Entries &stored, node_id owner,
+                       const std::string &key);
+// Returns the number that is stored under NAME_KEY, or 0 if there is none.
+uint64_t RetiredActorIds(const Entries &stored);
 Finding NoHintsRemain(const World &world);
 // Runs the simulation until no node has any hints. Fails the test if that takes
 // longer than `ms`.
-void ExpectHintsDelivered(World *world, uint64_t ms);
+void ExpectHintsDelivered(World *world, const Setup &setup, uint64_t ms);
 // Returns the operation number that handoff.h specifies for handing off a set.
 uint64_t HandoffNumber(const std::string &set);
 
-// ---- Sets ----
-
-struct DottedValue {
-    node_id name;
-    uint64_t counter;
-    std::string value;
-};
-
-// Encodes a set (dvv.h) whose clock covers exactly these versions. The versions
-// must be in ascending order.
-std::string SetOf(const std::vector<DottedValue> &versions);
-// Decodes the versions of a set. Returns nullopt if the encoding is truncated.
-std::optional<std::vector<DottedValue>> ReadSet(const std::string &set);
-// Decodes the versions of a set that the student's code encoded. Fails the test
-// if the encoding is truncated.
-std::vector<DottedValue> VersionsOf(Trial &t, const std::string &set);
-
 // ---- Runs ----
+
+// Reads every key through every node of a healed cluster, and checks that no
+// acknowledged put is missing. Without anti-entropy, an earlier round of gets
+// triggers read repair.
+void ExpectFinalReadsLoseNothing(World *world, const Setup &setup);
 
 // Runs shoppers under faults, heals the cluster, and waits until every hint is
 // delivered. Then checks that every acknowledged put is present and that no

@@ -277,8 +277,10 @@ void ViewTwin::ExpectMatchesModel(const std::string &when) const
                 "the encoding of " + view.Name() + " " + when);
     t->ExpectCode(DYN_OK, view.Hash(&hash), "view_hash");
     t->Expect(hash == expected_hash,
-              "the MD5 of the view's encoding: " + ShowBytes(expected_hash),
-              ShowBytes(hash));
+              "view_hash returns the MD5 of all " +
+                  std::to_string(right.size()) +
+                  " bytes of the view's encoding",
+              "a different hash");
 }
 
 void ViewTwin::ExpectRing(const ring_config &config) const

@@ -221,6 +221,21 @@ GRADED_PROPERTY(
     sources.back().ExpectMatchesModel("after merging each view into the next");
 }
 
+// Returns a few sorted changes that often tie in their leading fields.
+Changes DrawTiedChanges(Trial &t)
+{
+    std::set<Change> changes;
+
+    for (uint64_t count = t.Choose(5); count > 0; count--) {
+        const auto weight = static_cast<uint32_t>(t.Choose(3));
+
+        changes.insert({t.Between(1, 2), static_cast<node_id>(t.Choose(2)),
+                        static_cast<node_id>(t.Between(5, 6)),
+                        weight == 0 ? VIEW_LEAVE : VIEW_JOIN, weight});
+    }
+    return {changes.begin(), changes.end()};
+}
+
 GRADED_PROPERTY(ViewMerge, IsRightAfterAnyHistory, 60,
                 "After any sequence of joins, leaves and merges, a view "
                 "behaves as view.h specifies.")
@@ -229,7 +244,10 @@ GRADED_PROPERTY(ViewMerge, IsRightAfterAnyHistory, 60,
     const size_t count = 3;
 
     for (size_t i = 0; i < count; i++)
-        views.emplace_back(t);
+        if (const Changes changes = DrawTiedChanges(t); changes.empty())
+            views.emplace_back(t);
+        else
+            views.emplace_back(t, changes);
     for (uint64_t steps = t.Choose(16); steps > 0; steps--) {
         const size_t at = t.Choose(count);
         const node_id node = static_cast<node_id>(t.Between(5, 8));
@@ -408,6 +426,9 @@ GRADED_TEST(ViewBytes, AreRefusedWhereTheyAreDamaged,
          {"with a join of weight 1025", with(5, VIEW_JOIN, 1025)},
          {"with a leave of weight 1", with(5, VIEW_LEAVE, 1)},
          {"with a duplicate change", followed(join)},
+         {"with a third change that sorts between the first two",
+          ViewBytesOf({join, leave, {5, 3, 7, VIEW_JOIN, 3}})},
+         {"with a last change of weight 0", followed({6, 2, 8, VIEW_JOIN, 0})},
          {"with descending stamps", followed({4, 3, 8, VIEW_LEAVE, 0})},
          {"with equal stamps and descending `by` fields",
           followed({5, 1, 8, VIEW_JOIN, 4})},

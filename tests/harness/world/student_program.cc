@@ -195,6 +195,18 @@ StudentProgram::Served StudentProgram::Deliver(node_id from,
     return served;
 }
 
+StudentProgram::Served StudentProgram::Command(node_id who, uint32_t weight)
+{
+    const json bytes = Binary(AdminCommandBytes(who, weight));
+    Served served;
+    std::vector<Sent> sent;
+
+    Handle(AdminCommandText(who, weight), "node_request",
+           json::array({now_ms_, ++requests_, bytes}), &served, &sent);
+    DeliverAll(std::move(sent), false, &served);
+    return served;
+}
+
 // Returns the reply that a peer with an empty store would send, if any.
 static std::optional<OwnedMessage> EmptyPeerReply(const message &req)
 {

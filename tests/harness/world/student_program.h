@@ -62,6 +62,9 @@ class StudentProgram
     // Delivers a message, and any messages that the node then sends to itself.
     // The peers do not reply.
     Served Deliver(node_id from, const OwnedMessage &message);
+    // Delivers an administrator's command to add `who`, or to remove it if
+    // `weight` is 0. The peers do not reply.
+    Served Command(node_id who, uint32_t weight);
 
   private:
     struct Sent {

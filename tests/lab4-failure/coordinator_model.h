@@ -1,0 +1,15 @@
+// coordinator_model.h: reference model for the changes to the coordinator that
+// surroundings.h specifies.
+#pragma once
+
+#include "harness/api/graded_test.h"
+
+namespace judge
+{
+
+// Runs a few gets and puts on a single node whose peers reply late, twice or
+// never, so that the targets change during an operation. Checks the requests
+// that the node sends, when it replies, and the hints that it keeps.
+void ExpectCoordinatorMatchesModel(Trial &t);
+
+} // namespace judge

@@ -1,0 +1,326 @@
+// disk_public_test.cc: public graded tests for nodes that lose their disk.
+#include "harness/world/single_node.h"
+#include "lab4-failure/store_model.h"
+
+extern "C" {
+#include "wire/wire.h"
+}
+
+#include <algorithm>
+#include <optional>
+
+namespace judge
+{
+namespace
+{
+
+// ---- Part G ----
+
+GRADED_WORLD(
+    NewDisk, IsFilledByTheOthers, 2, 0,
+    "A node that restarts with an empty disk soon recovers all keys that it "
+    "owns.")
+{
+    Setup setup = RepairedStoreOf(5, 3, 2, 2);
+    World world(t, setup);
+    const uint32_t wiped = static_cast<uint32_t>(t.Choose(5));
+    std::vector<std::string> keys;
+
+    for (int i = 0; i < 20; i++) {
+        keys.push_back("key" + std::to_string(i));
+        PutValue(&world, static_cast<uint32_t>(t.Choose(5)), keys.back(),
+                 ValueName(static_cast<uint64_t>(i)), -1, setup.give_up_ms,
+                 "a put succeeds in a healthy cluster");
+    }
+    ExpectReplicasAgree(&world, setup, keys);
+    world.RestartEmpty(wiped);
+    ExpectReplicasAgree(&world, setup, keys);
+    world.Close();
+}
+
+GRADED_WORLD(NewDisk, CountsUnderANewName, 2, 0,
+             "After a node loses its disk, its new versions never reuse the "
+             "dots of its earlier versions, so no put is lost.")
+{
+    Setup setup = RepairedStoreOf(5, 3, 1, 1);
+    World world(t, setup);
+    const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
+    const uint32_t wiped = owners[t.Choose(3)];
+    const uint64_t puts = t.Between(1, 3);
+    const std::string rule = "a put succeeds in a healthy cluster";
+    std::vector<std::string> values;
+
+    for (uint64_t i = 0; i < puts; i++) {
+        values.push_back(ValueName(i));
+        PutValue(&world, wiped, "x", values.back(), -1, setup.give_up_ms, rule);
+    }
+    ExpectReplicasAgree(&world, setup, {"x"});
+    world.RestartEmpty(wiped);
+    // Write without a context, before the node can recover any data.
+    CutFromAll(&world, wiped);
+    for (uint64_t i = 0; i < puts; i++) {
+        values.push_back(ValueName(puts + i));
+        PutValue(&world, wiped, "x", values.back(), -1, setup.give_up_ms, rule);
+    }
+    JoinAll(&world);
+    // Replicas never converge if they have different values for the same dot.
+    world.Quiet(ConvergenceMs(setup));
+    for (uint32_t node = 0; node < setup.nodes; node++)
+        GetLatestValues(
+            t, &world, node, "x", values, setup.give_up_ms,
+            "a get returns every value that was put, because none was "
+            "overwritten");
+    ExpectReplicasAgree(&world, setup, {"x"});
+    world.Close();
+}
+
+// Makes a node that does not own "x" start a put, and lets an owner with the
+// given disk number reply first. Returns the forwarded put.
+OwnedMessage ForwardedPut(Trial &t, SingleNode *node, uint64_t disk,
+                          node_id *coordinator)
+{
+    const SentMessages asked = node->Put("x", "a");
+
+    t.Expect(!asked.empty() && asked[0].second.kind == MESSAGE_ASK_VERSIONS,
+             "a node that is not a target of a key sends \"versions?\" before "
+             "it forwards a put",
+             DescribeSent(asked));
+    OwnedMessage versions =
+        MessageOf(MESSAGE_VERSIONS, asked[0].second.operation, "x");
+    versions.disk = disk;
+    *coordinator = asked[0].first;
+    return node->Ask(*coordinator, versions,
+                     "the node forwards the put to the first target that "
+                     "replies");
+}
+
+// Checks that each disk has room for its operation numbers.
+void ExpectDisksHaveSeparateNumbers(Trial &t, const Setup &setup, node_id self)
+{
+    constexpr uint64_t kMaxOperations = (uint64_t{1} << 44) - 1;
+    NodeSetup config = NodeOf(setup, self);
+    uint64_t lowest = 0;
+    node_id coordinator = 0;
+
+    for (const uint32_t disk : {1, 2, 3, HANDOFF_DISKS - 1, +HANDOFF_DISKS}) {
+        config.disk = disk;
+        SingleNode node(t, config);
+        const uint64_t first =
+            ForwardedPut(t, &node, 0, &coordinator).operation;
+
+        node.CrashAndRestart();
+        const uint64_t second =
+            ForwardedPut(t, &node, 0, &coordinator).operation;
+        t.Guards(Harm::LostWrite);
+        t.Expect(first >= lowest && second > first,
+                 "on disk " + std::to_string(disk) +
+                     ", operation numbers start at " + std::to_string(lowest) +
+                     " or higher, because each earlier disk may have had "
+                     "2^44 - 1 operations, and they increase across a restart",
+                 std::to_string(first) + ", then " + std::to_string(second));
+        t.Guards(Harm::None);
+        t.Expect(second >> 63 == 0,
+                 "the coordinator's operation numbers are below 2^63",
+                 std::to_string(second) + " on disk " + std::to_string(disk));
+        lowest = first + kMaxOperations;
+        node.Close();
+    }
+}
+
+// A coordinator deduplicates forwarded puts by their sender and operation
+// number.
+GRADED_WORLD(NewDisk, NumbersItsPutsAnew, 1, 0,
+             "After a node loses its disk, the puts that it forwards are not "
+             "mistaken for duplicates of earlier puts.")
+{
+    Setup setup = RepairedStoreOf(5, 3, 2, 2);
+    const uint32_t wiped =
+        OthersThan(setup, ReplicasOf(setup, "x"))[t.Choose(2)];
+    ExpectDisksHaveSeparateNumbers(t, setup, wiped + 1);
+    World world(t, setup);
+    const std::string rule = "a put succeeds in a healthy cluster";
+    std::vector<std::string> values;
+
+    for (uint64_t disk = 0; disk < 3; disk++) {
+        for (uint64_t i = 0; i < 1 + t.Choose(3); i++) {
+            values.push_back(ValueName(values.size()));
+            PutValue(&world, wiped, "x", values.back(), -1, setup.give_up_ms,
+                     rule);
+        }
+        GetLatestValues(
+            t, &world, wiped, "x", values, setup.give_up_ms,
+            "a get returns every value that was put, because none was "
+            "overwritten");
+        world.RestartEmpty(wiped);
+    }
+    world.Close();
+}
+
+// A coordinator that has lost its disk has no record of the puts that it has
+// applied.
+GRADED_WORLD(NewDisk, MakesNoForwardedPutASecondTime, 3, 0,
+             "If a node loses its disk after applying a forwarded put, it "
+             "does not apply a retry of that put.")
+{
+    Setup setup = RepairedStoreOf(5, 3, 2, 2);
+    setup.sync_ms = 0; // disable anti-entropy
+    setup.sloppy = static_cast<uint32_t>(t.Choose(2));
+    World world(t, setup);
+    const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
+    const uint32_t asked = OthersThan(setup, owners)[t.Choose(2)];
+    std::vector<Entries> before;
+    std::optional<uint32_t> coordinator;
+    size_t holders = 0;
+
+    for (const uint32_t owner : owners)
+        before.push_back(world.Stored(owner));
+    const int put = world.Invoke(asked, true, "x", "a");
+    // The first node to store anything is the put's coordinator. Wipe its disk
+    // after another owner has stored the put, but before the client gets a
+    // reply.
+    for (uint64_t ms = 0; ms < setup.retry_ms && holders < 2; ms++) {
+        world.Quiet(1);
+        holders = 0;
+        for (size_t i = 0; i < owners.size(); i++)
+            if (world.Stored(owners[i]) != before[i]) {
+                coordinator = coordinator.value_or(owners[i]);
+                holders++;
+            }
+    }
+    t.Expect(holders >= 2 && OperationOf(world, put).returned == kNever,
+             "a forwarded put is stored by the coordinating owner, then by "
+             "the other owners, and only then acknowledged",
+             std::to_string(holders) + " owners have stored data");
+    world.RestartEmpty(*coordinator);
+    world.Quiet(setup.give_up_ms + 10);
+    const int get = world.Invoke(asked, false, "x", "");
+    Await(&world, get, setup.give_up_ms);
+    if (OperationOf(world, get).values.size() > 1)
+        t.Guards(Harm::DuplicatePut);
+    ExpectFound(&world, get, "a",
+                "a put creates only one version, no matter how often it is "
+                "retried");
+    ExpectReplyCode(&world, put, DYN_EUNAVAILABLE,
+                    "a coordinator that has lost its disk replies "
+                    "DYN_EUNAVAILABLE, because it cannot tell whether it "
+                    "already applied the put");
+    // A put that is forwarded with the new disk number must be applied. Cut off
+    // the other owners, so that the put has to go through the wiped node.
+    for (const uint32_t owner : owners)
+        if (owner != *coordinator)
+            CutFrom(&world, asked, {owner});
+    PutValue(
+        &world, asked, "x", "b", -1, setup.give_up_ms,
+        "a put succeeds if one owner is reachable and that owner can reach "
+        "the other owners");
+    world.Close();
+}
+
+// Checks that every transmission of a forwarded put carries the disk number
+// from the reply that selected its coordinator. With `to_fallback`, the owners
+// are suspected first, so that the put is sent in a "stand in".
+void ExpectDiskIsEchoed(Trial &t, bool to_fallback)
+{
+    const Setup setup = SloppyStoreOf(3, 1, 1, 1);
+    const std::vector<uint32_t> list =
+        ReplicasOf(SloppyStoreOf(3, 3, 1, 1), "x");
+    SingleNode node(t, NodeOf(setup, list[2] + 1));
+    node_id coordinator = 0;
+
+    if (to_fallback) {
+        (void)node.Get("x");
+        (void)node.Wait(2 * setup.retry_ms);
+    }
+    const OwnedMessage put = ForwardedPut(t, &node, 2, &coordinator);
+    t.Expect(put.disk == 2,
+             DescribeMessage(put) + " echoes disk number 2 from \"versions\"",
+             "disk number " + std::to_string(put.disk));
+    // The coordinator loses its disk and replies to a duplicate "versions?".
+    OwnedMessage versions = MessageOf(MESSAGE_VERSIONS, put.operation, "x");
+    versions.disk = 3;
+    SentMessages sent = node.Tell(coordinator, versions);
+    for (const auto &retry : node.Wait(setup.retry_ms))
+        sent.push_back(retry);
+    t.Guards(Harm::DuplicatePut);
+    for (const auto &[to, retry] : sent)
+        t.Expect(retry.kind != put.kind || retry.disk == 2,
+                 "a retry of " + DescribeMessage(put) +
+                     " carries the original disk number, 2, because the put "
+                     "may have been applied on that disk",
+                 "disk number " + std::to_string(retry.disk));
+    t.Guards(Harm::None);
+    node.Close();
+}
+
+GRADED_WORLD(NewDisk, IsToldToWhoForwards, 1, 0,
+             "A node's \"versions\" replies carry its disk number. The node "
+             "does not apply a forwarded put that carries a different disk "
+             "number.")
+{
+    ExpectDiskIsEchoed(t, false);
+    ExpectDiskIsEchoed(t, true);
+    Setup setup = RepairedStoreOf(5, 3, 1, 1);
+    const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
+    const node_id asker = OthersThan(setup, owners)[0] + 1;
+    NodeSetup node = NodeOf(setup, owners[0] + 1);
+    node.disk = 3;
+    SingleNode lone(t, node);
+    OwnedMessage message;
+    const auto expect_refused = [&](uint64_t operation, uint64_t disk) {
+        message.operation = operation;
+        message.disk = disk;
+        const OwnedMessage answer =
+            lone.Ask(asker, message, "the node replies to a forwarded put");
+        if (answer.code == DYN_OK && disk < node.disk)
+            t.Guards(Harm::DuplicatePut);
+        t.Expect(
+            answer.kind == MESSAGE_FORWARDED && answer.operation == operation &&
+                answer.code == DYN_EUNAVAILABLE,
+            "\"forwarded\" with " + CodeName(DYN_EUNAVAILABLE) +
+                " in reply to " +
+                (message.kind == MESSAGE_FORWARD ? "\"forward\""
+                                                 : "\"stand in\"") +
+                " for disk " + std::to_string(std::max<uint64_t>(disk, 1)) +
+                ", because the node's current disk is 3",
+            std::string("\"") + message_label(answer.kind) + "\" with " +
+                CodeName(answer.code));
+    };
+
+    message.kind = MESSAGE_ASK_VERSIONS;
+    message.operation = 7;
+    message.key = "x";
+    const OwnedMessage held =
+        lone.Ask(asker, message, "a replica replies to \"versions?\"");
+    t.Expect(held.disk == 3, "the \"versions\" reply carries disk number 3",
+             "the reply carries disk number " + std::to_string(held.disk));
+    for (const message_kind kind : {MESSAGE_FORWARD, MESSAGE_STAND_IN}) {
+        message.kind = kind;
+        message.value = "a";
+        message.owner = kind == MESSAGE_STAND_IN ? owners[1] + 1 : 0;
+        expect_refused(8, 0);
+        expect_refused(9, 2);
+        expect_refused(10, 4);
+    }
+    message.kind = MESSAGE_ASK_VERSIONS;
+    message.operation = 10;
+    t.Guards(Harm::DuplicatePut);
+    t.Expect(lone.Ask(asker, message, "a replica replies to \"versions?\"")
+                 .versions.empty(),
+             "the rejected puts create no versions",
+             "the node holds versions of the key");
+    t.Guards(Harm::None);
+    message.kind = MESSAGE_FORWARD;
+    message.operation = 11;
+    message.value = "b";
+    message.disk = 3;
+    const OwnedMessage accepted =
+        lone.Ask(asker, message, "the node replies to a forwarded put");
+    t.Expect(accepted.kind == MESSAGE_FORWARDED && accepted.code == DYN_OK,
+             "\"forwarded\" with DYN_OK in reply to \"forward\" for disk 3",
+             std::string("\"") + message_label(accepted.kind) + "\" with " +
+                 CodeName(accepted.code));
+    lone.Close();
+}
+
+} // namespace
+} // namespace judge

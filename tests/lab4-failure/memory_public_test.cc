@@ -1,0 +1,467 @@
+// memory_public_test.cc: public graded tests in which allocations fail.
+#include "harness/api/contract_checks.h"
+#include "harness/world/set_text.h"
+#include "harness/world/student_program.h"
+#include "lab4-failure/antientropy_model.h"
+#include "lab4-failure/detector_model.h"
+#include "lab4-failure/gossip_model.h"
+
+namespace judge
+{
+namespace
+{
+
+// ---- Part A ----
+
+GRADED_TEST(
+    DetectorMemory, ChangesNothingWhereThereIsNone,
+    "A call that runs out of memory returns DYN_ENOMEM and changes nothing.")
+{
+    const detector_config config = {100, 50, 400};
+
+    for (const node_id others : {0, 1, 4, 8, 16, 24, 32}) {
+        StudentDetector seen(t, config);
+        DetectorModel model(config);
+        std::vector<node_id> nodes = {77};
+
+        for (node_id node = 100; node < 100 + others; node++) {
+            nodes.push_back(node);
+            model.Asked(node, node);
+            t.ExpectCode(DYN_OK, seen.Asked(node, node), "detector_asked");
+        }
+        ExpectHandlesAllocationFailures(
+            t, "detector_asked", [&] { return seen.Asked(77, 400); },
+            [&] { ExpectDetector(t, seen, &model, nodes, 400); });
+        model.Asked(77, 400);
+        ExpectDetector(t, seen, &model, nodes, 600);
+        ExpectDue(t, &seen, &model, 600, 64);
+        ExpectHandlesAllocationFailures(
+            t, "detector_heard", [&] { return seen.Heard(77, 600); },
+            [&] { ExpectDetector(t, seen, &model, nodes, 600); });
+        model.Heard(77, 600);
+        ExpectDetector(t, seen, &model, nodes, 700);
+    }
+    ExpectHandlesAllocationFailures(
+        t, "detector_open", [&] { return StudentDetector::Refused(t, config); },
+        [] {});
+}
+
+// ---- Part C ----
+
+OwnedMessage HintOf(node_id owner, const SetModel &set)
+{
+    OwnedMessage hint = MessageOf(MESSAGE_HINT, 1, "x", set.Bytes());
+
+    hint.owner = owner;
+    return hint;
+}
+
+// Catches a node that ignores an error and acts on an incomplete result.
+GRADED_TEST(HandoffMemory, LosesNoHint,
+            "A node that runs out of memory may ignore a message. It never "
+            "loses a hinted version or reuses its actor ID.")
+{
+    const Setup setup = SloppyStoreOf(5, 3, 2, 2);
+    const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
+    const node_id self = OthersThan(setup, owners)[0] + 1,
+                  owner = owners[0] + 1, other = owners[1] + 1;
+    const SetModel own = SetModel::Of(self), more = SetModel::Of(71);
+    SetModel all = own;
+    StudentProgram node(t, NodeOf(setup, self));
+    SentMessages sent;
+
+    all.Merge(more);
+    t.ExpectCode(DYN_OK, node.Open(), "open");
+    (void)node.Deliver(other, HintOf(owner, own));
+    (void)node.Deliver(owner, HintOf(other, more));
+    const Entries original = node.Stored();
+    const auto hint = [&] { return StoredHint(node.Stored(), owner, "x"); };
+    const auto deliver = [&](const OwnedMessage &message, Harm harm,
+                             const std::function<void()> &check) {
+        FailEachAllocation(
+            t, [&] { sent = node.Deliver(owner, message).sent; },
+            [&] {
+                t.Guards(harm);
+                check();
+                t.Guards(Harm::None);
+                node.Reopen(original);
+            });
+    };
+
+    ExpectSet(t, hint(), own.Bytes(), "the stored hint");
+    deliver(HintOf(owner, more), Harm::LostWrite, [&] {
+        if (!sent.empty() || hint() != own.Bytes())
+            ExpectSet(t, hint(), all.Bytes(),
+                      "unless the node ignores a second \"hint\", its stored "
+                      "hint");
+    });
+    deliver(MessageOf(MESSAGE_ASK_VERSIONS, 1, "x"), Harm::StaleRead, [&] {
+        for (const auto &[to, reply] : sent)
+            ExpectSet(t, reply.versions, all.Bytes(),
+                      "unless the node ignores \"versions?\", the set in its "
+                      "reply");
+    });
+    deliver(MessageOf(MESSAGE_MERGED, HandoffNumber(own.Bytes()), "x"),
+            Harm::LostWrite, [&] {
+                t.Expect(!hint().empty() || RetiredActorIds(node.Stored()) > 0,
+                         "the node either keeps a hint that contains its actor "
+                         "ID, or retires that ID",
+                         "the node deleted the hint and kept its actor ID");
+            });
+    node.Close();
+}
+
+// ---- Part D ----
+
+GRADED_TEST(
+    MerkleMemory, ChangesNothingWhereThereIsNone,
+    "A call that runs out of memory returns DYN_ENOMEM and changes nothing.")
+{
+    for (const uint64_t keys : {0, 1, 15, 16, 17, 40}) {
+        MerkleTwin twin(t), other(t);
+        MerkleDifference found;
+        Encoded encoded;
+        Digest hash = {};
+
+        if (keys > 0)
+            twin.PutMany(0, keys, 1);
+        other.PutMany(0, 17, 2);
+        const auto unchanged = [&] {
+            twin.ExpectRoot("after a failed allocation");
+        };
+        ExpectHandlesAllocationFailures(
+            t, "merkle_put with a new key",
+            [&] { return twin.tree.Put("new", "v"); }, unchanged);
+        twin.model.Put("new", "v");
+        unchanged();
+        ExpectHandlesAllocationFailures(
+            t, "merkle_put with an existing key",
+            [&] { return twin.tree.Put("new", "w"); }, unchanged);
+        twin.model.Put("new", "w");
+        unchanged();
+        ExpectQueryHandlesAllocationFailures(
+            t, "merkle_hash", [&] { return twin.tree.Hash({}, &hash); },
+            unchanged, [&] { return Show(hash); });
+        ExpectQueryHandlesAllocationFailures(
+            t, "merkle_describe",
+            [&] {
+                return (encoded =
+                            twin.tree.Describe({}, MERKLE_DESCRIPTION_MAX))
+                    .code;
+            },
+            unchanged, [&] { return ShowExactly(encoded.bytes); });
+        ExpectQueryHandlesAllocationFailures(
+            t, "merkle_compare",
+            [&] {
+                return twin.tree.Compare({}, other.model.Describe({}), &found);
+            },
+            unchanged, [&] { return Show(found); });
+        ExpectHandlesAllocationFailures(
+            t, "merkle_remove", [&] { return twin.tree.Remove("new"); },
+            unchanged);
+        twin.model.Remove("new");
+        unchanged();
+    }
+    ExpectHandlesAllocationFailures(
+        t, "merkle_open", [&] { return StudentMerkle::Open(t); }, [] {});
+}
+
+// If all keys of a full leaf share their next hex digit, one put splits several
+// levels, and can fail between two of them.
+GRADED_TEST(MerkleMemory, SurvivesAFailedSplit,
+            "If merkle_put runs out of memory while it splits a leaf, later "
+            "calls behave as if the put had never been attempted.")
+{
+    const std::vector<std::string> keys =
+        KeysWithCommonPrefix(MERKLE_LEAF_MAX + 1, 2);
+    const std::string elsewhere =
+        ManyKey(NodeOfKey(ManyKey(0), 1) == NodeOfKey(keys[0], 1));
+    std::optional<MerkleTwin> twin;
+    int code = DYN_OK;
+    const auto fill = [&] {
+        twin.emplace(t);
+        for (size_t i = 1; i < keys.size(); i++)
+            twin->Put(keys[i], "v");
+    };
+
+    fill();
+    FailEachAllocation(
+        t, [&] { code = twin->tree.Put(keys[0], "v"); },
+        [&] {
+            if (code == DYN_OK)
+                twin->model.Put(keys[0], "v");
+            else
+                t.ExpectCode(DYN_ENOMEM, code,
+                             "merkle_put, when an allocation fails,");
+            twin->ExpectRoot("after the last step");
+            twin->Put(elsewhere, "v");
+            twin->ExpectRoot("after one more put");
+            twin->Remove(elsewhere);
+            twin->ExpectDescription({});
+            twin->Remove(keys[1]);
+            twin->ExpectRoot("after two removals");
+            twin->tree.Close();
+            fill();
+        });
+}
+
+// ---- Part E ----
+
+// Checks that the node's tree for the range of nodes 1 to 3 describes the sets
+// that the node holds for `keys`.
+void ExpectTreeMatchesStore(Trial &t, StudentProgram *node,
+                            const std::vector<std::string> &keys)
+{
+    const auto ask = [&](const OwnedMessage &request) {
+        const SentMessages sent = node->Deliver(3, request).sent;
+
+        t.Expect(sent.size() == 1,
+                 "once memory is available again, the node replies to " +
+                     DescribeMessage(request),
+                 DescribeSent(sent));
+        return sent[0].second;
+    };
+    OwnedMessage request = MessageOf(MESSAGE_ASK_TREE, uint64_t{1} << 63);
+    MerkleModel tree;
+
+    for (const std::string &key : keys)
+        if (const std::string set =
+                ask(MessageOf(MESSAGE_ASK_VERSIONS, 1, key)).versions;
+            !set.empty())
+            tree.Put(key, set);
+    request.range = RangeName({1, 2, 3});
+    const std::string seen = ask(request).tree;
+    t.Expect(seen == tree.Describe({}),
+             "the tree describes the sets that the node holds: " +
+                 ShowDescription(tree.Describe({})),
+             ShowDescription(seen));
+}
+
+// If a tree differs from the store, comparisons overlook the missing versions.
+GRADED_TEST(TreeMemory, MatchesTheStore,
+            "If an allocation fails while a node opens, stores a set or "
+            "compares trees, its trees still describe exactly the sets that "
+            "it holds.")
+{
+    Setup setup = SyncedStoreOf(3, 3, 1, 1);
+
+    setup.give_up_ms = setup.sync_ms; // AwaitReply then runs a single round
+    StudentProgram node(t, NodeOf(setup, 2));
+    OwnedMessage request;
+    MerkleModel theirs;
+    const auto check = [&] { ExpectTreeMatchesStore(t, &node, {"a", "b"}); };
+
+    t.ExpectCode(DYN_OK, node.Open(), "open");
+    // The first set creates the range, and the second updates the key.
+    for (const uint64_t number : {1, 2}) {
+        const Entries original = node.Stored();
+        const OwnedMessage merge =
+            MessageOf(MESSAGE_MERGE, 1, "a", SetNumber(number));
+
+        FailEachAllocation(
+            t, [&] { (void)node.Deliver(1, merge); },
+            [&] {
+                check();
+                node.Reopen(original);
+            });
+        (void)node.Deliver(1, merge);
+    }
+    node.Close();
+    int code = DYN_OK;
+    FailEachAllocation(
+        t, [&] { code = node.Open(); },
+        [&] {
+            if (code != DYN_OK)
+                return t.ExpectCode(DYN_ENOMEM, code,
+                                    "open, when an allocation fails,");
+            check();
+            node.Close();
+        });
+    t.ExpectCode(DYN_OK, node.Open(), "open");
+    const Entries original = node.Stored();
+    const auto start = [&] {
+        node.Reopen(original);
+        const SentMessages sent =
+            Replica::AntiEntropyMessages(node.AwaitReply().sent);
+
+        t.Expect(!sent.empty(), "a comparison starts after sync_ms",
+                 "the node sent no request");
+        request = sent[0].second;
+    };
+
+    theirs.Put("b", SetNumber(7));
+    start();
+    FailEachAllocation(
+        t,
+        [&] {
+            request.kind = MESSAGE_TREE;
+            request.tree = theirs.Describe({});
+            for (const auto &[to, ask] : node.Deliver(1, request).sent)
+                (void)node.Deliver(1, MessageOf(MESSAGE_VERSIONS, ask.operation,
+                                                ask.key, SetNumber(7)));
+        },
+        [&] {
+            (void)node.AwaitReply();
+            check();
+            start();
+        });
+    node.Close();
+}
+
+// ---- Part F ----
+
+GRADED_TEST(
+    ViewMemory, ChangesNothingWhereThereIsNone,
+    "A call that runs out of memory returns DYN_ENOMEM and changes nothing.")
+{
+    for (const node_id members : {0, 1, 7, 8, 15, 16}) {
+        ViewTwin view(t), other(t);
+        std::string hash;
+        Encoded encoded;
+        std::optional<StudentView> decoded;
+
+        for (node_id node = 0; node < members; node++)
+            view.Join(1, node, 1);
+        other.Join(2, 3, 2);
+        other.Join(2, 100, 1);
+        const auto unchanged = [&] {
+            view.ExpectChanges("after a failed allocation");
+        };
+        ExpectHandlesAllocationFailures(
+            t, "view_join", [&] { return view.view.Join(1, 77, 1); },
+            unchanged);
+        (void)view.model.Join(1, 77, 1);
+        unchanged();
+        ExpectHandlesAllocationFailures(
+            t, "view_leave", [&] { return view.view.Leave(1, 77); }, unchanged);
+        (void)view.model.Leave(1, 77);
+        unchanged();
+        ExpectHandlesAllocationFailures(
+            t, "view_merge", [&] { return view.view.Merge(other.view); },
+            unchanged);
+        view.model.Merge(other.model);
+        unchanged();
+        ExpectQueryHandlesAllocationFailures(
+            t, "view_encode",
+            [&] { return (encoded = view.view.Encode(4096)).code; }, unchanged,
+            [&] { return ShowExactly(encoded.bytes); });
+        ExpectQueryHandlesAllocationFailures(
+            t, "view_hash", [&] { return view.view.Hash(&hash); }, unchanged,
+            [&] { return ShowExactly(hash); });
+        const std::string bytes = view.model.Bytes();
+        ExpectHandlesAllocationFailures(
+            t, "view_decode",
+            [&] { return StudentView::Decode(t, bytes, &decoded); }, unchanged);
+        ExpectBytes(t, decoded->Bytes(), bytes,
+                    "view_encode reproduces the decoded input");
+        view.Join(1, 78, 1);
+        view.ExpectMatchesModel("after one more join");
+    }
+    ExpectHandlesAllocationFailures(
+        t, "view_open", [&] { return StudentView::Open(t); }, [] {});
+}
+
+// A ring that is missing some members places keys where no other node expects
+// them.
+GRADED_TEST(
+    ViewRing, IsWholeOrNone,
+    "If view_ring runs out of memory, it returns DYN_ENOMEM and no ring.")
+{
+    ViewTwin view(t);
+    SeenRing seen;
+
+    for (node_id node = 1; node <= 3; node++)
+        view.Join(1, node, node);
+    view.Leave(1, 2);
+    for (const ring_strategy strategy : {RING_PARTITIONS, RING_TOKENS}) {
+        const ring_config config = {strategy, 1, 8, 1};
+
+        ExpectHandlesAllocationFailures(
+            t, "view_ring", [&] { return view.view.Ring(config, &seen); },
+            [&] { view.ExpectChanges("after a failed allocation"); });
+        t.Expect(seen.members == std::vector<node_id>{1, 3},
+                 "either DYN_ENOMEM, or a ring with all members: 1, 3",
+                 "DYN_OK and a ring with " + ShowNodes(seen.members));
+        view.ExpectRing(config);
+    }
+}
+
+// Checks that a view is either changed and stored, or left as it was.
+void ExpectViewSurvivesAllocationFailures(Trial &t)
+{
+    Setup setup = GossipStoreOf(5, 4);
+
+    setup.sync_ms = 0;
+    setup.give_up_ms = setup.gossip_ms; // AwaitReply then runs a single round
+    setup.ring.tokens = 1;
+    StudentProgram node(t, NodeOf(setup, 1));
+    t.ExpectCode(DYN_OK, node.Open(), "open");
+    const Entries original = node.Stored();
+    const ViewModel before = FirstView(setup);
+    ViewModel joined = before, left = before;
+    OwnedMessage view = MessageOf(MESSAGE_VIEW);
+    StudentProgram::Served served;
+    const auto attempt = [&](const ViewModel &after,
+                             const std::function<void()> &action) {
+        FailEachAllocation(t, action, [&] {
+            const auto at = node.Stored().find(ViewStoreKey());
+            const std::string stored =
+                at == node.Stored().end() ? before.Bytes() : at->second;
+            const bool changed = served.replied ? served.replied == DYN_OK
+                                                : stored != before.Bytes();
+            const ViewModel &expected = changed ? after : before;
+            const SentMessages sent =
+                node.Deliver(2, MessageOf(MESSAGE_ASK_VIEW)).sent;
+
+            t.Expect(stored == expected.Bytes(),
+                     "the stored view is " + Show(expected.All()),
+                     ShowView(stored));
+            t.Expect(sent.size() == 1 && sent[0].second.view == stored,
+                     "the node replies to \"view?\" with its stored view, " +
+                         ShowView(stored),
+                     GossipNode::ShowSent(sent));
+            node.Reopen(original);
+        });
+    };
+
+    (void)joined.Join(1, 5, 2);
+    (void)left.Leave(1, 4);
+    view.view = joined.Bytes();
+    attempt(joined, [&] { served = node.Command(5, 2); });
+    attempt(left, [&] { served = node.Command(4, 0); });
+    attempt(joined, [&] { served = node.Deliver(2, view); });
+    attempt(before, [&] { served = node.AwaitReply(); });
+    node.Close();
+}
+
+// Catches an implementation that crashes, losing all pending client requests,
+// when a single request or message exhausts its memory.
+GRADED_TEST(Membership, BearsThatThereIsNoMemory,
+            "If an allocation fails, the node either replies DYN_ENOMEM or "
+            "completes the request anyway. It keeps running and leaks "
+            "nothing.")
+{
+    const Setup setup = GossipStoreOf(4, 3);
+    OwnedMessage hint, versions, tree, ask, view;
+    ViewModel theirs = FirstView(setup);
+    int keys = 0;
+
+    hint.kind = MESSAGE_HINT;
+    hint.key = versions.key = "x";
+    hint.versions = SetOf({{3, 1, "b"}});
+    hint.owner = 2;
+    versions.kind = MESSAGE_ASK_VERSIONS;
+    tree.kind = MESSAGE_ASK_TREE;
+    tree.range = BigEndian(1, 4) + BigEndian(2, 4) + BigEndian(3, 4);
+    ask.kind = MESSAGE_ASK_VIEW;
+    view.kind = MESSAGE_VIEW;
+    (void)theirs.Join(2, 4, 1);
+    view.view = theirs.Bytes();
+    ExpectSurvivesAllocationFailures(
+        t, NodeOf(setup, 1), [&] { return "x" + std::to_string(keys++); },
+        {hint, versions, tree, ask, view}, {DYN_EUNAVAILABLE});
+    ExpectViewSurvivesAllocationFailures(t);
+}
+
+} // namespace
+} // namespace judge
