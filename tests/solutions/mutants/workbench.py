@@ -285,11 +285,13 @@ def judge(
     case: str | None = None,
     nemesis: Path | None = None,
     shrink_s: int | None = None,
+    unmonitored: tuple[str, ...] = (),
 ) -> dict[str, Result]:
     """Runs `tests` on the host in `out`, or all tests if `tests` is None.
 
     If `peers` is given, every second node of a simulated cluster runs on that host
-    instead. `shrink_s` overrides shrink_timeout_s().
+    instead. `shrink_s` overrides shrink_timeout_s(). `unmonitored` names the protocol
+    monitors to disable.
     """
     chosen = list(lab.suites) if tests is None else list(tests)
     if shrink_s is None:
@@ -311,5 +313,6 @@ def judge(
             *([f"--direct={explorer}"] if explorer is not None else []),
             *([f"--peers={peers}"] if peers is not None else []),
             *([f"--nemesis={nemesis}"] if nemesis is not None else []),
+            *(f"--unmonitored={name}" for name in unmonitored),
         )
     return read_results(out)

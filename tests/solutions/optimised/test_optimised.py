@@ -39,28 +39,33 @@ class Layer:
     labs: tuple[str, ...]
     files: tuple[str, ...]  # lab 5 files that it uses
     skipped: str = r"$^"  # tests whose source matches this pattern are skipped
+    unmonitored: tuple[str, ...] = ()  # monitors of the rules that it gives up
 
 
 LAYERS = (
     # The skipped test does not advance the clock, so deferred requests are never sent.
+    # The layer does not query all N replicas at once.
     Layer(
         "hedged",
         ("lab2", "lab3", "lab4"),
         ("hedge.c", "histogram.c"),
         skipped="RefuseWhatAReplyCannotCarry",
+        unmonitored=("store-fanout",),
     ),
     # The skipped test expects the failure detector to choose the replicas, but with
     # this layer the client chooses them.
     Layer("driven", ("lab3", "lab4"), ("client.c",), skipped="IsRepairedByAHint"),
     Layer("admitted", ("lab4",), ("admission.c", "histogram.c")),
     # The skipped tests crash a node or inspect its disk. Losing buffered writes in a
-    # crash is expected, and is covered by part E.
+    # crash is expected, and is covered by part E. Replicas acknowledge writes that are
+    # not yet durable.
     Layer(
         "buffered",
         ("lab2", "lab3"),
         ("buffer.c",),
         skipped="[Cc]rash|Everything|AnswersAsTheMessagesSay|Sizes, AreWhatItWaitsFor"
         "|GivesLiarsNoSayInCounters|KillAndRestart",
+        unmonitored=("register-replica", "store-durability"),
     ),
 )
 # `make test-all` checks each layer only against the last lab that it applies to,
@@ -184,7 +189,7 @@ def test_the_layer_preserves_guarantees(layer: Layer, lab: str) -> None:
     assert len(tests) >= 10
     if not THOROUGH:
         tests = [name for name in tests if lab_of(lab).suites[name] == "public"]
-    results = workbench.judge(lab_of(lab), out, tests)
+    results = workbench.judge(lab_of(lab), out, tests, unmonitored=layer.unmonitored)
     failed = [result for result in results.values() if result.verdict != "passed"]
     assert not failed, "\n".join(
         f"{result.test} ({result.kind})\n{result.message}" for result in failed
@@ -198,6 +203,8 @@ def test_a_bug_in_a_layer_is_caught(mistake: Mistake) -> None:
     assert text.count(mistake.find) == 1
     text = text.replace(mistake.find, mistake.replace)
     out = build(layer, mistake.lab, text, f"{layer.name}-mistaken")
-    results = workbench.judge(lab_of(mistake.lab), out, [mistake.test])
+    results = workbench.judge(
+        lab_of(mistake.lab), out, [mistake.test], unmonitored=layer.unmonitored
+    )
     assert results[mistake.test].verdict == "failed"
     assert results[mistake.test].kind == "expectation", results[mistake.test].message
