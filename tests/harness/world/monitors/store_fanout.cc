@@ -52,10 +52,14 @@ class FanoutRules : public StoreRules
         for (const Round &round : state_.rounds) {
             if (StoreState::IsLarge(*round.key))
                 continue;
-            if (round.started_us == now_us &&
+            if (round.started_us == now_us && !round.interrupted &&
                 round.code.value_or(DYN_OK) == DYN_OK)
                 CheckContacts(round);
-            if (!round.code && round.exact)
+            const uint64_t changed_us = round.replies.empty()
+                                            ? round.started_us
+                                            : round.replies.back().time_us;
+
+            if (!round.code && round.exact && changed_us == now_us)
                 CheckProgress(round);
         }
     }

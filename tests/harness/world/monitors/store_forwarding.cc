@@ -19,9 +19,6 @@ namespace judge::stores
 namespace
 {
 
-// The number of restarted copies per run for each of the three probes below.
-constexpr int kMaxForwardProbes = 3;
-
 const char *const kNumberRule =
     "a node numbers its forwarded puts from 1 up in the order in which it "
     "received them, and never reuses a number, even after a restart";
@@ -58,10 +55,8 @@ class ForwardingRules : public StoreRules
         }
     }
 
-    void OnReceive(const KeyMessage &received) override
+    void OnForwardMessage(const KeyMessage &received) override
     {
-        if (received.put == nullptr)
-            return;
         if (IsForward(received.raw.kind))
             ReceiveForward(received);
         else if (received.peer == received.put->forward->to)
@@ -85,20 +80,22 @@ class ForwardingRules : public StoreRules
                  Harm::DuplicatePut);
         Discharge(put.coordinator, put, Duty::Execute);
 
-        // Probe after the first two puts of an origin, and after a put that was
-        // overtaken by a later one.
-        Link &link = links_[{put.coordinator, put.node}];
+        // Probe after the second put of an origin, and after a put that was overtaken by a later one.
+        const node_id node = put.coordinator;
+        Link &link = links_[{node, put.node}];
         if (link.latest != nullptr && link.latest->disk == put.disk &&
             link.latest->forward->number > forward.number) {
-            if (reordered_probes_++ < kMaxForwardProbes) {
+            if (MayProbe(OvertakenPut, node)) {
                 ProbeDuplicate(*link.latest_key, *link.latest);
                 ProbeDuplicate(key, put);
             }
             return;
         }
+        const bool is_later = link.latest != nullptr;
+
         link.latest = &put;
         link.latest_key = &key;
-        if (++link.executed <= 2 && duplicate_probes_++ < kMaxForwardProbes)
+        if (is_later && MayProbe(LaterPut, node))
             ProbeDuplicate(key, put);
     }
 
@@ -198,7 +195,7 @@ class ForwardingRules : public StoreRules
         std::set<uint64_t> received;
         uint64_t before_crash = 0;   // the highest number at the latest crash
         std::set<uint64_t> answered; // since the latest crash
-        int executed = 0;
+
         const Put *latest = nullptr; // the executed put with the highest number
         Key *latest_key = nullptr;
     };
@@ -211,6 +208,14 @@ class ForwardingRules : public StoreRules
         const Put *put;
         uint64_t event;
     };
+
+    enum Probe { FirstNumber, ReservedNumber, LaterPut, OvertakenPut };
+
+    // Opening a copy is slow. Each probe therefore runs at most twice per run: once on a node that has never crashed, and once on a node that has.
+    bool MayProbe(Probe probe, node_id node)
+    {
+        return probes_.insert({probe, origins_[node].crashed > 0}).second;
+    }
 
     [[noreturn]] void Fail(const std::string &rule, node_id node,
                            const Put &put, const std::string &seen, Harm harm)
@@ -320,7 +325,9 @@ class ForwardingRules : public StoreRules
         Origin &origin = origins_[put.node];
         const uint64_t used = put.forward->number;
 
-        if (used < origin.reserved || number_probes_++ >= kMaxForwardProbes)
+        if (used < origin.reserved ||
+            !MayProbe(origin.reserved == 0 ? FirstNumber : ReservedNumber,
+                      put.node))
             return;
         const auto forward_put = [&](NodeCopy &copy) {
             for (auto [to, query] : copy.Put(key.name, "probe"))
@@ -427,7 +434,7 @@ class ForwardingRules : public StoreRules
     std::map<int, std::set<int>> results_; // the codes that origins received
     std::list<Duty> duties_;
     NodeSet interrupted_; // the nodes whose timeouts may have been disturbed
-    int number_probes_ = 0, duplicate_probes_ = 0, reordered_probes_ = 0;
+    std::set<std::pair<Probe, bool>> probes_;
 };
 
 } // namespace

@@ -2,6 +2,7 @@
 // on to the families of rules.
 #include "harness/world/monitors/store_monitors.h"
 
+#include "harness/base/bytes.h"
 #include "harness/base/options.h"
 #include "harness/world/monitors/store_puts.h"
 #include "harness/world/monitors/store_rules.h"
@@ -31,6 +32,7 @@ constexpr struct {
     {"store-fanout", CreateFanoutRules},
     {"store-forwarding", CreateForwardingRules},
     {"store-read-repair", CreateReadRepairRules},
+    {"store-missed-owners", CreateMissedOwnerRules},
 };
 
 constexpr size_t kHintHeaderSize = 1 + 4; // the prefix and the owner
@@ -63,17 +65,16 @@ class StoreMonitor : public Monitor
 
     void OnOpen(node_id node) override
     {
-        const NodeSetup config = cluster_.ConfigOf(node);
-
         if (state_.disks.empty()) {
-            state_.config = config;
+            const NodeSetup &config = state_.config = cluster_.ConfigOf(node);
+
             state_.dotted = config.program != "vclock";
             state_.lab4 = config.program == "dynamo";
             state_.sloppy = state_.lab4 && config.sloppy != 0;
             state_.gossip = state_.lab4 && config.gossip_ms != 0;
             state_.disks.resize(config.members.back() + 1, 1);
         }
-        state_.disks[node] = config.disk;
+
         BeginHandler(nullptr);
     }
 
@@ -97,7 +98,7 @@ class StoreMonitor : public Monitor
         put.context = key->decoder.DecodeContext(context);
         put.handler = state_.handler;
         key->value_bytes += operation.value.size();
-        if (put.context && MayBeTruncated(*put.context))
+        if (put.context && IsTooLong(*put.context))
             key->monitored = false;
         new_put_ = &put;
     }
@@ -128,7 +129,10 @@ class StoreMonitor : public Monitor
             put->handler = state_.handler;
             received->put = put;
         }
-        Notify(&StoreRules::OnReceive, *received);
+        if (received->put != nullptr) {
+            forward_received_ = true;
+            Notify(&StoreRules::OnForwardMessage, *received);
+        }
     }
 
     void OnTimer(node_id node) override
@@ -186,10 +190,12 @@ class StoreMonitor : public Monitor
         if (key == nullptr)
             return;
         Holding &holding = key->holdings[node];
-        if (value == nullptr) {
+        if (value == nullptr && is_hint) {
             // The hints of a fixed owner only repeat its own set.
-            if (is_hint && !state_.IsFixedOwner(*key, node))
+            if (!state_.IsFixedOwner(*key, node))
                 Reset(*key, node);
+            Notify(&StoreRules::OnHintDeleted, node, *key,
+                   static_cast<node_id>(FromBigEndian(name.substr(1, 4))));
         } else if (name.find(key->name) != name.npos &&
                    std::find(holding.entries.begin(), holding.entries.end(),
                              name) == holding.entries.end() &&
@@ -216,7 +222,7 @@ class StoreMonitor : public Monitor
         if (get == nullptr || operation.code != DYN_OK)
             return;
         const auto &clock = key->decoder.DecodeContext(context);
-        if (!clock || MayBeTruncated(*clock))
+        if (!clock || IsTooLong(*clock))
             key->monitored = false;
         else
             Notify(&StoreRules::OnGetResult, *get, *clock);
@@ -233,6 +239,7 @@ class StoreMonitor : public Monitor
 
     void OnWipe(node_id node) override
     {
+        state_.disks[node]++;
         for (auto &[name, key] : state_.keys)
             Reset(key, node);
     }
@@ -242,7 +249,7 @@ class StoreMonitor : public Monitor
         for (Round &round : state_.rounds)
             if (round.node == node) {
                 round.exact = false;
-                round.started_us = kNever;
+                round.interrupted = true;
             }
         for (Request &request : state_.requests)
             if (request.node == node)
@@ -252,11 +259,15 @@ class StoreMonitor : public Monitor
 
     void OnTimeAdvance(uint64_t until_us) override
     {
+        if (state_.rounds.empty() && state_.requests.empty() &&
+            !forward_received_)
+            return;
+        forward_received_ = false;
         state_.rounds.remove_if(
             [](const Round &round) { return !round.key->monitored; });
         Notify(&StoreRules::OnTimeAdvance, until_us);
         state_.rounds.remove_if(
-            [&](const Round &round) { return state_.EndOf(round) < until_us; });
+            [&](const Round &round) { return round.end_us < until_us; });
         RemoveRequests(
             [](const Request &request) { return !request.interrupted; });
     }
@@ -291,15 +302,17 @@ class StoreMonitor : public Monitor
     }
 
     // vclock_program makes no guarantees once a clock has been truncated.
-    bool MayBeTruncated(const Counters &context) const
+    bool IsTooLong(const Counters &context) const
     {
-        return !state_.dotted && context.size() >= VCLOCK_PAIRS_MAX;
+        return context.size() >=
+               (state_.dotted ? kMaxClockEntries : size_t{VCLOCK_PAIRS_MAX});
     }
 
     // Returns NULL if the key is invalid or is not monitored.
     Key *FindKey(std::string_view name)
     {
-        if (name.empty() || name.size() > KEY_SIZE_MAX)
+        if (name.empty() || name.size() > KEY_SIZE_MAX ||
+            state_.config.members.back() > kMaxMonitoredNode)
             return nullptr;
         auto found = state_.keys.find(name);
         if (found == state_.keys.end()) {
@@ -408,6 +421,7 @@ class StoreMonitor : public Monitor
     {
         Round &round = state_.rounds.emplace_back();
 
+        round.replies.reserve(state_.config.n);
         round.kind = kind;
         round.op = op;
         round.node = node;
@@ -427,7 +441,9 @@ class StoreMonitor : public Monitor
             if (round.op == op && round.node == node && round.kind == kind &&
                 !round.code) {
                 round.code = code;
+                round.finished = cluster_.LatestEvent();
                 round.finished_us = cluster_.NowUs();
+                round.end_us = state_.EndOf(round);
                 return &round;
             }
         return nullptr;
@@ -536,6 +552,7 @@ class StoreMonitor : public Monitor
         round->replies.push_back({reply.peer, set,
                                   round->HasNumber(reply.raw.operation),
                                   cluster_.LatestEvent(), cluster_.NowUs()});
+        round->end_us = state_.EndOf(*round);
     }
 
     // If several identical replies were sent, assume that the latest one has
@@ -568,7 +585,7 @@ class StoreMonitor : public Monitor
                 put.holders.Add(ack.peer);
         for (Round &round : state_.rounds)
             if (round.node == ack.node && round.key == &ack.key &&
-                round.kind == Round::Write && !round.code &&
+                round.kind == Round::Write &&
                 Covers(*sent->second, round.put->version))
                 AddReply(&round, ack, sent->second);
     }
@@ -580,6 +597,8 @@ class StoreMonitor : public Monitor
     Key *current_key_ = nullptr;
     Put *new_put_ = nullptr; // set while a client's put is being handled
     bool in_timer_ = false;
+    // Whether a message about a forwarded put has arrived since time last advanced.
+    bool forward_received_ = false;
 
     // The event in which each "versions" reply was last sent.
     std::map<std::pair<ReplyId, const VersionSet *>, uint64_t> reply_events_;

@@ -16,7 +16,7 @@ class ReadRepairRules : public StoreRules
     {
         for (const Round &round : state_.rounds)
             if (round.kind == Round::Get && round.code == DYN_OK &&
-                round.exact && state_.EndOf(round) < until_us &&
+                round.exact && round.end_us < until_us &&
                 !StoreState::IsLarge(*round.key))
                 Check(round);
     }
@@ -55,7 +55,9 @@ class ReadRepairRules : public StoreRules
         // A hint that was repaired may have been handed off since.
         if ((!is_owner && !repliers.Has(get.node)) ||
             key.holdings[get.node].resets != get.resets ||
-            Includes(*KnownToHold(get, get.node), *merged))
+            Includes(*Merged(KnownToHold(get, get.node),
+                             key.holdings[get.node].promised),
+                     *merged))
             return;
         if (const SetRef stored = state_.FindShortfall(get.node, key, merged))
             Fail(get, *merged,

@@ -21,5 +21,7 @@ std::unique_ptr<StoreRules> CreateFanoutRules(StoreState &state);
 std::unique_ptr<StoreRules> CreateForwardingRules(StoreState &state);
 // Read repair reaches every stale replica that has replied.
 std::unique_ptr<StoreRules> CreateReadRepairRules(StoreState &state);
+// A coordinator keeps hints for the owners that have missed a put.
+std::unique_ptr<StoreRules> CreateMissedOwnerRules(StoreState &state);
 
 } // namespace judge::stores

@@ -22,12 +22,11 @@ constexpr size_t kMaxPassedProbes = 24;
 
 std::string NodeSet::Text() const
 {
-    std::vector<node_id> sorted = nodes_;
     std::vector<std::string> names;
 
-    std::sort(sorted.begin(), sorted.end());
-    for (const node_id node : sorted)
-        names.push_back(NodeText(node));
+    for (node_id node = 0; node <= kMaxMonitoredNode; node++)
+        if (Has(node))
+            names.push_back(NodeText(node));
     return names.empty() ? "no node" : Listed(names);
 }
 
@@ -58,13 +57,18 @@ NodeSet StoreState::Repliers(const Round &round) const
     return repliers;
 }
 
-// A coordinator may postpone read repair until it discards the get's state. It
-// may notice that retry_ms has elapsed only at its next periodic timer.
+// A coordinator may postpone read repair until it discards the get's state, and
+// stores hints for missed owners when it discards a put's state. It may notice that retry_ms has elapsed only at its next periodic timer.
 uint64_t StoreState::EndOf(const Round &round) const
 {
     if (!round.code)
         return kNever;
-    if (round.kind != Round::Get || Repliers(round).Size() >= config.n)
+    const bool is_kept =
+        round.kind == Round::Get
+            ? Repliers(round).Size() < config.n
+            : round.kind == Round::Write && KeepsHintsForFixedOwners();
+
+    if (!is_kept)
         return round.finished_us;
     return round.finished_us + (2 * uint64_t{config.retry_ms} + 1) * 1000;
 }

@@ -5,36 +5,36 @@
 #include "harness/world/monitors/monitor.h"
 #include "harness/world/monitors/version_set.h"
 
-#include <deque>
+#include <bitset>
 #include <list>
 
 namespace judge::stores
 {
 
-// A small set of nodes.
+// Clusters with higher node IDs are not monitored.
+constexpr node_id kMaxMonitoredNode = 127;
+
 class NodeSet
 {
   public:
     void Add(node_id node)
     {
-        if (!Has(node))
-            nodes_.push_back(node);
+        size_ += Has(node) ? 0 : 1;
+        nodes_.set(node);
     }
     bool Has(node_id node) const
     {
-        for (const node_id other : nodes_)
-            if (other == node)
-                return true;
-        return false;
+        return nodes_.test(node);
     }
     size_t Size() const
     {
-        return nodes_.size();
+        return size_;
     }
     std::string Text() const; // "n1 and n3", or "no node"
 
   private:
-    std::vector<node_id> nodes_;
+    std::bitset<kMaxMonitoredNode + 1> nodes_;
+    size_t size_ = 0;
 };
 
 // The first "forward" or "stand in" that was sent for a put.
@@ -97,7 +97,7 @@ struct Key {
     bool monitored = true;
     // The total size of the values that were put.
     size_t value_bytes = 0;
-    std::deque<Put> puts;
+    std::list<Put> puts;
     std::unordered_map<const Version *, Put *> creators;
     std::vector<Holding> holdings; // by node ID
 };
@@ -140,6 +140,8 @@ struct Round {
     // False if the node may have stopped waiting for replies to those requests,
     // because it has changed its numbers or its targets, or has been paused.
     bool exact = true;
+    bool interrupted =
+        false;         // the node has been paused, or its clock has jumped
     NodeSet contacted; // the other nodes that were sent a request
     std::vector<Reply> replies;
     // The node's lower bound (Holding) when the round started.
@@ -148,7 +150,9 @@ struct Round {
     // For a get, the merged sets that were sent to each node since its start.
     std::vector<std::pair<node_id, SetRef>> repairs;
     std::optional<int> code; // set when the round has finished
-    uint64_t finished_us = 0;
+    uint64_t finished = 0, finished_us = 0;
+    // The time after which the round needs no further checks.
+    uint64_t end_us = kNever;
 
     bool HasNumber(uint64_t number) const;
 };
@@ -178,6 +182,11 @@ class StoreState
     {
         return !sloppy && !gossip;
     }
+    // Returns whether hinted handoff is enabled and the membership is fixed.
+    bool KeepsHintsForFixedOwners() const
+    {
+        return sloppy && !gossip && config.handoff_ms != UINT32_MAX;
+    }
     // Returns whether the node is certain to be one of its own targets.
     bool IsFixedOwner(const Key &key, node_id node) const
     {
@@ -189,7 +198,7 @@ class StoreState
     // Returns the nodes whose replies the round must count, including the
     // round's own node if that is certain to be a replica.
     NodeSet Repliers(const Round &round) const;
-    // Returns the time after which the round needs no further checks.
+    // Computes Round::end_us.
     uint64_t EndOf(const Round &round) const;
 
     // Returns the set that a restarted copy of the node reports for the key, or
@@ -226,7 +235,8 @@ class StoreRules
     }
     virtual ~StoreRules() = default;
 
-    virtual void OnReceive(const KeyMessage &)
+    // A node has received "forward", "stand in" or "forwarded" for a known put.
+    virtual void OnForwardMessage(const KeyMessage &)
     {
     }
     // Called before the sender's lower bound is raised.
@@ -243,6 +253,9 @@ class StoreRules
     {
     }
     virtual void OnGetResult(const Round &, const Counters & /* context */)
+    {
+    }
+    virtual void OnHintDeleted(node_id, const Key &, node_id /* owner */)
     {
     }
     // The node has crashed, or has been paused.

@@ -1,6 +1,7 @@
 // store_versions.cc: every version has its own dot or clock, and supersedes
 // exactly the versions that its put has read.
 #include "harness/api/graded_test.h"
+#include "harness/world/monitors/store_puts.h"
 #include "harness/world/monitors/store_rules.h"
 
 namespace judge::stores
@@ -54,9 +55,11 @@ class VersionRules : public StoreRules
         state_.Break(broken);
     }
 
-    void OnPutResult(node_id node, Key &, const Put &put, int code) override
+    void OnPutResult(node_id node, Key &key, const Put &put, int code) override
     {
-        if (put.version != nullptr && code == put.rejection && code != DYN_OK)
+        if (!IsRejection(code))
+            return;
+        if (put.version != nullptr)
             state_.Break({"a put that was rejected never takes effect",
                           NodeText(node) + " rejected " + state_.NameOf(put) +
                               " with " + CodeName(code) + ", but " +
@@ -66,9 +69,30 @@ class VersionRules : public StoreRules
                           Harm::DuplicatePut,
                           node,
                           {put.op}});
+        if (put.context && !StoreState::IsLarge(key) && !HasMaxCounter(key))
+            state_.Break({"a put is rejected only if its context is invalid or "
+                          "it exceeds a limit",
+                          NodeText(node) + " rejected " + state_.NameOf(put) +
+                              " with " + CodeName(code) + ", but its context " +
+                              Text(*put.context) +
+                              " is valid and the key's set is small",
+                          Harm::None,
+                          node,
+                          {put.op}});
     }
 
   private:
+    // Returns whether a test has brought a counter of the key close to UINT64_MAX.
+    static bool HasMaxCounter(const Key &key)
+    {
+        for (const Put &put : key.puts)
+            for (const auto &[actor, counter] :
+                 put.context.value_or(Counters()))
+                if (counter >= UINT64_MAX - key.puts.size())
+                    return true;
+        return false;
+    }
+
     [[noreturn]] void Fail(const std::string &rule, const Put &put,
                            const std::string &detail, Harm harm,
                            std::vector<int> ops = {})

@@ -2,6 +2,7 @@
 #include "store_durability.cc"
 #include "store_fanout.cc"
 #include "store_forwarding.cc"
+#include "store_missed_owners.cc"
 #include "store_monitors.cc"
 #include "store_puts.cc"
 #include "store_quorums.cc"

@@ -11,8 +11,6 @@ namespace judge::stores
 namespace
 {
 
-// Comparing two sets takes quadratic time, so larger sets are not monitored.
-constexpr uint64_t kMaxVersions = 100, kMaxClockEntries = 200;
 constexpr size_t kClockEntrySize = 4 + 8 + 8;
 
 // Reads big-endian numbers and byte strings. Reading past the end sets
@@ -41,8 +39,7 @@ std::optional<Counters> ParseClock(std::string_view bytes)
     const uint64_t count = in.Number(4);
     Counters clock;
 
-    if (in.failed || count > kMaxClockEntries ||
-        in.rest.size() != count * kClockEntrySize)
+    if (in.failed || in.rest.size() != count * kClockEntrySize)
         return std::nullopt;
     clock.reserve(count);
     while (!in.rest.empty()) {
@@ -224,7 +221,7 @@ SetRef SetDecoder::Parse(std::string_view bytes)
     if (set->dotted) {
         auto clock = ParseClock(in.Take(in.Number(4)));
 
-        if (!clock)
+        if (!clock || clock->size() > kMaxClockEntries)
             return nullptr;
         set->clock = std::move(*clock);
     }
@@ -243,7 +240,7 @@ SetRef SetDecoder::Parse(std::string_view bytes)
             clock = ParseClock(in.Take(in.Number(4)));
         }
         const std::string_view value = in.Take(in.Number(4));
-        if (!clock || in.failed ||
+        if (!clock || in.failed || clock->size() > kMaxClockEntries ||
             (set->dotted && !Descends(set->clock, *clock)))
             return nullptr;
         if (!set->dotted)

@@ -16,6 +16,9 @@
 namespace judge::stores
 {
 
+// Comparing two sets takes quadratic time, so larger sets are not monitored.
+constexpr size_t kMaxVersions = 100, kMaxClockEntries = 200;
+
 // A vector clock, as (actor ID, counter) entries in ascending order of actor.
 using Counters = std::vector<std::pair<node_id, uint64_t>>;
 
