@@ -13,7 +13,6 @@ unpack_main          the program that unpacks an archive inside the sandbox
 select_files         decides which files belong to the lab
 file_names           recognizes renamed copies of the lab's files
 split_files          handles source files that were split into several
-unextended           detects a coordinator.c that was not extended for lab 4
 source_text          decodes and compares C source text
 unextended           detects a coordinator.c that was not extended for lab 4
 """
