@@ -384,7 +384,11 @@ def test_opens_at_the_first_event_that_broke_the_rule(
     violation = {"e": "violation", "rule": "R", "text": "t", "ops": [0], "at": faulty}
     violation |= {"i": events[-1]["i"] + 1, "t": events[-1]["t"]}
     page = Page(chromium, make_page("\n".join([*lines, json.dumps(violation)]) + "\n"))
-    handler = page.run("return events[arguments[0]].handler", faulty)
+    handler = max(
+        e["i"]
+        for e in events[:faulty]
+        if e["e"] in ("recv", "request", "fire") and e["n"] == events[faulty]["n"]
+    )
 
     for view in ("only", "all"):
         page.view(view)
