@@ -50,7 +50,7 @@ if [ -z "$test$scenario" ]; then
     exit 1
 fi
 case $event in *[!0-9]* | ??????????*)
-    fail "EVENT must be the number of an event in the report or on its page, as in EVENT=143, not '$event'."
+    fail "EVENT must be the number of an event in the report, as in EVENT=143, not '$event'."
     ;;
 esac
 command -v gdb >/dev/null || fail "gdb is not installed. Install it with: apt-get install gdb"
@@ -80,7 +80,7 @@ fi
 if [ ! -f "$run.gdb" ]; then
     ! head -n 1 "$run.jsonl" 2>/dev/null | grep -qF '"world":"real"' ||
         fail "$test runs on real processes, whose order of events cannot be replayed." \
-            "Write the steps of its timeline as a scenario, and run: make debug-$lab SCENARIO=FILE" \
+            "Write its steps as a scenario, and run: make debug-$lab SCENARIO=FILE" \
             "Its page is file://$(realpath "$run.html")"
     [ -z "${failed-}" ] ||
         fail "Nothing to replay; see the error above. T= must be the full name of one test."

@@ -77,7 +77,7 @@ function isShown(event) {
 
 // These events often explain a failure, so they are wrapped rather than truncated.
 const wraps = (event) =>
-  event.kind === "reply" || event.kind === "note" || event.index === faulty;
+  event.kind === "reply" || event.kind === "note" || [faulty, faultyHandler].includes(event.index);
 const wrappedLine = 16;
 const wrappedIndent = 11; // in characters; must match page.css
 

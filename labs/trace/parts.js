@@ -189,8 +189,8 @@ const shapes = {
 
 function markLabel(event) {
   const { kind, fields } = event;
-  if (kind === "put") return `${fields.key} = ${storedText(fields)}`;
-  if (kind === "delete") return `${fields.key} deleted`;
+  if (kind === "put") return `${storeKeyText(fields.key)} = ${storedText(fields)}`;
+  if (kind === "delete") return `${storeKeyText(fields.key)} deleted`;
   if (kind === "note") return fields.text;
   if (kind === "fire") return "timer fires";
   if (kind === "slow") return `× ${fields.factor}`;

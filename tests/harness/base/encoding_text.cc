@@ -1,7 +1,5 @@
 #include "harness/base/encoding_text.h"
 
-#include "harness/base/bytes.h"
-
 extern "C" {
 #include "dynamo/view.h"
 }
@@ -25,7 +23,11 @@ class EncodingReader
     }
     uint64_t Number(size_t size)
     {
-        return FromBigEndian(Take(size));
+        uint64_t number = 0;
+
+        for (const unsigned char byte : Take(size))
+            number = number << 8 | byte;
+        return number;
     }
     std::string_view Take(uint64_t size)
     {
@@ -70,6 +72,11 @@ DecodedText ReadClock(std::string_view bytes, Counters *counters)
     return in.Finish(text + ">");
 }
 
+std::string HexByte(unsigned char byte)
+{
+    return {"0123456789abcdef"[byte >> 4], "0123456789abcdef"[byte & 15]};
+}
+
 // Formats the first 40 bytes of a key or value, escaped as in a trace.
 std::string EscapedPrefix(std::string_view bytes)
 {
@@ -77,7 +84,7 @@ std::string EscapedPrefix(std::string_view bytes)
 
     for (const char c : bytes.substr(0, 40))
         text += c >= 0x20 && c < 0x7f && c != '\\' ? std::string(1, c)
-                                                   : "\\x" + HexDigits({&c, 1});
+                                                   : "\\x" + HexByte(c);
     return text.empty() ? "''" : text;
 }
 
@@ -226,8 +233,8 @@ std::string ShowHex(std::string_view bytes)
     constexpr size_t kMaxBytes = 64;
     std::string text = std::to_string(bytes.size()) + " bytes";
 
-    for (size_t at = 0; at < bytes.size() && at < kMaxBytes; at += 4)
-        text += " " + HexDigits(bytes.substr(at, 4));
+    for (size_t at = 0; at < bytes.size() && at < kMaxBytes; at++)
+        text += (at % 4 == 0 ? " " : "") + HexByte(bytes[at]);
     return text + (bytes.size() > kMaxBytes ? " ..." : "");
 }
 

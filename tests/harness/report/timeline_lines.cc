@@ -238,7 +238,7 @@ class LineBuilder
             links_.events[send].handler == links_.events[faulty_].handler)
             return "";
         if (message.end == kNoEvent)
-            return " [never arrives]";
+            return std::string(" ") + UndeliveredMark(trace_);
         const TraceEvent &end = trace_.events[message.end];
         return end.kind == "lose" ? " [lost: " + *end.why + "]" : "";
     }

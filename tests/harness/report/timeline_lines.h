@@ -35,10 +35,10 @@ std::vector<TimelineLine> BuildTimelineLines(const Trace &trace,
                                              const std::set<uint64_t> &ops);
 
 // Selects about `max_lines` lines and returns their indexes. Important lines
-// and the lines in focus are always selected. The puts in `missing` get up to two thirds of the
-// remaining space, and the other operations share the rest equally, with later
-// lines preferred. If `ops` is empty, the space is instead split 1:2 between
-// the start and the end of the run.
+// and the lines in focus are always selected. The puts in `missing` get up to
+// two thirds of the remaining space, and the other operations share the rest
+// equally, with later lines preferred. If `ops` is empty, the space is instead
+// split 1:2 between the start and the end of the run.
 std::set<size_t> SelectTimelineLines(const std::vector<TimelineLine> &lines,
                                      const TraceLinks &links,
                                      const std::set<uint64_t> &ops,

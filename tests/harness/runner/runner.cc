@@ -241,8 +241,8 @@ class Runner
     }
 
     // Splits a trace into lines, and removes the data that may contain
-    // addresses: notes, which include printed output, and timer arguments. Event
-    // numbers are removed too, because they depend on the number of notes.
+    // addresses: notes, which include printed output, and timer arguments.
+    // Event numbers are removed too, since they depend on the number of notes.
     static std::vector<std::string> ComparableLines(const std::string &trace)
     {
         std::istringstream in(trace);

@@ -214,7 +214,7 @@ struct EventFormatter {
         std::string loss;
 
         if (message.end == kNoEvent)
-            loss = "  [never arrives]";
+            loss = std::string("  ") + UndeliveredMark(trace);
         else if (trace.events[message.end].kind == "lose")
             loss = "  [lost: " + *trace.events[message.end].why + "]";
         return {NodeName(*event.n) + " -> " + NodeName(*event.to),
@@ -453,6 +453,14 @@ std::string DescribeMessage(const TraceEvent &send)
         result +=
             std::string(": ") + dyn_error_name(static_cast<int>(*send.code));
     return result;
+}
+
+const char *UndeliveredMark(const Trace &trace)
+{
+    const TraceEvent &last = trace.events.back();
+
+    // Monitors stop a run without waiting for its messages.
+    return last.n && last.at ? "[still in flight]" : "[never arrives]";
 }
 
 std::string DescribeFiring(const TraceEvent &fire)

@@ -31,6 +31,9 @@ std::string DescribeMessage(const Trace &trace, const TraceLinks &links,
 // Formats a message's `operation` field, as in "number=7" or "number=2^63+7".
 std::string DescribeOperationNumber(uint64_t number);
 
+// Returns the annotation for a message that is neither received nor lost.
+const char *UndeliveredMark(const Trace &trace);
+
 // Describes a "fire" event without naming its timer.
 std::string DescribeFiring(const TraceEvent &fire);
 

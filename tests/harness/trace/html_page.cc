@@ -72,7 +72,7 @@ json LinksFor(const Trace &trace, const TraceLinks &links)
         const EventLink &link = links.events[i];
         const EventDescription description = DescribeEvent(trace, links, i);
 
-        if (trace.events[i].kind == "put")
+        if (trace.events[i].kind == "put" || trace.events[i].kind == "delete")
             store_keys[*trace.events[i].key] =
                 DescribeStoreKey(*trace.events[i].key);
         events.push_back(

@@ -84,7 +84,7 @@ class SingleNode
     Entries stored_;
     uint64_t now_ms_ = kBeginMs, messages_ = 0, events_ = 0, requests_ = 0;
     size_t effect_limit_ = SIZE_MAX;
-    // the node's undelivered messages to itself, with their numbers in the trace
+    // the node's undelivered messages to itself, with their trace numbers
     std::deque<std::pair<uint64_t, std::string>> self_messages_;
     size_t effect_bytes_ = 0;    // total size of all effects, in bytes
     std::optional<int> replied_; // the last handler's reply code

@@ -160,13 +160,11 @@ def test_event_chooses_any_handler_on_any_node() -> None:
     start = next(e["i"] for e in events if e["e"] == "open")
     assert "open (" in make(*command, f"EVENT={start}")
 
-    phase = next(e["i"] for e in events if e["e"] == "phase")
     for value, message in [
         ("x", "EVENT must be the number of an event"),
         ("-1", "EVENT must be the number of an event"),
         ("9" * 30, "EVENT must be the number of an event"),
         ("99999", "this run has no event #99999"),
-        (str(phase), f"no handler runs at #{phase}"),
     ]:
         lines = make(*command, f"EVENT={value}").splitlines()
         assert len(lines) == 2 and message in lines[0], lines
@@ -210,6 +208,9 @@ def test_a_restarted_node_has_the_store_of_its_last_start() -> None:
     )
     assert f"Replayed n2 from its start at #{restart}," in output
     assert '"green' in output.partition("$1 =")[2], output
+
+    crash = next(e["i"] for e in events if e["e"] == "crash")
+    assert f"no handler runs at #{crash} " in make(*command, f"EVENT={crash}")
 
     # The replica's reply can only come from the store that it was started with.
     query = [e for e in events if e["e"] == "send" and e["kind"] == "value"][-1]
