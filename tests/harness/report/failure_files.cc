@@ -145,8 +145,9 @@ bool FailureFiles::SaveCalls(const Session &session) const
     if (function.rfind("node_", 0) == 0) {
         const std::string event = function.substr(5);
 
-        gdb << "source labs/scripts/replay.gdb\nrun-to-handler "
-            << session.ScriptCalls()
+        gdb << "source labs/scripts/replay.gdb\n"
+            << "set args --replay " << Path(".steps") << " --quiet\n"
+            << "run-to-handler " << session.ScriptCalls()
             << (event == "open" || event == "close" ? " " : " on_") << event
             << "\n";
         return static_cast<bool>(gdb);
