@@ -264,10 +264,25 @@ class Runner
     static std::optional<uint64_t> EventOfLine(const std::string &trace,
                                                size_t line)
     {
+        if (trace.empty())
+            return std::nullopt;
         for (const TraceEvent &event : ReadTrace(trace).events)
             if (event.kind != "note" && --line == 0)
                 return event.number;
         return std::nullopt;
+    }
+
+    // Runs case `i` in new hosts that fill allocated memory with another byte.
+    Outcome AttemptWithOtherMemory(uint64_t i)
+    {
+        const unsigned fill = NodeHostFill();
+
+        StopIdleHosts();
+        SetNodeHostFill(fill ^ 0xff);
+        Outcome outcome = Attempt(ChoicesForCase(i), HostChoice::Reuse);
+        StopIdleHosts();
+        SetNodeHostFill(fill);
+        return outcome;
     }
 
     // Checks for nondeterminism by running case `i` twice, in processes with
@@ -275,16 +290,10 @@ class Runner
     // memory. The two traces must match.
     void CheckDeterminism(uint64_t i, Verdict *verdict)
     {
-        const unsigned fill = NodeHostFill();
-
         trace_head_ = report_.TraceHead(i);
         tracing_ = true;
         const Outcome first = Attempt(ChoicesForCase(i), HostChoice::Reuse);
-        StopIdleHosts();
-        SetNodeHostFill(fill ^ 0xff);
-        Outcome second = Attempt(ChoicesForCase(i), HostChoice::Reuse);
-        StopIdleHosts();
-        SetNodeHostFill(fill);
+        Outcome second = AttemptWithOtherMemory(i);
         tracing_ = !TheOptions().trace.empty();
         if (first.trace == second.trace)
             return;
@@ -300,12 +309,8 @@ class Runner
             return at < lines.size() ? lines[at] : "(end of trace)";
         };
         if (RecordsFailures()) {
-            recording_ = true;
-            StopIdleHosts();
-            SetNodeHostFill(fill ^ 0xff);
-            second = Attempt(ChoicesForCase(i), HostChoice::Reuse);
-            StopIdleHosts();
-            SetNodeHostFill(fill);
+            tracing_ = recording_ = true;
+            second = AttemptWithOtherMemory(i);
         }
         second.violation = Violation{
             ViolationKind::Nondeterminism,

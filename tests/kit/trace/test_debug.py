@@ -39,6 +39,14 @@ USE_AFTER_FREE = """
         *block = 1; /* the error */
     }
 """
+UNINITIALISED = """
+    if (message->kind == MESSAGE_STORE) {
+        uint8_t *volatile block = malloc(1);
+
+        env_timer(env, 9000000 + *block, 77, 0);
+        free(block);
+    }
+"""
 OVERFLOW = """
     if (message->kind == MESSAGE_STORE) {
         volatile int large = 2147483647;
@@ -183,6 +191,14 @@ def test_stops_at_a_sanitizer_error(test: str, name: str, mistake: str) -> None:
     command = debug_command(failure(test, name, mistake))
     output = make(*command, gdb=("echo selected:\\n", "frame"))
     assert "/* the error */" in output.partition("selected:")[2], output
+
+
+def test_nondeterminism_stops_at_the_first_difference() -> None:
+    report = failure(WORLD, "uninitialised", UNINITIALISED)
+    found = re.search(r"  Event     #\d+ n\d: sets timer \d+ for (\d+) ms", report)
+    assert found, report
+    gdb = ("break env_timer", "continue", "print after_ms")
+    assert f"$1 = {found[1]}\n" in make(*debug_command(report), gdb=gdb)
 
 
 def test_guesses_a_handler_of_a_single_node() -> None:
