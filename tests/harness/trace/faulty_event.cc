@@ -17,34 +17,37 @@ const TraceEvent *MessageReceivedBy(const Trace &trace, const TraceLinks &links,
     return send == kNoEvent ? nullptr : &trace.events[send];
 }
 
-// Chooses a handler of a node that a test drives directly. If the test failed
-// after querying the node, this is the last handler that changed the store
-// since the previous query. Otherwise it is the last handler that is no query.
+// Chooses a handler of a node that a test drives directly. Tests check earlier
+// events by querying the node, sometimes after a restart. If the run ends with
+// such a check, this is the last handler that changed the store since the
+// previous check, or else the last handler before the final check.
 size_t SuspectOfTestedNode(const Trace &trace, const TraceLinks &links)
 {
-    size_t last = kNoEvent, last_query = kNoEvent;
+    std::vector<size_t> handlers;
+    std::set<size_t> writers;
+    const auto is_check = [&](size_t handler) {
+        return trace.events[handler].kind == "open" ||
+               IsQuery(trace, links, handler);
+    };
 
-    for (size_t i = trace.events.size(); i-- > 0;) {
+    for (size_t i = 0; i < trace.events.size(); i++) {
         const TraceEvent &event = trace.events[i];
 
-        if (event.n != trace.run.tested)
-            continue;
-        if (event.kind == "put" || event.kind == "delete")
-            return links.events[i].handler;
-        if (!BeginsHandler(event))
-            continue;
-        const bool is_query = IsQuery(trace, links, i);
-        if (last != kNoEvent && (is_query || event.kind == "open"))
-            break;
-        if (is_query && last_query == kNoEvent)
-            last_query = i;
-        else if (!is_query && last == kNoEvent)
-            last = i;
-        if (last != kNoEvent &&
-            (last_query == kNoEvent || event.kind == "open"))
-            break;
+        if (event.n == trace.run.tested && BeginsHandler(event))
+            handlers.push_back(i);
+        else if (event.kind == "put" || event.kind == "delete")
+            writers.insert(links.events[i].handler);
     }
-    return last != kNoEvent ? last : last_query;
+    if (handlers.empty())
+        return kNoEvent;
+    const auto last =
+        std::find_if_not(handlers.rbegin(), handlers.rend(), is_check);
+    if (last == handlers.rbegin() || last == handlers.rend())
+        return handlers.back();
+    for (auto at = last; at != handlers.rend() && !is_check(*at); ++at)
+        if (writers.count(*at) > 0)
+            return *at;
+    return *last;
 }
 
 // Returns the last handler that ran on the coordinator for operation `op`.

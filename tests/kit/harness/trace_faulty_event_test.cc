@@ -108,6 +108,11 @@ TEST(FaultyEventTest, SuspectsTheLastWriteBeforeAQuery)
     const size_t after_query = trace.Message(2, 1, "merge", 2);
     trace.Message(2, 1, "versions?", 1);
     EXPECT_EQ(trace.Suspect(), after_query);
+    trace.Add(R"("e":"crash","n":1,"lost":0)");
+    trace.Add(R"("e":"open","n":1,"code":0)");
+    trace.Write();
+    trace.Message(2, 1, "versions?", 1);
+    EXPECT_EQ(trace.Suspect(), after_query);
 }
 
 TEST(FaultyEventTest, ALongTimelineKeepsTheCrashAndTheFirstDelivery)
