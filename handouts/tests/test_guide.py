@@ -104,7 +104,8 @@ def test_the_index_has_all_functions_and_error_codes() -> None:
 def table(anchor: str) -> list[str]:
     """Returns the first column of the first table in a section of the guide."""
     section = GUIDE.partition(f"{{#{anchor}}}")[2]
-    rows = re.findall(r"^\| (.*?) \|", section[: section.index("\n\n", 400)], re.M)
+    end = section.index("\n\n", section.index("\n|"))
+    rows = re.findall(r"^\| (.*?) \|", section[:end], re.M)
     return rows[1:]
 
 

@@ -1,7 +1,7 @@
 // strategies_hidden_test.cc: hidden tests of part B (strategies 2 and 3, and
 // the encoded partition table).
 #include "harness/base/bytes.h"
-#include "lab1-ring/table_history.h"
+#include "lab1-ring/table_history_model.h"
 
 #include <algorithm>
 #include <set>

@@ -1,7 +1,7 @@
 // strategies_public_test.cc: public tests of part B (strategies 2 and 3, and
 // the encoded partition table).
 #include "lab1-ring/student_nulls.h"
-#include "lab1-ring/table_history.h"
+#include "lab1-ring/table_history_model.h"
 
 namespace judge
 {

@@ -1,6 +1,6 @@
 // clocks_public_test.cc: public tests of vclock.h.
 #include "harness/api/contract_checks.h"
-#include "lab3-vclock/harm_checks.h"
+#include "lab3-vclock/harm_model.h"
 
 namespace judge
 {

@@ -1,7 +1,7 @@
 // siblings_public_test.cc: public tests of siblings.h.
 #include "harness/api/contract_checks.h"
 #include "harness/base/bytes.h"
-#include "lab3-vclock/harm_checks.h"
+#include "lab3-vclock/harm_model.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "lab3-vclock/forward_checker.h"
+#include "lab3-vclock/forward_model.h"
 
 #include "harness/api/placement_model.h"
 

@@ -1,4 +1,4 @@
-// forward_checker.h: sends forwarded puts to a single coordinator, and checks
+// forward_model.h: sends forwarded puts to a single coordinator, and checks
 // each of its reactions against the section "Forwarding" in coordinator.h.
 #pragma once
 

@@ -1,4 +1,4 @@
-#include "lab5-tail/quorum_reader.h"
+#include "lab5-tail/quorum_reader_model.h"
 
 namespace judge
 {

@@ -1,4 +1,4 @@
-// table_history.h: random sequences of joins and leaves under strategy 3.
+// table_history_model.h: random sequences of joins and leaves under strategy 3.
 #pragma once
 
 #include "lab1-ring/twin_model.h"

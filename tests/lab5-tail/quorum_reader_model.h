@@ -1,6 +1,6 @@
-// quorum_reader.h: a caller of the student's client that checks what a fresh
-// read depends on: a get queries the replicas of the newest view, and completes
-// only after R of them have replied.
+// quorum_reader_model.h: a caller of the student's client that checks what a
+// fresh read depends on: a get queries the replicas of the newest view, and
+// completes only after R of them have replied.
 //
 // Unlike ClientTwin, the reader ignores polling, coordinators and gets that
 // complete too late, so it fails only if a get can return stale data. It

@@ -1,4 +1,4 @@
-#include "lab1-ring/table_history.h"
+#include "lab1-ring/table_history_model.h"
 
 #include <optional>
 #include <random>

@@ -1,4 +1,4 @@
-#include "lab5-tail/buffered_node.h"
+#include "lab5-tail/buffered_node_model.h"
 
 #include "harness/base/bytes.h"
 
