@@ -21,9 +21,7 @@ class DurabilityRules : public StoreRules
     {
         const node_id node = put.coordinator;
         const SetRef needed =
-            put.handler == state_.handler
-                ? set
-                : AfterPut(key.decoder.Empty(), *put.context, put.version);
+            put.handler == state_.handler ? set : Restricted(*set, put.version);
         const auto what = [&] {
             return NodeText(node) + " sent the new version " +
                    Text(*put.version, state_.dotted) + " of " +
@@ -31,7 +29,7 @@ class DurabilityRules : public StoreRules
         };
         const SetRef stored = state_.FindShortfall(node, key, needed);
 
-        // A dot on its own would also supersede the actor's earlier dots.
+        // If the set is the result of a get, the store need not include it.
         if (stored != nullptr &&
             (needed == set || !Covers(*stored, put.version)))
             Fail("a coordinator stores a new version before it sends the "
@@ -60,6 +58,17 @@ class DurabilityRules : public StoreRules
     }
 
   private:
+    // Returns the part of a set that the version's own clock covers.
+    static SetRef Restricted(const VersionSet &set, const Version *version)
+    {
+        VersionSet part = {set.dotted, version->clock, {}};
+
+        for (const Version *other : set.versions)
+            if (Descends(part.clock, other->clock))
+                part.versions.push_back(other);
+        return std::make_shared<VersionSet>(std::move(part));
+    }
+
     [[noreturn]] void Fail(const std::string &rule, const std::string &what,
                            node_id node, const Key &key,
                            const VersionSet &stored, const VersionSet &needed)

@@ -19,6 +19,8 @@ namespace judge::stores
 namespace
 {
 
+const char *const kRelayRule = "a node that has forwarded a put relays the "
+                               "result from the \"forwarded\" reply";
 const char *const kNumberRule =
     "a node numbers its forwarded puts from 1 up in the order in which it "
     "received them, and never reuses a number, even after a restart";
@@ -30,6 +32,13 @@ bool IsSameDisk(uint64_t a, uint64_t b)
     return std::max<uint64_t>(a, 1) == std::max<uint64_t>(b, 1);
 }
 
+// A node may pass a put to itself in a message. Such a message is delivered
+// exactly once, so these rules do not apply to it.
+bool IsForwardedAway(const Put &put)
+{
+    return put.forward && put.forward->to != put.node;
+}
+
 class ForwardingRules : public StoreRules
 {
   public:
@@ -37,6 +46,8 @@ class ForwardingRules : public StoreRules
 
     void OnSend(const KeyMessage &sent) override
     {
+        if (sent.peer == sent.node)
+            return;
         if (IsForward(sent.raw.kind) &&
             origins_[sent.node]
                 .puts.emplace(sent.put->arrived, sent.put)
@@ -57,6 +68,8 @@ class ForwardingRules : public StoreRules
 
     void OnForwardMessage(const KeyMessage &received) override
     {
+        if (received.peer == received.node)
+            return;
         if (IsForward(received.raw.kind))
             ReceiveForward(received);
         else if (received.peer == received.put->forward->to)
@@ -65,7 +78,7 @@ class ForwardingRules : public StoreRules
 
     void OnNewVersion(Key &key, const Put &put, const SetRef &) override
     {
-        if (!put.forward)
+        if (!IsForwardedAway(put))
             return;
         const Forward &forward = *put.forward;
         if (state_.lab4 && !IsSameDisk(forward.disk, put.disk))
@@ -80,7 +93,8 @@ class ForwardingRules : public StoreRules
                  Harm::DuplicatePut);
         Discharge(put.coordinator, put, Duty::Execute);
 
-        // Probe after the second put of an origin, and after a put that was overtaken by a later one.
+        // Probe after the second put of an origin, and after a put that was
+        // overtaken by a later one.
         const node_id node = put.coordinator;
         Link &link = links_[{node, put.node}];
         if (link.latest != nullptr && link.latest->disk == put.disk &&
@@ -101,7 +115,7 @@ class ForwardingRules : public StoreRules
 
     void OnPutResult(node_id node, Key &, const Put &put, int code) override
     {
-        if (!put.forward)
+        if (!IsForwardedAway(put))
             return;
         if (node == put.forward->to) {
             links_[{node, put.node}].answered.insert(put.forward->number);
@@ -115,9 +129,7 @@ class ForwardingRules : public StoreRules
         Discharge(node, put, Duty::Relay);
         const std::set<int> &codes = results_[put.op];
         if ((code == DYN_OK || IsRejection(code)) && codes.count(code) == 0)
-            Fail("a node that has forwarded a put relays the result from the "
-                 "\"forwarded\" reply",
-                 node, put,
+            Fail(kRelayRule, node, put,
                  NodeText(node) + " answered " + state_.NameOf(put) + " with " +
                      CodeName(code) +
                      ", but has not received that result from " +
@@ -126,9 +138,7 @@ class ForwardingRules : public StoreRules
         if (code == DYN_EUNAVAILABLE && !codes.empty() &&
             codes.count(code) == 0 && !interrupted_.Has(node) &&
             HasTimeLeft(put))
-            Fail("a node that has forwarded a put relays the result from the "
-                 "\"forwarded\" reply",
-                 node, put,
+            Fail(kRelayRule, node, put,
                  NodeText(node) + " answered " + state_.NameOf(put) +
                      " with DYN_EUNAVAILABLE, but received " +
                      CodeName(*codes.begin()) + " from " +
@@ -158,8 +168,7 @@ class ForwardingRules : public StoreRules
             "before, even if it has seen up to FORWARDS_KEPT - 1 later ones",
             "a coordinator replies to every retransmission of a forwarded put "
             "that has finished",
-            "a node that has forwarded a put relays the result from the "
-            "\"forwarded\" reply"};
+            kRelayRule};
         const char *const kFailures[] = {
             " did not create a version when it first received ",
             " did not reply to a retransmission of ",
@@ -211,7 +220,8 @@ class ForwardingRules : public StoreRules
 
     enum Probe { FirstNumber, ReservedNumber, LaterPut, OvertakenPut };
 
-    // Opening a copy is slow. Each probe therefore runs at most twice per run: once on a node that has never crashed, and once on a node that has.
+    // Opening a copy is slow. Each probe therefore runs at most twice per run:
+    // once on a node that has never crashed, and once on a node that has.
     bool MayProbe(Probe probe, node_id node)
     {
         return probes_.insert({probe, origins_[node].crashed > 0}).second;
@@ -295,7 +305,7 @@ class ForwardingRules : public StoreRules
                      state_.NameOf(put) + " to " + NodeText(to),
                  Harm::None);
         for (const Round &seek : state_.rounds) {
-            if (seek.put != &put || seek.kind != Round::Seek || to == put.node)
+            if (seek.put != &put || seek.kind != Round::Seek)
                 continue;
             const Reply *first = nullptr;
             bool has_replied = false;

@@ -111,7 +111,7 @@ class StoreMonitor : public Monitor
         if (!received)
             return;
         Key &key = received->key;
-        if (received->set != nullptr)
+        if (received->set != nullptr && from != node)
             key.holdings[node].known =
                 Merged(key.holdings[node].known, received->set);
         if (raw.kind == MESSAGE_ASK_VERSIONS || IsWrite(raw.kind)) {
@@ -160,8 +160,15 @@ class StoreMonitor : public Monitor
         Key &key = sent->key;
         const std::optional<Request> request = TakeRequest(*sent);
         sent->request = request ? &*request : nullptr;
+        const auto how = [&] { return SendText(*sent); };
+        // A coordinator may store a new version by sending it to itself. The
+        // version then counts as created when the node acknowledges it.
+        if (to == node && IsWrite(raw.kind) && HasNewVersion(key, *sent->set))
+            return;
         if (sent->set != nullptr)
-            Reveal(node, key, sent->set, [&] { return SendText(*sent); });
+            Reveal(node, key, sent->set, how);
+        else if (to == node && request && request->set != nullptr)
+            Reveal(node, key, request->set, how);
         else if (IsForward(raw.kind))
             sent->put = MatchForward(state_, *sent);
         else if (raw.kind == MESSAGE_FORWARDED)
@@ -357,6 +364,14 @@ class StoreMonitor : public Monitor
 
     // ---- Versions ----
 
+    static bool HasNewVersion(const Key &key, const VersionSet &set)
+    {
+        for (const Version *version : set.versions)
+            if (key.creators.count(version) == 0)
+                return true;
+        return false;
+    }
+
     // Records the versions in `set` that have never left a node before. `node`
     // must have created them.
     void Reveal(node_id node, Key &key, const SetRef &set,
@@ -398,7 +413,8 @@ class StoreMonitor : public Monitor
             (!put.forward || put.forward->to == node)) {
             const SetRef set = state_.AskCopy(node, key);
 
-            if (set == nullptr && key.IsOwner(node))
+            if (set == nullptr &&
+                (key.IsOwner(node) || !state_.HasFixedTargets()))
                 key.monitored = false;
             if (set != nullptr)
                 Reveal(node, key, set, [&] {
@@ -597,7 +613,7 @@ class StoreMonitor : public Monitor
     Key *current_key_ = nullptr;
     Put *new_put_ = nullptr; // set while a client's put is being handled
     bool in_timer_ = false;
-    // Whether a message about a forwarded put has arrived since time last advanced.
+    // Whether a message about a forwarded put has arrived at this instant.
     bool forward_received_ = false;
 
     // The event in which each "versions" reply was last sent.

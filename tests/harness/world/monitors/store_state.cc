@@ -58,7 +58,8 @@ NodeSet StoreState::Repliers(const Round &round) const
 }
 
 // A coordinator may postpone read repair until it discards the get's state, and
-// stores hints for missed owners when it discards a put's state. It may notice that retry_ms has elapsed only at its next periodic timer.
+// stores hints for missed owners when it discards a put's state. It may notice
+// that retry_ms has elapsed only at its next periodic timer.
 uint64_t StoreState::EndOf(const Round &round) const
 {
     if (!round.code)

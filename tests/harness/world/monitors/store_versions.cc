@@ -82,7 +82,7 @@ class VersionRules : public StoreRules
     }
 
   private:
-    // Returns whether a test has brought a counter of the key close to UINT64_MAX.
+    // Returns whether a test has used a counter that is close to UINT64_MAX.
     static bool HasMaxCounter(const Key &key)
     {
         for (const Put &put : key.puts)
