@@ -272,11 +272,8 @@ bool layer_takes_message(struct env *env, node_id from,
     struct pending_get *pending_get = pending_gets;
     bool complete = false;
 
-    if (message->operation >> OPERATION_BITS != 1)
-        return false;
-    if (message->kind == MESSAGE_MERGED)
-        return true;
-    if (message->kind != MESSAGE_VERSIONS)
+    if (message->operation >> OPERATION_BITS != 1 ||
+        message->kind != MESSAGE_VERSIONS)
         return false;
     while (pending_get != NULL && pending_get->operation != message->operation)
         pending_get = pending_get->next;
