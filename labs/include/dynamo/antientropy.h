@@ -115,7 +115,8 @@ enum { ANTIENTROPY_AGAIN = 2 };
  * which it holds a key. The peer is chosen round-robin: it is the next
  * candidate after the previous peer in ascending order of ID, wrapping around
  * to the lowest. The very first peer is the lowest candidate. Suspected nodes
- * are skipped. If no candidate remains, no comparison starts.
+ * are skipped. If no candidate remains, no comparison starts, and the next
+ * comparison may start with any candidate.
  *
  * The comparison covers the ranges that both nodes own and in which this node
  * holds a key, in ascending order of name. (Ranges in which only the peer holds

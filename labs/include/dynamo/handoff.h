@@ -85,7 +85,8 @@ enum { HANDOFF_MOST = 32 };
  * sent, it starts from the first hint in the store instead. It stops when
  * HANDOFF_MOST hints are in flight, or at the last hint. Hints still in flight
  * from the previous call are considered lost. Every owner that is contacted is
- * reported to the detector (detector_asked). */
+ * reported to the detector (detector_asked). After a restart, or after a round
+ * that sends nothing, the node may forget which hint it sent most recently. */
 void handoff_look(struct handoff *handoff, struct env *env);
 
 /* Handles a reply to a hint and returns true, or returns false for any other
