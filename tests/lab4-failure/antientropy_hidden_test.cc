@@ -138,7 +138,7 @@ GRADED_WORLD(Comparison, BelievesOnlyWhatItHasAskedFor, 1, 0,
         MessageOf(MESSAGE_VERSIONS, operation, keys[1], set);
     expect_ignored(3, valid, "the request was sent to node 1");
     expect_ignored(1, MessageOf(valid.kind, operation + 1, keys[1], set),
-                   "the request has operation " + std::to_string(operation));
+                   "the request has another operation number");
     expect_ignored(1, MessageOf(valid.kind, operation, keys[2], set),
                    "that key was not requested");
     expect_ignored(1, MessageOf(valid.kind, operation, keys[1], "no set"),

@@ -85,6 +85,8 @@ class ComparisonTwin
 
         keys_ = {"k", "kk", std::string(1, '\0'), "\xf1\xff",
                  std::string(KEY_SIZE_MAX, 'k')};
+        if (shape == Disjoint)
+            keys_ = KeysOfOneRange(counts[shape]);
         for (size_t i = 0; keys_.size() < counts[shape]; i++)
             keys_.push_back(shape == Deep ? deep[i] : ManyKey(i));
         for (size_t i = 0; i < keys_.size(); i++) {
@@ -106,7 +108,19 @@ class ComparisonTwin
                                 "the test sends the node a \"merge\" for each "
                                 "of " +
                                     std::to_string(merges.size()) + " keys");
-        lists_other_ranges_ = t_.Choose(4) == 3;
+        lists_other_ranges_ = t_.Choose(2) == 1;
+    }
+
+    std::vector<std::string> KeysOfOneRange(size_t count) const
+    {
+        std::vector<std::string> keys;
+
+        for (uint64_t i = 0; keys.size() < count; i++)
+            if (const Owners range = RangeOf(ManyKey(i));
+                keys.empty() ? Owns(setup_.self, range)
+                             : range == RangeOf(keys[0]))
+                keys.push_back(ManyKey(i));
+        return keys;
     }
 
     const std::string &DrawKey()

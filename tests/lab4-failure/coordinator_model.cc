@@ -351,6 +351,10 @@ class OperationTwin
 
             if (!IsRequest(message))
                 continue;
+            // A fallback node would keep the put as its own data forever.
+            if (kind_ == Kind::Put && owner && *owner != to &&
+                (message.kind == MESSAGE_MERGE || message.owner == to))
+                t_.Guards(Harm::LostWrite);
             if (!owner || replied_.count(to) > 0 ||
                 message.kind != (kind_ != Kind::Put ? MESSAGE_ASK_VERSIONS
                                  : *owner == to     ? MESSAGE_MERGE
@@ -506,7 +510,7 @@ class OperationTwin
                            ? "\"forward\""
                            : "\"stand in\" for node " + std::to_string(owner)),
                   DescribeSent(last_sent_));
-        for (uint64_t retries = t_.Choose(6); retries > 0; retries--) {
+        for (uint64_t retries = t_.Between(2, 9); retries > 0; retries--) {
             for (const auto &[to, message] : c_.Wait(c_.setup.retry_ms)) {
                 if (message.kind == MESSAGE_ASK_VERSIONS)
                     continue;

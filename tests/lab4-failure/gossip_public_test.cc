@@ -380,7 +380,7 @@ void ExpectViewIsMerged(Trial &t, GossipNode *subject, const ViewModel &theirs)
     t.Guards(Harm::None);
 }
 
-// Checks that the node gossips with all members and seeds, and with nobody else.
+// Checks that the node gossips with exactly the members and the seeds.
 void ExpectPeersAreChosen(Trial &t, GossipNode *subject)
 {
     const std::vector<node_id> members = subject->view.Members();

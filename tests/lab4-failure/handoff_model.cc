@@ -5,6 +5,10 @@
 #include "harness/world/single_node.h"
 #include "lab4-failure/store_model.h"
 
+extern "C" {
+#include "dynamo/timers.h"
+}
+
 #include <algorithm>
 #include <set>
 
@@ -244,10 +248,15 @@ class HandoffTwin
         ExpectSent(sent, true, HANDOFF_MOST, HANDOFF_MOST);
         if (sent.empty())
             cursors_.insert(std::nullopt);
+        // The provided node schedules a round whenever handoff_any is true.
+        t_.Expect(!hints_.empty() || !node_.HasTimer(TIMER_HANDOFF),
+                  "handoff_any returns false if the store has no hints, even "
+                  "if it has other keys after HINT_PREFIX",
+                  "the node scheduled another handoff round");
     }
 
-    // Replies to a hint that was sent earlier. The reply may be a duplicate, may
-    // be out of date, or may be for something else.
+    // Replies to a hint that was sent earlier. The reply may be a duplicate,
+    // may be out of date, or may have a wrong field.
     void Acknowledge()
     {
         if (history_.empty())

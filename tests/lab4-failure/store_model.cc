@@ -2,6 +2,7 @@
 #include "lab4-failure/gossip_model.h"
 
 #include "harness/base/bytes.h"
+#include "harness/trace/event_text.h"
 #include "harness/world/monitors/node_copy.h"
 #include "harness/world/set_text.h"
 #include "harness/world/trace_log.h"
@@ -189,7 +190,7 @@ OwnedMessage MessageOf(message_kind kind, uint64_t operation,
 std::string DescribeMessage(const OwnedMessage &message)
 {
     std::string text = std::string("\"") + message_label(message.kind) +
-                       "\" (operation " + std::to_string(message.operation);
+                       "\" (" + DescribeOperationNumber(message.operation);
 
     if (message.kind == MESSAGE_ASK_TREE || message.kind == MESSAGE_TREE) {
         text += ", range";

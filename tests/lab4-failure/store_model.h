@@ -66,7 +66,7 @@ OwnedMessage MessageOf(message_kind kind, uint64_t operation = 0,
                        const std::string &key = "",
                        const std::string &versions = "");
 // Formats a message's kind and the fields that identify it, as in "versions"
-// (operation 7, key "x").
+// (number=7, key "x").
 std::string DescribeMessage(const OwnedMessage &message);
 // Formats the first few messages and their recipients.
 std::string DescribeSent(const SentMessages &sent);

@@ -332,6 +332,13 @@ std::optional<int> SingleNode::AdminLeave(node_id who)
     return SendCommand(who, 0);
 }
 
+bool SingleNode::HasTimer(int kind) const
+{
+    return std::any_of(
+        timers_.begin(), timers_.end(),
+        [kind](const auto &timer) { return timer.second.kind == kind; });
+}
+
 void SingleNode::CrashAndRestart()
 {
     host_.reset();

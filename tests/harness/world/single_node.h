@@ -45,6 +45,8 @@ class SingleNode
     // Advances time by `ms` and fires the expired timers in order. Returns all
     // the messages that the node sends.
     SentMessages Wait(uint64_t ms);
+    // Returns whether a timer of this kind (timers.h) is pending.
+    bool HasTimer(int kind) const;
     // Crashes the node and restarts it on its existing store.
     void CrashAndRestart();
     // Simulates a power failure in the next handler. `effects` is the number of

@@ -54,13 +54,13 @@ LAYERS = (
         "|FollowsChangingTargets",
         unmonitored=("store-fanout",),
     ),
-    # The skipped tests expect the failure detector to choose the replicas, but with
-    # this layer the client chooses them.
+    # The skipped tests expect the failure detector to choose the replicas and to see
+    # every reply, but with this layer the client handles both.
     Layer(
         "driven",
         ("lab3", "lab4"),
         ("client.c",),
-        skipped="IsRepairedByAHint|FollowsChangingTargets",
+        skipped="IsRepairedByAHint|FollowsChangingTargets|ExpectHandoffMatchesModel",
     ),
     Layer("admitted", ("lab4",), ("admission.c", "histogram.c")),
     # The skipped tests crash a node or inspect its disk. Losing buffered writes in a

@@ -1,5 +1,6 @@
 // comparison_monitor.cc: checks that anti-entropy acts only on replies to its
 // outstanding requests (antientropy.h).
+#include "harness/trace/event_text.h"
 #include "harness/world/monitors/repair_monitors.h"
 #include "harness/world/trace_log.h"
 
@@ -32,8 +33,8 @@ class ComparisonMonitor : public Monitor
             !IsAntiEntropy(m) || outstanding_[node].erase(RequestOf(from, m)))
             return;
         unmatched_ = std::string("\"") + message_label(m.kind) +
-                     "\" from node " + std::to_string(from) +
-                     " with operation " + std::to_string(m.operation);
+                     "\" from node " + std::to_string(from) + " with " +
+                     DescribeOperationNumber(m.operation);
         if (m.kind == MESSAGE_VERSIONS)
             unmatched_ += " and key \"" + TraceBytes(View(m.key)) + "\"";
     }
