@@ -110,25 +110,20 @@ GRADED_TEST(MaskingOpen, RefusesSizesThatAreNotSafeAndLive,
     }
 }
 
-// Catches an implementation that, after R inconclusive replies, waits only for
-// the remaining replica. That replica may be Byzantine and never reply.
-GRADED_WORLD(Masking, AsksAllAgainWhereNothingIsVouchedFor, 3, 0,
-             "If no value is vouched for by f + 1 replicas, a get queries "
-             "all replicas again, and completes once enough of them agree.")
+// Runs a get whose first R replies all differ.
+void ExpectSecondQuery(Trial &t, ByzantineMode lie)
 {
     const char *const rule =
         "if no value is vouched for, a get queries all replicas again, "
         "including those that have already replied";
     Setup setup = MaskingOf(5, 4, 1);
-    const ByzantineMode lies[] = {ByzantineMode::Silent, ByzantineMode::Forge,
-                                  ByzantineMode::Equivocate};
     const uint32_t reader = 3, liar = 4;
     std::vector<int> puts;
 
     // Leave enough time for a get before the puts are retried.
     setup.retry_ms = 1000;
     setup.give_up_ms = 20000;
-    setup.liars = {{liar, lies[t.Choose(3)]}};
+    setup.liars = {{liar, lie}};
     World world(t, setup);
     PutNow(&world, 0, "x", "a", 2 * setup.retry_ms + 10,
            "a put that reaches W correct replicas succeeds");
@@ -159,6 +154,17 @@ GRADED_WORLD(Masking, AsksAllAgainWhereNothingIsVouchedFor, 3, 0,
     ExpectReplyCode(&world, get, DYN_OK, rule);
     world.Expect(Safe(world.Operations()));
     world.Close();
+}
+
+// Catches an implementation that, after R inconclusive replies, waits only for
+// the remaining replica. That replica may be Byzantine and never reply.
+GRADED_WORLD(Masking, AsksAllAgainWhereNothingIsVouchedFor, 1, 0,
+             "If no value is vouched for by f + 1 replicas, a get queries "
+             "all replicas again, and completes once enough of them agree.")
+{
+    for (const ByzantineMode lie : {ByzantineMode::Silent, ByzantineMode::Forge,
+                                    ByzantineMode::Equivocate})
+        ExpectSecondQuery(t, lie);
 }
 
 // Catches an implementation that adopts the highest counter in any reply. Its

@@ -251,46 +251,63 @@ void ExpectRequests(Trial &t, const SentMessages &sent)
              "the node sent no request");
 }
 
-// Lets the replicas reply to a put's query until the node starts to store the
-// value, and returns those messages.
-SentMessages CompleteQueryPhase(Trial &t, SingleNode *node, const Setup &setup,
-                                const OwnedMessage &query)
+struct Phase {
+    bool is_put, is_second;
+};
+constexpr Phase kPhases[] = {
+    {false, false}, {true, false}, {false, true}, {true, true}};
+
+// Starts an operation on "x" and returns the requests of the given phase. The
+// second phase begins after `delay_ms`. Only the first replica holds a value,
+// so a get has to write that value back.
+SentMessages EnterPhase(Trial &t, SingleNode *node, const Setup &setup,
+                        const Phase &phase, uint64_t delay_ms)
 {
+    const SentMessages queries =
+        phase.is_put ? node->Put("x", "a") : node->Get("x");
+    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     SentMessages stores;
 
-    for (const uint32_t replica : ReplicasOf(setup, query.key))
-        for (const auto &sent : node->Tell(replica + 1, ReplyTo(query)))
+    ExpectRequests(t, queries);
+    if (!phase.is_second)
+        return queries;
+    (void)node->Wait(delay_ms);
+    for (size_t i = 0; i < replicas.size() && stores.empty(); i++) {
+        OwnedMessage reply = ReplyTo(queries[0].second);
+
+        if (i == 0) {
+            reply.version = {1, replicas[0] + 1};
+            reply.value = reply.kind == MESSAGE_VALUE ? "old" : "";
+        }
+        for (const auto &sent : node->Tell(replicas[i] + 1, reply))
             if (sent.second.kind == MESSAGE_STORE)
                 stores.push_back(sent);
+    }
     ExpectRequests(t, stores);
     return stores;
 }
 
-// Catches an implementation that restarts its retry timer or its timeout
-// whenever a reply arrives, so that one replica's duplicates can delay both.
+// Catches an implementation that restarts its retry timer or its timeout when a
+// reply arrives or a phase begins.
 GRADED_TEST(Register, KeepsItsScheduleWhileRepliesArrive,
             "Replies, including duplicates, postpone neither the retries to "
             "the silent replicas nor the timeout.")
 {
-    Setup setup = RegisterOf(4, 3, 2, 2);
+    Setup setup = RegisterOf(6, 5, 3, 3);
     const node_id self = OthersThan(setup, ReplicasOf(setup, "x"))[0] + 1;
     const uint64_t step_ms = setup.retry_ms / 2;
 
-    setup.give_up_ms = 8 * setup.retry_ms;
-    for (const message_kind phase :
-         {MESSAGE_READ, MESSAGE_ASK_VERSION, MESSAGE_STORE}) {
+    setup.give_up_ms = 12 * setup.retry_ms;
+    for (const Phase &phase : kPhases) {
         SingleNode node(t, NodeOf(setup, self));
-        SentMessages sent =
-            phase == MESSAGE_READ ? node.Get("x") : node.Put("x", "a");
-        uint64_t ms = 0, retried_ms = 0;
+        uint64_t ms = phase.is_second ? setup.give_up_ms / 2 : 0;
+        uint64_t retried_ms = ms;
+        const auto [repeater, request] =
+            EnterPhase(t, &node, setup, phase, ms).back();
 
-        ExpectRequests(t, sent);
-        if (phase == MESSAGE_STORE)
-            sent = CompleteQueryPhase(t, &node, setup, sent[0].second);
-        const auto [repeater, request] = sent.back();
         while (!node.Replied()) {
             (void)node.Tell(repeater, ReplyTo(request));
-            t.Guards(phase == MESSAGE_READ ? Harm::StaleRead : Harm::LostWrite);
+            t.Guards(phase.is_put ? Harm::LostWrite : Harm::StaleRead);
             t.Expect(node.Replied() != DYN_OK,
                      "duplicates of one replica's reply do not form a quorum",
                      "the node replied to the client with DYN_OK");
@@ -308,17 +325,30 @@ GRADED_TEST(Register, KeepsItsScheduleWhileRepliesArrive,
                          " kept repeating its reply, no other replica was sent "
                          "a request for " +
                          std::to_string(ms - retried_ms) + " ms");
-            t.Expect(node.Replied() ||
-                         ms < setup.give_up_ms + 2 * setup.retry_ms + step_ms,
-                     "a request times out give_up_ms after it arrived",
-                     "while " + NodeName(repeater) +
-                         " kept repeating its reply, the client had no reply "
-                         "after " +
-                         std::to_string(ms) + " ms; give_up_ms is " +
-                         std::to_string(setup.give_up_ms));
+            t.Expect(
+                node.Replied() ? ms >= setup.give_up_ms
+                               : ms <= setup.give_up_ms + 2 * setup.retry_ms,
+                "a request times out give_up_ms after it arrived",
+                std::string("the client had ") + (node.Replied() ? "a" : "no") +
+                    " reply after " + std::to_string(ms) +
+                    " ms; give_up_ms is " + std::to_string(setup.give_up_ms));
         }
         node.Close();
     }
+}
+
+// Catches an implementation that mishandles a timeout in one particular phase,
+// or replies that arrive around the timeout.
+GRADED_WORLD(Register, IsLinearizableWhenRequestsTimeOut, 6, 200,
+             "The register stays linearizable on a network that is so bad that "
+             "many requests time out.")
+{
+    Setup setup = RegisterOf(4, 3, 2, 2);
+
+    setup.give_up_ms = 6 * setup.retry_ms;
+    setup.faults.loss = setup.faults.late = 400;
+    setup.faults.copy = 100;
+    ExpectLinearizable(t, setup);
 }
 
 // Catches an implementation that counts any node's reply, although only the
@@ -331,15 +361,10 @@ GRADED_TEST(Register, CountsOnlyTheRepliesOfReplicas,
     const std::vector<uint32_t> others =
         OthersThan(setup, ReplicasOf(setup, "x"));
 
-    for (const message_kind phase :
-         {MESSAGE_READ, MESSAGE_ASK_VERSION, MESSAGE_STORE}) {
+    for (const Phase &phase : kPhases) {
         SingleNode node(t, NodeOf(setup, others[0] + 1));
-        SentMessages sent =
-            phase == MESSAGE_READ ? node.Get("x") : node.Put("x", "a");
+        const SentMessages sent = EnterPhase(t, &node, setup, phase, 0);
 
-        ExpectRequests(t, sent);
-        if (phase == MESSAGE_STORE)
-            sent = CompleteQueryPhase(t, &node, setup, sent[0].second);
         for (const uint32_t stranger : {others[1], others[2]}) {
             const SentMessages next =
                 node.Tell(stranger + 1, ReplyTo(sent[0].second));
