@@ -5,6 +5,8 @@
 #include "harness/world/single_node.h"
 #include "lab2-quorum/worlds_model.h"
 
+#include <map>
+
 namespace judge
 {
 namespace
@@ -165,6 +167,73 @@ GRADED_WORLD(Masking, AsksAllAgainWhereNothingIsVouchedFor, 1, 0,
     for (const ByzantineMode lie : {ByzantineMode::Silent, ByzantineMode::Forge,
                                     ByzantineMode::Equivocate})
         ExpectSecondQuery(t, lie);
+}
+
+// Catches an implementation that omits a replica when it queries again, or that
+// keeps a replica's old reply although the new one has a higher version.
+GRADED_TEST(Masking, UsesTheRepliesToRepeatedQueries,
+            "While no value is vouched for, a get keeps querying all N "
+            "replicas, and a replica's newer reply replaces its older one.")
+{
+    Setup setup = MaskingOf(5, 4, 1);
+
+    setup.nodes = 6;
+    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
+    const node_id self = OthersThan(setup, replicas)[0] + 1;
+    // Each of these is higher than the versions 2.1 to 2.6 of the first round.
+    for (const version agreed : {version{2, 7}, version{3, 1}})
+        for (const uint32_t silent : {replicas.front(), replicas.back()}) {
+            SingleNode node(t, NodeOf(setup, self));
+            std::map<node_id, uint64_t> queries; // node -> operation number
+            const auto await_queries = [&](SentMessages sent,
+                                           const char *rule) {
+                queries.clear();
+                for (int step = 0; step <= 2; step++) {
+                    for (const auto &[to, message] : sent)
+                        if (message.kind == MESSAGE_READ)
+                            queries[to] = message.operation;
+                    if (queries.size() == setup.n)
+                        return;
+                    sent = node.Wait(setup.retry_ms);
+                }
+                t.Fail(rule, "only " + Count(queries.size(), "replica") +
+                                 " of 5 received a query within two retry "
+                                 "intervals");
+            };
+
+            await_queries(node.Get("x"), "a get queries all N replicas");
+            for (int round = 0; round < 2; round++) {
+                SentMessages sent;
+
+                for (const auto &[to, operation] : queries)
+                    if (to != silent + 1)
+                        for (auto &message : node.Tell(to, {MESSAGE_VALUE,
+                                                            operation,
+                                                            "x",
+                                                            {2, to},
+                                                            ValueName(to)}))
+                            sent.push_back(message);
+                await_queries(sent, "if no value is vouched for, a get queries "
+                                    "all N replicas again");
+            }
+            for (const auto &[to, operation] : queries)
+                if (to != silent + 1 && !node.Replied())
+                    for (const auto &[target, store] :
+                         node.Tell(to, {MESSAGE_VALUE, operation, "x", agreed,
+                                        "new"}))
+                        // A write-back is allowed, but not required.
+                        if (store.kind == MESSAGE_STORE && !node.Replied())
+                            (void)node.Tell(target,
+                                            {MESSAGE_STORED, store.operation,
+                                             "x", store.version});
+            t.Expect(node.Replied() == DYN_OK,
+                     "a get completes once enough replicas agree",
+                     "R replicas replied with version " +
+                         std::to_string(agreed.counter) + "." +
+                         std::to_string(agreed.writer) +
+                         ", but the get did not succeed");
+            node.Close();
+        }
 }
 
 // Catches an implementation that adopts the highest counter in any reply. Its

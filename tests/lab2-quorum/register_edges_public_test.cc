@@ -235,6 +235,73 @@ GRADED_WORLD(Register, ConsidersEveryReply, 1, 0,
         }
 }
 
+enum class Ending { Timeout, Crash, Recovery };
+
+// Lets a put stall after it has reached at most one other replica, and ends it
+// in the given way.
+void InterruptPut(Trial &t, World *world, const Setup &setup, uint32_t node,
+                  const std::string &value, Ending ending)
+{
+    std::vector<uint32_t> reached;
+
+    if (t.Choose(2) == 1)
+        reached.push_back(ReplicasOf(setup, "x")[t.Choose(setup.n)]);
+    const int put = StartStalledPut(world, setup, node, "x", value, reached);
+    if (ending == Ending::Crash) {
+        world->Crash(node);
+        world->Restart(node);
+    } else {
+        if (ending == Ending::Recovery)
+            JoinAll(world);
+        Await(world, put, setup.give_up_ms + 3 * setup.retry_ms);
+    }
+    JoinAll(world);
+}
+
+// Catches an implementation that undoes too much after a failed put, or that
+// treats a repeated value as if it had already been written.
+GRADED_WORLD(Register, IsLinearizableAfterInterruptedPuts, 4, 100,
+             "The register stays linearizable if puts time out or are "
+             "interrupted, and if clients write the same value again.")
+{
+    const char *const rule =
+        "an operation completes if it can reach max(R, W) replicas";
+    Setup setup = RegisterOf(4, 3, 2, 2);
+    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
+
+    setup.give_up_ms = 8 * setup.retry_ms;
+    for (const uint32_t writer : {OthersThan(setup, replicas)[0], replicas[0]})
+        for (const bool repeats : {false, true}) {
+            World world(t, setup);
+            uint64_t puts = 0;
+            const auto next_value = [&] {
+                return ValueName(repeats ? t.Choose(2) : puts++);
+            };
+            const auto run_without_a_replica = [&](uint32_t node, bool is_put) {
+                const uint32_t absent = replicas[t.Choose(setup.n)];
+
+                if (absent != node)
+                    CutFromAll(&world, absent);
+                const int op =
+                    world.Invoke(node, is_put, "x", is_put ? next_value() : "");
+                Await(&world, op, 5 * setup.retry_ms);
+                ExpectReplyCode(&world, op, DYN_OK, rule);
+                JoinAll(&world);
+            };
+
+            for (const Ending ending :
+                 {Ending::Timeout, Ending::Crash, Ending::Recovery}) {
+                InterruptPut(t, &world, setup, writer, next_value(), ending);
+                run_without_a_replica(writer, true);
+                const uint32_t node =
+                    static_cast<uint32_t>(t.Choose(setup.nodes));
+                run_without_a_replica(node, t.Choose(3) == 2);
+            }
+            world.Expect(Linearizable(world.Operations()));
+            world.Close();
+        }
+}
+
 // Returns an honest replica's reply to a request for a key that it has never
 // stored.
 OwnedMessage ReplyTo(const OwnedMessage &request)
