@@ -89,7 +89,8 @@ void VaryQuorums(Trial &t, Setup *setup)
     if (t.Choose(2) == 0)
         return;
     setup->n = static_cast<uint32_t>(t.Between(1, 5));
-    setup->nodes = static_cast<uint32_t>(t.Between(setup->n, 5));
+    // Never remove nodes, because a fault script may refer to them.
+    setup->nodes = std::max(setup->nodes, setup->n);
     setup->r = static_cast<uint32_t>(t.Between(1, setup->n));
     setup->w = static_cast<uint32_t>(t.Between(1, setup->n));
 }

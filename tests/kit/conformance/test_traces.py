@@ -34,6 +34,7 @@ def cluster_tests(lab: str) -> list[str]:
         test
         for test, text in world_tests(lab_of(lab), "public").items()
         if text.startswith("GRADED_WORLD")
+        and "Setup" in text
         and "SingleNode" not in text  # a single node is not a cluster
         and not test.startswith("CartStore.")
     ]

@@ -53,7 +53,9 @@ def lines(run: bad_ring.Run) -> list[str]:
 
 
 def test_parallel_results_match_serial_results(run) -> None:
-    alone, shared = run("none"), run("none", "*", "--jobs=3")
+    # Only the first five failures get a full report, and the two runs differ in order.
+    tests = "*-OutOfMemory.*:BadInput.IsRefusedUnderStrategies2And3"
+    alone, shared = run("none", tests), run("none", tests, "--jobs=3")
     outcomes = []
     for each in (alone, shared):
         for result in each.results:
