@@ -161,13 +161,14 @@ static void write_ring(struct writer *out, struct ring *ring)
 }
 
 /* view_ring(view, ring: nil or 0, strategy, T, Q, seed)
- *     -> [code, created, the three values of write_ring] */
+ *     -> [code, created, the three values of write_ring, allocations] */
 static void call_view_ring(struct reader *in, struct writer *out)
 {
     struct view *view = read_view(in);
     struct ring_config storage, *config;
     struct ring *created = NULL;
     bool null_output = read_nil(in);
+    uint64_t allocations;
     int code;
 
     if (!null_output)
@@ -175,12 +176,14 @@ static void call_view_ring(struct reader *in, struct writer *out)
     config = read_config(in, &storage);
     code = view_ring(view, config, null_output ? NULL : &created);
     /* Stop injecting allocation failures, since only view_ring is under
-     * test. */
+     * test. That resets the allocation count, so the reply includes it. */
+    allocations = heap_count();
     heap_fail_at(0);
-    write_array(out, 5);
+    write_array(out, 6);
     write_int(out, code);
     write_bool(out, created != NULL);
     write_ring(out, code == DYN_OK ? created : NULL);
+    write_uint(out, allocations);
     if (code == DYN_OK)
         ring_close(created);
 }
@@ -188,7 +191,7 @@ static void call_view_ring(struct reader *in, struct writer *out)
 /* ring_told(strategy, T, Q, seed, [kind, node, weight, ...]) -> see view_ring
  *
  * Builds the reference ring by applying the joins and leaves directly. The
- * reply's code is the result of ring_open. */
+ * reply's code is the result of ring_open, and it has no allocation count. */
 static void call_ring_told(struct reader *in, struct writer *out)
 {
     struct ring_config storage, *config = read_config(in, &storage);

@@ -8,6 +8,7 @@
 #include "lab4-failure/store_model.h"
 
 #include <algorithm>
+#include <functional>
 #include <set>
 #include <sstream>
 
@@ -24,8 +25,8 @@ class WatchedCoordinator
     // An operation times out just before this retry.
     static constexpr int kRetries = 10;
 
-    explicit WatchedCoordinator(Trial &trial)
-        : t(trial), setup(DrawSetup(trial)), node(trial, setup),
+    WatchedCoordinator(Trial &trial, const NodeSetup &node_setup)
+        : t(trial), setup(WithTimeouts(node_setup)), node(trial, setup),
           detector_({2 * setup.retry_ms, setup.retry_ms, 20 * setup.retry_ms})
     {
     }
@@ -58,13 +59,26 @@ class WatchedCoordinator
         return Observe(node.Wait(ms));
     }
 
+    std::vector<node_id> PreferenceList(const std::string &key) const
+    {
+        return placement_.Owners(key, setup.members.size());
+    }
+
+    // Lets every operation time out. Afterwards, only `silent` is suspected.
+    void Settle(std::optional<node_id> silent = {})
+    {
+        for (int retries = 0; retries <= kRetries; retries++)
+            (void)Wait(setup.retry_ms);
+        for (const node_id member : setup.members)
+            if (member != setup.self && member != silent)
+                (void)Tell(member, MessageOf(MESSAGE_PONG));
+    }
+
     // Returns a key's current targets. A detector may adapt its timeout, so the
     // suspected nodes come from the node's status.
     std::vector<target> Targets(const std::string &key)
     {
-        const std::vector<node_id> list =
-            Placement(setup.ring, setup.members)
-                .Owners(key, setup.members.size());
+        const std::vector<node_id> list = PreferenceList(key);
         const std::set<node_id> suspects = Suspects();
         std::vector<bool> suspected;
 
@@ -88,17 +102,11 @@ class WatchedCoordinator
     SingleNode node;
 
   private:
-    static NodeSetup DrawSetup(Trial &t)
+    static NodeSetup WithTimeouts(NodeSetup setup)
     {
-        const auto n = static_cast<uint32_t>((2 + t.Choose(7)) % 5 + 1);
-        const auto nodes = n + static_cast<uint32_t>((2 + t.Choose(4)) % 4);
-        const auto r = static_cast<uint32_t>(n - t.Choose(n)),
-                   w = static_cast<uint32_t>(n - t.Choose(n));
-        Setup setup = SloppyStoreOf(nodes, n, r, w);
-
         setup.give_up_ms = kRetries * setup.retry_ms - 10;
         setup.handoff_ms = 1000 * 1000; // keep all hints
-        return NodeOf(setup, static_cast<node_id>(t.Between(1, nodes)));
+        return setup;
     }
 
     std::set<node_id> Suspects()
@@ -118,31 +126,48 @@ class WatchedCoordinator
     }
 
     DetectorModel detector_;
+    const Placement placement_{setup.ring, setup.members};
     uint64_t now_ms_ = 0;
 };
+
+// How an operation reaches the node.
+enum class Arrival { ClientPut, ClientGet, StandIn };
+
+// The events of a scripted operation. An event that is impossible is skipped.
+enum class Event {
+    Retry,
+    OwnersRecover,   // each owner that is not a target sends a "pong"
+    OwnerReplies,    // a target that is an owner
+    FallbackReplies, // a target that is a fallback node
+    FormerReplies,   // a node that is no longer a target
+};
+using Script = std::vector<Event>;
 
 // One client operation, on a key that no other operation uses.
 class OperationTwin
 {
   public:
-    OperationTwin(WatchedCoordinator *coordinator, uint64_t number)
+    // Without a script, the events are random.
+    OperationTwin(WatchedCoordinator *coordinator, uint64_t number,
+                  const std::string &key, std::optional<Script> script = {})
         : c_(*coordinator), t_(c_.t), self_(c_.setup.self), number_(number),
-          key_("x" + std::to_string(number)), targets_(c_.Targets(key_))
+          key_(key), script_(std::move(script)), targets_(c_.Targets(key_))
     {
     }
 
     // Returns false if the model cannot follow the node any further.
-    bool Run()
+    bool Run(Arrival arrival)
     {
         StoreEarlierVersions();
-        Start();
-        for (int retries = 0; !IsComplete();) {
-            if (Disturb())
+        Start(arrival);
+        while (!IsComplete()) {
+            if (script_ ? FollowScript() : Disturb())
                 continue;
             const SentMessages sent = c_.Wait(c_.setup.retry_ms);
+            const std::optional<int> code = ReplyIn(sent);
 
-            if (++retries == WatchedCoordinator::kRetries) {
-                FinishTimeout();
+            if (++retries_ == WatchedCoordinator::kRetries) {
+                FinishTimeout(code);
                 return true;
             }
             targets_ = c_.Targets(key_);
@@ -150,6 +175,7 @@ class OperationTwin
             if (kind_ == Kind::Seek && OwnerOf(self_))
                 return false;
             ExpectRequests(sent, true);
+            ExpectReply(code, false);
         }
         if (kind_ == Kind::Put)
             FinishPut();
@@ -169,6 +195,12 @@ class OperationTwin
             if (each.node == node)
                 return each.owner;
         return std::nullopt;
+    }
+
+    bool IsOwner(node_id node) const
+    {
+        return std::any_of(targets_.begin(), targets_.end(),
+                           [&](target each) { return each.owner == node; });
     }
 
     node_id DrawOwner()
@@ -222,26 +254,26 @@ class OperationTwin
         }
     }
 
-    void Start()
+    void Start(Arrival arrival)
     {
-        const uint64_t kind = t_.Choose(4);
+        const bool is_get = arrival == Arrival::ClientGet;
         SentMessages sent;
 
         own_owner_ = OwnerOf(self_);
         value_ = t_.Choose(4) == 3 && held_.Bytes().empty() ? "" : "new";
-        kind_ = kind == 1                 ? Kind::Get
-                : kind == 3 || own_owner_ ? Kind::Put
-                                          : Kind::Seek;
-        if (kind == 3) {
+        is_forwarded_ = arrival == Arrival::StandIn;
+        kind_ = is_get                        ? Kind::Get
+                : is_forwarded_ || own_owner_ ? Kind::Put
+                                              : Kind::Seek;
+        if (is_forwarded_) {
             OwnedMessage put = MessageOf(MESSAGE_STAND_IN, number_, key_);
 
             put.value = value_;
             own_owner_ = put.owner = DrawOwner();
-            is_forwarded_ = true;
             sent = c_.Tell(WatchedCoordinator::kOutsider, put);
         } else {
-            sent = c_.Observe(kind == 1 ? c_.node.Get(key_)
-                                        : c_.node.Put(key_, value_));
+            sent = c_.Observe(is_get ? c_.node.Get(key_)
+                                     : c_.node.Put(key_, value_));
         }
         const std::optional<int> code = ReplyIn(sent);
 
@@ -269,6 +301,72 @@ class OperationTwin
         return step >= 4;
     }
 
+    // Plays the next event. After the last event, the remaining nodes reply in
+    // the order in which they were contacted. Returns false if it is time for a
+    // retry instead.
+    bool FollowScript()
+    {
+        if (played_ == script_->size())
+            return ReplyFromFirst([&](node_id node) {
+                return kind_ != Kind::Seek || OwnerOf(node);
+            });
+        const Event event = (*script_)[played_++];
+
+        if (event == Event::OwnersRecover) {
+            for (const target &each : targets_)
+                if (each.node != each.owner)
+                    (void)c_.Tell(each.owner, MessageOf(MESSAGE_PONG));
+        } else if (event != Event::Retry) {
+            (void)ReplyFromFirst([&](node_id node) {
+                return event == (!OwnerOf(node) ? Event::FormerReplies
+                                 : OwnerOf(node) == node
+                                     ? Event::OwnerReplies
+                                     : Event::FallbackReplies);
+            });
+        }
+        return event != Event::Retry;
+    }
+
+    // Sends a reply from the first matching node that has not replied. Then
+    // repeats the operation's first reply, which must not count again. Returns
+    // false if there is no such node.
+    bool ReplyFromFirst(const std::function<bool(node_id)> &matches)
+    {
+        for (size_t i = 0; i < requests_.size(); i++) {
+            const node_id node = requests_[i].first;
+
+            if (replied_.count(node) > 0 || !matches(node))
+                continue;
+            Reply(requests_[i]);
+            first_replied_ = first_replied_.value_or(i);
+            if (kind_ != Kind::Seek)
+                Reply(requests_[*first_replied_]);
+            return true;
+        }
+        return false;
+    }
+
+    // Sends replies that arrive after the client has its result.
+    void ReplyLate()
+    {
+        if (script_ && number_ % 2 == 0)
+            (void)ReplyFromFirst([](node_id) { return true; });
+        for (uint64_t late = t_.Choose(4); late > 0 && !requests_.empty();
+             late--)
+            Reply(requests_[t_.Choose(requests_.size())]);
+    }
+
+    // Each node replies to a get with a version that no other node has.
+    static std::string VersionOf(node_id node)
+    {
+        return SetOf({{90 + node, 1, ValueOf(node)}});
+    }
+
+    static std::string ValueOf(node_id node)
+    {
+        return "from " + std::to_string(node);
+    }
+
     void Reply(std::pair<node_id, OwnedMessage> request)
     {
         auto &[from, reply] = request;
@@ -279,7 +377,10 @@ class OperationTwin
             return;
         if (kind_ == Kind::Put && replied_.count(from) == 0)
             covered_.insert(reply.kind == MESSAGE_HINT ? reply.owner : from);
-        reply.versions = kind_ == Kind::Put ? "" : SetModel::Of(90).Bytes();
+        // A get may be freed as soon as N nodes have replied.
+        if (kind_ == Kind::Get && replied_.size() < c_.setup.n)
+            merged_.insert(from);
+        reply.versions = kind_ == Kind::Put ? "" : VersionOf(from);
         reply.kind = reply.kind == MESSAGE_HINT    ? MESSAGE_HINTED
                      : reply.kind == MESSAGE_MERGE ? MESSAGE_MERGED
                                                    : MESSAGE_VERSIONS;
@@ -346,11 +447,16 @@ class OperationTwin
                     DescribeSent(sent));
         };
 
+        for (const auto &[node, owners] : owners_of_)
+            if (!OwnerOf(node))
+                former_.insert(node);
         for (const auto &[to, message] : sent) {
             const std::optional<node_id> owner = OwnerOf(to);
 
-            if (!IsRequest(message))
+            if (!IsRequest(message)) {
+                RecordRepair(to, message);
                 continue;
+            }
             // A fallback node would keep the put as its own data forever.
             if (kind_ == Kind::Put && owner && *owner != to &&
                 (message.kind == MESSAGE_MERGE || message.owner == to))
@@ -381,6 +487,19 @@ class OperationTwin
                 !(is_forwarded_ && each.owner == own_owner_))
                 fail();
         }
+    }
+
+    void RecordRepair(node_id to, const OwnedMessage &message)
+    {
+        if (message.kind != MESSAGE_MERGE && message.kind != MESSAGE_HINT)
+            return;
+        const bool is_hint = message.kind == MESSAGE_HINT;
+
+        t_.Expect(owners_of_[to].count(is_hint ? message.owner : to) > 0,
+                  "read repair sends an owner a \"merge\", and a fallback "
+                  "node a \"hint\" for the owner that it represents",
+                  DescribeSent({{to, message}}));
+        repairs_[to] = message.versions;
     }
 
     void ExpectHasPut(const std::string &set, const std::string &what)
@@ -432,9 +551,7 @@ class OperationTwin
         };
 
         wait(c_.setup.retry_ms - 1);
-        for (uint64_t late = t_.Choose(4); late > 0 && !requests_.empty();
-             late--)
-            Reply(requests_[t_.Choose(requests_.size())]);
+        ReplyLate();
         wait(1);
         std::set<node_id> unclear = {self_, *own_owner_};
         // An acknowledgement from a node that was contacted for several owners
@@ -458,8 +575,14 @@ class OperationTwin
         }
     }
 
-    void FinishTimeout()
+    void FinishTimeout(std::optional<int> code)
     {
+        if (code == DYN_OK)
+            ExpectReply(code, false);
+        t_.Expect(code == DYN_EUNAVAILABLE,
+                  "an operation returns DYN_EUNAVAILABLE give_up_ms after it "
+                  "arrived, even if its targets have changed since then",
+                  code ? CodeName(*code) : "no reply");
         (void)c_.Wait(c_.setup.retry_ms);
         for (const target &each : targets_)
             t_.Expect(kind_ != Kind::Put || each.owner == own_owner_ ||
@@ -471,23 +594,30 @@ class OperationTwin
                           SetText(Slice(Hint(each.owner))));
     }
 
-    // Checks that the node applies read repair to itself as to any target.
+    // Checks that read repair gives each target, including the node itself, the
+    // versions of all other nodes that have replied.
     void FinishGet()
     {
-        const std::set<node_id> &owners = owners_of_[self_];
-        const std::string value = SetValues(SetModel::Of(90).Bytes())[0];
-
-        (void)c_.Wait(c_.setup.retry_ms);
-        if (owners.size() != 1 || replied_.size() == 1)
-            return;
-        const node_id owner = *owners.begin();
-        const std::string set = owner == self_ ? Held() : Hint(owner);
-        t_.Expect(HasValue(set, value),
-                  "read repair adds the value \"" + value + "\" to the " +
-                      (owner == self_ ? "coordinator's own set"
-                                      : "coordinator's hint for node " +
-                                            std::to_string(owner)),
-                  SetText(Slice(set)));
+        ReplyLate();
+        for (const auto &[to, message] : c_.Wait(c_.setup.retry_ms))
+            RecordRepair(to, message);
+        if (const auto &owners = owners_of_[self_]; owners.size() == 1)
+            repairs_[self_] =
+                *owners.begin() == self_ ? Held() : Hint(*owners.begin());
+        for (const node_id node : replied_) {
+            // The node need not contact a former target.
+            if (node == self_ ? repairs_.count(self_) == 0
+                              : former_.count(node) || !merged_.count(node))
+                continue;
+            for (const node_id other : merged_)
+                t_.Expect(other == node ||
+                              HasValue(repairs_[node], ValueOf(other)),
+                          "read repair gives node " + std::to_string(node) +
+                              " the value \"" + ValueOf(other) +
+                              "\". A fallback node keeps it as a hint, even "
+                              "if that node is the coordinator",
+                          SetText(Slice(repairs_[node])));
+        }
     }
 
     // Checks that the put goes to one node only, even if it becomes suspected.
@@ -510,8 +640,14 @@ class OperationTwin
                            ? "\"forward\""
                            : "\"stand in\" for node " + std::to_string(owner)),
                   DescribeSent(last_sent_));
-        for (uint64_t retries = t_.Between(2, 9); retries > 0; retries--) {
-            for (const auto &[to, message] : c_.Wait(c_.setup.retry_ms)) {
+        // Nine retries are enough for any legal detector to suspect the node.
+        for (uint64_t retries = 9 - t_.Choose(8); retries > 0; retries--) {
+            const SentMessages sent = c_.Wait(c_.setup.retry_ms);
+            bool retransmitted = false;
+
+            if (++retries_ == WatchedCoordinator::kRetries)
+                return FinishTimeout(ReplyIn(sent));
+            for (const auto &[to, message] : sent) {
                 if (message.kind == MESSAGE_ASK_VERSIONS)
                     continue;
                 t_.Guards(Harm::DuplicatePut);
@@ -522,11 +658,22 @@ class OperationTwin
                               ", even if that node is no longer a target",
                           DescribeSent({{to, message}}));
                 t_.Guards(Harm::None);
+                retransmitted = message.kind == put.kind &&
+                                (!to_fallback || IsOwner(message.owner));
             }
-            (void)c_.Targets(key_);
+            targets_ = c_.Targets(key_);
+            t_.Expect(retransmitted || !OwnerOf(chosen),
+                      "every retry_ms, the node retransmits " +
+                          DescribeSent({{chosen, put}}),
+                      DescribeSent(sent));
         }
-        (void)c_.Tell(chosen,
-                      MessageOf(MESSAGE_FORWARDED, put.operation, key_));
+        const std::optional<int> code = ReplyIn(
+            c_.Tell(chosen, MessageOf(MESSAGE_FORWARDED, put.operation, key_)));
+        t_.Expect(code == DYN_OK,
+                  "the node relays DYN_OK from the \"forwarded\" of node " +
+                      std::to_string(chosen) +
+                      ", even if that node is no longer a target",
+                  code ? CodeName(*code) : "no reply");
     }
 
     WatchedCoordinator &c_;
@@ -534,6 +681,10 @@ class OperationTwin
     const node_id self_;
     const uint64_t number_;
     const std::string key_;
+    const std::optional<Script> script_;
+    size_t played_ = 0; // the number of events of the script so far
+    std::optional<size_t> first_replied_; // an index into requests_
+    int retries_ = 0;
     std::vector<target> targets_;
     Kind kind_ = Kind::Get;
     bool is_forwarded_ = false; // the put arrived in a "stand in"
@@ -545,19 +696,98 @@ class OperationTwin
     // The owners for which each node was contacted.
     std::map<node_id, std::set<node_id>> owners_of_;
     std::set<node_id> covered_; // the owners for which a node stored the put
+    std::set<node_id> merged_;  // the nodes whose versions a get must merge
+    std::set<node_id> former_;  // the nodes that have stopped being targets
+    std::map<node_id, std::string> repairs_; // the last set sent to each node
 };
+
+NodeSetup DrawCoordinator(Trial &t)
+{
+    const auto n = static_cast<uint32_t>((2 + t.Choose(7)) % 5 + 1);
+    const auto nodes = n + static_cast<uint32_t>((2 + t.Choose(4)) % 4);
+    const auto r = static_cast<uint32_t>(n - t.Choose(n)),
+               w = static_cast<uint32_t>(n - t.Choose(n));
+
+    return NodeOf(SloppyStoreOf(nodes, n, r, w),
+                  static_cast<node_id>(t.Between(1, nodes)));
+}
+
+// Returns scripts for an operation that starts while one owner is suspected.
+// Two retries make the node suspect every target that has not replied.
+std::vector<Script> FailoverScripts()
+{
+    constexpr Event retry = Event::Retry, recover = Event::OwnersRecover,
+                    owner = Event::OwnerReplies,
+                    fallback = Event::FallbackReplies,
+                    former = Event::FormerReplies;
+
+    return {
+        // The fallback node replies, and is then replaced by the owner.
+        {fallback, recover, retry},
+        // It replies after it has been replaced.
+        {recover, retry, former},
+        // It replies, and then becomes the target for another owner.
+        {fallback, retry, retry, fallback},
+        // No node replies, so the operation times out.
+        Script(WatchedCoordinator::kRetries, retry),
+        // It is replaced, and then becomes a target again.
+        {owner, recover, retry, retry, retry, former, fallback, recover, retry},
+    };
+}
+
+// Runs a script on a new key, for which the node is at index `rank` of the
+// preference list.
+void RunScript(WatchedCoordinator *c, uint64_t number, size_t rank,
+               Arrival arrival, const Script &script)
+{
+    std::string key;
+
+    for (int i = 0; i == 0 || c->PreferenceList(key)[rank] != c->setup.self;
+         i++)
+        key = "x" + std::to_string(number) + "." + std::to_string(i);
+    const node_id last_owner = c->PreferenceList(key)[c->setup.n - 1];
+
+    (void)c->Observe(c->node.Get(key));
+    c->Settle(last_owner);
+    if (!OperationTwin(c, number, key, script).Run(arrival))
+        c->Settle();
+}
 
 } // namespace
 
 void ExpectCoordinatorMatchesModel(Trial &t)
 {
-    WatchedCoordinator coordinator(t);
+    const Arrival arrivals[] = {Arrival::ClientPut, Arrival::ClientGet,
+                                Arrival::ClientPut, Arrival::StandIn};
+    WatchedCoordinator coordinator(t, DrawCoordinator(t));
     const uint64_t count = t.Between(1, 10);
 
     for (uint64_t i = 1; i <= count; i++)
-        if (!OperationTwin(&coordinator, i).Run())
+        if (!OperationTwin(&coordinator, i, "x" + std::to_string(i))
+                 .Run(arrivals[t.Choose(4)]))
             break;
     coordinator.node.Close();
+}
+
+void ExpectQuorumsSurviveFailover(Trial &t, uint32_t n, uint32_t r, uint32_t w)
+{
+    const uint32_t nodes = n + 3;
+    // The node is the first owner, the first fallback node, or neither.
+    const std::pair<size_t, Arrival> roles[] = {
+        {0, Arrival::ClientPut},         {n, Arrival::ClientGet},
+        {nodes - 1, Arrival::ClientGet}, {nodes - 1, Arrival::StandIn},
+        {nodes - 1, Arrival::ClientPut},
+    };
+    uint64_t number = 0;
+
+    for (const Script &script : FailoverScripts()) {
+        WatchedCoordinator coordinator(
+            t, NodeOf(SloppyStoreOf(nodes, n, r, w), 1));
+
+        for (const auto &[rank, arrival] : roles)
+            RunScript(&coordinator, ++number, rank, arrival, script);
+        coordinator.node.Close();
+    }
 }
 
 } // namespace judge

@@ -12,4 +12,8 @@ namespace judge
 // that the node sends, when it replies, and the hints that it keeps.
 void ExpectCoordinatorMatchesModel(Trial &t);
 
+// Makes the same checks in fixed scenarios, in which a fallback node replies
+// before or after it is replaced or reassigned. `n` must be at least 2.
+void ExpectQuorumsSurviveFailover(Trial &t, uint32_t n, uint32_t r, uint32_t w);
+
 } // namespace judge

@@ -6,6 +6,8 @@
 #include "lab4-failure/detector_model.h"
 #include "lab4-failure/gossip_model.h"
 
+#include <algorithm>
+
 namespace judge
 {
 namespace
@@ -100,6 +102,28 @@ GRADED_TEST(HandoffMemory, LosesNoHint,
             ExpectSet(t, reply.versions, all.Bytes(),
                       "unless the node ignores \"versions?\", the set in its "
                       "reply");
+    });
+    // If `held` or `hold` fails, the node must not go on with the put.
+    OwnedMessage put = MessageOf(MESSAGE_STAND_IN, 1, "x");
+    put.owner = owner;
+    put.value = "new";
+    deliver(put, Harm::LostWrite, [&] {
+        const bool is_sent =
+            std::any_of(sent.begin(), sent.end(), [](const auto &one) {
+                return one.second.kind != MESSAGE_FORWARDED ||
+                       one.second.code == DYN_OK;
+            });
+        const std::vector<DottedValue> versions = VersionsOf(t, hint());
+
+        t.Expect((!is_sent && hint() == own.Bytes()) ||
+                     (versions.size() == 3 && versions[1].counter == 2 &&
+                      versions[1].value == put.value),
+                 "unless the node ignores or rejects a \"stand in\", its hint "
+                 "holds " +
+                     SetText(Slice(all.Bytes())) +
+                     " and the value \"new\" with counter 2",
+                 "the hint is " + SetText(Slice(hint())) +
+                     ", and the node sent " + DescribeSent(sent));
     });
     deliver(MessageOf(MESSAGE_MERGED, HandoffNumber(own.Bytes()), "x"),
             Harm::LostWrite, [&] {
@@ -250,6 +274,20 @@ GRADED_TEST(TreeMemory, MatchesTheStore,
     OwnedMessage request;
     MerkleModel theirs;
     const auto check = [&] { ExpectTreeMatchesStore(t, &node, {"a", "b"}); };
+    // If `storing` fails, the node must not acknowledge the write.
+    const auto expect_stored = [&](bool acknowledged,
+                                   const std::string &value) {
+        const SentMessages sent =
+            node.Deliver(3, MessageOf(MESSAGE_ASK_VERSIONS, 1, "a")).sent;
+        const std::string set = sent.empty() ? "" : sent[0].second.versions;
+
+        t.Guards(sent.empty() ? Harm::None : Harm::LostWrite);
+        t.Expect(!acknowledged || HasValue(set, value),
+                 "the node holds the value \"" + value +
+                     "\", because it has acknowledged the write",
+                 SetText(Slice(set)));
+        t.Guards(Harm::None);
+    };
 
     t.ExpectCode(DYN_OK, node.Open(), "open");
     // The first set creates the range, and the second updates the key.
@@ -257,15 +295,26 @@ GRADED_TEST(TreeMemory, MatchesTheStore,
         const Entries original = node.Stored();
         const OwnedMessage merge =
             MessageOf(MESSAGE_MERGE, 1, "a", SetNumber(number));
+        bool replied = false;
 
         FailEachAllocation(
-            t, [&] { (void)node.Deliver(1, merge); },
+            t, [&] { replied = !node.Deliver(1, merge).sent.empty(); },
             [&] {
+                expect_stored(replied, ValueName(number));
                 check();
                 node.Reopen(original);
             });
         (void)node.Deliver(1, merge);
     }
+    const Entries before_put = node.Stored();
+    std::optional<int> put_code;
+    FailEachAllocation(
+        t, [&] { put_code = node.Serve("a", "new").replied; },
+        [&] {
+            expect_stored(put_code == DYN_OK, "new");
+            check();
+            node.Reopen(before_put);
+        });
     node.Close();
     int code = DYN_OK;
     FailEachAllocation(
@@ -375,13 +424,29 @@ GRADED_TEST(
     view.Leave(1, 2);
     for (const ring_strategy strategy : {RING_PARTITIONS, RING_TOKENS}) {
         const ring_config config = {strategy, 1, 8, 1};
+        const SeenRing right = RingOf(t, config, view.model.All());
 
-        ExpectHandlesAllocationFailures(
-            t, "view_ring", [&] { return view.view.Ring(config, &seen); },
-            [&] { view.ExpectChanges("after a failed allocation"); });
-        t.Expect(seen.members == std::vector<node_id>{1, 3},
-                 "either DYN_ENOMEM, or a ring with all members: 1, 3",
-                 "DYN_OK and a ring with " + ShowNodes(seen.members));
+        // Continue after a success, because view_ring may absorb a failure.
+        for (uint64_t nth = 1;; nth += 1 + nth / 256) {
+            uint64_t allocations = 0;
+
+            t.FailAllocation(nth);
+            const int code = view.view.Ring(config, &seen, &allocations);
+
+            if (code == DYN_OK) {
+                t.Expect(seen.members == std::vector<node_id>{1, 3},
+                         "either DYN_ENOMEM, or a ring with all members: 1, 3",
+                         "DYN_OK and a ring with " + ShowNodes(seen.members));
+                ExpectSamePlacement(t, seen, right);
+            } else {
+                t.ExpectCode(allocations < nth ? DYN_OK : DYN_ENOMEM, code,
+                             "view_ring, when allocation number " +
+                                 std::to_string(nth) + " fails,");
+            }
+            view.ExpectChanges("after a failed allocation");
+            if (allocations < nth)
+                break;
+        }
         view.ExpectRing(config);
     }
 }
@@ -416,6 +481,13 @@ void ExpectViewSurvivesAllocationFailures(Trial &t)
             t.Expect(stored == expected.Bytes(),
                      "the stored view is " + Show(expected.All()),
                      ShowView(stored));
+            for (const auto &[to, reply] : served.sent)
+                t.Expect(reply.kind != MESSAGE_VIEW ||
+                             (changed && reply.view == stored),
+                         "the node replies to a \"view\" only after it has "
+                         "stored the merged view",
+                         "the stored view is " + ShowView(stored) +
+                             ", and the reply has " + ShowView(reply.view));
             t.Expect(sent.size() == 1 && sent[0].second.view == stored,
                      "the node replies to \"view?\" with its stored view, " +
                          ShowView(stored),
@@ -429,6 +501,9 @@ void ExpectViewSurvivesAllocationFailures(Trial &t)
     view.view = joined.Bytes();
     attempt(joined, [&] { served = node.Command(5, 2); });
     attempt(left, [&] { served = node.Command(4, 0); });
+    attempt(joined, [&] { served = node.Deliver(2, view); });
+    // This view lacks the initial changes, so the node replies to it.
+    view.view = ViewBytesOf({joined.All().back()});
     attempt(joined, [&] { served = node.Deliver(2, view); });
     attempt(before, [&] { served = node.AwaitReply(); });
     node.Close();

@@ -249,17 +249,20 @@ int StudentView::Hash(std::string *hash) const
     return code;
 }
 
-int StudentView::Ring(const ring_config &config, SeenRing *placement) const
+int StudentView::Ring(const ring_config &config, SeenRing *placement,
+                      uint64_t *allocations) const
 {
     json arguments = json::array({handle_, 0});
 
     for (const json &number : ConfigOf(config))
         arguments.push_back(number);
-    return AnswerRing(
-        *t_,
+    const json answer =
         t_->Host().Call("view_ring(" + Name() + ", " + ShowConfig(config) + ")",
-                        "view_ring", arguments),
-        "view_ring", placement);
+                        "view_ring", arguments);
+
+    if (allocations != nullptr)
+        *allocations = AnswerUint(answer, 5);
+    return AnswerRing(*t_, answer, "view_ring", placement);
 }
 
 SeenRing RingOf(Trial &t, const ring_config &config, const Changes &changes)

@@ -82,7 +82,10 @@ class StudentView : public StudentObject
     }
     std::string Bytes() const; // encodes into a buffer that is large enough
     int Hash(std::string *hash) const;
-    int Ring(const ring_config &config, SeenRing *placement) const;
+    // Stores the number of allocations that view_ring attempted in
+    // *allocations, unless that pointer is null.
+    int Ring(const ring_config &config, SeenRing *placement,
+             uint64_t *allocations = nullptr) const;
 
   private:
     struct Unopened {

@@ -72,6 +72,17 @@ std::string ShowWeights(const std::string &encoding)
     return text.empty() ? "no nodes" : text;
 }
 
+StudentView DecodedView(Trial &t, const Changes &changes)
+{
+    std::optional<StudentView> view;
+
+    t.ExpectCode(DYN_OK, StudentView::Decode(t, ViewBytesOf(changes), &view),
+                 "view_decode with a valid encoding");
+    return *view;
+}
+
+} // namespace
+
 void ExpectSamePlacement(Trial &t, const SeenRing &seen, const SeenRing &right)
 {
     const std::string weights = ShowWeights(right.encoding);
@@ -94,17 +105,6 @@ void ExpectSamePlacement(Trial &t, const SeenRing &seen, const SeenRing &right)
     ExpectBytes(t, seen.encoding, right.encoding,
                 "the output of ring_encode for the ring");
 }
-
-StudentView DecodedView(Trial &t, const Changes &changes)
-{
-    std::optional<StudentView> view;
-
-    t.ExpectCode(DYN_OK, StudentView::Decode(t, ViewBytesOf(changes), &view),
-                 "view_decode with a valid encoding");
-    return *view;
-}
-
-} // namespace
 
 // ---- The model ----
 

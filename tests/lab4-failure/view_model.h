@@ -44,6 +44,9 @@ std::string ViewBytesOf(const Changes &changes);
 std::vector<node_id> RingMembers(const ring_config &config,
                                  const Changes &changes);
 
+// Checks that two rings have the same members, weights and placement.
+void ExpectSamePlacement(Trial &t, const SeenRing &seen, const SeenRing &right);
+
 // Applies each call to both the student's view and the model.
 struct ViewTwin {
     explicit ViewTwin(Trial &trial) : t(&trial), view(trial)

@@ -51,7 +51,7 @@ LAYERS = (
         ("hedge.c", "histogram.c"),
         skipped="RefuseWhatAReplyCannotCarry|HandlesRepliesInAnyOrder"
         "|ExchangesWholeSets|RelaysTheResultOfOneReplica|Quorums, WorkForEveryNRAndW"
-        "|FollowsChangingTargets",
+        "|SloppyCoordinator,",
         unmonitored=("store-fanout",),
     ),
     # The skipped tests expect the failure detector to choose the replicas and to see
@@ -60,7 +60,7 @@ LAYERS = (
         "driven",
         ("lab3", "lab4"),
         ("client.c",),
-        skipped="IsRepairedByAHint|FollowsChangingTargets|ExpectHandoffMatchesModel",
+        skipped="IsRepairedByAHint|SloppyCoordinator,|ExpectHandoffMatchesModel",
     ),
     Layer("admitted", ("lab4",), ("admission.c", "histogram.c")),
     # The skipped tests crash a node or inspect its disk. Losing buffered writes in a

@@ -1,0 +1,172 @@
+// limits_public_test.cc: public graded tests for sets that a node must reject,
+// because they are too large for the store or cannot be decoded.
+#include "harness/world/set_text.h"
+#include "lab4-failure/antientropy_model.h"
+
+#include <algorithm>
+
+namespace judge
+{
+namespace
+{
+
+// Returns four large versions, which together with `others` encode to exactly
+// `size` bytes. The actors in `others` must be below 80.
+std::vector<DottedValue> Padding(std::vector<DottedValue> others, size_t size)
+{
+    std::vector<DottedValue> padding;
+
+    for (node_id actor = 80; actor < 84; actor++)
+        others.push_back({actor, 1, ""});
+    size_t left = size - SetOf(others).size();
+    for (node_id actor = 80; actor < 84; actor++) {
+        const size_t length = std::min<size_t>(left, VALUE_SIZE_MAX);
+
+        padding.push_back({actor, 1, std::string(length, 'v')});
+        left -= length;
+    }
+    return padding;
+}
+
+constexpr node_id kNonMember = 9;
+const DottedValue kSmallVersion = {70, 1, "a"};
+const char *const kTooLarge = "the result would exceed STORE_VALUE_MAX bytes";
+const char *const kTruncated = "its set is truncated";
+
+std::string TruncatedSet()
+{
+    const std::string set = SetOf({{71, 1, "bc"}});
+
+    return set.substr(0, set.size() - 1);
+}
+
+// Checks that the node neither stores nor acknowledges a "merge" or "hint".
+void ExpectRejected(Trial &t, SingleNode *node, const OwnedMessage &message,
+                    const std::string &reason)
+{
+    const Entries before = node->Stored();
+    const SentMessages sent = node->Tell(kNonMember, message);
+    const std::string what = DescribeMessage(message) + ", because " + reason;
+
+    t.Guards(reason == kTooLarge ? Harm::LostWrite : Harm::None);
+    t.Expect(sent.empty(), "the node does not reply to " + what,
+             DescribeSent(sent));
+    t.Expect(node->Stored() == before, "the node stores nothing for " + what,
+             "the store has changed");
+    t.Guards(Harm::None);
+}
+
+// ---- Part C ----
+
+GRADED_WORLD(Hint, IsAcknowledgedOnlyIfStored, 0, 0,
+             "A hint may grow to exactly STORE_VALUE_MAX bytes. A node does "
+             "not acknowledge a hint or a put that it cannot store.")
+{
+    const Setup setup = SloppyStoreOf(3, 3, 1, 1);
+    const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
+    const node_id self = owners[0] + 1, owner = owners[1] + 1;
+    SingleNode node(t, NodeOf(setup, self));
+    const auto hint = [&](const std::string &key, const std::string &set) {
+        OwnedMessage message = MessageOf(MESSAGE_HINT, 1, key, set);
+
+        message.owner = owner;
+        return message;
+    };
+    const auto keep = [&](const std::string &key, const std::string &set) {
+        (void)node.Ask(kNonMember, hint(key, set),
+                       "the node replies to a \"hint\" that fits in the store");
+    };
+    const std::string small = SetOf({kSmallVersion});
+
+    // A node may store the first hint for a key without decoding it.
+    keep("y", small);
+    ExpectRejected(t, &node, hint("y", TruncatedSet()), kTruncated);
+    ExpectRejected(
+        t, &node,
+        hint("y", SetOf(Padding({kSmallVersion}, STORE_VALUE_MAX + 1))),
+        kTooLarge);
+
+    const std::string largest = SetOf(Padding({}, STORE_VALUE_MAX));
+    keep("x", largest);
+    t.Guards(Harm::LostWrite);
+    t.Expect(StoredHint(node.Stored(), owner, "x") == largest,
+             "the node keeps an acknowledged hint of STORE_VALUE_MAX bytes",
+             "the hint is missing or has changed");
+    t.Guards(Harm::None);
+
+    // A put applies to the hints too, so its result is too large.
+    OwnedMessage put = MessageOf(MESSAGE_STAND_IN, 1, "x");
+    put.owner = owner;
+    const SentMessages sent = node.Tell(kNonMember, put);
+    t.Expect(sent.size() == 1 && sent[0].second.kind == MESSAGE_FORWARDED,
+             std::string("the node replies to \"stand in\" and sends nothing "
+                         "else, because ") +
+                 kTooLarge,
+             DescribeSent(sent));
+    t.ExpectCode(DYN_ERANGE, sent[0].second.code,
+                 "a \"stand in\" whose result is too large");
+    node.Close();
+}
+
+// ---- Part E ----
+
+// If a tree records a set that the node does not hold, comparisons overlook
+// versions that the node is missing.
+GRADED_WORLD(Tree, IgnoresRejectedSets, 0, 0,
+             "A set that is too large or cannot be decoded changes neither "
+             "the store nor the tree, however it reaches the node. A set of "
+             "exactly STORE_VALUE_MAX bytes changes both.")
+{
+    const Setup setup = SyncedStoreOf(3, 3, 1, 1);
+    const Owners range = {1, 2, 3};
+    const std::string small = SetOf({kSmallVersion});
+    std::vector<DottedValue> padding =
+        Padding({kSmallVersion}, STORE_VALUE_MAX + 1);
+    const std::string excess = SetOf(padding);
+    Replica replica(t, setup, 2);
+    SingleNode &node = replica.node;
+    MerkleModel ours, theirs;
+    const auto expect_unchanged = [&] {
+        replica.ExpectTreeOf(range, ours);
+        ExpectSet(t, replica.Held("x"), small, "the node's set");
+    };
+
+    replica.Merge("x", small);
+    ours.Put("x", small);
+    for (const char *key : {"x", "y"})
+        ExpectRejected(t, &node,
+                       MessageOf(MESSAGE_MERGE, 1, key, TruncatedSet()),
+                       kTruncated);
+    expect_unchanged();
+    ExpectRejected(t, &node, MessageOf(MESSAGE_MERGE, 1, "x", excess),
+                   kTooLarge);
+    expect_unchanged();
+
+    // Anti-entropy merges the peer's reply with coordinator_merge.
+    theirs.Put("x", SetNumber(1));
+    const OwnedMessage request = replica.ExpectTreeRequest(
+        replica.RunRound(), 1, range, {}, ours.Hash({}), "after sync_ms");
+    for (const auto &[peer, ask] :
+         replica.Answer(1, request, theirs.Describe({})))
+        for (const auto &[to, sent] : node.Tell(
+                 peer, MessageOf(MESSAGE_VERSIONS, ask.operation, "x", excess)))
+            if (sent.kind == MESSAGE_MERGE)
+                ExpectSet(t, sent.versions, small, "the set in the \"merge\"");
+    expect_unchanged();
+
+    padding.back().value.pop_back();
+    (void)node.Ask(3, MessageOf(MESSAGE_MERGE, 1, "x", SetOf(padding)),
+                   "the node replies to a \"merge\" whose result has exactly "
+                   "STORE_VALUE_MAX bytes");
+    padding.insert(padding.begin(), kSmallVersion);
+    ours.Put("x", SetOf(padding));
+    replica.ExpectTreeOf(range, ours);
+    (void)node.Put("x", "");
+    t.ExpectCode(DYN_ERANGE, node.Replied().value_or(DYN_EUNAVAILABLE),
+                 "a put whose result is too large");
+    replica.ExpectTreeOf(range, ours);
+    node.Close();
+}
+
+} // namespace
+} // namespace judge
