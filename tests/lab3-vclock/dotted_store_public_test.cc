@@ -70,6 +70,7 @@ GRADED_WORLD(DottedStore, LosesNothingWhateverClientsDo, 10, 300,
 
     shoppers.keys = 2;
     setup.faults = DrawFaults(t, MessageFaultLimits());
+    DrawTimeout(t, &setup);
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
@@ -84,6 +85,7 @@ GRADED_WORLD(DottedStore, LosesNothingWhileNodesCrash, 12, 400,
     shoppers.clients = 4;
     shoppers.keys = 2;
     setup.faults = DrawFaults(t, Everything());
+    DrawTimeout(t, &setup);
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
@@ -110,6 +112,7 @@ GRADED_WORLD(DottedStore, HandlesConcurrentRequestsAtOneNode, 4, 100,
     shoppers.pause_ms = 4;
     shoppers.node = static_cast<uint32_t>(t.Choose(setup.nodes));
     setup.faults = DrawFaults(t, Everything());
+    DrawTimeout(t, &setup);
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
@@ -121,7 +124,7 @@ GRADED_WORLD(DottedStore, ExchangesWholeSets, 1, 0,
     ExpectGetsReturnMerges(t, "dvv");
     ExpectReplicaReplies(t, "dvv");
     ExpectWholeSetReplicated(t);
-    ExpectDuplicatesDetected(t, "dvv");
+    RunForwardScenarios(t, "dvv", {ExpectDuplicatesDetected});
     for (int i = 0; i < 10; i++)
         ExpectRepliesRepaired(t, "dvv");
 }
@@ -140,13 +143,16 @@ GRADED_WORLD(DottedStore, RefusesWhatItCannotCarry, 1, 0,
              "dvv_program rejects the same configurations, local stores, "
              "puts, gets and sets as vclock_program.")
 {
+    // The checks that can demonstrate harm come first.
+    ExpectVersionLimitFinal(t);
+    ExpectLimits(t, "dvv");
     ExpectOpenRefuses(t, "dvv");
     t.ExpectCode(
         DYN_ECORRUPT,
         CodeOfOpen(NodeOf(StoreOf("dvv", 1, 1, 1, 1), 1), StoreOfVclockNode(t)),
         "open of dvv_program with a store that vclock_program wrote");
-    ExpectLimits(t, "dvv");
     ExpectVersionLimit(t, "dvv");
+    ExpectOversizedGetRepairs(t, "dvv");
 }
 
 GRADED_TEST(DottedStore, HandlesAllocationFailures,

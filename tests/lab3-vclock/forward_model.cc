@@ -21,8 +21,9 @@ static NodeSetup CoordinatorOf(const std::string &program, uint32_t w,
 }
 
 ForwardChecker::ForwardChecker(Trial &t, const std::string &program, uint32_t w,
+                               HarmlessViolations *harmless,
                                const std::vector<node_id> &members)
-    : t_(t), setup_(CoordinatorOf(program, w, members)),
+    : t_(t), harmless_(harmless), setup_(CoordinatorOf(program, w, members)),
       replicas_(Placement(setup_.ring, members).Owners(kForwardedKey, 3)),
       node_(t, setup_)
 {
@@ -117,8 +118,9 @@ bool ForwardChecker::Deliver(size_t sender, Put *put,
                   "a duplicate \"forward\" creates no second version",
                   Describe(*put) + " was applied again: " + change);
         t_.Guards(Harm::None);
-        t_.Expect(!put->corrupt,
-                  "a put with a corrupt context creates no version", change);
+        ExpectHarmless(!put->corrupt,
+                       "a put with a corrupt context creates no version",
+                       change);
         t_.Guards(Harm::LostWrite);
         t_.Expect(ValuesOf(set_).count(put->message.value) == 1,
                   "the set contains the value of " + Describe(*put), change);
@@ -136,10 +138,11 @@ bool ForwardChecker::Deliver(size_t sender, Put *put,
     if (crash_after)
         ForgetUnfinished();
     else
-        t_.Expect(replied || (put->unfinished && setup_.w > 1),
-                  "the coordinator replies to \"forward\", unless the put is "
-                  "still waiting for W replicas",
-                  "there was no reply to " + Describe(*put) + ". " + facts);
+        ExpectHarmless(
+            replied || (put->unfinished && setup_.w > 1),
+            "the coordinator replies to \"forward\", unless the put is "
+            "still waiting for W replicas",
+            "there was no reply to " + Describe(*put) + ". " + facts);
     return replied;
 }
 
@@ -152,12 +155,15 @@ void ForwardChecker::CheckReplies(const SentMessages &sent)
         for (Sender &sender : senders_)
             if (sender.id == to && sender.puts.count(reply.operation) > 0)
                 put = &sender.puts[reply.operation];
-        t_.Expect(put != nullptr && reply.key == kForwardedKey,
-                  "\"forwarded\" goes to the sender of a \"forward\", and "
-                  "echoes its operation number and key",
-                  "it was sent to node " + std::to_string(to) +
-                      " with operation " + std::to_string(reply.operation) +
-                      " and key " + Quoted(reply.key));
+        ExpectHarmless(put != nullptr && reply.key == kForwardedKey,
+                       "\"forwarded\" goes to the sender of a \"forward\", and "
+                       "echoes its operation number and key",
+                       "it was sent to node " + std::to_string(to) +
+                           " with operation " +
+                           std::to_string(reply.operation) + " and key " +
+                           Quoted(reply.key));
+        if (put == nullptr)
+            continue;
         CheckReply(put, reply.code);
         put->unfinished = false;
     }
@@ -182,11 +188,12 @@ void ForwardChecker::CheckReply(Put *put, int code)
                   seen + " when " + Count(holders, "replica") +
                       " had stored it");
     } else if (code == DYN_EUNAVAILABLE) {
-        t_.Expect(put->may_be_unavailable,
-                  "a forwarded put returns DYN_EUNAVAILABLE only if it has "
-                  "timed out, may have arrived before a crash, or is below at "
-                  "least FORWARDS_KEPT other numbers from its sender",
-                  seen + ", although none of these applies");
+        ExpectHarmless(
+            put->may_be_unavailable,
+            "a forwarded put returns DYN_EUNAVAILABLE only if it has "
+            "timed out, may have arrived before a crash, or is below at "
+            "least FORWARDS_KEPT other numbers from its sender",
+            seen + ", although none of these applies");
     } else {
         t_.Guards(code == DYN_ENOMEM ? Harm::None : Harm::DuplicatePut);
         t_.Expect(put->version == 0,
@@ -195,11 +202,11 @@ void ForwardChecker::CheckReply(Put *put, int code)
                   "effect",
                   seen);
         t_.Guards(Harm::None);
-        t_.Expect(put->corrupt && code == DYN_ECORRUPT,
-                  put->corrupt
-                      ? "a put with a corrupt context returns DYN_ECORRUPT"
-                      : "a valid put returns DYN_OK",
-                  seen);
+        ExpectHarmless(put->corrupt && code == DYN_ECORRUPT,
+                       put->corrupt
+                           ? "a put with a corrupt context returns DYN_ECORRUPT"
+                           : "a valid put returns DYN_OK",
+                       seen);
     }
     t_.Guards(Harm::None);
 }
@@ -216,10 +223,11 @@ void ForwardChecker::Acknowledge(size_t index)
     put.acknowledged.insert(merge.to);
     CheckReplies(node_.Tell(
         merge.to, MessageOf(MESSAGE_MERGED, merge.operation, kForwardedKey)));
-    t_.Expect(!put.unfinished || put.acknowledged.size() + 1 < setup_.w,
-              "the coordinator sends \"forwarded\" once W replicas have stored "
-              "the put",
-              "there was no reply to " + Describe(put));
+    ExpectHarmless(
+        !put.unfinished || put.acknowledged.size() + 1 < setup_.w,
+        "the coordinator sends \"forwarded\" once W replicas have stored "
+        "the put",
+        "there was no reply to " + Describe(put));
 }
 
 void ForwardChecker::TimeOut()
@@ -230,10 +238,10 @@ void ForwardChecker::TimeOut()
     CheckReplies(node_.Wait(setup_.give_up_ms + setup_.retry_ms));
     for (const Sender &sender : senders_)
         for (const auto &[number, put] : sender.puts)
-            t_.Expect(!put.unfinished,
-                      "the coordinator sends \"forwarded\" with "
-                      "DYN_EUNAVAILABLE when a put times out",
-                      "there was no reply to " + Describe(put));
+            ExpectHarmless(!put.unfinished,
+                           "the coordinator sends \"forwarded\" with "
+                           "DYN_EUNAVAILABLE when a put times out",
+                           "there was no reply to " + Describe(put));
 }
 
 void ForwardChecker::Crash()
@@ -255,9 +263,43 @@ void ForwardChecker::ForgetUnfinished()
         }
 }
 
+void ForwardChecker::ExpectHarmless(bool holds, const std::string &rule,
+                                    const std::string &seen)
+{
+    if (harmless_ == nullptr)
+        t_.Expect(holds, rule, seen);
+    else if (!holds)
+        harmless_->found = true;
+}
+
 void ForwardChecker::Close()
 {
+    // After a harmless violation, check whether any put can be applied again.
+    if (harmless_ != nullptr && harmless_->found)
+        for (const bool restart : {false, true}) {
+            if (restart)
+                Crash();
+            for (size_t i = 0; i < senders_.size(); i++)
+                for (auto &[number, put] : senders_[i].puts)
+                    Deliver(i, &put, std::nullopt);
+        }
     node_.Close();
+}
+
+void RunForwardScenarios(Trial &t, const std::string &program,
+                         const std::vector<ForwardScenario> &scenarios)
+{
+    std::vector<ForwardScenario> failed;
+
+    for (const ForwardScenario scenario : scenarios) {
+        HarmlessViolations harmless;
+
+        scenario(t, program, &harmless);
+        if (harmless.found)
+            failed.push_back(scenario);
+    }
+    for (const ForwardScenario scenario : failed)
+        scenario(t, program, nullptr);
 }
 
 } // namespace judge

@@ -12,6 +12,12 @@
 namespace judge
 {
 
+// If a checker is given this record, it fails only for a violation that does
+// harm. It notes all other violations here, and continues.
+struct HarmlessViolations {
+    bool found = false;
+};
+
 // The checker acts as the senders and as the other two replicas of one key. It
 // declares harm, so only public tests may use it.
 class ForwardChecker
@@ -19,6 +25,7 @@ class ForwardChecker
   public:
     // `members` has at least four nodes. All but three of them are senders.
     ForwardChecker(Trial &t, const std::string &program, uint32_t w,
+                   HarmlessViolations *harmless = nullptr,
                    const std::vector<node_id> &members = {1, 2, 3, 4, 5});
 
     size_t Senders() const
@@ -76,9 +83,12 @@ class ForwardChecker
     void CheckReplies(const SentMessages &sent);
     void CheckReply(Put *put, int code);
     void ForgetUnfinished();
+    void ExpectHarmless(bool holds, const std::string &rule,
+                        const std::string &seen);
     std::string Describe(const Put &put) const;
 
     Trial &t_;
+    HarmlessViolations *harmless_;
     NodeSetup setup_;
     std::vector<node_id> replicas_;
     SingleNode node_;
@@ -89,5 +99,15 @@ class ForwardChecker
     std::string set_; // the coordinator's current set
     uint64_t puts_ = 0, versions_ = 0, crashes_ = 0;
 };
+
+// A deterministic sequence of calls to a checker.
+using ForwardScenario = void (*)(Trial &, const std::string &program,
+                                 HarmlessViolations *);
+
+// Runs all scenarios to the end, so that a harmless violation cannot hide a
+// harmful one. If there are only harmless violations, it reruns a scenario to
+// fail at the first of them.
+void RunForwardScenarios(Trial &t, const std::string &program,
+                         const std::vector<ForwardScenario> &scenarios);
 
 } // namespace judge

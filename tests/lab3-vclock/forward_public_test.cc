@@ -13,11 +13,12 @@ namespace
 
 // Sends puts that overtake each other, a corrupt put, and duplicates of all of
 // them before and after a crash.
-void ExpectDuplicatesDetected(Trial &t, const std::string &program)
+void ExpectDuplicatesDetected(Trial &t, const std::string &program,
+                              HarmlessViolations *harmless)
 {
     // The largest numbers catch a counter that is stored in too few bytes.
     for (const uint64_t base : {uint64_t{6}, UINT64_MAX - 9}) {
-        ForwardChecker checker(t, program, 1);
+        ForwardChecker checker(t, program, 1, harmless);
 
         for (const uint64_t offset : {2, 2, 1, 1})
             checker.Forward(0, base + offset);
@@ -40,10 +41,11 @@ void ExpectDuplicatesDetected(Trial &t, const std::string &program)
 
 // Checks both sides of FORWARDS_KEPT. The limit counts the puts that were
 // received, so the gaps between their numbers must not matter.
-void ExpectWindowRespected(Trial &t, const std::string &program)
+void ExpectWindowRespected(Trial &t, const std::string &program,
+                           HarmlessViolations *harmless)
 {
     constexpr uint64_t kGap = 100, kLast = FORWARDS_KEPT + 4;
-    ForwardChecker checker(t, program, 1);
+    ForwardChecker checker(t, program, 1, harmless);
     const auto forward = [&](uint64_t i) { checker.Forward(0, kGap * i); };
 
     checker.Forward(1, 1);
@@ -68,10 +70,11 @@ void ExpectWindowRespected(Trial &t, const std::string &program)
 // Fills the window in descending order, with puts that are still waiting for a
 // second replica. Their results must not get mixed up when they leave the
 // window.
-void ExpectUnfinishedPutsTracked(Trial &t, const std::string &program)
+void ExpectUnfinishedPutsTracked(Trial &t, const std::string &program,
+                                 HarmlessViolations *harmless)
 {
     constexpr uint64_t kLast = FORWARDS_KEPT + 4;
-    ForwardChecker checker(t, program, 2);
+    ForwardChecker checker(t, program, 2, harmless);
 
     for (uint64_t i = FORWARDS_KEPT + 1; i >= 1; i--)
         checker.Forward(0, i);
@@ -86,18 +89,36 @@ void ExpectUnfinishedPutsTracked(Trial &t, const std::string &program)
         checker.Forward(0, i);
     checker.TimeOut();
     checker.Forward(0, kLast);
+    checker.Crash(); // a put that timed out has still been applied
+    checker.Forward(0, kLast);
+    checker.Close();
+}
+
+// Sends puts in the order 3, 2, 1, 6, 5, 4 and so on. Once the window is full,
+// each put is followed by duplicates of the puts around the window's lower end.
+void ExpectEvictedPutsRemembered(Trial &t, const std::string &program,
+                                 HarmlessViolations *harmless)
+{
+    ForwardChecker checker(t, program, 1, harmless);
+
+    for (uint64_t i = 0; i < FORWARDS_KEPT + 5; i++) {
+        checker.Forward(0, i - i % 3 + 3 - i % 3);
+        for (uint64_t old = 1; i >= FORWARDS_KEPT && old <= 6; old++)
+            checker.Forward(0, old);
+    }
     checker.Close();
 }
 
 // Uses many senders, whose IDs differ only in their upper 16 bits. One of
 // the IDs is 0.
-void ExpectSendersKeptApart(Trial &t, const std::string &program)
+void ExpectSendersKeptApart(Trial &t, const std::string &program,
+                            HarmlessViolations *harmless)
 {
     std::vector<node_id> members;
 
     for (node_id i = 0; i < 21; i++)
         members.push_back(i << 16);
-    ForwardChecker checker(t, program, 1, members);
+    ForwardChecker checker(t, program, 1, harmless, members);
     const auto forward_from_all = [&](uint64_t first, bool ascending) {
         for (size_t i = 0; i < checker.Senders(); i++)
             checker.Forward(i, ascending ? first + i : first - i);
@@ -114,9 +135,10 @@ void ExpectSendersKeptApart(Trial &t, const std::string &program)
 
 // If the new version survives a crash, the record of its "forward" must survive
 // too.
-void ExpectForwardSurvivesCrashes(Trial &t, const std::string &program)
+void ExpectForwardSurvivesCrashes(Trial &t, const std::string &program,
+                                  HarmlessViolations *harmless)
 {
-    ForwardChecker checker(t, program, 1);
+    ForwardChecker checker(t, program, 1, harmless);
     bool replied = false;
 
     for (size_t effects = 1; effects < 30 && !replied; effects++) {
@@ -211,11 +233,10 @@ GRADED_WORLD(Forward, MakesOneVersionOfAPut, 1, 0,
              "retransmitted after the coordinator crashes. The new version's "
              "clock has at most VCLOCK_PAIRS_MAX entries.")
 {
-    ExpectDuplicatesDetected(t, "vclock");
-    ExpectForwardSurvivesCrashes(t, "vclock");
-    ExpectWindowRespected(t, "vclock");
-    ExpectUnfinishedPutsTracked(t, "vclock");
-    ExpectSendersKeptApart(t, "vclock");
+    RunForwardScenarios(t, "vclock",
+                        {ExpectDuplicatesDetected, ExpectForwardSurvivesCrashes,
+                         ExpectWindowRespected, ExpectUnfinishedPutsTracked,
+                         ExpectSendersKeptApart, ExpectEvictedPutsRemembered});
     if (!CanTruncate(t))
         return;
     ExpectTruncated(t, 500);
@@ -303,8 +324,9 @@ OwnedMessage TheForward(Trial &t, const SentMessages &sent, node_id to)
 }
 
 // Lets the replica with the given index reply first, and report `code` later.
+// If there is no code, the replica stays silent until the put times out.
 void ExpectResultRelayed(Trial &t, const std::string &program, size_t index,
-                         int code)
+                         std::optional<int> code)
 {
     NodeSetup setup = NodeOf(StoreOf(program, 5, 3, 2, 2), 1);
     Roles roles;
@@ -335,40 +357,44 @@ void ExpectResultRelayed(Trial &t, const std::string &program, size_t index,
         "the node sent \"forward\"");
     const OwnedMessage forward =
         TheForward(t, reply_from(chosen, chosen), chosen);
-    const auto expect_same_put = [&](const SentMessages &sent) {
-        for (const auto &[to, message] : sent) {
-            const bool is_forward = message.kind == MESSAGE_FORWARD;
-
-            t.Guards(is_forward ? Harm::DuplicatePut : Harm::None);
-            t.Expect(
-                to == chosen &&
-                    (!is_forward || message.operation == forward.operation),
-                "after forwarding a put to node " + std::to_string(chosen) +
-                    " as operation " + std::to_string(forward.operation) +
-                    ", the node only retransmits that message",
-                "it sent " + Quoted(message_label(message.kind)) +
-                    " with operation " + std::to_string(message.operation) +
-                    " to node " + std::to_string(to));
+    const std::string rule = "after forwarding a put to node " +
+                             std::to_string(chosen) + " as operation " +
+                             std::to_string(forward.operation) +
+                             ", the node only retransmits that message";
+    const auto describe = [](node_id to, const OwnedMessage &message) {
+        return "it sent " + Quoted(message_label(message.kind)) +
+               " with operation " + std::to_string(message.operation) +
+               " to node " + std::to_string(to);
+    };
+    const auto expect_same_forward = [&](const SentMessages &sent) {
+        for (const auto &[to, message] : OfKind(sent, MESSAGE_FORWARD)) {
+            t.Guards(Harm::DuplicatePut);
+            t.Expect(to == chosen && message.operation == forward.operation,
+                     rule, describe(to, message));
             t.Guards(Harm::LostWrite);
-            t.Expect(!is_forward ||
-                         (message.key == key && message.value == "a"),
+            t.Expect(message.key == key && message.value == "a",
                      "every \"forward\" has the key and value of the put",
                      "key " + Quoted(message.key) + " and value " +
                          Quoted(message.value));
             t.Guards(Harm::None);
         }
     };
+    const auto expect_same_put = [&](const SentMessages &sent) {
+        expect_same_forward(sent);
+        // If the node looks for a coordinator again, the other replicas reply,
+        // to show whether it would forward the put a second time.
+        for (const auto &[to, probe] : OfKind(sent, MESSAGE_ASK_VERSIONS))
+            if (to != chosen)
+                expect_same_forward(node.Tell(
+                    to, MessageOf(MESSAGE_VERSIONS, probe.operation, key)));
+        for (const auto &[to, message] : sent)
+            t.Expect(to == chosen, rule, describe(to, message));
+    };
 
     // Late and duplicate replies must not cause another "forward" or complete
     // the put, however long the coordinator stays silent.
     for (const uint64_t ms : {setup.retry_ms / 2, setup.give_up_ms / 2}) {
-        const SentMessages retries = node.Wait(ms);
-
-        for (const auto &[to, probe] : OfKind(retries, MESSAGE_ASK_VERSIONS))
-            if (to != chosen)
-                expect_same_put(node.Tell(
-                    to, MessageOf(MESSAGE_VERSIONS, probe.operation, key)));
-        expect_same_put(retries);
+        expect_same_put(node.Wait(ms));
         for (const node_id replica : roles.replicas) {
             expect_same_put(reply_from(replica, replica));
             t.Guards(node.Replied() == DYN_OK ? Harm::LostWrite : Harm::None);
@@ -378,17 +404,19 @@ void ExpectResultRelayed(Trial &t, const std::string &program, size_t index,
         }
     }
     OwnedMessage result = MessageOf(MESSAGE_FORWARDED, forward.operation, key);
-    result.code = code;
-    const SentMessages sent = node.Tell(chosen, result);
+    result.code = code.value_or(DYN_EUNAVAILABLE);
+    const SentMessages sent =
+        code ? node.Tell(chosen, result)
+             : node.Wait(setup.give_up_ms / 2 + 2 * setup.retry_ms);
     const std::optional<int> relayed = node.Replied();
-    // A node that starts over after an error reveals that by its next forward.
-    for (const auto &[to, probe] : OfKind(sent, MESSAGE_ASK_VERSIONS))
-        expect_same_put(
-            node.Tell(to, MessageOf(MESSAGE_VERSIONS, probe.operation, key)));
+    // A node that starts over after an error may do so at its next retry.
     expect_same_put(sent);
+    expect_same_put(node.Wait(2 * setup.retry_ms));
     t.Guards(relayed == DYN_OK ? Harm::LostWrite : Harm::None);
-    t.Expect(relayed == code,
-             "the node relays " + CodeName(code) + " to the client",
+    t.Expect(relayed == result.code,
+             code ? "the node relays " + CodeName(*code) + " to the client"
+                  : "a forwarded put times out with DYN_EUNAVAILABLE if its "
+                    "coordinator does not reply",
              relayed ? CodeName(*relayed) : "no reply");
     t.Guards(Harm::None);
     node.Close();
@@ -400,6 +428,7 @@ void ExpectForwardingNodeFollowsRules(Trial &t, const std::string &program)
     const Roles roles = RolesOf(setup, "x");
     size_t index = 0;
 
+    ExpectResultRelayed(t, program, 0, std::nullopt);
     for (const int code : {DYN_OK, DYN_EUNAVAILABLE, DYN_ENOMEM, DYN_ERANGE,
                            DYN_ECORRUPT, DYN_EEXIST})
         ExpectResultRelayed(t, program, index++ % setup.n, code);
@@ -530,7 +559,7 @@ class Forwarder
     bool restarted_ = false; // since the last forwarded put
 };
 
-void ExpectNumbersIncrease(Trial &t, const std::string &program)
+void ExpectNumbersInArrivalOrder(Trial &t, const std::string &program)
 {
     Forwarder forwarder(t, program);
     const OwnedMessage first = forwarder.BeginPut(),
@@ -540,6 +569,17 @@ void ExpectNumbersIncrease(Trial &t, const std::string &program)
     const uint64_t second_number = forwarder.NumberAfter(second);
     forwarder.Record(forwarder.NumberAfter(first));
     forwarder.Record(second_number);
+    forwarder.Crash();
+    forwarder.Put();
+    forwarder.Node().Close();
+}
+
+void ExpectNumbersSurviveCrashes(Trial &t, const std::string &program)
+{
+    Forwarder forwarder(t, program);
+
+    forwarder.Put();
+    forwarder.Put();
     for (int restarts = 0; restarts < 2; restarts++) {
         forwarder.Crash();
         forwarder.Put();
@@ -589,9 +629,11 @@ GRADED_WORLD(Forward, NumbersPutsAnewInEveryLife, 1, 0,
              "arrival. It never reuses a number, even after many requests or "
              "a restart.")
 {
-    ExpectNumbersIncrease(t, "vclock");
+    ExpectNumbersSurviveCrashes(t, "vclock");
     ExpectNumbersOutlastABlock(t, "vclock", false);
     ExpectNumbersOutlastABlock(t, "vclock", true);
+    // This comes last, because the wrong order alone does no harm.
+    ExpectNumbersInArrivalOrder(t, "vclock");
 }
 
 } // namespace

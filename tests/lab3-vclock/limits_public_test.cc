@@ -43,10 +43,13 @@ struct LoneCoordinator {
 
         if (code == DYN_OK && after == set)
             t.Guards(Harm::LostWrite);
+        if (code != DYN_OK && code != DYN_EUNAVAILABLE && code != DYN_ENOMEM) {
+            t.Guards(Harm::DuplicatePut);
+            ExpectSet(t, after, set,
+                      "the set is unchanged by the rejected put");
+            t.Guards(Harm::None);
+        }
         t.ExpectCode(DYN_ERANGE, code, what);
-        t.Guards(Harm::DuplicatePut);
-        ExpectSet(t, after, set, "the set is unchanged by the rejected put");
-        t.Guards(Harm::None);
     }
 
     Trial &t;
@@ -70,6 +73,31 @@ void ExpectOversizedGetFails(Trial &t, const std::string &program)
              : "no valid reply");
 }
 
+// Only a get that has timed out may skip read repair.
+void ExpectOversizedGetRepairs(Trial &t, const std::string &program)
+{
+    const Setup setup = StoreOf(program, 3, 2, 2, 1);
+    const Roles roles = RolesOf(setup, "x");
+    const std::string many = ManyVersions(program, REPLY_VALUES_MAX + 1);
+    const node_id stale = roles.replicas[1];
+    SingleNode node(t, NodeOf(setup, roles.others[0]));
+    bool repaired = false;
+    const auto observe = [&](const SentMessages &sent) {
+        for (const auto &[to, merge] : OfKind(sent, MESSAGE_MERGE))
+            repaired |= to == stale && merge.versions == many;
+    };
+
+    for (const auto &[to, query] : node.Get("x"))
+        observe(node.Tell(to, MessageOf(MESSAGE_VERSIONS, query.operation, "x",
+                                        to == stale ? "" : many)));
+    observe(node.Wait(setup.retry_ms));
+    t.Expect(repaired,
+             "a get that returns DYN_ERANGE still performs read repair",
+             "node " + std::to_string(stale) +
+                 " replied with an empty set, and was not sent the merged set");
+    node.Close();
+}
+
 // If a node acknowledged a set that does not fit in its store, the set would be
 // lost.
 void ExpectSizeLimit(Trial &t, const std::string &program)
@@ -87,7 +115,9 @@ void ExpectSizeLimit(Trial &t, const std::string &program)
     // the size of a fourth value that fills the set again
     const size_t room =
         STORE_VALUE_MAX - VersionSet(three).Put({}, self, 5, "").Bytes().size();
-    const OwnedMessage rejected = ForwardOf(1, "x", std::string(room + 1, 'r'));
+    // This put has the highest number until the restart, so no other put's
+    // record protects it.
+    const OwnedMessage rejected = ForwardOf(2, "x", std::string(room + 1, 'r'));
 
     coordinator.Merge(bytes);
     coordinator.ExpectRejected(
@@ -106,7 +136,7 @@ void ExpectSizeLimit(Trial &t, const std::string &program)
     ExpectSameSet(t, coordinator.Set(), bytes,
                   "the set is unchanged by the oversized \"merge\"");
     t.ExpectCode(DYN_OK,
-                 coordinator.Forward(ForwardOf(2, "x", std::string(room, 'v'))),
+                 coordinator.Forward(ForwardOf(1, "x", std::string(room, 'v'))),
                  "a put that results in a set of STORE_VALUE_MAX bytes");
     // This version supersedes the previous one, and fills the set again.
     coordinator.Merge(
@@ -142,6 +172,144 @@ void ExpectSizeLimit(Trial &t, const std::string &program)
     coordinator.node.Close();
 }
 
+// A put that is rejected for as long as the coordinator holds `set`.
+struct Rejection {
+    int code;
+    std::string what, set, context;
+    // After this set has been merged and kRejectionMs have elapsed, the
+    // coordinator would accept the put.
+    std::string later_set;
+};
+constexpr uint64_t kRejectionMs = 5000;
+
+// Has several nodes forward such a put, each after a different history. None of
+// the puts may take effect, even once the reason for rejecting them is gone.
+void ExpectRejectionFinal(Trial &t, const std::string &program,
+                          const Rejection &rejection)
+{
+    const Setup setup = StoreOf(program, 6, 2, 1, 2);
+    const Roles roles = RolesOf(setup, "x");
+    const node_id peer = roles.replicas[1];
+    const std::string value = "rejected",
+                      rule = rejection.what + " is rejected and never applied";
+    SingleNode node(t, NodeOf(setup, roles.replicas[0]));
+    std::vector<std::pair<node_id, OwnedMessage>> rejected;
+    const auto expect_not_in = [&](const std::string &set,
+                                   const std::string &where) {
+        t.Guards(Harm::DuplicatePut);
+        if (ValuesOf(set).count(value) > 0)
+            t.Fail(rule, Quoted(value) + " is in " + where);
+        t.Guards(Harm::None);
+    };
+    const auto expect_not_applied = [&](const SentMessages &sent) {
+        for (const auto &[to, merge] : OfKind(sent, MESSAGE_MERGE))
+            expect_not_in(merge.versions,
+                          "a \"merge\" to node " + std::to_string(to));
+    };
+    const auto expect_not_stored = [&] {
+        expect_not_in(AskVersions(t, &node, peer, "x"), "the node's set");
+    };
+    // Returns whether the node replied with the rejection's code.
+    const auto reject = [&](size_t sender, uint64_t number) {
+        const node_id from = roles.others[sender];
+        const OwnedMessage put =
+            ForwardOf(number, "x", value, rejection.context);
+        const SentMessages sent = node.Tell(from, put),
+                           replies = OfKind(sent, MESSAGE_FORWARDED);
+
+        if (replies.empty() || replies[0].second.code != rejection.code)
+            return false;
+        expect_not_applied(sent);
+        rejected.emplace_back(from, put);
+        return true;
+    };
+
+    AskMerge(t, &node, peer, "x", rejection.set);
+    // Other checks decide whether the node must reject the put at all.
+    if (!reject(0, 1)) {
+        node.Close();
+        return;
+    }
+    // Crash right after the reply, before any effect that follows it.
+    for (size_t effects = 1; effects < 30; effects++) {
+        node.FailAfter(effects);
+        const bool replied = reject(0, 1 + effects);
+        node.CrashAndRestart();
+        if (replied)
+            break;
+    }
+    reject(1, 1);
+    reject(2, 7);
+    reject(2, 5);
+    reject(3, 1);
+    if (rejection.context.empty()) {
+        const SentMessages sent = node.Put("x", value);
+        const std::optional<int> code = node.Replied();
+
+        if (code == rejection.code)
+            expect_not_applied(sent);
+        t.Expect(code == rejection.code,
+                 rejection.what + " returns " + CodeName(rejection.code) +
+                     " to a client of the coordinator",
+                 code ? CodeName(*code) : "no reply");
+    }
+    expect_not_stored();
+    AskMerge(t, &node, peer, "x", rejection.later_set);
+    expect_not_applied(node.Wait(kRejectionMs));
+    // These puts push the last sender's first put out of the window.
+    std::vector<OwnedMessage> corrupt;
+    for (uint64_t number = 2; number <= FORWARDS_KEPT + 1; number++)
+        corrupt.push_back(ForwardOf(number, "x", "corrupt", "corrupt"));
+    node.DeliverMany(roles.others[3], corrupt,
+                     "node " + std::to_string(roles.others[3]) +
+                         " forwards FORWARDS_KEPT puts with corrupt contexts");
+    for (const bool restart : {false, true}) {
+        if (restart)
+            node.CrashAndRestart();
+        for (const auto &[from, put] : rejected) {
+            const SentMessages sent = node.Tell(from, put);
+
+            expect_not_applied(sent);
+            t.Guards(Harm::LostWrite);
+            for (const auto &[to, reply] : OfKind(sent, MESSAGE_FORWARDED))
+                t.Expect(reply.code != DYN_OK, rule,
+                         "a duplicate of its \"forward\" returned DYN_OK");
+            t.Guards(Harm::None);
+        }
+        expect_not_stored();
+    }
+    node.Close();
+}
+
+// This uses dvv_program, because vclock_program takes quadratic time to decode
+// so many versions.
+void ExpectVersionLimitFinal(Trial &t)
+{
+    ExpectRejectionFinal(
+        t, "dvv",
+        {DYN_ERANGE, "a put that would result in REPLY_VALUES_MAX + 1 versions",
+         ManyVersions("dvv", REPLY_VALUES_MAX), "",
+         VersionSet("dvv")
+             .Put({{100, {REPLY_VALUES_MAX, 5}}}, 99, 6, "small")
+             .Bytes()});
+}
+
+// siblings_put may reject a put while the coordinator's clock is behind all
+// timestamps in a full context.
+void ExpectTruncationRejectionFinal(Trial &t)
+{
+    SiblingsModel set;
+    Clock newer;
+
+    for (node_id i = 0; i < VCLOCK_PAIRS_MAX; i++)
+        newer[100 + i] = {1, kRejectionMs};
+    set.Add(newer, "a");
+    ExpectRejectionFinal(t, "vclock",
+                         {DYN_EEXIST,
+                          "a put for which siblings_put returned DYN_EEXIST",
+                          set.Bytes(), ContextBytes("x", newer), set.Bytes()});
+}
+
 // Sends the largest key and value through a forwarding node.
 void ExpectLargestPutWorks(Trial &t, const std::string &program)
 {
@@ -161,7 +329,6 @@ void ExpectLimits(Trial &t, const std::string &program)
 {
     ExpectOversizedGetFails(t, program);
     ExpectSizeLimit(t, program);
-    ExpectLargestPutWorks(t, program);
 }
 
 GRADED_WORLD(StoreLimits, RefuseWhatAReplyCannotCarry, 1, 0,
@@ -170,6 +337,9 @@ GRADED_WORLD(StoreLimits, RefuseWhatAReplyCannotCarry, 1, 0,
              "that finds more than REPLY_VALUES_MAX versions fails.")
 {
     ExpectLimits(t, "vclock");
+    if (CanTruncate(t))
+        ExpectTruncationRejectionFinal(t);
+    ExpectLargestPutWorks(t, "vclock");
 }
 
 // ---- Allocation failures ----
@@ -254,6 +424,17 @@ void ExpectReplicaTruthfulWithoutMemory(Trial &t, const std::string &program)
             if (once != a.Bytes())
                 ExpectSet(t, twice, once,
                           "the set is unchanged by a duplicate \"forward\"");
+            t.Guards(Harm::None);
+            if (twice != a.Bytes()) {
+                node.Reopen(Entries(node.Stored()));
+                deliver(sender, forward, MESSAGE_FORWARDED);
+                const std::string restarted = set_with("c", true);
+
+                t.Guards(Harm::DuplicatePut);
+                ExpectSet(t, restarted, twice,
+                          "the set is unchanged by a duplicate \"forward\" "
+                          "after a restart");
+            }
             t.Guards(Harm::None);
             node.Reopen(stored);
         });

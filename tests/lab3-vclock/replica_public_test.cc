@@ -213,6 +213,10 @@ void ExpectRepliesRepaired(Trial &t, const std::string &program)
     std::optional<uint64_t> left_ms;
 
     setup.retry_ms = t.Choose(2) == 0 ? 50 : 300;
+    setup.give_up_ms =
+        static_cast<uint32_t>(setup.retry_ms * (1 + 2 * t.Choose(3)) / 2);
+    // The time left for the first R replies.
+    uint64_t until_deadline_ms = setup.give_up_ms - 2;
     SingleNode node(t, NodeOf(setup, self));
     const auto observe = [&](const SentMessages &sent) {
         for (const auto &[to, message] : sent)
@@ -235,13 +239,12 @@ void ExpectRepliesRepaired(Trial &t, const std::string &program)
     for (size_t i = is_replica; i < n; i++) {
         const node_id from = roles.replicas[i];
         const uint64_t ms =
-            t.Choose(3) * left_ms.value_or(setup.retry_ms - 1) / 2;
+            t.Choose(3) * left_ms.value_or(until_deadline_ms) / 2;
 
         if (left_ms && t.Choose(5) == 4)
             continue; // this replica never replies
         observe(node.Wait(ms));
-        if (left_ms)
-            *left_ms -= ms;
+        (left_ms ? *left_ms : until_deadline_ms) -= ms;
         if (is_replica && t.Choose(3) == 2) {
             const VersionSet set =
                 VersionSet(program).Put({}, 21 + i, 6, "new " + ValueName(i));

@@ -196,9 +196,14 @@ void AskMerge(Trial &t, SingleNode *node, node_id from, const std::string &key,
 
 // ---- Checks that public and hidden tests share ----
 
-// Encodes a set of `count` concurrent versions. A context with the counter 1
-// for node 100 covers exactly one of them.
-static std::string ManyVersions(const std::string &program, uint32_t count)
+void DrawTimeout(Trial &t, Setup *setup)
+{
+    if (t.Choose(2) == 1)
+        setup->give_up_ms = static_cast<uint32_t>(
+            t.Between(3 * setup->retry_ms, 5 * setup->retry_ms));
+}
+
+std::string ManyVersions(const std::string &program, uint32_t count)
 {
     if (program == "dvv") {
         VersionSet set(program);

@@ -86,6 +86,13 @@ void AskMerge(Trial &t, SingleNode *node, node_id from, const std::string &key,
 
 // ---- Checks that public and hidden tests share ----
 
+// Shortens give_up_ms to a few retry intervals in half of all runs, so that
+// delayed messages arrive around the deadlines of their requests.
+void DrawTimeout(Trial &t, Setup *setup);
+
+// Encodes a set of `count` concurrent versions. A context with the counter 1
+// for node 100 covers exactly one of them.
+std::string ManyVersions(const std::string &program, uint32_t count);
 // Runs a get whose only reply has `count` concurrent versions. Returns the code
 // of the reply to the client, if any, and the number of values in it.
 std::pair<std::optional<int>, size_t>

@@ -148,6 +148,7 @@ GRADED_WORLD(Store, LosesNothingWhileMessagesGoAstray, 10, 300,
     shoppers.apart = true;
     shoppers.keys = 2;
     setup.faults = DrawFaults(t, MessageFaultLimits());
+    DrawTimeout(t, &setup);
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
@@ -162,6 +163,7 @@ GRADED_WORLD(Store, LosesNothingWhileNodesCrash, 12, 200,
     shoppers.apart = true;
     shoppers.keys = 2;
     setup.faults = DrawFaults(t, Everything());
+    DrawTimeout(t, &setup);
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
@@ -176,6 +178,7 @@ GRADED_WORLD(Store, HandsEachPutToOneReplica, 12, 300,
         OthersThan(setup, ReplicasOf(setup, "x"));
 
     setup.faults = DrawFaults(t, MessageFaultLimits());
+    DrawTimeout(t, &setup);
     World world(t, setup);
     std::vector<ClientOperation> operations;
     for (uint64_t round = 0, rounds = t.Between(1, 4); round < rounds;
@@ -359,7 +362,8 @@ void ExpectScheduleKept(Trial &t, bool is_put, bool through_replica)
 GRADED_WORLD(
     Store, GivesUp, 1, 0,
     "A request fails with DYN_EUNAVAILABLE if too few replicas have replied "
-    "after give_up_ms.")
+    "after give_up_ms. Until then, a reply still counts, and the timers of "
+    "one request never affect another.")
 {
     Setup setup = StoreOf("vclock", 4, 3, 2, 2);
     World world(t, setup);
@@ -381,6 +385,7 @@ GRADED_WORLD(
     for (const bool is_put : {true, false})
         for (const bool through_replica : {true, false})
             ExpectScheduleKept(t, is_put, through_replica);
+    ExpectDeadlinesKept(t);
 }
 
 GRADED_WORLD(StoreSizes, AreWhatItWaitsFor, 1, 0,

@@ -1,0 +1,213 @@
+// deadline_public_test.cc: checks of requests whose deciding reply arrives
+// close to a retry or to the deadline. Store.GivesUp runs them.
+#include "lab3-vclock/store_model.h"
+
+namespace judge
+{
+namespace
+{
+
+enum class TimedKind {
+    Get,
+    Put,
+    ForwardedPut, // at its coordinator
+    SlowProbe,    // a put at a non-replica, for which "versions" is late
+    SlowResult,   // a put at a non-replica, for which "forwarded" is late
+};
+
+// A node with N = 3 and R = W = 2, whose requests lack one reply to complete.
+class TimedNode
+{
+  public:
+    TimedNode(Trial &t, const Setup &setup, TimedKind kind)
+        : t_(t), setup_(setup), kind_(kind), roles_(RolesOf(setup, "x")),
+          node_(t, NodeOf(setup, kind == TimedKind::Put ||
+                                         kind == TimedKind::ForwardedPut
+                                     ? roles_.replicas[0]
+                                     : roles_.others[0]))
+    {
+    }
+
+    // Runs a request whose deciding reply arrives after `ms`, which is before
+    // the deadline.
+    void Complete(uint64_t ms)
+    {
+        const std::string rule =
+            "a request succeeds if its last required reply arrives after " +
+            std::to_string(ms) + " ms and give_up_ms is " +
+            std::to_string(setup_.give_up_ms);
+
+        Begin();
+        Observe(node_.Wait(ms));
+        ExpectResults({}, rule);
+        Decide();
+        ExpectResults({DYN_OK}, rule);
+    }
+
+    // Checks that the get that has just completed still repairs a replica at
+    // the end of its retry_ms.
+    void ExpectLateRepair()
+    {
+        const node_id late = roles_.replicas[2];
+        bool repaired = false;
+
+        Observe(node_.Wait(setup_.retry_ms - 1));
+        for (const auto &[to, message] : Reply(late, MESSAGE_VERSIONS))
+            repaired |= to == late && message.kind == MESSAGE_MERGE;
+        t_.Expect(repaired,
+                  "a stale replica is repaired if it replies within retry_ms "
+                  "after the get has completed, even if the get's deadline or "
+                  "a retry was due in between",
+                  "no \"merge\" was sent to node " + std::to_string(late));
+        ExpectResults({}, kOneReplyRule);
+    }
+
+    // Runs a request whose deciding reply arrives only after it has timed out.
+    void TimeOut()
+    {
+        const std::string rule =
+            "a request that lacks a reply fails with DYN_EUNAVAILABLE after "
+            "give_up_ms (" +
+            std::to_string(setup_.give_up_ms) +
+            " ms) and no sooner, regardless of earlier requests";
+
+        Begin();
+        Observe(node_.Wait(setup_.give_up_ms - 2));
+        ExpectResults({}, rule);
+        // Like the monitors, allow a node to notice the deadline at a retry.
+        Observe(node_.Wait(2 * setup_.retry_ms + 4));
+        ExpectResults({DYN_EUNAVAILABLE}, rule);
+        Decide();
+        // A coordinator may report that the put has succeeded after all.
+        if (kind_ == TimedKind::ForwardedPut)
+            results_.clear();
+        ExpectResults({}, kOneReplyRule);
+    }
+
+    void Close()
+    {
+        node_.Close();
+    }
+
+  private:
+    static constexpr char kOneReplyRule[] = "a request gets exactly one reply";
+
+    // Starts a request, and delivers the replies that are not late.
+    void Begin()
+    {
+        numbers_.clear();
+        requests_++;
+        if (kind_ == TimedKind::Get) {
+            Observe(node_.Get("x"));
+            Reply(roles_.replicas[0], MESSAGE_VERSIONS,
+                  VersionSet(setup_.program).Put({}, 11, 5, "a").Bytes());
+        } else if (kind_ == TimedKind::ForwardedPut) {
+            Observe(
+                node_.Tell(roles_.others[0],
+                           ForwardOf(requests_, "x", ValueName(requests_))));
+        } else {
+            Observe(node_.Put("x", ValueName(requests_)));
+        }
+        if (kind_ == TimedKind::SlowResult)
+            Reply(roles_.replicas[1], MESSAGE_VERSIONS);
+    }
+
+    // Delivers the replies that the current request still needs.
+    void Decide()
+    {
+        const node_id peer = roles_.replicas[1];
+
+        if (kind_ == TimedKind::Get || kind_ == TimedKind::SlowProbe)
+            Reply(peer, MESSAGE_VERSIONS);
+        if (kind_ == TimedKind::Put || kind_ == TimedKind::ForwardedPut)
+            Reply(peer, MESSAGE_MERGED);
+        else if (kind_ != TimedKind::Get)
+            Reply(peer, MESSAGE_FORWARDED);
+    }
+
+    // Replies to the current request's matching message to `from`, if there is one.
+    SentMessages Reply(node_id from, message_kind kind,
+                       const std::string &versions = "")
+    {
+        const auto found =
+            numbers_.find({from, kind == MESSAGE_VERSIONS ? MESSAGE_ASK_VERSIONS
+                                 : kind == MESSAGE_MERGED ? MESSAGE_MERGE
+                                                          : MESSAGE_FORWARD});
+
+        if (found == numbers_.end())
+            return {};
+        const SentMessages sent =
+            node_.Tell(from, MessageOf(kind, found->second, "x", versions));
+        Observe(sent);
+        return sent;
+    }
+
+    void Observe(const SentMessages &sent)
+    {
+        for (const auto &[to, message] : sent)
+            if (message.kind != MESSAGE_FORWARDED)
+                // Keep the first number. Later messages may belong to an
+                // earlier put that the node is still replicating.
+                numbers_.insert({{to, message.kind}, message.operation});
+            else if (to == roles_.others[0] && message.operation == requests_)
+                results_.push_back(message.code);
+        if (node_.Replied())
+            results_.push_back(*node_.Replied());
+    }
+
+    // Checks the results that the node has reported since the last call.
+    void ExpectResults(const std::vector<int> &expected,
+                       const std::string &rule)
+    {
+        std::string seen;
+
+        for (const int code : results_)
+            seen +=
+                (seen.empty() ? "the node replied " : " and ") + CodeName(code);
+        t_.Expect(results_ == expected, rule, seen.empty() ? "no reply" : seen);
+        results_.clear();
+    }
+
+    Trial &t_;
+    Setup setup_;
+    TimedKind kind_;
+    Roles roles_;
+    SingleNode node_;
+    uint64_t requests_ = 0;
+    // The operation numbers of the current request, by recipient and kind.
+    std::map<std::pair<node_id, int>, uint64_t> numbers_;
+    std::vector<int> results_;
+};
+
+// Runs the requests back to back at one node, so that a timer that outlives its
+// request fires during the next one.
+void ExpectDeadlinesKept(Trial &t)
+{
+    Setup setup = StoreOf("vclock", 4, 3, 2, 2);
+
+    setup.retry_ms = 20;
+    // The deadline precedes the first retry, coincides with a retry, or falls
+    // between two retries.
+    for (const uint32_t give_up_ms : {12, 40, 50})
+        for (const TimedKind kind :
+             {TimedKind::Get, TimedKind::Put, TimedKind::ForwardedPut,
+              TimedKind::SlowProbe, TimedKind::SlowResult}) {
+            setup.give_up_ms = give_up_ms;
+            TimedNode node(t, setup, kind);
+
+            for (const uint64_t ms : {0u, 19u, 20u, 21u, give_up_ms - 2}) {
+                if (ms >= give_up_ms)
+                    continue;
+                node.Complete(ms);
+                if (kind == TimedKind::Get)
+                    node.ExpectLateRepair();
+            }
+            node.Complete(1);
+            node.TimeOut();
+            node.Complete(give_up_ms - 2);
+            node.Close();
+        }
+}
+
+} // namespace
+} // namespace judge
