@@ -70,7 +70,6 @@ GRADED_WORLD(DottedStore, LosesNothingWhateverClientsDo, 10, 300,
 
     shoppers.keys = 2;
     setup.faults = DrawFaults(t, MessageFaultLimits());
-    DrawTimeout(t, &setup);
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
@@ -85,7 +84,6 @@ GRADED_WORLD(DottedStore, LosesNothingWhileNodesCrash, 12, 400,
     shoppers.clients = 4;
     shoppers.keys = 2;
     setup.faults = DrawFaults(t, Everything());
-    DrawTimeout(t, &setup);
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 

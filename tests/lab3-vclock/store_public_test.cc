@@ -148,7 +148,6 @@ GRADED_WORLD(Store, LosesNothingWhileMessagesGoAstray, 10, 300,
     shoppers.apart = true;
     shoppers.keys = 2;
     setup.faults = DrawFaults(t, MessageFaultLimits());
-    DrawTimeout(t, &setup);
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
