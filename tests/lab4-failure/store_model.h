@@ -36,8 +36,8 @@ Setup HintlessStoreOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w);
 Setup SyncedStoreOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w);
 // Like SyncedStoreOf, but with hints.
 Setup RepairedStoreOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w);
-// Gives half of all cases another legal combination of N, R and W, in a cluster
-// of at most five nodes.
+// Gives half of all cases another legal combination of N, R and W, with N at
+// most five.
 void VaryQuorums(Trial &t, Setup *setup);
 // Returns the time allowed for all replicas to converge once the faults have
 // ended.
