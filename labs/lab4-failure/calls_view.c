@@ -191,7 +191,7 @@ static void call_view_ring(struct reader *in, struct writer *out)
 /* ring_told(strategy, T, Q, seed, [kind, node, weight, ...]) -> see view_ring
  *
  * Builds the reference ring by applying the joins and leaves directly. The
- * reply's code is the result of ring_open, and it has no allocation count. */
+ * reply contains the result of ring_open, but no allocation count. */
 static void call_ring_told(struct reader *in, struct writer *out)
 {
     struct ring_config storage, *config = read_config(in, &storage);

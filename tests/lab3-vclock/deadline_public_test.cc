@@ -125,7 +125,7 @@ class TimedNode
             Reply(peer, MESSAGE_FORWARDED);
     }
 
-    // Replies to the current request's matching message to `from`, if there is one.
+    // Lets `from` reply to the node's matching message, if the node sent one.
     SentMessages Reply(node_id from, message_kind kind,
                        const std::string &versions = "")
     {

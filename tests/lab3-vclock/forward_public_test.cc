@@ -381,8 +381,8 @@ void ExpectResultRelayed(Trial &t, const std::string &program, size_t index,
     };
     const auto expect_same_put = [&](const SentMessages &sent) {
         expect_same_forward(sent);
-        // If the node looks for a coordinator again, the other replicas reply,
-        // to show whether it would forward the put a second time.
+        // If the node looks for a coordinator again, let the other replicas
+        // reply, and check whether the node forwards the put a second time.
         for (const auto &[to, probe] : OfKind(sent, MESSAGE_ASK_VERSIONS))
             if (to != chosen)
                 expect_same_forward(node.Tell(

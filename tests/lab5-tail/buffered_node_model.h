@@ -56,8 +56,8 @@ class BufferedNode
         std::optional<std::string> disk;
     };
 
-    // Checks that `seen` is the value of the key's put number `count`, counting
-    // from 1, or of a later put. `place` says where the value came from.
+    // Checks that `seen` was written by the `count`-th put of the key (1-based)
+    // or by a later put. `place` says where the value came from.
     void ExpectNotOlder(Harm harm, const std::string &key, size_t count,
                         const std::optional<std::string> &seen,
                         const std::string &place);

@@ -251,8 +251,8 @@ GRADED_PROPERTY(ClientGet, ReadsFromAQuorumOfTheNewestView, 50,
     }
 }
 
-// Catches sets of replies that are too small for 64 replicas, and tables of
-// gets that confuse their entries.
+// Catches reply sets that cannot hold 64 replicas, and tables of pending gets
+// that mix up their entries.
 GRADED_TEST(ClientGet, ReadsFromAQuorumAtScale,
             "No get completes before R different replicas have replied, even "
             "with 64 replicas or hundreds of gets in progress.")

@@ -82,8 +82,8 @@ int env_delete(struct env *env, struct slice key);
 int env_next(struct env *env, struct slice after, struct slice *key,
              struct slice *value);
 
-/* Writes a printf-style log line to the trace. The line is truncated to 500
- * bytes. */
+/* Writes a printf-style log line to the trace, truncated to 500 bytes. At most
+ * 100 lines per handler are kept. Notes never affect a test's result. */
 void env_note(struct env *env, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 

@@ -193,8 +193,8 @@ class RegisterQuorum : public Monitor
                  {operation.id}});
     }
 
-    // Returns whether some R of the replies are all at most `version`, not
-    // counting up to f replies that may be forged.
+    // Returns whether at least R replies have a version of at most `version`.
+    // Up to f forged replies may be higher.
     bool CoversQuorum(const Pending &pending, const TraceVersion &version) const
     {
         uint32_t covered = masking_ ? config_.f : 0;

@@ -194,7 +194,7 @@ class ForwardingRules : public StoreRules
     struct Origin {
         std::map<uint64_t, const Put *> puts; // by the event of their arrival
         uint64_t crashed = 0;                 // the event of the latest crash
-        // The number with which the node would continue after a crash,
+        // The next operation number that the node would use after a crash,
         // according to the latest probe.
         uint64_t reserved = 0;
     };
