@@ -4,6 +4,8 @@
 #include "lab3-vclock/forward_model.h"
 #include "lab3-vclock/harm_model.h"
 
+#include <random>
+
 namespace judge
 {
 namespace
@@ -105,6 +107,47 @@ void ExpectEvictedPutsRemembered(Trial &t, const std::string &program,
         checker.Forward(0, i - i % 3 + 3 - i % 3);
         for (uint64_t old = 1; i >= FORWARDS_KEPT && old <= 6; old++)
             checker.Forward(0, old);
+    }
+    checker.Close();
+}
+
+// Fills the window, and then sends new numbers above it, inside it, at its lower
+// end and far below it, in a pseudorandom order. A coordinator may forget a put
+// only until the next eviction, so duplicates follow every new number.
+void ExpectAnyArrivalOrderHandled(Trial &t, const std::string &program,
+                                  HarmlessViolations *harmless)
+{
+    constexpr uint64_t kGap = 1000;
+    ForwardChecker checker(t, program, 1, harmless);
+    std::minstd_rand random; // a fixed seed, because scenarios may be rerun
+    std::set<uint64_t, std::greater<>> sent;
+    const auto forward = [&](uint64_t number) {
+        sent.insert(number);
+        checker.Forward(0, number);
+    };
+    // Returns the number that has `higher` numbers above it, or the lowest.
+    const auto below = [&](size_t higher) {
+        return *std::next(sent.begin(), static_cast<std::ptrdiff_t>(
+                                            std::min(higher, sent.size() - 1)));
+    };
+
+    for (uint64_t i = 0; i < FORWARDS_KEPT; i++)
+        forward(kGap * (1 + i * 27 % FORWARDS_KEPT));
+    for (const int steps : {24, 4}) {
+        for (int step = 0; step < steps; step++) {
+            const size_t positions[] = {sent.size(), FORWARDS_KEPT - 1,
+                                        FORWARDS_KEPT - 2,
+                                        random() % FORWARDS_KEPT};
+            const bool is_highest = random() % 3 == 0;
+            const uint64_t next_to = below(positions[random() % 4]);
+
+            forward(is_highest ? below(0) + kGap : next_to - 1 - random() % 30);
+            for (size_t i = 0; i < 3; i++)
+                forward(below(FORWARDS_KEPT - 1 + i));
+        }
+        for (const uint64_t number : sent)
+            checker.Forward(0, number);
+        checker.Crash();
     }
     checker.Close();
 }
@@ -225,18 +268,59 @@ void ExpectTruncated(Trial &t, uint64_t time_ms)
     node.Close();
 }
 
+// A put supersedes exactly the versions that its client has read, whether those
+// versions reach the coordinator before or after the put.
+void ExpectOnlyReadVersionsSuperseded(Trial &t, bool read, bool arrives_first)
+{
+    const Setup setup = StoreOf("vclock", 3, 2, 1, 1);
+    const Roles roles = RolesOf(setup, "x");
+    const node_id peer = roles.replicas[1];
+    const VersionSet old = VersionSet("vclock").Put({}, peer, 5, "old");
+    const std::string put = std::string("a put of \"new\" (its client has ") +
+                            (read ? "read" : "not read") +
+                            " \"old\", and the coordinator receives \"old\" " +
+                            (arrives_first ? "before" : "after") + " the put)";
+    SingleNode node(t, NodeOf(setup, roles.replicas[0]));
+
+    if (arrives_first)
+        AskMerge(t, &node, peer, "x", old.Bytes());
+    const OwnedMessage forward =
+        ForwardOf(1, "x", "new", read ? ContextBytes("x", old.Context()) : "");
+    t.ExpectCode(DYN_OK,
+                 node.Ask(roles.others[0], forward, put + " gets a reply").code,
+                 put);
+    if (!arrives_first)
+        AskMerge(t, &node, peer, "x", old.Bytes());
+    const std::string set = AskVersions(t, &node, peer, "x");
+    const std::multiset<std::string> values = ValuesOf(set);
+
+    t.Guards(Harm::LostWrite);
+    t.Expect(values.count("new") > 0, put + " is stored", ShowSet(set));
+    t.Guards(read ? Harm::StaleRead : Harm::LostWrite);
+    t.Expect((values.count("old") == 0) == read,
+             put + (read ? " supersedes" : " keeps") + " \"old\"",
+             ShowSet(set));
+    t.Guards(Harm::None);
+    node.Close();
+}
+
 // Applying a put twice creates a second version, which resurfaces after the
 // first version has been superseded.
 GRADED_WORLD(Forward, MakesOneVersionOfAPut, 1, 0,
              "A put is applied only once, even if its \"forward\" is "
              "duplicated, arrives after any number of later puts, or is "
-             "retransmitted after the coordinator crashes. The new version's "
-             "clock has at most VCLOCK_PAIRS_MAX entries.")
+             "retransmitted after the coordinator crashes. The new version "
+             "supersedes exactly what the client has read, and its clock has "
+             "at most VCLOCK_PAIRS_MAX entries.")
 {
     RunForwardScenarios(t, "vclock",
                         {ExpectDuplicatesDetected, ExpectForwardSurvivesCrashes,
                          ExpectWindowRespected, ExpectUnfinishedPutsTracked,
-                         ExpectSendersKeptApart, ExpectEvictedPutsRemembered});
+                         ExpectSendersKeptApart, ExpectEvictedPutsRemembered,
+                         ExpectAnyArrivalOrderHandled});
+    for (const bool read : {false, true})
+        for (const bool arrives_first : {false, true})
+            ExpectOnlyReadVersionsSuperseded(t, read, arrives_first);
     if (!CanTruncate(t))
         return;
     ExpectTruncated(t, 500);

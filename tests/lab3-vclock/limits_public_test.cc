@@ -334,12 +334,14 @@ void ExpectLimits(Trial &t, const std::string &program)
 GRADED_WORLD(StoreLimits, RefuseWhatAReplyCannotCarry, 1, 0,
              "A put whose set would exceed STORE_VALUE_MAX bytes is rejected "
              "and never applied, and such a \"merge\" gets no reply. A get "
-             "that finds more than REPLY_VALUES_MAX versions fails.")
+             "that finds more than REPLY_VALUES_MAX versions fails, but still "
+             "performs read repair.")
 {
     ExpectLimits(t, "vclock");
     if (CanTruncate(t))
         ExpectTruncationRejectionFinal(t);
     ExpectLargestPutWorks(t, "vclock");
+    ExpectOversizedGetRepairs(t, "vclock");
 }
 
 // ---- Allocation failures ----
