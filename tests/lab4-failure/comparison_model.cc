@@ -14,11 +14,17 @@ namespace
 class ComparisonTwin
 {
   public:
-    explicit ComparisonTwin(Trial &t)
-        : t_(t), setup_(DrawSetup(t)), placement_(setup_.ring, setup_.members),
-          node_(t, setup_)
+    // If `growing` is true, the node starts with keys in only a few of its
+    // ranges, so that later writes create ranges.
+    ComparisonTwin(Trial &t, bool growing)
+        : t_(t), setup_(DrawSetup(t, growing)),
+          placement_(setup_.ring, setup_.members), node_(t, setup_)
     {
-        DrawKeys();
+        DrawKeys(growing);
+        for (uint64_t i = 0; growing && new_keys_.size() < 30; i++)
+            if (const std::string key = "new" + std::to_string(i);
+                Owns(setup_.self, RangeOf(key)))
+                new_keys_.push_back(key);
     }
 
     void Step()
@@ -32,13 +38,23 @@ class ComparisonTwin
         else if (step < 32)
             SendOtherReply();
         else if (step < 35)
-            Write();
+            Write(DrawKey());
         else if (step < 37)
             WriteToPeers(DrawKey(), SetModel::Draw(t_));
         else if (step < 39)
             RequestTree();
         else
             Restart();
+    }
+
+    // Adds a key while a request is outstanding, and then replies. The key and
+    // its range may sort before or after the comparison's current position.
+    void GrowAndReply()
+    {
+        if (requests_.empty())
+            return RunRounds();
+        Write(new_keys_[t_.Choose(new_keys_.size())]);
+        Deliver(peer_, ReplyTo(requests_[t_.Choose(requests_.size())]));
     }
 
     void Finish()
@@ -56,11 +72,13 @@ class ComparisonTwin
     static constexpr node_id kOutsider = 9; // never a peer
 
     // The IDs differ in more than their lowest byte.
-    static NodeSetup DrawSetup(Trial &t)
+    static NodeSetup DrawSetup(Trial &t, bool growing)
     {
         const uint32_t sizes[][2] = {{3, 3}, {5, 3}, {4, 2}, {2, 2},
                                      {5, 4}, {5, 5}, {5, 2}, {2, 1}};
-        const auto [nodes, n] = sizes[t.Choose(8)];
+        const size_t with_many_ranges[] = {1, 4, 6};
+        const auto [nodes, n] =
+            sizes[growing ? with_many_ranges[t.Choose(3)] : t.Choose(8)];
         NodeSetup setup = NodeOf(SyncedStoreOf(nodes, n, 1, 1), 1);
 
         setup.members = {0, 2, 256, 511, 1000};
@@ -74,10 +92,10 @@ class ComparisonTwin
 
     // ---- Keys ----
 
-    void DrawKeys()
+    void DrawKeys(bool growing)
     {
         enum { Few, Disjoint, Many, Deep };
-        const uint64_t shape = t_.Choose(4);
+        const uint64_t shape = t_.Choose(growing ? 2 : 4);
         const size_t counts[] = {6, 2 * MERKLE_LEAF_MAX, 60, 26};
         static const std::vector<std::string> deep =
             KeysWithCommonPrefix(counts[Deep], 2);
@@ -163,9 +181,8 @@ class ComparisonTwin
     }
 
     // A key that the node does not own must not create a range.
-    void Write()
+    void Write(const std::string &key)
     {
-        const std::string &key = DrawKey();
         const SetModel set = SetModel::Draw(t_);
 
         (void)Tell(kOutsider, MessageOf(MESSAGE_MERGE, 1, key, set.Bytes()));
@@ -251,7 +268,7 @@ class ComparisonTwin
         const uint64_t step = t_.Choose(4);
 
         if (step == 1)
-            Write();
+            Write(DrawKey());
         else if (step == 2)
             SendOtherReply();
         else if (step == 3)
@@ -608,6 +625,7 @@ class ComparisonTwin
     Placement placement_;
     SingleNode node_;
     std::vector<std::string> keys_;
+    std::vector<std::string> new_keys_; // owned, but not held at the start
     std::map<std::string, SetModel> ours_, theirs_;
     std::map<Owners, MerkleModel> our_trees_, their_trees_;
     bool lists_other_ranges_ = false;
@@ -630,11 +648,17 @@ class ComparisonTwin
 
 void ExpectComparisonsMatchModel(Trial &t)
 {
-    ComparisonTwin twin(t);
+    ComparisonTwin twin(t, false);
 
     for (uint64_t steps = t.Choose(100); steps > 0; steps--)
         twin.Step();
     twin.Finish();
+
+    ComparisonTwin growing(t, true);
+
+    for (uint64_t steps = t.Choose(16); steps > 0; steps--)
+        growing.GrowAndReply();
+    growing.Finish();
 }
 
 } // namespace judge
