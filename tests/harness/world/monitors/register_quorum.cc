@@ -368,14 +368,13 @@ class RegisterQuorum : public Monitor
         if (holders.size() < needed)
             cluster_.Break(
                 {rule,
-                 DescribeOperation(operation) + " completed when " +
-                     NodeName(node) + " knew only " +
-                     std::to_string(holders.size()) + " of the required " +
-                     std::to_string(needed) + " replicas to hold " +
+                 DescribeOperation(operation) + " completed, but " +
                      (version == kHighestVersion
-                          ? "the value"
+                          ? "its value"
                           : "version " + Shown(version)) +
-                     (holders.empty() ? "" : " (" + Listed(holders) + ")"),
+                     " must be on " + Count(needed, "replica") + ", and " +
+                     NodeName(node) + " knew of " +
+                     (holders.empty() ? "none" : "only " + Listed(holders)),
                  harm,
                  node,
                  {operation.id}});
