@@ -111,9 +111,9 @@ void ExpectEvictedPutsRemembered(Trial &t, const std::string &program,
     checker.Close();
 }
 
-// Fills the window, and then sends new numbers above it, inside it, at its lower
-// end and far below it, in a pseudorandom order. A coordinator may forget a put
-// only until the next eviction, so duplicates follow every new number.
+// Fills the window, and then sends new numbers above it, inside it, at its
+// lower end and far below it, in a pseudorandom order. The next eviction can
+// hide a wrongly forgotten put, so duplicates follow every new number.
 void ExpectAnyArrivalOrderHandled(Trial &t, const std::string &program,
                                   HarmlessViolations *harmless)
 {

@@ -87,9 +87,15 @@ void ExpectOversizedGetRepairs(Trial &t, const std::string &program)
             repaired |= to == stale && merge.versions == many;
     };
 
-    for (const auto &[to, query] : node.Get("x"))
-        observe(node.Tell(to, MessageOf(MESSAGE_VERSIONS, query.operation, "x",
-                                        to == stale ? "" : many)));
+    const SentMessages queries = node.Get("x");
+
+    // The empty set goes first, so that the large set is merged only once.
+    for (const node_id from : {stale, roles.replicas[0]})
+        for (const auto &[to, query] : queries)
+            if (to == from)
+                observe(
+                    node.Tell(to, MessageOf(MESSAGE_VERSIONS, query.operation,
+                                            "x", to == stale ? "" : many)));
     observe(node.Wait(setup.retry_ms));
     t.Expect(repaired,
              "a get that returns DYN_ERANGE still performs read repair",
