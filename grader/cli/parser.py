@@ -343,6 +343,12 @@ def _interrupt(*_: object) -> None:
     raise KeyboardInterrupt
 
 
+def _hang_up(*_: object) -> None:
+    # Closing a terminal can send SIGHUP twice, which must not interrupt the cleanup.
+    signal.signal(signal.SIGHUP, signal.SIG_IGN)
+    raise KeyboardInterrupt
+
+
 def main(arguments: Sequence[str] | None = None, backend: Backend = Backend()) -> int:
     argv = list(sys.argv[1:] if arguments is None else arguments)
     if INSTALLED and argv[:1] == ["cluster"]:
@@ -360,6 +366,8 @@ def main(arguments: Sequence[str] | None = None, backend: Backend = Backend()) -
         # many long-lived objects and little garbage.
         gc.set_threshold(100_000)
         signal.signal(signal.SIGTERM, _interrupt)
+        if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:  # nohup ignores it
+            signal.signal(signal.SIGHUP, _hang_up)
         for stream in (sys.stdout, sys.stderr):
             if isinstance(stream, io.TextIOWrapper):
                 # An unencodable character in a file name must not abort grading.

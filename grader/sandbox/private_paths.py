@@ -52,9 +52,17 @@ def _private(path: Path) -> Iterator[None]:
         try:
             yield
         finally:
-            if mode & OTHERS:
+            if mode & OTHERS and not _is_locked_by_another_grader(fd):
                 with suppress(OSError):
-                    fcntl.flock(fd, fcntl.LOCK_EX | fcntl.LOCK_NB)
                     os.fchmod(fd, mode)
     finally:
         os.close(fd)
+
+
+def _is_locked_by_another_grader(fd: int) -> bool:
+    """Takes the exclusive lock if possible. Returns False if locks are unsupported."""
+    try:
+        fcntl.flock(fd, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except OSError as error:
+        return isinstance(error, BlockingIOError)
+    return False

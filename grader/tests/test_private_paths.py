@@ -1,7 +1,11 @@
 """Tests that secrets are unreadable even if the sandbox does not hide files."""
 
+import errno
+import fcntl
 import os
+import signal
 import subprocess
+import sys
 import tempfile
 from pathlib import Path
 
@@ -10,6 +14,7 @@ import pytest
 from grader.grading.backend import Backend
 from grader.sandbox.private_paths import made_private
 from grader.sandbox.slot import Level, Slot
+from labs.course.lab import ROOT
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="requires root")
 
@@ -55,6 +60,54 @@ def test_a_path_stays_private_while_another_grader_runs(checkout: Path) -> None:
     with made_private([checkout]):
         first.__exit__(None, None, None)
         assert checkout.stat().st_mode & 0o007 == 0
+
+
+def test_permissions_are_restored_without_locks(
+    checkout: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def flock(*_: int) -> None:
+        raise OSError(errno.ENOLCK, "No locks available")
+
+    monkeypatch.setattr(fcntl, "flock", flock)
+    with made_private([checkout]):
+        assert checkout.stat().st_mode & 0o777 == 0o750
+    assert checkout.stat().st_mode & 0o777 == 0o755
+
+
+# Runs the command line with a grade command that receives SIGHUP while a path is
+# private, and again during its cleanup.
+HANGS_UP = """
+import signal, sys
+from pathlib import Path
+from grader.cli import parser
+from grader.sandbox.private_paths import made_private
+
+def grade(options):
+    with made_private([Path(sys.argv[-1])]):
+        try:
+            signal.raise_signal(signal.SIGHUP)
+        finally:
+            signal.raise_signal(signal.SIGHUP)
+            print("cleaned up")
+    return 0
+
+parser.grade = grade
+sys.exit(parser.main())
+"""
+
+
+@pytest.mark.parametrize("prefix, status", [([], 130), (["nohup"], 0)])
+def test_permissions_are_restored_after_a_hangup(
+    checkout: Path, prefix: list[str], status: int
+) -> None:
+    done = subprocess.run(
+        [*prefix, sys.executable, "-c", HANGS_UP, "grade", "--lab=lab1", checkout],
+        cwd=ROOT,
+        capture_output=True,
+        preexec_fn=lambda: signal.signal(signal.SIGHUP, signal.SIG_DFL),
+    )
+    assert (done.returncode, done.stdout) == (status, b"cleaned up\n"), done.stderr
+    assert checkout.stat().st_mode & 0o777 == 0o755
 
 
 def test_a_parent_of_the_sandbox_is_left_alone(
