@@ -133,6 +133,16 @@ function name_parameters(end,    i, first) {
         }
 }
 
+# Returns the last token of the label whose colon is token i. GNU attributes after a
+# named label belong to the label, except for fallthrough, which is a statement.
+function end_of_label(i) {
+    if (token[i - 1] == "default")
+        return i
+    while (token[i + 1] ~ ATTRIBUTE && attribute_name(token[i + 4]) != "fallthrough")
+        i = after(i + 2) - 1
+    return i
+}
+
 # Adds an empty statement after each label in the block that starts at token `first`, so
 # that a declaration or the closing brace may follow. Marks the blocks nested in it.
 function separate_labels(first,    i, starts, open_colons) {
@@ -145,7 +155,7 @@ function separate_labels(first,    i, starts, open_colons) {
             }
             suffix[i] = ";"
         } else if (starts && is_word(token[i]) && token[i + 1] == ":")
-            suffix[++i] = ";"
+            suffix[i = end_of_label(i + 1)] = ";"
         else if (token[i] == "{")
             starts = is_block[i] = starts || token[i - 1] ~ /^(else|do)$/ ||
                 (token[i - 1] == ")" && token[partner[i - 1] - 1] ~ /^(if|for|while|switch)$/)

@@ -187,6 +187,27 @@ def test_other_features_of_newer_compilers_never_build(
     assert code in (1, 2) and f"ring.c:{FIRST_LINE}:" in said, said
 
 
+def test_a_label_keeps_its_attributes(tmp_path: Path) -> None:
+    text = """
+int f(int n)
+{
+    switch (n) {
+    case 0: n++;
+    next: __attribute__((fallthrough));
+    default: __attribute__((unused)) int spare = n;
+    }
+    if (n == 1)
+        goto next;
+one: __attribute__((unused)) __attribute__((cold)) n++;
+two: __attribute__((unused)) int seven = 7;
+three: __attribute__((unused));
+out: __attribute__((unused)) return seven;
+}
+"""
+    code, said = build(tmp_path, text)
+    assert code == 0, said
+
+
 def test_diagnostics_refer_to_the_original_text(tmp_path: Path) -> None:
     """The compiled text has no comments or macros, and its columns differ."""
     falls = "int f(int a) { switch (a) { case 0: a++; /* fall through */ case 1: a++; }"
