@@ -234,7 +234,8 @@ select_split_files() {
     : >"$out/lacking"
     # shellcheck disable=SC2086
     readelf -sW $objects $ours "$own"/*.o "$@" | awk -v objects="$objects" -v further="$*" -v lacking="$out/lacking" \
-        -f "$kit/split-files.awk" "$kit/allowed-symbols.txt" "$kit"/include/dynamo/*.h - >"$out/needed" || exit 3
+        -v backups="$backups" -f "$kit/split-files.awk" "$kit/allowed-symbols.txt" "$kit/heap.syms" \
+        "$kit"/include/dynamo/*.h - >"$out/needed" || exit 3
 }
 
 # Compile split files until no symbol is missing or no file could supply one.
@@ -244,18 +245,23 @@ while [ -n "$split" ]; do
     select_split_files $compiled
     [ -s "$out/lacking" ] || break
     # shellcheck disable=SC2086
-    awk -v split_files="$split" -v tried="$tried" -f "$kit/split-candidates.awk" \
-        "$out/lacking" $sources $split >"$out/candidates" || exit 3
+    awk -v split_files="$split" -v tried="$tried" -f "$kit/system-library.awk" \
+        -f "$kit/split-candidates.awk" "$out/lacking" $sources $split >"$out/candidates" || exit 3
     [ -s "$out/candidates" ] || break
-    while read -r kind part <&3; do
+    while read -r kind part replaced <&3; do
         tried="$tried $part"
-        [ "$kind" = regular ] || backups="$backups $part"
         if compile "$part" 2>"$out/refused" 3<&-; then
             compiled="$compiled $object"
+            [ "$kind" = regular ] || backups="$backups $object"
         else
             [ $? = 1 ] && refusal=1
             [ "$kind" = backup ] || regular_failed=${part##*/}
             cat "$out/refused" >>"$out/unbuilt"
+            if [ -n "$replaced" ]; then
+                cat "$out/refused" >&2
+                echo "${part##*/} does not build, so its definition of '$replaced' was ignored." \
+                    "Fix the errors above, or delete the file if you do not need it." >&2
+            fi
         fi
     done 3<"$out/candidates"
 done
@@ -265,7 +271,7 @@ for part in $tried; do
     grep -qxF "$object" "$out/needed" || continue
     objects="$objects $object" used="$used $part"
     [ ! -s "$object.said" ] || cat "$object.said" >&2
-    case ${regular_failed:+"$backups "} in *" $part "*)
+    case ${regular_failed:+"$backups "} in *" $object "*)
         cat "$out/unbuilt" >&2
         echo "$regular_failed does not build, and ${part##*/} was used although it looks like a" \
             "backup. Fix the errors above, or delete $regular_failed if you do not need it." >&2
@@ -279,7 +285,7 @@ done
 report_unbuilt() {
     [ -s "$out/unbuilt" ] || return 0
     while read -r name symbol; do
-        ! grep -qF "'$symbol'" "$out/refused" || [ "$name" = - ] ||
+        ! grep -qF "'$symbol'" "$out/refused" || [ "$name" = - ] || [ "$name" = '?' ] ||
             echo "$name: '$symbol' is not defined in any file that compiles"
     done <"$out/lacking" | grep . >&2 || return 0
     cat "$out/unbuilt" >&2
@@ -297,7 +303,8 @@ done
 : >"$out/names" # remains empty if all files are precompiled
 # shellcheck disable=SC2086
 readelf -SsW $objects $ours | BESIDE_C=$others awk -v objects="${objects# }" -v names="$out/names" \
-    -f "$kit/object-rules.awk" "$kit/allowed-symbols.txt" "$kit/heap.syms" "$kit"/include/dynamo/*.h - >>"$out/refused" || exit 3
+    -f "$kit/system-library.awk" -f "$kit/object-rules.awk" \
+    "$kit/allowed-symbols.txt" "$kit/heap.syms" "$kit"/include/dynamo/*.h - >>"$out/refused" || exit 3
 if [ -s "$out/refused" ]; then
     report_unbuilt
     cat "$out/refused" >&2

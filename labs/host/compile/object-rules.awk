@@ -2,7 +2,8 @@
 # decides which of their symbols are visible to other files.
 #
 #     readelf -SsW ring.o ours.o | BESIDE_C=FILES awk -v objects=ring.o -v names=FILE \
-#         -f object-rules.awk allowed-symbols.txt heap.syms include/dynamo/*.h -
+#         -f system-library.awk -f object-rules.awk \
+#         allowed-symbols.txt heap.syms include/dynamo/*.h -
 #
 # Prints one line per violation. Also writes one line per object to FILE, with the
 # object's name and its objcopy options.
@@ -40,6 +41,13 @@ function line_of(location) {
     return match(location, /:[0-9]+$/) ? substr(location, RSTART) ": " : ": "
 }
 
+# Returns whether a symbol in a writable section is a constant that contains addresses.
+# gcc puts those in .data.rel.ro.NAME and variables in .data.rel.NAME, so the section of
+# a variable named `ro` (or `ro.1` in a function) looks like that of a constant.
+function is_constant(symbol, from) {
+    return from ~ /^\.data\.rel\.ro(\.|$)/ && from != ".data.rel." symbol
+}
+
 # Moves a variable to a section that the dynamic loader write-protects at startup.
 # Rejects the variable if that is impossible.
 function protect_variable(object, symbol,    name, from, problem) {
@@ -57,22 +65,6 @@ function protect_variable(object, symbol,    name, from, problem) {
     else
         guards[object] = guards[object] " --rename-section=" from "=.data.rel.ro.student" from \
             ",alloc,load,data,contents"
-}
-
-# Returns whether a system library defines `name`. The libraries are read on first use.
-function is_in_library(name,    command, text) {
-    if (!libraries_read++) {
-        command = "for name in libc.so.6 libm.so.6 libpthread.so.0 librt.so.1 libdl.so.2 " \
-            "libcrypto.so; do nm -DP --defined-only \"$(gcc -print-file-name=$name)\"; done " \
-            "2>/dev/null; nm -gP --defined-only \"$(gcc -print-file-name=libc_nonshared.a)\" " \
-            "2>/dev/null"
-        while ((command | getline text) > 0) {
-            sub(/[@ ].*/, "", text)
-            in_library[text] = 1
-        }
-        close(command)
-    }
-    return name in in_library
 }
 
 # Records the symbols and sections that each section of an object refers to.
@@ -182,7 +174,7 @@ function unlinked_definer(name,    files, n, i, text, found) {
     n = name ~ /^[A-Za-z0-9_]+$/ ? split(ENVIRON["BESIDE_C"], files, "\n") - 1 : 0
     for (i = 1; i <= n && found == ""; i++) {
         while (found == "" && (getline text < files[i]) > 0)
-            if (text ~ "^[A-Za-z_].*[ *]" name " *[(]" && text !~ /^static|;[ \t\r]*$/)
+            if (text ~ "^[A-Za-z_].*[ *]" name " *[(]" && text !~ /^static[ \t]|;[ \t\r]*$/)
                 found = files[i]
         close(files[i])
         sub(/^.*\//, "", found)
@@ -246,7 +238,7 @@ FILENAME ~ /\.syms$/ {
 FILENAME != "-" {
     if (!/^[a-z]/)
         next
-    if (/\(/ && !/^(static|typedef)/)
+    if (/\(/ && !/^(static|typedef) /)
         match($0, /[A-Za-z0-9_]+\(/)
     else if (!/^extern / || !match($0, /[A-Za-z0-9_]+;/))
         next
@@ -268,7 +260,7 @@ FILENAME != "-" {
     number = substr($0, 4) + 0
     sub(/^  \[ *[0-9]+\] /, "")
     section[number] = $1
-    writable[number] = NF == 10 && $7 ~ /W/ && $1 !~ /^\.data\.rel\.ro/
+    writable[number] = NF == 10 && $7 ~ /W/
     if (!is_student)
         next
     if (NF == 10 && $5 ~ /[1-9a-f]......+$/)
@@ -309,7 +301,7 @@ FILENAME != "-" {
         has_ifunc[object] = 1
     if ($8 ~ /^__([a-z]*san|sanitizer|interceptor)_/)
         reject(object, ": the name '" $8 "' belongs to the sanitizers; remove this definition")
-    if ($7 == "COM" || ($7 in writable && writable[$7]))
+    if ($7 == "COM" || (writable[$7] && !is_constant($8, section[$7])))
         variables[object] = variables[object] " " $8
 }
 

@@ -1,15 +1,17 @@
 # split-files.awk: selects which of a student's additional files to link into a host.
 #
 #     readelf -sW ring.o ours.o ring_old.o ring_walk.o | awk -v objects=ring.o \
-#         -v further="ring_old.o ring_walk.o" -v lacking=FILE \
-#         -f split-files.awk allowed-symbols.txt include/dynamo/*.h -
+#         -v further="ring_old.o ring_walk.o" -v backups=ring_old.o -v lacking=FILE \
+#         -f split-files.awk allowed-symbols.txt heap.syms include/dynamo/*.h -
 #
 # Prints each object in `further` that defines a symbol needed by `objects`, by another
 # selected object, or by the kit. Writes one line to FILE for each symbol that remains
-# undefined: "ring.c NAME" if ring.c needs it, or "- NAME" if the kit does.
+# undefined: "ring.c NAME" if ring.c needs it, "- NAME" if the kit does, or "? NAME" if
+# it is an allowed library symbol, which the student may define but does not have to.
 #
 # A file that redefines an existing symbol is probably a leftover copy. It is selected
-# only if no other file defines the missing symbol.
+# only if no other file defines the missing symbol. The same applies to `backups`. A
+# backup that is also a copy never replaces a library symbol.
 
 function stem_of(object) {
     sub(/^.*\//, "", object)
@@ -44,18 +46,18 @@ function is_copy(object,    names, n, i) {
 }
 
 # Returns the best object to supply `name` to `family`. Prefers objects that are not
-# leftover copies, and breaks ties in favour of the same family.
+# backups or leftover copies, and breaks ties in favour of the same family.
 function definer_of(name, family,    i, rank, best, found, second) {
-    best = 4
+    best = name ~ allowed ? 6 : 8
     for (i = 1; i <= parts; i++) {
         if (index(defines[part[i]] " ", " " name " ") == 0)
             continue
-        rank = 2 * copy[part[i]] + (family_of(part[i]) != family)
+        rank = 4 * (part[i] in is_backup) + 2 * copy[part[i]] + (family_of(part[i]) != family)
         if (rank < best) {
             best = rank
             found = part[i]
             second = ""
-        } else if (rank == best && second == "")
+        } else if (rank == best && found != "" && second == "")
             second = part[i]
     }
     if (second != "" && !(name in reported)) {
@@ -73,14 +75,30 @@ function resolve(name, file, family,    found) {
         return
     found = definer_of(name, family)
     if (found == "")
-        undefined[++undefined_count] = file " " name
+        undefined[++undefined_count] = (name ~ allowed ? "?" : file) " " name
     else if (!(found in is_chosen)) {
         choose(found)
         print found
     }
 }
 
+# Returns whether the student's definition of an allowed symbol takes precedence. The
+# kit's functions and the allocator cannot be replaced (see object-rules.awk).
+function is_replaceable(name) {
+    return name ~ allowed && name !~ /^_/ && !(name in header) && !(name in counted)
+}
+
+# Resolves either the library symbols or the other symbols that `object` uses.
+function resolve_uses(object, library,    names, n, i) {
+    n = split(uses[object], names, " ")
+    for (i = 1; i <= n; i++)
+        if (library ? is_replaceable(names[i]) : names[i] !~ allowed)
+            resolve(names[i], stem_of(object) ".c", family_of(object))
+}
+
 BEGIN {
+    for (i = split(backups, names, " "); i > 0; i--)
+        is_backup[names[i]] = 1
     parts = split(further, part, " ")
     n = split(objects, own, " ")
     object = own[1] # readelf omits the "File:" line if there is only one file
@@ -92,10 +110,15 @@ files == 1 {
     next
 }
 
+FILENAME ~ /\.syms$/ {
+    counted[$1] = 1
+    next
+}
+
 # Record the functions and constants that the headers declare. Declarations start in the
 # first column.
 FILENAME != "-" {
-    if ((/^[a-z].*\(/ && !/^(static|typedef)/ && match($0, /[A-Za-z0-9_]+\(/)) ||
+    if ((/^[a-z].*\(/ && !/^(static|typedef) / && match($0, /[A-Za-z0-9_]+\(/)) ||
         (/^extern / && match($0, /[A-Za-z0-9_]+;/))) {
         name = substr($0, RSTART, RLENGTH - 1)
         header[name] = FILENAME
@@ -141,16 +164,16 @@ END {
             defined_before[name] = 1
         for (i = 1; i <= parts; i++)
             copy[part[i]] = is_copy(part[i])
-        for (i = 1; i <= before; i++) {
-            m = split(uses[chosen[i]], names, " ")
-            for (j = 1; j <= m; j++)
-                if (names[j] !~ allowed)
-                    resolve(names[j], stem_of(chosen[i]) ".c", family_of(chosen[i]))
-        }
+        for (i = 1; i <= before; i++)
+            resolve_uses(chosen[i], 0)
         m = split(kit_uses, names, " ")
         for (j = 1; j <= m; j++)
             if (names[j] in header && names[j] !~ allowed)
                 resolve(names[j], "-", header[names[j]])
+        # Library symbols come last, when it is known which files are copies.
+        if (count == before)
+            for (i = 1; i <= before; i++)
+                resolve_uses(chosen[i], 1)
     } while (count > before)
     for (i = 1; i <= undefined_count; i++)
         print undefined[i] >lacking

@@ -108,6 +108,72 @@ def test_leftover_copies_are_ignored(workspace: Workspace) -> None:
     assert workspace.must_use("ring_part.c") == ""
 
 
+WARN = "int warn(int a, int b) { return a + b; }\n"
+CALLS_WARN = "int warn(int, int);\nint helper(void) { return warn(1, 2); }\n"
+
+
+@pytest.mark.parametrize(
+    "name, text",
+    [
+        ("ring_util", WARN),
+        ("ring_copy", "#define F(f) int f(int a, int b) { return a + b; }\nF(warn)\n"),
+    ],
+    ids=["function", "macro"],
+)
+def test_a_split_file_overrides_the_library(
+    workspace: Workspace, name: str, text: str
+) -> None:
+    workspace.write(ring=REST + CALLS + CALLS_WARN, **{name: text})
+    workspace.must_use(f"{name}.c")
+    symbols = subprocess.check_output(["nm", workspace.out / "ring.o"], text=True)
+    assert f" U warn.{name}\n" in symbols
+
+
+def test_an_ignored_library_replacement_is_reported(workspace: Workspace) -> None:
+    workspace.write(ring=REST + CALLS + CALLS_WARN, ring_util=WARN.replace(";", ""))
+    assert "ring_util.c does not build, so its definition of 'warn'" in (
+        workspace.must_use()
+    )
+
+
+def test_leftovers_do_not_override_the_library(workspace: Workspace) -> None:
+    workspace.write(
+        ring=REST + CALLS,
+        ring_walk=CALLS_WARN + "#include <stdlib.h>\nvoid *f() { return malloc(1); }",
+        ring_walk_old=returns(1, WARN),
+        ring_old=REST + CALLS + WARN,
+        ring_test="void *malloc(unsigned long size) { return 0; }\n",
+    )
+    workspace.must_use("ring_walk.c")
+
+
+def test_a_backup_may_define_a_function_with_a_macro(workspace: Workspace) -> None:
+    workspace.write(
+        ring=REST + CALLS,
+        ring_copy="#define F(end) int help##end(void) { return 1; }\nF(er)\n",
+    )
+    assert workspace.must_use("ring_copy.c") == ""
+
+
+def test_a_forbidden_call_does_not_compile_backups(workspace: Workspace) -> None:
+    workspace.write(
+        ring=REST + CALLS + "int rand(void);\nint helper(void) { return rand(); }\n",
+        ring_old=returns(1),
+    )
+    assert workspace.build().returncode == 0
+    assert not (workspace.out / "compiled/ring_old.o").exists()
+
+
+def test_a_wrapped_prototype_is_not_a_definition(workspace: Workspace) -> None:
+    walk = "int walk(int a,\n         int b)"
+    workspace.write(
+        ring=f"{REST}{CALLS}{walk};\nint helper(void) {{ return walk(1, 2); }}\n",
+        ring_walk=walk + "\n{ return a + b; }\n",
+        ring_old=walk + "\n{ return a - b; }\n",
+    )
+    assert workspace.must_use("ring_walk.c") == ""
+
+
 def test_a_duplicate_definition_is_reported(workspace: Workspace) -> None:
     workspace.write(ring=REST + CALLS, ring_one=returns(1), ring_two=returns(2))
     stderr = workspace.must_use("ring_one.c")

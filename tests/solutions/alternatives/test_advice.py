@@ -38,6 +38,12 @@ MISTAKES = {
     "context": Mistake("context = ring;", VARIABLE.format("context"), "qsort_r"),
     "thread": Mistake("own = 1;", VARIABLE.format("own"), "the struct"),
     "library": Mistake('sprintf(text, "%zu", count);', VARIABLE.format("text"), "Keep"),
+    # gcc names the sections of these variables like those of constants.
+    "root": Mistake("root.n++;", VARIABLE.format("root"), "the struct"),
+    "ro": Mistake("ro.n++;", VARIABLE.format("ro"), "the struct"),
+    "local ro": Mistake(
+        "static struct hook ro = {abs, 0}; ro.n++;", VARIABLE.format("ro"), "the struct"
+    ),
     "exit": Mistake("exit(1);", SYMBOL.format("exit"), "HASH_NONFATAL_OOM"),
     "rand": Mistake("(void)rand();", SYMBOL.format("rand"), "prng_below"),
     "strtok": Mistake('strtok(NULL, " ");', SYMBOL.format("strtok"), "strtok_r"),
@@ -53,6 +59,7 @@ MISTAKES = {
 SELECTOR = "the mistake is A"
 DECLARATIONS = f"""#define _GNU_SOURCE
 #include <stdio.h>
+#include <stdlib.h>
 #include <time.h>
 #include <unistd.h>
 unsigned char *MD5(const unsigned char *, size_t, unsigned char *);
@@ -63,6 +70,7 @@ static const struct ring *context;
 static _Thread_local int own;
 static char text[32];
 static clock_t (*now)(void) = clock;
+static struct hook {{ int (*f)(int); int n; }} root = {{abs, 0}}, ro = {{abs, 0}};
 """
 
 
