@@ -104,6 +104,30 @@ void ExpectOversizedGetRepairs(Trial &t, const std::string &program)
     node.Close();
 }
 
+// The store's size limit does not apply to a get, which must return all values
+// so that a client can reconcile them.
+void ExpectGetExceedsStoreLimit(Trial &t, const std::string &program)
+{
+    const Setup setup = StoreOf(program, 3, 2, 2, 1);
+    SingleNode node(t, NodeOf(setup, RolesOf(setup, "x").others[0]));
+    const std::string value(STORE_VALUE_MAX / 6, 'v');
+    node_id actor = 100;
+
+    for (const auto &[to, query] : node.Get("x")) {
+        VersionSet set(program);
+
+        for (int i = 0; i < 3; i++)
+            set.Put({}, actor++, 5, value);
+        (void)node.Tell(
+            to, MessageOf(MESSAGE_VERSIONS, query.operation, "x", set.Bytes()));
+    }
+    t.Expect(node.Replied() == DYN_OK,
+             "a get succeeds even if its merged replies exceed STORE_VALUE_MAX "
+             "bytes",
+             node.Replied() ? CodeName(*node.Replied()) : "no reply");
+    node.Close();
+}
+
 // If a node acknowledged a set that does not fit in its store, the set would be
 // lost.
 void ExpectSizeLimit(Trial &t, const std::string &program)
@@ -348,6 +372,7 @@ GRADED_WORLD(StoreLimits, RefuseWhatAReplyCannotCarry, 1, 0,
         ExpectTruncationRejectionFinal(t);
     ExpectLargestPutWorks(t, "vclock");
     ExpectOversizedGetRepairs(t, "vclock");
+    ExpectGetExceedsStoreLimit(t, "vclock");
 }
 
 // ---- Allocation failures ----

@@ -287,8 +287,10 @@ GRADED_PROPERTY(Buffer, IsRightWhateverHappens, 50,
         case 0:
         case 1:
         case 2: {
-            const std::string value = ChooseValue(t, steps);
+            std::string value = ChooseValue(t, steps);
 
+            if (steps % 3 == 0) // Sometimes write the current value again.
+                value = buffer.model.Get(key).value_or(value);
             buffer.Put(key, value, t.Choose(2) == 1);
             break;
         }

@@ -95,8 +95,8 @@
  * - How versions are made unique, and which counter values are skipped to
  *   achieve that. (Do not skip many: counters must still be below 1,000 after
  *   twenty puts.)
- * - Which replicas are contacted first, and when to retry more often than
- *   required.
+ * - Which replicas are contacted first, and whether to retry more often.
+ * - Whether a timeout has its own timer, or is noticed at the next retry.
  * - Whether a coordinator that is also a replica sends messages to itself or
  *   accesses its local store directly.
  * - How many operations run concurrently, and in which order.

@@ -16,10 +16,14 @@ from tests.solutions.mutants.mutant import evaluate, load
 from tests.solutions.mutants.workbench import WORK
 
 # Each entry is a mutant, a test that catches it, and a word that the saved script must
-# contain.
+# contain. The mutant must not fail without faults, or no script is saved.
 FAILURES = [
-    ("lab2-register-begins-anew", "Register.IsLinearizableWhileNodesCrash", "crash"),
-    ("lab2-register-trusts-agreement", "RegisterSizes.MayBeAnyThatOverlap", ""),
+    (
+        "lab2-register-deletes-values-on-restart",
+        "Register.IsLinearizableWhileNodesCrash",
+        "crash",
+    ),
+    ("lab2-register-never-asks-again", "RegisterSizes.MayBeAnyThatOverlap", ""),
     ("lab3-coordinator-put-waits-for-one", "Store.LosesNothingWhileNodesCrash", ""),
     ("lab4-coordinator-get-reads-one", "StrictStore.LosesNothingWhateverFails", ""),
     ("lab4-handoff-never-looks", "SloppyStore.LosesNothingWhateverFails", ""),
