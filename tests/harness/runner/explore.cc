@@ -304,6 +304,7 @@ void ExploreInProcess(TrialBody body, Cases *cases)
                                            &candidate, &events);
 
                 return again && again->kind == failure->kind &&
+                       again->harm == failure->harm &&
                        again->expected == failure->expected;
             });
         std::string line = "found " + std::to_string(cases->Number()) + " " +

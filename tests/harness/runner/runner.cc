@@ -545,19 +545,20 @@ class Runner
         int more = 0;
 
         EnableSymbolizer(false);
-        const std::vector<uint64_t> best =
-            Shrink(failure.taken, attempts, &more,
-                   [&](std::vector<uint64_t> &candidate) {
-                       if (Clock::now() - start > time_limit)
-                           return false;
-                       Outcome outcome =
-                           Attempt(Choices(candidate), HostChoice::Reuse);
+        const std::vector<uint64_t> best = Shrink(
+            failure.taken, attempts, &more,
+            [&](std::vector<uint64_t> &candidate) {
+                if (Clock::now() - start > time_limit)
+                    return false;
+                Outcome outcome =
+                    Attempt(Choices(candidate), HostChoice::Reuse);
 
-                       candidate = outcome.taken;
-                       return outcome.violation &&
-                              outcome.violation->kind == kind &&
-                              outcome.hit == failure.hit;
-                   });
+                candidate = outcome.taken;
+                return outcome.violation && outcome.violation->kind == kind &&
+                       // Shrinking must not change the score.
+                       outcome.violation->harm == failure.violation->harm &&
+                       outcome.hit == failure.hit;
+            });
         EnableSymbolizer(true);
         *shrink_steps += more;
         return best;

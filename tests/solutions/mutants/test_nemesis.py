@@ -24,8 +24,12 @@ FAILURES = [
         "crash",
     ),
     ("lab2-register-never-asks-again", "RegisterSizes.MayBeAnyThatOverlap", ""),
-    ("lab3-coordinator-put-waits-for-one", "Store.LosesNothingWhileNodesCrash", ""),
-    ("lab4-coordinator-get-reads-one", "StrictStore.LosesNothingWhateverFails", ""),
+    (
+        "lab3-monitor-gets-are-numbered-in-memory",
+        "Store.LosesNothingWhileNodesCrash",
+        "",
+    ),
+    ("lab4-monitor-versions-omit-hints", "SloppyStore.LosesNothingWhateverFails", ""),
     ("lab4-handoff-never-looks", "SloppyStore.LosesNothingWhateverFails", ""),
     ("lab4-sync-tree-is-never-kept-up", "Replicas.AgreeInTheEndWhateverFails", ""),
 ]
