@@ -104,6 +104,7 @@ def test_the_readme_shows_a_real_failure() -> None:
 
 def test_the_readme_counts_wrong_solutions() -> None:
     readme = (ROOT / "README.md").read_text("utf-8")
-    claim = re.search(r"wrong solutions .* more than (\d+) ", readme)
+    claim = re.search(r"wrong solutions .* more than ([\d,]+) ", readme)
     assert claim
-    assert len(list(ROOT.glob("tests/solutions/mutants/lab*/*.toml"))) > int(claim[1])
+    mutants = list(ROOT.glob("tests/solutions/mutants/lab*/*.toml"))
+    assert len(mutants) > int(claim[1].replace(",", ""))

@@ -18,8 +18,8 @@ from pathlib import Path
 import pytest
 
 from labs.course.lab import SUITES, Lab, lab_of
+from labs.course.mutant_edits import apply_edits
 from tests.solutions.mutants import workbench
-from tests.solutions.mutants.mutant import Mutant, edited
 from tests.solutions.mutants.workbench import THOROUGH, world_tests
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -75,9 +75,7 @@ def test_edited_reference_passes(path: Path) -> None:
     data = tomllib.loads(path.read_text())
     folder = ROOT / "build" / "alternatives" / path.stem / "source"
     folder.mkdir(parents=True, exist_ok=True)
-    texts = edited(
-        Mutant(path.stem, data["story"], [], "", "", "", "", False, data["edit"])
-    )
+    texts = apply_edits(path.name, data["edit"], lab)
     for file, text in texts.items():
         (folder / file).write_text(text)
     code, output = workbench.build(lab, folder, folder.parent)
