@@ -27,6 +27,17 @@ def direct_of(lab: str) -> Path:
     return HOSTS / f"{lab}-direct"
 
 
+# The helpers of these tests call student code through a host or drive a single node,
+# which the source text of the tests does not show.
+NOT_ONLY_A_CLUSTER = {
+    "DottedStore.ExchangesWholeSets",
+    "DottedStore.RefusesWhatItCannotCarry",
+    "Forward.MakesOneVersionOfAPut",
+    "Forward.RelaysTheResultOfOneReplica",
+    "StoreLimits.RefuseWhatAReplyCannotCarry",
+}
+
+
 # Direct nodes can be used only in tests that consist of a simulation (explore.h).
 def cluster_tests(lab: str) -> list[str]:
     """Returns the lab's public tests that consist solely of a cluster simulation."""
@@ -34,9 +45,9 @@ def cluster_tests(lab: str) -> list[str]:
         test
         for test, text in world_tests(lab_of(lab), "public").items()
         if text.startswith("GRADED_WORLD")
-        and "Setup" in text
         and "SingleNode" not in text  # a single node is not a cluster
         and not test.startswith("CartStore.")
+        and test not in NOT_ONLY_A_CLUSTER
     ]
 
 

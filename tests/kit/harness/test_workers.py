@@ -53,17 +53,22 @@ def lines(run: bad_ring.Run) -> list[str]:
 
 
 def test_parallel_results_match_serial_results(run) -> None:
-    # Only the first five failures get a full report, and the two runs differ in order.
-    tests = "*-OutOfMemory.*:BadInput.IsRefusedUnderStrategies2And3"
-    alone, shared = run("none", tests), run("none", tests, "--jobs=3")
+    alone, shared = run("none"), run("none", "*", "--jobs=3")
     outcomes = []
     for each in (alone, shared):
         for result in each.results:
             result.pop("ms")
         outcomes.append(sorted(each.results, key=lambda result: str(result["test"])))
     assert outcomes[0] == outcomes[1] and len(outcomes[0]) > 30
-    assert sorted(shared.stdout.split("\n")) == sorted(alone.stdout.split("\n"))
     assert shared.status == alone.status == 1
+
+
+def test_parallel_output_matches_serial_output(run) -> None:
+    # Only the first five failures are printed in full, and the two runs differ in
+    # order, so compare the output of runs with at most five failures.
+    tests = "*-OutOfMemory.*:BadInput.IsRefusedUnderStrategies2And3"
+    alone, shared = run("none", tests), run("none", tests, "--jobs=3")
+    assert sorted(shared.stdout.split("\n")) == sorted(alone.stdout.split("\n"))
 
 
 def test_tests_run_in_the_suggested_order(run) -> None:
