@@ -14,16 +14,6 @@ const Entries &World::State::StoreOf(node_id node) const
     return nodes.at(node - 1).stored;
 }
 
-bool World::State::IsByzantine(node_id node) const
-{
-    return nodes.at(node - 1).lie != ByzantineMode::None;
-}
-
-bool World::State::IsPaused(node_id node) const
-{
-    return nodes.at(node - 1).paused;
-}
-
 const std::vector<node_id> &World::State::OwnersOf(std::string_view key)
 {
     auto found = owners.find(key);

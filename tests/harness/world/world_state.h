@@ -275,8 +275,6 @@ struct World::State final : MonitoredCluster {
 
     NodeSetup ConfigOf(node_id node) const override;
     const Entries &StoreOf(node_id node) const override;
-    bool IsByzantine(node_id node) const override;
-    bool IsPaused(node_id node) const override;
     const std::vector<node_id> &OwnersOf(std::string_view key) override;
     const History &Operations() const override
     {

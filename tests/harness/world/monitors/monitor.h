@@ -39,8 +39,6 @@ class MonitoredCluster
     // Returns a node's store. While the node sends a message or a reply, its
     // whole store is durable (env.h).
     virtual const Entries &StoreOf(node_id node) const = 0;
-    virtual bool IsByzantine(node_id node) const = 0;
-    virtual bool IsPaused(node_id node) const = 0;
     // Returns the first N nodes of a key's preference list, on the ring that
     // contains all configured nodes.
     virtual const std::vector<node_id> &OwnersOf(std::string_view key) = 0;
