@@ -3,6 +3,7 @@
 #include "env/effects_codec.h"
 #include "env/find_program.h"
 #include "exact_copies.h"
+#include "heap.h"
 #include "store/store.h"
 #include "wire/wire.h"
 
@@ -231,6 +232,16 @@ static void call_close(struct reader *in, struct writer *out)
     write_array(out, 0);
 }
 
+/* node_discard() -> []. Frees the node's memory without running student code,
+ * so that the host of a crashed node can be reused. */
+static void call_discard(struct reader *in, struct writer *out)
+{
+    (void)in;
+    close_hosted();
+    heap_reset();
+    write_array(out, 0);
+}
+
 enum {
     NODE_OPEN_ARGUMENTS = 11
 #define CONFIG_VALUE(name, min, max, default_value, text) +1
@@ -243,5 +254,6 @@ const struct call event_calls[] = {
     {"node_message", 3, call_message},
     {"node_timer", 4, call_timer},
     {"node_close", 0, call_close},
+    {"node_discard", 0, call_discard},
     {NULL, 0, NULL},
 };

@@ -160,6 +160,17 @@ NO_ASAN static void untrack(struct entry *e)
     heap.unused = e;
 }
 
+NO_ASAN void heap_reset(void)
+{
+    while (heap.entries != NULL) {
+        void *const address = heap.entries->block.address;
+
+        untrack(heap.entries);
+        free(address);
+    }
+    heap.refused = (struct heap_block){NULL, 0, 0};
+}
+
 NO_ASAN void *heap_allocate(size_t alignment, size_t size, uint64_t site)
 {
     void *address = NULL;

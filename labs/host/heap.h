@@ -49,6 +49,10 @@ size_t heap_held(struct heap_block *blocks, size_t capacity);
 /* Returns the total size of the live blocks, in bytes. */
 size_t heap_bytes(void);
 
+/* Frees every live block, and forgets any allocation that exceeded the limit.
+ */
+void heap_reset(void);
+
 /* Returns the first allocation that exceeded the limit. Its size is 0 if no
  * allocation did. */
 struct heap_block heap_refused(void);

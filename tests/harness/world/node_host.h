@@ -143,6 +143,10 @@ inline void NodeHost::Messages(uint64_t now_ms, node_id from,
 // Creates a node, which the caller must then open.
 std::unique_ptr<NodeHost> MakeNode();
 
+// Makes the processes of crashed nodes available to new nodes. Call this only
+// between runs.
+void ReuseCrashedHosts();
+
 // Terminates the idle host processes. Call this function before main returns.
 void EndNodes();
 

@@ -18,6 +18,7 @@ std::string ValueName(uint64_t number)
 
 World::World(Trial &t, const Setup &setup)
 {
+    ReuseCrashedHosts();
     state_ = std::make_unique<State>(t, setup);
 }
 
