@@ -170,6 +170,26 @@ struct ring_moved Moved(const std::vector<Nodes> &before,
     return moved;
 }
 
+// Rings with the same configuration and members can still place keys differently.
+void ExpectSwappedTokensMoveKeys(Trial &t)
+{
+    Twin before(t, Tokens(1)), after(t, Tokens(1));
+    struct ring_moved seen;
+
+    before.JoinAt(1, {{10, 0}});
+    before.JoinAt(2, {{20, 0}});
+    after.JoinAt(1, {{20, 0}});
+    after.JoinAt(2, {{10, 0}});
+    t.ExpectCode(DYN_OK,
+                 before.ring.Moved(after.ring, 1, {{5, 0}, {15, 0}}, &seen),
+                 "ring_moved");
+    t.Expect(
+        seen.keys == 2 && seen.copies == 2,
+        "2 keys, 2 copies, because the two nodes have swapped their tokens",
+        std::to_string(seen.keys) + " keys, " + std::to_string(seen.copies) +
+            " copies");
+}
+
 GRADED_PROPERTY(MovedKeys, AreThoseThatANodeMustNewlyStore, 25,
                 "ring_moved counts the keys that gain at least one new "
                 "replica, and the total number of new (key, node) pairs.")
@@ -202,6 +222,7 @@ GRADED_PROPERTY(MovedKeys, AreThoseThatANodeMustNewlyStore, 25,
                  std::to_string(expected.copies) + " copies" + text,
              std::to_string(seen.keys) + " keys, " +
                  std::to_string(seen.copies) + " copies");
+    ExpectSwappedTokensMoveKeys(t);
 }
 
 GRADED_TEST(MovedKeys, NeedNMembersInBothRings,
