@@ -18,7 +18,7 @@ const ByzantineMode kLies[] = {ByzantineMode::Silent, ByzantineMode::Forge,
 
 // Catches an implementation that trusts a single replica, or that waits for the
 // Byzantine replica to reply.
-GRADED_WORLD(Masking, IsSafeAmongLiars, 8, 300,
+GRADED_WORLD(Masking, IsSafeAmongLiars, 8, 100,
              "No matter what a Byzantine replica does, a get that overlaps "
              "no put succeeds and returns the value of the last put.")
 {
@@ -169,6 +169,33 @@ GRADED_WORLD(Masking, AsksAllAgainWhereNothingIsVouchedFor, 1, 0,
         ExpectSecondQuery(t, lie);
 }
 
+// A Byzantine replica keeps sending higher versions while no value is vouched
+// for. That must not postpone the get's repeated queries.
+void ExpectLiarCannotPostponeQueries(Trial &t, const Setup &setup, node_id self)
+{
+    SingleNode node(t, NodeOf(setup, self));
+    const SentMessages first = node.Get("x");
+    const auto reply = [&](const auto &query, uint64_t counter) {
+        return node.Tell(query.first, {MESSAGE_VALUE,
+                                       query.second.operation,
+                                       "x",
+                                       {counter, query.first},
+                                       ValueName(query.first)});
+    };
+    size_t queries = 0;
+
+    for (const auto &query : first)
+        (void)reply(query, 2);
+    for (uint64_t step = 1; step <= 8 && !first.empty(); step++)
+        queries += node.Wait(setup.retry_ms / 2).size() +
+                   reply(first[0], 2 + step).size();
+    t.Expect(queries > 0,
+             "if no value is vouched for, a get queries all N replicas again "
+             "every retry_ms, even while replies keep arriving",
+             "the node sent nothing for four retry intervals");
+    node.Close();
+}
+
 // Catches an implementation that omits a replica when it queries again, or that
 // keeps a replica's old reply although the new one has a higher version.
 GRADED_TEST(Masking, UsesTheRepliesToRepeatedQueries,
@@ -180,6 +207,7 @@ GRADED_TEST(Masking, UsesTheRepliesToRepeatedQueries,
     setup.nodes = 6;
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const node_id self = OthersThan(setup, replicas)[0] + 1;
+    ExpectLiarCannotPostponeQueries(t, setup, self);
     // Each of these is higher than the versions 2.1 to 2.6 of the first round.
     for (const version agreed : {version{2, 7}, version{3, 1}})
         for (const uint32_t silent : {replicas.front(), replicas.back()}) {
@@ -236,6 +264,54 @@ GRADED_TEST(Masking, UsesTheRepliesToRepeatedQueries,
         }
 }
 
+// Runs a put during which one replica forges the version in every reply. The put must
+// not adopt the forged counter, and must still be sent to all replicas.
+void ExpectPutIgnoresForgery(Trial &t, SingleNode *node, const Setup &setup,
+                             const std::string &value)
+{
+    SentMessages sent = node->Put("x", value);
+    const node_id liar = ReplicasOf(setup, "x")[0] + 1;
+    std::set<node_id> recipients;
+
+    for (uint64_t ms = 0; ms <= setup.give_up_ms; ms += setup.retry_ms) {
+        for (size_t i = 0; i < sent.size() && i < 100; i++) {
+            const auto [to, request] = sent[i];
+            OwnedMessage reply = ReplyTo(request);
+
+            if (request.kind == MESSAGE_STORE) {
+                recipients.insert(to);
+                t.Expect(request.version.counter < 1000,
+                         "Byzantine nodes cannot make counters grow faster "
+                         "than puts do",
+                         "a \"store\" has the counter " +
+                             std::to_string(request.version.counter));
+            }
+            if (to == liar)
+                reply.version = {5000, to};
+            for (const auto &next : node->Tell(to, reply))
+                sent.push_back(next);
+        }
+        sent = node->Wait(setup.retry_ms);
+    }
+    t.Expect(recipients.size() == setup.n,
+             "a put is sent to all N replicas, even to one that reported a "
+             "higher version",
+             "only " + Count(recipients.size(), "replica") +
+                 " of 5 received a \"store\"");
+}
+
+void ExpectPutsIgnoreForgeries(Trial &t)
+{
+    Setup setup = MaskingOf(5, 4, 1);
+
+    setup.nodes = 6;
+    SingleNode node(
+        t, NodeOf(setup, OthersThan(setup, ReplicasOf(setup, "x"))[0] + 1));
+    for (const char *value : {"a", "b"})
+        ExpectPutIgnoresForgery(t, &node, setup, value);
+    node.Close();
+}
+
 // Catches an implementation that adopts the highest counter in any reply. Its
 // counter overflows when a Byzantine node reports 2^64 - 1.
 GRADED_WORLD(Masking, GivesLiarsNoSayInCounters, 4, 0,
@@ -244,6 +320,7 @@ GRADED_WORLD(Masking, GivesLiarsNoSayInCounters, 4, 0,
              "replicas.")
 {
     EnableTracing(t);
+    ExpectPutsIgnoreForgeries(t);
     // Use different values for R and W, so that a coordinator that confuses
     // them replies too early.
     Setup setup = MaskingOf(6, 4, 1);

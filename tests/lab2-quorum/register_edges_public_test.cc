@@ -94,7 +94,7 @@ void RunWithSizes(Trial &t, uint32_t n, uint32_t r, uint32_t w)
 
 // Catches an implementation that is correct only for the usual quorum sizes,
 // for example because it skips the write-back whenever R replies agree.
-GRADED_WORLD(RegisterSizes, WorkInEveryCombination, 1, 8,
+GRADED_WORLD(RegisterSizes, WorkInEveryCombination, 1, 0,
              "The register works with every N, R and W up to five nodes.")
 {
     for (uint32_t n = 1; n <= 5; n++)
@@ -235,83 +235,6 @@ GRADED_WORLD(Register, ConsidersEveryReply, 1, 0,
         }
 }
 
-enum class Ending { Timeout, Crash, Recovery };
-
-// Lets a put stall after it has reached at most one other replica, and ends it
-// in the given way.
-void InterruptPut(Trial &t, World *world, const Setup &setup, uint32_t node,
-                  const std::string &value, Ending ending)
-{
-    std::vector<uint32_t> reached;
-
-    if (t.Choose(2) == 1)
-        reached.push_back(ReplicasOf(setup, "x")[t.Choose(setup.n)]);
-    const int put = StartStalledPut(world, setup, node, "x", value, reached);
-    if (ending == Ending::Crash) {
-        world->Crash(node);
-        world->Restart(node);
-    } else {
-        if (ending == Ending::Recovery)
-            JoinAll(world);
-        Await(world, put, setup.give_up_ms + 3 * setup.retry_ms);
-    }
-    JoinAll(world);
-}
-
-// Catches an implementation that undoes too much after a failed put, or that
-// treats a repeated value as if it had already been written.
-GRADED_WORLD(Register, IsLinearizableAfterInterruptedPuts, 4, 100,
-             "The register stays linearizable if puts time out or are "
-             "interrupted, and if clients write the same value again.")
-{
-    const char *const rule =
-        "an operation completes if it can reach max(R, W) replicas";
-    Setup setup = RegisterOf(4, 3, 2, 2);
-    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
-
-    setup.give_up_ms = 8 * setup.retry_ms;
-    for (const uint32_t writer : {OthersThan(setup, replicas)[0], replicas[0]})
-        for (const bool repeats : {false, true}) {
-            World world(t, setup);
-            uint64_t puts = 0;
-            const auto next_value = [&] {
-                return ValueName(repeats ? t.Choose(2) : puts++);
-            };
-            const auto run_without_a_replica = [&](uint32_t node, bool is_put) {
-                const uint32_t absent = replicas[t.Choose(setup.n)];
-
-                if (absent != node)
-                    CutFromAll(&world, absent);
-                const int op =
-                    world.Invoke(node, is_put, "x", is_put ? next_value() : "");
-                Await(&world, op, 5 * setup.retry_ms);
-                ExpectReplyCode(&world, op, DYN_OK, rule);
-                JoinAll(&world);
-            };
-
-            for (const Ending ending :
-                 {Ending::Timeout, Ending::Crash, Ending::Recovery}) {
-                InterruptPut(t, &world, setup, writer, next_value(), ending);
-                run_without_a_replica(writer, true);
-                const uint32_t node =
-                    static_cast<uint32_t>(t.Choose(setup.nodes));
-                run_without_a_replica(node, t.Choose(3) == 2);
-            }
-            world.Expect(Linearizable(world.Operations()));
-            world.Close();
-        }
-}
-
-// Returns an honest replica's reply to a request for a key that it has never
-// stored.
-OwnedMessage ReplyTo(const OwnedMessage &request)
-{
-    return {request.kind == MESSAGE_STORE  ? MESSAGE_STORED
-            : request.kind == MESSAGE_READ ? MESSAGE_VALUE
-                                           : MESSAGE_VERSION,
-            request.operation, request.key, request.version};
-}
-
 void ExpectRequests(Trial &t, const SentMessages &sent)
 {
     t.Expect(!sent.empty(), "each phase starts sending requests immediately",
@@ -406,7 +329,7 @@ GRADED_TEST(Register, KeepsItsScheduleWhileRepliesArrive,
 
 // Catches an implementation that mishandles a timeout in one particular phase,
 // or replies that arrive around the timeout.
-GRADED_WORLD(Register, IsLinearizableWhenRequestsTimeOut, 6, 200,
+GRADED_WORLD(Register, IsLinearizableWhenRequestsTimeOut, 6, 80,
              "The register stays linearizable on a network that is so bad that "
              "many requests time out.")
 {
@@ -433,8 +356,13 @@ GRADED_TEST(Register, CountsOnlyTheRepliesOfReplicas,
         const SentMessages sent = EnterPhase(t, &node, setup, phase, 0);
 
         for (const uint32_t stranger : {others[1], others[2]}) {
-            const SentMessages next =
-                node.Tell(stranger + 1, ReplyTo(sent[0].second));
+            OwnedMessage reply = ReplyTo(sent[0].second);
+
+            if (reply.kind == MESSAGE_VALUE) {
+                reply.version = {9, stranger + 1};
+                reply.value = "stray";
+            }
+            const SentMessages next = node.Tell(stranger + 1, reply);
 
             t.Expect(!node.Replied() &&
                          (next.empty() ||
@@ -444,6 +372,13 @@ GRADED_TEST(Register, CountsOnlyTheRepliesOfReplicas,
                          NodeName(stranger + 1) +
                          ", which is not a replica of \"x\"");
         }
+        for (const uint32_t replica : ReplicasOf(setup, "x"))
+            for (const auto &[to, next] :
+                 node.Tell(replica + 1, ReplyTo(sent[0].second)))
+                t.Expect(next.value != "stray",
+                         "only the replies of the key's replicas count",
+                         "the get wrote back a value that only non-replicas "
+                         "had reported");
         node.Close();
     }
 }

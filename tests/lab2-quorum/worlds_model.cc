@@ -79,17 +79,26 @@ Setup MaskingOf(uint32_t n, uint32_t quorum, uint32_t f)
     return setup;
 }
 
+OwnedMessage ReplyTo(const OwnedMessage &request)
+{
+    return {request.kind == MESSAGE_STORE  ? MESSAGE_STORED
+            : request.kind == MESSAGE_READ ? MESSAGE_VALUE
+                                           : MESSAGE_VERSION,
+            request.operation, request.key, request.version};
+}
+
 // ---- Fault injection ----
 
-int StartStalledPut(World *world, const Setup &setup, uint32_t coordinator,
-                    const std::string &key, const std::string &value,
-                    const std::vector<uint32_t> &reached)
+static int StartStalled(World *world, const Setup &setup, uint32_t coordinator,
+                        bool is_put, const std::string &key,
+                        const std::string &value,
+                        const std::vector<uint32_t> &reached)
 {
     const std::vector<uint32_t> others = OthersThan(setup, {coordinator});
 
     for (const uint32_t node : others)
         world->Pause(node);
-    const int op = world->Invoke(coordinator, true, key, value);
+    const int op = world->Invoke(coordinator, is_put, key, value);
     // Wait until the coordinator has queried every replica, including any that
     // it contacts only on a retry.
     world->Quiet(2 * setup.retry_ms + 10);
@@ -100,6 +109,19 @@ int StartStalledPut(World *world, const Setup &setup, uint32_t coordinator,
         world->Resume(node);
     world->Quiet(10);
     return op;
+}
+
+int StartStalledPut(World *world, const Setup &setup, uint32_t coordinator,
+                    const std::string &key, const std::string &value,
+                    const std::vector<uint32_t> &reached)
+{
+    return StartStalled(world, setup, coordinator, true, key, value, reached);
+}
+
+int StartStalledGet(World *world, const Setup &setup, uint32_t coordinator,
+                    const std::string &key)
+{
+    return StartStalled(world, setup, coordinator, false, key, "", {});
 }
 
 // ---- Checks ----

@@ -2,6 +2,7 @@
 // and C.
 #pragma once
 
+#include "harness/world/owned_message.h"
 #include "harness/world/test_helpers.h"
 
 #include <string>
@@ -31,6 +32,10 @@ void ExpectLinearizable(
 Setup RegisterOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w);
 Setup MaskingOf(uint32_t n, uint32_t quorum, uint32_t f);
 
+// Returns an honest replica's reply to a request for a key that it has never
+// stored.
+OwnedMessage ReplyTo(const OwnedMessage &request);
+
 // ---- Fault injection ----
 
 // Starts a put that stalls in its write phase, and returns its operation ID.
@@ -44,6 +49,9 @@ Setup MaskingOf(uint32_t n, uint32_t quorum, uint32_t f);
 int StartStalledPut(World *world, const Setup &setup, uint32_t coordinator,
                     const std::string &key, const std::string &value,
                     const std::vector<uint32_t> &reached);
+// Like StartStalledPut, for a get whose write-back reaches no other node.
+int StartStalledGet(World *world, const Setup &setup, uint32_t coordinator,
+                    const std::string &key);
 
 // ---- Checks ----
 
