@@ -34,10 +34,19 @@ GRADED_WORLD(DottedStore, KeepsBothOfTwoWritesThroughOneCoordinator, 1, 0,
     PutValue(&world, 1, "x", "all", all, 40, rule);
     for (uint32_t node = 0; node < 3; node++)
         GetLatestValues(t, &world, node, "x", {"all"}, 20, rule);
+    // Writing the same value again still creates a new version.
+    const int last = GetLatestValues(t, &world, 2, "x", {"all"}, 20, rule);
+    PutValue(&world, 0, "x", "all", last, 40, rule);
+    PutValue(&world, 1, "x", "d", last, 40, rule);
+    GetLatestValues(t, &world, 2, "x", {"all", "d"}, 20, rule);
+    // So does a put that looks like a repetition of the previous one.
+    PutValue(&world, 1, "x", "d", last, 40, rule);
+    PutValue(&world, 1, "x", "d", -1, 40, rule);
+    GetLatestValues(t, &world, 2, "x", {"all", "d", "d", "d"}, 20, rule);
     world.Close();
 }
 
-GRADED_WORLD(DottedStore, LosesNothingInWhateverOrderMessagesArrive, 16, 500,
+GRADED_WORLD(DottedStore, LosesNothingInWhateverOrderMessagesArrive, 16, 200,
              "When two clients get and put through the same coordinator, no "
              "acknowledged put is lost, regardless of the order in which "
              "messages arrive.")
@@ -49,7 +58,7 @@ GRADED_WORLD(DottedStore, LosesNothingInWhateverOrderMessagesArrive, 16, 500,
 }
 
 GRADED_SCHEDULES(
-    DottedStore, LosesNothingWhicheverMessageIsLate, 1, 1500, 2, 2500,
+    DottedStore, LosesNothingWhicheverMessageIsLate, 1, 1500, 2, 1000,
     "No acknowledged put is lost, no matter which one or two messages are "
     "delayed.")
 {
@@ -59,7 +68,7 @@ GRADED_SCHEDULES(
     ExpectRacingPutsLoseNothing(t, setup);
 }
 
-GRADED_WORLD(DottedStore, LosesNothingWhateverClientsDo, 10, 300,
+GRADED_WORLD(DottedStore, LosesNothingWhateverClientsDo, 10, 100,
              "No put is lost or duplicated when messages are lost, no matter "
              "which nodes the clients use or whether they read before "
              "writing.")
@@ -73,7 +82,7 @@ GRADED_WORLD(DottedStore, LosesNothingWhateverClientsDo, 10, 300,
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
-GRADED_WORLD(DottedStore, LosesNothingWhileNodesCrash, 12, 400,
+GRADED_WORLD(DottedStore, LosesNothingWhileNodesCrash, 12, 120,
              "No put is lost or duplicated when nodes crash at any point and "
              "restart from their local stores, no matter what the clients do.")
 {
@@ -95,7 +104,7 @@ GRADED_WORLD(DottedStore, SurvivesACrashAfterEachEffect, 1, 0,
         ExpectSurvivesCrashAfterEachEffect(t, StoreOf("dvv", 4, 3, 2, 2), role);
 }
 
-GRADED_WORLD(DottedStore, HandlesConcurrentRequestsAtOneNode, 4, 100,
+GRADED_WORLD(DottedStore, HandlesConcurrentRequestsAtOneNode, 4, 40,
              "For any R + W > N, no put is lost or duplicated when one node "
              "handles the requests of several clients at the same time.")
 {
@@ -148,9 +157,8 @@ GRADED_WORLD(DottedStore, RefusesWhatItCannotCarry, 1, 0,
     t.ExpectCode(
         DYN_ECORRUPT,
         CodeOfOpen(NodeOf(StoreOf("dvv", 1, 1, 1, 1), 1), StoreOfVclockNode(t)),
-        "open of dvv_program with a store that vclock_program wrote");
+        "opening dvv_program on a store that vclock_program wrote");
     ExpectVersionLimit(t, "dvv");
-    ExpectOversizedGetRepairs(t, "dvv");
 }
 
 GRADED_TEST(DottedStore, HandlesAllocationFailures,

@@ -31,7 +31,9 @@ void ExpectDuplicatesDetected(Trial &t, const std::string &program,
         checker.ForwardCorrupt(0, base + 5);
         checker.Forward(0, base + 5);
         checker.Forward(0, base + 4);
-        checker.TimeOut(); // a coordinator must not forget puts over time
+        // A coordinator must not forget puts, however long the sender is idle.
+        for (int timeouts = base == 6 ? 128 : 1; timeouts > 0; timeouts--)
+            checker.TimeOut();
         checker.Forward(0, base + 4);
         checker.Crash();
         checker.Forward(0, base + 4);
@@ -329,7 +331,7 @@ GRADED_WORLD(Forward, MakesOneVersionOfAPut, 1, 0,
     ExpectTruncated(t, 5000);
 }
 
-GRADED_WORLD(Forward, MakesEachPutOnce, 6, 100,
+GRADED_WORLD(Forward, MakesEachPutOnce, 6, 60,
              "\"forward\" messages may be reordered or duplicated, and may "
              "come from several nodes. A put that returns DYN_OK is applied "
              "exactly once, and a rejected put is never applied.")

@@ -59,22 +59,9 @@ struct LoneCoordinator {
 };
 
 // If a get returned only some of the values, the client's next put would
-// supersede values that nobody has read.
+// supersede values that nobody has read. The get must still perform read
+// repair, which only a get that has timed out may skip.
 void ExpectOversizedGetFails(Trial &t, const std::string &program)
-{
-    const auto [code, values] =
-        GetManyVersions(t, program, REPLY_VALUES_MAX + 1);
-
-    t.Guards(code == DYN_OK ? Harm::LostWrite : Harm::None);
-    t.Expect(
-        code == DYN_ERANGE,
-        "a get that finds REPLY_VALUES_MAX + 1 versions returns DYN_ERANGE",
-        code ? CodeName(*code) + " with " + Count(values, "value")
-             : "no valid reply");
-}
-
-// Only a get that has timed out may skip read repair.
-void ExpectOversizedGetRepairs(Trial &t, const std::string &program)
 {
     const Setup setup = StoreOf(program, 3, 2, 2, 1);
     const Roles roles = RolesOf(setup, "x");
@@ -82,7 +69,9 @@ void ExpectOversizedGetRepairs(Trial &t, const std::string &program)
     const node_id stale = roles.replicas[1];
     SingleNode node(t, NodeOf(setup, roles.others[0]));
     bool repaired = false;
+    std::optional<int> code;
     const auto observe = [&](const SentMessages &sent) {
+        code = code ? code : node.Replied();
         for (const auto &[to, merge] : OfKind(sent, MESSAGE_MERGE))
             repaired |= to == stale && merge.versions == many;
     };
@@ -97,6 +86,12 @@ void ExpectOversizedGetRepairs(Trial &t, const std::string &program)
                     node.Tell(to, MessageOf(MESSAGE_VERSIONS, query.operation,
                                             "x", to == stale ? "" : many)));
     observe(node.Wait(setup.retry_ms));
+    t.Guards(code == DYN_OK ? Harm::LostWrite : Harm::None);
+    t.Expect(
+        code == DYN_ERANGE,
+        "a get that finds REPLY_VALUES_MAX + 1 versions returns DYN_ERANGE",
+        code ? CodeName(*code) : "no valid reply");
+    t.Guards(Harm::None);
     t.Expect(repaired,
              "a get that returns DYN_ERANGE still performs read repair",
              "node " + std::to_string(stale) +
@@ -109,22 +104,28 @@ void ExpectOversizedGetRepairs(Trial &t, const std::string &program)
 void ExpectGetExceedsStoreLimit(Trial &t, const std::string &program)
 {
     const Setup setup = StoreOf(program, 3, 2, 2, 1);
-    SingleNode node(t, NodeOf(setup, RolesOf(setup, "x").others[0]));
+    StudentProgram node(t, NodeOf(setup, RolesOf(setup, "x").others[0]));
     const std::string value(STORE_VALUE_MAX / 6, 'v');
+    StudentProgram::Served served;
     node_id actor = 100;
 
-    for (const auto &[to, query] : node.Get("x")) {
+    t.ExpectCode(DYN_OK, node.Open(), "open");
+    for (const auto &[to, operation] : node.BeginGets("x", 1)) {
         VersionSet set(program);
 
         for (int i = 0; i < 3; i++)
             set.Put({}, actor++, 5, value);
-        (void)node.Tell(
-            to, MessageOf(MESSAGE_VERSIONS, query.operation, "x", set.Bytes()));
+        served = node.Deliver(
+            to, MessageOf(MESSAGE_VERSIONS, operation, "x", set.Bytes()));
     }
-    t.Expect(node.Replied() == DYN_OK,
-             "a get succeeds even if its merged replies exceed STORE_VALUE_MAX "
-             "bytes",
-             node.Replied() ? CodeName(*node.Replied()) : "no reply");
+    t.Guards(served.replied == DYN_OK ? Harm::StaleRead : Harm::None);
+    t.Expect(served.values.size() == 6,
+             "a get returns all 6 values in its replies, even if their merge "
+             "exceeds STORE_VALUE_MAX bytes",
+             served.replied ? CodeName(*served.replied) + " with " +
+                                  Count(served.values.size(), "value")
+                            : "no reply");
+    t.Guards(Harm::None);
     node.Close();
 }
 
@@ -199,6 +200,17 @@ void ExpectSizeLimit(Trial &t, const std::string &program)
     coordinator.ExpectRejected(
         ForwardOf(3, "x", "a", ContextBytes("x", {{self, {UINT64_MAX, 5}}})),
         small, "a put whose context has the counter UINT64_MAX");
+    // The limit applies to the result, so a client can reconcile a full set.
+    VersionSet full(program);
+    for (node_id node = 110; node < 113; node++)
+        full.Put({}, node, 5, std::string(VALUE_SIZE_MAX, 'v'));
+    coordinator.Merge(full.Bytes());
+    t.ExpectCode(
+        DYN_OK,
+        coordinator.Forward(ForwardOf(4, "x", std::string(VALUE_SIZE_MAX, 'w'),
+                                      ContextBytes("x", full.Context()))),
+        "a put of VALUE_SIZE_MAX bytes that supersedes three values of that "
+        "size");
     coordinator.node.Close();
 }
 
@@ -371,7 +383,6 @@ GRADED_WORLD(StoreLimits, RefuseWhatAReplyCannotCarry, 1, 0,
     if (CanTruncate(t))
         ExpectTruncationRejectionFinal(t);
     ExpectLargestPutWorks(t, "vclock");
-    ExpectOversizedGetRepairs(t, "vclock");
     ExpectGetExceedsStoreLimit(t, "vclock");
 }
 

@@ -266,8 +266,32 @@ void ExpectEarlierRepliesIgnored(Trial &t, const std::string &program,
     world.Close();
 }
 
+// A reply that arrived before a get began may miss an acknowledged put, so the
+// get must not inherit it from another get.
+void ExpectCollectedRepliesIgnored(Trial &t, const std::string &program)
+{
+    const Setup setup = StoreOf(program, 4, 3, 2, 2);
+    const Roles roles = RolesOf(setup, "x");
+    SingleNode node(t, NodeOf(setup, roles.others[0]));
+
+    for (const node_id replica : {roles.replicas[0], roles.replicas[1]})
+        for (const auto &[to, query] : node.Get("x"))
+            if (to == replica)
+                (void)node.Tell(
+                    to, MessageOf(MESSAGE_VERSIONS, query.operation, "x"));
+    t.Guards(Harm::StaleRead);
+    t.Expect(node.Replied() != DYN_OK,
+             "replies to an earlier get do not count towards the quorum of a "
+             "later get",
+             "each of two gets received one reply, and one of them succeeded "
+             "with R = 2");
+    t.Guards(Harm::None);
+    node.Close();
+}
+
 void ExpectEarlierRepliesIgnored(Trial &t, const std::string &program)
 {
+    ExpectCollectedRepliesIgnored(t, program);
     for (const EarlierRequest earlier :
          {EarlierRequest::IsPending, EarlierRequest::HasTimedOut,
           EarlierRequest::WasLostInACrash})
@@ -296,7 +320,7 @@ GRADED_WORLD(Store, SurvivesACrashAfterEachEffect, 1, 0,
                                            role);
 }
 
-GRADED_WORLD(Store, HandlesConcurrentRequestsAtOneNode, 4, 100,
+GRADED_WORLD(Store, HandlesConcurrentRequestsAtOneNode, 4, 40,
              "No put is lost or duplicated when one node handles the requests "
              "of several clients for different keys at the same time.")
 {

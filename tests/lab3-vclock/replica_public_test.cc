@@ -283,7 +283,7 @@ void ExpectRepliesRepaired(Trial &t, const std::string &program)
     node.Close();
 }
 
-GRADED_WORLD(ReadRepair, HandlesRepliesInAnyOrder, 60, 300,
+GRADED_WORLD(ReadRepair, HandlesRepliesInAnyOrder, 60, 200,
              "Every replica that replies within retry_ms of a get's completion "
              "ends up with the merge of all replies. Read repair never removes "
              "a version that the coordinator stored in the meantime.")

@@ -222,8 +222,7 @@ std::string ManyVersions(const std::string &program, uint32_t count)
     return bytes;
 }
 
-std::pair<std::optional<int>, size_t>
-GetManyVersions(Trial &t, const std::string &program, uint32_t count)
+static void ExpectFullGetWorks(Trial &t, const std::string &program)
 {
     const Setup setup = StoreOf(program, 2, 1, 1, 1);
     StudentProgram node(t, NodeOf(setup, RolesOf(setup, "x").others[0]));
@@ -231,19 +230,20 @@ GetManyVersions(Trial &t, const std::string &program, uint32_t count)
 
     t.ExpectCode(DYN_OK, node.Open(), "open");
     for (const auto &[to, operation] : node.BeginGets("x", 1))
-        served = node.Deliver(to, MessageOf(MESSAGE_VERSIONS, operation, "x",
-                                            ManyVersions(program, count)));
+        served = node.Deliver(
+            to, MessageOf(MESSAGE_VERSIONS, operation, "x",
+                          ManyVersions(program, REPLY_VALUES_MAX)));
     node.Close();
-    return {served.replied, served.values.size()};
+    t.Expect(served.values.size() == REPLY_VALUES_MAX,
+             "a get that finds REPLY_VALUES_MAX versions returns all of them",
+             served.replied ? CodeName(*served.replied) + " with " +
+                                  Count(served.values.size(), "value")
+                            : "no valid reply");
 }
 
 void ExpectVersionLimit(Trial &t, const std::string &program)
 {
-    const auto [code, values] = GetManyVersions(t, program, REPLY_VALUES_MAX);
-    t.Expect(values == REPLY_VALUES_MAX,
-             "a get that finds REPLY_VALUES_MAX versions returns all of them",
-             code ? CodeName(*code) + " with " + Count(values, "value")
-                  : "no valid reply");
+    ExpectFullGetWorks(t, program);
 
     const Setup setup = StoreOf(program, 2, 1, 1, 1);
     const Roles roles = RolesOf(setup, "x");

@@ -93,10 +93,6 @@ void DrawTimeout(Trial &t, Setup *setup);
 // Encodes a set of `count` concurrent versions. A context with the counter 1
 // for node 100 covers exactly one of them.
 std::string ManyVersions(const std::string &program, uint32_t count);
-// Runs a get whose only reply has `count` concurrent versions. Returns the code
-// of the reply to the client, if any, and the number of values in it.
-std::pair<std::optional<int>, size_t>
-GetManyVersions(Trial &t, const std::string &program, uint32_t count);
 // Checks gets, puts and merges that result in exactly REPLY_VALUES_MAX
 // versions, and puts and merges that result in one more.
 void ExpectVersionLimit(Trial &t, const std::string &program);

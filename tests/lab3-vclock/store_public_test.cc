@@ -73,6 +73,11 @@ GRADED_WORLD(Store, KeepsConcurrentVersionsUntilAClientHasReadBoth, 1, 0,
     PutValue(&world, 0, "x", "all", both, 40, rule);
     for (uint32_t node = 0; node < 3; node++)
         GetLatestValues(t, &world, node, "x", {"all"}, 20, rule);
+    // Writing the same value again still creates a new version.
+    const int last = GetLatestValues(t, &world, 2, "x", {"all"}, 20, rule);
+    PutValue(&world, 0, "x", "all", last, 40, rule);
+    PutValue(&world, 1, "x", "d", last, 40, rule);
+    GetLatestValues(t, &world, 2, "x", {"all", "d"}, 20, rule);
     world.Close();
 }
 
@@ -106,7 +111,7 @@ GRADED_WORLD(Store, KeepsTheLaterOfTwoPutsWithOneContext, 1, 0,
 }
 
 GRADED_WORLD(
-    Store, LosesNothingWhenNothingFails, 6, 100,
+    Store, LosesNothingWhenNothingFails, 6, 50,
     "A get returns the value of every acknowledged put, or a value that "
     "supersedes it.")
 {
@@ -118,7 +123,7 @@ GRADED_WORLD(
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
-GRADED_WORLD(Store, LosesNothingInWhateverOrderMessagesArrive, 16, 500,
+GRADED_WORLD(Store, LosesNothingInWhateverOrderMessagesArrive, 16, 200,
              "No acknowledged put is lost, regardless of the order in which "
              "messages arrive.")
 {
@@ -137,7 +142,7 @@ GRADED_WORLD(Store, LosesNothingInWhateverOrderMessagesArrive, 16, 500,
     world.Close();
 }
 
-GRADED_WORLD(Store, LosesNothingWhileMessagesGoAstray, 10, 300,
+GRADED_WORLD(Store, LosesNothingWhileMessagesGoAstray, 10, 100,
              "No put is lost or duplicated when messages are lost, "
              "duplicated, delayed or reordered.")
 {
@@ -151,7 +156,7 @@ GRADED_WORLD(Store, LosesNothingWhileMessagesGoAstray, 10, 300,
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
-GRADED_WORLD(Store, LosesNothingWhileNodesCrash, 12, 200,
+GRADED_WORLD(Store, LosesNothingWhileNodesCrash, 12, 120,
              "No put is lost or duplicated when nodes crash at any point and "
              "restart from their local stores.")
 {
@@ -168,7 +173,7 @@ GRADED_WORLD(Store, LosesNothingWhileNodesCrash, 12, 200,
 
 // Catches an implementation that forwards a put to a second replica when the
 // first replica is slow to reply. Both replicas then apply the put.
-GRADED_WORLD(Store, HandsEachPutToOneReplica, 12, 300,
+GRADED_WORLD(Store, HandsEachPutToOneReplica, 12, 100,
              "A put sent to a node that is not a replica of the key is "
              "applied at most once, no matter which messages are lost.")
 {

@@ -36,8 +36,8 @@ class VersionRules : public StoreRules
         if (sent.set == nullptr || Includes(known, *sent.set))
             return;
         BrokenRule broken = {
-            "a set results only from merging received sets and applying puts, "
-            "each of which supersedes only the versions that it has read",
+            "a set changes only when the node merges a received set or applies "
+            "a put, and a put supersedes only the versions that it has read",
             SendText(sent) +
                 ", but all the sets and puts that it has received "
                 "add up to " +
