@@ -71,16 +71,17 @@ std::string SetNumber(uint64_t number)
 
 std::string MergedSets(Trial &t, const std::string &a, const std::string &b)
 {
-    // Each version was written through a different node, so they are all
-    // concurrent.
-    std::map<std::pair<node_id, uint64_t>, std::string> all;
+    // Versions of different actors are concurrent, and each version supersedes
+    // the earlier ones of its own actor.
+    std::map<node_id, DottedValue> latest;
     std::vector<DottedValue> versions;
 
     for (const std::string *set : {&a, &b})
         for (const DottedValue &version : VersionsOf(t, *set))
-            all[{version.name, version.counter}] = version.value;
-    for (const auto &[dot, value] : all)
-        versions.push_back({dot.first, dot.second, value});
+            if (version.counter >= latest[version.name].counter)
+                latest[version.name] = version;
+    for (const auto &[actor, version] : latest)
+        versions.push_back(version);
     return SetOf(versions);
 }
 

@@ -129,8 +129,8 @@ ByteBudget BudgetOf(size_t n, uint64_t count, uint64_t differ, size_t key_size,
 
 // Returns a distinct single-version set for each number.
 std::string SetNumber(uint64_t number);
-// Merges two sets. Each must come from SetNumber or from an earlier merge of
-// such sets.
+// Merges two sets. In each set, a version may supersede only the earlier
+// versions of its own actor.
 std::string MergedSets(Trial &t, const std::string &a, const std::string &b);
 
 } // namespace judge

@@ -258,24 +258,29 @@ GRADED_WORLD(Comparison, TellsThePeerWhatItLacksAlone, 1, 0,
     std::map<std::string, std::string> theirs = {
         {"a", MergedSets(t, SetNumber(1), SetNumber(2))},
         {"b", SetNumber(3)},
-        {"c", SetNumber(4)}};
+        {"c", SetNumber(4)},
+        {"f", SetOf({{9, 1, "old"}})}};
+    // This set supersedes the peer's, and has an encoding of the same size.
+    const std::string newer = SetOf({{9, 2, "new"}});
 
     replica.Merge("a", SetNumber(1)); // the peer has more versions
     replica.Merge("b", MergedSets(t, SetNumber(3), SetNumber(5)));
     replica.Merge("d", SetNumber(6)); // the peer lacks this key
+    replica.Merge("f", newer);
     // The peer's tree lists a key that the peer no longer holds.
     std::map<std::string, std::string> before = theirs;
     before["e"] = SetNumber(7);
     Replica::Trees trees = {{{1, 2, 3}, TreeOf(setup, {1, 2, 3}, before)}};
     const Replica::Traffic traffic =
         replica.ActAsPeer(1, &theirs, replica.RunRound(), &trees);
-    t.Expect(traffic.merges == 2,
-             "the node sends two \"merge\" messages, for \"b\" and \"d\"",
-             std::to_string(traffic.merges));
+    t.Expect(
+        traffic.merges == 3,
+        "the node sends three \"merge\" messages, for \"b\", \"d\" and \"f\"",
+        std::to_string(traffic.merges));
     t.Expect(theirs["b"] == MergedSets(t, SetNumber(3), SetNumber(5)) &&
-                 theirs["d"] == SetNumber(6),
+                 theirs["d"] == SetNumber(6) && theirs["f"] == newer,
              "the peer has received all versions that this node holds",
-             "the peer's set for \"b\" or \"d\" is wrong or missing");
+             "the peer's set for \"b\", \"d\" or \"f\" is wrong or missing");
     for (const auto &[key, set] : theirs)
         t.Expect(replica.Held(key) == set,
                  "the node and its peer hold the same set for \"" + key + "\"",
@@ -337,6 +342,10 @@ GRADED_WORLD(Comparison, AsksAgainAndThenGivesUp, 1, 0,
     expect_open(2, "when the trees differ in \"a\" and \"b\"");
     // The peer will reply with an empty set.
     OwnedMessage versions = sent[0].second;
+    // An invalid reply for the other key must not reset the retry count.
+    const OwnedMessage invalid =
+        MessageOf(MESSAGE_VERSIONS, sent[1].second.operation,
+                  sent[1].second.key, "not a set");
     for (int i = 0; i < ANTIENTROPY_AGAIN; i++) {
         sent = round();
         expect_open(2, "again, because neither request was answered");
@@ -347,6 +356,7 @@ GRADED_WORLD(Comparison, AsksAgainAndThenGivesUp, 1, 0,
         sent = round();
         expect_open(1, "again after the reply for the other key, because each "
                        "reply resets the retry count");
+        (void)replica.node.Tell(3, invalid);
     }
     sent = round();
     (void)replica.ExpectTreeRequest(sent, 1, owners, {}, hash,
@@ -434,7 +444,7 @@ GRADED_WORLD(Replicas, AgreeThoughNobodyReads, 3, 0,
 
 // Without anti-entropy, a replica can stay stale forever.
 GRADED_WORLD(
-    Replicas, AgreeInTheEndWhateverFails, 6, 60,
+    Replicas, AgreeInTheEndWhateverFails, 6, 30,
     "Soon after all faults have ended, all replicas of every key hold the "
     "same versions (eventual consistency), and no acknowledged put is lost.")
 {

@@ -42,7 +42,7 @@ class ComparisonTwin
         else if (step < 37)
             WriteToPeers(DrawKey(), SetModel::Draw(t_));
         else if (step < 39)
-            RequestTree();
+            RequestTree(false);
         else
             Restart();
     }
@@ -201,11 +201,12 @@ class ComparisonTwin
     }
 
     // Serving a peer must not disturb the node's own comparison.
-    void RequestTree()
+    void RequestTree(bool from_current_peer)
     {
         const std::string &key = DrawKey();
-        const Owners range = RangeOf(key);
-        const node_id from = range[t_.Choose(range.size())];
+        const Owners range = from_current_peer ? range_ : RangeOf(key);
+        const node_id from =
+            from_current_peer ? peer_ : range[t_.Choose(range.size())];
         const MerkleNode subtree =
             NodeOfKey(key, static_cast<uint32_t>(t_.Choose(4)));
         const MerkleModel tree =
@@ -265,7 +266,7 @@ class ComparisonTwin
     // retry count.
     void InterfereWithRetry()
     {
-        const uint64_t step = t_.Choose(4);
+        const uint64_t step = t_.Choose(5);
 
         if (step == 1)
             Write(DrawKey());
@@ -274,6 +275,8 @@ class ComparisonTwin
         else if (step == 3)
             DeliverIgnored(peer_, Truncated(ReplyTo(requests_[0])),
                            "its contents are invalid");
+        else if (step == 4)
+            RequestTree(true);
     }
 
     // Returns a correct peer's reply to a request.
@@ -292,6 +295,11 @@ class ComparisonTwin
         for (size_t i = 0; lists_other_ranges_ && i < 3; i++)
             if (RangeOf(keys_[i]) != request.range)
                 tree.Put(keys_[i], "");
+        for (size_t i = 0; lists_other_ranges_ && i < 8; i++)
+            if (const Owners range = RangeOf(ManyKey(i));
+                range != request.range && Owns(setup_.self, range) &&
+                Owns(peer_, range))
+                tree.Put(ManyKey(i), "");
         const Digest hash = tree.Hash(request.subtree);
         reply.kind = MESSAGE_TREE;
         if (request.message.hash != std::string(hash.begin(), hash.end()))

@@ -579,7 +579,7 @@ GRADED_WORLD(Membership, TurnsAFallbackNodeIntoAnOwner, 1, 0,
     world.Close();
 }
 
-GRADED_WORLD(Membership, LosesNothingWhateverFails, 6, 30,
+GRADED_WORLD(Membership, LosesNothingWhateverFails, 6, 15,
              "Nodes join and leave while faults occur. Once the cluster has "
              "healed, all nodes have the same view, every key is on its "
              "owners, and no acknowledged put is lost.")

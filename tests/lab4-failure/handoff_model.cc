@@ -45,6 +45,29 @@ class HandoffTwin
         ExpectStore();
     }
 
+    // Makes the node retire several actor IDs within one round. Each reply
+    // deletes a hint, and makes the node send a hint that arrived meanwhile.
+    void RetireRepeatedly()
+    {
+        const node_id owner = DrawOwner();
+        const auto keep = [&](size_t i) {
+            DeliverHint({owner, "own" + std::to_string(i)},
+                        SetModel::Of(ActorId()), false);
+        };
+
+        keep(0);
+        keep(1);
+        RunRound();
+        for (size_t i = 0; i < 6 && i < history_.size(); i++) {
+            const OwnedMessage sent = history_[i].second;
+
+            DeliverReply(owner,
+                         MessageOf(MESSAGE_MERGED, sent.operation, sent.key),
+                         false);
+            keep(i + 2);
+        }
+    }
+
     // Checks the replies that depend on the hints and on the actor ID.
     void Finish()
     {
@@ -127,11 +150,12 @@ class HandoffTwin
         return stored;
     }
 
-    // Includes the lowest possible key, and keys that are prefixes of others.
+    // Includes the lowest and highest possible keys, and keys that are prefixes
+    // of others.
     static std::vector<std::string> Keys()
     {
         return {"x", "xy", std::string(1, '\0'), "\xff",
-                std::string(KEY_SIZE_MAX, 'x')};
+                std::string(KEY_SIZE_MAX, '\xff')};
     }
 
     node_id DrawOwner()
@@ -199,10 +223,15 @@ class HandoffTwin
     {
         const Hint hint = {DrawOwner(), Keys()[t_.Choose(5)]};
         const SetModel set = SetModel::Draw(t_, ActorId(t_.Choose(3) / 2));
+
+        DeliverHint(hint, set, DrawPowerFailure());
+    }
+
+    void DeliverHint(const Hint &hint, const SetModel &set, bool crashes)
+    {
         OwnedMessage message =
             MessageOf(MESSAGE_HINT, 1, hint.second, set.Bytes());
         const std::string before = Stored(hint);
-        const bool crashes = DrawPowerFailure();
 
         message.owner = hint.first;
         const bool replied = !Tell(kSender, message).empty();
@@ -280,13 +309,17 @@ class HandoffTwin
         case 11:
             reply.key = Keys()[t_.Choose(5)];
         }
+        DeliverReply(from, reply, DrawPowerFailure());
+    }
+
+    void DeliverReply(node_id from, const OwnedMessage &reply, bool crashes)
+    {
         const Hint hint = {from, reply.key};
         const auto found = hints_.find(hint);
         const bool valid =
             reply.kind == MESSAGE_MERGED && found != hints_.end() &&
             reply.operation == HandoffNumber(found->second.Bytes());
         const bool retires = valid && found->second.Covers(ActorId());
-        const bool crashes = DrawPowerFailure();
         const SentMessages sent = Handoffs(Tell(from, reply));
 
         if (crashes)
@@ -457,6 +490,8 @@ void ExpectHandoffMatchesModel(Trial &t)
 {
     HandoffTwin twin(t);
 
+    if (t.Choose(3) == 1)
+        twin.RetireRepeatedly();
     for (uint64_t steps = t.Choose(70); steps > 0; steps--)
         twin.Step();
     twin.Finish();

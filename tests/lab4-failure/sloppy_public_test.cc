@@ -288,7 +288,7 @@ GRADED_WORLD(
     world.Close();
 }
 
-GRADED_WORLD(StrictStore, LosesNothingWhateverFails, 6, 120,
+GRADED_WORLD(StrictStore, LosesNothingWhateverFails, 6, 50,
              "Without sloppy quorums, a get reflects every put that was "
              "acknowledged before the get began, as in lab 3.")
 {
