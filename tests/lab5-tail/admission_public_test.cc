@@ -144,6 +144,21 @@ GRADED_TEST(AdmissionTime, MayPassWithoutACall,
     // Skip more than 2^32 periods.
     admission.TakeAll(42949672960100);
     admission.TakeAll(42949672960111);
+    // Recovery starts only when the slow request has left the window.
+    for (const uint32_t window : {3, 9})
+        for (uint64_t gap = 1; gap <= window + 8; gap++) {
+            AdmissionTwin slow(t, {0, 1, window, 990000, 100, 6, 100});
+
+            slow.Note(0, 500);
+            slow.Slices(gap);
+        }
+    // The number of idle periods must not be truncated to fewer bits.
+    for (const int bits : {8, 16, 32, 48}) {
+        AdmissionTwin idle(t, {0, 1, 2, 990000, 100, 20, 2});
+
+        for (uint64_t i = 1; i <= 3; i++)
+            idle.Slices((i << bits) + 3 * i);
+    }
 }
 
 // Without admission control, the background work would saturate the disk and

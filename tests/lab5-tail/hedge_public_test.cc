@@ -209,6 +209,31 @@ GRADED_TEST(HedgeAnswers, AreOfReadsThatAreUnderWay,
     hedge.ExpectFirst();
 }
 
+// The delay is the highest sample here, so each new sample changes it. Catches
+// an implementation that caches the delay and misses one source of samples.
+void ExpectEverySampleChangesTheDelay(Trial &t)
+{
+    HedgeTwin hedge(t, {1000000, 50, kFullBudget});
+    uint64_t now = 0, read = 0;
+
+    for (; read < HEDGE_LEARNED; read++) {
+        hedge.Begin(now, {1, 2});
+        hedge.Answer(read, 1, now += 10);
+    }
+    for (uint64_t round = 1; round <= 7; round++, read++) {
+        hedge.Begin(now, {1, 2});
+        hedge.Next();
+        hedge.AskAll(now += 100 * round);
+        // Alternate between an abandoned read, a late reply and a first reply.
+        if (round % 3 == 2)
+            hedge.Answer(read, 2, now);
+        if (round % 3 == 1)
+            hedge.GiveUp(read, now);
+        else
+            hedge.Answer(read, 1, now);
+    }
+}
+
 GRADED_TEST(HedgeAnswers, ThatNeverComeCountAsWell,
             "An abandoned read is recorded with the time spent waiting. "
             "Otherwise, a replica that never replies would appear fast.")
@@ -228,6 +253,7 @@ GRADED_TEST(HedgeAnswers, ThatNeverComeCountAsWell,
     hedge.Next();
     hedge.ExpectLatency();
     hedge.ExpectFirst();
+    ExpectEverySampleChangesTheDelay(t);
 }
 
 // The caller calls hedge_coordinator after each first reply and saves the
