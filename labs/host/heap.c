@@ -162,10 +162,11 @@ NO_ASAN static void untrack(struct entry *e)
 
 NO_ASAN void heap_reset(void)
 {
-    while (heap.entries != NULL) {
-        void *const address = heap.entries->block.address;
+    for (struct entry *e = heap.entries, *next; e != NULL; e = next) {
+        void *const address = e->block.address;
 
-        untrack(heap.entries);
+        next = e->hh.next;
+        untrack(e);
         free(address);
     }
     heap.refused = (struct heap_block){NULL, 0, 0};

@@ -170,7 +170,7 @@ struct ring_moved Moved(const std::vector<Nodes> &before,
     return moved;
 }
 
-// Rings with the same configuration and members can still place keys differently.
+// Rings with the same configuration and members can place keys differently.
 void ExpectSwappedTokensMoveKeys(Trial &t)
 {
     Twin before(t, Tokens(1)), after(t, Tokens(1));

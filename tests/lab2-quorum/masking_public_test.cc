@@ -264,8 +264,8 @@ GRADED_TEST(Masking, UsesTheRepliesToRepeatedQueries,
         }
 }
 
-// Runs a put during which one replica forges the version in every reply. The put must
-// not adopt the forged counter, and must still be sent to all replicas.
+// Runs a put during which one replica forges the version in every reply. The
+// put must not adopt the forged counter, and must still reach all replicas.
 void ExpectPutIgnoresForgery(Trial &t, SingleNode *node, const Setup &setup,
                              const std::string &value)
 {

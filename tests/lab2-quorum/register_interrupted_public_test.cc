@@ -83,7 +83,8 @@ GRADED_WORLD(Register, IsLinearizableAfterInterruptedPuts, 3, 40,
         }
 }
 
-// Runs many operations through one coordinator, to simulate a long uptime. Each round uses a new key, which keeps the history easy to check.
+// Runs many operations through one coordinator, to simulate a long uptime.
+// Each round uses a new key, which keeps the history easy to check.
 class InterruptedSeries
 {
   public:
@@ -111,7 +112,8 @@ class InterruptedSeries
         EndStalled(&world_, setup_, kCoordinator, op, ending);
         if (other_key)
             Complete(then_put || t_.Choose(2) == 1, NextKey());
-        // The get's quorum includes the replica that holds the partially written value. If possible, the put's quorum excludes that replica.
+        // The get's quorum includes the replica that holds the partially
+        // written value. If possible, the put's quorum excludes that replica.
         CutFromAll(&world_, then_put && !is_replica_ ? holder : absent);
         Complete(then_put, key);
         JoinAll(&world_);

@@ -34,6 +34,7 @@ void layer_open(const struct program *program, const struct config *config,
     self = config->self;
     layer_check(buffer_open(&buffer, OBJECTS));
     timer = 0;
+    in_memory = false;
 }
 
 bool layer_takes_message(struct env *env, node_id from,

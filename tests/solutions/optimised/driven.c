@@ -76,6 +76,9 @@ void layer_close(void)
 void layer_open(const struct program *program, const struct config *config,
                 struct env *env)
 {
+    ring = NULL;
+    clients = NULL;
+    pending_gets = NULL;
     supported = strcmp(program->name, "vclock") != 0 &&
                 config->gossip_ms == 0 &&
                 config->member_count <= CLIENT_NODES_MAX &&

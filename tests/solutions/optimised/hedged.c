@@ -57,6 +57,7 @@ void layer_open(const struct program *program, const struct config *config,
     layer_check(hedge_open(&hedge, &aggressive));
     self = config->self;
     needed = config->r;
+    readings = NULL;
     timer = 0;
 }
 

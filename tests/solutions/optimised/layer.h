@@ -8,8 +8,9 @@
  * background work or reply to a client itself. It defines only the hooks that
  * it needs, and the others default to passing everything through.
  *
- * Each process runs one node, so an optimisation can keep its state in static
- * variables. */
+ * A process runs one node at a time, so an optimisation can keep its state in
+ * static variables. layer_open must reset them, because the previous node may
+ * have crashed without a call to layer_close. */
 #ifndef OPTIMISED_LAYER_H
 #define OPTIMISED_LAYER_H
 
