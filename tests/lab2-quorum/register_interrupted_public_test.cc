@@ -24,6 +24,19 @@ void EndStalled(World *world, const Setup &setup, uint32_t node, int op,
     JoinAll(world);
 }
 
+// Runs an operation that can reach a quorum, and checks that it succeeds.
+void ExpectCompletes(World *world, const Setup &setup, uint32_t node,
+                     bool is_put, const std::string &key,
+                     const std::string &value)
+{
+    const int op = world->Invoke(node, is_put, key, value);
+
+    Await(world, op, 5 * setup.retry_ms);
+    ExpectReplyCode(
+        world, op, DYN_OK,
+        "an operation completes if it can reach max(R, W) replicas");
+}
+
 // Lets a put stall after it has reached at most one other replica, and ends it
 // in the given way.
 void InterruptPut(Trial &t, World *world, const Setup &setup, uint32_t node,
@@ -45,8 +58,6 @@ GRADED_WORLD(Register, IsLinearizableAfterInterruptedPuts, 3, 40,
              "The register stays linearizable if puts time out or are "
              "interrupted, and if clients write the same value again.")
 {
-    const char *const rule =
-        "an operation completes if it can reach max(R, W) replicas";
     Setup setup = RegisterOf(4, 3, 2, 2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
 
@@ -63,10 +74,8 @@ GRADED_WORLD(Register, IsLinearizableAfterInterruptedPuts, 3, 40,
 
                 if (absent != node)
                     CutFromAll(&world, absent);
-                const int op =
-                    world.Invoke(node, is_put, "x", is_put ? next_value() : "");
-                Await(&world, op, 5 * setup.retry_ms);
-                ExpectReplyCode(&world, op, DYN_OK, rule);
+                ExpectCompletes(&world, setup, node, is_put, "x",
+                                is_put ? next_value() : "");
                 JoinAll(&world);
             };
 
@@ -145,13 +154,8 @@ class InterruptedSeries
 
     void Complete(bool is_put, const std::string &key)
     {
-        const int op =
-            world_.Invoke(kCoordinator, is_put, key, is_put ? "b" : "");
-
-        Await(&world_, op, 5 * setup_.retry_ms);
-        ExpectReplyCode(
-            &world_, op, DYN_OK,
-            "an operation completes if it can reach max(R, W) replicas");
+        ExpectCompletes(&world_, setup_, kCoordinator, is_put, key,
+                        is_put ? "b" : "");
     }
 
     Trial &t_;
