@@ -96,3 +96,13 @@ def test_a_cluster_of_two_solutions_passes(folder: Path, suite: str) -> None:
     assert len(tests) > 3
     results = workbench.judge(lab, out, tests, peers=workbench.HOSTS / lab.id / "host")
     check_passed(results, tests)
+
+
+def test_a_write_back_may_restart_the_retry_interval() -> None:
+    """With this seed, a get writes back a version that its own coordinator created, and
+    sends it to only some of the silent replicas before the next retry."""
+    lab, tests = lab_of("lab2"), ["RegisterSizes.MayBeAnyThatOverlap"]
+    out = ROOT / "build" / "alternatives" / "write-back"
+    code, output = workbench.build(lab, HERE / "lab2-list", out)
+    assert code == 0, output
+    check_passed(workbench.judge(lab, out, tests, seed="0x1f"), tests)

@@ -69,6 +69,8 @@ class Retries : public Monitor
         KeyRequests *const key = Find(node, message);
         if (key == nullptr)
             return;
+        if (kind == MESSAGE_STORE)
+            AllowNewPhase(key, message);
         if (kind == MESSAGE_FORWARD || kind == MESSAGE_STAND_IN) {
             if (!std::exchange(key->forwarded, true)) {
                 key->silent = {{to, FirstRetry()}};
@@ -133,6 +135,8 @@ class Retries : public Monitor
         // and the version that the second phase writes.
         std::map<node_id, TraceVersion> reported;
         std::optional<TraceVersion> written;
+        // The operation number and version of each "store" that was sent.
+        std::set<std::pair<uint64_t, TraceVersion>> stores;
     };
 
     const NodeSetup config_;
@@ -209,6 +213,19 @@ class Retries : public Monitor
                  (key->written && reported->second < *key->written)))
                 key->silent[owner] = FirstRetry();
         }
+    }
+
+    // A new phase may restart the retry interval. StartsWritePhase cannot
+    // always identify one, for example when a get writes back a version that
+    // this node created. Every new "store" therefore extends all deadlines.
+    void AllowNewPhase(KeyRequests *key, const message &store) const
+    {
+        const uint64_t due_us = FirstRetry().due_us;
+
+        if (!key->stores.emplace(store.operation, VersionIn(store)).second)
+            return;
+        for (auto &[replica, wait] : key->silent)
+            wait.due_us = std::max(wait.due_us, due_us);
     }
 
     // Returns whether a "store" belongs to the open request, rather than to an
