@@ -9,9 +9,14 @@
 #
 # Run 'make grading' first, then submit the job from the project's folder, which all machines must
 # share. The script's arguments are passed to 'grader grade'. After an interruption, submit the
-# same command again. Submissions that already have a grade are skipped.
+# same command again, or resubmit only the failed tasks with an option such as --array=3,17.
+# Submissions that already have a grade are skipped.
 set -eu
 cd "$SLURM_SUBMIT_DIR"
+# If only some tasks were submitted, the highest task ID is not the number of shards.
+if [ "${SLURM_ARRAY_TASK_COUNT:-}" != "$SLURM_ARRAY_TASK_MAX" ]; then
+    set -- --resume-shards "$@"
+fi
 exec /usr/bin/python3 -m grader grade \
     --share "$SLURM_ARRAY_TASK_ID/$SLURM_ARRAY_TASK_MAX" \
     --jobs "${SLURM_CPUS_PER_TASK:-1}" "$@"

@@ -219,7 +219,7 @@ def steps(jobs: int) -> list[Step]:
     return [
         *map(reference, LABS),
         pytest("grader-basic", f"grader/tests {without_system}", jobs),
-        Step("points", [PYTHON, "-m", "grader", "check"], by_status),
+        Step("points", [PYTHON, "-m", "grader", "check", "--strict"], by_status),
         gtest("harness", ["build/judge/harness-test"]),
         gtest("world", ["build/judge/world-test"]),
         gtest("runtime", ["build/judge/runtime-test", "--node=build/dynamo-node"], 0),

@@ -1,10 +1,15 @@
 """The command line.
 
-parser      argument parsing and main()
-commands    one function per command
-examples    assembles example submissions
-autograder  packages the Gradescope autograder and locates its submission
-installed   runs make for the installed dynamo-labs command
+parser        argument parsing and main()
+arguments     turns shared options into labs, folders and stored results
+grade         the grade command
+stored_files  the regrade, test and extract commands
+collect       the collect command
+commands      the other commands
+output        writes the gradebook and the pages, and prints warnings
+examples      assembles example submissions
+autograder    packages the Gradescope autograder and locates its submission
+installed     runs make for the installed dynamo-labs command
 """
 
 from grader.cli.parser import main

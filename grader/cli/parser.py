@@ -10,27 +10,27 @@ import signal
 import sys
 from typing import Sequence
 
-from grader.cli import installed
+from grader.cli import installed, stored_files
+from grader.cli.arguments import FAILED
+from grader.cli.collect import collect
 from grader.cli.commands import (
-    FAILED,
     check,
-    collect,
     diff,
     examples,
     export,
-    grade,
     gradescope_run,
     handout,
     leaderboard,
     package_gradescope,
-    regrade,
     report,
+    similar,
 )
 from grader.cli.examples import MUTANTS
+from grader.cli.grade import grade
 from grader.common.errors import GraderError
 from grader.common.options import BUILT, MACHINE, declare
 from grader.common.paths import COMMAND, INSTALLED, shown
-from grader.grades import stored_syllabus
+from grader.grades import stored_syllabus, waivers
 from grader.grading import scheduler
 from grader.grading.backend import Backend
 from grader.results import version
@@ -85,13 +85,13 @@ def parser() -> argparse.ArgumentParser:
         "are passed to pytest, for example: -- -k Placement",
         out=True,
     )
-    _add_zero_refused(sub)
+    _add_class_options(sub)
     sub.add_argument(
         "submissions",
         nargs="?",
         default=argparse.SUPPRESS,
         metavar="SUBMISSIONS",
-        help="a download from Canvas, Moodle or Gradescope (folder or .zip), a folder "
+        help="a download from a course platform (folder or .zip), a folder "
         "of GitHub Classroom repositories, or a folder that contains a "
         "subfolder, an archive or source files for each student (default: a few "
         "example submissions)",
@@ -104,7 +104,8 @@ def parser() -> argparse.ArgumentParser:
         action="append",
         default=[],
         metavar="STUDENT",
-        help="grade only this student; can be repeated",
+        help="grade only the student with this name, login, ID or email address; can "
+        "be repeated",
     )
     sub.add_argument(
         "--share",
@@ -112,30 +113,62 @@ def parser() -> argparse.ArgumentParser:
         help="grade only one shard of the class, such as 3/40; other machines can "
         "grade the remaining shards into the same folder",
     )
+    sub.add_argument(
+        "--resume-shards",
+        action="store_true",
+        help="with --share, keep the previous run's number of shards if it is larger "
+        "than OF; slurm.sh uses this when you resubmit some of the tasks",
+    )
     declare(sub.add_argument, "seed", "again", "park_after", *MACHINE)
     _add_no_report(sub)
 
     sub = add(
         "regrade",
-        regrade,
+        stored_files.regrade,
         "regrade submissions after a change to the tests or points",
-        "Each submission is read again from its original location.",
+        "The stored copy of each submission is used, so the download is not needed.",
         out=True,
     )
-    _add_zero_refused(sub)
+    _add_class_options(sub)
     _add_jobs(sub)
     _add_no_report(sub)
     declare(sub.add_argument, *MACHINE)
 
     sub = add(
-        "collect",
-        collect,
-        "write the gradebook as a CSV file in Canvas format",
-        "With --roster, fill in a gradebook exported from Canvas so that you can "
-        "import it again. Only the cells of graded students are changed.",
+        "test",
+        stored_files.test,
+        "test one student's stored files and print the failures",
+        "The tests run in the sandbox, with the same random inputs as during grading. "
+        "The grade does not change. Arguments after -- are passed to pytest, for "
+        "example: -- -k Placement",
         out=True,
     )
-    _add_zero_refused(sub)
+    _add_student(sub)
+    declare(sub.add_argument, "seed", *MACHINE)
+
+    sub = add(
+        "extract",
+        stored_files.extract,
+        "write one student's stored files to a folder",
+        out=True,
+    )
+    _add_student(sub)
+    sub.add_argument(
+        "--to",
+        metavar="DIR",
+        help="the folder to create (default: extracted/STUDENT in the results folder)",
+    )
+
+    sub = add(
+        "collect",
+        collect,
+        "write the grades as a CSV file",
+        "With --roster, fill in a gradebook exported from Canvas, Moodle, Brightspace "
+        "or Blackboard, so that you can import it again. Scores are scaled to the "
+        "column's maximum, and cells that the grader did not write are kept.",
+        out=True,
+    )
+    _add_class_options(sub)
     declare(sub.add_argument, *BUILT)
     sub.add_argument(
         "--add",
@@ -146,15 +179,22 @@ def parser() -> argparse.ArgumentParser:
         "machine; can be repeated",
     )
     sub.add_argument(
-        "--roster",
-        metavar="CSV",
-        help="the gradebook that you exported from Canvas",
-    )
-    sub.add_argument(
         "--keep-scores",
         action="store_true",
-        help="with --roster, fill in only empty cells, so that EX and manually "
-        "entered scores are preserved",
+        help="with --roster, fill in only empty cells, even if a grade has changed",
+    )
+    sub.add_argument(
+        "--overwrite",
+        action="append",
+        default=[],
+        metavar="STUDENT",
+        help="with --roster, replace this student's cell even if the grader did not "
+        "write it; can be repeated, and 'all' selects every student",
+    )
+    sub.add_argument(
+        "--no-scale",
+        action="store_true",
+        help="with --roster, write the lab's own points, whatever the column is worth",
     )
     sub.add_argument(
         "--column",
@@ -177,7 +217,30 @@ def parser() -> argparse.ArgumentParser:
         "names of hidden tests.",
         out=True,
     )
+    _add_class_options(sub)
+    declare(sub.add_argument, *BUILT)
+
+    sub = add(
+        "similar",
+        similar,
+        "list similar submissions and show them side by side",
+        "Submissions are compared with each other, with earlier terms and with the "
+        "reference solution. Similarity is a reason to look, not proof of copying.",
+        out=True,
+    )
     _add_zero_refused(sub)
+    earlier = sub.add_mutually_exclusive_group()
+    earlier.add_argument(
+        "--earlier",
+        action="append",
+        default=[],
+        metavar="DIR",
+        help="also compare with this results folder from an earlier term; can be "
+        "repeated, and later commands remember the folders",
+    )
+    earlier.add_argument(
+        "--no-earlier", action="store_true", help="stop comparing with earlier terms"
+    )
     declare(sub.add_argument, *BUILT)
 
     sub = add(
@@ -205,11 +268,12 @@ def parser() -> argparse.ArgumentParser:
         export,
         "write the results in another format",
         "The formats are gradescope (one results.json per student), csv (the "
-        "gradebook) and junit (JUnit XML).",
+        "gradebook), junit (JUnit XML) and similarity (the submitted files and the "
+        "starter, for JPlag, MOSS and Dolos).",
         out=True,
     )
     _add_zero_refused(sub)
-    sub.add_argument("format", choices=("gradescope", "csv", "junit"))
+    sub.add_argument("format", choices=("gradescope", "csv", "junit", "similarity"))
     sub.add_argument(
         "--to",
         metavar="PATH",
@@ -238,6 +302,11 @@ def parser() -> argparse.ArgumentParser:
         check,
         "check that lab.toml and the judges agree",
         "Every graded test must exist in its judge and count exactly once.",
+    )
+    sub.add_argument(
+        "--strict",
+        action="store_true",
+        help="also fail if a judge has a test that lab.toml does not list",
     )
     declare(sub.add_argument, "judges")
 
@@ -286,6 +355,7 @@ def parser() -> argparse.ArgumentParser:
         metavar="FOLDER",
         help="the autograder's folder (default: %(default)s)",
     )
+    waivers.add_arguments(sub, stored=False)
     declare(sub.add_argument, "seed", *MACHINE)
 
     sub = add(
@@ -298,6 +368,7 @@ def parser() -> argparse.ArgumentParser:
     )
     sub.add_argument("--to", metavar="ZIP", help="the output file")
     stored_syllabus.add_arguments(sub, stored=False)
+    waivers.add_arguments(sub, stored=False)
     declare(sub.add_argument, "seed")
 
     if INSTALLED:
@@ -310,6 +381,23 @@ def parser() -> argparse.ArgumentParser:
         # which has its own parser.
         commands.add_parser("cluster", help="start a cluster on this machine")
     return top
+
+
+def _add_class_options(sub: argparse.ArgumentParser) -> None:
+    sub.add_argument(
+        "--roster",
+        metavar="CSV",
+        help="the gradebook or grading worksheet that you exported from your course "
+        "platform; later commands remember it",
+    )
+    _add_zero_refused(sub)
+    waivers.add_arguments(sub)
+
+
+def _add_student(sub: argparse.ArgumentParser) -> None:
+    sub.add_argument(
+        "student", metavar="STUDENT", help="a name, login, ID or email address"
+    )
 
 
 def _add_zero_refused(sub: argparse.ArgumentParser) -> None:
@@ -358,8 +446,8 @@ def main(arguments: Sequence[str] | None = None, backend: Backend = Backend()) -
         index = argv.index("--")
         argv, pytest_args = argv[:index], argv[index + 1 :]
     options = parser().parse_args(argv)
-    if pytest_args and options.command != "grade":
-        parser().error("only the grade command accepts arguments after --")
+    if pytest_args and options.command not in ("grade", "test"):
+        parser().error("only the grade and test commands accept arguments after --")
     options.pytest_args, options.backend = pytest_args, backend
     if arguments is None:
         # Run the garbage collector less often, because grading many students creates

@@ -6,8 +6,25 @@ import hashlib
 import os
 import re
 import unicodedata
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, field
 from pathlib import Path
+
+from grader.common.string_enum import StringEnum
+
+
+class Platform(StringEnum):
+    """The origin of a download or a roster. The values are stored in results."""
+
+    UNKNOWN = ""
+    BLACKBOARD = "Blackboard"
+    BRIGHTSPACE = "Brightspace"
+    CANVAS = "Canvas"
+    GITHUB = "GitHub Classroom"
+    GRADESCOPE = "Gradescope"
+    ILIAS = "ILIAS"
+    MOODLE = "Moodle"
+    SAKAI = "Sakai"
 
 
 @dataclass(frozen=True)
@@ -18,6 +35,23 @@ class Student:
     login: str = ""
     email: str = ""
     canvas: str = ""  # the Canvas user ID (the gradebook's "ID" column)
+    # The number that Moodle or Brightspace puts in file names. Moodle assigns new
+    # numbers for each assignment.
+    participant: str = ""
+    group: str = ""  # the team with which the student submitted
+
+
+@dataclass(frozen=True)
+class Receipt:
+    """How and when a submission was handed in, as far as the download records it."""
+
+    platform: Platform = Platform.UNKNOWN
+    time: str = ""  # ISO 8601; without an offset, it is in the platform's time zone
+    late: bool = False
+    commit: str = ""
+    text_only: bool = False  # the student entered text or a link instead of files
+    upload: str = ""  # Canvas's ID of the newest file
+    feedback: str = ""  # the path that the platform expects in a zip file of feedback
 
 
 @dataclass(frozen=True)
@@ -29,6 +63,7 @@ class Upload:
     member: str | None = None  # the entry name, if the file is in a bulk export zip
     number: int = 0  # assigned by the platform; later uploads have larger numbers
     is_folder: bool = False  # True for an archive that has already been unpacked
+    attempt: str = ""  # the time of the attempt, if the download has several attempts
 
 
 @dataclass(frozen=True)
@@ -43,11 +78,14 @@ class Source:
     uploads: tuple[Upload, ...] = ()
     # Other submissions under the same name. Their contents must be identical.
     same_name_sources: tuple["Source", ...] = ()
+    receipt: Receipt = Receipt()
+    # For a regrade, the content hash of each file. `path` is then the results folder.
+    stored: Mapping[str, str] = field(default_factory=dict, hash=False)
 
 
 # Matches names that end in a hash, as sanitized names do, and names that are reserved
 # for the grader.
-_RESERVED = re.compile(r"-[0-9a-f]{12}$|\.next$|^canvas-")
+_RESERVED = re.compile(r"-[0-9a-f]{12}$|\.next$|^canvas-|^moodle-\d+$")
 
 
 def safe_name(name: str) -> str:

@@ -17,9 +17,16 @@ class Submission:
     # maps each remaining file to the reason for using the reference version.
     earlier: dict[str, bytes] = field(default_factory=dict)
     reference: dict[str, str] = field(default_factory=dict)
+    # The student's versions of the files in `reference`. They are stored but not built.
+    unused: dict[str, bytes] = field(default_factory=dict)
     # Notes for the student about how the files were interpreted, one sentence each.
     remarks: tuple[str, ...] = ()
     untouched: bool = False  # True if the lab's files are the unmodified starter
+
+    @property
+    def all_files(self) -> dict[str, bytes]:
+        """Every file that a regrade may need."""
+        return {**self.files, **self.earlier, **self.unused}
 
     @property
     def hash(self) -> str:

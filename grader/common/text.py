@@ -9,9 +9,12 @@ pass it through this module.
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 OUTPUT_MAX = 100_000  # the most characters that Gradescope displays for one output
+MAX_NAMES = 10  # the maximum number of names in one warning
+# A spreadsheet treats a cell that starts with one of these characters as a formula.
+FORMULA_STARTS = tuple("=+-@\t\r\n\uff1d\uff0b\uff0d\uff20")
 
 _ANSI = re.compile(
     r"\x1b\[[0-?]*[ -/]*[@-~]"  # CSI sequences (colours, cursor movement)
@@ -65,11 +68,26 @@ def storable(text: str) -> str:
 
 def number(value: float) -> str:
     """Formats a score, omitting the decimals if it is a whole number."""
-    return str(int(value)) if float(value).is_integer() else f"{value:.2f}"
+    return f"{value:.2f}".removesuffix(".00")
 
 
 def counted(count: int, noun: str) -> str:
     return f"{count} {noun}" + ("" if count == 1 else "s")
+
+
+def format_names(names: Iterable[str], limit: int | None = MAX_NAMES) -> str:
+    """Joins the first few names and appends the count of the rest."""
+    all_names = [one_line(name, 120) for name in names]
+    shown = all_names[:limit]
+    more = len(all_names) - len(shown)
+    separator = "; " if any("," in name for name in shown) else ", "
+    return separator.join(shown) + (f" and {more} more" if more else "")
+
+
+def cell(text: str) -> str:
+    """Escapes a CSV cell so that spreadsheets never interpret it as a formula."""
+    text = visible(text) if not text.startswith(FORMULA_STARTS) else "'" + visible(text)
+    return "'" + text if text.startswith(FORMULA_STARTS) else text
 
 
 class Advice(str):

@@ -1,14 +1,24 @@
 """Turns stored results into gradebooks, pages and exports.
 
-class_results       combines each student's results across labs
-identity            matches students across labs and rosters
+class_results       combines results, rosters and adjustments into one row per student
+matching            decides which student each submission belongs to
+identity            matches records of students by their identifiers and names
+attention           finds missing, late and unmatched submissions
+adjustments         reads the instructor's overrides, bonuses and comments
+waivers             drops a test or passes it for everybody
+settings            stores waivers and the numbers of hidden tests with the results
 stored_syllabus     stores the chosen track and parts with the results
+stored_roster       stores the roster with the results
 visibility          decides which parts of a result a student may see
-gradebook           writes the gradebook as CSV
-roster              reads and writes the gradebook exported from Canvas
+gradebook           writes the table of all scores as CSV
+roster              reads a gradebook exported from a platform
+roster_formats      describes each platform's gradebook
+import_file         fills the grades into a platform's gradebook
+written_cells       remembers which gradebook cells the grader wrote
 gradescope_results  writes Gradescope's results.json
 junit               writes JUnit XML
 pages               writes HTML pages
+similarity          finds similar submissions
 diff                compares two gradings
 merge               imports results from another machine
 outdated            finds grades that need regrading

@@ -1,20 +1,29 @@
-"""Combines the results of one or more labs by student."""
+"""Combines the stored results with the roster and the instructor's decisions, and gives
+one row per student. Gradebooks, pages and exports are generated from these rows."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from collections import Counter
+from dataclasses import dataclass, field, replace
+from datetime import datetime
 from functools import cached_property
 from pathlib import Path
-from typing import Iterable, Optional, Sequence
+from typing import Any, Optional, Sequence
 
 from grader.common.errors import GraderError
 from grader.common.paths import PRODUCTS
-from grader.common.students import Student
-from grader.grades import identity
+from grader.common.students import Student, safe_name
+from grader.grades import adjustments as adjustments_file
+from grader.grades import matching, settings, stored_roster
+from grader.grades.adjustments import Adjustment, Adjustments
+from grader.grades.identity import first_last
+from grader.grades.matching import Person
+from grader.grades.roster import Roster
+from grader.grades.waivers import Waivers, waived_lab, waived_result
 from grader.results.reader import everything, with_tests
 from grader.results.result import Measure, Result
 from grader.results.statuses import Status
-from labs.course.lab import ROOT, Lab
+from labs.course.lab import ROOT, Lab, total
 
 # A student's result, paired with any newer attempt that has no grade.
 Pair = tuple[Result, Optional[Result]]
@@ -22,42 +31,82 @@ Pair = tuple[Result, Optional[Result]]
 
 @dataclass(frozen=True)
 class LabResults:
-    """All results for one lab."""
+    """Everything that is stored for one lab. Waivers and adjustments are not yet
+    applied to `lab` and `pairs`."""
 
     lab: Lab
     pairs: list[Pair]
+    roster: Roster | None = None
+    adjustments: Adjustments = field(default_factory=Adjustments)
+    waivers: Waivers = field(default_factory=dict)
+    folder: Path = Path()
 
     @property
     def results(self) -> list[Result]:
         return [result for result, _ in self.pairs]
+
+    @cached_property
+    def waived_lab(self) -> Lab:
+        return waived_lab(self.lab, self.waivers)
 
 
 class CourseResults(tuple[LabResults, ...]):
     """The results of several labs. Caches the matching of students across the labs."""
 
     @cached_property
-    def people(self) -> identity.People:
-        return _people(self)
-
-    @cached_property
-    def rows(self) -> list["Row"]:
-        return _rows(self)
+    def everybody(self) -> list[Row]:
+        return _everybody(self)
 
 
 @dataclass(frozen=True)
 class Entry:
-    """A student's results for one lab."""
+    """A student's results for one lab, with waivers applied."""
 
     lab: Lab
     result: Result | None  # None if the student did not submit this lab
     newer: Result | None = None
     # the student's other submissions, which do not count
     others: tuple[Result, ...] = ()
+    adjustment: Adjustment = Adjustment()
+    lines: tuple[int, ...] = ()  # the student's rows in the lab's roster
+    late: bool = False
+    # Equal for students who submitted together, and different for all others.
+    team: str = ""
+    # The summary of the best earlier grade, if it is better than the current one.
+    fell_from: dict[str, Any] | None = None
 
     def with_tests(self) -> Entry:
         """Returns a copy with all tests in memory."""
         result = with_tests(self.result) if self.result is not None else None
         return replace(self, result=result, others=tuple(map(with_tests, self.others)))
+
+    @property
+    def earned(self) -> float | None:
+        """The score from the tests, or None if there is no grade."""
+        return self.result.score if self.result and self.result.counts else None
+
+    @property
+    def score(self) -> float | None:
+        """The score after adjustments, or None if there is none."""
+        return self.adjustment.applied_to(self.earned)
+
+    @property
+    def max(self) -> float:
+        """The maximum with which the score was computed."""
+        graded = self.result is not None and self.result.status == Status.GRADED
+        if self.result is None or not graded or self.adjustment.score is not None:
+            return self.lab.points
+        return round(self.result.max, 6)
+
+    @property
+    def is_open(self) -> bool:
+        """Whether a submission is still waiting for a grade."""
+        decided = self.score is not None or self.adjustment.excused
+        return self.result is not None and not decided
+
+    @property
+    def adjustment_notes(self) -> list[str]:
+        return self.adjustment.notes(self.earned)
 
 
 @dataclass(frozen=True)
@@ -66,10 +115,24 @@ class Row:
 
     student: Student
     entries: tuple[Entry, ...]
+    has_namesake: bool = False
+    # The students that this one may be identical to.
+    candidates: tuple[Student, ...] = ()
 
     def with_tests(self) -> Row:
         """Returns a copy with all tests in memory."""
-        return Row(self.student, tuple(entry.with_tests() for entry in self.entries))
+        return replace(self, entries=tuple(e.with_tests() for e in self.entries))
+
+    @property
+    def name(self) -> str:
+        """The student's name, with an identifier if another student has that name."""
+        student = self.student
+        return matching.describe(student) if self.has_namesake else student.name
+
+    @property
+    def has_page(self) -> bool:
+        """Whether there is anything to report about this student."""
+        return any(entry.result or entry.adjustment_notes for entry in self.entries)
 
     @property
     def results(self) -> list[Result]:
@@ -79,11 +142,12 @@ class Row:
     def counts(self) -> bool:
         """Returns whether the total is a valid grade. Labs that were not submitted add
         zero points."""
-        return bool(self.results) and all(result.counts for result in self.results)
+        scored = any(entry.score is not None for entry in self.entries)
+        return scored and not any(entry.is_open for entry in self.entries)
 
     @property
     def score(self) -> float:
-        return sum(result.score for result in self.results)
+        return total(entry.score or 0 for entry in self.entries)
 
     @property
     def spent_ms(self) -> int:
@@ -97,7 +161,7 @@ class Row:
 
     @property
     def max(self) -> float:
-        return sum(entry.lab.points for entry in self.entries)
+        return total(e.lab.points for e in self.entries if not e.adjustment.excused)
 
 
 def label(labs: Sequence[Lab]) -> str:
@@ -148,94 +212,158 @@ def read(
     labs: Sequence[Lab], out_dir: Path, named: bool = True, zero_refused: bool = False
 ) -> Sequence[LabResults]:
     """Loads the stored results. With `zero_refused`, refused submissions count as 0."""
-    course_results = [
-        LabResults(lab, everything(path))
+    return CourseResults(
+        _read_lab(lab, path, zero_refused)
         for lab, path in graded_labs(labs, out_dir, named)
-    ]
+    )
+
+
+def _read_lab(lab: Lab, out: Path, zero_refused: bool) -> LabResults:
+    pairs = _without_revealed(everything(out))
     if zero_refused:
-        course_results = [
-            LabResults(
-                lab_results.lab,
-                [(_zero(result), newer) for result, newer in lab_results.pairs],
-            )
-            for lab_results in course_results
-        ]
-    return CourseResults(course_results)
+        pairs = [(_zero(result), newer) for result, newer in pairs]
+    waivers = settings.load(out).waivers
+    return LabResults(
+        lab,
+        pairs,
+        stored_roster.load(lab, out),
+        adjustments_file.load(out),
+        {name: waiver for name, waiver in waivers.items() if name in lab.by_name},
+        out,
+    )
 
 
 def _zero(result: Result) -> Result:
     return replace(result, zero=True) if result.status == Status.REFUSED else result
 
 
-def entry(lab: Lab, pairs: Sequence[Pair]) -> Entry:
-    """Builds a student's entry for a lab. A student has several results only if they
-    submitted through different channels. In that case the best result counts,
-    regardless of the order of the submissions."""
+def is_anonymous(result: Result) -> bool:
+    return result.student.file.startswith("canvas-anon-")
+
+
+def _without_revealed(pairs: list[Pair]) -> list[Pair]:
+    """Omits Canvas's anonymous results for uploads that have since been graded under
+    the student's name."""
+    named = {result.receipt.upload for result, _ in pairs if result.student.canvas}
+    named.discard("")
+    return [
+        p for p in pairs if not (is_anonymous(p[0]) and p[0].receipt.upload in named)
+    ]
+
+
+def _ranked(pairs: list[Pair]) -> list[Pair]:
+    """Sorts a student's results so that the one that counts comes last. That is the
+    latest attempt if all come from the same platform and have times. Otherwise, their
+    order is unknown, and the best one counts."""
+    receipts = [result.receipt for result, _ in pairs]
+    dated = all(r.time and r.platform == receipts[0].platform for r in receipts)
+
+    def rank(pair: Pair) -> tuple[bool, float, float, str]:
+        result = pair[0]
+        time = datetime.fromisoformat(result.receipt.time).timestamp() if dated else 0
+        return result.counts, time, result.score, result.graded_at
+
+    return sorted(pairs, key=rank) if len(pairs) > 1 else pairs
+
+
+def _entry(lab_results: LabResults, person: Person, index: int) -> Entry:
+    """Builds a student's entry for the lab that has this index in the matching."""
+    lab, roster = lab_results.waived_lab, lab_results.roster
+    lines = tuple(person.lines.get(index, ()))
+    adjustment = person.adjustments.get(index, Adjustment())
+    pairs = _ranked([lab_results.pairs[i] for i in person.submissions.get(index, ())])
     if not pairs:
-        return Entry(lab, None)
-    if len(pairs) == 1:
-        return Entry(lab, *pairs[0])
-    ranked = sorted(
-        pairs, key=lambda pair: (pair[0].counts, pair[0].score, pair[0].graded_at)
+        return Entry(lab, None, adjustment=adjustment, lines=lines)
+    *others, result = (waived_result(r, lab, lab_results.waivers) for r, _ in pairs)
+    stored, newer = pairs[-1]
+    late = (
+        result.receipt.late
+        or lab_results.adjustments.is_late(result.receipt.time)
+        or (roster is not None and not roster.late.isdisjoint(lines))
     )
-    others = tuple(result for result, _ in ranked[:-1])
-    return Entry(lab, *ranked[-1], others)
+    group = matching.team_of(result.student, roster, lines)
+    return Entry(
+        lab, result, newer, tuple(others), adjustment, lines, late, group, _fell(stored)
+    )
 
 
-def student(known: Iterable[Student]) -> Student:
-    """Merges several records of the same student into one."""
-    people = list(dict.fromkeys(known))
-    # prefer a full name to Canvas's "okoroada"
-    with_full_name = [s for s in people if " " in s.name]
-    identifiers = {
-        kind: next((v for s in people if (v := getattr(s, kind))), "")
-        for kind in identity.KINDS
+def _fell(result: Result) -> dict[str, Any] | None:
+    """Returns the best earlier grade if it is better than the current one. A lower
+    score does not count if the maximum is lower by at least as much."""
+    best = max(result.history, key=lambda grade: float(grade["score"]), default=None)
+    if best is None or not result.counts:
+        return None
+    removed = max(0, best.get("max", result.max) - result.max)
+    return best if total([best["score"], -result.score, -removed]) > 0 else None
+
+
+def _with_teams(entries: list[Entry]) -> list[Entry]:
+    """Completes `team` for one lab's entries. Students are a team if they share a
+    result or belong to the same group."""
+    groups = {e.result.student.file: e.team for e in entries if e.result and e.team}
+    return [
+        replace(e, team=e.team or groups.get(file := e.result.student.file, f"/{file}"))
+        if e.result
+        else e
+        for e in entries
+    ]
+
+
+def _unique_file(student: Student, taken: set[str]) -> str:
+    """Returns a name for a student's page. A student who has no submission of their own
+    is named after an identifier."""
+    known = student.login or student.email or student.id or student.name
+    file = student.file or safe_name(known)
+    while file in taken:
+        file = safe_name(f"{file} again")
+    taken.add(file)
+    return file
+
+
+def _everybody(course_results: Sequence[LabResults]) -> list[Row]:
+    people = matching.match(
+        [
+            matching.Assignment(
+                [result.student for result in each.results],
+                each.roster,
+                each.adjustments,
+            )
+            for each in course_results
+        ]
+    )
+    columns = [
+        _with_teams([_entry(lab_results, person, index) for person in people])
+        for index, lab_results in enumerate(course_results)
+    ]
+    students = {person: person.student for person in people}
+    names = Counter(first_last(student.name) for student in students.values())
+    taken: set[str] = set()
+    files = {
+        person: _unique_file(students[person], taken)
+        for person in sorted(people, key=lambda person: not students[person].file)
     }
-    return replace(people[0], name=(with_full_name or people)[0].name, **identifiers)
+    found = [
+        Row(
+            replace(students[person], file=files[person]),
+            entries,
+            names[first_last(students[person].name)] > 1,
+            tuple(students[candidate] for candidate in person.candidates),
+        )
+        for person, entries in zip(people, zip(*columns))
+    ]
+    return sorted(found, key=lambda row: (row.name.casefold(), row.student.file))
 
 
-def people(course_results: Sequence[LabResults]) -> identity.People:
-    return (
-        course_results.people
-        if isinstance(course_results, CourseResults)
-        else _people(course_results)
-    )
-
-
-def _people(course_results: Sequence[LabResults]) -> identity.People:
-    return identity.join(
-        [[r.student for r in lab_results.results] for lab_results in course_results]
-    )
+def everybody(course_results: Sequence[LabResults]) -> list[Row]:
+    """Returns a row for each student who has submitted or is on a roster, by name."""
+    if isinstance(course_results, CourseResults):
+        return course_results.everybody
+    return _everybody(course_results)
 
 
 def rows(course_results: Sequence[LabResults]) -> list[Row]:
-    """Returns one row per student, sorted by `student.file`."""
-    return (
-        course_results.rows
-        if isinstance(course_results, CourseResults)
-        else _rows(course_results)
-    )
-
-
-def _rows(course_results: Sequence[LabResults]) -> list[Row]:
-    found = [row_of(course_results, group) for group in people(course_results).groups]
-    return sorted(found, key=lambda row: row.student.file)
-
-
-def row_of(
-    course_results: Sequence[LabResults], group: identity.Group, first: int = 0
-) -> Row:
-    """Builds a student's row. `first` is the Member.list_index of the first lab."""
-    entries = [
-        entry(
-            lab_results.lab,
-            [lab_results.pairs[m.index] for m in group if m.list_index == list_index],
-        )
-        for list_index, lab_results in enumerate(course_results, first)
-    ]
-    return Row(
-        student(m.student for m in group if m.list_index >= first), tuple(entries)
-    )
+    """Returns the rows of the students who have a result or an adjustment."""
+    return [row for row in everybody(course_results) if row.has_page]
 
 
 def row(lab: Lab, result: Result) -> Row:

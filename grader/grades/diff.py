@@ -111,7 +111,7 @@ def _tests(old: Grade | None, new: Grade | None) -> Iterator[str]:
     for name in sorted(old.tests.keys() | new.tests.keys()):
         before, after = old.tests.get(name), new.tests.get(name)
         if before is None or after is None:
-            changed = _score(old) != _score(new) and not (before or after)
+            changed = _score(old, True) != _score(new, True)  # added or deleted
         else:
             changed = (before > 0) != (after > 0)
         if changed:

@@ -5,7 +5,7 @@ from pathlib import Path
 from typing import Any
 
 from grader.common.errors import GraderError
-from grader.common.text import OUTPUT_MAX, cut, one_line
+from grader.common.text import OUTPUT_MAX, cut, one_line, visible
 from grader.grades.class_results import Row
 from grader.grades.visibility import ShownStatus, ShownTest, view
 from grader.results.result import write_atomically
@@ -14,7 +14,7 @@ from grader.results.result import write_atomically
 def results_json(row: Row) -> dict[str, Any]:
     """Returns the student-visible results in Gradescope's format. A student who did not
     submit any lab gets 0 points and an explanation."""
-    if not all(result.complete for result in row.results):
+    if not row.counts and not all(result.complete for result in row.results):
         raise GraderError(
             f"{one_line(row.student.name)} has no complete grade; rerun grading "
             "before you export"
@@ -25,11 +25,13 @@ def results_json(row: Row) -> dict[str, Any]:
     for entry in row.entries:
         heading = f"{entry.lab.label}\n" if several else ""
         if entry.result is None:
-            output.append(f"{heading}No files were submitted for this lab.")
+            lines = ["No files were submitted for this lab.", *entry.adjustment_notes]
+            output.append(heading + visible("\n\n".join(lines)))
             continue
-        student_view = view(entry.result, entry.lab)
+        student_view = view(entry.result, entry.lab, not entry.is_open)
         paragraphs = [student_view.note] if student_view.note else []
         paragraphs += [student_view.deduction] if student_view.deduction else []
+        paragraphs += map(visible, entry.adjustment_notes)
         paragraphs += [f"{n.message}\n{n.log}".strip() for n in student_view.needs]
         paragraphs += (
             [f"Build log:\n{student_view.build_log}"] if student_view.build_log else []
@@ -101,7 +103,7 @@ def _test(test: ShownTest, prefix: str) -> dict[str, Any]:
         "tags": [f"part {test.part}", "hidden" if test.hidden else "public"],
     }
     if test.status != ShownStatus.NOT_RUN:
-        table["status"] = test.status
+        table["status"] = "failed" if test.status == ShownStatus.FAILED else "passed"
         table["output"] = cut(test.message, OUTPUT_MAX)
     else:
         table["output"] = "Not run."

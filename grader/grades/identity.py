@@ -1,15 +1,18 @@
 """Matches students across several labs and a roster.
 
-A platform may provide a Canvas ID, a university ID, a login, an email address and a
-name. A plain folder of submissions provides only names, which students may have chosen
-themselves. Matching therefore proceeds in steps, from the most reliable identifier to
-the least. Exact comparisons come before those that ignore case, whitespace and Unicode
-normalization. Each step finds all matching pairs before it merges any, so the order of
-the rows never matters.
+A platform may provide a Canvas ID, a participant number, a university ID, a login, an
+email address and a name. A plain folder of submissions provides only names, which
+students may have chosen themselves. Matching therefore proceeds in steps, from the most
+reliable identifier to the least. Exact comparisons come before those that ignore case,
+whitespace and Unicode normalization. Each step finds all matching pairs before it
+merges any, so the order of the rows never matters.
 
 If a step would merge two students of the same lab, it merges none of the records
 involved and reports the match as uncertain. Two submissions to the same lab are merged
 only if a platform gives them the same ID, login or email address.
+
+A participant number is valid for one assignment only. In the records passed to join(),
+it therefore has the form ASSIGNMENT:NUMBER.
 """
 
 from __future__ import annotations
@@ -36,7 +39,7 @@ _THOUSANDS = re.compile(r"\d{1,3}([.,'\u2019]\d{3})+")
 
 @dataclass(frozen=True)
 class Member:
-    """A student's record in one list, which is either a lab's results or the roster."""
+    """A student's record in one list, which is either a lab's results or a roster."""
 
     list_index: int
     index: int
@@ -95,7 +98,7 @@ def flatten_name(text: str) -> str:
     return "".join(c for c in decomposed if c.isalnum())
 
 
-def _canvas_forms(student: Student) -> set[str]:
+def canvas_forms(student: Student) -> set[str]:
     """Returns the forms that a name may take in a Canvas file name. Canvas puts the
     family name first, and any number of trailing words may be the family name."""
     words = first_last(student.name).split()
@@ -159,6 +162,7 @@ def _same(name: str, tokens: Tokens, reliable: bool = False) -> Step:
 
 _EXACT = (
     _same("canvas", lambda s: _nonempty(s.canvas), reliable=True),
+    _same("participant", lambda s: _nonempty(s.participant), reliable=True),
     _same("id", lambda s: _nonempty(s.id), reliable=True),
     _same("login", lambda s: _nonempty(s.login), reliable=True),
     _same("email", _emails, reliable=True),
@@ -176,7 +180,7 @@ STEPS = (
     _folded(Step("login", _local_parts, lambda s: _nonempty(s.login))),
     _folded(Step("login", _bare_name, _local_parts)),
     # Matches 'okoroada' with 'Okoro, Ada'.
-    Step("name", _single_word_name, _canvas_forms),
+    Step("name", _single_word_name, canvas_forms),
 )
 
 
@@ -192,6 +196,15 @@ def _values(students: Iterable[Student], kind: str) -> set[str]:
 def _differ(one: Iterable[Student], other: Iterable[Student], kind: str) -> bool:
     a, b = _values(one, kind), _values(other, kind)
     return bool(a and b and not a & b)
+
+
+def _participants_differ(one: Group, other: Group) -> bool:
+    """Returns whether two groups have different numbers in the same assignment."""
+    a, b = (
+        dict(s.participant.rsplit(":", 1) for s in _students(group) if s.participant)
+        for group in (one, other)
+    )
+    return any(a[assignment] != b[assignment] for assignment in a.keys() & b.keys())
 
 
 def _reliable_values(student: Student) -> Iterator[tuple[str, str]]:
@@ -227,8 +240,8 @@ def _students(group: Group) -> list[Student]:
 
 
 class _Matcher:
-    def __init__(self, lists: Sequence[Sequence[Student]], roster: int | None) -> None:
-        self.roster = roster
+    def __init__(self, lists: Sequence[Sequence[Student]], rosters: int) -> None:
+        self.rosters = rosters
         self.uncertain: set[tuple[int, int]] = set()
         self.merged_into: dict[int, int] = {}
         self.matched_kinds: set[
@@ -279,7 +292,7 @@ class _Matcher:
     def distinct(self, group: Group) -> Records:
         """Returns a group's distinct records, and those to use for comparing names.
         Most groups consist of identical records."""
-        named = [m.student for m in group if m.list_index == self.roster]
+        named = [m.student for m in group if m.list_index < self.rosters]
         known = dict.fromkeys(_students(group))
         return tuple(known), tuple(dict.fromkeys(named)) or tuple(known)
 
@@ -304,6 +317,11 @@ class _Matcher:
         different kinds of university ID. A mismatch between university IDs therefore
         counts only if other students have already been matched by university ID, and it
         never overrides a reliable step."""
+        if _participants_differ(one, other):
+            return True
+        listed = all(group[0].list_index < self.rosters for group in (one, other))
+        if listed and not step.reliable and _provably_different(one, other):
+            return True  # namesakes on the rosters of different labs
         kinds = ["canvas"] if step.name != "canvas" else []
         kinds += ["id"] if not step.reliable and "id" in self.matched_kinds else []
         return any(_differ(_students(one), _students(other), kind) for kind in kinds)
@@ -333,7 +351,7 @@ class _Matcher:
                         links.setdefault(other, set()).add(key)
                     else:
                         self.uncertain.add((min(key, other), max(key, other)))
-        for component in _components(links):
+        for component in components(links):
             pairs = [(a, b) for a in component for b in component if a < b]
             if all(
                 self.can_merge(self.groups[a], self.groups[b], step) for a, b in pairs
@@ -361,7 +379,7 @@ def _all_differ(records: Collection[set[str]]) -> bool:
     return len(set().union(*records)) == sum(map(len, records))
 
 
-def _components(links: dict[int, set[int]]) -> Iterable[list[int]]:
+def components(links: dict[int, set[int]]) -> Iterable[list[int]]:
     """Yields the connected components of a graph, each as a sorted list."""
     seen: set[int] = set()
     for first in sorted(links):
@@ -377,10 +395,10 @@ def _components(links: dict[int, set[int]]) -> Iterable[list[int]]:
         yield sorted(component)
 
 
-def join(lists: Sequence[Sequence[Student]], roster: int | None = None) -> People:
-    """Groups the records of several lists by student. `roster` is the index of the list
-    whose names take priority."""
-    matcher = _Matcher(lists, roster)
+def join(lists: Sequence[Sequence[Student]], rosters: int = 0) -> People:
+    """Groups the records of several lists by student. The first `rosters` lists are
+    rosters, whose names take priority."""
+    matcher = _Matcher(lists, rosters)
     for step in STEPS:
         matcher.apply(step)
     pairs = {(matcher.resolve(a), matcher.resolve(b)) for a, b in matcher.uncertain}
@@ -399,6 +417,8 @@ def join(lists: Sequence[Sequence[Student]], roster: int | None = None) -> Peopl
 def _provably_different(one: Group, other: Group) -> bool:
     """Returns whether an ID, login or email address proves that two groups are
     different students, even if their names are equal."""
+    if _participants_differ(one, other):
+        return True
     for kind in KINDS:
         if _values(_students(one), kind) and _values(_students(other), kind):
             return _differ(_students(one), _students(other), kind)

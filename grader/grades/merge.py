@@ -5,6 +5,7 @@ from typing import Sequence
 
 from grader.common.errors import GraderError
 from grader.grades.class_results import results_folder
+from grader.results import file_store, shard_log
 from grader.results.folders import out_folder
 from grader.results.reader import grades_in
 from grader.results.result import HISTORY_MAX, Attempt, Result, load, next_path
@@ -25,6 +26,9 @@ def _add(path: Path, theirs: Path) -> bool:
         ours = _in_order(path)
         if any(result.graded_at <= one.graded_at for one in ours):
             continue
+        their_out, our_out = theirs.parents[1], path.parents[1]
+        if file_store.has_files(their_out, result):
+            file_store.save(our_out, file_store.files_of(their_out, result))
         grade = ours[0] if ours and ours[0].counts else None
         if grade is not None and grade.summary() not in result.history:
             result.history = [*result.history, grade.summary()][-HISTORY_MAX:]
@@ -44,6 +48,7 @@ def add(labs: Sequence[Lab], out: Path, other: Path) -> int:
         if not theirs.is_dir():
             continue
         with out_folder(results_folder(labs, lab, out)) as folder:
+            shard_log.merge(folder, theirs.parent)
             for path in grades_in(theirs):
                 found += 1
                 changed += _add(folder / "results" / path.name, path)

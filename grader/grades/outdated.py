@@ -35,13 +35,14 @@ class Outdated:
         return self.lab_results.lab
 
     @property
-    def folders(self) -> dict[Path, set[str]]:
-        """Maps each existing submissions folder to its students' file names."""
-        found: dict[Path, set[str]] = {}
-        for result in self.results:
-            if result.folder:
-                found.setdefault(Path(result.folder), set()).add(result.student.file)
-        return {path: files for path, files in found.items() if path.exists()}
+    def lost(self) -> list[Result]:
+        """The results whose files are neither stored nor in their original place."""
+        return [
+            result
+            for result in self.results
+            if not result.stored
+            and not (result.folder and Path(result.folder).exists())
+        ]
 
 
 def _points(result: Result) -> dict[str, float]:
@@ -124,8 +125,8 @@ def warning(old: Outdated, out_dir: Path) -> Advice:
     grade_command = f"make grade SUBMISSIONS=FOLDER LAB={flags[1]}"
     if INSTALLED or "--out" in flags:
         grade_command = shlex.join([*COMMAND, "grade", *flags]) + " FOLDER"
-    known = sum(map(len, old.folders.values()))
-    lost = len(old.results) - known
+    lost = len(old.lost)
+    known = len(old.results) - lost
     fixes = [f"run: {regrade_command}"] if known else []
     if lost:
         fixes.append(

@@ -1,16 +1,13 @@
-"""Reads and writes a roster, which is a gradebook exported from Canvas and possibly
-resaved by a spreadsheet.
+"""Reads a roster, which is a gradebook exported from a course platform and possibly
+resaved by a spreadsheet, or a hand-made list of students. Canvas's looks like this:
 
     Student,ID,SIS User ID,SIS Login ID,Section,Lab 1: The ring (771001),...
     ,,,,,Manual Posting,...
         Points Possible,,,,,100.00,...
     "Berg, Anna",8801,10001,aberg,CS 451-001,,...
 
-One identifying column is enough, and LastName and FirstName may replace Student. The
-delimiter and encoding are detected automatically, and empty rows and titles above the
-header are skipped. The output preserves all other rows and columns in a format that
-Canvas can import: UTF-8, separated by commas or semicolons, with the header in the
-first row.
+One identifying column is enough. The platform, delimiter and encoding are detected
+automatically, and empty rows and titles above the header are skipped.
 """
 
 from __future__ import annotations
@@ -21,33 +18,45 @@ import io
 import re
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Sequence
 
 from grader.common.errors import GraderError
-from grader.common.students import Student
-from grader.common.text import one_line
+from grader.common.students import Platform, Student
+from grader.common.text import FORMULA_STARTS, one_line
 from grader.grades.identity import normalize_text
+from grader.grades.roster_formats import detect_platform
 
 NAME, LAST, FIRST = "Student", "LastName", "FirstName"
 CANVAS, SIS, LOGIN, SECTION = "ID", "SIS User ID", "SIS Login ID", "Section"
-EMAIL = "Email"
+EMAIL, GROUP, GITHUB, PARTICIPANT = "Email", "Group", "GitHub", "Identifier"
+STATUS, LATE = "Status", "Late submission"
 # Alternative column titles used by other platforms and in hand-made rosters.
 _ALIASES = {
     NAME: ("name", "full name", "student name"),
     LAST: ("last name", "surname", "family name"),
     FIRST: ("first name", "given name"),
     CANVAS: ("canvas id", "canvas user id"),
-    SIS: ("sis id", "student id", "sid", "id number", "student number"),
-    LOGIN: ("login", "login id", "user name"),
+    SIS: ("sis id", "student id", "sid", "id number", "student number", "OrgDefinedId"),
+    LOGIN: ("login", "login id", "user name", "display id"),
     EMAIL: ("e-mail", "email address", "e-mail address", "mail"),
+    GROUP: ("group name", "group_name", "team"),
+    GITHUB: ("github username", "github_username", "github login"),
     SECTION: (),
+    PARTICIPANT: (),
+    STATUS: (),
+    LATE: (),
 }
 _KNOWN = {normalize_text(n): to for to, more in _ALIASES.items() for n in (to, *more)}
-_IDENTIFYING = {NAME, LAST, CANVAS, SIS, LOGIN, EMAIL}  # at least one is required
+# At least one of these columns is required.
+_IDENTIFYING = {NAME, LAST, CANVAS, SIS, LOGIN, EMAIL, GITHUB, PARTICIPANT}
+# Canvas recognizes these columns only in exactly this spelling.
+_CANVAS_COLUMNS = {NAME, LAST, FIRST, CANVAS, SIS, LOGIN, SECTION}
+# Rosters may have several of these columns. Only the first one is used.
+_REPEATABLE = {GROUP, GITHUB, PARTICIPANT, STATUS, LATE}
+TEST_STUDENT = "Student, Test"  # Canvas adds this row for its Student View
 HEADER_SEARCH_ROWS = 30  # the number of rows to search for the header
 DELIMITERS = ",;\t"
 POINTS = normalize_text("Points Possible")
-RESAVE = "save it as 'CSV UTF-8' or export the gradebook from Canvas again"
+RESAVE = "save it as 'CSV UTF-8' or export the gradebook again"
 
 
 @dataclass
@@ -60,22 +69,15 @@ class Roster:
     bom: bool = False  # whether to write a byte order mark, which spreadsheets need
     decimal_comma: bool = False
     warnings: list[str] = field(default_factory=list)
+    platform: Platform = Platform.UNKNOWN
+    columns: dict[str, int] = field(default_factory=dict)  # the recognized columns
+    late: set[int] = field(default_factory=set)  # rows that the platform marks as late
+    # Further identifiers to search for in the names of submissions, by row index.
+    aliases: dict[int, list[str]] = field(default_factory=dict)
+    data: bytes = b""  # the contents of the file
 
     def number(self, text: str) -> str:
         return text.replace(".", ",") if self.decimal_comma else text
-
-    def text(self) -> str:
-        """Returns the roster as CSV. Canvas accepts neither tabs as delimiters nor a
-        byte order mark before LastName."""
-        out = io.StringIO(newline="")
-        delimiter = self.delimiter
-        if delimiter == "\t":
-            delimiter = ";" if self.decimal_comma else ","
-        writer = csv.writer(out, delimiter=delimiter, lineterminator="\r\n")
-        writer.writerow(self.header)
-        writer.writerows(self.rows)
-        bom = "\ufeff" if self.bom and self.header[0] != LAST else ""
-        return bom + out.getvalue()
 
 
 # ---- Parsing rows ----
@@ -132,29 +134,32 @@ def _table(text: str, delimiter: str) -> _Table:
     return table
 
 
-def _header(
-    cells: list[str], line: int, path: Path
-) -> tuple[list[str], dict[str, int]]:
-    """Returns the header with Canvas's spelling restored, and the index of each
-    recognized column."""
+def _columns(header: list[str], line: int, path: Path) -> dict[str, int]:
+    """Returns the index of each recognized column."""
     columns: dict[str, int] = {}
-    names = []
-    for i, cell in enumerate(cells):
-        known = _KNOWN.get(normalize_text(cell))
-        if known is not None and known in columns:
+    for i, title in enumerate(header):
+        known = _KNOWN.get(normalize_text(title))
+        if known is not None and known in columns and known not in _REPEATABLE:
             raise GraderError(
                 f"line {line} of the roster {path} has two columns for {known!r}; "
                 "remove one of them"
             )
         if known is not None:
-            columns[known] = i
-        cell = re.sub(r"\uff08(\d+)\uff09$", r"(\1)", cell.strip())
-        names.append(
-            known if known and normalize_text(cell) == normalize_text(known) else cell
-        )
-    while names and not names[-1]:
-        names.pop()
-    return names, columns
+            columns.setdefault(known, i)
+    return columns
+
+
+def _header(cells: list[str]) -> tuple[list[str], Platform]:
+    """Returns the column titles and the platform. Restores Canvas's spelling, unless
+    the roster is from another platform."""
+    titles = [re.sub(r"\uff08(\d+)\uff09$", r"(\1)", cell.strip()) for cell in cells]
+    while titles and not titles[-1]:
+        titles.pop()
+    spelling = {normalize_text(title): title for title in _CANVAS_COLUMNS}
+    for_canvas = [spelling.get(normalize_text(title), title) for title in titles]
+    if detect_platform(for_canvas) == Platform.CANVAS:
+        return for_canvas, Platform.CANVAS
+    return titles, detect_platform(titles)
 
 
 def read(path: Path) -> Roster:
@@ -163,7 +168,7 @@ def read(path: Path) -> Roster:
     except OSError as error:
         raise GraderError(
             f"cannot read the roster {path}: {error.strerror}; specify the file that "
-            "you exported from Canvas"
+            "you exported from your course platform"
         ) from None
     text, encoding = decoded(data, path)
     tables = {delimiter: _table(text, delimiter) for delimiter in DELIMITERS}
@@ -173,7 +178,7 @@ def read(path: Path) -> Roster:
         first = one_line(text.lstrip().partition("\n")[0], 60)
         raise GraderError(
             f"the roster {path} has no column {NAME!r}, {CANVAS!r} or {LOGIN!r} (line "
-            f"1 is '{first}'); export the gradebook from Canvas"
+            f"1 is '{first}'); export the gradebook, with column titles in English"
         )
     if table.bad_line:
         raise GraderError(
@@ -181,12 +186,14 @@ def read(path: Path) -> Roster:
             "remove it or escape it by doubling it"
         )
     line, cells = table.rows[table.header]
-    header, columns = _header(cells, line, path)
+    header, platform = _header(cells)
+    columns = _columns(header, line, path)
     below = table.rows[table.header + 1 :]
     rows = [_pad_row(cells, len(header), line, path) for line, cells in below]
     roster = Roster(header, rows, {}, None, delimiter)
+    roster.platform, roster.columns, roster.data = platform, columns, data
     roster.bom = encoding != "utf-8-sig" or data.startswith(codecs.BOM_UTF8)
-    _find_students(roster, columns)
+    _find_students(roster)
     scores = [c for row in rows for i, c in enumerate(row) if i not in columns.values()]
     commas, points = (
         sum(bool(re.fullmatch(rf"-?\d+{mark}\d+", cell.strip())) for cell in scores)
@@ -215,51 +222,60 @@ def _pad_row(cells: list[str], width: int, line: int, path: Path) -> list[str]:
 
 
 def _unwrap(cell: str) -> str:
-    """Removes the ="..." wrapper that stops spreadsheets from reformatting a cell."""
+    """Removes the markup that stops spreadsheets from interpreting a cell, which is
+    either an ="..." wrapper or an apostrophe before a formula."""
     quoted = re.fullmatch(r'\s*="(.*)"\s*', cell, re.DOTALL)
-    return (quoted[1].replace('""', '"') if quoted else cell).strip()
+    if quoted:
+        return quoted[1].replace('""', '"').strip()
+    escaped = cell.startswith("'") and cell[1:].startswith(FORMULA_STARTS)
+    return (cell[1:] if escaped else cell).strip()
 
 
-def _find_students(roster: Roster, columns: dict[str, int]) -> None:
+def _student(fields: dict[str, str], platform: Platform) -> Student:
+    name = fields.get(NAME) or ", ".join(
+        part for part in (fields.get(LAST, ""), fields.get(FIRST, "")) if part
+    )
+    identifier, participant = fields.get(PARTICIPANT, ""), ""
+    if platform == Platform.MOODLE:
+        participant = re.sub(r"\D", "", identifier)
+    # A hand-made roster may have a single ID column that holds university IDs.
+    sis = fields.get(SIS, fields.get(CANVAS, ""))
+    login = fields.get(LOGIN, fields.get(GITHUB, ""))
+    if platform == Platform.BRIGHTSPACE:
+        sis, login = sis.removeprefix("#"), login.removeprefix("#")
+    return Student(
+        name or identifier,
+        "",
+        sis,
+        login,
+        fields.get(EMAIL, ""),
+        fields.get(CANVAS, ""),
+        participant,
+        fields.get(GROUP, ""),
+    )
+
+
+def _find_students(roster: Roster) -> None:
     mangled = 0
     for i, row in enumerate(roster.rows):
-        fields = {
-            name: _unwrap(row[index])
-            for name, index in columns.items()
-            if index < len(row)
-        }
+        fields = {name: _unwrap(row[index]) for name, index in roster.columns.items()}
         for name in (CANVAS, SIS):
             if re.fullmatch(
                 r"\d([.,]\d+)?E\+?\d+", fields.get(name, ""), re.IGNORECASE
             ):
                 fields[name], mangled = "", mangled + 1
-        name = fields.get(NAME) or ", ".join(
-            part for part in (fields.get(LAST, ""), fields.get(FIRST, "")) if part
-        )
-        if POINTS in map(normalize_text, (name, *fields.values())):
+        student = _student(fields, roster.platform)
+        if POINTS in map(normalize_text, (student.name, *fields.values())):
             roster.points = i
         elif any(fields.get(each) for each in _IDENTIFYING):
-            # A hand-made roster may have a single ID column that holds university IDs.
-            roster.students[i] = Student(
-                name,
-                "",
-                fields.get(SIS if SIS in columns else CANVAS, ""),
-                fields.get(LOGIN, ""),
-                fields.get(EMAIL, ""),
-                fields.get(CANVAS, ""),
-            )
+            roster.students[i] = student
+            aliases = [GITHUB] if student.participant else [GITHUB, PARTICIPANT]
+            roster.aliases[i] = [fields[each] for each in aliases if fields.get(each)]
+            status = f"{fields.get(STATUS, '')} {fields.get(LATE, '')}"
+            if re.search(r"\blate\b", status, re.IGNORECASE):
+                roster.late.add(i)
     if mangled:
         roster.warnings.append(
             f"a spreadsheet converted {mangled} of the IDs in the roster to scientific "
-            "notation (such as 1.2E+09); export the gradebook from Canvas again"
+            "notation (such as 1.2E+09); export the gradebook again"
         )
-
-
-def importable(header: Sequence[str]) -> bool:
-    """Returns whether the header starts with Canvas's own columns in the order that
-    Canvas requires."""
-    names = "|".join(header)
-    own = r"(Student|LastName\|FirstName)\|ID(\|SIS User ID)?(\|SIS Login ID)?"
-    return bool(
-        re.match(own + r"(\|Integration ID)?(\|Root Account)?\|Section(\||$)", names)
-    )

@@ -10,9 +10,8 @@ import argparse
 from collections.abc import Sequence
 from pathlib import Path
 
-from grader.common.errors import GraderError
 from grader.grades import class_results
-from grader.results.result import write_atomically
+from grader.results.result import write_shared
 from labs.course.lab import Lab, load_lab
 from labs.course.syllabus import Syllabus, chosen, lab_toml, parse
 
@@ -59,14 +58,8 @@ def _apply_stored(lab: Lab, path: Path, requested: Syllabus | None) -> Lab:
         )
     if requested is None or requested.whole:
         if stored_lab is not None:
-            path.unlink()
+            path.unlink(missing_ok=True)
         return lab
     selected = chosen(lab, requested)
-    text = lab_toml(selected).encode()
-    if stored_lab is None or path.read_bytes() != text:
-        try:
-            path.parent.mkdir(parents=True, exist_ok=True)
-        except OSError as error:
-            raise GraderError(f"cannot write {path}: {error.strerror}") from None
-        write_atomically(path, text)
+    write_shared(path, lab_toml(selected).encode())
     return load_lab(path.resolve())

@@ -17,7 +17,7 @@ from typing import NamedTuple
 from grader.common.string_enum import StringEnum
 from grader.common.text import cut, number, visible
 from grader.results.result import Need, Result, TestResult
-from grader.results.statuses import BuildStatus, Kind, Status, Verdict
+from grader.results.statuses import BuildStatus, Kind, Status, Verdict, Waiver
 from labs.course.lab import ROOT, Lab, Test
 
 
@@ -27,6 +27,13 @@ class ShownStatus(StringEnum):
     PASSED = "passed"
     FAILED = "failed"
     NOT_RUN = "not run"
+    WAIVED = "waived"
+
+
+WAIVER_MESSAGES = {
+    Waiver.DROPPED: "The instructor dropped this test, so it does not count.",
+    Waiver.PASSED: "The instructor gave everybody the points for this test.",
+}
 
 
 class ShownTest(NamedTuple):
@@ -40,6 +47,7 @@ class ShownTest(NamedTuple):
     points: float
     max: float
     message: str
+    stub: str = ""  # the unimplemented function that a public test reached
 
 
 @dataclass(frozen=True)
@@ -63,6 +71,8 @@ class Notice:
 def _status(result: TestResult | None) -> ShownStatus:
     if result is None or result.verdict == Verdict.INFRA_ERROR:
         return ShownStatus.NOT_RUN
+    if result.waiver is not None:
+        return ShownStatus.WAIVED
     return ShownStatus.PASSED if result.passed else ShownStatus.FAILED
 
 
@@ -70,6 +80,8 @@ def _message(test: Test, result: TestResult | None) -> str:
     """Returns the message that the student may see for a test, before redaction."""
     if result is None or result.verdict == Verdict.INFRA_ERROR:
         return "Not graded yet. This is not your fault, and the test will be run again."
+    if result.waiver is not None:
+        return WAIVER_MESSAGES[result.waiver]
     if test.suite == "hidden":
         if result.passed:
             return ""
@@ -113,21 +125,23 @@ def _shown_tests(result: Result, lab: Lab) -> list[ShownTest]:
                 part=test.part,
                 hidden=test.suite == "hidden",
                 status=_status(stored),
-                points=stored.points if stored is not None and stored.passed else 0,
+                points=stored.points if stored is not None else 0,
                 max=test.points,
                 message=message and redact(cut(visible(message))),
+                stub=visible(stored.stub) if stored and test.suite == "public" else "",
             )
         )
     return shown
 
 
-def view(result: Result, lab: Lab) -> View:
-    """Returns the parts of a result that its student may see."""
+def view(result: Result, lab: Lab, decided: bool = False) -> View:
+    """Returns the parts of a result that its student may see. `decided` is true if the
+    student has a grade whatever the result's status is."""
     redact = _redactor(lab)
     log = result.build.log if result.build is not None else ""
     note = {
         Status.REFUSED: "Your submission was refused"
-        + (". " if result.zero else " and has no grade. ")
+        + (". " if result.zero or decided else " and has no grade. ")
         + result.note,
         Status.PENDING: "Grading of this submission is not finished yet.",
         Status.INFRA_ERROR: (

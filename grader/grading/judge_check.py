@@ -38,9 +38,11 @@ def list_tests(judge: Path, prefix: Sequence[str] = ()) -> list[str]:
     return names
 
 
-def check_judges(lab: Lab, judges: Path) -> list[str]:
-    """Returns one message for each mismatch between lab.toml and the judges."""
+def check_judges(lab: Lab, judges: Path) -> tuple[list[str], list[str]]:
+    """Compares lab.toml with the judges. Returns one message for each mismatch, and one
+    for each test that lab.toml omits."""
     problems: list[str] = []
+    omitted: list[str] = []
     for suite in SUITES:
         expected = [test.name for test in lab.of(suite)]
         if not expected:
@@ -56,14 +58,9 @@ def check_judges(lab: Lab, judges: Path) -> list[str]:
             if name not in actual
         ]
         for name in actual:
-            if name not in expected:
-                other = lab.by_name.get(name)
-                problems.append(
-                    f"{name} is in the {suite} judge, but lab.toml "
-                    + (
-                        f"lists it as {other.suite}"
-                        if other
-                        else "does not list it, so it is worth no points"
-                    )
-                )
-    return problems
+            start = f"{name} is in the {suite} judge, but lab.toml"
+            if name not in lab.by_name:
+                omitted.append(f"{start} does not list it, so it is worth no points")
+            elif name not in expected:
+                problems.append(f"{start} lists it as {lab.suites[name]}")
+    return problems, omitted

@@ -4,11 +4,9 @@ from dataclasses import dataclass, field
 from statistics import median
 from typing import Iterator
 
-from grader.common.text import number, one_line
+from grader.common.text import format_names, number, one_line
 from grader.results.result import Result
 from grader.results.statuses import BuildStatus, Status
-
-NAMES_SHOWN = 10  # the maximum number of names in one line of the summary
 
 
 @dataclass
@@ -17,6 +15,8 @@ class Tally:
     skipped: int = 0
     # Students who submitted none of the lab's files.
     absent: list[str] = field(default_factory=list)
+    # Students who were not regraded, because their files in the download have changed.
+    changed: list[str] = field(default_factory=list)
     results: dict[str, Result] = field(default_factory=dict)
     seconds: list[float] = field(default_factory=list)
 
@@ -82,6 +82,12 @@ def summary(tally: Tally, zero_refused: bool = False) -> Iterator[str]:
         )
     if unfinished:
         yield f"Not finished: {_names(unfinished)}. Run the same command to retry."
+    if tally.changed:
+        yield (
+            "Not regraded, because the download no longer contains the files that were "
+            f"graded: {format_names(tally.changed)}. Their grades are unchanged. "
+            "Download this lab's submissions again and grade them."
+        )
     if graded:
         mean = sum(r.score for r in graded) / len(graded)
         yield f"Mean score {mean:.1f} of {number(graded[0].max)}."
@@ -90,7 +96,4 @@ def summary(tally: Tally, zero_refused: bool = False) -> Iterator[str]:
 
 
 def _names(results: list[Result]) -> str:
-    names = [one_line(result.student.name, 40) for result in results]
-    more = len(names) - NAMES_SHOWN
-    shown = ", ".join(names[:NAMES_SHOWN]) + (f" and {more} more" if more > 0 else "")
-    return f"{len(names)} ({shown})"
+    return f"{len(results)} ({format_names(r.student.name for r in results)})"

@@ -107,6 +107,7 @@ class Recorder:
             measures=outcome.measures,
             fault=outcome.fault,
             harm=outcome.harm,
+            stub=outcome.stub,
         )
         result.add(stored, self.run.lab)
 

@@ -16,8 +16,9 @@ import sys
 import threading
 import time
 from collections import deque
+from collections.abc import Mapping
 from contextlib import closing
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from grader.common.errors import GraderError, StoreError
@@ -32,8 +33,9 @@ from grader.grading.fork_server import ForkServer
 from grader.grading.job import Job
 from grader.grading.progress import Tally, format_score, remark
 from grader.grading.sharding import StudentLocks
-from grader.intake import migrate_names
+from grader.intake import migrate_names, repositories
 from grader.intake.read_submission import read_submission
+from grader.results import file_store
 from grader.results import result as results
 from grader.results import version
 from grader.results.folders import out_folder, work_folder
@@ -63,6 +65,8 @@ class Plan:
     shared: bool = False  # other machines also write to `out`
     pytest_args: tuple[str, ...] = ()
     backend: Backend = Backend()
+    # For a regrade, the result that each submission must match, by student file name.
+    previous: Mapping[str, Result] = field(default_factory=dict)
 
 
 @dataclass
@@ -167,6 +171,10 @@ class Grading:
         started = time.monotonic()
         student = task.source.student
         path = self.plan.out / "results" / f"{student.file}.json"
+        if later := self._later_attempt(task, path):
+            note = " A later attempt is already graded; use --again to replace it."
+            self._finished(task, later, started, skipped=True, note=note)
+            return
         try:
             slot_config = SlotConfig(self.options.confine, self.level, slot, self.work)
             submission = read_submission(
@@ -180,8 +188,11 @@ class Grading:
             attempt.save()
             self._finished(task, attempt.result, started)
             return
+        if self._has_changed(task, submission):
+            self._skip(task, self.tally.changed, "the files have changed; not regraded")
+            return
         if submission.absent and self.plan.skip_absent:
-            self._absent(task)
+            self._skip(task, self.tally.absent, "no files for this lab")
             return
         fresh = self._blank(task, submission.hash, submission)
         if submission.refusal is not None:
@@ -190,9 +201,8 @@ class Grading:
             attempt.result.status = Status.REFUSED
             attempt.result.note = submission.refusal
             attempt.save()
-            self._finished(
-                task, attempt.result, started, grade_kept=attempt.keeps_grade
-            )
+            note = " The earlier grade is kept." if attempt.keeps_grade else ""
+            self._finished(task, attempt.result, started, note=note)
             return
         stored = self._grade_to_keep(submission, path)
         if stored is None and not task.again:
@@ -207,6 +217,28 @@ class Grading:
         else:
             parked = self._run(task, slot_config, path, submission, fresh)
             self._finish_or_requeue(task, path, fresh, started, parked)
+
+    def _later_attempt(self, task: Task, path: Path) -> Result | None:
+        """Returns the stored grade if it is for a later attempt than any in this
+        download. That happens when an old download is graded after a newer one."""
+        source = task.source
+        if task.again or not (source.uploads and source.uploads[0].attempt):
+            return None
+        stored = results.load(path)
+        if stored is None or stored.receipt.platform != source.receipt.platform:
+            return None
+        later = stored.counts and stored.receipt.time > source.receipt.time
+        return stored if later else None
+
+    def _has_changed(self, task: Task, submission: Submission) -> bool:
+        """Returns whether a regrade had to read the original download and found
+        different files in it."""
+        previous = self.plan.previous.get(task.source.student.file)
+        if previous is None or task.source.stored:
+            return False
+        # The earlier run may have used a file that is now replaced by the reference.
+        with_unused = replace(submission, files=submission.all_files)
+        return previous.submission not in (submission.hash, with_unused.hash)
 
     def _grade_to_keep(self, submission: Submission, path: Path) -> Result | None:
         """Returns the stored grade if the submission is an unmodified starter that
@@ -231,8 +263,12 @@ class Grading:
             self.options.seed,
             self.earlier,
         )
+        if task.source.stored:
+            return results.with_metadata(fresh, self.plan.previous[fresh.student.file])
         fresh.folder = self.folder
+        fresh.receipt = repositories.receipt_of(task.source)
         if submission is not None:
+            fresh.stored = file_store.save(self.plan.out, submission.all_files)
             fresh.untouched = submission.refusal is None and submission.untouched
             fresh.remarks = [
                 *submission.remarks,
@@ -311,13 +347,12 @@ class Grading:
 
     # ---- Progress output ----
 
-    def _absent(self, task: Task) -> None:
+    def _skip(self, task: Task, names: list[str], why: str) -> None:
+        """Reports a submission that gets no result, and adds its name to `names`."""
         with self.lock:
             self.tally.done += 1
-            self.tally.absent.append(task.source.student.name)
-            report_progress(
-                self._line(task.source.student.name, "-", "no files for this lab")
-            )
+            names.append(task.source.student.name)
+            report_progress(self._line(task.source.student.name, "-", why))
 
     def _line(self, name: str, verdict: str, rest: str) -> str:
         width = len(str(self.total))
@@ -332,7 +367,7 @@ class Grading:
         outcome: Result,
         started: float,
         skipped: bool = False,
-        grade_kept: bool = False,
+        note: str = "",
     ) -> None:
         seconds = task.spent_s or time.monotonic() - started
         with self.lock:
@@ -344,7 +379,6 @@ class Grading:
             else:
                 tally.seconds.append(seconds)
             took = "stored" if skipped else f"{seconds:5.1f} s"
-            note = " The earlier grade is kept." if grade_kept else ""
             report_progress(
                 self._line(
                     outcome.student.name,

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import fcntl
 import hashlib
+import os
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -40,6 +41,21 @@ def parse(text: str) -> Share:
         f"--share {text}: expected the shard number and the number of shards, for "
         "example from 1/40 to 40/40"
     )
+
+
+def fingerprint(download: Path, version: str) -> str:
+    """Returns a hash that changes when submissions are added or replaced, or when
+    `version` changes. It covers file names and sizes, which are the same in every copy
+    of the download."""
+    sizes = [("", download.stat().st_size)] if download.is_file() else []
+    for folder, subfolders, names in os.walk(download):
+        subfolders[:] = [name for name in subfolders if not name.startswith(".")]
+        if "results" in subfolders and ".lock" in names:  # the grader's own output
+            subfolders.clear()
+            continue
+        paths = [Path(folder, name) for name in names if not name.startswith(".")]
+        sizes += [(str(p.relative_to(download)), p.lstat().st_size) for p in paths]
+    return hashlib.sha256(ascii((version, sorted(sizes))).encode()).hexdigest()
 
 
 class StudentLocks:

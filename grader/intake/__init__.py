@@ -1,9 +1,12 @@
 """Finds the submissions in a platform's download and reads their files.
 
 find_submissions     locates submissions and identifies their students
-platforms            file naming of Canvas, Moodle and GitHub Classroom
+items                lists a download's files and folders, zipped or not
+name_patterns        the table of the platforms' file names
+platforms            groups a platform's files into submissions
+repositories         reads folders of git repositories
 gradescope_export    reads Gradescope's export
-migrate_names        renames results that were stored under upload names
+migrate_names        finds results that earlier releases stored under other names
 read_submission      reads one submission, or explains why it is refused
 submission_contents  searches a submission's files first and then its archives
 folder_reader        reads files from a folder

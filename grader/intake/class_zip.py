@@ -5,8 +5,10 @@ import zipfile
 import zlib
 from bisect import bisect_left
 from collections.abc import Iterator
+from contextlib import contextmanager
 from functools import lru_cache, partial
 from pathlib import Path
+from typing import IO
 
 from grader.common.errors import GraderError
 from grader.intake import unpack_main
@@ -38,6 +40,29 @@ class ClassZip:
                 f"{quoted(name)} cannot be read from the platform's zip file. "
                 "Download the zip file again."
             ) from None
+
+    @contextmanager
+    def stream(self, name: str) -> Iterator[IO[bytes]]:
+        """Opens a member that may be too large to hold in memory."""
+        try:
+            with self.file.open(self.members[name]) as stream:
+                yield stream
+        except (zipfile.BadZipFile, zlib.error, RuntimeError, EOFError):
+            raise GraderError(
+                f"{quoted(name)} in {self.path} is damaged; download the file again"
+            ) from None
+
+    def children(self, prefix: str) -> dict[str, bool]:
+        """Maps the name of each item directly under `prefix` to whether it is a
+        folder."""
+        found = {}
+        for index in range(bisect_left(self.names, prefix), len(self.names)):
+            if not self.names[index].startswith(prefix):
+                break
+            name, slash, _ = self.names[index].removeprefix(prefix).partition("/")
+            if name:
+                found[name] = bool(slash)
+        return found
 
     def file_ref(self, name: str, parts: tuple[str, ...]) -> FileRef:
         return FileRef(parts, partial(self.read, name))

@@ -8,13 +8,13 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from grader.common.errors import GraderError
-from grader.common.students import Source, Upload, composed, person, safe_name
-from grader.intake import class_zip, gradescope_export, platforms
+from grader.common.students import Platform, Source, Upload, composed, person, safe_name
+from grader.intake import gradescope_export, platforms, repositories
 from grader.intake.archives import archive_stem
 from grader.intake.file_names import student_name
 from grader.intake.folder_reader import quoted
 from grader.intake.gradescope_export import METADATA
-from grader.intake.platforms import Item
+from grader.intake.items import Item, top_folder
 
 # Files with these extensions or names are ignored in the class folder. Any other file
 # is treated as a submission, so that it is reported if it cannot be graded.
@@ -30,16 +30,17 @@ class FoundSubmissions:
     sources: list[Source]
 
 
-def find_submissions(location: Path) -> FoundSubmissions:
-    """Finds the submissions in a folder or in a platform's zip file."""
+def find_submissions(location: Path, any_zip: bool = False) -> FoundSubmissions:
+    """Finds the submissions in a folder or in a platform's zip file. Other zip files
+    are accepted only with `any_zip`, because they may be a single student's work."""
     if location.is_dir():
         found = _in_folder(location)
     elif zipfile.is_zipfile(location):
-        found = _in_zip(location)
+        found = _in_zip(location, any_zip)
     elif location.exists():
         raise GraderError(
-            f"{location} is neither a folder of submissions nor a zip file exported "
-            "from Canvas, Moodle or Gradescope"
+            f"{location} is neither a folder of submissions nor a zip file; download "
+            "the submissions from your course platform again"
         )
     else:
         raise GraderError(
@@ -56,31 +57,13 @@ def find_submissions(location: Path) -> FoundSubmissions:
     )
 
 
-def filter_by_name(sources: list[Source], names: Sequence[str]) -> list[Source]:
-    """Returns the submissions of the named students, or all if `names` is empty."""
-    if not names:
-        return sources
-    found = [s for s in sources if s.student.name in names or s.student.file in names]
-    known = {s.student.name for s in found} | {s.student.file for s in found}
-    for name in names:
-        if name not in known:
-            files = [source.student.file for source in sources]
-            similar = [file for file in files if name.casefold() in file.casefold()]
-            raise GraderError(
-                f"--only {name}: no submission has that name; "
-                + ("similar names: " if similar else "available names include: ")
-                + ", ".join((similar or sorted(files))[:5])
-            )
-    return found
-
-
 def _in_folder(location: Path) -> FoundSubmissions:
     if (location / METADATA).is_file():
         return FoundSubmissions(
             gradescope_export.TITLE, gradescope_export.in_folder(location)
         )
-    items = _items(location)
-    inner = _download(items)
+    items = top_folder(location).children()
+    inner = _download(items) or _nested_download(items)
     return _group_items(items) if inner is None else inner
 
 
@@ -97,22 +80,29 @@ def _download(items: list[Item]) -> FoundSubmissions | None:
         return None
     if not item.is_folder:
         return _platform_zip(item.path) if zipfile.is_zipfile(item.path) else None
-    if (item.path / METADATA).is_file() or _scheme(_items(item.path)):
+    if (item.path / METADATA).is_file() or _scheme(item.children()):
         return _in_folder(item.path)
     return None
 
 
-def _items(location: Path) -> list[Item]:
-    return [
-        Item(path.name, path, path.is_dir())
-        for path in sorted(location.iterdir(), key=lambda path: path.name)
-        if not _is_junk(path.name)
-    ]
+def _only_folder(items: list[Item]) -> Item | None:
+    """Returns the folder among the items if there is no other possible submission."""
+    items = [item for item in items if _is_submission(item)]
+    return items[0] if len(items) == 1 and items[0].is_folder else None
 
 
-def _is_junk(name: str) -> bool:
-    """Returns whether the file is hidden or is operating system metadata."""
-    return name.startswith(".") or name in ("__MACOSX", "Thumbs.db", "desktop.ini")
+def _nested_download(items: list[Item]) -> FoundSubmissions | None:
+    """Returns the submissions of a download from Sakai or ILIAS, which wrap the
+    students' folders in one or two more folders. Returns None for other layouts."""
+    for _ in range(2):
+        folder = _only_folder(items)
+        if folder is None:
+            return None
+        items = folder.children()
+        scheme = _scheme(items)
+        if scheme and scheme.platform in (Platform.SAKAI, Platform.ILIAS):
+            return _group_items(items)
+    return None
 
 
 def _is_submission(item: Item) -> bool:
@@ -125,20 +115,30 @@ def _is_submission(item: Item) -> bool:
 
 
 def _scheme(items: list[Item]) -> platforms.Scheme | None:
-    return platforms.detect_scheme(
-        [i for i in items if _is_submission(i) or platforms.has_platform_name(i)]
-    )
+    items = [
+        item
+        for item in platforms.flattened(items)
+        if _is_submission(item) or platforms.has_platform_name(item)
+    ]
+    return platforms.detect_scheme(items) or repositories.detect_scheme(items)
 
 
-def _in_zip(location: Path) -> FoundSubmissions:
+def _in_zip(location: Path, any_zip: bool) -> FoundSubmissions:
     found = _platform_zip(location)
-    if found is None:
+    if found is not None:
+        return found
+    if not any_zip:
         raise GraderError(
-            f"{location} is not a download from Canvas, Moodle or Gradescope; unpack "
-            "it and specify the folder that contains one folder, archive or file per "
-            "student"
+            f"{location} is not a download from a known course platform; add a roster, "
+            "or unpack it and specify the folder that contains one folder, archive or "
+            "file per student"
         )
-    return found
+    items = top_folder(location).children()
+    folder = _only_folder(items)
+    # A single folder wraps the class if it contains only folders and archives.
+    if folder and all(student_name(each.name) is None for each in folder.children()):
+        items = folder.children()
+    return _group_items(items)
 
 
 def _platform_zip(location: Path) -> FoundSubmissions | None:
@@ -146,38 +146,28 @@ def _platform_zip(location: Path) -> FoundSubmissions | None:
     exported = gradescope_export.in_zip(location)
     if exported is not None:
         return FoundSubmissions(gradescope_export.TITLE, exported)
-    names = class_zip.open_zip(location).names
-    tops = {name.partition("/")[0] for name in names if not name.startswith("__MACOSX")}
-    root = ""
-    if len(tops) == 1 and platforms.is_download(min(tops)):
-        root = min(tops) + "/"
-    inside = [name[len(root) :] for name in names if name.startswith(root)]
-    folders = {name.partition("/")[0]: "/" in name for name in inside if name}
-    items = [
-        Item(name, location, is_folder, root + name)
-        for name, is_folder in sorted(folders.items())
-        if not _is_junk(name)
-    ]
-    return _group_items(items) if _scheme(items) is not None else None
+    items = top_folder(location).children()
+    if len(items) == 1 and platforms.is_download(items[0].name):
+        items = items[0].children()
+    return _group_items(items) if _scheme(items) else _nested_download(items)
 
 
 def _group_items(items: list[Item]) -> FoundSubmissions:
     """Groups items into submissions using the naming scheme that most of them match.
     The remaining items are assumed to be named after their students."""
-    scheme, submissions = _scheme(items), [
-        item for item in items if _is_submission(item)
-    ]
+    scheme = _scheme(items)
     if scheme is None:
         return FoundSubmissions(
-            "one folder, archive or set of files per student", _loose(submissions)
+            "one folder, archive or set of files per student",
+            _loose([item for item in items if _is_submission(item)]),
         )
-    others = [item for item in submissions if not scheme.matches(item)]
-    sources = _make_unique(
-        scheme.read([item for item in items if scheme.matches(item)])
-    )
-    sources += _loose(others)
+    items = platforms.flattened(items)
+    others = [i for i in items if _is_submission(i) and not scheme.matches(i)]
+    sources = scheme.read([item for item in items if scheme.matches(item)])
     suffix = f", plus {len(others)} with other names" if others else ""
-    return FoundSubmissions(scheme.title + suffix, _make_unique(sources))
+    return FoundSubmissions(
+        scheme.title + suffix, _make_unique([*sources, *_loose(others)])
+    )
 
 
 def _make_unique(sources: list[Source]) -> list[Source]:
@@ -213,7 +203,7 @@ def _source_for(name: str, items: list[Item]) -> Source:
     """Builds one student's submission from a folder, an archive or loose C files."""
     student = person(name)
     for item in items:
-        if item.path.is_symlink():
+        if item.is_link:
             problem = f"{quoted(item.name)} is a link. Submit the actual files instead."
             return Source(student, item.path, problem=problem)
         if student_name(item.name) == "":

@@ -3,17 +3,20 @@ that lists the submitters."""
 
 from __future__ import annotations
 
+import io
 import re
 from collections import Counter
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from datetime import datetime, timezone
 from pathlib import Path
-from typing import Any
+from typing import IO, Any
 
 from grader.common.errors import GraderError
-from grader.common.students import Source, Student, safe_name
+from grader.common.students import Platform, Receipt, Source, Student, safe_name
 from grader.intake import class_zip
 
 METADATA = "submission_metadata.yml"
-METADATA_MAX = 50_000_000  # bytes
 TITLE = "Gradescope export"
 # The optional suffix is added when the export is downloaded a second time.
 _EXPORT = r"assignment_\d+_export( \d+| ?\(\d+\))?"
@@ -24,14 +27,14 @@ def is_export_name(name: str) -> bool:
 
 
 def in_folder(location: Path) -> list[Source]:
+    with open(location / METADATA, "rb") as file:
+        submitters = _submitters(file, location / METADATA)
     found = []
-    for key, student in _metadata(
-        (location / METADATA).read_bytes(), location / METADATA
-    ):
+    for key, student, receipt in submitters:
         path = location / key
         exists = path.is_dir() and not path.is_symlink()
         problem = None if exists else "The export has no folder for this submission."
-        found.append(Source(student, path, problem=problem))
+        found.append(Source(student, path, problem=problem, receipt=receipt))
     return found
 
 
@@ -41,41 +44,52 @@ def in_zip(location: Path) -> list[Source] | None:
     names = [n for n in file.names if re.fullmatch(rf"({_EXPORT}/)?{METADATA}", n)]
     if len(names) != 1:
         return None
-    if file.members[names[0]].file_size > METADATA_MAX:
-        raise GraderError(f"{names[0]} in {location} is too large")
-    table = _metadata(file.read(names[0], METADATA_MAX), location / names[0])
+    with file.stream(names[0]) as stream:
+        submitters = _submitters(stream, location / names[0])
     root = names[0].removesuffix(METADATA)
-    return [Source(student, location, prefix=f"{root}{key}/") for key, student in table]
+    return [
+        Source(student, location, prefix=f"{root}{key}/", receipt=receipt)
+        for key, student, receipt in submitters
+    ]
 
 
-def _metadata(data: bytes, origin: Path) -> list[tuple[str, Student]]:
-    """Returns a (folder name, student) pair for each submitter. A group submission
-    yields one pair per member."""
-    table = _yaml(data, origin)
+def _student(member: Any, key: str) -> Student:
+    email, sid = str(_get(member, "email") or ""), str(_get(member, "sid") or "")
+    # Prefer the email address or student ID as the file name, because they are the same
+    # in every lab's export. Students can change their display names.
+    file = safe_name(email or sid or key)
+    return Student(str(_get(member, "name") or key), file, sid, email, email)
+
+
+def _time(value: Any) -> str:
+    """Converts a YAML timestamp or a Ruby TimeWithZone object to ISO 8601."""
+    value = _get(value, "utc") or value
+    if not isinstance(value, datetime):
+        return ""
+    aware = value.replace(tzinfo=value.tzinfo or timezone.utc)
+    return aware.isoformat(timespec="seconds")
+
+
+def _submitters(stream: IO[bytes], origin: Path) -> list[tuple[str, Student, Receipt]]:
+    """Returns the folder name, student and receipt of each submitter. A group
+    submission yields one item per member."""
+    table = _yaml(stream, origin)
     if not isinstance(table, dict):
         raise GraderError(f"{origin} is not a Gradescope submission metadata file")
-    rows: list[tuple[str, str, str, str]] = []
+    found = []
     for key, value in table.items():
         if not re.fullmatch(r"submission_\w+", str(key)):
             raise GraderError(f"{origin}: {key!r} is not a valid submission name")
-        people = _get(value, "submitters") or [{}]
-        for member in people if isinstance(people, list) else [{}]:
-            rows.append(
-                (
-                    str(key),
-                    str(_get(member, "name") or key),
-                    str(_get(member, "email") or ""),
-                    str(_get(member, "sid") or ""),
-                )
-            )
-    # Prefer the email address or student ID as the file name, because they are the same
-    # in every lab's export. Students can change their display names.
-    found = [
-        (key, Student(name, safe_name(email or sid or key), sid, email, email))
-        for key, name, email, sid in rows
-    ]
+        people = _get(value, "submitters")
+        people = people if isinstance(people, list) and people else [{}]
+        receipt = Receipt(Platform.GRADESCOPE, _time(_get(value, "created_at")))
+        group = key if len(people) > 1 else ""
+        found += [
+            (key, replace(_student(member, key), group=group), receipt)
+            for member in people
+        ]
     duplicates = [
-        name for name, count in Counter(s.file for _, s in found).items() if count > 1
+        name for name, n in Counter(s.file for _, s, _ in found).items() if n > 1
     ]
     if duplicates:
         raise GraderError(
@@ -90,7 +104,40 @@ _MARKER = re.compile(
 )
 
 
-def _yaml(data: bytes, origin: Path) -> Any:
+# The keys that hold the autograder's output for every attempt. They make up nearly all
+# of the file, which can be hundreds of megabytes long, and are skipped before parsing.
+_SKIPPED_KEY = re.compile(r"  :?(history|results):")
+_ALIAS = re.compile(r"(?m)(?<=[:-] )\*(\w+)$")
+
+
+def _needed_lines(lines: Iterable[str]) -> Iterator[tuple[int, str]]:
+    """Yields the number and text of each line that is outside the skipped keys."""
+    skipping = False
+    for number, line in enumerate(lines, 1):
+        if skipping and line.startswith(("   ", "  -", "\n")):
+            continue
+        skipping = _SKIPPED_KEY.match(line) is not None
+        if not skipping:
+            yield number, line
+
+
+def _read(stream: IO[bytes], origin: Path) -> list[tuple[int, str]]:
+    utf16 = stream.read(2) in (b"\xff\xfe", b"\xfe\xff")
+    stream.seek(0)
+    encoding = "utf-16" if utf16 else "utf-8-sig"
+    try:
+        lines = list(
+            _needed_lines(io.TextIOWrapper(stream, encoding, "surrogateescape"))
+        )
+    except UnicodeError:
+        raise GraderError(f"{origin} is damaged; download the export again") from None
+    for number, line in lines:
+        if re.search("[\udc80-\udcff]", line):
+            raise GraderError(f"{origin} is not valid UTF-8: see line {number}")
+    return lines
+
+
+def _yaml(stream: IO[bytes], origin: Path) -> Any:
     import yaml  # Debian's python3-yaml; only needed for Gradescope exports
 
     class Loader(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):  # type: ignore[misc]
@@ -104,16 +151,18 @@ def _yaml(data: bytes, origin: Path) -> Any:
         return loader.construct_scalar(node)
 
     Loader.add_multi_constructor("!", construct_plain)
+    lines = _read(stream, origin)
+    text = _MARKER.sub("", "".join(line for _, line in lines))
+    # An alias may refer to an anchor in the skipped lines.
+    anchors = set(re.findall(r"&(\w+)", text))
+    text = _ALIAS.sub(lambda alias: alias[0] if alias[1] in anchors else "", text)
     try:
-        utf16 = data.startswith((b"\xff\xfe", b"\xfe\xff"))
-        text = data.decode("utf-16" if utf16 else "utf-8-sig")
-        return yaml.load(_MARKER.sub("", text), Loader=Loader)
-    except UnicodeDecodeError as error:
-        line = data.count(b"\n", 0, error.start) + 1
-        raise GraderError(f"{origin} is not valid UTF-8: see line {line}") from None
+        return yaml.load(text, Loader=Loader)
     except (yaml.YAMLError, ValueError, RecursionError) as error:
         mark = getattr(error, "problem_mark", None)
-        detail = f": see line {mark.line + 1}" if mark is not None else ""
+        detail = ""
+        if mark is not None:
+            detail = f": see line {lines[min(mark.line, len(lines) - 1)][0]}"
         raise GraderError(f"{origin} is not valid YAML{detail}") from None
 
 

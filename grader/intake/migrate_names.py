@@ -1,20 +1,28 @@
-"""Migrates results that were stored under the names of uploads.
+"""Finds results that earlier releases stored under other names.
 
 The first release of the grader used the entire upload name as the student's name, for
 example `lovelaceada_1001_90001_lab1` from Canvas or `Ada
 Lovelace_2001_assignsubmission_file_` from Moodle. Each later upload therefore counted
 as a different student. Without this migration, regrading such a class would list its
 students twice.
+
+Later releases stored a Moodle student under the name alone, without the participant
+number. Such results stay where they are.
 """
 
+from __future__ import annotations
+
 import re
-from collections.abc import Collection
+from collections import Counter
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from grader.common.students import Student
-from grader.intake.platforms import SCHEMES, Item
+from grader.common.students import Platform, Source, Student, safe_name
+from grader.intake.items import Item
+from grader.intake.platforms import SCHEMES
 from grader.results import result as results
+from grader.results.reader import load_lazily, results_in
 
 _UPLOAD_NAME = re.compile(r"_\d+_(?!.*\.next\.json$)")
 
@@ -33,7 +41,7 @@ def migrate(out: Path, students: Collection[Student]) -> None:
             # Make each name unique. Otherwise, only the newest of several uploads with
             # the same name would be kept.
             items.append(Item(f"{stored.student.name} {len(items)}", path, False))
-    for scheme in SCHEMES:
+    for scheme in (SCHEMES[Platform.CANVAS], SCHEMES[Platform.MOODLE]):
         matching = [item for item in items if scheme.matches(item)]
         sources = scheme.read(matching) if matching else []
         if not any(source.student.file in by_file for source in sources):
@@ -65,3 +73,41 @@ def _merge(out: Path, student: Student, older: list[Path]) -> None:
         results.next_path(each).unlink(missing_ok=True)
         (out / "students" / f"{each.stem}.html").unlink(missing_ok=True)
         each.unlink()
+
+
+def with_stored_names(out: Path, sources: Sequence[Source]) -> list[Source]:
+    """Returns the sources of a complete download. A Moodle student whose result is
+    stored under the student's name is given that file name again."""
+    moodle = [s.student for s in sources if s.receipt.platform == Platform.MOODLE]
+    if not moodle:
+        return list(sources)
+    names = Counter(student.name for student in moodle)
+    # A name identifies a student only if this download contains everybody from the
+    # earlier download. Otherwise it may contain just that student's namesake.
+    partial = {
+        result.folder
+        for result in results_in(out)
+        if not result.student.participant and result.student.name not in names
+    }
+
+    def stored_name(student: Student) -> str:
+        name = student.name.removesuffix(f" {student.participant}")
+        numbered = safe_name(f"{name} {student.participant}")
+        if (out / "results" / f"{numbered}.json").exists():
+            return numbered
+        bare = safe_name(name if " " in name else f"{name} of Moodle")
+        stored = load_lazily(out / "results" / f"{bare}.json")
+        if stored is None:
+            return student.file
+        if stored.student.participant:
+            same = stored.student.participant == student.participant
+        else:
+            same = names[student.name] == 1 and stored.folder not in partial
+        return bare if same else student.file
+
+    return [
+        replace(s, student=replace(s.student, file=stored_name(s.student)))
+        if s.receipt.platform == Platform.MOODLE
+        else s
+        for s in sources
+    ]

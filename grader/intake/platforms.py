@@ -1,130 +1,141 @@
-"""The naming schemes of downloads from Canvas, Moodle and GitHub Classroom.
+"""Groups the files of a platform's download into one submission per student.
 
-- Canvas: a flat folder of files named name_[LATE_]USER_FILE_upload.ext. USER is the
-  Canvas user ID, and FILE is a file ID that increases with each upload.
-- Moodle: "Full Name_NUMBER_assignsubmission_file_" is either the name of a student's
-  folder or the prefix of each file name. NUMBER differs between assignments.
-- GitHub Classroom: a folder of git repositories named ASSIGNMENT-LOGIN.
-
-A scheme is detected when the majority of the names match it. A single stray file
-therefore neither prevents detection nor triggers it.
+name_patterns.py describes the names. A platform is detected when the majority of the
+names match its patterns. A single stray file therefore neither prevents detection nor
+triggers it.
 """
 
 from __future__ import annotations
 
-import os
 import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
-from pathlib import Path
+from functools import partial
 
-from grader.common.students import Source, Student, Upload, composed, safe_name
+from grader.common.students import (
+    Platform,
+    Receipt,
+    Source,
+    Student,
+    Upload,
+    composed,
+    safe_name,
+)
 from grader.intake.file_names import strip_canvas_suffix
-from grader.intake.folder_reader import quoted
+from grader.intake.folder_reader import Refusal, quoted
+from grader.intake.items import Item
+from grader.intake.name_patterns import PATTERNS, Pattern, feedback_name, iso_time
 
-
-@dataclass(frozen=True)
-class Item:
-    """A top-level file or folder in the class folder or zip file."""
-
-    name: str
-    path: Path
-    is_folder: bool
-    member: str | None = None  # the member name, if the item is in a zip file
-
-    def source(self, student: Student) -> Source:
-        """Returns a submission that consists of this item only."""
-        if not self.is_folder:
-            upload = Upload(self.name, self.path, self.member)
-            return Source(student, self.path, uploads=(upload,))
-        prefix = f"{self.member}/" if self.member is not None else None
-        return Source(student, self.path, prefix)
+TEXT_ONLY = (
+    "The submission has only text or a link, and no files. Upload the lab's .c files "
+    "as attachments."
+)
+BLIND_NAME = "Participant"  # Moodle's name for every student during blind marking
 
 
 @dataclass(frozen=True)
 class Scheme:
-    """A platform's naming scheme: its title, a predicate that recognizes its names, and
-    a function that groups matching items into submissions."""
+    """A platform's naming scheme: a predicate that recognizes its names, and a function
+    that groups matching items into submissions."""
 
+    platform: Platform
     title: str
     matches: Callable[[Item], bool]
     read: Callable[[Sequence[Item]], list[Source]]
 
 
-# ---- Canvas ----
-
-_NUMBER = r"[1-9]\d*"
-# Text entries and URL submissions have no file ID.
-_TEXT_ENTRY = re.compile(rf".*_({_NUMBER}|anon_\w+)_(text|link)\.html")
-_ANONYMOUS = re.compile(rf"(?:LATE_)?anon_([A-Za-z0-9]+)_({_NUMBER})_(.+)", re.DOTALL)
-_CANVAS = re.compile(rf"_({_NUMBER})_({_NUMBER})_(?=.)")
-
-
 @dataclass(frozen=True)
-class _CanvasName:
-    """The fields parsed from a Canvas file name."""
+class _Parsed:
+    """An item and the fields of one parse of its name."""
 
-    student: str
-    user: str
-    upload: Upload
+    item: Item
+    pattern: Pattern
+    fields: dict[str, str]
+
+    def __getitem__(self, field: str) -> str:
+        return composed(self.fields.get(field, ""))
 
     @property
-    def digits(self) -> int:
-        return len(str(self.upload.number))
+    def key(self) -> str:
+        """The file name for the student's result."""
+        if self.pattern.platform == Platform.MOODLE and not self["participant"]:
+            return safe_name(self["name"])  # Moodle's default group has no number
+        key = composed(self.pattern.key.format(**self.fields))
+        # Keys that start with the platform's name are reserved, and are already safe.
+        return safe_name(key) if self.pattern.key.startswith("{") else key
+
+    @property
+    def upload(self) -> Upload:
+        item, number = self.item, int(self["upload"] or 0)
+        name = self.fields.get("file") or item.name
+        attempt = iso_time(self["time"])
+        return Upload(name, item.path, item.member, number, item.is_folder, attempt)
 
 
-def _upload(item: Item, name: str, number: str) -> Upload:
-    return Upload(name, item.path, item.member, int(number[:20]), item.is_folder)
+def _parses(platform: Platform, item: Item) -> list[_Parsed]:
+    for pattern in PATTERNS:
+        if pattern.platform == platform and (found := list(pattern.parses(item.name))):
+            return [_Parsed(item, pattern, fields) for fields in found]
+    return []
 
 
-def _canvas_names(item: Item) -> list[_CanvasName]:
-    """Returns every possible parse of a Canvas file name. There can be several, because
-    students control both their display names and their file names."""
-    if is_text_entry(item.name):
-        return []
-    anonymous = _ANONYMOUS.fullmatch(item.name)
-    if anonymous:
-        user, number, name = anonymous.groups()
-        upload = _upload(item, name, number)
-        return [_CanvasName(f"anonymous {user}", f"anon-{user}", upload)]
-    found, start = [], 0
-    while match := _CANVAS.search(item.name, start):
-        name = re.sub(r"_late$", "", item.name[: match.start()], flags=re.IGNORECASE)
-        upload = _upload(item, item.name[match.end() :], match[2])
-        found.append(_CanvasName(composed(name), match[1], upload))
-        start = match.start() + 1
+def _matches(platform: Platform, item: Item) -> bool:
+    return bool(_parses(platform, item))
+
+
+def flattened(items: Sequence[Item]) -> list[Item]:
+    """Replaces the nested folders of Sakai and ILIAS with items whose names are paths,
+    so that the patterns can match them. Other items are unchanged."""
+    found = []
+    for item in items:
+        path = f"{item.parent_name}/{item.name}"
+        candidates = [replace(item, name=path)]
+        if re.fullmatch(r"Team \d+", item.name):
+            candidates = [replace(c, name=f"{path}/{c.name}") for c in item.children()]
+        matching = [each for each in candidates if _matches(Platform.ILIAS, each)]
+        if item.name.endswith(")"):
+            inside = [replace(c, name=f"{item.name}/{c.name}") for c in item.children()]
+            matching = [each for each in inside if _matches(Platform.SAKAI, each)]
+        found += matching or [item]
     return found
 
 
-def is_text_entry(name: str) -> bool:
-    """Returns whether the file is a Canvas text entry or URL submission."""
-    return _TEXT_ENTRY.fullmatch(name) is not None
+def _read(platform: Platform, items: Sequence[Item]) -> list[Source]:
+    parsed, ambiguous = _choose_parses([_parses(platform, item) for item in items])
+    if platform == Platform.BLACKBOARD:
+        parsed = _with_blackboard_names(parsed)
+    by_student: dict[str, list[_Parsed]] = {}
+    for each in parsed:
+        # Sakai creates the attachments folder even for students who upload nothing.
+        empty = platform == Platform.SAKAI and each.item.is_folder
+        if not each["other"] and not (empty and not each.item.children()):
+            by_student.setdefault(each.key, []).append(each)
+    return ambiguous + [_source(found) for found in by_student.values()]
 
 
-def _is_canvas(item: Item) -> bool:
-    return bool(_canvas_names(item)) or is_text_entry(item.name)
-
-
-def _canvas(items: Sequence[Item]) -> list[Source]:
-    named = [(item, names) for item in items if (names := _canvas_names(item))]
-    # File IDs within one download have about the same number of digits. Use the
-    # unambiguous names to rule out unlikely parses of the others.
-    usual = {n[0].digits for _, n in named if len({each.user for each in n}) == 1}
-    by_user: dict[str, list[_CanvasName]] = {}
-    ambiguous = []
-    for item, names in named:
-        likely = [
-            n for n in names if not usual or min(usual) <= n.digits <= max(usual)
-        ] or names
-        if len({n.user for n in likely}) == 1:
-            by_user.setdefault(likely[0].user, []).append(likely[0])
+def _choose_parses(names: list[list[_Parsed]]) -> tuple[list[_Parsed], list[Source]]:
+    """Chooses one parse for each name, and refuses names that could belong to several
+    students. File IDs within one download have about the same number of digits, so the
+    unambiguous names rule out unlikely parses of the others."""
+    usual = {
+        len(parses[0]["upload"])
+        for parses in names
+        if parses[0]["upload"] and len({each.key for each in parses}) == 1
+    } or {0}
+    chosen, ambiguous = [], []
+    for parses in names:
+        likely = [p for p in parses if min(usual) <= len(p["upload"]) <= max(usual)]
+        likely = likely or parses
+        if len({each.key for each in likely}) == 1:
+            chosen.append(likely[0])
         else:
-            ambiguous.append(_ambiguous_source(item, likely))
-    return ambiguous + [_canvas_source(user, found) for user, found in by_user.items()]
+            ambiguous.append(_ambiguous_source(likely))
+    return chosen, ambiguous
 
 
-def _ambiguous_source(item: Item, names: list[_CanvasName]) -> Source:
-    users = " or ".join(dict.fromkeys(name.user for name in names))
+def _ambiguous_source(parses: list[_Parsed]) -> Source:
+    item = parses[0].item
+    users = " or ".join(dict.fromkeys(each["canvas"] for each in parses))
     student = Student(composed(item.name), safe_name(item.name))
     problem = (
         f"{quoted(item.name)} could belong to Canvas user {users}. Look up the "
@@ -134,111 +145,94 @@ def _ambiguous_source(item: Item, names: list[_CanvasName]) -> Source:
     return Source(student, item.path, problem=problem)
 
 
-def _canvas_source(user: str, found: list[_CanvasName]) -> Source:
-    """Builds a student's submission from the newest upload of each file name."""
-    number = user if user.isdigit() else ""
-    student = Student(found[0].student or user, f"canvas-{user}", canvas=number)
-    packed = [named.upload for named in found if not named.upload.is_folder]
-    unpacked = [named.upload for named in found if named.upload.is_folder]
-
-    def source(first: list[Upload], second: list[Upload]) -> Source:
-        """If an archive and its unpacked folder both exist, `second` takes priority."""
-        by_number = {upload.number: upload for upload in (*first, *second)}
-        newest: dict[str, Upload] = {}
-        for _, upload in sorted(by_number.items()):
-            newest[strip_canvas_suffix(upload.name)] = upload
-        uploads = tuple(reversed(newest.values()))
-        return Source(student, uploads[0].path, uploads=uploads)
-
-    one, other = source(unpacked, packed), source(packed, unpacked)
-    return one if one == other else replace(one, same_name_sources=(other,))
+def _with_blackboard_names(parsed: list[_Parsed]) -> list[_Parsed]:
+    """Adds the name and login from the text file that describes each attempt. The file
+    name alone does not show where a login that contains underscores begins."""
+    known = {}
+    for each in parsed:
+        try:
+            text = each.item.read(1000) if each["text"] else b""
+        except (Refusal, OSError):
+            continue
+        line = re.match(r"Name: (.*) \((.+)\)", text.decode("utf-8-sig", "replace"))
+        if line and each["stem"].endswith(f"_{line[2]}"):
+            known[each["stem"]] = {"name": line[1], "login": line[2]}
+    return [replace(p, fields=p.fields | known.get(p["stem"], {})) for p in parsed]
 
 
-# ---- Moodle ----
+def _student(parsed: _Parsed) -> Student:
+    name = ", ".join(filter(None, (parsed["name"], parsed["first"])))
+    if parsed["code"]:
+        name = f"anonymous {parsed['code']}"
+    elif name == BLIND_NAME:
+        name = f"{name} {parsed['participant']}"
+    fields = {key: parsed[key] for key in ("login", "canvas", "participant", "group")}
+    return Student(name or parsed["login"] or parsed["canvas"], parsed.key, **fields)
 
-_MOODLE = re.compile(
-    rf"([^_]+)_({_NUMBER})_assign(submission|feedback)_([a-z]+)(?:_(.*))?", re.DOTALL
-)
 
-
-def _is_moodle(item: Item) -> bool:
-    return _MOODLE.fullmatch(item.name) is not None
-
-
-def _moodle(items: Sequence[Item]) -> list[Source]:
-    """Groups Moodle's files by student. Moodle provides only names, so students with
-    the same name are distinguished by their numbers."""
-    found: dict[tuple[str, str], list[tuple[Item, str]]] = {}
-    for item in items:
-        match = _MOODLE.fullmatch(item.name)
-        if match and match[3] == "submission" and match[4] == "file":
-            key = (composed(match[1]), match[2])
-            found.setdefault(key, []).append((item, match[5] or ""))
-    names = [name for name, _ in found]
-    sources = []
-    for (name, number), entries in found.items():
-        unique = names.count(name) == 1
-        # A single-word name could collide with another student's login.
-        full = name if " " in name else f"{name} of Moodle"
-        student = Student(name, safe_name(full if unique else f"{name} {number}"))
-        folders = [item for item, _ in entries if item.is_folder]
-        uploads = tuple(
-            Upload(upload, item.path, item.member)
-            for item, upload in entries
-            if not item.is_folder
+def _source(found: list[_Parsed]) -> Source:
+    """Builds one student's submission from that student's items."""
+    files = [each for each in found if not each["text"]]
+    newest = max(files or found, key=lambda p: (p.upload.attempt, p.upload.number))
+    student = _student(newest)
+    feedback = ""
+    if newest["upload"] or newest["participant"]:
+        feedback = feedback_name(newest.pattern, newest.fields)
+    receipt = Receipt(
+        newest.pattern.platform,
+        time=newest.upload.attempt,
+        late=bool(newest["late"]),
+        text_only=not files,
+        upload=newest["upload"],
+        feedback=feedback,
+    )
+    problem = None if files else TEXT_ONLY
+    if len({each["time"] for each in files}) > 1 and not all(
+        each.upload.attempt for each in files
+    ):
+        problem = (
+            "There are several attempts, and their dates cannot be read. Delete all "
+            "but the latest attempt from the download."
         )
-        if folders:
-            source = folders[0].source(student)
-            same_name_sources = [folder.source(student) for folder in folders[1:]]
-            same_name_sources += [
-                Source(student, entries[0][0].path, uploads=uploads)
-            ] * bool(uploads)
-            sources.append(replace(source, same_name_sources=tuple(same_name_sources)))
-        else:
-            sources.append(Source(student, entries[0][0].path, uploads=uploads))
-    return sources
+    if problem is not None:
+        return Source(student, newest.item.path, problem=problem, receipt=receipt)
+    versions = [
+        Source(student, uploads[0].path, uploads=tuple(uploads), receipt=receipt)
+        for uploads in _versions([each.upload for each in files])
+    ]
+    return replace(versions[0], same_name_sources=tuple(versions[1:]))
 
 
-# ---- GitHub Classroom ----
-
-_LOGIN = r"[A-Za-z0-9][A-Za-z0-9-]{0,38}"
-_LAB = re.compile(r"(.*-)?lab-?\d+[a-z]?-", re.IGNORECASE)
-SUBMISSIONS = "-submissions"  # folder suffix used by `gh classroom clone`
-
-
-def _is_repository(item: Item) -> bool:
-    return item.is_folder and item.member is None and (item.path / ".git").exists()
-
-
-def assignment_prefix(names: Sequence[str], folder: str) -> str:
-    """Returns the assignment prefix of the repository names, including the hyphen."""
-    slug = folder.removesuffix(SUBMISSIONS) + "-"
-    if folder.endswith(SUBMISSIONS) and all(name.startswith(slug) for name in names):
-        return slug
-    if len(names) == 1:
-        lab = _LAB.match(names[0])
-        return lab[0] if lab else ""
-    common = os.path.commonprefix(list(names))
-    return common[: common.rfind("-") + 1]
+def _versions(uploads: list[Upload]) -> list[list[Upload]]:
+    """Returns the uploads, newest first. If it is unclear which uploads count, as when
+    an archive lies next to its unpacked folder, returns one list per possibility."""
+    if uploads[0].attempt:
+        return [sorted(uploads, key=lambda upload: upload.attempt, reverse=True)]
+    files = [upload for upload in uploads if not upload.is_folder]
+    folders = [upload for upload in uploads if upload.is_folder]
+    if not uploads[0].number:
+        return [[folder] for folder in folders] + ([files] if files else [])
+    one, other = _newest_by_name(folders + files), _newest_by_name(files + folders)
+    return [one] if one == other else [one, other]
 
 
-def _classroom(items: Sequence[Item]) -> list[Source]:
-    prefix = assignment_prefix([item.name for item in items], items[0].path.parent.name)
-    sources = []
-    for item in items:
-        login = composed(item.name.removeprefix(prefix)) or item.name
-        student = Student(login, safe_name(login))
-        if prefix and re.fullmatch(_LOGIN, login):
-            student = replace(student, login=login)
-        sources.append(item.source(student))
-    return sources
+def _newest_by_name(uploads: list[Upload]) -> list[Upload]:
+    """Returns the newest upload of each file name, newest first. Of several uploads
+    with the same number, the last one in the list is used."""
+    by_number = {upload.number: upload for upload in uploads}
+    newest = {strip_canvas_suffix(u.name): u for _, u in sorted(by_number.items())}
+    return sorted(newest.values(), key=lambda upload: -upload.number)
 
 
-SCHEMES = (
-    Scheme("Canvas download", _is_canvas, _canvas),
-    Scheme("Moodle export", _is_moodle, _moodle),
-    Scheme("GitHub Classroom repositories", _is_repository, _classroom),
-)
+SCHEMES = {
+    platform: Scheme(
+        platform,
+        f"{platform} {'export' if platform == Platform.MOODLE else 'download'}",
+        partial(_matches, platform),
+        partial(_read, platform),
+    )
+    for platform in (pattern.platform for pattern in PATTERNS)
+}
 
 
 def is_download(name: str) -> bool:
@@ -248,19 +242,13 @@ def is_download(name: str) -> bool:
 
 
 def has_platform_name(item: Item) -> bool:
-    """Returns whether the item has a Canvas or Moodle name. Such an item is part of a
+    """Returns whether the item matches a platform's pattern. Such an item is part of a
     submission even if it is only a text file."""
-    return _is_canvas(item) or _is_moodle(item)
+    return any(scheme.matches(item) for scheme in SCHEMES.values())
 
 
 def detect_scheme(items: Sequence[Item]) -> Scheme | None:
     """Returns the naming scheme that the majority of the items match, or None."""
-    for scheme in SCHEMES:
-        if 2 * sum(map(scheme.matches, items)) > len(items):
-            return scheme
-    # Repositories that were copied without .git can still be recognized by name.
-    names = [item.name for item in items if item.is_folder]
-    if len(names) > 1 and len(names) == len(items):
-        if _LAB.match(assignment_prefix(names, items[0].path.parent.name)):
-            return replace(SCHEMES[-1], matches=lambda item: True)
-    return None
+    counts = {scheme: sum(map(scheme.matches, items)) for scheme in SCHEMES.values()}
+    best = max(counts, key=lambda scheme: counts[scheme])
+    return best if 2 * counts[best] > len(items) else None

@@ -7,6 +7,8 @@ just before it is graded, so a bad submission cannot affect other students.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from functools import partial
+from itertools import groupby
 from pathlib import Path
 
 from grader.common.students import Source, Upload
@@ -22,6 +24,7 @@ from grader.intake.archives import archive_stem
 from grader.intake.folder_reader import FileRef, Refusal, quoted
 from grader.intake.select_files import Choice, candidate, remarks
 from grader.intake.source_text import canonical_form
+from grader.results import file_store
 from grader.sandbox.slot import SlotConfig
 from labs.course.lab import Lab
 
@@ -42,7 +45,7 @@ def read_submission(
     `slot_config`.
     """
     if source.problem is not None:
-        return Submission(refusal=source.problem)
+        return Submission(refusal=source.problem, absent=source.receipt.text_only)
     submission = _read(source, lab, reference or {}, slot_config)
     for rival in source.same_name_sources:
         other = _read(rival, lab, reference or {}, slot_config)
@@ -112,6 +115,11 @@ def _read(
         own | added,
         earlier=earlier,
         reference=replaced,
+        unused={
+            name: found.text
+            for name, found in choice.needs.items()
+            if name not in earlier and isinstance(found.text, bytes)
+        },
         remarks=(*remarks(choice), *ignored, *(reference_remark if added else ())),
         untouched=all(choice.files[name].is_starter for name in lab.files),
     )
@@ -141,15 +149,25 @@ def _text(choice: Choice, name: str) -> bytes:
 
 def _uploads(source: Source, lab: Lab) -> Iterator[Sequence[FileRef]]:
     """Yields the files of each upload in a submission, newest upload first."""
-    if not source.uploads:
+    if source.stored:
+        yield [
+            FileRef((name,), partial(_read_stored, source.path, digest))
+            for name, digest in source.stored.items()
+        ]
+    elif not source.uploads:
         yield _files_under(source.path, source.prefix, lab)
-    for uploads in _group_uploads(source.uploads):
-        if uploads[0].is_folder:
-            upload = uploads[0]
-            prefix = f"{upload.member}/" if upload.member is not None else None
-            yield _files_under(upload.path, prefix, lab)
-        else:
-            yield [_upload_ref(upload) for upload in uploads]
+    for _, attempt in groupby(source.uploads, lambda upload: upload.attempt):
+        for uploads in _group_uploads(list(attempt)):
+            if uploads[0].is_folder:
+                upload = uploads[0]
+                prefix = f"{upload.member}/" if upload.member is not None else None
+                yield _files_under(upload.path, prefix, lab)
+            else:
+                yield [_upload_ref(upload) for upload in uploads]
+
+
+def _read_stored(out: Path, digest: str, limit: int) -> bytes:
+    return file_store.load(out, digest)[:limit]
 
 
 def _files_under(path: Path, prefix: str | None, lab: Lab) -> Sequence[FileRef]:
@@ -162,13 +180,16 @@ def _files_under(path: Path, prefix: str | None, lab: Lab) -> Sequence[FileRef]:
 
 
 def _group_uploads(uploads: Sequence[Upload]) -> Iterator[Sequence[Upload]]:
-    """Groups the uploads, newest first: each archive or folder on its own, and all
-    loose files together. An archive may supersede loose files or vice versa, and the
-    platform's upload numbers give the order."""
-    if not any(upload.number for upload in uploads):
-        yield from [uploads] if uploads else []
-        return
-    files = [u for u in uploads if not u.is_folder and archive_stem(u.name) is None]
+    """Groups the uploads of one attempt, newest first. Each folder forms its own group,
+    and all loose files form one group. If the uploads are numbered, an archive forms
+    its own group too, because it may supersede loose files or vice versa."""
+    numbered = any(upload.number for upload in uploads)
+    files = [
+        upload
+        for upload in uploads
+        if not upload.is_folder
+        and not (numbered and archive_stem(upload.name) is not None)
+    ]
     for upload in uploads:
         if upload not in files:
             yield [upload]

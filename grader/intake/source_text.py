@@ -130,6 +130,15 @@ def canonical_form(data: bytes) -> bytes:
     return b"".join(filter(None, parts))
 
 
+def without_comments(data: bytes) -> bytes:
+    """Removes comments and empties literals. Every line keeps its line number."""
+
+    def blank(match: re.Match[bytes]) -> bytes:
+        return (b'""' if match[1] else b" ") + b"\n" * match[0].count(b"\n")
+
+    return _COMMENTS.sub(blank, data)
+
+
 _FUNCTION_HEAD = re.compile(
     rb"\b([A-Za-z_]\w*)\s*\([^(){};]*(?:\([^()]*\)[^(){};]*)*\)\s*\{"
 )

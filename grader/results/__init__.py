@@ -1,9 +1,11 @@
 """The stored result of each submission.
 
-statuses   enums for verdicts, kinds, statuses and faults
-deduction  the minimum cost of harmful mistakes
-result     the JSON format, and atomic updates of a result file
-reader     reads all results in a folder
-version    version hashes and seeds
-folders    creates and locks the work folder and the output folder
+statuses    enums for verdicts, kinds, statuses and faults
+deduction   the minimum cost of harmful mistakes
+result      the JSON format, and atomic updates of a result file
+reader      reads all results in a folder
+file_store  stores submitted files by content hash
+shard_log   records which shards of a class have finished
+version     version hashes and seeds
+folders     creates and locks the work folder and the output folder
 """

@@ -79,7 +79,8 @@ class out_folder:
         try:
             for name in ("results", "logs"):
                 (self.out / name).mkdir(parents=True, exist_ok=True)
-            self.lock = open(self.out / ".lock", "a", encoding="ascii")
+            # NFS grants a shared lock only on a file that is open for reading.
+            self.lock = open(self.out / ".lock", "a+", encoding="ascii")
         except OSError as error:
             raise StoreError(
                 f"cannot write to {self.out}: {error.strerror}; choose another "
@@ -87,8 +88,13 @@ class out_folder:
             ) from None
         try:
             fcntl.flock(self.lock, self.lock_mode | fcntl.LOCK_NB)
-        except OSError:
+        except OSError as error:
             self.lock.close()
+            if not isinstance(error, (BlockingIOError, PermissionError)):
+                raise StoreError(
+                    f"cannot lock {self.out}: {error.strerror}; use --out to choose a "
+                    "folder on a file system that supports locks"
+                ) from None
             raise GraderError(
                 f"another grading run is using {self.out}; wait for it to finish or "
                 "choose another folder with --out"

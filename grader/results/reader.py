@@ -57,7 +57,7 @@ def load_lazily(path: Path) -> Result | None:
         return parse(table, path)
     result = parse(table | {"tests": []}, path, LazyResult)
     assert isinstance(result, LazyResult)
-    result.path, result.stored_score = path, float(table["score"])
+    result.path, result.stored_score = path, round(table["score"], 6)
     del result.tests
     return result
 

@@ -12,17 +12,18 @@ from __future__ import annotations
 import json
 import os
 import re
+import uuid
 from dataclasses import asdict, dataclass, field, replace
 from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any, Literal
 
 from grader.common.errors import GraderError, StoreError
-from grader.common.students import Student
+from grader.common.students import Platform, Receipt, Student
 from grader.common.text import cut, storable
 from grader.results.deduction import Deduction, for_harm
-from grader.results.statuses import BuildStatus, Fault, Kind, Status, Verdict
-from labs.course.lab import Lab
+from grader.results.statuses import BuildStatus, Fault, Kind, Status, Verdict, Waiver
+from labs.course.lab import Lab, total
 
 SCHEMA = 1
 HISTORY_MAX = 50
@@ -45,7 +46,7 @@ RULE = re.compile(
     r"(?!In function |At top level|Assembler messages|Warning: ).+"
 )
 # The fields of a Result that are known before any test runs.
-METADATA_FIELDS = ("student", "remarks", "untouched", "folder")
+METADATA_FIELDS = ("student", "remarks", "untouched", "folder", "receipt", "stored")
 
 
 @dataclass(frozen=True)
@@ -76,6 +77,9 @@ class TestResult:
     measures: tuple[Measure, ...] = ()
     fault: Fault | None = None  # set only for an infrastructure error
     harm: str = ""  # the harm that a failure showed, such as "lost write"
+    stub: str = ""  # the unimplemented function that the test reached, and its file
+    # Set by grades/waivers.py when results are read. Not stored.
+    waiver: Waiver | None = None
 
     __test__ = False
 
@@ -135,6 +139,9 @@ class Result:
     # True for the unmodified starter. The last remark then tells the student about it.
     untouched: bool = False
     folder: str = ""
+    receipt: Receipt = Receipt()
+    # The content hash of each submitted file, by name (see file_store.py).
+    stored: dict[str, str] = field(default_factory=dict)
     tests: list[TestResult] = field(default_factory=list)
     deduction: Deduction | None = None  # kept up to date by add()
     spent_ms: int = 0
@@ -157,10 +164,8 @@ class Result:
 
     @property
     def score(self) -> float:
-        earned = sum(test.points for test in self.tests)
-        if self.deduction is None:
-            return earned
-        return round(earned - self.deduction.points, 6)
+        deducted = self.deduction.points if self.deduction else 0
+        return total([*(test.points for test in self.tests), -deducted])
 
     @property
     def deduction_reason(self) -> str:
@@ -186,8 +191,11 @@ class Result:
         kept = [t for t in self.tests if t.name != test.name]
         test.message = cut(storable(test.message))
         self.tests = sorted([*kept, test], key=lambda t: order.get(t.name, 0))
+        self.update_deduction(lab)
+
+    def update_deduction(self, lab: Lab) -> None:
         failures = [(t.harm, t.max) for t in self.tests if t.harm]
-        self.deduction = for_harm(lab, failures, sum(t.points for t in self.tests))
+        self.deduction = for_harm(lab, failures, total(t.points for t in self.tests))
 
     def settle(self, lab: Lab, note: str = "") -> None:
         """Updates the status and the timestamp to reflect the current verdicts."""
@@ -224,15 +232,18 @@ class Result:
         table = asdict(self)
         table["sandbox"] = {"level": table.pop("level"), "reason": table.pop("reason")}
         table.update(schema=SCHEMA, complete=self.complete, score=self.score)
+        table["receipt"] = {k: value for k, value in table["receipt"].items() if value}
         for parent, key in (
-            (table["student"], "canvas"),
+            *((table["student"], key) for key in ("canvas", "participant", "group")),
+            (table, "receipt"),
+            (table, "stored"),
             (table, "files"),
             (table, "remarks"),
             (table, "untouched"),
             (table, "folder"),
             (table, "grading_seed"),
             (table, "deduction"),
-            *((each, "harm") for each in table["tests"]),
+            *((t, key) for t in table["tests"] for key in ("harm", "stub", "waiver")),
             *((each, "fault") for each in (table["build"], *table["tests"]) if each),
         ):
             if not parent[key]:
@@ -258,6 +269,8 @@ class Result:
             "remarks",
             "untouched",
             "folder",
+            "receipt",
+            "stored",
             "tests",
             "deduction",
             "spent_ms",
@@ -290,6 +303,11 @@ def _parse_student(table: dict[str, Any]) -> Student:
     return Student(**table)
 
 
+def _parse_receipt(table: dict[str, Any]) -> Receipt:
+    receipt = Receipt(**table)
+    return replace(receipt, platform=Platform.lenient(receipt.platform))
+
+
 def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
     try:
         if table["schema"] != SCHEMA:
@@ -320,6 +338,8 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
             remarks=remarks,
             untouched=bool(table.get("untouched")) or _LEGACY_STARTER_REMARK in remarks,
             folder=str(table.get("folder", "")),
+            receipt=_parse_receipt(table.get("receipt", {})),
+            stored={name: str(sha) for name, sha in table.get("stored", {}).items()},
             grading_seed=str(table.get("grading_seed", "")),
             tests=list(map(_parse_test, table["tests"])),
             deduction=Deduction(**deduction) if deduction else None,
@@ -354,15 +374,17 @@ def load(path: Path) -> Result | None:
 
 
 def write_atomically(
-    path: Path, data: bytes, last: bool = True, wait: bool = True
+    path: Path, data: bytes, last: bool = True, wait: bool = True, shared: bool = False
 ) -> None:
     """Atomically replaces the contents of a file.
 
     Pass last=False if the file will soon be replaced again. The directory is then not
     synced, so a power failure may restore the previous version. With wait=False,
-    nothing is synced, so a power failure may leave an empty file.
+    nothing is synced, so a power failure may leave an empty file. Pass shared=True if
+    other threads or machines may write the same file concurrently.
     """
-    temporary = path.with_name(f".{path.name}.new")
+    suffix = uuid.uuid4().hex if shared else "new"
+    temporary = path.with_name(f".{path.name}.{suffix}")
     try:
         with open(temporary, "wb") as file:
             file.write(data)
@@ -385,6 +407,18 @@ def write_atomically(
             f"cannot write {path}: {error.strerror}; the previously stored data is "
             "intact, so free some disk space and run the same command again"
         ) from None
+
+
+def write_shared(path: Path, data: bytes) -> None:
+    """Writes a file that several shards may write at once, and creates its folder. Does
+    nothing if the file already has these contents."""
+    try:
+        if path.is_file() and path.read_bytes() == data:
+            return
+        path.parent.mkdir(parents=True, exist_ok=True)
+    except OSError as error:
+        raise StoreError(f"cannot write {path}: {error.strerror}") from None
+    write_atomically(path, data, shared=True)
 
 
 # ---- Current grades and newer attempts ----
@@ -448,10 +482,7 @@ def attempt(path: Path, fresh: Result, again: bool = False) -> Attempt:
     return Attempt(path, replace(fresh, history=history[-HISTORY_MAX:]), keeps_grade)
 
 
-def keep_refusal(out: Path, before: Result, newer: Result) -> None:
+def keep_refusal(out: Path, refusal: Result) -> None:
     """Restores the refusal of the newest submission after the previous submission has
     been regraded."""
-    path = out / "results" / f"{before.student.file}.json"
-    current = load(path)
-    if current is not None and current.submission == before.submission:
-        Attempt(path, newer, True).save()
+    Attempt(out / "results" / f"{refusal.student.file}.json", refusal, True).save()

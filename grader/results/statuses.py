@@ -26,6 +26,13 @@ class Verdict(StringEnum):
     INFRA_ERROR = "infra-error"
 
 
+class Waiver(StringEnum):
+    """The instructor's decision about a test that turned out to be unfair."""
+
+    DROPPED = "dropped"  # the test is worth no points
+    PASSED = "passed"  # every graded submission gets the test's points
+
+
 class Kind(StringEnum):
     """The reason why a test did not pass."""
 

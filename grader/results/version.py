@@ -33,6 +33,7 @@ _NOT_HASHED = (
     "packaging/",
     "results/folders.py",
     "results/reader.py",
+    "results/shard_log.py",
     "tests/",
 )
 # Modules of labs/course/ that can change a grade. They define the default limits, and

@@ -15,7 +15,7 @@ from grader.cli.parser import main
 from grader.common.options import Options
 from grader.grading import scheduler
 from grader.grading.progress import Tally
-from grader.intake.find_submissions import filter_by_name, find_submissions
+from grader.intake.find_submissions import find_submissions
 from grader.results.result import Result, load
 from grader.tests.fake_backend import FakeBackend
 from grader.tests.shared_fork_server import SharedForkServer
@@ -92,9 +92,9 @@ class Course:
 
     def grade(self, *names: str, **more: Any) -> Tally:
         plan = self.plan(**more)
-        return scheduler.grade(
-            plan, filter_by_name(find_submissions(plan.submissions).sources, names)
-        )
+        sources = find_submissions(plan.submissions).sources
+        chosen = [s for s in sources if not names or s.student.file in names]
+        return scheduler.grade(plan, chosen)
 
     def result(self, student: str) -> Result:
         result = load(self.out / "results" / f"{student}.json")
@@ -150,7 +150,15 @@ class Course:
 
 def call(course: Course, *words: str, tools: bool = True) -> int:
     """Runs a grader command in-process against `course` and returns the exit status."""
-    more = course.flags() if words[0] in ("grade", "regrade") else course.flags()[:2]
+    count = {
+        "grade": 3,
+        "regrade": 3,
+        "test": 3,
+        "collect": 2,
+        "report": 2,
+        "similar": 2,
+    }
+    more = course.flags()[: count.get(words[0], 0)]
     out = [f"--out={course.out}", *(more if tools else [])]
     return main([words[0], f"--lab={course.lab.path}", *words[1:], *out], FakeBackend())
 

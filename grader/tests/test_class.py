@@ -151,6 +151,7 @@ def test_every_gradebook_cell_is_correct(
             out,
             "--roster",
             roster,
+            "--overwrite=all",
             "--to",
             lab_results,
         )

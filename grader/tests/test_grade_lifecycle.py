@@ -133,8 +133,7 @@ def test_grading_late_submissions_keeps_other_grades(course: Course) -> None:
 
 
 def test_outdated_grades_are_reported_and_regraded(course: Course, capsys: Any) -> None:
-    """A late submission is regraded from its own folder, and is not replaced by the
-    student's earlier submission."""
+    """A late submission is not replaced by the student's earlier submission."""
     for name in ("ada", "bob"):
         course.add_submission(name, "Ring.Finds fail")
     call(course, "grade", str(course.submissions))
@@ -172,6 +171,7 @@ def test_outdated_grades_are_reported_and_regraded(course: Course, capsys: Any) 
     for path in (course.out / "results").glob("*.json"):
         table = json.loads(path.read_text())
         del table["folder"]
+        table.pop("stored", None)
         old = {"grader": "1.0+old", "seed": default_seed("lab1", table["lab_version"])}
         path.write_text(json.dumps(table | old))
     (lab_results,) = class_results.read([course.lab], course.out)
@@ -223,7 +223,8 @@ def test_a_collected_roster_can_be_collected_again(course: Course, capsys: Any) 
     for _ in range(2):
         assert call(course, "collect", f"--roster={roster}", f"--to={roster}") == 0
         output = capsys.readouterr()
-        assert output.out == f"{roster}: 1 grade for 2 students\n" and output.err == ""
+        assert output.out.startswith(f"{roster}: 1 grade for 2 students\n")
+        assert output.err == ""
     assert roster.read_text("utf-8").splitlines()[1:] == [
         '"Ferro, Iva",1,iferro,S1,60',
         '"Tan, Wei",2,wtan,S1,EX',

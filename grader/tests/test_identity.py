@@ -42,7 +42,7 @@ ROSTER = [
 def found(*lists: list[Student]) -> dict[str, list[str]]:
     """Maps each student in the first list (the roster) to the matching names from the
     other lists."""
-    people = join(lists, roster=0)
+    people = join(lists, rosters=1)
     return {
         f"{group[0].student.name} {group[0].student.canvas}".strip(): [
             m.student.name for m in group if m.list_index > 0
@@ -109,7 +109,7 @@ def test_a_lookalike_name_cannot_take_over_a_row() -> None:
         names = ["iferro", *ODD]
         random.Random(seed).shuffle(names)
         assert found(ROSTER, list(map(folder, names)))["Ferro, Iva 501"] == ["iferro"]
-    people = join([ROSTER, [folder("iferro"), folder("IFERRO ")]], roster=0)
+    people = join([ROSTER, [folder("iferro"), folder("IFERRO ")]], rosters=1)
     assert uncertain(people) == {frozenset(["Ferro, Iva", "IFERRO "])}
     # If two records match equally well, neither is merged, regardless of order.
     for names in (["IFerro", "IFERRO"], ["IFERRO", "IFerro"]):
@@ -175,9 +175,9 @@ def test_the_fast_path_gives_the_same_groups(monkeypatch: pytest.MonkeyPatch) ->
             for i in range(6)
         ]
         classes.append([rng.sample(people, rng.randrange(7)) for _ in range(4)])
-    quick = [join(lists, roster=0) for lists in classes]
+    quick = [join(lists, rosters=1) for lists in classes]
     monkeypatch.setattr(identity._Matcher, "best_identifier", lambda *_: None)
-    assert quick == [join(lists, roster=0) for lists in classes]
+    assert quick == [join(lists, rosters=1) for lists in classes]
 
 
 FIRST = ["Ada", "Bo", "Chloé", "Dženan", "Éva", "Søren", "Wei", "Ana María"]
@@ -206,7 +206,7 @@ def test_a_class_on_three_platforms(seed: int) -> None:
             truth[f"{student.file} {student.canvas}"] = i
     for records in lists:
         rng.shuffle(records)
-    for group in join(lists, roster=0).groups:
+    for group in join(lists, rosters=1).groups:
         people = {truth[f"{m.student.file} {m.student.canvas}"] for m in group}
         assert len(people) == 1
         (i,) = people

@@ -1,6 +1,7 @@
 """Tests the migration of results that the first release stored under upload names."""
 
 import json
+import shutil
 from pathlib import Path
 
 import pytest
@@ -8,7 +9,7 @@ import pytest
 from grader.common.students import safe_name
 from grader.grades import class_results
 from grader.results.result import next_path
-from grader.tests.conftest import Course
+from grader.tests.conftest import Course, call
 
 CANVAS = "lovelaceada_1001_90001_lab1"
 LATE = "lovelaceada_LATE_1001_90007_lab1"
@@ -35,7 +36,7 @@ def stored(course: Course) -> list[str]:
 
 
 @pytest.mark.parametrize(
-    "name, file", [(CANVAS, "canvas-1001"), (MOODLE, safe_name("Ada Lovelace"))]
+    "name, file", [(CANVAS, "canvas-1001"), (MOODLE, "moodle-2001")]
 )
 def test_regrading_does_not_duplicate_students(
     course: Course, name: str, file: str
@@ -72,3 +73,31 @@ def test_results_are_not_migrated_for_an_unused_platform(course: Course) -> None
     course.add_submission("bob")
     course.grade()
     assert (course.out / f"results/{CANVAS}.json").read_bytes() == before
+
+
+def moodle_download(course: Course, *students: str) -> None:
+    shutil.rmtree(course.submissions, ignore_errors=True)
+    for student in students:
+        course.add_submission(f"{student}_assignsubmission_file")
+    assert call(course, "grade", str(course.submissions)) == 0
+
+
+def test_moodle_results_stored_by_name_are_reused(course: Course) -> None:
+    store(course, "Ring.Finds fail", "Jun Wei", "Ann Lee")
+    before = stored(course)
+    moodle_download(course, "Jun Wei_7309", "Ann Lee_7300")
+    assert stored(course) == before
+    assert len(course.result(safe_name("Jun Wei")).history) == 1
+    moodle_download(course, "Jun Wei_7310")  # the result now has a participant number
+    assert stored(course) == [*before, "moodle-7310.json"]
+    moodle_download(course, "Jun Wei_7309", "Jun Wei_7310")
+    assert stored(course) == [*before, "moodle-7310.json"]
+
+
+def test_a_partial_download_does_not_replace_a_possible_namesake(
+    course: Course,
+) -> None:
+    store(course, "Ring.Finds fail", "Jun Wei", "Ann Lee")
+    moodle_download(course, "Jun Wei_7310")
+    assert course.result(safe_name("Jun Wei")).score == 60
+    assert course.result("moodle-7310").score == 70

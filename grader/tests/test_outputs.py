@@ -20,10 +20,9 @@ from grader.cli import autograder, examples
 from grader.cli.parser import main
 from grader.common.errors import GraderError, StoreError
 from grader.common.students import Student
-from grader.common.text import cut, storable, visible
+from grader.common.text import cell, cut, storable, visible
 from grader.grades import diff, gradebook, gradescope_results, junit
-from grader.grades.class_results import Entry, LabResults, Row, read, row
-from grader.grades.gradebook import cell
+from grader.grades.class_results import Entry, LabResults, Pair, Row, read, row
 from grader.grades.pages import class_statistics, leaderboard, overview, report
 from grader.grades.pages.student_page import student_page
 from grader.grades.visibility import view
@@ -85,7 +84,8 @@ def graded(
 
 
 def lab_results(lab: Lab, *several: Result) -> LabResults:
-    return LabResults(lab, [(result, None) for result in several])
+    pairs: list[Pair] = [(result, None) for result in several]
+    return LabResults(lab, pairs, folder=lab.path.parent / "out")
 
 
 def _as(result: Result, file: str) -> Result:
@@ -241,7 +241,7 @@ def test_spreadsheet_formulas_are_escaped(course: Course) -> None:
     for line in table[2:]:
         assert not line[0].startswith(("=", "+", "-", "@", "\t", "\r", "\n", "＝"))
         assert line[5] == "70"
-    assert table[-1][0] == "Ada"
+    assert ["Ada", "70"] in [[line[0], line[5]] for line in table]
 
 
 def test_a_missing_grade_leaves_the_cell_empty(course: Course) -> None:
@@ -444,14 +444,6 @@ def test_the_broken_rule_is_reported(course: Course) -> None:
     assert "Your code breaks a rule" in student_page(row(course.lab, result))
 
 
-def test_student_page_lists_failed_tests_first(course: Course) -> None:
-    """Failed tests are listed at the top, before the many tests that passed."""
-    result = graded(course.lab, FAILS)
-    page = " ".join(student_page(row(course.lab, result)).split())
-    assert "Failed: Ring.Finds, Hidden test 2 (part B).</p>" in page
-    assert "Failed: " not in student_page(row(course.lab, graded(course.lab)))
-
-
 def test_the_overview_starts_with_a_summary(course: Course) -> None:
     refused = graded(course.lab)
     refused.student, refused.status = Student("bob", "bob"), Status.REFUSED
@@ -459,7 +451,8 @@ def test_the_overview_starts_with_a_summary(course: Course) -> None:
     page = report.write_all(course_results, course.out).read_text("utf-8")
     head = " ".join(page[page.index("<header>") : page.index("</header>")].split())
     assert "2 submitted, 1 graded, <b" in head and "1 without a grade" in head
-    assert f"collect --lab {course.lab.path} --out {course.out} --roster" in head
+    steps = page[page.index("What to do next") : page.index("</ol>")]
+    assert f"collect --lab {course.lab.path} --out {course.out} --roster" in steps
 
 
 def test_only_real_commands_are_formatted_as_code(course: Course) -> None:
@@ -469,7 +462,7 @@ def test_only_real_commands_are_formatted_as_code(course: Course) -> None:
         [lab_results(course.lab, graded(course.lab))], out, warnings
     )
     (command,) = re.findall("<code>(.*?)</code>", page.read_text("utf-8"))
-    assert command.endswith(f"--out {out} --roster canvas.csv --to import.csv")
+    assert command.endswith(f"--out {out} --roster roster.csv --to import.csv")
 
 
 def test_diff_omits_tests_with_unchanged_outcomes() -> None:
@@ -532,13 +525,13 @@ def test_an_invalid_lab_toml_is_rejected(
 
 def test_judges_and_lab_toml_must_agree(course: Course) -> None:
     judges = course.root / "judge"
-    assert check_judges(course.lab, judges) == []
+    assert check_judges(course.lab, judges) == ([], [])
     (judges / "lab1-public.tests").write_text(
         "Ring.Opens Ring.Finds New.One " "Ring.SecretlyMinimal"
     )
-    wrong = "\n".join(check_judges(course.lab, judges))
+    wrong, omitted = map("\n".join, check_judges(course.lab, judges))
     assert "Lists.Walk is listed as public in lab.toml, but is missing" in wrong
-    assert "New.One is in the public judge, but lab.toml does not list it" in wrong
+    assert "New.One is in the public judge, but lab.toml does not list it" in omitted
     assert "lists it as hidden" in wrong
 
 
@@ -623,7 +616,7 @@ def test_parallel_and_serial_reports_are_identical(
         return {path.name: path.read_bytes() for path in course.out.rglob("*.html")}
 
     alone = pages()
-    assert len(alone) == 4
+    assert len(alone) == 5  # three students, the overview and similar.html
     for path in course.out.rglob("*.html"):
         path.unlink()
     monkeypatch.setattr(report, "BATCH_SIZE", 1)

@@ -1,4 +1,4 @@
-"""Tests unmodified downloads from Canvas, Moodle, Gradescope and GitHub Classroom."""
+"""Tests unmodified downloads from each course platform."""
 
 import re
 import shutil
@@ -13,6 +13,7 @@ from grader.common.errors import GraderError
 from grader.common.students import Source
 from grader.intake.find_submissions import find_submissions
 from grader.intake.gradescope_export import METADATA
+from grader.intake.platforms import TEXT_ONLY
 from grader.intake.read_submission import read_submission
 from grader.tests.conftest import Course
 from grader.tests.packing import zip_of
@@ -25,6 +26,12 @@ def write_files(place: Path, files: dict[str, bytes]) -> Path:
         (place / name).parent.mkdir(parents=True, exist_ok=True)
         (place / name).write_bytes(data)
     return place
+
+
+def both_forms(course: Course, files: dict[str, bytes]) -> tuple[Path, Path]:
+    """Writes a download as a folder and as a zip file."""
+    (course.root / "download.zip").write_bytes(zip_of(files))
+    return write_files(course.root / "download", files), course.root / "download.zip"
 
 
 def found(place: Path) -> dict[str, Source]:
@@ -72,6 +79,7 @@ def test_canvas_download(course: Course) -> None:
             "canvas-503": b"int jose;",
             "canvas-504": b"int nameless;",
             "canvas-505": b"int dana;",
+            "canvas-506": TEXT_ONLY,
             "canvas-507": "ring.c is missing. Submit ring.c at the top level or in a "
             "single folder, even if unfinished, together with any files that you split "
             "off. The submission contains only 'notes.txt'.",
@@ -178,17 +186,96 @@ def test_moodle_export(course: Course) -> None:
     for place in (folders, prefixes, archive):
         assert find_submissions(place).description == "Moodle export"
         by_name = {s.student.name: s for s in found(place).values()}
-        assert set(by_name) == {"Anna Berg", "Ben Okafor", "Li Wang"}
+        assert set(by_name) == {"Anna Berg", "Ben Okafor", "Li Wang", "Zoe"}
+        assert ring(course, by_name["Zoe"]) == TEXT_ONLY
         assert ring(course, by_name["Ben Okafor"]) == GOOD
         both = [s for s in found(place).values() if s.student.name == "Li Wang"]
         assert {ring(course, s) for s in both} == {b"int one;", b"int two;"}
-    # Moodle uses different numbers for the next assignment.
-    later = {name.replace("_412", "_577"): data for name, data in MOODLE.items()}
+    assert set(found(folders)) == {f"moodle-{n}" for n in range(41201, 41206)}
+
+
+def test_blackboard_download(course: Course) -> None:
+    """The underscores and digits in these names must not be mistaken for Canvas's."""
+    old, new = (f"Lab_1_j_doe_attempt_2026-09-{day}-10-00-00" for day in (29, 30))
+    typed = "Lab_1_2073100_attempt_2026-09-30-11-00-00"
     files = {
-        s.student.name: f
-        for f, s in found(write_files(course.root / "2", later)).items()
+        f"{old}.txt": b"Name: Jo Doe (j_doe)\r\nAssignment: Lab_1\r\n",
+        f"{old}_ring.c": b"int old;",
+        f"{old}_ring_walk.c": b"int stale;",
+        f"{new}.txt": b"Name: Jo Doe (j_doe)\r\nAssignment: Lab_1\r\n",
+        f"{new}_lab1.zip": zip_of({"ring.c": GOOD}),
+        f"{typed}.txt": b"",
+        f"{typed.replace('100', '101')}_x_j_doe_attempt_2027-01-01-00-00-00_ring.c": b"",
     }
-    assert files["Anna Berg"] in found(folders)
+    for place in both_forms(course, files):
+        assert find_submissions(place).description == "Blackboard download"
+        sources = found(place)
+        assert set(sources) == {"j_doe", "2073100", "2073101"}
+        jo = sources["j_doe"]
+        assert read_submission(jo, course.lab).files == {"ring.c": GOOD}
+        assert (jo.student.name, jo.receipt.time) == ("Jo Doe", "2026-09-30T10:00:00")
+        assert ring(course, sources["2073100"]) == TEXT_ONLY
+
+
+@pytest.mark.parametrize("separator", ["/", " - "])
+def test_brightspace_download(course: Course, separator: str) -> None:
+    attempts = {
+        "52113-61007 - Milo Arden - Sep 30, 2026 1148 PM": b"int old;",
+        "52113-61007 - Milo Arden - Oct 2, 2026 12:14 AM": b"int old;",
+        "52113-61007 - Milo Arden - Oct 2, 2026 914 AM": GOOD,
+        "52114-61007 - Milo Arden - 2 October, 2026 12:05 PM": b"int namesake;",
+    }
+    files = {f"{name}{separator}ring.c": data for name, data in attempts.items()}
+    for place in both_forms(course, {**files, "index.html": b""}):
+        assert find_submissions(place).description == "Brightspace download"
+        assert {(s.receipt.time, ring(course, s)) for s in found(place).values()} == {
+            ("2026-10-02T09:14:00", GOOD),
+            ("2026-10-02T12:05:00", b"int namesake;"),
+        }
+
+
+def test_attempts_with_unreadable_dates_are_not_guessed(course: Course) -> None:
+    files = {f"1-2 - Milo - Okt {day}, 2026 914/ring.c": GOOD for day in (9, 10)}
+    (source,) = found(write_files(course.submissions, files)).values()
+    assert "their dates cannot be read" in str(ring(course, source))
+
+
+SAKAI = {
+    "Lab 1/grades.csv": b"",
+    "Lab 1/Berg, Anna(aberg)/Submission attachment(s)/ring.c": GOOD,
+    "Lab 1/Berg, Anna(aberg)/Feedback Attachment(s)/ring.c": b"int corrected;",
+    "Lab 1/Wang, Li(lw)/Wang, Li(lw)_submissionText.html": b"typed",
+    "Lab 1/Sato, Yui(ys)/timestamp.txt": b"",
+}
+ILIAS = {
+    "Lab 1/Abgaben/Berg_Anna_aberg_4711/ring.c": GOOD,
+    "Lab 1/Abgaben/Team 7/Wang_Li_lw_4712/ring.c": b"int team;",
+}
+
+
+@pytest.mark.parametrize(
+    "files, title, other",
+    [
+        (SAKAI, "Sakai", ("", TEXT_ONLY)),
+        (
+            {n.replace(")/", ")_"): d for n, d in SAKAI.items()},
+            "Sakai",
+            ("", TEXT_ONLY),
+        ),
+        (ILIAS, "ILIAS", ("Team 7", b"int team;")),
+    ],
+)
+def test_nested_downloads(
+    course: Course, files: dict[str, bytes], title: str, other: tuple[str, object]
+) -> None:
+    folder, archive = both_forms(course, files)
+    for place in (folder, archive, folder / "Lab 1"):
+        assert find_submissions(place).description == f"{title} download"
+        students = {s.student.login: s for s in found(place).values()}
+        assert set(students) == {"aberg", "lw"}
+        assert students["aberg"].student.name == "Berg, Anna"
+        assert ring(course, students["aberg"]) == GOOD
+        assert (students["lw"].student.group, ring(course, students["lw"])) == other
 
 
 def test_github_classroom_repositories(course: Course) -> None:
@@ -258,6 +345,22 @@ def test_an_export_with_several_yaml_documents(course: Course, encoding: str) ->
     (place / METADATA).write_text(YML + " x: [")
     with pytest.raises(GraderError, match="see line 19"):
         find_submissions(place)
+
+
+def test_the_results_in_an_export_are_not_parsed(course: Course) -> None:
+    """Invalid YAML stands in for results that would take minutes to parse."""
+    junk = "    :zone: &1 [\n\n    output: '\n"
+    text = (
+        f"submission_1:\n  :results:\n{junk}  :history:\n  - :score: [\n{junk}"
+        "  :submitters:\n  - :name: Ada\n    :sid: '7'\n  - :name: Bo\n    :sid: '8'\n"
+        "  :created_at: !ruby/object:ActiveSupport::TimeWithZone\n"
+        "    utc: 2024-01-31 12:00:00.5 Z\n    zone: *1\n"
+    )
+    for place in both_forms(course, {METADATA: text.encode(), "submission_1/a": b""}):
+        assert [
+            (s.student.name, s.student.group, s.receipt.time)
+            for s in found(place).values()
+        ] == [(n, "submission_1", "2024-01-31T12:00:00+00:00") for n in ("Ada", "Bo")]
 
 
 NAMES = st.lists(

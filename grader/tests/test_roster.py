@@ -5,13 +5,15 @@ import csv
 import io
 from dataclasses import replace
 from pathlib import Path
+from typing import Any
 
 import pytest
 
 from grader.common.errors import GraderError
 from grader.common.students import Student
-from grader.grades import gradebook, roster
+from grader.grades import attention, import_file, roster
 from grader.grades.class_results import LabResults
+from grader.grades.written_cells import WrittenCells
 from grader.results.result import Result
 from grader.results.statuses import Status
 from grader.tests.conftest import Course
@@ -36,14 +38,19 @@ def result(course: Course, name: str, score: float = 70, **known: str) -> Result
     return replace(found, student=Student(name, known.pop("file", name), **known))
 
 
-def filled(
-    course: Course, data: str | bytes, *results: Result, **more: bool
-) -> gradebook.Filled:
+def with_roster(course: Course, data: str | bytes, *results: Result) -> LabResults:
     path = course.root / "canvas.csv"
     path.write_bytes(data if isinstance(data, bytes) else data.encode())
-    lab_results = LabResults(course.lab, [(each, None) for each in results])
-    return gradebook.fill(
-        roster.read(path), [lab_results], None, more.get("keep", False)
+    return LabResults(course.lab, [(each, None) for each in results], roster.read(path))
+
+
+def filled(
+    course: Course, data: str | bytes, *results: Result, **choices: Any
+) -> import_file.Filled:
+    return import_file.fill(
+        [with_roster(course, data, *results)],
+        import_file.Choices(**choices),
+        {course.lab.id: WrittenCells()},
     )
 
 
@@ -58,18 +65,19 @@ def test_only_cells_with_a_grade_change(course: Course) -> None:
     want[3][5] = "61.50"
     assert cells(done.text) == want
     assert (done.written, done.warnings) == (1, [])
-    # An existing value is overwritten with a warning, or kept if `keep` is set.
+    # A value that the grader did not write is replaced only on request.
     several = [result(course, "loa"), result(course, "wtan", 55)]
     done = filled(course, TABLE, *several)
+    assert cells(done.text) == cells(TABLE)
+    (warning,) = done.warnings  # 55.00 equals the new grade
+    assert "were kept" in warning and warning.endswith("Lóa (EX, graded 70)")
     want = cells(TABLE)
     want[4][5] = "70"
-    assert cells(done.text) == want  # 55.00 equals the new grade
-    assert done.warnings == [
-        "existing values were overwritten for these students: Óskarsdóttir, Lóa (EX, "
-        "graded 70)"
-    ]
-    done = filled(course, TABLE, *several, keep=True)
-    assert cells(done.text) == cells(TABLE) and "values were kept" in done.warnings[0]
+    for who in ("loa", "502", "all"):
+        assert cells(filled(course, TABLE, *several, overwrite=[who]).text) == want
+    assert cells(filled(course, TABLE, *several, overwrite=["wtan"]).text) != want
+    with pytest.raises(GraderError, match="--overwrite zoe: no student matches"):
+        filled(course, TABLE, *several, overwrite=["zoe"])
 
 
 FORMS = {
@@ -128,7 +136,7 @@ def test_one_column_is_enough(course: Course) -> None:
         text = f'{title},Lab 1\n"{value}",\n'
         done = filled(course, text, student)
         assert cells(done.text) == [[title, "Lab 1"], [value, "70"]]
-        assert "Canvas cannot import this roster" in done.warnings[-1]
+        assert "they cannot import the result" in done.warnings[-1]
 
 
 def test_ids_reformatted_by_a_spreadsheet(course: Course) -> None:
@@ -143,21 +151,18 @@ def test_ids_reformatted_by_a_spreadsheet(course: Course) -> None:
 
 def test_unlisted_students_get_a_warning_and_no_row(course: Course) -> None:
     """Canvas could match an extra row to another student with the same name."""
-    done = filled(
-        course,
-        TABLE,
+    results = [
         result(course, "iferro"),
         result(course, "Iva Ferro", 10),
         result(course, "=1+1", 20),
-        replace(result(course, "nobody"), status=Status.REFUSED),
-    )
+    ]
     want = cells(TABLE)
     want[3][5] = "70"
-    assert cells(done.text) == want
-    assert done.warnings == [
-        "these students are not on the roster and were omitted: Iva Ferro (10; maybe "
-        "Ferro, Iva), =1+1 (20)"
-    ]
+    assert cells(filled(course, TABLE, *results).text) == want
+    ambiguous, left, absent = attention.findings([with_roster(course, TABLE, *results)])
+    assert "Iva Ferro" in ambiguous.text and "to Ferro, Iva (iferro)" in ambiguous.text
+    assert left.text.startswith("Not on the roster: =1+1 (score 20).")
+    assert absent.text == "No submission: Tan, Wei; Óskarsdóttir, Lóa."
 
 
 @pytest.mark.parametrize(
@@ -190,12 +195,57 @@ def test_ambiguous_columns_are_rejected(course: Course) -> None:
         filled(course, text)
 
 
-def test_different_points_in_canvas_cause_a_warning(course: Course) -> None:
-    done = filled(course, TABLE.replace("70.00", "100.00"))
-    assert (
-        "is worth 100 points in the roster, but Lab 1: The ring is worth 70"
-        in done.warnings[0]
-    )
+@pytest.mark.parametrize(
+    "maximum, score, cell",
+    [
+        ("20.00", 70, "20"),
+        ("20", 65.1, "18.60"),
+        ("100", 1, "1.43"),
+        ("7", 0.05, "0.01"),
+    ],
+)
+def test_scores_are_scaled_to_the_column(
+    course: Course, maximum: str, score: float, cell: str
+) -> None:
+    table, student = TABLE.replace("70.00", maximum), result(course, "iferro", score)
+    done = filled(course, table, student)
+    assert [row[5] for row in cells(done.text)[2:4]] == [maximum, cell]
+    assert done.notes[0].endswith("The scores were scaled.") and not done.warnings
+    unscaled = filled(course, table, student, scale=False)
+    assert float(cells(unscaled.text)[3][5]) == score
+
+
+def test_names_stay_text_in_spreadsheets(course: Course) -> None:
+    table = TABLE.replace("Ferro, Iva", "=SUM(1), Eve")
+    for _ in range(2):  # the output is a valid input, and is not escaped twice
+        table = filled(course, table, result(course, "Eve =SUM(1)")).text
+        assert cells(table)[3] == ["'=SUM(1), Eve", *cells(TABLE)[3][1:5], "70", "12.5"]
+
+
+BRIGHTSPACE = """OrgDefinedId,Username,Last Name,First Name,{}End-of-Line Indicator
+#00701,#iferro,Ferro,Iva,{}#
+"""
+BLACKBOARD = """Last Name\tFirst Name\tUsername\tStudent ID\tLast Access\tAvailability\t{}
+Ferro\tIva\tiferro\t\t\tYes\tNeeds Grading
+"""
+
+
+def test_a_new_brightspace_column_precedes_the_end_marker(course: Course) -> None:
+    done = filled(course, BRIGHTSPACE.format("", ""), result(course, "iferro"))
+    title = "Lab 1: The ring Points Grade <Numeric MaxPoints:70>,"
+    assert cells(done.text) == cells(BRIGHTSPACE.format(title, "70,"))
+
+
+def test_blackboard_gets_tabs_only_in_an_xls_file(course: Course) -> None:
+    text = BLACKBOARD.format("Lab 1 [Total Pts: 7 Score] |55")
+    want = cells(text.replace("Needs Grading", "7"), "\t")
+    for tabs, delimiter in ((True, "\t"), (False, ",")):
+        done = filled(
+            course, text.encode("utf-16"), result(course, "iferro"), tabs=tabs
+        )
+        assert cells(done.text.removeprefix("\ufeff"), delimiter) == want
+    with pytest.raises(GraderError, match="does not hold points"):
+        filled(course, text.replace("Score", "Percentage"))
 
 
 @pytest.mark.parametrize(

@@ -1,6 +1,11 @@
 """Tests grading a class in shards on several machines."""
 
+import errno
+import fcntl
+import os
 import re
+import shlex
+import shutil
 import subprocess
 from pathlib import Path
 from typing import Any
@@ -11,7 +16,7 @@ from grader.common.errors import GraderError
 from grader.grading import sharding
 from grader.results.folders import out_folder
 from grader.results.result import load, next_path
-from grader.tests.conftest import Course, call
+from grader.tests.conftest import FAKE_BACKEND, Course, call
 from labs.course.lab import ROOT
 
 STUDENTS = ("ada", "bob", "carl", "dora", "eve")
@@ -92,6 +97,7 @@ def test_results_from_another_machine_are_merged(
     capsys.readouterr()
     assert table(course, "--add", str(other)) == expected
     assert course.result("ada") == newest
+    assert call(course, "extract", "carl") == 0  # the stored files are merged too
     assert table(course, "--add", str(other)) == expected  # merging is idempotent
     assert f"{other}: 0 newer results imported" in capsys.readouterr().out
     assert call(course, "collect", "--add", str(tmp_path / "no")) == 2
@@ -112,3 +118,80 @@ def test_a_merged_refusal_does_not_replace_a_grade(
     assert load(ours) == graded
     newer = load(next_path(ours))
     assert newer is not None and newer.status == "refused"
+
+
+def test_a_shard_follows_the_locking_rules_of_nfs(
+    course: Course, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """On NFS, a shared lock needs read access and an exclusive lock write access."""
+    real = fcntl.flock
+
+    def flock(file: Any, operation: int) -> None:
+        mode = fcntl.fcntl(file, fcntl.F_GETFL) & os.O_ACCMODE
+        refused = os.O_WRONLY if operation & fcntl.LOCK_SH else os.O_RDONLY
+        if mode == refused:
+            raise OSError(errno.EBADF, "Bad file descriptor")
+        real(file, operation)
+
+    monkeypatch.setattr(fcntl, "flock", flock)
+    course.add_submission("ada")
+    assert call(course, "grade", str(course.submissions), "--share=1/1") == 0
+    assert call(course, "grade", str(course.submissions)) == 0
+
+
+def missing_shards(course: Course, capsys: Any) -> list[str]:
+    capsys.readouterr()
+    table(course)
+    return re.findall(r"have not finished .*: ([\d,]+)\.", capsys.readouterr().err)
+
+
+def slurm_task(course: Course, task: int, highest: int, count: int) -> None:
+    """Runs slurm.sh with the variables that Slurm sets for one task of an array."""
+    script = (ROOT / "grader/slurm.sh").read_text()
+    words = [f"--lab={course.lab.path}", f"--out={course.out}", *course.flags()]
+    variables = {"ID": task, "MAX": highest, "COUNT": count}
+    subprocess.run(
+        ["sh", "-s", "--", *words, course.submissions],
+        input=script.replace("-m grader grade", f"-m {FAKE_BACKEND} grade").encode(),
+        env={"SLURM_SUBMIT_DIR": str(ROOT)}
+        | {f"SLURM_ARRAY_TASK_{name}": str(n) for name, n in variables.items()},
+        check=True,
+    )
+
+
+def test_a_missing_shard_is_reported_and_can_be_resubmitted(
+    course: Course, capsys: Any
+) -> None:
+    submit_all(course)
+    for task in (1, 3):
+        slurm_task(course, task, highest=3, count=3)
+    assert missing_shards(course, capsys) == ["2"]
+    slurm_task(course, 2, highest=2, count=1)
+    assert missing_shards(course, capsys) == []
+    assert len(list((course.out / "results").glob("*.json"))) == len(STUDENTS)
+    # After a resubmission, the shards of the earlier run no longer count.
+    course.add_submission("eve", "Ring.Finds fail")
+    assert call(course, "grade", str(course.submissions), "--share=1/3") == 0
+    assert missing_shards(course, capsys) == ["2,3"]
+    assert call(course, "grade", str(course.submissions)) == 0
+    assert missing_shards(course, capsys) == []
+
+
+@pytest.mark.skipif(not shutil.which("parallel"), reason="requires GNU parallel")
+def test_the_manuals_command_for_gnu_parallel_works_twice(course: Course) -> None:
+    manual = (ROOT / "grader/clusters.md").read_text()
+    (line,) = re.findall(r"(?m)^parallel .*", manual)
+    words = [*course.cli("grade"), f"--out={course.out}", *course.flags()]
+    for old, new in {
+        "-S host1,host2 --wd .": "--will-cite",  # run on this machine only
+        "python3 -m grader grade": shlex.join(words),
+        "--lab lab3 submissions": str(course.submissions),
+        "40": "2",
+    }.items():
+        assert old in line
+        line = re.sub(rf"(?<![\w-]){re.escape(old)}(?!\w)", new, line)
+    for student in ("ada", "bob"):
+        course.add_submission(student)
+        environment = {**os.environ, "PARALLEL_HOME": str(course.root)}
+        subprocess.run(["bash", "-c", line], cwd=ROOT, env=environment, check=True)
+        assert course.result(student).score == 70

@@ -2,6 +2,9 @@
 
 report            writes all student pages and the overview
 student_page      the page for one student
+causes            groups a student's failed tests by their cause
+feedback          packs the student pages for a platform's bulk upload
+similar_page      shows similar submissions side by side
 overview          the instructor's overview of the class
 class_statistics  per-test and per-submission statistics for the overview
 leaderboard       ranks students by their measurements

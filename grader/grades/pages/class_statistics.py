@@ -13,7 +13,7 @@ from markupsafe import Markup
 
 from grader.grades.class_results import Entry, LabResults, Row
 from grader.grades.pages.templating import render
-from grader.results.result import Result, TestResult
+from grader.results.result import TestResult
 from grader.results.statuses import BuildStatus, Kind, Status, Verdict
 from labs.course.lab import Lab
 
@@ -27,8 +27,13 @@ class OutcomeCounts:
     kinds: Counter[Kind] = field(default_factory=Counter)
     # Run times, excluding build failures and tests cut off by the total time limit.
     ms: list[int] = field(default_factory=list)
+    points: float = 0  # the sum of all students' points
+    # The file names of the students who failed the test, unless their code did not
+    # build or is the unmodified starter.
+    failed: list[str] = field(default_factory=list)
 
     def add(self, test: TestResult) -> None:
+        self.points += test.points
         if test.passed:
             self.passed += 1
         elif test.kind:
@@ -39,13 +44,16 @@ class OutcomeCounts:
                 self.ms.append(test.ms)
 
 
-def _counts(lab: Lab, results: list[Result]) -> dict[str, OutcomeCounts]:
-    """Returns the statistics of each test of a lab, by test name."""
-    counts = {test.name: OutcomeCounts() for test in lab.tests}
-    for result in results:
-        for test in filter(None, result.tests_of(lab)):
-            counts[test.name].add(test)
-    return counts
+def _count(counts: dict[str, OutcomeCounts], entry: Entry, student: str) -> None:
+    """Adds a student's graded result to the statistics of each test."""
+    result = entry.result
+    if result is None or not result.counts:
+        return
+    for test in filter(None, result.tests_of(entry.lab)):
+        count = counts.setdefault(test.name, OutcomeCounts())
+        count.add(test)
+        if not (test.passed or test.kind == Kind.BUILD or result.untouched):
+            count.failed.append(student)
 
 
 def review_reasons(entry: Entry) -> list[str]:
@@ -129,17 +137,11 @@ class Statistics:
 
 def collect_statistics(students: Sequence[Row], table: TableContext) -> Statistics:
     found = Statistics(rows=render("submissions.html", rows=students, table=table))
-    graded: dict[Lab, list[Result]] = {}
     for row in students:
         for entry in row.entries:
-            if entry.result is None:
-                continue
-            results = [r for r in (entry.result, *entry.others) if r.counts]
-            graded.setdefault(entry.lab, []).extend(results)
+            _count(found.counts.setdefault(entry.lab.id, {}), entry, row.student.file)
             if reasons := review_reasons(entry):
                 found.to_review[entry.lab.id, row.student.file] = reasons
-    for lab, lab_results in graded.items():
-        found.counts[lab.id] = _counts(lab, lab_results)
     return found
 
 
@@ -157,4 +159,6 @@ def merge_statistics(parts: Iterable[Statistics]) -> Statistics:
                 total.judged += count.judged
                 total.kinds.update(count.kinds)
                 total.ms += count.ms
+                total.points += count.points
+                total.failed += count.failed
     return merged

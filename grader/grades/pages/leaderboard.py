@@ -59,7 +59,7 @@ def rank(rows: Sequence[Row], codes: bool = False) -> list[Board]:
     found: dict[str, dict[tuple[str, str], Entries]] = {}
     for row in rows:
         for result in row.results:
-            who = result.submission[:12] if codes else row.student.name
+            who = result.submission[:12] if codes else row.name
             inputs = (result.lab_version, grading_seed_of(result))
             for test in result.tests if result.counts else ():
                 for measure in test.measures:

@@ -1,4 +1,4 @@
-"""The instructor's overview of scores, tests, run times and submissions to review."""
+"""The instructor's overview: what to do next, how the class did, and whom to check."""
 
 from __future__ import annotations
 
@@ -7,21 +7,25 @@ from math import ceil
 from statistics import mean, median
 from typing import Any, Sequence
 
-from grader.common.text import number, visible
-from grader.grades.class_results import LabResults, Row, label, rows
+from grader.common.text import format_names, number, visible
+from grader.grades import attention
+from grader.grades.class_results import Entry, LabResults, Row, label, rows
 from grader.grades.pages.class_statistics import (
     OutcomeCounts,
     Statistics,
     collect_statistics,
     table_context,
 )
+from grader.grades.pages.similar_page import Similar
 from grader.grades.pages.templating import environment
+from grader.grades.waivers import Waivers
 from grader.results.result import Result
 from grader.results.statuses import Status
 from grader.results.version import explicit_seed
-from labs.course.lab import Lab
+from labs.course.lab import Lab, Part
 
 MAX_BARS = 13
+MOST_FAILED = 5  # the number of tests in the list of most-failed tests
 
 
 @dataclass(frozen=True)
@@ -71,6 +75,7 @@ class TestRate:
     judged: int
     kinds: str
     ms: float
+    failed: list[Row]
 
     __test__ = False
 
@@ -79,7 +84,10 @@ class TestRate:
         return round(100 * self.passed / self.judged) if self.judged else 0
 
 
-def rates(lab: Lab, counts: dict[str, OutcomeCounts]) -> list[TestRate]:
+def rates(
+    lab: Lab, counts: dict[str, OutcomeCounts], students: Sequence[Row]
+) -> list[TestRate]:
+    by_file = {row.student.file: row for row in students}
     table = []
     for test in lab.tests:
         count = counts.get(test.name, OutcomeCounts())
@@ -95,6 +103,7 @@ def rates(lab: Lab, counts: dict[str, OutcomeCounts]) -> list[TestRate]:
                 count.judged,
                 visible(text),
                 median(count.ms) if count.ms else 0,
+                [by_file[file] for file in count.failed],
             )
         )
     return table
@@ -125,29 +134,51 @@ class LabSummary:
     rates: list[TestRate]
     seeds: list[str]
     versions: list[tuple[str, str]]
+    most_failed: list[TestRate]
+    part_means: list[tuple[Part, float]]
+    fell: list[tuple[Row, Entry]]
+    waivers: Waivers
 
 
 def _lab_summary(
-    lab_results: LabResults, counts: dict[str, OutcomeCounts]
+    lab_results: LabResults,
+    students: Sequence[Row],
+    index: int,
+    counts: dict[str, OutcomeCounts],
 ) -> LabSummary:
-    results = lab_results.results
-    complete = [result for result in results if result.counts]
-    scores = [result.score for result in complete]
+    """Summarizes the lab that has this index in each row's entries."""
+    lab = lab_results.waived_lab
+    entries = [row.entries[index] for row in students]
+    results = [entry.result for entry in entries if entry.result is not None]
+    graded = sum(result.counts for result in results)
+    scores = [entry.score for entry in entries if entry.score is not None]
     ran = [result.spent_ms / 1000 for result in results if result.build is not None]
     numbers = {
-        "graded": len(complete),
+        "graded": graded,
         "all": len(results),
+        "waiting": sum(entry.is_open for entry in entries),
         "mean": mean(scores) if scores else None,
         "median": median(scores) if scores else None,
         "seconds": median(ran) if ran else None,
     }
+    table = rates(lab, counts, students)
+    failed = [r for r in table if r.failed and r.name not in lab_results.waivers]
+
+    def part_mean(part: Part) -> float:
+        tests = [test.name for test in lab.of(part=part.id) if test.name in counts]
+        return sum(counts[name].points for name in tests) / graded
+
     return LabSummary(
-        lab_results.lab,
+        lab,
         numbers,
-        histogram(scores, lab_results.lab.points),
-        rates(lab_results.lab, counts),
+        histogram(scores, lab.points),
+        table,
         sorted({explicit_seed(r) or "derived from each submission" for r in results}),
         sorted({(r.grader, r.lab_version[:12]) for r in results}),
+        sorted(failed, key=lambda rate: -len(rate.failed))[:MOST_FAILED],
+        [(part, part_mean(part)) for part in lab.parts if graded],
+        [(row, entry) for row, entry in zip(students, entries) if entry.fell_from],
+        lab_results.waivers,
     )
 
 
@@ -168,32 +199,26 @@ def _ungraded(rows: list[Row]) -> list[ReviewItem]:
     found = []
     for row in rows:
         for entry in row.entries:
+            decided = entry.adjustment.excused or entry.adjustment.score is not None
             pairs = [(entry.result, None), (entry.newer, entry.result)]
-            for result, earlier in pairs:
+            for result, earlier in () if decided else pairs:
                 if result is not None and (reason := _missing_grade_reason(result)):
                     found.append(ReviewItem(row, entry.lab, result, [reason], earlier))
     order = (Status.REFUSED, Status.INFRA_ERROR, Status.PENDING)
     return sorted(found, key=lambda item: order.index(item.result.status))
 
 
-def _identical(rows: list[Row]) -> dict[tuple[str, str], list[str]]:
-    """Groups the names of students who submitted identical files, by lab ID and
-    submission hash. Unmodified starters are ignored."""
-    found: dict[tuple[str, str], list[str]] = {}
+def _identical(rows: list[Row]) -> dict[tuple[str, str], list[tuple[str, str]]]:
+    """Groups the team and name of each student by lab ID and submission hash.
+    Unmodified starters and refused submissions are ignored."""
+    found: dict[tuple[str, str], list[tuple[str, str]]] = {}
     for row in rows:
         for entry in row.entries:
             result = entry.result
-            if result is not None and result.counts and not result.untouched:
+            if result and result.status == Status.GRADED and not result.untouched:
                 key = entry.lab.id, result.submission
-                found.setdefault(key, []).append(row.student.name)
-    return {key: names for key, names in found.items() if len(names) > 1}
-
-
-def _others(names: list[str], name: str) -> str:
-    others = list(names)
-    others.remove(name)
-    more = f" and {len(others) - 3} more" if len(others) > 3 else ""
-    return ", ".join(others[:3]) + more
+                found.setdefault(key, []).append((entry.team, row.name))
+    return found
 
 
 def _to_review(
@@ -212,9 +237,9 @@ def _to_review(
                 reasons.append(
                     f"submitted more than once; the other submissions scored {scores}"
                 )
-            if names := identical.get((entry.lab.id, entry.result.submission)):
-                same = _others(names, row.student.name)
-                reasons.append(f"submitted the same files as {same}")
+            same = identical.get((entry.lab.id, entry.result.submission), [])
+            if names := [name for team, name in same if team != entry.team]:
+                reasons.append(f"submitted the same files as {format_names(names, 3)}")
             if reasons:
                 found.append(ReviewItem(row, entry.lab, entry.result, reasons))
     return found
@@ -223,12 +248,13 @@ def _to_review(
 def overview_page(
     course_results: Sequence[LabResults],
     warnings: Sequence[str] = (),
-    canvas: str = "",
+    instructions: Sequence[str] = (),
     students: list[Row] | None = None,
     statistics: Statistics | None = None,
+    similar: Sequence[Similar] = (),
 ) -> str:
-    """Renders the overview. The rows and statistics are computed unless the caller
-    provides them."""
+    """Renders the overview. `instructions` are the last steps under "What to do next".
+    The rows and statistics are computed unless the caller provides them."""
     students = rows(course_results) if students is None else students
     statistics = statistics or collect_statistics(
         students, table_context(students, course_results, None)
@@ -239,9 +265,11 @@ def overview_page(
         .render(
             title=label([lab_results.lab for lab_results in course_results]),
             classes=[
-                _lab_summary(b, statistics.counts.get(b.lab.id, {}))
-                for b in course_results
+                _lab_summary(each, students, i, statistics.counts.get(each.lab.id, {}))
+                for i, each in enumerate(course_results)
             ],
+            findings=attention.findings(course_results),
+            similar=similar,
             submissions=statistics.rows,
             levels=sorted(
                 {r.level for b in course_results for r in b.results if r.level}
@@ -249,6 +277,6 @@ def overview_page(
             ungraded=_ungraded(students),
             to_review=_to_review(students, statistics.to_review),
             warnings=warnings,
-            canvas=canvas,
+            instructions=instructions,
         )
     )

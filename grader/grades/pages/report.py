@@ -2,20 +2,25 @@
 
     OUT/students/NAME.html  self-contained and safe to share (student_page.py)
     OUT/overview.html       for instructors only (overview.py)
+
+Each lab's results folder also gets similar.html (similar_page.py) and feedback.zip
+(feedback.py).
 """
 
 from __future__ import annotations
 
 import gc
 import os
+import sys
 from concurrent.futures import ProcessPoolExecutor
 from multiprocessing import get_context
 from pathlib import Path
 from typing import Sequence
 
-from grader.common.errors import StoreError
+from grader.common.errors import GraderError, StoreError
+from grader.grades import attention
 from grader.grades.class_results import LabResults, Row, rows
-from grader.grades.gradebook import canvas_instructions
+from grader.grades.pages import feedback, similar_page
 from grader.grades.pages.class_statistics import (
     Statistics,
     TableContext,
@@ -77,11 +82,25 @@ def write_all(
         fork = get_context("fork")  # workers inherit the rows without pickling
         with ProcessPoolExecutor(jobs, fork, _init_worker, state) as pool:
             statistics = merge_statistics(pool.map(_write_batch, batches))
-    overview = out / "overview.html"
-    canvas = canvas_instructions(
-        [lab_results.lab for lab_results in course_results], out
+    similar, problems = [], []
+    for index, lab_results in enumerate(course_results):
+        feedback.write(lab_results, students, index, folder)
+        try:
+            similar += similar_page.write(lab_results, students, index, out)
+        except GraderError as error:
+            problems.append(
+                f"the submissions were not compared for similarity: {error}"
+            )
+            print(f"Warning: {problems[-1]}", file=sys.stderr)
+    page = overview_page(
+        course_results,
+        [*warnings, *problems],
+        attention.instructions(course_results, out),
+        students,
+        statistics,
+        similar,
     )
-    page = overview_page(course_results, warnings, canvas, students, statistics)
+    overview = out / "overview.html"
     write_atomically(overview, page.encode("utf-8"))
     return overview
 

@@ -5,13 +5,11 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 
 from grader.grades.class_results import Entry, Row, label
+from grader.grades.pages.causes import Cause, causes
 from grader.grades.pages.templating import environment
 from grader.grades.visibility import ShownTest, ShownStatus, View, reason, view
-from grader.results.result import Result
 from grader.results.statuses import BuildStatus, Status
-from labs.course.lab import Lab, Part
-
-MAX_FAILED_NAMES = 10  # listed at the top of each lab
+from labs.course.lab import Part, total
 
 
 @dataclass(frozen=True)
@@ -23,48 +21,40 @@ class PartView:
 
     @property
     def score(self) -> float:
-        return sum(test.points for test in self.tests)
+        return total(test.points for test in self.tests)
 
     @property
     def max(self) -> float:
-        return sum(test.max for test in self.tests)
+        return total(test.max for test in self.tests)
 
 
 @dataclass
 class LabView:
     """One lab on a student's page."""
 
-    lab: Lab
-    result: Result | None  # None if the student did not submit this lab
+    entry: Entry
     seen: View | None = None
     parts: list[PartView] = field(default_factory=list)
     passed: int = 0  # the number of tests that passed
     built: bool = True  # False if the build failed
-    failed: str = ""  # the names of the failed tests
+    causes: list[Cause] = field(default_factory=list)
     refused: str = ""  # why a newer submission was refused
-
-
-def _failed_names(seen: View) -> str:
-    names = [test.name for test in seen.tests if test.status == ShownStatus.FAILED]
-    omitted = len(names) - MAX_FAILED_NAMES
-    more = f" and {omitted} more" if omitted > 0 else ""
-    return ", ".join(names[:MAX_FAILED_NAMES]) + more
 
 
 def _lab_view(entry: Entry) -> LabView:
     lab, result = entry.lab, entry.result
-    shown = LabView(lab, result)
+    shown = LabView(entry)
     if result is None:
         return shown
-    shown.seen = seen = view(result, lab)
+    shown.seen = seen = view(result, lab, not entry.is_open)
     shown.parts = [
         PartView(part, [test for test in seen.tests if test.part == part.id])
         for part in lab.parts
     ]
     shown.passed = sum(test.status == ShownStatus.PASSED for test in seen.tests)
     shown.built = result.build is None or result.build.status == BuildStatus.OK
-    if result.build is not None and shown.built:
-        shown.failed = _failed_names(seen)
+    if shown.built:
+        shown.causes = causes(seen.tests)
     if entry.newer is not None and entry.newer.status == Status.REFUSED:
         shown.refused = reason(entry.newer, lab)
     return shown

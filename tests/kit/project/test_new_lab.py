@@ -71,7 +71,7 @@ def test_new_lab_can_be_tested(project: Path) -> None:
     assert run(project, "make", "test-lab6").count("1 passed, 0 failed") == 2
     starter = run(project, "make", "test-lab6", "SRC=starter", status=2)
     assert starter.count("0 of 1 points") == 2
-    run(project, *PYTHON, "grader", "check", "--lab", "lab6")
+    run(project, *PYTHON, "grader", "check", "--strict", "--lab", "lab6")
 
 
 def test_new_lab_can_be_graded(project: Path, monkeypatch: pytest.MonkeyPatch) -> None:

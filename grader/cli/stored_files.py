@@ -1,0 +1,198 @@
+"""The commands that use the stored files of submissions: regrade, test and extract."""
+
+from __future__ import annotations
+
+import argparse
+import shlex
+import tempfile
+from dataclasses import replace
+from pathlib import Path
+
+from grader.cli import arguments, installed, output
+from grader.cli.arguments import FAILED
+from grader.cli.grade import run
+from grader.common.errors import GraderError
+from grader.common.paths import INSTALLED
+from grader.common.students import Source
+from grader.common.text import counted, format_names, number, one_line, visible
+from grader.grades import class_results, matching, outdated
+from grader.grades.class_results import LabResults
+from grader.grades.outdated import Outdated
+from grader.grading import reference_files, scheduler
+from grader.intake.find_submissions import find_submissions
+from grader.intake.migrate_names import with_stored_names
+from grader.results import file_store, version
+from grader.results import result as results
+from grader.results.reader import with_tests
+from grader.results.result import Result
+from grader.results.statuses import BuildStatus, Status
+
+
+def _stored_source(out: Path, result: Result) -> Source:
+    return Source(result.student, out, stored=result.stored)
+
+
+# ---- regrade ----
+
+
+def regrade(args: argparse.Namespace) -> int:
+    labs, options = arguments.labs(args), arguments.options(args)
+    out, course_results = arguments.stored(args)
+    reference_files.check_names(labs, options.with_reference)
+    installed.build([each.lab for each in course_results if each.results])
+    found = [outdated.find(lab_results, options) for lab_results in course_results]
+    complete = [_regrade_lab(old, args) for old in found if old.results]
+    if not complete:
+        print("All grades are up to date.")
+    output.finish_grading(args, labs, out)
+    return 0 if all(complete) else FAILED
+
+
+def _regrade_lab(old: Outdated, args: argparse.Namespace) -> bool:
+    """Regrades a lab's outdated results, and returns whether all were regraded."""
+    out = old.lab_results.folder.resolve()
+    newer = {r.student.file: attempt for r, attempt in old.lab_results.pairs if attempt}
+    previous = {result.student.file: result for result in old.results}
+    for file, attempt in newer.items():
+        # Finish an interrupted resubmission rather than regrade the files it replaces.
+        if file in previous and attempt.stored:
+            previous[file] = attempt
+    batches = _batches(out, previous)
+    regraded: set[str] = set()
+    for location, sources in batches.items():
+        plan = scheduler.Plan(
+            lab=old.lab,
+            submissions=location,
+            out=out,
+            options=replace(arguments.options(args), seed=old.seed),
+            jobs=args.jobs,
+            backend=args.backend,
+            previous=previous,
+        )
+        finished = run(plan, sources, args).results.items()
+        regraded |= {file for file, result in finished if result.complete}
+    for file, attempt in newer.items():
+        if file in regraded and attempt.status == Status.REFUSED:
+            results.keep_refusal(out, attempt)
+    located = {source.student.file for each in batches.values() for source in each}
+    if lost := [r.student.name for file, r in previous.items() if file not in located]:
+        print(
+            f"Not regraded, because their files cannot be found: {format_names(lost)}. "
+            "Download this lab's submissions again and grade them."
+        )
+    return regraded == previous.keys()
+
+
+def _batches(out: Path, previous: dict[str, Result]) -> dict[Path, list[Source]]:
+    """Locates the files of each result. If they are not stored, as with results from
+    earlier releases, the original download is used. The scheduler then verifies that it
+    still contains the same files."""
+    batches: dict[Path, list[Source]] = {}
+    downloads: dict[Path, set[str]] = {}
+    for file, result in previous.items():
+        if file_store.has_files(out, result):
+            batches.setdefault(out, []).append(_stored_source(out, result))
+        elif result.folder:
+            downloads.setdefault(Path(result.folder), set()).add(file)
+    for location, files in downloads.items():
+        try:
+            found = find_submissions(location, any_zip=True).sources
+        except GraderError:
+            continue
+        if own := [s for s in with_stored_names(out, found) if s.student.file in files]:
+            batches[location] = own
+    return batches
+
+
+# ---- test and extract ----
+
+
+def _find(args: argparse.Namespace) -> tuple[LabResults, Result]:
+    """Returns the lab and the result of the student named on the command line."""
+    _, course_results = arguments.stored(args)
+    lab_results = arguments.one_lab(course_results, args.command)
+    rows = class_results.everybody(course_results)
+    directory = matching.Directory(
+        [[row.student, *(result.student for result in row.results)] for row in rows]
+    )
+    found = [rows[i] for i in directory.find(args.student)]
+    if not found:
+        raise GraderError(
+            f"there is no student {args.student!r}; "
+            + directory.suggestion(args.student)
+        )
+    files = {result.student.file for row in found for result in row.results}
+    if len(files) > 1:
+        names = format_names(row.name for row in found)
+        raise GraderError(f"{args.student!r} matches {names}; use a login or ID")
+    name = one_line(found[0].name)
+    result = next((r for r in lab_results.results if r.student.file in files), None)
+    if result is None:
+        raise GraderError(f"{name} has no submission for {lab_results.lab.id}")
+    if result.status == Status.REFUSED:
+        raise GraderError(
+            f"no files are stored for {name}, because the submission was refused: "
+            f"{one_line(result.note, 300)}"
+        )
+    if not result.stored:
+        raise GraderError(
+            f"no files are stored for {name}; grade the download again to store them"
+        )
+    return lab_results, result
+
+
+def extract(args: argparse.Namespace) -> int:
+    lab_results, result = _find(args)
+    files = file_store.files_of(lab_results.folder, result)
+    target = Path(args.to or lab_results.folder / "extracted" / result.student.file)
+    existing = list(target.iterdir()) if target.exists() else []
+    if any(not p.is_file() or files.get(p.name) != p.read_bytes() for p in existing):
+        raise GraderError(
+            f"{target} contains other files; delete it, or choose a folder with --to"
+        )
+    for name, data in files.items():
+        output.write(target / Path(name).name, data)
+    print(f"{output.relative(target)}: {visible(', '.join(files))}")
+    if not INSTALLED:
+        command = ["make", f"test-{result.lab}", f"SRC={output.relative(target)}"]
+        print(f"To test these files without a sandbox, run: {shlex.join(command)}")
+    return 0
+
+
+def test(args: argparse.Namespace) -> int:
+    """Tests a student's stored files in a temporary results folder, so that the grade
+    does not change."""
+    lab_results, result = _find(args)
+    lab, out, result = lab_results.lab, lab_results.folder, with_tests(result)
+    file_store.files_of(out, result)  # reports a missing or damaged file
+    options = arguments.options(args)
+    seed = options.seed or version.explicit_seed(result)
+    installed.build([lab])
+    with tempfile.TemporaryDirectory(prefix="dynamo-test-") as folder:
+        # The copy makes the scheduler use the seed with which the student was graded.
+        copy = Path(folder, "results", f"{result.student.file}.json")
+        output.write(copy, (out / "results" / copy.name).read_bytes())
+        plan = scheduler.Plan(
+            lab=lab,
+            submissions=out,
+            out=Path(folder),
+            options=replace(options, seed=seed, again=True, park_after=10_000),
+            pytest_args=tuple(args.pytest_args),
+            backend=args.backend,
+            previous={result.student.file: result},
+        )
+        tally = scheduler.grade(plan, [_stored_source(out.resolve(), result)])
+    outcome = tally.results[result.student.file]
+    failed = [each for each in outcome.tests if not each.passed]
+    if outcome.build is not None and outcome.build.status != BuildStatus.OK:
+        print(f"\n{visible(outcome.build.log)}")
+    else:
+        for each in failed:
+            label = lab.student_facing_name(lab.by_name[each.name])
+            names = ", ".join(dict.fromkeys((each.name, label)))
+            print(f"\nFAILED {names}\n{visible(each.message).rstrip()}")
+    print(
+        f"\n{counted(len(outcome.tests) - len(failed), 'test')} passed, {len(failed)} "
+        f"failed. The stored score of {number(result.score)} is unchanged."
+    )
+    return FAILED if failed or not outcome.tests else 0

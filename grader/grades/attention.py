@@ -1,0 +1,217 @@
+"""Finds the students who need the instructor's attention, and words the advice. The
+terminal and the overview show the same findings."""
+
+from __future__ import annotations
+
+import shlex
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from grader.common.paths import COMMAND
+from grader.common.students import Platform
+from grader.common.text import Advice, format_names, number
+from grader.grades import class_results
+from grader.grades.class_results import Entry, LabResults, Row, is_anonymous
+from grader.grades.matching import describe, looks_like_a_group
+from grader.grades.roster import TEST_STUDENT
+from grader.grades.roster_formats import FORMATS, GENERIC
+from grader.results import shard_log
+
+FEEDBACK_ZIP = "feedback.zip"
+
+
+@dataclass(frozen=True)
+class Finding:
+    """A list of students who are in the same situation in one lab."""
+
+    title: str
+    students: list[tuple[Row, str]]  # each with a detail, which may be empty
+    advice: str = ""
+    needs_action: bool = False
+
+    @property
+    def text(self) -> str:
+        names = format_names(
+            f"{row.name} ({detail})" if detail else row.name
+            for row, detail in self.students
+        )
+        return f"{self.title}: {names}. {self.advice}".strip()
+
+
+def submitted_at(entry: Entry) -> str:
+    return entry.result.receipt.time.replace("T", " ") if entry.result else ""
+
+
+def _score(entry: Entry) -> str:
+    return "no grade" if entry.score is None else f"score {number(entry.score)}"
+
+
+def _lab_findings(
+    lab_results: LabResults, entries: list[tuple[Row, Entry]]
+) -> Iterator[Finding]:
+    roster, file = lab_results.roster, lab_results.adjustments.path
+    submitted = [(row, entry, entry.result) for row, entry in entries if entry.result]
+    unlisted = [each for each in submitted if roster and not each[1].lines]
+    anonymous = [(row, "") for row, _, result in submitted if is_anonymous(result)]
+    absent = [
+        row
+        for row, entry in entries
+        if entry.lines
+        and not (entry.result or entry.adjustment.excused or entry.score is not None)
+        and row.student.name != TEST_STUDENT
+    ]
+    yield Finding(
+        "Ambiguous submissions",
+        [
+            (row, f'submission = "{result.student.file}"; could belong to {owners}')
+            for row, _, result in unlisted
+            if (owners := " or ".join(map(describe, row.candidates)))
+        ],
+        f"Nobody gets these grades until you add each submission line to its owner's "
+        f"section in {file}.",
+        needs_action=True,
+    )
+    yield Finding(
+        "Listed separately, but possibly the same student",
+        [
+            (row, "or " + ", ".join(f"'{each.name}'" for each in row.candidates))
+            for row, _, _ in submitted
+            if row.candidates and roster is None
+        ],
+        "Add a roster to identify them.",
+    )
+    yield Finding(
+        "Anonymous submissions",
+        anonymous,
+        "Canvas cannot import grades for anonymous codes. Turn off anonymous grading "
+        "for the assignment, then download and grade the submissions again.",
+        needs_action=True,
+    )
+    yield Finding(
+        "Not on the roster",
+        [
+            (row, _score(entry))
+            for row, entry, result in unlisted
+            if not row.candidates and not is_anonymous(result)
+        ],
+        "They have probably left the course, and their grades will not be imported. "
+        "Otherwise, check that the roster is current and belongs to this assignment.",
+    )
+    team_sizes = Counter(entry.team for _, entry, _ in submitted)
+    yield Finding(
+        "Possible group submissions",
+        [
+            (row, f'submission = "{result.student.file}"; named {result.student.name}')
+            for row, entry, result in submitted
+            if absent
+            and entry.lines
+            and team_sizes[entry.team] == 1
+            and looks_like_a_group(result.student, row.student)
+        ],
+        "Canvas names only one member of a group. To give the others the same grade, "
+        f"add the submission line to their sections in {file}.",
+        needs_action=True,
+    )
+    yield Finding("No submission", [(row, "") for row in absent])
+    yield Finding(
+        "Submitted only text or a link",
+        [(row, "") for row, _, result in submitted if result.receipt.text_only],
+        "Ask them to upload their files.",
+    )
+    yield Finding(
+        "Submitted late",
+        [(row, submitted_at(entry)) for row, entry, _ in submitted if entry.late],
+    )
+    yield Finding(
+        "Submitted under several names",
+        [(row, _score(entry)) for row, entry, _ in submitted if entry.others],
+        "The latest submission counts if the times are known, and otherwise the best.",
+    )
+    yield Finding(
+        "Bonus without a score",
+        [
+            (row, "")
+            for row, entry in entries
+            if entry.adjustment.bonus
+            and entry.score is None
+            and not entry.adjustment.excused
+        ],
+        f"The bonus counts only if you also set a score in {file}.",
+        needs_action=True,
+    )
+
+
+def findings(course_results: Sequence[LabResults]) -> list[Finding]:
+    rows, found = class_results.everybody(course_results), []
+    for index, lab_results in enumerate(course_results):
+        suffix = f" ({lab_results.lab.id})" if len(course_results) > 1 else ""
+        entries = [(row, row.entries[index]) for row in rows]
+        found += [
+            Finding(each.title + suffix, each.students, each.advice, each.needs_action)
+            for each in _lab_findings(lab_results, entries)
+            if each.students
+        ]
+    return found
+
+
+def shard_warnings(course_results: Sequence[LabResults]) -> list[str]:
+    return [
+        f"{each.lab.label} is incomplete, because these shards of "
+        f"{shard_log.shard_count(each.folder)} have not finished grading the current "
+        f"submissions: {','.join(map(str, missing))}. Run them again"
+        for each in course_results
+        if (missing := shard_log.unfinished(each.folder))
+    ]
+
+
+def platform_of(course_results: Sequence[LabResults]) -> Platform:
+    """Returns the platform that the grades go to: the roster's if it is known, and
+    otherwise the one from which most submissions came."""
+    listed = [each.roster.platform for each in course_results if each.roster]
+    downloaded = Counter(
+        Platform.CANVAS if result.student.canvas else result.receipt.platform
+        for each in course_results
+        for result in each.results
+    )
+    candidates = [*listed, *(platform for platform, _ in downloaded.most_common(1))]
+    return next((each for each in candidates if each in FORMATS), Platform.UNKNOWN)
+
+
+def _import_instructions(course_results: Sequence[LabResults], out: Path) -> Advice:
+    """Explains how to import the grades. The import must start from a fresh export, so
+    that it does not undo changes that were made on the platform."""
+    platform = platform_of(course_results)
+    format_ = FORMATS.get(platform, GENERIC)
+    labs = [each.lab for each in course_results]
+    if platform == Platform.MOODLE and len(labs) > 1:  # a worksheet holds only one lab
+        labs, out = labs[:1], course_results[0].folder
+    flags = class_results.flags(labs, out)
+    export = f"{platform.lower() or 'roster'}.csv"
+    command = shlex.join(
+        [*COMMAND, "collect", *flags, "--roster", export, "--to", "import.csv"]
+    )
+    upload = format_.upload.format(file="import.csv (not gradebook.csv)")
+    return Advice(
+        f"To import the grades into {platform or 'your course platform'}, "
+        f"{format_.export} as {export}, run {command}, and {upload}.",
+        [command],
+    )
+
+
+def feedback_instructions(course_results: Sequence[LabResults]) -> list[str]:
+    """Explains how to upload the zip files of feedback that have been written."""
+    found = []
+    for each in course_results:
+        platform, path = platform_of([each]), each.folder / FEEDBACK_ZIP
+        text = FORMATS.get(platform, GENERIC).feedback
+        if text and path.is_file():
+            found.append(f"To return the reports, {text.format(file=path)}.")
+    return found
+
+
+def instructions(course_results: Sequence[LabResults], out: Path) -> list[str]:
+    """Explains how to return the grades and the reports to the platform."""
+    grades = _import_instructions(course_results, out)
+    return [grades, *feedback_instructions(course_results)]

@@ -1,0 +1,405 @@
+"""Decides which student each submission belongs to.
+
+The rules are applied in this order:
+
+1. identity.py matches submissions with the rosters and across labs by their identifiers
+   and names.
+2. The name of each submission that is still unmatched is searched for the logins, IDs
+   and email addresses on the roster.
+3. A group's submission counts for every member of that group on the roster.
+4. A `submission` line in the adjustments file overrides these rules for one student.
+
+A submission that could belong to several students is given to none of them.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from difflib import get_close_matches
+
+from grader.common.errors import GraderError
+from grader.common.students import Platform, Student
+from grader.common.text import format_names
+from grader.grades import identity
+from grader.grades.adjustments import Adjustment, Adjustments
+from grader.grades.identity import first_last, flatten_name, normalize_text
+from grader.grades.roster import Roster
+
+MIN_SEARCH_LENGTH = 3  # shorter identifiers would match by accident
+MAX_SEARCH_WORDS = 8  # the most words that one identifier can consist of
+
+
+@dataclass(frozen=True)
+class Assignment:
+    """The input for one lab."""
+
+    submitters: Sequence[Student]  # the record that came with each submission
+    roster: Roster | None = None
+    adjustments: Adjustments = field(default_factory=Adjustments)
+
+
+@dataclass(eq=False)
+class Person:
+    """One student. The dictionaries are keyed by the index of the assignment."""
+
+    records: list[Student] = field(default_factory=list)  # those from rosters first
+    lines: dict[int, list[int]] = field(default_factory=dict)  # rows of the roster
+    submissions: dict[int, list[int]] = field(default_factory=dict)  # indexes
+    adjustments: dict[int, Adjustment] = field(default_factory=dict)
+    # The students that this one may be identical to.
+    candidates: list[Person] = field(default_factory=list)
+
+    @property
+    def student(self) -> Student:
+        """A record that combines all known identifiers."""
+        # Prefer the roster's name, and then a full name to Canvas's "okoroada".
+        named = [s for s in self.records if s.name]
+        best = [s for s in named if not s.file or " " in s.name] or named
+        values = {
+            kind: next((value for s in self.records if (value := getattr(s, kind))), "")
+            for kind in (*identity.KINDS, "file", "participant")
+        }
+        fallback = values["login"] or values["email"] or values["id"]
+        return Student(best[0].name if best else fallback, **values)
+
+
+def describe(student: Student) -> str:
+    """Returns the name, followed by an identifier that distinguishes namesakes."""
+    known = student.login or student.email or student.id or student.canvas
+    known = known or student.participant
+    return f"{student.name} ({known})" if known not in student.name else student.name
+
+
+# ---- Looking up students ----
+
+
+def _identifiers(student: Student) -> Iterator[str]:
+    yield from (student.file, student.login, student.email, student.id, student.canvas)
+    if student.participant:
+        yield from (student.participant, f"Participant {student.participant}")
+
+
+def _names(student: Student) -> Iterator[str]:
+    yield from (student.name, first_last(student.name), describe(student))
+    yield student.email.partition("@")[0]
+
+
+class Directory:
+    """Finds the owners of an identifier or name that the instructor typed."""
+
+    def __init__(self, owners: Sequence[Sequence[Student]]) -> None:
+        # Exact identifiers take priority, then inexact identifiers, then names.
+        self.tables: list[dict[str, dict[int, None]]] = [{}, {}, {}]
+        for owner, records in enumerate(owners):
+            for record in dict.fromkeys(records):
+                exact = list(filter(None, _identifiers(record)))
+                names = map(normalize_text, filter(None, _names(record)))
+                keys = exact, map(normalize_text, exact), names
+                for table, words in zip(self.tables, keys):
+                    for word in words:
+                        table.setdefault(word, {})[owner] = None
+
+    def find(self, text: str) -> list[int]:
+        """Returns the indexes of the owners that `text` may refer to."""
+        folded = normalize_text(text.removeprefix("#"))
+        for table, word in zip(self.tables, (text, folded, folded)):
+            if word in table:
+                return list(table[word])
+        return []
+
+    def suggestion(self, text: str) -> str:
+        known = sorted(self.tables[0])
+        similar = [word for word in known if text.casefold() in word.casefold()]
+        similar = similar or get_close_matches(text, known)
+        if similar:
+            return f"similar names: {', '.join(similar[:5])}"
+        return f"available names include: {', '.join(known[:5])}"
+
+
+# ---- Step 1: identifiers and names ----
+
+
+def _group_key(name: str) -> str:
+    """Normalizes a group's name, which Canvas reduces to letters and digits."""
+    return re.sub(r"[\W_]", "", normalize_text(name))
+
+
+def _groups(roster: Roster | None) -> set[str]:
+    students = roster.students.values() if roster else ()
+    return {_group_key(student.group) for student in students} - {""}
+
+
+def _scoped(student: Student, index: int) -> Student:
+    """Returns a record whose participant number is valid only for this assignment."""
+    if not student.participant:
+        return student
+    file = "" if student.file.startswith("moodle-") else student.file
+    return replace(student, participant=f"{index}:{student.participant}", file=file)
+
+
+def _join(assignments: Sequence[Assignment]) -> list[Person]:
+    # Each list of records is described by its assignment and the records' positions.
+    lists: list[tuple[int, dict[int, Student]]] = [
+        (index, each.roster.students)
+        for index, each in enumerate(assignments)
+        if each.roster is not None
+    ]
+    rosters, teams = len(lists), []
+    for index, each in enumerate(assignments):
+        groups, individuals = _groups(each.roster), {}
+        for position, student in enumerate(each.submitters):
+            # Moodle puts the group's ID where it otherwise puts a participant number.
+            if groups and _group_key(student.name) in groups:
+                teams.append(Person([student], submissions={index: [position]}))
+            else:
+                individuals[position] = student
+        lists.append((index, individuals))
+    joined = identity.join(
+        [[_scoped(s, index) for s in records.values()] for index, records in lists],
+        rosters,
+    )
+    positions = [list(records) for _, records in lists]
+    people: dict[identity.Member, Person] = {}
+    for group in joined.groups:
+        person = people[group[0]] = Person()
+        for member in group:
+            index, records = lists[member.list_index]
+            position = positions[member.list_index][member.index]
+            person.records.append(records[position])
+            own = person.lines if member.list_index < rosters else person.submissions
+            own.setdefault(index, []).append(position)
+    for one, other in joined.uncertain:
+        _mark_uncertain(people[one[0]], people[other[0]])
+    return [*people.values(), *teams]
+
+
+def _mark_uncertain(one: Person, other: Person) -> None:
+    if other not in one.candidates:
+        one.candidates.append(other)
+        other.candidates.append(one)
+
+
+# ---- Step 2: searching names ----
+
+
+def _search_table(
+    people: Sequence[Person], assignments: Sequence[Assignment]
+) -> dict[str, list[Person]]:
+    table: dict[str, list[Person]] = {}
+    for person in people:
+        words = set()
+        for index, lines in person.lines.items():
+            roster = assignments[index].roster
+            assert roster is not None
+            for line in lines:
+                student = roster.students[line]
+                words |= {student.login, student.id, student.email}
+                words |= {
+                    each.partition("@")[0] for each in (student.email, student.login)
+                }
+                words |= set(roster.aliases.get(line, ()))
+        for word in {word.casefold() for word in words}:
+            if len(word) >= MIN_SEARCH_LENGTH:
+                table.setdefault(word, []).append(person)
+    return table
+
+
+def _search(text: str, table: dict[str, list[Person]]) -> list[Person]:
+    """Returns the owners of the identifiers that occur in `text` as whole words. An
+    identifier inside a longer one, such as "doe" in "j.doe", is ignored."""
+    text = text.casefold()
+    words = [word.span() for word in re.finditer(r"[^\W_]+", text)]
+    found: dict[Person, None] = {}
+    covered = 0
+    for i, (start, _) in enumerate(words):
+        for _, end in reversed(words[i : i + MAX_SEARCH_WORDS]):
+            if end > covered and text[start:end] in table:
+                found |= dict.fromkeys(table[text[start:end]])
+                covered = end
+    return list(found)
+
+
+def _match_by_search(people: list[Person], assignments: Sequence[Assignment]) -> None:
+    # Students choose their display names, so those are never searched.
+    unmatched = [
+        person
+        for person in people
+        if not person.lines
+        and not any(s.canvas or s.participant or s.email for s in person.records)
+    ]
+    table = _search_table(people, assignments) if unmatched else {}
+    claims: dict[Person, list[Person]] = {}
+    for person in unmatched:
+        text = " ".join(f"{s.name} {s.login}" for s in person.records)
+        owners = _search(text, table)
+        for owner in owners:
+            _mark_uncertain(person, owner)
+        if len(owners) == 1:
+            claims.setdefault(owners[0], []).append(person)
+    for owner, claimants in claims.items():
+        labs = [lab for each in (owner, *claimants) for lab in each.submissions]
+        for person in claimants:
+            if all(labs.count(lab) == 1 for lab in person.submissions):
+                owner.records += person.records
+                owner.submissions |= person.submissions
+                person.submissions = {}
+
+
+# ---- Steps 3 and 4: groups and the instructor's decisions ----
+
+
+def team_of(student: Student, roster: Roster | None, lines: Sequence[int]) -> str:
+    """Returns the name of the team with which a student submitted, or "". `student` is
+    the submission's record. Only Moodle's worksheet says that its groups are teams; in
+    other rosters they may be tutorial groups."""
+    if student.group or not lines or roster is None:
+        return student.group
+    return roster.students[lines[0]].group if roster.platform == Platform.MOODLE else ""
+
+
+def _release(people: Sequence[Person], index: int, positions: set[int]) -> None:
+    """Removes submissions that now have an owner from those who are on no roster."""
+    for person in people:
+        if not person.lines and index in person.submissions:
+            own = person.submissions[index]
+            person.submissions[index] = [p for p in own if p not in positions]
+
+
+def _share_in_groups(people: list[Person], index: int, assignment: Assignment) -> None:
+    if assignment.roster is None:
+        return
+    by_group: dict[str, list[int]] = {}
+    for position, student in enumerate(assignment.submitters):
+        by_group.setdefault(_group_key(student.group or student.name), []).append(
+            position
+        )
+    shared: set[int] = set()
+    for person in people:
+        for line in person.lines.get(index, []):
+            group = _group_key(assignment.roster.students[line].group)
+            positions = by_group.get(group, []) if group else []
+            own = person.submissions.get(index, [])
+            if positions and not set(own) & set(positions):
+                person.submissions[index] = [*own, positions[0]]
+                shared.add(positions[0])
+    _release(people, index, shared)
+
+
+def _has_data(person: Person) -> bool:
+    return bool(person.lines or any(person.submissions.values()))
+
+
+def _apply_adjustments(
+    people: list[Person], index: int, assignment: Assignment
+) -> None:
+    path = assignment.adjustments.path
+    directory = Directory([person.records for person in people])
+    claims: dict[Person, list[int]] = {}
+    for who, adjustment in assignment.adjustments.students.items():
+        found = [people[i] for i in directory.find(who)]
+        # An ambiguous submission may have the same name as the students it matches.
+        found = [person for person in found if person.lines] or found
+        if not found:
+            raise GraderError(
+                f'{path}: ["{who}"] is not on the roster and has no submission; '
+                f"correct or remove that section ({directory.suggestion(who)})"
+            )
+        if len(found) > 1:
+            raise GraderError(
+                f'{path}: ["{who}"] matches several students: '
+                f"{format_names(describe(p.student) for p in found)}; use a login or ID"
+            )
+        if index in found[0].adjustments:
+            raise GraderError(
+                f"{path} has two sections for {describe(found[0].student)}; merge them"
+            )
+        found[0].adjustments[index] = adjustment
+        if adjustment.submission:
+            where = f'{path}: in ["{who}"], submission = "{adjustment.submission}"'
+            owners = [people[i] for i in directory.find(adjustment.submission)]
+            claims[found[0]] = _claimed(
+                adjustment.submission, owners, index, assignment, where
+            )
+    _release(people, index, {position for each in claims.values() for position in each})
+    for person, positions in claims.items():
+        person.submissions[index] = positions
+
+
+def _claimed(
+    name: str, owners: list[Person], index: int, assignment: Assignment, where: str
+) -> list[int]:
+    """Returns the position of the submission that has this name or these owners."""
+    directory = Directory([[student] for student in assignment.submitters])
+    found = directory.find(name) or sorted(
+        {position for each in owners for position in each.submissions.get(index, [])}
+    )
+    if not found:
+        raise GraderError(
+            f"{where} matches no submission; correct or remove that line "
+            f"({directory.suggestion(name)})"
+        )
+    if len(found) > 1:
+        names = format_names(assignment.submitters[i].file for i in found)
+        raise GraderError(f"{where} matches several submissions; use one of {names}")
+    return found
+
+
+def match(assignments: Sequence[Assignment]) -> list[Person]:
+    """Returns everybody who is on a roster or has a submission. Raises GraderError if
+    an adjustments file names a student or submission that cannot be identified."""
+    people = _join(assignments)
+    _match_by_search(people, assignments)
+    for index, assignment in enumerate(assignments):
+        _share_in_groups(people, index, assignment)
+    people = list(filter(_has_data, people))
+    for index, assignment in enumerate(assignments):
+        if assignment.adjustments.students:
+            _apply_adjustments(people, index, assignment)
+    people = list(filter(_has_data, people))
+    remaining = set(people)
+    for person in people:
+        person.candidates = [each for each in person.candidates if each in remaining]
+    return people
+
+
+def select(assignment: Assignment, names: Sequence[str]) -> set[int]:
+    """Returns the positions of the submissions of the students named by --only."""
+    people = match([replace(assignment, adjustments=Adjustments())])
+    by_submission = Directory([[student] for student in assignment.submitters])
+    by_person = Directory([person.records for person in people])
+    claims = {
+        owner: adjustment.submission
+        for who, adjustment in assignment.adjustments.students.items()
+        for owner in by_person.find(who)
+        if adjustment.submission
+    }
+
+    def own(owner: int) -> list[int]:
+        return people[owner].submissions.get(0, [])
+
+    selected: set[int] = set()
+    for name in names:
+        found = by_submission.find(name)
+        for owner in by_person.find(name):
+            claimed = claims.get(owner, "")
+            found += by_submission.find(claimed) or own(owner)
+            found += [p for partner in by_person.find(claimed) for p in own(partner)]
+        if not found:
+            raise GraderError(
+                f"--only {name}: no submission has that name; "
+                + by_submission.suggestion(name)
+            )
+        selected.update(found)
+    return selected
+
+
+def looks_like_a_group(submitter: Student, listed: Student) -> bool:
+    """Returns whether a Canvas submission is probably a group's. Canvas then combines
+    the group's name with the ID of one member."""
+    if not submitter.canvas or not submitter.name.isascii():
+        return False
+    words = [flatten_name(word) for word in re.findall(r"\w+", listed.name)]
+    known = [word for word in words if word.isascii() and len(word) > 1]
+    return bool(known) and not any(word in submitter.name for word in known)

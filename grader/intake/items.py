@@ -1,0 +1,66 @@
+"""Lists the files and folders of a class's download, whether it is zipped or not."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from pathlib import Path, PurePosixPath
+
+from grader.common.students import Source, Student, Upload
+from grader.intake import class_zip
+from grader.intake.folder_reader import read_regular
+
+_JUNK = ("__MACOSX", "Thumbs.db", "desktop.ini")
+
+
+@dataclass(frozen=True)
+class Item:
+    """A file or folder in the class folder or zip file."""
+
+    name: str
+    path: Path
+    is_folder: bool
+    member: str | None = None  # the member name, if the item is in a zip file
+
+    @property
+    def is_link(self) -> bool:
+        return self.member is None and self.path.is_symlink()
+
+    @property
+    def parent_name(self) -> str:
+        path = self.path if self.member is None else PurePosixPath(self.member)
+        return path.parent.name
+
+    def children(self) -> list[Item]:
+        """Returns a folder's contents, except for hidden files and operating system
+        metadata. Links are not followed."""
+        if not self.is_folder or self.is_link:
+            return []
+        if self.member is None:
+            found = [Item(p.name, p, p.is_dir()) for p in self.path.iterdir()]
+        else:
+            prefix = f"{self.member}/" if self.member else ""
+            children = class_zip.open_zip(self.path).children(prefix).items()
+            found = [Item(n, self.path, folder, prefix + n) for n, folder in children]
+        kept = [i for i in found if not i.name.startswith(".") and i.name not in _JUNK]
+        return sorted(kept, key=lambda item: item.name)
+
+    def read(self, limit: int) -> bytes:
+        """Reads at most `limit` bytes of a file. May raise Refusal or OSError."""
+        if self.member is None:
+            return read_regular(self.path, limit)
+        return class_zip.open_zip(self.path).read(self.member, limit)
+
+    def source(self, student: Student) -> Source:
+        """Returns a submission that consists of this item only."""
+        if not self.is_folder:
+            upload = Upload(self.name, self.path, self.member)
+            return Source(student, self.path, uploads=(upload,))
+        prefix = f"{self.member}/" if self.member is not None else None
+        return Source(student, self.path, prefix)
+
+
+def top_folder(location: Path) -> Item:
+    """Returns the item that stands for a whole folder or zip file."""
+    if location.is_dir():
+        return Item(location.name, location.resolve(), True)
+    return Item(location.name, location, True, "")

@@ -1,0 +1,237 @@
+"""Mock course platforms for a class of forty. Each mock writes downloads and gradebook
+exports, and accepts imports and feedback by the rules of the real platform. The mocks
+share no code with the grader."""
+
+import csv
+import re
+import zipfile
+from dataclasses import dataclass
+from datetime import datetime
+from pathlib import Path
+
+from grader.tests.classes import NAMES, canvas_name
+
+MAXIMUM = 20  # the points of each column
+LABS = (1, 2)
+DUE = datetime(2026, 9, 30, 23, 59)
+PAIR = (4, 5)
+
+
+@dataclass(frozen=True)
+class Person:
+    number: int
+    last: str
+    first: str
+
+    @property
+    def login(self) -> str:
+        return f"u{self.number:02}"
+
+    @property
+    def name(self) -> str:
+        return f"{self.first} {self.last}"
+
+
+PEOPLE = [Person(i, *name.replace("_", " ").split(":")) for i, name in enumerate(NAMES)]
+PEOPLE[6] = Person(6, PEOPLE[7].last, PEOPLE[7].first)  # the namesake of number 7
+
+
+@dataclass(frozen=True)
+class Attempt:
+    person: Person
+    serial: int
+    time: datetime
+    file: str
+    script: str
+
+
+class Platform:
+    """The behavior that the platforms have in common."""
+
+    title = ""
+    keeps_attempts = False  # whether a download has every attempt, or only the latest
+    knows_groups = False
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = folder
+        self.enrolled = list(PEOPLE)
+        self.attempts: dict[int, list[Attempt]] = {lab: [] for lab in LABS}
+        self.cells: dict[tuple[int, int], str] = {}  # by lab and student
+
+    def download(self, lab: int) -> Path:
+        attempts = self.attempts[lab]
+        if not self.keeps_attempts:
+            attempts = list({each.person: each for each in attempts}.values())
+        path = self.folder / "submissions.zip"  # every download replaces the last one
+        with zipfile.ZipFile(path, "w") as archive:
+            for attempt in attempts:
+                for name, text in self.files(lab, attempt).items():
+                    archive.writestr(name, text)
+        return path
+
+    def export(self, lab: int) -> Path:
+        path = self.folder / "export.csv"
+        with open(path, "w", encoding="utf-8-sig", newline="") as file:
+            csv.writer(file).writerows(self.table(lab))
+        return path
+
+    def upload(self, lab: int, path: Path) -> None:
+        """Imports a file, which may differ from an export only in the lab's column."""
+        with open(path, encoding="utf-8-sig", newline="") as file:
+            rows = list(csv.reader(file))
+        exported, column = self.table(lab), self.column(lab)
+        start = len(exported) - len(self.enrolled)
+        assert len(rows) == len(exported) and rows[:start] == exported[:start]
+        for person, row, old in zip(self.enrolled, rows[start:], exported[start:]):
+            assert not any(cell.startswith("=") for cell in row)
+            old[column] = cell = row[column]
+            assert [text.removeprefix("'") for text in row] == old
+            if cell not in ("", "EX"):
+                cell = f"{float(cell):.2f}"
+            self.cells[lab, person.number] = cell
+
+    def grades(self, person: Person) -> list[str]:
+        return [self.cells.get((lab, person.number), "") for lab in LABS]
+
+    def files(self, lab: int, attempt: Attempt) -> dict[str, str]:
+        raise NotImplementedError
+
+    def table(self, lab: int) -> list[list[str]]:
+        raise NotImplementedError
+
+    def column(self, lab: int) -> int:
+        raise NotImplementedError
+
+    def recipients(self, lab: int, path: str) -> list[int]:
+        """Returns the students who receive a file in a zip file of feedback."""
+        raise NotImplementedError
+
+
+class Canvas(Platform):
+    title = "Canvas"
+
+    def files(self, lab: int, attempt: Attempt) -> dict[str, str]:
+        person = attempt.person
+        name = canvas_name(person.last + person.first)
+        name = "pair1" if person.number in PAIR else name
+        late = "_LATE" if attempt.time > DUE else ""
+        ids = f"{8800 + person.number}_{556000 + attempt.serial}"
+        return {f"{name}{late}_{ids}_{attempt.file}": attempt.script}
+
+    def table(self, lab: int) -> list[list[str]]:
+        titles = [f"Lab {number} (77{number})" for number in LABS]
+        return [
+            ["Student", "ID", "SIS User ID", "SIS Login ID", "Section", *titles],
+            ["    Points Possible", "", "", "", "", *[f"{MAXIMUM}.00"] * len(LABS)],
+        ] + [
+            [f"{p.last}, {p.first}", str(8800 + p.number), "", p.login, "A"]
+            + self.grades(p)
+            for p in self.enrolled
+        ]
+
+    def column(self, lab: int) -> int:
+        return 4 + lab
+
+    def recipients(self, lab: int, path: str) -> list[int]:
+        user, file = [int(part) for part in path.split("_") if part.isdigit()][:2]
+        own = [each for each in self.attempts[lab] if 8800 + each.person.number == user]
+        assert 556000 + own[-1].serial == file
+        return list(PAIR) if user - 8800 in PAIR else [user - 8800]
+
+
+class Moodle(Platform):
+    title = "Moodle"
+    knows_groups = True
+
+    def participant(self, lab: int, person: Person) -> int:
+        return 7300 + (person.number + 7 * lab) % len(PEOPLE)
+
+    def files(self, lab: int, attempt: Attempt) -> dict[str, str]:
+        person = attempt.person
+        owner = f"{person.name}_{self.participant(lab, person)}"
+        owner = "Pair 1_12" if person.number in PAIR else owner
+        return {f"{owner}_assignsubmission_file/{attempt.file}": attempt.script}
+
+    def table(self, lab: int) -> list[list[str]]:
+        late = {each.person for each in self.attempts[lab] if each.time > DUE}
+        header = "Identifier,Full name,Email address,Status,Group,Grade,Maximum Grade,"
+        header += "Grade can be changed,Last modified (grade),Feedback comments"
+        return [header.split(",")] + [
+            [
+                f"Participant {self.participant(lab, p)}",
+                p.name,
+                f"{p.login}@uni.example",
+            ]
+            + ["Submitted for grading" + " - 2 days late" * (p in late)]
+            + ["Pair 1" if p.number in PAIR else "", self.grades(p)[lab - 1]]
+            + [f"{MAXIMUM}.00", "Yes", "-", ""]
+            for p in self.enrolled
+        ]
+
+    def column(self, lab: int) -> int:
+        return 5
+
+    def recipients(self, lab: int, path: str) -> list[int]:
+        _, number, rest = path.split("_", 2)
+        assert rest == "assignsubmission_file/feedback.html"
+        return [p.number for p in PEOPLE if self.participant(lab, p) == int(number)]
+
+
+class Brightspace(Platform):
+    title = "Brightspace"
+    keeps_attempts = True
+
+    def files(self, lab: int, attempt: Attempt) -> dict[str, str]:
+        person, time = attempt.person, attempt.time.strftime("%b %-d, %Y %-I%M %p")
+        folder = f"{52100 + person.number}-6100{lab} - {person.name} - {time}"
+        return {f"{folder}/{attempt.file}": attempt.script}
+
+    def table(self, lab: int) -> list[list[str]]:
+        titles = [f"Lab {n} Points Grade <Numeric MaxPoints:{MAXIMUM}>" for n in LABS]
+        header = ["OrgDefinedId", "Username", "Last Name", "First Name", *titles]
+        return [[*header, "End-of-Line Indicator"]] + [
+            [
+                f"#0073{p.number:03}",
+                f"#{p.login}",
+                p.last,
+                p.first,
+                *self.grades(p),
+                "#",
+            ]
+            for p in self.enrolled
+        ]
+
+    def column(self, lab: int) -> int:
+        return 3 + lab
+
+    def recipients(self, lab: int, path: str) -> list[int]:
+        folder = re.sub("/.*", "/", path)
+        return [
+            each.person.number
+            for each in self.attempts[lab]
+            if min(self.files(lab, each)).startswith(folder)
+        ]
+
+
+class Blackboard(Platform):
+    title = "Blackboard"
+    keeps_attempts = True
+
+    def files(self, lab: int, attempt: Attempt) -> dict[str, str]:
+        person = attempt.person
+        stem = f"Lab_{lab}_{person.login}_attempt_{attempt.time:%Y-%m-%d-%H-%M-%S}"
+        return {
+            f"{stem}.txt": f"Name: {person.name} ({person.login})\n",
+            f"{stem}_{attempt.file}": attempt.script,
+        }
+
+    def table(self, lab: int) -> list[list[str]]:
+        titles = [f"Lab {n} [Total Pts: {MAXIMUM} Score] |5501{n}" for n in LABS]
+        header = "Last Name,First Name,Username,Student ID,Last Access,Availability"
+        return [header.split(",") + titles] + [
+            [p.last, p.first, p.login, "", "", "Yes", *self.grades(p)]
+            for p in self.enrolled
+        ]
+
+    def column(self, lab: int) -> int:
+        return 5 + lab

@@ -1,0 +1,158 @@
+"""Tests which student a submission is given to, and that nothing is guessed."""
+
+import pytest
+
+from grader.common.errors import GraderError
+from grader.common.students import Student, person
+from grader.grades import matching, roster
+from grader.grades.adjustments import Adjustment, Adjustments
+from grader.grades.matching import Assignment
+from grader.grades.roster import Roster
+
+ROSTER = """Name,Login,Student ID,Email,Group,GitHub username
+Jo Doe,j.doe,70001,jo@uni.example,Pair 1,ringmaster77
+Al Doe,doe,70002,al@uni.example,Pair 1,
+Jun Wei,jwei,70003,jw1@uni.example,,
+Jun Wei,jwei2,70004,jw2@uni.example,,
+Li Wang,li,70005,lw@uni.example,,
+"""
+WORKSHEET = """Identifier,Full name,Email address,Group,Grade,Maximum Grade
+Participant {0}1,Jun Wei,jw1@uni.example,,,20
+Participant {0}2,Jun Wei,jw2@uni.example,,,20
+Participant {0}3,Jo Doe,jo@uni.example,Pair 1,,20
+Participant {0}4,Al Doe,al@uni.example,Pair 1,,20
+"""
+
+
+@pytest.fixture
+def read(tmp_path):
+    def read(text: str) -> Roster:
+        (tmp_path / "roster.csv").write_text(text)
+        return roster.read(tmp_path / "roster.csv")
+
+    return read
+
+
+def moodle(name: str, number: int) -> Student:
+    return Student(name, f"moodle-{number}", participant=str(number))
+
+
+def owners(*assignments: Assignment) -> dict[str, list[str]]:
+    """Maps the email address of each student on a roster to their submissions."""
+    return {
+        each.student.email.partition("@")[0]: files
+        for each in matching.match(assignments)
+        if each.lines
+        and (
+            files := [
+                assignments[index].submitters[position].file
+                for index, positions in sorted(each.submissions.items())
+                for position in positions
+            ]
+        )
+    }
+
+
+@pytest.mark.parametrize(
+    "name, owner",
+    [
+        ("cs451-j.doe-final", "jo"),
+        ("hw_DOE_2", "al"),
+        ("70004_ring", "jw2"),
+        ("jw1@uni.example_3_handin", "jw1"),
+        ("Wei_Jun (jwei2)", "jw2"),
+        ("lab1-ringmaster77", "jo"),
+        ("jwei+jwei2", None),
+        ("Jun Wei", None),
+        ("170001", None),
+        ("li-and-friends", None),  # the login is too short to search for
+    ],
+)
+def test_names_are_searched_for_identifiers(read, name: str, owner: str) -> None:
+    student = person(name)
+    expected = {owner: [student.file]} if owner else {}
+    assert owners(Assignment([student], read(ROSTER))) == expected
+
+
+def test_two_submissions_with_one_login_are_not_guessed(read) -> None:
+    people = matching.match(
+        [Assignment([person("jwei-old"), person("jwei-new")], read(ROSTER))]
+    )
+    submitted = [each for each in people if each.submissions]
+    assert [each.lines for each in submitted] == [{}, {}]
+    assert [each.candidates[0].student.login for each in submitted] == ["jwei"] * 2
+
+
+def test_a_display_name_cannot_claim_a_login(read) -> None:
+    students = [moodle("jwei the great", 9), Student("x-doe", "canvas-1", canvas="1")]
+    assert owners(Assignment(students, read(ROSTER))) == {}
+
+
+def test_participant_numbers_are_valid_for_one_assignment(read) -> None:
+    swapped = WORKSHEET.replace("{0}1", "{0}5").replace("{0}2", "{0}1")
+    first = Assignment([moodle("Jun Wei", 11)], read(WORKSHEET.format(1)))
+    second = Assignment([moodle("Jun Wei", 11)], read(swapped.format(1)))
+    assert owners(first, second) == {"jw1": ["moodle-11"], "jw2": ["moodle-11"]}
+    # A student who has left, or another assignment's worksheet, matches nobody.
+    assert owners(Assignment([moodle("Jo Doe", 99)], read(WORKSHEET.format(1)))) == {}
+
+
+def test_namesakes_on_different_rosters_stay_apart(read) -> None:
+    header, one, two, *_ = WORKSHEET.format(1).splitlines(keepends=True)
+    first = Assignment([moodle("Jun Wei", 11)], read(header + one))
+    second = Assignment([moodle("Jun Wei", 12)], read(header + two))
+    assert owners(first, second) == {"jw1": ["moodle-11"], "jw2": ["moodle-12"]}
+
+
+def test_a_group_id_is_not_a_participant_number(read) -> None:
+    found = owners(Assignment([moodle("Pair 1", 11)], read(WORKSHEET.format(1))))
+    assert found == {"jo": ["moodle-11"], "al": ["moodle-11"]}
+
+
+def test_one_members_submission_is_not_shared_with_a_tutorial_group(read) -> None:
+    assert owners(Assignment([person("doe")], read(ROSTER))) == {"al": ["doe"]}
+
+
+def with_claims(read, **claims: str) -> Assignment:
+    adjustments = {who: Adjustment(submission=name) for who, name in claims.items()}
+    submitters = [person("doe"), moodle("Jun Wei", 5), moodle("Jun Wei", 6)]
+    return Assignment(submitters, read(ROSTER), Adjustments(students=adjustments))
+
+
+def test_the_instructor_settles_matches(read) -> None:
+    assignment = with_claims(read, jwei="6", jwei2="moodle-5", li="al@uni.example")
+    assert owners(assignment) == {
+        "al": ["doe"],
+        "lw": ["doe"],
+        "jw1": ["moodle-6"],
+        "jw2": ["moodle-5"],
+    }
+    assert all(each.lines for each in matching.match([assignment]))
+
+
+@pytest.mark.parametrize(
+    "claims, words",
+    [
+        ({"jwie": "5"}, "is not on the roster.*similar names: jwei"),
+        ({"Jun Wei": "5"}, r"matches several students: Jun Wei \(jwei\)"),
+        ({"jwei": "Jun Wei"}, "several submissions; use one of moodle-5, moodle-6"),
+        ({"jwei": "li"}, "matches no submission"),
+        ({"jwei": "5", "70003": "6"}, "has two sections for Jun Wei"),
+    ],
+)
+def test_an_unclear_adjustment_is_an_error(read, claims: dict, words: str) -> None:
+    with pytest.raises(GraderError, match=words):
+        matching.match([with_claims(read, **claims)])
+
+
+@pytest.mark.parametrize(
+    "name, positions",
+    [
+        *((name, {0}) for name in ("doe", "70002", "AL@uni.example", "Al Doe", "li")),
+        ("Participant 5", {1}),
+        ("jwei", {2}),
+    ],
+)
+def test_only_accepts_any_identifier(read, name: str, positions: set[int]) -> None:
+    assignment = with_claims(read, jwei="6", li="Al Doe")
+    assert matching.select(assignment, [name]) == positions

@@ -1,0 +1,136 @@
+"""Tests that disguised copies rank above honest work, and the page and the export."""
+
+import shutil
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from grader.grades.similarity import documents, pairs
+from grader.grades.similarity.documents import Document
+from grader.tests.conftest import Course, call
+from grader.tests.disguises import DISGUISES, alternative, renamed, written_into
+from grader.tests.test_pages import text_of
+from grader.tests.test_stored_files import grade
+from labs.course.lab import Lab, lab_of
+from labs.course.merged_source import whole
+from labs.course.syllabus import Syllabus, chosen
+
+pytestmark = pytest.mark.skipif(not shutil.which("sim_c"), reason="requires sim_c")
+AUTHORS = {
+    "lab1": ("ring.c", "lab1-naive", "lab1-table", "lab1-tree"),
+    "lab2": ("register.c", "lab2-list", "lab2-table"),
+}
+
+
+def made_up_class(lab: Lab) -> list[Document]:
+    """Each name starts with the origin of the code, followed by a colon."""
+    file, *authors = AUTHORS[lab.id]
+    given = documents.starter(lab).files
+    starter, texts = given[file].decode(), {}
+    for author in authors:
+        own = alternative(author, file)
+        if lab.track == "core":
+            own = written_into(starter, own)
+        texts[f"{author}: original"] = own
+        texts[f"{author}: beginner"] = written_into(
+            starter, alternative(author, file), 2
+        )
+        texts |= {f"{author}: {how}": change(own) for how, change in DISGUISES.items()}
+    for count in (1, 2):
+        # Honest beginners write a few lines, and may run a formatter on the starter.
+        lines = f"\nint first(int n) {{ return {'n + ' * 9 * count}1; }}\n"
+        texts[f"beginner {count}: own"] = starter + lines
+        texts[f"tidy {count}: own"] = DISGUISES["reformatted"](renamed(starter)) + lines
+    texts["reference: copy"] = DISGUISES["padded"](whole(file))
+    return [
+        Document(name, {**given, file: text.encode()}, key=name, team=name)
+        for name, text in texts.items()
+    ]
+
+
+@pytest.mark.parametrize("track", ["full", "core"])
+@pytest.mark.parametrize("lab_id", AUTHORS)
+def test_copies_rank_above_honest_pairs(
+    lab_id: str, track: str, tmp_path: Path
+) -> None:
+    lab = chosen(lab_of(lab_id), Syllabus(track))
+    class_ = [*made_up_class(lab), *documents.reference(lab)]
+    ranked = pairs.rank(lab, class_, tmp_path / "cache")
+
+    def origin(document: Document) -> str:
+        return document.name.partition(":")[0] if document.key else "reference"
+
+    def is_source(document: Document) -> bool:
+        return document.name.endswith("original") or not document.key
+
+    def is_honest(document: Document) -> bool:
+        return is_source(document) or document.name.endswith(("own", "beginner"))
+
+    related = [pair for pair in ranked if origin(pair.one) == origin(pair.other)]
+    copies = [
+        pair
+        for pair in related
+        if {is_honest(pair.one), is_honest(pair.other)} == {True, False}
+        and (is_source(pair.one) or is_source(pair.other))
+    ]
+    honest = [
+        pair
+        for pair in ranked
+        if origin(pair.one) != origin(pair.other)
+        and is_honest(pair.one)
+        and is_honest(pair.other)
+    ]
+    print(
+        f"copies: {copies[-1].share:.2f} or more; honest: up to {honest[0].share:.2f}"
+    )
+    assert len(copies) == len(DISGUISES) * len(AUTHORS[lab_id][1:]) + 1
+    assert all(pair.needs_review for pair in copies)
+    assert not any(pair.needs_review for pair in honest)
+
+
+def submit(course: Course, **students: str) -> None:
+    """Submits real code, behind a line that makes the fake build fail quickly."""
+    shutil.rmtree(course.submissions, ignore_errors=True)
+    for name, text in students.items():
+        course.add_submission(name, f"no build\n{text}")
+    grade(course)
+
+
+def test_the_page_and_earlier_terms(course: Course, capsys: Any) -> None:
+    course.lab.path.write_text(course.lab.path.read_text().replace("kb = 8", "kb = 99"))
+    naive, tree = (alternative(n, "ring.c") for n in ("lab1-naive", "lab1-tree"))
+    submit(course, old=tree)
+    earlier = course.out.rename(course.root / "spring")
+    script = naive.replace("return", "/* <script> */ return")
+    submit(course, ada=script, bob=renamed(naive), cyd=renamed(tree))
+    steps = text_of(course.out / "overview.html")
+    assert "pairs of similar submissions (1)" in steps
+    page = course.out / "similar.html"
+    assert "not proof" in text_of(page) and "<script>" in text_of(page)
+    assert "<script>" not in page.read_text()
+    assert call(course, "similar", f"--earlier={earlier}") == 0
+    assert "old (spring)" in capsys.readouterr().out
+    # Teammates are not compared, and the earlier term is remembered.
+    (course.out / "adjustments.toml").write_text('[bob]\nsubmission = "ada"')
+    assert call(course, "similar") == 0
+    output = capsys.readouterr().out
+    assert "1 pair to review" in output and "old (spring)" in output
+    assert call(course, "similar", f"--earlier={course.submissions}") == 2
+    assert "grade that term's download" in capsys.readouterr().err
+    assert call(course, "similar", "--no-earlier") == 0
+    assert "0 pairs to review" in capsys.readouterr().out
+
+
+def test_the_export_for_other_tools(course: Course) -> None:
+    submit(course, ada="int a;", bob="int b;")
+    target = course.root / "export"
+    for _ in range(2):
+        assert call(course, "export", "similarity", f"--to={target}") == 0
+    assert {str(path.relative_to(target)) for path in target.rglob("*.c")} == {
+        "starter.c",
+        "starter/ring.c",
+        "submissions/ada/ring.c",
+        "submissions/bob/ring.c",
+    }
+    assert call(course, "export", "similarity", f"--to={course.submissions}") == 2
