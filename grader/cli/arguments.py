@@ -9,6 +9,7 @@ from pathlib import Path
 
 from grader.common.errors import GraderError
 from grader.common.options import Options, parse_options
+from grader.common.students import Platform
 from grader.grades import (
     class_results,
     roster,
@@ -57,6 +58,12 @@ def options(args: argparse.Namespace) -> Options:
 def remember(args: argparse.Namespace, targets: Sequence[tuple[Lab, Path]]) -> None:
     """Saves the roster and the waivers from the command line in the labs' folders."""
     given = roster.read(Path(args.roster)) if getattr(args, "roster", None) else None
+    if given is not None and given.platform == Platform.MOODLE and len(targets) > 1:
+        # One Moodle assignment may cover several labs, but the user must list them.
+        if not args.lab or args.command == "collect":
+            raise GraderError(
+                "a Moodle worksheet is for one assignment; select its lab with --lab"
+            )
     changes = waiver_options.requested([lab for lab, _ in targets], args)
     for lab, out in targets:
         if changes.keys() & lab.by_name.keys():
@@ -64,7 +71,7 @@ def remember(args: argparse.Namespace, targets: Sequence[tuple[Lab, Path]]) -> N
             new = waiver_options.updated(lab, old.waivers, changes)
             settings.save(out, replace(old, waivers=dict(new)))
         if given is not None:
-            stored_roster.save(out, given)
+            stored_roster.save(lab, out, given)
 
 
 def stored(args: argparse.Namespace) -> tuple[Path, Sequence[LabResults]]:

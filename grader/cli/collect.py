@@ -90,10 +90,10 @@ def _write_import_file(
     _warn(filled.warnings)
     students = counted(len(roster.students), "student")
     count = f"{counted(filled.written, 'grade')} for {students}"
+    output.write_pages(course_results, out, warnings)
     target = _write(args, out, filled.text, count)
     for each in course_results:
         written_cells.save(each.folder, written[each.lab.id])
-    output.write_pages(course_results, out, warnings)
     if args.to != "-" and roster.platform in FORMATS and filled.written:
         upload = FORMATS[roster.platform].upload.format(file=target)
         print(f"In {roster.platform}, {upload}.")

@@ -46,11 +46,15 @@ def stale_warnings(
 def write_pages(
     course_results: Sequence[LabResults], out: Path, warnings: Sequence[str]
 ) -> Path:
-    """Writes all pages and returns the path of the overview."""
+    """Writes all pages and returns the path of the overview. Also updates
+    gradebook.csv, unless collect has written a roster or other column titles to it."""
     from grader.grades.pages import report  # the autograder does not contain the pages
 
     for lab_results in course_results:
         adjustments.create(lab_results.folder)
+    path = out / "gradebook.csv"
+    if not path.is_file() or gradebook.is_gradebook(path.read_bytes(), course_results):
+        write(path, gradebook.to_csv(course_results).encode("utf-8"))
     return report.write_all(course_results, out, warnings)
 
 
@@ -63,6 +67,8 @@ def finish_grading(
     """Prints warnings, then writes the gradebook and reports for all stored results."""
     course_results = class_results.read(labs, out, bool(args.lab), args.zero_refused)
     warnings = [*warnings, *stale_warnings(args, course_results)]
+    if any(each.waivers or each.adjustments.students for each in course_results):
+        print("The scores above do not reflect waived tests or adjustments.")
     for finding in attention.findings(course_results):
         print(finding.text)
     for warning in warnings:

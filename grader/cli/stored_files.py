@@ -14,12 +14,13 @@ from grader.cli.grade import run
 from grader.common.errors import GraderError
 from grader.common.paths import INSTALLED
 from grader.common.students import Source
-from grader.common.text import counted, format_names, number, one_line, visible
-from grader.grades import class_results, matching, outdated
+from grader.common.text import counted, format_names, one_line, visible
+from grader.grades import class_results, outdated
 from grader.grades.class_results import LabResults
+from grader.grades.directory import Directory
 from grader.grades.outdated import Outdated
 from grader.grading import reference_files, scheduler
-from grader.intake.find_submissions import find_submissions
+from grader.intake.find_submissions import find_by_file_name, find_submissions
 from grader.intake.migrate_names import with_stored_names
 from grader.results import file_store, version
 from grader.results import result as results
@@ -99,7 +100,9 @@ def _batches(out: Path, previous: dict[str, Result]) -> dict[Path, list[Source]]
             found = find_submissions(location, any_zip=True).sources
         except GraderError:
             continue
-        if own := [s for s in with_stored_names(out, found) if s.student.file in files]:
+        found = [*find_by_file_name(location), *with_stored_names(out, found)]
+        by_file = {source.student.file: source for source in found}
+        if own := [by_file[file] for file in sorted(files & by_file.keys())]:
             batches[location] = own
     return batches
 
@@ -112,7 +115,7 @@ def _find(args: argparse.Namespace) -> tuple[LabResults, Result]:
     _, course_results = arguments.stored(args)
     lab_results = arguments.one_lab(course_results, args.command)
     rows = class_results.everybody(course_results)
-    directory = matching.Directory(
+    directory = Directory(
         [[row.student, *(result.student for result in row.results)] for row in rows]
     )
     found = [rows[i] for i in directory.find(args.student)]
@@ -124,7 +127,9 @@ def _find(args: argparse.Namespace) -> tuple[LabResults, Result]:
     files = {result.student.file for row in found for result in row.results}
     if len(files) > 1:
         names = format_names(row.name for row in found)
-        raise GraderError(f"{args.student!r} matches {names}; use a login or ID")
+        raise GraderError(
+            f"{args.student!r} matches {names}; use a login, ID or email address"
+        )
     name = one_line(found[0].name)
     result = next((r for r in lab_results.results if r.student.file in files), None)
     if result is None:
@@ -193,6 +198,6 @@ def test(args: argparse.Namespace) -> int:
             print(f"\nFAILED {names}\n{visible(each.message).rstrip()}")
     print(
         f"\n{counted(len(outcome.tests) - len(failed), 'test')} passed, {len(failed)} "
-        f"failed. The stored score of {number(result.score)} is unchanged."
+        "failed. The grade is unchanged."
     )
     return FAILED if failed or not outcome.tests else 0

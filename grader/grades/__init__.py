@@ -3,6 +3,7 @@
 class_results       combines results, rosters and adjustments into one row per student
 matching            decides which student each submission belongs to
 identity            matches records of students by their identifiers and names
+directory           looks up students by any identifier or name
 attention           finds missing, late and unmatched submissions
 adjustments         reads the instructor's overrides, bonuses and comments
 waivers             drops a test or passes it for everybody

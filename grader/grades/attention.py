@@ -13,10 +13,12 @@ from grader.common.paths import COMMAND
 from grader.common.students import Platform
 from grader.common.text import Advice, format_names, number
 from grader.grades import class_results
-from grader.grades.class_results import Entry, LabResults, Row, is_anonymous
-from grader.grades.matching import describe, looks_like_a_group
+from grader.grades.class_results import Entry, LabResults, Row
+from grader.grades.directory import describe
+from grader.grades.matching import looks_like_a_group
 from grader.grades.roster import TEST_STUDENT
 from grader.grades.roster_formats import FORMATS, GENERIC
+from grader.intake.migrate_names import is_anonymous
 from grader.results import shard_log
 
 FEEDBACK_ZIP = "feedback.zip"
@@ -127,7 +129,8 @@ def _lab_findings(
     yield Finding(
         "Submitted under several names",
         [(row, _score(entry)) for row, entry, _ in submitted if entry.others],
-        "The latest submission counts if the times are known, and otherwise the best.",
+        "The latest submission counts. If the submission times are unknown, the "
+        "highest-scoring one counts.",
     )
     yield Finding(
         "Bonus without a score",

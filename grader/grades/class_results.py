@@ -12,14 +12,16 @@ from typing import Any, Optional, Sequence
 
 from grader.common.errors import GraderError
 from grader.common.paths import PRODUCTS
-from grader.common.students import Student, safe_name
+from grader.common.students import Receipt, Student, safe_name
 from grader.grades import adjustments as adjustments_file
 from grader.grades import matching, settings, stored_roster
 from grader.grades.adjustments import Adjustment, Adjustments
+from grader.grades.directory import describe
 from grader.grades.identity import first_last
 from grader.grades.matching import Person
 from grader.grades.roster import Roster
 from grader.grades.waivers import Waivers, waived_lab, waived_result
+from grader.intake.migrate_names import superseded
 from grader.results.reader import everything, with_tests
 from grader.results.result import Measure, Result
 from grader.results.statuses import Status
@@ -92,7 +94,7 @@ class Entry:
 
     @property
     def max(self) -> float:
-        """The maximum with which the score was computed."""
+        """The maximum points in effect when the score was computed."""
         graded = self.result is not None and self.result.status == Status.GRADED
         if self.result is None or not graded or self.adjustment.score is not None:
             return self.lab.points
@@ -127,7 +129,7 @@ class Row:
     def name(self) -> str:
         """The student's name, with an identifier if another student has that name."""
         student = self.student
-        return matching.describe(student) if self.has_namesake else student.name
+        return describe(student) if self.has_namesake else student.name
 
     @property
     def has_page(self) -> bool:
@@ -219,7 +221,9 @@ def read(
 
 
 def _read_lab(lab: Lab, out: Path, zero_refused: bool) -> LabResults:
-    pairs = _without_revealed(everything(out))
+    pairs = everything(out)
+    obsolete = superseded([result for result, _ in pairs])
+    pairs = [pair for pair in pairs if pair[0].student.file not in obsolete]
     if zero_refused:
         pairs = [(_zero(result), newer) for result, newer in pairs]
     waivers = settings.load(out).waivers
@@ -237,40 +241,39 @@ def _zero(result: Result) -> Result:
     return replace(result, zero=True) if result.status == Status.REFUSED else result
 
 
-def is_anonymous(result: Result) -> bool:
-    return result.student.file.startswith("canvas-anon-")
-
-
-def _without_revealed(pairs: list[Pair]) -> list[Pair]:
-    """Omits Canvas's anonymous results for uploads that have since been graded under
-    the student's name."""
-    named = {result.receipt.upload for result, _ in pairs if result.student.canvas}
-    named.discard("")
-    return [
-        p for p in pairs if not (is_anonymous(p[0]) and p[0].receipt.upload in named)
-    ]
+def _order(receipt: Receipt) -> float:
+    """Returns a number that is larger for later submissions to the same platform, or 0
+    if the order is unknown."""
+    if receipt.time:
+        return datetime.fromisoformat(receipt.time).timestamp()
+    return int(receipt.upload or 0)
 
 
 def _ranked(pairs: list[Pair]) -> list[Pair]:
     """Sorts a student's results so that the one that counts comes last. That is the
-    latest attempt if all come from the same platform and have times. Otherwise, their
-    order is unknown, and the best one counts."""
+    latest attempt if the order is known, and otherwise the best one."""
+    if len(pairs) < 2:
+        return pairs
     receipts = [result.receipt for result, _ in pairs]
-    dated = all(r.time and r.platform == receipts[0].platform for r in receipts)
+    known = all(_order(r) and r.platform == receipts[0].platform for r in receipts)
 
     def rank(pair: Pair) -> tuple[bool, float, float, str]:
         result = pair[0]
-        time = datetime.fromisoformat(result.receipt.time).timestamp() if dated else 0
-        return result.counts, time, result.score, result.graded_at
+        order = _order(result.receipt) if known else 0
+        return result.counts, order, result.score, result.graded_at
 
-    return sorted(pairs, key=rank) if len(pairs) > 1 else pairs
+    return sorted(pairs, key=rank)
 
 
 def _entry(lab_results: LabResults, person: Person, index: int) -> Entry:
-    """Builds a student's entry for the lab that has this index in the matching."""
+    """Builds a student's entry for one lab. `index` is the lab's position in the
+    course."""
     lab, roster = lab_results.waived_lab, lab_results.roster
     lines = tuple(person.lines.get(index, ()))
     adjustment = person.adjustments.get(index, Adjustment())
+    if adjustment.score is not None:  # dropping a test must not change its percentage
+        score = adjustment.score * lab.points / lab_results.lab.points
+        adjustment = replace(adjustment, score=round(score, 6))
     pairs = _ranked([lab_results.pairs[i] for i in person.submissions.get(index, ())])
     if not pairs:
         return Entry(lab, None, adjustment=adjustment, lines=lines)
@@ -310,8 +313,8 @@ def _with_teams(entries: list[Entry]) -> list[Entry]:
 
 
 def _unique_file(student: Student, taken: set[str]) -> str:
-    """Returns a name for a student's page. A student who has no submission of their own
-    is named after an identifier."""
+    """Returns a name for a student's page. If the student has no submission of their
+    own, the page is named after one of their identifiers."""
     known = student.login or student.email or student.id or student.name
     file = student.file or safe_name(known)
     while file in taken:

@@ -84,3 +84,10 @@ def to_csv(course_results: Sequence[LabResults], column: str | None = None) -> s
     for row in rows(course_results):
         writer.writerow([cell(value) for value in row])
     return text.getvalue()
+
+
+def is_gradebook(data: bytes, course_results: Sequence[LabResults]) -> bool:
+    """Returns whether a file has the column titles that to_csv() writes by default."""
+    header = data.decode("utf-8", "replace").splitlines()[:1]
+    titles = [*COLUMNS, *(cell(each.lab.label) for each in course_results)]
+    return next(csv.reader(header), [])[: len(titles)] == titles

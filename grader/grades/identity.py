@@ -207,6 +207,20 @@ def _participants_differ(one: Group, other: Group) -> bool:
     return any(a[assignment] != b[assignment] for assignment in a.keys() & b.keys())
 
 
+def _logins_differ(one: Group, other: Group) -> bool:
+    """Returns whether two groups have different university logins. GitHub's logins and
+    Gradescope's email addresses do not count; they also serve as the name or email."""
+    a, b = (
+        {
+            normalize_text(s.login).partition("@")[0]
+            for s in _students(group)
+            if s.login not in ("", s.name, s.email)
+        }
+        for group in (one, other)
+    )
+    return bool(a and b and not a & b)
+
+
 def _reliable_values(student: Student) -> Iterator[tuple[str, str]]:
     """Yields the student's reliable identifiers as (kind, value) pairs."""
     for step in _EXACT:
@@ -318,6 +332,8 @@ class _Matcher:
         counts only if other students have already been matched by university ID, and it
         never overrides a reliable step."""
         if _participants_differ(one, other):
+            return True
+        if step.name == "name" and _logins_differ(one, other):
             return True
         listed = all(group[0].list_index < self.rosters for group in (one, other))
         if listed and not step.reliable and _provably_different(one, other):

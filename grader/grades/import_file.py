@@ -20,8 +20,8 @@ from grader.common.students import Platform
 from grader.common.text import FORMULA_STARTS, format_names, number
 from grader.grades import class_results, roster_formats
 from grader.grades.class_results import Entry, LabResults, Row
+from grader.grades.directory import Directory
 from grader.grades.identity import normalize_text
-from grader.grades.matching import Directory
 from grader.grades.roster import FIRST, GROUP, LAST, NAME, Roster
 from grader.grades.roster_formats import value
 from grader.grades.written_cells import WrittenCells
@@ -84,7 +84,7 @@ class _Writer:
                 raise GraderError(
                     f"--overwrite {who}: "
                     + ("several students match" if found else "no student matches")
-                    + "; use a login or ID from the roster"
+                    + "; use a login, ID or email address from the roster"
                 )
             forced.add(lines[found[0]])
         return forced
@@ -146,7 +146,7 @@ class _Writer:
         score = scaled(entry.score, entry.max, target)
         if platform == Platform.MOODLE and maximum and score > maximum:
             self.mention(
-                "Moodle rejects grades above the maximum, so these were lowered to it",
+                "these grades were capped, because Moodle allows no extra points",
                 f"{name} ({number(score)})",
             )
             score = maximum
@@ -159,13 +159,14 @@ class _Writer:
         old, export = _canonical(cells[index]), self.choices.export
         empty = old.lower() in self.format.ungraded
         ours = written.is_ours(student, old, export)
-        change = f"{name} ({cells[index].strip()}, graded {new})"
+        change = f"{name} (kept {cells[index].strip()}, graded {new})"
         if not (empty or ours or line in self.forced):
             written.forget(student)
             if old != new:
                 self.mention(
-                    "these cells were kept, because the grader did not write them; to "
-                    f"replace them, add --overwrite STUDENT or --overwrite {EVERYBODY}",
+                    "these cells were kept, because they differ from what the grader "
+                    "last wrote; to replace them, "
+                    f"add --overwrite STUDENT or --overwrite {EVERYBODY}",
                     change,
                 )
                 return
@@ -177,7 +178,7 @@ class _Writer:
             if old != new:
                 cells[index] = self.roster.number(new)
             if old != new and not empty:
-                self.mention("these grades have changed", change)
+                self.mention("these grades were updated", f"{name} ({old} to {new})")
         self.filled.written += 1
 
     def fill_lab(
@@ -193,8 +194,17 @@ class _Writer:
             )
         for row, entry in entries:
             new = self.new_value(entry, row.name, maximum) if entry.lines else ""
-            for line in entry.lines if new else ():
-                self.write(line, index, new, row.name, written)
+            for line in entry.lines:
+                old = _canonical(self.roster.rows[line][index])
+                student, export = self.roster.students[line], self.choices.export
+                if new:
+                    self.write(line, index, new, row.name, written)
+                elif old and written.is_ours(student, old, export):
+                    self.mention(
+                        "these students no longer have a grade, so clear the value "
+                        "that you imported earlier",
+                        f"{row.name} ({old})",
+                    )
 
     def escape_names(self) -> None:
         """Stops spreadsheets from running text that students chose as a formula."""
@@ -236,12 +246,7 @@ def fill(
     which has an item for each lab ID."""
     roster = course_results[0].roster
     assert roster is not None
-    if roster.platform == Platform.MOODLE and len(course_results) > 1:
-        raise GraderError(
-            "a Moodle worksheet holds the grades of one assignment; select its lab "
-            "with --lab"
-        )
-    writer, rows = _Writer(roster, choices), class_results.rows(course_results)
+    writer, rows = _Writer(roster, choices), class_results.everybody(course_results)
     for index, lab_results in enumerate(course_results):
         entries = [(row, row.entries[index]) for row in rows]
         writer.fill_lab(lab_results.waived_lab, entries, written[lab_results.lab.id])

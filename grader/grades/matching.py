@@ -15,16 +15,16 @@ A submission that could belong to several students is given to none of them.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
-from difflib import get_close_matches
 
 from grader.common.errors import GraderError
 from grader.common.students import Platform, Student
 from grader.common.text import format_names
 from grader.grades import identity
 from grader.grades.adjustments import Adjustment, Adjustments
-from grader.grades.identity import first_last, flatten_name, normalize_text
+from grader.grades.directory import Directory, describe
+from grader.grades.identity import flatten_name, normalize_text
 from grader.grades.roster import Roster
 
 MIN_SEARCH_LENGTH = 3  # shorter identifiers would match by accident
@@ -54,7 +54,8 @@ class Person:
     @property
     def student(self) -> Student:
         """A record that combines all known identifiers."""
-        # Prefer the roster's name, and then a full name to Canvas's "okoroada".
+        # Use the name on the roster if there is one. Otherwise, prefer a full name over
+        # a Canvas short name such as "okoroada".
         named = [s for s in self.records if s.name]
         best = [s for s in named if not s.file or " " in s.name] or named
         values = {
@@ -65,70 +66,29 @@ class Person:
         return Student(best[0].name if best else fallback, **values)
 
 
-def describe(student: Student) -> str:
-    """Returns the name, followed by an identifier that distinguishes namesakes."""
-    known = student.login or student.email or student.id or student.canvas
-    known = known or student.participant
-    return f"{student.name} ({known})" if known not in student.name else student.name
-
-
-# ---- Looking up students ----
-
-
-def _identifiers(student: Student) -> Iterator[str]:
-    yield from (student.file, student.login, student.email, student.id, student.canvas)
-    if student.participant:
-        yield from (student.participant, f"Participant {student.participant}")
-
-
-def _names(student: Student) -> Iterator[str]:
-    yield from (student.name, first_last(student.name), describe(student))
-    yield student.email.partition("@")[0]
-
-
-class Directory:
-    """Finds the owners of an identifier or name that the instructor typed."""
-
-    def __init__(self, owners: Sequence[Sequence[Student]]) -> None:
-        # Exact identifiers take priority, then inexact identifiers, then names.
-        self.tables: list[dict[str, dict[int, None]]] = [{}, {}, {}]
-        for owner, records in enumerate(owners):
-            for record in dict.fromkeys(records):
-                exact = list(filter(None, _identifiers(record)))
-                names = map(normalize_text, filter(None, _names(record)))
-                keys = exact, map(normalize_text, exact), names
-                for table, words in zip(self.tables, keys):
-                    for word in words:
-                        table.setdefault(word, {})[owner] = None
-
-    def find(self, text: str) -> list[int]:
-        """Returns the indexes of the owners that `text` may refer to."""
-        folded = normalize_text(text.removeprefix("#"))
-        for table, word in zip(self.tables, (text, folded, folded)):
-            if word in table:
-                return list(table[word])
-        return []
-
-    def suggestion(self, text: str) -> str:
-        known = sorted(self.tables[0])
-        similar = [word for word in known if text.casefold() in word.casefold()]
-        similar = similar or get_close_matches(text, known)
-        if similar:
-            return f"similar names: {', '.join(similar[:5])}"
-        return f"available names include: {', '.join(known[:5])}"
-
-
 # ---- Step 1: identifiers and names ----
 
 
-def _group_key(name: str) -> str:
-    """Normalizes a group's name, which Canvas reduces to letters and digits."""
+def _letters_and_digits(name: str) -> str:
     return re.sub(r"[\W_]", "", normalize_text(name))
 
 
-def _groups(roster: Roster | None) -> set[str]:
-    students = roster.students.values() if roster else ()
-    return {_group_key(student.group) for student in students} - {""}
+class _Groups:
+    """The groups on a roster."""
+
+    def __init__(self, roster: Roster | None) -> None:
+        # Platforms remove punctuation from the group's name in file names.
+        self.members: dict[str, list[Student]] = {}
+        for student in roster.students.values() if roster else ():
+            if key := _letters_and_digits(student.group):
+                self.members.setdefault(key, []).append(student)
+
+    def named(self, name: str, canvas: str = "") -> set[str]:
+        """Returns the groups that a name may refer to. `canvas` is a member's ID."""
+        members = self.members.get(_letters_and_digits(name), [])
+        exact = {s.group for s in members if s.group == name}
+        by_member = {s.group for s in members if canvas and s.canvas == canvas}
+        return by_member or exact or {s.group for s in members}
 
 
 def _scoped(student: Student, index: int) -> Student:
@@ -146,12 +106,18 @@ def _join(assignments: Sequence[Assignment]) -> list[Person]:
         for index, each in enumerate(assignments)
         if each.roster is not None
     ]
+    listed = len(lists)
+    lists += [
+        (index, dict(enumerate(each.roster.former)))
+        for index, each in enumerate(assignments)
+        if each.roster is not None
+    ]
     rosters, teams = len(lists), []
     for index, each in enumerate(assignments):
-        groups, individuals = _groups(each.roster), {}
+        groups, individuals = _Groups(each.roster), {}
         for position, student in enumerate(each.submitters):
             # Moodle puts the group's ID where it otherwise puts a participant number.
-            if groups and _group_key(student.name) in groups:
+            if groups.named(student.name):
                 teams.append(Person([student], submissions={index: [position]}))
             else:
                 individuals[position] = student
@@ -168,8 +134,10 @@ def _join(assignments: Sequence[Assignment]) -> list[Person]:
             index, records = lists[member.list_index]
             position = positions[member.list_index][member.index]
             person.records.append(records[position])
-            own = person.lines if member.list_index < rosters else person.submissions
-            own.setdefault(index, []).append(position)
+            if member.list_index < listed:
+                person.lines.setdefault(index, []).append(position)
+            elif member.list_index >= rosters:
+                person.submissions.setdefault(index, []).append(position)
     for one, other in joined.uncertain:
         _mark_uncertain(people[one[0]], people[other[0]])
     return [*people.values(), *teams]
@@ -221,19 +189,25 @@ def _search(text: str, table: dict[str, list[Person]]) -> list[Person]:
     return list(found)
 
 
+def _is_searchable(student: Student) -> bool:
+    """Returns whether the name is that of a folder, file or repository. A platform's
+    display names are never searched, because they may contain anybody's login."""
+    identified = student.canvas or student.participant or student.email
+    return not identified and student.login in ("", student.name)
+
+
 def _match_by_search(people: list[Person], assignments: Sequence[Assignment]) -> None:
-    # Students choose their display names, so those are never searched.
     unmatched = [
         person
         for person in people
-        if not person.lines
-        and not any(s.canvas or s.participant or s.email for s in person.records)
+        if person.submissions
+        and not person.lines
+        and all(map(_is_searchable, person.records))
     ]
     table = _search_table(people, assignments) if unmatched else {}
     claims: dict[Person, list[Person]] = {}
     for person in unmatched:
-        text = " ".join(f"{s.name} {s.login}" for s in person.records)
-        owners = _search(text, table)
+        owners = _search(" ".join(s.name for s in person.records), table)
         for owner in owners:
             _mark_uncertain(person, owner)
         if len(owners) == 1:
@@ -270,20 +244,20 @@ def _release(people: Sequence[Person], index: int, positions: set[int]) -> None:
 def _share_in_groups(people: list[Person], index: int, assignment: Assignment) -> None:
     if assignment.roster is None:
         return
+    groups = _Groups(assignment.roster)
     by_group: dict[str, list[int]] = {}
     for position, student in enumerate(assignment.submitters):
-        by_group.setdefault(_group_key(student.group or student.name), []).append(
-            position
-        )
+        names = groups.named(student.group or student.name, student.canvas)
+        if len(names) == 1:
+            by_group.setdefault(names.pop(), []).append(position)
     shared: set[int] = set()
     for person in people:
         for line in person.lines.get(index, []):
-            group = _group_key(assignment.roster.students[line].group)
-            positions = by_group.get(group, []) if group else []
+            positions = by_group.get(assignment.roster.students[line].group, [])
             own = person.submissions.get(index, [])
             if positions and not set(own) & set(positions):
-                person.submissions[index] = [*own, positions[0]]
-                shared.add(positions[0])
+                person.submissions[index] = [*own, *positions]
+                shared.update(positions)
     _release(people, index, shared)
 
 
@@ -296,7 +270,7 @@ def _apply_adjustments(
 ) -> None:
     path = assignment.adjustments.path
     directory = Directory([person.records for person in people])
-    claims: dict[Person, list[int]] = {}
+    sections: dict[Person, str] = {}
     for who, adjustment in assignment.adjustments.students.items():
         found = [people[i] for i in directory.find(who)]
         # An ambiguous submission may have the same name as the students it matches.
@@ -309,7 +283,8 @@ def _apply_adjustments(
         if len(found) > 1:
             raise GraderError(
                 f'{path}: ["{who}"] matches several students: '
-                f"{format_names(describe(p.student) for p in found)}; use a login or ID"
+                f"{format_names(describe(p.student) for p in found)}; use a login, "
+                "ID or email address"
             )
         if index in found[0].adjustments:
             raise GraderError(
@@ -317,33 +292,36 @@ def _apply_adjustments(
             )
         found[0].adjustments[index] = adjustment
         if adjustment.submission:
-            where = f'{path}: in ["{who}"], submission = "{adjustment.submission}"'
-            owners = [people[i] for i in directory.find(adjustment.submission)]
-            claims[found[0]] = _claimed(
-                adjustment.submission, owners, index, assignment, where
+            sections[found[0]] = who
+    submissions = Directory([[student] for student in assignment.submitters])
+    claims = {}
+    for person, who in sections.items():
+        name = person.adjustments[index].submission
+        positions = submissions.find(name) or [
+            position
+            for owner in directory.find(name)
+            for position in _own_or_claimed(people[owner], index, submissions)
+        ]
+        where = f'{path}: in ["{who}"], submission = "{name}"'
+        if not positions:
+            raise GraderError(
+                f"{where} matches no submission; correct or remove that line "
+                f"({submissions.suggestion(name)})"
             )
+        if len(positions) > 1:
+            names = format_names(assignment.submitters[i].file for i in positions)
+            raise GraderError(
+                f"{where} matches several submissions; use one of {names}"
+            )
+        claims[person] = positions
     _release(people, index, {position for each in claims.values() for position in each})
     for person, positions in claims.items():
         person.submissions[index] = positions
 
 
-def _claimed(
-    name: str, owners: list[Person], index: int, assignment: Assignment, where: str
-) -> list[int]:
-    """Returns the position of the submission that has this name or these owners."""
-    directory = Directory([[student] for student in assignment.submitters])
-    found = directory.find(name) or sorted(
-        {position for each in owners for position in each.submissions.get(index, [])}
-    )
-    if not found:
-        raise GraderError(
-            f"{where} matches no submission; correct or remove that line "
-            f"({directory.suggestion(name)})"
-        )
-    if len(found) > 1:
-        names = format_names(assignment.submitters[i].file for i in found)
-        raise GraderError(f"{where} matches several submissions; use one of {names}")
-    return found
+def _own_or_claimed(person: Person, index: int, submissions: Directory) -> list[int]:
+    name = person.adjustments.get(index, Adjustment()).submission
+    return submissions.find(name) or person.submissions.get(index, [])
 
 
 def match(assignments: Sequence[Assignment]) -> list[Person]:
@@ -353,7 +331,8 @@ def match(assignments: Sequence[Assignment]) -> list[Person]:
     _match_by_search(people, assignments)
     for index, assignment in enumerate(assignments):
         _share_in_groups(people, index, assignment)
-    people = list(filter(_has_data, people))
+    # Former students are kept for now, because an adjustments file may still name them.
+    people = [each for each in people if _has_data(each) or not each.records[0].file]
     for index, assignment in enumerate(assignments):
         if assignment.adjustments.students:
             _apply_adjustments(people, index, assignment)

@@ -74,6 +74,7 @@ class Roster:
     late: set[int] = field(default_factory=set)  # rows that the platform marks as late
     # Further identifiers to search for in the names of submissions, by row index.
     aliases: dict[int, list[str]] = field(default_factory=dict)
+    former: list[Student] = field(default_factory=list)  # only on earlier rosters
     data: bytes = b""  # the contents of the file
 
     def number(self, text: str) -> str:
@@ -235,20 +236,22 @@ def _student(fields: dict[str, str], platform: Platform) -> Student:
     name = fields.get(NAME) or ", ".join(
         part for part in (fields.get(LAST, ""), fields.get(FIRST, "")) if part
     )
-    identifier, participant = fields.get(PARTICIPANT, ""), ""
+    # A hand-made roster may have a single ID column that holds university IDs.
+    sis, login = fields.get(SIS, fields.get(CANVAS, "")), fields.get(LOGIN, "")
+    email, identifier = fields.get(EMAIL, ""), fields.get(PARTICIPANT, "")
+    participant = ""
     if platform == Platform.MOODLE:
         participant = re.sub(r"\D", "", identifier)
-    # A hand-made roster may have a single ID column that holds university IDs.
-    sis = fields.get(SIS, fields.get(CANVAS, ""))
-    login = fields.get(LOGIN, fields.get(GITHUB, ""))
-    if platform == Platform.BRIGHTSPACE:
+    elif platform == Platform.BRIGHTSPACE:
         sis, login = sis.removeprefix("#"), login.removeprefix("#")
+    elif "@" in identifier:  # GitHub Classroom's roster
+        email = email or identifier
     return Student(
-        name or identifier,
+        name or identifier or fields.get(GITHUB, ""),
         "",
         sis,
         login,
-        fields.get(EMAIL, ""),
+        email,
         fields.get(CANVAS, ""),
         participant,
         fields.get(GROUP, ""),

@@ -47,7 +47,7 @@ class ShownTest(NamedTuple):
     points: float
     max: float
     message: str
-    stub: str = ""  # the unimplemented function that a public test reached
+    unimplemented: bool = False  # never set for a hidden test
 
 
 @dataclass(frozen=True)
@@ -87,7 +87,7 @@ def _message(test: Test, result: TestResult | None) -> str:
             return ""
         if result.kind == Kind.BUILD:
             return "Not run, because your code did not build."
-        return f"Hint: {test.hint}{_harm_note(result)}"
+        return visible(f"Hint: {test.hint}{_harm_note(result)}")
     if result.passed and result.measures:
         lines = (f"{m.name}: {number(m.value)} {m.unit}" for m in result.measures)
         return "\n".join(lines)
@@ -118,6 +118,9 @@ def _shown_tests(result: Result, lab: Lab) -> list[ShownTest]:
         lab.tests, _labels(lab), result.tests_of(lab)
     ):
         message = _message(test, stored)
+        # A hint is the instructor's own text, in which a suite's name is just a word.
+        if message and test.suite != "hidden":
+            message = redact(cut(visible(message)))
         shown.append(
             ShownTest(
                 name=name,
@@ -127,8 +130,9 @@ def _shown_tests(result: Result, lab: Lab) -> list[ShownTest]:
                 status=_status(stored),
                 points=stored.points if stored is not None else 0,
                 max=test.points,
-                message=message and redact(cut(visible(message))),
-                stub=visible(stored.stub) if stored and test.suite == "public" else "",
+                message=message,
+                unimplemented=test.suite == "public"
+                and bool(stored and stored.unimplemented),
             )
         )
     return shown

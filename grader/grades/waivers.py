@@ -79,7 +79,7 @@ def updated(lab: Lab, old: Waivers, changes: Mapping[str, Waiver | None]) -> Wai
 
 
 def waived_lab(lab: Lab, waivers: Waivers) -> Lab:
-    """Returns the lab with its dropped tests worth no points."""
+    """Returns a copy of the lab in which dropped tests are worth zero points."""
     if not waivers:
         return lab
     tests = tuple(

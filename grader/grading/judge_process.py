@@ -41,7 +41,7 @@ class TestOutcome:
     measures: tuple[Measure, ...] = ()
     fault: Fault | None = None  # set only for an infrastructure error
     harm: str = ""  # set only for a failure; see results/deduction.py
-    stub: str = ""  # the unimplemented function that the test reached, and its file
+    unimplemented: bool = False  # whether the test reached a function that is a stub
 
     __test__ = False
 
@@ -56,7 +56,6 @@ def _parse_outcome(table: dict[str, Any]) -> TestOutcome:
     verdict, fault = Verdict(table["verdict"]), None
     if verdict == Verdict.INFRA_ERROR:
         fault = Fault.EXTERNAL if table.get("fault") == Fault.EXTERNAL else Fault.KIT
-    stub = table.get("unimplemented") or {}
     return TestOutcome(
         verdict,
         Kind.lenient(str(table.get("kind") or "")),
@@ -65,7 +64,7 @@ def _parse_outcome(table: dict[str, Any]) -> TestOutcome:
         tuple(Measure(**each) for each in table.get("measures", ())),
         fault,
         str(table.get("harm") or "") if verdict == Verdict.FAILED else "",
-        f"{stub['function']} in {stub['file']}" if stub.get("function") else "",
+        "unimplemented" in table,
     )
 
 

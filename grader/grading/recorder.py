@@ -107,7 +107,7 @@ class Recorder:
             measures=outcome.measures,
             fault=outcome.fault,
             harm=outcome.harm,
-            stub=outcome.stub,
+            unimplemented=outcome.unimplemented,
         )
         result.add(stored, self.run.lab)
 

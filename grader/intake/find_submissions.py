@@ -57,6 +57,12 @@ def find_submissions(location: Path, any_zip: bool = False) -> FoundSubmissions:
     )
 
 
+def find_by_file_name(location: Path) -> list[Source]:
+    """Returns the submissions in a folder without applying any platform's patterns, as
+    earlier releases did for platforms that they did not know."""
+    return _loose([i for i in top_folder(location).children() if _is_submission(i)])
+
+
 def _in_folder(location: Path) -> FoundSubmissions:
     if (location / METADATA).is_file():
         return FoundSubmissions(
@@ -135,7 +141,7 @@ def _in_zip(location: Path, any_zip: bool) -> FoundSubmissions:
         )
     items = top_folder(location).children()
     folder = _only_folder(items)
-    # A single folder wraps the class if it contains only folders and archives.
+    # Treat a single top-level folder as a wrapper unless it contains C files.
     if folder and all(student_name(each.name) is None for each in folder.children()):
         items = folder.children()
     return _group_items(items)

@@ -1,4 +1,4 @@
-"""Finds results that earlier releases stored under other names.
+"""Finds results that were stored under other names than a student now has.
 
 The first release of the grader used the entire upload name as the student's name, for
 example `lovelaceada_1001_90001_lab1` from Canvas or `Ada
@@ -13,16 +13,18 @@ number. Such results stay where they are.
 from __future__ import annotations
 
 import re
-from collections import Counter
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 from pathlib import Path
 
+from grader.common.errors import GraderError
 from grader.common.students import Platform, Source, Student, safe_name
+from grader.intake.find_submissions import find_submissions
 from grader.intake.items import Item
 from grader.intake.platforms import SCHEMES
 from grader.results import result as results
 from grader.results.reader import load_lazily, results_in
+from grader.results.result import Result
 
 _UPLOAD_NAME = re.compile(r"_\d+_(?!.*\.next\.json$)")
 
@@ -75,20 +77,45 @@ def _merge(out: Path, student: Student, older: list[Path]) -> None:
         each.unlink()
 
 
+def _numbers(sources: Sequence[Source]) -> dict[str, set[str]]:
+    """Maps each name in a Moodle download to its participant numbers."""
+    found: dict[str, set[str]] = {}
+    for source in sources:
+        if source.receipt.platform == Platform.MOODLE:
+            found.setdefault(source.student.name, set()).add(source.student.participant)
+    return found
+
+
+def _recovered_numbers(out: Path, sources: Sequence[Source]) -> dict[str, set[str]]:
+    """Returns the possible participant numbers of each result that lacks one.
+
+    The numbers come from the result's own download or else from `sources`. A download
+    is used only if it has most of the students who were graded together. A download of
+    a few late submissions could contain just a student's namesake.
+    """
+    by_download: dict[str, list[Student]] = {}
+    for result in results_in(out):
+        if not result.student.participant:
+            by_download.setdefault(result.folder, []).append(result.student)
+    found = {}
+    for folder, students in by_download.items():
+        try:
+            original = find_submissions(Path(folder)).sources if folder else []
+        except GraderError:
+            original = []
+        for numbers in (_numbers(sources), _numbers(original)):
+            known = {s.file: numbers[s.name] for s in students if s.name in numbers}
+            if 2 * len(known) > len(students):
+                found.update(known)
+    return found
+
+
 def with_stored_names(out: Path, sources: Sequence[Source]) -> list[Source]:
-    """Returns the sources of a complete download. A Moodle student whose result is
-    stored under the student's name is given that file name again."""
-    moodle = [s.student for s in sources if s.receipt.platform == Platform.MOODLE]
-    if not moodle:
+    """Returns the sources of a download. A Moodle student whose result is stored under
+    the student's name is given that file name again."""
+    if not _numbers(sources):
         return list(sources)
-    names = Counter(student.name for student in moodle)
-    # A name identifies a student only if this download contains everybody from the
-    # earlier download. Otherwise it may contain just that student's namesake.
-    partial = {
-        result.folder
-        for result in results_in(out)
-        if not result.student.participant and result.student.name not in names
-    }
+    recovered = _recovered_numbers(out, sources)
 
     def stored_name(student: Student) -> str:
         name = student.name.removesuffix(f" {student.participant}")
@@ -97,13 +124,10 @@ def with_stored_names(out: Path, sources: Sequence[Source]) -> list[Source]:
             return numbered
         bare = safe_name(name if " " in name else f"{name} of Moodle")
         stored = load_lazily(out / "results" / f"{bare}.json")
-        if stored is None:
+        if stored is None or (out / "results" / f"{student.file}.json").exists():
             return student.file
-        if stored.student.participant:
-            same = stored.student.participant == student.participant
-        else:
-            same = names[student.name] == 1 and stored.folder not in partial
-        return bare if same else student.file
+        numbers = recovered.get(bare, {stored.student.participant})
+        return bare if numbers == {student.participant} else student.file
 
     return [
         replace(s, student=replace(s.student, file=stored_name(s.student)))
@@ -111,3 +135,37 @@ def with_stored_names(out: Path, sources: Sequence[Source]) -> list[Source]:
         else s
         for s in sources
     ]
+
+
+def is_anonymous(result: Result) -> bool:
+    return result.student.file.startswith("canvas-anon-")
+
+
+def superseded(stored: Sequence[Result]) -> set[str]:
+    """Returns the file names of results whose student has since been graded under
+    another name. That happens when Canvas reveals anonymous students, and after earlier
+    releases, which did not know Brightspace, Blackboard or Moodle's numbers."""
+    current = [result for result in stored if result.receipt.platform]
+    if not current:
+        return set()
+    uploads = {r.receipt.upload for r in current if r.student.canvas} - {""}
+    work = {(r.student.name, r.submission) for r in current if r.student.participant}
+    files = {result.student.file for result in current}
+    brightspace, blackboard = (
+        SCHEMES[Platform.BRIGHTSPACE],
+        SCHEMES[Platform.BLACKBOARD],
+    )
+
+    def is_superseded(result: Result) -> bool:
+        name = result.student.name
+        if result.receipt.platform:
+            return is_anonymous(result) and result.receipt.upload in uploads
+        # Blackboard's names lost their ending when they were taken for students' names.
+        attempt = re.sub(r"_attempt_\d{4}-.*", "_attempt_2000-01-01-00-00-00_a.c", name)
+        item = Item(attempt, Path(), False)
+        return (name, result.submission) in work or any(
+            scheme.matches(item) and scheme.read([item])[0].student.file in files
+            for scheme in (brightspace, blackboard)
+        )
+
+    return {result.student.file for result in stored if is_superseded(result)}

@@ -100,8 +100,14 @@ PATTERNS = (
     Pattern(
         Platform.ILIAS,
         r"(Abgaben|Submissions)/((?P<group>Team \d+)/)?"
-        r"(?P<stem>(?P<name>[^_/]+)_(?P<first>[^_/]+)_(?P<login>[^/]+)_\d+)",
+        r"(?P<stem>(?P<name>[^_/]+)_(?P<first>[^_/]+)_(?P<login>[^_/]+)_\d+)",
         "{stem}",
+    ),
+    # With more underscores, it is unclear where the login begins.
+    Pattern(
+        Platform.ILIAS,
+        r"(Abgaben|Submissions)/((?P<group>Team \d+)/)?" r"(?P<name>([^_/]+_){4,}\d+)",
+        "{name}",
     ),
     # anon_k7Rp2_55001_ring.c
     Pattern(

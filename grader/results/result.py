@@ -77,7 +77,7 @@ class TestResult:
     measures: tuple[Measure, ...] = ()
     fault: Fault | None = None  # set only for an infrastructure error
     harm: str = ""  # the harm that a failure showed, such as "lost write"
-    stub: str = ""  # the unimplemented function that the test reached, and its file
+    unimplemented: bool = False  # whether the test reached a function that is a stub
     # Set by grades/waivers.py when results are read. Not stored.
     waiver: Waiver | None = None
 
@@ -243,7 +243,11 @@ class Result:
             (table, "folder"),
             (table, "grading_seed"),
             (table, "deduction"),
-            *((t, key) for t in table["tests"] for key in ("harm", "stub", "waiver")),
+            *(
+                (t, key)
+                for t in table["tests"]
+                for key in ("harm", "unimplemented", "waiver")
+            ),
             *((each, "fault") for each in (table["build"], *table["tests"]) if each),
         ):
             if not parent[key]:

@@ -13,6 +13,7 @@ from grader.grades import adjustments
 from grader.tests.conftest import HIDDEN, PUBLIC, Course, call
 from grader.tests.fake_backend import FakeBackend
 from grader.tests.test_grade_lifecycle import gradebook, refuse
+from grader.tests.test_platforms import write_files
 from grader.tests.test_stored_files import as_earlier_release, change_the_tests, grade
 
 
@@ -115,7 +116,7 @@ def test_only_cells_that_the_grader_wrote_are_overwritten(
     # The instructor restores an older grade by hand, although the grader once wrote it.
     capsys.readouterr()
     assert collect(course, "40") == "40"
-    assert "Ada (40, graded 50)" in capsys.readouterr().err
+    assert "Ada (kept 40, graded 50)" in capsys.readouterr().err
     assert collect(course, "EX") == "EX"
     assert collect(course, "EX", "--overwrite=ada") == "50"
 
@@ -129,6 +130,71 @@ def test_a_cell_typed_by_hand_is_kept_even_if_it_equals_the_grade(
     assert collect(course, "60.00") == "60.00"
 
 
+def test_an_imported_grade_that_no_longer_exists_is_listed(
+    course: Course, capsys: Any
+) -> None:
+    course.add_submission("bob")
+    grade(course)
+    (course.out / "adjustments.toml").write_text('[ada]\nsubmission = "bob"')
+    assert collect(course, "") == "70"
+    (course.out / "adjustments.toml").write_text("")
+    assert collect(course, "70") == "70"
+    assert "that you imported earlier: Ada (70)" in capsys.readouterr().err
+
+
+# ---- Replacing the roster ----
+
+CANVAS = "Student,ID,SIS Login ID,Section,Lab 1\nAda,1,ada,S,\nBob,2,bob,S,\n"
+
+
+def cells(course: Course, roster: str) -> list[str]:
+    path = course.root / "roster.csv"
+    path.write_text(roster)
+    assert call(course, "collect", f"--roster={path}", f"--to={path}") == 0
+    return [line.rpartition(",")[2] for line in path.read_text().splitlines()[1:]]
+
+
+def test_github_logins_survive_a_new_roster(course: Course) -> None:
+    course.add_submission("lab1-ringmaster", "Ring.Finds fail")
+    course.add_submission("lab1-octo")
+    path = course.root / "classroom.csv"
+    path.write_text(
+        "identifier,github_username,name\nada,ringmaster,\nb@x.example,octo,"
+    )
+    grade(course, f"--roster={path}")
+    roster = CANVAS.replace(",bob,", ",b@x.example,")
+    assert cells(course, roster) == cells(course, roster) == ["60", "70"]
+
+
+def test_groups_survive_a_new_roster_and_their_latest_upload_counts(
+    course: Course,
+) -> None:
+    files = {"pair1_1_5001_ring.c": b"", "pair1_2_5009_ring.c": b"Ring.Finds fail"}
+    write_files(course.submissions, files)
+    path = course.root / "groups.csv"
+    path.write_text("Login,Group\nada,Pair 1\nbob,Pair 1\n")
+    grade(course, f"--roster={path}")
+    assert cells(course, CANVAS) == ["60", "60"]
+
+
+def test_adjustments_may_name_a_student_who_has_left(course: Course) -> None:
+    write_files(course.submissions, {"bob_2_5001_ring.c": b""})
+    grade(course)
+    assert cells(course, CANVAS + "Cy,3,cy,S,\n") == ["", "70", ""]
+    text = '[bob]\nbonus = 1\n[cy]\nexcused = true\n[ada]\nsubmission = "bob"\n'
+    (course.out / "adjustments.toml").write_text(text)
+    assert cells(course, CANVAS.replace("Bob,2,bob,S,\n", "")) == ["70"]
+
+
+def test_a_worksheet_is_not_stored_for_the_wrong_lab(course: Course) -> None:
+    for lab in ("lab1", "lab2"):
+        (course.out / lab / "results").mkdir(parents=True)
+    path = course.root / "worksheet.csv"
+    path.write_text("Identifier,Grade,Maximum Grade\nParticipant 1,,20\n")
+    assert main(["collect", f"--out={course.out}", f"--roster={path}"]) == 2
+    assert not list(course.out.rglob(".roster.csv"))
+
+
 # ---- Unfair tests ----
 
 
@@ -139,7 +205,7 @@ def test_a_test_is_dropped_passed_and_restored(course: Course, capsys: Any) -> N
     stored = (course.out / "results/ada.json").read_bytes()
 
     def scores(*words: str) -> list[str]:
-        assert call(course, "report", *words) == call(course, "collect") == 0
+        assert call(course, "report", *words) == 0
         return [gradebook(course)[n] for n in ("    Points Possible", "ada", "bob")]
 
     assert scores(f"--drop-test={HIDDEN[0]}") == ["50", "40", "50"]
@@ -158,6 +224,14 @@ def test_a_test_is_dropped_passed_and_restored(course: Course, capsys: Any) -> N
     assert "did you mean Ring.Finds?" in capsys.readouterr().err
     assert call(course, "report", *(f"--drop-test={n}" for n in PUBLIC + HIDDEN)) == 2
     assert scores() == ["70", "40", "70"]
+
+
+def test_an_override_keeps_its_percentage_when_a_test_is_dropped(
+    course: Course,
+) -> None:
+    submit(course, 0)
+    (course.out / "adjustments.toml").write_text("[ada]\nscore = 35")
+    assert collect(course, "", f"--drop-test={HIDDEN[0]}") == "25"  # of 50
 
 
 def test_a_waived_test_causes_no_deduction(course: Course) -> None:
@@ -207,3 +281,14 @@ def test_fractional_points_add_up_exactly(course: Course) -> None:
     course.add_submission("ada")
     grade(course)
     assert (course.result("ada").score, course.result("ada").max) == (0.7, 0.7)
+
+
+def test_report_keeps_a_roster_that_was_collected_as_the_gradebook(
+    course: Course,
+) -> None:
+    submit(course, 0)
+    collect(course, "")
+    assert call(course, "collect", f"--roster={course.root / 'canvas.csv'}") == 0
+    assert call(course, "report") == 0
+    imported = (course.root / "import.csv").read_bytes()
+    assert (course.out / "gradebook.csv").read_bytes() == imported

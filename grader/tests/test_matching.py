@@ -140,7 +140,7 @@ def test_the_instructor_settles_matches(read) -> None:
         ({"jwei": "5", "70003": "6"}, "has two sections for Jun Wei"),
     ],
 )
-def test_an_unclear_adjustment_is_an_error(read, claims: dict, words: str) -> None:
+def test_an_unclear_adjustment_is_an_error(read, claims, words) -> None:
     with pytest.raises(GraderError, match=words):
         matching.match([with_claims(read, **claims)])
 
@@ -156,3 +156,25 @@ def test_an_unclear_adjustment_is_an_error(read, claims: dict, words: str) -> No
 def test_only_accepts_any_identifier(read, name: str, positions: set[int]) -> None:
     assignment = with_claims(read, jwei="6", li="Al Doe")
     assert matching.select(assignment, [name]) == positions
+
+
+def test_a_dropouts_submission_goes_to_nobody_else(read) -> None:
+    students = [
+        Student("Li Wang", "lwang9", login="lwang9"),
+        Student("Mark Doe", "mdoe7", login="mdoe7"),
+    ]
+    assert owners(Assignment(students, read(ROSTER))) == {}
+
+
+def test_groups_that_differ_only_in_punctuation_stay_apart(read) -> None:
+    text = (
+        WORKSHEET.format(1).replace("Pair 1", "T 1-11", 1).replace("Pair 1", "T 11-1")
+    )
+    teams = [moodle("T 11-1", 1), moodle("T 1-11", 2), moodle("T 111", 3)]
+    found = owners(Assignment(teams, read(text)))
+    assert found == {"jo": ["moodle-2"], "al": ["moodle-1"]}
+
+
+def test_a_partner_can_name_a_student_whose_match_was_settled(read) -> None:
+    found = owners(with_claims(read, li="jwei", jwei="6"))
+    assert found["lw"] == found["jw1"] == ["moodle-6"]

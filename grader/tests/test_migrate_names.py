@@ -8,8 +8,11 @@ import pytest
 
 from grader.common.students import safe_name
 from grader.grades import class_results
+from grader.intake.find_submissions import find_by_file_name
 from grader.results.result import next_path
 from grader.tests.conftest import Course, call
+from grader.tests.test_platforms import write_files
+from grader.tests.test_stored_files import change_the_tests
 
 CANVAS = "lovelaceada_1001_90001_lab1"
 LATE = "lovelaceada_LATE_1001_90007_lab1"
@@ -92,6 +95,38 @@ def test_moodle_results_stored_by_name_are_reused(course: Course) -> None:
     assert stored(course) == [*before, "moodle-7310.json"]
     moodle_download(course, "Jun Wei_7309", "Jun Wei_7310")
     assert stored(course) == [*before, "moodle-7310.json"]
+
+
+def test_a_late_download_replaces_a_result_stored_by_name(course: Course) -> None:
+    """The original download shows which participant the stored result belongs to."""
+    store(course, "", "Jun Wei", "Ann Lee")
+    for name in ("Jun Wei_7309", "Ann Lee_7300"):
+        course.add_submission(f"{name}_assignsubmission_file")
+    before, late = stored(course), course.root / "late"
+    write_files(late, {"Jun Wei_7309_assignsubmission_file/ring.c": b"Ring.Finds fail"})
+    assert call(course, "grade", str(late)) == 0
+    assert stored(course) == before and course.result(safe_name("Jun Wei")).score == 60
+
+
+@pytest.mark.parametrize(
+    "name, path",
+    [
+        ("1-2 - Milo Arden - Oct 2, 2026 914 AM", "{}/ring.c"),
+        ("Lab 1_marden_attempt_2026-09-30-10-00-00", "{}_ring.c"),
+    ],
+)
+def test_results_from_a_platform_that_was_unknown(
+    course: Course, name: str, path: str
+) -> None:
+    write_files(course.root / "names", {path.format(name): b""})
+    (old,) = find_by_file_name(course.root / "names")
+    store(course, "", old.student.name)
+    write_files(course.submissions, {path.format(name): b""})
+    change_the_tests(course)
+    assert call(course, "regrade") == 0
+    assert call(course, "grade", str(course.submissions)) == 0
+    (row,) = class_results.rows(class_results.read([course.lab], course.out))
+    assert row.student.name in ("Milo Arden", "marden")
 
 
 def test_a_partial_download_does_not_replace_a_possible_namesake(

@@ -13,6 +13,7 @@ from grader.tests.conftest import HIDDEN, PUBLIC, Course, call
 from grader.tests.test_outputs import graded
 from grader.tests.test_platforms import write_files
 from grader.tests.test_stored_files import grade
+from labs.course.lab import load_lab
 
 REPORT = """\
   Rule      Your code makes no invalid memory accesses.
@@ -53,12 +54,12 @@ def test_failures_come_first_and_are_grouped_by_cause(course: Course) -> None:
     assert "Failures" not in student_page(row(course.lab, graded(course.lab)))
 
 
-def test_an_unimplemented_function_is_one_cause(course: Course) -> None:
+def test_unimplemented_functions_are_one_cause(course: Course) -> None:
     result = graded(course.lab, {name: name for name in PUBLIC + HIDDEN})
     for test in result.tests:
-        test.stub = "ring_open in ring.c"
+        test.unimplemented = True
     text = text_of(student_page(row(course.lab, result)))
-    assert text.count("ring_open in ring.c is not implemented yet. 30 points") == 1
+    assert text.count("not implemented yet. 30 points") == 1
 
 
 def test_the_overview_says_what_happened(course: Course) -> None:
@@ -97,6 +98,10 @@ def test_a_groups_report_hides_one_members_adjustment(
     (course.root / "canvas.csv").write_text(CANVAS)
     grade(course, f"--roster={course.root / 'canvas.csv'}")
     assert 'Okoro, Ada (submission = "canvas-501"' in capsys.readouterr().out
+    (course.out / "adjustments.toml").write_text('[ada]\ncomment = "Private"\n')
+    assert call(course, "report") == 0
+    with zipfile.ZipFile(course.out / "feedback.zip") as archive:
+        assert b"Private" not in archive.read(archive.namelist()[0])
     text = '[bo]\nsubmission = "canvas-501"\ncomment = "Private"\n'
     (course.out / "adjustments.toml").write_text(text)
     grade(course)
@@ -132,3 +137,11 @@ def test_blind_marking_keeps_the_numbers(course: Course) -> None:
         "Teilnehmer (7102)",
         "Teilnehmer (7103)",
     ]
+
+
+def test_a_hint_may_contain_the_name_of_a_hidden_suite(course: Course) -> None:
+    hint = "Concealed nodes keep their tokens."
+    text = course.lab.path.read_text().replace("Try other orders.", hint)
+    course.lab.path.write_text(text)
+    lab = load_lab(course.lab.path)
+    assert hint in student_page(row(lab, graded(lab, {HIDDEN[1]: "x"})))

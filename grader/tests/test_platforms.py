@@ -205,7 +205,7 @@ def test_blackboard_download(course: Course) -> None:
         f"{new}.txt": b"Name: Jo Doe (j_doe)\r\nAssignment: Lab_1\r\n",
         f"{new}_lab1.zip": zip_of({"ring.c": GOOD}),
         f"{typed}.txt": b"",
-        f"{typed.replace('100', '101')}_x_j_doe_attempt_2027-01-01-00-00-00_ring.c": b"",
+        f"{typed.replace('100', '101')}_{new}_ring.c": b"",
     }
     for place in both_forms(course, files):
         assert find_submissions(place).description == "Blackboard download"

@@ -70,7 +70,7 @@ def test_only_cells_with_a_grade_change(course: Course) -> None:
     done = filled(course, TABLE, *several)
     assert cells(done.text) == cells(TABLE)
     (warning,) = done.warnings  # 55.00 equals the new grade
-    assert "were kept" in warning and warning.endswith("Lóa (EX, graded 70)")
+    assert "were kept" in warning and warning.endswith("Lóa (kept EX, graded 70)")
     want = cells(TABLE)
     want[4][5] = "70"
     for who in ("loa", "502", "all"):
@@ -225,8 +225,8 @@ def test_names_stay_text_in_spreadsheets(course: Course) -> None:
 BRIGHTSPACE = """OrgDefinedId,Username,Last Name,First Name,{}End-of-Line Indicator
 #00701,#iferro,Ferro,Iva,{}#
 """
-BLACKBOARD = """Last Name\tFirst Name\tUsername\tStudent ID\tLast Access\tAvailability\t{}
-Ferro\tIva\tiferro\t\t\tYes\tNeeds Grading
+BLACKBOARD = """Last Name\tFirst Name\tUsername\tAvailability\t{}
+Ferro\tIva\tiferro\tYes\tNeeds Grading
 """
 
 

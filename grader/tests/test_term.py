@@ -48,7 +48,7 @@ class Term:
         path = self.course.root / "lab2/lab.toml"
         path.parent.mkdir()
         text = self.course.lab.path.read_text()
-        path.write_text(text.replace("lab1", "lab2").replace(*FILES.values()))
+        path.write_text(text.replace("lab1", "lab2").replace(FILES[1], FILES[2]))
         for judge in list((self.course.root / "judge").iterdir()):
             shutil.copy(judge, judge.with_name(judge.name.replace("lab1", "lab2")))
         return path
@@ -168,7 +168,7 @@ def test_a_term(course: Course, mock: type[Platform], capsys: Any) -> None:
     platform.cells[1, BY_HAND] = "1.25"
     capsys.readouterr()
     class_.pass_on(1)
-    assert "(1.25, graded" in capsys.readouterr().err
+    assert "(kept 1.25, graded" in capsys.readouterr().err
     class_.check_cells(1, {BY_HAND: "1.25"})
     for title, numbers in (
         ("Submitted late", (LATE, RESUBMITS)),
@@ -194,7 +194,7 @@ def test_a_term(course: Course, mock: type[Platform], capsys: Any) -> None:
     change_the_tests(course)
     class_.run("regrade", 1)
     class_.pass_on(1)
-    for lab, by_hand in ((1, {BY_HAND: "1.25"}), (2, {})):
-        class_.check_cells(lab, by_hand)
+    for lab in term.LABS:
+        class_.check_cells(lab, {BY_HAND: "1.25"} if lab == 1 else {})
         class_.check_feedback(lab)
         assert "same files" not in (class_.out(lab) / "overview.html").read_text()

@@ -17,14 +17,16 @@ from string import Template
 import pytest
 from selenium import webdriver
 
-from grader.grades.class_results import row
-from grader.grades.pages import leaderboard, overview
+from grader.grades.class_results import LabResults, row, rows
+from grader.grades.pages import leaderboard, overview, similar_page
 from grader.grades.pages.student_page import student_page
+from grader.results import file_store
 from grader.tests.test_outputs import graded, lab_results, raced
 from handouts import build
 from handouts.plots import common
 from handouts.tools import directives
 from labs.course.lab import Lab, all_labs
+from labs.course.merged_source import whole
 from tests.kit.browser import headless_chromium
 
 HANDOUTS = Path(__file__).resolve().parents[1]
@@ -146,6 +148,15 @@ def test_trace_viewer(browser: webdriver.Chrome, tmp_path: Path) -> None:
     page = tmp_path / "run.html"
     subprocess.run([TRACE_TOOL, "page", "--root=../", TRACE, page], check=True)
     assert page_problems(browser, page) == []
+
+
+def test_similar_submissions(browser: webdriver.Chrome, tmp_path: Path) -> None:
+    copy = graded(LABS[0], name="A" * 60)
+    copy.stored = file_store.save(tmp_path, {"ring.c": whole("ring.c").encode()})
+    class_ = LabResults(LABS[0], [(copy, None)], folder=tmp_path)
+    (found,) = similar_page.write(class_, rows([class_]), 0, tmp_path)
+    assert found.to_review
+    assert page_problems(browser, tmp_path / found.link) == []
 
 
 def grader_pages() -> dict[str, str]:

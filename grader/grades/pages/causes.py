@@ -49,8 +49,8 @@ def _title(test: ShownTest, fields: dict[str, str]) -> str:
     """Describes the cause of a failure. Failures with equal titles are grouped."""
     if test.hidden:
         return test.message
-    if test.stub:
-        return f"{test.stub} is not implemented yet."
+    if test.unimplemented:
+        return "These tests call functions that are not implemented yet."
     rule = _HANDOUT_LINK.sub("", fields.get("Broken", fields.get("Rule", "")))
     if not rule.strip():
         return test.message.strip().partition("\n")[0][:200] or test.name

@@ -14,6 +14,7 @@ from pathlib import Path
 from grader.grades.adjustments import Adjustment
 from grader.grades.attention import FEEDBACK_ZIP
 from grader.grades.class_results import Entry, LabResults, Row
+from grader.grades.matching import looks_like_a_group
 from grader.grades.pages.student_page import student_page
 from grader.intake.name_patterns import moodle_feedback_name
 from grader.results.result import write_shared
@@ -33,13 +34,15 @@ def _path(lab_results: LabResults, row: Row, entry: Entry) -> str:
 
 
 def _page(members: list[Row], index: int, pages: Path) -> bytes:
-    row = members[0]
-    if len(members) == 1 and len(row.entries) == 1:
+    row, result = members[0], members[0].entries[index].result
+    # Canvas sends a group's report to all members, even those that we do not know of.
+    is_group = result is not None and looks_like_a_group(result.student, row.student)
+    if len(members) == 1 and len(row.entries) == 1 and not is_group:
         return (pages / f"{row.student.file}.html").read_bytes()
     entry = row.entries[index].with_tests()
     # The whole group sees this report, so it must not reveal one member's adjustments.
     shared = {replace(m.entries[index].adjustment, submission="") for m in members}
-    if len(shared) > 1:
+    if len(shared) > 1 or (is_group and len(members) == 1):
         entry = replace(entry, adjustment=Adjustment())
     name = " and ".join(member.student.name for member in members)
     return student_page(Row(replace(row.student, name=name), (entry,))).encode("utf-8")
@@ -48,8 +51,8 @@ def _page(members: list[Row], index: int, pages: Path) -> bytes:
 def write(
     lab_results: LabResults, rows: Sequence[Row], index: int, pages: Path
 ) -> None:
-    """Writes the zip file for the lab that has this index in each row's entries.
-    `pages` is the folder of the students' current pages."""
+    """Writes the zip file for one lab. `index` is the lab's position in each row's
+    entries, and `pages` is the folder that contains the current student pages."""
     by_path: dict[str, list[Row]] = {}
     for row in rows:
         if path := _path(lab_results, row, row.entries[index]):

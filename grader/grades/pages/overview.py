@@ -146,7 +146,7 @@ def _lab_summary(
     index: int,
     counts: dict[str, OutcomeCounts],
 ) -> LabSummary:
-    """Summarizes the lab that has this index in each row's entries."""
+    """Summarizes one lab. `index` is the lab's position in each row's entries."""
     lab = lab_results.waived_lab
     entries = [row.entries[index] for row in students]
     results = [entry.result for entry in entries if entry.result is not None]

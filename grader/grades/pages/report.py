@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import Sequence
 
 from grader.common.errors import GraderError, StoreError
+from grader.common.text import counted
 from grader.grades import attention
 from grader.grades.class_results import LabResults, Row, rows
 from grader.grades.pages import feedback, similar_page
@@ -92,6 +93,10 @@ def write_all(
                 f"the submissions were not compared for similarity: {error}"
             )
             print(f"Warning: {problems[-1]}", file=sys.stderr)
+    for each in similar:
+        if each.to_review:
+            pairs = counted(len(each.to_review), "pair")
+            print(f"Similar submissions: {pairs} in {out / each.link}", file=sys.stderr)
     page = overview_page(
         course_results,
         [*warnings, *problems],

@@ -60,8 +60,8 @@ def _passages(pair: Pair) -> list[tuple[Passage, Passage]]:
 def write(
     lab_results: LabResults, rows: Sequence[Row], index: int, out: Path
 ) -> list[Similar]:
-    """Compares the submissions for the lab that has this index in each row's entries.
-    Returns one item, or none if no submission has stored files."""
+    """Compares one lab's submissions. `index` is the lab's position in each row's
+    entries. Returns one item, or none if no submission has stored files."""
     lab, folder = lab_results.lab, lab_results.folder
     own, missing = documents.of_class(lab, folder, rows, index)
     if not own:

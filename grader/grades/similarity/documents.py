@@ -145,5 +145,5 @@ def own_code(lab: Lab, documents: Sequence[Document]) -> list[list[str]]:
 
 
 def _shape(line: str) -> str:
-    """Returns a line without its whitespace and with all identifiers made equal."""
+    """Removes whitespace and replaces every identifier with the same placeholder."""
     return "".join(re.sub(r"\w+", "x", line).split())

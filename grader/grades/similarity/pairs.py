@@ -58,7 +58,7 @@ def _may_be_copy(one: Document, other: Document) -> bool:
 
 
 def _best_matches(texts: sim.Texts, everything: range) -> list[tuple[int, int]]:
-    """Returns pairs of texts, sorted by their estimated share."""
+    """Returns pairs of texts, sorted by estimated similarity."""
     shares: Counter[tuple[int, int]] = Counter()
     # sim_c looks for matches only in later texts, so it runs once in each direction.
     for order in (everything, everything[::-1]):
