@@ -58,6 +58,10 @@ def options(args: argparse.Namespace) -> Options:
 def remember(args: argparse.Namespace, targets: Sequence[tuple[Lab, Path]]) -> None:
     """Saves the roster and the waivers from the command line in the labs' folders."""
     given = roster.read(Path(args.roster)) if getattr(args, "roster", None) else None
+    if given is not None and not given.students:
+        raise GraderError(
+            f"the roster {args.roster} lists no students; export it again"
+        )
     if given is not None and given.platform == Platform.MOODLE and len(targets) > 1:
         # One Moodle assignment may cover several labs, but the user must list them.
         if not args.lab or args.command == "collect":

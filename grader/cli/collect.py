@@ -70,8 +70,8 @@ def _write_import_file(
     course_results: Sequence[LabResults],
     warnings: Sequence[str],
 ) -> None:
-    """Fills in the roster. Also rewrites the pages, so that the reports that students
-    get agree with the imported grades."""
+    """Fills in the roster. Also updates existing pages, so that the reports that
+    students get agree with the imported grades."""
     roster = course_results[0].roster
     assert roster is not None
     modified = Path(args.roster).stat().st_mtime_ns
@@ -90,7 +90,8 @@ def _write_import_file(
     _warn(filled.warnings)
     students = counted(len(roster.students), "student")
     count = f"{counted(filled.written, 'grade')} for {students}"
-    output.write_pages(course_results, out, warnings)
+    if (out / "overview.html").exists():
+        output.write_pages(course_results, out, warnings)
     target = _write(args, out, filled.text, count)
     for each in course_results:
         written_cells.save(each.folder, written[each.lab.id])

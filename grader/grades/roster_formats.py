@@ -39,7 +39,7 @@ FORMATS = {
         excused="EX",
     ),
     Platform.MOODLE: Format(
-        header=rf"(?is)^Identifier$.*^{MOODLE_GRADE}$.*^{MOODLE_MAX}$",
+        header=rf"(?is)\A(?=.*^Identifier$)(?=.*^{MOODLE_GRADE}$)(?=.*^{MOODLE_MAX}$)",
         export="download the assignment's grading worksheet",
         upload="upload {file} with Upload grading worksheet",
         feedback="upload {file} with Upload multiple feedback files in a zip",

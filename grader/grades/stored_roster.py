@@ -32,20 +32,21 @@ def _other_labs(lab: Lab, out: Path) -> list[Path]:
     return [path.parent for path in by_age if path.parent != out]
 
 
-def _seen(out: Path) -> Seen:
+def _seen(out: Path, groups: bool) -> Seen:
     try:
         rows = (read_json(out / SEEN) or {}).get("students", [])
-        return [(Student(**student), list(aliases)) for student, aliases in rows]
+        cleared = {} if groups else {"group": ""}
+        return [(Student(**student | cleared), list(each)) for student, each in rows]
     except (GraderError, TypeError, ValueError):
         raise GraderError(f"cannot read {out / SEEN}; delete it") from None
 
 
 def _completed(roster: Roster, lab: Lab, out: Path) -> Roster:
     """Adds the aliases, groups and former students that earlier rosters had."""
-    lists = [_seen(out)] + [
-        [(replace(student, group=""), aliases) for student, aliases in _seen(other)]
-        for other in _other_labs(lab, out)
-    ]
+    lists = [_seen(out, groups=True)]
+    for other in _other_labs(lab, out):
+        if (seen := _seen(other, groups=False)) not in lists:  # usually all are equal
+            lists.append(seen)
     lines = list(roster.students)
     current = [replace(s, participant="") for s in roster.students.values()]
     people = identity.join([current, *([s for s, _ in seen] for seen in lists)], 1)

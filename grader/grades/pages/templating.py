@@ -23,6 +23,7 @@ def commands(text: str) -> markupsafe.Markup:
     return markupsafe.Markup(html)
 
 
+@cache  # the same few hundred names appear on every page
 def breakable(name: str) -> markupsafe.Markup:
     """Escapes a test name and allows line breaks between its CamelCase words."""
     safe = str(markupsafe.escape(visible(name)))
