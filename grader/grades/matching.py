@@ -86,9 +86,11 @@ class _Groups:
     def named(self, name: str, canvas: str = "") -> set[str]:
         """Returns the groups that a name may refer to. `canvas` is a member's ID."""
         members = self.members.get(_letters_and_digits(name), [])
-        exact = {s.group for s in members if s.group == name}
-        by_member = {s.group for s in members if canvas and s.canvas == canvas}
-        return by_member or exact or {s.group for s in members}
+        if canvas and any(s.canvas for s in members):
+            # Anybody can set their display name to the name of a group.
+            members = [s for s in members if s.canvas == canvas]
+        groups = {s.group for s in members}
+        return groups & {name} or groups
 
 
 def _scoped(student: Student, index: int) -> Student:
@@ -117,7 +119,7 @@ def _join(assignments: Sequence[Assignment]) -> list[Person]:
         groups, individuals = _Groups(each.roster), {}
         for position, student in enumerate(each.submitters):
             # Moodle puts the group's ID where it otherwise puts a participant number.
-            if groups.named(student.name):
+            if groups.named(student.name, student.canvas):
                 teams.append(Person([student], submissions={index: [position]}))
             else:
                 individuals[position] = student
@@ -202,6 +204,7 @@ def _match_by_search(people: list[Person], assignments: Sequence[Assignment]) ->
         for person in people
         if person.submissions
         and not person.lines
+        and not any(each.lines for each in person.candidates)  # already ambiguous
         and all(map(_is_searchable, person.records))
     ]
     table = _search_table(people, assignments) if unmatched else {}

@@ -178,3 +178,14 @@ def test_groups_that_differ_only_in_punctuation_stay_apart(read) -> None:
 def test_a_partner_can_name_a_student_whose_match_was_settled(read) -> None:
     found = owners(with_claims(read, li="jwei", jwei="6"))
     assert found["lw"] == found["jw1"] == ["moodle-6"]
+
+
+def test_a_namesakes_login_does_not_settle_an_ambiguous_name(read) -> None:
+    text = ROSTER.replace(",jwei2,", ",wei,")
+    assert owners(Assignment([person("Jun Wei")], read(text))) == {}
+
+
+def test_a_canvas_display_name_cannot_impersonate_a_group(read) -> None:
+    text = "ID,Email,Group\n1,jo@uni.example,Pair 1\n2,eve@uni.example,\n"
+    student = Student("pair1", "canvas-2", canvas="2")
+    assert owners(Assignment([student], read(text))) == {"eve": ["canvas-2"]}

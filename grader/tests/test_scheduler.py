@@ -25,6 +25,7 @@ from grader.results.folders import out_folder
 from grader.results.reader import everything
 from grader.results.result import load, next_path
 from grader.tests.conftest import HIDDEN, PUBLIC, Course
+from grader.tests.conftest import call as main_call
 from labs.course.lab import ROOT
 
 ALL = [*PUBLIC, *HIDDEN]
@@ -233,12 +234,13 @@ def test_the_summary_counts_submissions_that_need_attention(course: Course) -> N
     assert next(only).endswith(" 1 contains no files for this lab.")
 
 
-def test_only_and_seed(course: Course) -> None:
+def test_only_and_seed(course: Course, capsys: Any) -> None:
     course.add_submission("ada")
     course.add_submission("bob")
-    assert list(course.grade("bob").results) == ["bob"]
-    with pytest.raises(GraderError, match="no submission has that name"):
-        course.grade("eve")
+    assert main_call(course, "grade", str(course.submissions), "--only=bob") == 0
+    assert [result.student.file for result, _ in everything(course.out)] == ["bob"]
+    assert main_call(course, "grade", str(course.submissions), "--only=eve") == 2
+    assert "no submission has that name" in capsys.readouterr().err
     tally = course.grade("bob", seed="0x0000000000000007")
     assert tally.skipped == 0 and course.result("bob").seed.endswith("07")
 
