@@ -68,12 +68,20 @@ def test_correct_solution_passes(lab: Lab, folder: Path, suite: str) -> None:
     check_passed(results, tests)
 
 
-@pytest.mark.parametrize("path", EDITS, ids=[path.stem for path in EDITS])
-def test_edited_reference_passes(path: Path) -> None:
+@pytest.mark.parametrize(
+    "path, seed",
+    [
+        *(pytest.param(path, workbench.SEED, id=path.stem) for path in EDITS),
+        # With this seed, the local replica changes between a get's direct read and the
+        # coordinator's reply to its own request.
+        pytest.param(HERE / "lab3-deferred.toml", "0x39", id="lab3-deferred-0x39"),
+    ],
+)
+def test_edited_reference_passes(path: Path, seed: str) -> None:
     lab = lab_of(path.stem)
     workbench.require_built(lab)
     data = tomllib.loads(path.read_text())
-    folder = ROOT / "build" / "alternatives" / path.stem / "source"
+    folder = ROOT / "build" / "alternatives" / f"{path.stem}-{seed}" / "source"
     folder.mkdir(parents=True, exist_ok=True)
     texts = apply_edits(path.name, data["edit"], lab)
     for file, text in texts.items():
@@ -82,7 +90,7 @@ def test_edited_reference_passes(path: Path) -> None:
     assert code == 0, output
     assert not output, f"The solution builds with warnings:\n{output}"
     tests = list(lab.suites) if THOROUGH else data["tests"]
-    check_passed(workbench.judge(lab, folder.parent, tests), tests)
+    check_passed(workbench.judge(lab, folder.parent, tests, seed=seed), tests)
 
 
 @pytest.mark.parametrize("suite", SUITES if THOROUGH else ["public"])
