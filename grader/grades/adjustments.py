@@ -25,7 +25,7 @@ TEMPLATE = """\
 # due = 2026-09-30 23:59:00
 #
 # Start each student's section with a login, ID, email address or name, in quotes.
-# Points are out of the lab's full points, before dropped tests and scaling.
+# Use the lab's own points. A score is out of the full points, including dropped tests.
 #
 # ["jdoe"]
 # score = 0                 # replaces the score from the tests

@@ -1,4 +1,4 @@
-"""Finds the students who need the instructor's attention, and words the advice. The
+"""Finds the students who need the instructor's attention, and says what to do. The
 terminal and the overview show the same findings."""
 
 from __future__ import annotations
@@ -6,7 +6,7 @@ from __future__ import annotations
 import shlex
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from grader.common.paths import COMMAND
@@ -17,7 +17,7 @@ from grader.grades.class_results import Entry, LabResults, Row
 from grader.grades.directory import describe
 from grader.grades.matching import looks_like_a_group
 from grader.grades.roster import TEST_STUDENT
-from grader.grades.roster_formats import FORMATS, GENERIC
+from grader.grades.roster_formats import FORMATS, format_of
 from grader.intake.migrate_names import is_anonymous
 from grader.results import shard_log
 
@@ -152,7 +152,7 @@ def findings(course_results: Sequence[LabResults]) -> list[Finding]:
         suffix = f" ({lab_results.lab.id})" if len(course_results) > 1 else ""
         entries = [(row, row.entries[index]) for row in rows]
         found += [
-            Finding(each.title + suffix, each.students, each.advice, each.needs_action)
+            replace(each, title=each.title + suffix)
             for each in _lab_findings(lab_results, entries)
             if each.students
         ]
@@ -186,7 +186,7 @@ def _import_instructions(course_results: Sequence[LabResults], out: Path) -> Adv
     """Explains how to import the grades. The import must start from a fresh export, so
     that it does not undo changes that were made on the platform."""
     platform = platform_of(course_results)
-    format_ = FORMATS.get(platform, GENERIC)
+    format_ = format_of(platform)
     labs = [each.lab for each in course_results]
     if platform == Platform.MOODLE and len(labs) > 1:  # a worksheet holds only one lab
         labs, out = labs[:1], course_results[0].folder
@@ -208,7 +208,7 @@ def feedback_instructions(course_results: Sequence[LabResults]) -> list[str]:
     found = []
     for each in course_results:
         platform, path = platform_of([each]), each.folder / FEEDBACK_ZIP
-        text = FORMATS.get(platform, GENERIC).feedback
+        text = format_of(platform).feedback
         if text and path.is_file():
             found.append(f"To return the reports, {text.format(file=path)}.")
     return found

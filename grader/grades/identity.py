@@ -98,7 +98,7 @@ def flatten_name(text: str) -> str:
     return "".join(c for c in decomposed if c.isalnum())
 
 
-def canvas_forms(student: Student) -> set[str]:
+def _canvas_forms(student: Student) -> set[str]:
     """Returns the forms that a name may take in a Canvas file name. Canvas puts the
     family name first, and any number of trailing words may be the family name."""
     words = first_last(student.name).split()
@@ -180,7 +180,7 @@ STEPS = (
     _folded(Step("login", _local_parts, lambda s: _nonempty(s.login))),
     _folded(Step("login", _bare_name, _local_parts)),
     # Matches 'okoroada' with 'Okoro, Ada'.
-    Step("name", _single_word_name, canvas_forms),
+    Step("name", _single_word_name, _canvas_forms),
 )
 
 
