@@ -8,7 +8,6 @@ shards and the same fingerprint, which covers the submissions and the tests.
 from __future__ import annotations
 
 import json
-import shutil
 import time
 from dataclasses import asdict, dataclass
 from pathlib import Path
@@ -17,6 +16,7 @@ from grader.common.errors import GraderError
 from grader.results.result import read_json, write_shared
 
 FOLDER = "shards"
+RECORDS = "[0-9]*-of-[0-9]*.json"  # the folder may also contain the user's own files
 
 
 @dataclass(frozen=True)
@@ -40,7 +40,7 @@ def record(out: Path, part: int, of: int, fingerprint: str, finished: bool) -> N
 def _records(out: Path) -> list[Record]:
     """Returns all records, oldest first."""
     found = []
-    for path in (out / FOLDER).glob("[!.]*.json"):
+    for path in (out / FOLDER).glob(RECORDS):
         try:
             found.append(Record(**read_json(path) or {}))
         except (GraderError, TypeError):
@@ -67,7 +67,8 @@ def unfinished(out: Path) -> list[int]:
 
 
 def clear(out: Path) -> None:
-    shutil.rmtree(out / FOLDER, ignore_errors=True)
+    for path in (out / FOLDER).glob(RECORDS):
+        path.unlink(missing_ok=True)
 
 
 def merge(out: Path, other: Path) -> None:

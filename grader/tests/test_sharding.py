@@ -195,3 +195,12 @@ def test_the_manuals_command_for_gnu_parallel_works_twice(course: Course) -> Non
         environment = {**os.environ, "PARALLEL_HOME": str(course.root)}
         subprocess.run(["bash", "-c", line], cwd=ROOT, env=environment, check=True)
         assert course.result(student).score == 70
+
+
+def test_an_unsharded_run_keeps_the_users_files(course: Course) -> None:
+    own = course.out / "shards/notes.json"
+    own.parent.mkdir(parents=True)
+    own.write_text("[]")
+    course.add_submission("ada")
+    assert call(course, "grade", str(course.submissions)) == 0
+    assert own.read_text() == "[]"
