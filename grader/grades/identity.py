@@ -11,8 +11,8 @@ If a step would merge two students of the same lab, it merges none of the record
 involved and reports the match as uncertain. Two submissions to the same lab are merged
 only if a platform gives them the same ID, login or email address.
 
-A participant number is valid for one assignment only. In the records passed to join(),
-it therefore has the form ASSIGNMENT:NUMBER.
+A participant number is valid for one assignment only. If the records passed to join()
+cover several assignments, it must have the form ASSIGNMENT:NUMBER.
 """
 
 from __future__ import annotations
@@ -201,7 +201,11 @@ def _differ(one: Iterable[Student], other: Iterable[Student], kind: str) -> bool
 def _participants_differ(one: Group, other: Group) -> bool:
     """Returns whether two groups have different numbers in the same assignment."""
     a, b = (
-        dict(s.participant.rsplit(":", 1) for s in _students(group) if s.participant)
+        {
+            s.participant.rpartition(":")[0]: s.participant
+            for s in _students(group)
+            if s.participant
+        }
         for group in (one, other)
     )
     return any(a[assignment] != b[assignment] for assignment in a.keys() & b.keys())

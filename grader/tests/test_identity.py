@@ -214,3 +214,10 @@ def test_a_class_on_three_platforms(seed: int) -> None:
         assert [m.list_index for m in group] in (
             [[0, 1, 2, 3]] if alone else [[0, 1, 3], [2]]
         )
+
+
+def test_moodle_namesakes_match_across_two_gradings_of_one_lab() -> None:
+    """This is how the diff command joins two results folders."""
+    both = [Student("Jun Wei", f"moodle-{n}", participant=n) for n in "12"]
+    groups = join([both, both]).groups
+    assert [[m.student for m in group] for group in groups] == [[s, s] for s in both]
