@@ -40,11 +40,12 @@ class ReadRepairRules : public StoreRules
             if (!reply.own || repliers.Has(reply.from) ||
                 reply.time_us > kept_until_us)
                 continue;
-            // An owner may have read its store directly when the get started.
-            // Its later reply to itself is then a duplicate that it can ignore.
-            if (is_owner && reply.from == get.node)
-                continue;
             repliers.Add(reply.from);
+            // An owner or a fallback may have read its store directly when the
+            // get started. Its later reply to itself is then a duplicate that
+            // it can ignore.
+            if (reply.from == get.node)
+                continue;
             replies.push_back(&reply);
             if (!Includes(*merged, *reply.set)) {
                 merged = Merged(merged, reply.set);
