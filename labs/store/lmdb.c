@@ -14,23 +14,31 @@
  * - The folder is missing, locked by another process, or on a file system
  *   without locks or mmap. store_lmdb fails with a message that suggests a fix.
  * - The data file is truncated. store_lmdb either reports corruption or raises
- *   SIGBUS (see check_length). */
+ *   SIGBUS (see check_length).
+ * - A page is damaged. The call that reaches it either reports corruption or
+ *   crashes (see store_lmdb_is_running). Damage inside a value goes
+ *   undetected, because LMDB has no checksums. */
 #define _GNU_SOURCE
+#include "store/errors.h"
 #include "store/store.h"
 
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <lmdb.h>
+#include <signal.h>
 #include <stdbool.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 enum {
     FILE_MODE = 0600,
     LOCK_FILE_SIZE = 8192, /* LMDB's default, enough for 126 readers */
+    NEARLY_FULL_BYTES = 1 << 20,
 };
 
 struct lmdb {
@@ -41,82 +49,32 @@ struct lmdb {
     MDB_txn *reader; /* reset and renewed, not reallocated */
     bool reading;    /* true while `reader` is active */
     MDB_txn *writer; /* NULL if there are no unsynced writes */
+    size_t writes;   /* number of writes in that transaction */
     bool broken;     /* true after a failed write or sync */
-    const char *why; /* message for the last error */
 };
+
+/* Set during the LMDB calls that follow pointers in the data file. */
+static volatile sig_atomic_t running;
 
 /* ---- Errors ---- */
 
-static const char *error_message(int error)
+/* LMDB reports a partial write as EIO, even if the cause is a full disk.
+ * Returns ENOSPC in that case, and otherwise `error`. */
+static int root_cause(const struct lmdb *lmdb, int error)
 {
-    switch (error) {
-    case ENOENT:
-        return "the store's folder does not exist; create it first";
-    case ENOTDIR:
-        return "the store's path is not a folder; specify a folder";
-    case EWOULDBLOCK:
-        return "another process is using the store's folder; stop it, or give "
-               "this node its own folder";
-    case EACCES:
-    case EPERM:
-    case EROFS:
-        return "the store's folder is not writable; change its owner or "
-               "permissions";
-    case ENOSPC:
-    case EDQUOT:
-        return "the disk that holds the store's folder is full; free up some "
-               "space";
-    case EINVAL:
-        return "the store's size must be at least one page; increase it";
-    case ENODEV:
-        return "the store's folder is on a file system that cannot lock or "
-               "memory-map files, such as a Windows drive in WSL or a folder "
-               "shared with a virtual machine; choose a different folder (make "
-               "cluster DATA=folder)";
-    case ENOMEM:
-        return "no memory is available for the store; raise the process's "
-               "memory limit or reduce the store's size";
-    case MDB_MAP_FULL:
-        return "the store is full; reopen it with a larger size limit";
-    case MDB_INVALID:
-    case MDB_VERSION_MISMATCH:
-    case MDB_CORRUPTED:
-    case MDB_PAGE_NOTFOUND:
-        return "the store's files are damaged or are not an LMDB database; a "
-               "lab 4 node can rejoin with an empty folder and a higher "
-               "--disk, which make cluster sets automatically";
-    default:
-        return "the store's files could not be read or written; check the disk "
-               "that holds them";
-    }
-}
+    struct statvfs disk;
 
-static int error_code(int error)
-{
-    switch (error) {
-    case ENOENT:
-    case ENOTDIR:
-    case EINVAL:
-        return DYN_EINVAL;
-    case EWOULDBLOCK:
-        return DYN_EEXIST;
-    case ENOMEM:
-        return DYN_ENOMEM;
-    case MDB_INVALID:
-    case MDB_VERSION_MISMATCH:
-    case MDB_CORRUPTED:
-    case MDB_PAGE_NOTFOUND:
-        return DYN_ECORRUPT;
-    default:
-        return DYN_EIO;
-    }
+    if (error == EIO && fstatvfs(lmdb->folder, &disk) == 0 &&
+        disk.f_bavail * disk.f_frsize < NEARLY_FULL_BYTES)
+        return ENOSPC;
+    return error;
 }
 
 /* Records the error of an operation on an open store, and returns the matching
  * DYN_ code. */
 static int fail(struct lmdb *lmdb, int error)
 {
-    lmdb->why = error_message(error);
+    lmdb->store.why = store_error_message(root_cause(lmdb, error));
     return error == ENOMEM ? DYN_ENOMEM : DYN_EIO;
 }
 
@@ -134,7 +92,12 @@ static int mark_broken(struct lmdb *lmdb, int error)
 
 const char *store_lmdb_why(const struct store *store)
 {
-    return ((const struct lmdb *)store)->why;
+    return store->why;
+}
+
+bool store_lmdb_is_running(void)
+{
+    return running != 0;
 }
 
 /* ---- Transactions ---- */
@@ -193,6 +156,7 @@ static int begin_write(struct lmdb *lmdb)
         return mark_broken(lmdb, error);
     }
     assert(lmdb->writer != NULL);
+    lmdb->writes++;
     return DYN_OK;
 }
 
@@ -207,7 +171,11 @@ static int lmdb_get(struct store *store, struct slice key, struct slice *value)
 
     if (rv != DYN_OK)
         return rv;
+    running = true;
     rv = mdb_get(txn, lmdb->dbi, &name, &found);
+    running = false;
+    if (rv == 0 && found.mv_size > STORE_VALUE_MAX)
+        rv = MDB_CORRUPTED;
     if (rv == MDB_NOTFOUND)
         return DYN_ENOENT;
     if (rv != 0)
@@ -224,7 +192,9 @@ static int lmdb_put(struct store *store, struct slice key, struct slice value)
 
     if (rv != DYN_OK)
         return rv;
+    running = true;
     rv = mdb_put(lmdb->writer, lmdb->dbi, &name, &content, 0);
+    running = false;
     return rv == 0 ? DYN_OK : mark_broken(lmdb, rv);
 }
 
@@ -236,7 +206,9 @@ static int lmdb_remove(struct store *store, struct slice key)
 
     if (rv != DYN_OK)
         return rv;
+    running = true;
     rv = mdb_del(lmdb->writer, lmdb->dbi, &name, NULL);
+    running = false;
     return rv == 0 || rv == MDB_NOTFOUND ? DYN_OK : mark_broken(lmdb, rv);
 }
 
@@ -259,6 +231,18 @@ static int seek(MDB_cursor *cursor, struct slice after, MDB_val *name,
     return mdb_cursor_get(cursor, name, content, MDB_SET_RANGE);
 }
 
+/* Returns false if the result of a seek is evidently from a damaged page. A key
+ * that is out of order could make a scan loop forever. */
+static bool is_plausible(struct slice after, MDB_val name, MDB_val content)
+{
+    const size_t common = after.size < name.mv_size ? after.size : name.mv_size;
+    const int order = common > 0 ? memcmp(name.mv_data, after.data, common) : 0;
+
+    return name.mv_size <= STORE_KEY_MAX &&
+           content.mv_size <= STORE_VALUE_MAX &&
+           (order > 0 || (order == 0 && name.mv_size > after.size));
+}
+
 static int lmdb_next(struct store *store, struct slice after, struct slice *key,
                      struct slice *value)
 {
@@ -273,7 +257,11 @@ static int lmdb_next(struct store *store, struct slice after, struct slice *key,
     rv = mdb_cursor_open(txn, lmdb->dbi, &cursor);
     if (rv != 0)
         return fail(lmdb, rv);
+    running = true;
     rv = seek(cursor, after, &name, &content);
+    if (rv == 0 && !is_plausible(after, name, content))
+        rv = MDB_CORRUPTED;
+    running = false;
     mdb_cursor_close(cursor);
     if (rv == MDB_NOTFOUND)
         return DYN_ENOENT;
@@ -298,8 +286,25 @@ static int lmdb_sync(struct store *store)
     assert(!lmdb->reading); /* an open snapshot would miss this commit */
     /* mdb_txn_commit frees the transaction even on failure. */
     lmdb->writer = NULL;
+    lmdb->writes = 0;
+    running = true;
     error = mdb_txn_commit(writer);
+    running = false;
     return error == 0 ? DYN_OK : mark_broken(lmdb, error);
+}
+
+/* In a large tree, each write tends to modify a different leaf. In a small one,
+ * the writes can modify at most all of its pages. */
+static size_t lmdb_unsynced_pages(struct store *store)
+{
+    struct lmdb *lmdb = (struct lmdb *)store;
+    MDB_stat tree;
+    size_t pages;
+
+    if (lmdb->writer == NULL || mdb_stat(lmdb->writer, lmdb->dbi, &tree) != 0)
+        return lmdb->writes;
+    pages = tree.ms_branch_pages + tree.ms_leaf_pages + tree.ms_overflow_pages;
+    return lmdb->writes < pages ? lmdb->writes : pages;
 }
 
 static void lmdb_close(struct store *store)
@@ -401,6 +406,9 @@ static int open_environment(struct lmdb *lmdb, const char *folder,
                             size_t size_bytes)
 {
     size_t page = (size_t)sysconf(_SC_PAGESIZE);
+    struct stat file;
+    const bool is_new =
+        fstatat(lmdb->folder, "data.mdb", &file, 0) != 0 && errno == ENOENT;
     int error = mdb_env_create(&lmdb->env);
 
     if (error != 0)
@@ -408,6 +416,9 @@ static int open_environment(struct lmdb *lmdb, const char *folder,
     error = mdb_env_set_mapsize(lmdb->env, size_bytes / page * page);
     if (error == 0)
         error = mdb_env_open(lmdb->env, folder, MDB_NOTLS, FILE_MODE);
+    /* A partly written new file would later be reported as damaged. */
+    if (error != 0 && is_new)
+        (void)unlinkat(lmdb->folder, "data.mdb", 0);
     /* EINVAL and ENODEV both mean that mmap is not supported. */
     if (error == EINVAL)
         return ENODEV;
@@ -433,6 +444,7 @@ int store_lmdb(struct store **store, const char *folder, size_t size_bytes,
         .next = lmdb_next,
         .sync = lmdb_sync,
         .close = lmdb_close,
+        .unsynced_pages = lmdb_unsynced_pages,
     };
     struct lmdb *lmdb = calloc(1, sizeof *lmdb);
     int error = ENOMEM;
@@ -441,14 +453,17 @@ int store_lmdb(struct store **store, const char *folder, size_t size_bytes,
         goto failed;
     lmdb->store.engine = &engine;
     lmdb->folder = lmdb->lock = -1;
-    lmdb->why = "nothing has failed";
+    lmdb->store.why = "nothing has failed";
     error = size_bytes < (size_t)sysconf(_SC_PAGESIZE)
                 ? EINVAL
                 : lock_folder(lmdb, folder);
     if (error == 0)
         error = reserve_lock_file(lmdb);
-    if (error == 0)
+    if (error == 0) {
+        running = true;
         error = open_environment(lmdb, folder, size_bytes);
+        running = false;
+    }
     if (error != 0)
         goto failed;
     *store = &lmdb->store;
@@ -457,6 +472,6 @@ int store_lmdb(struct store **store, const char *folder, size_t size_bytes,
 failed:
     if (lmdb != NULL)
         lmdb_close(&lmdb->store);
-    *why = error_message(error);
-    return error_code(error);
+    *why = store_error_message(error);
+    return store_error_code(error);
 }

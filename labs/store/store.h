@@ -1,6 +1,8 @@
 /* store.h: the interface between a runtime and a node's local store.
  *
- * There are two engines: in-memory (for simulations) and LMDB (for real nodes).
+ * Simulations use the in-memory engine. Real nodes use LMDB behind a
+ * write-ahead log (wal.h).
+ *
  * A write is visible immediately and becomes durable at the next sync. A crash
  * before that sync loses the most recent writes. Callers must ensure that keys
  * are 1 to STORE_KEY_MAX bytes long, and values at most STORE_VALUE_MAX
@@ -11,6 +13,8 @@
 #include "dynamo/env.h"
 #include "dynamo/err.h"
 #include "dynamo/slice.h"
+
+#include <stdbool.h>
 
 struct store;
 
@@ -27,11 +31,16 @@ struct store_engine {
                 struct slice *value);
     int (*sync)(struct store *store);
     void (*close)(struct store *store);
+    /* Estimates the number of pages that the next sync will write. Only an
+     * engine that is used behind a write-ahead log needs this function. */
+    size_t (*unsynced_pages)(struct store *store);
 };
 
 /* Engines embed this as their first member. */
 struct store {
     const struct store_engine *engine;
+    /* A static message that describes the last error of an on-disk store. */
+    const char *why;
 };
 
 /* Creates an empty in-memory store. Returns NULL if out of memory. */
@@ -56,5 +65,10 @@ int store_lmdb(struct store **store, const char *folder, size_t size_bytes,
 /* Returns a static message that describes the last error of an LMDB store, or
  * "nothing has failed". */
 const char *store_lmdb_why(const struct store *store);
+
+/* Returns true if this process is inside a call to LMDB. LMDB trusts its pages,
+ * so a crash during a call means that the data file is damaged. This function
+ * is safe to call from a signal handler. */
+bool store_lmdb_is_running(void);
 
 #endif

@@ -57,6 +57,7 @@ const store_engine kFailing = {
     },
     nullptr, // env never syncs
     nullptr,
+    nullptr,
 };
 
 class Env : public testing::Test
@@ -109,7 +110,7 @@ class Env : public testing::Test
     }
 
     store *inner_ = store_memory();
-    FailingStore failing_ = {{&kFailing}, inner_, INT_MAX, DYN_EIO};
+    FailingStore failing_ = {{&kFailing, nullptr}, inner_, INT_MAX, DYN_EIO};
     env *env_ = env_open(&failing_.base, 7);
 };
 

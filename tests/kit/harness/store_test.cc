@@ -1,7 +1,6 @@
 // store_test.cc: tests the local storage engines (labs/store) against a
 // std::map.
-#include "harness/base/contract.h"
-#include "kit/harness/slices.h"
+#include "kit/harness/store_helpers.h"
 
 extern "C" {
 #include "dynamo/prng.h"
@@ -26,88 +25,18 @@ extern "C" {
 namespace
 {
 
-using Map = std::map<std::string, std::string>;
-using Engines = std::vector<std::pair<std::string, store *>>;
+// ---- All engines ----
 
-constexpr size_t kSize = 64 << 20;
-
-int Put(store *s, const std::string &key, const std::string &value)
-{
-    return s->engine->put(s, Slice(key), Slice(value));
-}
-int Remove(store *s, const std::string &key)
-{
-    return s->engine->remove(s, Slice(key));
-}
-// Returns the value of `key`, or the name of the error.
-std::string Get(store *s, const std::string &key)
-{
-    slice value;
-    const int rv = s->engine->get(s, Slice(key), &value);
-
-    return rv == DYN_OK ? Text(value) : dyn_error_name(rv);
-}
-
-// Returns the store's contents, and checks that `next` visits the keys in
-// strictly ascending order.
-Map Contents(store *s)
-{
-    Map contents;
-    std::string last;
-    slice key, value;
-    int rv;
-
-    while ((rv = s->engine->next(s, Slice(last), &key, &value)) == DYN_OK) {
-        EXPECT_LT(last, Text(key));
-        last = Text(key);
-        contents[last] = Text(value);
-    }
-    EXPECT_EQ(rv, DYN_ENOENT);
-    return contents;
-}
-
-// A temporary directory that is deleted recursively by the destructor.
-class Folder
-{
-  public:
-    Folder()
-    {
-        path_ = (std::filesystem::temp_directory_path() / "storeXXXXXX");
-        if (mkdtemp(path_.data()) == nullptr)
-            path_.clear();
-    }
-    ~Folder()
-    {
-        std::filesystem::remove_all(path_);
-    }
-    const char *Path() const
-    {
-        return path_.c_str();
-    }
-    store *Open(size_t size = kSize) const
-    {
-        store *opened = nullptr;
-        const char *why = "";
-
-        EXPECT_EQ(store_lmdb(&opened, Path(), size, &why), DYN_OK) << why;
-        return opened;
-    }
-
-  private:
-    std::string path_;
-};
-
-// ---- Both engines ----
-
-class BothStores : public testing::TestWithParam<const char *>
+class AllStores : public testing::TestWithParam<const char *>
 {
   protected:
-    BothStores()
-        : store_(GetParam() == std::string("lmdb") ? folder_.Open()
-                                                   : store_memory())
+    AllStores()
+        : store_(GetParam() == std::string("lmdb")  ? folder_.Open()
+                 : GetParam() == std::string("wal") ? folder_.OpenWal()
+                                                    : store_memory())
     {
     }
-    ~BothStores() override
+    ~AllStores() override
     {
         store_->engine->close(store_);
     }
@@ -115,7 +44,8 @@ class BothStores : public testing::TestWithParam<const char *>
     store *store_;
 };
 
-INSTANTIATE_TEST_SUITE_P(Engines, BothStores, testing::Values("memory", "lmdb"),
+INSTANTIATE_TEST_SUITE_P(Engines, AllStores,
+                         testing::Values("memory", "lmdb", "wal"),
                          [](const auto &test) { return test.param; });
 
 std::string RandomKey(prng *random)
@@ -132,7 +62,7 @@ std::string RandomKey(prng *random)
     return key;
 }
 
-TEST_P(BothStores, AgreeWithAMapOverRandomOperations)
+TEST_P(AllStores, AgreeWithAMapOverRandomOperations)
 {
     prng random = prng_seeded(1);
     Map map;
@@ -182,7 +112,7 @@ TEST_P(BothStores, AgreeWithAMapOverRandomOperations)
     EXPECT_GT(map.size(), 100u);
 }
 
-TEST_P(BothStores, KeysAreOrderedLexicographically)
+TEST_P(AllStores, KeysAreOrderedLexicographically)
 {
     const std::string longest(STORE_KEY_MAX, '\xff');
     const std::vector<std::string> keys = {std::string("\0", 1),
@@ -207,7 +137,7 @@ TEST_P(BothStores, KeysAreOrderedLexicographically)
     EXPECT_EQ(Text(key), longest);
 }
 
-TEST_P(BothStores, HoldTheLargestKeyAndValue)
+TEST_P(AllStores, HoldTheLargestKeyAndValue)
 {
     const std::string key(STORE_KEY_MAX, 'k'), value(STORE_VALUE_MAX, 'v');
 
@@ -323,13 +253,6 @@ TEST(StoreOnDisk, SurvivesSigkill)
     EXPECT_EQ(Contents(s).size(), 100u);
     EXPECT_EQ(Get(s, "unsynced"), "DYN_ENOENT");
     s->engine->close(s);
-}
-
-std::string ReadFile(const std::string &path)
-{
-    std::ifstream in(path, std::ios::binary);
-
-    return {std::istreambuf_iterator<char>(in), {}};
 }
 
 // Simulates a power failure during a commit. Any subset of the data pages may

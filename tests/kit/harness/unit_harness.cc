@@ -11,4 +11,5 @@
 #include "placement_test.cc"
 #include "ring_model_test.cc"
 #include "store_test.cc"
+#include "wal_test.cc"
 #include "wire_test.cc"

@@ -1,0 +1,103 @@
+#include "store/errors.h"
+
+#include "dynamo/err.h"
+
+#include <errno.h>
+#include <lmdb.h>
+#include <stdbool.h>
+
+#define HOW_TO_RECOVER                                                         \
+    "if the folder is a copy, stop the original and copy it again; "           \
+    "otherwise, a lab 4 node can rejoin with an empty folder and a higher "    \
+    "--disk, which make cluster sets automatically"
+
+/* LMDB has no checksums. It returns these errors if a page is inconsistent with
+ * the rest of the tree. */
+static bool is_damaged_data(int error)
+{
+    return error == MDB_INVALID || error == MDB_VERSION_MISMATCH ||
+           error == MDB_CORRUPTED || error == MDB_PAGE_NOTFOUND ||
+           error == MDB_PAGE_FULL || error == MDB_CURSOR_FULL ||
+           error == MDB_INCOMPATIBLE || error == MDB_BAD_TXN;
+}
+
+const char *store_damaged_message(void)
+{
+    return "the store's data.mdb is damaged, truncated or not an LMDB "
+           "database; " HOW_TO_RECOVER;
+}
+
+const char *store_error_message(int error)
+{
+    switch (error) {
+    case ENOENT:
+        return "the store's folder does not exist; create it first";
+    case ENOTDIR:
+        return "the store's path is not a folder; specify a folder";
+    case EWOULDBLOCK:
+        return "another process is using the store's folder; stop it, or give "
+               "this node its own folder";
+    case EACCES:
+    case EPERM:
+    case EROFS:
+        return "the store's folder is not writable; change its owner or "
+               "permissions";
+    case ENOSPC:
+    case EDQUOT:
+        return "the disk that holds the store's folder is full; free up some "
+               "space";
+    case EFBIG:
+        return "a file of the store has reached the file size limit; raise the "
+               "limit (ulimit -f)";
+    case EINVAL:
+        return "the store's size must be at least one page; increase it";
+    case ENODEV:
+        return "the store's folder is on a file system that cannot lock or "
+               "memory-map files, such as a Windows drive in WSL or a folder "
+               "shared with a virtual machine; choose a different folder (make "
+               "cluster DATA=folder)";
+    case ENOMEM:
+        return "no memory is available for the store; raise the process's "
+               "memory limit or reduce the store's size";
+    case MDB_MAP_FULL:
+        return "the store is full; reopen it with a larger size limit";
+    case STORE_LOG_MISSING:
+        return "the store is damaged: it was not shut down cleanly, and its "
+               "wal.log is missing or truncated; " HOW_TO_RECOVER;
+    case STORE_LOG_DAMAGED:
+        return "the store is damaged: committed writes are missing between "
+               "data.mdb and the last record of wal.log; " HOW_TO_RECOVER;
+    case STORE_LOG_FOREIGN:
+        return "the store is damaged: data.mdb and wal.log belong to different "
+               "stores; " HOW_TO_RECOVER;
+    case STORE_FORMAT_UNKNOWN:
+        return "the store's data.mdb is damaged, or was written by a newer "
+               "release; upgrade, or restore the folder";
+    default:
+        return is_damaged_data(error)
+                   ? store_damaged_message()
+                   : "the store's files could not be read or written; check "
+                     "the disk that holds them";
+    }
+}
+
+int store_error_code(int error)
+{
+    switch (error) {
+    case ENOENT:
+    case ENOTDIR:
+    case EINVAL:
+        return DYN_EINVAL;
+    case EWOULDBLOCK:
+        return DYN_EEXIST;
+    case ENOMEM:
+        return DYN_ENOMEM;
+    case STORE_LOG_MISSING:
+    case STORE_LOG_DAMAGED:
+    case STORE_LOG_FOREIGN:
+    case STORE_FORMAT_UNKNOWN:
+        return DYN_ECORRUPT;
+    default:
+        return is_damaged_data(error) ? DYN_ECORRUPT : DYN_EIO;
+    }
+}

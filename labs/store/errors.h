@@ -1,0 +1,23 @@
+/* errors.h: error reporting for the on-disk engines. `error` is an errno value,
+ * an LMDB error, or one of the codes below. */
+#ifndef STORE_ERRORS_H
+#define STORE_ERRORS_H
+
+/* LMDB's errors are below -30000, and errno values are positive. */
+enum {
+    STORE_LOG_MISSING = -1,
+    STORE_LOG_DAMAGED = -2,
+    STORE_LOG_FOREIGN = -3,
+    STORE_FORMAT_UNKNOWN = -4,
+};
+
+/* Returns a static message that describes the error and how to fix it. */
+const char *store_error_message(int error);
+
+/* Returns the DYN_ code for an error that occurred while opening a store. */
+int store_error_code(int error);
+
+/* Returns the message for a store whose data file is damaged. */
+const char *store_damaged_message(void);
+
+#endif

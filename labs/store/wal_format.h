@@ -1,0 +1,93 @@
+/* wal_format.h: the on-disk format of the write-ahead log (store format 2).
+ * Integers are big-endian.
+ *
+ * The file wal.log is a series of records. Each record holds the writes of one
+ * sync, and starts at a multiple of WAL_ALIGNMENT:
+ *
+ *   16 bytes  MD5 of the rest of the record
+ *    8 bytes  store ID
+ *    8 bytes  sequence number, one higher than that of the previous sync
+ *    4 bytes  total size of the writes
+ *   writes    each with the key's size (2), the value's size (4; all ones for a
+ *             delete), the key and the value
+ *
+ * After a checkpoint, the log restarts at offset 0 and overwrites the old
+ * records. Their lower sequence numbers identify them as obsolete.
+ *
+ * The checkpoint itself is an entry of the underlying store, so it is committed
+ * atomically with the data. A store without that entry is either new or in
+ * format 1, which had no log. */
+#ifndef STORE_WAL_FORMAT_H
+#define STORE_WAL_FORMAT_H
+
+#include "dynamo/node.h"
+#include "dynamo/slice.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#define WAL_FILE "wal.log"
+
+enum {
+    WAL_ALIGNMENT = 512, /* a disk sector */
+    WAL_HEADER_SIZE = 36,
+    WAL_WRITE_HEADER_SIZE = 6,
+    CLUSTER_NAME_MAX = 32,
+    WAL_CHECKPOINT_SIZE = 30 + CLUSTER_NAME_MAX,
+};
+
+/* The owner of a store. */
+struct store_owner {
+    char cluster[CLUSTER_NAME_MAX + 1];
+    node_id node;
+    uint32_t disk; /* see program.h */
+};
+
+struct wal_checkpoint {
+    uint64_t store_id; /* random and nonzero */
+    uint64_t sequence; /* the last sync that the underlying store contains */
+    uint32_t log_size; /* 0 if the store was shut down cleanly and has no log */
+    struct store_owner owner;
+};
+
+/* Returns the key of the checkpoint. It is longer than any key that the labs'
+ * programs store. */
+struct slice wal_checkpoint_key(void);
+
+void wal_checkpoint_encode(const struct wal_checkpoint *checkpoint,
+                           uint8_t bytes[WAL_CHECKPOINT_SIZE]);
+
+/* Returns false if `bytes` is not a checkpoint in this format. */
+bool wal_checkpoint_decode(struct wal_checkpoint *checkpoint,
+                           struct slice bytes);
+
+/* Encodes a put, or a delete if `value` is NULL. `at` must have space for
+ * WAL_WRITE_HEADER_SIZE bytes, the key and the value. */
+void wal_write_encode(uint8_t *at, struct slice key, const struct slice *value);
+
+/* Fills in the header and the padding of a record whose first `size` bytes are
+ * the header and the writes. Returns the padded size. */
+size_t wal_record_seal(uint8_t *record, size_t size, uint64_t store_id,
+                       uint64_t sequence);
+
+/* Applies a put, or a delete if `value` is NULL. Returns false on failure. */
+typedef bool wal_apply(void *context, struct slice key,
+                       const struct slice *value);
+
+/* Applies the records of `log` that follow the checkpoint, in order, and
+ * advances checkpoint->sequence past each of them. Stops at the first invalid
+ * record, which a crash may have torn.
+ * Returns 0, STORE_LOG_DAMAGED if a valid record is malformed, or ECANCELED if
+ * `apply` failed. */
+int wal_replay(struct slice log, struct wal_checkpoint *checkpoint,
+               wal_apply *apply, void *context);
+
+/* Checks that wal_replay, which has advanced `checkpoint`, missed nothing. A
+ * record is written only after its predecessor is durable, so any newer record
+ * proves that committed writes are missing. Returns STORE_LOG_DAMAGED in that
+ * case, STORE_LOG_FOREIGN if the log belongs to another store, and otherwise
+ * 0. */
+int wal_check_rest(struct slice log, const struct wal_checkpoint *checkpoint);
+
+#endif
