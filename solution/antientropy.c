@@ -137,6 +137,7 @@ static inline int find_range(struct antientropy *antientropy,
             (antientropy->range_count - index) * sizeof(struct range *));
     grown[index] = created;
     antientropy->range_count++;
+    antientropy->config.tree_opened(antientropy->config.context, created->tree);
     *range = created;
     return DYN_OK;
 }
@@ -162,7 +163,7 @@ int antientropy_open(struct antientropy **antientropy,
     rv = created->owners == NULL || created->name == NULL
              ? DYN_ENOMEM
              : merkle_open(&created->empty_tree);
-    while (rv == DYN_OK &&
+    while (rv == DYN_OK && !config->load_later &&
            coordinator_next(config->store, env, key, &key, &set) == DYN_OK)
         rv = antientropy_storing(created, key, set);
     if (rv != DYN_OK) {

@@ -11,6 +11,7 @@
  *     transition_reads.c  (M) fetches keys that have not reached this node yet
  *     previous_rings.c    (M) the other rings that may still hold keys
  *     rebalance.c         (M) turns keys that have new owners into hints
+ *     tree_scheduler.c        rebuilds large Merkle trees over many events
  *     placement.c             the current ring, and the owners of a key
  *     node_status.c           the reply to "status?"
  *
@@ -34,6 +35,7 @@
 #include "rebalance.h"
 #include "replica_hooks.h"
 #include "transition_reads.h"
+#include "tree_scheduler.h"
 #include "view_barrier.h"
 
 #include <assert.h>
@@ -43,7 +45,7 @@
 /* Failure detector settings, in multiples of retry_ms. */
 enum { SUSPECT_TIMEOUT = 2, PROBE_INTERVAL = 1, PROBE_INTERVAL_MAX = 20 };
 
-enum { REBALANCE_PAUSE_MS = 1 }; /* delay between batches of keys */
+enum { STEP_PAUSE_MS = 1 }; /* delay between the steps of a scan */
 
 /* program.h uses `struct node *` for the state of any program, but in this
  * folder that type refers to the coordinator's state. The only exceptions are
@@ -57,12 +59,12 @@ struct dynamo_node {
     /* Your components. */
     struct node *coordinator;
     struct detector *detector;
-    struct handoff *handoff;         /* NULL if hinted handoff is disabled */
-    struct antientropy *antientropy; /* NULL if anti-entropy is disabled */
-    struct gossip *gossip;           /* NULL if the membership is static */
+    struct handoff *handoff; /* NULL if hinted handoff is disabled */
+    struct gossip *gossip;   /* NULL if the membership is static */
 
     /* The modules in this folder. */
     struct placement placement;
+    struct tree_scheduler trees; /* owns your anti-entropy component */
     struct rebalance rebalance;
     struct previous_rings previous_rings;
     struct transition_reads reads;
@@ -76,7 +78,7 @@ struct dynamo_node {
 
     /* A timer ID of 0 means that the timer is not armed. */
     timer_id probe_timer, handoff_timer, sync_timer;
-    timer_id gossip_timer, rebalance_timer, read_timer;
+    timer_id gossip_timer, rebalance_timer, read_timer, trees_timer;
 };
 
 static struct dynamo_node *as_dynamo_node(struct node *state)
@@ -99,12 +101,16 @@ static int check_antientropy_stub(struct dynamo_node *node, struct env *env)
         .hash = {(const uint8_t *)"", 0}};
 
     memset(node->nodes, 0xff, size);
-    if (!antientropy_take(node->antientropy, env, node->config.self, &request))
+    if (!antientropy_take(node->trees.antientropy, env, node->config.self,
+                          &request))
         return log_error(env, "antientropy_take", DYN_ETODO);
     return DYN_OK;
 }
 
-static int open_antientropy(struct dynamo_node *node, struct env *env)
+/* Reopens anti-entropy, because it holds a pointer to the ring and derives its
+ * key ranges from the ring. Takes ownership of `old_ring`. */
+static int restart_antientropy(struct dynamo_node *node, struct env *env,
+                               struct ring *old_ring)
 {
     const struct antientropy_config config = {.self = node->config.self,
                                               .n = node->config.n,
@@ -113,12 +119,21 @@ static int open_antientropy(struct dynamo_node *node, struct env *env)
                                               .detector = node->detector};
     int rv;
 
-    assert(node->antientropy == NULL);
-    if (node->config.sync_ms == 0)
+    if (node->config.sync_ms == 0) {
+        ring_close(old_ring);
         return DYN_OK;
-    rv = log_error(env, "antientropy_open",
-                   antientropy_open(&node->antientropy, &config, env));
-    return rv == DYN_OK ? check_antientropy_stub(node, env) : rv;
+    }
+    rv = lab4_trees_restart(&node->trees, env, &config, old_ring);
+    return rv == DYN_OK && node->trees.antientropy != NULL
+               ? check_antientropy_stub(node, env)
+               : rv;
+}
+
+/* Returns true if anti-entropy is open and its trees are complete. */
+static bool can_compare_trees(const struct dynamo_node *node)
+{
+    return node->trees.antientropy != NULL &&
+           !lab4_trees_are_rebuilding(&node->trees);
 }
 
 /* Builds the ring of the latest view, or of all configured nodes if the
@@ -165,14 +180,10 @@ static int switch_ring(struct dynamo_node *node, struct env *env)
         ring_close(ring);
         return rv;
     }
-    /* Reopen anti-entropy, because it holds a pointer to the ring and derives
-     * its key ranges from the ring. */
-    antientropy_close(node->antientropy);
-    node->antientropy = NULL;
-    lab4_placement_set_ring(&node->placement, ring);
     if (node->gossip != NULL)
         lab4_rebalance_start(&node->rebalance);
-    return open_antientropy(node, env);
+    return restart_antientropy(node, env,
+                               lab4_placement_set_ring(&node->placement, ring));
 }
 
 /* ---- Membership changes ----
@@ -248,8 +259,10 @@ static void arm_timers(struct dynamo_node *node, struct env *env)
     if (node->handoff_timer == 0 && node->handoff != NULL && handoff_any(env))
         node->handoff_timer =
             env_timer(env, config->handoff_ms, TIMER_HANDOFF, 0);
-    if (node->sync_timer == 0 && node->antientropy != NULL)
+    if (node->sync_timer == 0 && node->trees.antientropy != NULL)
         node->sync_timer = env_timer(env, config->sync_ms, TIMER_SYNC, 0);
+    if (node->trees_timer == 0 && node->trees.phase != TREES_IDLE)
+        node->trees_timer = env_timer(env, STEP_PAUSE_MS, TIMER_TREES, 0);
     if (node->gossip_timer == 0 && node->gossip != NULL)
         node->gossip_timer = env_timer(env, config->gossip_ms, TIMER_GOSSIP, 0);
     if (lab4_rebalance_is_due(&node->rebalance) &&
@@ -257,8 +270,7 @@ static void arm_timers(struct dynamo_node *node, struct env *env)
         lab4_rebalance_start(&node->rebalance);
     if (node->rebalance_timer == 0 &&
         lab4_rebalance_is_running(&node->rebalance))
-        node->rebalance_timer =
-            env_timer(env, REBALANCE_PAUSE_MS, TIMER_MOVE, 0);
+        node->rebalance_timer = env_timer(env, STEP_PAUSE_MS, TIMER_MOVE, 0);
     if (node->read_timer == 0 && lab4_reads_in_progress(&node->reads))
         node->read_timer = env_timer(env, config->retry_ms, TIMER_READ, 0);
 }
@@ -376,7 +388,7 @@ static int init_modules(struct dynamo_node *node)
         .coordinator = node->coordinator,
         .detector = node->detector,
         .handoff = node->handoff,
-        .antientropy = &node->antientropy,
+        .trees = &node->trees,
         .dynamic_membership = node->gossip != NULL,
         .rebalance = &node->rebalance,
         .reads = &node->reads};
@@ -413,7 +425,7 @@ static void on_close(struct node *state)
     lab4_barrier_close(&node->barrier);
     lab4_previous_rings_close(&node->previous_rings);
     lab4_rebalance_close(&node->rebalance);
-    antientropy_close(node->antientropy);
+    lab4_trees_close(&node->trees);
     gossip_close(node->gossip);
     if (node->coordinator != NULL)
         dvv_program.close(node->coordinator);
@@ -483,8 +495,10 @@ static void send_status(struct dynamo_node *node, struct env *env, node_id to,
         .detector = node->detector,
         .members = node->nodes,
         .member_count = count < capacity ? count : capacity,
-        .rebalancing = node->previous_rings.view_pending ||
-                       lab4_rebalance_is_running(&node->rebalance),
+        .announcing = node->previous_rings.view_pending,
+        .scanning = lab4_rebalance_is_running(&node->rebalance),
+        .keys_scanned = node->rebalance.keys_scanned,
+        .rebuilding_trees = lab4_trees_are_rebuilding(&node->trees),
         .lab3_coordinator = coordinator_rules(node->coordinator) == NULL};
 
     lab4_status_send(&status, env, to, operation);
@@ -531,8 +545,8 @@ static void dispatch_message(struct dynamo_node *node, struct env *env,
     if (node->gossip != NULL)
         handled = lab4_reads_on_message(&node->reads, env, from, message) ||
                   gossip_take(node->gossip, env, from, message, &view_changed);
-    if (!handled && node->antientropy != NULL)
-        handled = antientropy_take(node->antientropy, env, from, message);
+    if (!handled && can_compare_trees(node))
+        handled = antientropy_take(node->trees.antientropy, env, from, message);
     if (!handled && node->handoff != NULL)
         handled = handoff_take(node->handoff, env, from, message);
     if (!handled)
@@ -557,6 +571,11 @@ static void on_message(struct node *state, struct env *env, node_id from,
     } else if (message->kind == MESSAGE_PONG) {
         if (lab4_barrier_on_pong(&node->barrier, from, message->operation))
             poll_barrier(node, env);
+    } else if (message->kind == MESSAGE_ASK_TREE &&
+               lab4_trees_are_rebuilding(&node->trees)) {
+        /* An incomplete tree would make most keys look different. Reply with a
+         * "pong" instead, so that the peer does not suspect this node. */
+        send_pong(node, env, from, 0);
     } else {
         dispatch_message(node, env, from, message);
     }
@@ -579,10 +598,8 @@ static void on_timer(struct node *state, struct env *env, timer_id timer,
         break;
     case TIMER_SYNC:
         node->sync_timer = 0;
-        /* The pointer is NULL if anti-entropy could not be reopened after a
-         * ring change. */
-        if (node->antientropy != NULL)
-            antientropy_look(node->antientropy, env);
+        if (can_compare_trees(node))
+            antientropy_look(node->trees.antientropy, env);
         break;
     case TIMER_GOSSIP:
         node->gossip_timer = 0;
@@ -598,6 +615,10 @@ static void on_timer(struct node *state, struct env *env, timer_id timer,
     case TIMER_READ:
         node->read_timer = 0;
         lab4_reads_retry(&node->reads, env);
+        break;
+    case TIMER_TREES:
+        node->trees_timer = 0;
+        lab4_trees_step(&node->trees, env);
         break;
     default:
         dvv_program.on_timer(node->coordinator, env, timer, kind, arg);

@@ -9,6 +9,9 @@
 
 #include <stdint.h>
 
+/* A scan of the store stops at either limit, and continues in a later event. */
+enum { KEYS_PER_STEP = 256, BYTES_PER_STEP = 1 << 20 };
+
 /* In a host process, student code allocates from a separate heap
  * (labs/host/heap.h), and the build defines this macro as the function that
  * frees memory from that heap. */

@@ -1,5 +1,6 @@
 #include "node_status.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 
 enum { STATUS_SIZE_MAX = 4096 };
@@ -19,11 +20,11 @@ static void add_word(struct text *text, const char *word)
         text->size += (size_t)length;
 }
 
-static void add_node(struct text *text, node_id node)
+static void add_number(struct text *text, uint64_t number)
 {
-    char word[16];
+    char word[24];
 
-    snprintf(word, sizeof word, " %u", node);
+    snprintf(word, sizeof word, " %" PRIu64, number);
     add_word(text, word);
 }
 
@@ -35,18 +36,30 @@ void lab4_status_send(const struct node_status *status, struct env *env,
 
     add_word(&text, "members:");
     for (size_t i = 0; i < status->member_count; i++)
-        add_node(&text, status->members[i]);
+        add_number(&text, status->members[i]);
     add_word(&text, "\nsuspects:");
     for (size_t i = 0; i < config->member_count; i++)
         if (detector_suspects(status->detector, config->members[i],
                               env_now_ms(env)))
-            add_node(&text, config->members[i]);
+            add_number(&text, config->members[i]);
     add_word(&text, "\nrebalancing:");
-    if (status->rebalancing)
-        add_node(&text, config->self);
+    if (status->announcing || status->scanning)
+        add_number(&text, config->self);
     add_word(&text, "\nlab3-coordinator:");
     if (status->lab3_coordinator)
-        add_node(&text, config->self);
+        add_number(&text, config->self);
+    add_word(&text, "\ntransition: ");
+    if (status->announcing)
+        add_word(&text, "announcing");
+    else
+        add_word(&text, status->scanning ? "scanning" : "none");
+    add_word(&text, "\nkeys_scanned:");
+    add_number(&text, status->keys_scanned);
+    add_word(&text, "\ntrees: ");
+    if (config->sync_ms == 0)
+        add_word(&text, "disabled");
+    else
+        add_word(&text, status->rebuilding_trees ? "rebuilding" : "ready");
     add_word(&text, "\n");
     env_send(
         env, to,

@@ -1,10 +1,13 @@
 /* node_status.h: the reply to "status?", which the `show` command displays at
- * the cluster prompt. The reply has one list of nodes per line:
+ * the cluster prompt. INFO includes it too. The reply has one field per line:
  *
  *     members: 1 2 3
  *     suspects: 3
  *     rebalancing:        this node, while it is applying a membership change
  *     lab3-coordinator:   this node, if coordinator.c lacks support for lab 4
+ *     transition: none    or "announcing" or "scanning", while rebalancing
+ *     keys_scanned: 512   the progress of the current or last scan
+ *     trees: ready        or "rebuilding" or "disabled"
  */
 #ifndef LAB4_NODE_STATUS_H
 #define LAB4_NODE_STATUS_H
@@ -21,7 +24,10 @@ struct node_status {
     const struct detector *detector;
     const node_id *members; /* members of the current ring */
     size_t member_count;
-    bool rebalancing;
+    bool announcing; /* waiting until the other nodes have the latest view */
+    bool scanning;   /* looking for keys that have new owners */
+    uint64_t keys_scanned;
+    bool rebuilding_trees;
     bool lab3_coordinator;
 };
 

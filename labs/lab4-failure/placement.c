@@ -41,10 +41,13 @@ int lab4_placement_build_seed_ring(const struct placement *placement,
     return rv;
 }
 
-void lab4_placement_set_ring(struct placement *placement, struct ring *ring)
+struct ring *lab4_placement_set_ring(struct placement *placement,
+                                     struct ring *ring)
 {
-    ring_close(placement->ring);
+    struct ring *const previous = placement->ring;
+
     placement->ring = ring;
+    return previous;
 }
 
 int lab4_placement_find_owners(const struct placement *placement,

@@ -27,8 +27,10 @@ void lab4_placement_close(struct placement *placement);
 int lab4_placement_build_seed_ring(const struct placement *placement,
                                    struct ring **ring);
 
-/* Closes the current ring and takes ownership of `ring`. */
-void lab4_placement_set_ring(struct placement *placement, struct ring *ring);
+/* Takes ownership of `ring`, and returns the previous ring or NULL. The caller
+ * must close the result. */
+struct ring *lab4_placement_set_ring(struct placement *placement,
+                                     struct ring *ring);
 
 /* Writes the N owners of a key to owners[], in preference list order. */
 int lab4_placement_find_owners(const struct placement *placement,

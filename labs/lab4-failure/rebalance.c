@@ -3,12 +3,11 @@
 #include "dynamo/bytes.h"
 #include "dynamo/err.h"
 #include "dynamo/surroundings.h"
+#include "node_common.h"
 
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
-
-enum { KEYS_PER_STEP = 256 };
 
 int lab4_rebalance_init(struct rebalance *rebalance,
                         const struct config *config,
@@ -80,6 +79,12 @@ static void set_cursor(struct rebalance *rebalance, struct slice key)
     rebalance->cursor_size = key.size;
 }
 
+static void count_visit(struct rebalance *rebalance, struct slice set)
+{
+    rebalance->keys_scanned++;
+    rebalance->step_bytes += set.size;
+}
+
 /* Visits the next replica. If this node no longer owns the key, stores a hint
  * for each owner, and deletes the replica only once all hints are stored.
  * Returns false if there are no more replicas. */
@@ -91,6 +96,7 @@ static bool move_next_replica(struct rebalance *rebalance, struct env *env)
     if (coordinator_next(rebalance->coordinator, env, cursor(rebalance), &key,
                          &set) != DYN_OK)
         return false;
+    count_visit(rebalance, set);
     set_cursor(rebalance, key);
     if (lab4_placement_is_owner(rebalance->placement, rebalance->config->self,
                                 key))
@@ -120,6 +126,7 @@ static bool move_next_hint(struct rebalance *rebalance, struct env *env)
     if (env_next(env, cursor(rebalance), &hint_key, &set) != DYN_OK ||
         hint_key.data[0] != HINT_PREFIX || hint_key.size <= HINT_HEADER_SIZE)
         return false;
+    count_visit(rebalance, set);
     set_cursor(rebalance, hint_key);
     target = (node_id)bytes_read(hint_key.data + 1, HINT_OWNER_SIZE);
     key = (struct slice){hint_key.data + HINT_HEADER_SIZE,
@@ -141,6 +148,7 @@ void lab4_rebalance_start(struct rebalance *rebalance)
     rebalance->phase = REBALANCE_REPLICAS;
     rebalance->cursor_size = 0;
     rebalance->needs_scan = false;
+    rebalance->keys_scanned = 0;
 }
 
 void lab4_rebalance_step(struct rebalance *rebalance, struct env *env)
@@ -148,7 +156,10 @@ void lab4_rebalance_step(struct rebalance *rebalance, struct env *env)
     const bool replicas = rebalance->phase == REBALANCE_REPLICAS;
     bool more = true;
 
-    for (int i = 0; i < KEYS_PER_STEP && more; i++)
+    rebalance->step_bytes = 0;
+    for (int i = 0;
+         i < KEYS_PER_STEP && rebalance->step_bytes < BYTES_PER_STEP && more;
+         i++)
         more = replicas ? move_next_replica(rebalance, env)
                         : move_next_hint(rebalance, env);
     if (more)

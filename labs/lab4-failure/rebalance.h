@@ -29,7 +29,9 @@ struct rebalance {
     /* True if, since the last scan started, this node has stored a key that it
      * does not own. */
     bool needs_scan;
-    size_t cursor_size;            /* 0 at the start of a phase */
+    uint64_t keys_scanned; /* replicas and hints visited by the last scan */
+    size_t step_bytes;     /* size of the sets visited in the current step */
+    size_t cursor_size;    /* 0 at the start of a phase */
     uint8_t cursor[STORE_KEY_MAX]; /* last key visited */
 };
 

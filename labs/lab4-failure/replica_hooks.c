@@ -154,13 +154,11 @@ static int hook_storing(void *context, struct env *env, struct slice key,
                         struct slice set)
 {
     const struct replica_hooks *const hooks = context;
-    struct antientropy *const antientropy = *hooks->uses.antientropy;
 
     (void)env;
     if (hooks->uses.dynamic_membership)
         lab4_rebalance_check_key(hooks->uses.rebalance, key);
-    return antientropy == NULL ? DYN_OK
-                               : antientropy_storing(antientropy, key, set);
+    return lab4_trees_storing(hooks->uses.trees, key, set);
 }
 
 /* ---- Setup ---- */
@@ -204,8 +202,8 @@ int lab4_hooks_reserve(struct replica_hooks *hooks, const struct ring *ring)
 
 void lab4_hooks_install(struct replica_hooks *hooks)
 {
-    const bool watch_writes =
-        *hooks->uses.antientropy != NULL || hooks->uses.dynamic_membership;
+    const bool watch_writes = hooks->uses.trees->antientropy != NULL ||
+                              hooks->uses.dynamic_membership;
 
     assert(hooks->capacity >= hooks->uses.config->n);
     coordinator_surround(

@@ -4,12 +4,12 @@
 #ifndef LAB4_REPLICA_HOOKS_H
 #define LAB4_REPLICA_HOOKS_H
 
-#include "dynamo/antientropy.h"
 #include "dynamo/detector.h"
 #include "dynamo/handoff.h"
 #include "placement.h"
 #include "rebalance.h"
 #include "transition_reads.h"
+#include "tree_scheduler.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -21,9 +21,7 @@ struct hook_dependencies {
     struct node *coordinator;
     struct detector *detector;
     struct handoff *handoff; /* NULL if hinted handoff is disabled */
-    /* A double pointer, because anti-entropy is reopened whenever the ring
-     * changes. *antientropy is NULL if anti-entropy is disabled. */
-    struct antientropy *const *antientropy;
+    struct tree_scheduler *trees;
 
     /* `rebalance` and `reads` are used only if the membership can change. */
     bool dynamic_membership;

@@ -29,6 +29,19 @@ struct antientropy_config {
     const struct ring *ring;
     struct node *store; /* the coordinator (see surroundings.h) */
     struct detector *detector;
+
+    /* The remaining fields keep a node responsive if its store is large. You
+     * may ignore them. */
+
+    /* If true, antientropy_open may skip the stored keys. The node then passes
+     * them to antientropy_storing over many events, and starts comparing only
+     * afterwards. */
+    bool load_later;
+    /* If you call this function with `context` and a range's new tree, the node
+     * also hashes and empties that tree over many events. The tree must then
+     * stay open until antientropy_close. */
+    void (*tree_opened)(void *context, struct merkle *tree);
+    void *context;
 };
 
 /* ---- Ranges ----

@@ -10,7 +10,8 @@ enum {
     TIMER_SYNC,         /* part E: compare Merkle trees with another replica */
     TIMER_GOSSIP,       /* part F: exchange views with another node */
     TIMER_MOVE,         /* part F: hand off keys whose owners have changed */
-    TIMER_READ          /* part F: retry reads of keys that are being moved */
+    TIMER_READ,         /* part F: retry reads of keys that are being moved */
+    TIMER_TREES         /* part E: continue rebuilding the Merkle trees */
 };
 
 #endif

@@ -154,6 +154,8 @@ std::string TimerKind(int64_t kind)
         return "lab 4: key transfer";
     case TIMER_READ:
         return "lab 4: reads during transfer";
+    case TIMER_TREES:
+        return "lab 4: tree rebuild";
     default:
         return "kind " + std::to_string(kind);
     }

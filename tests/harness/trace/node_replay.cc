@@ -37,6 +37,7 @@ std::string Lab4TimerFunction(int64_t kind)
         return "gossip_look";
     case TIMER_MOVE:
     case TIMER_READ:
+    case TIMER_TREES:
         return "";
     default:
         return "dvv_program.on_timer";
