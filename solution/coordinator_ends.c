@@ -16,14 +16,24 @@ static bool is_held(const struct operation *operation, node_id owner)
     return false;
 }
 
+/* Fills node->nodes with the key's current owners. node->ring cannot be used
+ * for this, because it includes configured nodes that are not members. */
+static bool find_owners(struct node *node, struct env *env, struct slice key)
+{
+    if (find_targets(node, env, key) != DYN_OK)
+        return false;
+    for (size_t i = 0; i < node->config.n; i++)
+        node->nodes[i] = node->targets[i].owner;
+    return true;
+}
+
 /* Returns true if the new version has been acknowledged for every owner. This
  * can be false even after all nodes have replied, because nodes that suspect
  * different owners may end up as fallbacks for the same owner. */
-static bool is_held_for_all(struct node *node,
+static bool is_held_for_all(struct node *node, struct env *env,
                             const struct operation *operation)
 {
-    if (ring_preference_list(node->ring, ring_position(operation->key),
-                             node->config.n, node->nodes) != DYN_OK)
+    if (!find_owners(node, env, operation->key))
         return false;
     for (size_t i = 0; i < node->config.n; i++)
         if (!is_held(operation, node->nodes[i]))
@@ -36,9 +46,7 @@ static bool is_held_for_all(struct node *node,
 static void report_missed(struct node *node, struct env *env,
                           struct operation *operation)
 {
-    if (node->around.missed == NULL ||
-        ring_preference_list(node->ring, ring_position(operation->key),
-                             node->config.n, node->nodes) != DYN_OK)
+    if (node->around.missed == NULL || !find_owners(node, env, operation->key))
         return;
     for (size_t i = 0; i < node->config.n; i++)
         if (!is_held(operation, node->nodes[i]))
@@ -56,7 +64,7 @@ static void settle_put(struct node *node, struct env *env,
         remember(node, env, operation);
     }
     if (quorum_count(operation->quorum, true) == operation->count &&
-        is_held_for_all(node, operation))
+        is_held_for_all(node, env, operation))
         remove_operation(node, env, operation);
 }
 
