@@ -7,8 +7,8 @@
 
 /* Field numbers of a request. */
 enum { KEY = 1, VALUE, CONTEXT, NODE, WEIGHT };
-enum { VALUES = 1, REPLY_CONTEXT = 2 }; /* field numbers of a reply */
-enum { REPLY_PAIRS = 3 };
+enum { VALUES = 1, REPLY_CONTEXT, EXCESS }; /* field numbers of a reply */
+enum { REPLY_PAIRS = 3 }; /* not counting EXCESS, which is optional */
 
 /* ---- Requests ---- */
 
@@ -151,26 +151,49 @@ static uint32_t bounded_count(const struct reply *reply)
                                             : REPLY_VALUES_MAX + 1;
 }
 
+static size_t values_size(const struct slice *values, uint32_t count)
+{
+    size_t size = mp_sizeof_array(count);
+
+    for (uint32_t i = 0; i < count; i++)
+        size += packed_size(values[i], VALUE_SIZE_MAX);
+    return size;
+}
+
+static char *pack_values(char *at, const struct slice *values, uint32_t count)
+{
+    at = mp_encode_array(at, count);
+    for (uint32_t i = 0; i < count; i++)
+        at = pack_bytes(at, values[i], VALUE_SIZE_MAX);
+    return at;
+}
+
 size_t reply_encode(const struct reply *reply, uint8_t *buf, size_t capacity)
 {
-    uint32_t count = bounded_count(reply);
-    size_t size = mp_sizeof_map(REPLY_PAIRS) + mp_sizeof_uint(0) +
+    const bool has_excess = reply->code == DYN_ERANGE &&
+                            reply->count > REPLY_VALUES_MAX &&
+                            reply->count <= UINT32_MAX;
+    const uint32_t count = has_excess ? 0 : bounded_count(reply);
+    size_t size = mp_sizeof_map(REPLY_PAIRS + has_excess) + mp_sizeof_uint(0) +
                   int_size(reply->code) + mp_sizeof_uint(VALUES) +
-                  mp_sizeof_array(count) + mp_sizeof_uint(REPLY_CONTEXT) +
+                  values_size(reply->values, count) +
+                  mp_sizeof_uint(REPLY_CONTEXT) +
                   packed_size(reply->context, VALUE_SIZE_MAX);
     char *at = (char *)buf;
 
-    for (uint32_t i = 0; i < count; i++)
-        size += packed_size(reply->values[i], VALUE_SIZE_MAX);
+    if (has_excess)
+        size += mp_sizeof_uint(EXCESS) +
+                values_size(reply->values, (uint32_t)reply->count);
     if (size > capacity)
         return size;
-    at = mp_encode_map(at, REPLY_PAIRS);
+    at = mp_encode_map(at, REPLY_PAIRS + has_excess);
     at = int_write(mp_encode_uint(at, 0), reply->code);
-    at = mp_encode_array(mp_encode_uint(at, VALUES), count);
-    for (uint32_t i = 0; i < count; i++)
-        at = pack_bytes(at, reply->values[i], VALUE_SIZE_MAX);
-    pack_bytes(mp_encode_uint(at, REPLY_CONTEXT), reply->context,
-               VALUE_SIZE_MAX);
+    at = pack_values(mp_encode_uint(at, VALUES), reply->values, count);
+    at = pack_bytes(mp_encode_uint(at, REPLY_CONTEXT), reply->context,
+                    VALUE_SIZE_MAX);
+    if (has_excess)
+        pack_values(mp_encode_uint(at, EXCESS), reply->values,
+                    (uint32_t)reply->count);
     return size;
 }
 
@@ -225,4 +248,20 @@ int reply_decode(struct reply *reply, struct slice *values, struct slice bytes)
     found.count = count;
     *reply = found;
     return DYN_OK;
+}
+
+size_t reply_decode_excess(struct slice *values, struct slice bytes)
+{
+    struct fields fields;
+    uint32_t count;
+
+    if (!fields_begin(&fields, bytes))
+        return 0;
+    while (cursor_skip(&fields.in) && fields_next(&fields))
+        if (fields.number == EXCESS)
+            return cursor_array(&fields.in, &count) &&
+                           read_values(&fields.in, count, values)
+                       ? count
+                       : 0;
+    return 0;
 }

@@ -41,6 +41,11 @@ int request_decode(struct request *request, struct slice bytes);
  * reply->values points to it. */
 int reply_decode(struct reply *reply, struct slice *values, struct slice bytes);
 
+/* A reply with DYN_ERANGE may have more than REPLY_VALUES_MAX values, which
+ * reply_decode omits. This function returns their number, or 0 if there are
+ * none. It also stores them in `values`, unless that is NULL. */
+size_t reply_decode_excess(struct slice *values, struct slice bytes);
+
 /* Returns the name of a message kind as a static string, such as "store", or
  * "?" for an unknown kind. */
 const char *message_label(enum message_kind kind);

@@ -37,6 +37,8 @@
  *                       It also holds a single context for these values. If
  *                       there is no such version, it holds no values.
  *     DYN_ERANGE        There are more than REPLY_VALUES_MAX such values.
+ *                       The reply may still hold all of them and their
+ *                       context. A real node then passes them to its client.
  * Replies to a put:
  *     DYN_OK            The put succeeded.
  *     DYN_ERANGE        The resulting set would have more than

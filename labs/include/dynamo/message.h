@@ -74,7 +74,7 @@ struct reply {
      * empty for a put, and for a key that has never been written. In lab 2 it
      * holds at most one value. From lab 3 on it holds all concurrent values. */
     const struct slice *values;
-    size_t count;         /* at most REPLY_VALUES_MAX */
+    size_t count;         /* at most REPLY_VALUES_MAX if DYN_OK */
     struct slice context; /* used from lab 3 on */
 };
 
