@@ -13,7 +13,8 @@
  * - The input violates the protocol. The client gets the outstanding responses
  *   and then an error, and the connection is closed.
  * - A client sends faster than it reads. We stop reading from the connection
- *   until its backlog is below the limits defined below.
+ *   until its backlog is below the limits defined below. If all backlogs
+ *   together exceed TOTAL_BYTES_MAX, we close the connection with the largest.
  * - A client disconnects. Its requests keep running, but their replies are
  *   discarded.
  * - The program never replies. Later responses on that connection stay queued,
@@ -42,10 +43,14 @@ enum {
     NS_IN_US = 1000,
     READ_SIZE = 64 << 10,
     CLIENTS_MAX = 1024,
-    IN_FLIGHT_MAX = 128,       /* maximum commands in flight per connection */
-    UNSENT_MAX = 4 << 20,      /* unsent bytes at which reading pauses */
-    DONE_BYTES_MAX = 64 << 20, /* bytes queued behind earlier responses */
-    WRITING_KEPT_MAX = 1 << 20 /* largest write buffer kept for reuse */
+    IN_FLIGHT_MAX = 128, /* maximum commands in flight per connection */
+    /* How many of them may be waiting for the program. Each one can hold a copy
+     * of its value from every replica. */
+    REQUESTS_MAX = 32,
+    UNSENT_MAX = 4 << 20, /* unsent or expected bytes at which reading pauses */
+    DONE_BYTES_MAX = 64 << 20,   /* bytes queued behind earlier responses */
+    TOTAL_BYTES_MAX = 128 << 20, /* unsent bytes of all connections */
+    WRITING_KEPT_MAX = 1 << 20   /* largest write buffer kept for reuse */
 };
 
 struct client {
@@ -140,16 +145,22 @@ static void drop(struct client *client)
 /* Returns true if the connection can start another command now. */
 static bool can_start_command(const struct client *client)
 {
-    return !client->quitting && client->pipeline.in_flight < IN_FLIGHT_MAX &&
-           client->pipeline.done_bytes < DONE_BYTES_MAX &&
-           client->queue.size + client->writing.size < UNSENT_MAX &&
+    const struct pipeline *const pipeline = &client->pipeline;
+
+    return !client->quitting && pipeline->in_flight < IN_FLIGHT_MAX &&
+           pipeline->in_flight - pipeline->done_count < REQUESTS_MAX &&
+           pipeline_expected_bytes(pipeline) + client->queue.size +
+                   client->writing.size <
+               UNSENT_MAX &&
            (client->blocked == NULL ||
-            !pipeline_blocks(&client->pipeline, client->blocked));
+            !pipeline_blocks(pipeline, client->blocked));
 }
 
-static struct pending_response *new_response(struct client *client)
+static struct pending_response *new_response(struct client *client,
+                                             size_t command_size)
 {
-    struct pending_response *response = pipeline_add(&client->pipeline);
+    struct pending_response *response =
+        pipeline_add(&client->pipeline, command_size);
 
     if (response == NULL)
         return NULL;
@@ -186,11 +197,12 @@ static void submit(struct clients *clients, struct pending_response *response,
 }
 
 /* Submits the next request, a get or a put, of every SET that is ready. */
-static void submit_sets(struct clients *clients)
+static void submit_sets(struct clients *clients, bool gets_only)
 {
     struct set *set;
 
-    while ((set = sets_next(&clients->sets, clients->next_id + 1)) != NULL) {
+    while ((set = sets_next(&clients->sets, clients->next_id + 1, gets_only)) !=
+           NULL) {
         const struct call call = set->call;
         const struct slice key = {set->key.data, set->key.size};
         struct request request = {.kind = REQUEST_GET, .key = key};
@@ -229,8 +241,11 @@ static void run(struct client *client, const struct command *command)
     struct buffer scratch = {0};
     struct request request;
     struct pending_response *response;
+    size_t size = 0;
 
-    response = new_response(client);
+    for (size_t i = 0; i < command->count; i++)
+        size += command->words[i].size;
+    response = new_response(client, size);
     if (response == NULL) {
         drop(client);
         return;
@@ -262,7 +277,7 @@ static void run(struct client *client, const struct command *command)
  * and closes the connection once they are all sent. */
 static void reject_malformed(struct client *client, const char *why)
 {
-    struct pending_response *response = new_response(client);
+    struct pending_response *response = new_response(client, 0);
 
     client->clients->setup.counts->commands_malformed++;
     if (response == NULL) {
@@ -345,7 +360,7 @@ static void process_commands(struct client *client)
         set_reading(client);
 }
 
-void clients_process(struct clients *clients)
+void clients_process(struct clients *clients, bool gets_only)
 {
     struct client *client, *next;
 
@@ -353,7 +368,7 @@ void clients_process(struct clients *clients)
     {
         process_commands(client);
     }
-    submit_sets(clients);
+    submit_sets(clients, gets_only);
 }
 
 bool clients_have_work(const struct clients *clients)
@@ -473,16 +488,44 @@ static void flush(struct client *client)
         drop(client);
 }
 
+static size_t unsent_bytes(const struct client *client)
+{
+    return client->pipeline.done_bytes + client->queue.size +
+           client->writing.size;
+}
+
+/* Disconnects the client with the most unsent data, and returns the size of
+ * that data. There must be at least one client. */
+static size_t evict_largest(struct clients *clients)
+{
+    struct client *client, *largest = clients->list;
+    size_t size;
+
+    assert(largest != NULL);
+    DL_FOREACH(clients->list, client)
+    if (unsent_bytes(client) > unsent_bytes(largest))
+        largest = client;
+    size = unsent_bytes(largest);
+    clients->setup.counts->clients_evicted++;
+    drop(largest);
+    return size;
+}
+
 void clients_flush(struct clients *clients)
 {
     struct client *client, *next;
+    size_t total = 0;
 
     DL_FOREACH_SAFE(clients->list, client, next)
     {
         flush(client);
         if (is_open(client))
             set_reading(client);
+        if (is_open(client))
+            total += unsent_bytes(client);
     }
+    while (total > TOTAL_BYTES_MAX)
+        total -= evict_largest(clients);
 }
 
 /* ---- Accepting connections ---- */

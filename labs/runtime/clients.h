@@ -61,8 +61,8 @@ bool clients_reply(struct clients *clients, request_id id,
 void clients_flush(struct clients *clients);
 
 /* Starts the commands that were held back, and submits the requests of SETs
- * that are ready. */
-void clients_process(struct clients *clients);
+ * that are ready. If `gets_only` is set, their puts wait for a later call. */
+void clients_process(struct clients *clients, bool gets_only);
 
 /* Returns true if clients_process has work to do. */
 bool clients_have_work(const struct clients *clients);

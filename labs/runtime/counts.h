@@ -16,9 +16,12 @@
     X(messages_dropped, "messages dropped: peer down or queue full")           \
     X(messages_unknown, "messages ignored because of an unknown kind")         \
     X(frames_malformed, "peer connections closed on protocol errors")          \
+    X(peers_refused, "those meant for another cluster or another node")        \
     X(commands_malformed, "client connections closed on protocol errors")      \
+    X(clients_evicted, "clients disconnected for buffering too much data")     \
     X(syncs, "number of times the store was synced")                           \
     X(sync_us, "microseconds for which syncs blocked the event loop")          \
+    X(turn_cpu_us_most, "longest CPU time of one event loop iteration")        \
     X(peers_up, "peers currently connected")                                   \
     X(clients_connected, "clients currently connected")
 

@@ -3,9 +3,14 @@
  * Integers are little-endian. A connection carries messages in one direction
  * only, and starts with a greeting:
  *
- *   4 bytes   length of the rest of the greeting (12)
- *   8 bytes   "dynamo 1"
+ *   4 bytes   length of the rest of the greeting (48)
+ *   8 bytes   "dynamo 2"
  *   4 bytes   the sender's node ID
+ *   4 bytes   the intended receiver's node ID
+ *  32 bytes   the cluster's name, padded with zeros
+ *
+ * The default cluster uses "dynamo 1" instead, which omits the last two fields.
+ * Nodes of earlier releases understand only that version.
  *
  * The greeting is followed by frames:
  *
@@ -17,12 +22,16 @@
 
 #include "dynamo/node.h"
 #include "dynamo/slice.h"
+#include "store/wal_format.h"
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
+#define CLUSTER_DEFAULT "default"
+
 enum {
-    GREETING_SIZE = 16,
+    GREETING_SIZE_MAX = 20 + CLUSTER_NAME_MAX,
     FRAME_HEADER_SIZE = 12,
     FRAME_MESSAGE_MAX = 8 << 20, /* bytes */
 };
@@ -32,14 +41,25 @@ struct frame {
     struct slice message; /* points into the input */
 };
 
-void greeting_write(uint8_t buf[GREETING_SIZE], node_id sender);
+struct greeting {
+    node_id sender;
+    node_id receiver; /* not transmitted in the default cluster */
+    char cluster[CLUSTER_NAME_MAX + 1];
+};
+
+bool cluster_name_is_valid(const char *name);
+
+/* Encodes a greeting, and returns its size. */
+size_t greeting_write(uint8_t buf[GREETING_SIZE_MAX],
+                      const struct greeting *greeting);
 void frame_write_header(uint8_t buf[FRAME_HEADER_SIZE], uint64_t number,
                         size_t message_size);
 
 /* Parse a greeting or a frame from the start of `bytes`. *used receives the
  * number of bytes consumed, or 0 if more input is needed. Both functions return
- * DYN_OK, or DYN_ECORRUPT on a protocol violation. */
-int greeting_read(struct slice bytes, node_id *sender, size_t *used);
+ * DYN_OK, or DYN_ECORRUPT on a protocol violation. greeting->receiver is left
+ * unchanged if the greeting does not include it. */
+int greeting_read(struct slice bytes, struct greeting *greeting, size_t *used);
 int frame_read(struct slice bytes, struct frame *frame, size_t *used);
 
 #endif

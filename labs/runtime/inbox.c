@@ -7,7 +7,9 @@
 
 #include <assert.h>
 #include <stdbool.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 #include <utlist.h>
 
@@ -16,6 +18,7 @@ enum {
     /* Limit on incoming connections. Each peer needs one, but a few stale
      * connections may linger after reconnects. */
     SENDERS_MAX = 128,
+    LOG_INTERVAL_MS = 10000,
 };
 
 struct sender {
@@ -32,6 +35,7 @@ struct inbox {
     struct inbox_setup setup;
     struct sender *senders; /* oldest first */
     size_t count;
+    uint64_t next_log_ms; /* earliest time to log another refused peer */
 };
 
 static void free_sender(uv_handle_t *handle)
@@ -61,6 +65,28 @@ static bool is_other_member(const struct inbox_setup *setup, node_id id)
     return false;
 }
 
+/* Returns true if the sender meant to connect to this node of this cluster. A
+ * refused peer keeps reconnecting, so the error message is rate-limited. */
+static bool check_address(struct inbox *inbox, const struct greeting *greeting)
+{
+    const struct inbox_setup *setup = &inbox->setup;
+
+    if (greeting->receiver == setup->self &&
+        strcmp(greeting->cluster, setup->cluster) == 0)
+        return true;
+    setup->counts->peers_refused++;
+    if (uv_now(setup->loop) < inbox->next_log_ms)
+        return false;
+    inbox->next_log_ms = uv_now(setup->loop) + LOG_INTERVAL_MS;
+    fprintf(stderr,
+            "dynamo-node %u: refused a peer: node %u of cluster %s tried to "
+            "reach node %u, but this is node %u of cluster %s; correct that "
+            "peer's addresses or its --cluster\n",
+            setup->self, greeting->sender, greeting->cluster,
+            greeting->receiver, setup->self, setup->cluster);
+    return false;
+}
+
 /* Processes the greeting and all complete frames at the start of `bytes`.
  * Stores the number of bytes consumed in *used. */
 static int consume(struct sender *sender, struct slice bytes, size_t *used)
@@ -72,11 +98,15 @@ static int consume(struct sender *sender, struct slice bytes, size_t *used)
 
     *used = 0;
     if (!sender->greeted) {
-        rv = greeting_read(bytes, &sender->id, &size);
-        if (rv == DYN_OK && size > 0 && !is_other_member(setup, sender->id))
-            rv = DYN_ECORRUPT;
+        struct greeting greeting = {.receiver = setup->self};
+
+        rv = greeting_read(bytes, &greeting, &size);
         if (rv != DYN_OK || size == 0)
             return rv;
+        if (!check_address(sender->inbox, &greeting) ||
+            !is_other_member(setup, greeting.sender))
+            return DYN_ECORRUPT;
+        sender->id = greeting.sender;
         sender->greeted = true;
         *used = size;
     }

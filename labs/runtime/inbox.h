@@ -18,10 +18,11 @@ struct inbox;
 typedef int (*inbox_received)(void *owner, node_id from,
                               const struct frame *frame);
 
-/* Only nodes listed in `members` may connect. `members` and `counts` must
- * outlive the inbox. */
+/* Only the nodes of `cluster` that are listed in `members` may connect. The
+ * objects that these pointers refer to must outlive the inbox. */
 struct inbox_setup {
     uv_loop_t *loop;
+    const char *cluster;
     node_id self;
     const node_id *members;
     size_t member_count;

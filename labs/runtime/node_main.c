@@ -6,6 +6,7 @@
 #include "runtime/options.h"
 #include "runtime/runtime.h"
 #include "runtime/turn.h"
+#include "store/errors.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -32,27 +33,31 @@ static void on_signal(uv_signal_t *handle, int number)
 }
 
 /* Formatted in advance, because a signal handler cannot call printf. */
-static char bus_error_message[256];
+static char damage_message[512];
 
 /* LMDB maps its file into memory, so reading past the end of a truncated file
- * raises SIGBUS. */
-static void on_bus_error(int number)
+ * raises SIGBUS. A damaged page can also cause a segmentation fault or a failed
+ * assertion inside LMDB. Any other crash keeps its default action. */
+static void on_crash(int number)
 {
-    const ssize_t written =
-        write(STDERR_FILENO, bus_error_message, strlen(bus_error_message));
+    if (number == SIGBUS || store_lmdb_is_running()) {
+        const ssize_t written =
+            write(STDERR_FILENO, damage_message, strlen(damage_message));
 
-    (void)number;
-    (void)written;
-    _exit(EX_SOFTWARE);
+        (void)written;
+        _exit(EX_SOFTWARE);
+    }
+    signal(number, SIG_DFL);
+    raise(number);
 }
 
-static void report_bus_errors(node_id self)
+static void report_damage_on_crash(node_id self)
 {
-    snprintf(bus_error_message, sizeof bus_error_message,
-             "dynamo-node %u: the store is damaged: data.mdb is truncated or "
-             "unreadable; if it is a copy, copy it again\n",
-             self);
-    signal(SIGBUS, on_bus_error);
+    snprintf(damage_message, sizeof damage_message, "dynamo-node %u: %s\n",
+             self, store_damaged_message());
+    signal(SIGBUS, on_crash);
+    signal(SIGSEGV, on_crash);
+    signal(SIGABRT, on_crash);
 }
 
 int node_main(int argc, char **argv, program_lookup *lookup)
@@ -67,9 +72,10 @@ int node_main(int argc, char **argv, program_lookup *lookup)
      * read the control channel. */
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     signal(SIGPIPE, SIG_IGN);
+    signal(SIGXFSZ, SIG_IGN); /* report EFBIG instead */
     options_read(&options, argc, argv);
     if (options.store_folder != NULL)
-        report_bus_errors(options.config.self);
+        report_damage_on_crash(options.config.self);
     /* Raise the file descriptor limit so that clients do not use up the
      * descriptors needed for peers. */
     if (getrlimit(RLIMIT_NOFILE, &files) == 0) {

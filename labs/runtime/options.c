@@ -1,6 +1,7 @@
 #define _GNU_SOURCE
 #include "runtime/options.h"
 
+#include "runtime/frame.h"
 #include "runtime/number_option.h"
 
 #include <argp.h>
@@ -36,6 +37,8 @@ enum key {
     KEY_RANDOM_SEED,
     KEY_CONTROL_FD,
     KEY_DISK,
+    KEY_CLUSTER,
+    KEY_WITNESS,
     KEY_VALUES, /* key of the first option from config.def */
 };
 
@@ -64,6 +67,10 @@ static const struct argp_option other_options[] = {
     {0, 0, 0, 0, "Cluster options (must be the same on all nodes):", CLUSTER},
     {"members", KEY_MEMBERS, "1,2,3", 0, "IDs of all nodes, including this one",
      CLUSTER},
+    {"cluster", KEY_CLUSTER, "NAME", 0,
+     "name of the cluster; stores and peers of other clusters are refused "
+     "(default: the name in the store, or \"" CLUSTER_DEFAULT "\")",
+     CLUSTER},
     {"program", KEY_PROGRAM, "NAME", 0,
      "program to run: ring, register, masking, vclock, dvv or dynamo", CLUSTER},
     {"strategy", KEY_STRATEGY, "1|2|3", 0, "partitioning strategy (default: 1)",
@@ -86,6 +93,10 @@ static const struct argp_option other_options[] = {
     {"disk", KEY_DISK, "N", 0,
      "generation of this node's store; increase it whenever the node "
      "restarts after losing its store (default: 1)",
+     NODE},
+    {"witness", KEY_WITNESS, "FILE", 0,
+     "record the store's progress in FILE, which must be outside the store's "
+     "folder, and refuse a store that has been replaced with an older copy",
      NODE},
     {"port", KEY_PORT, "PORT", 0, "port for peers (default: any free port)",
      NODE},
@@ -254,6 +265,9 @@ static void check(struct argp_state *state, struct parse_state *parse_state)
         i++;
     if (i == config->member_count)
         argp_error(state, "--id=%u is not listed in --members", config->self);
+    if (parse_state->options->witness != NULL &&
+        parse_state->options->store_folder == NULL)
+        argp_error(state, "--witness requires --store=lmdb:FOLDER");
     check_values(state, parse_state);
 }
 
@@ -279,6 +293,14 @@ static error_t read_cluster(int key, char *text, struct argp_state *state)
     switch (key) {
     case KEY_PROGRAM:
         parse_state->options->program = text;
+        return 0;
+    case KEY_CLUSTER:
+        if (!cluster_name_is_valid(text))
+            argp_error(state,
+                       "--cluster must be 1 to %d letters, digits, dots, "
+                       "hyphens or underscores",
+                       CLUSTER_NAME_MAX);
+        parse_state->options->cluster = text;
         return 0;
     case KEY_MEMBERS:
         read_members(state, parse_state->options, text);
@@ -326,6 +348,9 @@ static error_t read_option(int key, char *text, struct argp_state *state)
     case KEY_DISK:
         options->config.disk =
             (uint32_t)number_option(state, "disk", text, 1, UINT32_MAX);
+        return 0;
+    case KEY_WITNESS:
+        options->witness = text;
         return 0;
     case KEY_PORT:
         options->port =

@@ -15,6 +15,8 @@ struct node_options {
     node_id members[MEMBERS_MAX];
     const char *store_folder; /* NULL for an in-memory store */
     size_t store_bytes;
+    const char *cluster;        /* the cluster's name, or NULL if not given */
+    const char *witness;        /* file name (disk_store.h), or NULL */
     uint16_t port, client_port; /* 0 selects a free port */
     const char *trace;          /* file name, or NULL for no trace */
     size_t trace_bytes;         /* size limit of the trace, or 0 for no limit */

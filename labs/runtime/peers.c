@@ -24,6 +24,7 @@
 
 #include <assert.h>
 #include <stdbool.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -64,6 +65,7 @@ struct peer {
 
 struct peers {
     uv_loop_t *loop;
+    const char *cluster;
     node_id self;
     struct counts *counts;
     size_t count, open_timers;
@@ -162,10 +164,20 @@ static void on_connect(uv_connect_t *request, int status)
         reconnect_later(peer);
 }
 
+static bool queue_greeting(struct peer *peer)
+{
+    struct greeting greeting = {.sender = peer->peers->self,
+                                .receiver = peer->id};
+    uint8_t bytes[GREETING_SIZE_MAX];
+
+    snprintf(greeting.cluster, sizeof greeting.cluster, "%s",
+             peer->peers->cluster);
+    return buffer_add(&peer->queue, bytes, greeting_write(bytes, &greeting));
+}
+
 static void connect_to(struct peer *peer)
 {
     struct connection *connection = calloc(1, sizeof *connection);
-    uint8_t greeting[GREETING_SIZE];
     int rv;
 
     assert(peer->state == PEER_DOWN && peer->connection == NULL);
@@ -178,8 +190,7 @@ static void connect_to(struct peer *peer)
     connection->peer = peer;
     uv_tcp_init(peer->peers->loop, &connection->tcp);
     peer->connection = connection;
-    greeting_write(greeting, peer->peers->self);
-    rv = buffer_add(&peer->queue, greeting, sizeof greeting) ? 0 : UV_ENOMEM;
+    rv = queue_greeting(peer) ? 0 : UV_ENOMEM;
     if (rv == 0)
         rv =
             uv_tcp_connect(&connection->connect, &connection->tcp,
@@ -198,8 +209,9 @@ static struct peer *find(struct peers *peers, node_id id)
     return NULL;
 }
 
-struct peers *peers_open(uv_loop_t *loop, node_id self, const node_id *members,
-                         size_t count, struct counts *counts)
+struct peers *peers_open(uv_loop_t *loop, const char *cluster, node_id self,
+                         const node_id *members, size_t count,
+                         struct counts *counts)
 {
     struct peers *peers =
         calloc(1, sizeof *peers + count * sizeof peers->list[0]);
@@ -207,6 +219,7 @@ struct peers *peers_open(uv_loop_t *loop, node_id self, const node_id *members,
     if (peers == NULL)
         return NULL;
     peers->loop = loop;
+    peers->cluster = cluster;
     peers->self = self;
     peers->counts = counts;
     for (size_t i = 0; i < count; i++) {

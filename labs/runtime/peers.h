@@ -19,10 +19,11 @@
 struct peers;
 
 /* Creates the peer table from `members`, which includes `self` and is copied.
- * `counts` must stay valid until the loop has finished. Returns NULL if out of
- * memory. */
-struct peers *peers_open(uv_loop_t *loop, node_id self, const node_id *members,
-                         size_t count, struct counts *counts);
+ * `cluster` and `counts` must stay valid until the loop has finished. Returns
+ * NULL if out of memory. */
+struct peers *peers_open(uv_loop_t *loop, const char *cluster, node_id self,
+                         const node_id *members, size_t count,
+                         struct counts *counts);
 
 /* Sets a peer's address and connects to it. Returns DYN_ENOENT for an unknown
  * peer. */

@@ -19,7 +19,8 @@ static struct pending_response *take_spare(struct pipeline *pipeline)
     return response;
 }
 
-struct pending_response *pipeline_add(struct pipeline *pipeline)
+struct pending_response *pipeline_add(struct pipeline *pipeline,
+                                      size_t command_size)
 {
     struct pending_response *response = take_spare(pipeline);
 
@@ -35,14 +36,41 @@ struct pending_response *pipeline_add(struct pipeline *pipeline)
         pipeline->responses = response;
     pipeline->last = response;
     pipeline->in_flight++;
+    response->command_size = command_size;
+    pipeline->command_bytes += command_size;
     return response;
+}
+
+/* Returns the size to assume for a response that has not arrived yet. A new
+ * connection assumes the largest possible value, like TCP's slow start. */
+static size_t expected_size(const struct pipeline *pipeline)
+{
+    return pipeline->recent_size > 0 ? pipeline->recent_size : VALUE_SIZE_MAX;
+}
+
+size_t pipeline_expected_bytes(const struct pipeline *pipeline)
+{
+    const size_t incomplete = pipeline->in_flight - pipeline->done_count;
+
+    return pipeline->command_bytes + pipeline->done_bytes +
+           incomplete * expected_size(pipeline);
 }
 
 void pipeline_finish(struct pending_response *response)
 {
+    struct pipeline *const pipeline = response->pipeline;
+    const size_t size = response->bytes.size;
+    const size_t decayed =
+        expected_size(pipeline) - expected_size(pipeline) / 8;
+
     assert(!response->done);
     response->done = true;
-    response->pipeline->done_bytes += response->bytes.size;
+    pipeline->done_count++;
+    pipeline->done_bytes += size;
+    pipeline->command_bytes -= response->command_size;
+    /* Only commands with a key say anything about the size of values. */
+    if (response->key.size > 0)
+        pipeline->recent_size = size > decayed ? size : decayed;
 }
 
 static void pop_first(struct pipeline *pipeline)
@@ -53,8 +81,12 @@ static void pop_first(struct pipeline *pipeline)
     /* The response must be detached, or its SET would still point to it. */
     assert(first->set == NULL);
     assert(!first->done || first->bytes.size <= pipeline->done_bytes);
-    if (first->done)
+    if (first->done) {
+        pipeline->done_count--;
         pipeline->done_bytes -= first->bytes.size;
+    } else {
+        pipeline->command_bytes -= first->command_size;
+    }
     pipeline->in_flight--;
     pipeline->responses = first->next;
     if (pipeline->responses == NULL)

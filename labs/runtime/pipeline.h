@@ -22,6 +22,7 @@ struct pending_response {
     bool done;
     enum request_kind kind; /* kind of the submitted request */
     uint64_t submitted_us;  /* when the request was submitted */
+    size_t command_size;    /* total size of the command's words */
     struct buffer bytes, key;
     /* the SET that this response waits for (sets.h), or NULL */
     struct set *set;
@@ -35,12 +36,22 @@ struct pipeline {
     struct pending_response *responses, *last; /* in command order */
     struct pending_response *spare;            /* free list */
     size_t in_flight;
-    size_t done_bytes; /* total size of the completed responses */
+    size_t done_count, done_bytes; /* the completed responses */
+    /* The total size of the commands whose responses are incomplete. */
+    size_t command_bytes;
+    /* A decaying maximum of the sizes of the program's recent responses, or 0
+     * before the first one. */
+    size_t recent_size;
 };
 
-/* Appends an empty response for the next command. Returns NULL if out of
- * memory. */
-struct pending_response *pipeline_add(struct pipeline *pipeline);
+/* Appends an empty response for the next command, which has `command_size`
+ * bytes. Returns NULL if out of memory. */
+struct pending_response *pipeline_add(struct pipeline *pipeline,
+                                      size_t command_size);
+
+/* Returns an estimate of the bytes that the pipeline's commands and responses
+ * will occupy once all responses are complete. */
+size_t pipeline_expected_bytes(const struct pipeline *pipeline);
 
 /* Marks a response as complete. */
 void pipeline_finish(struct pending_response *response);

@@ -306,7 +306,7 @@ static enum redis_outcome run(enum word word, const struct command *command,
         *form = RESPONSE_WRITTEN;
         return build_membership(command, info, REQUEST_JOIN, response, request);
     case WORD_DYN_LEAVE:
-        *form = RESPONSE_WRITTEN;
+        *form = RESPONSE_LEFT;
         return build_membership(command, info, REQUEST_LEAVE, response,
                                 request);
     case WORD_PING:
@@ -316,7 +316,7 @@ static enum redis_outcome run(enum word word, const struct command *command,
         resp_bulk(response, words[1]);
         break;
     case WORD_INFO:
-        handle_info(info, session, response);
+        handle_info(command, info, session, response);
         break;
     case WORD_COMMAND:
         handle_command(command, session, response);
@@ -401,25 +401,29 @@ static void write_context(struct buffer *response, struct slice context)
 
 /* Writes an error such as "UNAVAILABLE" followed by its description. Redis
  * clients treat the first word as the error type. */
-static void write_code(struct buffer *response, int code)
+static void write_code(struct buffer *response, enum response_form form,
+                       int code)
 {
-    const char *name = dyn_error_name(code);
+    const char *name = dyn_error_name(code), *text = dyn_error_text(code);
 
     if (strncmp(name, "DYN_E", 5) == 0)
         name += 5;
+    if (code == DYN_ERANGE && form == RESPONSE_LEFT)
+        text = "fewer than N members would remain; add another node first";
     buffer_print(response, "-%s %s\r\n", strcmp(name, "?") == 0 ? "ERR" : name,
-                 dyn_error_text(code));
+                 text);
 }
 
 void redis_reply(struct buffer *response, enum response_form form, bool resp3,
                  const struct reply *reply)
 {
     if (reply->code != DYN_OK) {
-        write_code(response, reply->code);
+        write_code(response, form, reply->code);
         return;
     }
     switch (form) {
     case RESPONSE_WRITTEN:
+    case RESPONSE_LEFT:
         resp_ok(response);
         break;
     case RESPONSE_DEFERRED: /* clients.c responds after the put */

@@ -15,7 +15,8 @@
 enum response_form {
     RESPONSE_VALUE, /* GET: the value, nil, or an error if there are siblings */
     RESPONSE_VALUES,   /* DYN.GET: the context and an array of values */
-    RESPONSE_WRITTEN,  /* SET, DYN.PUT, DYN.JOIN, DYN.LEAVE: OK */
+    RESPONSE_WRITTEN,  /* SET, DYN.PUT, DYN.JOIN: OK */
+    RESPONSE_LEFT,     /* DYN.LEAVE: OK */
     RESPONSE_DEFERRED, /* SET that needs a get and then a put (sets.h) */
     RESPONSE_HELD,     /* DYN.HELD: this replica's encoded versions */
     RESPONSE_STATUS,   /* DYN.STATUS: the text of the "status" message */
@@ -35,7 +36,13 @@ struct node_info {
     bool contexts;   /* puts carry contexts */
     bool membership; /* the program supports joins and leaves */
     bool status;     /* the program replies to "status?" */
+    const char *cluster;
+    uint32_t disk;
     uint16_t peer_port, client_port;
+    /* Appends the program's reply to "status?". Requires `status`. */
+    void (*read_status)(void *owner, struct buffer *status);
+    void *owner;
+    const uint64_t *hints; /* the number of stored hints; requires `status` */
     const struct counts *counts;
     const struct latency *gets, *puts;
 };

@@ -33,9 +33,42 @@ static void print_latency(struct buffer *text, const char *what,
     buffer_print(text, "%s_us_most:%" PRIu64 "\r\n", what, latency->max_us);
 }
 
+/* Prints the program's status (node_status.h) with Redis's punctuation: the line
+ * "members: 1 2 3" becomes "members:1,2,3". */
+static void print_status(struct buffer *text, const struct node_info *info)
+{
+    struct buffer status = {0};
+
+    info->read_status(info->owner, &status);
+    for (size_t i = 0; i < status.size; i++) {
+        if (status.data[i] == '\n')
+            buffer_add_text(text, "\r\n");
+        else if (status.data[i] != ' ')
+            buffer_add(text, &status.data[i], 1);
+        else if (i > 0 && status.data[i - 1] != ':')
+            buffer_add_text(text, ",");
+    }
+    buffer_free(&status);
+    buffer_print(text, "hints_pending:%" PRIu64 "\r\n", *info->hints);
+}
+
+/* The Cluster section runs one of the program's handlers, so a client that only
+ * polls the counters can omit it by naming another section. */
+static bool wants_cluster_section(const struct command *command)
+{
+    static const char *const names[] = {"cluster", "default", "all",
+                                        "everything"};
+
+    for (size_t i = 1; i < command->count; i++)
+        for (size_t j = 0; j < sizeof names / sizeof names[0]; j++)
+            if (command_word_is(command, i, names[j]))
+                return true;
+    return command->count == 1;
+}
+
 /* Client libraries check the fields of the Server section before they use a
  * connection. */
-void handle_info(const struct node_info *info,
+void handle_info(const struct command *command, const struct node_info *info,
                  const struct redis_session *session, struct buffer *response)
 {
     struct buffer text = {0};
@@ -47,6 +80,12 @@ void handle_info(const struct node_info *info,
                  info->node, info->program);
     buffer_print(&text, "process_id:%ld\r\npeer_port:%u\r\nclient_port:%u\r\n",
                  (long)getpid(), info->peer_port, info->client_port);
+    buffer_print(&text, "cluster:%s\r\ndisk:%" PRIu32 "\r\n", info->cluster,
+                 info->disk);
+    if (info->status && wants_cluster_section(command)) {
+        buffer_add_text(&text, "\r\n# Cluster\r\n");
+        print_status(&text, info);
+    }
     buffer_add_text(&text, "\r\n# Counts\r\n");
 #define NODE_COUNT(name, meaning)                                              \
     buffer_print(&text, "%s:%" PRIu64 "\r\n", #name, info->counts->name);

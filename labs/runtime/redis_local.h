@@ -6,7 +6,7 @@
 #include "runtime/redis.h"
 
 void handle_ping(const struct command *command, struct buffer *response);
-void handle_info(const struct node_info *info,
+void handle_info(const struct command *command, const struct node_info *info,
                  const struct redis_session *session, struct buffer *response);
 void handle_config(const struct command *command,
                    const struct redis_session *session,

@@ -68,15 +68,24 @@ static void report_ports(struct runtime *runtime)
 static int open_store(struct runtime *runtime)
 {
     const struct node_options *options = runtime->options;
-    const char *why = dyn_error_text(DYN_ENOMEM);
-    int rv = DYN_ENOMEM;
+    const char *cluster = options->cluster;
+    const char *why = runtime->disk.why;
+    int rv = DYN_EIO;
 
     if (options->store_folder == NULL) {
         runtime->store = store_memory();
-        rv = runtime->store != NULL ? DYN_OK : DYN_ENOMEM;
-    } else {
-        rv = store_lmdb(&runtime->store, options->store_folder,
-                        options->store_bytes, &why);
+        why = dyn_error_text(DYN_ENOMEM);
+    } else if (disk_store_open(&runtime->disk, options)) {
+        runtime->store = runtime->disk.store;
+        cluster = wal_state(runtime->store)->owner.cluster;
+    }
+    snprintf(runtime->cluster, sizeof runtime->cluster, "%s",
+             cluster != NULL ? cluster : CLUSTER_DEFAULT);
+    if (runtime->store != NULL) {
+        rv = runtime->info.status
+                 ? hint_counter_open(&runtime->hints, runtime->store)
+                 : DYN_OK;
+        why = runtime_error_text(runtime, rv);
     }
     if (rv != DYN_OK)
         runtime_log_error(runtime, "cannot open the store", why);
@@ -97,19 +106,24 @@ static int open_program(struct runtime *runtime)
     }
     if (seed == 0 && uv_random(NULL, NULL, &seed, sizeof seed, 0, NULL) != 0)
         seed = uv_hrtime();
-    runtime->env = env_open(runtime->store, seed);
+    runtime->env = env_open(
+        runtime->info.status ? &runtime->hints.store : runtime->store, seed);
     if (runtime->env == NULL) {
         runtime_log_error(runtime, "cannot create the program's env",
                           dyn_error_text(DYN_ENOMEM));
         return DYN_ENOMEM;
     }
+    turn_reset_cpu_time(runtime);
     turn_begin(runtime);
     rv = runtime->program->open(&runtime->node, &options->config, runtime->env);
     trace_opened(runtime->trace, rv);
     if (rv != DYN_OK) {
         runtime->node = NULL;
+        /* If the store has failed, the program's error is only a symptom. */
+        if (env_error(runtime->env) != DYN_OK)
+            rv = env_error(runtime->env);
         runtime_log_error(runtime, "the program failed to open",
-                          dyn_error_text(rv));
+                          runtime_error_text(runtime, rv));
         return rv;
     }
     turn_finish(runtime);
@@ -121,6 +135,7 @@ static int open_inbox(struct runtime *runtime)
     const struct config *config = &runtime->options->config;
     const struct inbox_setup setup = {
         .loop = runtime->loop,
+        .cluster = runtime->cluster,
         .self = config->self,
         .members = config->members,
         .member_count = config->member_count,
@@ -201,6 +216,10 @@ int runtime_open(struct runtime **runtime, const struct node_options *options,
     created->loop = loop;
     created->options = options;
     created->program = program;
+    /* An in-memory store never waits for a sync, and tests that use the stepped
+     * clock expect events to be handled in order of arrival. */
+    created->reads_first =
+        options->store_folder != NULL && options->clock_ms == 0;
     /* Initialize the counter from the clock, so that message numbers are not
      * reused after a restart. This works because a node sends less than one
      * message per nanosecond. */
@@ -212,13 +231,19 @@ int runtime_open(struct runtime **runtime, const struct node_options *options,
                            .membership = options->config.gossip_ms > 0 &&
                                          program_is_dynamo(options->program),
                            .status = program_is_dynamo(options->program),
+                           .cluster = created->cluster,
+                           .disk = options->config.disk,
+                           .read_status = turn_status,
+                           .owner = created,
+                           .hints = &created->hints.count,
                            .counts = &created->counts,
                            .gets = &created->gets,
                            .puts = &created->puts};
     turn_start(created);
     created->timers = timers_open(loop, options->clock_ms, turn_timer, created);
-    created->peers = peers_open(loop, options->config.self, options->members,
-                                options->config.member_count, &created->counts);
+    created->peers = peers_open(loop, created->cluster, options->config.self,
+                                options->members, options->config.member_count,
+                                &created->counts);
     if (created->timers == NULL || created->peers == NULL) {
         runtime_log_error(created, "cannot start the node", dyn_error_text(rv));
         goto end;
@@ -251,6 +276,7 @@ static void free_runtime(uv_handle_t *handle)
         return;
     buffer_free(&runtime->loopback);
     buffer_free(&runtime->loopback_spare);
+    buffer_free(&runtime->deferred);
     free(runtime);
 }
 
@@ -269,7 +295,9 @@ void runtime_close(struct runtime *runtime)
     timers_close(runtime->timers);
     if (runtime->env != NULL)
         env_close(runtime->env);
-    if (runtime->store != NULL)
+    if (runtime->disk.store != NULL)
+        disk_store_close(&runtime->disk);
+    else if (runtime->store != NULL)
         runtime->store->engine->close(runtime->store);
     trace_close(runtime->trace);
     /* Close these handles last. Their callback frees the runtime, which the

@@ -192,10 +192,12 @@ void sets_detach(struct pending_response *response)
 
 /* ---- Requests to the program ---- */
 
-struct set *sets_next(struct sets *sets, request_id id)
+struct set *sets_next(struct sets *sets, request_id id, bool gets_only)
 {
     struct set *set = sets->ready;
 
+    while (gets_only && set != NULL && set->has_context)
+        set = set->next;
     if (set == NULL)
         return NULL;
     DL_DELETE(sets->ready, set);

@@ -55,8 +55,9 @@ bool sets_add(struct sets *sets, struct pending_response *response,
 void sets_detach(struct pending_response *response);
 
 /* Dequeues the next SET that is ready and assigns it the request ID `id`. The
- * caller must submit the request. Returns NULL if no SET is ready. */
-struct set *sets_next(struct sets *sets, request_id id);
+ * caller must submit the request. If `gets_only` is set, skips the SETs whose
+ * next request is the put. Returns NULL if no SET is ready. */
+struct set *sets_next(struct sets *sets, request_id id, bool gets_only);
 
 /* Returns the SET that is waiting for request `id`, or NULL. The caller must
  * pass the SET to sets_put or sets_finish. */

@@ -6,7 +6,9 @@
  *    writes go to the store unsynced, and its messages and replies are only
  *    queued.
  * 3. Before the loop polls again, on_turn runs the commands that were held back
- *    and the messages that the node sent to itself.
+ *    and the messages that the node sent to itself. On a node with a disk,
+ *    events that usually write are deferred until the others have been handled
+ *    and their output has been sent. Most reads then do not wait for a sync.
  * 4. turn_commit syncs the store once, flushes the trace, and only then sends
  *    the queued output.
  *
@@ -38,9 +40,12 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sysexits.h>
+#include <time.h>
 
 enum {
     NS_IN_US = 1000,
+    US_IN_S = 1000000,
+    CPU_SAMPLE_NS = 1000000,
     LOOPBACK_ROUNDS = 4, /* maximum delivery rounds per event loop iteration */
     /* Messages longer than this may exceed a limit in message.h, so they are
      * validated before they are sent. An invalid message is dropped, because it
@@ -59,15 +64,18 @@ void runtime_log_error(const struct runtime *runtime, const char *what,
             runtime->options->config.self, what, why);
 }
 
+const char *runtime_error_text(const struct runtime *runtime, int code)
+{
+    return code == DYN_EIO && runtime->disk.store != NULL
+               ? runtime->disk.store->why
+               : dyn_error_text(code);
+}
+
 /* Logs a fatal error and exits immediately, without sending queued output. */
 static _Noreturn void fail(const struct runtime *runtime, const char *what,
                            int code)
 {
-    const char *why = dyn_error_text(code);
-
-    if (code == DYN_EIO && runtime->options->store_folder != NULL)
-        why = store_lmdb_why(runtime->store);
-    runtime_log_error(runtime, what, why);
+    runtime_log_error(runtime, what, runtime_error_text(runtime, code));
     _Exit(EX_SOFTWARE);
 }
 
@@ -102,7 +110,7 @@ static void count_read_repair(struct runtime *runtime, struct slice bytes)
 }
 
 /* Converts a message addressed to CLIENT_SENDER into the reply to DYN.HELD or
- * DYN.STATUS. */
+ * DYN.STATUS, or passes it to turn_status. */
 static void reply_to_client(struct runtime *runtime, struct slice bytes)
 {
     struct message message;
@@ -112,6 +120,10 @@ static void reply_to_client(struct runtime *runtime, struct slice bytes)
 
     if (message_decode(&message, bytes) != DYN_OK)
         return;
+    if (message.kind == MESSAGE_STATUS && runtime->status != NULL) {
+        buffer_add(runtime->status, message.value.data, message.value.size);
+        return;
+    }
     if (message.kind == MESSAGE_STATUS)
         reply.values = &message.value;
     if (message.kind == MESSAGE_VERSIONS || message.kind == MESSAGE_STATUS)
@@ -151,17 +163,40 @@ static void do_send(void *world, node_id to, struct slice message)
         fail(runtime, "cannot queue a message to this node", DYN_ENOMEM);
 }
 
+/* A get fails with DYN_ERANGE if it finds more than REPLY_VALUES_MAX values.
+ * Redis has no such limit, so if the program has included the values and their
+ * context, turns the reply into a successful one. The client can then read the
+ * key and overwrite it. Returns the new array of values, or NULL. */
+static struct slice *accept_excess_values(struct reply *reply,
+                                          struct slice bytes)
+{
+    const size_t count = reply->code == DYN_ERANGE && reply->context.size > 0
+                             ? reply_decode_excess(NULL, bytes)
+                             : 0;
+    struct slice *values = count > 0 ? calloc(count, sizeof *values) : NULL;
+
+    if (values != NULL) {
+        reply->code = DYN_OK;
+        reply->values = values;
+        reply->count = reply_decode_excess(values, bytes);
+    }
+    return values;
+}
+
 static void do_reply(void *world, request_id request, struct slice bytes)
 {
     struct runtime *runtime = world;
+    struct slice *excess;
     struct reply reply;
     struct call call;
 
     assert(!runtime->unsynced); /* effects_apply has requested a sync */
     if (reply_decode(&reply, runtime->values, bytes) != DYN_OK)
         fail(runtime, "the program sent an invalid reply", DYN_ECORRUPT);
+    excess = accept_excess_values(&reply, bytes);
     if (clients_reply(runtime->clients, request, &reply, &call))
         trace_reply(runtime->trace, &call, request, &reply);
+    free(excess);
 }
 
 static void do_timer(void *world, timer_id timer, uint64_t after_ms, int kind,
@@ -230,9 +265,40 @@ void turn_finish(struct runtime *runtime)
     }
     if (rv != DYN_OK)
         fail(runtime,
-             "a handler failed to write to the store or to record an effect",
+             rv == DYN_EIO ? "cannot use the store"
+                           : "a handler failed to record an effect",
              rv);
     runtime->in_handler = false;
+}
+
+static void handle_message(struct runtime *runtime, node_id from,
+                           uint64_t number, const struct message *message)
+{
+    trace_receive(runtime->trace, from, number);
+    runtime->counts.messages_received++;
+    turn_begin(runtime);
+    runtime->program->on_message(runtime->node, runtime->env, from, message);
+    turn_finish(runtime);
+}
+
+static bool usually_writes(enum message_kind kind)
+{
+    return kind == MESSAGE_STORE || kind == MESSAGE_MERGE ||
+           kind == MESSAGE_HINT || kind == MESSAGE_FORWARD ||
+           kind == MESSAGE_STAND_IN;
+}
+
+static void defer(struct runtime *runtime, node_id from,
+                  const struct frame *frame)
+{
+    uint8_t header[FRAME_HEADER_SIZE];
+
+    frame_write_header(header, frame->number, frame->message.size);
+    if (!buffer_add(&runtime->deferred, &from, sizeof from) ||
+        !buffer_add(&runtime->deferred, header, sizeof header) ||
+        !buffer_add(&runtime->deferred, frame->message.data,
+                    frame->message.size))
+        fail(runtime, "cannot queue a message", DYN_ENOMEM);
 }
 
 int turn_frame(void *owner, node_id from, const struct frame *frame)
@@ -247,13 +313,12 @@ int turn_frame(void *owner, node_id from, const struct frame *frame)
             return rv;
         /* A newer node may send kinds that this version does not support. */
         runtime->counts.messages_unknown++;
-        return DYN_OK;
+    } else if (runtime->reads_first && usually_writes(message.kind) &&
+               from != runtime->options->config.self) {
+        defer(runtime, from, frame);
+    } else {
+        handle_message(runtime, from, frame->number, &message);
     }
-    trace_receive(runtime->trace, from, frame->number);
-    runtime->counts.messages_received++;
-    turn_begin(runtime);
-    runtime->program->on_message(runtime->node, runtime->env, from, &message);
-    turn_finish(runtime);
     return DYN_OK;
 }
 
@@ -282,6 +347,15 @@ void turn_client_message(void *owner, const struct message *message)
      * call is ignored as a duplicate. Otherwise it may never reply, so fail the
      * command instead of leaving it pending. */
     clients_reply(runtime->clients, message->operation, &none, &call);
+}
+
+void turn_status(void *owner, struct buffer *status)
+{
+    struct runtime *runtime = owner;
+
+    runtime->status = status;
+    turn_client_message(runtime, &(struct message){.kind = MESSAGE_ASK_STATUS});
+    runtime->status = NULL;
 }
 
 void turn_timer(void *owner, timer_id timer, int kind, uint64_t arg)
@@ -322,26 +396,54 @@ static void deliver_loopback(struct runtime *runtime)
     runtime->loopback_spare = frames;
 }
 
+/* Handles the messages that turn_frame has validated and deferred. */
+static void deliver_deferred(struct runtime *runtime)
+{
+    struct buffer *const deferred = &runtime->deferred;
+    struct message message;
+    struct frame frame;
+    node_id from;
+
+    for (size_t at = 0, used = 0; at < deferred->size; at += used) {
+        memcpy(&from, deferred->data + at, sizeof from);
+        at += sizeof from;
+        (void)frame_read(
+            (struct slice){deferred->data + at, deferred->size - at}, &frame,
+            &used);
+        (void)message_decode(&message, frame.message);
+        handle_message(runtime, from, frame.number, &message);
+    }
+    buffer_consume(deferred, deferred->size);
+}
+
+static void sync_store(struct runtime *runtime)
+{
+    const uint64_t began_ns = uv_hrtime();
+    const int rv = runtime->store->engine->sync(runtime->store);
+
+    if (rv != DYN_OK)
+        fail(runtime, "cannot sync the store", rv);
+    if (runtime->disk.store != NULL &&
+        !disk_store_update_witness(&runtime->disk)) {
+        runtime_log_error(runtime, "cannot update the witness file",
+                          runtime->disk.why);
+        _Exit(EX_SOFTWARE);
+    }
+    runtime->counts.syncs++;
+    runtime->counts.sync_us += (uv_hrtime() - began_ns) / NS_IN_US;
+}
+
 /* The trace is written after the sync, so it never shows a write that a crash
  * could undo. */
 void turn_commit(struct runtime *runtime)
 {
-    int rv;
-
     assert(!runtime->in_handler);
     if (runtime->unsynced)
         do_sync(runtime);
     runtime->unsynced = false;
-    if (runtime->sync_due) {
-        const uint64_t began_ns = uv_hrtime();
-
-        rv = runtime->store->engine->sync(runtime->store);
-        if (rv != DYN_OK)
-            fail(runtime, "cannot sync the store", rv);
-        runtime->counts.syncs++;
-        runtime->counts.sync_us += (uv_hrtime() - began_ns) / NS_IN_US;
-        runtime->sync_due = false;
-    }
+    if (runtime->sync_due)
+        sync_store(runtime);
+    runtime->sync_due = false;
     if (!trace_flush(runtime->trace))
         runtime_log_error(runtime,
                           "cannot write the trace, so tracing has stopped",
@@ -365,21 +467,53 @@ static void on_keep_awake(uv_idle_t *idle)
  * sent to itself. A loopback request and its reply fit into one iteration.
  * Longer exchanges continue in the next iteration, so that they cannot starve
  * peers and clients. */
-static void process_backlog(struct runtime *runtime)
+static void process_backlog(struct runtime *runtime, bool gets_only)
 {
-    clients_process(runtime->clients);
+    clients_process(runtime->clients, gets_only);
     for (int i = 0; i < LOOPBACK_ROUNDS && runtime->loopback.size > 0; i++) {
         deliver_loopback(runtime);
-        clients_process(runtime->clients);
+        clients_process(runtime->clients, gets_only);
     }
+}
+
+void turn_reset_cpu_time(struct runtime *runtime)
+{
+    struct timespec now;
+
+    runtime->cpu_sampled_ns = uv_hrtime();
+    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
+    runtime->cpu_us =
+        (uint64_t)now.tv_sec * US_IN_S + (uint64_t)now.tv_nsec / NS_IN_US;
+}
+
+/* Reading the CPU time is a system call, so short iterations are measured
+ * together. This overestimates an iteration by at most CPU_SAMPLE_NS. */
+static void record_cpu_time(struct runtime *runtime)
+{
+    const uint64_t began_us = runtime->cpu_us;
+
+    if (uv_hrtime() - runtime->cpu_sampled_ns < CPU_SAMPLE_NS)
+        return;
+    turn_reset_cpu_time(runtime);
+    if (runtime->counts.turn_cpu_us_most < runtime->cpu_us - began_us)
+        runtime->counts.turn_cpu_us_most = runtime->cpu_us - began_us;
 }
 
 static void on_turn(uv_prepare_t *turn)
 {
     struct runtime *runtime = turn->data;
 
-    process_backlog(runtime);
+    /* Output that precedes the first write does not have to wait for the sync,
+     * so send it before handling the events that write. */
+    if (runtime->reads_first) {
+        process_backlog(runtime, true);
+        if (!runtime->unsynced && !runtime->sync_due)
+            turn_commit(runtime);
+        deliver_deferred(runtime);
+    }
+    process_backlog(runtime, false);
     turn_commit(runtime);
+    record_cpu_time(runtime);
     if (runtime->loopback.size > 0 || clients_have_work(runtime->clients))
         uv_idle_start(&runtime->keep_awake, on_keep_awake);
     else

@@ -8,6 +8,8 @@
 #include "runtime/buffer.h"
 #include "runtime/clients.h"
 #include "runtime/control.h"
+#include "runtime/disk_store.h"
+#include "runtime/hint_counter.h"
 #include "runtime/inbox.h"
 #include "runtime/options.h"
 #include "runtime/peers.h"
@@ -23,7 +25,10 @@ struct runtime {
     uv_loop_t *loop;
     const struct node_options *options;
     const struct program *program;
-    struct store *store;
+    char cluster[CLUSTER_NAME_MAX + 1];
+    struct store *store;       /* disk.store, or an in-memory store */
+    struct disk_store disk;    /* unused for an in-memory store */
+    struct hint_counter hints; /* wraps `store` if the program keeps hints */
     struct env *env;
     struct node *node;
     struct timers *timers;
@@ -38,10 +43,18 @@ struct runtime {
     struct buffer loopback; /* frames that this node sent to itself */
     /* An empty buffer that is swapped with `loopback` to reuse its memory. */
     struct buffer loopback_spare;
-    uint64_t number; /* number of the last message sent */
-    bool in_handler; /* between turn_begin and the end of turn_finish */
-    bool unsynced;   /* state for effects_apply */
-    bool sync_due;   /* a sync must precede any output */
+    /* Messages that will write to the store, and are therefore handled at the
+     * end of the iteration. Each frame is preceded by its sender's node_id. */
+    struct buffer deferred;
+    bool reads_first; /* whether messages and puts are deferred */
+    uint64_t number;  /* number of the last message sent */
+    bool in_handler;  /* between turn_begin and the end of turn_finish */
+    bool unsynced;    /* state for effects_apply */
+    bool sync_due;    /* a sync must precede any output */
+    /* The latest sample of the thread's CPU time, and when it was taken. */
+    uint64_t cpu_us, cpu_sampled_ns;
+    /* Receives the program's status during turn_status; otherwise NULL. */
+    struct buffer *status;
     struct counts counts;
     struct latency gets, puts;
     /* IDs of recent operations that requested versions, indexed by ID modulo
@@ -55,6 +68,10 @@ struct runtime {
 void runtime_log_error(const struct runtime *runtime, const char *what,
                        const char *why);
 
+/* Returns a static description of an error that may have come from the
+ * store. */
+const char *runtime_error_text(const struct runtime *runtime, int code);
+
 /* Call these before and after each handler. turn_finish executes the handler's
  * effects, and exits the process on failure. */
 void turn_begin(struct runtime *runtime);
@@ -67,9 +84,13 @@ void turn_request(void *owner, request_id id, const struct request *request,
                   const struct call *call);
 void turn_client_message(void *owner, const struct message *message);
 void turn_timer(void *owner, timer_id timer, int kind, uint64_t arg);
+void turn_status(void *owner, struct buffer *status);
 
 /* Syncs the store if necessary, then sends the queued messages and replies. */
 void turn_commit(struct runtime *runtime);
+
+/* Starts measuring the CPU time of the current iteration. */
+void turn_reset_cpu_time(struct runtime *runtime);
 
 /* Installs the loop hook that calls turn_commit in every iteration. */
 void turn_start(struct runtime *runtime);

@@ -10,7 +10,7 @@
 namespace judge
 {
 
-// Returns all entries in a node's LMDB folder as of the last sync, or no
+// Returns all entries in a node's store folder as of the last sync, or no
 // entries if the store has not been created yet. The node may be running or
 // down, and is not affected. Throws an InfraError if the data is not a valid
 // LMDB database.

@@ -116,18 +116,19 @@ void ProxyLink::ReadSource(ssize_t size)
 // greeting is incomplete or the link had to be closed.
 bool ProxyLink::ParseGreeting()
 {
-    node_id from = 0;
+    greeting parsed = {};
     size_t used = 0;
     const slice bytes = {reinterpret_cast<const uint8_t *>(unread_.data()),
                          unread_.size()};
 
-    if (greeting_read(bytes, &from, &used) != DYN_OK) {
+    if (greeting_read(bytes, &parsed, &used) != DYN_OK) {
         Close();
         return false;
     }
     if (used == 0)
         return false;
-    from_ = from;
+    from_ = parsed.sender;
+    greeting_ = unread_.substr(0, used);
     unread_.erase(0, used);
     Connect();
     return !closing_;
@@ -231,13 +232,10 @@ void ProxyLink::Connect()
                 link->Close();
                 return;
             }
-            std::string greeting(GREETING_SIZE, '\0');
-            greeting_write(reinterpret_cast<uint8_t *>(greeting.data()),
-                           *link->from_);
             link->connected_ = true;
             uv_tcp_nodelay(&link->target_.tcp, 1);
             link->WatchTarget();
-            link->Deliver(std::move(greeting));
+            link->Deliver(link->greeting_);
             link->Pump();
         });
     if (error != 0)

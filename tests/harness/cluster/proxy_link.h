@@ -98,7 +98,7 @@ class ProxyLink
     bool connected_ = false, source_ended_ = false, closing_ = false;
     bool reading_ = false, target_opened_ = false;
     int handles_ = 0;
-    std::string unread_;
+    std::string greeting_, unread_;
     std::deque<Frame> queue_;
     std::optional<Frame> held_; // frame held back by a Swap fault
     size_t queued_ = 0;         // total bytes in queue_

@@ -151,6 +151,10 @@ std::vector<std::string> RealCluster::State::CommandLine(node_id node,
     argv.push_back(setup.on_disk ? "--store=lmdb:" + StoreFolder(node).string()
                                  : "--store=memory");
     argv.push_back(Option("store-mb", setup.store_mb));
+    if (!setup.cluster.empty())
+        argv.push_back("--cluster=" + setup.cluster);
+    if (!setup.data.empty())
+        argv.push_back("--witness=" + WitnessFile(setup.data, node).string());
     if (setup.first_port != 0)
         argv.push_back(Option("client-port", setup.first_port + node - 1));
     if (setup.stepped)
@@ -578,7 +582,8 @@ std::optional<RespReply> RealCluster::Ask(node_id node,
 
 std::map<std::string, std::string> RealCluster::Info(node_id node)
 {
-    std::istringstream lines(Ask(node, {"INFO"}).value_or(RespReply()).text);
+    std::istringstream lines(
+        Ask(node, {"INFO", "counts"}).value_or(RespReply()).text);
     std::map<std::string, std::string> info;
 
     for (std::string line; std::getline(lines, line);) {
@@ -639,6 +644,11 @@ void RealCluster::TraceEvent(const std::string &json, const std::string &call,
     state_->trace.harness.push_back({MonotonicUs(), json});
     if (!call.empty())
         state_->trace.calls[call] = op;
+}
+
+fs::path WitnessFile(const fs::path &data, node_id node)
+{
+    return data / ("node-" + std::to_string(node) + ".witness");
 }
 
 std::string CallName(node_id node, uint16_t port, uint64_t number)

@@ -55,6 +55,7 @@ struct RealSetup : ConfigValues {
     // and the nodes write to this process's standard error. If empty, a
     // temporary folder is used.
     std::filesystem::path data;
+    std::string cluster; // the cluster's name; if empty, the default name
     // The client port of node 1. If 0, the nodes use any free ports.
     uint16_t first_port = 0;
     bool start = true; // If false, the caller starts each node with Restart.
@@ -166,6 +167,11 @@ class RealCluster
     struct State;
     std::unique_ptr<State> state_;
 };
+
+// Returns the witness file (labs/runtime/disk_store.h) of a node whose store is
+// in the folder `data`.
+std::filesystem::path WitnessFile(const std::filesystem::path &data,
+                                  node_id node);
 
 // Returns the name that identifies a command in traces. The name consists of
 // the node, the client's port, and the command's sequence number on that

@@ -2,10 +2,16 @@
 
 #include "harness/launcher/launch_options.h"
 
+extern "C" {
+#include "runtime/frame.h"
+}
+
 #include <fcntl.h>
 #include <fstream>
 #include <nlohmann/json.hpp>
+#include <random>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 namespace judge
@@ -14,6 +20,8 @@ namespace
 {
 
 namespace fs = std::filesystem;
+
+constexpr char kNameFile[] = "cluster.name";
 
 nlohmann::json FixedSettings(const RealSetup &setup)
 {
@@ -72,6 +80,10 @@ DataFolder::DataFolder(const RealSetup &setup)
     // cluster can use the folder.
     if (!was_empty_ && fs::exists(settings_file_))
         Load();
+    if (was_empty_)
+        StartNewCluster();
+    LoadName();
+    CheckNotALiveCopy();
 }
 
 DataFolder::~DataFolder()
@@ -79,8 +91,11 @@ DataFolder::~DataFolder()
     std::error_code ignored;
 
     if (!started_)
-        for (const node_id node : created_)
+        for (const node_id node : created_) {
             fs::remove_all(StoreOf(node), ignored);
+            fs::remove(WitnessFile(setup_.data, node), ignored);
+        }
+    fs::resize_file(setup_.data / "lock", 0, ignored);
     close(lock_);
 }
 
@@ -100,6 +115,57 @@ void DataFolder::Lock()
                          setup_.data.string() + "; stop it, or use " +
                          OtherFolder());
     CannotUse(setup_.data, std::strerror(errno));
+}
+
+// A copy of a running cluster captures each node at a different time, so a node
+// may be older than what its peers have seen of it. While the cluster runs, the
+// lock file contains its own inode number, which a copy does not preserve.
+void DataFolder::CheckNotALiveCopy()
+{
+    const fs::path path = setup_.data / "lock";
+    struct stat status = {};
+    std::string recorded;
+
+    fstat(lock_, &status);
+    std::ifstream(path) >> recorded;
+    if (!was_empty_ && !recorded.empty() &&
+        recorded != std::to_string(status.st_ino))
+        throw UsageError(
+            setup_.data.string() +
+            " is a copy of a cluster that had not been stopped, so its nodes "
+            "could lose acknowledged writes. Stop the original and copy it "
+            "again. If the nodes had crashed before the copy was made, "
+            "delete " +
+            path.string());
+    std::ofstream(path) << status.st_ino << "\n";
+}
+
+// Removes the files that would tie new stores to an earlier cluster.
+void DataFolder::StartNewCluster()
+{
+    for (node_id node = 1; node <= setup_.nodes; node++)
+        fs::remove(WitnessFile(setup_.data, node));
+    fs::remove(setup_.data / kNameFile);
+}
+
+// Reads the cluster's name, or generates one. Stores of earlier releases have no
+// name, and adopt this one.
+void DataFolder::LoadName()
+{
+    const fs::path path = setup_.data / kNameFile;
+
+    if (!fs::exists(path)) {
+        std::random_device random;
+        char line[20];
+
+        std::snprintf(line, sizeof line, "%08x%08x\n", random(), random());
+        ReplaceFile(path, line);
+    }
+    name_.clear();
+    std::ifstream(path) >> name_;
+    if (!cluster_name_is_valid(name_.c_str()))
+        throw UsageError(path.string() + " is damaged; restore it, or use " +
+                         OtherFolder());
 }
 
 void DataFolder::Load()
@@ -192,6 +258,8 @@ void DataFolder::Erase()
     for (node_id node = 1; node <= setup_.nodes; node++)
         fs::remove_all(StoreOf(node));
     fs::remove(settings_file_);
+    StartNewCluster();
+    LoadName();
     disks_.clear();
     wiped_.clear();
     started_ = false;

@@ -1,10 +1,12 @@
 // data_folder.h: the folder in which `make cluster` keeps its stores between
 // runs.
 //
-//      lock           locked by the running launcher
-//      cluster.json   the settings that must not change, and any disk numbers
-//                     other than 1
-//      node-1/ ...    the LMDB store of each node
+//      lock             locked by the running launcher, and empty otherwise
+//      cluster.json     the settings that must not change, and any disk numbers
+//                       other than 1
+//      cluster.name     the cluster's randomly generated name
+//      node-1/ ...      the store of each node
+//      node-1.witness   each node's last write (labs/runtime/disk_store.h)
 #pragma once
 
 #include "harness/cluster/real_cluster.h"
@@ -35,6 +37,11 @@ class DataFolder
         return was_empty_;
     }
 
+    const std::string &ClusterName() const
+    {
+        return name_;
+    }
+
     // Records that all nodes have started once. From then on, a missing store
     // is treated as a lost disk.
     void MarkStarted();
@@ -57,12 +64,16 @@ class DataFolder
     std::filesystem::path StoreOf(node_id node) const;
     bool HasStore(node_id node) const;
     void Lock();
+    void CheckNotALiveCopy();
+    void StartNewCluster();
+    void LoadName();
     void Load();
     void Save() const;
 
     const RealSetup setup_;
     const std::filesystem::path settings_file_;
     int lock_ = -1;
+    std::string name_;
     bool was_empty_ = true, started_ = false;
     std::map<node_id, uint32_t> disks_;
     std::set<node_id> wiped_, created_;

@@ -13,8 +13,9 @@ namespace judge
 namespace
 {
 
-RealSetup NotStarted(RealSetup setup)
+RealSetup SetupFor(const DataFolder &folder, RealSetup setup)
 {
+    setup.cluster = folder.ClusterName();
     setup.start = false;
     return setup;
 }
@@ -52,7 +53,7 @@ void CheckPortsAreFree(const RealSetup &setup)
 
 PersistentStage::PersistentStage(const RealSetup &setup, DataFolder &folder,
                                  Reporter report)
-    : RealStage(NotStarted(setup), ",\"test\":\"make cluster\""),
+    : RealStage(SetupFor(folder, setup), ",\"test\":\"make cluster\""),
       folder_(folder), report_(std::move(report))
 {
     std::map<node_id, std::string> problems;

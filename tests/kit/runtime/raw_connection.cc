@@ -178,10 +178,11 @@ bool PortIsOpen(uint16_t port)
 
 std::string GreetingBytes(node_id sender)
 {
-    uint8_t buffer[GREETING_SIZE];
+    const greeting greeting = {sender, 0, CLUSTER_DEFAULT};
+    uint8_t buffer[GREETING_SIZE_MAX];
 
-    greeting_write(buffer, sender);
-    return {reinterpret_cast<char *>(buffer), sizeof buffer};
+    return {reinterpret_cast<char *>(buffer),
+            greeting_write(buffer, &greeting)};
 }
 
 std::string FrameBytes(uint64_t number, const std::string &message)

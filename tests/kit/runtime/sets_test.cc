@@ -57,22 +57,22 @@ class Sets : public testing::Test
 TEST_F(Sets, AreSerializedPerKeyAndTheLastValueWins)
 {
     Add(0, "a");
-    set *first = sets_next(&sets_, 1);
+    set *first = sets_next(&sets_, 1, false);
     ASSERT_NE(nullptr, first);
     Add(1, "b");
     Add(2, "c");
-    EXPECT_EQ(nullptr, sets_next(&sets_, 2));
+    EXPECT_EQ(nullptr, sets_next(&sets_, 2, false));
     Add(3, "x", "other");
-    EXPECT_EQ("x", Value(sets_next(&sets_, 2)));
+    EXPECT_EQ("x", Value(sets_next(&sets_, 2, false)));
 
     ASSERT_EQ(first, sets_take(&sets_, 1));
     EXPECT_TRUE(sets_put(&sets_, first, {nullptr, 0}));
-    EXPECT_EQ(first, sets_next(&sets_, 3));
+    EXPECT_EQ(first, sets_next(&sets_, 3, false));
     EXPECT_EQ("a", Value(first));
     sets_finish(&sets_, sets_take(&sets_, 3));
     EXPECT_FALSE(Waits(0));
     EXPECT_TRUE(Waits(1) && Waits(2));
-    EXPECT_EQ("c", Value(sets_next(&sets_, 4)));
+    EXPECT_EQ("c", Value(sets_next(&sets_, 4, false)));
     sets_finish(&sets_, sets_take(&sets_, 4));
     EXPECT_FALSE(Waits(1) || Waits(2));
     EXPECT_TRUE(Waits(3));
@@ -82,12 +82,12 @@ TEST_F(Sets, AreSerializedPerKeyAndTheLastValueWins)
 TEST_F(Sets, DoNotWaitForAnExpiredSet)
 {
     Add(0, "a");
-    set *lost = sets_next(&sets_, 1);
+    set *lost = sets_next(&sets_, 1, false);
     Add(1, "b");
-    EXPECT_EQ(nullptr, sets_next(&sets_, 2));
+    EXPECT_EQ(nullptr, sets_next(&sets_, 2, false));
     lost->submitted_ns -= 60000000000; // backdate by one minute
     Add(2, "c");
-    EXPECT_EQ("c", Value(sets_next(&sets_, 2)));
+    EXPECT_EQ("c", Value(sets_next(&sets_, 2, false)));
     EXPECT_TRUE(Waits(0) && Waits(1));
     sets_finish(&sets_, sets_take(&sets_, 2));
     EXPECT_TRUE(Waits(0));

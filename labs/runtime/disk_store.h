@@ -1,0 +1,34 @@
+/* disk_store.h: opens a node's on-disk store, and rejects a store that would
+ * make the node lose acknowledged writes.
+ *
+ * A store records its cluster, node and disk number, so a store that belongs
+ * elsewhere is easy to detect. An old backup of the correct store looks valid,
+ * but the node would reuse version numbers. To detect that case, the node
+ * records each sync in a witness file outside the store's folder. */
+#ifndef RUNTIME_DISK_STORE_H
+#define RUNTIME_DISK_STORE_H
+
+#include "runtime/options.h"
+#include "store/wal.h"
+
+#include <stdbool.h>
+
+struct disk_store {
+    struct store *store; /* NULL unless the store is open */
+    int witness;         /* a file descriptor, or -1 if there is no witness */
+    char why[1024];      /* the reason for the last failure */
+};
+
+/* Opens the store in options->store_folder, and records this node as its owner.
+ * Returns false if the store is rejected or cannot be opened. */
+bool disk_store_open(struct disk_store *disk,
+                     const struct node_options *options);
+
+/* Updates the witness file. Call this after each sync, and before sending
+ * anything that depends on it. Returns false on failure. */
+bool disk_store_update_witness(struct disk_store *disk);
+
+/* Does nothing unless the store is open. */
+void disk_store_close(struct disk_store *disk);
+
+#endif
