@@ -1,13 +1,14 @@
 """make bench-peers: compares the store with redis-server on the same machine.
 
-The baseline is a single redis-server process without persistence. It is compared with
-three-node clusters (N=3, R=W=2) that keep their data in memory and in LMDB. dynamo-load
+Three-node clusters (N=3, R=W=2) that keep their data in memory and on disk are compared
+with a single redis-server, without persistence and with `appendfsync always`. To compare
+with another build of dynamo-node in the same run, pass it as BASELINE. dynamo-load
 drives each one in a closed loop, with 100-byte values and equal numbers of gets and
 puts. The runs are interleaved and repeated REPEATS times, so that a change in machine
 speed affects all stores equally.
 
 The report shows the median throughput and 99.9th percentile latency, both absolute and
-relative to redis-server. It also shows CPU time and run queue wait per request, and the
+relative to the matching redis-server. It also shows CPU time and run queue wait per request, and the
 time spent waiting for the disk.
 
 A brief stall of the machine delays one request per connection, which is a larger
@@ -24,31 +25,33 @@ import argparse
 import json
 import os
 import re
-import select
-import shutil
 import socket
 import statistics
 import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack
 from dataclasses import dataclass
 from pathlib import Path
 
-from tests.kit.real_store import NODE, ROOT, StoreError, free_ports
+from tests.kit.real_store import NODE, ROOT, StoreError
+from tests.measure.servers import Servers, nodes, redis_server
 
 LOAD = ROOT / "build/dynamo-load"
-STARTUP_LINE = re.compile(r"node \d+ peer (\d+) client (\d+)\n")
-STARTUP_TIMEOUT_S = 20.0
-NODES = 3
 # Maps the number of connections to the minimum throughput and the maximum 99.9th
 # percentile latency, both relative to redis-server.
 GOALS = {50: (0.5, 2.0), 8: (0.25, 6.0)}
 ALLOCATOR = "libjemalloc.so.2"  # installed as a dependency of redis-server
-LMDB_GOAL = 0.7  # minimum throughput relative to the in-memory cluster
-REDIS, MEMORY, LMDB = "redis-server", "3 nodes, memory", "3 nodes, LMDB"
+DISK_GOAL = 0.35  # minimum throughput relative to the syncing redis-server
+REDIS, MEMORY = "redis-server", "3 nodes, memory"
+SYNCING, DISK = "redis, syncing", "3 nodes, disk"
+OLD_MEMORY, OLD_DISK = "baseline, memory", "baseline, disk"
+# Maps each store to the redis-server that it is compared with.
+COMPARED_WITH = {
+    **dict.fromkeys((REDIS, MEMORY, OLD_MEMORY), REDIS),
+    **dict.fromkeys((SYNCING, DISK, OLD_DISK), SYNCING),
+}
 PACED = "redis, paced"  # limited to the in-memory cluster's throughput
 
 
@@ -68,104 +71,6 @@ class Measurement:
     busy_us: float
     kernel_us: float
     queued_us: float
-
-
-@dataclass(frozen=True)
-class Servers:
-    """The client ports and process IDs of one store."""
-
-    ports: list[int]
-    pids: list[int]
-
-
-def kill_process(process: subprocess.Popen[str]) -> None:
-    process.kill()
-    process.wait()
-    for pipe in (process.stdin, process.stdout):
-        if pipe is not None:
-            pipe.close()
-
-
-def wait_for(name: str, process: subprocess.Popen[str], port: int) -> None:
-    """Waits until the process accepts connections on `port`."""
-    deadline = time.monotonic() + STARTUP_TIMEOUT_S
-    while True:
-        try:
-            socket.create_connection(("127.0.0.1", port), 1).close()
-            return
-        except OSError as error:
-            if time.monotonic() > deadline or process.poll() is not None:
-                raise StoreError(
-                    f"{name} does not accept connections: {error}"
-                ) from error
-            time.sleep(0.05)
-
-
-@contextmanager
-def redis_server() -> Iterator[Servers]:
-    """Runs redis-server on a free port, without persistence."""
-    if shutil.which("redis-server") is None:
-        raise StoreError("redis-server is not installed; run make ready to install it")
-    port = free_ports(1)
-    process = subprocess.Popen(
-        ["redis-server", "--port", str(port), "--bind", "127.0.0.1"]
-        + ["--save", "", "--appendonly", "no"],
-        stdout=subprocess.DEVNULL,
-        text=True,
-    )
-    try:
-        wait_for("redis-server", process, port)
-        yield Servers([port], [process.pid])
-    finally:
-        kill_process(process)
-
-
-def read_ports(process: subprocess.Popen[str]) -> tuple[int, int]:
-    """Returns the peer port and client port that a node prints at startup."""
-    assert process.stdout is not None
-    ready, _, _ = select.select([process.stdout], [], [], STARTUP_TIMEOUT_S)
-    match = STARTUP_LINE.fullmatch(process.stdout.readline() if ready else "")
-    if match is None:
-        raise StoreError("a node failed to start; see the error above")
-    return int(match[1]), int(match[2])
-
-
-@contextmanager
-def nodes(store: Path | None, program: str, preload: str = "") -> Iterator[Servers]:
-    """Runs a cluster of three nodes.
-
-    `store` is the directory for the LMDB files, or None to keep the data in memory.
-    `preload` is the value of LD_PRELOAD for the nodes.
-    """
-    with ExitStack() as stack:
-        started = []
-        members = ",".join(str(number + 1) for number in range(NODES))
-        for number in range(NODES):
-            command = [str(NODE), f"--id={number + 1}", f"--members={members}"]
-            command += [f"--program={program}", "--n=3", "--r=2", "--w=2"]
-            if store is not None:
-                folder = store / f"node-{number + 1}"
-                folder.mkdir()
-                command.append(f"--store=lmdb:{folder}")
-            process = subprocess.Popen(
-                command,
-                stdin=subprocess.PIPE,
-                stdout=subprocess.PIPE,
-                text=True,
-                env=os.environ | {"LD_PRELOAD": preload},
-            )
-            stack.callback(kill_process, process)
-            started.append(process)
-        ports = [read_ports(process) for process in started]
-        for index, process in enumerate(started):
-            assert process.stdin is not None
-            for other, (peer, _) in enumerate(ports):
-                if other != index:
-                    process.stdin.write(f"peer {other + 1} 127.0.0.1 {peer}\n")
-            process.stdin.flush()
-        yield Servers(
-            [client for _, client in ports], [process.pid for process in started]
-        )
 
 
 def sync_totals(ports: list[int]) -> tuple[int, int]:
@@ -253,11 +158,17 @@ def run_benchmark(
     found: dict[tuple[str, int], list[Measurement]] = {}
     with ExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        stores = {
-            REDIS: stack.enter_context(redis_server()),
-            MEMORY: stack.enter_context(nodes(None, options.program, ALLOCATOR)),
-            LMDB: stack.enter_context(nodes(folder, options.program, ALLOCATOR)),
+        program, baseline = options.program, options.baseline
+        wanted = {
+            REDIS: redis_server(),
+            MEMORY: nodes(None, program, ALLOCATOR),
+            SYNCING: redis_server(folder),
+            DISK: nodes(folder, program, ALLOCATOR),
         }
+        if baseline is not None:
+            wanted[OLD_MEMORY] = nodes(None, program, ALLOCATOR, baseline)
+            wanted[OLD_DISK] = nodes(folder / "old", program, ALLOCATOR, baseline)
+        stores = {name: stack.enter_context(each) for name, each in wanted.items()}
         for repeat in range(options.repeats):
             for connections in GOALS:
                 for name, servers in stores.items():
@@ -285,9 +196,10 @@ def print_report(found: dict[tuple[str, int], list[Measurement]], repeats: int) 
         f"{'p99.9 us':>11}{'vs redis':>10}{'errors':>8}  ops/s range"
     )
     for connections, (min_speed, max_tail) in GOALS.items():
-        baseline = found[REDIS, connections]
-        for name in (REDIS, MEMORY, LMDB):
-            measures = found[name, connections]
+        for name, redis in COMPARED_WITH.items():
+            if (name, connections) not in found:
+                continue
+            measures, baseline = found[name, connections], found[redis, connections]
             rates = [measure.ops_s for measure in measures]
             speed = median(measures, "ops_s") / median(baseline, "ops_s")
             tail = median(measures, "p999_us") / median(baseline, "p999_us")
@@ -300,13 +212,12 @@ def print_report(found: dict[tuple[str, int], list[Measurement]], repeats: int) 
             )
             if name == MEMORY:
                 reached &= speed >= min_speed and tail <= max_tail
-        share = median(found[LMDB, connections], "ops_s")
-        share /= median(found[MEMORY, connections], "ops_s")
-        reached &= share >= LMDB_GOAL
-        measures = found[LMDB, connections]
+            if name == DISK:
+                reached &= speed >= DISK_GOAL
+        measures = found[DISK, connections]
         print(
-            f"  LMDB reaches {share:.2f} of the in-memory throughput; each node "
-            f"syncs {median(measures, 'syncs_s'):.0f} times per second, which takes "
+            f"  on disk, each node syncs {median(measures, 'syncs_s'):.0f} times per "
+            "second, which takes "
             f"{100 * median(measures, 'waiting'):.0f}% of its time"
         )
         print(
@@ -328,7 +239,7 @@ def print_report(found: dict[tuple[str, int], list[Measurement]], repeats: int) 
         for count, (min_speed, max_tail) in GOALS.items()
     )
     print(f"Goals for the in-memory cluster, relative to redis-server: {goals}.")
-    print(f"Goal for LMDB: at least {LMDB_GOAL} of the in-memory throughput.")
+    print(f"Goal on disk: at least {DISK_GOAL} of the syncing Redis's throughput.")
     print("All goals were met." if reached else "Some goals were not met.")
     return reached
 
@@ -341,8 +252,9 @@ def main() -> int:
     parser.add_argument("--warmup", type=float, default=0.5)
     parser.add_argument("--keys", type=int, default=10000)
     parser.add_argument("--program", default="dvv", help="node program to run")
+    parser.add_argument("--baseline", type=Path, help="another build of dynamo-node")
     options = parser.parse_args()
-    for program in (NODE, LOAD):
+    for program in (NODE, LOAD, options.baseline or NODE):
         if not program.exists():
             print(f"bench-peers: {program} is missing", file=sys.stderr)
             return 1

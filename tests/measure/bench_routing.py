@@ -28,7 +28,7 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 
 from tests.kit.real_store import ROOT, StoreError, free_ports
-from tests.measure.bench_peers import kill_process, nodes, wait_for
+from tests.measure.servers import kill_process, nodes, wait_for
 
 PROGRAM = ROOT / "build/routing"
 SERVER, CLIENT = "server", "client"
