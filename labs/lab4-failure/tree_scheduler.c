@@ -190,7 +190,7 @@ static void empty_subtree(struct merkle *tree, const struct merkle_node *node)
         empty_subtree(tree, &found.nodes[i]);
 }
 
-/* Visits the next subtrees, which together hold about KEYS_PER_STEP keys.
+/* Visits the next subtrees, until they add up to KEYS_PER_STEP keys or more.
  * Returns false if all trees have been visited. */
 static bool visit_subtrees(struct tree_scheduler *scheduler, visit_fn *visit)
 {
@@ -201,8 +201,11 @@ static bool visit_subtrees(struct tree_scheduler *scheduler, visit_fn *visit)
         if (scheduler->tree == scheduler->tree_count)
             return false;
         tree = scheduler->trees[scheduler->tree];
-        /* Positions are uniform, so the subtrees have similar sizes. */
-        keys += 1 + merkle_count(tree) / SUBTREES;
+        /* Positions are uniform, so the subtrees have similar sizes, except for
+         * those that have been emptied already. */
+        keys += 1 + merkle_count(tree) / (scheduler->phase == TREES_EMPTYING
+                                              ? SUBTREES - scheduler->subtree
+                                              : SUBTREES);
         node.path.byte[0] = (uint8_t)scheduler->subtree;
         visit(tree, &node);
         if (++scheduler->subtree == SUBTREES) {

@@ -1,10 +1,9 @@
 /* disk_store.c: the checks that precede the use of an on-disk store.
  *
- * The witness file holds one line with the disk number, the store ID and the
- * sequence number of the last sync. It is written after the store has been
- * synced, so it is never ahead of an intact store. It is not synced itself. A
- * power failure can therefore leave it behind the store, or empty, but cannot
- * cause an intact store to be rejected. */
+ * The witness file holds the fields of struct witness in one line. It is updated
+ * after the store has been synced, so it is never ahead of an intact store. It
+ * is synced only at startup. A power failure can therefore leave its sequence
+ * number behind, but cannot cause an intact store to be rejected. */
 #define _GNU_SOURCE
 #include "runtime/disk_store.h"
 
@@ -20,11 +19,14 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { WITNESS_SIZE = 8 + 1 + 16 + 1 + 16 + 1, FILE_MODE = 0600 };
+enum { WITNESS_SIZE = 4 * (16 + 1), FILE_MODE = 0600 };
 
 struct witness {
     uint64_t disk; /* 0 if the file is empty */
-    uint64_t store_id, sequence;
+    /* The store must have one of these run IDs. They differ only while the node
+     * is starting, because it may crash before the store has the new ID. */
+    uint64_t run_id, next_run_id;
+    uint64_t sequence; /* of the last sync */
 };
 
 /* Records the reason for a failure, and returns false. */
@@ -52,7 +54,9 @@ static bool check_owner(struct disk_store *disk, const char *folder,
     if (strcmp(owner->cluster, expected->cluster) != 0)
         return reject(disk,
                       "%s belongs to cluster %s, but this node is in cluster "
-                      "%s; replace it with this node's own folder",
+                      "%s; replace it with this node's own folder. If you "
+                      "moved all stores together, also restore the cluster's "
+                      "name (cluster.name, or --cluster)",
                       folder, owner->cluster, expected->cluster);
     if (owner->node != expected->node)
         return reject(disk,
@@ -83,7 +87,8 @@ static bool read_witness(struct disk_store *disk, const char *path,
         return reject(disk, "cannot use the witness file %s: %s", path,
                       strerror(errno));
     witness->disk = strtoull(at, &at, 16);
-    witness->store_id = strtoull(at, &at, 16);
+    witness->run_id = strtoull(at, &at, 16);
+    witness->next_run_id = strtoull(at, &at, 16);
     witness->sequence = strtoull(at, &at, 16);
     /* After a power failure, a new file may contain only zero bytes. */
     if (size <= WITNESS_SIZE &&
@@ -95,44 +100,74 @@ static bool read_witness(struct disk_store *disk, const char *path,
                   path);
 }
 
+static bool write_witness(struct disk_store *disk,
+                          const struct witness *witness)
+{
+    char line[WITNESS_SIZE + 1];
+    ssize_t written;
+
+    snprintf(line, sizeof line,
+             "%016" PRIx64 " %016" PRIx64 " %016" PRIx64 " %016" PRIx64 "\n",
+             witness->disk, witness->run_id, witness->next_run_id,
+             witness->sequence);
+    written = pwrite(disk->witness, line, WITNESS_SIZE, 0);
+    return written == WITNESS_SIZE ||
+           reject(disk, "%s",
+                  store_error_message(written < 0 ? errno : ENOSPC));
+}
+
 static bool check_witness(struct disk_store *disk,
-                          const struct node_options *options)
+                          const struct node_options *options,
+                          const struct witness *witness)
+{
+    const struct wal_checkpoint *const state = wal_state(disk->store);
+    const bool same_run =
+        state->store_id != 0 && (state->owner.run_id == witness->run_id ||
+                                 state->owner.run_id == witness->next_run_id);
+
+    if (options->config.disk > witness->disk ||
+        (same_run && state->sequence >= witness->sequence))
+        return true;
+    return reject(
+        disk,
+        "%s lacks this node's last writes, which are recorded in %s. %s Put "
+        "the "
+        "latest folder back. If it is lost, a lab 4 node can rejoin with an "
+        "empty folder and a higher --disk, which make cluster sets "
+        "automatically",
+        options->store_folder, options->witness,
+        same_run && state->log_size > 0
+            ? "Either its wal.log is damaged, or it is an old copy."
+            : "It is an old copy, or it has been emptied.");
+}
+
+/* Checks the store against the witness, and durably records the next run ID. */
+static bool open_witness(struct disk_store *disk,
+                         const struct node_options *options, uint64_t run_id)
 {
     const struct wal_checkpoint *const state = wal_state(disk->store);
     struct witness witness = {0};
 
-    if (options->witness == NULL)
-        return true;
-    if (!read_witness(disk, options->witness, &witness))
+    if (!read_witness(disk, options->witness, &witness) ||
+        !check_witness(disk, options, &witness))
         return false;
-    if (options->config.disk > witness.disk ||
-        (state->store_id == witness.store_id &&
-         state->sequence >= witness.sequence))
-        return true;
-    return reject(
-        disk,
-        "%s is older than this node's last write, as recorded in %s, so the "
-        "node could lose acknowledged writes. Put the latest folder back. If "
-        "it is lost, a lab 4 node can rejoin with an empty folder and a higher "
-        "--disk, which make cluster sets automatically. If you restored all "
-        "nodes from one backup, delete their witness files",
-        options->store_folder, options->witness);
+    if (state->store_id != 0)
+        witness.run_id = state->owner.run_id;
+    witness.next_run_id = run_id;
+    return write_witness(disk, &witness) &&
+           (fdatasync(disk->witness) == 0 ||
+            reject(disk, "%s", store_error_message(errno)));
 }
 
 bool disk_store_update_witness(struct disk_store *disk)
 {
     const struct wal_checkpoint *const state = wal_state(disk->store);
-    char line[WITNESS_SIZE + 1];
-    ssize_t written;
+    const struct witness witness = {.disk = state->owner.disk,
+                                    .run_id = state->owner.run_id,
+                                    .next_run_id = state->owner.run_id,
+                                    .sequence = state->sequence};
 
-    if (disk->witness < 0)
-        return true;
-    snprintf(line, sizeof line, "%08" PRIx32 " %016" PRIx64 " %016" PRIx64 "\n",
-             state->owner.disk, state->store_id, state->sequence);
-    written = pwrite(disk->witness, line, WITNESS_SIZE, 0);
-    return written == WITNESS_SIZE ||
-           reject(disk, "%s",
-                  store_error_message(written < 0 ? errno : ENOSPC));
+    return disk->witness < 0 || write_witness(disk, &witness);
 }
 
 /* ---- Opening and closing ---- */
@@ -147,8 +182,11 @@ static bool claim(struct disk_store *disk, const struct node_options *options)
     if (cluster == NULL)
         cluster = state->store_id != 0 ? state->owner.cluster : CLUSTER_DEFAULT;
     snprintf(owner.cluster, sizeof owner.cluster, "%s", cluster);
+    if (getentropy(&owner.run_id, sizeof owner.run_id) != 0)
+        return reject(disk, "cannot generate a random ID: %s", strerror(errno));
     if (!check_owner(disk, options->store_folder, &owner) ||
-        !check_witness(disk, options))
+        (options->witness != NULL &&
+         !open_witness(disk, options, owner.run_id)))
         return false;
     if (wal_start(disk->store, &owner, WAL_SIZE) != DYN_OK)
         return reject(disk, "%s", disk->store->why);

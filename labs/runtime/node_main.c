@@ -40,6 +40,8 @@ static char damage_message[512];
  * assertion inside LMDB. Any other crash keeps its default action. */
 static void on_crash(int number)
 {
+    /* store_lmdb_is_running only reads a flag.
+     * NOLINTNEXTLINE(bugprone-signal-handler) */
     if (number == SIGBUS || store_lmdb_is_running()) {
         const ssize_t written =
             write(STDERR_FILENO, damage_message, strlen(damage_message));

@@ -33,8 +33,8 @@ static void print_latency(struct buffer *text, const char *what,
     buffer_print(text, "%s_us_most:%" PRIu64 "\r\n", what, latency->max_us);
 }
 
-/* Prints the program's status (node_status.h) with Redis's punctuation: the line
- * "members: 1 2 3" becomes "members:1,2,3". */
+/* Prints the program's status (node_status.h) with Redis's punctuation. For
+ * example, "members: 1 2 3" becomes "members:1,2,3". */
 static void print_status(struct buffer *text, const struct node_info *info)
 {
     struct buffer status = {0};

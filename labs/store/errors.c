@@ -68,8 +68,8 @@ const char *store_error_message(int error)
         return "the store is damaged: committed writes are missing between "
                "data.mdb and the last record of wal.log; " HOW_TO_RECOVER;
     case STORE_LOG_FOREIGN:
-        return "the store is damaged: data.mdb and wal.log belong to different "
-               "stores; " HOW_TO_RECOVER;
+        return "the store is damaged: data.mdb is empty, or it and wal.log "
+               "belong to different stores; " HOW_TO_RECOVER;
     case STORE_FORMAT_UNKNOWN:
         return "the store's data.mdb is damaged, or was written by a newer "
                "release; upgrade, or restore the folder";

@@ -2,8 +2,8 @@
  *
  * Normal path: each write is applied to the underlying store, which also serves
  * all reads, and is added to the pending record. A sync appends that record to
- * the log and calls fdatasync. If the record does not fit, or CHECKPOINT_PAGES pages
- * have been modified, the sync is a checkpoint instead: it commits the
+ * the log and calls fdatasync. If the record does not fit, or CHECKPOINT_PAGES
+ * pages have been modified, the sync is a checkpoint instead: it commits the
  * underlying store, and the log restarts at offset 0.
  *
  * Failure modes:
@@ -264,8 +264,8 @@ static bool apply_write(void *wal, struct slice key, const struct slice *value)
     return write_base(wal, key, value) == DYN_OK;
 }
 
-/* A store that was shut down cleanly needs no log. If it has one anyway, the
- * log is still checked, because data.mdb may be an older copy. */
+/* A store that is new or was shut down cleanly needs no log. If it has one
+ * anyway, the log is still checked, because data.mdb may have been replaced. */
 static int replay_log(struct wal *wal)
 {
     struct stat file = {0};
@@ -303,9 +303,9 @@ static int recover(struct wal *wal, const char *folder)
     if (wal->folder < 0)
         return fail(wal, errno);
     rv = wal->base->engine->get(wal->base, wal_checkpoint_key(), &bytes);
-    if (rv != DYN_OK)
-        return rv == DYN_ENOENT ? DYN_OK : check_read(wal, rv);
-    if (!wal_checkpoint_decode(&wal->state, bytes))
+    if (rv != DYN_OK && rv != DYN_ENOENT)
+        return check_read(wal, rv);
+    if (rv == DYN_OK && !wal_checkpoint_decode(&wal->state, bytes))
         return fail(wal, STORE_FORMAT_UNKNOWN);
     return replay_log(wal);
 }
@@ -349,16 +349,15 @@ const struct wal_checkpoint *wal_state(const struct store *store)
     return &((const struct wal *)store)->state;
 }
 
-/* Preallocates the log and makes its size and directory entry durable. A store
- * without a checkpoint has not opened its log yet, and discards any existing
- * file. Returns 0 or an errno value. */
+/* Preallocates the log and makes its size and directory entry durable.
+ * Returns 0 or an errno value. */
 static int prepare_log(struct wal *wal, uint32_t size)
 {
     int error;
 
     if (wal->log < 0)
-        wal->log = openat(wal->folder, WAL_FILE,
-                          O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, FILE_MODE);
+        wal->log = openat(wal->folder, WAL_FILE, O_RDWR | O_CREAT | O_CLOEXEC,
+                          FILE_MODE);
     if (wal->log < 0)
         return errno;
     error = posix_fallocate(wal->log, 0, size);

@@ -56,6 +56,7 @@ void wal_checkpoint_encode(const struct wal_checkpoint *checkpoint,
     write_number(&at, 4, checkpoint->log_size);
     write_number(&at, 4, owner->node);
     write_number(&at, 4, owner->disk);
+    write_number(&at, 8, owner->run_id);
     memcpy(at, owner->cluster, strlen(owner->cluster));
 }
 
@@ -71,6 +72,7 @@ bool wal_checkpoint_decode(struct wal_checkpoint *checkpoint,
     checkpoint->log_size = (uint32_t)take_number(&bytes, 4);
     owner->node = (node_id)take_number(&bytes, 4);
     owner->disk = (uint32_t)take_number(&bytes, 4);
+    owner->run_id = take_number(&bytes, 8);
     memcpy(owner->cluster, bytes.data, CLUSTER_NAME_MAX);
     owner->cluster[CLUSTER_NAME_MAX] = '\0';
     return checkpoint->store_id != 0;

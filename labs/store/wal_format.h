@@ -34,7 +34,7 @@ enum {
     WAL_HEADER_SIZE = 36,
     WAL_WRITE_HEADER_SIZE = 6,
     CLUSTER_NAME_MAX = 32,
-    WAL_CHECKPOINT_SIZE = 30 + CLUSTER_NAME_MAX,
+    WAL_CHECKPOINT_SIZE = 38 + CLUSTER_NAME_MAX,
 };
 
 /* The owner of a store. */
@@ -42,6 +42,9 @@ struct store_owner {
     char cluster[CLUSTER_NAME_MAX + 1];
     node_id node;
     uint32_t disk; /* see program.h */
+    /* A random number that changes at every start. It tells apart two copies of
+     * a store that have been used independently. */
+    uint64_t run_id;
 };
 
 struct wal_checkpoint {

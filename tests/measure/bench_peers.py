@@ -1,15 +1,14 @@
 """make bench-peers: compares the store with redis-server on the same machine.
 
-Three-node clusters (N=3, R=W=2) that keep their data in memory and on disk are compared
-with a single redis-server, without persistence and with `appendfsync always`. To compare
-with another build of dynamo-node in the same run, pass it as BASELINE. dynamo-load
-drives each one in a closed loop, with 100-byte values and equal numbers of gets and
-puts. The runs are interleaved and repeated REPEATS times, so that a change in machine
-speed affects all stores equally.
+Three-node clusters (N=3, R=W=2) that keep their data in memory and on disk are
+compared with one redis-server, without persistence and with `appendfsync always`.
+BASELINE adds another build of dynamo-node. dynamo-load drives each store in a closed
+loop, with 100-byte values and equal numbers of gets and puts. The runs are interleaved
+and repeated REPEATS times, so that a change in machine speed affects all stores alike.
 
 The report shows the median throughput and 99.9th percentile latency, both absolute and
-relative to the matching redis-server. It also shows CPU time and run queue wait per request, and the
-time spent waiting for the disk.
+relative to the matching redis-server. It also shows CPU time and run queue wait per
+request, and the time spent waiting for the disk.
 
 A brief stall of the machine delays one request per connection, which is a larger
 fraction of the requests when throughput is lower. To show how much of the in-memory

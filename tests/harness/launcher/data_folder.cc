@@ -21,8 +21,6 @@ namespace
 
 namespace fs = std::filesystem;
 
-constexpr char kNameFile[] = "cluster.name";
-
 nlohmann::json FixedSettings(const RealSetup &setup)
 {
     nlohmann::json settings = {
@@ -81,7 +79,7 @@ DataFolder::DataFolder(const RealSetup &setup)
     if (!was_empty_ && fs::exists(settings_file_))
         Load();
     if (was_empty_)
-        StartNewCluster();
+        RemoveWitnesses();
     LoadName();
     CheckNotALiveCopy();
 }
@@ -140,19 +138,18 @@ void DataFolder::CheckNotALiveCopy()
     std::ofstream(path) << status.st_ino << "\n";
 }
 
-// Removes the files that would tie new stores to an earlier cluster.
-void DataFolder::StartNewCluster()
+// The witnesses of an earlier cluster would make the nodes refuse new stores.
+void DataFolder::RemoveWitnesses()
 {
     for (node_id node = 1; node <= setup_.nodes; node++)
         fs::remove(WitnessFile(setup_.data, node));
-    fs::remove(setup_.data / kNameFile);
 }
 
-// Reads the cluster's name, or generates one. Stores of earlier releases have no
-// name, and adopt this one.
+// Reads the cluster's name, or generates one. Stores of earlier releases have
+// no name, and adopt this one.
 void DataFolder::LoadName()
 {
-    const fs::path path = setup_.data / kNameFile;
+    const fs::path path = setup_.data / "cluster.name";
 
     if (!fs::exists(path)) {
         std::random_device random;
@@ -161,7 +158,6 @@ void DataFolder::LoadName()
         std::snprintf(line, sizeof line, "%08x%08x\n", random(), random());
         ReplaceFile(path, line);
     }
-    name_.clear();
     std::ifstream(path) >> name_;
     if (!cluster_name_is_valid(name_.c_str()))
         throw UsageError(path.string() + " is damaged; restore it, or use " +
@@ -258,8 +254,7 @@ void DataFolder::Erase()
     for (node_id node = 1; node <= setup_.nodes; node++)
         fs::remove_all(StoreOf(node));
     fs::remove(settings_file_);
-    StartNewCluster();
-    LoadName();
+    RemoveWitnesses();
     disks_.clear();
     wiped_.clear();
     started_ = false;

@@ -65,7 +65,7 @@ class DataFolder
     bool HasStore(node_id node) const;
     void Lock();
     void CheckNotALiveCopy();
-    void StartNewCluster();
+    void RemoveWitnesses();
     void LoadName();
     void Load();
     void Save() const;

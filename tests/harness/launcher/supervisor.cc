@@ -43,8 +43,9 @@ std::string Banner(RealCluster &cluster)
                 " nodes are the initial members. To add another node, run:\n" +
                 indent + client(1) + " DYN.JOIN " +
                 std::to_string(setup.nodes) + "\n";
-    return text + "Killed nodes are restarted. Ctrl-C stops the cluster and "
-                  "keeps its data.\n";
+    // Scripts wait for "Ctrl-C ends all" to tell that the cluster is ready.
+    return text + "Killed nodes are restarted. Ctrl-C ends all nodes and "
+                  "keeps their data.\n";
 }
 
 uint64_t RestartDelayUs(const LaunchOptions &options)

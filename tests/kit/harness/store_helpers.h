@@ -89,7 +89,7 @@ class Folder
     // Opens the store behind a write-ahead log.
     store *OpenWal(uint32_t log_size = WAL_SIZE) const
     {
-        const store_owner owner = {"test", 1, 1};
+        const store_owner owner = {"test", 1, 1, 1};
         store *opened = nullptr;
         const char *why = "";
 

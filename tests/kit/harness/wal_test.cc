@@ -258,6 +258,12 @@ TEST(WriteAheadLog, RefusesALogThatIsMissingOrForeign)
     ExpectRefused(files, "missing or truncated");
     files[WAL_FILE] = CrashedStore(3)[WAL_FILE];
     ExpectRefused(files, "belong to different stores");
+    // A log must not be discarded just because the data file has been emptied.
+    const Folder empty(kFastParent);
+    store *s = empty.Open();
+    s->engine->close(s);
+    files["data.mdb"] = ReadFiles(empty)["data.mdb"];
+    ExpectRefused(files, "data.mdb is empty");
 }
 
 TEST(WriteAheadLog, RefusesADataFileThatIsOlderThanTheLog)

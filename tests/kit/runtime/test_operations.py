@@ -114,7 +114,7 @@ def test_an_old_copy_of_one_node_is_refused(program, tmp_path):
     shutil.copytree(folder, tmp_path / "latest")
     replace(folder, tmp_path / "backup")
     with running(tmp_path, f"--program={program}") as store:
-        assert "is older than this node's last write" in store.output()
+        assert "lacks this node's last writes" in store.output()
         # Follow the advice in the message.
         folder.rename(tmp_path / "refused")
         if program != "dynamo":
@@ -150,6 +150,24 @@ def test_only_a_backup_of_a_stopped_cluster_can_be_restored(tmp_path):
         assert versions(store, 2, "key") == [b"after", b"saved"]
 
 
+def test_a_store_from_before_a_restore_is_refused(tmp_path):
+    """That store has more writes than the restored one, but lacks the latest."""
+    stores = tmp_path / "stores"
+    with running(tmp_path):
+        pass
+    shutil.copytree(stores, tmp_path / "backup")
+    with running(tmp_path, "-w3") as store:
+        for number in range(20):
+            put(store, 1, number, "abandoned")
+    stores.rename(tmp_path / "replaced")
+    shutil.copytree(tmp_path / "backup", stores)
+    with running(tmp_path) as store:
+        put(store, 1, "key", "latest")
+    replace(stores / "node-1", tmp_path / "replaced/node-1")
+    with running(tmp_path) as store:
+        assert "lacks this node's last writes" in store.output()
+
+
 def test_a_cluster_restarts_after_its_launcher_is_killed(tmp_path):
     with running(tmp_path) as store:
         put(store, 1, "key", "kept")
@@ -183,6 +201,16 @@ def test_damage_is_reported_while_running(tmp_path):
                     client.set(f"key {number}", "new")
             assert node.wait() == 70, seed
             assert "data.mdb is damaged" in node.stderr.read(), seed
+
+
+def test_the_witness_detects_damage_at_the_end_of_the_log(tmp_path):
+    with running(tmp_path, nodes=1) as store:
+        put(store, 1, "key", "value")
+        shutil.copytree(tmp_path / "stores/node-1", tmp_path / "crashed")
+    replace(tmp_path / "stores/node-1", tmp_path / "crashed")
+    with open(tmp_path / "stores/node-1/wal.log", "r+b") as log:
+        log.write(bytes(4096))
+    assert "wal.log is damaged" in launch(tmp_path, "--nodes=1")
 
 
 def test_a_full_disk_is_reported_and_loses_nothing(tmp_path):
