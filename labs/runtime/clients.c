@@ -44,8 +44,8 @@ enum {
     READ_SIZE = 64 << 10,
     CLIENTS_MAX = 1024,
     IN_FLIGHT_MAX = 128, /* maximum commands in flight per connection */
-    /* How many of them may be waiting for the program. Each one can hold a copy
-     * of its value from every replica. */
+    /* Maximum commands per connection that are waiting for the program's reply.
+     * Each can hold one copy of its value per replica. */
     REQUESTS_MAX = 32,
     UNSENT_MAX = 4 << 20, /* unsent or expected bytes at which reading pauses */
     DONE_BYTES_MAX = 64 << 20,   /* bytes queued behind earlier responses */

@@ -16,7 +16,7 @@
     X(messages_dropped, "messages dropped: peer down or queue full")           \
     X(messages_unknown, "messages ignored because of an unknown kind")         \
     X(frames_malformed, "peer connections closed on protocol errors")          \
-    X(peers_refused, "those meant for another cluster or another node")        \
+    X(peers_refused, "connections meant for another cluster or node")          \
     X(commands_malformed, "client connections closed on protocol errors")      \
     X(clients_evicted, "clients disconnected for buffering too much data")     \
     X(syncs, "number of times the store was synced")                           \

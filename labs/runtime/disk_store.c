@@ -1,9 +1,9 @@
-/* disk_store.c: the checks that precede the use of an on-disk store.
+/* disk_store.c: checks an on-disk store before it is used.
  *
- * The witness file holds the fields of struct witness in one line. It is updated
- * after the store has been synced, so it is never ahead of an intact store. It
- * is synced only at startup. A power failure can therefore leave its sequence
- * number behind, but cannot cause an intact store to be rejected. */
+ * The witness file holds the fields of struct witness in one line. It is
+ * updated after the store has been synced, so it is never ahead of an intact
+ * store. It is synced only at startup. After a power failure, its sequence
+ * number may be stale, but that never causes an intact store to be rejected. */
 #define _GNU_SOURCE
 #include "runtime/disk_store.h"
 
@@ -23,8 +23,8 @@ enum { WITNESS_SIZE = 4 * (16 + 1), FILE_MODE = 0600 };
 
 struct witness {
     uint64_t disk; /* 0 if the file is empty */
-    /* The store must have one of these run IDs. They differ only while the node
-     * is starting, because it may crash before the store has the new ID. */
+    /* The store must have one of these run IDs. They differ only during
+     * startup, because the node may crash before the store has the new ID. */
     uint64_t run_id, next_run_id;
     uint64_t sequence; /* of the last sync */
 };

@@ -294,7 +294,7 @@ static int lmdb_sync(struct store *store)
 }
 
 /* In a large tree, each write tends to modify a different leaf. In a small one,
- * the writes can modify at most all of its pages. */
+ * the total number of pages is the tighter bound. */
 static size_t lmdb_unsynced_pages(struct store *store)
 {
     struct lmdb *lmdb = (struct lmdb *)store;

@@ -19,8 +19,8 @@ enum { WAL_SIZE = 8 << 20 }; /* the log size of real nodes, in bytes */
  * ownership of `base`, even on failure. `base` must not make any write durable
  * before its next sync.
  *
- * On failure, sets `*why` to a static error message, and returns DYN_ECORRUPT
- * if the store is damaged or another code as for store_lmdb. */
+ * On failure, sets `*why` to a static error message. Returns DYN_ECORRUPT if
+ * the store is damaged. Other error codes are the same as for store_lmdb. */
 int wal_recover(struct store **store, struct store *base, const char *folder,
                 const char **why);
 

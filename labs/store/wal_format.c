@@ -145,8 +145,8 @@ static bool is_intact(const struct record *record)
 }
 
 /* Returns true if there is a valid record at offset `at` that is newer than the
- * checkpoint. Clients do not know the store ID, so a value cannot be mistaken
- * for a record. */
+ * checkpoint. A valid record contains the store ID, which clients do not know,
+ * so a client's value cannot be mistaken for a record. */
 static bool read_newer_record(struct slice log, size_t at,
                               const struct wal_checkpoint *checkpoint,
                               struct record *record)

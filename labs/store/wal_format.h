@@ -49,7 +49,7 @@ struct store_owner {
 
 struct wal_checkpoint {
     uint64_t store_id; /* random and nonzero */
-    uint64_t sequence; /* the last sync that the underlying store contains */
+    uint64_t sequence; /* sequence number of the last sync included */
     uint32_t log_size; /* 0 if the store was shut down cleanly and has no log */
     struct store_owner owner;
 };

@@ -117,17 +117,20 @@ void DataFolder::Lock()
 
 // A copy of a running cluster captures each node at a different time, so a node
 // may be older than what its peers have seen of it. While the cluster runs, the
-// lock file contains its own inode number, which a copy does not preserve.
+// lock file contains its own inode number and creation time, which a copy does
+// not preserve.
 void DataFolder::CheckNotALiveCopy()
 {
     const fs::path path = setup_.data / "lock";
-    struct stat status = {};
+    struct statx status = {};
     std::string recorded;
 
-    fstat(lock_, &status);
+    statx(lock_, "", AT_EMPTY_PATH, STATX_INO | STATX_BTIME, &status);
+    const std::string identity = std::to_string(status.stx_ino) + "-" +
+                                 std::to_string(status.stx_btime.tv_sec) + "." +
+                                 std::to_string(status.stx_btime.tv_nsec);
     std::ifstream(path) >> recorded;
-    if (!was_empty_ && !recorded.empty() &&
-        recorded != std::to_string(status.st_ino))
+    if (!was_empty_ && !recorded.empty() && recorded != identity)
         throw UsageError(
             setup_.data.string() +
             " is a copy of a cluster that had not been stopped, so its nodes "
@@ -135,7 +138,7 @@ void DataFolder::CheckNotALiveCopy()
             "again. If the nodes had crashed before the copy was made, "
             "delete " +
             path.string());
-    std::ofstream(path) << status.st_ino << "\n";
+    std::ofstream(path) << identity << "\n";
 }
 
 // The witnesses of an earlier cluster would make the nodes refuse new stores.
