@@ -59,8 +59,8 @@ int hint_counter_open(struct hint_counter *counter, struct store *base)
         .sync = counter_sync,
         .close = counter_close,
     };
-    static const uint8_t prefix = HINT_PREFIX;
-    struct slice key = {&prefix, 1}, value;
+    const uint8_t first_byte = HINT_PREFIX;
+    struct slice key = {&first_byte, 1}, value;
     int rv;
 
     *counter = (struct hint_counter){.store = {&engine, NULL}, .base = base};

@@ -42,6 +42,7 @@ def program(tmp_path_factory: pytest.TempPathFactory) -> Path:
     (folder / "main.c").write_text(MAIN)
     sources = ["runtime/options.c", "runtime/number_option.c", "runtime/trace.c"]
     sources += ["runtime/buffer.c", "wire/message.c", "wire/fields.c", "wire/cursor.c"]
+    sources += ["runtime/frame.c"]
     command = ["gcc", "-std=c11", "-o", str(folder / "program"), f"-I{folder}"]
     command += ["-Ilabs/include", "-Ilabs", str(folder / "main.c")]
     command += [f"labs/{source}" for source in sources]

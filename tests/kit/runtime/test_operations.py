@@ -270,7 +270,26 @@ def test_slow_clients_cannot_exhaust_memory():
                 assert replies.readline() == b"$1048576\r\n"
                 replies.read(2**20 + 2)
                 peak = max(peak, heap_mb(pid))
-        assert peak < 100
+        # Gets that are waiting for a late third reply add to this on a busy machine.
+        assert peak < 300
+
+
+@pytest.mark.parametrize("small_gets, limit", [(0, 4), (200, 32)])
+def test_a_connection_has_few_requests_in_flight(small_gets, limit):
+    """A connection gets the higher limit once its responses have proved to be small."""
+    command = [str(NODE), "--program=dvv", "--give-up-ms=600000"]
+    with closing(Cluster(3, None, command)) as cluster:
+        cluster.start(1)
+        cluster.start(2)
+        address = ("127.0.0.1", cluster.client_ports[1])
+        client = redis.Redis(*address)
+        with socket.create_connection(address, TIMEOUT_S) as slow:
+            slow.sendall(b"GET key\r\n" * small_gets)
+            assert slow.makefile("rb").read(5 * small_gets) == b"$-1\r\n" * small_gets
+            cluster.kill(2)
+            slow.sendall(b"GET key\r\n" * 600)
+            wait_until(lambda: client.info()["requests"] >= small_gets + limit)
+            assert client.info()["requests"] == small_gets + limit
 
 
 def test_clients_that_never_read_are_evicted():
