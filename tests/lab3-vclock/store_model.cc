@@ -234,7 +234,8 @@ static void ExpectFullGetWorks(Trial &t, const std::string &program)
             to, MessageOf(MESSAGE_VERSIONS, operation, "x",
                           ManyVersions(program, REPLY_VALUES_MAX)));
     node.Close();
-    t.Expect(served.values.size() == REPLY_VALUES_MAX,
+    t.Expect(served.replied == DYN_OK &&
+                 served.values.size() == REPLY_VALUES_MAX,
              "a get that finds REPLY_VALUES_MAX versions returns all of them",
              served.replied ? CodeName(*served.replied) + " with " +
                                   Count(served.values.size(), "value")
