@@ -14,7 +14,9 @@
 #include <utlist.h>
 
 enum {
-    READ_SIZE = 64 << 10,
+    /* libuv reads a connection up to 32 times per event loop iteration, so this
+     * also limits how long a burst from one peer can delay everything else. */
+    READ_SIZE = 8 << 10,
     /* Limit on incoming connections. Each peer needs one, but a few stale
      * connections may linger after reconnects. */
     SENDERS_MAX = 128,
