@@ -2,6 +2,7 @@
  * 4.8.1).
  *
  * The interface is specified in dynamo/view.h. */
+/* Package edition 2. Keep this line. */
 #include "dynamo/view.h"
 
 #include "dynamo/err.h"
