@@ -5,6 +5,7 @@ arguments     turns shared options into labs, folders and stored results
 grade         the grade command
 stored_files  the regrade, test and extract commands
 collect       the collect command
+checkoffs     the checkoffs command
 commands      the other commands
 output        writes the gradebook and the pages, and prints warnings
 examples      assembles example submissions

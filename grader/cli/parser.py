@@ -12,6 +12,7 @@ from typing import Sequence
 
 from grader.cli import installed, stored_files
 from grader.cli.arguments import FAILED
+from grader.cli.checkoffs import checkoffs
 from grader.cli.collect import collect
 from grader.cli.commands import (
     check,
@@ -158,6 +159,31 @@ def parser() -> argparse.ArgumentParser:
         metavar="DIR",
         help="the folder to create (default: extracted/STUDENT in the results folder)",
     )
+
+    sub = add(
+        "checkoffs",
+        checkoffs,
+        "write a check-off sheet and an answer key for each student",
+        "The questions are generated from the stored files of a graded class. Grades "
+        "do not change.",
+        out=True,
+    )
+    sub.add_argument(
+        "--only",
+        action="append",
+        default=[],
+        metavar="STUDENT",
+        help="write only the sheet of the student with this name, login, ID or email "
+        "address; can be repeated",
+    )
+    sub.add_argument(
+        "--seed",
+        dest="sheet_seed",
+        metavar="N",
+        help="draw different questions, for example for a second attempt (default: 0)",
+    )
+    _add_jobs(sub)
+    declare(sub.add_argument, "sandbox", "confine", *BUILT)
 
     sub = add(
         "collect",
@@ -415,7 +441,7 @@ def _add_jobs(sub: argparse.ArgumentParser) -> None:
         type=int,
         default=scheduler.default_jobs(),
         metavar="N",
-        help="the number of submissions to grade in parallel (default: one per core)",
+        help="the number of submissions to run in parallel (default: one per core)",
     )
 
 

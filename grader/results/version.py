@@ -22,6 +22,7 @@ from labs.course.lab import ROOT, SUITES, Lab
 _NOT_HASHED = (
     "__init__.py",
     "__main__.py",
+    "checkoffs/",
     "cli/",
     "common/options.py",
     "common/paths.py",

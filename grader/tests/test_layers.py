@@ -20,6 +20,7 @@ LAYERS = [
     {"grader.sandbox", "grader.results"},
     {"grader.intake"},
     {"grader.grading", "grader.grades"},
+    {"grader.checkoffs"},
     {"grader.cli", "grader.pytest_plugin", "grader.packaging"},
     {"grader.__main__"},
     {"grader.tests", "tests", "handouts"},

@@ -1,0 +1,1 @@
+"""Generates check-off sheets and answer keys for a graded class."""
