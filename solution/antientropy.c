@@ -213,12 +213,12 @@ void antientropy_close(struct antientropy *antientropy)
     @end */
 }
 
-/* @solution */
+/* @provided */
 
 /* Writes the name of the range that contains `key` to `name`. A range name is
  * the sorted list of its owners. */
-static int range_name_of(struct antientropy *antientropy, struct slice key,
-                         uint8_t *name)
+static inline int range_name_of(struct antientropy *antientropy,
+                                struct slice key, uint8_t *name)
 {
     const size_t n = antientropy->config.n;
     node_id *const owners = antientropy->owners;
@@ -371,10 +371,12 @@ static void begin_requests(struct antientropy *antientropy, struct env *env)
     send_requests(antientropy, env);
 }
 
+/* @provided */
+
 /* Returns the first range following `after` that the peer also owns, or NULL if
  * there is none. If `after` is NULL, the search starts at the first range. */
-static const struct range *next_range(const struct antientropy *antientropy,
-                                      const struct range *after)
+static inline const struct range *
+next_range(const struct antientropy *antientropy, const struct range *after)
 {
     for (size_t i = 0; i < antientropy->range_count; i++) {
         const struct range *const range = antientropy->ranges[i];
@@ -386,6 +388,8 @@ static const struct range *next_range(const struct antientropy *antientropy,
     }
     return NULL;
 }
+
+/* @solution */
 
 /* Requests the next subtree, moving on to the next range if necessary. Ends the
  * comparison after the last range. Must not be called while a request is
@@ -407,8 +411,10 @@ static void advance(struct antientropy *antientropy, struct env *env)
     begin_requests(antientropy, env);
 }
 
+/* @provided */
+
 /* Abandons the current comparison, if there is one. */
-static void end_comparison(struct comparison *current)
+static inline void end_comparison(struct comparison *current)
 {
     clear_pending_keys(current);
     current->active = current->tree_pending = false;
@@ -417,8 +423,8 @@ static void end_comparison(struct comparison *current)
 
 /* Chooses the next peer in round-robin order, skipping suspected nodes. Returns
  * false if there is no candidate. */
-static bool next_peer(const struct antientropy *antientropy, struct env *env,
-                      node_id *peer)
+static inline bool next_peer(const struct antientropy *antientropy,
+                             struct env *env, node_id *peer)
 {
     const struct antientropy_config *const config = &antientropy->config;
     bool any = false, any_after = false;
@@ -471,12 +477,12 @@ void antientropy_look(struct antientropy *antientropy, struct env *env)
     @end */
 }
 
-/* @solution */
+/* @provided */
 
 /* Returns true if `range` is a valid range name whose owners include both a and
  * b. */
-static bool is_range_of(const struct antientropy *antientropy,
-                        struct slice range, node_id a, node_id b)
+static inline bool is_range_of(const struct antientropy *antientropy,
+                               struct slice range, node_id a, node_id b)
 {
     if (range.size != name_size(antientropy))
         return false;
@@ -486,6 +492,8 @@ static bool is_range_of(const struct antientropy *antientropy,
     return has_owner(antientropy, range.data, a) &&
            has_owner(antientropy, range.data, b);
 }
+
+/* @solution */
 
 static void describe(struct antientropy *antientropy, struct env *env,
                      node_id from, const struct message *request)
@@ -517,9 +525,11 @@ static void describe(struct antientropy *antientropy, struct env *env,
     env_send(env, from, &answer);
 }
 
+/* @provided */
+
 /* Marks a key as pending because it differs between the replicas. Keys outside
  * the range being compared are ignored. */
-static int request_key(struct antientropy *antientropy, struct slice key)
+static inline int request_key(struct antientropy *antientropy, struct slice key)
 {
     struct comparison *const current = &antientropy->current;
     uint8_t *const name = antientropy->name;
@@ -534,6 +544,8 @@ static int request_key(struct antientropy *antientropy, struct slice key)
     }
     return rv;
 }
+
+/* @solution */
 
 static void take_tree(struct antientropy *antientropy, struct env *env,
                       node_id from, const struct message *message)

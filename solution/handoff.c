@@ -9,7 +9,7 @@
 
 #include <stdlib.h>
 
-/* @solution C */
+/* @provided C */
 
 #include "dynamo/bytes.h"
 #include "dynamo/hash.h"
@@ -33,12 +33,12 @@ static_assert(HANDOFF_NODES == 1 << ROTATION_SHIFT &&
                   HANDOFF_NAMES == 1 << (DISK_SHIFT - ROTATION_SHIFT),
               "the fields of an actor ID must match the limits in handoff.h");
 
-/* ---- Hint storage ---- */
+/* ---- Hint storage (provided) ---- */
 
 /* Builds the store key of a hint in `buffer`, which must hold
  * HEADER_SIZE + KEY_SIZE_MAX bytes. */
-static struct slice store_key_of(node_id owner, struct slice key,
-                                 uint8_t *buffer)
+static inline struct slice store_key_of(node_id owner, struct slice key,
+                                        uint8_t *buffer)
 {
     buffer[0] = HINT_PREFIX;
     bytes_write(buffer + 1, 4, owner);
@@ -71,14 +71,15 @@ static bool next_hint(struct env *env, struct slice after, struct hint *hint)
 
 /* Computes a hint's operation number by hashing its contents, so that an
  * acknowledgement matches only the exact set that was sent. */
-static uint64_t hint_id(struct slice set)
+static inline uint64_t hint_id(struct slice set)
 {
     const struct digest digest = md5(set);
 
     return bytes_read(digest.byte, 8) | UINT64_C(1) << 63;
 }
 
-static void free_set(struct slice set)
+/* Frees a set that rules->merge returned. */
+static inline void free_set(struct slice set)
 {
     free((uint8_t *)(uintptr_t)set.data);
 }
@@ -93,7 +94,7 @@ struct handoff {
 int handoff_open(struct handoff **handoff, const struct handoff_config *config,
                  struct env *env)
 {
-    /* @solution */
+    /* @provided */
     static const uint8_t name_key = NAME_KEY;
     struct handoff *created;
     struct slice stored;
@@ -124,7 +125,7 @@ int handoff_open(struct handoff **handoff, const struct handoff_config *config,
 
 void handoff_close(struct handoff *handoff)
 {
-    /* @solution */
+    /* @provided */
     free(handoff);
     /* @starter
     (void)handoff;
@@ -192,7 +193,7 @@ int handoff_held(struct handoff *handoff, struct env *env, struct slice key,
 
 bool handoff_any(struct env *env)
 {
-    /* @solution */
+    /* @provided */
     struct hint hint;
 
     return next_hint(env, (struct slice){NULL, 0}, &hint);

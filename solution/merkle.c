@@ -310,8 +310,10 @@ int merkle_put(struct merkle *tree, struct slice key, struct slice stored)
     @end */
 }
 
-/* @solution */
+/* @provided */
 
+/* Removes the item at `position` from a subtree. Like a put, this must update
+ * the count and invalidate the cached hash of every subtree on the path. */
 static int remove_below(struct subtree *tree, uint32_t depth,
                         const struct digest *position)
 {
@@ -346,7 +348,7 @@ static int remove_below(struct subtree *tree, uint32_t depth,
 
 int merkle_remove(struct merkle *tree, struct slice key)
 {
-    /* @solution */
+    /* @provided */
     struct digest position;
 
     if (tree == NULL || (key.data == NULL && key.size > 0))

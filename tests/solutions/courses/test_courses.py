@@ -24,7 +24,7 @@ from tests.solutions.mutants.workbench import THOROUGH
 ROOT = Path(__file__).resolve().parents[3]
 WORK = ROOT / "build/courses"
 LABS = all_labs()
-MAX_LINES, MAX_LINES_PER_LAB, HOURS = 3500, 900, (60, 80)
+MAX_LINES, MAX_LINES_PER_LAB, HOURS = 3500, 900, (55, 80)
 # The guide gives its recommendations as commands, for example: make handout LAB=lab2
 # TRACK=full PARTS=A,B
 GUIDE = (ROOT / "grader/courses.md").read_text("utf-8")
