@@ -20,6 +20,7 @@ from grader.grades.class_results import LabResults
 from grader.grades.directory import Directory
 from grader.grades.outdated import Outdated
 from grader.grading import reference_files, scheduler
+from grader.intake import answers_file
 from grader.intake.find_submissions import find_by_file_name, find_submissions
 from grader.intake.migrate_names import with_stored_names
 from grader.results import file_store, version
@@ -149,6 +150,8 @@ def _find(args: argparse.Namespace) -> tuple[LabResults, Result]:
 def extract(args: argparse.Namespace) -> int:
     lab_results, result = _find(args)
     files = file_store.files_of(lab_results.folder, result)
+    if result.answers:
+        files[answers_file.NAME] = file_store.load(lab_results.folder, result.answers)
     target = Path(args.to or lab_results.folder / "extracted" / result.student.file)
     existing = list(target.iterdir()) if target.exists() else []
     if any(not p.is_file() or files.get(p.name) != p.read_bytes() for p in existing):

@@ -22,6 +22,8 @@ class Submission:
     # Notes for the student about how the files were interpreted, one sentence each.
     remarks: tuple[str, ...] = ()
     untouched: bool = False  # True if the lab's files are the unmodified starter
+    # The text of answers.md in UTF-8. It does not affect the hash or the tests.
+    answers: bytes | None = None
 
     @property
     def all_files(self) -> dict[str, bytes]:

@@ -10,6 +10,7 @@ waivers             drops a test or passes it for everybody
 settings            stores waivers and the numbers of hidden tests with the results
 stored_syllabus     stores the chosen track and parts with the results
 stored_roster       stores the roster with the results
+stored_answers      reads a student's written answers from the results folder
 visibility          decides which parts of a result a student may see
 gradebook           writes the table of all scores as CSV
 roster              reads a gradebook exported from a platform

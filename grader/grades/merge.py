@@ -29,6 +29,8 @@ def _add(path: Path, theirs: Path) -> bool:
         their_out, our_out = theirs.parents[1], path.parents[1]
         if file_store.has_files(their_out, result):
             file_store.save(our_out, file_store.files_of(their_out, result))
+        if result.answers:
+            file_store.save_one(our_out, file_store.load(their_out, result.answers))
         grade = ours[0] if ours and ours[0].counts else None
         if grade is not None and grade.summary() not in result.history:
             result.history = [*result.history, grade.summary()][-HISTORY_MAX:]

@@ -47,6 +47,7 @@ from labs.course.lab import ROOT, SUITES, Lab
 from labs.course.syllabus import describe_selection
 
 INFRA_TRIES = 2
+EARLIER_ANSWERS = "The answers.md from your previous submission was kept."
 # pytest's exit codes for success, failed tests, an interrupt and an empty selection.
 NORMAL_PYTEST_EXITS = (0, 1, 2, 5)
 
@@ -270,11 +271,20 @@ class Grading:
         if submission is not None:
             fresh.stored = file_store.save(self.plan.out, submission.all_files)
             fresh.untouched = submission.refusal is None and submission.untouched
-            fresh.remarks = [
-                *submission.remarks,
-                *([STARTER] if fresh.untouched else []),
-            ]
+            fresh.remarks = list(submission.remarks)
+            self._store_answers(fresh, submission)
+            fresh.remarks += [STARTER] if fresh.untouched else []
         return fresh
+
+    def _store_answers(self, fresh: Result, submission: Submission) -> None:
+        """Stores answers.md. A resubmission without it keeps the earlier answers."""
+        if submission.answers is not None:
+            fresh.answers = file_store.save_one(self.plan.out, submission.answers)
+            return
+        stored = results.load(self.plan.out / "results" / f"{fresh.student.file}.json")
+        if stored is not None and stored.answers:
+            fresh.answers = stored.answers
+            fresh.remarks.append(EARLIER_ANSWERS)
 
     def _finish_or_requeue(
         self, task: Task, path: Path, fresh: Result, started: float, parked: bool

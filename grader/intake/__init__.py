@@ -14,6 +14,7 @@ class_zip            reads files from a platform's zip file
 archives             opens or rejects an archive
 unpack_main          the program that unpacks an archive inside the sandbox
 select_files         decides which files belong to the lab
+answers_file         selects the file with the written answers
 file_names           recognizes renamed copies of the lab's files
 split_files          handles source files that were split into several
 source_text          decodes and compares C source text

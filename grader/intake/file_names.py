@@ -68,6 +68,12 @@ def match_lab_file(name: str, files: Collection[str]) -> str | None:
     return named.pop()
 
 
+def is_renamed_answers(name: str) -> bool:
+    """Returns whether a name has the word "answers", and is not that of a backup."""
+    words = set(_WORD.findall(_normalize(name)))
+    return "answers" in words and not words & _EXCLUDED_WORDS
+
+
 def student_name(name: str) -> str | None:
     """Extracts the student's name from the name of a C file in the class folder.
     Returns "quinn" for quinn.c, ring_quinn.c and quinn-ring (1).c, an empty string for

@@ -24,7 +24,9 @@ NAME_MAX, DEPTH_MAX = unpack_main.NAME_MAX, 30
 # Control characters and bidirectional overrides. Undecodable bytes are allowed, because
 # they are harmless and common in zip files created on Windows.
 _CONTROL_CHARS = re.compile("[\x00-\x1f\x7f\u202a-\u202e\u2066-\u2069]")
-ONLY_SOURCES = "Submit only the .c and .h files from your starter/ folder."
+ONLY_SOURCES = (
+    "Submit only answers.md and the .c and .h files from your starter/ folder."
+)
 
 
 class Refusal(Exception):

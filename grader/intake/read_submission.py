@@ -7,6 +7,7 @@ just before it is graded, so a bad submission cannot affect other students.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from functools import partial
 from itertools import groupby
 from pathlib import Path
@@ -14,6 +15,7 @@ from pathlib import Path
 from grader.common.students import Source, Upload
 from grader.common.submission import Submission
 from grader.intake import (
+    answers_file,
     class_zip,
     folder_reader,
     split_files,
@@ -57,6 +59,8 @@ def read_submission(
                 refusal="There are several submissions with this name, and they "
                 f"differ: {names}. Keep only one."
             )
+        if submission.answers is None:
+            submission = replace(submission, answers=other.answers)
     return submission
 
 
@@ -74,13 +78,29 @@ def _read(
 ) -> Submission:
     try:
         uploads = list(_uploads(source, lab))
-        choice = submission_contents.select_from_uploads(uploads, lab, slot_config)
+        choice, found = submission_contents.select_from_uploads(
+            uploads, lab, slot_config
+        )
+    except Refusal as refusal:
+        return Submission(refusal=str(refusal))
+    only_file = uploads[0][0].name if sum(map(len, uploads)) == 1 else ""
+    submission = _from_choice(choice, lab, reference, only_file)
+    folders = {each.loaded.folder for each in choice.files.values()}
+    answers, notes = answers_file.choose(found, folders, lab)
+    return replace(submission, answers=answers, remarks=(*submission.remarks, *notes))
+
+
+def _from_choice(
+    choice: Choice, lab: Lab, reference: Mapping[str, str], only_file: str
+) -> Submission:
+    """Validates the selected source files. `only_file` is the name of the submitted
+    file if there is exactly one."""
+    try:
         own = {name: _text(choice, name) for name in lab.files if name in choice.files}
     except Refusal as refusal:
         return Submission(refusal=str(refusal))
     missing = [name for name in lab.files if name not in own]
     if missing:
-        only_file = uploads[0][0].name if sum(map(len, uploads)) == 1 else ""
         return Submission(
             refusal=_missing_message(missing, lab, choice, only_file), absent=not own
         )

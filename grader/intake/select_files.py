@@ -114,6 +114,8 @@ class Choice:
     # similarly named files that were not selected
     similar: list[str] = field(default_factory=list)
     ignored: list[str] = field(default_factory=list)  # remarks about unusable files
+    # The files in archives that may be answers.md; see answers_file.py.
+    packed_answers: list[LoadedFile] = field(default_factory=list)
 
     def complete(self, lab: Lab) -> bool:
         """Returns whether all lab files are present and at least one was modified."""
@@ -319,7 +321,7 @@ def _choose_folder(by_folder: CandidatesByFolder, lab: Lab) -> Choice:
         if not all(by_folder[main_folder][n].is_starter for n in lab.files)
     ]
     modified = [
-        main_folder for main_folder in modified if _lab_of(main_folder) == lab.id
+        main_folder for main_folder in modified if lab_of_path(main_folder) == lab.id
     ] or modified
     main_folder = min(modified or main_folders, key=len)
     outside = [
@@ -401,8 +403,8 @@ def _canonical_data(loaded: LoadedFile) -> bytes:
     return canonical_form(loaded.data) if isinstance(loaded.data, bytes) else b""
 
 
-def _lab_of(path: Folder) -> str | None:
-    """Returns the ID of the lab that a folder is named after, or None."""
+def lab_of_path(path: Folder) -> str | None:
+    """Returns the ID of the lab that a path is named after, or None."""
     numbers = re.findall(r"(?<![a-z])lab[ _-]?(\d+)", "/".join(path).lower())
     return f"lab{numbers[-1]}" if numbers else None
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 from collections.abc import Collection, Iterable, Sequence
 
-from grader.intake import unpack_main
+from grader.intake import answers_file, unpack_main
 from grader.intake.archives import MAX_CHAR_BYTES, Packed, too_large, unpack_all
 from grader.intake.file_names import match_lab_file
 from grader.intake.folder_reader import (
@@ -62,8 +62,10 @@ def _select_from_upload(
             raise found.refusal
         loaded_files += found.loaded_files
         refusals += [r for r in (found.refusal, found.inner) if r is not None]
+    answers = [f for f in loaded_files if answers_file.may_be_answers(f.parts, lab)]
     loaded_files += _read([ref for ref in rest if is_source(ref.name)], lab)
     choice = _choose(loaded_files, lab)
+    choice.packed_answers = answers
     if refusals and all(c.is_starter for c in choice.files.values()):
         raise refusals[0]
     return choice
@@ -123,10 +125,14 @@ def _read(refs: Iterable[FileRef], lab: Lab) -> Iterable[LoadedFile]:
 
 def select_from_uploads(
     uploads: Sequence[Sequence[FileRef]], lab: Lab, slot_config: SlotConfig | None
-) -> Choice:
-    """Selects the lab's files from several uploads, which are ordered newest first."""
-    choice = Choice()
+) -> tuple[Choice, list[list[LoadedFile]]]:
+    """Selects the lab's files from several uploads, which are ordered newest first.
+    Also returns the files of each upload that may be answers.md."""
+    choice, answers = Choice(), []
     for refs in uploads:
+        answers.append(list(answers_file.read(refs, lab)))
         if not choice.complete(lab):
-            choice.add(_select_from_upload(refs, lab, slot_config))
-    return choice
+            found = _select_from_upload(refs, lab, slot_config)
+            answers[-1] += found.packed_answers
+            choice.add(found)
+    return choice, answers

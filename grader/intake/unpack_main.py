@@ -41,6 +41,7 @@ DEPTH_MAX = 3  # maximum nesting depth of archives
 CHAIN_MAX = 8  # maximum length of a chain of symbolic links or compression layers
 HEADERS_MAX = 32 << 20  # bytes of tar headers that do not count as unpacked data
 OUTPUT_MAX = 32 << 20  # maximum total bytes of file contents in the output
+ANSWERS_MAX = 8 << 20  # the same for copies of answers.md, which count separately
 NAME_MAX = 1_000  # longer names are truncated here and refused by the grader
 MEMORY_MAX = 1 << 30  # address space limit in bytes
 
@@ -54,6 +55,7 @@ TOOL_METADATA = frozenset(
 )
 SOURCES = (b".c", b".txt", b".text")
 HEADER = (b".h",)  # students' own headers, such as ring_walk.h
+ANSWERS = (b".md", b".markdown", b".txt", b".text")  # extensions of answers.md
 ARCHIVES = (
     *(b".zip", b".tar", b".tgz", b".tbz", b".tbz2", b".txz", b".tlz", b".tzst"),
     *(b".gz", b".bz2", b".xz", b".lzma", b".lz", b".lz4", b".zst", b".z"),
@@ -101,8 +103,16 @@ def is_archive(name: bytes, start: bytes) -> bool:
     return name.lower().endswith(ARCHIVES)
 
 
+def is_answers(path: bytes) -> bool:
+    """Returns whether a file may be answers.md or a renamed copy of it."""
+    name = path.lower().rpartition(b"/")[2]
+    return b"answers" in name and name.endswith(ANSWERS)
+
+
 def is_wanted(path: bytes) -> bool:
     """Returns whether the grader needs the contents of a file."""
+    if is_answers(path):
+        return True
     return path.lower().endswith(SOURCES + HEADER if b"_" in path else SOURCES)
 
 
@@ -121,6 +131,7 @@ class Budget:
 
     def __init__(self, entries: int, unpacked: int, file: int, archive: int) -> None:
         self.entries, self.bytes, self.output = entries, unpacked, OUTPUT_MAX
+        self.answers = ANSWERS_MAX
         # size limits for one file and for one nested archive
         self.file, self.archive = file, archive
 
@@ -418,6 +429,9 @@ def _file(archive: Archive, paths: list[bytes], budget: Budget) -> Iterator[Reco
             yield LISTED, path, b""
         elif len(start) > budget.file:
             yield LARGE, path, b""
+        elif is_answers(path):
+            budget.answers -= len(start)
+            yield (FILE, path, start) if budget.answers >= 0 else (LARGE, path, b"")
         else:
             budget.output -= len(start)
             if budget.output < 0:

@@ -20,10 +20,14 @@ FOLDER = "files"
 
 def save(out: Path, files: Mapping[str, bytes]) -> dict[str, str]:
     """Stores the files and returns the hash of each. Repairs damaged copies."""
-    hashes = {name: hashlib.sha256(files[name]).hexdigest() for name in sorted(files)}
-    for name, digest in hashes.items():
-        write_shared(out / FOLDER / digest, files[name])
-    return hashes
+    return {name: save_one(out, files[name]) for name in sorted(files)}
+
+
+def save_one(out: Path, data: bytes) -> str:
+    """Stores one file and returns its hash."""
+    digest = hashlib.sha256(data).hexdigest()
+    write_shared(out / FOLDER / digest, data)
+    return digest
 
 
 def load(out: Path, digest: str) -> bytes:
@@ -43,7 +47,7 @@ def load(out: Path, digest: str) -> bytes:
 
 
 def files_of(out: Path, result: Result) -> dict[str, bytes]:
-    """Returns the stored files of a result, by name."""
+    """Returns the stored source files of a result, by name."""
     return {name: load(out, digest) for name, digest in result.stored.items()}
 
 

@@ -46,7 +46,15 @@ RULE = re.compile(
     r"(?!In function |At top level|Assembler messages|Warning: ).+"
 )
 # The fields of a Result that are known before any test runs.
-METADATA_FIELDS = ("student", "remarks", "untouched", "folder", "receipt", "stored")
+METADATA_FIELDS = (
+    "student",
+    "remarks",
+    "untouched",
+    "folder",
+    "receipt",
+    "stored",
+    "answers",
+)
 
 
 @dataclass(frozen=True)
@@ -142,6 +150,7 @@ class Result:
     receipt: Receipt = Receipt()
     # The content hash of each submitted file, by name (see file_store.py).
     stored: dict[str, str] = field(default_factory=dict)
+    answers: str = ""  # the content hash of answers.md, if there is one
     tests: list[TestResult] = field(default_factory=list)
     deduction: Deduction | None = None  # kept up to date by add()
     spent_ms: int = 0
@@ -237,6 +246,7 @@ class Result:
             *((table["student"], key) for key in ("canvas", "participant", "group")),
             (table, "receipt"),
             (table, "stored"),
+            (table, "answers"),
             (table, "files"),
             (table, "remarks"),
             (table, "untouched"),
@@ -275,6 +285,7 @@ class Result:
             "folder",
             "receipt",
             "stored",
+            "answers",
             "tests",
             "deduction",
             "spent_ms",
@@ -344,6 +355,7 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
             folder=str(table.get("folder", "")),
             receipt=_parse_receipt(table.get("receipt", {})),
             stored={name: str(sha) for name, sha in table.get("stored", {}).items()},
+            answers=str(table.get("answers", "")),
             grading_seed=str(table.get("grading_seed", "")),
             tests=list(map(_parse_test, table["tests"])),
             deduction=Deduction(**deduction) if deduction else None,

@@ -21,7 +21,7 @@ EVERYTHING = "tar czf $0 ."
 # Maps a piece of advice to a script that follows it literally. Scripts run in the
 # student's package, and write the submission to $0.
 FOLLOW = {
-    "Submit only the .c and .h files from your starter/ folder": (
+    "Submit only answers.md and the .c and .h files from your starter/ folder": (
         "cd starter && tar czf $0 *.[ch]"
     ),
     "even if unfinished, together with any files that you split off": (

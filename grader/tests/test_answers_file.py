@@ -1,0 +1,156 @@
+"""Tests that answers.md is collected and stored, and never affects the tests' grade."""
+
+import shutil
+import tarfile
+from pathlib import Path
+
+import pytest
+
+from grader.common.errors import StoreError
+from grader.common.students import Source, person
+from grader.common.submission import Submission
+from grader.grades.stored_answers import answers_of
+from grader.intake.find_submissions import find_submissions
+from grader.intake.read_submission import read_submission
+from grader.tests.conftest import Course, call
+from grader.tests.packing import tarred, zip_of
+from grader.tests.test_platforms import GOOD, both_forms, write_files
+from grader.tests.test_stored_files import change_the_tests, grade
+
+BLANK = b"## Question 1\n\nWhy?\n\n## Question 2\n\nHow?\n"
+FILLED = BLANK.replace(b"Why?\n", "Why?\n\nCafé – because.\n".encode())
+OTHER = BLANK + b"\nLike this.\n"
+HASH = Submission({"ring.c": GOOD}).hash
+
+
+def read(course: Course, path: Path) -> Submission:
+    submission = read_submission(Source(person("ada"), path), course.lab)
+    assert (submission.refusal, submission.hash) == (None, HASH)
+    return submission
+
+
+def stored(course: Course) -> str | None:
+    return answers_of(course.out, course.result("ada"))
+
+
+@pytest.mark.parametrize(
+    "files, remark",
+    [
+        ({"answers.md": FILLED}, ""),
+        ({"starter/answers.md": FILLED, "answers.md": BLANK}, ""),
+        ({"starter/answers.md": BLANK, "answers.md": FILLED}, ""),
+        ({"starter/answers.md": FILLED, "lab2/answers.md": OTHER}, ""),
+        ({"answers.md": FILLED, "answers-lab2.md": OTHER}, ""),
+        ({"answers.md": FILLED, "answers_old.md": OTHER}, ""),
+        ({"answers.md": FILLED.decode().encode("utf-16")}, ""),
+        ({"answers.md": FILLED.decode().encode("utf-8-sig")}, ""),
+        ({"answers.md": FILLED.decode().encode("cp1252")}, ""),
+        ({"Answers (1).MD": FILLED}, "'Answers (1).MD' was used as answers.md."),
+        ({"answers.md.txt": FILLED}, "'answers.md.txt' was used as answers.md."),
+        ({"answers.md": BLANK, "answers_ada.md": FILLED}, "'answers_ada.md' was used"),
+        ({"answers.md": FILLED, "answers-2.md": OTHER}, "'answers-2.md' differs"),
+        ({"starter/answers.md": FILLED, "answers.md": OTHER}, "'answers.md' differs"),
+    ],
+)
+def test_the_answers_are_found(
+    course: Course, files: dict[str, bytes], remark: str
+) -> None:
+    for place in both_forms(course, {"starter/ring.c": GOOD, **files}):
+        submission = read(course, place)
+        assert submission.answers == FILLED
+        assert len(submission.remarks) == bool(remark)
+        assert remark in "".join(submission.remarks)
+
+
+@pytest.mark.parametrize(
+    "data",
+    [b"a" * 9_000, b"a" * 3_000_000, b"%PDF-1.4", b"\0\1\2" * 50],
+    ids=["large", "huge", "pdf", "binary"],
+)
+def test_unusable_answers_are_only_mentioned(course: Course, data: bytes) -> None:
+    for place in both_forms(course, {"ring.c": GOOD, "answers.md": data}):
+        submission = read(course, place)
+        assert submission.answers is None
+        assert "'answers.md' was ignored" in submission.remarks[0]
+
+
+def test_a_link_is_not_followed(course: Course) -> None:
+    secret = write_files(course.root, {"secret": FILLED}) / "secret"
+    folder = write_files(course.root / "ada", {"ring.c": GOOD})
+    (folder / "answers.md").symlink_to(secret)
+    link = tarfile.TarInfo("answers.md")
+    link.type, link.linkname = tarfile.SYMTYPE, str(secret)
+    for place in (folder, tarred(course.root / "ada.tgz", link, ("ring.c", GOOD))):
+        assert read(course, place).answers is None
+
+
+def test_corrupt_answers_do_not_spoil_an_archive(course: Course) -> None:
+    data = bytearray(zip_of({"answers.md": FILLED, "ring.c": GOOD}))
+    data[data.index(b"answers.md") + 20] ^= 0xFF
+    place = write_files(course.root, {"ada.zip": bytes(data)}) / "ada.zip"
+    assert read(course, place).answers is None
+
+
+def test_platforms_may_upload_the_answers_separately(course: Course) -> None:
+    package = zip_of({"starter/ring.c": GOOD, "starter/answers.md": BLANK})
+    canvas = {
+        "ada_501_9001_ring.c": GOOD,
+        "ada_501_9002_answers.md": OTHER,
+        "ada_501_9007_answers-1.md": FILLED,
+        "bo_502_9003_answers.md": FILLED,
+        "bo_502_9004_lab1.zip": package,
+    }
+    blackboard = {
+        "Lab 1_ada_attempt_2026-09-30-10-00-00_ring.c": GOOD,
+        "Lab 1_ada_attempt_2026-09-30-10-00-00_answers.md": OTHER,
+        "Lab 1_ada_attempt_2026-09-30-11-00-00_answers.md": FILLED,
+    }
+    for name, files in (("canvas", canvas), ("blackboard", blackboard)):
+        for source in find_submissions(write_files(course.root / name, files)).sources:
+            submission = read_submission(source, course.lab)
+            assert (submission.hash, submission.answers) == (HASH, FILLED)
+
+
+def test_new_answers_are_stored_without_a_regrade(course: Course) -> None:
+    file = course.add_submission("ada") / "answers.md"
+    grade(course)
+    first = course.result("ada")
+    assert stored(course) is None and "answers" not in first.json()
+    for text in (OTHER, FILLED.replace(b"\n", b"\r\n")):
+        file.write_bytes(text)
+        grade(course)
+        assert stored(course) == text.decode().replace("\r", "")
+        assert course.result("ada").summary() == first.summary()
+
+
+def test_answers_survive_a_resubmission_without_them(course: Course) -> None:
+    file = course.add_submission("ada") / "answers.md"
+    file.write_bytes(FILLED)
+    grade(course)
+    file.unlink()
+    course.add_submission("ada", "Ring.Finds fail")
+    grade(course)
+    assert stored(course) == FILLED.decode()
+    assert "previous submission" in (course.out / "students/ada.html").read_text()
+
+
+def test_answers_do_not_need_the_download(course: Course) -> None:
+    (course.add_submission("ada") / "answers.md").write_bytes(FILLED)
+    grade(course)
+    shutil.rmtree(course.submissions)
+    change_the_tests(course)
+    assert call(course, "regrade") == 0
+    other = course.out.rename(course.root / "other")
+    assert call(course, "collect", f"--add={other}") == 0
+    assert call(course, "extract", "ada") == 0
+    assert (course.out / "extracted/ada/answers.md").read_bytes() == FILLED
+    (course.out / "files" / course.result("ada").answers).write_text("damaged")
+    with pytest.raises(StoreError, match="grade the download again"):
+        stored(course)
+
+
+def test_a_refused_submission_keeps_its_answers(course: Course) -> None:
+    write_files(course.submissions, {"ada/answers.md": FILLED})
+    grade(course)
+    assert course.result("ada").status == "refused"
+    assert stored(course) == FILLED.decode()
