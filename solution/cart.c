@@ -8,7 +8,7 @@
 
 #include <stdlib.h>
 
-/* @solution F */
+/* @provided F */
 
 #include <assert.h>
 #include <stdbool.h>
@@ -35,7 +35,7 @@ struct cart {
 
 /* ---- Cart operations ---- */
 
-/* @solution */
+/* @provided */
 
 static bool is_item(struct slice item)
 {
@@ -74,6 +74,7 @@ static size_t find(const struct cart *cart, struct slice item, bool *found)
     return low;
 }
 
+/* Makes room for `capacity` items. The cart's contents do not change. */
 static int reserve(struct cart *cart, size_t capacity)
 {
     struct line *grown;
@@ -119,7 +120,7 @@ static struct slice name_of(const struct line *line)
 
 int cart_open(struct cart **cart)
 {
-    /* @solution */
+    /* @provided */
     struct cart *created;
 
     if (cart == NULL)
@@ -137,7 +138,7 @@ int cart_open(struct cart **cart)
 
 void cart_close(struct cart *cart)
 {
-    /* @solution */
+    /* @provided */
     if (cart == NULL)
         return;
     free(cart->lines);
@@ -149,7 +150,7 @@ void cart_close(struct cart *cart)
 
 int cart_add(struct cart *cart, struct slice item, uint32_t count)
 {
-    /* @solution */
+    /* @provided */
     size_t at;
     bool found;
 
@@ -176,7 +177,7 @@ int cart_add(struct cart *cart, struct slice item, uint32_t count)
 
 int cart_remove(struct cart *cart, struct slice item)
 {
-    /* @solution */
+    /* @provided */
     struct line *line;
     size_t at;
     bool found;
@@ -199,7 +200,7 @@ int cart_remove(struct cart *cart, struct slice item)
 
 size_t cart_count(const struct cart *cart)
 {
-    /* @solution */
+    /* @provided */
     return cart != NULL ? cart->count : 0;
     /* @starter
     (void)cart;
@@ -210,7 +211,7 @@ size_t cart_count(const struct cart *cart)
 int cart_at(const struct cart *cart, size_t index, struct slice *item,
             uint32_t *count)
 {
-    /* @solution */
+    /* @provided */
     if (cart == NULL || item == NULL || count == NULL)
         return DYN_EINVAL;
     if (index >= cart->count)
@@ -293,7 +294,7 @@ int cart_reconcile(struct cart **cart, const struct slice *values, size_t count)
 
 /* ---- Serialization ---- */
 
-/* @solution */
+/* @provided */
 
 static size_t count_digits(uint32_t number)
 {
@@ -341,7 +342,7 @@ static int parse_line(struct slice *rest, struct slice *item, uint32_t *count)
 int cart_encode(const struct cart *cart, uint8_t *bytes, size_t capacity,
                 size_t *length)
 {
-    /* @solution */
+    /* @provided */
     if (cart == NULL || length == NULL || (bytes == NULL && capacity > 0))
         return DYN_EINVAL;
     *length = cart->count > 0 ? cart->count - 1 : 0;
@@ -380,7 +381,7 @@ int cart_encode(const struct cart *cart, uint8_t *bytes, size_t capacity,
 
 int cart_decode(struct cart **cart, const uint8_t *bytes, size_t length)
 {
-    /* @solution */
+    /* @provided */
     struct slice rest = {bytes, length}, item;
     struct cart *created;
     uint32_t count;

@@ -11,7 +11,7 @@
 
 #include <stdlib.h>
 
-/* @solution E */
+/* @provided E */
 
 #include <assert.h>
 #include <stdbool.h>
@@ -40,7 +40,7 @@ struct dvv {
 
 /* ---- Dotted version vector sets ---- */
 
-/* @solution */
+/* @provided */
 
 /* Returns true if `dot` is in the causal history that `clock` describes,
  * whether or not that version is still stored. */
@@ -56,7 +56,9 @@ static int compare_dots(struct dot a, struct dot b)
     return (a.counter > b.counter) - (a.counter < b.counter);
 }
 
-static const struct sibling *find_dot(const struct dvv *set, struct dot dot)
+/* Returns the version with the given dot, or NULL if the set lacks it. */
+static inline const struct sibling *find_dot(const struct dvv *set,
+                                             struct dot dot)
 {
     for (size_t i = 0; i < set->count; i++)
         if (compare_dots(set->versions[i].dot, dot) == 0)
@@ -103,6 +105,8 @@ static int insert(struct dvv *set, struct dot dot, struct slice value)
     return DYN_OK;
 }
 
+/* @solution */
+
 /* Copies the surviving versions of `from` to `into`, skipping duplicates. A
  * version survives if `clock` does not cover its dot or if `other` also
  * contains the version. `other` may be NULL. */
@@ -126,9 +130,11 @@ static int insert_surviving(struct dvv *into, const struct dvv *from,
     return rv;
 }
 
+/* @provided */
+
 /* Moves the contents of `replacement` into `set`. Frees the old contents of
  * `set` and the `replacement` struct. */
-static void replace_set(struct dvv *set, struct dvv *replacement)
+static inline void replace_set(struct dvv *set, struct dvv *replacement)
 {
     struct dvv old = *set;
 
@@ -143,7 +149,7 @@ static void replace_set(struct dvv *set, struct dvv *replacement)
 
 int dvv_open(struct dvv **set)
 {
-    /* @solution */
+    /* @provided */
     struct dvv *created;
     int rv;
 
@@ -167,7 +173,7 @@ int dvv_open(struct dvv **set)
 
 void dvv_close(struct dvv *set)
 {
-    /* @solution */
+    /* @provided */
     if (set == NULL)
         return;
     vclock_close(set->clock);
@@ -254,7 +260,7 @@ int dvv_merge(struct dvv *into, const struct dvv *from)
 
 size_t dvv_count(const struct dvv *set)
 {
-    /* @solution */
+    /* @provided */
     return set != NULL ? set->count : 0;
     /* @starter
     (void)set;
@@ -265,7 +271,7 @@ size_t dvv_count(const struct dvv *set)
 int dvv_at(const struct dvv *set, size_t index, struct dot *dot,
            struct slice *value)
 {
-    /* @solution */
+    /* @provided */
     if (set == NULL || dot == NULL || value == NULL)
         return DYN_EINVAL;
     if (index >= set->count)
@@ -285,7 +291,7 @@ int dvv_at(const struct dvv *set, size_t index, struct dot *dot,
 
 int dvv_context(const struct dvv *set, struct vclock **context)
 {
-    /* @solution */
+    /* @provided */
     if (set == NULL || context == NULL)
         return DYN_EINVAL;
     return vclock_copy(context, set->clock);
@@ -298,7 +304,7 @@ int dvv_context(const struct dvv *set, struct vclock **context)
 
 /* ---- Serialization ---- */
 
-/* @solution */
+/* @provided */
 
 enum { NUMBER_SIZE = 4, VERSION_HEADER_SIZE = 16 };
 
@@ -362,7 +368,7 @@ static int read_set(struct dvv *set, struct slice rest)
 int dvv_encode(const struct dvv *set, uint8_t *bytes, size_t capacity,
                size_t *length)
 {
-    /* @solution */
+    /* @provided */
     size_t clock_size;
 
     if (set == NULL || length == NULL || (bytes == NULL && capacity > 0))
@@ -400,7 +406,7 @@ int dvv_encode(const struct dvv *set, uint8_t *bytes, size_t capacity,
 
 int dvv_decode(struct dvv **set, const uint8_t *bytes, size_t length)
 {
-    /* @solution */
+    /* @provided */
     struct dvv *created;
     int rv;
 
@@ -426,7 +432,7 @@ int dvv_decode(struct dvv **set, const uint8_t *bytes, size_t length)
 
 /* ---- Version rules for dotted version vectors ---- */
 
-/* @solution */
+/* @provided */
 
 /* Decodes a set, treating zero bytes as the empty set. The caller closes the
  * set. */
@@ -457,7 +463,7 @@ static int put_version(struct slice set, const struct vclock *context,
                        node_id node, uint64_t time_ms, struct slice value,
                        struct slice *made)
 {
-    /* @solution */
+    /* @provided */
     struct dvv *held;
     int rv = open_set(set, &held);
 
@@ -483,7 +489,7 @@ static int put_version(struct slice set, const struct vclock *context,
 
 static int merge_versions(struct slice a, struct slice b, struct slice *merged)
 {
-    /* @solution */
+    /* @provided */
     struct dvv *into, *from;
     int rv = open_set(a, &into);
 
@@ -511,7 +517,7 @@ static int merge_versions(struct slice a, struct slice b, struct slice *merged)
 static int read_versions(struct slice set, struct slice **values, size_t *count,
                          struct vclock **context)
 {
-    /* @solution */
+    /* @provided */
     struct dvv *held;
     struct slice *array;
     size_t size = 0;
@@ -561,6 +567,7 @@ static int node_open(struct node **node, const struct config *config,
 {
     int rv = version_rules_written(&rules, env, __FILE_NAME__);
 
+    /* @part dvv_open.core provided E */
     return rv == DYN_OK ? coordinator_open(node, config, env, &rules) : rv;
 }
 

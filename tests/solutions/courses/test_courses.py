@@ -211,6 +211,25 @@ def test_a_part_needs_only_its_declared_prerequisites(lab: Lab, part: str) -> No
     )
 
 
+CORE_PARTS = [(lab, part.id) for lab in LABS for part in lab.parts if part.core]
+
+
+@pytest.mark.parametrize(
+    "lab, part", CORE_PARTS, ids=[f"{lab.id}-{p}" for lab, p in CORE_PARTS]
+)
+def test_provided_code_earns_no_points_in_a_later_part(lab: Lab, part: str) -> None:
+    """Checks that a student on the core track earns none of a part's points by solving
+    only its prerequisites. The untouched starter cannot show this, because provided
+    code often fails until the student has written the functions that it calls."""
+    if prerequisites(lab, part) == {part}:
+        return  # test_the_starter_scores_zero covers this part
+    alone = course(lab.id, "core", part)
+    given = {file: syllabus.starter_of(alone, file) for file in alone.files}
+    out = build_host(alone, given, f"{lab.id}-core-without-{part}")
+    results = workbench.judge(lab, out, [test.name for test in alone.tests])
+    assert sorted(test for test, r in results.items() if r.verdict == "passed") == []
+
+
 # ---- Mutants ----
 
 
