@@ -4,6 +4,7 @@
 
 #include "harness/launcher/data_folder.h"
 #include "harness/launcher/launch_options.h"
+#include "harness/world/world.h"
 
 namespace judge
 {
@@ -19,6 +20,24 @@ int RunPrompt(const LaunchOptions &options, const RealSetup &setup,
 
 // Runs `make scenario`. Returns 1 if an expectation or a node fails.
 int RunScenario(LaunchOptions options);
+
+// The time that a simulated scenario waits for messages in flight. A message
+// takes 1 ms.
+constexpr uint32_t kSimulatedSettleMs = 20;
+
+// Returns the simulated equivalent of a cluster, for running `script`.
+Setup SimulatedSetup(const RealSetup &real, const Nemesis &script);
+
+// Both queries print one JSON object. If the student's code crashes, hangs or
+// reaches a stub, the object has only a description under "failure".
+//
+// `query-calls` reads a list of host calls, such as [["ring_leave", 0, 3]],
+// from standard input, and prints their "replies". A byte string is written as
+// {"bytes": [1, 2]}.
+int QueryCalls(const LaunchOptions &options);
+// `query-scenario` simulates a scenario. It prints the "trace", the "owners" of
+// the key given by --key, and what the "nodes" hold for that key at the end.
+int QueryScenario(LaunchOptions options);
 
 // Runs `make break-nodes`. Returns 0 if all invariants held, 1 if an invariant
 // was violated, and 3 if the run was inconclusive. If the run is interrupted,

@@ -73,6 +73,10 @@ void Store(LaunchOptions *options, const std::string &name,
         options->hosts[value.substr(0, equals)] = value.substr(equals + 1);
     else if (name == "wrap")
         options->wrap.push_back(value);
+    else if (name == "host-wrap")
+        options->host_wrap.push_back(value);
+    else if (name == "symbolizer")
+        options->symbolizer.push_back(value);
     else
         options->values[name] = value;
 }
@@ -145,15 +149,18 @@ std::filesystem::path LaunchOptions::Root() const
 LaunchOptions ParseLaunchOptions(int argc, char **argv)
 {
     std::vector<std::string> names = SettingNames();
+    const std::set<std::string> commands = {"scenario", "break-nodes",
+                                            "query-calls", "query-scenario"};
     std::vector<option> known;
     LaunchOptions options;
     int found, index = 0;
 
     names.insert(names.end(), {"port", "data", "again-after", "scenario",
                                "real", "seed", "cycles", "minutes", "trace"});
-    // The Makefile supplies these options.
-    names.insert(names.end(), {"node", "host", "lab", "root", "out", "wrap",
-                               "parent", "record", "source"});
+    // The Makefile and the check-off sheets supply these options.
+    names.insert(names.end(),
+                 {"node", "host", "lab", "root", "out", "wrap", "parent",
+                  "record", "source", "host-wrap", "symbolizer", "key"});
     for (const std::string &name : names)
         known.push_back({name.c_str(), required_argument, nullptr, 0});
     known.push_back({"help", no_argument, nullptr, 'h'});
@@ -176,8 +183,7 @@ LaunchOptions ParseLaunchOptions(int argc, char **argv)
             Store(&options, {static_cast<char>(found)},
                   optarg + (optarg[0] == '=' ? 1 : 0));
     }
-    if (optind < argc && (argv[optind] == std::string("scenario") ||
-                          argv[optind] == std::string("break-nodes")))
+    if (optind < argc && commands.count(argv[optind]) > 0)
         options.command = argv[optind++];
     if (optind < argc)
         throw UsageError(QuoteWord(argv[optind]) +
@@ -272,13 +278,21 @@ std::string LabOf(const std::string &program)
 
 void UseHostOf(const LaunchOptions &options, const std::string &program)
 {
-    const std::string lab = LabOf(program);
+    UseHostOfLab(options, LabOf(program));
+}
 
+void UseHostOfLab(const LaunchOptions &options, const std::string &lab)
+{
     if (options.hosts.count(lab) == 0)
         throw UsageError("the host program for " + lab +
                          " is missing; run this command through make");
     std::vector<std::string> words = {"", "--host=" + options.hosts.at(lab),
                                       "--lab=" + options.Text("lab")};
+
+    for (const std::string &word : options.host_wrap)
+        words.push_back("--wrap=" + word);
+    for (const std::string &word : options.symbolizer)
+        words.push_back("--symbolizer=" + word);
     std::vector<char *> argv;
     int argc = static_cast<int>(words.size());
 

@@ -19,12 +19,14 @@ struct UsageError : std::runtime_error {
 };
 
 struct LaunchOptions {
-    std::string command = "start"; // or "scenario" or "break-nodes"
+    std::string command = "start"; // or another mode from commands.h
     // Option values by option name, such as "nodes" and "give-up-ms".
     std::map<std::string, std::string> values;
     // The path of each lab's host program, by lab name, such as "lab3".
     std::map<std::string, std::string> hosts;
-    std::vector<std::string> wrap;
+    std::vector<std::string> wrap; // command prefix for real nodes
+    // The judge's --wrap and --symbolizer options (harness/base/options.h).
+    std::vector<std::string> host_wrap, symbolizer;
 
     bool Has(const std::string &name) const;
     std::string Text(const std::string &name,
@@ -64,6 +66,8 @@ std::string LabOf(const std::string &program);
 // Sets the judge's options (harness/base/options.h) to use the host program of
 // the lab that `program` belongs to.
 void UseHostOf(const LaunchOptions &options, const std::string &program);
+// The same, given the name of the lab.
+void UseHostOfLab(const LaunchOptions &options, const std::string &lab);
 
 // Formats an option the way the user would type it: "NODES=5" for make, or
 // "--nodes 5" for dynamo-labs.

@@ -87,6 +87,10 @@ int Launch(int argc, char **argv)
             prctl(PR_SET_PDEATHSIG, SIGTERM);
         if (options.command == "scenario")
             return RunScenario(options);
+        if (options.command == "query-calls")
+            return QueryCalls(options);
+        if (options.command == "query-scenario")
+            return QueryScenario(options);
         return options.command == "break-nodes" ? BreakNodes(options)
                                                 : StartCluster(options);
     } catch (const Interrupted &) {

@@ -15,8 +15,6 @@ namespace judge
 namespace
 {
 
-constexpr uint32_t kSimulatedSettleMs = 20; // a message takes 1 ms
-
 // "save mine" at the prompt writes mine.scenario, so the extension is optional
 // here too.
 std::string ScenarioPath(const std::string &name)
@@ -28,20 +26,6 @@ std::string ScenarioPath(const std::string &name)
                    std::filesystem::exists(extended, ignored)
                ? extended
                : name;
-}
-
-Setup SimulatedSetup(const RealSetup &real, const Nemesis &script)
-{
-    Setup setup;
-
-    static_cast<ConfigValues &>(setup) = real;
-    setup.program = real.program;
-    setup.nodes = real.nodes;
-    setup.ring = real.ring;
-    // The simulator needs the script for faults that target individual
-    // messages.
-    setup.faults.script = std::make_shared<const Nemesis>(script);
-    return setup;
 }
 
 [[noreturn]] void RejectLine(const Nemesis &script, const NemesisLine &line,
@@ -98,6 +82,20 @@ std::string DebugCommand(const LaunchOptions &options, const std::string &lab)
 }
 
 } // namespace
+
+Setup SimulatedSetup(const RealSetup &real, const Nemesis &script)
+{
+    Setup setup;
+
+    static_cast<ConfigValues &>(setup) = real;
+    setup.program = real.program;
+    setup.nodes = real.nodes;
+    setup.ring = real.ring;
+    // The simulator needs the script for faults that target individual
+    // messages.
+    setup.faults.script = std::make_shared<const Nemesis>(script);
+    return setup;
+}
 
 int RunScenario(LaunchOptions options)
 {

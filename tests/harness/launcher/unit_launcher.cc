@@ -7,5 +7,6 @@
 #include "line_editor.cc"
 #include "persistent_stage.cc"
 #include "prompt.cc"
+#include "queries.cc"
 #include "run_scenario.cc"
 #include "supervisor.cc"
