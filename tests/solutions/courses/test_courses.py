@@ -135,24 +135,6 @@ def test_the_core_track_fits_its_time_budget() -> None:
     ), total
 
 
-def test_the_hours_in_the_guide_are_current() -> None:
-    """Checks the total time that the guide states after each block of commands."""
-    sections = re.findall(
-        r"```sh\n((?:make handout[^\n]*\n)+)```\n\n.*?\b(\d+ to \d+ hours)",
-        GUIDE,
-        re.DOTALL,
-    )
-    assert len(sections) >= 4
-    for commands, stated in sections:
-        lines = 0
-        for words in commands.splitlines():
-            given = dict(word.split("=") for word in words.split()[2:])
-            for lab in [lab_of(given["LAB"])] if "LAB" in given else LABS:
-                choice = given.get("TRACK", "full"), given.get("PARTS", "")
-                lines += sum(syllabus.effort(course(lab.id, *choice)).values())
-        assert syllabus.hours(lines) == stated, commands
-
-
 def test_the_hours_in_the_readme_are_current() -> None:
     rows = re.findall(
         r"^\| (\d) .*\| ([^|]+) \| ([^|]+) \|$",
@@ -242,6 +224,11 @@ def normalize_space(text: str) -> str:
     return re.sub(r"\s+", " ", text).strip()
 
 
+# These mutants patch a function of part A, but only to get a strategy of part B wrong.
+# A course without part B does not ask students to handle that strategy in the function.
+MISTAKES_OF_PART_B = {"lab1-lookup-of-next-owner", "lab1-lookup-without-partitions"}
+
+
 @pytest.mark.parametrize("name", CHOICES)
 def test_mutants_lose_points(name: str) -> None:
     """Checks that every mutant of student-written code fails a test worth points."""
@@ -249,6 +236,8 @@ def test_mutants_lose_points(name: str) -> None:
     texts = {file: normalize_space(written_text(lab, file)) for file in lab.files}
     missed, seen = [], 0
     for each in mutant.NAMES:
+        if each in MISTAKES_OF_PART_B and not lab.of(part="B"):
+            continue
         wrong = mutant.load(each)
         edits = wrong.edits
         if wrong.lab.id != lab.id or not all(

@@ -1,0 +1,116 @@
+"""Checks the hours, topics and weights of the courses in grader/courses.md."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+
+from handouts.tools import directives
+from labs.course import syllabus
+from labs.course.lab import ROOT, Lab, all_labs, lab_of
+
+GUIDE = (ROOT / "grader/courses.md").read_text("utf-8")
+# The lines of code in each course when its hours were first announced. Instructors have
+# planned their terms around these, so no course may grow by more than a tenth.
+ANNOUNCED_LINES = {
+    "Two weeks": 1051,
+    "Six weeks": 2151,
+    "Ten weeks": 3026,
+    "A long project": 6405,
+}
+MAX_GROWTH = 0.10
+WRITTEN_SHARE = 0.02  # the share of the growth that is reserved for written answers
+OPEN_TASKS = {("lab5", "H")}
+
+each_course = pytest.mark.parametrize("name", ANNOUNCED_LINES)
+each_track = pytest.mark.parametrize("track", syllabus.TRACKS)
+
+
+def section(name: str) -> str:
+    return GUIDE.split(f"\n## {name}")[1].partition("\n## ")[0]
+
+
+def selections(name: str) -> list[tuple[str, str, str]]:
+    """Returns the ID, track and parts of each lab in a course."""
+    found = []
+    for words in re.findall(r"(?m)^make handout(.*)$", section(name)):
+        given = dict(word.split("=") for word in words.split())
+        ids = [given["LAB"]] if "LAB" in given else [lab.id for lab in all_labs()]
+        found += [(i, given.get("TRACK", "full"), given.get("PARTS", "")) for i in ids]
+    return found
+
+
+def customized(lab_id: str, track: str, parts: str = "") -> Lab:
+    return syllabus.chosen(lab_of(lab_id), syllabus.parse(track, parts))
+
+
+def parts_of(name: str) -> set[tuple[str, str]]:
+    labs = [customized(*selection) for selection in selections(name)]
+    return {(lab.id, part.id) for lab in labs for part in lab.parts}
+
+
+def test_every_course_in_the_guide_is_checked() -> None:
+    titles = re.findall(r"(?m)^## ([^:\n]+).*\n\n```sh\nmake handout", GUIDE)
+    assert titles == list(ANNOUNCED_LINES)
+
+
+@each_course
+def test_effort_handouts_and_guide_agree(
+    name: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    total = 0
+    for lab_id, track, parts in selections(name):
+        flags = [f"--lab={lab_id}", f"--track={track}", f"--parts={parts}"]
+        assert syllabus.main(["effort", *flags]) == 0
+        printed = re.search(r"(?m)^All +(\d+) lines, (.*)$", capsys.readouterr().out)
+        assert printed
+        total += int(printed[1])
+        handout = directives.expand(customized(lab_id, track, parts))
+        stated = re.search(r"Expect to spend\s+([^,]+),\s+including", handout)
+        assert stated and stated[1] == printed[2], lab_id
+    assert re.findall(r"\d+ to \d+ hours", section(name)) == [syllabus.hours(total)]
+
+
+@each_course
+def test_a_course_stays_within_a_tenth_of_its_announced_size(name: str) -> None:
+    labs = [customized(*selection) for selection in selections(name)]
+    lines = sum(sum(syllabus.effort(lab).values()) for lab in labs)
+    assert abs(lines / ANNOUNCED_LINES[name] + WRITTEN_SHARE - 1) <= MAX_GROWTH
+
+
+@each_course
+def test_a_course_has_an_open_task(name: str) -> None:
+    assert parts_of(name) & OPEN_TASKS
+
+
+@each_track
+@pytest.mark.parametrize("lab_id, part", sorted(OPEN_TASKS))
+def test_an_open_task_is_worth_about_a_tenth(
+    lab_id: str, part: str, track: str
+) -> None:
+    lab = customized(lab_id, track)
+    assert 0.08 <= lab.points_of(part=part) / lab.points <= 0.12
+
+
+@pytest.mark.parametrize("name", ["Six weeks", "Ten weeks"])
+def test_students_write_the_central_ideas(name: str) -> None:
+    """A lab's files include only those in which students have code to write."""
+    labs = [customized(*selection) for selection in selections(name)]
+    files = {file for lab in labs for file in lab.files}
+    assert {"dvv.c", "cart.c", "handoff.c", "antientropy.c"} <= files
+
+
+@each_track
+def test_sloppy_quorums_and_handoff_outweigh_merkle_trees(track: str) -> None:
+    sloppy, handoff, merkle = (
+        customized("lab4", track).points_of(part=part) for part in "BCD"
+    )
+    assert handoff > merkle and sloppy >= 0.9 * merkle
+
+
+@each_track
+def test_few_hidden_points_of_lab5_go_to_corner_cases(track: str) -> None:
+    hidden = customized("lab5", track).of("hidden")
+    corner_cases = [t for t in hidden if t.robustness or "LargestNumbers" in t.name]
+    assert sum(t.points for t in corner_cases) <= 0.2 * sum(t.points for t in hidden)
