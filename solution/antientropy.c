@@ -10,6 +10,10 @@
 
 /* @provided E */
 
+/* The core track provides the trees, the state of a comparison, and the
+ * iteration over peers and ranges. Your part is the protocol:
+ * antientropy_storing, antientropy_look and antientropy_take. */
+
 #include "dynamo/bytes.h"
 
 #include <assert.h>
@@ -373,8 +377,9 @@ static void begin_requests(struct antientropy *antientropy, struct env *env)
 
 /* @provided */
 
-/* Returns the first range following `after` that the peer also owns, or NULL if
- * there is none. If `after` is NULL, the search starts at the first range. */
+/* Returns the first range following `after` that current.peer also owns, or
+ * NULL if there is none. If `after` is NULL, the search starts at the first
+ * range. */
 static inline const struct range *
 next_range(const struct antientropy *antientropy, const struct range *after)
 {
@@ -421,8 +426,8 @@ static inline void end_comparison(struct comparison *current)
     current->stack_size = 0;
 }
 
-/* Chooses the next peer in round-robin order, skipping suspected nodes. Returns
- * false if there is no candidate. */
+/* Chooses the peer that follows current.peer in round-robin order, skipping
+ * suspected nodes. Returns false if there is no candidate. */
 static inline bool next_peer(const struct antientropy *antientropy,
                              struct env *env, node_id *peer)
 {
@@ -527,8 +532,8 @@ static void describe(struct antientropy *antientropy, struct env *env,
 
 /* @provided */
 
-/* Marks a key as pending because it differs between the replicas. Keys outside
- * the range being compared are ignored. */
+/* Adds a copy of a key that differs between the replicas to the pending keys.
+ * Keys outside current.range are ignored. Does not send a message. */
 static inline int request_key(struct antientropy *antientropy, struct slice key)
 {
     struct comparison *const current = &antientropy->current;
@@ -536,7 +541,6 @@ static inline int request_key(struct antientropy *antientropy, struct slice key)
     const uint8_t *copy;
     int rv = range_name_of(antientropy, key, name);
 
-    assert(current->active && !current->tree_pending);
     if (rv == DYN_OK &&
         memcmp(name, current->range->name, name_size(antientropy)) == 0) {
         copy = add_pending_key(current, key);

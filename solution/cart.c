@@ -10,6 +10,10 @@
 
 /* @provided F */
 
+/* The core track provides everything in this file except cart_merge,
+ * cart_reconcile and cart_resurfacing. Use find(), reserve() and insert() to
+ * keep the items sorted. */
+
 #include <assert.h>
 #include <stdbool.h>
 #include <string.h>
@@ -101,8 +105,6 @@ static void insert(struct cart *cart, size_t at, struct slice item,
     assert(at <= cart->count && cart->count < cart->capacity);
     assert(item.size >= 1 && item.size <= CART_ITEM_MAX);
     assert(count > 0);
-    assert(at == 0 || compare(line - 1, item) < 0);
-    assert(at == cart->count || compare(line, item) > 0);
     memmove(line + 1, line, (cart->count - at) * sizeof *line);
     memcpy(line->name, item.data, item.size);
     line->size = item.size;

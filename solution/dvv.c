@@ -13,6 +13,10 @@
 
 /* @provided E */
 
+/* The core track provides everything in this file except dvv_put and
+ * dvv_merge. Both can build their result in a new set with covers(), find_dot()
+ * and insert(), and then call replace_set(). */
+
 #include <assert.h>
 #include <stdbool.h>
 #include <string.h>

@@ -11,6 +11,10 @@
 
 /* @provided C */
 
+/* The core track provides handoff_open, handoff_close, handoff_any and the
+ * helpers for hint storage. Your part is to decide what to store, when to send
+ * it, and when to delete it. */
+
 #include "dynamo/bytes.h"
 #include "dynamo/hash.h"
 
@@ -33,7 +37,7 @@ static_assert(HANDOFF_NODES == 1 << ROTATION_SHIFT &&
                   HANDOFF_NAMES == 1 << (DISK_SHIFT - ROTATION_SHIFT),
               "the fields of an actor ID must match the limits in handoff.h");
 
-/* ---- Hint storage (provided) ---- */
+/* ---- Hint storage ---- */
 
 /* Builds the store key of a hint in `buffer`, which must hold
  * HEADER_SIZE + KEY_SIZE_MAX bytes. */
