@@ -31,6 +31,25 @@ FirstOfEach(const std::vector<RegisterReply> &replies)
     return first;
 }
 
+// Returns why `counter` cannot be the result of masking_counter, or an empty
+// string if it is the result.
+std::string ObjectionTo(uint64_t counter,
+                        const std::multiset<uint64_t> &counters, uint32_t f)
+{
+    const auto nodes_from = [&](auto first) {
+        return static_cast<uint64_t>(std::distance(first, counters.end()));
+    };
+    const uint64_t reached = nodes_from(counters.lower_bound(counter)),
+                   exceeded = nodes_from(counters.upper_bound(counter));
+    const std::string of = " of " + std::to_string(counters.size()) + " nodes";
+
+    if (reached <= f)
+        return "too high: reached by only " + std::to_string(reached) + of;
+    if (exceeded > f)
+        return "too low: exceeded by " + std::to_string(exceeded) + of;
+    return "";
+}
+
 } // namespace
 
 int VoteModel::Vote(node_id voter, bool yes)
@@ -198,29 +217,25 @@ void CompareChoice(Trial &t, const std::vector<RegisterReply> &replies,
 void CompareCounter(Trial &t, const std::vector<RegisterReply> &replies,
                     uint32_t f)
 {
-    const auto first = FirstOfEach(replies);
-    uint64_t expected = 0, seen;
-    bool any = false;
+    std::multiset<uint64_t> counters;
+    uint64_t seen;
 
-    for (const auto &[from, candidate] : first) {
-        uint64_t reached = 0;
-
-        for (const auto &[other, reply] : first)
-            reached += reply.at.counter >= candidate.at.counter;
-        if (reached > f) {
-            expected = std::max(expected, candidate.at.counter);
-            any = true;
-        }
-    }
+    for (const auto &[from, reply] : FirstOfEach(replies))
+        counters.insert(reply.at.counter);
     const int code = StudentCounter(t, replies, f, &seen);
-    t.ExpectCode(any ? DYN_OK : DYN_EUNAVAILABLE, code,
+    t.ExpectCode(counters.size() > f ? DYN_OK : DYN_EUNAVAILABLE, code,
                  "masking_counter with replies from " +
-                     std::to_string(first.size()) + " nodes");
-    if (any)
-        t.Expect(seen == expected,
-                 std::to_string(expected) + ", the highest counter that " +
-                     std::to_string(uint64_t{f} + 1) + " nodes have reached",
-                 std::to_string(seen));
+                     std::to_string(counters.size()) + " nodes");
+    if (code != DYN_OK || ObjectionTo(seen, counters, f).empty())
+        return;
+    const auto expected =
+        std::find_if(counters.begin(), counters.end(), [&](uint64_t each) {
+            return ObjectionTo(each, counters, f).empty();
+        });
+    t.Fail(std::to_string(*expected) + ", the highest counter that " +
+               std::to_string(uint64_t{f} + 1) + " nodes have reached",
+           std::to_string(seen) + ", which is " +
+               ObjectionTo(seen, counters, f));
 }
 
 } // namespace judge

@@ -78,8 +78,8 @@ Vouched HighestVouched(const std::vector<RegisterReply> &replies, uint32_t f);
 void CompareChoice(Trial &t, const std::vector<RegisterReply> &replies,
                    uint32_t f);
 
-// Checks the result of masking_counter. For each counter in the replies, the
-// model counts the nodes that reported that counter or a higher one.
+// Checks that f + 1 nodes have reached the result of masking_counter, and that
+// at most f nodes have exceeded it.
 void CompareCounter(Trial &t, const std::vector<RegisterReply> &replies,
                     uint32_t f);
 

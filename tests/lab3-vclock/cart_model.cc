@@ -31,10 +31,13 @@ std::vector<int> PutsOf(const History &history)
 
 Cart MergedCarts(const Cart &a, const Cart &b)
 {
-    Cart merged = a;
+    std::set<Cart::value_type> lines(a.begin(), a.end());
+    Cart merged;
 
-    for (const auto &[item, count] : b)
-        merged[item] = std::max(merged[item], count);
+    // The union is sorted by item and count, and each item's last line wins.
+    lines.insert(b.begin(), b.end());
+    for (const auto &[item, count] : lines)
+        merged[item] = count;
     return merged;
 }
 

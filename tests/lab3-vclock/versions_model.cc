@@ -1,6 +1,7 @@
 #include "lab3-vclock/versions_model.h"
 
 #include <algorithm>
+#include <set>
 
 namespace judge
 {
@@ -40,6 +41,16 @@ bool HasMore(const Clock &a, const Clock &b)
     });
 }
 
+// Keeps the later of a node's entry in `clock` and `stamp`.
+void Include(Clock *clock, node_id node, const Stamp &stamp)
+{
+    Stamp &entry = (*clock)[node];
+
+    if (std::pair(entry.counter, entry.time_ms) <
+        std::pair(stamp.counter, stamp.time_ms))
+        entry = stamp;
+}
+
 } // namespace
 
 // ---- vclock.h ----
@@ -64,26 +75,22 @@ Clock Merged(const Clock &a, const Clock &b)
 {
     Clock merged = a;
 
-    for (const auto &[node, stamp] : b) {
-        Stamp &mine = merged[node];
-
-        if (mine.counter < stamp.counter)
-            mine = stamp;
-        else if (mine.counter == stamp.counter)
-            mine.time_ms = std::max(mine.time_ms, stamp.time_ms);
-    }
+    for (const auto &[node, stamp] : b)
+        Include(&merged, node, stamp);
     return merged;
 }
 
 Clock Truncated(Clock clock, size_t most)
 {
-    while (clock.size() > most)
-        clock.erase(std::min_element(
-            clock.begin(), clock.end(), [](const auto &a, const auto &b) {
-                return std::pair(a.second.time_ms, a.first) <
-                       std::pair(b.second.time_ms, b.first);
-            }));
-    return clock;
+    std::set<std::pair<uint64_t, node_id>, std::greater<>> newest_first;
+    Clock kept;
+
+    for (const auto &[node, stamp] : clock)
+        newest_first.emplace(stamp.time_ms, node);
+    for (const auto &[time_ms, node] : newest_first)
+        if (kept.size() < most)
+            kept[node] = clock[node];
+    return kept;
 }
 
 std::string BytesOf(const Clock &clock)
@@ -126,50 +133,57 @@ bool DescendsFrom(const vclock_history &history, size_t later, size_t earlier)
 
 // ---- siblings.h ----
 
+bool SiblingsModel::IsCurrent(size_t index) const
+{
+    const Clock &clock = history_[index].clock;
+
+    for (size_t other = history_.size(); other-- > 0;)
+        if (!HasMore(clock, history_[other].clock) &&
+            (other < index || HasMore(history_[other].clock, clock)))
+            return false;
+    return true;
+}
+
+std::map<std::string, ClockedVersion> SiblingsModel::Versions() const
+{
+    std::map<std::string, ClockedVersion> versions;
+
+    for (size_t i = 0; i < history_.size(); i++)
+        if (IsCurrent(i))
+            versions[BytesOf(history_[i].clock)] = history_[i];
+    return versions;
+}
+
 int SiblingsModel::Add(const Clock &clock, const std::string &value)
 {
-    for (const auto &[bytes, held] : versions_)
-        if (!HasMore(clock, held.clock))
-            return DYN_EEXIST;
-    for (auto at = versions_.begin(); at != versions_.end();)
-        if (!HasMore(at->second.clock, clock))
-            at = versions_.erase(at);
-        else
-            ++at;
-    versions_[BytesOf(clock)] = {clock, value};
-    return DYN_OK;
+    history_.push_back({clock, value});
+    return IsCurrent(history_.size() - 1) ? DYN_OK : DYN_EEXIST;
 }
 
 void SiblingsModel::Merge(const SiblingsModel &from)
 {
-    for (const auto &[bytes, version] : from.versions_)
-        Add(version.clock, version.value);
+    for (const auto &[bytes, version] : from.Versions())
+        history_.push_back(version);
 }
 
 Clock SiblingsModel::Context() const
 {
     Clock context;
 
-    for (const auto &[bytes, version] : versions_)
-        context = Merged(context, version.clock);
+    for (const auto &[bytes, version] : Versions())
+        for (const auto &[node, stamp] : version.clock)
+            Include(&context, node, stamp);
     return context;
-}
-
-uint64_t SiblingsModel::HighestOf(node_id node, const Clock &context) const
-{
-    uint64_t highest = CounterOf(context, node);
-
-    for (const auto &[bytes, version] : versions_)
-        highest = std::max(highest, CounterOf(version.clock, node));
-    return highest;
 }
 
 int SiblingsModel::Put(const Clock &context, node_id node, uint64_t time_ms,
                        const std::string &value, size_t most)
 {
-    const uint64_t highest = HighestOf(node, context);
+    uint64_t highest = CounterOf(context, node);
     Clock clock = context;
 
+    for (const ClockedVersion &version : history_)
+        highest = std::max(highest, CounterOf(version.clock, node));
     if (highest == UINT64_MAX)
         return DYN_ERANGE;
     clock.erase(node);
@@ -199,9 +213,10 @@ std::vector<PutOutcome> OutcomesOfPut(const SiblingsModel &set,
 
 std::string SiblingsModel::Bytes() const
 {
-    std::string text = BigEndian(versions_.size(), 4);
+    const std::map<std::string, ClockedVersion> versions = Versions();
+    std::string text = BigEndian(versions.size(), 4);
 
-    for (const auto &[bytes, version] : versions_)
+    for (const auto &[bytes, version] : versions)
         text += AfterLength(bytes) + AfterLength(version.value);
     return text;
 }
@@ -211,43 +226,60 @@ std::string SiblingsModel::Bytes() const
 int DvvModel::Put(const Clock &context, node_id node, uint64_t time_ms,
                   const std::string &value)
 {
-    const Clock seen = Merged(clock_, context);
-    const uint64_t counter = CounterOf(seen, node);
+    uint64_t highest = CounterOf(context, node);
 
-    if (counter == UINT64_MAX)
+    for (const auto &write : history_)
+        highest = std::max({highest, CounterOf(write->read, node),
+                            write->node == node ? write->stamp.counter : 0});
+    if (highest == UINT64_MAX)
         return DYN_ERANGE;
-    for (auto at = versions_.begin(); at != versions_.end();)
-        if (at->first.second <= CounterOf(context, at->first.first))
-            at = versions_.erase(at);
-        else
-            ++at;
-    clock_ = seen;
-    clock_[node] = {counter + 1, time_ms};
-    versions_[{node, counter + 1}] = value;
+    history_.push_back(std::make_shared<const Write>(
+        Write{context, node, {highest + 1, time_ms}, value}));
     return DYN_OK;
 }
 
 void DvvModel::Merge(const DvvModel &from)
 {
-    std::map<Dot, std::string> merged;
+    for (const auto &write : from.history_)
+        if (std::count(history_.begin(), history_.end(), write) == 0)
+            history_.push_back(write);
+}
 
-    for (const auto &[dot, value] : versions_)
-        if (from.versions_.count(dot) > 0 ||
-            dot.second > CounterOf(from.clock_, dot.first))
-            merged[dot] = value;
-    for (const auto &[dot, value] : from.versions_)
-        if (dot.second > CounterOf(clock_, dot.first))
-            merged[dot] = value;
-    versions_ = merged;
-    clock_ = Merged(clock_, from.clock_);
+Clock DvvModel::Context() const
+{
+    Clock context;
+
+    for (const auto &write : history_) {
+        Include(&context, write->node, write->stamp);
+        for (const auto &[node, stamp] : write->read)
+            Include(&context, node, stamp);
+    }
+    return context;
+}
+
+std::map<Dot, std::string> DvvModel::Versions() const
+{
+    std::map<Dot, std::string> versions;
+
+    for (const auto &write : history_) {
+        const auto has_read = [&](const auto &other) {
+            return CounterOf(other->read, write->node) >= write->stamp.counter;
+        };
+
+        if (std::none_of(history_.rbegin(), history_.rend(), has_read))
+            versions.insert(
+                {{write->node, write->stamp.counter}, write->value});
+    }
+    return versions;
 }
 
 std::string DvvModel::Bytes() const
 {
+    const std::map<Dot, std::string> versions = Versions();
     std::string bytes =
-        AfterLength(BytesOf(clock_)) + BigEndian(versions_.size(), 4);
+        AfterLength(BytesOf(Context())) + BigEndian(versions.size(), 4);
 
-    for (const auto &[dot, value] : versions_)
+    for (const auto &[dot, value] : versions)
         bytes += BigEndian(dot.first, 4) + BigEndian(dot.second, 8) +
                  AfterLength(value);
     return bytes;
@@ -368,27 +400,28 @@ void ExpectVersions(Trial &t, const StudentSiblings &seen,
 void ExpectVersions(Trial &t, const std::vector<ClockedVersion> &seen,
                     const SiblingsModel &expected, const std::string &what)
 {
+    const std::map<std::string, ClockedVersion> versions = expected.Versions();
     std::map<std::string, ClockedVersion> all;
 
     for (const ClockedVersion &version : seen)
         t.Expect(all.emplace(BytesOf(version.clock), version).second,
                  "each version appears in the set only once",
                  "the version " + Show(version.clock) + " appears twice");
-    const bool equal =
-        all.size() == expected.Versions().size() &&
-        std::equal(all.begin(), all.end(), expected.Versions().begin(),
-                   [](const auto &a, const auto &b) {
-                       return a.first == b.first &&
-                              a.second.value == b.second.value;
-                   });
-    t.Expect(equal, what + ": " + Show(expected.Versions()), Show(all));
+    const bool equal = all.size() == versions.size() &&
+                       std::equal(all.begin(), all.end(), versions.begin(),
+                                  [](const auto &a, const auto &b) {
+                                      return a.first == b.first &&
+                                             a.second.value == b.second.value;
+                                  });
+    t.Expect(equal, what + ": " + Show(versions), Show(all));
 }
 
 void ExpectVersions(Trial &t, const std::map<Dot, std::string> &seen,
                     const DvvModel &expected, const std::string &what)
 {
-    t.Expect(seen == expected.Versions(),
-             what + ": " + Show(expected.Versions()), Show(seen));
+    const std::map<Dot, std::string> versions = expected.Versions();
+
+    t.Expect(seen == versions, what + ": " + Show(versions), Show(seen));
 }
 
 void ExpectVersions(Trial &t, const StudentDvv &seen, const DvvModel &expected,

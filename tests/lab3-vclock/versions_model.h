@@ -8,6 +8,7 @@
 #include "lab3-vclock/student_siblings.h"
 
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -44,6 +45,8 @@ bool DescendsFrom(const vclock_history &history, size_t later, size_t earlier);
 
 // ---- siblings.h ----
 
+// Remembers every version that the set was ever offered, and derives the
+// current versions from that history.
 class SiblingsModel
 {
   public:
@@ -52,17 +55,15 @@ class SiblingsModel
     Clock Context() const;
     int Put(const Clock &context, node_id node, uint64_t time_ms,
             const std::string &value, size_t most);
-    // Returns the versions, keyed by their encoded clocks.
-    const std::map<std::string, ClockedVersion> &Versions() const
-    {
-        return versions_;
-    }
+    // Returns the current versions, keyed by their encoded clocks.
+    std::map<std::string, ClockedVersion> Versions() const;
     std::string Bytes() const;
 
   private:
-    uint64_t HighestOf(node_id node, const Clock &context) const;
+    // Returns true unless history_[index] is superseded or is a duplicate.
+    bool IsCurrent(size_t index) const;
 
-    std::map<std::string, ClockedVersion> versions_;
+    std::vector<ClockedVersion> history_; // in order of arrival
 };
 
 struct PutOutcome {
@@ -83,25 +84,29 @@ std::vector<PutOutcome> OutcomesOfPut(const SiblingsModel &set,
 
 // ---- dvv.h ----
 
+// Remembers every put in the set's causal history. The current versions are
+// those that no put has read, and a merge is the union of two histories. A real
+// set must reach the same results without the history.
 class DvvModel
 {
   public:
     int Put(const Clock &context, node_id node, uint64_t time_ms,
             const std::string &value);
     void Merge(const DvvModel &from);
-    const Clock &Context() const
-    {
-        return clock_;
-    }
-    const std::map<Dot, std::string> &Versions() const
-    {
-        return versions_;
-    }
+    Clock Context() const;
+    std::map<Dot, std::string> Versions() const;
     std::string Bytes() const;
 
   private:
-    Clock clock_;
-    std::map<Dot, std::string> versions_;
+    struct Write {
+        Clock read; // the put's context
+        node_id node;
+        Stamp stamp;
+        std::string value;
+    };
+
+    // Sets share their common writes, so a write's address identifies it.
+    std::vector<std::shared_ptr<const Write>> history_;
 };
 
 // ---- Input generators ----

@@ -1,4 +1,4 @@
-// sloppy_model.h: reference model for sloppy_targets.
+// sloppy_model.h: checks a list of targets against the rules in sloppy.h.
 #pragma once
 
 #include "lab4-failure/student_sloppy.h"
@@ -6,7 +6,8 @@
 namespace judge
 {
 
-// Returns the targets that sloppy.h specifies.
+// Finds the only targets that satisfy all rules, by trying every node for every
+// owner.
 std::vector<target> TargetsOf(const std::vector<node_id> &list,
                               const std::vector<bool> &suspected, size_t n);
 // Calls the student's sloppy_targets and checks the result against sloppy.h.

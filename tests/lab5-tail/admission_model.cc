@@ -20,79 +20,103 @@ HistogramModel AdmissionModel::WindowOf(uint64_t period) const
     return all;
 }
 
-void AdmissionModel::AdvanceTo(uint64_t period)
+std::optional<uint32_t> AdmissionModel::Known(uint64_t period) const
 {
-    while (period_ < period) {
-        const uint32_t before = slices_;
-        const HistogramModel window = WindowOf(period_ + 1);
+    const auto later = ended_.lower_bound(period);
+    const uint64_t latest =
+        later == ended_.begin() ? 0 : std::prev(later)->first;
 
-        // Skip ahead, because the window stays empty until `period` and the
-        // number of slices is already at its maximum.
-        if (window.Count() == 0 && slices_ == config_.most) {
-            period_ = period;
-            taken_ = 0;
-            why_ = "no request finished within the window, and the maximum "
-                   "number of slices is " +
-                   std::to_string(config_.most);
-            return;
-        }
-        period_++;
-        taken_ = 0;
-        why_ = "period " + std::to_string(period_ - 1) + " had " +
-               std::to_string(before) + (before == 1 ? " slice" : " slices");
-        if (window.Count() > 0) {
-            const uint64_t us = window.Percentile(config_.per_million);
+    if (const auto found = slices_.find(period); found != slices_.end())
+        return found->second;
+    // After this many idle periods, the earlier history no longer matters.
+    if (period - latest > uint64_t{config_.window} + config_.most)
+        return config_.most;
+    return std::nullopt;
+}
 
-            why_ += ", and the " + ShowShare(config_.per_million) +
-                    " quantile of the " + std::to_string(window.Count()) +
-                    " requests in the window is " + std::to_string(us) +
-                    " us, against a threshold of " +
-                    std::to_string(config_.threshold_us) + " us";
-            slices_ = us > config_.threshold_us
-                          ? before / 2
-                          : std::min(config_.most, before + 1);
-        } else {
-            why_ += ", and no request finished within the window";
-            slices_ = std::min(config_.most, before + 1);
-        }
-        if (slices_ == 0 && starved_periods_ >= config_.patience) {
-            slices_ = 1;
-            why_ += config_.patience == 0
-                        ? "; with `patience` set to 0, every period gets at "
-                          "least one slice"
-                        : "; the " + std::to_string(config_.patience) +
-                              " previous periods had no slices, so the "
-                              "starvation limit has been reached";
-        }
-        starved_periods_ = slices_ == 0 ? starved_periods_ + 1 : 0;
+uint32_t AdmissionModel::Adjusted(uint64_t period) const
+{
+    const HistogramModel window = WindowOf(period);
+    const uint32_t before = Known(period - 1).value();
+
+    return window.Count() > 0 &&
+                   window.Percentile(config_.per_million) > config_.threshold_us
+               ? before / 2
+               : std::min(config_.most, before + 1);
+}
+
+bool AdmissionModel::IsStarved(uint64_t period) const
+{
+    // Period 0 has a slice, so the loop never looks further back than that.
+    for (uint64_t ago = 1; ago <= config_.patience; ago++)
+        if (Known(period - ago) != 0u)
+            return false;
+    return true;
+}
+
+uint32_t AdmissionModel::SlicesOf(uint64_t period)
+{
+    uint64_t known = period;
+
+    while (!Known(known))
+        known--;
+    while (known++ < period) {
+        const uint32_t slices =
+            std::max<uint32_t>(Adjusted(known), IsStarved(known));
+
+        slices_[known] = slices;
     }
+    return *Known(period);
 }
 
 void AdmissionModel::Note(uint64_t now_us, uint64_t us)
 {
-    AdvanceTo(PeriodOf(now_us));
-    ended_[period_].Record(us, 1);
+    ended_[PeriodOf(now_us)].Record(us, 1);
 }
 
 bool AdmissionModel::Take(uint64_t now_us)
 {
-    AdvanceTo(PeriodOf(now_us));
-    if (taken_ == slices_)
-        return false;
-    taken_++;
-    return true;
+    return ++attempts_[PeriodOf(now_us)] <= Slices(now_us);
 }
 
 uint32_t AdmissionModel::Slices(uint64_t now_us)
 {
-    AdvanceTo(PeriodOf(now_us));
-    return slices_;
+    return SlicesOf(PeriodOf(now_us));
 }
 
 std::string AdmissionModel::Why(uint64_t now_us)
 {
-    AdvanceTo(PeriodOf(now_us));
-    return "in period " + std::to_string(period_) + "; " + why_;
+    const uint64_t period = PeriodOf(now_us);
+    std::string text = "in period " + std::to_string(period) + "; ";
+
+    if (period == 0)
+        return text + "the first period always has 1 slice";
+    const uint32_t before = SlicesOf(period - 1);
+    const HistogramModel window = WindowOf(period);
+
+    if (window.Count() == 0 && before == config_.most)
+        return text +
+               "no request finished within the window, and the maximum "
+               "number of slices is " +
+               std::to_string(config_.most);
+    text += "period " + std::to_string(period - 1) + " had " +
+            std::to_string(before) + (before == 1 ? " slice" : " slices");
+    if (window.Count() == 0)
+        return text + ", and no request finished within the window";
+    text += ", and the " + ShowShare(config_.per_million) +
+            " quantile of the " + std::to_string(window.Count()) +
+            " requests in the window is " +
+            std::to_string(window.Percentile(config_.per_million)) +
+            " us, against a threshold of " +
+            std::to_string(config_.threshold_us) + " us";
+    if (Adjusted(period) == SlicesOf(period))
+        return text;
+    if (config_.patience == 0)
+        return text + "; with `patience` set to 0, every period gets at least "
+                      "one slice";
+    return text + "; the " + std::to_string(config_.patience) +
+           " previous periods had no slices, so the starvation limit has been "
+           "reached";
 }
 
 // ---- The student's controller and the model together ----

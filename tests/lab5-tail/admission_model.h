@@ -7,12 +7,15 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 namespace judge
 {
 
+// Remembers every request and every period, and evaluates the recurrence in
+// admission.h on demand.
 class AdmissionModel
 {
   public:
@@ -31,14 +34,23 @@ class AdmissionModel
     {
         return (now_us - config_.begin_us) / config_.period_us;
     }
+    // Returns the requests that finished in the window of a period.
     HistogramModel WindowOf(uint64_t period) const;
-    void AdvanceTo(uint64_t period);
+    // Returns a period's slices if they do not have to be derived from those
+    // of the previous period.
+    std::optional<uint32_t> Known(uint64_t period) const;
+    // Applies AIMD without the starvation limit. The previous period must be
+    // known.
+    uint32_t Adjusted(uint64_t period) const;
+    // Returns whether each of the `patience` previous periods had no slices.
+    bool IsStarved(uint64_t period) const;
+    uint32_t SlicesOf(uint64_t period);
 
     admission_config config_;
-    std::map<uint64_t, HistogramModel> ended_; // request latencies by period
-    uint64_t period_ = 0;
-    uint32_t slices_ = 1, taken_ = 0, starved_periods_ = 0;
-    std::string why_ = "the first period always has 1 slice";
+    // These maps are indexed by period.
+    std::map<uint64_t, HistogramModel> ended_; // request latencies
+    std::map<uint64_t, uint32_t> slices_ = {{0, 1}};
+    std::map<uint64_t, uint64_t> attempts_; // calls of Take
 };
 
 // Applies each call to both the student's controller and the model, and

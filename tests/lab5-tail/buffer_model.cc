@@ -3,135 +3,133 @@
 #include "harness/api/contract_checks.h"
 
 #include <algorithm>
+#include <map>
 
 namespace judge
 {
 
 // ---- The model ----
 
-bool BufferModel::Object::HasPendingDurable() const
+bool BufferModel::IsOnDisk(const PutRecord &put) const
 {
-    return std::any_of(puts.begin() + static_cast<std::ptrdiff_t>(begun),
-                       puts.end(),
-                       [](const PutRecord &put) { return put.durable; });
+    return put.write && *put.write < finished_;
+}
+
+std::set<std::string> BufferModel::KeysWith(
+    const std::function<bool(const PutRecord &)> &condition) const
+{
+    std::set<std::string> keys;
+
+    for (const PutRecord &put : puts_)
+        if (!IsOnDisk(put) && condition(put))
+            keys.insert(put.object.key);
+    return keys;
+}
+
+std::set<std::string> BufferModel::BufferedKeys() const
+{
+    return KeysWith([](const PutRecord &) { return true; });
+}
+
+std::set<std::string> BufferModel::UrgentKeys() const
+{
+    return KeysWith(
+        [](const PutRecord &put) { return put.durable && !put.write; });
 }
 
 int BufferModel::Put(const Stored &object, bool durable, uint64_t *put)
 {
-    if (objects_.count(object.key) == 0 && objects_.size() == capacity_)
+    // The first condition only avoids a slow scan.
+    if (puts_.size() >= capacity_ && !Get(object.key) &&
+        BufferedKeys().size() == capacity_)
         return DYN_ERANGE;
-    *put = next_++;
-    objects_[object.key].puts.push_back({object.value, durable, *put});
+    *put = puts_.size();
+    puts_.push_back({object, durable});
     return DYN_OK;
 }
 
 std::optional<std::string> BufferModel::Get(const std::string &key) const
 {
-    const auto found = objects_.find(key);
-
-    if (found == objects_.end())
-        return std::nullopt;
-    return found->second.puts.back().value;
-}
-
-std::map<std::string, BufferModel::Object>::const_iterator
-BufferModel::First() const
-{
-    auto first = objects_.end();
-    const auto precedes = [](const Object &one, const Object &other) {
-        if (one.HasPendingDurable() != other.HasPendingDurable())
-            return one.HasPendingDurable();
-        return one.puts[one.begun].number < other.puts[other.begun].number;
-    };
-
-    for (auto at = objects_.begin(); at != objects_.end(); ++at)
-        if (at->second.IsDirty() &&
-            (first == objects_.end() || precedes(at->second, first->second)))
-            first = at;
-    return first;
+    for (auto put = puts_.rbegin(); put != puts_.rend(); ++put)
+        if (!IsOnDisk(*put) && put->object.key == key)
+            return put->object.value;
+    return std::nullopt;
 }
 
 std::optional<Stored> BufferModel::Next()
 {
-    const auto first = First();
+    const std::set<std::string> urgent = UrgentKeys();
+    const auto oldest =
+        std::find_if(puts_.begin(), puts_.end(), [&](const PutRecord &put) {
+            return !put.write &&
+                   (urgent.empty() || urgent.count(put.object.key) > 0);
+        });
 
-    if (writing_ || first == objects_.end())
+    if (finished_ < writes_.size() || oldest == puts_.end())
         return std::nullopt;
-    Object &object = objects_[first->first];
-    object.begun = object.puts.size();
-    writing_ = first->first;
-    return Stored{first->first, object.puts.back().value};
+    const std::string key = oldest->object.key;
+
+    for (PutRecord &put : puts_)
+        if (!put.write && put.object.key == key)
+            put.write = writes_.size();
+    writes_.push_back(key);
+    return Stored{key, *Get(key)};
 }
 
 int BufferModel::Written()
 {
-    if (!writing_)
+    if (finished_ == writes_.size())
         return DYN_ENOENT;
-    Object &object = objects_[*writing_];
-    for (size_t i = object.written; i < object.begun; i++)
-        if (object.puts[i].durable)
-            answers_.insert(object.puts[i].number);
-    object.written = object.begun;
-    if (!object.IsDirty())
-        objects_.erase(*writing_);
-    writing_.reset();
+    finished_++;
     return DYN_OK;
 }
 
 std::optional<uint64_t> BufferModel::Answer()
 {
-    if (answers_.empty())
-        return std::nullopt;
-    const uint64_t first = *answers_.begin();
-    answers_.erase(first);
-    return first;
+    for (uint64_t put = 0; put < puts_.size(); put++)
+        if (puts_[put].durable && IsOnDisk(puts_[put]) &&
+            acknowledged_.insert(put).second)
+            return put;
+    return std::nullopt;
 }
 
 uint64_t BufferModel::AtRisk() const
 {
-    return static_cast<uint64_t>(
-        std::count_if(objects_.begin(), objects_.end(), [](const auto &each) {
-            const Object &object = each.second;
-
-            return std::any_of(object.puts.begin() +
-                                   static_cast<std::ptrdiff_t>(object.written),
-                               object.puts.end(), [](const PutRecord &put) {
-                                   return !put.durable;
-                               });
-        }));
+    return KeysWith([](const PutRecord &put) { return !put.durable; }).size();
 }
 
 std::string BufferModel::WhyNext() const
 {
+    std::map<std::string, uint64_t> dirty_since;
     std::string text;
-    size_t listed = 0, count = 0;
+    size_t listed = 0;
 
-    if (writing_)
-        return "the write of " + ShowValue(*writing_) + " is still in progress";
-    for (const auto &[key, object] : objects_) {
-        count++;
-        if (!object.IsDirty() || listed == 6)
-            continue;
-        listed++;
-        text +=
-            (text.empty() ? "the dirty objects are " : ", ") + ShowValue(key) +
-            " since put " + std::to_string(object.puts[object.begun].number) +
-            (object.HasPendingDurable() ? " (with a pending durable put)" : "");
+    if (finished_ < writes_.size())
+        return "the write of " + ShowValue(writes_.back()) +
+               " is still in progress";
+    const std::set<std::string> urgent = UrgentKeys();
+
+    for (uint64_t put = 0; put < puts_.size(); put++)
+        if (!puts_[put].write)
+            dirty_since.emplace(puts_[put].object.key, put);
+    for (const auto &[key, put] : dirty_since) {
+        if (listed++ == 6)
+            return text + ", and others";
+        text += (text.empty() ? "the dirty objects are " : ", ") +
+                ShowValue(key) + " since put " + std::to_string(put) +
+                (urgent.count(key) > 0 ? " (with a pending durable put)" : "");
     }
-    if (text.empty())
-        return "no object is dirty";
-    return text + (count > listed ? ", and others" : "");
+    return text.empty() ? "no object is dirty" : text;
 }
 
 std::string BufferModel::WhyAnswer() const
 {
-    for (const auto &[key, object] : objects_)
-        for (size_t i = object.written; i < object.puts.size(); i++)
-            if (object.puts[i].durable)
-                return "put " + std::to_string(object.puts[i].number) +
-                       " is not ready, because neither its value nor a later "
-                       "value is on disk for the key " +
-                       ShowValue(key);
+    for (uint64_t put = 0; put < puts_.size(); put++)
+        if (puts_[put].durable && !IsOnDisk(puts_[put]))
+            return "put " + std::to_string(put) +
+                   " is not ready, because neither its value nor a later "
+                   "value is on disk for the key " +
+                   ShowValue(puts_[put].object.key);
     return "no durable put is waiting to be acknowledged";
 }
 

@@ -4,7 +4,7 @@
 #include "lab5-tail/student_buffer.h"
 
 #include <cstdint>
-#include <map>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -33,29 +33,24 @@ class BufferModel
 
   private:
     struct PutRecord {
-        std::string value;
+        Stored object;
         bool durable;
-        uint64_t number;
+        // The first write of the key that started after this put, as an index
+        // into writes_. nullopt means that the put is pending.
+        std::optional<size_t> write = {};
     };
-    struct Object {
-        std::vector<PutRecord> puts;
-        // The number of puts whose write has started, and the number whose
-        // write has finished.
-        size_t begun = 0, written = 0;
-        bool IsDirty() const
-        {
-            return begun < puts.size();
-        }
-        bool HasPendingDurable() const;
-    };
-    // Returns the dirty object to write next, or end() if there is none.
-    std::map<std::string, Object>::const_iterator First() const;
+    bool IsOnDisk(const PutRecord &put) const;
+    // Returns the keys of the matching puts that are not on disk.
+    std::set<std::string>
+    KeysWith(const std::function<bool(const PutRecord &)> &condition) const;
+    std::set<std::string> BufferedKeys() const;
+    std::set<std::string> UrgentKeys() const; // with a pending durable put
 
     uint32_t capacity_;
-    uint64_t next_ = 0;
-    std::map<std::string, Object> objects_; // the buffered objects
-    std::optional<std::string> writing_;
-    std::set<uint64_t> answers_; // durable puts ready to be acknowledged
+    std::vector<PutRecord> puts_;     // indexed by number
+    std::vector<std::string> writes_; // the key of each write that has started
+    size_t finished_ = 0;             // number of writes that have finished
+    std::set<uint64_t> acknowledged_;
 };
 
 // Applies each call to both the student's buffer and the model, and compares

@@ -10,145 +10,214 @@ namespace judge
 
 // ---- The model ----
 
-bool ClientModel::HasNewlyMissingNode() const
+ClientModel::Position ClientModel::Latest(Kind kind) const
 {
-    return std::any_of(missing_.begin(), missing_.end(),
-                       [](const auto &each) { return !each.second; });
+    for (size_t i = log_.size(); i-- > 0;)
+        if (log_[i].kind == kind)
+            return i;
+    return std::nullopt;
 }
 
-uint64_t ClientModel::Next() const
+ClientModel::Position ClientModel::NewestView() const
 {
-    if (!last_poll_us_)
-        return 0;
-    if (!poll_answered_)
-        return *last_poll_us_ + config_.wait_us;
-    return HasNewlyMissingNode() ? 0 : *last_poll_us_ + config_.poll_us;
+    std::map<uint64_t, size_t> arrivals; // the first arrival of each stamp
+
+    for (size_t i = 0; i < log_.size(); i++)
+        if (log_[i].kind == Kind::View)
+            arrivals.emplace(views_[log_[i].number].stamp, i);
+    return arrivals.empty() ? Position() : arrivals.rbegin()->second;
 }
 
-std::string ClientModel::WhyAsk() const
+const StoreView *ClientModel::View() const
 {
-    if (!last_poll_us_)
-        return "no node has been polled yet";
-    std::string text = "the last poll was sent at " + ShowUs(*last_poll_us_);
-    if (!poll_answered_)
-        return text + " and is still unanswered, with a timeout of " +
-               ShowUs(config_.wait_us);
-    text += " and was answered, ";
-    for (const auto &[node, asked] : missing_)
-        if (!asked)
-            return text + "but node " + std::to_string(node) +
-                   " has been marked missing since then";
-    return text + "and the next poll is due " + ShowUs(config_.poll_us) +
-           " after that poll";
+    const Position newest = NewestView();
+
+    return newest ? &views_[log_[*newest].number] : nullptr;
 }
 
-std::optional<uint32_t> ClientModel::Ask(uint64_t now_us, uint64_t random)
+std::map<uint32_t, size_t> ClientModel::MissingNodes() const
 {
-    std::vector<uint32_t> candidates = view_ ? view_->nodes : config_.seeds,
-                          available;
+    const size_t since = NewestView().value_or(0);
+    std::map<uint32_t, size_t> missing;
+    std::set<uint32_t> replied_later;
 
-    if (now_us < Next())
-        return std::nullopt;
-    for (const uint32_t node : candidates)
-        if (!IsMissing(node))
-            available.push_back(node);
-    if (available.empty())
-        available = candidates;
-    for (auto &[node, asked] : missing_)
-        asked = true;
-    last_poll_us_ = now_us;
-    poll_answered_ = false;
-    return available[random % available.size()];
+    for (size_t i = log_.size(); i-- > since;)
+        if (log_[i].kind == Kind::Reply)
+            replied_later.insert(log_[i].node);
+        else if (log_[i].kind == Kind::Missing &&
+                 replied_later.count(log_[i].node) == 0)
+            missing[log_[i].node] = i;
+    return missing;
 }
 
-void ClientModel::Learn(const StoreView &view)
+std::optional<uint32_t> ClientModel::NewlyMissing() const
 {
-    poll_answered_ = true;
-    if (view_ && view.stamp <= view_->stamp)
-        return;
-    view_ = view;
-    missing_.clear();
-}
-
-int ClientModel::Missing(uint32_t node)
-{
-    if (!view_ ||
-        std::count(view_->nodes.begin(), view_->nodes.end(), node) == 0)
-        return DYN_ENOENT;
-    return missing_.emplace(node, false).second ? int{DYN_OK} : DYN_EEXIST;
+    for (const auto &[node, marked] : MissingNodes())
+        if (marked > Latest(Kind::Poll))
+            return node;
+    return std::nullopt;
 }
 
 std::vector<uint32_t> ClientModel::ReplicasOf(uint32_t partition) const
 {
-    const auto first = view_->replicas.begin() + partition * view_->n;
+    const StoreView &view = *View();
+    const auto first = view.replicas.begin() + partition * view.n;
 
-    return {first, first + view_->n};
+    return {first, first + view.n};
+}
+
+std::vector<uint32_t> ClientModel::EventsOf(uint64_t get, Kind kind) const
+{
+    std::vector<uint32_t> nodes;
+
+    for (const Event &event : log_)
+        if (event.kind == kind && event.number == get)
+            nodes.push_back(event.node);
+    return nodes;
+}
+
+bool ClientModel::IsInProgress(uint64_t get) const
+{
+    return get < gets_.size() && EventsOf(get, Kind::GiveUp).empty() &&
+           EventsOf(get, Kind::Reply).size() < config_.r;
+}
+
+std::optional<uint32_t> ClientModel::Preferred(uint32_t partition) const
+{
+    for (auto at = log_.rbegin(); at != log_.rend(); ++at)
+        if (at->kind == Kind::Reply &&
+            gets_[at->number].partition == partition &&
+            EventsOf(at->number, Kind::Reply)[0] == at->node)
+            return at->node;
+    return std::nullopt;
+}
+
+uint64_t ClientModel::Next() const
+{
+    const Position poll = Latest(Kind::Poll);
+    const bool answered = Latest(Kind::View) > poll;
+
+    if (!poll || (answered && NewlyMissing()))
+        return 0;
+    return log_[*poll].number + (answered ? config_.poll_us : config_.wait_us);
+}
+
+std::string ClientModel::WhyAsk() const
+{
+    const Position poll = Latest(Kind::Poll);
+
+    if (!poll)
+        return "no node has been polled yet";
+    const std::string text =
+        "the last poll was sent at " + ShowUs(log_[*poll].number);
+
+    if (Latest(Kind::View) < poll)
+        return text + " and is still unanswered, with a timeout of " +
+               ShowUs(config_.wait_us);
+    if (const std::optional<uint32_t> node = NewlyMissing())
+        return text + " and was answered, but node " + std::to_string(*node) +
+               " has been marked missing since then";
+    return text + " and was answered, and the next poll is due " +
+           ShowUs(config_.poll_us) + " after that poll";
+}
+
+std::optional<uint32_t> ClientModel::Ask(uint64_t now_us, uint64_t random)
+{
+    if (now_us < Next())
+        return std::nullopt;
+    const std::map<uint32_t, size_t> missing = MissingNodes();
+    std::map<bool, std::vector<uint32_t>> groups; // keyed by "is missing"
+
+    for (const uint32_t node : View() ? View()->nodes : config_.seeds)
+        groups[missing.count(node) > 0].push_back(node);
+    const std::vector<uint32_t> &candidates = groups.begin()->second;
+
+    log_.push_back({Kind::Poll, now_us, 0});
+    return candidates[random % candidates.size()];
+}
+
+void ClientModel::Learn(const StoreView &view)
+{
+    log_.push_back({Kind::View, views_.size(), 0});
+    views_.push_back(view);
+}
+
+int ClientModel::Missing(uint32_t node)
+{
+    const StoreView *view = View();
+
+    if (!view || std::count(view->nodes.begin(), view->nodes.end(), node) == 0)
+        return DYN_ENOENT;
+    if (MissingNodes().count(node) > 0)
+        return DYN_EEXIST;
+    log_.push_back({Kind::Missing, 0, node});
+    return DYN_OK;
 }
 
 int ClientModel::Get(uint32_t partition, StartedGet *begun)
 {
-    if (!view_)
+    if (!View())
         return DYN_EUNAVAILABLE;
-    if (partition >= view_->partitions)
+    if (partition >= View()->partitions)
         return DYN_EINVAL;
-    *begun = {next_++, ReplicasOf(partition)};
-    gets_[begun->get] = {
-        partition, {begun->nodes.begin(), begun->nodes.end()}, {}};
+    *begun = {gets_.size(), ReplicasOf(partition)};
+    gets_.push_back({partition, begun->nodes});
     return DYN_OK;
 }
 
-int ClientModel::Answered(uint64_t number, uint32_t node, bool *over)
+int ClientModel::Answered(uint64_t get, uint32_t node, bool *over)
 {
-    const auto found = gets_.find(number);
+    const auto has_node = [node](const std::vector<uint32_t> &nodes) {
+        return std::count(nodes.begin(), nodes.end(), node) > 0;
+    };
 
-    if (found == gets_.end() || found->second.asked.count(node) == 0 ||
-        !found->second.answered.insert(node).second)
+    if (!IsInProgress(get) || !has_node(gets_[get].queried) ||
+        has_node(EventsOf(get, Kind::Reply)))
         return DYN_ENOENT;
-    if (found->second.answered.size() == 1)
-        preferred_[found->second.partition] = node;
-    missing_.erase(node);
-    *over = found->second.answered.size() == config_.r;
-    if (*over)
-        gets_.erase(found);
+    log_.push_back({Kind::Reply, get, node});
+    *over = !IsInProgress(get);
     return DYN_OK;
 }
 
 int ClientModel::GiveUp(uint64_t get)
 {
-    return gets_.erase(get) > 0 ? DYN_OK : int{DYN_ENOENT};
+    if (!IsInProgress(get))
+        return DYN_ENOENT;
+    log_.push_back({Kind::GiveUp, get, 0});
+    return DYN_OK;
 }
 
 int ClientModel::Coordinator(uint32_t partition, uint32_t *node) const
 {
-    if (!view_)
+    if (!View())
         return DYN_EUNAVAILABLE;
-    if (partition >= view_->partitions)
+    if (partition >= View()->partitions)
         return DYN_EINVAL;
     const std::vector<uint32_t> replicas = ReplicasOf(partition);
-    const auto preferred = preferred_.find(partition);
-    const auto available =
-        std::find_if_not(replicas.begin(), replicas.end(),
-                         [this](uint32_t each) { return IsMissing(each); });
+    const std::map<uint32_t, size_t> missing = MissingNodes();
+    const std::optional<uint32_t> preferred = Preferred(partition);
+    const auto rank = [&](uint32_t each) {
+        return missing.count(each) > 0 ? 2 : each == preferred ? 0 : 1;
+    };
 
-    *node = available == replicas.end() ? replicas[0] : *available;
-    if (preferred != preferred_.end() && !IsMissing(preferred->second) &&
-        std::count(replicas.begin(), replicas.end(), preferred->second) > 0)
-        *node = preferred->second;
+    *node = *std::min_element(
+        replicas.begin(), replicas.end(),
+        [&](uint32_t a, uint32_t b) { return rank(a) < rank(b); });
     return DYN_OK;
 }
 
 std::string ClientModel::WhyCoordinator(uint32_t partition) const
 {
-    const auto preferred = preferred_.find(partition);
-    std::string text = "the partition's replicas are " +
-                       ShowNodes(ReplicasOf(partition)) + "; " +
-                       (preferred == preferred_.end()
-                            ? "no get of this partition has received a reply"
-                            : "the first reply to this partition's latest "
-                              "answered get came from node " +
-                                  std::to_string(preferred->second));
+    const std::optional<uint32_t> preferred = Preferred(partition);
+    std::string text =
+        "the partition's replicas are " + ShowNodes(ReplicasOf(partition)) +
+        "; " +
+        (preferred ? "the first reply to this partition's latest answered get "
+                     "came from node " +
+                         std::to_string(*preferred)
+                   : "no get of this partition has received a reply");
 
-    for (const auto &[node, asked] : missing_)
+    for (const auto &[node, marked] : MissingNodes())
         text += "; node " + std::to_string(node) + " is marked missing";
     return text;
 }

@@ -15,6 +15,7 @@
 namespace judge
 {
 
+// Logs every event, and derives each result from the order of the events.
 class ClientModel
 {
   public:
@@ -35,32 +36,40 @@ class ClientModel
     std::string WhyCoordinator(uint32_t partition) const;
 
   private:
-    struct PendingGet {
-        uint32_t partition;
-        std::set<uint32_t> asked, answered;
+    enum class Kind { Poll, View, Missing, Reply, GiveUp };
+    struct Event {
+        Kind kind;
+        // The time of a poll, an index into views_, or the number of a get.
+        uint64_t number;
+        uint32_t node; // the node that is missing or has replied
     };
-    bool IsMissing(uint32_t node) const
-    {
-        return missing_.count(node) > 0;
-    }
+    struct LoggedGet {
+        uint32_t partition;
+        std::vector<uint32_t> queried;
+    };
+    // An index into log_. nullopt means never, and precedes every index.
+    using Position = std::optional<size_t>;
+
+    Position Latest(Kind kind) const;
+    // Finds the event that delivered the current view.
+    Position NewestView() const;
+    const StoreView *View() const; // NULL if there is none
+    // Maps each missing node to the event that marked it missing.
+    std::map<uint32_t, size_t> MissingNodes() const;
+    // Returns the lowest node that was marked missing after the last poll and
+    // is still missing.
+    std::optional<uint32_t> NewlyMissing() const;
     std::vector<uint32_t> ReplicasOf(uint32_t partition) const;
-    // Returns whether a node was marked missing after the last poll and is
-    // still missing.
-    bool HasNewlyMissingNode() const;
+    // Returns the nodes of a get's events of one kind, in order.
+    std::vector<uint32_t> EventsOf(uint64_t get, Kind kind) const;
+    bool IsInProgress(uint64_t get) const;
+    // Returns the first responder of the partition's latest answered get.
+    std::optional<uint32_t> Preferred(uint32_t partition) const;
 
     ClientConfig config_;
-    std::optional<StoreView> view_;
-    // For each missing node, whether a poll has been sent since the node was
-    // marked missing.
-    std::map<uint32_t, bool> missing_;
-    std::optional<uint64_t> last_poll_us_;
-    bool poll_answered_ = false;
-    uint64_t next_ = 0;
-    std::map<uint64_t, PendingGet> gets_; // gets in progress
-    std::map<uint32_t, uint32_t>
-        // Maps each partition to the first responder of its latest answered
-        // get.
-        preferred_;
+    std::vector<Event> log_;
+    std::vector<StoreView> views_;
+    std::vector<LoggedGet> gets_; // indexed by number
 };
 
 // Applies each call to both the student's client and the model, and compares

@@ -22,128 +22,176 @@ std::string ShowHedgedRequest(const std::optional<HedgedRequest> &second)
            " for read " + std::to_string(second->read);
 }
 
+HistogramModel HistogramOf(const Latencies &samples)
+{
+    HistogramModel histogram;
+
+    for (const uint64_t us : samples.latencies_us)
+        histogram.Record(us, 1);
+    return histogram;
+}
+
 } // namespace
 
 // ---- The model ----
+
+size_t HedgeModel::Queried(uint64_t read) const
+{
+    return 1 + hedged_.count(read);
+}
+
+bool HedgeModel::IsInProgress(uint64_t read) const
+{
+    return read < reads_.size() && !reads_[read].abandoned_us &&
+           reads_[read].replies.size() < Queried(read);
+}
+
+bool HedgeModel::IsWaiting(uint64_t read) const
+{
+    return reads_[read].replies.empty() && !reads_[read].abandoned_us &&
+           reads_[read].replicas.size() > 1 && Queried(read) == 1;
+}
+
+// The budget limits the hedged requests in every interval that ends now. An
+// interval that begins with a read may also use the credit that had been saved.
+uint64_t HedgeModel::Credit() const
+{
+    const uint64_t reads = reads_.size(), hedges = hedged_.size();
+    uint64_t credit = reads * config_.budget - hedges * kHedgeCost;
+
+    for (uint64_t read = 0; read < reads; read++)
+        credit = std::min(
+            credit, HEDGE_CREDIT + (reads - 1 - read) * config_.budget -
+                        (hedges - reads_[read].earlier_hedges) * kHedgeCost);
+    return credit;
+}
+
+std::optional<std::pair<uint64_t, uint64_t>> HedgeModel::NextInLine() const
+{
+    std::vector<std::pair<uint64_t, uint64_t>> line;
+
+    for (uint64_t read = 0; read < reads_.size(); read++)
+        if (IsWaiting(read))
+            line.emplace_back(reads_[read].begun_us + reads_[read].delay_us,
+                              read);
+    if (line.empty() || Credit() < kHedgeCost)
+        return std::nullopt;
+    return *std::min_element(line.begin(), line.end());
+}
 
 uint64_t HedgeModel::Begin(uint64_t now_us,
                            const std::vector<uint32_t> &replicas,
                            uint64_t delay_us)
 {
-    Read &read = reads_[next_];
-
-    read.begun_us = now_us;
-    read.due_us = now_us + delay_us;
-    read.replicas.assign(replicas.begin(),
-                         replicas.begin() +
-                             std::min<std::ptrdiff_t>(2, replicas.size()));
-    credit_ = std::min<uint64_t>(HEDGE_CREDIT, credit_ + config_.budget);
-    return next_++;
-}
-
-HedgeModel::Reads::const_iterator HedgeModel::Waiting() const
-{
-    auto found = reads_.end();
-
-    if (credit_ < kHedgeCost)
-        return found;
-    for (auto at = reads_.begin(); at != reads_.end(); ++at) {
-        const Read &read = at->second;
-
-        if (read.replicas.size() == 2 && !read.asked && !read.answered[0] &&
-            (found == reads_.end() || read.due_us < found->second.due_us))
-            found = at;
-    }
-    return found;
+    reads_.push_back({now_us, delay_us, replicas, hedged_.size()});
+    return reads_.size() - 1;
 }
 
 std::optional<HedgedRequest> HedgeModel::Due(uint64_t now_us)
 {
-    const auto at = Waiting();
+    const auto next = NextInLine();
 
-    if (at == reads_.end() || at->second.due_us > now_us)
+    if (!next || next->first > now_us)
         return std::nullopt;
-    reads_[at->first].asked = true;
-    credit_ -= kHedgeCost;
-    return HedgedRequest{at->first, at->second.replicas[1]};
+    hedged_.insert(next->second);
+    return HedgedRequest{next->second, reads_[next->second].replicas[1]};
 }
 
 std::optional<uint64_t> HedgeModel::Next() const
 {
-    const auto at = Waiting();
+    const auto next = NextInLine();
 
-    if (at == reads_.end())
-        return std::nullopt;
-    return at->second.due_us;
+    return next ? std::optional(next->first) : std::nullopt;
 }
 
-bool HedgeModel::Answered(uint64_t number, uint32_t replica, uint64_t now_us)
+bool HedgeModel::Answered(uint64_t read, uint32_t replica, uint64_t now_us)
 {
-    const auto found = reads_.find(number);
+    if (!IsInProgress(read))
+        return false;
+    std::set<uint32_t> awaited(reads_[read].replicas.data(),
+                               reads_[read].replicas.data() + Queried(read));
 
-    if (found == reads_.end())
+    for (const Reply &reply : reads_[read].replies)
+        awaited.erase(reply.replica);
+    if (awaited.count(replica) == 0)
         return false;
-    Read &read = found->second;
-    const size_t by = replica == read.replicas[0] ? 0 : 1;
-    if (by == 1 && (!read.asked || replica != read.replicas[1]))
+    reads_[read].replies.push_back({replica, now_us});
+    replied_.push_back(read);
+    return true;
+}
+
+bool HedgeModel::GiveUp(uint64_t read, uint64_t now_us)
+{
+    if (!IsInProgress(read))
         return false;
-    if (read.answered[by])
-        return false;
-    if (by == 0)
-        first_.Record(now_us - read.begun_us, 1);
-    if (!read.answered[1 - by]) {
-        latency_.Record(now_us - read.begun_us, 1);
-        coordinator_ = replica;
+    reads_[read].abandoned_us = now_us;
+    return true;
+}
+
+std::optional<uint32_t> HedgeModel::Coordinator() const
+{
+    for (auto at = replied_.rbegin(); at != replied_.rend(); ++at)
+        if (std::count(at, replied_.rend(), *at) == 1) // a read's first reply
+            return reads_[*at].replies[0].replica;
+    return std::nullopt;
+}
+
+Latencies HedgeModel::Latency() const
+{
+    std::vector<uint64_t> samples;
+
+    for (const Read &read : reads_)
+        if (const auto end_us = read.replies.empty() ? read.abandoned_us
+                                                     : read.replies[0].at_us)
+            samples.push_back(*end_us - read.begun_us);
+    std::sort(samples.begin(), samples.end());
+    return {samples};
+}
+
+Latencies HedgeModel::First() const
+{
+    std::vector<uint64_t> samples;
+
+    for (const Read &read : reads_) {
+        std::optional<uint64_t> end_us = read.abandoned_us;
+
+        for (const Reply &reply : read.replies)
+            if (reply.replica == read.replicas[0])
+                end_us = reply.at_us;
+        if (end_us)
+            samples.push_back(*end_us - read.begun_us);
     }
-    read.answered[by] = true;
-    if (read.answered[0] && (!read.asked || read.answered[1]))
-        reads_.erase(found);
-    return true;
-}
-
-bool HedgeModel::GiveUp(uint64_t number, uint64_t now_us)
-{
-    const auto found = reads_.find(number);
-
-    if (found == reads_.end())
-        return false;
-    const Read &read = found->second;
-    if (!read.answered[0])
-        first_.Record(now_us - read.begun_us, 1);
-    if (!read.answered[0] && !read.answered[1])
-        latency_.Record(now_us - read.begun_us, 1);
-    reads_.erase(found);
-    return true;
+    std::sort(samples.begin(), samples.end());
+    return {samples};
 }
 
 std::string HedgeModel::WhyNext() const
 {
-    const auto at = Waiting();
+    const auto next = NextInLine();
 
-    if (credit_ < kHedgeCost)
-        return "the credit is " + std::to_string(credit_) + ", below 1,000";
-    if (at == reads_.end())
-        return "no read is waiting to query a second replica";
-    return "the next hedged request is for " +
-           DescribeRead(at->first, at->second);
+    if (next)
+        return "the next hedged request is for " + DescribeRead(next->second);
+    if (Credit() < kHedgeCost)
+        return "the credit is " + std::to_string(Credit()) + ", below 1,000";
+    return "no read is waiting to query a second replica";
 }
 
-std::string HedgeModel::DescribeRead(uint64_t number, const Read &read)
+std::string HedgeModel::DescribeRead(uint64_t read) const
 {
-    return "read " + std::to_string(number) + ", which started at " +
-           ShowUs(read.begun_us) + " with a delay of " +
-           ShowUs(read.due_us - read.begun_us);
+    return "read " + std::to_string(read) + ", which started at " +
+           ShowUs(reads_[read].begun_us) + " with a delay of " +
+           ShowUs(reads_[read].delay_us);
 }
 
 std::string HedgeModel::Why(uint64_t now_us) const
 {
     std::string reads;
 
-    for (const auto &[number, read] : reads_)
-        if (read.replicas.size() == 2 && !read.asked && !read.answered[0])
-            reads += (reads.empty() ? "" : "; ") + DescribeRead(number, read);
+    for (uint64_t read = 0; read < reads_.size(); read++)
+        if (IsWaiting(read))
+            reads += (reads.empty() ? "" : "; ") + DescribeRead(read);
     return "the time is " + ShowUs(now_us) + ", the credit is " +
-           std::to_string(credit_) + " (a hedged request costs 1,000), and " +
+           std::to_string(Credit()) + " (a hedged request costs 1,000), and " +
            (reads.empty() ? "no read is waiting"
                           : "these reads are waiting: " + reads);
 }
@@ -153,10 +201,11 @@ std::string HedgeModel::Why(uint64_t now_us) const
 uint64_t HedgeTwin::Begin(uint64_t now_us,
                           const std::vector<uint32_t> &replicas)
 {
+    const Latencies first = model.First();
     uint64_t read = 0, delay_us = config.first_us;
 
-    if (model.Learned()) {
-        const uint64_t right = model.First().Percentile(config.per_million);
+    if (first.latencies_us.size() >= HEDGE_LEARNED) {
+        const uint64_t right = first.Percentile(config.per_million);
 
         delay_us = seen.Delay(config.per_million);
         t->Expect(IsNear(delay_us, right),
@@ -249,14 +298,15 @@ void HedgeTwin::Coordinator() const
 
 void HedgeTwin::ExpectLatency() const
 {
-    ExpectTimes(*t, seen.Latency(), model.Latency(), "hedge_latency",
+    ExpectTimes(*t, seen.Latency(), HistogramOf(model.Latency()),
+                "hedge_latency",
                 "from the start of each read until the first reply arrived "
                 "or the read was abandoned");
 }
 
 void HedgeTwin::ExpectFirst() const
 {
-    ExpectTimes(*t, seen.First(), model.First(), "hedge_first",
+    ExpectTimes(*t, seen.First(), HistogramOf(model.First()), "hedge_first",
                 "from the start of each read until its first replica replied "
                 "or the read was abandoned");
 }

@@ -7,25 +7,20 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 namespace judge
 {
 
+// Remembers every read and reply, and derives each result from that history.
 class HedgeModel
 {
   public:
     explicit HedgeModel(const hedge_config &config) : config_(config)
     {
-    }
-    // Returns whether there are enough samples to compute the delay from a
-    // percentile.
-    bool Learned() const
-    {
-        return first_.Count() >= HEDGE_LEARNED;
     }
     // The caller supplies `delay_us`, because a percentile from the student's
     // histogram may differ from the exact value by 1 %.
@@ -35,43 +30,44 @@ class HedgeModel
     std::optional<uint64_t> Next() const;
     bool Answered(uint64_t read, uint32_t replica, uint64_t now_us);
     bool GiveUp(uint64_t read, uint64_t now_us);
-    std::optional<uint32_t> Coordinator() const
-    {
-        return coordinator_;
-    }
-    const HistogramModel &Latency() const
-    {
-        return latency_;
-    }
-    const HistogramModel &First() const
-    {
-        return first_;
-    }
+    std::optional<uint32_t> Coordinator() const;
+    // These methods return the samples of hedge_latency and hedge_first.
+    Latencies Latency() const;
+    Latencies First() const;
     // Explains the result of Next, for failure messages.
     std::string WhyNext() const;
     // Explains the result of Due, for failure messages.
     std::string Why(uint64_t now_us) const;
 
   private:
-    struct Read {
-        uint64_t begun_us, due_us;
-        std::vector<uint32_t> replicas; // only the first two replicas are kept
-        bool asked = false;             // whether the hedged request was sent
-        bool answered[2] = {false, false};
+    struct Reply {
+        uint32_t replica;
+        uint64_t at_us;
     };
-    using Reads = std::map<uint64_t, Read>;
-
-    // Returns the read that is next in line for a hedged request.
-    Reads::const_iterator Waiting() const;
+    struct Read {
+        uint64_t begun_us, delay_us;
+        std::vector<uint32_t> replicas;
+        // The number of hedged requests that were sent before this read began.
+        size_t earlier_hedges;
+        std::vector<Reply> replies = {};
+        std::optional<uint64_t> abandoned_us = {};
+    };
+    // Returns the number of replicas that a read has queried.
+    size_t Queried(uint64_t read) const;
+    bool IsInProgress(uint64_t read) const;
+    bool IsWaiting(uint64_t read) const; // to query its second replica
+    // Returns how many thousandths of a hedged request may be sent now.
+    uint64_t Credit() const;
+    // Returns the due time and number of the next read to be hedged.
+    std::optional<std::pair<uint64_t, uint64_t>> NextInLine() const;
     // Formats a read, such as "read 3, which started at 20 us with a delay of
     // 50 us".
-    static std::string DescribeRead(uint64_t number, const Read &read);
+    std::string DescribeRead(uint64_t read) const;
 
     hedge_config config_;
-    uint64_t next_ = 0, credit_ = 0;
-    Reads reads_; // reads in progress
-    std::optional<uint32_t> coordinator_;
-    HistogramModel latency_, first_;
+    std::vector<Read> reads_; // indexed by read number
+    std::set<uint64_t> hedged_;
+    std::vector<uint64_t> replied_; // the read of each reply, in order
 };
 
 // Applies each call to both the student's hedge object and the model, and

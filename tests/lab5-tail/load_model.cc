@@ -1,60 +1,98 @@
 #include "lab5-tail/load_model.h"
 
-#include <algorithm>
+#include <iterator>
 
 namespace judge
 {
 
-uint32_t LoadModel::FirstFree() const
+bool LoadModel::IsOverdue(uint64_t request, uint64_t now_us) const
 {
-    uint32_t connection = 0;
+    return request >= trips_.size() && request < config_.requests &&
+           DueTime(request) <= now_us;
+}
 
-    while (busy_.count(connection) > 0)
-        connection++;
-    return connection;
+const char *LoadModel::Forbids(const Departure &departure,
+                               uint64_t now_us) const
+{
+    const auto [request, connection] = departure;
+
+    if (request >= config_.requests)
+        return "only the configured number of requests is sent";
+    if (request < trips_.size())
+        return "each request is sent only once";
+    if (request > trips_.size())
+        return "requests are sent in order, and none is skipped";
+    if (!IsOverdue(request, now_us))
+        return "no request is sent before its due time";
+    if (connection >= config_.connections)
+        return "only the configured connections are used";
+    if (in_flight_.count(connection) > 0)
+        return "a connection carries one request at a time";
+    if (std::distance(in_flight_.begin(), in_flight_.lower_bound(connection)) <
+        std::ptrdiff_t{connection})
+        return "the free connection with the lowest number is used";
+    return nullptr;
+}
+
+std::optional<Departure> LoadModel::Allowed(uint64_t now_us) const
+{
+    for (uint32_t connection = 0; connection <= in_flight_.size(); connection++)
+        if (const Departure candidate = {trips_.size(), connection};
+            Forbids(candidate, now_us) == nullptr)
+            return candidate;
+    return std::nullopt;
 }
 
 std::optional<Departure> LoadModel::Due(uint64_t now_us)
 {
-    const uint32_t connection = FirstFree();
+    const std::optional<Departure> departure = Allowed(now_us);
 
-    if (next_ == config_.requests || DueTime(next_) > now_us ||
-        connection == config_.connections)
-        return std::nullopt;
-    busy_[connection] = {next_, now_us};
-    return Departure{next_++, connection};
-}
-
-std::optional<uint64_t> LoadModel::Next() const
-{
-    if (next_ == config_.requests || FirstFree() == config_.connections)
-        return std::nullopt;
-    return DueTime(next_);
+    if (departure) {
+        trips_.push_back({now_us, std::nullopt});
+        in_flight_[departure->connection] = departure->request;
+    }
+    return departure;
 }
 
 bool LoadModel::Answered(uint32_t connection, uint64_t now_us)
 {
-    const auto found = busy_.find(connection);
+    const auto carried = in_flight_.extract(connection);
 
-    if (found == busy_.end())
-        return false;
-    latency_.Record(now_us - DueTime(found->second.request), 1);
-    service_.Record(now_us - found->second.sent_us, 1);
-    busy_.erase(found);
-    return true;
+    if (carried)
+        trips_[carried.mapped()].replied_us = now_us;
+    return !carried.empty();
 }
 
 uint64_t LoadModel::Late(uint64_t now_us) const
 {
-    uint64_t request = next_;
+    uint64_t count = 0;
 
-    if (now_us < config_.begin_us)
-        return 0;
-    // Find the first request that is not due yet.
-    request = std::max(
-        next_, std::min(config_.requests,
-                        (now_us - config_.begin_us) / config_.interval_us + 1));
-    return request - next_;
+    // The overdue requests are consecutive. There may be a billion of them, so
+    // find their number one bit at a time.
+    for (uint64_t bit = uint64_t{1} << 31; bit > 0; bit /= 2)
+        if (IsOverdue(trips_.size() + count + bit - 1, now_us))
+            count += bit;
+    return count;
+}
+
+HistogramModel LoadModel::Latency() const
+{
+    HistogramModel times;
+
+    for (uint64_t request = 0; request < trips_.size(); request++)
+        if (trips_[request].replied_us)
+            times.Record(*trips_[request].replied_us - DueTime(request), 1);
+    return times;
+}
+
+HistogramModel LoadModel::Service() const
+{
+    HistogramModel times;
+
+    for (const Trip &trip : trips_)
+        if (trip.replied_us)
+            times.Record(*trip.replied_us - trip.sent_us, 1);
+    return times;
 }
 
 namespace
@@ -75,13 +113,16 @@ std::string Show(const std::optional<Departure> &departure,
 bool LoadTwin::Due(uint64_t now_us)
 {
     const std::optional<Departure> departed = seen.Due(now_us);
+    const char *rule = departed ? model.Forbids(*departed, now_us) : nullptr;
     const std::optional<Departure> right = model.Due(now_us);
 
-    t->Expect(departed.has_value() == right.has_value() &&
-                  (!right || (departed->request == right->request &&
-                              departed->connection == right->connection)),
-              "at " + std::to_string(now_us) + " us: " + Show(right, model),
-              Show(departed, model));
+    if (right && !departed)
+        rule =
+            "a request is sent as soon as it is due and a connection is free";
+    if (rule != nullptr)
+        t->Fail("at " + std::to_string(now_us) + " us: " + Show(right, model) +
+                    ", because " + rule,
+                Show(departed, model));
     return right.has_value();
 }
 
@@ -93,17 +134,23 @@ void LoadTwin::SendAll(uint64_t now_us)
 
 void LoadTwin::Next() const
 {
-    const std::optional<uint64_t> at_us = seen.Next(), right = model.Next();
-    const auto show = [](const std::optional<uint64_t> &us) {
-        return us ? std::to_string(*us) + " us" : "DYN_ENOENT";
-    };
+    const std::optional<uint64_t> at_us = seen.Next();
+    const std::string text =
+        at_us ? std::to_string(*at_us) + " us" : "DYN_ENOENT";
 
-    t->Expect(at_us == right,
-              right ? "load_next reports the due time of the next request, " +
-                          show(right)
-                    : "DYN_ENOENT, because no connection is free or all "
-                      "requests have been sent",
-              show(at_us));
+    if (const std::optional<Departure> eventually = model.Allowed(UINT64_MAX)) {
+        const uint64_t due_us = model.DueTime(eventually->request);
+
+        t->Expect(at_us == due_us,
+                  "load_next reports the due time of the next request, " +
+                      std::to_string(due_us) + " us",
+                  text);
+    } else {
+        t->Expect(!at_us,
+                  "DYN_ENOENT, because no connection is free or all "
+                  "requests have been sent",
+                  text);
+    }
 }
 
 void LoadTwin::Answer(uint32_t connection, uint64_t now_us)

@@ -1,4 +1,4 @@
-// load_model.h: reference model for load.h.
+// load_model.h: checks a load generator against the rules in load.h.
 #pragma once
 
 #include "lab5-tail/histogram_model.h"
@@ -8,10 +8,13 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace judge
 {
 
+// Logs every request that was sent, and judges proposed results against that
+// log. Expected results are found by searching for one that violates no rule.
 class LoadModel
 {
   public:
@@ -22,36 +25,30 @@ class LoadModel
     {
         return config_.begin_us + request * config_.interval_us;
     }
+    // Returns the rule that forbids sending `departure` now, or NULL.
+    const char *Forbids(const Departure &departure, uint64_t now_us) const;
+    // Returns the departure that no rule forbids, if there is one.
+    std::optional<Departure> Allowed(uint64_t now_us) const;
+    // Like Allowed, but also logs the departure.
     std::optional<Departure> Due(uint64_t now_us);
-    std::optional<uint64_t> Next() const;
-    // Returns false if no request is in flight on the connection.
+    // Logs a reply. Returns false if no request is in flight on the connection.
     bool Answered(uint32_t connection, uint64_t now_us);
+    // Returns how many requests are overdue (due but not sent).
     uint64_t Late(uint64_t now_us) const;
-    bool IsBusy(uint32_t connection) const
-    {
-        return busy_.count(connection) > 0;
-    }
-    const HistogramModel &Latency() const
-    {
-        return latency_;
-    }
-    const HistogramModel &Service() const
-    {
-        return service_;
-    }
+    HistogramModel Latency() const;
+    HistogramModel Service() const;
 
   private:
-    struct Sent {
-        uint64_t request, sent_us;
+    struct Trip {
+        uint64_t sent_us;
+        std::optional<uint64_t> replied_us;
     };
-    // Returns the lowest free connection, or the number of connections if all
-    // are busy.
-    uint32_t FirstFree() const;
+    bool IsOverdue(uint64_t request, uint64_t now_us) const;
 
     load_config config_;
-    uint64_t next_ = 0;
-    std::map<uint32_t, Sent> busy_;
-    HistogramModel latency_, service_;
+    std::vector<Trip> trips_; // indexed by request
+    // The requests in trips_ that have no reply, indexed by connection.
+    std::map<uint32_t, uint64_t> in_flight_;
 };
 
 // Applies each call to both the student's load generator and the model, and
