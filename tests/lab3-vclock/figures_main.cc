@@ -8,10 +8,12 @@
 // must not be used for grading.
 #include "lab3-vclock/figures_measure.h"
 
+#include "harness/base/violation.h"
 #include "harness/cases/choices.h"
 #include "harness/world/figures.h"
 
 #include <algorithm>
+#include <cstdio>
 #include <nlohmann/json.hpp>
 
 namespace judge
@@ -50,22 +52,44 @@ json Numbers(const Crowd &crowd)
             {"versions", of.versions}};
 }
 
+// Returns false if dvv_program still has stubs. Students measure the lost
+// writes of plain vector clocks before they implement dots.
+bool HasDots()
+{
+    try {
+        Measure({"dvv", 1, true, kBusyMs, 1, 1});
+    } catch (const Violation &violation) {
+        if (!violation.unimplemented)
+            throw;
+        ClearProgress();
+        std::fprintf(stderr, "figures: skipping the experiments with dots, "
+                             "because part E is not implemented yet.\n");
+        return false;
+    }
+    return true;
+}
+
 json AllOf(const Arguments &arguments)
 {
     json crowds = json::array(), pauses = json::array();
     uint64_t number = 0;
-
-    for (const char *program : {"vclock", "dvv"})
+    const auto measure_crowds = [&](const char *program) {
         for (const bool one : {true, false})
             for (const uint32_t clients : kCrowds)
                 crowds.push_back(
                     Numbers({program, clients, one, kBusyMs,
                              std::max<uint64_t>(1, arguments.rounds / clients),
                              MixSeed(arguments.seed, number++)}));
-    for (const uint32_t pause_ms : kPausesMs)
-        pauses.push_back(Numbers({"dvv", 2, false, pause_ms,
-                                  arguments.rounds * kLowLoadMultiplier,
-                                  MixSeed(arguments.seed, number++)}));
+    };
+
+    measure_crowds("vclock");
+    if (HasDots()) {
+        measure_crowds("dvv");
+        for (const uint32_t pause_ms : kPausesMs)
+            pauses.push_back(Numbers({"dvv", 2, false, pause_ms,
+                                      arguments.rounds * kLowLoadMultiplier,
+                                      MixSeed(arguments.seed, number++)}));
+    }
     ClearProgress();
     return {{"seed", arguments.seed}, {"crowds", crowds}, {"pauses", pauses}};
 }
