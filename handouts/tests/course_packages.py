@@ -29,7 +29,11 @@ HUNT = re.compile(r'^HUNT\((\w+), (\w+),[^"]*"([\w-]+)"', re.MULTILINE)
 def recommended() -> dict[str, Lab]:
     """Returns each distinct lab of the recommended courses, keyed by a name like
     lab3-core-ABCD."""
-    text = (ROOT / "grader/courses.md").read_text("utf-8")
+    return handed_out((ROOT / "grader/courses.md").read_text("utf-8"))
+
+
+def handed_out(text: str) -> dict[str, Lab]:
+    """Like recommended(), for the `make handout` commands in `text`."""
     found = {}
     for arguments in re.findall(r"^make handout\b(.*)$", text, re.MULTILINE):
         given = dict(word.split("=") for word in arguments.split())

@@ -1,13 +1,15 @@
-"""Replays the `make cluster` sessions of a page through a pseudo-terminal.
+"""Replays the `make cluster` and `make scenario` sessions of a page.
 
     python3 handouts/tests/sessions.py PACKAGE_FOLDER
 
 A session is a text block that starts with `$ make cluster`. The banner follows, then
 `> command` lines, each with its exact output. Within a line, `...` matches any text.
-On a line of its own, it matches any number of lines.
+On a line of its own, it matches any number of lines. A block that starts with
+`$ make scenario` is a session without input, and shows the command's whole output.
 
-Each session starts with an empty store, on free ports. The package must contain a
-solution. This file uses only the standard library of Python 3.9, because
+A cluster runs in a pseudo-terminal, on free ports. It starts with an empty store,
+unless an earlier session of the page has named the same DATA folder. The package must
+contain a solution. This file uses only the standard library of Python 3.9, because
 tests/kit/packages.sh runs it on Debian 11.
 """
 
@@ -35,6 +37,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 START = "$ make cluster"
+SCENARIO_START = "$ make scenario"
 PROMPT = "> "
 DEFAULTS = {"NODES": "5", "PORT": "7001", "DATA": "build/cluster"}
 # Below the ephemeral port range, which is used for connections between nodes.
@@ -48,17 +51,21 @@ class SessionError(Exception):
 
 @dataclass(frozen=True)
 class Session:
+    start: str  # START or SCENARIO_START
     options: dict[str, str]  # the variables on make's command line
-    banner: str
+    banner: str  # the output before the first prompt, or all output of a scenario
     steps: list[tuple[str, str]]  # each command and its expected output
 
 
 def parse(block: str) -> Session:
-    head, *steps = re.split(f"(?m)^{PROMPT}", block.rstrip("\n") + "\n")
+    start = START if block.startswith(START) else SCENARIO_START
+    text = block.rstrip("\n") + "\n"
+    # In a scenario, the lines that start with a prompt are output.
+    head, *steps = re.split(f"(?m)^{PROMPT}", text) if start == START else [text]
     command, _, banner = head.partition("\n")
-    words = shlex.split(command.removeprefix(START), comments=True)
+    words = shlex.split(command.removeprefix(start), comments=True)
     options = dict(word.split("=", 1) for word in words)
-    return Session(options, banner, [step.partition("\n")[::2] for step in steps])
+    return Session(start, options, banner, [s.partition("\n")[::2] for s in steps])
 
 
 def sessions_of(page: Path) -> list[Session]:
@@ -69,7 +76,9 @@ def sessions_of(page: Path) -> list[Session]:
         blocks = [html.unescape(block) for block in found]
     else:
         blocks = re.findall(r"(?ms)^```text\n(.*?)^```$", text)
-    return [parse(block) for block in blocks if block.startswith(START)]
+    return [
+        parse(block) for block in blocks if block.startswith((START, SCENARIO_START))
+    ]
 
 
 def matches(shown: str, printed: str) -> bool:
@@ -164,23 +173,43 @@ def removing_saved_scenarios(folder: Path) -> Iterator[None]:
             path.unlink()
 
 
+def check_output(line: str, expected: str, printed: str) -> None:
+    if not matches(expected, printed):
+        raise SessionError(
+            f"{line}\nThe page shows:\n{expected}The command printed:\n{printed}"
+        )
+
+
+def run_scenario(command: list[str], folder: Path) -> str:
+    """Runs a `make scenario` command that must succeed, and returns its output."""
+    done = subprocess.run(
+        command,
+        cwd=folder,
+        env={"PATH": os.environ["PATH"]},
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        timeout=TIMEOUT_S,
+    )
+    if done.returncode != 0:
+        raise SessionError(f"{shlex.join(command)} failed:\n{done.stdout}")
+    return done.stdout
+
+
 def check_saved_scenario(folder: Path, printed: str) -> None:
     """Runs the command that `save` suggests, if there is one in the output."""
     if found := re.search(r"Run it with: (make scenario .*)", printed):
-        done = subprocess.run(
-            shlex.split(found[1]),
-            cwd=folder,
-            env={"PATH": os.environ["PATH"]},
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            text=True,
-            timeout=TIMEOUT_S,
-        )
-        if done.returncode != 0:
-            raise SessionError(f"{found[1]} failed:\n{done.stdout}")
+        run_scenario(shlex.split(found[1]), folder)
 
 
-def replay(session: Session, folder: Path, data: str) -> None:
+def replay_scenario(session: Session, folder: Path) -> None:
+    command = ["make", "scenario", *map("=".join, session.options.items())]
+    # The output of the build, if there is any, comes first.
+    expected = "...\n" + session.banner
+    check_output(shlex.join(command), expected, run_scenario(command, folder))
+
+
+def replay_cluster(session: Session, folder: Path, data: str) -> None:
     shown = DEFAULTS | session.options
     port = free_ports(int(shown["NODES"]))
     options = session.options | {"PORT": str(port), "DATA": data}
@@ -194,10 +223,7 @@ def replay(session: Session, folder: Path, data: str) -> None:
         printed = re.sub(
             r"(?<=ports: )\d+|(?<=ports: \d{5} to )\d+", shown_port, printed
         )
-        if not matches(expected, printed):
-            raise SessionError(
-                f"{line}\nThe page shows:\n{expected}The prompt printed:\n{printed}"
-            )
+        check_output(line, expected, printed)
 
     with closing(Terminal(command, folder)) as terminal:
         # The output of the build, if there is any, precedes the banner.
@@ -215,10 +241,15 @@ def replay(session: Session, folder: Path, data: str) -> None:
 def replay_page(page: Path, folder: Path) -> int:
     """Replays a page's sessions in the package `folder`, and returns their count."""
     sessions = sessions_of(page)
-    for number, session in enumerate(sessions, 1):
-        with tempfile.TemporaryDirectory() as data, removing_saved_scenarios(folder):
+    with tempfile.TemporaryDirectory() as stores:
+        for number, session in enumerate(sessions, 1):
+            name = session.options.get("DATA", str(number)).replace("/", "-")
             try:
-                replay(session, folder, data)
+                with removing_saved_scenarios(folder):
+                    if session.start == START:
+                        replay_cluster(session, folder, f"{stores}/{name}")
+                    else:
+                        replay_scenario(session, folder)
             except SessionError as error:
                 raise SessionError(f"{page.name}, session {number}: {error}") from None
     return len(sessions)
