@@ -63,6 +63,11 @@ class Data:
         """The runs with two clients and increasing think times."""
         return [Run(**row) for row in self.raw["pauses"]]
 
+    @property
+    def has_dots(self) -> bool:
+        """False if the runs with dots were skipped because dvv.c still has stubs."""
+        return bool(self.raw["pauses"])
+
     def of(self, program: str, one: bool) -> list[Run]:
         return [c for c in self.contention_runs if (c.program, c.one) == (program, one)]
 
@@ -77,6 +82,8 @@ def measure(program: Path, rounds: int | None) -> Data:
 
 def check(data: Data) -> list[str]:
     """Returns the differences between the results and the expected values."""
+    if not data.has_dots:
+        return ["the experiments with dots did not run"]
     found = []
     for run in [*data.contention_runs, *data.think_time_runs]:
         name = f"{run.program}, {run.clients} clients, {run.pause_ms} ms"

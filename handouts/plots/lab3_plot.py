@@ -63,6 +63,8 @@ def draw_lost(data: Data, stem: Path) -> None:
     figure, axes = pyplot.subplots(figsize=(7.4, 4.4), layout="constrained")
     for key, name in NAMES.items():
         runs = data.of(*key)
+        if not runs:
+            continue
         axes.plot(
             [c.clients for c in runs],
             [c.lost_share for c in runs],
@@ -155,6 +157,11 @@ def draw_pauses(data: Data, stem: Path) -> None:
 
 
 def verdict(data: Data) -> str:
+    if not data.has_dots:
+        return (
+            "<p class=verdict>This plot shows only the paper's vector clocks. Run the "
+            "command again once you have finished part E.</p>"
+        )
     lost = sum(c.lost for c in data.contention_runs if c.program == "dvv")
     puts = sum(c.puts for c in data.contention_runs if c.program == "dvv")
     if lost == 0:
@@ -194,27 +201,33 @@ def pauses_table(data: Data) -> str:
 
 def write_index(data: Data, out: Path) -> Path:
     run = data.of("vclock", True)[-1]
+    values = {
+        "lost": inline_svg(out / "lost.svg", "Lost puts by number of clients"),
+        "verdict": verdict(data),
+        "puts": f"{run.puts:,}",
+        "busy": f"{run.pause_ms:g}",
+        "seed": data.raw["seed"],
+    }
+    if not data.has_dots:
+        return write_page("lab3", out, ("siblings", "pauses"), **values)
     return write_page(
         "lab3",
         out,
-        lost=inline_svg(out / "lost.svg", "Lost puts by number of clients"),
         siblings=inline_svg(out / "siblings.svg", "Versions returned per get"),
         pauses=inline_svg(out / "pauses.svg", "Siblings by think time"),
-        verdict=verdict(data),
         crowds=contention_table(data),
         pauses_table=pauses_table(data),
-        puts=f"{run.puts:,}",
         gets=f"{data.think_time_runs[0].gets:,}",
-        busy=f"{run.pause_ms:g}",
-        seed=data.raw["seed"],
+        **values,
     )
 
 
 def draw(data: Data, out: Path) -> Path:
     (out / "figures.json").write_text(json.dumps(data.raw), encoding="utf-8")
     draw_lost(data, out / "lost")
-    draw_siblings(data, out / "siblings")
-    draw_pauses(data, out / "pauses")
+    if data.has_dots:
+        draw_siblings(data, out / "siblings")
+        draw_pauses(data, out / "pauses")
     return write_index(data, out)
 
 
