@@ -126,7 +126,7 @@ def ancestors(random: Random, runner: Runner) -> Prediction:
 
 def truncation(random: Random, runner: Runner) -> Prediction:
     times = random.sample(range(10, 60, 5), len(NODES))
-    writer, later = random.choice(NODES), random.choice((5, 60, 70, 80))
+    writer, later = random.choice(NODES), random.choice((60, 70, 80))
     first = {node: (random.randint(1, 4), time) for node, time in zip(NODES, times)}
     second = {**first, writer: (first[writer][0] + 1, later)}
     most = random.choice((2, 3))

@@ -22,7 +22,7 @@ NODES = (1, 2, 3)
 def setting(cluster: Cluster) -> str:
     return (
         f"{cluster.program}_program runs with {cluster.quorums}, on one key. A put "
-        f"carries the context of its client's get, if there was one. {BETWEEN_STEPS}"
+        f"carries the context of its client's earlier get, if any. {BETWEEN_STEPS}"
     )
 
 

@@ -40,7 +40,7 @@ def percentiles(runner: Runner, setup: list[Call], *percents: float) -> list[str
 
 
 def bars(series: Mapping[str, Counts]) -> str:
-    """Draws a bar chart for each series, on a scale that keeps small counts visible."""
+    """Draws a bar chart for each series. The scale keeps small counts visible."""
     elements, top = [], 0
     height = 95 if len(series) > 1 else 140
     for name, counts in series.items():

@@ -11,8 +11,8 @@ from handouts.checkoffs.sheet import CodeQuestion, Question, Sheet
 STYLE = Path(__file__).with_name("page.css")
 TEXT_MAX = 240  # limits text from a student's code, so that a key fits on its page
 INSTRUCTIONS = (
-    "Predict what your own code does, and be ready to explain why. You may read your "
-    "code and the headers, but not run anything."
+    "Predict what your own code does, and explain why. You may read it and the "
+    "headers, but not run anything."
 )
 DIFFERENCES = (
     "A prediction is right if it matches what the student's code does. If the "

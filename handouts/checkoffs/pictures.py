@@ -66,8 +66,8 @@ class Timeline:
         left, right = self.x(start_ms), self.x(end_ms)
         self.elements += [
             svg.rect(left, self.y - 4, right - left, 8, SHADE, stroke=BLACK),
-            svg.text(left + 2, self.y - 8, str(start_ms), "end"),
-            svg.text(right - 2, self.y - 8, str(end_ms), "start"),
+            svg.outlined_text(left - 4, self.y + 4, str(start_ms), "end"),
+            svg.outlined_text(right + 4, self.y + 4, str(end_ms), "start"),
         ]
 
     def finish(self) -> str:

@@ -2,7 +2,7 @@
 
 In each step, some nodes are down and a client makes at most one request. All nodes
 restart between steps. Otherwise a retry from an earlier step could reach a node that
-has just recovered, and the outcome would depend on timing that the picture does not show.
+has just recovered, and the outcome would depend on timing that the picture omits.
 """
 
 from __future__ import annotations

@@ -4,8 +4,7 @@
 #
 #     sh labs/scripts/install-packages.sh [--check|--list] SECTION...
 #
-# The sections are student, debug, figures, practice, judges, instructor, maintainer,
-# routing and fresh.
+# The sections are listed at the top of that file.
 #
 # Does nothing if all packages are installed. If it cannot install them (the system is
 # not Debian, or the user has neither root nor sudo), it lists the missing packages and

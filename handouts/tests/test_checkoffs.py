@@ -1,0 +1,256 @@
+"""Tests the scenarios of check-off sheets, their keys and their pages. The grader's
+tests cover the question about source code."""
+
+import base64
+import re
+import subprocess
+from dataclasses import replace
+from functools import cache
+from random import Random
+
+import pytest
+
+from handouts.checkoffs import page, questions, runner
+from handouts.checkoffs.runner import NoAnswer, Runner
+from handouts.checkoffs.sheet import CodeQuestion, Question, Sheet
+from handouts.tests.checkoff_reruns import Functions, RealRun
+from handouts.tests.course_packages import recommended
+from labs.course.errors import UserError
+from labs.course.lab import ROOT, lab_of
+from labs.course.mutant_edits import apply_edits
+from labs.course.syllabus import chosen, parse
+from tests.kit.browser import headless_chromium
+from tests.solutions.mutants import mutant, workbench
+from tests.solutions.mutants.workbench import THOROUGH
+
+TOPICS = [
+    pytest.param(lab_of(lab_id), topic, id=f"{lab_id}-{topic.predict.__name__}")
+    for lab_id, topics in questions.TOPICS.items()
+    for topic in topics
+]
+ALTERNATIVES = ROOT / "tests/solutions/alternatives"
+# The headers leave part of these answers to the implementation.
+OPEN_TOPICS = ("The next message", "Stored clocks", "Read repair")
+
+
+def runner_for(lab, host, folder):
+    return Runner(lab, workbench.JUDGES, [f"--host={host}"], folder)
+
+
+def reference(lab, folder):
+    return runner_for(lab, workbench.HOSTS / lab.id / "host", folder)
+
+
+def built(lab, source, folder):
+    code, output = workbench.build(lab, source, folder / "out")
+    assert code == 0, output
+    return runner_for(lab, folder / "out/host", folder)
+
+
+def with_files(lab, texts, folder):
+    (folder / "source").mkdir()
+    for name, text in texts.items():
+        (folder / "source" / name).write_text(text)
+    return built(lab, folder / "source", folder)
+
+
+def rerun(lab, topic, prediction, solution, folder):
+    """Returns the answer of an independent run. Edited files are in folder/source."""
+    name = topic.predict.__name__
+    if prediction.scenario:
+        host = solution.host_flags[0].removeprefix("--host=")
+        return getattr(RealRun(lab, host, prediction, folder), name)()
+    return getattr(functions(lab, folder), name)(**prediction.inputs)
+
+
+@cache
+def functions(lab, folder):
+    names = "ring.c vclock.c detector.c sloppy.c merkle.c histogram.c load.c hedge.c"
+    sources = [
+        path
+        for path in workbench.sources(lab, folder / "source")
+        if path.name in names.split()
+    ]
+    return Functions(sources, folder / "solution.so")
+
+
+@pytest.mark.parametrize("lab, topic", TOPICS)
+def test_keys_match_an_independent_run(lab, topic, tmp_path):
+    solution, answers = reference(lab, tmp_path), set()
+    for seed in range(30):
+        prediction = topic.predict(Random(seed), solution)
+        assert prediction.answer == rerun(lab, topic, prediction, solution, tmp_path)
+        answers.add(prediction.answer)
+        # Runs on real processes are slow, so stop once the answer has varied.
+        if prediction.scenario and not THOROUGH and len(answers) > 1:
+            break
+    assert len(answers) > 1, "The answer never changes, so it could be memorized."
+
+
+@pytest.mark.parametrize(
+    "name, title",
+    [
+        ("lab2-register-no-write-back", "The next message"),
+        ("lab3-clock-merge-adds", "Clocks of a history"),
+        ("lab3-coordinator-no-read-repair", "Read repair"),
+    ],
+)
+def test_the_key_follows_a_bug_and_shows_the_reference(
+    name, title, tmp_path, monkeypatch
+):
+    lab = lab_of(name)
+    topic = next(each for each in questions.TOPICS[lab.id] if each.title == title)
+    monkeypatch.setitem(questions.TOPICS, lab.id, [topic])
+    own = with_files(lab, mutant.edited(mutant.load(name)), tmp_path)
+    drawn = questions.draw(lab, 1, own, reference(lab, tmp_path))
+    wrong = next(question for question in drawn if question.reference)
+    assert wrong.prediction.answer == rerun(lab, topic, wrong.prediction, own, tmp_path)
+    assert wrong.prediction.answer != wrong.reference
+    sheets = [Sheet(lab.label, "quinn", 1, [wrong])]
+    assert "Reference: " in page.render_keys(sheets)
+    assert "Reference" not in page.render_sheets(sheets)
+
+
+FOLDERS = sorted(path for path in ALTERNATIVES.glob("lab*-*") if path.is_dir())
+FIRST = {lab_of(folder.name).id: folder for folder in reversed(FOLDERS)}.values()
+
+
+@pytest.mark.parametrize("source", FOLDERS if THOROUGH else FIRST, ids=lambda p: p.name)
+def test_correct_solutions_agree(source, tmp_path):
+    """Otherwise an answer would depend on something that the picture does not show."""
+    lab = lab_of(source.name)
+    solutions = built(lab, source, tmp_path), reference(lab, tmp_path)
+    for topic in questions.TOPICS[lab.id]:
+        for seed in range(25 if THOROUGH else 2):
+            own, expected = (topic.predict(Random(seed), each) for each in solutions)
+            assert own.inputs == expected.inputs
+            if topic.title not in OPEN_TOPICS:
+                assert own.answer == expected.answer, (topic.title, seed)
+
+
+@pytest.mark.parametrize("name", recommended())
+def test_courses_ask_only_about_assigned_parts(name):
+    lab = recommended()[name]
+    parts = {topic.part for topic in questions.topics_of(lab)}
+    assert parts and parts <= {part.id for part in lab.parts}
+
+
+def test_a_seed_determines_the_questions(tmp_path):
+    lab = lab_of("lab5")
+    solution = reference(lab, tmp_path)
+    three, four = (questions.draw(lab, 7, solution, None, count) for count in (3, 4))
+    assert three == four[:3]
+    assert len({question.title for question in four}) == 4
+    sheets = [
+        Sheet("", "", n, questions.draw(lab, n, solution, None)) for n in range(9)
+    ]
+    assert len({sheet.fingerprint for sheet in sheets}) == len(sheets)
+
+
+def test_a_single_topic_gives_three_different_questions(tmp_path):
+    lab = chosen(lab_of("lab4"), parse("full", "A"))
+    drawn = questions.draw(lab, 1, reference(lab, tmp_path), None)
+    assert {question.title for question in drawn} == {"Suspicion"}
+    assert len({question.prediction.picture for question in drawn}) == 3
+
+
+def test_a_lab_without_topics_names_the_fix():
+    with pytest.raises(UserError, match="add them to TOPICS"):
+        questions.topics_of(replace(lab_of("lab1"), id="lab6"))
+
+
+def test_unfinished_parts_are_skipped(tmp_path):
+    lab = lab_of("lab5")
+    stubs = {"hedge.c": (ROOT / "starter/hedge.c").read_text()}
+    own = with_files(lab, stubs, tmp_path)
+    drawn = questions.draw(lab, 1, own, reference(lab, tmp_path), count=4)
+    assert len(drawn) == 4
+    assert not any(q.failure or q.title == "Hedged requests" for q in drawn)
+
+
+@pytest.mark.parametrize(
+    "statement, failure",
+    [
+        ("return DYN_ETODO;", "ring_open is not implemented yet"),
+        ("return DYN_ERANGE;", "ring_open returned DYN_ERANGE"),
+        ("*(volatile int *)8 = 1;", "ring_open"),
+        ("for (volatile int i = 1; i;);", "did not finish within 3 s"),
+    ],
+    ids=["stub", "error", "crash", "hang"],
+)
+def test_code_that_never_answers_gets_the_references_questions(
+    statement, failure, tmp_path, monkeypatch
+):
+    lab = lab_of("lab1")
+    start = "int ring_open(struct ring **ring, const struct ring_config *config)\n{"
+    edit = {"file": "ring.c", "find": start, "replace": start + statement}
+    own = with_files(lab, apply_edits("edit", [edit], lab), tmp_path)
+    if "finish" in failure:
+        monkeypatch.setattr(runner, "TIMEOUT_S", 3)
+    drawn = questions.draw(lab, 1, own, reference(lab, tmp_path))
+    assert len(drawn) == 3 and all(failure in question.failure for question in drawn)
+    text = page.render_sheets([Sheet(lab.label, "quinn", 1, drawn)])
+    assert text.count("Answer for a correct solution") == 3
+    with pytest.raises(NoAnswer, match=failure):
+        questions.draw(lab, 1, own, None)
+
+
+def test_a_broken_sandbox_is_not_blamed_on_the_student(tmp_path):
+    lab = lab_of("lab1")
+    solution = reference(lab, tmp_path)
+    own = replace(solution, host_flags=[*solution.host_flags, "--wrap=/no/sandbox"])
+    with pytest.raises(UserError, match="dynamo-cluster failed"):
+        questions.draw(lab, 1, own, solution)
+
+
+def test_every_sheet_and_key_prints_on_one_page(tmp_path):
+    """Repeats each topic on a sheet, with the longest texts that are allowed."""
+    hostile = "<script>alert(1)</script> " * 40
+    line = "<b>" + "x" * 97
+    code = CodeQuestion(
+        "a.c", "f", 1000, [line] * 12, range(1003, 1007), "A.B", f"{line}\n" * 14
+    )
+    sheets = []
+    for lab, topic in (each.values for each in TOPICS):
+        prediction = topic.predict(Random(1), reference(lab, tmp_path))
+        prediction = replace(prediction, answer=hostile)
+        wrong = Question(topic.title, topic.rule, prediction, reference=hostile[:100])
+        failed = replace(wrong, reference="", failure=hostile)
+        sheets.append(Sheet(lab.label, hostile, 1, [wrong] * 3, code))
+        sheets.append(Sheet(lab.label, "quinn", 1, [failed] * 4, notice=hostile))
+    with headless_chromium() as browser:
+        for render in (page.render_sheets, page.render_keys):
+            path = tmp_path / f"{render.__name__}.html"
+            path.write_text(render(sheets), "utf-8")
+            browser.get(path.as_uri())
+            assert not browser.find_elements("css selector", "script, pre b")
+            for width, height in (8.5, 11), (8.27, 11.69):  # US Letter and A4
+                paper = {"paperWidth": width, "paperHeight": height}
+                printed = browser.execute_cdp_cmd("Page.printToPDF", paper)
+                pdf = base64.b64decode(printed["data"])
+                assert len(re.findall(rb"/Type /Page\b", pdf)) == len(sheets)
+
+
+def practice(lab_id, host, out, *arguments):
+    command = ["/usr/bin/python3", "-m", "handouts.checkoffs", f"--out={out}"]
+    command += [f"--lab={lab_of(lab_id).path}", f"--judges={workbench.JUDGES}"]
+    command += [f"--host={host}", *arguments]
+    return subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
+
+
+def test_practice_writes_a_sheet_a_key_and_the_scenarios(tmp_path):
+    done = practice("lab2", workbench.HOSTS / "lab2/host", tmp_path, "--seed=0x10")
+    assert done.returncode == 0, done.stderr
+    names = ["-1.scenario", "-2.scenario", "-3.scenario", "-key.html", ".html"]
+    assert sorted(p.name for p in tmp_path.iterdir()) == [f"lab2-16{n}" for n in names]
+    assert 'class="answer"' not in (tmp_path / "lab2-16.html").read_text()
+    assert (tmp_path / "lab2-16-key.html").read_text().count('class="answer"') == 3
+
+
+def test_practice_explains_a_bad_seed_and_an_untouched_starter(tmp_path):
+    done = practice("lab1", "unused", tmp_path, "--seed=five")
+    assert done.returncode == 1 and "SEED must be a number" in done.stderr
+    built(lab_of("lab1"), ROOT / "starter", tmp_path)
+    done = practice("lab1", tmp_path / "out/host", tmp_path / "practice")
+    assert done.returncode == 1 and "make test-lab1" in done.stderr
+    assert not (tmp_path / "practice").exists()
