@@ -160,8 +160,8 @@ TOPICS = [
         "Percentiles",
         "A",
         tail_percentiles,
-        "Of 1,000 requests, the 99th percentile is the 990th fastest, and the 99.9th is "
-        "the 999th fastest. Neither is interpolated.",
+        "Of 1,000 requests, the 99th percentile is the 990th fastest, and the 99.9th "
+        "is the 999th fastest. Neither is interpolated.",
     ),
     Topic(
         "Merging histograms",

@@ -9,7 +9,7 @@ from pathlib import Path
 from handouts.checkoffs.sheet import CodeQuestion, Question, Sheet
 
 STYLE = Path(__file__).with_name("page.css")
-TEXT_MAX = 240  # limits text from a student's code, so that a key fits on its page
+TEXT_MAX = 160  # limits text from a student's code, so that a key fits on its page
 INSTRUCTIONS = (
     "Predict what your own code does, and explain why. You may read it and the "
     "headers, but not run anything."
@@ -18,9 +18,7 @@ DIFFERENCES = (
     "A prediction is right if it matches what the student's code does. If the "
     "reference differs, ask why: the cause is a bug or a choice that the header allows."
 )
-FOR_A_CORRECT_SOLUTION = (
-    "Your code does not complete this scenario. Answer for a correct solution."
-)
+FOR_A_CORRECT_SOLUTION = "Your code fails here. Answer for a correct solution."
 
 
 def _printable(text: str) -> str:
@@ -109,7 +107,7 @@ def _page(
     parts = [
         f"<header><h1>{_short(sheet.student)}</h1>"
         f"<span>{kind} · {escape(sheet.lab)} · {sheet.fingerprint[:6]}</span></header>",
-        f'<p class="notice">{_short(sheet.notice)}</p>' if sheet.notice else "",
+        f'<p class="notice">{escape(sheet.notice)}</p>' if sheet.notice else "",
         f"<p>{remark}</p>" if remark else "",
         *(show_question(*numbered) for numbered in enumerate(sheet.questions, 1)),
         show_code(len(sheet.questions) + 1, sheet.code) if sheet.code else "",
@@ -117,7 +115,9 @@ def _page(
     return "<article>\n" + "\n".join(filter(None, parts)) + "\n</article>"
 
 
-def _document(title: str, sheets: Sequence[Sheet], pages: Sequence[str]) -> str:
+def _document(
+    title: str, style: str, sheets: Sequence[Sheet], pages: Sequence[str]
+) -> str:
     names = {sheet.lab for sheet in sheets}
     if len(sheets) == 1:
         names = {f"{sheets[0].lab}, {sheets[0].student}"}
@@ -127,8 +127,9 @@ def _document(title: str, sheets: Sequence[Sheet], pages: Sequence[str]) -> str:
             '<meta name="viewport" content="width=device-width, initial-scale=1">',
             f"<title>{_short(' · '.join([title, *sorted(names)]))}</title>",
             f"<style>\n{STYLE.read_text('utf-8')}</style>",
+            f'<body class="{style}">',
             *pages,
-            "</html>\n",
+            "</body>\n</html>\n",
         ]
     )
 
@@ -138,7 +139,7 @@ def render_sheets(sheets: Sequence[Sheet]) -> str:
         _page(s, "Check-off", "" if s.notice else INSTRUCTIONS, _ask, _ask_code)
         for s in sheets
     ]
-    return _document("Check-off", sheets, pages)
+    return _document("Check-off", "sheets", sheets, pages)
 
 
 def render_keys(sheets: Sequence[Sheet]) -> str:
@@ -147,4 +148,4 @@ def render_keys(sheets: Sequence[Sheet]) -> str:
         differs = any(question.reference for question in sheet.questions)
         remark = DIFFERENCES if differs else ""
         pages.append(_page(sheet, "ANSWER KEY", remark, _answer, _answer_code))
-    return _document("Answer key", sheets, pages)
+    return _document("Answer key", "keys", sheets, pages)

@@ -217,7 +217,7 @@ def test_every_sheet_and_key_prints_on_one_page(tmp_path):
         wrong = Question(topic.title, topic.rule, prediction, reference=hostile[:100])
         failed = replace(wrong, reference="", failure=hostile)
         sheets.append(Sheet(lab.label, hostile, 1, [wrong] * 3, code))
-        sheets.append(Sheet(lab.label, "quinn", 1, [failed] * 4, notice=hostile))
+        sheets.append(Sheet(lab.label, "quinn", 1, [failed] * 4, notice=hostile[:250]))
     with headless_chromium() as browser:
         for render in (page.render_sheets, page.render_keys):
             path = tmp_path / f"{render.__name__}.html"

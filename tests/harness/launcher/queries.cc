@@ -8,6 +8,7 @@
 #include "harness/scenario/interpreter.h"
 #include "harness/scenario/replicas.h"
 #include "harness/scenario/simulated_stage.h"
+#include "harness/world/monitors/monitor_list.h"
 
 #include <iostream>
 #include <nlohmann/json.hpp>
@@ -20,7 +21,7 @@ namespace
 using nlohmann::json;
 
 // Prints the result of `query`, or {"failure": text} if the student's code
-// breaks a rule.
+// crashes, hangs or reaches a stub.
 int PrintOutcome(const std::function<json()> &query)
 {
     json outcome;
@@ -116,6 +117,7 @@ int QueryScenario(LaunchOptions options)
     const Setup setup = SimulatedSetup(ClusterOf(options), script);
 
     UseHostOf(options, setup.program);
+    DisableMonitors(); // the run must go on even if a node breaks the protocol
     return PrintOutcome(
         [&] { return Simulate(setup, script, options.Text("key")); });
 }
