@@ -1,1 +1,12 @@
-"""Generates check-off sheets and answer keys for a graded class."""
+"""Generates check-off sheets and answer keys for a graded class. The scenarios and the
+page layout are in handouts/checkoffs/, which students use for their practice sheets.
+
+class_sheets     draws distinct sheets for a class in parallel
+student_sheet    draws the sheet of one student
+folder           the output folder, and the secret from which the seeds are derived
+workbench        builds and runs a submission and its variants in the sandbox
+removal          searches for lines whose removal makes a test fail
+candidates       ranks the statements that a student wrote
+statements       finds the functions and statements of a C file
+failure_summary  shortens a failure report for the answer key
+"""

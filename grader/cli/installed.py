@@ -53,13 +53,13 @@ def _make(*arguments: str) -> None:
         raise GraderError("failed to build the kit; see the errors above")
 
 
-def build(labs: Sequence[Lab]) -> None:
-    """Builds the prerequisites for grading these labs. Does nothing in a checkout,
-    where make has already built them."""
+def build(labs: Sequence[Lab], target: str = "grading") -> None:
+    """Builds the prerequisites for grading these labs, or another make target. Does
+    nothing in a checkout, where make has already built them."""
     if INSTALLED and labs:
         tracks = [lab.track for lab in labs if lab.origin]
         arguments = [f"TRACK={track}" for track in tracks[:1]]
-        _make("grading", "LAB=" + ",".join(lab.id for lab in labs), *arguments)
+        _make(target, "LAB=" + ",".join(lab.id for lab in labs), *arguments)
 
 
 def judges(labs: Sequence[Lab]) -> Path:

@@ -19,7 +19,7 @@ LAYERS = [
     {"grader.common"},
     {"grader.sandbox", "grader.results"},
     {"grader.intake"},
-    {"grader.grading", "grader.grades"},
+    {"grader.grading", "grader.grades", "handouts.checkoffs"},
     {"grader.checkoffs"},
     {"grader.cli", "grader.pytest_plugin", "grader.packaging"},
     {"grader.__main__"},
@@ -43,7 +43,8 @@ def package_of(module: str) -> str:
     parts = [
         part for part in module.split(".") if part not in ("__init__", "__version__")
     ]
-    return ".".join(parts[:2]) if parts[0] == "grader" else parts[0]
+    package = ".".join(parts[:2])
+    return package if parts[0] == "grader" or package in LAYER_OF else parts[0]
 
 
 def imports(module: str, source: str) -> Iterator[str]:
@@ -86,6 +87,8 @@ def test_imports_point_only_to_lower_layers() -> None:
         "from grader import grades",
         "from grader.sandbox.slot import Slot",
         "from ..intake import archives",
+        "from handouts.checkoffs import sheet",
+        "from handouts import build",
         "def f():\n    from grader.grading import job",
     ],
 )

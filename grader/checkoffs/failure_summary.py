@@ -1,0 +1,61 @@
+"""Shortens a judge's failure report so that it fits on an answer key."""
+
+from __future__ import annotations
+
+import re
+import textwrap
+
+from grader.checkoffs.candidates import COLUMNS_MAX
+from grader.common.text import visible
+
+LINES_MAX = 14
+_MARGIN = 10
+_FIELD = re.compile(r"(?m)^  ([A-Z][a-z]+) +(\S.*(?:\n {12}.*)*)")
+_STEP = re.compile(r"(?m)^ {2,8}\d+  (\S.*)")
+_HANDOUT_LINK = re.compile(r"\s*\(\S+\.html#\S*\)")
+# Reports about a monitor's rule use other labels for the test's rule and expectation.
+_LABELS = {"Test": "Rule", "Broken": "Expected"}
+
+
+def summary(report: str, command: str) -> str:
+    """Returns the rule, the expected and actual results, and the command that repeats
+    the failure. Any remaining space shows the last calls that the test made. `command`
+    is used if the report has no command of its own."""
+    report = visible(report)
+    fields: dict[str, str] = {}
+    for label, text in _FIELD.findall(report):
+        fields.setdefault(_LABELS.get(label, label), _HANDOUT_LINK.sub("", text))
+
+    def field(label: str, limit: int) -> list[str]:
+        return _wrapped(label, fields.get(label, ""), limit)
+
+    rule = field("Rule", 2)
+    finding = [*field("Expected", 3), *field("Event", 2), *field("Seen", 4)]
+    again = _wrapped("Again", fields.get("Again", command), 3, " \\")
+    steps = _STEP.findall(report) if "\n  Steps\n" in report else []
+    spare = LINES_MAX - len(rule) - len(finding) - len(again)
+    return "\n".join([*rule, *_last_steps(steps, spare), *finding, *again])
+
+
+def _wrapped(label: str, text: str, limit: int, continuation: str = "") -> list[str]:
+    lines = textwrap.wrap(
+        " ".join(text.split()),
+        COLUMNS_MAX - len(continuation),
+        initial_indent=label.ljust(_MARGIN),
+        subsequent_indent=" " * _MARGIN,
+        break_on_hyphens=False,
+        max_lines=limit,
+        placeholder=" ...",
+    )
+    return [line + continuation for line in lines[:-1]] + lines[-1:]
+
+
+def _last_steps(steps: list[str], limit: int) -> list[str]:
+    """Formats as many of the last steps as fit. The final step may take two lines."""
+    if not steps or limit < 3:
+        return []
+    lines = [line for step in steps[:-1] for line in _wrapped("", step, 1)]
+    lines += _wrapped("", steps[-1], 2)
+    if len(lines) > limit:
+        lines = [" " * _MARGIN + "...", *lines[1 - limit :]]
+    return ["Steps".ljust(_MARGIN) + lines[0][_MARGIN:], *lines[1:]]

@@ -1,0 +1,174 @@
+"""Searches for lines of a student's code whose removal makes a passing test fail.
+
+Each attempt removes one candidate, rebuilds the host, and runs the public tests of that
+file's parts until one fails. The search is limited by the number of attempts, so its
+result does not depend on the speed of the machine.
+"""
+
+from __future__ import annotations
+
+import textwrap
+import time
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import cache
+
+from grader.checkoffs import candidates
+from grader.checkoffs.candidates import COLUMNS_MAX, Candidate
+from grader.checkoffs.failure_summary import summary
+from grader.checkoffs.statements import lines_of, without_lines
+from grader.checkoffs.workbench import Workbench
+from grader.common.text import visible
+from grader.grading.judge_process import JudgeDied, JudgeTimeout, TestOutcome
+from grader.results.result import Result
+from grader.results.statuses import Kind, Verdict
+from handouts.checkoffs.sheet import CodeQuestion
+from labs.course.lab import Lab
+from labs.course.syllabus import to_write
+
+ATTEMPTS = 8
+# After this many attempts, a crash is accepted in place of a wrong result.
+ATTEMPTS_FOR_WRONG_RESULT = 3
+QUOTED_LINES_MAX = 12
+# After a failed attempt, other candidates in the same function lose this much score.
+RETRY_PENALTY = 3.0
+# A test is assumed to hang if it uses this much more CPU time than the slowest test
+# took during grading. Waiting for the judge's own timeout would take much longer.
+HANG_FACTOR, HANG_MARGIN_S = 2, 1.0
+_POLL_S = 0.02
+
+
+@dataclass(frozen=True)
+class _Failure:
+    candidate: Candidate
+    test: str
+    outcome: TestOutcome
+
+
+def find_question(bench: Workbench, result: Result, seed: int) -> CodeQuestion | None:
+    """Returns a question about the code that `bench` has built, or None if the search
+    finds none. `result` is the stored result for that code."""
+    lab = bench.lab
+    files = {name: bench.files[name] for name in result.files if name in bench.files}
+    tests = {name: usable_tests(lab, result, name) for name in files or bench.files}
+    tested = {name: bench.files[name] for name in tests if tests[name]}
+    remaining = candidates.ranked(lab, tested, seed)
+    tried: Counter[tuple[str, str]] = Counter()
+    crash: _Failure | None = None
+
+    def priority(each: Candidate) -> float:
+        return each.score - RETRY_PENALTY * tried[each.file, each.function.name]
+
+    for attempt in range(min(ATTEMPTS, len(remaining))):
+        if bench.is_over() or (crash and attempt >= ATTEMPTS_FOR_WRONG_RESULT):
+            break
+        candidate = max(remaining, key=priority)
+        remaining = [each for each in remaining if each is not candidate]
+        tried[candidate.file, candidate.function.name] += 1
+        failure = _attempt(bench, candidate, tests[candidate.file], result.seed)
+        if failure and failure.outcome.kind == Kind.EXPECTATION:
+            return _question(bench, failure, result.seed)
+        crash = crash or failure
+    return _question(bench, crash, result.seed) if crash else None
+
+
+@cache
+def _parts_in(lab: Lab, name: str) -> frozenset[str]:
+    return frozenset(to_write(lab, name))
+
+
+def usable_tests(lab: Lab, result: Result, file: str) -> dict[str, int]:
+    """Returns the tests to run after a change to `file`, with their durations in
+    milliseconds. These are public tests that the submission passed. If it has passed
+    all such tests of some parts, only those parts are used."""
+    parent = candidates.lab_file(lab, file)
+    passed = {test.name: test.ms for test in result.tests if test.passed}
+    tests = [
+        test
+        for test in lab.of("public")
+        if not test.robustness and not test.name.startswith("Real")
+    ]
+    broken = {test.part for test in tests if test.name not in passed}
+    working = {test.part for test in tests} - broken
+    parts = (working or broken) & (_parts_in(lab, parent) if parent else set())
+    return {
+        t.name: passed[t.name] for t in tests if t.part in parts and t.name in passed
+    }
+
+
+def _attempt(
+    bench: Workbench, candidate: Candidate, tests: Mapping[str, int], seed: str
+) -> _Failure | None:
+    """Returns the failure that removing a candidate causes, if it suits a question."""
+    edited = without_lines(bench.files[candidate.file], candidate.statement.lines)
+    flags = bench.build_variant({candidate.file: edited})
+    if flags is None:
+        return None
+    outcomes = _run(bench, flags, tests, seed)
+    name = next((n for n, o in outcomes.items() if o.verdict != Verdict.PASSED), None)
+    if name is None or outcomes[name].unimplemented:
+        return None
+    if outcomes[name].kind not in (Kind.EXPECTATION, Kind.SANITIZER, Kind.CRASH):
+        return None
+    # The stored verdict is not enough, because the test may have changed since then.
+    original = _run(bench, bench.flags, {name: tests[name]}, seed).get(name)
+    if original is None or original.verdict != Verdict.PASSED:
+        return None
+    return _Failure(candidate, name, outcomes[name])
+
+
+def _run(
+    bench: Workbench, flags: Sequence[str], tests: Mapping[str, int], seed: str
+) -> dict[str, TestOutcome]:
+    """Runs tests until one of them fails or hangs. Returns the outcomes so far."""
+    limit_s = HANG_FACTOR * max(tests.values()) / 1000 + HANG_MARGIN_S + bench.SHRINK_S
+    judge = bench.start_judge(flags, list(tests), seed)
+    finished, started_s = 0, 0.0
+    try:
+        while not bench.is_over() and judge.used_s() - started_s < limit_s:
+            waiting = [name for name in tests if name not in judge.outcomes]
+            verdicts = {outcome.verdict for outcome in judge.outcomes.values()}
+            if not waiting or verdicts - {Verdict.PASSED}:
+                break
+            with suppress(JudgeTimeout):
+                judge.wait(waiting[-1], time.monotonic() + _POLL_S, None)
+            if len(judge.outcomes) > finished:
+                finished, started_s = len(judge.outcomes), judge.used_s()
+    except JudgeDied:
+        pass  # the tests without an outcome are simply not used
+    finally:
+        judge.stop()
+    return judge.outcomes
+
+
+def _question(bench: Workbench, failure: _Failure, seed: str) -> CodeQuestion:
+    candidate = failure.candidate
+    removed = candidate.statement.lines
+    shown = quoted_range(removed, candidate.function.lines)
+    lines = lines_of(bench.files[candidate.file])[shown.start - 1 : shown.stop - 1]
+    text = "\n".join(visible(line.rstrip().expandtabs(4)) for line in lines)
+    command = f"make test-{bench.lab.id} T={failure.test} SEED={seed}"
+    return CodeQuestion(
+        file=candidate.file,
+        function=candidate.function.name[:COLUMNS_MAX],
+        first_line=shown.start,
+        lines=tuple(map(_shortened, textwrap.dedent(text).split("\n"))),
+        removed=removed,
+        test=failure.test,
+        failure=summary(failure.outcome.message, command),
+    )
+
+
+def quoted_range(removed: range, function: range) -> range:
+    """Returns the lines to quote: the removed lines and as much of their function as
+    fits. Most of the context precedes the removed lines."""
+    context = QUOTED_LINES_MAX - len(removed)
+    stop = min(function.stop, removed.stop + context // 3)
+    start = max(function.start, stop - QUOTED_LINES_MAX)
+    return range(start, min(function.stop, start + QUOTED_LINES_MAX))
+
+
+def _shortened(line: str) -> str:
+    return line if len(line) <= COLUMNS_MAX else line[: COLUMNS_MAX - 3] + "..."

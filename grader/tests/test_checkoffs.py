@@ -1,0 +1,392 @@
+"""Tests the checkoffs command on graded classes, with the real kit, judges and sandbox.
+The keys are checked against builds and runs that do not involve the grader."""
+
+import html
+import json
+import re
+import shutil
+import subprocess
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from grader.checkoffs import candidates, folder
+from grader.checkoffs.candidates import Candidate
+from grader.checkoffs.statements import functions
+from grader.cli.parser import main
+from grader.grading.judge_process import Judge
+from grader.results.statuses import Kind
+from handouts.checkoffs import runner
+from handouts.checkoffs.questions import draw
+from handouts.checkoffs.runner import Runner
+from labs.course import starter
+from labs.course.lab import ROOT, Lab, lab_of
+from labs.course.merged_source import whole
+from labs.course.syllabus import Syllabus, chosen, starter_of
+
+pytestmark = pytest.mark.xdist_group("checkoffs")  # grade the class only once
+BUILD = ROOT / "build"
+ALTERNATIVES = ROOT / "tests/solutions/alternatives"
+SECRET = b"0" * 64  # makes the questions the same in every run of these tests
+MARKUP = "</pre><script>alert(1)</script>"
+ROSTER = f"""\
+Student,ID,SIS User ID,SIS Login ID,Section,Lab 1 (1)
+    Points Possible,,,,,100
+"Zz Absent {MARKUP}",1,s1,absent,A,
+"Aa Naive",2,s2,naive,A,
+"""
+
+
+def partial_solution() -> str:
+    """Returns a ring.c in which only part A is implemented."""
+    pieces = starter.pieces(ROOT / "solution/ring.c")
+    return starter.starter(
+        pieces, lambda piece: piece.part not in ("", "A"), ROOT / "solution"
+    )
+
+
+def with_markup(text: str) -> str:
+    """Appends a hostile comment to every short statement."""
+    return re.sub(r"(?m)^(.{1,50};)$", f"\\1 // {MARKUP}\x1b[2J", text)
+
+
+def run(command: str, lab: str, place: Path, *words: object) -> int:
+    return main([command, f"--lab={lab}", f"--out={place / 'out'}", *map(str, words)])
+
+
+def grade(lab: str, place: Path, files: dict[str, str], *words: object) -> None:
+    for name, text in files.items():
+        (place / "in" / name).parent.mkdir(parents=True, exist_ok=True)
+        (place / "in" / name).write_text(text, "utf-8")
+    assert run("grade", lab, place, place / "in", "--no-report", *words) in (0, 1)
+    (place / "out" / folder.SECRET).write_bytes(SECRET)
+
+
+def contents(root: Path) -> dict[str, bytes]:
+    paths = (path for path in root.rglob("*") if path.is_file())
+    return {str(path.relative_to(root)): path.read_bytes() for path in paths}
+
+
+def page(place: Path, name: str) -> str:
+    return (place / "out/checkoffs" / f"{name}.html").read_text("utf-8")
+
+
+def text_of(markup: str) -> str:
+    return html.unescape(re.sub(r"<[^>]*>", "", markup))
+
+
+@pytest.fixture(scope="module")
+def graded(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """A graded class of lab 1, with its sheets."""
+    place = tmp_path_factory.mktemp("checkoffs")
+    naive = (ALTERNATIVES / "lab1-naive/ring.c").read_text("utf-8")
+    files = {
+        "naive/ring.c": naive,
+        "twin/ring.c": naive,
+        "markup/ring.c": with_markup(whole("ring.c")),
+        "partial/ring.c": partial_solution(),
+        "broken/ring.c": naive + "this is not C\n",
+        "refused/notes.txt": "I ran out of time.\n",
+        "starter/ring.c": starter_of(lab_of("lab1"), "ring.c"),
+    }
+    (place / "roster.csv").write_text(ROSTER, "utf-8")
+    grade("lab1", place, files, f"--roster={place / 'roster.csv'}", "--seed=0x1")
+    before = contents(place / "out")
+    assert run("checkoffs", "lab1", place) == 0
+    after = contents(place / "out")
+    assert {n: after[n] for n in after if not n.startswith("checkoffs/")} == before
+    return place
+
+
+@pytest.fixture
+def place(graded: Path, tmp_path: Path) -> Path:
+    """A copy of the class that a test may change."""
+    return Path(shutil.copytree(graded, tmp_path / "class"))
+
+
+def keep_only(place: Path, *students: str) -> None:
+    for path in (place / "out/results").iterdir():
+        if path.stem not in students:
+            path.unlink()
+
+
+# ---- Independent runs ----
+
+
+def build_host(lab: Lab, source: Path, out: Path) -> Path:
+    names = [source / name for name in lab.files]
+    names += [BUILD / "reference" / f"{name[:-2]}.o" for name in lab.needs]
+    script = ["sh", f"{BUILD}/kit/build-host.sh", f"{BUILD}/kit", str(out), lab.id]
+    subprocess.run([*script, *names], check=True, capture_output=True)
+    return out / "host"
+
+
+def judge(lab: Lab, host: Path, command: str) -> dict[str, Any]:
+    """Runs the test that a make command selects, and returns its verdict."""
+    flags = {"T": "--gtest_filter", "SEED": "--seed", "CASE": "--case"}
+    results = host.with_name("results")
+    results.unlink(missing_ok=True)
+    subprocess.run(
+        [
+            BUILD / f"judge/{lab.id}-public",
+            *(f"--host={host}", f"--lab={lab.path}", f"--results={results}"),
+            *("--quiet", "--shrink-s=0"),
+            *(f"{flags[k]}={v}" for k, v in re.findall(r"(\w+)=(\S+)", command)),
+        ],
+        cwd=host.parent,
+        check=False,
+    )
+    return json.loads(results.read_text("utf-8"))
+
+
+def check_key(lab: Lab, place: Path, student: str, work: Path) -> str:
+    """Checks all four answers in a student's key. Returns the name of the test."""
+    source = Path(shutil.copytree(place / "in" / student, work / "source"))
+    sheet, key = page(place, f"sheets/{student}"), page(place, f"keys/{student}")
+    host = build_host(lab, source, work / "host")
+
+    own = Runner(lab, BUILD / "judge", [f"--host={host}"], work)
+    questions = draw(lab, folder.sheet_seed(SECRET, lab.id, student, 0, 0), own, None)
+    answers = map(text_of, re.findall(r'<p class="answer">(.*?)</p>', key))
+    assert list(answers) == [" ".join(q.prediction.answer.split()) for q in questions]
+
+    (file,) = re.findall(r"<h2>4\. \w+ in (\w+\.c)</h2>", sheet)
+    lines = (source / file).read_text("utf-8").split("\n")
+    marked = re.findall(r"<mark>▶ *(\d+)(.*?)</mark>", sheet)
+    assert marked and marked == re.findall(r"<mark>▶ *(\d+)(.*?)</mark>", key)
+    for number, text in reversed(marked):
+        line = lines.pop(int(number) - 1)
+        assert text_of(text).strip() == line.strip().removesuffix("\x1b[2J")
+    (command,) = re.findall(r"(?s)\nAgain +(make test-.*?)</pre>", key)
+    verdict = judge(lab, host, command)
+    assert verdict["verdict"] == "passed"
+    (source / file).write_text("\n".join(lines), "utf-8")
+    assert (
+        judge(lab, build_host(lab, source, work / "host"), command)["verdict"]
+        == "failed"
+    )
+
+    test = lab.by_name[verdict["test"]]
+    assert test.name in key and test.name not in sheet
+    assert test.suite == "public" and not test.robustness
+    assert "Rule  " in key and "\nSeen  " in key
+    return test.name
+
+
+@pytest.mark.parametrize("student", ["naive", "twin", "markup", "partial"])
+def test_a_key_agrees_with_an_independent_run(
+    graded: Path, student: str, tmp_path: Path
+) -> None:
+    lab = lab_of("lab1")
+    test = check_key(lab, graded, student, tmp_path)
+    assert student != "partial" or lab.by_name[test].part == "A"
+
+
+@pytest.mark.parametrize(
+    "name, track",
+    [
+        ("lab2-list", "full"),
+        ("lab3-lists", "core"),
+        ("lab4-ordered", "core"),
+        ("lab5-sparse", "core"),
+    ],
+)
+def test_keys_of_the_other_labs(name: str, track: str, tmp_path: Path) -> None:
+    lab = chosen(lab_of(name), Syllabus(track))
+    paths = {file: ALTERNATIVES / name / file for file in lab.files}
+    files = {
+        f"student/{file}": path.read_text("utf-8") if path.exists() else whole(file)
+        for file, path in paths.items()
+    }
+    objects = [f"build/reference/{file[:-2]}.o" for file in lab.needs]
+    subprocess.run(["make", "-s", *objects], cwd=ROOT, check=True)
+    grade(lab.id, tmp_path, files, f"--track={track}", "--seed=0x1")
+    assert run("checkoffs", lab.id, tmp_path) == 0
+    check_key(lab, tmp_path, "student", tmp_path)
+
+
+# ---- The class ----
+
+
+@pytest.mark.parametrize(
+    "student, reason",
+    [
+        ("broken", "the submission does not build"),
+        ("refused", "the submission was refused"),
+        ("starter", "the submission is the unmodified starter"),
+        ("absent", "there is no submission"),
+    ],
+)
+def test_a_student_without_working_code_gets_four_scenarios(
+    graded: Path, student: str, reason: str
+) -> None:
+    for kind in ("sheets", "keys"):
+        text = page(graded, f"{kind}/{student}")
+        assert f"based on the reference solution, because {reason}" in text
+        assert text.count('<section class="scenario">') == 4 and "<pre>" not in text
+
+
+def test_the_class_pages_are_sorted_and_distinct(graded: Path) -> None:
+    for kind in ("sheets", "keys"):
+        names = re.findall(r"<h1>(.*?)</h1>", page(graded, kind))
+        assert len(names) == 8 and names == sorted(names, key=str.casefold)
+        assert names[0] == "Aa Naive"
+    assert len(set(folder.fingerprints(graded / "out").values())) == 8
+
+
+def test_names_and_code_stay_text(graded: Path) -> None:
+    for name in ("sheets/absent", "sheets/markup"):
+        assert MARKUP in text_of(page(graded, name))
+    for data in contents(graded / "out/checkoffs").values():
+        assert b"<script" not in data and b"\x1b" not in data
+
+
+def test_only_redraws_one_student(place: Path) -> None:
+    before = contents(place / "out/checkoffs")
+    assert run("checkoffs", "lab1", place, "--only=Aa Naive") == 0
+    assert contents(place / "out/checkoffs") == before
+    assert run("checkoffs", "lab1", place, "--only=broken", "--seed=2") == 0
+    after = contents(place / "out/checkoffs")
+    changed = {name for name in before | after if before.get(name) != after.get(name)}
+    assert changed == {"sheets/broken.html", "keys/broken.html", folder.FINGERPRINTS}
+
+
+def test_pages_of_former_students_are_removed(place: Path) -> None:
+    keep_only(place, "broken")
+    before = page(place, "sheets/broken")
+    assert run("checkoffs", "lab1", place) == 0
+    assert page(place, "sheets/broken") == before
+    for kind in ("sheets", "keys"):
+        names = {path.stem for path in (place / "out/checkoffs" / kind).iterdir()}
+        assert names == {"absent", "broken", "naive"}  # two are on the roster
+
+
+def test_the_questions_depend_on_a_random_secret(place: Path) -> None:
+    pages = {page(place, "sheets/absent")}
+    for _ in range(2):
+        (place / "out" / folder.SECRET).unlink()
+        assert run("checkoffs", "lab1", place, "--only=absent") == 0
+        pages.add(page(place, "sheets/absent"))
+    assert len(pages) == 3
+
+
+def test_a_duplicate_sheet_is_redrawn(
+    place: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(folder, "sheet_seed", lambda *arguments: arguments[-1])
+    keep_only(place, "broken")
+    assert run("checkoffs", "lab1", place) == 0
+    first = folder.fingerprints(place / "out")
+    assert len(set(first.values())) == len(first) == 3
+    for word in ("--only=naive", "--only=absent", "--jobs=1"):
+        assert run("checkoffs", "lab1", place, word) == 0
+        assert folder.fingerprints(place / "out") == first
+
+
+def test_a_damaged_stored_file_affects_only_its_student(
+    place: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    keep_only(place, "partial")
+    shutil.rmtree(place / "out/files")
+    assert run("checkoffs", "lab1", place) == 1
+    assert "grade the download again" in capsys.readouterr().out
+    assert "could not be run" in page(place, "sheets/partial")
+    assert page(place, "sheets").count("<article>") == 3
+
+
+@pytest.mark.parametrize(
+    "word, message",
+    [
+        ("--only=nobody", "there is no student 'nobody'"),
+        ("--seed=soon", "the seed must be an integer"),
+        ("--jobs=0", "must be at least 1"),
+    ],
+)
+def test_bad_options_change_nothing(
+    place: Path, word: str, message: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    before = contents(place / "out")
+    assert run("checkoffs", "lab1", place, word) == 2
+    assert message in capsys.readouterr().err
+    assert contents(place / "out") == before
+
+
+# ---- Code that hangs or crashes ----
+
+
+def test_code_that_hangs_does_not_stop_the_class(
+    place: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(runner, "TIMEOUT_S", 3)
+    keep_only(place, "broken")
+    text, count = re.subn(
+        r"(?m)^(int ring_open\([^{]*\{)", r"\1 for (;;) {}", whole("ring.c")
+    )
+    assert count == 1
+    shutil.rmtree(place / "in")
+    grade("lab1", place, {"hangs/ring.c": text}, "--", "-k", "RingPosition")
+    assert run("checkoffs", "lab1", place, "--jobs=1") == 0
+    assert "did not finish" in page(place, "keys/hangs")
+    assert page(place, "sheets").count("<section") == 4 * 4
+
+
+EXTRA = """
+static int settle(int n)
+{
+    int value = 0, *pointer = NULL, unused = 0;
+    unused++;
+    pointer = &value;
+    while (n > 0) {
+        n--;
+    }
+    value += 1;
+    return *pointer + unused * 0;
+}
+"""
+
+
+@pytest.mark.parametrize(
+    "lines, expected",
+    [
+        (["n--;", "pointer = &value;", "value += 1;"], "value += 1;"),
+        (["unused++;", "pointer = &value;"], "pointer = &amp;value;"),
+        (["unused++;"], None),
+    ],
+    ids=["wrong-result", "crash", "nothing"],
+)
+def test_the_search_prefers_a_wrong_result_and_skips_a_hang(
+    settling: Path, lines: list[str], expected: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    source = (settling / "in/student/ring.c").read_bytes()
+    (function,) = (each for each in functions(source) if each.name == "settle")
+    by_text = {"".join(each.tokens): each for each in function.statements}
+    order = [
+        Candidate("ring.c", function, by_text[line.replace(" ", "")], -index)
+        for index, line in enumerate(lines)
+    ]
+    monkeypatch.setattr(candidates, "ranked", lambda *_: order)
+    kinds: set[Kind] = set()
+    stop = Judge.stop
+
+    def record_and_stop(judge: Judge) -> None:
+        kinds.update(outcome.kind for outcome in judge.outcomes.values())
+        stop(judge)
+
+    monkeypatch.setattr(Judge, "stop", record_and_stop)
+    assert run("checkoffs", "lab1", settling) == 0
+    sheet = page(settling, "sheets/student")
+    marked = re.findall(r"<mark>▶ *\d+ *(.*?)</mark>", sheet)
+    assert marked == ([expected] if expected else [])
+    assert sheet.count("<section") == 4
+    assert Kind.HANG not in kinds  # the search did not wait for the judge's timeout
+
+
+@pytest.fixture(scope="module")
+def settling(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """A class with one student, whose ring_open depends on the function in EXTRA."""
+    place = tmp_path_factory.mktemp("settling")
+    call = r"\1 if (settle(1) != 1) return DYN_EINVAL;"
+    text = re.sub(r"(?m)^(int ring_open\([^{]*\{)", call, whole("ring.c"))
+    grade("lab1", place, {"student/ring.c": f"#include <stddef.h>\n{EXTRA}{text}"})
+    return place

@@ -1,0 +1,212 @@
+"""Tests how check-offs choose and present lines of a student's code. Nothing is built
+here; test_checkoffs.py runs the whole command."""
+
+import time
+from dataclasses import replace
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from grader.checkoffs.candidates import ranked
+from grader.checkoffs.failure_summary import summary
+from grader.checkoffs.removal import quoted_range, usable_tests
+from grader.checkoffs.statements import functions, tokens_of, without_lines
+from grader.common.students import Student
+from grader.results.result import Result, TestResult
+from grader.results.statuses import Verdict
+from labs.course.lab import ROOT, Lab, all_labs, lab_of
+from labs.course.merged_source import whole
+from labs.course.starter import pieces
+from labs.course.syllabus import Syllabus, chosen, starter_of
+
+# The lines that end in // + begin a statement that can be removed.
+SOURCE = b"""\
+#define TWICE(x) \\
+    do { x; x; } while (0)
+struct point { int x; };
+static const int table[] = {1, 2};
+
+static int walk(struct point *p, int (*visit)(int))
+{
+    int sum = 0, unset;
+    struct point copy = {0};
+    size_t *sizes[2];
+    if (p->x > 1) // +
+        sum++;
+    else if (p->x) {
+        sum--; // +
+    }
+    sum++; sum++;
+    visit(sizeof "; } /*"); // +
+    /* a comment
+       that ends here */ sum++;
+    sum++; /* and one that
+              starts here */
+#if 0
+    if (sum) {
+#endif
+    switch (sum) { // +
+    case 1:
+        sum += (struct point){1}.x; // +
+        break; // +
+    default: sum = 2;
+    }
+    HASH_ITER(hh, a, b, c) { // +
+        visit(1, // +
+              2);
+    }
+    do // +
+        sum--;
+    while (sum);
+done:
+    return sum; // +
+}
+"""
+
+
+@pytest.mark.parametrize("newline", [b"\n", b"\r\n"])
+def test_only_whole_statements_on_their_own_lines_are_found(newline: bytes) -> None:
+    (function,) = functions(SOURCE.replace(b"\n", newline))
+    lines = enumerate(SOURCE.split(b"\n"), 1)
+    marked = [number for number, line in lines if line.endswith(b"// +")]
+    assert sorted(each.lines.start for each in function.statements) == marked
+    assert (function.name, function.lines) == ("walk", range(6, 41))
+    assert function.uninitialized == {"unset", "sizes"}
+    assert range(11, 16) in [each.lines for each in function.statements]
+
+
+def test_a_removal_keeps_the_line_numbers() -> None:
+    assert without_lines(b"a\n\fb\nc\nd", range(2, 4)) == b"a\n\n\nd"
+
+
+WORDS = 'f ( ) { } [ ] ; : if else do while case x = * /* */ " \n #if #endif \\'
+
+
+@settings(deadline=None, derandomize=True, max_examples=300)
+@given(st.lists(st.sampled_from(WORDS.split(" ")), max_size=30))
+def test_any_text_can_be_ranked(words: list[str]) -> None:
+    text = "int f() {\n" + " ".join(words) + "\n}\n"
+    ranked(lab_of("lab1"), {"ring.c": text.encode()}, 1)
+
+
+@pytest.mark.parametrize(
+    "body", ["{\n" * 40_000 + "}\n" * 40_000, "x++;" * 50_000, "if (x)\n" * 30_000]
+)
+def test_pathological_code_is_ranked_quickly(body: str) -> None:
+    started = time.process_time()
+    ranked(lab_of("lab1"), {"ring.c": f"int f() {{\n{body};\n}}".encode()}, 1)
+    assert time.process_time() - started < 5
+
+
+def test_rules_of_the_algorithm_are_preferred_to_chores() -> None:
+    source = b"""
+int count_vote(struct tally *tally, int voter)
+{
+    int index;
+    if (tally == NULL)
+        return 0;
+    assert(voter > 0);
+    index = find(tally, voter);
+    if (!reserve(tally))
+        return DYN_ENOMEM;
+    while (tally->pending > 0) {
+        tally->pending--;
+    }
+    free(tally->votes);
+    if (tally->version > tally->newest)
+        tally->newest = tally->version;
+    return 1;
+}
+"""
+    for seed in range(20):
+        found = ranked(lab_of("lab2"), {"quorum.c": source}, seed)
+        assert found[0].statement.lines == range(15, 17)
+        assert {each.statement.lines for each in found[1:]} <= {range(11, 14)}
+
+
+@pytest.mark.parametrize("track", ["core", "full"])
+@pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
+def test_only_code_that_students_write_is_a_candidate(lab: Lab, track: str) -> None:
+    lab = chosen(lab, Syllabus(track))
+    starters = {name: starter_of(lab, name).encode() for name in lab.files}
+    earlier = {name: whole(name).encode() for name in lab.needs}
+    assert ranked(lab, starters | earlier, 1) == []
+    found = ranked(lab, {name: whole(name).encode() for name in lab.files}, 1)
+    assert len(found) >= 8
+    kinds = ("solution",) if track == "core" else ("solution", "provided")
+    for name in lab.files:
+        parts = [
+            each for each in pieces(ROOT / "solution" / name) if each.kind in kinds
+        ]
+        written = " ".join(tokens_of("".join(each.text for each in parts).encode()))
+        for each in found:
+            # The rest of a block may include provided code.
+            first = " ".join(each.statement.tokens).split(" ; ")[0]
+            assert each.file != name or first in written
+
+
+def result_with_failures(lab: Lab, *failed: str) -> Result:
+    tests = [
+        TestResult(t.name, t.part, t.suite, 0, 1, Verdict.PASSED) for t in lab.tests
+    ]
+    tests = [
+        replace(t, verdict=Verdict.FAILED) if t.name in failed else t for t in tests
+    ]
+    return Result(lab.id, Student("a", "a"), "", "", "", "0x1", 100, tests=tests)
+
+
+def test_only_public_simulated_tests_of_working_parts_are_used() -> None:
+    lab = lab_of("lab1")
+    usable = usable_tests(lab, result_with_failures(lab), "ring_walk.c")
+    tests = [lab.by_name[name] for name in usable]
+    assert {test.part for test in tests} == {"A", "B", "C"}
+    assert all(test.suite == "public" and not test.robustness for test in tests)
+    assert not any(name.startswith("Real") for name in usable)
+    a, b, c = (next(t.name for t in tests if t.part == part) for part in "ABC")
+    partial = usable_tests(lab, result_with_failures(lab, a, c), "ring.c")
+    assert {lab.by_name[name].part for name in partial} == {"B"}
+    # If no part works completely, any test that passes will do.
+    weak = usable_tests(lab, result_with_failures(lab, a, b, c), "ring.c")
+    assert weak.keys() == usable.keys() - {a, b, c}
+
+
+@pytest.mark.parametrize(
+    "removed, function, quoted",
+    [
+        (range(50, 52), range(1, 100), range(43, 55)),
+        (range(3, 4), range(1, 100), range(1, 13)),
+        (range(92, 98), range(1, 100), range(88, 100)),
+        (range(12, 13), range(10, 15), range(10, 15)),
+    ],
+)
+def test_the_quote_stays_inside_the_function(
+    removed: range, function: range, quoted: range
+) -> None:
+    assert quoted_range(removed, function) == quoted
+
+
+def test_a_long_report_is_shortened_to_its_findings() -> None:
+    long = "word " * 200
+    report = (
+        f"  Rule      Votes count once. {long}\n            (handouts/lab2.html#a)\n"
+        "  Steps\n"
+        + "".join(f"  {n:7}  vote({n})  -> yes\n" for n in range(1, 30))
+        + "  Expected  one vote\n"
+        + f"  Seen      \x1b[31mtwo votes {long}\n"
+        + "  Printed   hello\n              Again     rm -r .\n"
+        + "  Again     make test-lab2 T=A.B SEED=0x1 CASE=7\n"
+    )
+    lines = summary(report, "unused").split("\n")
+    assert len(lines) == 14 and max(map(len, lines)) <= 100
+    assert lines[0].startswith("Rule      Votes count once.")
+    assert lines[2].split() == ["Steps", "..."]
+    assert [line[:24] for line in lines[7:10]] == [
+        "          vote(29) -> ye",
+        "Expected  one vote",
+        "Seen      two votes word",
+    ]
+    assert lines[-1] == "Again     make test-lab2 T=A.B SEED=0x1 CASE=7"
+    assert (
+        summary("  Seen      a crash\n", "make") == "Seen      a crash\nAgain     make"
+    )
