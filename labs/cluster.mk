@@ -2,7 +2,7 @@
 # the project and in student packages.
 
 # The labs whose store can be built from SRC. In a student package, this is at most its own lab.
-cluster_labs := $(foreach l,$(real_nodes),$(if $(filter-out $(wildcard $(files_$l:%=$(SRC)/%)),$(files_$l:%=$(SRC)/%)),,$l))
+cluster_labs := $(foreach l,$(real_nodes),$(if $(filter-out $(added_files) $(notdir $(wildcard $(files_$l:%=$(SRC)/%))),$(files_$l)),,$l))
 cluster_hosts := $(cluster_labs:%=$(H)/%/host)
 host_flags := $(foreach l,$(cluster_labs),--host=$l=$(H)/$l/host)
 

@@ -289,6 +289,22 @@ def test_the_lab_with_a_race_is_found(course: Course, capsys: Any) -> None:
     assert "nothing to rank" in capsys.readouterr().err
 
 
+def test_two_labs_with_open_tasks_share_a_page(course: Course, capsys: Any) -> None:
+    outages = graded(course.lab, name="Ada")
+    outages.tests[0].measures = (
+        Measure("Answered during outages", "%", 97.39, "most"),
+    )
+    found = {"lab4": outages, "lab5": raced(course.lab, "Ada", 8, 7, "a")}
+    for lab, result in found.items():
+        place = course.out / lab / "results"
+        place.mkdir(parents=True)
+        (place / "ada.json").write_text(json.dumps(result.json()))
+    assert main(["leaderboard", f"--out={course.out}"]) == 0
+    for text in capsys.readouterr().out, (course.out / "leaderboard.html").read_text():
+        assert "97.39" in text
+        assert text.index("Answered during outages") < text.index("99.9th percentile")
+
+
 def test_the_class_is_ranked(course: Course) -> None:
     results = [
         raced(course.lab, "Ada", 8.5, 7000, "a"),

@@ -10,7 +10,7 @@
 #include <stddef.h>
 
 extern const struct call detector_calls[], sloppy_calls[], merkle_calls[],
-    view_calls[];
+    view_calls[], outage_calls[];
 
-const struct call *const lab_calls[] = {detector_calls, sloppy_calls,
-                                        merkle_calls, view_calls, NULL};
+const struct call *const lab_calls[] = {
+    detector_calls, sloppy_calls, merkle_calls, view_calls, outage_calls, NULL};

@@ -17,6 +17,11 @@ FNR == 1 {
     gsub(/_/, "", words[2])
     printf "%s_%s := %d\n", words[1], lab, words[2]
 }
+/^added_files *=/ {
+    added = $0
+    gsub(/^[^=]*=|#.*|[][",]/, " ", added)
+    printf "added_files +=%s\n", added
+}
 /^\[/ { key = "done" }
 key == "done" { next }
 /^store *=/ {

@@ -59,3 +59,32 @@ def test_no_lab_reuses_an_object_built_from_another_source(
         assert own in ring_of("lab2")
     finally:
         shutil.rmtree(hosts, ignore_errors=True)
+
+
+def test_the_starter_replaces_a_file_that_earlier_packages_lacked(
+    judge_built: None, tmp_path: Path
+) -> None:
+    hosts = ROOT / "build/hosts" / str(tmp_path).replace("/", "_")
+    host = (hosts / "lab4/host").relative_to(ROOT)
+
+    def make(*arguments: str) -> subprocess.CompletedProcess[str]:
+        command = ["make", "-C", str(ROOT), f"SRC={tmp_path}", *arguments]
+        return subprocess.run(command, capture_output=True, text=True)
+
+    def outage_source() -> Path:
+        sources = (hosts / "lab4/sources").read_text().split()
+        return next(ROOT / name for name in sources if name.endswith("/outage.c"))
+
+    try:
+        for name in set(lab_of("lab4").files) - {"outage.c"}:
+            shutil.copy(ROOT / "starter" / name, tmp_path)
+        assert f"There is no outage.c in {tmp_path}" in make(str(host)).stdout
+        assert outage_source().read_text() == (ROOT / "starter/outage.c").read_text()
+        assert f"--host=lab4={host}" in make("-n", "cluster").stdout
+        shutil.copy(ROOT / "solution/outage.c", tmp_path)
+        assert "There is no" not in make(str(host)).stdout
+        assert outage_source() == tmp_path / "outage.c"
+        (tmp_path / "merkle.c").unlink()
+        assert "merkle.c" in make(str(host)).stderr
+    finally:
+        shutil.rmtree(hosts, ignore_errors=True)

@@ -1,0 +1,102 @@
+/* calls_outage.c: host call handlers for outage.h. */
+#include "dynamo/outage.h"
+#include "handles.h"
+
+#include <stdlib.h>
+
+DEFINE_HANDLES(static, outage)
+DEFINE_OPEN_CALL(outage)
+
+enum {
+    REQUESTS_MAX = OUTAGE_DEADLINE_MS / OUTAGE_TICK_MS, /* in progress */
+    REQUEST_WORDS = 1 + 4 * OUTAGE_NODES,
+};
+
+/* The output of outage_send or outage_probe. */
+struct chosen {
+    node_id *nodes;
+    size_t count;
+};
+
+/* Allocates an array of exactly the promised size, so that the sanitizer
+ * catches overruns. The initial values are invalid. */
+static struct chosen new_chosen(void)
+{
+    return (struct chosen){alloc_marked(OUTAGE_NODES * sizeof(node_id)),
+                           SIZE_MAX};
+}
+
+/* Writes [count, [node, ...]] and frees the array. */
+static void answer_chosen(struct writer *out, struct chosen chosen)
+{
+    write_array(out, 2);
+    write_uint(out, chosen.count);
+    write_nodes(out, chosen.nodes,
+                chosen.count <= OUTAGE_NODES ? chosen.count : 0);
+    free(chosen.nodes);
+}
+
+/* Decodes begun_ms, followed by node, sends, sent_ms and replied for each entry
+ * of the preference list. */
+static struct outage_request request_from(const uint32_t *words)
+{
+    struct outage_request request = {.begun_ms = *words++};
+
+    for (size_t i = 0; i < OUTAGE_NODES; i++, words += 4)
+        request.list[i] =
+            (struct outage_replica){words[0], words[1], words[2], words[3]};
+    return request;
+}
+
+/* outage_tick(outage, now, [node, sent, ...], [request word, ...])
+ *     -> [heard code, send code, probe code, [chosen, ...]]
+ *
+ * Makes all calls of one tick, and stops at the first error. The reply has one
+ * `chosen` for each request, and then one for the probes. */
+static void call_outage_tick(struct reader *in, struct writer *out)
+{
+    struct outage *outage = read_outage(in);
+    const uint64_t now_ms = read_uint(in);
+    size_t reply_words, request_words, calls = 0;
+    uint32_t *replies = read_words(in, &reply_words);
+    uint32_t *requests = read_words(in, &request_words);
+    struct chosen chosen[REQUESTS_MAX + 1];
+    int heard = DYN_OK, send = DYN_OK, probe = DYN_OK;
+
+    if (request_words > REQUESTS_MAX * REQUEST_WORDS)
+        host_fail("malformed call: too many requests are in progress");
+    for (size_t i = 0; i + 1 < reply_words && heard == DYN_OK; i += 2)
+        heard = outage_heard(outage, now_ms, replies[i], replies[i + 1]);
+    for (; calls < request_words / REQUEST_WORDS && heard == DYN_OK &&
+           send == DYN_OK;
+         calls++) {
+        const struct outage_request request =
+            request_from(&requests[calls * REQUEST_WORDS]);
+        struct chosen each = new_chosen();
+
+        send = outage_send(outage, now_ms, &request, each.nodes, &each.count);
+        chosen[calls] = each;
+    }
+    if (heard == DYN_OK && send == DYN_OK) {
+        struct chosen each = new_chosen();
+
+        probe = outage_probe(outage, now_ms, each.nodes, &each.count);
+        chosen[calls++] = each;
+    }
+    free(replies);
+    free(requests);
+    write_array(out, 4);
+    write_int(out, heard);
+    write_int(out, send);
+    write_int(out, probe);
+    write_array(out, (uint32_t)calls);
+    for (size_t i = 0; i < calls; i++)
+        answer_chosen(out, chosen[i]);
+}
+
+const struct call outage_calls[] = {
+    {"outage_open", 1, call_outage_open},
+    {"outage_close", 1, call_outage_close},
+    {"outage_tick", 4, call_outage_tick},
+    {NULL, 0, NULL},
+};

@@ -1,0 +1,287 @@
+#include "lab4-failure/outage_model.h"
+
+#include <algorithm>
+#include <cstdio>
+#include <map>
+
+namespace judge
+{
+namespace
+{
+
+std::string TwoDecimals(double value)
+{
+    char text[32];
+
+    std::snprintf(text, sizeof text, "%.2f", value);
+    return text;
+}
+
+class OutageSimulation
+{
+  public:
+    OutageSimulation(const OutageCluster &cluster, const OutagePolicy &policy)
+        : cluster_(cluster), policy_(policy)
+    {
+    }
+
+    OutageScore Run(uint64_t requests)
+    {
+        for (;; tick_.now_ms += OUTAGE_TICK_MS) {
+            DeliverReplies();
+            FinishRequests();
+            if (score_.requests < requests)
+                BeginRequest();
+            if (tick_.requests.empty())
+                return score_;
+            Send(policy_(tick_));
+        }
+    }
+
+  private:
+    static constexpr uint64_t kProbe = UINT64_MAX; // in place of begun_ms
+    struct Message {
+        uint64_t begun_ms; // identifies the request
+        node_id node;
+        uint64_t sent_ms;
+    };
+    struct Attempt {
+        node_id node;
+        bool to_owner;
+        uint64_t sent_ms;
+        std::optional<uint64_t> delay_ms;
+    };
+
+    static size_t PositionOf(const outage_request &request, node_id node)
+    {
+        size_t i = 0;
+
+        while (i + 1 < OUTAGE_NODES && request.list[i].node != node)
+            i++;
+        return i;
+    }
+
+    OutageScore::Losses &LossesAt(uint64_t ms)
+    {
+        const auto kind = cluster_.KindAt(ms);
+
+        return kind ? score_.by_kind[static_cast<size_t>(*kind)]
+                    : score_.without_outage;
+    }
+
+    void DeliverReplies()
+    {
+        const auto due = in_flight_.upper_bound(tick_.now_ms);
+
+        tick_.replies.clear();
+        for (auto each = in_flight_.begin(); each != due; ++each) {
+            const Message &message = each->second;
+
+            tick_.replies.push_back({message.node, message.sent_ms});
+            for (outage_request &request : tick_.requests)
+                if (request.begun_ms == message.begun_ms)
+                    request.list[PositionOf(request, message.node)].replied =
+                        true;
+        }
+        in_flight_.erase(in_flight_.begin(), due);
+    }
+
+    void FinishRequests()
+    {
+        auto &requests = tick_.requests;
+
+        for (auto request = requests.begin(); request != requests.end();) {
+            const bool succeeded =
+                std::count_if(std::begin(request->list),
+                              std::end(request->list),
+                              [](const outage_replica &replica) {
+                                  return replica.replied;
+                              }) >= OUTAGE_QUORUM;
+
+            if (!succeeded &&
+                tick_.now_ms < request->begun_ms + OUTAGE_DEADLINE_MS) {
+                ++request;
+                continue;
+            }
+            Count(request->begun_ms, succeeded);
+            attempts_.erase(request->begun_ms);
+            request = requests.erase(request);
+        }
+    }
+
+    void Count(uint64_t begun_ms, bool succeeded)
+    {
+        OutageScore::Losses &losses = LossesAt(begun_ms);
+
+        score_.succeeded += succeeded;
+        if (score_.exhausted_ms) {
+            score_.lost_to_budget += !succeeded;
+            return;
+        }
+        losses.requests++;
+        if (succeeded)
+            return;
+        // The first loss usually comes before any policy could have noticed the
+        // outage, so a later one is more informative.
+        if (++losses.lost <= 10)
+            losses.example = HistoryOf(begun_ms);
+    }
+
+    std::string HistoryOf(uint64_t begun_ms)
+    {
+        const std::vector<Attempt> &attempts = attempts_[begun_ms];
+        std::string text =
+            "The request with begun_ms " + std::to_string(begun_ms) +
+            (attempts.empty() ? " was never sent." : " was sent:");
+
+        for (size_t i = 0; i < attempts.size() && i < OUTAGE_NODES; i++) {
+            const Attempt &attempt = attempts[i];
+
+            text += "\n  after " + std::to_string(attempt.sent_ms - begun_ms) +
+                    " ms to " +
+                    (attempt.to_owner ? "owner " : "fallback node ") +
+                    std::to_string(attempt.node) +
+                    (attempt.delay_ms
+                         ? ", whose reply took " +
+                               std::to_string(*attempt.delay_ms) + " ms"
+                         : ", which never replied");
+        }
+        if (attempts.size() > OUTAGE_NODES)
+            text += "\n  and " +
+                    std::to_string(attempts.size() - OUTAGE_NODES) +
+                    " more times";
+        return text;
+    }
+
+    void BeginRequest()
+    {
+        const auto nodes = cluster_.ListOf(tick_.now_ms);
+        outage_request request = {};
+
+        request.begun_ms = tick_.now_ms;
+        for (size_t i = 0; i < nodes.size(); i++)
+            request.list[i].node = nodes[i];
+        tick_.requests.push_back(request);
+        score_.requests++;
+    }
+
+    void Send(const OutageMessages &messages)
+    {
+        for (size_t i = 0; i < tick_.requests.size(); i++)
+            for (const node_id node : messages.sends.at(i))
+                SendRequest(&tick_.requests[i], node);
+        for (size_t i = 0; i < messages.probes.size(); i++)
+            if (Pay(1)) {
+                score_.probes++;
+                Transmit(kProbe, messages.probes[i], i);
+            }
+    }
+
+    void SendRequest(outage_request *request, node_id node)
+    {
+        const size_t position = PositionOf(*request, node);
+        const bool to_owner = position < OUTAGE_OWNERS;
+        outage_replica &replica = request->list[position];
+
+        if (!Pay(to_owner ? 1 : OUTAGE_FALLBACK_COST))
+            return;
+        (to_owner ? score_.to_owners : score_.to_fallbacks)++;
+        replica.sent_ms = tick_.now_ms;
+        attempts_[request->begun_ms].push_back(
+            {node, to_owner, tick_.now_ms,
+             Transmit(request->begun_ms, node, replica.sends++)});
+    }
+
+    // Charges a message to the budget. Returns false if it cannot be sent.
+    bool Pay(uint64_t cost)
+    {
+        if (!score_.exhausted_ms && score_.Cost() + cost > OUTAGE_BUDGET)
+            score_.exhausted_ms = tick_.now_ms;
+        if (score_.exhausted_ms)
+            return false;
+        LossesAt(tick_.now_ms).cost += cost;
+        return true;
+    }
+
+    // Schedules the reply to a message, if there is one, and returns its delay.
+    // `copy` distinguishes repeated messages.
+    std::optional<uint64_t> Transmit(uint64_t begun_ms, node_id node,
+                                     uint64_t copy)
+    {
+        const auto delay_ms =
+            cluster_.ReplyDelayMs(node, tick_.now_ms, begun_ms << 8 | copy);
+
+        if (delay_ms)
+            in_flight_.emplace(tick_.now_ms + *delay_ms,
+                               Message{begun_ms, node, tick_.now_ms});
+        return delay_ms;
+    }
+
+    const OutageCluster &cluster_;
+    const OutagePolicy &policy_;
+    OutageTick tick_;
+    OutageScore score_;
+    std::multimap<uint64_t, Message> in_flight_; // by the time of the reply
+    std::map<uint64_t, std::vector<Attempt>> attempts_; // by begun_ms
+};
+
+} // namespace
+
+uint64_t OutageScore::Cost() const
+{
+    return to_owners + OUTAGE_FALLBACK_COST * to_fallbacks + probes;
+}
+
+double OutageScore::Percent() const
+{
+    return static_cast<double>(10000 * succeeded / requests) / 100;
+}
+
+bool OutageScore::Reaches(uint64_t percent) const
+{
+    return 100 * succeeded >= percent * requests;
+}
+
+std::string OutageScore::Report() const
+{
+    std::string text =
+        TwoDecimals(Percent()) + " % (" + std::to_string(succeeded) + " of " +
+        std::to_string(requests) +
+        " requests)\nBudget used: " + std::to_string(Cost()) + " of " +
+        std::to_string(OUTAGE_BUDGET) + ", for " + std::to_string(to_owners) +
+        " messages to owners, " + std::to_string(to_fallbacks) +
+        " to fallback nodes and " + std::to_string(probes) + " probes";
+    const Losses *worst = &without_outage;
+    std::string heading = "\n";
+
+    if (exhausted_ms)
+        text += "\nThe budget ran out at " + std::to_string(*exhausted_ms) +
+                " ms, and " + std::to_string(lost_to_budget) +
+                " requests were lost afterwards. Until then:";
+    for (size_t i = 0; i < kOutageKinds; i++) {
+        const Losses &losses = by_kind[i];
+        const std::string name = NameOf(static_cast<OutageKind>(i));
+
+        if (losses.requests == 0)
+            continue;
+        text += "\n  " + name + ":" + std::string(14 - name.size(), ' ') +
+                std::to_string(losses.lost) + " of " +
+                std::to_string(losses.requests) + " requests lost, cost " +
+                TwoDecimals(static_cast<double>(losses.cost) /
+                            static_cast<double>(losses.requests)) +
+                " per request";
+        if (losses.lost > worst->lost) {
+            worst = &losses;
+            heading = "\nAn example of a loss during " + name + ". ";
+        }
+    }
+    return worst->lost > 0 ? text + heading + worst->example : text;
+}
+
+OutageScore RunOutages(const OutageCluster &cluster, uint64_t requests,
+                       const OutagePolicy &policy)
+{
+    return OutageSimulation(cluster, policy).Run(requests);
+}
+
+} // namespace judge

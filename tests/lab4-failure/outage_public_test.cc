@@ -1,0 +1,94 @@
+// outage_public_test.cc: graded tests for outage.h, which also record the
+// metric for the ranking.
+#include "harness/base/options.h"
+#include "lab4-failure/student_outage.h"
+
+#include <string>
+
+namespace judge
+{
+namespace
+{
+
+// ---- Part H ----
+
+OutageScore ScorePolicy(Trial &t, bool outages, uint64_t requests)
+{
+    const OutageCluster cluster([&] { return t.Choose(UINT64_MAX); }, outages);
+    StudentOutage policy(t);
+    const OutageScore score =
+        RunOutages(cluster, requests,
+                   [&](const OutageTick &tick) { return policy.Tick(tick); });
+
+    policy.Close();
+    return score;
+}
+
+void ExpectShare(Trial &t, const OutageScore &score, uint64_t target)
+{
+    const uint64_t percent =
+        target - (TheOptions().race ? kOutageAllowance : 0);
+
+    t.Expect(score.Reaches(percent),
+             "at least " + std::to_string(percent) +
+                 " % of requests are answered in time",
+             score.Report());
+}
+
+// Shows where a passing policy can improve. A failure report has the same data.
+void ReportLosses(Trial &t, const OutageScore &score)
+{
+    const auto report = [&](const std::string &name, uint64_t part,
+                            uint64_t whole) {
+        t.Measured({name, "of " + std::to_string(whole),
+                    static_cast<double>(part), Metric::kNeither});
+    };
+
+    report("Budget used", score.Cost(), OUTAGE_BUDGET);
+    for (size_t i = 0; i < kOutageKinds; i++)
+        report(std::string("Lost during ") + NameOf(static_cast<OutageKind>(i)),
+               score.by_kind[i].lost, score.by_kind[i].requests);
+    if (score.exhausted_ms)
+        report("Lost after the budget ran out", score.lost_to_budget,
+               score.requests);
+}
+
+// Catches invalid output, leaks, and policies that cannot reach a quorum even
+// without failures.
+GRADED_PROPERTY(Outage, FollowsTheRules, 4,
+                "The policy chooses only nodes that exist. While all nodes are "
+                "healthy, every request reaches a quorum before its deadline.")
+{
+    const OutageScore score = ScorePolicy(t, false, t.Between(1, 100));
+
+    t.Expect(score.succeeded == score.requests,
+             "every request is answered in time", score.Report());
+    StudentOutage::CloseNull(t);
+}
+
+// Catches policies that do not remember failures, or never notice a recovery.
+GRADED_RACE(Outage, ReachesTheLowerTarget,
+            "During a series of outages, at least 85 % of requests reach a "
+            "quorum before their deadline, within the message budget.")
+{
+    ExpectShare(t, ScorePolicy(t, true, OUTAGE_REQUESTS), kOutageLowerTarget);
+}
+
+// Catches policies that handle only some kinds of outage.
+GRADED_RACE(Outage, ReachesTheFullTarget,
+            "During a series of outages, at least 94 % of requests reach a "
+            "quorum before their deadline, within the message budget.")
+{
+    const OutageScore score = ScorePolicy(t, true, OUTAGE_REQUESTS);
+
+    t.Measured(
+        {"Answered during outages", "%", score.Percent(), Metric::kMost});
+    ExpectShare(t, score, kOutageFullTarget);
+    ReportLosses(t, score);
+}
+
+static_assert(kOutageLowerTarget == 85 && kOutageFullTarget == 94,
+              "update the rules above and the handout");
+
+} // namespace
+} // namespace judge

@@ -1,0 +1,30 @@
+// student_outage.h: test-side proxy for outage.h. The student's code runs in
+// the host process.
+#pragma once
+
+#include "harness/api/student_object.h"
+#include "lab4-failure/outage_model.h"
+
+namespace judge
+{
+
+class StudentOutage : public StudentObject
+{
+  public:
+    // Calls outage_open and fails the test unless it succeeds.
+    explicit StudentOutage(Trial &t);
+
+    // Makes all calls of one tick. Fails the test if a call returns an error or
+    // an invalid list of nodes.
+    OutageMessages Tick(const OutageTick &tick);
+
+    // Calls outage_close(NULL), which must do nothing.
+    static void CloseNull(Trial &t);
+
+  private:
+    void ExpectOk(int code, const char *function);
+    std::vector<node_id> ReadChosen(const nlohmann::json &chosen,
+                                    const std::string &function);
+};
+
+} // namespace judge

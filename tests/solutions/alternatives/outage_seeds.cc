@@ -1,0 +1,69 @@
+// outage_seeds.cc: scores the outage.c that it is linked with on the seeds
+// 1 .. COUNT. It prints a line with the two targets and the allowance in
+// grading, and then one percentage per line. It uses the judge's model without
+// a host, which is much faster.
+//
+//     outage_seeds COUNT
+#include "harness/cases/choices.cc"
+#include "lab4-failure/outage_cluster_model.cc"
+#include "lab4-failure/outage_model.cc"
+
+#include "dynamo/err.h"
+
+#include <cstdlib>
+#include <iostream>
+
+namespace
+{
+
+void Check(int code)
+{
+    if (code != DYN_OK)
+        std::abort();
+}
+
+judge::OutageMessages RunTick(outage *policy, const judge::OutageTick &tick)
+{
+    judge::OutageMessages messages;
+    node_id nodes[OUTAGE_NODES];
+    size_t count = 0;
+
+    for (const auto &[node, sent_ms] : tick.replies)
+        Check(outage_heard(policy, tick.now_ms, node, sent_ms));
+    for (const outage_request &request : tick.requests) {
+        Check(outage_send(policy, tick.now_ms, &request, nodes, &count));
+        messages.sends.emplace_back(nodes, nodes + count);
+    }
+    Check(outage_probe(policy, tick.now_ms, nodes, &count));
+    messages.probes.assign(nodes, nodes + count);
+    return messages;
+}
+
+double Score(uint64_t seed)
+{
+    judge::Choices choices(seed);
+    const judge::OutageCluster cluster(
+        [&] { return choices.Choose(UINT64_MAX); }, true);
+    outage *policy = nullptr;
+
+    Check(outage_open(&policy));
+    const judge::OutageScore score = judge::RunOutages(
+        cluster, OUTAGE_REQUESTS,
+        [&](const judge::OutageTick &tick) { return RunTick(policy, tick); });
+    outage_close(policy);
+    return score.Percent();
+}
+
+} // namespace
+
+int main(int argc, char **argv)
+{
+    if (argc != 2) {
+        std::cerr << "usage: outage_seeds COUNT\n";
+        return 2;
+    }
+    std::cout << judge::kOutageLowerTarget << ' ' << judge::kOutageFullTarget
+              << ' ' << judge::kOutageAllowance << '\n';
+    for (int seed = 1; seed <= std::atoi(argv[1]); seed++)
+        std::cout << Score(static_cast<uint64_t>(seed)) << '\n';
+}
