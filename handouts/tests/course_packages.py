@@ -56,7 +56,8 @@ class Package:
     def files(self) -> list[str]:
         """The paths in the archive, and the starter files that make creates."""
         packed = (self.home / "labs/packed").read_text("utf-8").splitlines()[:-1]
-        return packed + [f"starter/{name}" for name in self.lab.files]
+        written = ["answers.md"] * ("labs/starter/answers.md.in" in packed)
+        return packed + [f"starter/{name}" for name in (*self.lab.files, *written)]
 
     @cached_property
     def graded_tests(self) -> list[str]:

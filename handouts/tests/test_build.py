@@ -195,6 +195,13 @@ def test_the_package_contains_only_listed_files(lab: Lab, tmp_path: Path) -> Non
     assert "tests/lab1-ring/hidden_test.cc" not in found
 
 
+def test_a_lab_without_questions_has_no_answers_file(lab: Lab, tmp_path: Path) -> None:
+    found = members(package.write(lab, {}, tmp_path / "o"))
+    assert not [name for name in found if "answers.md" in name]
+    assert "answers.md" not in directives.files(lab, "")
+    assert "written" not in directives.true_names(lab)
+
+
 def test_maintainer_readmes_are_withheld(lab: Lab, tmp_path: Path) -> None:
     for folder in ("labs", "solution", "starter", "tests/harness"):
         (tmp_path / folder).mkdir(exist_ok=True)

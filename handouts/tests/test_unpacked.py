@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from handouts.tools import package
+from labs.course import questions
 from labs.course.lab import lab_of
 
 HANDOUTS = Path(__file__).resolve().parents[1]
@@ -69,6 +70,29 @@ def test_a_newer_package_keeps_student_work_and_rebuilds(
     product.touch()
     make(unpack(packed, tmp_path), "help")
     assert product.exists()
+
+
+def test_a_newer_package_keeps_the_written_answers(
+    packed: Path, tmp_path: Path
+) -> None:
+    home = unpack(packed, tmp_path)
+    assert "starter/answers.md is new" in make(home, "help")
+    answers = home / "starter/answers.md"
+    assert answers.read_text() == questions.blank_file(lab_of("lab1"))
+    answers.write_text(text := answers.read_text() + "My answer.")
+    assert "answers.md" not in make(unpack(packed, tmp_path), "help")
+    assert answers.read_text() == text
+
+
+def test_make_points_out_the_answers_of_another_lab(
+    packed: Path, tmp_path: Path
+) -> None:
+    home = unpack(packed, tmp_path)
+    answers = home / "starter/answers.md"
+    answers.parent.mkdir()
+    answers.write_text(text := questions.blank_file(lab_of("lab2")) + "My answer.")
+    assert "starter/answers.md is for lab2" in make(home, "help")
+    assert answers.read_text() == text
 
 
 def test_git_ignores_build_products(packed: Path, tmp_path: Path) -> None:

@@ -47,6 +47,7 @@ in decreasing order of precedence:
                    or because they are shared with a part that the course omits
     lab1, ...      the package is for this lab
     nodes          the lab runs on simulated clusters
+    written        the lab has written questions
     common         the text is the guide that all labs share, outside any package
 
 The guide (guide.md), a package's README (student-README.md), its other Markdown files
@@ -65,6 +66,7 @@ from itertools import groupby
 from pathlib import Path
 from string import ascii_uppercase
 
+from labs.course import questions
 from labs.course.errors import UserError
 from labs.course.lab import SUITES, Lab, all_labs, load_lab
 from labs.course.syllabus import effort, has_provided_code, hours
@@ -324,6 +326,11 @@ def files(lab: Lab, _: str) -> str:
             f" You may also submit your own {listed(earlier)} from earlier labs. The "
             "grader uses the reference solution for any that you omit."
         )
+    if questions.assigned(lab):
+        text += (
+            " Also submit `answers.md`, with your answers to the [written "
+            "questions](guide.html#written)."
+        )
     return text
 
 
@@ -474,7 +481,7 @@ INLINE = re.compile(
     rf"<!-- if: ([\w ]+) -->{BODY}(?:<!-- else -->{BODY})?<!-- end -->", re.DOTALL
 )
 CONDITIONAL = re.compile(f"{BLOCK.pattern}|{INLINE.pattern}", re.DOTALL | re.M)
-CONDITION_NAME = re.compile(r"[A-Z]\w*|lab\d+|core|full|provided|nodes|common")
+CONDITION_NAME = re.compile(r"[A-Z]\w*|lab\d+|core|full|provided|nodes|written|common")
 PART = re.compile(r"^# .*?\{#([\w-]+)\}$.*?(?=^# .*\{#[\w-]+\}$|\Z)", re.DOTALL | re.M)
 
 
@@ -483,6 +490,8 @@ def true_names(lab: Lab) -> set[str]:
     names = {part.id for part in lab.parts} | {lab.track, lab.id}
     if lab.has_nodes:
         names.add("nodes")
+    if questions.assigned(lab):
+        names.add("written")
     if lab.origin is not None and has_provided_code(lab):
         names.add("provided")
     return names
@@ -584,7 +593,8 @@ def expand_common_guide(root: Path) -> str:
     in one directory. Its commands use labN as a placeholder, and its examples come from
     lab 1."""
     labs = all_labs(root)
-    names = {"common", "nodes", "full", *ascii_uppercase, *(lab.id for lab in labs)}
+    names = {"common", "nodes", "written", "full", *ascii_uppercase}
+    names |= {lab.id for lab in labs}
     path = guide_of(labs[0])
     text = select(read(path), names).replace("<!-- lab -->", "labN")
     return replace_directives(labs[0], path, text)

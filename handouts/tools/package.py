@@ -14,6 +14,7 @@ import os
 import platform
 import re
 import tarfile
+from collections.abc import Callable
 from dataclasses import asdict
 from fnmatch import fnmatchcase
 from functools import cache
@@ -22,6 +23,7 @@ from pathlib import Path
 
 from handouts.tools.directives import HandoutError, fill_file, readme
 from labs.course import prebuilt_judges as compiled_judges
+from labs.course import questions
 from labs.course.lab import JUDGE_LIMITS, Lab, load_lab
 from labs.course.syllabus import starter_of, toml_table
 
@@ -71,10 +73,14 @@ HANDED_OUT = [
     "handouts/plots/common.py",
     "handouts/plots/page.css",
     "handouts/plots/{lab}[_-]*",
+    "handouts/checkoffs/*",
+    "handouts/diagrams/svg.py",
+    "labs/course/errors.py",
+    "labs/course/lab.py",
 ]
 # The following files are generated rather than copied: README.md, compile_flags.txt,
-# labs/{slug}/lab.toml, the handout and the guide, the binaries from compiled(), and the
-# manifest labs/packed.
+# labs/{slug}/lab.toml, starter/answers.md, the handout and the guide, the binaries from
+# compiled(), and the manifest labs/packed.
 
 # Files in the COVERED directories that are not copied.
 WITHHELD = [
@@ -113,6 +119,7 @@ COMPILE_FLAGS = """\
 -Ilabs/include
 """
 
+ANSWERS = f"starter/{questions.FILE_NAME}"
 MTIME = 1767225600  # 2026-01-01; a fixed timestamp makes the archive reproducible
 
 
@@ -203,6 +210,7 @@ def public_lab_toml(lab: Lab) -> bytes:
 ELF = b"\x7fELF"
 COMPILED = (f"{compiled_judges.FOLDER}/", "labs/reference/")
 DISTINCTIVE = 40  # shorter lines could match the solution by coincidence
+DISTINCTIVE_WORDS = 10  # the same for the sentences of a model answer
 
 
 def collapse_whitespace(text: str) -> str:
@@ -249,22 +257,46 @@ def inner_word(line: str) -> str:
     return max(line.split(" ")[1:-1], key=len, default="")
 
 
-def check_no_solution_line(lab: Lab, content: dict[str, bytes]) -> None:
-    lines = [(line, inner_word(line), of) for line, of in solution_lines(lab).items()]
+def check_no_passage(
+    content: dict[str, bytes], passages: dict[str, str], normalize: Callable[[str], str]
+) -> None:
+    """Fails if the normalized text of a file contains one of the passages, each of
+    which is mapped to a description of its source."""
+    secrets = [(passage, inner_word(passage), of) for passage, of in passages.items()]
     for name, data in content.items():
         if name.endswith(".pdf") or data.startswith(ELF):
             continue
         text = data.decode("utf-8", "replace")
         if name.endswith(".html"):
             text = html.unescape(re.sub(r"<[^>]*>", "", text))
-        text = collapse_whitespace(text)
+        text = normalize(text)
         words = {"", *text.split(" ")}  # a cheap filter before the substring search
-        for line, word, source in lines:
-            if word in words and line in text:
+        for passage, word, source in secrets:
+            if word in words and passage in text:
                 raise HandoutError(
-                    f"{name} would be handed out but contains a line of the "
-                    f"solution's {source}: {line}"
+                    f"{name} would be handed out but contains {source}: {passage}"
                 )
+
+
+def check_no_solution_line(lab: Lab, content: dict[str, bytes]) -> None:
+    lines = {
+        line: f"a line of the solution's {name}"
+        for line, name in solution_lines(lab).items()
+    }
+    check_no_passage(content, lines, collapse_whitespace)
+
+
+def check_no_model_answer(lab: Lab, content: dict[str, bytes]) -> None:
+    """Fails if a file contains a sentence of any lab's model answers or rubrics."""
+    sentences = {
+        sentence: f"part of the key to {question.title!r} in "
+        f"{questions.FOLDER}/{question.lab}.md"
+        for question in questions.of_all_labs(lab.root)
+        for text in (question.model_answer, *question.rubric)
+        for sentence in map(questions.words, re.split(r"\.\s", text))
+        if len(sentence.split()) >= DISTINCTIVE_WORDS
+    }
+    check_no_passage(content, sentences, questions.words)
 
 
 def check_compiled(name: str, data: bytes, root: Path) -> None:
@@ -307,6 +339,7 @@ def check_nothing_leaks(lab: Lab, content: dict[str, bytes]) -> None:
         if name.startswith(COMPILED) and name != compiled_judges.SOURCES:
             check_compiled(name, data, lab.root)
     check_no_solution_line(lab, content)
+    check_no_model_answer(lab, content)
 
 
 def read(lab: Lab, name: str) -> bytes:
@@ -362,8 +395,11 @@ def packed_name(name: str) -> str:
 
     Starter files are stored under labs/, so that unpacking a newer package never
     overwrites a student's work. labs/scripts/after-unpack.sh copies the missing ones to
-    starter/. They have no .c suffix, so they cannot be mistaken for submitted files.
+    starter/. They have no .c or .md suffix, so they cannot be mistaken for submitted
+    files.
     """
+    if name == ANSWERS:
+        return f"labs/{name}.in"
     if name.startswith("starter/"):
         return f"labs/{name.removesuffix('.c')}"
     return name
@@ -384,6 +420,8 @@ def write(lab: Lab, generated: dict[str, bytes], out: Path) -> Path:
         if name.endswith(".md") or matches(name, "handouts/plots/*.html"):
             content[name] = fill_file(lab, lab.root / name).encode()
     content |= starters(lab)
+    if questions.assigned(lab):
+        content[ANSWERS] = questions.blank_file(lab).encode()
     content["compile_flags.txt"] = COMPILE_FLAGS.encode()
     content["README.md"] = readme(lab).encode()
     content[f"labs/{lab.slug}/lab.toml"] = public_lab_toml(lab)

@@ -12,11 +12,20 @@ build=$1
 [ -f labs/packed ] || exit 0
 
 for file in labs/starter/*; do
-    own=starter/${file##*/}.c
+    case $file in
+    */answers.md.in) own=starter/answers.md work=answers ;;
+    *) own=starter/${file##*/}.c work=code ;;
+    esac
     if [ ! -e "$own" ] && [ ! -L "$own" ]; then
-        mkdir -p starter && cp "$file" "$own" && echo "$own is new. Write your code there." || exit
+        mkdir -p starter && cp "$file" "$own" && echo "$own is new. Write your $work there." || exit
     fi
 done
+# Copying starter/ from an earlier lab also brings that lab's questions.
+lab_of() { sed -n '1s/.*# Written answers for \(lab[0-9a-z]*\).*/\1/p' "$1" 2>/dev/null; }
+found=$(lab_of starter/answers.md) wanted=$(lab_of labs/starter/answers.md.in)
+if [ -n "$found" ] && [ -n "$wanted" ] && [ "$found" != "$wanted" ]; then
+    echo "starter/answers.md is for $found. Move it out of starter/ and run make again to get the questions for $wanted."
+fi
 cmp -s labs/packed "$build/packed" && exit
 
 # All files in a package have the same fixed timestamp, so make cannot detect changes.
