@@ -56,7 +56,7 @@ def options(args: argparse.Namespace) -> Options:
 
 
 def remember(args: argparse.Namespace, targets: Sequence[tuple[Lab, Path]]) -> None:
-    """Saves the roster and the waivers from the command line in the labs' folders."""
+    """Saves the roster and the choices from the command line in the labs' folders."""
     given = roster.read(Path(args.roster)) if getattr(args, "roster", None) else None
     if given is not None and not given.students:
         raise GraderError(
@@ -74,6 +74,9 @@ def remember(args: argparse.Namespace, targets: Sequence[tuple[Lab, Path]]) -> N
             old = settings.load(out)
             new = waiver_options.updated(lab, old.waivers, changes)
             settings.save(out, replace(old, waivers=dict(new)))
+        if answer := getattr(args, "earlier_packages", None):
+            old = settings.load(out)
+            settings.save(out, replace(old, earlier_packages=answer == "yes"))
         if given is not None:
             stored_roster.save(lab, out, given)
 

@@ -231,7 +231,8 @@ def gradescope_run(args: argparse.Namespace) -> int:
         shown = result and replace(result, zero=True)
         waived = waivers.updated(lab, {}, changes)
         lab = waivers.waived_lab(lab, waived)
-        shown = shown and waivers.waived_result(shown, lab, waived)
+        allowed = args.earlier_packages != "no"
+        shown = shown and waivers.waived_result(shown, lab, waived, allowed)
         entries.append(class_results.Entry(lab, shown))
     gradescope_results.write_results(
         class_results.Row(source.student, tuple(entries)), folder
@@ -250,6 +251,7 @@ def package_gradescope(args: argparse.Namespace) -> int:
     flags = [
         f for lab in labs for f in waivers.flags(waivers.updated(lab, {}, changes))
     ]
+    flags += ["--earlier-packages=no"] if args.earlier_packages == "no" else []
     build, cross = installed.judges(labs), None
     if platform.machine() != autograder.MACHINE:
         cross = installed.cross_judges(labs, autograder.MACHINE)

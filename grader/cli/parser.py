@@ -382,6 +382,7 @@ def parser() -> argparse.ArgumentParser:
         help="the autograder's folder (default: %(default)s)",
     )
     waivers.add_arguments(sub, stored=False)
+    _add_earlier_packages(sub, stored=False)
     declare(sub.add_argument, "seed", *MACHINE)
 
     sub = add(
@@ -395,6 +396,7 @@ def parser() -> argparse.ArgumentParser:
     sub.add_argument("--to", metavar="ZIP", help="the output file")
     stored_syllabus.add_arguments(sub, stored=False)
     waivers.add_arguments(sub, stored=False)
+    _add_earlier_packages(sub, stored=False)
     declare(sub.add_argument, "seed")
 
     if INSTALLED:
@@ -418,6 +420,17 @@ def _add_class_options(sub: argparse.ArgumentParser) -> None:
     )
     _add_zero_refused(sub)
     waivers.add_arguments(sub)
+    _add_earlier_packages(sub)
+
+
+def _add_earlier_packages(sub: argparse.ArgumentParser, stored: bool = True) -> None:
+    sub.add_argument(
+        "--earlier-packages",
+        choices=("yes", "no"),
+        help="whether students may have started from an earlier package, which lacked "
+        "some parts; with no, every part counts for everybody (default: yes)"
+        + ("; later commands remember this" if stored else ""),
+    )
 
 
 def _add_student(sub: argparse.ArgumentParser) -> None:

@@ -133,6 +133,29 @@ def _lab_findings(
         "highest-scoring one counts.",
     )
     yield Finding(
+        "Started from an earlier package",
+        [
+            (row, f"without {', '.join(result.allowance.parts)}")
+            for row, _, result in submitted
+            if result.allowance
+        ],
+        "Their files lack the comment 'Package edition', so they get their percentage "
+        "of the other parts. If you handed out only the current package, add "
+        "--earlier-packages=no to the report or collect command.",
+    )
+    yield Finding(
+        "Score set by you, and the lab's maximum has changed",
+        [
+            (row, f"{_score(entry)}; the maximum was {number(before)}")
+            for row, entry, result in submitted
+            if entry.adjustment.score and not entry.adjustment.excused
+            for before in [grade.get("max", result.max) for grade in result.history][:1]
+            if before != result.max
+        ],
+        f"Check that each score in {file} is out of the current maximum, "
+        f"{number(lab_results.graded_lab.points)}.",
+    )
+    yield Finding(
         "Bonus without a score",
         [
             (row, "")

@@ -25,7 +25,7 @@ from grader.intake.migrate_names import superseded
 from grader.results.reader import everything, with_tests
 from grader.results.result import Measure, Result
 from grader.results.statuses import Status
-from labs.course.lab import ROOT, Lab, total
+from labs.course.lab import ROOT, Lab, Part, Test, total
 
 # A student's result, paired with any newer attempt that has no grade.
 Pair = tuple[Result, Optional[Result]]
@@ -42,14 +42,42 @@ class LabResults:
     adjustments: Adjustments = field(default_factory=Adjustments)
     waivers: Waivers = field(default_factory=dict)
     folder: Path = Path()
+    earlier_packages: bool = True  # whether they get their allowance
 
     @property
     def results(self) -> list[Result]:
         return [result for result, _ in self.pairs]
 
+    @property
+    def withdrawn_allowances(self) -> bool:
+        """Whether stored results have allowances that the instructor turned off."""
+        return not self.earlier_packages and any(r.allowance for r in self.results)
+
+    @cached_property
+    def graded_lab(self) -> Lab:
+        """The lab with the points that the class was graded with. If the maximum has
+        changed since then, the grades keep their old maximum until a regrade."""
+        grades = [r for r in self.results if r.status == Status.GRADED]
+        if len({r.max for r in grades}) != 1 or grades[0].max == self.lab.points:
+            return self.lab
+        return _as_graded(self.lab, with_tests(grades[0]))
+
     @cached_property
     def waived_lab(self) -> Lab:
-        return waived_lab(self.lab, self.waivers)
+        return waived_lab(self.graded_lab, self.waivers)
+
+
+def _as_graded(lab: Lab, result: Result) -> Lab:
+    """Returns the lab with the tests and points of a result."""
+    hints = {test.name: test.hint for test in lab.tests}
+    tests = tuple(
+        Test(test.name, test.part, test.suite, test.max, hints.get(test.name, ""))
+        for test in result.tests
+    )
+    known = {part.id: part for part in lab.parts}
+    ids = sorted({test.part for test in tests})
+    parts = tuple(known.get(each, Part(each, "", "")) for each in ids)
+    return replace(lab, parts=parts, tests=tests, by_name={t.name: t for t in tests})
 
 
 class CourseResults(tuple[LabResults, ...]):
@@ -101,6 +129,14 @@ class Entry:
         return round(self.result.max, 6)
 
     @property
+    def class_score(self) -> float | None:
+        """The score out of the class's maximum. It differs from `score` only while some
+        students have been regraded with another maximum and this one has not."""
+        if self.score is None or self.max in (0, self.lab.points):
+            return self.score
+        return round(self.score / self.max * self.lab.points, 2)
+
+    @property
     def is_open(self) -> bool:
         """Whether a submission is still waiting for a grade."""
         decided = self.score is not None or self.adjustment.excused
@@ -149,7 +185,7 @@ class Row:
 
     @property
     def score(self) -> float:
-        return total(entry.score or 0 for entry in self.entries)
+        return total(entry.class_score or 0 for entry in self.entries)
 
     @property
     def spent_ms(self) -> int:
@@ -226,15 +262,18 @@ def _read_lab(lab: Lab, out: Path, zero_refused: bool) -> LabResults:
     pairs = [pair for pair in pairs if pair[0].student.file not in obsolete]
     if zero_refused:
         pairs = [(_zero(result), newer) for result, newer in pairs]
-    waivers = settings.load(out).waivers
-    return LabResults(
+    stored = settings.load(out)
+    found = LabResults(
         lab,
         pairs,
         stored_roster.load(lab, out),
         adjustments_file.load(out),
-        {name: waiver for name, waiver in waivers.items() if name in lab.by_name},
-        out,
+        folder=out,
+        earlier_packages=stored.earlier_packages,
     )
+    tests = found.graded_lab.by_name if stored.waivers else {}
+    waivers = {name: each for name, each in stored.waivers.items() if name in tests}
+    return replace(found, waivers=waivers)
 
 
 def _zero(result: Result) -> Result:
@@ -272,12 +311,15 @@ def _entry(lab_results: LabResults, person: Person, index: int) -> Entry:
     lines = tuple(person.lines.get(index, ()))
     adjustment = person.adjustments.get(index, Adjustment())
     if adjustment.score is not None:  # dropping a test must not change its percentage
-        score = adjustment.score * lab.points / lab_results.lab.points
+        score = adjustment.score * lab.points / lab_results.graded_lab.points
         adjustment = replace(adjustment, score=round(score, 6))
     pairs = _ranked([lab_results.pairs[i] for i in person.submissions.get(index, ())])
     if not pairs:
         return Entry(lab, None, adjustment=adjustment, lines=lines)
-    *others, result = (waived_result(r, lab, lab_results.waivers) for r, _ in pairs)
+    *others, result = (
+        waived_result(r, lab, lab_results.waivers, lab_results.earlier_packages)
+        for r, _ in pairs
+    )
     stored, newer = pairs[-1]
     late = (
         result.receipt.late

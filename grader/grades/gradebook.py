@@ -28,7 +28,7 @@ NOTES_COLUMN = "Final Points Notes"  # Canvas ignores titles that contain "Final
 def score_cell(entry: Entry) -> str:
     if entry.adjustment.excused:
         return "EX"
-    return "" if entry.score is None else number(entry.score)
+    return "" if entry.class_score is None else number(entry.class_score)
 
 
 def scores(row: Row) -> list[str]:
@@ -41,11 +41,12 @@ def scores(row: Row) -> list[str]:
 
 
 def notes(row: Row) -> str:
-    """Returns the explanations of a student's deductions and adjustments."""
+    """Explains a student's deductions, allowances and adjustments."""
     found = []
     for entry in row.entries:
-        deduction = entry.result.deduction_reason if entry.result else ""
-        text = " ".join(filter(None, (deduction, *entry.adjustment_notes)))
+        result = entry.result
+        reasons = [result.deduction_reason, result.allowance_reason] if result else []
+        text = " ".join(filter(None, (*reasons, *entry.adjustment_notes)))
         if text:
             found.append(f"{entry.lab.id}: {text}" if len(row.entries) > 1 else text)
     return " ".join(found)

@@ -30,7 +30,7 @@ def results_json(row: Row) -> dict[str, Any]:
             continue
         student_view = view(entry.result, entry.lab, not entry.is_open)
         paragraphs = [student_view.note] if student_view.note else []
-        paragraphs += [student_view.deduction] if student_view.deduction else []
+        paragraphs += filter(None, (student_view.deduction, student_view.allowance))
         paragraphs += map(visible, entry.adjustment_notes)
         paragraphs += [f"{n.message}\n{n.log}".strip() for n in student_view.needs]
         paragraphs += (
@@ -40,18 +40,13 @@ def results_json(row: Row) -> dict[str, Any]:
             output.append(heading + "\n\n".join(paragraphs))
         prefix = f"{entry.lab.id.removeprefix('lab')}." if several else ""
         tests += [_test(test, prefix) for test in student_view.tests]
+        suffix = f" ({entry.lab.label})" if several else ""
         if entry.result.deduction is not None:
-            # This entry makes the tests' scores add up to the total.
-            tests.append(
-                {
-                    "name": "Deduction" + (f" ({entry.lab.label})" if several else ""),
-                    "score": -entry.result.deduction.points,
-                    "max_score": 0,
-                    "visibility": "visible",
-                    "status": ShownStatus.FAILED,
-                    "output": student_view.deduction,
-                }
-            )
+            points = -entry.result.deduction.points
+            tests.append(_item(f"Deduction{suffix}", points, student_view.deduction))
+        if entry.result.allowance is not None:
+            name, points = f"Earlier package{suffix}", entry.result.allowance.points
+            tests.append(_item(name, points, student_view.allowance))
     table: dict[str, Any] = {
         "score": row.score,
         "execution_time": round(row.spent_ms / 1000),
@@ -76,6 +71,19 @@ def results_json(row: Row) -> dict[str, Any]:
     if output:
         table["output"] = cut("\n\n".join(output), OUTPUT_MAX)
     return table
+
+
+def _item(name: str, points: float, text: str, maximum: float = 0) -> dict[str, Any]:
+    """Returns an entry for points that do not come from a test, so that the entries add
+    up to the total."""
+    return {
+        "name": name,
+        "score": points,
+        "max_score": maximum,
+        "visibility": "visible",
+        "status": ShownStatus.FAILED if points < maximum else ShownStatus.PASSED,
+        "output": text,
+    }
 
 
 def _extra(row: Row) -> Any:

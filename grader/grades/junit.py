@@ -29,6 +29,7 @@ def to_xml(results: Iterable[Result]) -> bytes:
         if result.graded_at:
             suite.set("timestamp", result.graded_at)
         deduction = visible(result.deduction_reason)
+        allowance = visible(result.allowance_reason)
         properties = xml.SubElement(suite, "properties")
         for name, value in (
             ("score", result.score),
@@ -37,6 +38,7 @@ def to_xml(results: Iterable[Result]) -> bytes:
             ("seed", result.seed),
             ("sandbox", result.level),
             *([("deduction", deduction)] if deduction else []),
+            *([("allowance", allowance)] if allowance else []),
         ):
             xml.SubElement(properties, "property", name=name, value=str(value))
         for test in result.tests:

@@ -22,6 +22,8 @@ class Settings:
     waivers: dict[str, Waiver] = field(default_factory=dict)  # by test name
     # The results folders of earlier terms, which submissions are compared with.
     earlier_terms: list[str] = field(default_factory=list)
+    # Whether submissions from earlier packages get their allowance.
+    earlier_packages: bool = True
 
 
 def load(out: Path) -> Settings:
@@ -31,7 +33,7 @@ def load(out: Path) -> Settings:
     except (GraderError, TypeError, ValueError, AttributeError):
         raise GraderError(
             f"cannot read {out / NAME}; delete it, and repeat any --drop-test, "
-            "--pass-test and --earlier options"
+            "--pass-test, --earlier and --earlier-packages options"
         ) from None
     return settings
 

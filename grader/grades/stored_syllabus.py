@@ -47,15 +47,22 @@ def apply(labs: Sequence[Lab], args: argparse.Namespace) -> list[Lab]:
     return [_apply_stored(lab, path, requested) for lab, path in zip(labs, paths)]
 
 
+def _stored_choice(lab: Lab, stored_lab: Lab) -> Syllabus:
+    track, parts = stored_lab.track, tuple(part.id for part in stored_lab.parts)
+    whole_track = stored_lab.whole_track
+    if whole_track is None:  # earlier releases stored only the resulting parts
+        older = (p.id for p in lab.parts if p.core and "core" not in p.added)
+        whole_track = track == "core" and parts == tuple(older)
+    return Syllabus(track, () if whole_track else parts)
+
+
 def _apply_stored(lab: Lab, path: Path, requested: Syllabus | None) -> Lab:
     stored_lab = load_lab(path) if path.is_file() else None
     if stored_lab is not None and stored_lab.origin is None:
         # not written by the grader, so leave it alone
         return chosen(lab, requested or Syllabus())
     if requested is None and stored_lab is not None:
-        requested = Syllabus(
-            stored_lab.track, tuple(part.id for part in stored_lab.parts)
-        )
+        requested = _stored_choice(lab, stored_lab)
     if requested is None or requested.whole:
         if stored_lab is not None:
             path.unlink(missing_ok=True)

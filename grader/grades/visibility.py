@@ -34,6 +34,7 @@ WAIVER_MESSAGES = {
     Waiver.DROPPED: "The instructor dropped this test, so it does not count.",
     Waiver.PASSED: "The instructor gave everybody the points for this test.",
 }
+NOT_IN_PACKAGE = "Your package did not have this part, so it does not count."
 
 
 class ShownTest(NamedTuple):
@@ -57,6 +58,7 @@ class View:
     note: str
     needs: list[Notice]
     deduction: str  # the reason why the score is less than the sum of the tests
+    allowance: str  # the reason why it is more
 
 
 @dataclass(frozen=True)
@@ -82,7 +84,7 @@ def _message(test: Test, result: TestResult | None) -> str:
         return "Not graded yet. This is not your fault, and the test will be run again."
     if result.waiver is not None:
         return WAIVER_MESSAGES[result.waiver]
-    if test.suite == "hidden":
+    if test.suite == "hidden" and result.kind != Kind.UNWRITTEN:
         if result.passed:
             return ""
         if result.kind == Kind.BUILD:
@@ -113,11 +115,14 @@ def _labels(lab: Lab) -> list[tuple[str, str]]:
 
 def _shown_tests(result: Result, lab: Lab) -> list[ShownTest]:
     redact = _redactor(lab)
+    omitted = result.allowance.parts if result.allowance else ()
     shown = []
     for test, (name, label), stored in zip(
         lab.tests, _labels(lab), result.tests_of(lab)
     ):
-        message = _message(test, stored)
+        status, message = _status(stored), _message(test, stored)
+        if stored and stored.kind == Kind.UNWRITTEN and test.part in omitted:
+            status, message = ShownStatus.WAIVED, NOT_IN_PACKAGE
         # A hint is the instructor's own text, in which a suite's name is just a word.
         if message and test.suite != "hidden":
             message = redact(cut(visible(message)))
@@ -127,7 +132,7 @@ def _shown_tests(result: Result, lab: Lab) -> list[ShownTest]:
                 number=label,
                 part=test.part,
                 hidden=test.suite == "hidden",
-                status=_status(stored),
+                status=status,
                 points=stored.points if stored is not None else 0,
                 max=test.points,
                 message=message,
@@ -163,12 +168,14 @@ def view(result: Result, lab: Lab, decided: bool = False) -> View:
             *_graded_files(result.files, lab),
             *(Notice(redact(visible(remark)), "") for remark in result.remarks),
             *(
-                Notice(redact(_need_message(need)), redact(cut(visible(need.log))))
+                Notice(redact(_need_message(need, lab)), redact(cut(visible(need.log))))
                 for need in result.needs
                 if need.file not in lab.given
+                and (need.log or need.file not in lab.files)
             ),
         ],
         visible(result.deduction_reason),
+        visible(result.allowance_reason),
     )
 
 
@@ -185,7 +192,9 @@ def _graded_files(files: list[str], lab: Lab) -> list[Notice]:
     return [Notice(visible(f"Graded: {', '.join(files)}."), "")]
 
 
-def _need_message(need: Need) -> str:
+def _need_message(need: Need, lab: Lab) -> str:
+    if need.file in lab.files:  # the file of an added part
+        return f"Your {visible(need.file)} does not build, so it was not used."
     if need.whose == "own":
         return f"Your own {visible(need.file)} from an earlier lab was used."
     return visible(

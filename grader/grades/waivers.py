@@ -96,10 +96,12 @@ def _waived_test(test: TestResult, waiver: Waiver | None) -> TestResult:
     return replace(test, points=points, max=points, harm="", waiver=waiver)
 
 
-def waived_result(result: Result, lab: Lab, waivers: Waivers) -> Result:
+def waived_result(
+    result: Result, lab: Lab, waivers: Waivers, earlier_packages: bool = True
+) -> Result:
     """Returns a copy of the result with the waivers applied. `lab` must come from
-    waived_lab()."""
-    if not waivers:
+    waived_lab(). Unless `earlier_packages` is true, any allowance is removed."""
+    if not waivers and (earlier_packages or not result.earlier_package):
         return result
     result = with_tests(result)
     waived = Result(
@@ -108,5 +110,6 @@ def waived_result(result: Result, lab: Lab, waivers: Waivers) -> Result:
     waived.tests = [_waived_test(t, waivers.get(t.name)) for t in result.tests]
     lost = sum(old.max - new.max for old, new in zip(result.tests, waived.tests))
     waived.max = round(result.max - lost, 6) if result.tests else lab.points
-    waived.update_deduction(lab)
+    waived.earlier_package = result.earlier_package and earlier_packages
+    waived.update_score(lab)
     return waived

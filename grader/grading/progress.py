@@ -51,6 +51,8 @@ def remark(outcome: Result) -> str:
     notes = (
         [f"using the reference version of {', '.join(replaced)}"] if replaced else []
     )
+    if outcome.allowance is not None:
+        notes.append("earlier package")
     if outcome.untouched:
         notes += [*outcome.remarks[:-1], "unmodified starter"]
     else:

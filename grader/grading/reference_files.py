@@ -4,6 +4,8 @@ A lab's host also contains files of earlier labs, listed under `needs` in lab.to
 student's own versions are used if they were submitted and they build. Otherwise
 precompiled reference versions are used. They are not provided as source, because a
 submission could #include the source and leak it.
+
+For a submission from an earlier package, the same applies to the files of added parts.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -49,7 +51,7 @@ def check_names(labs: Sequence[Lab], names: Sequence[str]) -> None:
 
 
 def check(lab: Lab, reference: Path) -> None:
-    for name in lab.needs:
+    for name in lab.for_earlier_package().needs:
         built = reference_object(reference, name)
         if not built.is_file():
             raise GraderError(f"{built} is missing; build it with 'make reference'")
@@ -60,6 +62,8 @@ def build_with_reference(
 ) -> tuple[Built, list[Need]]:
     """Builds a submission, falling back on reference files if necessary. Returns the
     build to grade and the origin of each file from an earlier lab."""
+    if submission.earlier_package:
+        lab = lab.for_earlier_package()
 
     def with_reference(from_reference: Mapping[str, str]) -> Built:
         names, files = list(lab.files), dict(submission.files)
@@ -91,6 +95,19 @@ def build_with_reference(
         last = with_reference(replaced)
     logs = {name: first.log for name in own}
     return last, _needs(lab, replaced, logs)
+
+
+def unwritten_parts(lab: Lab, needs: Sequence[Need]) -> dict[str, str]:
+    """Returns the added parts whose tests would run reference code, each with the file
+    that the reference replaces. A part may use the files of the added parts before it.
+    """
+    replaced = {need.file for need in needs if need.whose == "reference"}
+    found, missing = {}, []
+    for part in lab.added_parts:
+        missing += [n for n in part.added_files if n in replaced and n in lab.files]
+        if missing:
+            found[part.id] = missing[-1]
+    return found
 
 
 def _needs(

@@ -23,7 +23,7 @@ from grader.grading.judge_process import (
     TestOutcome,
     judge_memory_mb,
 )
-from grader.grading.reference_files import build_with_reference
+from grader.grading.reference_files import build_with_reference, unwritten_parts
 from grader.grading.time_budget import Budget
 from grader.intake.folder_reader import Refusal, read_regular
 from grader.results.result import Build, Need, Result
@@ -35,6 +35,7 @@ from labs.course.lab import Test
 
 LIST_MAX = 64 * 1024  # the maximum size of the build's list of source files, in bytes
 NOT_BUILT = "Not run, because your code did not build. See the build log for details."
+UNWRITTEN = "Not run, because your {file} is missing, unmodified or does not build."
 TIME_LIMIT_EXCEEDED = (
     "Not finished: the tests exceeded the total time limit of {limit} s per "
     "submission. An earlier test probably hung or was very slow."
@@ -208,6 +209,9 @@ class SubmissionRun:
             return TestOutcome.infra_error(f"The build failed: {build.log}")
         if build.status != BuildStatus.OK:
             return TestOutcome(Verdict.FAILED, Kind.BUILD, NOT_BUILT)
+        if file := unwritten_parts(self.lab, self.needs).get(test.part):
+            message = UNWRITTEN.format(file=file)
+            return TestOutcome(Verdict.FAILED, Kind.UNWRITTEN, message)
         try:
             outcome = self._run_test(test)
             if outcome.fault != Fault.EXTERNAL or self.budget.is_over():
@@ -272,10 +276,13 @@ class SubmissionRun:
 
     def _unjudged(self, suite: str) -> list[str]:
         """Returns the names of the selected tests of a suite that need a verdict."""
+        unwritten = unwritten_parts(self.lab, self.needs)
         return [
             test.name
             for test in self.remaining()
-            if test.suite == suite and test.name not in self.stored_tests
+            if test.suite == suite
+            and test.name not in self.stored_tests
+            and test.part not in unwritten
         ]
 
     def _judge(self, test: Test, alone: bool) -> Judge:

@@ -15,6 +15,7 @@ archives             opens or rejects an archive
 unpack_main          the program that unpacks an archive inside the sandbox
 select_files         decides which files belong to the lab
 answers_file         selects the file with the written answers
+editions             recognizes a submission from an earlier package
 file_names           recognizes renamed copies of the lab's files
 split_files          handles source files that were split into several
 source_text          decodes and compares C source text

@@ -7,6 +7,7 @@ just before it is graded, so a bad submission cannot affect other students.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from itertools import groupby
@@ -17,13 +18,14 @@ from grader.common.submission import Submission
 from grader.intake import (
     answers_file,
     class_zip,
+    editions,
     folder_reader,
     split_files,
     submission_contents,
     unextended,
 )
 from grader.intake.archives import archive_stem
-from grader.intake.folder_reader import FileRef, Refusal, quoted
+from grader.intake.folder_reader import FileRef, LoadedFile, Refusal, quoted
 from grader.intake.select_files import Choice, candidate, remarks
 from grader.intake.source_text import canonical_form
 from grader.results import file_store
@@ -78,16 +80,39 @@ def _read(
 ) -> Submission:
     try:
         uploads = list(_uploads(source, lab))
-        choice, found = submission_contents.select_from_uploads(
-            uploads, lab, slot_config
-        )
+        choice, found, earlier_package = _select(uploads, lab, slot_config)
     except Refusal as refusal:
         return Submission(refusal=str(refusal))
     only_file = uploads[0][0].name if sum(map(len, uploads)) == 1 else ""
-    submission = _from_choice(choice, lab, reference, only_file)
+    required = lab.for_earlier_package() if earlier_package else lab
+    submission = _from_choice(choice, required, reference, only_file)
     folders = {each.loaded.folder for each in choice.files.values()}
     answers, notes = answers_file.choose(found, folders, lab)
-    return replace(submission, answers=answers, remarks=(*submission.remarks, *notes))
+    return replace(
+        submission,
+        answers=answers,
+        remarks=(*submission.remarks, *notes),
+        earlier_package=earlier_package,
+    )
+
+
+def _select(
+    uploads: Sequence[Sequence[FileRef]], lab: Lab, slot_config: SlotConfig | None
+) -> tuple[Choice, list[list[LoadedFile]], bool]:
+    """Like select_from_uploads(), but does not require the files of added parts if the
+    submission comes from an earlier package. The last value says whether it does."""
+    select = partial(submission_contents.select_from_uploads, uploads)
+    if not lab.added_parts:
+        return (*select(lab, slot_config), False)
+    with suppress(Refusal):  # it is raised again below if it matters
+        choice, answers = select(lab, slot_config)
+        if editions.is_surely_current(choice, lab):
+            return choice, answers, False
+    with suppress(Refusal):
+        choice, answers = select(lab.for_earlier_package(), slot_config)
+        if editions.is_earlier(choice, lab):
+            return choice, answers, True
+    return (*select(lab, slot_config), False)
 
 
 def _from_choice(
@@ -141,7 +166,8 @@ def _from_choice(
             if name not in earlier and isinstance(found.text, bytes)
         },
         remarks=(*remarks(choice), *ignored, *(reference_remark if added else ())),
-        untouched=all(choice.files[name].is_starter for name in lab.files),
+        untouched=all(choice.files[name].is_starter for name in lab.files)
+        and earlier.keys().isdisjoint(lab.added_files),
     )
 
 

@@ -51,7 +51,8 @@ def _course_starter_definitions(lab: Lab, name: str) -> tuple[frozenset[bytes], 
     """Returns the definitions in two variants of a starter file: the one for this
     course's track and parts, and the one for the lab's core track."""
     starters = []
-    if name in lab.files and (lab.root / "solution" / name).is_file():
+    own = (*lab.files, *lab.added_files)
+    if name in own and (lab.root / "solution" / name).is_file():
         full_lab = load_lab(lab.origin) if lab.origin else lab
         for each in (lab, core(full_lab)):
             starters.append(canonical_form(starter_of(each, name).encode()))

@@ -2,6 +2,7 @@
 
 statuses    enums for verdicts, kinds, statuses and faults
 deduction   the minimum cost of harmful mistakes
+allowance   the score of a submission from an earlier package
 result      the JSON format, and atomic updates of a result file
 reader      reads all results in a folder
 file_store  stores submitted files by content hash

@@ -24,13 +24,16 @@ class Deduction:
 
 
 def for_harm(
-    lab: Lab, failures: Sequence[tuple[str, float]], earned: float
+    lab: Lab,
+    failures: Sequence[tuple[str, float]],
+    earned: float,
+    omitted: float = 0,
 ) -> Deduction | None:
     """Returns the deduction, or None if there is none. `failures` holds the harm and
     the value of each test that failed with a harm. The deduction never exceeds the
-    `earned` points."""
+    `earned` points. `omitted` is the value of the parts that do not count."""
     worth = sum(points for _, points in failures)
-    missing = lab.harm_share * lab.points - worth
+    missing = lab.harm_share * (lab.points - omitted) - worth
     # Round up to hundredths, which is the precision of the gradebook.
     points = min(earned, ceil(round(missing * 100, 6)) / 100)
     if not failures or points <= 0:

@@ -13,6 +13,7 @@ import json
 import os
 import re
 import uuid
+from collections.abc import Collection
 from dataclasses import asdict, dataclass, field, replace
 from datetime import datetime, timezone
 from pathlib import Path
@@ -21,6 +22,7 @@ from typing import Any, Literal
 from grader.common.errors import GraderError, StoreError
 from grader.common.students import Platform, Receipt, Student
 from grader.common.text import cut, storable
+from grader.results.allowance import Allowance, for_parts, omitted_parts
 from grader.results.deduction import Deduction, for_harm
 from grader.results.statuses import BuildStatus, Fault, Kind, Status, Verdict, Waiver
 from labs.course.lab import Lab, total
@@ -153,6 +155,8 @@ class Result:
     answers: str = ""  # the content hash of answers.md, if there is one
     tests: list[TestResult] = field(default_factory=list)
     deduction: Deduction | None = None  # kept up to date by add()
+    earlier_package: bool = False  # whether the student started from an earlier package
+    allowance: Allowance | None = None  # kept up to date by add()
     spent_ms: int = 0
     graded_at: str = ""
     history: list[dict[str, Any]] = field(default_factory=list)
@@ -174,12 +178,18 @@ class Result:
     @property
     def score(self) -> float:
         deducted = self.deduction.points if self.deduction else 0
-        return total([*(test.points for test in self.tests), -deducted])
+        allowed = self.allowance.points if self.allowance else 0
+        return total([*(test.points for test in self.tests), -deducted, allowed])
 
     @property
     def deduction_reason(self) -> str:
         """The explanation of a grade's deduction, or "" if there is none."""
         return self.deduction.reason if self.deduction and self.counts else ""
+
+    @property
+    def allowance_reason(self) -> str:
+        """The explanation of a grade's allowance, or "" if there is none."""
+        return self.allowance.reason if self.allowance and self.counts else ""
 
     @property
     def key(self) -> tuple[str, str, str, str, str]:
@@ -200,11 +210,30 @@ class Result:
         kept = [t for t in self.tests if t.name != test.name]
         test.message = cut(storable(test.message))
         self.tests = sorted([*kept, test], key=lambda t: order.get(t.name, 0))
-        self.update_deduction(lab)
+        self.update_score(lab)
 
-    def update_deduction(self, lab: Lab) -> None:
-        failures = [(t.harm, t.max) for t in self.tests if t.harm]
-        self.deduction = for_harm(lab, failures, total(t.points for t in self.tests))
+    def update_score(self, lab: Lab) -> None:
+        """Computes the deduction and the allowance from the tests."""
+        omitted: tuple[str, ...] = ()
+        if self.earlier_package and total(t.max for t in self.tests) == self.max:
+            added = [part.id for part in lab.added_parts]
+            omitted = omitted_parts(added, lambda parts: self._without(lab, parts)[:2])
+        score, maximum, self.deduction = self._without(lab, omitted)
+        self.allowance = None
+        if omitted:
+            self.allowance = for_parts(omitted, score, maximum, self.max, self.score)
+
+    def _without(
+        self, lab: Lab, parts: Collection[str]
+    ) -> tuple[float, float, Deduction | None]:
+        """Returns the score, the maximum and the deduction without some parts."""
+        tests = [test for test in self.tests if test.part not in parts]
+        omitted = total(test.max for test in self.tests if test.part in parts)
+        earned = total(test.points for test in tests)
+        failures = [(test.harm, test.max) for test in tests if test.harm]
+        deduction = for_harm(lab, failures, earned, omitted)
+        score = total([earned, -deduction.points if deduction else 0])
+        return score, total([self.max, -omitted]), deduction
 
     def settle(self, lab: Lab, note: str = "") -> None:
         """Updates the status and the timestamp to reflect the current verdicts."""
@@ -253,6 +282,8 @@ class Result:
             (table, "folder"),
             (table, "grading_seed"),
             (table, "deduction"),
+            (table, "earlier_package"),
+            (table, "allowance"),
             *(
                 (t, key)
                 for t in table["tests"]
@@ -288,6 +319,8 @@ class Result:
             "answers",
             "tests",
             "deduction",
+            "earlier_package",
+            "allowance",
             "spent_ms",
             "graded_at",
             "history",
@@ -309,6 +342,12 @@ def _parse_build(table: dict[str, Any]) -> Build:
     build.status = BuildStatus.lenient(build.status)
     build.fault = Fault.lenient(build.fault) if build.fault else None
     return build
+
+
+def _parse_allowance(table: dict[str, Any] | None) -> Allowance | None:
+    if table is None:
+        return None
+    return Allowance(tuple(table["parts"]), table["points"], table["reason"])
 
 
 def _parse_student(table: dict[str, Any]) -> Student:
@@ -359,6 +398,8 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
             grading_seed=str(table.get("grading_seed", "")),
             tests=list(map(_parse_test, table["tests"])),
             deduction=Deduction(**deduction) if deduction else None,
+            earlier_package=bool(table.get("earlier_package")),
+            allowance=_parse_allowance(table.get("allowance")),
         )
     except (KeyError, TypeError, AttributeError) as error:
         raise GraderError(

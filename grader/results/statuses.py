@@ -54,6 +54,7 @@ class Kind(StringEnum):
     # Reported by the grader.
     BUILD = "build"  # the submission did not build
     TIME = "time"  # the submission exceeded its total time limit
+    UNWRITTEN = "unwritten"  # a submission from an earlier package lacks the part
 
 
 class Fault(StringEnum):

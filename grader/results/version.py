@@ -98,7 +98,8 @@ def lab_version(lab: Lab, options: Options) -> str:
         if lab.of(suite)
     ]
     files += [
-        (f"reference/{n}", reference_object(options.reference, n)) for n in lab.needs
+        (f"reference/{name}", reference_object(options.reference, name))
+        for name in lab.for_earlier_package().needs
     ]
     files += [
         (f"kit/{path.relative_to(kit)}", path)

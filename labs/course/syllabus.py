@@ -28,9 +28,8 @@ from typing import Any
 
 from labs.course import starter
 from labs.course.errors import UserError
-from labs.course.lab import Lab, Limits, all_labs, find_lab, load_lab
+from labs.course.lab import TRACKS, Lab, Limits, all_labs, find_lab, load_lab
 
-TRACKS = ("core", "full")
 # Low and high estimates of how many lines of finished C code a student writes per hour,
 # including time for reading and testing.
 SLOW, QUICK = 40, 50
@@ -71,6 +70,16 @@ def chosen(lab: Lab, syllabus: Syllabus) -> Lab:
         for part in lab.parts
         if (part.id in syllabus.parts if syllabus.parts else part.core or not core)
     ]
+    if syllabus.parts:
+        # Earlier packages had every listed part that existed on the full track, and a
+        # package that consists of added parts cannot be an earlier one.
+        only_added = all("full" in part.added for part in parts)
+        parts = [
+            part
+            if "full" in part.added and not only_added
+            else replace(part, added=(), added_files=())
+            for part in parts
+        ]
     ids = {part.id for part in parts}
     tests = [test for test in lab.tests if test.part in ids]
     if core:
@@ -86,6 +95,7 @@ def chosen(lab: Lab, syllabus: Syllabus) -> Lab:
         by_name={test.name: test for test in tests},
         track=syllabus.track,
         origin=lab.origin or lab.path,
+        whole_track=not syllabus.parts,
     )
     files = [name for name in lab.files if to_write(customized, name)]
     if not files or not tests:
@@ -229,7 +239,8 @@ def toml_table(table: Mapping[str, Any]) -> list[str]:
 
 def lab_toml(lab: Lab) -> str:
     """Returns the text of the lab.toml for a customized lab."""
-    names = "id slug title handout files needs given track origin harm_share".split()
+    names = "id slug title handout files needs given track whole_track origin".split()
+    names.append("harm_share")
     lines = ["# Generated for the selected track and parts of the lab.", ""]
     lines += toml_table({name: getattr(lab, name) for name in names})
     lines += ["", "[limits]"]

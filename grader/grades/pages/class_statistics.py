@@ -50,6 +50,8 @@ def _count(counts: dict[str, OutcomeCounts], entry: Entry, student: str) -> None
     if result is None or not result.counts:
         return
     for test in filter(None, result.tests_of(entry.lab)):
+        if test.kind == Kind.UNWRITTEN:
+            continue
         count = counts.setdefault(test.name, OutcomeCounts())
         count.add(test)
         if not (test.passed or test.kind == Kind.BUILD or result.untouched):

@@ -1,0 +1,244 @@
+"""Tests that students who started with an earlier package lose nothing."""
+
+import csv
+import json
+import shutil
+import zipfile
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from grader.cli import autograder
+from grader.cli.parser import main
+from grader.common.students import Source, person
+from grader.intake.read_submission import read_submission
+from grader.results.statuses import Kind
+from grader.tests.conftest import Course
+from grader.tests.fake_backend import FakeBackend
+from grader.tests.test_platforms import write_files
+from labs.course import syllabus
+from labs.course.errors import UserError
+from labs.course.lab import ROOT, TRACKS, Lab, all_labs, load_lab
+from labs.course.syllabus import Syllabus, chosen
+
+EDITION = "/* Package edition 2. Keep this line. */\n"
+SOLUTION = "/* @solution {} */\nint f(void);\n/* @starter\n// yours\n@end */\n"
+EVERY_TRACK = 'added = ["core", "full"]\nadded_files = ["extra.c"]\n'
+CORE_ONLY = 'added = ["core"]\nadded_files = ["extra.c"]\n'
+# Part A is worth 40 points, and part B, which is in extra.c, is worth 30.
+FAILS_IN_A, FAILS_IN_B = "Ring.Finds fail\n", "Lists.Walk fail\n"
+
+
+def with_part_b(course: Course, keys: str) -> Course:
+    """Returns the test lab in the layout of the real project, with part B in extra.c
+    and with more `keys`."""
+    text = (course.root / "lab.toml").read_text()
+    text = text.replace('["ring.c"]', '["ring.c", "extra.c"]')
+    files = {
+        "labs/lab1-ring/lab.toml": text.replace('"part-b"\n', f'"part-b"\n{keys}'),
+        "solution/ring.c": SOLUTION.format("A"),
+        "solution/extra.c": SOLUTION.format("B"),
+        "reference/extra.o": "",
+    }
+    write_files(course.root, {name: text.encode() for name, text in files.items()})
+    return replace(course, lab=load_lab(course.root / "labs/lab1-ring/lab.toml"))
+
+
+def run(course: Course, command: str, *words: str) -> None:
+    tools = course.flags()[: 2 if command in ("report", "collect") else 3]
+    flags = [f"--lab={course.lab.path}", f"--reference={course.root / 'reference'}"]
+    flags += [f"--out={course.out}"] * (command != "gradescope-run")
+    words += (str(course.submissions),) * (command == "grade")
+    assert main([command, *flags, *tools, *words], FakeBackend()) == 0
+
+
+def submit(course: Course, student: str, ring: str, extra: str | None = None) -> None:
+    folder = course.add_submission(student, f"{ring}\n{student}")
+    if extra is not None:
+        (folder / "extra.c").write_text(extra)
+
+
+def gradebook(course: Course) -> dict[str, str]:
+    rows = list(csv.reader((course.out / "gradebook.csv").read_text().splitlines()))
+    return {row[0].strip().removeprefix("Points "): row[5] for row in rows[1:]}
+
+
+def test_added_parts_count_only_if_they_raise_the_percentage(course: Course) -> None:
+    course = with_part_b(course, EVERY_TRACK)
+    submit(course, "complete", "")
+    submit(course, "partial", FAILS_IN_A)
+    submit(course, "raised", FAILS_IN_A, "int extra;")
+    submit(course, "tried", FAILS_IN_B, EDITION + "int extra;")
+    submit(course, "harmful", "Lists.Walk harm lost write", "int extra;")
+    submit(course, "current", EDITION + FAILS_IN_B, "int extra;")
+    submit(course, "incomplete", EDITION)
+    run(course, "grade")
+    assert gradebook(course) == {
+        "Possible": "70",
+        "complete": "70",
+        "partial": "52.50",
+        "raised": "60",
+        "tried": "70",
+        "harmful": "70",
+        "current": "60",
+        "incomplete": "",
+    }
+    assert "extra.c is missing" in course.result("incomplete").note
+    page = (course.out / "students/partial.html").read_text()
+    assert "part B did not count" in page and "30 of 40 points" in page
+    assert "from an earlier lab" not in page
+    overview = (course.out / "overview.html").read_text()
+    assert "Started from an earlier package (4)" in overview
+
+
+def test_the_reference_never_earns_points(course: Course) -> None:
+    course = with_part_b(course, EVERY_TRACK)
+    names = [test.name for test in course.lab.of(part="A")]
+    submit(course, "ada", "".join(f"{name} fail\n" for name in names))
+    run(course, "grade")
+    result = course.result("ada")
+    assert result.score == 0
+    assert {test.kind for test in result.tests if test.part == "B"} == {Kind.UNWRITTEN}
+
+
+def test_the_deduction_is_a_share_of_the_parts_that_count(course: Course) -> None:
+    course = with_part_b(course, EVERY_TRACK)
+    course.lab.path.write_text("harm_share = 0.5\n" + course.lab.path.read_text())
+    submit(course, "ada", "Ring.Finds harm lost write")
+    run(course, "grade")
+    assert course.result("ada").score == 35
+
+
+def test_waivers_apply_before_the_scaling(course: Course) -> None:
+    course = with_part_b(course, EVERY_TRACK)
+    submit(course, "ada", FAILS_IN_A)
+    run(course, "grade", "--drop-test=Ring.Finds")
+    assert gradebook(course) == {"Possible": "60", "ada": "60"}
+
+
+def test_the_allowance_can_be_turned_off(course: Course) -> None:
+    course = with_part_b(course, EVERY_TRACK)
+    submit(course, "ada", "")
+    run(course, "grade", "--earlier-packages=no")
+    run(course, "report")
+    assert gradebook(course)["ada"] == "40"
+    assert "extra.c is missing" in (course.out / "students/ada.html").read_text()
+    run(course, "collect", "--earlier-packages=yes")
+    assert gradebook(course)["ada"] == "70"
+
+
+@pytest.mark.parametrize(
+    "keys, words, score",
+    [
+        (CORE_ONLY, ["--track=core"], "70"),
+        (CORE_ONLY, [], ""),
+        (CORE_ONLY, ["--track=core", "--parts=A,B"], ""),
+        (EVERY_TRACK, ["--track=core", "--parts=A,B"], "70"),
+    ],
+)
+def test_which_parts_are_new_is_remembered(
+    course: Course, keys: str, words: list[str], score: str
+) -> None:
+    course = with_part_b(course, keys)
+    submit(course, "ada", "")
+    run(course, "grade", *words)
+    submit(course, "bo", "")
+    run(course, "grade")
+    assert gradebook(course) == {"Possible": "70", "ada": score, "bo": score}
+
+
+@pytest.mark.parametrize("track", TRACKS)
+def test_a_class_that_an_earlier_release_graded(course: Course, track: str) -> None:
+    old = with_part_b(course, "core = false\n")
+    if track == "full":
+        text = old.lab.path.read_text().replace(', "extra.c"', "")
+        tables = [each for each in text.split("[[") if '"B"' not in each]
+        old.lab.path.write_text("[[".join(tables))
+    submit(old, "ada", "")
+    submit(old, "bo", FAILS_IN_A)
+    submit(old, "cy", FAILS_IN_A)
+    run(old, "grade", f"--track={track}")
+    if track == "core":
+        stored = old.out / "lab.toml"
+        stored.write_text(stored.read_text().replace("whole_track = true\n", ""))
+    (old.out / "adjustments.toml").write_text("[cy]\nscore = 20\n")
+    new = with_part_b(course, EVERY_TRACK if track == "full" else CORE_ONLY)
+    run(new, "report")
+    assert gradebook(new) == {"Possible": "40", "ada": "40", "bo": "30", "cy": "20"}
+    (old.out / "adjustments.toml").write_text("[cy]\nscore = 35\n")
+    run(new, "grade", "--only=ada")
+    expected = {"Possible": "70", "ada": "70", "bo": "52.50", "cy": "35"}
+    assert gradebook(new) == expected
+    shutil.rmtree(new.submissions)
+    run(new, "regrade")
+    assert gradebook(new) == expected
+    overview = (new.out / "overview.html").read_text()
+    assert "the maximum was 40" in overview and "Grades that fell" not in overview
+
+
+@pytest.mark.parametrize("words, score", [([], 52.5), (["--earlier-packages=no"], 30)])
+def test_gradescope(course: Course, words: list[str], score: float) -> None:
+    course = with_part_b(course, EVERY_TRACK)
+    folder = write_files(course.root / "gs", {"submission/ring.c": FAILS_IN_A.encode()})
+    run(course, "gradescope-run", f"--folder={folder}", *words)
+    table = json.loads((folder / "results/results.json").read_text())
+    assert table["score"] == sum(test["score"] for test in table["tests"]) == score
+
+
+def test_invalid_keys_are_rejected(course: Course) -> None:
+    with pytest.raises(UserError, match="added as a list of names from: core, full"):
+        with_part_b(course, 'added = "core"\n')
+    with pytest.raises(UserError, match="added_files as a list of names from: ring.c"):
+        with_part_b(course, 'added_files = ["other.c"]\n')
+
+
+# ---- The real labs ----
+
+CHANGED = [
+    pytest.param(lab, id=f"{lab.id}-{track}")
+    for track in TRACKS
+    for lab in (chosen(each, Syllabus(track)) for each in all_labs())
+    if lab.added_parts
+]
+
+
+@pytest.mark.parametrize("lab", CHANGED)
+def test_added_files_are_those_that_only_added_parts_use(lab: Lab) -> None:
+    added = {part.id for part in lab.added_parts}
+    files = [name for name in lab.files if set(syllabus.to_write(lab, name)) <= added]
+    assert files == list(lab.added_files)
+
+
+@pytest.mark.parametrize("lab", CHANGED)
+@pytest.mark.parametrize("folder", ["starter", "new/starter"])
+def test_new_starters_next_to_earlier_work(
+    lab: Lab, folder: str, tmp_path: Path
+) -> None:
+    starters = {name: syllabus.starter_of(lab, name) for name in lab.files}
+    source = Source(person("ada"), tmp_path)
+    write_files(tmp_path, {f"{folder}/{n}": t.encode() for n, t in starters.items()})
+    assert not read_submission(source, lab).earlier_package
+    older = {
+        n: starters[n].replace(EDITION, "") for n in lab.for_earlier_package().files
+    }
+    older[lab.files[0]] += "static int work(void) { return 1; }\n"
+    write_files(tmp_path, {f"starter/{n}": t.encode() for n, t in older.items()})
+    submission = read_submission(source, lab)
+    assert submission.earlier_package and not submission.untouched
+    assert submission.files == {name: text.encode() for name, text in older.items()}
+    assert set(lab.added_files) <= set(submission.reference)
+
+
+@pytest.mark.parametrize("lab", CHANGED)
+def test_the_autograder_knows_the_added_parts(
+    lab: Lab, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(autograder, "_programs", lambda *_: {})
+    autograder.package([lab], tmp_path / "autograder.zip", ROOT)
+    with zipfile.ZipFile(tmp_path / "autograder.zip") as archive:
+        archive.extractall(tmp_path)
+    packaged = load_lab(tmp_path / f"labs/{lab.slug}/lab.toml")
+    assert packaged.added_parts == lab.added_parts
+    assert all((tmp_path / "solution" / name).is_file() for name in lab.added_files)
+    assert packaged.added_files == lab.added_files
