@@ -69,6 +69,8 @@ def finish_grading(
     warnings = [*warnings, *stale_warnings(args, course_results)]
     if any(each.waivers or each.adjustments.students for each in course_results):
         print("The scores above do not reflect waived tests or adjustments.")
+    if any(each.marks for each in course_results):
+        print("The scores above do not include marks.")
     if any(each.withdrawn_allowances for each in course_results):
         print("The scores above do not reflect --earlier-packages=no.")
     for finding in attention.findings(course_results):

@@ -6,6 +6,7 @@ identity            matches records of students by their identifiers and names
 directory           looks up students by any identifier or name
 attention           finds missing, late and unmatched submissions
 adjustments         reads the instructor's overrides, bonuses and comments
+marks               reads the marks for written work and check-offs
 waivers             drops a test or passes it for everybody
 settings            stores waivers and the numbers of hidden tests with the results
 stored_syllabus     stores the chosen track and parts with the results

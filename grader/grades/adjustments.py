@@ -11,6 +11,7 @@ from typing import Any
 
 from grader.common.errors import GraderError
 from grader.common.text import number
+from grader.grades import marks
 from grader.intake.folder_reader import Refusal
 from grader.intake.source_text import decode_source
 from grader.results.result import write_shared
@@ -33,6 +34,17 @@ TEMPLATE = """\
 # excused = true            # the lab does not count for this student
 # comment = "Shown on the student's report."
 # submission = "asmith"     # grade jdoe on this submission, such as a partner's
+#
+# Marks for written work and check-offs count only if they have a table with points.
+# The tables are written.1, written.2, written.3 and checkoff.
+#
+# [written.1]
+# points = 2                # the maximum, which is added to the lab's points
+# "jdoe" = 1.5              # one line per student; write 0 for missing work
+#
+# [checkoff]
+# points = 4
+# "jdoe" = 4
 """
 _POINTS = "a number, without quotes"
 _KEYS: dict[str, tuple[tuple[type, ...], str]] = {
@@ -54,13 +66,14 @@ class Adjustment:
     comment: str = ""
     submission: str = ""
 
-    def applied_to(self, earned: float | None) -> float | None:
+    def applied_to(self, earned: float | None, marked: float = 0) -> float | None:
         """Returns the final score, or None if there is none. `earned` is the score from
-        the tests, or None if the student has no graded submission."""
+        the tests, or None if the student has no graded submission. `marked` is the sum
+        of the student's marks."""
         base = earned if self.score is None else self.score
         if base is None or self.excused:
             return None
-        return max(0, total([base, self.bonus]))
+        return max(0, total([base, self.bonus, marked]))
 
     def notes(self, earned: float | None) -> list[str]:
         """Returns sentences that explain the adjustment to the student."""
@@ -87,6 +100,7 @@ class Adjustments:
     path: Path = Path(NAME)
     students: dict[str, Adjustment] = field(default_factory=dict)  # by identifier
     due: datetime | None = None
+    tables: tuple[marks.Table, ...] = ()
 
     def is_late(self, submitted: str) -> bool:
         """Returns whether an ISO 8601 time is after the due date. Times without an
@@ -108,6 +122,11 @@ def create(out: Path) -> None:
 
 
 def _adjustment(path: Path, who: str, table: Any) -> Adjustment:
+    if marks.POINTS in (table if isinstance(table, dict) else who.split("_")):
+        raise GraderError(
+            f"{path}: '{who}' is not a table of marks; put a line such as points = 2 "
+            f"below {marks.TABLE_NAMES}"
+        )
     if not isinstance(table, dict):
         raise GraderError(
             f"{path}: '{who}' is outside a student's section; put a line such as "
@@ -164,10 +183,12 @@ def load(out: Path) -> Adjustments:
     except ValueError as error:
         raise GraderError(
             f"{path} is not valid TOML: {error}. Put names and comments in straight "
-            "double quotes, and give each student only one section"
+            "double quotes, give each student only one section and one line in each "
+            "table of marks, and write each table only once"
         ) from None
     due = None
     if "due" in table and not isinstance(table["due"], dict):
         due = _due(path, table.pop("due"))
+    tables = marks.take_tables(path, table, _KEYS)
     students = {who: _adjustment(path, who, each) for who, each in table.items()}
-    return Adjustments(path, students, due)
+    return Adjustments(path, students, due, tables)

@@ -47,7 +47,8 @@ def submitted_at(entry: Entry) -> str:
 
 
 def _score(entry: Entry) -> str:
-    return "no grade" if entry.score is None else f"score {number(entry.score)}"
+    score = entry.code_score if entry.unmarked else entry.score
+    return "no grade" if score is None else f"score {number(score)}"
 
 
 def _lab_findings(
@@ -61,7 +62,8 @@ def _lab_findings(
         row
         for row, entry in entries
         if entry.lines
-        and not (entry.result or entry.adjustment.excused or entry.score is not None)
+        and not (entry.result or entry.adjustment.excused)
+        and entry.code_score is None
         and row.student.name != TEST_STUDENT
     ]
     yield Finding(
@@ -146,9 +148,9 @@ def _lab_findings(
     yield Finding(
         "Score set by you, and the lab's maximum has changed",
         [
-            (row, f"{_score(entry)}; the maximum was {number(before)}")
+            (row, f"score {number(score)}; the maximum was {number(before)}")
             for row, entry, result in submitted
-            if entry.adjustment.score and not entry.adjustment.excused
+            if (score := entry.adjustment.score) and not entry.adjustment.excused
             for before in [grade.get("max", result.max) for grade in result.history][:1]
             if before != result.max
         ],
@@ -161,10 +163,41 @@ def _lab_findings(
             (row, "")
             for row, entry in entries
             if entry.adjustment.bonus
-            and entry.score is None
+            and entry.code_score is None
             and not entry.adjustment.excused
         ],
         f"The bonus counts only if you also set a score in {file}.",
+        needs_action=True,
+    )
+
+
+def _mark_findings(
+    lab_results: LabResults, entries: list[tuple[Row, Entry]]
+) -> Iterator[Finding]:
+    file = lab_results.adjustments.path
+    for blank in lab_results.marks:
+        yield Finding(
+            f"{blank.title} not marked",
+            [
+                (row, "")
+                for row, entry in entries
+                # The grades of students who are not on the roster are not imported.
+                if blank in entry.unmarked and (entry.lines or not lab_results.roster)
+            ],
+            f"They have no total, and are not exported, until they have a line under "
+            f"[{blank.table}] in {file}. Write 0 for missing work.",
+            needs_action=True,
+        )
+    yield Finding(
+        "Marks without a score",
+        [
+            (row, "")
+            for row, entry in entries
+            if entry.has_marks
+            and entry.code_score is None
+            and not entry.adjustment.excused
+        ],
+        f"The marks count only if their code is graded or you set a score in {file}.",
         needs_action=True,
     )
 
@@ -176,7 +209,8 @@ def findings(course_results: Sequence[LabResults]) -> list[Finding]:
         entries = [(row, row.entries[index]) for row in rows]
         found += [
             replace(each, title=each.title + suffix)
-            for each in _lab_findings(lab_results, entries)
+            for find in (_lab_findings, _mark_findings)
+            for each in find(lab_results, entries)
             if each.students
         ]
     return found

@@ -18,6 +18,7 @@ from grader.grades import matching, settings, stored_roster
 from grader.grades.adjustments import Adjustment, Adjustments
 from grader.grades.directory import describe
 from grader.grades.identity import first_last
+from grader.grades.marks import Mark
 from grader.grades.matching import Person
 from grader.grades.roster import Roster
 from grader.grades.waivers import Waivers, waived_lab, waived_result
@@ -66,6 +67,16 @@ class LabResults:
     def waived_lab(self) -> Lab:
         return waived_lab(self.graded_lab, self.waivers)
 
+    @property
+    def marks(self) -> tuple[Mark, ...]:
+        """The marks that every student needs, without values."""
+        return tuple(table.blank for table in self.adjustments.tables)
+
+    @property
+    def points(self) -> float:
+        """The lab's maximum, including the marks."""
+        return total([self.waived_lab.points, *(mark.max for mark in self.marks)])
+
 
 def _as_graded(lab: Lab, result: Result) -> Lab:
     """Returns the lab with the tests and points of a result."""
@@ -104,6 +115,7 @@ class Entry:
     team: str = ""
     # The summary of the best earlier grade, if it is better than the current one.
     fell_from: dict[str, Any] | None = None
+    marks: tuple[Mark, ...] = ()  # one for each table of marks that has points
 
     def with_tests(self) -> Entry:
         """Returns a copy with all tests in memory."""
@@ -116,31 +128,59 @@ class Entry:
         return self.result.score if self.result and self.result.counts else None
 
     @property
-    def score(self) -> float | None:
-        """The score after adjustments, or None if there is none."""
+    def code_score(self) -> float | None:
+        """The score after adjustments but without marks, or None if there is none."""
         return self.adjustment.applied_to(self.earned)
 
     @property
-    def max(self) -> float:
-        """The maximum points in effect when the score was computed."""
+    def code_max(self) -> float:
+        """The maximum points in effect when `code_score` was computed."""
         graded = self.result is not None and self.result.status == Status.GRADED
         if self.result is None or not graded or self.adjustment.score is not None:
             return self.lab.points
         return round(self.result.max, 6)
 
     @property
+    def unmarked(self) -> list[Mark]:
+        """The missing marks that prevent a student from having a score."""
+        missing = [mark for mark in self.marks if mark.value is None]
+        return missing if self.code_score is not None else []
+
+    @property
+    def score(self) -> float | None:
+        """The score with adjustments and marks, or None if there is none yet."""
+        if self.unmarked:
+            return None
+        marked = total(mark.value or 0 for mark in self.marks)
+        return self.adjustment.applied_to(self.earned, marked)
+
+    @property
+    def max(self) -> float:
+        """The maximum of `score`."""
+        return total([self.code_max, *(mark.max for mark in self.marks)])
+
+    @property
+    def class_max(self) -> float:
+        """The class's maximum. It differs from `max` only while some students have been
+        regraded with another maximum and this one has not."""
+        return total([self.lab.points, *(mark.max for mark in self.marks)])
+
+    @property
     def class_score(self) -> float | None:
-        """The score out of the class's maximum. It differs from `score` only while some
-        students have been regraded with another maximum and this one has not."""
-        if self.score is None or self.max in (0, self.lab.points):
+        """The score out of `class_max`."""
+        if self.score is None or self.max in (0, self.class_max):
             return self.score
-        return round(self.score / self.max * self.lab.points, 2)
+        return round(self.score / self.max * self.class_max, 2)
 
     @property
     def is_open(self) -> bool:
-        """Whether a submission is still waiting for a grade."""
-        decided = self.score is not None or self.adjustment.excused
+        """Whether a submission is still waiting for a grade from the tests."""
+        decided = self.code_score is not None or self.adjustment.excused
         return self.result is not None and not decided
+
+    @property
+    def has_marks(self) -> bool:
+        return any(mark.value is not None for mark in self.marks)
 
     @property
     def adjustment_notes(self) -> list[str]:
@@ -170,7 +210,7 @@ class Row:
     @property
     def has_page(self) -> bool:
         """Whether there is anything to report about this student."""
-        return any(entry.result or entry.adjustment_notes for entry in self.entries)
+        return any(e.result or e.adjustment_notes or e.has_marks for e in self.entries)
 
     @property
     def results(self) -> list[Result]:
@@ -181,7 +221,7 @@ class Row:
         """Returns whether the total is a valid grade. Labs that were not submitted add
         zero points."""
         scored = any(entry.score is not None for entry in self.entries)
-        return scored and not any(entry.is_open for entry in self.entries)
+        return scored and not any(e.is_open or e.unmarked for e in self.entries)
 
     @property
     def score(self) -> float:
@@ -199,7 +239,7 @@ class Row:
 
     @property
     def max(self) -> float:
-        return total(e.lab.points for e in self.entries if not e.adjustment.excused)
+        return total(e.class_max for e in self.entries if not e.adjustment.excused)
 
 
 def label(labs: Sequence[Lab]) -> str:
@@ -314,8 +354,12 @@ def _entry(lab_results: LabResults, person: Person, index: int) -> Entry:
         score = adjustment.score * lab.points / lab_results.graded_lab.points
         adjustment = replace(adjustment, score=round(score, 6))
     pairs = _ranked([lab_results.pairs[i] for i in person.submissions.get(index, ())])
+    marks = tuple(
+        replace(mark, value=person.marks.get((index, mark.table)))
+        for mark in lab_results.marks
+    )
     if not pairs:
-        return Entry(lab, None, adjustment=adjustment, lines=lines)
+        return Entry(lab, None, adjustment=adjustment, lines=lines, marks=marks)
     *others, result = (
         waived_result(r, lab, lab_results.waivers, lab_results.earlier_packages)
         for r, _ in pairs
@@ -327,8 +371,9 @@ def _entry(lab_results: LabResults, person: Person, index: int) -> Entry:
         or (roster is not None and not roster.late.isdisjoint(lines))
     )
     group = matching.team_of(result.student, roster, lines)
+    fell = _fell(stored)
     return Entry(
-        lab, result, newer, tuple(others), adjustment, lines, late, group, _fell(stored)
+        lab, result, newer, tuple(others), adjustment, lines, late, group, fell, marks
     )
 
 
@@ -350,6 +395,25 @@ def _with_teams(entries: list[Entry]) -> list[Entry]:
         replace(e, team=e.team or groups.get(file := e.result.student.file, f"/{file}"))
         if e.result
         else e
+        for e in entries
+    ]
+
+
+def _with_shared_marks(entries: list[Entry]) -> list[Entry]:
+    """Gives a student without a mark for written work the best mark in the team."""
+    best: dict[tuple[str, str], float] = {}
+    for entry in entries:
+        for mark in entry.marks:
+            if entry.team and mark.shared and mark.value is not None:
+                key = entry.team, mark.table
+                best[key] = max(mark.value, best.get(key, 0))
+
+    def filled(mark: Mark, team: str) -> Mark:
+        own = mark.value is not None
+        return mark if own else replace(mark, value=best.get((team, mark.table)))
+
+    return [
+        replace(e, marks=tuple(filled(m, e.team) for m in e.marks)) if best else e
         for e in entries
     ]
 
@@ -377,7 +441,9 @@ def _everybody(course_results: Sequence[LabResults]) -> list[Row]:
         ]
     )
     columns = [
-        _with_teams([_entry(lab_results, person, index) for person in people])
+        _with_shared_marks(
+            _with_teams([_entry(lab_results, person, index) for person in people])
+        )
         for index, lab_results in enumerate(course_results)
     ]
     students = {person: person.student for person in people}

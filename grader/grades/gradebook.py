@@ -2,8 +2,9 @@
 
 The columns are those of a Canvas gradebook: Student, ID, SIS User ID, SIS Login ID,
 Section and one column per lab. With several labs, a column named "Final Points" holds
-the total. If any score includes a deduction or an adjustment, one more column explains
-it. The header is followed by a "Points Possible" row and one row per student.
+the total. A lab with marks then has a column for its code and one for each mark. If any
+score includes a deduction or an adjustment, one more column explains it. The header is
+followed by a "Points Possible" row and one row per student.
 
 A student who has no grade or did not submit a lab gets an empty cell, never a zero.
 import_file.py writes the file that is imported into a platform.
@@ -18,6 +19,7 @@ from typing import Sequence
 from grader.common.text import cell, number
 from grader.grades import class_results
 from grader.grades.class_results import Entry, LabResults, Row
+from grader.grades.marks import UNMARKED
 from labs.course.lab import total
 
 COLUMNS = ("Student", "ID", "SIS User ID", "SIS Login ID", "Section")
@@ -38,6 +40,17 @@ def scores(row: Row) -> list[str]:
     if len(cells) > 1:
         cells.append(number(row.score) if row.counts else "")
     return cells
+
+
+def _mark_cells(entry: Entry) -> list[str]:
+    """Returns the cells that a lab's score is the sum of, if the lab has marks."""
+    if not entry.marks:
+        return []
+    values = [entry.code_score, *(mark.value for mark in entry.marks)]
+    if entry.adjustment.excused:
+        return ["EX"] * len(values)
+    empty = ["", *[UNMARKED] * len(entry.marks)]
+    return [text if v is None else number(v) for v, text in zip(values, empty)]
 
 
 def notes(row: Row) -> str:
@@ -64,7 +77,8 @@ def rows(course_results: Sequence[LabResults]) -> list[list[str]]:
         login = login or ("" if student.canvas else student.name)
         name = row.name if student.participant else student.name
         known = [name, student.canvas, student.id, login, ""]
-        table.append(known + scores(row) + [notes(row)] * with_notes)
+        marks = [text for entry in row.entries for text in _mark_cells(entry)]
+        table.append(known + scores(row) + marks + [notes(row)] * with_notes)
     return table
 
 
@@ -72,10 +86,14 @@ def to_csv(course_results: Sequence[LabResults], column: str | None = None) -> s
     text = io.StringIO(newline="")
     writer = csv.writer(text, lineterminator="\r\n")
     titles = [column or lab_results.lab.label for lab_results in course_results]
-    possible = [lab_results.waived_lab.points for lab_results in course_results]
+    possible = [lab_results.points for lab_results in course_results]
     if len(course_results) > 1:
         titles.append(TOTAL_COLUMN)
         possible.append(total(possible))
+    for each in (each for each in course_results if each.marks):
+        names = ["Code", *(mark.title for mark in each.marks)]
+        titles += [f"{name} ({each.lab.id})" for name in names]
+        possible += [each.waived_lab.points, *(mark.max for mark in each.marks)]
     with_notes = any(map(notes, class_results.rows(course_results)))
     writer.writerow([*COLUMNS, *map(cell, titles), *[NOTES_COLUMN] * with_notes])
     blank = [""] * (len(COLUMNS) - 1)

@@ -23,10 +23,17 @@ def results_json(row: Row) -> dict[str, Any]:
     tests: list[dict[str, Any]] = []
     output: list[str] = []
     for entry in row.entries:
+        suffix = f" ({entry.lab.label})" if several else ""
+        marks = [
+            _item(mark.title + suffix, mark.value, "Marked by hand.", mark.max)
+            for mark in entry.marks
+            if mark.value is not None and entry.score is not None
+        ]
         heading = f"{entry.lab.label}\n" if several else ""
         if entry.result is None:
             lines = ["No files were submitted for this lab.", *entry.adjustment_notes]
             output.append(heading + visible("\n\n".join(lines)))
+            tests += marks
             continue
         student_view = view(entry.result, entry.lab, not entry.is_open)
         paragraphs = [student_view.note] if student_view.note else []
@@ -40,13 +47,13 @@ def results_json(row: Row) -> dict[str, Any]:
             output.append(heading + "\n\n".join(paragraphs))
         prefix = f"{entry.lab.id.removeprefix('lab')}." if several else ""
         tests += [_test(test, prefix) for test in student_view.tests]
-        suffix = f" ({entry.lab.label})" if several else ""
         if entry.result.deduction is not None:
             points = -entry.result.deduction.points
             tests.append(_item(f"Deduction{suffix}", points, student_view.deduction))
         if entry.result.allowance is not None:
             name, points = f"Earlier package{suffix}", entry.result.allowance.points
             tests.append(_item(name, points, student_view.allowance))
+        tests += marks
     table: dict[str, Any] = {
         "score": row.score,
         "execution_time": round(row.spent_ms / 1000),

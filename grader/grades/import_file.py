@@ -89,21 +89,20 @@ class _Writer:
             forced.add(lines[found[0]])
         return forced
 
-    def column(self, lab: Lab) -> int:
+    def column(self, lab: Lab, points: float) -> int:
         roster, wanted = self.roster, self.choices.column
         if roster.platform == Platform.MOODLE:
             wanted = wanted or roster_formats.MOODLE_GRADE
         index = roster_formats.find_column(roster.header, lab, wanted)
         if index is None:
-            return self.add_column(lab, wanted or lab.label)
+            return self.add_column(lab, wanted or lab.label, number(points))
         return index
 
-    def add_column(self, lab: Lab, title: str) -> int:
+    def add_column(self, lab: Lab, title: str, points: str) -> int:
         roster = self.roster
         if not self.format.new_column:
             raise GraderError(f"the worksheet has no column {title!r}; omit --column")
         index = len(roster.header) - (roster.platform == Platform.BRIGHTSPACE)
-        points = number(lab.points)
         roster.header.insert(
             index, self.format.new_column.format(title=title, points=points)
         )
@@ -182,13 +181,17 @@ class _Writer:
         self.filled.written += 1
 
     def fill_lab(
-        self, lab: Lab, entries: list[tuple[Row, Entry]], written: WrittenCells
+        self,
+        lab_results: LabResults,
+        entries: list[tuple[Row, Entry]],
+        written: WrittenCells,
     ) -> None:
-        index = self.column(lab)
+        lab, points = lab_results.lab, lab_results.points
+        index = self.column(lab, points)
         maximum = self.maximum(index)
-        if maximum and number(maximum) != number(lab.points):
+        if maximum and number(maximum) != number(points):
             self.filled.notes.append(
-                f"{lab.label} is worth {number(lab.points)} points, and its column is "
+                f"{lab.label} is worth {number(points)} points, and its column is "
                 f"worth {number(maximum)}. The scores were "
                 + ("scaled." if self.choices.scale else "not scaled.")
             )
@@ -199,6 +202,11 @@ class _Writer:
                 student, export = self.roster.students[line], self.choices.export
                 if new:
                     self.write(line, index, new, row.name, written)
+                elif entry.unmarked:
+                    self.mention(
+                        "these cells were left unchanged, because marks are missing",
+                        row.name,
+                    )
                 elif old and written.is_ours(student, old, export):
                     self.mention(
                         "these students no longer have a grade, so clear the value "
@@ -249,7 +257,7 @@ def fill(
     writer, rows = _Writer(roster, choices), class_results.everybody(course_results)
     for index, lab_results in enumerate(course_results):
         entries = [(row, row.entries[index]) for row in rows]
-        writer.fill_lab(lab_results.waived_lab, entries, written[lab_results.lab.id])
+        writer.fill_lab(lab_results, entries, written[lab_results.lab.id])
     writer.escape_names()
     filled = writer.filled
     filled.text = writer.text()

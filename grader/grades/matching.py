@@ -48,6 +48,7 @@ class Person:
     lines: dict[int, list[int]] = field(default_factory=dict)  # rows of the roster
     submissions: dict[int, list[int]] = field(default_factory=dict)  # indexes
     adjustments: dict[int, Adjustment] = field(default_factory=dict)
+    marks: dict[tuple[int, str], float] = field(default_factory=dict)  # and by table
     # The students that this one may be identical to.
     candidates: list[Person] = field(default_factory=list)
 
@@ -268,6 +269,42 @@ def _has_data(person: Person) -> bool:
     return bool(person.lines or any(person.submissions.values()))
 
 
+def _only(found: list[Person], where: str, advice: str) -> Person:
+    """Returns the one person whom a name in the adjustments file refers to. `where`
+    describes that name, and `advice` says what to do if it matches nobody."""
+    # An ambiguous submission may have the same name as the students it matches.
+    found = [person for person in found if person.lines] or found
+    if not found:
+        raise GraderError(
+            f"{where} is not on the roster and has no submission; {advice}"
+        )
+    if len(found) > 1:
+        raise GraderError(
+            f"{where} matches several students: "
+            f"{format_names(describe(p.student) for p in found)}; use a login, "
+            "ID or email address"
+        )
+    return found[0]
+
+
+def _apply_marks(people: list[Person], index: int, assignment: Assignment) -> None:
+    path = assignment.adjustments.path
+    directory = Directory([person.records for person in people])
+    for table in assignment.adjustments.tables:
+        name = table.blank.table
+        for who, value in table.values.items():
+            found = [people[i] for i in directory.find(who)]
+            advice = "" if found else directory.suggestion(who)
+            where = f'{path}: in [{name}], "{who}"'
+            person = _only(found, where, f"correct or remove that line ({advice})")
+            if (index, name) in person.marks:
+                raise GraderError(
+                    f"{path}: [{name}] has two lines for {describe(person.student)}; "
+                    "remove one"
+                )
+            person.marks[index, name] = value
+
+
 def _apply_adjustments(
     people: list[Person], index: int, assignment: Assignment
 ) -> None:
@@ -276,26 +313,16 @@ def _apply_adjustments(
     sections: dict[Person, str] = {}
     for who, adjustment in assignment.adjustments.students.items():
         found = [people[i] for i in directory.find(who)]
-        # An ambiguous submission may have the same name as the students it matches.
-        found = [person for person in found if person.lines] or found
-        if not found:
+        advice = "" if found else directory.suggestion(who)
+        where = f'{path}: ["{who}"]'
+        person = _only(found, where, f"correct or remove that section ({advice})")
+        if index in person.adjustments:
             raise GraderError(
-                f'{path}: ["{who}"] is not on the roster and has no submission; '
-                f"correct or remove that section ({directory.suggestion(who)})"
+                f"{path} has two sections for {describe(person.student)}; merge them"
             )
-        if len(found) > 1:
-            raise GraderError(
-                f'{path}: ["{who}"] matches several students: '
-                f"{format_names(describe(p.student) for p in found)}; use a login, "
-                "ID or email address"
-            )
-        if index in found[0].adjustments:
-            raise GraderError(
-                f"{path} has two sections for {describe(found[0].student)}; merge them"
-            )
-        found[0].adjustments[index] = adjustment
+        person.adjustments[index] = adjustment
         if adjustment.submission:
-            sections[found[0]] = who
+            sections[person] = who
     submissions = Directory([[student] for student in assignment.submitters])
     claims = {}
     for person, who in sections.items():
@@ -339,6 +366,8 @@ def match(assignments: Sequence[Assignment]) -> list[Person]:
     for index, assignment in enumerate(assignments):
         if assignment.adjustments.students:
             _apply_adjustments(people, index, assignment)
+        if assignment.adjustments.tables:
+            _apply_marks(people, index, assignment)
     people = list(filter(_has_data, people))
     remaining = set(people)
     for person in people:

@@ -39,7 +39,10 @@ def load(out: Path) -> Settings:
 
 
 def save(out: Path, settings: Settings) -> None:
-    write_shared(out / NAME, (json.dumps(asdict(settings), indent=1) + "\n").encode())
+    table = asdict(settings)
+    if settings.earlier_packages:  # the default, whose key earlier releases reject
+        del table["earlier_packages"]
+    write_shared(out / NAME, (json.dumps(table, indent=1) + "\n").encode())
 
 
 def numbered(lab: Lab, out: Path) -> Lab:

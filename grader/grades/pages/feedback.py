@@ -25,7 +25,9 @@ def _path(lab_results: LabResults, row: Row, entry: Entry) -> str:
     roster = lab_results.roster
     if roster is not None and not entry.lines:
         return ""
-    if roster is not None and (entry.result or entry.adjustment_notes):
+    if roster is not None and (
+        entry.result or entry.adjustment_notes or entry.has_marks
+    ):
         if participant := roster.students[entry.lines[0]].participant:
             return moodle_feedback_name(row.student.name, participant)
     # Canvas needs a file ID from the newest submission, even if that was refused.
@@ -40,10 +42,15 @@ def _page(members: list[Row], index: int, pages: Path) -> bytes:
     if len(members) == 1 and len(row.entries) == 1 and not is_group:
         return (pages / f"{row.student.file}.html").read_bytes()
     entry = row.entries[index].with_tests()
-    # The whole group sees this report, so it must not reveal one member's adjustments.
+    # The whole group sees this report, so it must not reveal one member's adjustments
+    # or marks.
     shared = {replace(m.entries[index].adjustment, submission="") for m in members}
     if len(shared) > 1 or (is_group and len(members) == 1):
         entry = replace(entry, adjustment=Adjustment())
+    marks = {member.entries[index].marks for member in members}
+    if is_group or len(members) > 1:
+        own = (m for m in entry.marks if m.shared and all(m in each for each in marks))
+        entry = replace(entry, marks=tuple(own))
     name = " and ".join(member.student.name for member in members)
     return student_page(Row(replace(row.student, name=name), (entry,))).encode("utf-8")
 

@@ -125,6 +125,31 @@ def _missing_grade_reason(result: Result) -> str:
 
 
 @dataclass(frozen=True)
+class MarkSummary:
+    """The class's marks for one question or the check-off, or the totals with marks."""
+
+    title: str
+    max: float
+    values: list[float]
+
+
+def _mark_summaries(lab_results: LabResults, entries: list[Entry]) -> list[MarkSummary]:
+    if not lab_results.marks:
+        return []
+    marks = [mark for entry in entries for mark in entry.marks]
+    found = [
+        MarkSummary(
+            blank.title,
+            blank.max,
+            [m.value for m in marks if m.table == blank.table and m.value is not None],
+        )
+        for blank in lab_results.marks
+    ]
+    totals = [entry.class_score for entry in entries if entry.class_score is not None]
+    return [*found, MarkSummary("Total with the code", lab_results.points, totals)]
+
+
+@dataclass(frozen=True)
 class LabSummary:
     """The overview's data for one lab."""
 
@@ -138,6 +163,7 @@ class LabSummary:
     part_means: list[tuple[Part, float]]
     fell: list[tuple[Row, Entry]]
     waivers: Waivers
+    marks: list[MarkSummary]
 
 
 def _lab_summary(
@@ -151,7 +177,7 @@ def _lab_summary(
     entries = [row.entries[index] for row in students]
     results = [entry.result for entry in entries if entry.result is not None]
     graded = sum(result.counts for result in results)
-    scores = [entry.score for entry in entries if entry.score is not None]
+    scores = [entry.code_score for entry in entries if entry.code_score is not None]
     ran = [result.spent_ms / 1000 for result in results if result.build is not None]
     numbers = {
         "graded": graded,
@@ -179,6 +205,7 @@ def _lab_summary(
         [(part, part_mean(part)) for part in lab.parts if graded],
         [(row, entry) for row, entry in zip(students, entries) if entry.fell_from],
         lab_results.waivers,
+        _mark_summaries(lab_results, entries),
     )
 
 
