@@ -63,14 +63,14 @@ def leaderboard(args: argparse.Namespace) -> int:
     from grader.grades.pages import leaderboard as boards
 
     out, course_results = arguments.stored(args)
-    if not args.lab:  # default to the lab with a race, if exactly one has measurements
+    if not args.lab:  # default to the labs that have measurements
         ranked = [
             lab_results
             for lab_results in course_results
             if boards.has_measures(lab_results.results)
         ]
+        course_results = ranked or course_results
         if len(ranked) == 1:
-            course_results = ranked
             out = ranked[0].folder
     found = boards.rank(class_results.rows(course_results), args.codes)
     if not found:

@@ -272,7 +272,7 @@ def parser() -> argparse.ArgumentParser:
     sub = add(
         "leaderboard",
         leaderboard,
-        "rank students by their race results",
+        "rank students by their results in the open tasks",
         "Print the rankings and write them to an HTML page. Gradescope shows the "
         "same numbers on its own leaderboard.",
         out=True,

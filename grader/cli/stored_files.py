@@ -20,7 +20,6 @@ from grader.grades.class_results import LabResults
 from grader.grades.directory import Directory
 from grader.grades.outdated import Outdated
 from grader.grading import reference_files, scheduler
-from grader.intake import answers_file
 from grader.intake.find_submissions import find_by_file_name, find_submissions
 from grader.intake.migrate_names import with_stored_names
 from grader.results import file_store, version
@@ -28,6 +27,7 @@ from grader.results import result as results
 from grader.results.reader import with_tests
 from grader.results.result import Result
 from grader.results.statuses import BuildStatus, Status
+from labs.course.questions import FILE_NAME
 
 
 def _stored_source(out: Path, result: Result) -> Source:
@@ -151,7 +151,7 @@ def extract(args: argparse.Namespace) -> int:
     lab_results, result = _find(args)
     files = file_store.files_of(lab_results.folder, result)
     if result.answers:
-        files[answers_file.NAME] = file_store.load(lab_results.folder, result.answers)
+        files[FILE_NAME] = file_store.load(lab_results.folder, result.answers)
     target = Path(args.to or lab_results.folder / "extracted" / result.student.file)
     existing = list(target.iterdir()) if target.exists() else []
     if any(not p.is_file() or files.get(p.name) != p.read_bytes() for p in existing):

@@ -44,6 +44,7 @@ from grader.results.result import STARTER, Result
 from grader.results.statuses import Status
 from grader.sandbox.slot import Level, SlotConfig
 from labs.course.lab import ROOT, SUITES, Lab
+from labs.course.questions import is_blank
 from labs.course.syllabus import describe_selection
 
 INFRA_TRIES = 2
@@ -277,12 +278,14 @@ class Grading:
         return fresh
 
     def _store_answers(self, fresh: Result, submission: Submission) -> None:
-        """Stores answers.md. A resubmission without it keeps the earlier answers."""
+        """Stores answers.md. If a resubmission lacks it or has only the blank form, the
+        earlier answers are kept."""
         if submission.answers is not None:
             fresh.answers = file_store.save_one(self.plan.out, submission.answers)
-            return
+            if not is_blank(submission.answers.decode()):
+                return
         stored = results.load(self.plan.out / "results" / f"{fresh.student.file}.json")
-        if stored is not None and stored.answers:
+        if stored is not None and stored.answers not in ("", fresh.answers):
             fresh.answers = stored.answers
             fresh.remarks.append(EARLIER_ANSWERS)
 

@@ -10,6 +10,7 @@ import os
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
+from grader.common.text import format_names
 from grader.intake import unpack_main
 from grader.intake.archives import MAX_CHAR_BYTES
 from grader.intake.file_names import is_renamed_answers
@@ -17,8 +18,8 @@ from grader.intake.folder_reader import FileRef, LoadedFile, Refusal
 from grader.intake.select_files import Folder, is_kit_file, lab_of_path
 from grader.intake.source_text import decode_source
 from labs.course.lab import Lab
+from labs.course.questions import FILE_NAME, is_blank
 
-NAME = "answers.md"
 CANDIDATES_MAX = 16  # per upload
 
 
@@ -26,10 +27,6 @@ CANDIDATES_MAX = 16  # per upload
 class _Candidate:
     loaded: LoadedFile
     text: bytes  # in UTF-8
-
-    @property
-    def lines(self) -> frozenset[bytes]:
-        return frozenset(line.strip() for line in self.text.splitlines()) - {b""}
 
 
 def may_be_answers(parts: tuple[str, ...], lab: Lab) -> bool:
@@ -86,12 +83,12 @@ def choose(
             except Refusal:
                 unusable.append(loaded)
                 continue
-            rank = (age, not adjacent, named != lab.id, loaded.name != NAME)
+            rank = (age, not adjacent, named != lab.id, loaded.name != FILE_NAME)
             ranked.append(((*rank, -len(text)), _Candidate(loaded, text)))
     remarks = [
         f"{loaded.quoted_path} was ignored, because it is not a readable text file of "
-        f"at most {lab.limits.source_kb} KB. Submit {NAME} as plain text (UTF-8). This "
-        "does not affect the tests."
+        f"at most {lab.limits.source_kb} KB. Submit {FILE_NAME} as plain text (UTF-8). "
+        "This does not affect the tests."
         for loaded in unusable[:1]
     ]
     found = _distinct([each for _, each in sorted(ranked, key=lambda pair: pair[0])])
@@ -99,23 +96,19 @@ def choose(
         return None, remarks
     used, *others = (each.loaded for each in found)
     ignored = [each.quoted_path for each in others if each.parts != used.parts]
-    if used.name != NAME or ignored:
-        remark = f"{used.quoted_path} was used as {NAME}"
+    if used.name != FILE_NAME or ignored:
+        remark = f"{used.quoted_path} was used as {FILE_NAME}"
         if ignored:
             verb = "differ and were" if ignored[1:] else "differs and was"
-            remark += f"; {' and '.join(ignored)} {verb} ignored"
+            remark += f"; {format_names(ignored, 3)} {verb} ignored"
         remarks.append(remark + ".")
     return found[0].text, remarks
 
 
 def _distinct(found: list[_Candidate]) -> list[_Candidate]:
-    """Removes duplicates, and each file whose lines all occur in a longer one. Such a
-    file is the blank form or an earlier draft."""
-    by_lines: dict[frozenset[bytes], _Candidate] = {}
-    for each in found[:CANDIDATES_MAX]:
-        by_lines.setdefault(each.lines, each)
-    return [
-        each
-        for lines, each in by_lines.items()
-        if not any(lines < other for other in by_lines)
-    ]
+    """Removes copies that differ only in whitespace. Also removes the blank form,
+    unless there is nothing else."""
+    by_words: dict[bytes, _Candidate] = {}
+    for each in [c for c in found if not is_blank(c.text.decode())] or found[:1]:
+        by_words.setdefault(b"".join(each.text.split()), each)
+    return list(by_words.values())

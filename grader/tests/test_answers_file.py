@@ -16,9 +16,11 @@ from grader.tests.conftest import Course, call
 from grader.tests.packing import tarred, zip_of
 from grader.tests.test_platforms import GOOD, both_forms, write_files
 from grader.tests.test_stored_files import change_the_tests, grade
+from labs.course.lab import lab_of
+from labs.course.questions import blank_file
 
-BLANK = b"## Question 1\n\nWhy?\n\n## Question 2\n\nHow?\n"
-FILLED = BLANK.replace(b"Why?\n", "Why?\n\nCafé – because.\n".encode())
+BLANK = blank_file(lab_of("lab1")).encode()
+FILLED = BLANK + "Café – because.\n".encode()
 OTHER = BLANK + b"\nLike this.\n"
 HASH = Submission({"ring.c": GOOD}).hash
 
@@ -123,11 +125,16 @@ def test_new_answers_are_stored_without_a_regrade(course: Course) -> None:
         assert course.result("ada").summary() == first.summary()
 
 
-def test_answers_survive_a_resubmission_without_them(course: Course) -> None:
+@pytest.mark.parametrize("blank", [False, True])
+def test_answers_survive_a_resubmission_without_them(
+    course: Course, blank: bool
+) -> None:
     file = course.add_submission("ada") / "answers.md"
     file.write_bytes(FILLED)
     grade(course)
     file.unlink()
+    if blank:
+        file.write_bytes(BLANK)
     course.add_submission("ada", "Ring.Finds fail")
     grade(course)
     assert stored(course) == FILLED.decode()
