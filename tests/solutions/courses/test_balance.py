@@ -21,7 +21,7 @@ ANNOUNCED_LINES = {
 }
 MAX_GROWTH = 0.10
 WRITTEN_SHARE = 0.02  # the share of the growth that is reserved for written answers
-OPEN_TASKS = {("lab5", "H")}
+OPEN_TASKS = {("lab4", "H"), ("lab5", "H")}
 
 each_course = pytest.mark.parametrize("name", ANNOUNCED_LINES)
 each_track = pytest.mark.parametrize("track", syllabus.TRACKS)
