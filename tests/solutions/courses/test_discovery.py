@@ -1,0 +1,66 @@
+"""Checks that students can find the lost write of lab 3 before they implement dots.
+
+The handout's experiment comes between parts C and E, so its commands must work while
+dvv.c is still the starter file.
+"""
+
+from __future__ import annotations
+
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from handouts.plots import lab3_plot
+from handouts.tools import directives
+from labs.course import syllabus
+from labs.course.lab import ROOT, lab_of
+from labs.course.merged_source import whole
+
+pytestmark = pytest.mark.xdist_group("discovery")
+
+CORE = syllabus.chosen(lab_of("lab3"), syllabus.Syllabus("core"))
+SOURCE = "build/discovery"
+
+
+def make(*words: str) -> str:
+    command = ["make", "-s", f"SRC={SOURCE}", *words]
+    process = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
+    assert process.returncode == 0, process.stdout + process.stderr
+    return process.stdout
+
+
+@pytest.fixture(scope="module", autouse=True)
+def solved_up_to_part_c() -> None:
+    (ROOT / SOURCE).mkdir(parents=True, exist_ok=True)
+    for file in CORE.files:
+        unsolved = file in ("dvv.c", "cart.c")
+        text = syllabus.starter_of(CORE, file) if unsolved else whole(file)
+        (ROOT / SOURCE / file).write_text(text, "utf-8")
+
+
+def test_the_scenario_runs() -> None:
+    make("scenario", "SCENARIO=tests/scenarios/lab3-lost-write.scenario")
+
+
+def test_the_search_finds_the_lost_write() -> None:
+    output = make("search-lab3", "T=Race.LosesAWrite", "SEED=0x1")
+    assert "found  Race.LosesAWrite" in output
+
+
+def test_the_figure_shows_the_losses_without_dots(tmp_path: Path) -> None:
+    program = f"build/hosts/{SOURCE.replace('/', '_')}/lab3-figures"
+    make(program)
+    arguments = [f"--program={ROOT / program}", f"--out={tmp_path}", "--rounds=64"]
+    assert lab3_plot.FIGURES.main(arguments) == 0
+    page = (tmp_path / "index.html").read_text("utf-8")
+    assert "vector clocks, one coordinator" in page
+    assert "dots, one coordinator" not in page and "With dots" not in page
+
+
+def test_the_handout_explains_the_race_only_after_the_experiment() -> None:
+    text = directives.expand(CORE)
+    steps = ["{#part-c}", "lab3-lost-write", "Race.LosesAWrite", "make figures-lab3"]
+    steps += ["figures/lab3-race.svg", "The root cause", "{#part-e}"]
+    positions = [text.index(step) for step in steps]
+    assert positions == sorted(positions)
