@@ -30,9 +30,11 @@ def draw_tokens(random: Random) -> dict[int, int]:
     return dict(zip(positions, owners))
 
 
-def draw_keys(random: Random, count: int) -> dict[str, int]:
-    positions = sorted(random.sample(range(0, SIZE, 4), count))
-    return {name: p + random.choice((0, 2, 2)) for name, p in zip("abc", positions)}
+def draw_keys(random: Random) -> dict[str, int]:
+    """Draws two keys that are far apart. A key may have the position of a token."""
+    first = random.randrange(0, SIZE, 2)
+    second = (first + random.randrange(20, SIZE - 18, 2)) % SIZE
+    return dict(zip("ab", sorted((first, second))))
 
 
 def scaled(positions: Iterable[int]) -> list[int]:
@@ -83,7 +85,7 @@ def picture(tokens: Tokens, keys: Mapping[str, int], partitioned: bool = False) 
 
 
 def preference_lists(random: Random, runner: Runner) -> Prediction:
-    tokens, keys = draw_tokens(random), draw_keys(random, 2)
+    tokens, keys = draw_tokens(random), draw_keys(random)
     return Prediction(
         f"A ring uses strategy 1. {SETTING}",
         picture(tokens, keys),
@@ -94,7 +96,7 @@ def preference_lists(random: Random, runner: Runner) -> Prediction:
 
 
 def after_leaving(random: Random, runner: Runner) -> Prediction:
-    tokens, keys = draw_tokens(random), draw_keys(random, 2)
+    tokens, keys = draw_tokens(random), draw_keys(random)
     leaving = random.choice(NODES)
     setup = [*open_ring(0, tokens), ("ring_leave", 0, leaving)]
     return Prediction(
@@ -107,7 +109,7 @@ def after_leaving(random: Random, runner: Runner) -> Prediction:
 
 
 def with_partitions(random: Random, runner: Runner) -> Prediction:
-    tokens, keys = draw_tokens(random), draw_keys(random, 2)
+    tokens, keys = draw_tokens(random), draw_keys(random)
     return Prediction(
         f"A ring uses strategy 2 with Q = {PARTITIONS}, so its partitions begin at 0, "
         f"8, 16 and so on (dashed lines). {SETTING}",

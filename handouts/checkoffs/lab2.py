@@ -14,7 +14,7 @@ from handouts.checkoffs.sheet import Prediction, Topic
 from handouts.checkoffs.steps import BETWEEN_STEPS, Cluster, Step
 
 # Each pair is N and the size of both quorums.
-WEAK, STRICT = ((3, 1), (4, 2), (5, 2)), ((3, 2), (5, 3))
+WEAK, STRICT = ((4, 2), (5, 2)), ((3, 2), (5, 3))
 
 
 def register(n: int, quorum: int) -> Cluster:
@@ -33,15 +33,14 @@ def draw_puts(random: Random, cluster: Cluster, count: int) -> list[Step]:
     the puts may lack a quorum."""
     puts = [draw_step(random, cluster, cluster.n, "a")]
     previous = set(cluster.owners)
-    failing = random.randrange(2 * count) if cluster.w > 1 else None
+    failing = random.randrange(2 * count)
     for index, value in enumerate("bcd"[:count]):
         if index == failing:
             puts.append(draw_step(random, cluster, cluster.w - 1, value))
             continue
-        while previous.isdisjoint(
-            (put := draw_step(random, cluster, cluster.w, value)).up
-        ):
-            pass
+        put = draw_step(random, cluster, cluster.w, value)
+        while previous.isdisjoint(put.up) or previous == set(put.up):
+            put = draw_step(random, cluster, cluster.w, value)
         puts.append(put)
         previous = set(put.up)
     return puts
@@ -53,7 +52,11 @@ def setting(cluster: Cluster) -> str:
 
 def weak_quorums(random: Random, runner: Runner) -> Prediction:
     cluster = register(*random.choice(WEAK))
-    plan = [*draw_puts(random, cluster, 3), draw_step(random, cluster, cluster.r)]
+    plan = draw_puts(random, cluster, 3)
+    latest = [put for put in plan if len(put.up) == cluster.w][-1]
+    # Few gets would be stale by chance, so prefer one that misses the latest put.
+    gets = [draw_step(random, cluster, cluster.r) for _ in range(5)]
+    plan.append(min(gets, key=lambda get: not set(get.up).isdisjoint(latest.up)))
     script = cluster.script(plan)
     return Prediction(
         f"{setting(cluster)} {BETWEEN_STEPS}",
@@ -103,10 +106,10 @@ def next_message(random: Random, runner: Runner) -> Prediction:
             break
     return Prediction(
         f"{setting(cluster)} {BETWEEN_STEPS} The picture stops when node {get.at} has "
-        'received the "value" replies shown.',
+        'received the "value" replies shown. A version is written as counter.writer.',
         cluster.picture(plan, replies),
         f'Apart from "read?", what does node {get.at} send next: the reply to the '
-        "client, or a message to a replica? Give the kind of message and its value.",
+        "client, or a message to replicas? Give only its kind and its value.",
         answer,
         {"cluster": cluster, "steps": plan},
         script,

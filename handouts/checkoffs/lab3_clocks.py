@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Mapping, Sequence
 from random import Random
 
@@ -16,8 +17,18 @@ NODES = (1, 2, 3, 4)
 BEFORE = 2
 ORDERS = {1: "equal", BEFORE: "before", 3: "after", 4: "concurrent"}  # see vclock.h
 NOTATION = "Write a clock as <node:counter ...>."
-# The rows of a history. The versions in a row descend from versions in the row before.
-LEVELS = (("A",), ("B", "C"), ("D", "E", "F"), ("G",))
+# The columns of a history's picture.
+LEVELS = ("A", "BC", "DEF", "G")
+# The alternative sets of versions that each put may have read. No two arrows can cross.
+PARENTS = {
+    "A": [""],
+    "B": ["A"],
+    "C": ["A"],
+    "D": ["B"],
+    "E": ["B", "C", "BC", "BC"],
+    "F": ["C"],
+    "G": ["DE", "DF", "EF"],
+}
 
 Write = tuple[int, Sequence[str]]  # the coordinator, and the versions that were read
 Clock = Mapping[int, tuple[int, int]]  # maps nodes to their counters and timestamps
@@ -39,14 +50,12 @@ def draw_history(random: Random) -> dict[str, Write]:
     while True:
         history: dict[str, Write] = {}
         ancestors: dict[str, set[str]] = {}
-        for before, level in zip(((), *LEVELS), LEVELS):
-            for name in level:
-                count = 2 if name == "G" else random.choice((1, 1, 2))
-                read = sorted(random.sample(before, min(count, len(before))))
-                ancestors[name] = set(read).union(*(ancestors[each] for each in read))
-                busy = {history[v][0] for v in history.keys() - ancestors[name]}
-                if free := [node for node in NODES if node not in busy]:
-                    history[name] = random.choice(free), read
+        for name, choices in PARENTS.items():
+            read = random.choice(choices)
+            ancestors[name] = set(read).union(*(ancestors[each] for each in read))
+            busy = {history[v][0] for v in history.keys() - ancestors[name]}
+            if free := [node for node in NODES if node not in busy]:
+                history[name] = random.choice(free), read
         if len(history) == len(ancestors):
             return history
 
@@ -94,12 +103,16 @@ def clocks_of_history(random: Random, runner: Runner) -> Prediction:
     )
 
 
+def draw_counters(random: Random) -> list[tuple[int, ...]]:
+    """Draws five different clocks, at least one of which is before another."""
+    counters = random.sample(list(itertools.product((1, 2, 3), repeat=3)), 4)
+    lower = list(random.choice(counters))
+    lower[random.randrange(3)] = 0
+    return random.sample([*counters, tuple(lower)], 5)
+
+
 def ancestors(random: Random, runner: Runner) -> Prediction:
-    counters: list[tuple[int, ...]] = []
-    while len(counters) < 5:
-        drawn = tuple(random.randrange(4) for _ in NODES[:3])
-        if sum(drawn) >= 2 and drawn not in counters:
-            counters.append(drawn)
+    counters = draw_counters(random)
     clocks = {
         name: {node: (counter, 1) for node, counter in zip(NODES, row) if counter}
         for name, row in zip("ABCDE", counters)
@@ -126,7 +139,8 @@ def ancestors(random: Random, runner: Runner) -> Prediction:
 
 def truncation(random: Random, runner: Runner) -> Prediction:
     times = random.sample(range(10, 60, 5), len(NODES))
-    writer, later = random.choice(NODES), random.choice((60, 70, 80))
+    oldest = NODES[times.index(min(times))]  # a put here causes a false conflict
+    writer, later = random.choice((oldest, *NODES)), random.choice((60, 70, 80))
     first = {node: (random.randint(1, 4), time) for node, time in zip(NODES, times)}
     second = {**first, writer: (first[writer][0] + 1, later)}
     most = random.choice((2, 3))

@@ -56,10 +56,10 @@ def own_coordinators(random: Random, cluster: Cluster, count: int) -> dict[str, 
     return dict(zip(CLIENTS, random.sample(cluster.owners, count)))
 
 
-def siblings(random: Random, runner: Runner) -> Prediction:
-    cluster = Cluster("vclock", NODES, 3, 2, 2)
-    plan = draw_writes(random, cluster, own_coordinators(random, cluster, 3), gets=3)
-    plan.append(draw_step(random, cluster, "dave", random.choice(NODES)))
+def last_get(
+    random: Random, runner: Runner, cluster: Cluster, writes: list[Step]
+) -> Prediction:
+    plan = [*writes, draw_step(random, cluster, "dave", random.choice(NODES))]
     script = cluster.script(plan)
     return Prediction(
         setting(cluster),
@@ -69,6 +69,12 @@ def siblings(random: Random, runner: Runner) -> Prediction:
         {"cluster": cluster, "steps": plan},
         script,
     )
+
+
+def siblings(random: Random, runner: Runner) -> Prediction:
+    cluster = Cluster("vclock", NODES, 3, 2, 2)
+    plan = draw_writes(random, cluster, own_coordinators(random, cluster, 3), gets=2)
+    return last_get(random, runner, cluster, plan)
 
 
 def stored_clocks(random: Random, runner: Runner) -> Prediction:
@@ -120,17 +126,8 @@ def shared_coordinator(random: Random, runner: Runner) -> Prediction:
     cluster = Cluster("dvv", NODES, 3, 2, 2)
     shared = random.choice(NODES)
     coordinators = dict(zip(CLIENTS, (shared, shared, random.choice(NODES))))
-    plan = draw_writes(random, cluster, coordinators, gets=random.choice((2, 3)))
-    plan.append(draw_step(random, cluster, "dave", random.choice(NODES)))
-    script = cluster.script(plan)
-    return Prediction(
-        setting(cluster),
-        cluster.picture(plan),
-        "Which values does the last get return?",
-        steps.last_result(runner.scenario(script)),
-        {"cluster": cluster, "steps": plan},
-        script,
-    )
+    plan = draw_writes(random, cluster, coordinators, gets=2)
+    return last_get(random, runner, cluster, plan)
 
 
 TOPICS = [

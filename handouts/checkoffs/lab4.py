@@ -47,7 +47,8 @@ def suspicion(random: Random, runner: Runner) -> Prediction:
             chart.point(time)
     return Prediction(
         f"A detector has patience_ms = {timeout}, probe_ms = {probe} and probe_most_ms "
-        f"= {cap}. The picture shows all calls, which concern a single peer.",
+        f"= {cap}. The picture shows all calls, which concern a single peer. That peer "
+        "has never been slow, so its timeout is patience_ms.",
         chart.finish(),
         "From what time on is the peer suspected? What time does detector_next give "
         "after the last call?",
@@ -83,17 +84,16 @@ def hinted_handoff(random: Random, runner: Runner) -> Prediction:
     at, *others = random.sample(cluster.owners, 3)
     # If two owners and a fallback node were down, the order in which they time out
     # would affect the hints.
-    down = random.choice(
-        (others, others, [others[0], order[3]], [others[0], *order[3:5]])
-    )
-    plan = [Step(tuple(node for node in order if node not in down), "alice", at, "a")]
-    for _ in range(2):
-        plan.append(Step(tuple(random.sample(order, random.choice((3, 4))))))
+    down = random.choice((others, others, others, [others[0], order[3]]))
+    put = Step(tuple(node for node in order if node not in down), "alice", at, "a")
+    # There is no third step, because a restart can undo the deletion of a hint.
+    absent = {random.choice(cluster.owners), random.choice(order[3:])}
+    plan = [put, Step(tuple(node for node in order if node not in absent))]
     script = cluster.script(plan)
     return Prediction(
         f"A store has {cluster.quorums}, with sloppy quorums and without anti-entropy. "
-        "The columns are in the order of the key's preference list. Each step runs "
-        "until nothing more happens, and then all nodes restart.",
+        "The columns are in the order of the key's preference list. The put tries "
+        f"fallback nodes until it succeeds. {BETWEEN_STEPS}",
         cluster.picture(plan),
         "At the end, which nodes hold the value as owners? Which hold a hint, and for "
         "whom?",
@@ -187,10 +187,11 @@ def merkle_descent(random: Random, runner: Runner) -> Prediction:
     return Prediction(
         "The table counts the keys of two Merkle trees by the first hex digit of their "
         "positions. The trees are equal, except for three keys that only B has. The "
-        "last row shows the positions of these keys. MERKLE_LEAF_MAX is 16.",
+        "last row shows their positions. MERKLE_LEAF_MAX is 16, and no subtree with a "
+        "two-digit path has more keys than that.",
         pictures.table("The keys of two Merkle trees", rows),
         "A compares B's description of the root with its own tree, and then descends "
-        "as merkle_compare directs. Which subtrees does it request? Give their paths.",
+        "as merkle_compare directs. List the paths of all subtrees that it requests.",
         listed(sorted(requested[1:])),
         {"shared": shared, "extra": list(extra.values())},
     )
@@ -216,7 +217,7 @@ TOPICS = [
         "C",
         hinted_handoff,
         "Hints go to the first running non-owners. A hint survives restarts, and is "
-        "delivered and deleted only in a step in which its holder and owner are up.",
+        "delivered and deleted only when its holder and its owner are both up.",
     ),
     Topic(
         "Merkle trees",

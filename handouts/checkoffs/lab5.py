@@ -39,29 +39,22 @@ def percentiles(runner: Runner, setup: list[Call], *percents: float) -> list[str
     return [f"{round(reply[1] / MS)} ms" for reply in replies]
 
 
-def bars(series: Mapping[str, Counts]) -> str:
-    """Draws a bar chart for each series. The scale keeps small counts visible."""
-    elements, top = [], 0
-    height = 95 if len(series) > 1 else 140
-    for name, counts in series.items():
-        base = top + height - 20
+def bars(counts: Counts) -> str:
+    """Draws a bar chart, on a scale that keeps small counts visible."""
+    base = 120
+    elements = [
+        pictures.remark(2, base - 6, "requests", "start"),
+        pictures.remark(2, base + 14, "latency", "start"),
+        svg.line((0, base), (pictures.WIDTH, base), BLACK),
+    ]
+    for index, (ms, count) in enumerate(counts.items()):
+        x, height = 120 + 66 * index, 100 * (count / 1000) ** 0.3
         elements += [
-            svg.text(2, top + 16, name, "start", bold=True),
-            pictures.remark(2, base - 6, "requests", "start"),
-            pictures.remark(2, base + 14, "latency", "start"),
-            svg.line((0, base), (pictures.WIDTH, base), BLACK),
+            svg.rect(x - 20, base - height, 40, height, pictures.SHADE, stroke=BLACK),
+            svg.text(x, base - height - 4, str(count)),
+            svg.text(x, base + 14, f"{ms} ms"),
         ]
-        for index, (ms, count) in enumerate(counts.items()):
-            x, length = 120 + 66 * index, (height - 40) * (count / 1000) ** 0.3
-            elements += [
-                svg.rect(
-                    x - 20, base - length, 40, length, pictures.SHADE, stroke=BLACK
-                ),
-                svg.text(x, base - length - 4, str(count)),
-                svg.text(x, base + 14, f"{ms} ms"),
-            ]
-        top += height
-    return pictures.document("Numbers of requests by latency", top, elements)
+    return pictures.document("Numbers of requests by latency", base + 20, elements)
 
 
 def tail_percentiles(random: Random, runner: Runner) -> Prediction:
@@ -70,7 +63,7 @@ def tail_percentiles(random: Random, runner: Runner) -> Prediction:
     p99, p999 = percentiles(runner, record(0, counts), 99, 99.9)
     return Prediction(
         "A histogram has recorded these 1,000 requests.",
-        bars({"": counts}),
+        bars(counts),
         "What does histogram_percentile give for the 99th and the 99.9th percentile? "
         + ROUNDED,
         f"99th: {p99}; 99.9th: {p999}",
@@ -81,11 +74,15 @@ def tail_percentiles(random: Random, runner: Runner) -> Prediction:
 def merged_percentile(random: Random, runner: Runner) -> Prediction:
     busy = draw_counts(random, [random.randint(1, 5) for _ in range(3)], 900)
     slow = draw_counts(random, [random.randint(1, 5) for _ in range(3)], 100)
+    latencies = sorted({*busy, *slow})
+    rows = [["ms", *map(str, latencies)]]
+    for name, counts in ("node 1", busy), ("node 2", slow):
+        rows.append([name, *(str(counts.get(ms, "")) for ms in latencies)])
     setup = [*record(0, busy), *record(1, slow), ("histogram_merge", 0, 1)]
     return Prediction(
-        "Node 1 has recorded 900 requests, and node 2 has recorded 100. "
-        "histogram_merge combines their histograms.",
-        bars({"node 1": busy, "node 2": slow}),
+        "Node 1 has recorded 900 requests, and node 2 has recorded 100. The table "
+        "counts them by latency. histogram_merge combines the two histograms.",
+        pictures.table("Numbers of requests by latency", rows, 70),
         f"What is the 99th percentile of the merged histogram? {ROUNDED}",
         percentiles(runner, setup, 99)[0],
         {"counts": (busy, slow)},
@@ -117,8 +114,8 @@ def stall(random: Random, runner: Runner) -> Prediction:
 
 
 def hedged_reads(random: Random, runner: Runner) -> Prediction:
-    delay, budget = random.choice((6, 8, 10)), random.choice((250, 400, 500))
-    starts = sorted(random.sample(range(0, 36, 3), 6))
+    delay, budget = random.choice((6, 8, 10)), random.choice((400, 500, 600))
+    starts = sorted(random.sample(range(0, 33, 3), 5))
     # A reply never coincides with the start of a read or with the end of a delay.
     busy = {time for start in starts for time in (start, start + delay)}
     latencies = random.sample((2, 4, 12, 14, 16, 18, 20), len(starts))

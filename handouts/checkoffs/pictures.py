@@ -51,25 +51,24 @@ class Timeline:
 
     def row(self, label: str) -> None:
         self.y += self.ROW
-        self.elements += [
-            svg.text(2, self.y + 4, label, "start"),
-            svg.line((self.LEFT, self.y), (self.RIGHT, self.y), RULE),
-        ]
+        self.elements.append(svg.text(2, self.y + 4, label, "start"))
+        bottom = self.y + 9
+        self.elements.append(svg.line((0, bottom), (WIDTH, bottom), RULE))
 
     def point(self, ms: int) -> None:
         self.elements += [
-            svg.circle((self.x(ms), self.y), 3.5, BLACK),
-            svg.text(self.x(ms), self.y - 7, str(ms)),
+            svg.circle((self.x(ms), self.y + 3), 3.5, BLACK),
+            svg.text(self.x(ms), self.y - 4, str(ms)),
         ]
 
     def span(self, start_ms: int, end_ms: int) -> None:
         left, right = self.x(start_ms), self.x(end_ms)
         self.elements += [
             svg.rect(left, self.y - 4, right - left, 8, SHADE, stroke=BLACK),
-            svg.outlined_text(left - 4, self.y + 4, str(start_ms), "end"),
-            svg.outlined_text(right + 4, self.y + 4, str(end_ms), "start"),
+            svg.text(left - 4, self.y + 4, str(start_ms), "end"),
+            svg.text(right + 4, self.y + 4, str(end_ms), "start"),
         ]
 
     def finish(self) -> str:
-        caption = remark(self.RIGHT, self.y + 22, "time in ms →", "end")
+        caption = remark(self.RIGHT, self.y + 23, "time in ms →", "end")
         return document(self.title, self.y + 28, [*self.elements, caption])

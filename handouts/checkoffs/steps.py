@@ -17,12 +17,12 @@ from handouts.diagrams import svg
 from handouts.diagrams.svg import BLACK, WHITE
 
 BETWEEN_STEPS = (
-    "Each step runs until nothing more happens. Then all nodes restart, so no message "
-    "is retried in a later step."
+    "Each step lasts until no stored value changes any more. Between steps, nodes keep "
+    "only their stores, so old messages are not retried."
 )
 LEGEND = "● coordinator    ○ up    ✕ down"
-HEADER, ROW, COLUMNS_LEFT = 32, 20, 190
-LABEL_MAX = 32  # the number of characters that fit to the left of the columns
+HEADER, ROW, COLUMNS_LEFT = 32, 20, 235
+LABEL_MAX = 38  # the number of characters that fit to the left of the columns
 
 
 @dataclass(frozen=True)
@@ -99,8 +99,8 @@ class Cluster:
                     elements.append(svg.cross((x[node], y), BLACK))
         for reply in replies:
             y += ROW
-            text = _contents(reply)[:LABEL_MAX]
-            elements.append(pictures.remark(18, y + 4, text, "start"))
+            text = f"from {reply['n']}: {_contents(reply)}"[:LABEL_MAX]
+            elements.append(svg.text(2, y + 4, text, "start"))
             start, tip = (x[reply["n"]], y - 3), (x[reply["to"]], y + 3)
             elements += [svg.circle(start, 2, BLACK), svg.arrow(start, tip, BLACK)]
         elements.append(pictures.remark(WIDTH - 2, y + ROW + 4, LEGEND, "end"))
