@@ -92,11 +92,10 @@ def hinted_handoff(random: Random, runner: Runner) -> Prediction:
     script = cluster.script(plan)
     return Prediction(
         f"A store has {cluster.quorums}, with sloppy quorums and without anti-entropy. "
-        "The columns are in the order of the key's preference list. The put tries "
-        f"fallback nodes until it succeeds. {BETWEEN_STEPS}",
+        "The columns follow the preference list. The put tries fallback nodes until it "
+        f"succeeds. {BETWEEN_STEPS}",
         cluster.picture(plan),
-        "At the end, which nodes hold the value as owners? Which hold a hint, and for "
-        "whom?",
+        "Which owners hold the value at the end? Who holds a hint, and for whom?",
         steps.holdings(runner.scenario(script), order),
         {"cluster": cluster, "steps": plan},
         script,

@@ -17,8 +17,8 @@ from handouts.diagrams import svg
 from handouts.diagrams.svg import BLACK, WHITE
 
 BETWEEN_STEPS = (
-    "Each step lasts until no stored value changes any more. Between steps, nodes keep "
-    "only their stores, so old messages are not retried."
+    "Each step lasts until the stores stop changing. Between steps, nodes keep only "
+    "their stores, so nothing is retried."
 )
 LEGEND = "● coordinator    ○ up    ✕ down"
 HEADER, ROW, COLUMNS_LEFT = 32, 20, 235
