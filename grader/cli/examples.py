@@ -22,6 +22,7 @@ from pathlib import Path
 from typing import Sequence
 
 from grader.common.errors import GraderError
+from labs.course import questions
 from labs.course.lab import ROOT, Lab, read_toml, with_split
 from labs.course.merged_source import whole
 from labs.course.mutant_edits import apply_edits
@@ -103,6 +104,17 @@ def _attacks(lab: Lab, root: Path, every: bool) -> list[Path]:
     return [path for _, path in sorted(found)]
 
 
+def _answers(lab: Lab, index: int) -> dict[str, str]:
+    """Returns an answers.md for the first few examples: the model answers, only their
+    first sentences, and the blank file."""
+    models = [question.model_answer for question in questions.assigned(lab)]
+    openings = [model.partition(". ")[0] + "." for model in models]
+    examples: list[list[str]] = [models, openings, []]
+    if not models or index >= len(examples):
+        return {}
+    return {questions.FILE_NAME: questions.filled_file(lab, examples[index])}
+
+
 def _write_incorrect(lab: Lab, out: Path, mutants: int, root: Path) -> int:
     count = 0
     found = sorted((root / "tests/solutions/mutants" / lab.id).glob("*.toml"))
@@ -110,7 +122,8 @@ def _write_incorrect(lab: Lab, out: Path, mutants: int, root: Path) -> int:
     rest = [path for path in found if path not in first]
     step = max(1, len(rest) // mutants) if mutants else 1
     for mutant in [*first, *rest[::step]][:mutants]:
-        _write(out / f"{lab.id}-wrong-{mutant.stem}", mutated(mutant, lab, root))
+        files = mutated(mutant, lab, root) | _answers(lab, count)
+        _write(out / f"{lab.id}-wrong-{mutant.stem}", files)
         count += 1
     if lab.needs and all((root / "solution" / f).is_file() for f in lab.files):
         # A correct submission whose files from earlier labs do not compile.

@@ -20,8 +20,7 @@ THREE = ["It took 84 ms.", "No", "W = 1.\n\n    cut 1 from 2\n\nSo R > 2."]
 
 
 def filled(answers: list[str], lab: Lab = LAB) -> str:
-    first, *rest = blank_file(lab).split(PROMPT)
-    return first + "".join(f"{PROMPT}\n{a}{text}" for a, text in zip(answers, rest))
+    return questions.filled_file(lab, answers)
 
 
 def parsed(text: str) -> list[str]:

@@ -95,6 +95,15 @@ def test_make_points_out_the_answers_of_another_lab(
     assert answers.read_text() == text
 
 
+def test_the_practice_command_has_its_modules(packed: Path, tmp_path: Path) -> None:
+    script = (
+        "import handouts.checkoffs.__main__ as main, pathlib; "
+        "print(main.load_lab(pathlib.Path('labs/lab1-ring/lab.toml')).id)"
+    )
+    command = ["/usr/bin/python3", "-E", "-c", script]
+    assert subprocess.check_output(command, cwd=unpack(packed, tmp_path)) == b"lab1\n"
+
+
 def test_git_ignores_build_products(packed: Path, tmp_path: Path) -> None:
     home = unpack(packed, tmp_path)
     make(home, "help")

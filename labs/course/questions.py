@@ -8,10 +8,12 @@ that file has no questions.
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from enum import IntEnum
 from functools import cache
 from hashlib import sha256
+from itertools import zip_longest
 from pathlib import Path
 
 from labs.course.errors import UserError
@@ -117,6 +119,13 @@ def blank_file(lab: Lab) -> str:
     return f"{TITLE.format(lab=lab.id, checksum=_checksum(body))}\n\n{body}"
 
 
+def filled_file(lab: Lab, answers: Sequence[str]) -> str:
+    """Returns an answers.md with these answers to the first questions."""
+    first, *rest = blank_file(lab).split(PROMPT)
+    pairs = zip_longest(answers, rest, fillvalue="")
+    return first + "".join(f"{PROMPT}\n{answer}{text}" for answer, text in pairs)
+
+
 def _checksum(body: str) -> str:
     return sha256("".join(body.split()).encode(errors="replace")).hexdigest()[:8]
 
@@ -202,30 +211,41 @@ def _code_lines(lines: list[str]) -> set[int]:
     return found
 
 
-@cache
-def _identifiers(lab_id: str, root: Path) -> tuple[dict[str, Question], ...]:
-    """Indexes all questions by title and by first words. The lab's own questions take
-    precedence."""
-    known = sorted(of_all_labs(root), key=lambda question: question.lab == lab_id)
-    titles = {words(each.title): each for each in known}
-    return titles, {_first_words(words(each.text)): each for each in known}
+@dataclass(frozen=True)
+class Index:
+    """Finds a question by its number in the course, or among all labs by its words."""
+
+    numbers: dict[int, Question]
+    titles: dict[str, Question]
+    openings: dict[str, Question]
+
+
+def _index(lab: Lab) -> Index:
+    # If two labs use the same title, this lab's question takes precedence.
+    known = sorted(of_all_labs(lab.root), key=lambda question: question.lab == lab.id)
+    return Index(
+        dict(enumerate(assigned(lab), 1)),
+        {words(each.title): each for each in known},
+        {_first_words(_given_words(each.text)): each for each in known},
+    )
+
+
+_given_words = cache(words)  # only for the text of blank files
 
 
 def _first_words(text: str) -> str:
     return " ".join(text.split(" ", FIRST_WORDS)[:FIRST_WORDS])
 
 
-def _marker(lab: Lab, lines: list[str], index: int) -> Marker | None:
-    line = lines[index]
-    titles, openings = _identifiers(lab.id, lab.root)
+def _marker(known: Index, line: str, index: int) -> Marker | None:
     label = LABEL.fullmatch(line)
     text = words(line)
     for candidate in (text, words(label["rest"])) if label else (text,):
-        question = titles.get(candidate)
+        question = known.titles.get(candidate)
         # Any other question's title could also be a heading in an answer.
-        if question and (label and label["word"] or question in assigned(lab)):
+        if question and (label and label["word"] or question in known.numbers.values()):
             return Marker(index, question, Evidence.TITLE, "")
-        if question := openings.get(_first_words(candidate)):
+        if question := known.openings.get(_first_words(candidate)):
             rest = label["rest"] if label and candidate != text else line
             return Marker(index, question, Evidence.TITLE, rest)
     if not label:
@@ -242,16 +262,16 @@ def _marker(lab: Lab, lines: list[str], index: int) -> Marker | None:
         evidence = Evidence.LIST_ITEM
     else:
         return None
-    question = dict(enumerate(assigned(lab), 1)).get(int(label["number"]))
+    question = known.numbers.get(int(label["number"]))
     level = 0 if word else label["markup"].count("#") or 7
     return Marker(index, question, evidence, label["rest"], level) if question else None
 
 
 def _candidates(lab: Lab, lines: list[str]) -> list[Marker]:
-    code = _code_lines(lines)
+    known, code = _index(lab), _code_lines(lines)
     found: list[Marker] = []
-    for index in range(len(lines)):
-        marker = _marker(lab, lines, index)
+    for index, line in enumerate(lines):
+        marker = _marker(known, line, index)
         # A title can be in a code block because the student did not close the block.
         if marker is None or index in code and marker.evidence != Evidence.TITLE:
             continue
@@ -304,7 +324,8 @@ def _markers(lab: Lab, lines: list[str], use_numbers: bool) -> list[Marker]:
 def _own_text(lines: list[str], given: str) -> str:
     """Returns a section without the `given` text, which the student may have rewrapped
     or shortened. A line with any changed word is kept."""
-    remaining = f" {words(given)} "
+    remaining = f" {_given_words(given)} "
+    first_line = _given_words(given.partition("\n")[0])
     kept = []
     quoting = False  # whether the last line with any words was part of the given text
     for index, line in enumerate(lines):
@@ -313,8 +334,8 @@ def _own_text(lines: list[str], given: str) -> str:
             break
         text = words(line)
         position = remaining.find(f" {text} ") if text else -1
-        is_long = text.count(" ") + 1 >= MIN_QUOTE
-        if position >= 0 and (is_long or quoting and position == 0):
+        is_distinctive = text == first_line or text.count(" ") + 1 >= MIN_QUOTE
+        if position >= 0 and (is_distinctive or quoting and position == 0):
             remaining = remaining[position + len(text) + 1 :]
             quoting = True
         else:

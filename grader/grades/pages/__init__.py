@@ -5,6 +5,7 @@ student_page      the page for one student
 causes            groups a student's failed tests by their cause
 feedback          packs the student pages for a platform's bulk upload
 similar_page      shows similar submissions side by side
+answers_page      shows the class's written answers, question by question
 overview          the instructor's overview of the class
 class_statistics  per-test and per-submission statistics for the overview
 leaderboard       ranks students by their measurements

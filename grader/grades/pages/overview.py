@@ -10,6 +10,7 @@ from typing import Any, Sequence
 from grader.common.text import format_names, number, visible
 from grader.grades import attention
 from grader.grades.class_results import Entry, LabResults, Row, label, rows
+from grader.grades.pages.answers_page import AnswersLink
 from grader.grades.pages.class_statistics import (
     OutcomeCounts,
     Statistics,
@@ -279,6 +280,7 @@ def overview_page(
     students: list[Row] | None = None,
     statistics: Statistics | None = None,
     similar: Sequence[Similar] = (),
+    answers: Sequence[AnswersLink] = (),
 ) -> str:
     """Renders the overview. `instructions` are the last steps under "What to do next".
     The rows and statistics are computed unless the caller provides them."""
@@ -297,6 +299,7 @@ def overview_page(
             ],
             findings=attention.findings(course_results),
             similar=similar,
+            answers=answers,
             submissions=statistics.rows,
             levels=sorted(
                 {r.level for b in course_results for r in b.results if r.level}

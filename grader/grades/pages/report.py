@@ -3,8 +3,8 @@
     OUT/students/NAME.html  self-contained and safe to share (student_page.py)
     OUT/overview.html       for instructors only (overview.py)
 
-Each lab's results folder also gets similar.html (similar_page.py) and feedback.zip
-(feedback.py).
+Each lab's results folder also gets similar.html (similar_page.py), answers.html
+(answers_page.py) and feedback.zip (feedback.py).
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from grader.common.errors import GraderError, StoreError
 from grader.common.text import counted
 from grader.grades import attention
 from grader.grades.class_results import LabResults, Row, rows
-from grader.grades.pages import feedback, similar_page
+from grader.grades.pages import answers_page, feedback, similar_page
 from grader.grades.pages.class_statistics import (
     Statistics,
     TableContext,
@@ -83,9 +83,14 @@ def write_all(
         fork = get_context("fork")  # workers inherit the rows without pickling
         with ProcessPoolExecutor(jobs, fork, _init_worker, state) as pool:
             statistics = merge_statistics(pool.map(_write_batch, batches))
-    similar, problems = [], []
+    similar, answers, problems = [], [], []
     for index, lab_results in enumerate(course_results):
         feedback.write(lab_results, students, index, folder)
+        try:
+            answers += answers_page.write(lab_results, students, index, out)
+        except GraderError as error:
+            problems.append(f"{answers_page.NAME} was not written: {error}")
+            print(f"Warning: {problems[-1]}", file=sys.stderr)
         try:
             similar += similar_page.write(lab_results, students, index, out)
         except GraderError as error:
@@ -104,6 +109,7 @@ def write_all(
         students,
         statistics,
         similar,
+        answers,
     )
     overview = out / "overview.html"
     write_atomically(overview, page.encode("utf-8"))

@@ -1,0 +1,161 @@
+"""Writes answers.html, which shows a class's written answers question by question, next
+to the model answer and the rubric."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from markupsafe import Markup, escape
+
+from grader.common.errors import StoreError
+from grader.common.text import visible
+from grader.grades import marks
+from grader.grades.class_results import Entry, LabResults, Row
+from grader.grades.pages.templating import render
+from grader.grades.stored_answers import answers_of
+from grader.results.result import Result, write_shared
+from labs.course import questions
+from labs.course.lab import Lab
+from labs.course.questions import Answers, Question
+
+NAME = "answers.html"
+
+
+@dataclass(frozen=True)
+class AnswersLink:
+    """The overview's link to one lab's page."""
+
+    lab: Lab
+    link: str  # the page's path, relative to the overview
+
+
+@dataclass
+class Author:
+    """A student, or a group that submitted together."""
+
+    rows: list[Row]
+    entries: list[Entry]  # each student's entry for the lab
+    source: Result | None  # the submission with the answers.md, if there is one
+    answers: Answers = field(default_factory=Answers)
+    note: str = ""
+    # Whether the file has text that is not shown under the course's three questions.
+    has_other_text: bool = False
+
+    @property
+    def name(self) -> str:
+        return "; ".join(row.name for row in self.rows)
+
+    def mark(self, table: str) -> str:
+        """Describes the mark so far. A group has several if its members' differ."""
+        own = (m for entry in self.entries for m in entry.marks if m.table == table)
+        return "; ".join(dict.fromkeys(mark.text for mark in own))
+
+
+@dataclass(frozen=True)
+class Section:
+    question: Question
+    answered: list[Author]
+    unanswered: list[Author]
+    table: str  # the name of the question's table in adjustments.toml
+    to_paste: str
+
+
+def _source(entry: Entry) -> Result | None:
+    """Returns the submission whose answers are shown. A newer attempt comes first even
+    without a grade, because a student may upload nothing but answers.md."""
+    attempts = (entry.newer, entry.result, *reversed(entry.others))
+    return next((each for each in attempts if each and each.answers), None)
+
+
+def _authors(rows: Sequence[Row], index: int) -> list[Author]:
+    """Lists each group once, or once per file if its members submitted different
+    answers."""
+    teams: dict[str, list[Row]] = {}
+    for row in rows:
+        if row.entries[index].result is not None:
+            teams.setdefault(row.entries[index].team, []).append(row)
+    found = []
+    for members in teams.values():
+        entries = [row.entries[index] for row in members]
+        by_hash = {each.answers: each for each in map(_source, entries) if each}
+        found += [Author(members, entries, source) for source in by_hash.values()]
+        if not by_hash:
+            found.append(Author(members, entries, None))
+    return found
+
+
+def _read(author: Author, lab_results: LabResults) -> None:
+    if author.source is None:
+        author.note = "no answers.md"
+        return
+    try:
+        text = answers_of(lab_results.folder, author.source) or ""
+    except StoreError as error:
+        author.note = str(error)
+        return
+    author.answers = answers = questions.parse_answers(lab_results.lab, text)
+    others = set(answers.by_question) - set(questions.assigned(lab_results.lab))
+    author.has_other_text = bool(others or answers.unassigned)
+    if answers.other_lab:
+        author.note = f"the file is for {answers.other_lab}"
+    elif any(author.source is entry.newer for entry in author.entries):
+        author.note = "from a newer submission that has no grade"
+
+
+def _section(
+    number: int, question: Question, authors: list[Author], index: int
+) -> Section:
+    answered = [each for each in authors if question in each.answers.by_question]
+    unanswered = [each for each in authors if question not in each.answers.by_question]
+    table = f"{marks.WRITTEN}.{number}"
+    rows = [row for each in answered + unanswered for row in each.rows]
+    to_paste = marks.table_to_paste(table, len(question.rubric), rows, index)
+    return Section(question, answered, unanswered, table, to_paste)
+
+
+def _inline(text: str) -> Markup:
+    safe = str(escape(visible(text)))
+    return Markup(re.sub(r"`([^`]+)`", r"<code>\1</code>", safe))
+
+
+def _paragraphs(text: str) -> Markup:
+    """Formats the text of a question or a model answer. Students' text is never
+    formatted."""
+    return Markup("").join(
+        Markup("<pre>{}</pre>").format(re.sub(r"(?m)^    ", "", block))
+        if block.startswith("    ")
+        else Markup("<p>{}</p>").format(_inline(block))
+        for block in text.split("\n\n")
+    )
+
+
+def write(
+    lab_results: LabResults, rows: Sequence[Row], index: int, out: Path
+) -> list[AnswersLink]:
+    """Writes one lab's page. `index` is the lab's position in each row's entries.
+    Returns one item, or none if nobody has submitted an answers.md."""
+    path = lab_results.folder / NAME
+    authors = _authors(rows, index)
+    if not any(author.source for author in authors):
+        path.unlink(missing_ok=True)
+        return []
+    for author in authors:
+        _read(author, lab_results)
+    assigned = questions.assigned(lab_results.lab)
+    page = render(
+        NAME,
+        lab=lab_results.lab,
+        authors=authors,
+        assigned=assigned,
+        sections=[
+            _section(n, each, authors, index) for n, each in enumerate(assigned, 1)
+        ],
+        inline=_inline,
+        paragraphs=_paragraphs,
+    )
+    write_shared(path, page.encode("utf-8"))
+    return [AnswersLink(lab_results.lab, os.path.relpath(path, out))]

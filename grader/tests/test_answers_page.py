@@ -1,0 +1,191 @@
+"""Tests answers.html, from the submitted files to the marks in the gradebook."""
+
+from __future__ import annotations
+
+import html
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from grader.cli import examples
+from grader.grades.class_results import Entry, LabResults, Row
+from grader.grades.pages import answers_page
+from grader.results import file_store
+from grader.tests.conftest import Course, call
+from grader.tests.test_outputs import graded
+from grader.tests.test_pages import text_of
+from grader.tests.test_stored_files import grade
+from labs.course import questions
+from labs.course.lab import Lab, lab_of
+from labs.course.questions import filled_file
+
+ENTRY = """
+### Title {0}
+
+Parts: {1}
+
+Why is `x{0}` < 1?
+
+**Model answer.** Because of reason {0}.
+
+**Rubric.**
+
+- Names reason {0}.
+- Gives an example.
+"""
+
+
+def forget_questions() -> None:
+    questions._read.cache_clear()
+    questions.of_all_labs.cache_clear()
+
+
+@pytest.fixture(autouse=True)
+def pool(course: Course, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
+    """Gives the temporary lab four questions."""
+    path = course.root / f"questions/{course.lab.id}.md"
+    path.parent.mkdir()
+    entries = (ENTRY.format(*each) for each in zip("abcd", ["any", "B", "A", "any"]))
+    path.write_text("## Written questions\n" + "".join(entries))
+    monkeypatch.setattr(questions, "FOLDER", str(path.parent))
+    forget_questions()
+    yield path
+    forget_questions()
+
+
+def submit(course: Course, student: str, *answers: str, lab: Lab | None = None) -> Path:
+    path = course.add_submission(student) / "answers.md"
+    path.write_text(filled_file(lab or course.lab, answers))
+    return path
+
+
+def page(course: Course) -> str:
+    return (course.out / "answers.html").read_text()
+
+
+def sections(course: Course) -> list[str]:
+    """Returns the text of each section, without the blocks to paste."""
+    text = re.sub(r"(?s)<details.*?</details>", "", page(course))
+    return [text_of(each) for each in text.split("<section>")[1:]]
+
+
+def test_answers_are_shown_by_question_next_to_the_key(course: Course) -> None:
+    submit(course, "ada", "", "Ada two", "Ada three")
+    submit(course, "bo", "Bo one")
+    course.add_submission("cy")
+    grade(course)
+    one, two, three = sections(course)
+    assert one.startswith("Question 1: Title a 1 of 3 answered")
+    assert "Names reason a. Gives an example. Model answer Because of reason a." in one
+    assert one.endswith("is xa < 1? bo Bo one No answer (2) ada cy (no answers.md)")
+    assert "ada Ada two" in two and "ada Ada three" in three
+    assert 'href="answers.html"' in (course.out / "overview.html").read_text()
+    assert "reason a" not in (course.out / "students/bo.html").read_text()
+
+
+def test_a_pasted_block_reaches_the_gradebook_and_the_page(course: Course) -> None:
+    submit(course, "ada")
+    submit(course, "bo", "Bo one")
+    grade(course)
+
+    def first_block() -> str:
+        return html.unescape(
+            re.findall(r"(?s)<pre>(\[written.*?)</pre>", page(course))[0]
+        )
+
+    assert first_block() == '[written.1]\npoints = 2\n"bo" = ""\n"ada" = ""\n'
+    marked = first_block().replace('""', "1.5", 1).replace('""', "0")
+    with open(course.out / "adjustments.toml", "a") as file:
+        file.write(marked)
+    assert call(course, "report") == 0
+    assert sections(course)[0].endswith("bo 1.50 of 2 Bo one No answer (1) ada 0 of 2")
+    assert first_block() == marked
+    assert "71.50" in (course.out / "gradebook.csv").read_text()
+
+
+def test_student_text_stays_text(course: Course) -> None:
+    submit(course, "ada<b>", "</pre><script>x</script> `y` {{ 7 * 7 }} \u202e")
+    grade(course)
+    assert "<script>" not in page(course) and "ada<b>" not in page(course)
+    assert "&lt;/script&gt; `y` {{ 7 * 7 }} \\u202e</pre>" in page(course)
+
+
+def test_other_text_is_shown_at_the_end(course: Course) -> None:
+    submit(course, "ada").write_text("An essay without headings")
+    without_b = replace(course.lab, parts=course.lab.parts[:1])
+    submit(course, "bo", "Bo a", "Bo c", "Bo d", lab=without_b)
+    submit(course, "cy").write_text("# Written answers for lab9\nQuestion 1\nCy one")
+    grade(course)
+    one, two, three, other = sections(course)
+    assert "ada has other text cy (the file is for lab9) has other text" in one
+    assert "Bo" not in two and "Bo c" in three
+    assert "Not assigned to any question ada An essay without headings" in other
+    assert "Because of reason d." in other and "bo Bo d" in other
+    assert other.endswith("Question 1 Cy one")
+    for target in re.findall(r'href="#([^"]+)"', page(course)):
+        assert f'id="{target}"' in page(course)
+
+
+def test_answers_from_a_refused_resubmission_are_shown(course: Course) -> None:
+    path = submit(course, "ada", "Draft")
+    grade(course)
+    submit(course, "ada", "Final")
+    path.with_name("ring.c").unlink()
+    grade(course)
+    assert sections(course)[0].endswith("submission that has no grade) Final")
+
+
+def test_a_group_is_shown_once(course: Course) -> None:
+    rows = []
+    for name, team, answer in (
+        ("ada", "1", ""),
+        ("bo", "1", "Ours"),
+        ("cy", "2", "Mine"),
+    ):
+        result = graded(course.lab)
+        result.student = replace(result.student, name=name, file=name, login=name)
+        if answer:
+            text = filled_file(course.lab, [answer]).encode()
+            result.answers = file_store.save_one(course.out, text)
+        rows.append(Row(result.student, (Entry(course.lab, result, team=team),)))
+    lab_results = LabResults(course.lab, [], folder=course.out)
+    assert answers_page.write(lab_results, rows, 0, course.out)
+    assert sections(course)[0].endswith("ada; bo Ours cy Mine")
+
+
+def test_a_damaged_file_affects_only_its_student(course: Course) -> None:
+    submit(course, "ada", "Ada one")
+    submit(course, "bo", "Bo one")
+    grade(course)
+    (course.out / "files" / course.result("ada").answers).write_text("damaged")
+    assert call(course, "report") == 0
+    assert re.search(r"Bo one No answer \(1\) ada \(.*again", sections(course)[0])
+
+
+def test_malformed_questions_do_not_stop_grading(course: Course, pool: Path) -> None:
+    submit(course, "ada", "Ada one")
+    pool.write_text("## Written questions\n\n### Unfinished\n")
+    forget_questions()
+    grade(course)
+    assert "'Unfinished' needs" in text_of(course.out / "overview.html")
+
+
+def test_there_is_no_page_without_answers(course: Course) -> None:
+    course.add_submission("ada")
+    grade(course)
+    assert not (course.out / "answers.html").exists()
+    assert "answers.html" not in (course.out / "overview.html").read_text()
+
+
+def test_some_example_submissions_have_answers(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.undo()
+    lab = lab_of("lab1")
+    examples.assemble([lab], tmp_path / "examples", attacks=0)
+    texts = [path.read_text() for path in tmp_path.glob("examples/*/answers.md")]
+    counts = [len(questions.parse_answers(lab, text).by_question) for text in texts]
+    assert sorted(counts) == [0, 3, 3]
