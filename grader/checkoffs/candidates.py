@@ -7,10 +7,11 @@ removal is likely to go unnoticed, or to cause a leak, a crash or an endless loo
 
 from __future__ import annotations
 
+import heapq
 import random
 import re
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cache
 
 from grader.checkoffs.statements import Function, Statement, Tokens, functions, lines_of
@@ -21,8 +22,10 @@ from labs.course.syllabus import starter_of
 
 REMOVED_LINES_MAX = 6
 COLUMNS_MAX = 100
-JITTER = 3.0  # gives students with similar code different questions
-MIN_SCORE = -2.0
+MIN_SCORE, GOOD_SCORE = -2.0, 3.0
+# Students with similar code should get different questions. The best few candidates are
+# therefore treated as equals if they are good, and every score gets a random bonus.
+EQUALS, JITTER = 8, 2.0
 
 # Words in identifiers that suggest that code is about the subject of the labs.
 _TOPICS = re.compile(
@@ -72,7 +75,7 @@ def lab_file(lab: Lab, name: str) -> str | None:
 
 def ranked(lab: Lab, files: Mapping[str, bytes], seed: int) -> list[Candidate]:
     """Returns the candidates in the student's files for this lab, best first."""
-    rng, found = random.Random(seed), []
+    found = []
     for name, source in sorted(files.items()):
         parent = lab_file(lab, name)
         if parent is None or not name.endswith(".c"):
@@ -80,8 +83,13 @@ def ranked(lab: Lab, files: Mapping[str, bytes], seed: int) -> list[Candidate]:
         for function, statement in _own_statements(source, _provided(lab, parent)):
             score = _score(function, statement)
             if score >= MIN_SCORE:
-                score += rng.uniform(0, JITTER)
                 found.append(Candidate(name, function, statement, score))
+    best = heapq.nlargest(EQUALS, (each.score for each in found))
+    ceiling, rng = max([GOOD_SCORE, *best[-1:]]), random.Random(seed)
+    found = [
+        replace(each, score=min(each.score, ceiling) + rng.uniform(0, JITTER))
+        for each in found
+    ]
     return sorted(found, key=lambda candidate: -candidate.score)
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from grader.checkoffs.removal import find_question
@@ -19,6 +19,7 @@ from grader.results.statuses import BuildStatus, Status
 from handouts.checkoffs.questions import draw
 from handouts.checkoffs.runner import Runner
 from handouts.checkoffs.sheet import CodeQuestion, Sheet
+from labs.course.lab import Lab
 
 QUESTIONS = 4
 NOTICE = (
@@ -39,7 +40,8 @@ def draw_sheet(
     bench: Workbench, out: Path, row: Row, seed: int, reference_flags: Sequence[str]
 ) -> Drawn:
     """Returns a student's sheet. `out` is the lab's results folder."""
-    lab, name = bench.lab, one_line(row.name)
+    result = row.entries[0].with_tests().result
+    lab, name = _assigned(bench.lab, result), one_line(row.name)
     reference = bench.runner("reference", reference_flags)
 
     def sheet(own: Runner | None, code: CodeQuestion | None, notice: str) -> Sheet:
@@ -50,7 +52,6 @@ def draw_sheet(
         drawn = sheet(None, None, NOTICE.format(reason=reason))
         return Drawn(drawn, f"based on the reference, because {reason}", error)
 
-    result = row.entries[0].with_tests().result
     if result is None:
         return from_reference("there is no submission")
     if reason := _why_unusable(result):
@@ -64,6 +65,13 @@ def draw_sheet(
         detail = str(error) if isinstance(error, GraderError) else repr(error)
         return from_reference("the submission could not be run", detail)
     return Drawn(own, _remark(own))
+
+
+def _assigned(lab: Lab, result: Result | None) -> Lab:
+    """Returns the lab without the parts that the student's package did not have."""
+    if result is None or not result.earlier_package:
+        return lab
+    return replace(lab, parts=tuple(p for p in lab.parts if p not in lab.added_parts))
 
 
 def _why_unusable(result: Result) -> str:

@@ -17,8 +17,7 @@ from grader.checkoffs.statements import functions
 from grader.cli.parser import main
 from grader.grading.judge_process import Judge
 from grader.results.statuses import Kind
-from handouts.checkoffs import runner
-from handouts.checkoffs.questions import draw
+from handouts.checkoffs import questions, runner
 from handouts.checkoffs.runner import Runner
 from labs.course import starter
 from labs.course.lab import ROOT, Lab, lab_of
@@ -29,6 +28,7 @@ pytestmark = pytest.mark.xdist_group("checkoffs")  # grade the class only once
 BUILD = ROOT / "build"
 ALTERNATIVES = ROOT / "tests/solutions/alternatives"
 SECRET = b"0" * 64  # makes the questions the same in every run of these tests
+EDITION = "/* Package edition 2. Keep this line. */\n"
 MARKUP = "</pre><script>alert(1)</script>"
 ROSTER = f"""\
 Student,ID,SIS User ID,SIS Login ID,Section,Lab 1 (1)
@@ -61,6 +61,11 @@ def grade(lab: str, place: Path, files: dict[str, str], *words: object) -> None:
         (place / "in" / name).write_text(text, "utf-8")
     assert run("grade", lab, place, place / "in", "--no-report", *words) in (0, 1)
     (place / "out" / folder.SECRET).write_bytes(SECRET)
+
+
+def build_reference(lab: Lab) -> None:
+    objects = [f"build/reference/{n[:-2]}.o" for n in lab.for_earlier_package().needs]
+    subprocess.run(["make", "-s", *objects], cwd=ROOT, check=True)
 
 
 def contents(root: Path) -> dict[str, bytes]:
@@ -147,9 +152,10 @@ def check_key(lab: Lab, place: Path, student: str, work: Path) -> str:
     host = build_host(lab, source, work / "host")
 
     own = Runner(lab, BUILD / "judge", [f"--host={host}"], work)
-    questions = draw(lab, folder.sheet_seed(SECRET, lab.id, student, 0, 0), own, None)
+    seed = folder.sheet_seed(SECRET, lab.id, student, 0, 0)
+    drawn = questions.draw(lab, seed, own, None)
     answers = map(text_of, re.findall(r'<p class="answer">(.*?)</p>', key))
-    assert list(answers) == [" ".join(q.prediction.answer.split()) for q in questions]
+    assert list(answers) == [" ".join(q.prediction.answer.split()) for q in drawn]
 
     (file,) = re.findall(r"<h2>4\. \w+ in (\w+\.c)</h2>", sheet)
     lines = (source / file).read_text("utf-8").split("\n")
@@ -199,11 +205,33 @@ def test_keys_of_the_other_labs(name: str, track: str, tmp_path: Path) -> None:
         f"student/{file}": path.read_text("utf-8") if path.exists() else whole(file)
         for file, path in paths.items()
     }
-    objects = [f"build/reference/{file[:-2]}.o" for file in lab.needs]
-    subprocess.run(["make", "-s", *objects], cwd=ROOT, check=True)
+    files = {name: EDITION + text for name, text in files.items()}
+    build_reference(lab)
     grade(lab.id, tmp_path, files, f"--track={track}", "--seed=0x1")
     assert run("checkoffs", lab.id, tmp_path) == 0
     check_key(lab, tmp_path, "student", tmp_path)
+
+
+def test_an_earlier_package_is_not_asked_about_added_parts(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    lab = chosen(lab_of("lab3"), Syllabus("core"))
+    older = ("vclock.c", "siblings.c", "coordinator.c")
+    files = {
+        f"student/{name}": (ALTERNATIVES / "lab3-lists" / name).read_text("utf-8")
+        for name in older
+    }
+    build_reference(lab)
+    grade(lab.id, tmp_path, files, "--track=core", "--", "-k", "Clock")
+    # Of these two topics, a student with the current package would get both.
+    topics = questions.TOPICS[lab.id]
+    (added, *_) = (topic for topic in topics if topic.part == "E")
+    older_topic = next(topic for topic in topics if topic.part == "A")
+    monkeypatch.setitem(questions.TOPICS, lab.id, [added, older_topic])
+    assert run("checkoffs", lab.id, tmp_path) == 0
+    sheet = page(tmp_path, "sheets/student")
+    assert " in vclock.c</h2>" in sheet and "based on the reference" not in sheet
+    assert f". {added.title}</h2>" not in sheet
 
 
 # ---- The class ----

@@ -146,6 +146,13 @@ def test_only_code_that_students_write_is_a_candidate(lab: Lab, track: str) -> N
             assert each.file != name or first in written
 
 
+@pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
+def test_identical_code_gets_varied_questions(lab: Lab) -> None:
+    files = {name: whole(name).encode() for name in lab.files}
+    first = (ranked(lab, files, seed)[0] for seed in range(10))
+    assert len({(each.file, each.statement.lines) for each in first}) >= 4
+
+
 def result_with_failures(lab: Lab, *failed: str) -> Result:
     tests = [
         TestResult(t.name, t.part, t.suite, 0, 1, Verdict.PASSED) for t in lab.tests
