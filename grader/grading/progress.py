@@ -51,13 +51,12 @@ def remark(outcome: Result) -> str:
     notes = (
         [f"using the reference version of {', '.join(replaced)}"] if replaced else []
     )
-    if outcome.allowance is not None:
-        notes.append("earlier package")
     if outcome.untouched:
         notes += [*outcome.remarks[:-1], "unmodified starter"]
     else:
         notes += outcome.remarks
     notes = [one_line(" ".join(notes), 160), one_line(outcome.deduction_reason, 240)]
+    notes += ["earlier package"] if outcome.allowance else []
     return "".join(f"  {note}" for note in notes if note)
 
 
