@@ -189,6 +189,7 @@ def test_submitting_the_whole_project_folder(course: Course, lab: Lab) -> None:
     files = {f"dynamo/{path.relative_to(ROOT)}": path.read_bytes() for path in kit}
     starter = {name: (STARTER / name).read_bytes() for name in lab.files}
     own = b'#include "dynamo/%s.h"\n' % Path(lab.files[0]).stem.encode()
+    own += b"/* Package edition 2. Keep this line. */\n"
     works: list[dict[str, bytes]] = [{}, {lab.files[0]: own}]
     for work in (*works, dict.fromkeys(lab.files, own)):
         mine = {f"dynamo/starter/{n}": d for n, d in {**starter, **work}.items()}
