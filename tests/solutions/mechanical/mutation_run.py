@@ -52,6 +52,9 @@ SLOWER_MS = (50, 500)  # duration thresholds for ordering the remaining tests
 LATER_LAB = {"coordinator.c": "lab4"}
 # Optional functions, which are worth no points and which no graded test calls.
 OPTIONAL = {"ring_list_across_places", "in_place"}
+# Files in which any strategy that reaches a target is correct, so that most small
+# changes are legal. alternatives/test_outage_margins.py checks the targets instead.
+FREE_DESIGN = {"outage.c"}
 NEAR = 4  # number of tests to try first because they caught nearby mutants
 
 
@@ -92,6 +95,7 @@ class MutationRun:
         self.changes = {
             change.name: change
             for file in self.lab.files
+            if file not in FREE_DESIGN
             for change in changes(workbench.reference(file), workbench.KIT / "include")
             if change.function not in OPTIONAL
         }
