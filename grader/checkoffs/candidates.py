@@ -62,7 +62,7 @@ class Candidate:
 
 @dataclass(frozen=True)
 class _Provided:
-    """The code in the starters of one lab file."""
+    """The starter code of one lab file."""
 
     statements: frozenset[Tokens]
     functions: frozenset[str]  # the functions that students do not have to edit

@@ -101,7 +101,7 @@ def usable_tests(lab: Lab, result: Result, file: str) -> dict[str, int]:
 def _attempt(
     bench: Workbench, candidate: Candidate, tests: Mapping[str, int], seed: str
 ) -> _Failure | None:
-    """Returns the failure that removing a candidate causes, if it suits a question."""
+    """Removes a candidate, and returns the resulting failure if a sheet can use it."""
     edited = without_lines(bench.files[candidate.file], candidate.statement.lines)
     flags = bench.build_variant({candidate.file: edited})
     if flags is None:

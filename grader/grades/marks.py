@@ -67,8 +67,8 @@ def take_tables(
     path: Path, file: dict[str, Any], student_keys: Collection[str]
 ) -> tuple[Table, ...]:
     """Removes the tables of marks from a parsed adjustments file, and returns them. A
-    section with only `student_keys` stays, because it belongs to a student who happens
-    to have such a name."""
+    section with only `student_keys` is kept, because it belongs to a student whose name
+    happens to match the name of a marks table."""
     found: dict[str, dict[str, Any]] = {}
     written = file.get(WRITTEN)
     if isinstance(written, dict):

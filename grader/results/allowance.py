@@ -16,7 +16,7 @@ from labs.course.lab import total
 
 @dataclass(frozen=True)
 class Allowance:
-    """Points that make up for added parts that do not count."""
+    """The compensation for excluding added parts from a score."""
 
     parts: tuple[str, ...]  # the IDs of those parts
     points: float  # is added to the sum of the tests' points
@@ -41,8 +41,8 @@ def omitted_parts(added: Sequence[str], score_without: ScoreWithout) -> tuple[st
 def for_parts(
     parts: tuple[str, ...], score: float, of: float, maximum: float, unscaled: float
 ) -> Allowance:
-    """Returns the allowance that raises the `unscaled` score to the percentage that the
-    student has without `parts`, which is `score` out of `of`."""
+    """Returns the points to add to `unscaled`, so that the student's percentage equals
+    the percentage without `parts` (`score` / `of`)."""
     scaled = maximum if score == of else round(score / of * maximum, 2)
     names = f"part{'s' if parts[1:] else ''} {' and '.join(parts)}"
     return Allowance(

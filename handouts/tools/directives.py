@@ -211,7 +211,7 @@ def function_table(text: str) -> list[str]:
 
 def points(lab: Lab, part: str) -> str:
     if part:
-        return str(lab.points_of(part=part))
+        return f"{lab.points_of(part=part):g}"
     rows = [
         "| part | topic | public tests | hidden tests | total points |",
         "|:-:|:--|--:|--:|--:|",
@@ -220,11 +220,11 @@ def points(lab: Lab, part: str) -> str:
         public, hidden = (lab.points_of(suite, entry.id) for suite in SUITES)
         rows.append(
             f"| {entry.id} | [{entry.title}](#{entry.anchor}) "
-            f"| {public} | {hidden} | **{public + hidden}** |"
+            f"| {public:g} | {hidden:g} | **{public + hidden:g}** |"
         )
     rows.append(
-        f"| | total | {lab.points_of('public')} | {lab.points_of('hidden')} "
-        f"| **{lab.points}** |"
+        f"| | total | {lab.points_of('public'):g} | {lab.points_of('hidden'):g} "
+        f"| **{lab.points:g}** |"
     )
     if has_gaps(lab):
         rows.append(
@@ -243,7 +243,7 @@ def has_gaps(lab: Lab) -> bool:
 def tests(lab: Lab, part: str) -> str:
     rows = ["| test | points |", "|:--|--:|"]
     rows += [f"| `{test.name}` | {test.points} |" for test in lab.of("public", part)]
-    rows.append(f"| hidden tests | {lab.points_of('hidden', part)} |")
+    rows.append(f"| hidden tests | {lab.points_of('hidden', part):g} |")
     return "\n".join(rows)
 
 

@@ -52,8 +52,8 @@ bool HedgeModel::IsWaiting(uint64_t read) const
            reads_[read].replicas.size() > 1 && Queried(read) == 1;
 }
 
-// The budget limits the hedged requests in every interval that ends now. An
-// interval that begins with a read may also use the credit that had been saved.
+// The hedged requests from any earlier time until now must stay within the
+// budget. If that period starts with a read, credit saved before it counts too.
 uint64_t HedgeModel::Credit() const
 {
     const uint64_t reads = reads_.size(), hedges = hedged_.size();

@@ -84,8 +84,8 @@ int outage_send(struct outage *outage, uint64_t now_ms,
                 size_t *count);
 
 /* Chooses the nodes to probe now, and stores them as outage_send does. Nodes
- * reply to a probe like to any other message, but the reply does not count
- * toward any quorum. */
+ * reply to a probe as they would to any other message, but the reply does not
+ * count toward any quorum. */
 int outage_probe(struct outage *outage, uint64_t now_ms, node_id *nodes,
                  size_t *count);
 
