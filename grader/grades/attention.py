@@ -137,12 +137,12 @@ def _lab_findings(
     yield Finding(
         "Started from an earlier package",
         [
-            (row, f"without {', '.join(result.allowance.parts)}")
+            (row, f"{number(result.allowance.points)} points added")
             for row, _, result in submitted
             if result.allowance
         ],
-        "Their files lack the comment 'Package edition', so they get their percentage "
-        "of the other parts. If you handed out only the current package, add "
+        "Their files lack the comment 'Package edition', so newer parts and points "
+        "count only in their favour. If you handed out only the current package, add "
         "--earlier-packages=no to the report or collect command.",
     )
     yield Finding(

@@ -56,12 +56,20 @@ class LabResults:
 
     @cached_property
     def graded_lab(self) -> Lab:
-        """The lab with the points that the class was graded with. If the maximum has
-        changed since then, the grades keep their old maximum until a regrade."""
+        """The lab with the points that the class was graded with. If the tests or their
+        points have changed since then, the grades keep the old ones until a regrade."""
         grades = [r for r in self.results if r.status == Status.GRADED]
-        if len({r.max for r in grades}) != 1 or grades[0].max == self.lab.points:
+        if len({r.max for r in grades}) != 1:
             return self.lab
-        return _as_graded(self.lab, with_tests(grades[0]))
+        sample = with_tests(grades[0])
+        current = {test.name: test.points for test in self.lab.tests}
+        if {test.name: test.max for test in sample.tests} == current:
+            return self.lab
+        # With an unchanged maximum, only the versions reveal a partial regrade.
+        mixed = len({r.lab_version for r in grades}) > 1
+        if mixed and sample.max == self.lab.points:
+            return self.lab
+        return _as_graded(self.lab, sample)
 
     @cached_property
     def waived_lab(self) -> Lab:
@@ -80,9 +88,13 @@ class LabResults:
 
 def _as_graded(lab: Lab, result: Result) -> Lab:
     """Returns the lab with the tests and points of a result."""
-    hints = {test.name: test.hint for test in lab.tests}
     tests = tuple(
-        Test(test.name, test.part, test.suite, test.max, hints.get(test.name, ""))
+        replace(
+            lab.by_name.get(test.name) or Test(test.name, "", "", 0),
+            part=test.part,
+            suite=test.suite,
+            points=test.max,
+        )
         for test in result.tests
     )
     known = {part.id: part for part in lab.parts}

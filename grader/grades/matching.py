@@ -344,7 +344,9 @@ def _apply_adjustments(
                 f"{where} matches several submissions; use one of {names}"
             )
         claims[person] = positions
-    _release(people, index, {position for each in claims.values() for position in each})
+    # Without a roster, the owner of a claimed submission may well be a teammate.
+    if assignment.roster is not None:
+        _release(people, index, {each for own in claims.values() for each in own})
     for person, positions in claims.items():
         person.submissions[index] = positions
 

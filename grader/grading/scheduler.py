@@ -284,9 +284,12 @@ class Grading:
             fresh.answers = file_store.save_one(self.plan.out, submission.answers)
             if not is_blank(submission.answers.decode()):
                 return
-        stored = results.load(self.plan.out / "results" / f"{fresh.student.file}.json")
-        if stored is not None and stored.answers not in ("", fresh.answers):
-            fresh.answers = stored.answers
+        path = self.plan.out / "results" / f"{fresh.student.file}.json"
+        # A refused upload, such as one with only answers.md, is stored separately.
+        attempts = filter(None, map(results.load, (results.next_path(path), path)))
+        earlier = next((each.answers for each in attempts if each.answers), "")
+        if earlier not in ("", fresh.answers):
+            fresh.answers = earlier
             fresh.remarks.append(EARLIER_ANSWERS)
 
     def _finish_or_requeue(

@@ -102,7 +102,7 @@ def _select(
     """Like select_from_uploads(), but does not require the files of added parts if the
     submission comes from an earlier package. The last value says whether it does."""
     select = partial(submission_contents.select_from_uploads, uploads)
-    if not lab.added_parts:
+    if not (lab.added_parts or lab.is_reweighted):
         return (*select(lab, slot_config), False)
     with suppress(Refusal):  # it is raised again below if it matters
         choice, answers = select(lab, slot_config)

@@ -22,7 +22,12 @@ from typing import Any, Literal
 from grader.common.errors import GraderError, StoreError
 from grader.common.students import Platform, Receipt, Student
 from grader.common.text import cut, storable
-from grader.results.allowance import Allowance, for_parts, omitted_parts
+from grader.results.allowance import (
+    Allowance,
+    for_earlier_points,
+    for_parts,
+    omitted_parts,
+)
 from grader.results.deduction import Deduction, for_harm
 from grader.results.statuses import BuildStatus, Fault, Kind, Status, Verdict, Waiver
 from labs.course.lab import Lab, total
@@ -214,26 +219,30 @@ class Result:
 
     def update_score(self, lab: Lab) -> None:
         """Computes the deduction and the allowance from the tests."""
-        omitted: tuple[str, ...] = ()
-        if self.earlier_package and total(t.max for t in self.tests) == self.max:
-            added = [part.id for part in lab.added_parts]
-            omitted = omitted_parts(added, lambda parts: self._without(lab, parts)[:2])
-        score, maximum, self.deduction = self._without(lab, omitted)
         self.allowance = None
-        if omitted:
-            self.allowance = for_parts(omitted, score, maximum, self.max, self.score)
+        failures = [(test.harm, test.max) for test in self.tests if test.harm]
+        self.deduction = for_harm(lab, failures, total(t.points for t in self.tests))
+        if self.earlier_package and total(t.max for t in self.tests) == self.max:
+            self._grant_allowance(lab)
 
-    def _without(
-        self, lab: Lab, parts: Collection[str]
-    ) -> tuple[float, float, Deduction | None]:
-        """Returns the score, the maximum and the deduction without some parts."""
-        tests = [test for test in self.tests if test.part not in parts]
-        omitted = total(test.max for test in self.tests if test.part in parts)
-        earned = total(test.points for test in tests)
-        failures = [(test.harm, test.max) for test in tests if test.harm]
-        deduction = for_harm(lab, failures, earned, omitted)
-        score = total([earned, -deduction.points if deduction else 0])
-        return score, total([self.max, -omitted]), deduction
+    def _grant_allowance(self, lab: Lab) -> None:
+        def without(parts: Collection[str]) -> list[TestResult]:
+            return [test for test in self.tests if test.part not in parts]
+
+        added = tuple(part.id for part in lab.added_parts)
+        omitted = omitted_parts(
+            added, lambda parts: _score(lab, without(parts), self.max)[:2]
+        )
+        score, of, self.deduction = _score(lab, without(omitted), self.max)
+        unscaled = self.score
+        if omitted:
+            self.allowance = for_parts(omitted, score, of, self.max, unscaled)
+        reweighted = [_with_earlier_points(lab, test) for test in without(added)]
+        score, of, _ = _score(lab, reweighted, self.max)
+        if of > 0:
+            earlier = for_earlier_points(added, score, of, self.max, unscaled)
+            if total([unscaled, earlier.points]) > self.score:
+                self.allowance = earlier
 
     def settle(self, lab: Lab, note: str = "") -> None:
         """Updates the status and the timestamp to reflect the current verdicts."""
@@ -342,6 +351,24 @@ def _parse_build(table: dict[str, Any]) -> Build:
     build.status = BuildStatus.lenient(build.status)
     build.fault = Fault.lenient(build.fault) if build.fault else None
     return build
+
+
+def _score(
+    lab: Lab, tests: list[TestResult], maximum: float
+) -> tuple[float, float, Deduction | None]:
+    """Returns the score, the maximum and the deduction if only `tests` count. `maximum`
+    is the value of all of the lab's tests."""
+    earned, of = total(t.points for t in tests), total(t.max for t in tests)
+    failures = [(test.harm, test.max) for test in tests if test.harm]
+    deduction = for_harm(lab, failures, earned, maximum - of)
+    return total([earned, -deduction.points if deduction else 0]), of, deduction
+
+
+def _with_earlier_points(lab: Lab, test: TestResult) -> TestResult:
+    earlier = lab.by_name[test.name].earlier if test.name in lab.by_name else None
+    if earlier is None or test.max == 0:  # a dropped test stays dropped
+        return test
+    return replace(test, points=earlier * test.points / test.max, max=earlier)
 
 
 def _parse_allowance(table: dict[str, Any] | None) -> Allowance | None:

@@ -161,3 +161,16 @@ def test_a_refused_submission_keeps_its_answers(course: Course) -> None:
     grade(course)
     assert course.result("ada").status == "refused"
     assert stored(course) == FILLED.decode()
+
+
+def test_answers_uploaded_alone_survive_the_next_upload_of_code(course: Course) -> None:
+    folder = course.add_submission("ada", "Ring.Finds fail")
+    grade(course)
+    (folder / "ring.c").unlink()
+    (folder / "answers.md").write_bytes(FILLED)
+    grade(course)
+    (folder / "answers.md").unlink()
+    (folder / "ring.c").write_text("fixed")
+    grade(course)
+    assert course.result("ada").score == 70
+    assert stored(course) == FILLED.decode()

@@ -142,6 +142,16 @@ def test_an_imported_grade_that_no_longer_exists_is_listed(
     assert "that you imported earlier: Ada (70)" in capsys.readouterr().err
 
 
+def test_a_teammate_keeps_a_claimed_submission_without_a_roster(course: Course) -> None:
+    course.add_submission("ada")
+    course.add_submission("bob", "Ring.Finds fail")
+    grade(course)
+    (course.out / "adjustments.toml").write_text('[bob]\nsubmission = "ada"')
+    assert call(course, "report") == 0
+    rows = (course.out / "gradebook.csv").read_text().splitlines()[2:]
+    assert [row.split(",")[::5][:2] for row in rows] == [["ada", "70"], ["bob", "70"]]
+
+
 # ---- Replacing the roster ----
 
 CANVAS = "Student,ID,SIS Login ID,Section,Lab 1\nAda,1,ada,S,\nBob,2,bob,S,\n"

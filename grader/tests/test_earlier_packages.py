@@ -1,6 +1,8 @@
 """Tests that students who started with an earlier package lose nothing."""
 
 import csv
+import hashlib
+import itertools
 import json
 import shutil
 import zipfile
@@ -13,6 +15,7 @@ from grader.cli import autograder
 from grader.cli.parser import main
 from grader.common.students import Source, person
 from grader.intake.read_submission import read_submission
+from grader.intake.source_text import canonical_form
 from grader.results.statuses import Kind
 from grader.tests.conftest import Course
 from grader.tests.fake_backend import FakeBackend
@@ -90,6 +93,47 @@ def test_added_parts_count_only_if_they_raise_the_percentage(course: Course) -> 
     assert "from an earlier lab" not in page
     overview = (course.out / "overview.html").read_text()
     assert "Started from an earlier package (4)" in overview
+
+
+def reweight(course: Course, keys: str) -> Course:
+    """Gives Ring.Finds 10 more points than before, with more `keys`."""
+    text = course.lab.path.read_text()
+    start = text.index("points = 10", text.index('"Ring.Finds"'))
+    course.lab.path.write_text(f"{text[:start]}{keys}points = 20{text[start + 11 :]}")
+    return replace(course, lab=load_lab(course.lab.path))
+
+
+@pytest.mark.parametrize(
+    "keys, words", [("earlier = 10\n", []), ("earlier_core = 10\n", ["--track=core"])]
+)
+def test_changed_points_count_only_if_they_raise_the_percentage(
+    course: Course, keys: str, words: list[str]
+) -> None:
+    course = reweight(with_part_b(course, ""), keys)
+    submit(course, "lost", FAILS_IN_A, "int extra;")
+    submit(course, "gained", FAILS_IN_B, "int extra;")
+    submit(course, "current", EDITION + FAILS_IN_A, "int extra;")
+    run(course, "grade", *words)
+    # With the earlier points, either failure leaves 60 of 70.
+    expected = {"Possible": "80", "lost": "68.57", "gained": "70", "current": "60"}
+    assert gradebook(course) == expected
+    assert "60 of 70 such points" in (course.out / "students/lost.html").read_text()
+    assert course.result("gained").allowance is None
+    run(course, "report", "--drop-test=Ring.Finds")
+    assert gradebook(course)["lost"] == "60"
+
+
+def test_a_graded_class_keeps_its_tests_if_the_maximum_is_unchanged(
+    course: Course,
+) -> None:
+    course = with_part_b(course, "")
+    submit(course, "ada", FAILS_IN_A, "int extra;")
+    run(course, "grade", "--pass-test=Ring.Finds")
+    text = course.lab.path.read_text()
+    course.lab.path.write_text(text.replace("Ring.Finds", "Ring.Locates"))
+    run(course, "report")
+    assert gradebook(course) == {"Possible": "70", "ada": "70"}
+    assert "Not graded yet" not in (course.out / "students/ada.html").read_text()
 
 
 def test_the_reference_never_earns_points(course: Course) -> None:
@@ -194,6 +238,27 @@ def test_invalid_keys_are_rejected(course: Course) -> None:
 
 
 # ---- The real labs ----
+
+
+def test_every_current_starter_is_listed() -> None:
+    """A later lab recognizes a starter of an earlier lab only by its hash. Otherwise it
+    would be built with the stubs instead of the reference solution."""
+    listed = (ROOT / "grader/intake/released_starters.txt").read_text().splitlines()
+    current = set()
+    for lab, track in itertools.product(all_labs(), TRACKS):
+        for name in lab.files:
+            own = [
+                part for part in lab.parts if part.id in syllabus.to_write(lab, name)
+            ]
+            for size in range(1, len(own) + 1):
+                for parts in itertools.combinations(own, size):
+                    variant = replace(lab, track=track, parts=parts)
+                    text = canonical_form(syllabus.starter_of(variant, name).encode())
+                    if syllabus.to_write(variant, name):
+                        current.add(f"{name} {hashlib.sha256(text).hexdigest()[:16]}")
+    missing = "\n".join(sorted(current.difference(listed)))
+    assert not missing, f"Add these lines to released_starters.txt:\n{missing}"
+
 
 CHANGED = [
     pytest.param(lab, id=f"{lab.id}-{track}")

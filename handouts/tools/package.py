@@ -195,12 +195,10 @@ def public_lab_toml(lab: Lab) -> bytes:
             "[[part]]",
             *toml_table(asdict(part) | {"core": None, "after": None} | hidden),
         ]
+    omitted = dict.fromkeys(("core", "earlier", "earlier_core"))
     for test in lab.of("public"):
-        lines += [
-            "",
-            "[[test]]",
-            *toml_table(asdict(test) | {"core": None, "hint": test.hint or None}),
-        ]
+        table = asdict(test) | omitted | {"hint": test.hint or None}
+        lines += ["", "[[test]]", *toml_table(table)]
     return ("\n".join(lines) + "\n").encode()
 
 

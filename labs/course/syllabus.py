@@ -84,10 +84,14 @@ def chosen(lab: Lab, syllabus: Syllabus) -> Lab:
     tests = [test for test in lab.tests if test.part in ids]
     if core:
         tests = [
-            replace(test, points=test.points if test.core is None else test.core)
+            replace(
+                test,
+                points=test.points if test.core is None else test.core,
+                earlier=test.earlier_core,
+            )
             for test in tests
         ]
-    tests = [replace(test, core=None) for test in tests if test.points > 0]
+    tests = [replace(t, core=None, earlier_core=None) for t in tests if t.points > 0]
     customized = replace(
         lab,
         parts=tuple(parts),

@@ -30,6 +30,7 @@ def test_default_groups_are_labs_course_and_store() -> None:
     assert list(groups) == ["Labs", "Course", "The store"]
     assert "test-lab1" in groups["Labs"]
     assert sorted(groups["Course"]) == [
+        "checkoffs",
         "effort",
         "grade",
         "handout",
