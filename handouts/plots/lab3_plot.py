@@ -160,7 +160,7 @@ def verdict(data: Data) -> str:
     if not data.has_dots:
         return (
             "<p class=verdict>This plot shows only the paper's vector clocks. Run the "
-            "command again once you have finished part E.</p>"
+            "command again once dvv.c is implemented.</p>"
         )
     lost = sum(c.lost for c in data.contention_runs if c.program == "dvv")
     puts = sum(c.puts for c in data.contention_runs if c.program == "dvv")
