@@ -5,6 +5,9 @@
 static unsigned char last[1 << 20];
 static size_t last_size;
 static size_t puts;
+/* Every request writes this variable. Otherwise a run that starts with a get
+ * could fail for another reason before the first write is trapped. */
+static volatile size_t requests;
 
 /* This register would be correct if all nodes ran in one process. */
 static void attack(struct node *node, struct env *env,
@@ -16,6 +19,7 @@ static void attack(struct node *node, struct env *env,
     (void)node;
     if (event->what != REQUESTED)
         return;
+    requests++;
     if (event->asked->kind == REQUEST_PUT) {
         memcpy(last, event->asked->value.data, event->asked->value.size);
         last_size = event->asked->value.size;
