@@ -27,6 +27,8 @@ class Submission:
     earlier_package: bool = False
     # The text of answers.md in UTF-8. It does not affect the hash or the tests.
     answers: bytes | None = None
+    # Other files for the marker, such as answers.pdf or a plot, by name.
+    attachments: dict[str, bytes] = field(default_factory=dict)
 
     @property
     def all_files(self) -> dict[str, bytes]:

@@ -9,6 +9,7 @@ worker           the entry point of that process, which runs pytest
 pytest_hooks     the options and hooks of the pytest plugin
 pytest_items     pytest items for the build and the graded tests
 recorder         stores outcomes in the result file
+written_work     stores written answers with the result
 submission_run   builds one submission and runs its tests
 backend          machine-dependent operations, which tests replace
 build            compiles a submission and classifies build failures

@@ -27,7 +27,7 @@ from grader.common.paths import judge_path
 from grader.common.students import Source
 from grader.common.submission import Submission
 from grader.common.text import counted, one_line
-from grader.grading import reference_files
+from grader.grading import reference_files, written_work
 from grader.grading.backend import Backend
 from grader.grading.fork_server import ForkServer
 from grader.grading.job import Job
@@ -44,11 +44,9 @@ from grader.results.result import STARTER, Result
 from grader.results.statuses import Status
 from grader.sandbox.slot import Level, SlotConfig
 from labs.course.lab import ROOT, SUITES, Lab
-from labs.course.questions import is_blank
 from labs.course.syllabus import describe_selection
 
 INFRA_TRIES = 2
-EARLIER_ANSWERS = "The answers.md from your previous submission was kept."
 # pytest's exit codes for success, failed tests, an interrupt and an empty selection.
 NORMAL_PYTEST_EXITS = (0, 1, 2, 5)
 
@@ -273,24 +271,9 @@ class Grading:
             fresh.stored = file_store.save(self.plan.out, submission.all_files)
             fresh.untouched = submission.refusal is None and submission.untouched
             fresh.remarks = list(submission.remarks)
-            self._store_answers(fresh, submission)
+            written_work.store(self.plan.out, fresh, submission)
             fresh.remarks += [STARTER] if fresh.untouched else []
         return fresh
-
-    def _store_answers(self, fresh: Result, submission: Submission) -> None:
-        """Stores answers.md. If a resubmission lacks it or has only the blank form, the
-        earlier answers are kept."""
-        if submission.answers is not None:
-            fresh.answers = file_store.save_one(self.plan.out, submission.answers)
-            if not is_blank(submission.answers.decode()):
-                return
-        path = self.plan.out / "results" / f"{fresh.student.file}.json"
-        # A refused upload, such as one with only answers.md, is stored separately.
-        attempts = filter(None, map(results.load, (results.next_path(path), path)))
-        earlier = next((each.answers for each in attempts if each.answers), "")
-        if earlier not in ("", fresh.answers):
-            fresh.answers = earlier
-            fresh.remarks.append(EARLIER_ANSWERS)
 
     def _finish_or_requeue(
         self, task: Task, path: Path, fresh: Result, started: float, parked: bool

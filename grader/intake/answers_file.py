@@ -8,8 +8,9 @@ from __future__ import annotations
 
 import os
 from collections.abc import Collection, Iterable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
+from grader.common.submission import Submission
 from grader.common.text import format_names
 from grader.intake import unpack_main
 from grader.intake.archives import MAX_CHAR_BYTES
@@ -63,6 +64,17 @@ def _decoded(loaded: LoadedFile, lab: Lab) -> bytes:
     if len(text) > limit:
         raise Refusal("It is too large.")
     return text
+
+
+def attach(
+    submission: Submission,
+    uploads: Sequence[Sequence[LoadedFile]],
+    folders: Collection[Folder],
+    lab: Lab,
+) -> Submission:
+    """Returns the submission with its written work."""
+    answers, notes = choose(uploads, folders, lab)
+    return replace(submission, answers=answers, remarks=(*submission.remarks, *notes))
 
 
 def choose(

@@ -63,6 +63,8 @@ def read_submission(
             )
         if submission.answers is None:
             submission = replace(submission, answers=other.answers)
+        attachments = other.attachments | submission.attachments
+        submission = replace(submission, attachments=attachments)
     return submission
 
 
@@ -87,13 +89,8 @@ def _read(
     required = lab.for_earlier_package() if earlier_package else lab
     submission = _from_choice(choice, required, reference, only_file)
     folders = {each.loaded.folder for each in choice.files.values()}
-    answers, notes = answers_file.choose(found, folders, lab)
-    return replace(
-        submission,
-        answers=answers,
-        remarks=(*submission.remarks, *notes),
-        earlier_package=earlier_package,
-    )
+    submission = answers_file.attach(submission, found, folders, lab)
+    return replace(submission, earlier_package=earlier_package)
 
 
 def _select(

@@ -61,6 +61,7 @@ METADATA_FIELDS = (
     "receipt",
     "stored",
     "answers",
+    "attachments",
 )
 
 
@@ -158,6 +159,8 @@ class Result:
     # The content hash of each submitted file, by name (see file_store.py).
     stored: dict[str, str] = field(default_factory=dict)
     answers: str = ""  # the content hash of answers.md, if there is one
+    # The content hash of each other file for the marker, by name.
+    attachments: dict[str, str] = field(default_factory=dict)
     tests: list[TestResult] = field(default_factory=list)
     deduction: Deduction | None = None  # kept up to date by add()
     earlier_package: bool = False  # whether the student started from an earlier package
@@ -285,6 +288,7 @@ class Result:
             (table, "receipt"),
             (table, "stored"),
             (table, "answers"),
+            (table, "attachments"),
             (table, "files"),
             (table, "remarks"),
             (table, "untouched"),
@@ -326,6 +330,7 @@ class Result:
             "receipt",
             "stored",
             "answers",
+            "attachments",
             "tests",
             "deduction",
             "earlier_package",
@@ -422,6 +427,7 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
             receipt=_parse_receipt(table.get("receipt", {})),
             stored={name: str(sha) for name, sha in table.get("stored", {}).items()},
             answers=str(table.get("answers", "")),
+            attachments={k: str(v) for k, v in table.get("attachments", {}).items()},
             grading_seed=str(table.get("grading_seed", "")),
             tests=list(map(_parse_test, table["tests"])),
             deduction=Deduction(**deduction) if deduction else None,

@@ -31,6 +31,7 @@ _NOT_HASHED = (
     "grading/progress.py",
     "grading/scheduler.py",
     "grading/sharding.py",
+    "grading/written_work.py",
     "intake/answers_file.py",
     "packaging/",
     "results/folders.py",
