@@ -128,6 +128,8 @@ def test_the_export_for_other_tools(course: Course) -> None:
     for _ in range(2):
         assert call(course, "export", "similarity", f"--to={target}") == 0
     assert {str(path.relative_to(target)) for path in target.rglob("*.c")} == {
+        "joined/ada.c",
+        "joined/bob.c",
         "starter.c",
         "starter/ring.c",
         "submissions/ada/ring.c",
