@@ -3,100 +3,125 @@
 from __future__ import annotations
 
 import argparse
-import hashlib
 import sys
 from collections.abc import Sequence
 from pathlib import Path
 
 from grader.cli import arguments, output
 from grader.common.errors import GraderError
+from grader.common.students import Platform
 from grader.common.text import counted
 from grader.grades import (
+    accounting,
     attention,
     class_results,
     gradebook,
     import_file,
     merge,
+    roster,
+    roster_check,
     written_cells,
 )
-from grader.grades.class_results import LabResults
+from grader.grades.freshness import GRADEBOOK, IMPORT_FILE, Freshness
 from grader.grades.roster_formats import FORMATS
 
 
 def collect(args: argparse.Namespace) -> int:
+    args.export = roster.read(Path(args.roster)) if args.roster else None
     labs = arguments.labs(args) if args.add else []
     for folder in args.add:
         number = merge.add(labs, class_results.folder(labs, args.out), Path(folder))
         print(f"{folder}: {counted(number, 'newer result')} imported")
     if not args.roster and (args.overwrite or args.no_scale):
         raise GraderError("--overwrite and --no-scale require --roster")
+    if args.export and args.export.platform == Platform.MOODLE and not args.lab:
+        _select_lab(args)
     out, course_results = arguments.stored(args)
     if args.column:
         arguments.one_lab(course_results, "--column")
     warnings = output.stale_warnings(args, course_results)
-    for finding in attention.findings(course_results):
-        print(finding.text, file=sys.stderr)
-    _warn(warnings)
-    if args.roster:
-        _write_import_file(args, out, course_results, warnings)
-        return 0
-    rows = class_results.rows(course_results)
+    for finding in attention.findings(course_results, accounted=True):
+        print(finding.listing(), file=sys.stderr)
+    output.warn(warnings)
+    fresh = Freshness(course_results)
+    if args.export:
+        _write_import_file(args, out, fresh, warnings)
+    else:
+        _write_gradebook(args, out, fresh)
+    output.flag_outdated_files(fresh)
+    return 0
+
+
+def _select_lab(args: argparse.Namespace) -> None:
+    """Restricts the command to the lab that the Moodle worksheet belongs to."""
+    labs = arguments.labs(args)
+    out = class_results.folder(labs, args.out)
+    graded = class_results.graded_labs(labs, out, named=False)
+    if len(graded) > 1:
+        lab, folder = roster_check.lab_of_worksheet(args.export, graded)
+        args.lab, args.out = [lab.id], args.out and str(folder)
+
+
+def _write(
+    args: argparse.Namespace, default: Path, fresh: Freshness, text: str, count: str
+) -> Path:
+    target = Path(args.to or default)
+    if args.to == "-":
+        sys.stdout.write(text.removeprefix("\ufeff"))
+        return target
+    output.write(target, text.encode("utf-8"))
+    if target.parent.resolve() == default.parent.resolve():
+        fresh.record(default.with_name(target.name))
+    print(f"{target}: {count}")
+    return target
+
+
+def _write_gradebook(args: argparse.Namespace, out: Path, fresh: Freshness) -> None:
+    for line in accounting.summary(fresh.course_results, {}):
+        print(line, file=sys.stderr)
+    rows = class_results.rows(fresh.course_results)
     graded = sum(row.counts for row in rows)
     count = counted(graded, "grade")
     if ungraded := len(rows) - graded:
         count += f"; {counted(ungraded, 'student')} without a grade"
-    _write(args, out, gradebook.to_csv(course_results, args.column), count)
-    return 0
-
-
-def _warn(warnings: Sequence[str]) -> None:
-    for message in warnings:
-        print(f"Warning: {message}", file=sys.stderr)
-
-
-def _write(args: argparse.Namespace, out: Path, text: str, count: str) -> Path:
-    target = Path(args.to) if args.to else out / "gradebook.csv"
-    if args.to == "-":
-        sys.stdout.write(text.removeprefix("\ufeff"))
-    else:
-        output.write(target, text.encode("utf-8"))
-        print(f"{target}: {count}")
-    return target
+    text = gradebook.to_csv(fresh.course_results, args.column)
+    _write(args, out / GRADEBOOK, fresh, text, count)
 
 
 def _write_import_file(
-    args: argparse.Namespace,
-    out: Path,
-    course_results: Sequence[LabResults],
-    warnings: Sequence[str],
+    args: argparse.Namespace, out: Path, fresh: Freshness, warnings: Sequence[str]
 ) -> None:
-    """Fills in the roster. Also updates existing pages, so that the reports that
-    students get agree with the imported grades."""
-    roster = course_results[0].roster
-    assert roster is not None
-    modified = Path(args.roster).stat().st_mtime_ns
+    """Fills in the export. Also updates the reports, so that they agree with it."""
+    export, course_results = args.export, fresh.course_results
     choices = import_file.Choices(
         column=args.column,
         keep_scores=args.keep_scores,
         overwrite=args.overwrite,
         scale=not args.no_scale,
         tabs=(args.to or "").lower().endswith(".xls"),
-        export=f"{hashlib.sha256(roster.data).hexdigest()[:16]} {modified}",
     )
     written = {each.lab.id: written_cells.load(each.folder) for each in course_results}
-    filled = import_file.fill(course_results, choices, written)
-    for note in filled.notes:
-        print(note, file=sys.stderr)
-    _warn(filled.warnings)
-    students = counted(len(roster.students), "student")
+    filled = import_file.fill(export, course_results, choices, written)
+    for line in (*accounting.summary(course_results, filled.skipped), *filled.notes):
+        print(line, file=sys.stderr)
+    output.warn(filled.warnings)
+    students = counted(len(export.students), "student")
     count = f"{counted(filled.written, 'grade')} for {students}"
-    if (out / "overview.html").exists():
-        output.write_pages(course_results, out, warnings)
-    target = _write(args, out, filled.text, count)
+    output.refresh(fresh, out, warnings)
+    target = _write(args, out / IMPORT_FILE, fresh, filled.text, count)
+    if not args.to and not _is_in_course(out):
+        # Scripts for earlier releases, which had no courses, import this file.
+        output.write(out / GRADEBOOK, filled.text.encode("utf-8"))
+        fresh.record(out / GRADEBOOK)
     for each in course_results:
         written_cells.save(each.folder, written[each.lab.id])
-    if args.to != "-" and roster.platform in FORMATS and filled.written:
-        upload = FORMATS[roster.platform].upload.format(file=target)
-        print(f"In {roster.platform}, {upload}.")
+    if args.to != "-" and export.platform in FORMATS:
+        upload = FORMATS[export.platform].upload.format(file=target)
+        step = upload if filled.changed else "there is nothing to import"
+        print(f"In {export.platform}, {step}.")
         for line in attention.feedback_instructions(course_results):
             print(line)
+
+
+def _is_in_course(out: Path) -> bool:
+    return any((each / "course.toml").is_file() for each in out.resolve().parents)

@@ -3,13 +3,22 @@
 from __future__ import annotations
 
 import argparse
+import sys
 from collections.abc import Sequence
 from pathlib import Path
 
 from grader.cli import arguments
-from grader.common.errors import StoreError
+from grader.common.errors import GraderError, StoreError
 from grader.grades import adjustments, attention, class_results, gradebook, outdated
-from grader.grades.class_results import LabResults
+from grader.grades.class_results import CourseResults, LabResults
+from grader.grades.freshness import (
+    FEEDBACK_ZIP,
+    GRADEBOOK,
+    IMPORT_FILE,
+    REPORTS,
+    Freshness,
+    recorded,
+)
 from grader.results.result import write_atomically
 from labs.course.lab import Lab
 
@@ -43,19 +52,87 @@ def stale_warnings(
     ]
 
 
+def warn(warnings: Sequence[str]) -> None:
+    for message in warnings:
+        print(f"Warning: {message}", file=sys.stderr)
+
+
+def flag_outdated_files(fresh: Freshness) -> None:
+    labs = {each.folder: f" --lab {each.lab.id}" for each in fresh.course_results}
+    commands = {GRADEBOOK: "collect", IMPORT_FILE: "collect --roster EXPORT"}
+    files = [
+        f"{relative(p)} ({commands.get(p.name, 'report')}{labs.get(p.parent, '')})"
+        for p in fresh.outdated()
+    ]
+    if files:
+        advice = "delete them, or run the command in parentheses before you use them"
+        warn([f"these files may be out of date; {advice}: {', '.join(files)}"])
+
+
+def _update_gradebook(
+    course_results: Sequence[LabResults], path: Path, fresh: Freshness
+) -> None:
+    """Keeps a file that collect wrote in another format, until the grades change."""
+    if (
+        not path.is_file()
+        or gradebook.is_gradebook(path.read_bytes(), course_results[:1])
+        or (recorded(path) and not fresh.is_current(path))
+    ):
+        write(path, gradebook.to_csv(course_results).encode("utf-8"))
+        fresh.record(path)
+
+
+def refresh(
+    fresh: Freshness, out: Path, warnings: Sequence[str], create: bool = False
+) -> None:
+    """Writes each lab's feedback.zip, and updates the pages and gradebooks that exist
+    in `out` and in the labs' folders. With `create`, `out` gets them in any case."""
+    from grader.grades.pages import feedback, report  # not part of the autograder
+
+    course_results = fresh.course_results
+    # Collecting a whole course does not regenerate the reports of unchanged labs.
+    packed = {
+        each.lab.id
+        for each in course_results
+        if not create
+        and each.folder != out
+        and fresh.is_current(each.folder / FEEDBACK_ZIP)
+    }
+    folders: dict[Path, Sequence[LabResults]] = {
+        each.folder: CourseResults([each]) for each in course_results
+    }
+    for folder, results in (folders | {out: course_results}).items():
+        pages = (create and folder == out) or (folder / REPORTS).is_dir()
+        if folder != out and not create and fresh.is_current(folder / REPORTS):
+            pages = False
+        if not pages and not (folder / GRADEBOOK).is_file():
+            continue
+        try:
+            class_results.everybody(results)
+        except GraderError:
+            if folder == out:
+                raise
+            continue  # an adjustment names a student whom only another lab knows
+        _update_gradebook(results, folder / GRADEBOOK, fresh)
+        if pages:
+            report.write_all(results, folder, warnings, packed)
+            fresh.record(folder / REPORTS)
+            packed |= {each.lab.id for each in results}
+    for index, each in enumerate(course_results):
+        adjustments.create(each.folder)
+        if each.lab.id not in packed:
+            warn(feedback.write(course_results, index, None))
+        fresh.record(each.folder / FEEDBACK_ZIP)
+
+
 def write_pages(
     course_results: Sequence[LabResults], out: Path, warnings: Sequence[str]
 ) -> Path:
-    """Writes all pages and returns the path of the overview. Also updates
-    gradebook.csv, unless collect has written a roster or other column titles to it."""
-    from grader.grades.pages import report  # the autograder does not contain the pages
-
-    for lab_results in course_results:
-        adjustments.create(lab_results.folder)
-    path = out / "gradebook.csv"
-    if not path.is_file() or gradebook.is_gradebook(path.read_bytes(), course_results):
-        write(path, gradebook.to_csv(course_results).encode("utf-8"))
-    return report.write_all(course_results, out, warnings)
+    """Writes all pages and gradebooks, and returns the path of the overview."""
+    fresh = Freshness(course_results)
+    refresh(fresh, out, warnings, create=True)
+    flag_outdated_files(fresh)
+    return out / "overview.html"
 
 
 def finish_grading(
@@ -78,9 +155,9 @@ def finish_grading(
     for warning in warnings:
         print(f"Warning: {warning}")
     if args.no_report:
+        flag_outdated_files(Freshness(course_results))
         return
-    write(out / "gradebook.csv", gradebook.to_csv(course_results).encode("utf-8"))
     overview = write_pages(course_results, out, warnings)
-    print(f"Gradebook: {relative(out / 'gradebook.csv')}")
+    print(f"Gradebook: {relative(out / GRADEBOOK)}")
     print(f"Overview: {overview.resolve().as_uri()}")
     print(*attention.instructions(course_results, out), sep="\n")

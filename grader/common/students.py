@@ -40,6 +40,14 @@ class Student:
     participant: str = ""
     group: str = ""  # the team with which the student submitted
 
+    @property
+    def key(self) -> str:
+        """The most reliable identifier, which is unique within a roster."""
+        for kind in ("canvas", "participant", "id", "login", "email", "name"):
+            if value := getattr(self, kind):
+                return f"{kind} {value}"
+        return ""
+
 
 @dataclass(frozen=True)
 class Receipt:

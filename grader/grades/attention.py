@@ -11,17 +11,16 @@ from pathlib import Path
 
 from grader.common.paths import COMMAND
 from grader.common.students import Platform
-from grader.common.text import Advice, format_names, number
+from grader.common.text import MAX_NAMES, Advice, format_names, number
 from grader.grades import class_results
 from grader.grades.class_results import Entry, LabResults, Row
 from grader.grades.directory import describe
+from grader.grades.freshness import FEEDBACK_ZIP, IMPORT_FILE
 from grader.grades.matching import looks_like_a_group
 from grader.grades.roster import TEST_STUDENT
 from grader.grades.roster_formats import FORMATS, format_of
 from grader.intake.migrate_names import is_anonymous
 from grader.results import shard_log
-
-FEEDBACK_ZIP = "feedback.zip"
 
 
 @dataclass(frozen=True)
@@ -35,11 +34,14 @@ class Finding:
 
     @property
     def text(self) -> str:
-        names = format_names(
+        return self.listing(MAX_NAMES)
+
+    def listing(self, limit: int | None = None) -> str:
+        names = (
             f"{row.name} ({detail})" if detail else row.name
             for row, detail in self.students
         )
-        return f"{self.title}: {names}. {self.advice}".strip()
+        return f"{self.title}: {format_names(names, limit)}. {self.advice}".strip()
 
 
 def submitted_at(entry: Entry) -> str:
@@ -125,6 +127,24 @@ def _lab_findings(
         "Ask them to upload their files.",
     )
     yield Finding(
+        "Draft or reopened in Moodle",
+        [
+            (row, "")
+            for row, entry, _ in submitted
+            if roster and roster.has_status(entry.lines, "draft", "reopened")
+        ],
+        f"Their files were graded anyway. To overrule that, set a score in {file}.",
+    )
+    yield Finding(
+        "Latest submission has no grade",
+        [
+            (row, str(entry.newer.status))
+            for row, entry, result in submitted
+            if entry.newer and entry.newer.submission != result.submission
+        ],
+        "The grade of their previous submission counts.",
+    )
+    yield Finding(
         "Submitted late",
         [(row, submitted_at(entry)) for row, entry, _ in submitted if entry.late],
     )
@@ -202,18 +222,27 @@ def _mark_findings(
     )
 
 
-def findings(course_results: Sequence[LabResults]) -> list[Finding]:
+def findings(
+    course_results: Sequence[LabResults], accounted: bool = False
+) -> list[Finding]:
+    """With `accounted`, omits the students who are on the roster but have no score,
+    because accounting.summary() names them."""
     rows, found = class_results.everybody(course_results), []
     for index, lab_results in enumerate(course_results):
         suffix = f" ({lab_results.lab.id})" if len(course_results) > 1 else ""
         entries = [(row, row.entries[index]) for row in rows]
-        found += [
-            replace(each, title=each.title + suffix)
-            for find in (_lab_findings, _mark_findings)
-            for each in find(lab_results, entries)
-            if each.students
-        ]
-    return found
+        for find in (_lab_findings, _mark_findings):
+            for each in find(lab_results, entries):
+                students = [
+                    (row, detail)
+                    for row, detail in each.students
+                    if not (accounted and row.entries[index].lines)
+                    or row.entries[index].score is not None
+                ]
+                found.append(
+                    replace(each, title=each.title + suffix, students=students)
+                )
+    return [each for each in found if each.students]
 
 
 def shard_warnings(course_results: Sequence[LabResults]) -> list[str]:
@@ -249,10 +278,8 @@ def _import_instructions(course_results: Sequence[LabResults], out: Path) -> Adv
         labs, out = labs[:1], course_results[0].folder
     flags = class_results.flags(labs, out)
     export = f"{platform.lower() or 'roster'}.csv"
-    command = shlex.join(
-        [*COMMAND, "collect", *flags, "--roster", export, "--to", "import.csv"]
-    )
-    upload = format_.upload.format(file="import.csv (not gradebook.csv)")
+    command = shlex.join([*COMMAND, "collect", *flags, "--roster", export])
+    upload = format_.upload.format(file=f"the resulting {IMPORT_FILE}")
     return Advice(
         f"To import the grades into {platform or 'your course platform'}, "
         f"{format_.export} as {export}, run {command}, and {upload}.",

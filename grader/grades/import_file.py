@@ -11,19 +11,24 @@ import csv
 import io
 import re
 from collections.abc import Mapping, Sequence
-from copy import deepcopy
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from decimal import ROUND_HALF_UP, Decimal
 
 from grader.common.errors import GraderError
 from grader.common.students import Platform
 from grader.common.text import FORMULA_STARTS, format_names, number
 from grader.grades import class_results, roster_formats
+from grader.grades.accounting import Reason, without_score
 from grader.grades.class_results import Entry, LabResults, Row
 from grader.grades.directory import Directory
-from grader.grades.identity import normalize_text
-from grader.grades.roster import FIRST, GROUP, LAST, NAME, Roster
-from grader.grades.roster_formats import value
+from grader.grades.roster import FIRST, GROUP, LAST, NAME, PARTICIPANT, Roster
+from grader.grades.roster_formats import (
+    MOODLE_GRADE,
+    MOODLE_MAX,
+    MOODLE_MODIFIED,
+    MOODLE_UNLOCKED,
+    value,
+)
 from grader.grades.written_cells import WrittenCells
 from labs.course.lab import Lab
 
@@ -39,7 +44,6 @@ class Choices:
     overwrite: Sequence[str] = ()  # students whose cells may always be overwritten
     scale: bool = True
     tabs: bool = False  # separate cells with tabs, for a file named .xls
-    export: str = ""  # identifies the exported file
 
 
 @dataclass
@@ -48,6 +52,9 @@ class Filled:
 
     text: str = ""
     written: int = 0  # the number of cells that hold the student's current grade
+    changed: set[int] = field(default_factory=set)  # the rows that the import changes
+    # Why a cell does not get a current grade, by lab ID and row of the stored roster.
+    skipped: dict[tuple[str, int], Reason] = field(default_factory=dict)
     notes: list[str] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
 
@@ -64,9 +71,19 @@ def _canonical(cell: str) -> str:
     return cell.strip().upper() if parsed is None else number(parsed)
 
 
+def _shown_decimals(worksheet: Roster) -> int:
+    """Returns the number of decimals to which Moodle has rounded the grades."""
+    titles = MOODLE_GRADE, MOODLE_MAX
+    cells = (worksheet.cell(line, t) for line in worksheet.students for t in titles)
+    return max(map(len, re.findall(r"[.,](\d+)", " ".join(cells))), default=0)
+
+
 class _Writer:
     def __init__(self, roster: Roster, choices: Choices) -> None:
-        self.roster, self.choices = deepcopy(roster), choices
+        rows = [list(row) for row in roster.rows]
+        self.roster = replace(roster, header=list(roster.header), rows=rows)
+        self.choices, self.moodle = choices, roster.platform == Platform.MOODLE
+        self.decimals = _shown_decimals(roster) if self.moodle else 2
         self.format = roster_formats.format_of(roster.platform)
         self.filled = Filled(warnings=list(roster.warnings))
         self.listed: dict[str, list[str]] = {}  # the students named in each warning
@@ -91,8 +108,8 @@ class _Writer:
 
     def column(self, lab: Lab, points: float) -> int:
         roster, wanted = self.roster, self.choices.column
-        if roster.platform == Platform.MOODLE:
-            wanted = wanted or roster_formats.MOODLE_GRADE
+        if self.moodle:
+            wanted = MOODLE_GRADE  # Moodle imports no other column
         index = roster_formats.find_column(roster.header, lab, wanted)
         if index is None:
             return self.add_column(lab, wanted or lab.label, number(points))
@@ -100,8 +117,6 @@ class _Writer:
 
     def add_column(self, lab: Lab, title: str, points: str) -> int:
         roster = self.roster
-        if not self.format.new_column:
-            raise GraderError(f"the worksheet has no column {title!r}; omit --column")
         index = len(roster.header) - (roster.platform == Platform.BRIGHTSPACE)
         roster.header.insert(
             index, self.format.new_column.format(title=title, points=points)
@@ -118,10 +133,9 @@ class _Writer:
     def maximum(self, index: int) -> float | None:
         """Returns the points that a column is worth, if the roster states them."""
         roster = self.roster
-        if roster.platform == Platform.MOODLE:
-            titles = list(map(normalize_text, roster.header))
-            at = titles.index(normalize_text(roster_formats.MOODLE_MAX))
-            return next(filter(None, (value(row[at]) for row in roster.rows)), None)
+        if self.moodle:
+            cells = (roster.cell(line, MOODLE_MAX) for line in roster.students)
+            return next(filter(None, map(value, cells)), None)
         if roster.points is not None:
             return value(roster.rows[roster.points][index])
         return roster_formats.maximum_in_title(roster.header[index])
@@ -131,19 +145,13 @@ class _Writer:
 
     def new_value(self, entry: Entry, name: str, maximum: float | None) -> str:
         """Returns the text for a student's cell, or "" to leave the cell unchanged."""
-        platform = self.roster.platform
-        if entry.adjustment.excused and not self.format.excused:
-            self.mention(
-                f"{platform} cannot import exemptions, so excuse these students there",
-                name,
-            )
         if entry.adjustment.excused:
             return self.format.excused
         if entry.score is None:
             return ""
         target = maximum if maximum and self.choices.scale else entry.max
         score = scaled(entry.score, entry.max, target)
-        if platform == Platform.MOODLE and maximum and score > maximum:
+        if self.moodle and maximum and score > maximum:
             self.mention(
                 "these grades were capped, because Moodle allows no extra points",
                 f"{name} ({number(score)})",
@@ -151,34 +159,59 @@ class _Writer:
             score = maximum
         return number(score)
 
+    def as_exported(self, cell: str) -> str:
+        """Returns the value that an export shows after `cell` has been imported."""
+        if self.decimals >= 2 or value(cell) is None:
+            return cell
+        step = Decimal(10) ** -self.decimals
+        return number(float(Decimal(cell).quantize(step, ROUND_HALF_UP)))
+
     def write(
         self, line: int, index: int, new: str, name: str, written: WrittenCells
-    ) -> None:
-        student, cells = self.roster.students[line], self.roster.rows[line]
-        old, export = _canonical(cells[index]), self.choices.export
+    ) -> Reason | None:
+        """Fills in a cell, or returns the reason for leaving it unchanged."""
+        key, cells = self.roster.students[line].key, self.roster.rows[line]
+        old, history = _canonical(cells[index]), written.get(key, [])
         empty = old.lower() in self.format.ungraded
-        ours = written.is_ours(student, old, export)
-        change = f"{name} (kept {cells[index].strip()}, graded {new})"
+        ours = [each for each in history if self.as_exported(each) == old]
+        if ours:
+            history = written[key] = history[history.index(ours[0]) :]
+        current = set(ours or [old]) == {new}
+        change = f"kept {cells[index].strip() or 'empty'}, graded {new}"
+        locked = self.moodle and self.roster.cell(line, MOODLE_UNLOCKED).lower() == "no"
+        if locked and not current:
+            advice = "Remove the lock or override in Moodle's gradebook."
+            return Reason("locked", advice, change)
         if not (empty or ours or line in self.forced):
-            written.forget(student)
-            if old != new:
-                self.mention(
-                    "these cells were kept, because they differ from what the grader "
-                    "last wrote; to replace them, "
-                    f"add --overwrite STUDENT or --overwrite {EVERYBODY}",
-                    change,
-                )
-                return
-        elif self.choices.keep_scores and not empty and old != new:
-            self.mention("these cells were kept because of --keep-scores", change)
-            return
-        else:
-            written.record(student, old, new, export)
-            if old != new:
-                cells[index] = self.roster.number(new)
-            if old != new and not empty:
+            written.pop(key, None)  # the instructor has taken over this cell
+            advice = (
+                "The grader did not write these values. To replace them, add "
+                f"--overwrite STUDENT or --overwrite {EVERYBODY}."
+            )
+            return None if current else Reason("kept", advice, change)
+        if self.choices.keep_scores and not (empty or current):
+            return Reason("kept because of --keep-scores", detail=change)
+        written[key] = [*(each for each in history if each != new), new]
+        if not current or (line in self.forced and old != new):
+            cells[index] = self.roster.number(new)
+            self.filled.changed.add(line)
+            if not empty:
                 self.mention("these grades were updated", f"{name} ({old} to {new})")
-        self.filled.written += 1
+        return None
+
+    def skip(
+        self, row: Row, entry: Entry, roster: Roster, cell: str, history: list[str]
+    ) -> Reason:
+        """Explains why there is nothing to write into a student's cell."""
+        reason, old = without_score(row, entry, roster), _canonical(cell)
+        if entry.adjustment.excused:
+            advice = (
+                f"{roster.platform} cannot import exemptions, so excuse them there."
+            )
+            reason = reason._replace(advice=advice)
+        if old in map(self.as_exported, history) and not entry.unmarked:
+            return reason._replace(detail=f"clear the {old} that you imported earlier")
+        return reason
 
     def fill_lab(
         self,
@@ -195,33 +228,49 @@ class _Writer:
                 f"worth {number(maximum)}. The scores were "
                 + ("scaled." if self.choices.scale else "not scaled.")
             )
+        stored = lab_results.roster
+        assert stored is not None
+        # The stored copy has the same students, but lacks the export's other rows.
+        exported = dict(zip(stored.students, self.roster.students))
         for row, entry in entries:
             new = self.new_value(entry, row.name, maximum) if entry.lines else ""
             for line in entry.lines:
-                old = _canonical(self.roster.rows[line][index])
-                student, export = self.roster.students[line], self.choices.export
                 if new:
-                    self.write(line, index, new, row.name, written)
-                elif entry.unmarked:
-                    self.mention(
-                        "these cells were left unchanged, because marks are missing",
-                        row.name,
-                    )
-                elif old and written.is_ours(student, old, export):
-                    self.mention(
-                        "these students no longer have a grade, so clear the value "
-                        "that you imported earlier",
-                        f"{row.name} ({old})",
-                    )
+                    reason = self.write(exported[line], index, new, row.name, written)
+                else:
+                    cell = self.roster.rows[exported[line]][index]
+                    history = written.get(stored.students[line].key, [])
+                    reason = self.skip(row, entry, stored, cell, history)
+                if reason is None:
+                    self.filled.written += 1
+                else:
+                    self.filled.skipped[lab.id, line] = reason
+
+    def trim_worksheet(self) -> None:
+        """Removes the unchanged rows and the comments. Moodle exports rounded grades
+        and plain text, and would store them in place of the originals."""
+        roster, lines = self.roster, sorted(self.filled.changed)
+        names = [i for title, i in roster.columns.items() if title != PARTICIPANT]
+        titles = [MOODLE_GRADE, MOODLE_MAX, MOODLE_MODIFIED]
+        if any(roster.cell(line, MOODLE_MODIFIED) != "-" for line in lines):
+            self.filled.notes.append(
+                "Moodle may mistake a fresh worksheet for an outdated one. If it skips "
+                "grades, tick 'Allow updating records that have been modified more "
+                "recently' when you upload the file."
+            )
+        roster.rows = [
+            [f"Participant {roster.students[line].participant}"]
+            + [roster.rows[line][i] for i in names]
+            + [roster.cell(line, title) for title in titles]
+            for line in lines
+        ]
+        roster.header = [PARTICIPANT, *(roster.header[i] for i in names), *titles]
 
     def escape_names(self) -> None:
         """Stops spreadsheets from running text that students chose as a formula."""
         roster = self.roster
         titles = {NAME, LAST, FIRST, GROUP}
         columns = [index for title, index in roster.columns.items() if title in titles]
-        columns += [
-            i for i, title in enumerate(roster.header) if title == "Online text"
-        ]
         for row in roster.rows:
             for index in columns:
                 harmless = re.fullmatch(r'-|="[^"]*"', row[index])
@@ -246,19 +295,20 @@ class _Writer:
 
 
 def fill(
+    roster: Roster,
     course_results: Sequence[LabResults],
     choices: Choices,
     written: Mapping[str, WrittenCells],
 ) -> Filled:
-    """Writes the grades into the roster, which all labs must share. Updates `written`,
-    which has an item for each lab ID."""
-    roster = course_results[0].roster
-    assert roster is not None
+    """Writes the grades into an export, which must be the stored roster of all labs.
+    Updates `written`, which has an item for each lab ID."""
     writer, rows = _Writer(roster, choices), class_results.everybody(course_results)
     for index, lab_results in enumerate(course_results):
         entries = [(row, row.entries[index]) for row in rows]
         writer.fill_lab(lab_results, entries, written[lab_results.lab.id])
     writer.escape_names()
+    if writer.moodle:
+        writer.trim_worksheet()
     filled = writer.filled
     filled.text = writer.text()
     filled.warnings += [

@@ -25,7 +25,7 @@ from grader.grades import identity
 from grader.grades.adjustments import Adjustment, Adjustments
 from grader.grades.directory import Directory, describe
 from grader.grades.identity import flatten_name, normalize_text
-from grader.grades.roster import Roster
+from grader.grades.roster import GROUP, Roster
 
 MIN_SEARCH_LENGTH = 3  # shorter identifiers would match by accident
 MAX_SEARCH_WORDS = 8  # the most words that one identifier can consist of
@@ -70,23 +70,46 @@ class Person:
 # ---- Step 1: identifiers and names ----
 
 
-def _letters_and_digits(name: str) -> str:
-    return re.sub(r"[\W_]", "", normalize_text(name))
+def name_key(name: str) -> str:
+    """Removes the punctuation that platforms drop from file names. Moodle escapes a
+    group's name as HTML first, so that "R&D" becomes "Ramp;D"."""
+    return re.sub(r"(amp|lt|gt|quot);|[\W_]", "", normalize_text(name)) or name
 
 
-class _Groups:
+def names_overlap(one: str, other: str) -> bool:
+    """Returns whether two names have a word in common."""
+    words = set(map(name_key, one.split()))
+    return not words.isdisjoint(map(name_key, other.split()))
+
+
+class Groups:
     """The groups on a roster."""
 
     def __init__(self, roster: Roster | None) -> None:
-        # Platforms remove punctuation from the group's name in file names.
         self.members: dict[str, list[Student]] = {}
+        self.participants: dict[str, Student] = {}  # of a Moodle group assignment
         for student in roster.students.values() if roster else ():
-            if key := _letters_and_digits(student.group):
-                self.members.setdefault(key, []).append(student)
+            if student.group:
+                self.members.setdefault(name_key(student.group), []).append(student)
+                if student.participant and roster and GROUP in roster.columns:
+                    self.participants[student.participant] = student
+
+    def is_team(self, submitter: Student) -> bool:
+        """Returns whether a submission is named after a group. Moodle then puts the
+        group's ID where it otherwise puts a participant number."""
+        if self.members and self.named(submitter.name, submitter.canvas):
+            return True
+        member = self.participants.get(submitter.participant)
+        # Before Moodle 4.1, each member had a folder named "GROUP-STUDENT". Any other
+        # name is that of a group that has since been renamed.
+        if member is None or submitter.name.startswith(f"{member.group}-"):
+            return False
+        name = member.name.removesuffix(member.participant)
+        return not name_key(submitter.name).endswith(name_key(name))
 
     def named(self, name: str, canvas: str = "") -> set[str]:
         """Returns the groups that a name may refer to. `canvas` is a member's ID."""
-        members = self.members.get(_letters_and_digits(name), [])
+        members = self.members.get(name_key(name), [])
         if canvas and any(s.canvas for s in members):
             # Anybody can set their display name to the name of a group.
             members = [s for s in members if s.canvas == canvas]
@@ -117,10 +140,9 @@ def _join(assignments: Sequence[Assignment]) -> list[Person]:
     ]
     rosters, teams = len(lists), []
     for index, each in enumerate(assignments):
-        groups, individuals = _Groups(each.roster), {}
+        groups, individuals = Groups(each.roster), {}
         for position, student in enumerate(each.submitters):
-            # Moodle puts the group's ID where it otherwise puts a participant number.
-            if groups.named(student.name, student.canvas):
+            if groups.is_team(student):
                 teams.append(Person([student], submissions={index: [position]}))
             else:
                 individuals[position] = student
@@ -248,12 +270,15 @@ def _release(people: Sequence[Person], index: int, positions: set[int]) -> None:
 def _share_in_groups(people: list[Person], index: int, assignment: Assignment) -> None:
     if assignment.roster is None:
         return
-    groups = _Groups(assignment.roster)
+    groups = Groups(assignment.roster)
     by_group: dict[str, list[int]] = {}
     for position, student in enumerate(assignment.submitters):
         names = groups.named(student.group or student.name, student.canvas)
         if len(names) == 1:
             by_group.setdefault(names.pop(), []).append(position)
+    for positions in by_group.values() if groups.participants else ():
+        if len({assignment.submitters[p].participant for p in positions} - {""}) > 1:
+            positions.clear()  # several Moodle groups have this name in the download
     shared: set[int] = set()
     for person in people:
         for line in person.lines.get(index, []):

@@ -16,14 +16,16 @@ import codecs
 import csv
 import io
 import re
+from collections.abc import Iterable
 from dataclasses import dataclass, field
+from functools import cached_property
 from pathlib import Path
 
 from grader.common.errors import GraderError
 from grader.common.students import Platform, Student
 from grader.common.text import FORMULA_STARTS, one_line
 from grader.grades.identity import normalize_text
-from grader.grades.roster_formats import detect_platform
+from grader.grades.roster_formats import detect_platform, resembles_worksheet
 
 NAME, LAST, FIRST = "Student", "LastName", "FirstName"
 CANVAS, SIS, LOGIN, SECTION = "ID", "SIS User ID", "SIS Login ID", "Section"
@@ -32,8 +34,8 @@ STATUS, LATE = "Status", "Late submission"
 # Alternative column titles used by other platforms and in hand-made rosters.
 _ALIASES = {
     NAME: ("name", "full name", "student name"),
-    LAST: ("last name", "surname", "family name"),
-    FIRST: ("first name", "given name"),
+    LAST: ("last name", "last_name", "surname", "family name"),
+    FIRST: ("first name", "first_name", "given name"),
     CANVAS: ("canvas id", "canvas user id"),
     SIS: ("sis id", "student id", "sid", "id number", "student number", "OrgDefinedId"),
     LOGIN: ("login", "login id", "user name", "display id"),
@@ -75,10 +77,36 @@ class Roster:
     # Further identifiers to search for in the names of submissions, by row index.
     aliases: dict[int, list[str]] = field(default_factory=dict)
     former: list[Student] = field(default_factory=list)  # only on earlier rosters
-    data: bytes = b""  # the contents of the file
 
     def number(self, text: str) -> str:
-        return text.replace(".", ",") if self.decimal_comma else text
+        # Moodle accepts a decimal point in every language. In English, it would
+        # truncate a number at the comma.
+        comma = self.decimal_comma and self.platform != Platform.MOODLE
+        return text.replace(".", ",") if comma else text
+
+    def cell(self, line: int, title: str) -> str:
+        """Returns a row's cell in the named column, or "" if there is none."""
+        titles, title = list(map(normalize_text, self.header)), normalize_text(title)
+        return _unwrap(self.rows[line][titles.index(title)]) if title in titles else ""
+
+    def has_status(self, lines: Iterable[int], *words: str) -> bool:
+        """Returns whether Moodle's status for this assignment starts with a word."""
+        return self.platform == Platform.MOODLE and any(
+            self.students[line].participant
+            and self.cell(line, STATUS).lower().startswith(words)
+            for line in lines
+        )
+
+    @cached_property
+    def without_grades(self) -> bytes:
+        """A CSV file with the header and the cells that describe the students."""
+        kept, text = set(self.columns.values()), io.StringIO(newline="")
+        writer = csv.writer(text)
+        writer.writerow(self.header)
+        for line in self.students:
+            cells = enumerate(self.rows[line])
+            writer.writerow(cell if i in kept else "" for i, cell in cells)
+        return text.getvalue().encode()
 
 
 # ---- Parsing rows ----
@@ -164,6 +192,7 @@ def _header(cells: list[str]) -> tuple[list[str], Platform]:
 
 
 def read(path: Path) -> Roster:
+    """Reads a roster that the instructor specified."""
     try:
         data = path.read_bytes()
     except OSError as error:
@@ -171,6 +200,18 @@ def read(path: Path) -> Roster:
             f"cannot read the roster {path}: {error.strerror}; specify the file that "
             "you exported from your course platform"
         ) from None
+    roster = parse(data, path)
+    first = next((roster.rows[line] for line in roster.students), None)
+    if first and not roster.platform and resembles_worksheet(roster.header, first):
+        raise GraderError(
+            f"the Moodle worksheet {path} has no columns 'Grade' and 'Maximum Grade'; "
+            "switch Moodle's language to English, check that the assignment's grade "
+            "type is Point, and download the worksheet again"
+        )
+    return roster
+
+
+def parse(data: bytes, path: Path) -> Roster:
     text, encoding = decoded(data, path)
     tables = {delimiter: _table(text, delimiter) for delimiter in DELIMITERS}
     delimiter = max(DELIMITERS, key=lambda each: tables[each].known)
@@ -189,10 +230,14 @@ def read(path: Path) -> Roster:
     line, cells = table.rows[table.header]
     header, platform = _header(cells)
     columns = _columns(header, line, path)
-    below = table.rows[table.header + 1 :]
+    # Concatenating or merging two exports repeats the header, and possibly rows.
+    width = max(columns.values()) + 1
+    below = [r for r in table.rows[table.header :] if r[1][:width] != cells[:width]]
     rows = [_pad_row(cells, len(header), line, path) for line, cells in below]
+    if len(below) < len(table.rows) - table.header - 1:
+        rows = list({tuple(row): row for row in rows}.values())
     roster = Roster(header, rows, {}, None, delimiter)
-    roster.platform, roster.columns, roster.data = platform, columns, data
+    roster.platform, roster.columns = platform, columns
     roster.bom = encoding != "utf-8-sig" or data.startswith(codecs.BOM_UTF8)
     _find_students(roster)
     scores = [c for row in rows for i, c in enumerate(row) if i not in columns.values()]
@@ -270,6 +315,8 @@ def _find_students(roster: Roster) -> None:
         student = _student(fields, roster.platform)
         if POINTS in map(normalize_text, (student.name, *fields.values())):
             roster.points = i
+        elif roster.platform == Platform.MOODLE and not student.participant:
+            continue  # for example, a row of totals
         elif any(fields.get(each) for each in _IDENTIFYING):
             roster.students[i] = student
             aliases = [GITHUB] if student.participant else [GITHUB, PARTICIPANT]

@@ -14,6 +14,7 @@ from grader.grades.identity import normalize_text
 from labs.course.lab import Lab
 
 MOODLE_GRADE, MOODLE_MAX = "Grade", "Maximum Grade"
+MOODLE_MODIFIED, MOODLE_UNLOCKED = "Last modified (grade)", "Grade can be changed"
 BRIGHTSPACE_LAST = "End-of-Line Indicator"
 
 
@@ -23,8 +24,7 @@ class Format:
     export: str  # tells the instructor what to download
     upload: str  # tells the instructor what to do with the file {file}
     feedback: str = ""  # tells the instructor what to do with the zip file {file}
-    # The title of a new column, or "" if an import cannot create one.
-    new_column: str = "{title}"
+    new_column: str = "{title}"  # the title of a column that an import creates
     excused: str = ""  # the cell of an excused student, if an import can excuse one
     ungraded: tuple[str, ...] = ("",)  # cells that mean "no grade yet", in lower case
 
@@ -43,7 +43,6 @@ FORMATS = {
         export="download the assignment's grading worksheet",
         upload="upload {file} with Upload grading worksheet",
         feedback="upload {file} with Upload multiple feedback files in a zip",
-        new_column="",
         ungraded=("", "-"),
     ),
     Platform.BRIGHTSPACE: Format(
@@ -85,6 +84,15 @@ def detect_platform(header: Sequence[str]) -> Platform:
         if re.search(format_.header, titles, re.MULTILINE):
             return platform
     return Platform.UNKNOWN
+
+
+def resembles_worksheet(header: Sequence[str], row: Sequence[str]) -> bool:
+    """Recognizes a Moodle worksheet in any language, by its "Participant N" and its
+    "Last modified (...)" columns."""
+    return bool(re.fullmatch(r"\D{3,}\d+", row[0].strip())) and any(
+        title.endswith((")", "\uff09")) and re.search(r"^'?-$|\d:\d\d", cell.strip())
+        for title, cell in zip(header, row)
+    )
 
 
 def value(text: str) -> float | None:

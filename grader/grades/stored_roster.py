@@ -2,54 +2,67 @@
 
 A new roster replaces the old one, but may lack columns that the old one had, such as
 GitHub logins or groups. A second file therefore lists every student seen so far.
+The copy omits the grades, so it rarely changes, and git can union-merge all the files.
 """
 
 from __future__ import annotations
 
-import json
-from dataclasses import asdict, replace
+from dataclasses import replace
 from pathlib import Path
 
 from grader.common.errors import GraderError
 from grader.common.students import Student
-from grader.grades import identity
+from grader.grades import identity, json_lines
 from grader.grades import roster as rosters
 from grader.grades.roster import GROUP, Roster
 from grader.results.result import read_json, write_shared
 from labs.course.lab import Lab
 
 NAME = ".roster.csv"  # hidden, so that nobody imports it by mistake
-SEEN = ".students.json"
+SEEN, LEGACY_SEEN = ".students.jsonl", ".students.json"
+SERIAL = ".roster-serial"  # the lab with the highest number has the newest roster
 
 Seen = list[tuple[Student, list[str]]]  # each student with their aliases
 
 
-def _other_labs(lab: Lab, out: Path) -> list[Path]:
+def _serial(out: Path) -> int:
+    words = (out / SERIAL).read_bytes().split() if (out / SERIAL).is_file() else []
+    return max((int(word) for word in words if word.isdigit()), default=0)
+
+
+def other_labs(lab: Lab, out: Path) -> list[Path]:
     """Returns the folders of the other labs that have a roster, newest first. They are
     known only if the results folders are named after their labs."""
     paths = out.parent.glob(f"lab*/{NAME}") if out.name == lab.id else ()
-    by_age = sorted(paths, key=lambda path: (path.stat().st_mtime, path), reverse=True)
-    return [path.parent for path in by_age if path.parent != out]
+    folders = [path.parent for path in paths if path.parent != out]
+    return sorted(folders, key=lambda folder: (_serial(folder), folder), reverse=True)
 
 
-def _seen(out: Path, groups: bool) -> Seen:
+def seen(out: Path, groups: bool = True) -> Seen:
+    path = out / (SEEN if (out / SEEN).is_file() else LEGACY_SEEN)
     try:
-        rows = (read_json(out / SEEN) or {}).get("students", [])
+        if path.name == SEEN:
+            rows = json_lines.read(path)
+        else:
+            rows = (read_json(path) or {}).get("students", [])
         cleared = {} if groups else {"group": ""}
         return [(Student(**student | cleared), list(each)) for student, each in rows]
     except (GraderError, TypeError, ValueError):
-        raise GraderError(f"cannot read {out / SEEN}; delete it") from None
+        raise GraderError(f"cannot read {path}; delete it") from None
 
 
 def _completed(roster: Roster, lab: Lab, out: Path) -> Roster:
     """Adds the aliases, groups and former students that earlier rosters had."""
-    lists = [_seen(out, groups=True)]
-    for other in _other_labs(lab, out):
-        if (seen := _seen(other, groups=False)) not in lists:  # usually all are equal
-            lists.append(seen)
+    distinct: dict[object, Path] = {}  # usually all labs have the same students
+    for folder in (out, *other_labs(lab, out)):
+        path = folder / SEEN
+        distinct.setdefault(path.read_bytes() if path.is_file() else path, folder)
+    lists = [seen(folder, groups=folder == out) for folder in distinct.values()]
+    if not any(lists):
+        return roster
     lines = list(roster.students)
     current = [replace(s, participant="") for s in roster.students.values()]
-    people = identity.join([current, *([s for s, _ in seen] for seen in lists)], 1)
+    people = identity.join([current, *([s for s, _ in each] for each in lists)], 1)
     uncertain = {group for pair in people.uncertain for group in pair}
     students, aliases, former = dict(roster.students), dict(roster.aliases), []
     for group in people.groups:
@@ -65,25 +78,44 @@ def _completed(roster: Roster, lab: Lab, out: Path) -> Roster:
     return replace(roster, students=students, aliases=aliases, former=former)
 
 
-def save(lab: Lab, out: Path, roster: Roster) -> None:
+def is_stored(roster: Roster, out: Path) -> bool:
+    return (out / NAME).is_file() and (out / NAME).read_bytes() == roster.without_grades
+
+
+def _save_students(lab: Lab, out: Path, roster: Roster) -> None:
     whole = _completed(roster, lab, out)
-    seen = [(student, whole.aliases[line]) for line, student in whole.students.items()]
+    # Identifiers are stored anyway. As aliases, they would change the file needlessly.
     rows = [
-        (asdict(replace(student, participant="")), aliases)
-        for student, aliases in (*seen, *((each, []) for each in whole.former))
+        (s, sorted(set(whole.aliases[line]) - {s.login, s.id, s.email}))
+        for line, s in whole.students.items()
     ]
-    write_shared(out / SEEN, json.dumps({"students": rows}).encode())
-    write_shared(out / NAME, roster.data)
+    rows += [(student, []) for student in whole.former]
+    json_lines.write(out / SEEN, [(vars(s) | {"participant": ""}, a) for s, a in rows])
+    (out / LEGACY_SEEN).unlink(missing_ok=True)
+
+
+def save(lab: Lab, out: Path, roster: Roster) -> None:
+    if not (is_stored(roster, out) and (out / SEEN).is_file()):
+        _save_students(lab, out, roster)
+        write_shared(out / NAME, roster.without_grades)
+    for newest in other_labs(lab, out)[:1]:
+        serial = _serial(newest) + (not is_stored(roster, newest))
+        write_shared(out / SERIAL, b"%d\n" % serial)
+
+
+def own(out: Path) -> Roster | None:
+    """Returns the roster that is stored in this folder, if there is one."""
+    path = out / NAME
+    return rosters.parse(path.read_bytes(), path) if path.is_file() else None
 
 
 def load(lab: Lab, out: Path) -> Roster | None:
     """Returns the lab's roster or, if it has none, the newest roster of another lab."""
-    if (out / NAME).is_file():
-        return _completed(rosters.read(out / NAME), lab, out)
-    others = _other_labs(lab, out)
-    if not others:
+    if roster := own(out):
+        return _completed(roster, lab, out)
+    roster = next(map(own, other_labs(lab, out)), None)
+    if roster is None:
         return None
-    roster = rosters.read(others[0] / NAME)
     # Participant numbers, groups and late marks belong to the other assignment, and
     # students who have only a participant number cannot be identified.
     roster.students = {

@@ -1,72 +1,40 @@
 """Remembers which values the grader wrote into a platform's gradebook.
 
-A cell may be overwritten only if the grader wrote its current value. Only the values
-written into the most recent export count, because the instructor may set a cell by hand
-to a value that the grader wrote longer ago, such as 0.
+A cell may be overwritten only if the grader wrote its current value. An import file may
+never be imported, so a value is remembered until an export shows a later one. It is
+then forgotten, because the instructor may restore it by hand.
 """
 
 from __future__ import annotations
 
-import json
-from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
 from grader.common.errors import GraderError
-from grader.common.students import Student
-from grader.results.result import read_json, write_shared
+from grader.grades import json_lines
+from grader.results.result import read_json
 
-NAME = "written.json"
+NAME = "written.jsonl"
+LEGACY_NAME = "written.json"
 
-
-@dataclass
-class Cell:
-    export: str  # identifies the exported gradebook that was last filled in
-    before: str  # the cell's value in that export
-    written: list[
-        str
-    ]  # the values that replaced it; any of them may have been imported
-
-
-@dataclass
-class WrittenCells:
-    cells: dict[str, Cell] = field(default_factory=dict)  # by student
-
-    def is_ours(self, student: Student, value: str, export: str) -> bool:
-        cell = self.cells.get(_key(student))
-        if cell is None:
-            return False
-        return value in cell.written or (export, value) == (cell.export, cell.before)
-
-    def record(self, student: Student, before: str, after: str, export: str) -> None:
-        cell = self.cells.get(_key(student))
-        if cell is None or cell.export != export:
-            cell = self.cells[_key(student)] = Cell(export, before, [])
-        if after not in cell.written:
-            cell.written.append(after)
-
-    def forget(self, student: Student) -> None:
-        """Records that the instructor has taken over a cell."""
-        self.cells.pop(_key(student), None)
-
-
-def _key(student: Student) -> str:
-    kinds = ("canvas", "participant", "id", "login", "email", "name")
-    values = (
-        f"{kind} {getattr(student, kind)}" for kind in kinds if getattr(student, kind)
-    )
-    return next(values, "")
+WrittenCells = dict[str, list[str]]  # the values for each Student.key, oldest first
 
 
 def load(out: Path) -> WrittenCells:
+    path = out / LEGACY_NAME
     try:
-        table = read_json(out / NAME) or {}
-        return WrittenCells({key: Cell(**cell) for key, cell in table.items()})
-    except (GraderError, TypeError):
+        legacy = read_json(path) or {}
+        cells = {key: list(cell["written"]) for key, cell in legacy.items()}
+        path = out / NAME
+        for key, values in json_lines.read(path):  # a merge may repeat a key
+            cells.setdefault(key, []).extend(map(str, values))
+        return cells
+    except (GraderError, KeyError, TypeError, ValueError):
         raise GraderError(
-            f"cannot read {out / NAME}; delete it, and use --overwrite to replace "
+            f"cannot read {path}; delete it, and use --overwrite to replace "
             "grades that you have already imported"
         ) from None
 
 
 def save(out: Path, written: WrittenCells) -> None:
-    write_shared(out / NAME, json.dumps(asdict(written)["cells"], indent=1).encode())
+    json_lines.write(out / NAME, written.items())
+    (out / LEGACY_NAME).unlink(missing_ok=True)

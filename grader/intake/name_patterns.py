@@ -28,6 +28,17 @@ from grader.common.students import Platform
 
 _N = r"[1-9]\d{0,19}"
 _MONTHS = "jan feb mar apr may jun jul aug sep oct nov dec".split()
+# Canvas delivers a report under the name of a submitted file. This table gives the type
+# of report that suits each extension.
+_REPORT_TYPES = {
+    "txt": (".c", ".h", ".md", ".txt"),
+    "zip": (".zip",),
+    "7z": (".7z",),
+    "tar": (".tar",),
+    "tgz": (".tgz", ".gz"),
+    "tbz2": (".tbz2", ".tbz", ".bz2"),
+    "txz": (".txz", ".xz"),
+}
 
 
 @dataclass(frozen=True)
@@ -38,6 +49,7 @@ class Pattern:
     key: str
     # A format string for the path of the student's report in a zip file of feedback.
     # {tidy} is the student's name, reduced to letters, spaces and hyphens.
+    # {type} is the result of report_type(), or html if there is none.
     feedback: str = ""
     # Whether the student controls the text on both sides of the identifier, so that a
     # name can have several parses.
@@ -115,7 +127,7 @@ PATTERNS = (
         r"(?P<late>LATE_)?anon_(?P<code>[A-Za-z0-9]+)_"
         rf"((?P<upload>{_N})_(?P<file>.+)|(?P<text>(text|link)\.html))",
         "canvas-anon-{code}",
-        "anon_{code}_{upload}_feedback.html",
+        "anon_{code}_{upload}_feedback.{type}",
     ),
     # berganna_LATE_8801_text.html
     Pattern(
@@ -130,16 +142,23 @@ PATTERNS = (
         rf"(?P<name>.*?)(?P<late>_(?i:late))?_(?P<canvas>{_N})_(?P<upload>{_N})_"
         r"(?P<file>.+)",
         "canvas-{canvas}",
-        "{tidy}_{canvas}_{upload}_feedback.html",
+        "{tidy}_{canvas}_{upload}_feedback.{type}",
         spoofable=True,
     ),
 )
 
 
+def report_type(file: str) -> str:
+    """Returns the type of report that can be opened under this file name, or ""."""
+    types = _REPORT_TYPES.items()
+    return next((type_ for type_, ends in types if file.lower().endswith(ends)), "")
+
+
 def feedback_name(pattern: Pattern, fields: dict[str, str]) -> str:
     """Returns the path that a platform expects in a zip file of feedback."""
     tidy = re.sub(r"[^\w -]|[\d_]", "", fields.get("name", "")).strip() or "student"
-    return pattern.feedback.format(tidy=tidy, **fields)
+    type_ = report_type(fields.get("file", "")) or "html"
+    return pattern.feedback.format(tidy=tidy, type=type_, **fields)
 
 
 def moodle_feedback_name(name: str, participant: str) -> str:

@@ -24,7 +24,13 @@ from grader.common.students import (
 from grader.intake.file_names import strip_canvas_suffix
 from grader.intake.folder_reader import Refusal, quoted
 from grader.intake.items import Item
-from grader.intake.name_patterns import PATTERNS, Pattern, feedback_name, iso_time
+from grader.intake.name_patterns import (
+    PATTERNS,
+    Pattern,
+    feedback_name,
+    iso_time,
+    report_type,
+)
 
 TEXT_ONLY = (
     "The submission has only text or a link, and no files. Upload the lab's .c files "
@@ -176,7 +182,10 @@ def _source(found: list[_Parsed]) -> Source:
     newest = max(files or found, key=lambda p: (p.upload.attempt, p.upload.number))
     student = _student(newest)
     feedback = ""
-    if newest["upload"] or newest["participant"]:
+    if newest["upload"]:
+        best = max(files, key=lambda p: (bool(report_type(p["file"])), p.upload.number))
+        feedback = feedback_name(best.pattern, best.fields)
+    elif newest["participant"]:
         feedback = feedback_name(newest.pattern, newest.fields)
     receipt = Receipt(
         newest.pattern.platform,

@@ -139,18 +139,30 @@ class Canvas(Platform):
         return list(PAIR) if user - 8800 in PAIR else [user - 8800]
 
 
-class Moodle(Platform):
+class OldMoodle(Platform):
+    """A group assignment before version 4.1, which has a folder for each member."""
+
     title = "Moodle"
     knows_groups = True
 
     def participant(self, lab: int, person: Person) -> int:
-        return 7300 + (person.number + 7 * lab) % len(PEOPLE)
+        return 100 * lab + (person.number + 7 * lab) % len(PEOPLE)
+
+    def group(self, person: Person) -> tuple[str, int]:
+        """Returns a group's name and ID. The IDs overlap the participant numbers."""
+        number = PAIR[0] if person.number in PAIR else person.number
+        return f"Team {number}", 100 + number
+
+    def folder_name(self, lab: int, person: Person) -> tuple[str, int]:
+        name = f"{self.group(person)[0]}-{person.name}"
+        return name, self.participant(lab, person)
 
     def files(self, lab: int, attempt: Attempt) -> dict[str, str]:
-        person = attempt.person
-        owner = f"{person.name}_{self.participant(lab, person)}"
-        owner = "Pair 1_12" if person.number in PAIR else owner
-        return {f"{owner}_assignsubmission_file/{attempt.file}": attempt.script}
+        members = [p for p in PEOPLE if self.group(p) == self.group(attempt.person)]
+        return {
+            f"{name}_{number}_assignsubmission_file/{attempt.file}": attempt.script
+            for name, number in (self.folder_name(lab, p) for p in members)
+        }
 
     def table(self, lab: int) -> list[list[str]]:
         late = {each.person for each in self.attempts[lab] if each.time > DUE}
@@ -163,18 +175,29 @@ class Moodle(Platform):
                 f"{p.login}@uni.example",
             ]
             + ["Submitted for grading" + " - 2 days late" * (p in late)]
-            + ["Pair 1" if p.number in PAIR else "", self.grades(p)[lab - 1]]
+            + [self.group(p)[0], self.grades(p)[lab - 1]]
             + [f"{MAXIMUM}.00", "Yes", "-", ""]
             for p in self.enrolled
         ]
 
-    def column(self, lab: int) -> int:
-        return 5
+    def upload(self, lab: int, path: Path) -> None:
+        people = {f"Participant {self.participant(lab, p)}": p for p in self.enrolled}
+        for row in csv.DictReader(path.read_text("utf-8-sig").splitlines()):
+            assert row["Last modified (grade)"] and "Feedback comments" not in row
+            assert not any(cell.startswith("=") for cell in row.values())
+            key, grade = (lab, people[row["Identifier"]].number), float(row["Grade"])
+            assert self.cells.get(key) != f"{grade:.2f}"
+            self.cells[key] = f"{grade:.2f}"
 
     def recipients(self, lab: int, path: str) -> list[int]:
         _, number, rest = path.split("_", 2)
         assert rest == "assignsubmission_file/feedback.html"
-        return [p.number for p in PEOPLE if self.participant(lab, p) == int(number)]
+        return [p.number for p in PEOPLE if self.folder_name(lab, p)[1] == int(number)]
+
+
+class Moodle(OldMoodle):
+    def folder_name(self, lab: int, person: Person) -> tuple[str, int]:
+        return self.group(person)
 
 
 class Brightspace(Platform):

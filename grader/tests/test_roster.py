@@ -13,7 +13,6 @@ from grader.common.errors import GraderError
 from grader.common.students import Student
 from grader.grades import attention, import_file, roster
 from grader.grades.class_results import LabResults
-from grader.grades.written_cells import WrittenCells
 from grader.results.result import Result
 from grader.results.statuses import Status
 from grader.tests.conftest import Course
@@ -47,11 +46,10 @@ def with_roster(course: Course, data: str | bytes, *results: Result) -> LabResul
 def filled(
     course: Course, data: str | bytes, *results: Result, **choices: Any
 ) -> import_file.Filled:
-    return import_file.fill(
-        [with_roster(course, data, *results)],
-        import_file.Choices(**choices),
-        {course.lab.id: WrittenCells()},
-    )
+    lab = with_roster(course, data, *results)
+    assert lab.roster is not None
+    options = import_file.Choices(**choices)
+    return import_file.fill(lab.roster, [lab], options, {course.lab.id: {}})
 
 
 def cells(text: str, delimiter: str = ",") -> list[list[str]]:
@@ -69,8 +67,8 @@ def test_only_cells_with_a_grade_change(course: Course) -> None:
     several = [result(course, "loa"), result(course, "wtan", 55)]
     done = filled(course, TABLE, *several)
     assert cells(done.text) == cells(TABLE)
-    (warning,) = done.warnings  # 55.00 equals the new grade
-    assert "were kept" in warning and warning.endswith("Lóa (kept EX, graded 70)")
+    kept = [each.detail for each in done.skipped.values() if each.title == "kept"]
+    assert kept == ["kept EX, graded 70"]  # 55.00 equals the new grade
     want = cells(TABLE)
     want[4][5] = "70"
     for who in ("loa", "502", "all"):
@@ -121,6 +119,11 @@ def test_separate_last_and_first_name_columns(course: Course) -> None:
     # Canvas does not recognize these columns after a byte order mark.
     assert done.text.startswith("LastName,FirstName,ID")
     assert cells(done.text)[1] == ["Ferro", "Iva", "501", "if", "S1", "70"]
+
+
+def test_classroom_50_names_are_read() -> None:
+    data = b"username,first_name,last_name,github_id\nocto,Iva,Ferro,7\n"
+    assert roster.parse(data, Path()).students[0].name == "Ferro, Iva"
 
 
 def test_one_column_is_enough(course: Course) -> None:

@@ -109,7 +109,7 @@ class Term:
     def check_cells(self, lab: int, by_hand: dict[int, str]) -> None:
         numbers = [person.number for person in self.platform.enrolled]
         expected = {n: self.expected_cell(lab, n) for n in numbers} | by_hand
-        assert {n: self.platform.cells[lab, n] for n in numbers} == expected
+        assert {n: self.platform.cells.get((lab, n), "") for n in numbers} == expected
 
     def check_feedback(self, lab: int) -> None:
         path = self.out(lab) / "feedback.zip"
@@ -120,16 +120,15 @@ class Term:
         with zipfile.ZipFile(path) as archive:
             for name in archive.namelist():
                 page = archive.read(name).decode()
-                heading = html.unescape(re.findall("<h1>(.*)</h1>", page)[0])
+                page = html.unescape(text_of(page)) if name.endswith("html") else page
                 for number in self.platform.recipients(lab, name):
                     received.append(number)
-                    assert PEOPLE[number].last in heading
+                    assert PEOPLE[number].last in page
                     assert ("Copied." in page) == (number == COPIED)
                     if number not in (COPIED, BONUS, EXCUSED):
-                        assert (
-                            "<b>{} of {}</b>points".format(*self.points(lab, number))
-                            in page
-                        )
+                        assert " {} of {} points".format(
+                            *self.points(lab, number)
+                        ) in " ".join(page.split())
         # Brightspace knows only the member of the pair who uploaded the files.
         omitted = (
             {ABSENT, PAIR[1]} if self.platform.title == "Brightspace" else {ABSENT}
@@ -143,7 +142,8 @@ class Term:
 
 
 @pytest.mark.parametrize(
-    "mock", [term.Canvas, term.Moodle, term.Brightspace, term.Blackboard]
+    "mock",
+    [term.Canvas, term.Moodle, term.OldMoodle, term.Brightspace, term.Blackboard],
 )
 def test_a_term(course: Course, mock: type[Platform], capsys: Any) -> None:
     platform = mock(course.root)

@@ -15,7 +15,7 @@ import sys
 from concurrent.futures import ProcessPoolExecutor
 from multiprocessing import get_context
 from pathlib import Path
-from typing import Sequence
+from typing import Collection, Sequence
 
 from grader.common.errors import GraderError, StoreError
 from grader.common.text import counted
@@ -31,6 +31,7 @@ from grader.grades.pages.class_statistics import (
 )
 from grader.grades.pages.overview import overview_page
 from grader.grades.pages.student_page import student_page
+from grader.grades.pages.templating import TEMPLATES
 from grader.results.result import write_atomically
 
 BATCH_SIZE = 50  # the number of students per batch of work for a worker process
@@ -63,15 +64,20 @@ def _write_batch(start: int) -> Statistics:
 
 
 def write_all(
-    course_results: Sequence[LabResults], out: Path, warnings: Sequence[str] = ()
+    course_results: Sequence[LabResults],
+    out: Path,
+    warnings: Sequence[str] = (),
+    packed: Collection[str] = (),
 ) -> Path:
-    """Writes all pages and returns the path of the overview, which shows `warnings`."""
+    """Writes all pages and returns the path of the overview, which shows `warnings`.
+    `packed` has the IDs of the labs whose feedback.zip has just been written."""
     folder = out / "students"
     try:
         folder.mkdir(parents=True, exist_ok=True)
     except OSError as error:
         raise StoreError(f"cannot write to {folder}: {error.strerror}") from None
     students = rows(course_results)
+    _remove_obsolete(folder, students)
     state = students, folder, table_context(students, course_results, out)
     batches = range(0, len(students), BATCH_SIZE)
     jobs = min(len(os.sched_getaffinity(0)), len(batches))
@@ -85,7 +91,11 @@ def write_all(
             statistics = merge_statistics(pool.map(_write_batch, batches))
     similar, answers, problems = [], [], []
     for index, lab_results in enumerate(course_results):
-        feedback.write(lab_results, students, index, folder)
+        if lab_results.lab.id not in packed:
+            pages = folder if len(course_results) == 1 else None
+            for problem in feedback.write(course_results, index, pages):
+                problems.append(problem)
+                print(f"Warning: {problem}", file=sys.stderr)
         try:
             answers += answers_page.write(lab_results, students, index, out)
         except GraderError as error:
@@ -114,6 +124,16 @@ def write_all(
     overview = out / "overview.html"
     write_atomically(overview, page.encode("utf-8"))
     return overview
+
+
+def _remove_obsolete(folder: Path, students: Sequence[Row]) -> None:
+    """Deletes pages whose student now has another file name or nothing to report. The
+    first lines of the template distinguish our pages from other files."""
+    current = {row.student.file for row in students}
+    start = (TEMPLATES / "base.html").read_bytes().partition(b"{")[0]
+    for path in folder.glob("*.html"):
+        if path.stem not in current and path.read_bytes().startswith(start):
+            path.unlink()
 
 
 def _same(path: Path, data: bytes) -> bool:

@@ -1,0 +1,76 @@
+"""Converts a report to the file type that its name implies. Canvas delivers a report
+under the name of a file that the student uploaded, such as ring.c or lab3.zip."""
+
+from __future__ import annotations
+
+import bz2
+import gzip
+import html
+import io
+import lzma
+import re
+import tarfile
+import zipfile
+from collections.abc import Callable, Iterable
+
+MEMBER = "feedback.html"  # the report's name inside an archive
+
+
+def zipped(files: Iterable[tuple[str, bytes]]) -> bytes:
+    data = io.BytesIO()
+    with zipfile.ZipFile(data, "w") as archive:
+        for path, contents in files:
+            info = zipfile.ZipInfo(path.encode("utf-8", "replace").decode())
+            info.compress_type, info.external_attr = zipfile.ZIP_DEFLATED, 0o644 << 16
+            archive.writestr(info, contents)
+    return data.getvalue()
+
+
+def _tar(page: bytes) -> bytes:
+    data, info = io.BytesIO(), tarfile.TarInfo(MEMBER)
+    info.size = len(page)
+    with tarfile.open(fileobj=data, mode="w") as archive:
+        archive.addfile(info, io.BytesIO(page))
+    return data.getvalue()
+
+
+def _seven_zip(page: bytes) -> bytes:
+    import libarchive
+
+    data = io.BytesIO()
+    with libarchive.custom_writer(data.write, "7zip") as archive:
+        archive.add_file_from_memory(MEMBER, len(page), page)
+    return data.getvalue()
+
+
+def _text(page: bytes) -> bytes:
+    """Strips the markup. Regular expressions suffice, because every tag comes from our
+    own templates and all other text is escaped."""
+    pieces = re.split(r"</?(?:pre|dd)>", page.decode().partition("<main>")[2])
+    for i in range(0, len(pieces), 2):  # the other pieces are preformatted
+        text = " ".join(pieces[i].split()).replace("</b>", " ")
+        text = re.sub(r"</(?:p|div|h\d|summary)>|<br>", "\n", text)
+        text = re.sub(
+            "<[^>]*>", "", text.replace("</span>", ": ").replace("<h2", "\f<")
+        )
+        lines = (" ".join(filter(None, s.split(" "))) for s in text.split("\n"))
+        pieces[i] = "\n".join(line.rstrip(":") for line in lines if line)
+    text = re.sub("<[^>]*>", "", "\n".join(filter(None, pieces)))
+    return (html.unescape(re.sub("\f ?", "\n", text)) + "\n").encode()
+
+
+# The keys are the extensions that intake/name_patterns.py chooses from.
+_CONVERTERS: dict[str, Callable[[bytes], bytes]] = {
+    "html": bytes,
+    "txt": _text,
+    "zip": lambda page: zipped([(MEMBER, page)]),
+    "7z": _seven_zip,
+    "tar": _tar,
+    "tgz": lambda page: gzip.compress(_tar(page), mtime=0),
+    "tbz2": lambda page: bz2.compress(_tar(page)),
+    "txz": lambda page: lzma.compress(_tar(page), preset=0),
+}
+
+
+def converted(page: bytes, path: str) -> bytes:
+    return _CONVERTERS[path.rpartition(".")[2]](page)
