@@ -3,7 +3,9 @@ page layout are in handouts/checkoffs/, which students use for their practice sh
 
 class_sheets     draws distinct sheets for a class in parallel
 student_sheet    draws the sheet of one student
-folder           the output folder, and the secret from which the seeds are derived
+records          stores every sheet that was drawn, and finds outdated keys
+printouts        writes the pages to print from those records
+folder           the secret from which the seeds are derived, and merging of folders
 workbench        builds and runs a submission and its variants in the sandbox
 removal          searches for lines whose removal makes a test fail
 candidates       ranks the statements that a student wrote

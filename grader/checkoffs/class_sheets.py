@@ -6,25 +6,27 @@ import os
 import shutil
 import threading
 import time
-from collections.abc import Mapping, Sequence
-from concurrent.futures import ThreadPoolExecutor, as_completed
-from dataclasses import dataclass
+from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, replace
 from pathlib import Path
 from queue import SimpleQueue
 
 from grader.checkoffs import folder
+from grader.checkoffs.records import Record, Records, submission_of
 from grader.checkoffs.student_sheet import Drawn, draw_sheet
 from grader.checkoffs.workbench import Tools, workbench
 from grader.common.errors import GraderError
 from grader.common.options import Options
 from grader.common.submission import Submission
-from grader.common.text import counted, format_names, one_line
+from grader.common.text import counted, one_line
 from grader.grades.class_results import Row
 from grader.grading.backend import Backend
 from grader.grading.scheduler import check_tools, report_progress
 from grader.results.folders import work_folder
 from grader.results.statuses import BuildStatus
 from grader.sandbox.slot import Level, SlotConfig
+from handouts.checkoffs.page import key_page, sheet_page
 from handouts.checkoffs.questions import topics_of
 from labs.course.lab import ROOT, Lab
 from labs.course.merged_source import whole
@@ -44,10 +46,10 @@ class Plan:
 
 
 def draw_class(
-    plan: Plan, rows: Sequence[Row], existing: Mapping[str, str]
-) -> dict[str, Drawn]:
-    """Returns a sheet for each row, by student file name and in the order of `rows`.
-    `existing` holds the fingerprints of the sheets that the class already has."""
+    plan: Plan, rows: Sequence[Row], records: Records
+) -> list[tuple[Record, Drawn]]:
+    """Draws a sheet for each row. Each sheet is added to `records` at once, so that an
+    interrupted run can resume."""
     lab, options = plan.lab, plan.options
     topics_of(lab)  # reports a lab that has no questions
     check_tools(lab, options)
@@ -64,15 +66,16 @@ def draw_class(
     if level.warning:
         report_progress(f"Warning: {level.warning}")
     private = [ROOT, lab.home, lab.path, options.judges, options.reference, plan.out]
+    private += plan.out.parent.glob(folder.SECRET)
     with plan.backend.hide(level, private), work_folder() as work:
-        return _Drawing(plan, level, work).distinct(rows, existing)
+        return _Drawing(plan, level, work).distinct(rows, records)
 
 
 class _Drawing:
     def __init__(self, plan: Plan, level: Level, work: Path) -> None:
         self.plan = plan
         self.tools = Tools(plan.lab, plan.options, plan.backend, threading.Event())
-        self.secret = folder.secret(plan.out)
+        self.secret = folder.secret(plan.out, plan.lab.id)
         self.slots: SimpleQueue[SlotConfig] = SimpleQueue()
         for index in range(plan.jobs):
             self.slots.put(SlotConfig(plan.options.confine, level, index, work))
@@ -98,50 +101,54 @@ class _Drawing:
             return Path(shutil.copy(bench.host_file, target / "host"))
 
     def distinct(
-        self, rows: Sequence[Row], existing: Mapping[str, str]
-    ) -> dict[str, Drawn]:
-        """Draws the sheets, and redraws those that another student already has."""
-        files = {row.student.file for row in rows}
-        taken = {existing[file] for file in existing.keys() - files}
-        accepted: dict[str, Drawn] = {}
-        pending = list(rows)
-        for redraws in range(REDRAWS_MAX + 1):
-            drawn = self._draw_all(pending, redraws)
-            # A student keeps an existing sheet if a newcomer draws the same one.
-            for file in sorted(
-                drawn, key=lambda f: (existing.get(f) != drawn[f].sheet.fingerprint, f)
-            ):
-                if drawn[file].sheet.fingerprint not in taken:
-                    taken.add(drawn[file].sheet.fingerprint)
-                    accepted[file] = drawn[file]
-            pending = [row for row in pending if row.student.file not in accepted]
-            if not pending:
-                return {row.student.file: accepted[row.student.file] for row in rows}
-            report_progress(f"Redrawing {counted(len(pending), 'duplicate sheet')}.")
-        raise GraderError(
-            f"cannot find distinct sheets for {format_names(r.name for r in pending)}; "
-            "try another --seed"
-        )
-
-    def _draw_all(self, rows: Sequence[Row], redraws: int) -> dict[str, Drawn]:
-        found: dict[str, Drawn] = {}
+        self, rows: Sequence[Row], records: Records
+    ) -> list[tuple[Record, Drawn]]:
+        """Draws the sheets, and redraws those that another student already has. They
+        are accepted in a fixed order, so the outcome does not depend on timing."""
+        rows = sorted(rows, key=lambda row: row.student.file)
         width = max(len(one_line(row.name, 40)) for row in rows)
+        found = []
         with ThreadPoolExecutor(self.plan.jobs) as pool:
             try:
-                futures = {pool.submit(self._draw, row, redraws): row for row in rows}
-                for done, future in enumerate(as_completed(futures), 1):
-                    row, (drawn, seconds) = futures[future], future.result()
-                    found[row.student.file] = drawn
+                futures = [pool.submit(self._draw, row, 0) for row in rows]
+                for row, future in zip(rows, futures):
+                    drawn, seconds = future.result()
+                    found.append(self._accept(row, drawn, records))
                     report_progress(
-                        f"[{done:{len(str(len(rows)))}}/{len(rows)}] "
+                        f"[{len(found):{len(str(len(rows)))}}/{len(rows)}] "
                         f"{one_line(row.name, 40):{width}} {seconds:5.1f} s  "
-                        + one_line(drawn.remark)
+                        + one_line(found[-1][1].remark)
                     )
             except BaseException:
                 self.tools.stopping.set()
                 pool.shutdown(cancel_futures=True)
                 raise
         return found
+
+    def _accept(self, row: Row, drawn: Drawn, records: Records) -> tuple[Record, Drawn]:
+        file, redraws = row.student.file, 0
+        while records.holders.get(drawn.sheet.fingerprint, file) != file:
+            redraws += 1
+            if redraws > REDRAWS_MAX:
+                raise GraderError(
+                    f"cannot find a distinct sheet for {one_line(row.name)}; try "
+                    "another --seed"
+                )
+            drawn, _ = self._draw(row, redraws)
+        # Record no submission after an error, so that the next run retries.
+        submission = submission_of(None if drawn.error else row.entries[0].result)
+        sheet = replace(drawn.sheet, submission=submission)
+        record = Record(
+            number=len(records.by_student[file]),
+            file=file,
+            serial=sheet.serial,
+            seed=self.plan.seed,
+            submission=submission,
+            fingerprint=sheet.fingerprint,
+            sheet=sheet_page(sheet),
+            key=key_page(sheet),
+        )
+        return records.add(record), drawn
 
     def _draw(self, row: Row, redraws: int) -> tuple[Drawn, float]:
         plan, started = self.plan, time.monotonic()

@@ -1,36 +1,49 @@
-"""Manages the check-off files in a lab's results folder."""
+"""Manages the check-off secret of a results folder, and merges folders."""
 
 from __future__ import annotations
 
 import hmac
 import json
+import re
 import secrets
-from collections.abc import Mapping
+from codecs import BOM_UTF8
+from hashlib import sha256
 from pathlib import Path
 
 from grader.common.errors import StoreError
 from grader.results.result import write_shared
-from handouts.checkoffs.page import render_keys, render_sheets
-from handouts.checkoffs.sheet import Sheet
 
 FOLDER = "checkoffs"
 # Stored outside FOLDER, so that deleting the sheets does not change the questions.
 SECRET = ".checkoff-secret"
-FINGERPRINTS = ".fingerprints.json"
-_RENDERERS = {"sheets": render_sheets, "keys": render_keys}
+LEGACY_INDEX = ".fingerprints.json"  # written by releases that stored only the pages
 
 
-def secret(out: Path) -> bytes:
-    """Returns the class's secret, and creates it on first use."""
-    path = out / SECRET
-    if not path.exists():
-        write_shared(path, f"{secrets.token_hex(32)}\n".encode())
-    stored = path.read_bytes().strip()
-    if len(stored) < 32:
+def _read_secret(path: Path) -> bytes:
+    stored = path.read_bytes().removeprefix(BOM_UTF8).strip()
+    if not re.fullmatch(rb"[ -~]{32,}", stored):  # this also detects a merge conflict
         raise StoreError(
-            f"{path} is damaged; restore it, or delete it to draw new questions"
+            f"{path} is damaged; restore it, or delete it to create a new secret"
         )
     return stored
+
+
+def _existing_secret(out: Path, lab: str) -> bytes | None:
+    """Returns the lab's own secret, or else one derived from the course's secret."""
+    if (out / SECRET).exists():
+        return _read_secret(out / SECRET)
+    if (shared := out.resolve().parent / SECRET).exists():
+        return hmac.digest(_read_secret(shared), lab.encode(), "sha256").hex().encode()
+    return None
+
+
+def secret(out: Path, lab: str) -> bytes:
+    """Returns the secret for a lab's results folder, and creates it if necessary."""
+    found = _existing_secret(out, lab)
+    if found is None:
+        found = secrets.token_hex(32).encode()
+        write_shared(out / SECRET, found + b"\n")
+    return found
 
 
 def sheet_seed(key: bytes, lab: str, student: str, seed: int, redraws: int) -> int:
@@ -39,34 +52,42 @@ def sheet_seed(key: bytes, lab: str, student: str, seed: int, redraws: int) -> i
     return int.from_bytes(hmac.digest(key, message, "sha256")[:8], "big")
 
 
-def fingerprints(out: Path) -> dict[str, str]:
-    """Returns the fingerprints of the existing sheets, by student file name."""
-    try:
-        stored = json.loads((out / FOLDER / FINGERPRINTS).read_bytes())
-        return {file: str(fingerprint) for file, fingerprint in stored.items()}
-    except (OSError, ValueError, AttributeError):
-        return {}
+def _copy_missing(source: Path, target: Path, *patterns: str) -> None:
+    for path in (path for pattern in patterns for path in source.glob(pattern)):
+        copy = target / path.relative_to(source)
+        if path.is_file() and not copy.exists():
+            write_shared(copy, path.read_bytes())
 
 
-def write_students(out: Path, sheets: Mapping[str, Sheet]) -> None:
-    """Writes the sheet and the key of each student, given by file name."""
-    for kind, render in _RENDERERS.items():
-        for file, sheet in sheets.items():
-            _write(out / FOLDER / kind / f"{file}.html", render([sheet]))
-    known = fingerprints(out) | {file: s.fingerprint for file, s in sheets.items()}
-    _write(out / FOLDER / FINGERPRINTS, json.dumps(known, indent=1, sort_keys=True))
+def merge(out: Path, other: Path, lab: str) -> list[str]:
+    """Copies the secret and the sheets of the results folder `other`. Returns a warning
+    instead if `out` already uses a different secret."""
+    if not _is_used(other):
+        return []
+    theirs = _existing_secret(other, lab)
+    if theirs is not None and theirs != _existing_secret(out, lab):
+        if _is_used(out):
+            return [
+                f"the check-off sheets in {other} were not imported, because they were "
+                f"drawn with a different secret than those in {out}. Mark each sheet "
+                "with the key from the folder from which it was printed."
+            ]
+        write_shared(out / SECRET, theirs + b"\n")
+    _copy_missing(other / FOLDER, out / FOLDER, "**/*")
+    return []
 
 
-def write_class(out: Path, sheets: Mapping[str, Sheet]) -> None:
-    """Writes the pages of the whole class, and deletes those of former students."""
-    (out / FOLDER / FINGERPRINTS).unlink(missing_ok=True)
-    write_students(out, sheets)
-    for kind, render in _RENDERERS.items():
-        _write(out / FOLDER / f"{kind}.html", render(list(sheets.values())))
-        for path in (out / FOLDER / kind).glob("*.html"):
-            if path.stem not in sheets:
-                path.unlink()
+def _is_used(out: Path) -> bool:
+    return (out / SECRET).exists() or (out / FOLDER).exists()
 
 
-def _write(path: Path, text: str) -> None:
-    write_shared(path, text.encode("utf-8", "replace"))
+def back_up_legacy_pages(out: Path) -> Path | None:
+    """Copies the pages of an earlier release, which have no records, before they are
+    overwritten. Returns the folder of the copies, or None if there are none."""
+    index = out / FOLDER / LEGACY_INDEX
+    if not index.exists():
+        return None
+    target = out / FOLDER / f"earlier-{sha256(index.read_bytes()).hexdigest()[:6]}"
+    _copy_missing(out / FOLDER, target, "*.html", "sheets/*", "keys/*")
+    index.unlink()
+    return target

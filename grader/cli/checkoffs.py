@@ -4,19 +4,23 @@ from __future__ import annotations
 
 import argparse
 from collections.abc import Sequence
+from itertools import cycle
 
 from grader.cli import arguments, installed
 from grader.cli.arguments import FAILED
 from grader.common.errors import GraderError
-from grader.common.text import format_names, one_line
+from grader.common.text import counted, format_names, one_line
 from grader.grades import class_results
 from grader.grades.class_results import Row
 from grader.grades.directory import Directory
+from grader.grades.roster import TEST_STUDENT
 from grader.results.folders import out_folder
 
 
 def checkoffs(args: argparse.Namespace) -> int:
-    from grader.checkoffs import class_sheets, folder  # not in the autograder
+    # The autograder does not contain this package.
+    from grader.checkoffs import class_sheets, folder, printouts
+    from grader.checkoffs.records import Records
 
     options, seed = arguments.options(args), _seed(args.sheet_seed)
     _, course_results = arguments.stored(args)
@@ -25,20 +29,32 @@ def checkoffs(args: argparse.Namespace) -> int:
     everybody = class_results.everybody(course_results)
     if not everybody:
         raise GraderError(f"{out} has no results; grade the class first")
-    rows = _selected(everybody, args.only) if args.only else everybody
+    enrolled = [row for row in everybody if row.student.name != TEST_STUDENT]
+    rows = _selected(everybody, args.only) if args.only else enrolled
     installed.build([lab], "checkoff-tools")
     plan = class_sheets.Plan(lab, out, options, seed, args.jobs, args.backend)
     with out_folder(out):
-        existing = folder.fingerprints(out)
-        current = existing.keys() & {row.student.file for row in everybody}
-        drawn = class_sheets.draw_class(plan, rows, {f: existing[f] for f in current})
-        write = folder.write_students if args.only else folder.write_class
-        write(out, {file: each.sheet for file, each in drawn.items()})
-    for suffix in [f"/{file}.html" for file in drawn] if args.only else [".html"]:
-        for kind in ("sheets", "keys"):
-            path = out / folder.FOLDER / f"{kind}{suffix}"
-            print(f"{kind.capitalize()}: {path.as_uri()}")
-    failed = [each for each in drawn.values() if each.error]
+        if backup := folder.back_up_legacy_pages(out):
+            print(
+                "Warning: the existing sheets are from an earlier release, and new "
+                f"ones may differ. If you have printed them, use the keys in {backup}."
+            )
+        records = Records(out, everybody)
+        kept = {r.student.file: own for r in rows if (own := records.current(r, seed))}
+        if kept:
+            print(f"Keeping {counted(len(kept), 'existing sheet')}.")
+        missing = [row for row in rows if row.student.file not in kept]
+        drawn = class_sheets.draw_class(plan, missing, records) if missing else []
+        requested = kept | {record.file: record for record, _ in drawn}
+        paths = printouts.write(records, lab.label, everybody, requested, not args.only)
+    if again := [each.sheet.student for record, each in drawn if record.number]:
+        print(
+            f"New sheets to print for {format_names(again)}. The earlier sheets and "
+            "keys are kept; match them by the number in the top right corner."
+        )
+    for label, path in zip(cycle(("Sheets", "Keys")), paths):
+        print(f"{label}: {path.as_uri()}")
+    failed = [each for _, each in drawn if each.error]
     for each in failed:
         print(
             f"Warning: cannot run the submission of {each.sheet.student}, so the sheet "

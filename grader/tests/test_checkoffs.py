@@ -11,12 +11,14 @@ from typing import Any
 
 import pytest
 
-from grader.checkoffs import candidates, folder
+from grader.checkoffs import candidates, class_sheets, folder, printouts, records
 from grader.checkoffs.candidates import Candidate
 from grader.checkoffs.statements import functions
 from grader.cli.parser import main
+from grader.grades import class_results
 from grader.grading.judge_process import Judge
 from grader.results.statuses import Kind
+from grader.tests.test_platforms import write_files
 from handouts.checkoffs import questions, runner
 from handouts.checkoffs.runner import Runner
 from labs.course import starter
@@ -35,6 +37,7 @@ Student,ID,SIS User ID,SIS Login ID,Section,Lab 1 (1)
     Points Possible,,,,,100
 "Zz Absent {MARKUP}",1,s1,absent,A,
 "Aa Naive",2,s2,naive,A,
+"Student, Test",3,,0a1b,A,
 """
 
 
@@ -110,7 +113,24 @@ def place(graded: Path, tmp_path: Path) -> Path:
     return Path(shutil.copytree(graded, tmp_path / "class"))
 
 
+def articles(place: Path, name: str) -> list[str]:
+    """Returns the pages in a file, without their notices."""
+    text = re.sub(r'\n<p class="notice">.*', "", page(place, name))
+    return re.findall(r"(?s)<article>.*?</article>", text)
+
+
+def scenarios(place: Path) -> set[str]:
+    return set(re.findall(r"· (\w+)-\w+</span>", page(place, "sheets")))
+
+
+def outdated(place: Path) -> str:
+    stored = class_results.read([lab_of("lab1")], place / "out")
+    return "".join(records.outdated_warnings(stored))
+
+
 def keep_only(place: Path, *students: str) -> None:
+    """Deletes all sheets, and the results of the other students."""
+    shutil.rmtree(place / "out/checkoffs")
     for path in (place / "out/results").iterdir():
         if path.stem not in students:
             path.unlink()
@@ -260,7 +280,7 @@ def test_the_class_pages_are_sorted_and_distinct(graded: Path) -> None:
         names = re.findall(r"<h1>(.*?)</h1>", page(graded, kind))
         assert len(names) == 8 and names == sorted(names, key=str.casefold)
         assert names[0] == "Aa Naive"
-    assert len(set(folder.fingerprints(graded / "out").values())) == 8
+    assert len(scenarios(graded)) == 8
 
 
 def test_names_and_code_stay_text(graded: Path) -> None:
@@ -270,30 +290,112 @@ def test_names_and_code_stay_text(graded: Path) -> None:
         assert b"<script" not in data and b"\x1b" not in data
 
 
-def test_only_redraws_one_student(place: Path) -> None:
+def test_every_attempt_survives_later_runs(place: Path) -> None:
     before = contents(place / "out/checkoffs")
     assert run("checkoffs", "lab1", place, "--only=Aa Naive") == 0
     assert contents(place / "out/checkoffs") == before
-    assert run("checkoffs", "lab1", place, "--only=broken", "--seed=2") == 0
+    for seed in (2, 3):
+        assert run("checkoffs", "lab1", place, "--only=broken", f"--seed={seed}") == 0
     after = contents(place / "out/checkoffs")
-    changed = {name for name in before | after if before.get(name) != after.get(name)}
-    assert changed == {"sheets/broken.html", "keys/broken.html", folder.FINGERPRINTS}
-
-
-def test_pages_of_former_students_are_removed(place: Path) -> None:
-    keep_only(place, "broken")
-    before = page(place, "sheets/broken")
+    assert before.items() < after.items()
     assert run("checkoffs", "lab1", place) == 0
-    assert page(place, "sheets/broken") == before
-    for kind in ("sheets", "keys"):
-        names = {path.stem for path in (place / "out/checkoffs" / kind).iterdir()}
-        assert names == {"absent", "broken", "naive"}  # two are on the roster
+    del after["keys.html"]
+    assert after.items() < contents(place / "out/checkoffs").items()
+    assert len(set(articles(place, "keys"))) == 8 + 2
+
+
+def test_keys_survive_a_kit_update_and_a_dropped_student(
+    place: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    keys = set(articles(place, "keys"))
+    monkeypatch.setitem(questions.TOPICS, "lab1", questions.TOPICS["lab1"][:1])
+    (place / "out/results/twin.json").unlink()
+    assert run("checkoffs", "lab1", place) == 0
+    assert set(articles(place, "keys")) == keys and len(articles(place, "sheets")) == 7
+    assert printouts.FORMER in page(place, "keys/twin")
+
+
+@pytest.mark.parametrize(
+    "student, upload", [("broken", "broken/ring.c"), ("absent", "zz_1_9001_ring.c")]
+)
+def test_a_new_submission_adds_a_sheet_and_flags_the_old_key(
+    place: Path, student: str, upload: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    keys = set(articles(place, "keys"))
+    assert not outdated(place)
+    shutil.rmtree(place / "in")
+    grade("lab1", place, {upload: "still not C\n"})
+    assert student in outdated(place).lower() and "Naive" not in outdated(place)
+    assert run("checkoffs", "lab1", place) == 0
+    assert "New sheets to print" in capsys.readouterr().out
+    assert keys < set(articles(place, "keys")) and len(articles(place, "sheets")) == 8
+    assert text_of(page(place, "keys")).count(printouts.OUTDATED) == 1
+    assert printouts.OUTDATED in text_of(page(place, f"keys/{student}"))
+    assert not outdated(place)
+
+
+def test_an_interrupted_run_resumes(
+    place: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    def interrupt(line: str) -> None:
+        if line.startswith("[2/3]"):
+            raise KeyboardInterrupt
+
+    keep_only(place, "broken")
+    with monkeypatch.context() as patch:
+        patch.setattr(class_sheets, "report_progress", interrupt)
+        assert run("checkoffs", "lab1", place) != 0
+    assert run("checkoffs", "lab1", place) == 0
+    assert "Keeping 2 existing sheets" in capsys.readouterr().out
+    assert len(scenarios(place)) == 3
+
+
+def test_copies_of_a_course_draw_identical_sheets(place: Path) -> None:
+    keep_only(place, "naive")
+    (place / "out" / folder.SECRET).rename(place / folder.SECRET)
+    clone = Path(shutil.copytree(place, place.with_name("clone")))
+    assert run("checkoffs", "lab1", place, "--jobs=1") == 0
+    assert run("checkoffs", "lab1", clone, "--jobs=2") == 0
+    assert contents(place / "out") == contents(clone / "out")
+    assert folder.secret(place / "out", "lab1") != folder.secret(place / "out", "lab2")
+
+
+def test_merging_copies_sheets_unless_the_secrets_differ(place: Path) -> None:
+    theirs, new, used = place / "out", place / "new", place / "used"
+    assert folder.merge(new, theirs, "lab1") == []
+    assert folder.secret(new, "lab1") == SECRET
+    assert contents(new / "checkoffs") == contents(theirs / "checkoffs")
+    folder.secret(used, "lab1")
+    before = contents(used)
+    assert "different secret" in folder.merge(used, theirs, "lab1")[0]
+    assert contents(used) == before
+
+
+def test_pages_of_an_earlier_release_are_backed_up(place: Path) -> None:
+    keep_only(place, "broken")
+    root = place / "out/checkoffs"
+    old = {"keys.html": b"first attempt", "keys/broken.html": b"second attempt"}
+    write_files(root, {**old, folder.LEGACY_INDEX: b"{}"})
+    for _ in range(2):
+        assert run("checkoffs", "lab1", place) == 0
+        assert list(map(contents, root.glob("earlier-*"))) == [old]
+
+
+def test_a_damaged_record_changes_nothing(
+    place: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    min((place / "out" / records.RECORDS).iterdir()).write_text("{")
+    before = contents(place / "out")
+    assert run("checkoffs", "lab1", place) != 0
+    assert "restore it" in capsys.readouterr().err
+    assert contents(place / "out") == before
 
 
 def test_the_questions_depend_on_a_random_secret(place: Path) -> None:
     pages = {page(place, "sheets/absent")}
     for _ in range(2):
         (place / "out" / folder.SECRET).unlink()
+        shutil.rmtree(place / "out/checkoffs")
         assert run("checkoffs", "lab1", place, "--only=absent") == 0
         pages.add(page(place, "sheets/absent"))
     assert len(pages) == 3
@@ -304,23 +406,23 @@ def test_a_duplicate_sheet_is_redrawn(
 ) -> None:
     monkeypatch.setattr(folder, "sheet_seed", lambda *arguments: arguments[-1])
     keep_only(place, "broken")
-    assert run("checkoffs", "lab1", place) == 0
-    first = folder.fingerprints(place / "out")
-    assert len(set(first.values())) == len(first) == 3
-    for word in ("--only=naive", "--only=absent", "--jobs=1"):
+    for word in ("--only=naive", "--jobs=1"):
         assert run("checkoffs", "lab1", place, word) == 0
-        assert folder.fingerprints(place / "out") == first
+    assert len(scenarios(place)) == 3
 
 
 def test_a_damaged_stored_file_affects_only_its_student(
     place: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     keep_only(place, "partial")
-    shutil.rmtree(place / "out/files")
+    (place / "out/files").rename(place / "files")
     assert run("checkoffs", "lab1", place) == 1
     assert "grade the download again" in capsys.readouterr().out
     assert "could not be run" in page(place, "sheets/partial")
     assert page(place, "sheets").count("<article>") == 3
+    (place / "files").rename(place / "out/files")
+    assert run("checkoffs", "lab1", place) == 0
+    assert "could not be run" not in page(place, "sheets")
 
 
 @pytest.mark.parametrize(
@@ -402,6 +504,7 @@ def test_the_search_prefers_a_wrong_result_and_skips_a_hang(
         stop(judge)
 
     monkeypatch.setattr(Judge, "stop", record_and_stop)
+    shutil.rmtree(settling / "out/checkoffs", ignore_errors=True)
     assert run("checkoffs", "lab1", settling) == 0
     sheet = page(settling, "sheets/student")
     marked = re.findall(r"<mark>▶ *\d+ *(.*?)</mark>", sheet)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from html import escape
 from pathlib import Path
 
@@ -106,7 +106,7 @@ def _page(
 ) -> str:
     parts = [
         f"<header><h1>{_short(sheet.student)}</h1>"
-        f"<span>{kind} · {escape(sheet.lab)} · {sheet.fingerprint[:6]}</span></header>",
+        f"<span>{kind} · {escape(sheet.lab)} · {sheet.serial}</span></header>",
         f'<p class="notice">{escape(sheet.notice)}</p>' if sheet.notice else "",
         f"<p>{remark}</p>" if remark else "",
         *(show_question(*numbered) for numbered in enumerate(sheet.questions, 1)),
@@ -115,19 +115,33 @@ def _page(
     return "<article>\n" + "\n".join(filter(None, parts)) + "\n</article>"
 
 
-def _document(
-    title: str, style: str, sheets: Sequence[Sheet], pages: Sequence[str]
-) -> str:
-    names = {sheet.lab for sheet in sheets}
-    if len(sheets) == 1:
-        names = {f"{sheets[0].lab}, {sheets[0].student}"}
+def sheet_page(sheet: Sheet) -> str:
+    remark = "" if sheet.notice else INSTRUCTIONS
+    return _page(sheet, "Check-off", remark, _ask, _ask_code)
+
+
+def key_page(sheet: Sheet) -> str:
+    differs = any(question.reference for question in sheet.questions)
+    remark = DIFFERENCES if differs else ""
+    return _page(sheet, "ANSWER KEY", remark, _answer, _answer_code)
+
+
+def with_notice(page: str, notice: str) -> str:
+    """Adds a notice below the header of a rendered page, unless the notice is empty."""
+    box = f'\n<p class="notice">{escape(notice)}</p>' if notice else ""
+    return page.replace("</header>", f"</header>{box}", 1)
+
+
+def document(kind: str, subject: str, pages: Iterable[str]) -> str:
+    """Combines rendered pages. `kind` is "sheets" or "keys"."""
+    title = "Answer key" if kind == "keys" else "Check-off"
     return "\n".join(
         [
             '<!DOCTYPE html>\n<html lang="en">\n<meta charset="utf-8">',
             '<meta name="viewport" content="width=device-width, initial-scale=1">',
-            f"<title>{_short(' · '.join([title, *sorted(names)]))}</title>",
+            f"<title>{title} · {_short(subject)}</title>",
             f"<style>\n{STYLE.read_text('utf-8')}</style>",
-            f'<body class="{style}">',
+            f'<body class="{kind}">',
             *pages,
             "</body>\n</html>\n",
         ]
@@ -135,17 +149,8 @@ def _document(
 
 
 def render_sheets(sheets: Sequence[Sheet]) -> str:
-    pages = [
-        _page(s, "Check-off", "" if s.notice else INSTRUCTIONS, _ask, _ask_code)
-        for s in sheets
-    ]
-    return _document("Check-off", "sheets", sheets, pages)
+    return document("sheets", sheets[0].lab, map(sheet_page, sheets))
 
 
 def render_keys(sheets: Sequence[Sheet]) -> str:
-    pages = []
-    for sheet in sheets:
-        differs = any(question.reference for question in sheet.questions)
-        remark = DIFFERENCES if differs else ""
-        pages.append(_page(sheet, "ANSWER KEY", remark, _answer, _answer_code))
-    return _document("Answer key", "keys", sheets, pages)
+    return document("keys", sheets[0].lab, map(key_page, sheets))

@@ -68,9 +68,19 @@ class Sheet:
     questions: Sequence[Question] = field(repr=False)
     code: CodeQuestion | None = None
     notice: str = ""
+    submission: str = ""  # a hash of the code that the answers came from
 
     @property
     def fingerprint(self) -> str:
         """A hash of the scenarios, regardless of their order and of the student."""
         drawn = sorted(repr((q.title, q.prediction.inputs)) for q in self.questions)
         return sha256("\n".join(drawn).encode()).hexdigest()
+
+    @property
+    def serial(self) -> str:
+        """The number that is printed on both the sheet and its key. Its second half
+        distinguishes sheets that have the same scenarios."""
+        asked = [(q.prediction.setting, q.prediction.ask) for q in self.questions]
+        marked = self.code and (self.code.file, self.code.removed)
+        rest = ascii((asked, marked, self.notice, self.submission))
+        return f"{self.fingerprint[:6]}-{sha256(rest.encode()).hexdigest()[:6]}"

@@ -1,0 +1,56 @@
+"""Writes the pages to print. All of them can be regenerated from the records."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from pathlib import Path
+
+from grader.checkoffs.folder import FOLDER
+from grader.checkoffs.records import Record, Records, submission_of
+from grader.grades.class_results import Row
+from grader.results.result import write_shared
+from handouts.checkoffs.page import document, with_notice
+
+OUTDATED = "This key is not based on the student's current submission."
+FORMER = "This student is no longer listed in the class."
+SEVERAL = "Check that the sheet has the number {serial}."
+
+
+def write(
+    records: Records,
+    lab: str,
+    rows: Sequence[Row],
+    requested: Mapping[str, Record],
+    whole_class: bool,
+) -> list[Path]:
+    """Writes a sheet and a key for each record. With `whole_class`, also combines the
+    requested sheets, and all keys. Returns the requested paths, each sheet followed by
+    its key."""
+
+    def write_page(kind: str, suffix: str, subject: str, pages: Iterable[str]) -> Path:
+        path = records.out / FOLDER / f"{kind}{suffix}.html"
+        write_shared(path, document(kind, subject, pages).encode("utf-8", "replace"))
+        return path
+
+    submissions = {r.student.file: submission_of(r.entries[0].result) for r in rows}
+    paths, sheets, keys = [], [], []
+    for file, own in records.by_student.items():
+        for record in own:
+            notices = []
+            if record.submission != submissions.get(file):
+                notices.append(OUTDATED if file in submissions else FORMER)
+            name = record.file if record is own[0] else f"{record.file}.{record.serial}"
+            key = with_notice(record.key, " ".join(notices))
+            written = [
+                write_page(kind, f"/{name}", f"{lab}, {name}", [page])
+                for kind, page in (("sheets", record.sheet), ("keys", key))
+            ]
+            if record is requested.get(file):
+                paths += written
+                sheets.append(record.sheet)
+            if len(own) > 1:
+                notices.append(SEVERAL.format(serial=record.serial))
+            keys.append(with_notice(record.key, " ".join(notices)))
+    if not whole_class:
+        return paths
+    return [write_page("sheets", "", lab, sheets), write_page("keys", "", lab, keys)]
