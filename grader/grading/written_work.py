@@ -5,25 +5,38 @@ from __future__ import annotations
 from pathlib import Path
 
 from grader.common.submission import Submission
+from grader.common.text import format_names
+from grader.intake.answers_file import NOT_KEPT_HASH, has_answers
 from grader.results import file_store
 from grader.results import result as results
 from grader.results.result import Result
-from labs.course.questions import is_blank
 
 EARLIER_ANSWERS = "The answers.md from your previous submission was kept."
 
 
 def store(out: Path, fresh: Result, submission: Submission) -> None:
-    """Stores answers.md. If a resubmission lacks it or has only the blank form, the
-    earlier answers are kept."""
+    """Stores answers.md and the attachments. Keeps the earlier written work that this
+    submission does not replace."""
     if submission.answers is not None:
         fresh.answers = file_store.save_one(out, submission.answers)
-        if not is_blank(submission.answers.decode()):
-            return
+    fresh.attachments = file_store.save(out, submission.attachments)
     path = out / "results" / f"{fresh.student.file}.json"
     # A refused upload, such as one with only answers.md, is stored separately.
-    attempts = filter(None, map(results.load, (results.next_path(path), path)))
+    attempts = list(filter(None, map(results.load, (results.next_path(path), path))))
+    answered = has_answers(submission.answers or b"")
     earlier = next((each.answers for each in attempts if each.answers), "")
-    if earlier not in ("", fresh.answers):
+    if not answered and earlier not in ("", fresh.answers):
         fresh.answers = earlier
         fresh.remarks.append(EARLIER_ANSWERS)
+
+    attached = next((each for each in attempts if each.attachments), fresh).attachments
+    kept = {
+        name: digest
+        for name, digest in attached.items()
+        if not submission.attachments.get(name)
+        and digest not in (NOT_KEPT_HASH, fresh.answers, *fresh.attachments.values())
+    }
+    if kept:
+        fresh.remarks.append(f"Kept from an earlier submission: {format_names(kept)}.")
+    # Without new written work, the marker must still learn which files were not kept.
+    fresh.attachments |= kept if answered or submission.attachments else attached

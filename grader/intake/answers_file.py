@@ -1,69 +1,98 @@
-"""Selects the student's answers.md, which holds the written work.
+"""Selects the student's written work: answers.md, and attachments such as a PDF.
 
-The file is optional and has no effect on the tests. A problem with it therefore never
-causes a refusal, and is only reported to the student in a remark.
+Written work is optional and has no effect on the tests. A problem with it therefore
+never causes a refusal, and is only reported in a remark.
 """
 
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
+from hashlib import sha256
+from urllib.parse import unquote
 
 from grader.common.submission import Submission
-from grader.common.text import format_names
+from grader.common.text import format_names, visible
 from grader.intake import unpack_main
 from grader.intake.archives import MAX_CHAR_BYTES
-from grader.intake.file_names import is_renamed_answers
-from grader.intake.folder_reader import FileRef, LoadedFile, Refusal
+from grader.intake.file_names import (
+    is_backup,
+    is_c_file,
+    is_renamed_answers,
+    strip_canvas_suffix,
+)
+from grader.intake.folder_reader import FileRef, LoadedFile, Refusal, quoted
 from grader.intake.select_files import Folder, is_kit_file, lab_of_path
 from grader.intake.source_text import decode_source
+from grader.intake.unpack_main import ATTACHMENT_MAX, WRITTEN_MAX
 from labs.course.lab import Lab
-from labs.course.questions import FILE_NAME, is_blank
+from labs.course.questions import FILE_NAME, FILE_TITLE, is_blank
 
-CANDIDATES_MAX = 16  # per upload
+FILES_MAX = 20  # attachments per submission
+NOT_KEPT = b""  # the contents of an attachment of which only the name is recorded
+NOT_KEPT_HASH = sha256(NOT_KEPT).hexdigest()
+
+_PACKAGE_PATH = re.compile(
+    r"(^|/)(build|handouts|tests|labs/(host|trace)|venv|node_modules|\.[^/]+)/"
+    r"|(^|/)((readme|contributing|license|cmakelists|compile_flags)(-\d+)?\.(md|txt)"
+    r"|guide\.html)$",
+    re.I,
+)
+_FIRST_QUESTION = re.compile(rb"^[ #*]{0,9}(question |q)1\b", re.I | re.M)
+# The target of an image in Markdown or HTML, unless it is a URL.
+_IMAGE = re.compile(
+    r"""(?:!\[[^]\n]{0,200}\]\(<?|<img [^>]{0,200}?src=["'])(?!https?:|data:)"""
+    r"""([^\n"'<>[\]]{1,200}?\.[a-z]{3,4})[ )>"']""",
+    re.I,
+)
 
 
-@dataclass(frozen=True)
-class _Candidate:
-    loaded: LoadedFile
-    text: bytes  # in UTF-8
+def is_from_package(parts: Folder) -> bool:
+    """Returns whether a path is part of the student package or of its build output."""
+    usual = _PACKAGE_PATH.search("/".join(parts)) and not is_renamed_answers(parts[-1])
+    return bool(usual) or is_kit_file(parts)
 
 
-def may_be_answers(parts: tuple[str, ...], lab: Lab) -> bool:
-    """Returns whether a path may be answers.md, or a renamed copy, for this lab."""
+def may_be_written(parts: Folder) -> bool:
+    """Returns whether a path may hold written work."""
     return (
-        unpack_main.is_answers(os.fsencode(parts[-1]))
-        and is_renamed_answers(parts[-1])
-        and lab_of_path(parts[-1:]) in (None, lab.id)
+        unpack_main.is_written(os.fsencode("/".join(parts)))
+        and not is_c_file(parts[-1])
         and not is_kit_file(parts)
     )
 
 
-def read(refs: Iterable[FileRef], lab: Lab) -> Iterator[LoadedFile]:
-    """Reads the files of one upload that may be answers.md."""
-    found = [ref for ref in refs if may_be_answers(ref.parts, lab)]
-    for ref in sorted(found, key=lambda ref: len(ref.parts))[:CANDIDATES_MAX]:
+def _priority(file: FileRef | LoadedFile) -> tuple[bool, bool, bool, int]:
+    """Orders files so that the limits exclude the least likely ones."""
+    return (
+        not unpack_main.is_answers(os.fsencode(file.name)),
+        not is_renamed_answers(file.name),
+        is_from_package(file.parts),
+        len(file.parts),
+    )
+
+
+def read(refs: Iterable[FileRef]) -> Iterator[LoadedFile]:
+    """Reads the files of one upload that may hold written work."""
+    remaining = 2 * WRITTEN_MAX  # some of these files will not be selected
+    for ref in sorted((r for r in refs if may_be_written(r.parts)), key=_priority):
+        limit = min(ATTACHMENT_MAX, remaining)
         try:
-            data = ref.read(MAX_CHAR_BYTES * lab.limits.source_kb * 1024 + 1)
-        except Refusal as refusal:
-            yield LoadedFile(ref.parts, refusal)
-        except PermissionError:
-            yield LoadedFile(ref.parts, Refusal("The grader may not read it."))
+            data = ref.read(limit + 1)
+            if len(data) > limit:
+                raise Refusal("It is too large.")
+        except (Refusal, PermissionError) as error:
+            yield LoadedFile(ref.parts, Refusal(str(error)))
         else:
+            remaining -= len(data)
             yield LoadedFile(ref.parts, data)
 
 
-def _decoded(loaded: LoadedFile, lab: Lab) -> bytes:
-    if isinstance(loaded.data, Refusal):
-        raise loaded.data
-    limit = lab.limits.source_kb * 1024
-    text = loaded.data
-    if len(text) <= MAX_CHAR_BYTES * limit:  # otherwise it was not read to the end
-        text = decode_source(loaded.name, text)
-    if len(text) > limit:
-        raise Refusal("It is too large.")
-    return text
+def has_answers(text: bytes) -> bool:
+    """Returns whether UTF-8 text is neither empty nor the blank form."""
+    return bool(text.decode().strip()) and not is_blank(text.decode())
 
 
 def attach(
@@ -72,55 +101,140 @@ def attach(
     folders: Collection[Folder],
     lab: Lab,
 ) -> Submission:
-    """Returns the submission with its written work."""
-    answers, notes = choose(uploads, folders, lab)
-    return replace(submission, answers=answers, remarks=(*submission.remarks, *notes))
+    """Returns the submission with its written work. `uploads` holds the candidates of
+    each upload, newest upload first. `folders` contain the graded files."""
+    labs = {None, lab.id, *map(lab_of_path, folders)}
+    uploads = [
+        [f for f in each if labs & {lab_of_path(f.folder), lab_of_path(f.parts)}]
+        for each in uploads
+    ]
+    used = _choose(uploads, folders, lab)
+    answers = _text(used, lab) if used else None
+    remarks = list(submission.remarks)
+    if used and used.name != FILE_NAME:
+        remarks.append(f"{used.quoted_path} was used as {FILE_NAME}.")
+    submission = replace(submission, answers=answers)
+    attachments = _within_limits(_attachments(submission, uploads, lab))
+    if kept := [quoted(name) for name, data in attachments.items() if data]:
+        remarks.append(f"Kept for the marker: {format_names(kept)}.")
+    if lost := [quoted(name) for name, data in attachments.items() if not data]:
+        remarks.append(
+            f"Not kept for the marker: {format_names(lost)}. Attachments must be "
+            f"readable, and are limited to {FILES_MAX} files, {ATTACHMENT_MAX >> 20} "
+            f"MB each and {WRITTEN_MAX >> 20} MB in total. This does not affect the "
+            "tests."
+        )
+    if missing := _missing_images(answers or b"", uploads):
+        remarks.append(
+            f"{FILE_NAME} refers to images that were not found in this submission: "
+            f"{format_names(map(quoted, missing))}."
+        )
+    attachments = dict.fromkeys(missing, NOT_KEPT) | attachments
+    return replace(submission, attachments=attachments, remarks=tuple(remarks))
 
 
-def choose(
+# ---- answers.md ----
+
+
+def _text(loaded: LoadedFile, lab: Lab) -> bytes | None:
+    """Returns a file in UTF-8, or None unless it is plain text of acceptable size."""
+    limit, name = lab.limits.source_kb * 1024, os.fsencode(loaded.name.lower())
+    if b"." in name and not name.endswith(unpack_main.TEXTS):
+        return None
+    if isinstance(loaded.data, Refusal) or len(loaded.data) > MAX_CHAR_BYTES * limit:
+        return None
+    try:
+        text = decode_source(loaded.name, loaded.data)
+    except Refusal:
+        return None
+    return text if len(text) <= limit else None
+
+
+def _choose(
     uploads: Sequence[Sequence[LoadedFile]], folders: Collection[Folder], lab: Lab
-) -> tuple[bytes | None, list[str]]:
-    """Returns the text of the student's answers, or None, and remarks for the student.
-    `uploads` holds the candidates of each upload, newest upload first. `folders` are
-    the folders that contain the graded files."""
-    ranked: list[tuple[tuple[int, ...], _Candidate]] = []
-    unusable: list[LoadedFile] = []
+) -> LoadedFile | None:
+    """Returns the file to use as answers.md, judging by its name or its title."""
+    ranked = []
     for age, upload in enumerate(uploads):
         for loaded in upload:
-            adjacent, named = loaded.folder in folders, lab_of_path(loaded.parts)
-            if not adjacent and named not in (None, lab.id):
+            name, text = loaded.name, _text(loaded, lab)
+            if text is None or is_backup(name):
                 continue
-            try:
-                text = _decoded(loaded, lab)
-            except Refusal:
-                unusable.append(loaded)
-                continue
-            rank = (age, not adjacent, named != lab.id, loaded.name != FILE_NAME)
-            ranked.append(((*rank, -len(text)), _Candidate(loaded, text)))
-    remarks = [
-        f"{loaded.quoted_path} was ignored, because it is not a readable text file of "
-        f"at most {lab.limits.source_kb} KB. Submit {FILE_NAME} as plain text (UTF-8). "
-        "This does not affect the tests."
-        for loaded in unusable[:1]
-    ]
-    found = _distinct([each for _, each in sorted(ranked, key=lambda pair: pair[0])])
-    if not found:
-        return None, remarks
-    used, *others = (each.loaded for each in found)
-    ignored = [each.quoted_path for each in others if each.parts != used.parts]
-    if used.name != FILE_NAME or ignored:
-        remark = f"{used.quoted_path} was used as {FILE_NAME}"
-        if ignored:
-            verb = "differ and were" if ignored[1:] else "differs and was"
-            remark += f"; {format_names(ignored, 3)} {verb} ignored"
-        remarks.append(remark + ".")
-    return found[0].text, remarks
+            title = FILE_TITLE.match(text.decode())
+            likely = is_renamed_answers(name) or (title and title[1] == lab.id)
+            if likely and lab_of_path((name,)) in (None, lab.id):
+                rank = (
+                    not has_answers(text),
+                    age,
+                    loaded.folder not in folders,
+                    lab_of_path(loaded.parts) != lab.id,
+                    name != FILE_NAME,
+                    -len(text),
+                )
+                ranked.append((rank, loaded))
+    return min(ranked, key=lambda pair: pair[0])[1] if ranked else None
 
 
-def _distinct(found: list[_Candidate]) -> list[_Candidate]:
-    """Removes copies that differ only in whitespace. Also removes the blank form,
-    unless there is nothing else."""
-    by_words: dict[bytes, _Candidate] = {}
-    for each in [c for c in found if not is_blank(c.text.decode())] or found[:1]:
-        by_words.setdefault(b"".join(each.text.split()), each)
-    return list(by_words.values())
+# ---- Attachments ----
+
+
+def _attachments(
+    submission: Submission, uploads: Sequence[Sequence[LoadedFile]], lab: Lab
+) -> Iterator[LoadedFile]:
+    """Yields the other files that a marker should see. Omits blank forms, copies of the
+    answers or the code, and files that a newer upload replaces."""
+    answers = submission.answers or b""
+    mentions = unquote(answers.decode())
+    seen = {b"".join(t.split()) for t in (answers, *submission.all_files.values())}
+    replaced: set[Folder] = set()
+    for upload in uploads:
+        paths = set()
+        for loaded in sorted(upload, key=_priority):
+            text = _text(loaded, lab)
+            if loaded.parts in replaced or loaded.data == b"":
+                continue
+            if text is None:
+                wanted = loaded.name in mentions and "handouts" not in loaded.folder
+            elif has_answers(text):
+                wanted = bool(_FIRST_QUESTION.search(text))  # answers in a README
+            else:
+                continue
+            if not wanted and is_from_package(loaded.parts):
+                continue
+            paths.add(loaded.parts)
+            contents = b"".join(text.split()) if text else loaded.data
+            if contents not in seen:
+                yield loaded
+            if isinstance(contents, bytes):
+                seen.add(contents)
+        replaced |= paths
+
+
+def _within_limits(files: Iterable[LoadedFile]) -> dict[str, bytes]:
+    """Returns each file's contents, or NOT_KEPT, under a unique name."""
+    found: dict[str, bytes] = {}
+    count = size = 0
+    for loaded in files:
+        name = visible(loaded.name)
+        while name in found:
+            name = f"{len(found) + 1}-{name}"
+        data = loaded.data if isinstance(loaded.data, bytes) else NOT_KEPT
+        if count == FILES_MAX or size + len(data) > WRITTEN_MAX:
+            data = NOT_KEPT
+        found[name] = data
+        count, size = count + bool(data), size + len(data)
+    return found
+
+
+def _missing_images(
+    answers: bytes, uploads: Sequence[Sequence[LoadedFile]]
+) -> list[str]:
+    """Returns the names of the images that the answers use but the uploads lack."""
+
+    def key(name: str) -> str:  # platforms replace spaces and append numbers
+        return re.sub(r"[\W_]", "", strip_canvas_suffix(name))
+
+    present = {key(loaded.name) for upload in uploads for loaded in upload}
+    targets = _IMAGE.findall(answers.decode())
+    names = {re.split(r"[/\\]", unquote(target))[-1] for target in targets}
+    return sorted(visible(n) for n in names if key(n) not in present)[:FILES_MAX]

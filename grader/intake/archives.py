@@ -138,7 +138,9 @@ def _run_sandboxed(
             kit=PROGRAM,
             files=files,
             out=out,
-            limits=replace(BUILD_LIMITS, processes=8),
+            limits=replace(
+                BUILD_LIMITS, processes=8, file_mb=unpack_main.RECORDS_MAX >> 20
+            ),
         )
         records = _read_output(slot.host_file(out).with_name("found"))
     return records, _check_exit(
@@ -181,7 +183,7 @@ def _run_unsandboxed(files: Mapping[str, bytes], args: list[str]) -> Output:
 
 def _read_output(path: Path) -> bytes:
     try:
-        return read_regular(path, 2 * unpack_main.OUTPUT_MAX)
+        return read_regular(path, unpack_main.RECORDS_MAX)
     except (FileNotFoundError, Refusal):
         return b""
 

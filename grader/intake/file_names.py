@@ -68,10 +68,16 @@ def match_lab_file(name: str, files: Collection[str]) -> str | None:
     return named.pop()
 
 
+def is_c_file(name: str) -> bool:
+    return _stem(name) is not None
+
+
 def is_renamed_answers(name: str) -> bool:
-    """Returns whether a name has the word "answers", and is not that of a backup."""
-    words = set(_WORD.findall(_normalize(name)))
-    return "answers" in words and not words & _EXCLUDED_WORDS
+    return "answer" in _normalize(name)
+
+
+def is_backup(name: str) -> bool:
+    return not _EXCLUDED_WORDS.isdisjoint(_WORD.findall(_normalize(name)))
 
 
 def student_name(name: str) -> str | None:

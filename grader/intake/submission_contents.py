@@ -1,7 +1,8 @@
 """Searches a submission for the lab's files, first directly and then in its archives.
 
-Archives are opened only if the lab's files are not found outside them, because an
-archive next to a student's files may be the handout or an old backup.
+Code is taken from archives only if the lab's files are not found outside them, because
+an archive next to a student's files may be the handout or an old backup. Written work
+is taken from both.
 """
 
 from __future__ import annotations
@@ -10,7 +11,13 @@ import os
 from collections.abc import Collection, Iterable, Sequence
 
 from grader.intake import answers_file, unpack_main
-from grader.intake.archives import MAX_CHAR_BYTES, Packed, too_large, unpack_all
+from grader.intake.archives import (
+    MAX_CHAR_BYTES,
+    Packed,
+    archive_stem,
+    too_large,
+    unpack_all,
+)
 from grader.intake.file_names import match_lab_file
 from grader.intake.folder_reader import (
     ONLY_SOURCES,
@@ -21,7 +28,7 @@ from grader.intake.folder_reader import (
     Refusal,
     is_source,
 )
-from grader.intake.select_files import Choice, choose
+from grader.intake.select_files import Choice, Folder, choose
 from grader.intake.split_files import parent_file
 from grader.sandbox.slot import SlotConfig
 from labs.course.lab import Lab
@@ -38,37 +45,72 @@ def _select_from_upload(
     loaded_files = list(_read(first, lab))
     choice = _choose(loaded_files, lab)
     if choice.complete(lab):
+        choice.packed_answers = _packed_answers(refs, lab, slot_config)
         return choice
     rest = [ref for ref in refs if not _may_be_lab_file(ref.name, wanted)]
+    unpacked, failed = _unpack(rest, len(refs) == 1, lab, slot_config)
+    loaded_files += unpacked
+    loaded_files += _read([ref for ref in rest if is_source(ref.name)], lab)
+    choice = _choose(loaded_files, lab)
+    choice.packed_answers = _written_work(unpacked, failed)
+    if failed and all(c.is_starter for c in choice.files.values()):
+        raise next(iter(failed.values()))
+    return choice
+
+
+def _unpack(
+    refs: Sequence[FileRef], alone: bool, lab: Lab, slot_config: SlotConfig | None
+) -> tuple[list[LoadedFile], dict[Folder, Refusal]]:
+    """Returns the files in the archives among `refs`, and the errors by archive.
+    `alone` means that one file is the entire upload, so its error is raised."""
     packed: list[Packed] = []
-    remaining_bytes = (
-        lab.limits.archive_kb * 1024
-    )  # shared by all archives of the upload
-    refusals: list[Refusal] = []
-    for ref in rest:
+    remaining_bytes = lab.limits.archive_kb * 1024  # shared by all archives
+    failed: dict[Folder, Refusal] = {}
+    for ref in refs:
         name = os.fsencode(ref.name)
         try:
             if unpack_main.is_archive(name, ref.read(unpack_main.MAGIC_MAX)):
                 data = ref.read(lab.limits.archive_kb * 1024 + 1)
-                parts = ref.parts if len(refs) > 1 else ()
                 remaining_bytes -= len(data)
                 if remaining_bytes < 0:
                     raise too_large(lab.limits)
-                packed.append(Packed(ref.name, data, parts))
+                packed.append(Packed(ref.name, data, () if alone else ref.parts))
         except Refusal as refusal:  # for example, a link
-            refusals += [refusal] if unpack_main.is_archive(name, b"") else []
-    for found in unpack_all(packed, lab.limits, slot_config):
-        if found.refusal is not None and len(refs) == 1:
+            if unpack_main.is_archive(name, b""):
+                failed[ref.parts] = refusal
+    unpacked: list[LoadedFile] = []
+    for archive, found in zip(packed, unpack_all(packed, lab.limits, slot_config)):
+        if found.refusal is not None and alone:
             raise found.refusal
-        loaded_files += found.loaded_files
-        refusals += [r for r in (found.refusal, found.inner) if r is not None]
-    answers = [f for f in loaded_files if answers_file.may_be_answers(f.parts, lab)]
-    loaded_files += _read([ref for ref in rest if is_source(ref.name)], lab)
-    choice = _choose(loaded_files, lab)
-    choice.packed_answers = answers
-    if refusals and all(c.is_starter for c in choice.files.values()):
-        raise refusals[0]
-    return choice
+        unpacked += found.loaded_files
+        if found.refusal is not None:
+            failed[archive.parts] = found.refusal
+        elif found.inner is not None:
+            failed[(f"an archive in {archive.name}",)] = found.inner
+    return unpacked, failed
+
+
+def _written_work(
+    unpacked: Iterable[LoadedFile], failed: dict[Folder, Refusal]
+) -> list[LoadedFile]:
+    """Returns the files that may hold written work, including unreadable archives."""
+    found = [each for each in unpacked if answers_file.may_be_written(each.parts)]
+    return found + [LoadedFile(parts, refusal) for parts, refusal in failed.items()]
+
+
+def _packed_answers(
+    refs: Sequence[FileRef], lab: Lab, slot_config: SlotConfig | None
+) -> list[LoadedFile]:
+    """Searches archives for written work only. An error must not hold up the grade."""
+    refs = [
+        ref
+        for ref in refs
+        if archive_stem(ref.name) and not answers_file.is_from_package(ref.parts)
+    ]
+    try:
+        return _written_work(*_unpack(refs, False, lab, slot_config))
+    except OSError as error:
+        return [LoadedFile(ref.parts, Refusal(str(error))) for ref in refs]
 
 
 def _choose(loaded_files: Sequence[LoadedFile], lab: Lab) -> Choice:
@@ -127,11 +169,13 @@ def select_from_uploads(
     uploads: Sequence[Sequence[FileRef]], lab: Lab, slot_config: SlotConfig | None
 ) -> tuple[Choice, list[list[LoadedFile]]]:
     """Selects the lab's files from several uploads, which are ordered newest first.
-    Also returns the files of each upload that may be answers.md."""
+    Also returns the files of each upload that may hold written work."""
     choice, answers = Choice(), []
     for refs in uploads:
-        answers.append(list(answers_file.read(refs, lab)))
-        if not choice.complete(lab):
+        answers.append(list(answers_file.read(refs)))
+        if choice.complete(lab):
+            answers[-1] += _packed_answers(refs, lab, slot_config)
+        else:
             found = _select_from_upload(refs, lab, slot_config)
             answers[-1] += found.packed_answers
             choice.add(found)

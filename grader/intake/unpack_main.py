@@ -41,7 +41,10 @@ DEPTH_MAX = 3  # maximum nesting depth of archives
 CHAIN_MAX = 8  # maximum length of a chain of symbolic links or compression layers
 HEADERS_MAX = 32 << 20  # bytes of tar headers that do not count as unpacked data
 OUTPUT_MAX = 32 << 20  # maximum total bytes of file contents in the output
-ANSWERS_MAX = 8 << 20  # the same for copies of answers.md, which count separately
+# The same for copies of answers.md and for attachments, which each count separately.
+WRITTEN_MAX = 20 << 20
+ATTACHMENT_MAX = 10 << 20  # maximum size of one file of written work
+RECORDS_MAX = 2 * (OUTPUT_MAX + WRITTEN_MAX)  # maximum size of the output file
 NAME_MAX = 1_000  # longer names are truncated here and refused by the grader
 MEMORY_MAX = 1 << 30  # address space limit in bytes
 
@@ -55,17 +58,18 @@ TOOL_METADATA = frozenset(
 )
 SOURCES = (b".c", b".txt", b".text")
 HEADER = (b".h",)  # students' own headers, such as ring_walk.h
-ANSWERS = (b".md", b".markdown", b".txt", b".text")  # extensions of answers.md
+TEXTS = (b".md", b".markdown", b".txt", b".text")  # extensions of answers.md
+PICTURES = tuple(b".png .jpg .jpeg .gif .webp .svg .bmp .tif .tiff .heic .avif".split())
+OFFICE = tuple(b".docx .xlsx .pptx .odt .ods .odp .pages .epub".split())
+REPORTS = tuple(b".pdf .doc .rtf .html .htm .tex .typ .rst .org .ipynb .csv".split())
+NOT_WRITTEN = (b".c", b".h", b".o", b".in", b".swp", b"~", b":zone.identifier")
 ARCHIVES = (
     *(b".zip", b".tar", b".tgz", b".tbz", b".tbz2", b".txz", b".tlz", b".tzst"),
     *(b".gz", b".bz2", b".xz", b".lzma", b".lz", b".lz4", b".zst", b".z"),
     *(b".7z", b".rar", b".cab", b".lzh", b".lha", b".cpio", b".xar", b".iso"),
 )
 # These formats are technically archives, but are never unpacked.
-DOCUMENTS = (
-    *(b".docx", b".xlsx", b".pptx", b".odt", b".ods", b".odp", b".pages", b".epub"),
-    *(b".jar", b".whl", b".apk", b".svgz"),
-)
+DOCUMENTS = (*OFFICE, b".jar", b".whl", b".apk", b".svgz")
 # Magic numbers of archive formats, as (offset, bytes).
 MAGIC = (
     *(
@@ -106,13 +110,28 @@ def is_archive(name: bytes, start: bytes) -> bool:
 def is_answers(path: bytes) -> bool:
     """Returns whether a file may be answers.md or a renamed copy of it."""
     name = path.lower().rpartition(b"/")[2]
-    return b"answers" in name and name.endswith(ANSWERS)
+    return b"answer" in name and name.endswith(TEXTS)
+
+
+def is_written(path: bytes) -> bool:
+    """Returns whether a file may hold written work. Of the build output, only pictures
+    qualify, because an answer may refer to a plot."""
+    *folders, name = path.lower().split(b"/")
+    if b"answer" in name:
+        return not name.endswith(ARCHIVES + NOT_WRITTEN)
+    if b"build" in folders:
+        return name.endswith(PICTURES)
+    return name.endswith(TEXTS + PICTURES + OFFICE + REPORTS)
 
 
 def is_wanted(path: bytes) -> bool:
     """Returns whether the grader needs the contents of a file."""
+    return is_code(path) or is_written(path)
+
+
+def is_code(path: bytes) -> bool:
     if is_answers(path):
-        return True
+        return False
     return path.lower().endswith(SOURCES + HEADER if b"_" in path else SOURCES)
 
 
@@ -131,7 +150,7 @@ class Budget:
 
     def __init__(self, entries: int, unpacked: int, file: int, archive: int) -> None:
         self.entries, self.bytes, self.output = entries, unpacked, OUTPUT_MAX
-        self.answers = ANSWERS_MAX
+        self.answers = self.attachments = WRITTEN_MAX
         # size limits for one file and for one nested archive
         self.file, self.archive = file, archive
 
@@ -139,6 +158,13 @@ class Budget:
         self.bytes -= size
         if self.bytes < 0:
             raise Refused(TOO_BIG)
+
+    def limit(self, path: bytes) -> int:
+        """Returns the size up to which a wanted file is unpacked."""
+        if is_code(path):
+            return self.file
+        remaining = self.answers if is_answers(path) else self.attachments
+        return min(ATTACHMENT_MAX, remaining)
 
 
 class Library:
@@ -224,11 +250,14 @@ class Archive:
         return int(self.ffi.entry_filetype(self.entry)) & KIND or REGULAR
 
     @property
+    def size(self) -> int:
+        """Returns the size that the entry declares, or 0 if it is unknown."""
+        return max(0, int(self.ffi.entry_size(self.entry)))
+
+    @property
     def skipped(self) -> int:
         """Returns the number of bytes that must be decompressed to skip the entry."""
-        if self.ffi.format(self.archive) & 0xFF0000 == ZIP:
-            return 0
-        return max(0, int(self.ffi.entry_size(self.entry)))
+        return 0 if self.ffi.format(self.archive) & 0xFF0000 == ZIP else self.size
 
     @property
     def encrypted(self) -> bool:
@@ -408,12 +437,15 @@ def _file(archive: Archive, paths: list[bytes], budget: Budget) -> Iterator[Reco
         yield from ((ENCRYPTED, path, b"") for path in wanted)
         yield from ((LISTED, path, b"") for path in others)
         return
+    limit = max(map(budget.limit, wanted), default=-1)
+    if archive.size > limit:  # do not decompress a file only to discard it
+        limit = budget.file if any(map(is_code, paths)) else -1
     try:
-        start = archive.read(budget.file + 1 if wanted else MAGIC_MAX)
-        packed = [path for path in paths if is_archive(path, start)]
+        start = archive.read(max(limit + 1, MAGIC_MAX))
+        packed = [p for p in paths if is_archive(p, start) and not is_answers(p)]
         if packed:
             start += archive.read(budget.archive + 1 - len(start))
-        if len(start) <= (budget.archive if packed else budget.file if wanted else -1):
+        if len(start) <= (budget.archive if packed else limit):
             archive.verify(start)
     except Unreadable:
         yield from ((BROKEN, path, b"") for path in paths)
@@ -427,11 +459,14 @@ def _file(archive: Archive, paths: list[bytes], budget: Budget) -> Iterator[Reco
     for path in wanted:
         if path.lower().endswith(HEADER) and len(start) > budget.output:
             yield LISTED, path, b""
-        elif len(start) > budget.file:
+        elif len(start) > min(limit, budget.limit(path)):
             yield LARGE, path, b""
         elif is_answers(path):
             budget.answers -= len(start)
-            yield (FILE, path, start) if budget.answers >= 0 else (LARGE, path, b"")
+            yield FILE, path, start
+        elif not is_code(path):
+            budget.attachments -= len(start)
+            yield FILE, path, start
         else:
             budget.output -= len(start)
             if budget.output < 0:
@@ -455,7 +490,7 @@ def set_resource_limits() -> None:
     for rlimit, maximum in (
         (resource.RLIMIT_AS, MEMORY_MAX),
         (resource.RLIMIT_CPU, 20),
-        (resource.RLIMIT_FSIZE, 2 * OUTPUT_MAX),
+        (resource.RLIMIT_FSIZE, RECORDS_MAX),
         (resource.RLIMIT_CORE, 0),
     ):
         hard = resource.getrlimit(rlimit)[1]

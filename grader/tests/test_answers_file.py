@@ -9,9 +9,11 @@ import pytest
 from grader.common.errors import StoreError
 from grader.common.students import Source, person
 from grader.common.submission import Submission
-from grader.grades.stored_answers import answers_of
+from grader.grades.stored_answers import answers_of, attachments_of
+from grader.intake.answers_file import FILES_MAX, NOT_KEPT
 from grader.intake.find_submissions import find_submissions
 from grader.intake.read_submission import read_submission
+from grader.intake.unpack_main import ATTACHMENT_MAX
 from grader.tests.conftest import Course, call
 from grader.tests.packing import tarred, zip_of
 from grader.tests.test_platforms import GOOD, both_forms, write_files
@@ -22,6 +24,7 @@ from labs.course.questions import blank_file
 BLANK = blank_file(lab_of("lab1")).encode()
 FILLED = BLANK + "Café – because.\n".encode()
 OTHER = BLANK + b"\nLike this.\n"
+PDF, PNG = b"%PDF-1.4\n\0", b"\x89PNG\r\n\x1a\n\0"
 HASH = Submission({"ring.c": GOOD}).hash
 
 
@@ -42,16 +45,21 @@ def stored(course: Course) -> str | None:
         ({"starter/answers.md": FILLED, "answers.md": BLANK}, ""),
         ({"starter/answers.md": BLANK, "answers.md": FILLED}, ""),
         ({"starter/answers.md": FILLED, "lab2/answers.md": OTHER}, ""),
-        ({"answers.md": FILLED, "answers-lab2.md": OTHER}, ""),
-        ({"answers.md": FILLED, "answers_old.md": OTHER}, ""),
+        ({"answers.md": FILLED, "answers-lab2.md": OTHER}, "Kept for the marker"),
+        ({"answers.md": FILLED, "answers_old.md": OTHER}, "Kept for the marker"),
+        ({"starter/answers.md": b" \n", "answers.md": FILLED}, ""),
+        ({"answer.md": FILLED}, "'answer.md' was used"),
+        ({"MyAnswers": FILLED}, "'MyAnswers' was used"),
+        ({"writeup.txt": FILLED}, "'writeup.txt' was used"),
+        ({"written.zip": zip_of({"answers.md": FILLED})}, ""),
         ({"answers.md": FILLED.decode().encode("utf-16")}, ""),
         ({"answers.md": FILLED.decode().encode("utf-8-sig")}, ""),
         ({"answers.md": FILLED.decode().encode("cp1252")}, ""),
         ({"Answers (1).MD": FILLED}, "'Answers (1).MD' was used as answers.md."),
         ({"answers.md.txt": FILLED}, "'answers.md.txt' was used as answers.md."),
         ({"answers.md": BLANK, "answers_ada.md": FILLED}, "'answers_ada.md' was used"),
-        ({"answers.md": FILLED, "answers-2.md": OTHER}, "'answers-2.md' differs"),
-        ({"starter/answers.md": FILLED, "answers.md": OTHER}, "'answers.md' differs"),
+        ({"answers.md": FILLED, "answers-2.md": OTHER}, "marker: 'answers-2.md'"),
+        ({"starter/answers.md": FILLED, "answers.md": OTHER}, "marker: 'answers.md'"),
     ],
 )
 def test_the_answers_are_found(
@@ -69,11 +77,75 @@ def test_the_answers_are_found(
     [b"a" * 9_000, b"a" * 3_000_000, b"%PDF-1.4", b"\0\1\2" * 50],
     ids=["large", "huge", "pdf", "binary"],
 )
-def test_unusable_answers_are_only_mentioned(course: Course, data: bytes) -> None:
+def test_unparsable_answers_are_attached(course: Course, data: bytes) -> None:
     for place in both_forms(course, {"ring.c": GOOD, "answers.md": data}):
         submission = read(course, place)
         assert submission.answers is None
-        assert "'answers.md' was ignored" in submission.remarks[0]
+        assert submission.attachments == {"answers.md": data}
+
+
+WORD = zip_of({"word/media/image1.png": PNG})
+PACKAGE = """README.md compile_flags.txt handouts/lab1.pdf handouts/guide.html
+labs/packages.txt labs/starter/answers.md.in build/trace.html build/plot.png""".split()
+
+
+@pytest.mark.parametrize(
+    "files, expected",
+    [
+        ({"Report.PDF": PDF, "a/b.docx": WORD}, {"Report.PDF": PDF, "b.docx": WORD}),
+        ({"scans.zip": zip_of({"IMG_1.png": PNG})}, {"IMG_1.png": PNG}),
+        ({"p.png": PNG, "a/p.png": PDF}, {"p.png": PNG, "2-p.png": PDF}),
+        ({"README.md": b"## Question 1\nYes"}, {"README.md": b"## Question 1\nYes"}),
+        ({f"dynamo-lab1/{name}": name.encode() for name in PACKAGE}, {}),
+        ({"lab2/answers.pdf": PDF, "ring.c.txt": GOOD}, {}),
+        ({"answers.md": b"![](build/p.png)", "build/p.png": PNG}, {"p.png": PNG}),
+        ({"answers.md": b"![](a%20b.png)", "a_b-1.png": PNG}, {"a_b-1.png": PNG}),
+        ({"answers.md": b"![](a/p.png) ![](https://x/y.png)"}, {"p.png": NOT_KEPT}),
+    ],
+)
+def test_attachments_are_selected_and_reported(
+    course: Course, files: dict[str, bytes], expected: dict[str, bytes]
+) -> None:
+    for place in both_forms(course, {"ring.c": GOOD, **files}):
+        submission = read(course, place)
+        assert submission.attachments == expected
+        assert all(name in "".join(submission.remarks) for name in expected)
+
+
+@pytest.mark.parametrize(
+    "count, size, kept",
+    [(14, ATTACHMENT_MAX + 1, 0), (3, ATTACHMENT_MAX, 2), (25, 10, FILES_MAX)],
+)
+def test_attachments_over_the_limits_are_reported(
+    course: Course, count: int, size: int, kept: int
+) -> None:
+    files = {f"{n}.png": bytes([n]) * size for n in range(count)}
+    for place in both_forms(course, {**files, "answers.md": FILLED, "ring.c": GOOD}):
+        submission = read(course, place)
+        assert submission.answers == FILLED
+        assert submission.attachments.keys() == files.keys()
+        assert sum(map(bool, submission.attachments.values())) == kept
+        assert "Not kept" in submission.remarks[-1]
+
+
+def test_a_damaged_archive_next_to_the_code_is_reported(course: Course) -> None:
+    for place in both_forms(course, {"ring.c": GOOD, "answers.zip": b"PK\3\4"}):
+        assert list(read(course, place).attachments.values()) == [NOT_KEPT]
+
+
+def test_a_resubmission_replaces_attachments_by_name(course: Course) -> None:
+    uploads: list[dict[str, bytes]] = [
+        {"a.pdf": PDF, "b.png": PNG},
+        {"b.png": PNG + b"new"},
+        {},
+    ]
+    for files in uploads:
+        folder = write_files(course.add_submission("ada"), files)
+        grade(course)
+        shutil.rmtree(folder)
+    result = course.result("ada")
+    assert attachments_of(course.out, result) == {"a.pdf": PDF, "b.png": PNG + b"new"}
+    assert "earlier submission" in result.remarks[0]
 
 
 def test_a_link_is_not_followed(course: Course) -> None:
@@ -125,16 +197,20 @@ def test_new_answers_are_stored_without_a_regrade(course: Course) -> None:
         assert course.result("ada").summary() == first.summary()
 
 
-@pytest.mark.parametrize("blank", [False, True])
+@pytest.mark.parametrize(
+    "blank",
+    [None, BLANK, b"", b"\xef\xbb\xbf \r\n"],
+    ids=["missing", "form", "empty", "whitespace"],
+)
 def test_answers_survive_a_resubmission_without_them(
-    course: Course, blank: bool
+    course: Course, blank: bytes | None
 ) -> None:
     file = course.add_submission("ada") / "answers.md"
     file.write_bytes(FILLED)
     grade(course)
     file.unlink()
-    if blank:
-        file.write_bytes(BLANK)
+    if blank is not None:
+        file.write_bytes(blank)
     course.add_submission("ada", "Ring.Finds fail")
     grade(course)
     assert stored(course) == FILLED.decode()

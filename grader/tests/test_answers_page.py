@@ -7,6 +7,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
+from urllib.parse import unquote
 
 import pytest
 
@@ -111,6 +112,51 @@ def test_student_text_stays_text(course: Course) -> None:
     grade(course)
     assert "<script>" not in page(course) and "ada<b>" not in page(course)
     assert "&lt;/script&gt; `y` {{ 7 * 7 }} \\u202e</pre>" in page(course)
+
+
+def linked_file(course: Course) -> Path:
+    (link,) = set(re.findall(r'href="(attachments/[^"]+)"', page(course)))
+    return course.out / unquote(link)
+
+
+@pytest.mark.parametrize(
+    "name, start, expected",
+    [
+        ("answers.pdf", b"%PDF-1.4", "answers.pdf"),
+        ("answers.md", b"%PDF-1.4", "answers.md.pdf"),
+        ('é"<script>#.png', b"\x89PNG", "é__script__.png"),
+        ("answers.html", b"", "answers.html.txt"),
+        ("answers.html", b"GIF89a", "answers.html.gif"),
+        ("answers.pages", b"", "answers.pages.txt"),
+    ],
+)
+def test_attachments_are_linked_as_inert_files(
+    course: Course, name: str, start: bytes, expected: str
+) -> None:
+    data = start + b"<script>x</script>"
+    (course.add_submission("ada") / name).write_bytes(data)
+    grade(course)
+    path = linked_file(course)
+    assert (path.name, path.read_bytes()) == (expected, data)
+    assert "<script>" not in page(course) and "No answer" not in page(course)
+
+
+def test_an_svg_is_shown_only_as_an_image(course: Course) -> None:
+    path = submit(course, "ada", "![](plot.svg)")
+    path.with_name("plot.svg").write_text("<svg><script>x</script></svg>")
+    grade(course)
+    viewer = linked_file(course).read_text()
+    assert "data:image/svg+xml" in viewer and "<script>" not in viewer
+
+
+def test_a_missing_image_is_reported_until_it_is_submitted(course: Course) -> None:
+    path = submit(course, "ada", "![](plot.png)")
+    grade(course)
+    assert "Not kept: plot.png" in sections(course)[0]
+    assert "plot.png" in text_of(course.out / "students/ada.html")
+    path.with_name("plot.png").write_bytes(b"\x89PNG")
+    grade(course)
+    assert "Not kept" not in page(course) and linked_file(course).is_file()
 
 
 def test_other_text_is_shown_at_the_end(course: Course) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import os
 import re
+from base64 import b64encode
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -12,17 +13,25 @@ from pathlib import Path
 from markupsafe import Markup, escape
 
 from grader.common.errors import StoreError
-from grader.common.text import visible
+from grader.common.text import format_names, visible
 from grader.grades import marks
 from grader.grades.class_results import Entry, LabResults, Row
 from grader.grades.pages.templating import render
-from grader.grades.stored_answers import answers_of
+from grader.grades.stored_answers import answers_of, inert_name
+from grader.intake.answers_file import NOT_KEPT_HASH
+from grader.results import file_store
 from grader.results.result import Result, write_shared
 from labs.course import questions
 from labs.course.lab import Lab
 from labs.course.questions import Answers, Question
 
 NAME = "answers.html"
+ATTACHMENTS = "attachments"  # the folder with the files that the page links to
+# Browsers run no scripts and load no resources for an SVG that is a background image.
+SVG_VIEWER = (
+    b'<!doctype html><html style="height: 100%%; background: white center / contain '
+    b'no-repeat url(data:image/svg+xml;base64,%s)"><title>Attachment</title>'
+)
 
 
 @dataclass(frozen=True)
@@ -39,11 +48,13 @@ class Author:
 
     rows: list[Row]
     entries: list[Entry]  # each student's entry for the lab
-    source: Result | None  # the submission with the answers.md, if there is one
+    source: Result | None  # the submission with the written work, if there is one
     answers: Answers = field(default_factory=Answers)
     note: str = ""
     # Whether the file has text that is not shown under the course's three questions.
     has_other_text: bool = False
+    links: dict[str, str] = field(default_factory=dict)  # attachments' paths, by name
+    problems: list[str] = field(default_factory=list)  # with attachments
 
     @property
     def name(self) -> str:
@@ -59,6 +70,7 @@ class Author:
 class Section:
     question: Question
     answered: list[Author]
+    attached: list[Author]  # their answers may be in their attachments
     unanswered: list[Author]
     table: str  # the name of the question's table in adjustments.toml
     to_paste: str
@@ -68,7 +80,7 @@ def _source(entry: Entry) -> Result | None:
     """Returns the submission whose answers are shown. A newer attempt comes first even
     without a grade, because a student may upload nothing but answers.md."""
     attempts = (entry.newer, entry.result, *reversed(entry.others))
-    return next((each for each in attempts if each and each.answers), None)
+    return next((a for a in attempts if a and (a.answers or a.attachments)), None)
 
 
 def _authors(rows: Sequence[Row], index: int) -> list[Author]:
@@ -81,17 +93,50 @@ def _authors(rows: Sequence[Row], index: int) -> list[Author]:
     found = []
     for members in teams.values():
         entries = [row.entries[index] for row in members]
-        by_hash = {each.answers: each for each in map(_source, entries) if each}
+        by_hash = {
+            (each.answers, *sorted(each.attachments.values())): each
+            for each in map(_source, entries)
+            if each
+        }
         found += [Author(members, entries, source) for source in by_hash.values()]
         if not by_hash:
             found.append(Author(members, entries, None))
     return found
 
 
+def _publish(folder: Path, name: str, digest: str) -> str:
+    """Writes an inert copy of an attachment, unless it already has one. Returns the
+    copy's path relative to `folder`."""
+    parent = f"{ATTACHMENTS}/{digest[:16]}"
+    if existing := next((folder / parent).glob("[!.]*"), None):
+        return f"{parent}/{existing.name}"
+    data = file_store.load(folder, digest)
+    name = inert_name(name, data)
+    if name.lower().endswith(".svg.txt"):
+        name, data = name.removesuffix(".txt") + ".html", SVG_VIEWER % b64encode(data)
+    write_shared(folder / parent / name, data)
+    return f"{parent}/{name}"
+
+
+def _link(author: Author, attachments: dict[str, str], folder: Path) -> None:
+    lost = []
+    for name, digest in attachments.items():
+        if digest == NOT_KEPT_HASH:
+            lost.append(name)
+            continue
+        try:
+            author.links[name] = _publish(folder, name, digest)
+        except StoreError as error:
+            author.problems.append(f"{name}: {error}")
+    if lost:
+        author.problems.append(f"Not kept: {format_names(lost)}")
+
+
 def _read(author: Author, lab_results: LabResults) -> None:
     if author.source is None:
         author.note = "no answers.md"
         return
+    _link(author, author.source.attachments, lab_results.folder)
     try:
         text = answers_of(lab_results.folder, author.source) or ""
     except StoreError as error:
@@ -110,11 +155,13 @@ def _section(
     number: int, question: Question, authors: list[Author], index: int
 ) -> Section:
     answered = [each for each in authors if question in each.answers.by_question]
-    unanswered = [each for each in authors if question not in each.answers.by_question]
+    rest = [each for each in authors if question not in each.answers.by_question]
+    attached = [each for each in rest if each.links or each.problems]
+    unanswered = [each for each in rest if not (each.links or each.problems)]
     table = f"{marks.WRITTEN}.{number}"
-    rows = [row for each in answered + unanswered for row in each.rows]
+    rows = [row for each in answered + attached + unanswered for row in each.rows]
     to_paste = marks.table_to_paste(table, len(question.rubric), rows, index)
-    return Section(question, answered, unanswered, table, to_paste)
+    return Section(question, answered, attached, unanswered, table, to_paste)
 
 
 def _inline(text: str) -> Markup:
@@ -137,7 +184,7 @@ def write(
     lab_results: LabResults, rows: Sequence[Row], index: int, out: Path
 ) -> list[AnswersLink]:
     """Writes one lab's page. `index` is the lab's position in each row's entries.
-    Returns one item, or none if nobody has submitted an answers.md."""
+    Returns one item, or none if nobody has submitted written work."""
     path = lab_results.folder / NAME
     authors = _authors(rows, index)
     if not any(author.source for author in authors):
