@@ -133,18 +133,22 @@ def test_cpu_time_is_limited(make: Builder) -> None:
     assert built.log.startswith("the compiler was stopped after 1 s of CPU time: ")
 
 
-def test_wall_time_is_limited(make: Builder) -> None:
-    # The source #includes device files. The build must fail within the wall-clock
-    # limit.
+def test_including_an_endless_device_fails(make: Builder) -> None:
     built = make('#include "/dev/stdin"\n#include "/dev/full"\n', wall_s=3, cpu_s=9)
     assert built.status == "compile-error"
 
 
-def test_memory_is_limited(make: Builder) -> None:
+def test_embedding_an_endless_device_fails(make: Builder) -> None:
     built = make(
         '__asm__(".incbin \\"/dev/zero\\"");\n' + VALID_SOURCE, wall_s=120, cpu_s=3
     )
     assert built.status == "compile-error"
+
+
+def test_memory_is_limited_even_if_the_compiler_exits_quickly(make: Builder) -> None:
+    built = make(VALID_SOURCE, memory_mb=8)
+    assert built.status == "compile-error"
+    assert built.log.startswith("the compiler was stopped at 8 MB of memory: ")
 
 
 def test_file_size_is_limited(make: Builder) -> None:

@@ -15,6 +15,7 @@ from typing import Any, cast
 
 import pytest
 
+from grader.common.errors import GraderError
 from grader.grading import machine_faults, scheduler
 from grader.grading.build import LARGE_MB, Built, build
 from grader.grading.judge_process import judge_memory_mb
@@ -22,7 +23,7 @@ from grader.results.statuses import BuildStatus, Fault, Verdict
 from grader.sandbox import command_prefix
 from grader.sandbox.command_prefix import BUILD_LIMITS, host_limits
 from grader.sandbox.process import Completed
-from grader.sandbox.slot import Slot, detect
+from grader.sandbox.slot import LEVELS, Slot, detect
 from grader.tests.conftest import Course
 
 KIT = """\
@@ -208,6 +209,23 @@ def test_a_host_may_use_the_labs_heap_limit(
     monkeypatch.setattr(command_prefix, "HOST_HEADROOM_MB", -400)
     output = machine_faults.diagnose(slot, tmp_path, 250)
     assert output is not None and "cannot run with 250 MB of memory (memory)" in output
+
+
+@pytest.mark.parametrize("level", LEVELS)
+def test_the_memory_limit_applies_to_a_short_lived_host(
+    folder: Path, confine: Path, tmp_path: Path, level: str
+) -> None:
+    """The program usually exits before the supervisor's first poll."""
+    try:
+        detected = detect(confine, level)
+    except GraderError as error:
+        pytest.skip(str(error))
+    limits = replace(command_prefix.HOST_LIMITS, memory_mb=12)
+    with Slot(confine, detected, 1, folder) as slot:
+        assert machine_faults.diagnose(slot, tmp_path, 16) is None
+        for _ in range(5):
+            result = slot.run_host(Path("trial"), limits)
+            assert (result.returncode, result.reason) == (-signal.SIGKILL, "memory")
 
 
 def test_memory_limits_scale_with_the_heap_limit() -> None:

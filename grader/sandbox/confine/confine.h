@@ -71,7 +71,8 @@ struct watch {
 
 /* Forks, and returns only in the child, which then executes the command. The
  * parent enforces the limits, kills any processes that the command leaves
- * behind, and exits with the same status or signal as the command. */
+ * behind, and exits with the same status or signal as the command. If the
+ * command exceeded a limit, the parent exits with SIGKILL instead. */
 void supervise(const struct watch *watch);
 
 #endif

@@ -163,6 +163,26 @@ static const char *exceeded_limit(const struct watch *watch, uint64_t start_ms,
     return used_kb > watch->memory_kb ? "memory" : NULL;
 }
 
+/* Returns whether any reaped descendant ever exceeded the memory limit on its
+ * own. The kernel records the peak, so this catches a process that exits or
+ * frees its memory between two polls. */
+static bool peak_exceeded_limit(const struct watch *watch)
+{
+    struct rusage usage;
+    getrusage(RUSAGE_CHILDREN, &usage);
+    return watch->memory_kb > 0 && (uint64_t)usage.ru_maxrss > watch->memory_kb;
+}
+
+static void print_reason(const struct watch *watch, const char *stopped)
+{
+    if (strcmp(stopped, "wall") == 0)
+        dprintf(STDERR_FILENO, "confine: stopped after %llu ms\n",
+                (unsigned long long)watch->wall_ms);
+    if (strcmp(stopped, "memory") == 0)
+        dprintf(STDERR_FILENO, "confine: stopped at more than %llu MB\n",
+                (unsigned long long)watch->memory_kb / 1024);
+}
+
 static _Noreturn void monitor(const struct watch *watch, pid_t command,
                               const sigset_t *awaited)
 {
@@ -187,13 +207,15 @@ static _Noreturn void monitor(const struct watch *watch, pid_t command,
         if (!exited && stopped == NULL)
             stopped = exceeded_limit(watch, start_ms, &tick_ms);
     }
-    if (stopped != NULL && strcmp(stopped, "wall") == 0)
-        dprintf(STDERR_FILENO, "confine: stopped after %llu ms\n",
-                (unsigned long long)watch->wall_ms);
-    if (stopped != NULL && strcmp(stopped, "memory") == 0)
-        dprintf(STDERR_FILENO, "confine: stopped at more than %llu MB\n",
-                (unsigned long long)watch->memory_kb / 1024);
+    /* Print the reason before the kill, so that it is already available when
+     * the judge notices that a host has died. */
+    if (stopped != NULL)
+        print_reason(watch, stopped);
     kill_all(command, &exited, &status);
+    if (stopped == NULL && peak_exceeded_limit(watch)) {
+        stopped = "memory";
+        print_reason(watch, stopped);
+    }
     report(watch, status, stopped == NULL ? "no" : stopped);
     exit_like_command(stopped == NULL ? status : SIGKILL);
 }
