@@ -17,10 +17,10 @@ struct entry {
     UT_hash_handle hh;
 };
 
-/* The approximate bookkeeping overhead per block, in bytes. The overhead counts
- * towards the heap limit, so that a huge number of tiny blocks also exceeds the
- * limit. */
-enum { BLOCK_COST = 64 };
+/* The approximate overhead per block, in bytes: its table entry, and the
+ * sanitizer's redzones and shadow memory. The overhead counts towards the heap
+ * limit, so that tiny blocks cannot occupy several times the limit. */
+enum { BLOCK_COST = 192 };
 
 static struct {
     struct entry *entries;

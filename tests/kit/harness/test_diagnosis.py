@@ -107,6 +107,9 @@ BEHAVIOURS = {
     "hoards_small_blocks": """
     for (char *volatile block = ""; block != NULL;)
         block = malloc(1);""",
+    "hoards_small_blocks_and_hangs": """
+    for (char *volatile block = ""; ZERO == 0; (void)block)
+        block = malloc(1);""",
     "maps_memory_itself": """
     for (;;) {
         char *block = (char *)raw(SYS_mmap, 0, 1 << 24, 3, 0x21);
@@ -403,6 +406,14 @@ def test_unbounded_allocation_is_reported(behaviour: str, run: Judge) -> None:
     check_report(judged, EFFICIENCY)
     assert judged.kind == "memory", judged.message
     assert "memory" in judged.message or "may hold" in judged.message
+
+
+def test_small_blocks_occupy_little_more_than_the_heap_limit(run: Judge) -> None:
+    """The host fills its heap and keeps running, so a supervisor can measure it."""
+    supervisor = [str(bad_ring.ROOT / "build/confine"), "--supervise", "--memory-mb=70"]
+    wrap = [f"--wrap={w}" for w in (*supervisor, "--keep=3", "--announce=3", "--")]
+    judged = run("hoards_small_blocks_and_hangs", EFFICIENCY, *wrap, heap_mb=32)
+    assert judged.kind == "hang", judged.message
 
 
 def test_an_infinite_loop_is_stopped(run: Judge) -> None:
