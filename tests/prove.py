@@ -34,6 +34,9 @@ from labs.course.lab import SUITES, Lab, all_labs
 ROOT = Path(__file__).resolve().parents[1]
 LABS = all_labs()
 THOROUGH = os.environ.get("THOROUGH") == "1"  # set by `make test-more`
+# The graded tests use a fixed seed, so that `make test` is repeatable. To try other
+# seeds, run `make test SEED=0x2` or `make repeat-lab1`.
+SEED = os.environ.get("SEED") or "0x1"
 MORE = (
     "mutants,mechanical,courses,alternatives,optimised,traces,figures,grader,"
     "handouts,lint,soak"
@@ -165,7 +168,7 @@ def reference(lab: Lab) -> Step:
     judge = ["sh", "labs/scripts/run-judges.sh", ""]
     judge += [f"build/judge/{lab.id}-{suite}" for suite in SUITES]
     judge += ["--", f"--host={hosts}/{lab.id}/host", f"--lab={lab.path}"]
-    judge += ["--source=solution", f"--steps={hosts}/failures"]
+    judge += ["--source=solution", f"--steps={hosts}/failures", f"--seed={SEED}"]
     return Step(lab.id, judge + [f"--results={LOGS}/{lab.id}.jsonl"], by_results)
 
 

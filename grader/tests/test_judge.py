@@ -14,10 +14,11 @@ DAEMONISING = """#!/usr/bin/python3 -IS
 import os, sys, time
 if os.fork() == 0:
     os.setsid()
-    if os.fork() == 0:
+    if daemon := os.fork():
         with open(sys.argv[2] + ".new", "w") as file:
-            file.write(str(os.getpid()))
+            file.write(str(daemon))
         os.rename(sys.argv[2] + ".new", sys.argv[2])
+    else:
         time.sleep(600)
     os._exit(0)
 os.wait()
@@ -38,7 +39,7 @@ def test_nothing_outlives_a_judge(tmp_path: Path, confine: Path, how: str) -> No
     else:
         with pytest.raises(JudgeDied):
             judge.wait("A.B", None, None)
-    assert not pid_file.exists() or not os.path.exists(f"/proc/{pid_file.read_text()}")
+    assert not os.path.exists(f"/proc/{pid_file.read_text()}")
 
 
 # Creates a temporary folder as a real cluster does, reports the folder's path, and

@@ -434,7 +434,8 @@ TEST(ClientPort, SurvivesMangledCommands)
         RawConnection(cluster.ClientPort(1)).Send(Mangled(&random, good));
     EXPECT_EQ("PONG", Ask(cluster, 1, {"PING"}));
     cluster.ExpectAlive();
-    EXPECT_GT(InfoNumber(cluster, 1, "commands_malformed"), 0u);
+    Await("malformed commands are detected",
+          [&] { return InfoNumber(cluster, 1, "commands_malformed") > 0; });
 }
 
 } // namespace

@@ -163,9 +163,11 @@ TEST(Cluster, CutsOneWayOnly)
     const auto before = cluster.Info(2)["messages_received"];
     EXPECT_THAT(Ask(cluster, 1, {"GET", "k"}),
                 StartsWith("(error) UNAVAILABLE"));
+    // On a busy machine, the get can time out before node 2 has run.
+    Await("a reply from node 2 is lost",
+          [&] { return cluster.Counts(2, 1).lost > 0; });
     EXPECT_EQ(0u, cluster.Counts(1, 2).lost);
     EXPECT_NE(before, cluster.Info(2)["messages_received"]);
-    EXPECT_GT(cluster.Counts(2, 1).lost, 0u);
 }
 
 // Catches a paused node that blocks the other nodes or never resumes.
