@@ -9,10 +9,11 @@ from pathlib import Path
 
 from grader.common.errors import GraderError
 from grader.common.options import Options, parse_options
-from grader.common.students import Platform
+from grader.common.students import Platform, Student
 from grader.grades import (
     class_results,
     roster,
+    roster_check,
     settings,
     stored_roster,
     stored_syllabus,
@@ -55,9 +56,15 @@ def options(args: argparse.Namespace) -> Options:
     return replace(parsed, seed=version.normalize_seed(parsed.seed))
 
 
-def remember(args: argparse.Namespace, targets: Sequence[tuple[Lab, Path]]) -> None:
+def remember(
+    args: argparse.Namespace,
+    targets: Sequence[tuple[Lab, Path]],
+    submitters: Sequence[Student] = (),
+) -> None:
     """Saves the roster and the choices from the command line in the labs' folders."""
-    given = roster.read(Path(args.roster)) if getattr(args, "roster", None) else None
+    given = getattr(args, "export", None)  # collect has already read the roster
+    if given is None and getattr(args, "roster", None):
+        given = roster.read(Path(args.roster))
     if given is not None and not given.students:
         raise GraderError(
             f"the roster {args.roster} lists no students; export it again"
@@ -68,6 +75,8 @@ def remember(args: argparse.Namespace, targets: Sequence[tuple[Lab, Path]]) -> N
             raise GraderError(
                 "a Moodle worksheet is for one assignment; select its lab with --lab"
             )
+    if given is not None and not args.same_class:
+        roster_check.check(given, targets, submitters)
     changes = waiver_options.requested([lab for lab, _ in targets], args)
     for lab, out in targets:
         if changes.keys() & lab.by_name.keys():

@@ -37,7 +37,7 @@ def grade(args: argparse.Namespace) -> int:
         share = replace(share, of=max(share.of, *counts))
     has_roster = args.roster or any(stored_roster.load(*each) for each in targets)
     found = find_submissions(Path(args.submissions), any_zip=bool(has_roster))
-    arguments.remember(args, targets)
+    arguments.remember(args, targets, [source.student for source in found.sources])
     print(f"Submissions: {found.description}", flush=True)
     selected = _select(found.sources, targets, args.only)
     installed.build(labs)

@@ -232,7 +232,7 @@ def parser() -> argparse.ArgumentParser:
         "--to",
         metavar="FILE",
         help="the output file, or - for standard output (default: gradebook.csv in "
-        "the results folder)",
+        "the results folder, or import.csv with --roster)",
     )
 
     sub = add(
@@ -417,6 +417,11 @@ def _add_class_options(sub: argparse.ArgumentParser) -> None:
         metavar="CSV",
         help="the gradebook or grading worksheet that you exported from your course "
         "platform; later commands remember it",
+    )
+    sub.add_argument(
+        "--same-class",
+        action="store_true",
+        help="accept a roster that seems to be from another term or assignment",
     )
     _add_zero_refused(sub)
     waivers.add_arguments(sub)

@@ -16,6 +16,10 @@ visibility          decides which parts of a result a student may see
 gradebook           writes the table of all scores as CSV
 roster              reads a gradebook exported from a platform
 roster_formats      describes each platform's gradebook
+roster_check        detects a roster from another term or assignment
+accounting          explains why students on the roster have no grade
+freshness           detects outdated gradebooks, import files and reports
+json_lines          reads and writes files that git can union-merge
 import_file         fills the grades into a platform's gradebook
 written_cells       remembers which gradebook cells the grader wrote
 gradescope_results  writes Gradescope's results.json

@@ -113,6 +113,8 @@ def test_only_cells_that_the_grader_wrote_are_overwritten(
     submit(course, 2)
     assert collect(course, "40.00", "--keep-scores") == "40.00"
     assert collect(course, None) == collect(course, None) == "50"
+    assert collect(course, "40") == "50"  # the correction has not been imported yet
+    assert collect(course, "50") == "50"
     # The instructor restores an older grade by hand, although the grader once wrote it.
     capsys.readouterr()
     assert collect(course, "40") == "40"
@@ -139,7 +141,7 @@ def test_an_imported_grade_that_no_longer_exists_is_listed(
     assert collect(course, "") == "70"
     (course.out / "adjustments.toml").write_text("")
     assert collect(course, "70") == "70"
-    assert "that you imported earlier: Ada (70)" in capsys.readouterr().err
+    assert "Ada (clear the 70 that you imported earlier)" in capsys.readouterr().err
 
 
 def test_a_teammate_keeps_a_claimed_submission_without_a_roster(course: Course) -> None:

@@ -224,7 +224,7 @@ def test_a_collected_roster_can_be_collected_again(course: Course, capsys: Any) 
         assert call(course, "collect", f"--roster={roster}", f"--to={roster}") == 0
         output = capsys.readouterr()
         assert output.out.startswith(f"{roster}: 1 grade for 2 students\n")
-        assert output.err == ""
+        assert "1 refused: Tan, Wei." in output.err and "Warning" not in output.err
     assert roster.read_text("utf-8").splitlines()[1:] == [
         '"Ferro, Iva",1,iferro,S1,60',
         '"Tan, Wei",2,wtan,S1,EX',

@@ -94,7 +94,7 @@ def test_an_unmarked_student_is_not_exported(graded: Course, capsys: Any) -> Non
         assert call(graded, "collect", f"--roster={roster}", f"--to={target}") == 0
         cells = table(target)
         assert (cells["Okoro, Ada"], cells["Lind, Bob"]) == (["17.38"], [bob])
-        assert ("marks are missing: Lind, Bob" in capsys.readouterr().err) == (not bob)
+        assert ("1 not marked: Lind, Bob" in capsys.readouterr().err) == (not bob)
 
 
 @pytest.mark.parametrize(

@@ -478,7 +478,7 @@ def test_only_real_commands_are_formatted_as_code(course: Course) -> None:
         [lab_results(course.lab, graded(course.lab))], out, warnings
     )
     (command,) = re.findall("<code>(.*?)</code>", page.read_text("utf-8"))
-    assert command.endswith(f"--out {out} --roster roster.csv --to import.csv")
+    assert command.endswith(f"--out {out} --roster roster.csv")
 
 
 def test_diff_omits_tests_with_unchanged_outcomes() -> None:

@@ -109,7 +109,7 @@ def test_a_groups_report_hides_one_members_adjustment(
     with zipfile.ZipFile(course.out / "feedback.zip") as archive:
         (name,) = archive.namelist()
         page = archive.read(name).decode()
-    assert name == "teamheron_501_9001_feedback.html"
+    assert name == "teamheron_501_9001_feedback.txt"
     assert "Berg, Bo and Okoro, Ada" in page and "Private" not in page
     assert "Private" in (course.out / "students/bo.html").read_text()
 

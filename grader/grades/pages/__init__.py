@@ -4,6 +4,7 @@ report            writes all student pages and the overview
 student_page      the page for one student
 causes            groups a student's failed tests by their cause
 feedback          packs the student pages for a platform's bulk upload
+report_formats    converts a student page to plain text or an archive
 similar_page      shows similar submissions side by side
 answers_page      shows the class's written answers, question by question
 overview          the instructor's overview of the class
