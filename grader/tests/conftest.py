@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any, Iterator
 
 import pytest
+from hypothesis import HealthCheck, settings
 
 from grader.cli.parser import main
 from grader.common.options import Options
@@ -20,6 +21,16 @@ from grader.results.result import Result, load
 from grader.tests.fake_backend import FakeBackend
 from grader.tests.shared_fork_server import SharedForkServer
 from labs.course.lab import ROOT, Lab, load_lab
+
+# Property tests use the same examples in every run, and ignore the machine's speed.
+settings.register_profile(
+    "repeatable",
+    derandomize=True,
+    database=None,
+    deadline=None,
+    suppress_health_check=[HealthCheck.too_slow, HealthCheck.function_scoped_fixture],
+)
+settings.load_profile("repeatable")
 
 HERE = Path(__file__).parent
 FAKE_BACKEND = "grader.tests.fake_backend"  # for python -m and pytest -p

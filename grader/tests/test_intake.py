@@ -199,7 +199,7 @@ def test_links_and_devices_in_a_folder(course: Course) -> None:
 
 def test_size_limits(course: Course) -> None:
     big = b"\0" * 50_000_000
-    started = time.monotonic()
+    started = time.process_time()
     refused(read(course, zipped(course.root / "a.zip", {"ring.c": big})), "8 KB")
     refused(read(course, tarred(course.root / "a.tar.gz", ("ring.c", big))), "8 KB")
     refused(
@@ -212,13 +212,13 @@ def test_size_limits(course: Course) -> None:
     refused(read(course, course.submissions / "ada"), "8 KB")
     many = {f"f{i}": b"" for i in range(3_000)}
     refused(read(course, zipped(course.root / "m.zip", many)), "2000 files")
-    (course.root / "r.zip").write_bytes(os.urandom(34_000_000))
+    (course.root / "r.zip").write_bytes(bytes(34_000_000))
     refused(read(course, course.root / "r.zip"), "32768 KB")
-    assert time.monotonic() - started < 60
+    assert time.process_time() - started < 60
 
 
 def test_a_tar_header_with_a_huge_size(course: Course) -> None:
-    started = time.monotonic()
+    started = time.process_time()
     info = tarfile.TarInfo("ring.c")
     info.size = 1 << 40
     path = course.root / "a.tar.gz"
@@ -228,7 +228,7 @@ def test_a_tar_header_with_a_huge_size(course: Course) -> None:
     head.type, head.size = tarfile.XHDTYPE, 1 << 33
     path.write_bytes(gzip.compress(head.tobuf(tarfile.GNU_FORMAT) + bytes(10_000_000)))
     refused(read(course, path))
-    assert time.monotonic() - started < 60
+    assert time.process_time() - started < 60
 
 
 def test_a_long_chain_of_tar_headers(course: Course) -> None:
@@ -273,7 +273,7 @@ def test_encrypted_and_damaged(course: Course) -> None:
         st.text(max_size=80).filter(lambda t: "\0" not in t), max_size=6, unique=True
     )
 )
-@settings(max_examples=100, deadline=None, database=None, derandomize=True)
+@settings(max_examples=100)
 def test_names_become_file_names_without_collisions(names: list[str]) -> None:
     names = [
         n

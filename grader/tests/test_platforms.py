@@ -6,7 +6,7 @@ import zipfile
 from pathlib import Path
 
 import pytest
-from hypothesis import HealthCheck, given, settings
+from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from grader.common.errors import GraderError
@@ -393,13 +393,7 @@ NAMES = st.lists(
 
 
 @given(names=st.sets(NAMES, max_size=8), folders=st.sets(NAMES, max_size=3))
-@settings(
-    max_examples=150,
-    deadline=None,
-    database=None,
-    derandomize=True,
-    suppress_health_check=[HealthCheck.function_scoped_fixture],
-)
+@settings(max_examples=150)
 def test_no_two_students_share_a_result(
     course: Course, names: set[str], folders: set[str]
 ) -> None:

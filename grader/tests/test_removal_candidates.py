@@ -83,7 +83,7 @@ def test_a_removal_keeps_the_line_numbers() -> None:
 WORDS = 'f ( ) { } [ ] ; : if else do while case x = * /* */ " \n #if #endif \\'
 
 
-@settings(deadline=None, derandomize=True, max_examples=300)
+@settings(max_examples=300)
 @given(st.lists(st.sampled_from(WORDS.split(" ")), max_size=30))
 def test_any_text_can_be_ranked(words: list[str]) -> None:
     text = "int f() {\n" + " ".join(words) + "\n}\n"
