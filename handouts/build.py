@@ -23,6 +23,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+from collections.abc import Sequence
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))  # when run as a script
@@ -35,10 +36,9 @@ from handouts.tools.directives import (
     expand_guide,
     text_of,
 )
+from labs.course import course_file, frozen, syllabus
 from labs.course.errors import UserError
 from labs.course.lab import Lab, find_lab, load_lab
-from labs.course.syllabus import chosen
-from labs.course.syllabus import parse as parse_syllabus
 
 HANDOUTS = Path(__file__).resolve().parent
 ROOT = HANDOUTS.parent
@@ -73,10 +73,10 @@ def run(argv: list[str], stdin: str | None = None) -> None:
         raise HandoutError(f"{argv[0]} failed:\n{result.stderr.strip()}")
 
 
-def build_html(lab: Lab, out: Path) -> Path:
+def build_html(lab: Lab, out: Path, metadata: Sequence[str] = ()) -> Path:
     """Builds the handout and the guide that it links to. Returns the handout's path."""
     guide = build_common_guide(lab, out)
-    page = to_html(expand(lab), out / f"{lab.id}.html", lab)
+    page = to_html(expand(lab), out / f"{lab.id}.html", lab, metadata)
     check_links(lab, page, guide)
     return page
 
@@ -96,9 +96,11 @@ def package_guide(lab: Lab, page: Path) -> bytes:
         return guide.read_bytes()
 
 
-def to_html(markdown: str, page: Path, lab: Lab | None = None) -> Path:
+def to_html(
+    markdown: str, page: Path, lab: Lab | None = None, metadata: Sequence[str] = ()
+) -> Path:
     """Converts Markdown to an HTML page. Conditions in SVG images are evaluated for
-    `lab`."""
+    `lab`. `metadata` has NAME=TEXT items for the template."""
     pandoc = tool("pandoc", "pandoc")
     page.parent.mkdir(parents=True, exist_ok=True)
     run(
@@ -117,6 +119,7 @@ def to_html(markdown: str, page: Path, lab: Lab | None = None) -> Path:
             f"--template={HANDOUTS / 'tools/template.html'}",
             f"--css={HANDOUTS / 'tools/style.css'}",
             f"--resource-path={HANDOUTS}",
+            *(f"--metadata={item}" for item in metadata),
             f"--output={page}",
         ],
         stdin=SVG_PATH.sub(lambda path: data_url(path[0], lab), markdown),
@@ -168,9 +171,9 @@ def linked(text: str, page: str) -> set[str]:
     return set(re.findall(rf'href="{re.escape(page)}#([^"]+)"', text))
 
 
-def build_pdf(lab: Lab, out: Path) -> Path:
+def build_pdf(lab: Lab, out: Path, metadata: Sequence[str] = ()) -> Path:
     weasyprint = tool("weasyprint", "weasyprint")
-    page = build_html(lab, out)
+    page = build_html(lab, out, metadata)
     pdf = page.with_suffix(".pdf")
     # Expand all collapsed sections for print. Also remove the links to the guide, which
     # would become absolute paths on this machine.
@@ -188,6 +191,11 @@ def parse(argv: list[str] | None) -> argparse.Namespace:
     parser.add_argument("what", choices=["html", "pdf", "all", "tarball"])
     parser.add_argument(
         "--lab", default="lab1", help="comma-separated lab IDs (default: lab1)"
+    )
+    parser.add_argument(
+        "--course",
+        type=Path,
+        help="a course folder, which replaces --track and --parts",
     )
     parser.add_argument("--track", help="core or full (default: full)")
     parser.add_argument(
@@ -211,11 +219,33 @@ def parse(argv: list[str] | None) -> argparse.Namespace:
     return parser.parse_args(argv)
 
 
-def build(lab: Lab, options: argparse.Namespace) -> None:
+def of_course(lab: Lab, folder: Path) -> tuple[Lab, list[str]]:
+    """Returns the course's version of a lab, and the metadata for its handout."""
+    course = course_file.load(folder / course_file.NAME)
+    record = frozen.load(course.results(lab.id))
+    if record is None:
+        raise HandoutError(f"{lab.id} is not frozen yet; run dynamo-labs handout")
+    metadata = [f"course={course.title}"]
+    if due := course.due.get(lab.id):
+        metadata.append(f"due={due:%A}, {due.day} {due:%B %Y, %H:%M %Z}".strip())
+    metadata += [f"policy={each}" for each in course.policy.split("\n\n") if each]
+    return frozen.apply(lab, record), metadata
+
+
+def without_course(lab: Lab, options: argparse.Namespace) -> Lab:
+    """Applies --track and --parts, and warns if they differ from the last package's."""
+    new = syllabus.parse(options.track, options.parts)
+    old = syllabus.of_package(lab, options.out)
+    if old and (old.track, old.parts_of(lab)) != (new.track, new.parts_of(lab)):
+        print(f"Warning: replacing {lab.id}'s files for the {old}.", file=sys.stderr)
+    return syllabus.chosen(lab, new)
+
+
+def build(lab: Lab, options: argparse.Namespace, metadata: Sequence[str] = ()) -> None:
     if options.what == "html":
-        print(build_html(lab, options.out))
+        print(build_html(lab, options.out, metadata))
         return
-    pdf = build_pdf(lab, options.out)
+    pdf = build_pdf(lab, options.out, metadata)
     page = pdf.with_suffix(".html")
     print(page, pdf, sep="\n")
     if options.what == "tarball":
@@ -231,9 +261,14 @@ def build(lab: Lab, options: argparse.Namespace) -> None:
 def main(argv: list[str] | None = None) -> int:
     options = parse(argv)
     try:
-        syllabus = parse_syllabus(options.track, options.parts)
         for lab_id in options.lab.split(","):
-            build(chosen(load_lab(find_lab(lab_id)), syllabus), options)
+            lab = load_lab(find_lab(lab_id))
+            if options.course:
+                lab, metadata = of_course(lab, options.course)
+            else:
+                lab, metadata = without_course(lab, options), []
+            print(lab.label + syllabus.describe_selection(lab), file=sys.stderr)
+            build(lab, options, metadata)
     except UserError as error:
         print(f"handouts: {error}.", file=sys.stderr)
         return 1

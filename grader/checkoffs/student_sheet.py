@@ -69,7 +69,7 @@ def draw_sheet(
 
 def _assigned(lab: Lab, result: Result | None) -> Lab:
     """Returns the lab without the parts that the student's package did not have."""
-    if result is None or not result.earlier_package:
+    if result is None or not (result.earlier_package and lab.earlier_packages):
         return lab
     return replace(lab, parts=tuple(p for p in lab.parts if p not in lab.added_parts))
 

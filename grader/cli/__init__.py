@@ -1,16 +1,19 @@
 """The command line.
 
-parser        argument parsing and main()
-arguments     turns shared options into labs, folders and stored results
-grade         the grade command
-stored_files  the regrade, test and extract commands
-collect       the collect command
-checkoffs     the checkoffs command
-commands      the other commands
-output        writes the gradebook and the pages, and prints warnings
-examples      assembles example submissions
-autograder    packages the Gradescope autograder and locates its submission
-installed     runs make for the installed dynamo-labs command
+parser          argument parsing and main()
+arguments       turns shared options into labs, folders and stored results
+class_setup     decides which parts, points and questions apply to a class
+init            the init command
+download_check  checks which lab and track a download is for
+grade           the grade command
+stored_files    the regrade, test and extract commands
+collect         the collect command
+checkoffs       the checkoffs command
+commands        the other commands
+output          writes the gradebook and the pages, and prints warnings
+examples        assembles example submissions
+autograder      packages the Gradescope autograder and locates its submission
+installed       runs make to build what a command needs
 """
 
 from grader.cli.parser import main

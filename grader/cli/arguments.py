@@ -7,18 +7,20 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
+from grader.cli import class_setup
+from grader.cli.class_setup import Setup
 from grader.common.errors import GraderError
 from grader.common.options import Options, parse_options
+from grader.common.paths import current_course
 from grader.common.students import Platform, Student
 from grader.grades import (
     class_results,
     roster,
     roster_check,
-    settings,
+    stale_marks,
     stored_roster,
-    stored_syllabus,
+    waivers,
 )
-from grader.grades import waivers as waiver_options
 from grader.grades.class_results import LabResults
 from grader.results import version
 from labs.course.lab import Lab, all_labs, find_lab, load_lab
@@ -27,15 +29,14 @@ FAILED = 1  # exit status
 
 
 def labs(args: argparse.Namespace) -> list[Lab]:
-    """Returns the selected labs, as customized for the class in the results folder."""
+    """Returns the kit's version of the selected labs."""
+    course = current_course()
     names = [name for word in args.lab or () for name in word.split(",")]
+    names = names or list(course.labs if course else ())
     found = [load_lab(find_lab(name)) for name in names] or all_labs()
     if len({lab.id for lab in found}) != len(found):
         raise GraderError(f"--lab {','.join(names)}: each lab may be listed only once")
-    found = stored_syllabus.apply(found, args)
-    if not getattr(args, "stored_syllabus", False):
-        return found
-    return [settings.numbered(lab, out) for lab, out in folders(found, args)]
+    return found
 
 
 def folders(
@@ -58,36 +59,41 @@ def options(args: argparse.Namespace) -> Options:
 
 def remember(
     args: argparse.Namespace,
-    targets: Sequence[tuple[Lab, Path]],
+    setups: Sequence[Setup],
     submitters: Sequence[Student] = (),
 ) -> None:
     """Saves the roster and the choices from the command line in the labs' folders."""
-    given = getattr(args, "export", None)  # collect has already read the roster
-    if given is None and getattr(args, "roster", None):
+    given = args.export  # collect has already read the roster
+    if given is None and args.roster:
         given = roster.read(Path(args.roster))
     if given is not None and not given.students:
         raise GraderError(
             f"the roster {args.roster} lists no students; export it again"
         )
-    if given is not None and given.platform == Platform.MOODLE and len(targets) > 1:
+    if given is not None and given.platform == Platform.MOODLE and len(setups) > 1:
         # One Moodle assignment may cover several labs, but the user must list them.
         if not args.lab or args.command == "collect":
             raise GraderError(
                 "a Moodle worksheet is for one assignment; select its lab with --lab"
             )
     if given is not None and not args.same_class:
-        roster_check.check(given, targets, submitters)
-    changes = waiver_options.requested([lab for lab, _ in targets], args)
-    for lab, out in targets:
-        if changes.keys() & lab.by_name.keys():
-            old = settings.load(out)
-            new = waiver_options.updated(lab, old.waivers, changes)
-            settings.save(out, replace(old, waivers=dict(new)))
-        if answer := getattr(args, "earlier_packages", None):
-            old = settings.load(out)
-            settings.save(out, replace(old, earlier_packages=answer == "yes"))
+        roster_check.check(given, [(each.lab, each.out) for each in setups], submitters)
+    changes = waivers.requested([setup.lab for setup in setups], args)
+    for setup in setups:
+        if named := sorted(changes.keys() & setup.lab.by_name.keys()):
+            old = setup.settings.waivers
+            setup.settings.waivers = dict(waivers.updated(setup.lab, old, changes))
+            setup.notices += [
+                f"{name} is now {changes[name] or 'restored'} for everybody."
+                for name in named
+            ]
+    for setup in setups:
+        # Marks must be recorded before anything that they depend on changes.
+        if setup.notices or args.command == "grade" or args.add:
+            stale_marks.record_folder(setup.stored_lab, setup.out)
         if given is not None:
-            stored_roster.save(lab, out, given)
+            stored_roster.save(setup.lab, setup.out, given)
+        setup.save()
 
 
 def stored(args: argparse.Namespace) -> tuple[Path, Sequence[LabResults]]:
@@ -95,10 +101,25 @@ def stored(args: argparse.Namespace) -> tuple[Path, Sequence[LabResults]]:
     selected = labs(args)
     out = class_results.folder(selected, args.out)
     graded = class_results.graded_labs(selected, out, bool(args.lab))
+    regrade = args.command == "regrade"
+    setups = [class_setup.resolve(lab, path, args, regrade) for lab, path in graded]
     if all((path / "results").is_dir() for _, path in graded):
-        remember(args, graded)
-    zero = getattr(args, "zero_refused", False)
-    return out, class_results.read(selected, out, bool(args.lab), zero)
+        remember(args, setups)
+    return out, read(args, [(setup.lab, setup.out) for setup in setups])
+
+
+def read(
+    args: argparse.Namespace, targets: Sequence[tuple[Lab, Path]]
+) -> Sequence[LabResults]:
+    """Reads the results of the class's labs, and records the basis of new marks."""
+    found = class_results.CourseResults(
+        class_results.read_lab(lab, out, args.zero_refused) for lab, out in targets
+    )
+    confirmed = class_results.named(found.everybody, args.confirm_marks)
+    for index, lab_results in enumerate(found):
+        entries = [(row, row.entries[index]) for row in found.everybody]
+        stale_marks.record(lab_results, entries, {r.student.file for r in confirmed})
+    return found
 
 
 def one_lab(course_results: Sequence[LabResults], what: str) -> LabResults:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-from collections.abc import Sequence
 from itertools import cycle
 
 from grader.cli import arguments, installed
@@ -11,8 +10,6 @@ from grader.cli.arguments import FAILED
 from grader.common.errors import GraderError
 from grader.common.text import counted, format_names, one_line
 from grader.grades import class_results
-from grader.grades.class_results import Row
-from grader.grades.directory import Directory
 from grader.grades.roster import TEST_STUDENT
 from grader.results.folders import out_folder
 
@@ -30,8 +27,8 @@ def checkoffs(args: argparse.Namespace) -> int:
     if not everybody:
         raise GraderError(f"{out} has no results; grade the class first")
     enrolled = [row for row in everybody if row.student.name != TEST_STUDENT]
-    rows = _selected(everybody, args.only) if args.only else enrolled
-    installed.build([lab], "checkoff-tools")
+    rows = class_results.named(everybody, args.only) if args.only else enrolled
+    installed.build([lab], options, "checkoff-tools")
     plan = class_sheets.Plan(lab, out, options, seed, args.jobs, args.backend)
     with out_folder(out):
         if backup := folder.back_up_legacy_pages(out):
@@ -70,26 +67,3 @@ def _seed(text: str | None) -> int:
         raise GraderError(
             f"--seed={one_line(text or '')}: the seed must be an integer, such as 2"
         ) from None
-
-
-def _selected(rows: Sequence[Row], names: Sequence[str]) -> list[Row]:
-    """Returns the rows of the students named with --only."""
-    directory = Directory(
-        [[row.student, *(result.student for result in row.results)] for row in rows]
-    )
-    # The members of a group share a result, so prefer a student's own identifiers.
-    personal = Directory([[row.student] for row in rows])
-    chosen: set[int] = set()
-    for name in names:
-        found = personal.find(name) or directory.find(name)
-        if not found:
-            raise GraderError(
-                f"there is no student {name!r}; {directory.suggestion(name)}"
-            )
-        if len(found) > 1:
-            raise GraderError(
-                f"{name!r} matches {format_names(rows[i].name for i in found)}; use a "
-                "login, ID or email address"
-            )
-        chosen.update(found)
-    return [rows[index] for index in sorted(chosen)]

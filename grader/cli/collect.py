@@ -7,8 +7,9 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from grader.cli import arguments, output
+from grader.cli import arguments, class_setup, output
 from grader.common.errors import GraderError
+from grader.common.paths import current_course
 from grader.common.students import Platform
 from grader.common.text import counted
 from grader.grades import (
@@ -20,20 +21,20 @@ from grader.grades import (
     merge,
     roster,
     roster_check,
+    stored_roster,
     written_cells,
 )
 from grader.grades.freshness import GRADEBOOK, IMPORT_FILE, Freshness
 from grader.grades.roster_formats import FORMATS
+from labs.course.lab import Lab
 
 
 def collect(args: argparse.Namespace) -> int:
     args.export = roster.read(Path(args.roster)) if args.roster else None
-    labs = arguments.labs(args) if args.add else []
-    for folder in args.add:
-        number = merge.add(labs, class_results.folder(labs, args.out), Path(folder))
-        print(f"{folder}: {counted(number, 'newer result')} imported")
     if not args.roster and (args.overwrite or args.no_scale):
         raise GraderError("--overwrite and --no-scale require --roster")
+    if args.add:
+        _merge(args)
     if args.export and args.export.platform == Platform.MOODLE and not args.lab:
         _select_lab(args)
     out, course_results = arguments.stored(args)
@@ -50,6 +51,35 @@ def collect(args: argparse.Namespace) -> int:
         _write_gradebook(args, out, fresh)
     output.flag_outdated_files(fresh)
     return 0
+
+
+def _merge(args: argparse.Namespace) -> None:
+    """Merges the folders that --add names into the class's results."""
+    from grader.checkoffs import folder as checkoffs  # not in the autograder
+
+    targets = arguments.folders(arguments.labs(args), args)
+    sources: dict[tuple[Lab, Path], list[Path]] = {}
+    for name in args.add:
+        found = class_results.with_results([lab for lab, _ in targets], Path(name))
+        if not found:
+            raise GraderError(
+                f"--add {name}: the folder contains no results for the selected labs; "
+                "specify a colleague's course folder or --out folder"
+            )
+        for lab, out in targets:
+            if lab in found:
+                sources.setdefault((lab, out), []).append(found[lab])
+    setups = [class_setup.resolve(lab, out, args) for lab, out in sources]
+    arguments.remember(args, setups)
+    for (lab, out), others in sources.items():
+        for other in others:
+            for line in merge.add(out, other):
+                print(line, file=sys.stderr if args.to == "-" else sys.stdout)
+            output.warn(checkoffs.merge(out, other, lab.id))
+            # The merged marks may use identifiers that only their roster has.
+            if not stored_roster.own(out) and (theirs := stored_roster.own(other)):
+                stored_roster.save(lab, out, theirs)
+    args.add = []
 
 
 def _select_lab(args: argparse.Namespace) -> None:
@@ -109,7 +139,7 @@ def _write_import_file(
     count = f"{counted(filled.written, 'grade')} for {students}"
     output.refresh(fresh, out, warnings)
     target = _write(args, out / IMPORT_FILE, fresh, filled.text, count)
-    if not args.to and not _is_in_course(out):
+    if not args.to and not current_course():
         # Scripts for earlier releases, which had no courses, import this file.
         output.write(out / GRADEBOOK, filled.text.encode("utf-8"))
         fresh.record(out / GRADEBOOK)
@@ -121,7 +151,3 @@ def _write_import_file(
         print(f"In {export.platform}, {step}.")
         for line in attention.feedback_instructions(course_results):
             print(line)
-
-
-def _is_in_course(out: Path) -> bool:
-    return any((each / "course.toml").is_file() for each in out.resolve().parents)

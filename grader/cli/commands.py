@@ -3,22 +3,29 @@
 from __future__ import annotations
 
 import argparse
+import os
 import platform
+import sys
 from dataclasses import replace
 from pathlib import Path
 from typing import Sequence
 
-from grader.cli import arguments, installed
+from grader.cli import arguments, class_setup, installed
 from grader.cli.arguments import FAILED
+from grader.cli.class_setup import Setup
 from grader.cli.output import relative, stale_warnings, write, write_pages
 from grader.common.errors import GraderError
-from grader.common.paths import PRODUCTS
+from grader.common.paths import current_course, products
 from grader.common.text import counted, format_names, number, one_line
 from grader.grades import class_results, settings, waivers
 from grader.grades.class_results import LabResults
 from grader.grades.gradebook import to_csv
 from grader.grading import reference_files, scheduler
 from grader.grading.judge_check import check_judges
+from grader.results.score import Scheme
+from grader.results.statuses import Waiver
+from labs.course.course_file import Course
+from labs.course.syllabus import chosen, describe_selection
 
 
 def report(args: argparse.Namespace) -> int:
@@ -37,14 +44,16 @@ def similar(args: argparse.Namespace) -> int:
     rows, terms = class_results.rows(course_results), list(map(Path, args.earlier))
     for index, each in enumerate(course_results):
         for term in terms:
-            if term.resolve() in (out.resolve(), each.folder.resolve()):
+            if class_results.locate(each.lab, term).resolve() == each.folder.resolve():
                 raise GraderError(
                     f"--earlier {term} is this class; specify another results folder"
                 )
             of_earlier_term(each.lab, term)  # reports a folder without submissions
         if terms or args.no_earlier:
-            names = [str(term.resolve()) for term in terms]
+            names = [os.path.relpath(t.resolve(), each.folder.resolve()) for t in terms]
             old = settings.load(each.folder)
+            for name in sorted(set(old.earlier_terms) - set(names)):
+                print(f"No longer comparing with {(each.folder / name).resolve()}.")
             settings.save(each.folder, replace(old, earlier_terms=names))
         found = similar_page.write(each, rows, index, out)
         if not found:
@@ -126,9 +135,7 @@ def export(args: argparse.Namespace) -> int:
         from grader.grades import junit
 
         target = target or out / "junit.xml"
-        data = junit.to_xml(
-            r for lab_results in course_results for r in lab_results.results
-        )
+        data = junit.to_xml(class_results.rows(course_results))
     else:
         from grader.grades import gradescope_results
 
@@ -156,22 +163,29 @@ def export(args: argparse.Namespace) -> int:
 def diff(args: argparse.Namespace) -> int:
     from grader.grades import diff as differences
 
+    if args.folders[2:]:
+        raise GraderError(
+            "diff takes one results folder (to compare previous and current grades) or "
+            "two"
+        )
     labs = arguments.labs(args)
     paths = [Path(f) for f in args.folders] or [class_results.folder(labs, args.out)]
     for lab, _ in class_results.graded_labs(labs, paths[0], named=bool(args.lab)):
         if len(labs) > 1:
             print(lab.label)
         folders = [class_results.results_folder(labs, lab, path) for path in paths]
-        for line in differences.compare(folders):
-            print(line)
-        for name, waiver in settings.load(folders[-1]).waivers.items():
-            print(f"{name} is {waiver} for everybody; the scores above ignore that.")
+        old, *new = (
+            class_results.read_lab(class_setup.stored_lab(lab, out), out)
+            for out in folders
+        )
+        pairs = differences.between(old, new[0]) if new else differences.within(old)
+        print(*differences.lines(pairs), sep="\n")
     return 0
 
 
 def check(args: argparse.Namespace) -> int:
     failed = False
-    installed.build(arguments.labs(args))
+    installed.build(arguments.labs(args), arguments.options(args))
     for lab in arguments.labs(args):
         problems, omitted = check_judges(lab, arguments.options(args).judges)
         for message in (*problems, *omitted):
@@ -211,6 +225,8 @@ def gradescope_run(args: argparse.Namespace) -> int:
     source = autograder.submission(folder)
     entries, changes = [], waivers.requested(labs, args)
     for lab in labs:
+        if args.earlier_packages:
+            lab = replace(lab, earlier_packages=args.earlier_packages == "yes")
         plan = scheduler.Plan(
             lab=lab,
             submissions=folder,
@@ -229,29 +245,45 @@ def gradescope_run(args: argparse.Namespace) -> int:
         # Score a refused submission as 0, so that the student immediately sees why it
         # was refused.
         shown = result and replace(result, zero=True)
-        waived = waivers.updated(lab, {}, changes)
-        lab = waivers.waived_lab(lab, waived)
-        allowed = args.earlier_packages != "no"
-        shown = shown and waivers.waived_result(shown, lab, waived, allowed)
-        entries.append(class_results.Entry(lab, shown))
+        scheme = Scheme(lab, waivers.updated(lab, {}, changes))
+        entries.append(class_results.Entry(scheme, shown))
     gradescope_results.write_results(
         class_results.Row(source.student, tuple(entries)), folder
     )
     return 0
 
 
+def _hand_out(args: argparse.Namespace, course: Course) -> list[Setup]:
+    """Freezes the selected labs of a course, unless they are frozen already."""
+    labs = arguments.labs(args)
+    setups = [class_setup.resolve(lab, course.results(lab.id), args) for lab in labs]
+    arguments.remember(args, setups)
+    return setups
+
+
 def package_gradescope(args: argparse.Namespace) -> int:
     from grader.cli import autograder
 
-    labs = arguments.labs(args)
+    seed, lenient = arguments.options(args).seed, args.earlier_packages
+    changes: dict[str, Waiver | None] = {}
+    if course := current_course():
+        setups = _hand_out(args, course)
+        labs = [setup.lab for setup in setups]
+        for setup in setups:
+            changes.update(waivers.updated(setup.lab, setup.settings.waivers, {}))
+        lenient = "yes" if any(lab.earlier_packages for lab in labs) else lenient
+    else:
+        labs = [
+            chosen(lab, class_setup.requested(args, class_setup.packaged(lab)))
+            for lab in arguments.labs(args)
+        ]
+        changes = waivers.requested(labs, args)
+    flags = [f"--earlier-packages={lenient}"] if lenient else []
+    for lab in labs:
+        flags += waivers.flags(waivers.updated(lab, {}, changes))
+        print(lab.label + describe_selection(lab), file=sys.stderr)
     name = "-".join(lab.slug for lab in labs)
-    target = Path(args.to) if args.to else PRODUCTS / f"gradescope-{name}.zip"
-    seed = arguments.options(args).seed
-    changes = waivers.requested(labs, args)
-    flags = [
-        f for lab in labs for f in waivers.flags(waivers.updated(lab, {}, changes))
-    ]
-    flags += ["--earlier-packages=no"] if args.earlier_packages == "no" else []
+    target = Path(args.to) if args.to else products() / f"gradescope-{name}.zip"
     build, cross = installed.judges(labs), None
     if platform.machine() != autograder.MACHINE:
         cross = installed.cross_judges(labs, autograder.MACHINE)
@@ -263,5 +295,11 @@ def package_gradescope(args: argparse.Namespace) -> int:
 
 
 def handout(args: argparse.Namespace) -> int:
-    installed.handout(arguments.labs(args), args.out, args.track, args.parts)
+    out = Path(args.out) if args.out else products() / "handout"
+    if course := current_course():
+        labs = [setup.lab for setup in _hand_out(args, course)]
+        installed.packages(labs, out, f"COURSE={course.folder}")
+    else:
+        selection = f"TRACK={args.track or ''}", f"PARTS={args.parts or ''}"
+        installed.packages(arguments.labs(args), out, *selection)
     return 0

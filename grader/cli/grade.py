@@ -8,17 +8,22 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from grader.cli import arguments, installed, output
+from grader.cli import arguments, class_setup, installed, output
 from grader.cli.arguments import FAILED
-from grader.common.paths import COMMAND, PRODUCTS
+from grader.cli.class_setup import Setup
+from grader.cli.download_check import Download
+from grader.common.errors import GraderError
+from grader.common.paths import COMMAND, INSTALLED, current_course, products
 from grader.common.students import Source
 from grader.common.text import format_names
-from grader.grades import adjustments, class_results, matching, settings, stored_roster
+from grader.grades import adjustments, class_results, matching, stored_roster
 from grader.grading import reference_files, scheduler, sharding
 from grader.grading.progress import Tally, summary
 from grader.intake.find_submissions import find_submissions
 from grader.intake.migrate_names import with_stored_names
 from grader.results import shard_log, version
+from grader.results.folders import work_folder
+from grader.results.reader import grades_in
 from labs.course.lab import Lab
 
 EXAMPLE = "lab1"  # the lab whose examples are graded if no folder is given
@@ -27,20 +32,24 @@ EXAMPLE = "lab1"  # the lab whose examples are graded if no folder is given
 def grade(args: argparse.Namespace) -> int:
     if not args.submissions:
         _use_examples(args)
-    labs, options = arguments.labs(args), arguments.options(args)
-    out = class_results.folder(labs, args.out).resolve()
-    targets = [(lab, path.resolve()) for lab, path in arguments.folders(labs, args)]
-    reference_files.check_names(labs, options.with_reference)
+    options = arguments.options(args)
     share = sharding.parse(args.share) if args.share else None
+    targets = arguments.folders(arguments.labs(args), args)
+    has_roster = args.roster or any(stored_roster.load(*each) for each in targets)
+    found = find_submissions(Path(args.submissions), any_zip=bool(has_roster))
+    with work_folder() as work:
+        setups = _setups(Download(found.sources, args, work), args)
+    labs = [setup.lab for setup in setups]
+    out = class_results.folder(labs, args.out).resolve()
+    targets = [(setup.lab, setup.out) for setup in setups]
+    reference_files.check_names(labs, options.with_reference)
     if share is not None and args.resume_shards:
         counts = [shard_log.shard_count(path) for _, path in targets]
         share = replace(share, of=max(share.of, *counts))
-    has_roster = args.roster or any(stored_roster.load(*each) for each in targets)
-    found = find_submissions(Path(args.submissions), any_zip=bool(has_roster))
-    arguments.remember(args, targets, [source.student for source in found.sources])
+    arguments.remember(args, setups, [source.student for source in found.sources])
     print(f"Submissions: {found.description}", flush=True)
     selected = _select(found.sources, targets, args.only)
-    installed.build(labs)
+    installed.build(labs, options)
     tallies = []
     for lab, path in targets:
         plan = scheduler.Plan(
@@ -72,15 +81,42 @@ def grade(args: argparse.Namespace) -> int:
         warnings.append(
             f"No grade for {format_names(names)}: no files were submitted for any lab"
         )
-    output.finish_grading(args, labs, out, warnings)
+    output.finish_grading(args, targets, out, warnings)
+    if not (args.out or INSTALLED or current_course()):
+        print(
+            "Deleting build/, as git clean does, also deletes these grades. To keep "
+            f"them safe, run: {' '.join(COMMAND)} init ~/my-course --adopt"
+        )
     return status
+
+
+def _setups(download: Download, args: argparse.Namespace) -> list[Setup]:
+    """Returns the labs to grade, after checking that the download is for them."""
+    if current_course() and not args.lab:
+        lab = download.lab()
+        if lab is None:
+            raise GraderError(
+                f"cannot tell which lab {args.submissions} is for; check that it is "
+                "the right download, and name the lab with --lab"
+            )
+        args.lab = [lab.id]
+    setups = []
+    for kit, out in arguments.folders(arguments.labs(args), args):
+        files = {each.student.file for each in with_stored_names(out, download.sources)}
+        has_everybody = all(path.stem in files for path in grades_in(out / "results"))
+        everybody = has_everybody and not args.only
+        setups.append(
+            class_setup.resolve(kit, out.resolve(), args, everybody, download.edition)
+        )
+    if not args.force:
+        download.check(setups)
+    return setups
 
 
 def run(plan: scheduler.Plan, sources: list[Source], args: argparse.Namespace) -> Tally:
     """Grades the sources and prints a summary."""
-    scheduler.check_tools(plan.lab, plan.options)
-    settings.save_numbers(plan.lab, plan.out)
-    tally = scheduler.grade(plan, sources)
+    score = class_results.scorer(plan.lab, plan.out, [each.student for each in sources])
+    tally = scheduler.grade(replace(plan, score=score), sources)
     print(*summary(tally, args.zero_refused), sep="\n")
     return tally
 
@@ -128,12 +164,16 @@ def _use_examples(args: argparse.Namespace) -> None:
     """
     from grader.cli import examples as collection
 
-    folder, few = PRODUCTS / "examples", not args.lab
+    if current_course():
+        raise GraderError("name the download to grade, such as submissions.zip")
+    folder, few = products() / "examples", not args.lab
     args.lab = args.lab or [EXAMPLE]
     args.submissions = folder / "all"
     args.out = args.out or str(folder / "grades")
+    args.force, args.update = True, [class_setup.POINTS, class_setup.QUESTIONS]
+    targets = arguments.folders(arguments.labs(args), args)
     collection.assemble(
-        arguments.labs(args),
+        [class_setup.resolve(lab, out, args).lab for lab, out in targets],
         args.submissions,
         mutants=2 if few else collection.MUTANTS,
         attacks=1 if few else None,

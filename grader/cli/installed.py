@@ -1,22 +1,22 @@
 """Runs make on behalf of grader commands.
 
-The installed dynamo-labs command builds its prerequisites on demand, and exposes the
-make targets `handout` and `cluster` as commands. It runs in a per-user copy of the kit,
-which grader/packaging/dynamo-labs creates.
+The dynamo-labs command, and every command in a course folder, builds its prerequisites
+on demand. If it is installed, it runs in a per-user copy of the kit, which
+grader/packaging/dynamo-labs creates.
 """
 
 from __future__ import annotations
 
 import fcntl
 import os
-import shutil
 import subprocess
 import sys
 from pathlib import Path
 from typing import NoReturn, Sequence
 
 from grader.common.errors import GraderError
-from grader.common.paths import INSTALLED, PRODUCTS
+from grader.common.options import Options
+from grader.common.paths import INSTALLED, current_course, reference_object
 from labs.course import prebuilt_judges
 from labs.course.lab import ROOT, SUITES, Lab
 
@@ -47,19 +47,31 @@ def _make(*arguments: str) -> None:
             text=True,
         ) as process:
             for line in process.stdout or []:
-                if not line.startswith("build/"):  # hide paths inside the cache
-                    print(line, end="", file=sys.stderr, flush=True)
+                is_product = line.startswith("/")  # the rest is progress
+                stream = sys.stdout if is_product else sys.stderr
+                print(line, end="", file=stream, flush=True)
     if process.returncode != 0:
         raise GraderError("failed to build the kit; see the errors above")
 
 
-def build(labs: Sequence[Lab], target: str = "grading") -> None:
-    """Builds the prerequisites for grading these labs, or another make target. Does
-    nothing in a checkout, where make has already built them."""
-    if INSTALLED and labs:
-        tracks = [lab.track for lab in labs if lab.origin]
-        arguments = [f"TRACK={track}" for track in tracks[:1]]
-        _make(target, "LAB=" + ",".join(lab.id for lab in labs), *arguments)
+def build_sandbox(options: Options) -> None:
+    if (INSTALLED or current_course()) and options.confine == Options.confine:
+        _make("build/deps-instructor", "build/confine")
+
+
+def build(labs: Sequence[Lab], options: Options, target: str = "grading") -> None:
+    """Builds the prerequisites for grading these labs, or another make target. In a
+    checkout without a course, make has built all but those of a stored selection."""
+    given = [reference_object(options.reference, f) for lab in labs for f in lab.given]
+    needed = INSTALLED or current_course() or not all(map(Path.exists, given))
+    if needed and labs and options.judges == Options.judges:
+        _make(target, *_selection(labs))
+
+
+def _selection(labs: Sequence[Lab]) -> list[str]:
+    # With any TRACK, make builds the reference objects for all selections.
+    tracks = [f"TRACK={lab.track}" for lab in labs if lab.origin]
+    return ["LAB=" + ",".join(lab.id for lab in labs), *tracks[:1]]
 
 
 def judges(labs: Sequence[Lab]) -> Path:
@@ -83,17 +95,9 @@ def cross_judges(labs: Sequence[Lab], machine: str) -> Path:
     return ROOT / "build/cross" / machine
 
 
-def handout(
-    labs: Sequence[Lab], out: str | None, track: str | None, parts: str | None
-) -> None:
-    """Builds the student packages and copies them to the user's output folder."""
-    built, target = ROOT / "build/handout", Path(out) if out else PRODUCTS / "handout"
-    shutil.rmtree(built, ignore_errors=True)
-    arguments = [f"TRACK={track or ''}", f"PARTS={parts or ''}"]
-    _make("handout", "LAB=" + ",".join(lab.id for lab in labs), *arguments)
-    shutil.copytree(built, target, dirs_exist_ok=True)
-    for path in sorted(built.iterdir()):
-        print(target / path.name)
+def packages(labs: Sequence[Lab], out: Path, *variables: str) -> None:
+    """Builds the student packages in `out`."""
+    _make("packages", *_selection(labs), f"HANDOUT={out.resolve()}", *variables)
 
 
 def cluster(options: Sequence[str]) -> NoReturn:

@@ -44,12 +44,17 @@ def relative(path: Path) -> str:
 def stale_warnings(
     args: argparse.Namespace, course_results: Sequence[LabResults]
 ) -> list[str]:
-    """Returns warnings about missing shards and outdated grades."""
+    """Returns warnings about missing shards, outdated grades and outdated keys."""
     options = arguments.options(args)
     found = [outdated.find(lab_results, options) for lab_results in course_results]
-    return attention.shard_warnings(course_results) + [
+    warnings = attention.shard_warnings(course_results) + [
         outdated.warning(old, old.lab_results.folder) for old in found if old.results
     ]
+    if any((each.folder / "checkoffs").is_dir() for each in course_results):
+        from grader.checkoffs import records  # not in the autograder
+
+        warnings += records.outdated_warnings(course_results)
+    return warnings
 
 
 def warn(warnings: Sequence[str]) -> None:
@@ -137,19 +142,13 @@ def write_pages(
 
 def finish_grading(
     args: argparse.Namespace,
-    labs: list[Lab],
+    targets: Sequence[tuple[Lab, Path]],
     out: Path,
     warnings: Sequence[str] = (),
 ) -> None:
     """Prints warnings, then writes the gradebook and reports for all stored results."""
-    course_results = class_results.read(labs, out, bool(args.lab), args.zero_refused)
+    course_results = arguments.read(args, targets)
     warnings = [*warnings, *stale_warnings(args, course_results)]
-    if any(each.waivers or each.adjustments.students for each in course_results):
-        print("The scores above do not reflect waived tests or adjustments.")
-    if any(each.marks for each in course_results):
-        print("The scores above do not include marks.")
-    if any(each.withdrawn_allowances for each in course_results):
-        print("The scores above do not reflect --earlier-packages=no.")
     for finding in attention.findings(course_results):
         print(finding.text)
     for warning in warnings:

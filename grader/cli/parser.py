@@ -10,7 +10,7 @@ import signal
 import sys
 from typing import Sequence
 
-from grader.cli import installed, stored_files
+from grader.cli import class_setup, installed, stored_files
 from grader.cli.arguments import FAILED
 from grader.cli.checkoffs import checkoffs
 from grader.cli.collect import collect
@@ -28,13 +28,15 @@ from grader.cli.commands import (
 )
 from grader.cli.examples import MUTANTS
 from grader.cli.grade import grade
+from grader.cli.init import init
 from grader.common.errors import GraderError
 from grader.common.options import BUILT, MACHINE, declare
-from grader.common.paths import COMMAND, INSTALLED, shown
-from grader.grades import stored_syllabus, waivers
+from grader.common.paths import COMMAND, INSTALLED, find_course, use_course
+from grader.grades import waivers
 from grader.grading import scheduler
 from grader.grading.backend import Backend
 from grader.results import version
+from labs.course import course_file
 
 EXIT_ERROR, EXIT_INTERRUPTED = 2, 130
 
@@ -51,6 +53,9 @@ def parser() -> argparse.ArgumentParser:
         "--version", action="version", version=f"dynamo-labs {version.grader_version()}"
     )
     commands = top.add_subparsers(dest="command", metavar="COMMAND", required=True)
+    # Code that all commands share reads these options, although only some accept them.
+    top.set_defaults(add=[], update=[], confirm_marks=[], zero_refused=False)
+    top.set_defaults(out=None, roster=None, export=None, earlier_packages=None)
 
     def add(
         name: str, function: object, text: str, details: str = "", out: bool = False
@@ -70,11 +75,49 @@ def parser() -> argparse.ArgumentParser:
             sub.add_argument(
                 "--out",
                 metavar="DIR",
-                help=f"the results folder (default: {shown('grades/LAB')}, or "
-                f"{shown('grades')} for several labs)",
+                help="the results folder (default: grades/LAB in the course folder, or "
+                "grades for several labs)",
             )
-            stored_syllabus.add_arguments(sub)
+            _add_course(sub)
         return sub
+
+    sub = commands.add_parser(
+        "init",
+        help="create a course folder",
+        description="Create the folder for one term of a course. It holds the "
+        "settings, packages, grades and marks, and all other commands read it.",
+    )
+    sub.set_defaults(function=init)
+    sub.add_argument("folder", metavar="DIR", help="the folder, outside the kit")
+    names = ", ".join(sorted(p.stem for p in course_file.RECOMMENDED.glob("*.toml")))
+    sub.add_argument(
+        "--course",
+        dest="template",
+        default=course_file.DEFAULT,
+        metavar="NAME",
+        help=f"{names}, or an earlier term's course folder (default: %(default)s, the "
+        "core track of all labs)",
+    )
+    sub.add_argument(
+        "--adopt",
+        nargs="?",
+        const="",
+        metavar="RESULTS",
+        help="copy results that were graded without a course (default: "
+        f"{'grades' if INSTALLED else 'build/grades'})",
+    )
+
+    sub = add(
+        "handout",
+        handout,
+        "build the student packages",
+        "In a course, this also freezes each lab's points and written questions.",
+    )
+    sub.add_argument(
+        "--out", metavar="DIR", help="the output folder (default: handout)"
+    )
+    _add_course(sub)
+    _add_update(sub)
 
     sub = add(
         "grade",
@@ -120,6 +163,11 @@ def parser() -> argparse.ArgumentParser:
         help="with --share, keep the previous run's number of shards if it is larger "
         "than OF; slurm.sh uses this when you resubmit some of the tasks",
     )
+    sub.add_argument(
+        "--force",
+        action="store_true",
+        help="grade the download even if it looks like another lab or track",
+    )
     declare(sub.add_argument, "seed", "again", "park_after", *MACHINE)
     _add_no_report(sub)
 
@@ -131,6 +179,7 @@ def parser() -> argparse.ArgumentParser:
         out=True,
     )
     _add_class_options(sub)
+    _add_update(sub)
     _add_jobs(sub)
     _add_no_report(sub)
     declare(sub.add_argument, *MACHINE)
@@ -201,8 +250,8 @@ def parser() -> argparse.ArgumentParser:
         action="append",
         default=[],
         metavar="DIR",
-        help="first merge newer results from this folder, copied from another "
-        "machine; can be repeated",
+        help="first merge the newer results and the marks from a colleague's folder; "
+        "can be repeated",
     )
     sub.add_argument(
         "--keep-scores",
@@ -394,21 +443,38 @@ def parser() -> argparse.ArgumentParser:
         "own. If you package several labs, set the assignment's points to their sum.",
     )
     sub.add_argument("--to", metavar="ZIP", help="the output file")
-    stored_syllabus.add_arguments(sub, stored=False)
+    _add_course(sub)
     waivers.add_arguments(sub, stored=False)
     _add_earlier_packages(sub, stored=False)
     declare(sub.add_argument, "seed")
 
     if INSTALLED:
-        sub = add("handout", handout, "build the student packages")
-        sub.add_argument(
-            "--out", metavar="DIR", help="the output folder (default: handout)"
-        )
-        stored_syllabus.add_arguments(sub, stored=False)
         # Registered only for the help text. main() passes the arguments to cluster.py,
         # which has its own parser.
         commands.add_parser("cluster", help="start a cluster on this machine")
     return top
+
+
+def _add_course(sub: argparse.ArgumentParser) -> None:
+    sub.add_argument(
+        "--course",
+        metavar="DIR",
+        help="the course folder (default: the one that contains the current folder)",
+    )
+    sub.add_argument("--track", help="without a course: core or full")
+    sub.add_argument(
+        "--parts", metavar="A,B", help="without a course: a list of parts, or all"
+    )
+
+
+def _add_update(sub: argparse.ArgumentParser) -> None:
+    sub.add_argument(
+        "--update",
+        action="append",
+        default=[],
+        choices=(class_setup.POINTS, class_setup.QUESTIONS),
+        help="replace the frozen points or questions with the kit's current ones",
+    )
 
 
 def _add_class_options(sub: argparse.ArgumentParser) -> None:
@@ -423,6 +489,14 @@ def _add_class_options(sub: argparse.ArgumentParser) -> None:
         action="store_true",
         help="accept a roster that seems to be from another term or assignment",
     )
+    sub.add_argument(
+        "--confirm-marks",
+        action="append",
+        default=[],
+        metavar="STUDENT",
+        help="confirm that this student's marks still apply after a resubmission; can "
+        "be repeated",
+    )
     _add_zero_refused(sub)
     waivers.add_arguments(sub)
     _add_earlier_packages(sub)
@@ -432,8 +506,8 @@ def _add_earlier_packages(sub: argparse.ArgumentParser, stored: bool = True) -> 
     sub.add_argument(
         "--earlier-packages",
         choices=("yes", "no"),
-        help="whether students may have started from an earlier package, which lacked "
-        "some parts; with no, every part counts for everybody (default: yes)"
+        help="with yes, newer parts and points count only in favour of students whose "
+        "files come from an earlier package; with no, they count for everybody"
         + ("; later commands remember this" if stored else ""),
     )
 
@@ -505,6 +579,8 @@ def main(arguments: Sequence[str] | None = None, backend: Backend = Backend()) -
                 # An unencodable character in a file name must not abort grading.
                 stream.reconfigure(errors="backslashreplace")
     try:
+        if "course" in options:
+            use_course(find_course(options.course, options.out))
         return int(options.function(options))
     except GraderError as error:
         print(f"grader: {error}", file=sys.stderr)
@@ -518,3 +594,5 @@ def main(arguments: Sequence[str] | None = None, backend: Backend = Backend()) -
     except OSError as error:
         print(f"grader: {error}", file=sys.stderr)
         return EXIT_ERROR
+    finally:
+        use_course(None)

@@ -19,6 +19,7 @@ from grader.grades import class_results, outdated
 from grader.grades.class_results import LabResults
 from grader.grades.directory import Directory
 from grader.grades.outdated import Outdated
+from grader.grades.stored_answers import attachments_of
 from grader.grading import reference_files, scheduler
 from grader.intake.find_submissions import find_by_file_name, find_submissions
 from grader.intake.migrate_names import with_stored_names
@@ -38,15 +39,16 @@ def _stored_source(out: Path, result: Result) -> Source:
 
 
 def regrade(args: argparse.Namespace) -> int:
-    labs, options = arguments.labs(args), arguments.options(args)
+    options = arguments.options(args)
     out, course_results = arguments.stored(args)
-    reference_files.check_names(labs, options.with_reference)
-    installed.build([each.lab for each in course_results if each.results])
+    labs = [each.lab for each in course_results]
+    reference_files.check_names(labs + arguments.labs(args), options.with_reference)
+    installed.build([each.lab for each in course_results if each.results], options)
     found = [outdated.find(lab_results, options) for lab_results in course_results]
     complete = [_regrade_lab(old, args) for old in found if old.results]
     if not complete:
         print("All grades are up to date.")
-    output.finish_grading(args, labs, out)
+    output.finish_grading(args, [(r.lab, r.folder) for r in course_results], out)
     return 0 if all(complete) else FAILED
 
 
@@ -152,6 +154,7 @@ def extract(args: argparse.Namespace) -> int:
     files = file_store.files_of(lab_results.folder, result)
     if result.answers:
         files[FILE_NAME] = file_store.load(lab_results.folder, result.answers)
+    files |= attachments_of(lab_results.folder, result)
     target = Path(args.to or lab_results.folder / "extracted" / result.student.file)
     existing = list(target.iterdir()) if target.exists() else []
     if any(not p.is_file() or files.get(p.name) != p.read_bytes() for p in existing):
@@ -175,7 +178,7 @@ def test(args: argparse.Namespace) -> int:
     file_store.files_of(out, result)  # reports a missing or damaged file
     options = arguments.options(args)
     seed = options.seed or version.explicit_seed(result)
-    installed.build([lab])
+    installed.build([lab], options)
     with tempfile.TemporaryDirectory(prefix="dynamo-test-") as folder:
         # The copy makes the scheduler use the seed with which the student was graded.
         copy = Path(folder, "results", f"{result.student.file}.json")
@@ -188,6 +191,7 @@ def test(args: argparse.Namespace) -> int:
             pytest_args=tuple(args.pytest_args),
             backend=args.backend,
             previous={result.student.file: result},
+            score=class_results.scorer(lab, out, [result.student]),
         )
         tally = scheduler.grade(plan, [_stored_source(out.resolve(), result)])
     outcome = tally.results[result.student.file]

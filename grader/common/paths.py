@@ -1,24 +1,61 @@
 """Output locations and the paths of built programs.
 
-The installed dynamo-labs command writes its output to the directory in which it was
-invoked, because the installation does not belong to the user. In a checkout of the
-project, all output goes to build/.
+Output goes to the course folder. Without a course, the dynamo-labs command writes to
+the directory in which it was invoked, and a checkout of the project writes to build/.
 """
+
+from __future__ import annotations
 
 import os
 from pathlib import Path
 
+from grader.common.errors import GraderError
+from labs.course import course_file
+from labs.course.course_file import Course
 from labs.course.lab import ROOT, Lab
 
 FOLDER = os.environ.get("DYNAMO_LABS_CALLER")  # set by grader/packaging/dynamo-labs
 INSTALLED = FOLDER is not None
-PRODUCTS = Path(FOLDER) if FOLDER is not None else ROOT / "build"
 COMMAND = ["dynamo-labs"] if INSTALLED else ["python3", "-m", "grader"]
 
+_course: Course | None = None
 
-def shown(product: str) -> str:
-    """Returns the path of an output folder as it should appear in help texts."""
-    return product if INSTALLED else f"build/{product}"
+
+def enclosing_course(path: Path) -> Path | None:
+    """Returns the course folder that contains `path`, if there is one."""
+    path = path.resolve()
+    folders = (path, *path.parents)
+    return next((f for f in folders if os.path.isfile(f / course_file.NAME)), None)
+
+
+def find_course(named: str | None, out: str | None) -> Course | None:
+    """Returns the course that --course names, or else the one that contains the --out
+    folder or the current folder."""
+    folder = enclosing_course(Path(named or out or ".").expanduser())
+    if named and not folder:
+        raise GraderError(
+            f"{named} has no {course_file.NAME}; name a folder that "
+            f"'{' '.join(COMMAND)} init' created"
+        )
+    folder = folder or enclosing_course(Path())
+    return course_file.load(folder / course_file.NAME) if folder else None
+
+
+def use_course(course: Course | None) -> None:
+    global _course
+    _course = course
+
+
+def current_course() -> Course | None:
+    """Returns the course of the running command."""
+    return _course
+
+
+def products() -> Path:
+    """Returns the folder that contains the grades and the packages."""
+    if _course is not None:
+        return _course.folder
+    return Path(FOLDER) if FOLDER is not None else ROOT / "build"
 
 
 def judge_path(judges: Path, lab: Lab, suite: str) -> Path:

@@ -7,9 +7,11 @@ directory           looks up students by any identifier or name
 attention           finds missing, late and unmatched submissions
 adjustments         reads the instructor's overrides, bonuses and comments
 marks               reads the marks for written work and check-offs
+decision_files      combines the files of several markers
+stale_marks         finds marks whose basis has changed
 waivers             drops a test or passes it for everybody
 settings            stores waivers and the numbers of hidden tests with the results
-stored_syllabus     stores the chosen track and parts with the results
+migrate_points      recovers the points of a class that an earlier release graded
 stored_roster       stores the roster with the results
 stored_answers      reads a student's written answers from the results folder
 visibility          decides which parts of a result a student may see
@@ -27,6 +29,6 @@ junit               writes JUnit XML
 pages               writes HTML pages
 similarity          finds similar submissions
 diff                compares two gradings
-merge               imports results from another machine
+merge               imports results and marks from another folder
 outdated            finds grades that need regrading
 """

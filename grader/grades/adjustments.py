@@ -1,29 +1,27 @@
-"""Reads adjustments.toml, the file in which the instructor records decisions about
-individual students. The grader creates the file once and never modifies it."""
+"""Interprets the instructor's decisions about individual students. The grader creates
+adjustments.toml once and never modifies it."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass, field, replace
-from datetime import date, datetime, time
+from datetime import datetime
 from difflib import get_close_matches
 from pathlib import Path
 from typing import Any
 
 from grader.common.errors import GraderError
+from grader.common.paths import current_course
 from grader.common.text import number
-from grader.grades import marks
-from grader.intake.folder_reader import Refusal
-from grader.intake.source_text import decode_source
+from grader.grades import decision_files, marks
+from grader.grades.decision_files import NAME, Key, Line
 from grader.results.result import write_shared
-from labs.course.lab import parse_toml, total
+from grader.results.score import Breakdown
+from labs.course.typed_toml import due_date
 
-NAME = "adjustments.toml"
 TEMPLATE = """\
 # Your decisions for this lab. The grader never changes this file. Edits take effect the
 # next time you run collect, report, grade or regrade. Remove the # to use an example.
-#
-# Optional: mark later submissions as late, if the download records submission times.
-# due = 2026-09-30 23:59:00
+# Several markers can each have a file of their own, such as marks/ana.toml.
 #
 # Start each student's section with a login, ID, email address or name, in quotes.
 # Use the lab's own points. A score is out of the full points, including dropped tests.
@@ -32,6 +30,7 @@ TEMPLATE = """\
 # score = 0                 # replaces the score from the tests
 # bonus = 5                 # is added to the score; may be negative
 # excused = true            # the lab does not count for this student
+# due = 2030-10-07          # an extension of the deadline
 # comment = "Shown on the student's report."
 # submission = "asmith"     # grade jdoe on this submission, such as a partner's
 #
@@ -65,27 +64,20 @@ class Adjustment:
     excused: bool = False
     comment: str = ""
     submission: str = ""
+    due: datetime | None = None  # an extension
 
-    def applied_to(self, earned: float | None, marked: float = 0) -> float | None:
-        """Returns the final score, or None if there is none. `earned` is the score from
-        the tests, or None if the student has no graded submission. `marked` is the sum
-        of the student's marks."""
-        base = earned if self.score is None else self.score
-        if base is None or self.excused:
-            return None
-        return max(0, total([base, self.bonus, marked]))
-
-    def notes(self, earned: float | None) -> list[str]:
+    def notes(self, score: Breakdown) -> list[str]:
         """Returns sentences that explain the adjustment to the student."""
         notes = []
         if self.excused:
             notes.append("The instructor excused you from this lab.")
-        elif self.score is not None:
+        elif score.override is not None:
+            earned = score.tests
             tests = "" if earned is None else f" The tests gave {number(earned)}."
             notes.append(
-                f"The instructor set the score to {number(self.score)}.{tests}"
+                f"The instructor set the score to {number(score.override)}.{tests}"
             )
-        if self.bonus and self.applied_to(earned) is not None:
+        if self.bonus and score.code is not None:
             verb = "added" if self.bonus > 0 else "subtracted"
             plural = "" if abs(self.bonus) == 1 else "s"
             points = f"{number(abs(self.bonus))} point{plural}"
@@ -101,18 +93,22 @@ class Adjustments:
     students: dict[str, Adjustment] = field(default_factory=dict)  # by identifier
     due: datetime | None = None
     tables: tuple[marks.Table, ...] = ()
+    # The file that first mentions each identifier, for error messages.
+    sources: dict[str, Path] = field(default_factory=dict)
+    # Whether to skip the students who cannot be identified, instead of stopping.
+    skip_unknown: bool = False
 
-    def is_late(self, submitted: str) -> bool:
-        """Returns whether an ISO 8601 time is after the due date. Times without an
-        offset are taken to be in this machine's time zone."""
-        if self.due is None or not submitted:
-            return False
+    def is_late(self, own: Adjustment, submitted: str, flagged: bool) -> bool:
+        """Returns whether a submission is late. `flagged` is the platform's opinion,
+        which does not know about extensions. `submitted` is in ISO 8601, and is in this
+        machine's time zone unless it has an offset."""
+        due = own.due or self.due
+        if due is None or (flagged and own.due is None):
+            return flagged
         try:
-            return (
-                datetime.fromisoformat(submitted).astimezone() > self.due.astimezone()
-            )
+            return datetime.fromisoformat(submitted).astimezone() > due.astimezone()
         except (ValueError, OverflowError):
-            return False
+            return flagged
 
 
 def create(out: Path) -> None:
@@ -121,74 +117,59 @@ def create(out: Path) -> None:
         write_shared(out / NAME, TEMPLATE.encode())
 
 
-def _adjustment(path: Path, who: str, table: Any) -> Adjustment:
-    if marks.POINTS in (table if isinstance(table, dict) else who.split("_")):
+def _value(key: Key, line: Line) -> Any:
+    """Validates a line of a student's section."""
+    who, name, (value, path) = ".".join(key[:-1]), key[-1], line
+    if marks.POINTS in name.split("_"):
         raise GraderError(
-            f"{path}: '{who}' is not a table of marks; put a line such as points = 2 "
-            f"below {marks.TABLE_NAMES}"
+            f"{path}: '{who or name}' is not a table of marks; put a line such as "
+            f"points = 2 below {marks.TABLE_NAMES}"
         )
-    if not isinstance(table, dict):
+    if not who:
         raise GraderError(
-            f"{path}: '{who}' is outside a student's section; put a line such as "
+            f"{path}: '{name}' is outside a student's section; put a line such as "
             '["jdoe"] above it'
         )
-    for key, value in table.items():
-        if isinstance(value, dict):
-            raise GraderError(
-                f"{path}: a name that contains a dot needs quotes, as in "
-                f'["{who}.{key}"]'
-            )
-        where = f'{path}: in ["{who}"],'
-        if key == "due":
-            raise GraderError(f"{where} move the due line above the first section")
-        if key not in _KEYS:
-            choices = get_close_matches(key, _KEYS, 1) or _KEYS
-            raise GraderError(f"{where} '{key}' is unknown; use {' or '.join(choices)}")
-        types, description = _KEYS[key]
-        if type(value) not in types or (float in types and not abs(value) < 1e6):
-            raise GraderError(f"{where} {key} must be {description}")
-        if key == "score" and value < 0:
-            raise GraderError(
-                f"{where} score is negative; use bonus to subtract points"
-            )
-    adjustment = Adjustment(**table)
-    return replace(adjustment, submission=str(adjustment.submission))
+    if key[2:]:
+        raise GraderError(
+            f'{path}: a name that contains a dot needs quotes, as in ["{who}"]'
+        )
+    where = f'{path}: in ["{who}"],'
+    if name == "due":
+        return due_date(where, value)
+    if name not in _KEYS:
+        choices = get_close_matches(name, _KEYS, 1) or [*_KEYS, "due"]
+        raise GraderError(f"{where} '{name}' is unknown; use {' or '.join(choices)}")
+    types, description = _KEYS[name]
+    if type(value) not in types or (float in types and not abs(value) < 1e6):
+        raise GraderError(f"{where} {name} must be {description}")
+    if name == "score" and value < 0:
+        raise GraderError(f"{where} score is negative; use bonus to subtract points")
+    return str(value) if name == "submission" else value
 
 
-def _due(path: Path, value: Any) -> datetime:
-    if isinstance(value, datetime):
-        return value
-    if isinstance(value, date):
-        return datetime.combine(value, time.max)
-    raise GraderError(
-        f"{path}: write the due date without quotes, as in due = 2026-09-30 23:59:00"
-    )
+def _class_due(out: Path, line: Line | None) -> datetime | None:
+    """Returns the class's deadline, which is in course.toml or in the given line."""
+    typed = line and due_date(f"{line.path}:", line.value)
+    course, lab = current_course(), out.resolve().name
+    if course is None or course.results(lab).resolve() != out.resolve():
+        return typed
+    if line and course.due.get(lab, typed) != typed:
+        raise GraderError(
+            f"{course.path} has another due date than {line.path}; delete the due line "
+            "in the second file"
+        )
+    return course.due.get(lab, typed)
 
 
 def load(out: Path) -> Adjustments:
-    """Reads a lab's adjustments. Returns no adjustments if the file does not exist."""
-    path = out / NAME
-    try:
-        text = decode_source(NAME, path.read_bytes()).decode()
-    except (FileNotFoundError, NotADirectoryError):
-        return Adjustments(path)
-    except OSError as error:
-        raise GraderError(f"cannot read {path}: {error.strerror}") from None
-    except Refusal:
-        raise GraderError(
-            f"{path} is not text; save it as plain text (UTF-8)"
-        ) from None
-    try:
-        table = parse_toml(text)
-    except ValueError as error:
-        raise GraderError(
-            f"{path} is not valid TOML: {error}. Put names and comments in straight "
-            "double quotes, give each student only one section and one line in each "
-            "table of marks, and write each table only once"
-        ) from None
-    due = None
-    if "due" in table and not isinstance(table["due"], dict):
-        due = _due(path, table.pop("due"))
-    tables = marks.take_tables(path, table, _KEYS)
-    students = {who: _adjustment(path, who, each) for who, each in table.items()}
-    return Adjustments(path, students, due, tables)
+    """Reads a lab's adjustments and marks. Its files need not exist."""
+    lines = decision_files.read(out)
+    sources = {name: line.path for key, line in reversed(lines.items()) for name in key}
+    due = _class_due(out, lines.pop(("due",), None))
+    tables = marks.take_tables(lines, [*_KEYS, "due"])
+    students: dict[str, Adjustment] = {}
+    for key, line in lines.items():
+        section = students.get(key[0], Adjustment())
+        students[key[0]] = replace(section, **{key[-1]: _value(key, line)})
+    return Adjustments(out / NAME, students, due, tables, sources)

@@ -12,7 +12,7 @@ from pathlib import Path
 from grader.common.paths import COMMAND
 from grader.common.students import Platform
 from grader.common.text import MAX_NAMES, Advice, format_names, number
-from grader.grades import class_results
+from grader.grades import class_results, stale_marks
 from grader.grades.class_results import Entry, LabResults, Row
 from grader.grades.directory import describe
 from grader.grades.freshness import FEEDBACK_ZIP, IMPORT_FILE
@@ -21,6 +21,8 @@ from grader.grades.roster import TEST_STUDENT
 from grader.grades.roster_formats import FORMATS, format_of
 from grader.intake.migrate_names import is_anonymous
 from grader.results import shard_log
+from labs.course import editions
+from labs.course.lab import EDITION, Lab
 
 
 @dataclass(frozen=True)
@@ -51,6 +53,34 @@ def submitted_at(entry: Entry) -> str:
 def _score(entry: Entry) -> str:
     score = entry.code_score if entry.unmarked else entry.score
     return "no grade" if score is None else f"score {number(score)}"
+
+
+def _edition_finding(lab: Lab, entries: list[tuple[Row, Entry]]) -> Finding:
+    if lab.earlier_packages and lab.edition == EDITION:
+        return Finding(
+            "Started from an earlier package",
+            [
+                (row, f"{number(entry.breakdown.allowance.points)} points added")
+                for row, entry in entries
+                if entry.result and entry.result.earlier_package
+                if entry.breakdown.allowance
+            ],
+            "Their files lack the comment 'Package edition', so newer parts and points "
+            "count only in their favour. If you handed out only the current package, "
+            "add --earlier-packages=no to the report or collect command.",
+        )
+    is_earlier = lab.edition != EDITION
+    return Finding(
+        "Files from another edition of the package",
+        [
+            (row, "")
+            for row, entry in (entries if editions.differ(lab) else [])
+            if (result := entry.result) and (result.stored or result.earlier_package)
+            if result.earlier_package != is_earlier
+        ],
+        "They are graded like the rest of the class. If you handed out both editions, "
+        "grade the download again with --earlier-packages=yes.",
+    )
 
 
 def _lab_findings(
@@ -154,28 +184,22 @@ def _lab_findings(
         "The latest submission counts. If the submission times are unknown, the "
         "highest-scoring one counts.",
     )
+    yield _edition_finding(lab_results.lab, entries)
     yield Finding(
-        "Started from an earlier package",
-        [
-            (row, f"{number(result.allowance.points)} points added")
-            for row, _, result in submitted
-            if result.allowance
-        ],
-        "Their files lack the comment 'Package edition', so newer parts and points "
-        "count only in their favour. If you handed out only the current package, add "
-        "--earlier-packages=no to the report or collect command.",
+        "Changed since you marked or scored it",
+        stale_marks.find(lab_results, entries),
+        "These values still count. Check each one, and either change it or add "
+        "--confirm-marks STUDENT to the report or collect command.",
+        needs_action=True,
     )
     yield Finding(
-        "Score set by you, and the lab's maximum has changed",
+        "Above the maximum",
         [
-            (row, f"score {number(score)}; the maximum was {number(before)}")
-            for row, entry, result in submitted
-            if (score := entry.adjustment.score) and not entry.adjustment.excused
-            for before in [grade.get("max", result.max) for grade in result.history][:1]
-            if before != result.max
+            (row, f"{number(score.code)} of {number(score.code_max)}")
+            for row, score in ((row, entry.breakdown) for row, entry in entries)
+            if score.code is not None and score.code > score.code_max
         ],
-        f"Check that each score in {file} is out of the current maximum, "
-        f"{number(lab_results.graded_lab.points)}.",
+        f"Check that their scores and bonuses in {file} are points, not percentages.",
     )
     yield Finding(
         "Bonus without a score",

@@ -8,25 +8,27 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 from functools import cached_property
 from pathlib import Path
-from typing import Any, Optional, Sequence
+from typing import Any, Callable, Optional, Sequence
 
 from grader.common.errors import GraderError
-from grader.common.paths import PRODUCTS
+from grader.common.paths import current_course, enclosing_course, products
 from grader.common.students import Receipt, Student, safe_name
+from grader.common.text import format_names
 from grader.grades import adjustments as adjustments_file
-from grader.grades import matching, settings, stored_roster
+from grader.grades import matching, settings, stored_roster, waivers
 from grader.grades.adjustments import Adjustment, Adjustments
-from grader.grades.directory import describe
+from grader.grades.directory import Directory, describe
 from grader.grades.identity import first_last
 from grader.grades.marks import Mark
 from grader.grades.matching import Person
 from grader.grades.roster import Roster
-from grader.grades.waivers import Waivers, waived_lab, waived_result
+from grader.grades.waivers import Waivers
 from grader.intake.migrate_names import superseded
-from grader.results.reader import everything, with_tests
+from grader.results.reader import everything, results_in, with_tests
 from grader.results.result import Measure, Result
+from grader.results.score import Breakdown, Decisions, Outcome, Scheme, breakdown
 from grader.results.statuses import Status
-from labs.course.lab import ROOT, Lab, Part, Test, total
+from labs.course.lab import ROOT, Lab, Test, total
 
 # A student's result, paired with any newer attempt that has no grade.
 Pair = tuple[Result, Optional[Result]]
@@ -34,8 +36,7 @@ Pair = tuple[Result, Optional[Result]]
 
 @dataclass(frozen=True)
 class LabResults:
-    """Everything that is stored for one lab. Waivers and adjustments are not yet
-    applied to `lab` and `pairs`."""
+    """Everything that is stored for one lab. `lab` has the frozen points."""
 
     lab: Lab
     pairs: list[Pair]
@@ -43,37 +44,14 @@ class LabResults:
     adjustments: Adjustments = field(default_factory=Adjustments)
     waivers: Waivers = field(default_factory=dict)
     folder: Path = Path()
-    earlier_packages: bool = True  # whether they get their allowance
 
     @property
     def results(self) -> list[Result]:
         return [result for result, _ in self.pairs]
 
-    @property
-    def withdrawn_allowances(self) -> bool:
-        """Whether stored results have allowances that the instructor turned off."""
-        return not self.earlier_packages and any(r.allowance for r in self.results)
-
     @cached_property
-    def graded_lab(self) -> Lab:
-        """The lab with the points that the class was graded with. If the tests or their
-        points have changed since then, the grades keep the old ones until a regrade."""
-        grades = [r for r in self.results if r.status == Status.GRADED]
-        if len({r.max for r in grades}) != 1:
-            return self.lab
-        sample = with_tests(grades[0])
-        current = {test.name: test.points for test in self.lab.tests}
-        if {test.name: test.max for test in sample.tests} == current:
-            return self.lab
-        # With an unchanged maximum, only the versions reveal a partial regrade.
-        mixed = len({r.lab_version for r in grades}) > 1
-        if mixed and sample.max == self.lab.points:
-            return self.lab
-        return _as_graded(self.lab, sample)
-
-    @cached_property
-    def waived_lab(self) -> Lab:
-        return waived_lab(self.graded_lab, self.waivers)
+    def scheme(self) -> Scheme:
+        return Scheme(self.lab, self.waivers)
 
     @property
     def marks(self) -> tuple[Mark, ...]:
@@ -83,24 +61,7 @@ class LabResults:
     @property
     def points(self) -> float:
         """The lab's maximum, including the marks."""
-        return total([self.waived_lab.points, *(mark.max for mark in self.marks)])
-
-
-def _as_graded(lab: Lab, result: Result) -> Lab:
-    """Returns the lab with the tests and points of a result."""
-    tests = tuple(
-        replace(
-            lab.by_name.get(test.name) or Test(test.name, "", "", 0),
-            part=test.part,
-            suite=test.suite,
-            points=test.max,
-        )
-        for test in result.tests
-    )
-    known = {part.id: part for part in lab.parts}
-    ids = sorted({test.part for test in tests})
-    parts = tuple(known.get(each, Part(each, "", "")) for each in ids)
-    return replace(lab, parts=parts, tests=tests, by_name={t.name: t for t in tests})
+        return Entry(self.scheme, None, marks=self.marks).max
 
 
 class CourseResults(tuple[LabResults, ...]):
@@ -113,9 +74,9 @@ class CourseResults(tuple[LabResults, ...]):
 
 @dataclass(frozen=True)
 class Entry:
-    """A student's results for one lab, with waivers applied."""
+    """A student's results for one lab."""
 
-    lab: Lab
+    scheme: Scheme
     result: Result | None  # None if the student did not submit this lab
     newer: Result | None = None
     # the student's other submissions, which do not count
@@ -125,8 +86,6 @@ class Entry:
     late: bool = False
     # Equal for students who submitted together, and different for all others.
     team: str = ""
-    # The summary of the best earlier grade, if it is better than the current one.
-    fell_from: dict[str, Any] | None = None
     marks: tuple[Mark, ...] = ()  # one for each table of marks that has points
 
     def with_tests(self) -> Entry:
@@ -135,22 +94,59 @@ class Entry:
         return replace(self, result=result, others=tuple(map(with_tests, self.others)))
 
     @property
-    def earned(self) -> float | None:
-        """The score from the tests, or None if there is no grade."""
-        return self.result.score if self.result and self.result.counts else None
+    def lab(self) -> Lab:
+        return self.scheme.lab
+
+    @property
+    def decisions(self) -> Decisions:
+        own, marks = self.adjustment, [(mark.value, mark.max) for mark in self.marks]
+        return Decisions(own.score, own.bonus, own.excused, marks)
+
+    @cached_property
+    def breakdown(self) -> Breakdown:
+        return self.breakdown_of(self.result)
+
+    def breakdown_of(self, result: Result | None) -> Breakdown:
+        """Returns the student's score if `result` were the one that counts."""
+        if result is None or not result.counts:
+            return breakdown(None, self.scheme, self.decisions)
+        earlier = result.earlier_package
+        return breakdown(result.outcomes, self.scheme, self.decisions, earlier)
+
+    def earlier_breakdown(self, summary: dict[str, Any]) -> Breakdown:
+        """Scores a grade from the result's history with the current decisions."""
+        lab, harms = self.lab, summary.get("harms", {})
+        earlier = self.result is not None and self.result.earlier_package
+        outcomes = [
+            Outcome(name, test.part, test.points, points > 0, harms.get(name, ""))
+            for name, points in summary["tests"].items()
+            if (test := lab.by_name.get(lab.current_name(name)))
+        ]
+        score, maximum = summary["score"], summary.get("max", lab.points)
+        plain = breakdown(outcomes, Scheme(lab), earlier_package=earlier)
+        if (plain.score, plain.max) == (score, maximum):
+            return breakdown(outcomes, self.scheme, self.decisions, earlier)
+        # It was graded with other points, of which only the sums are known.
+        sums = [Outcome("", "", score, True), Outcome("", "", maximum - score, False)]
+        scheme = Scheme(lab.with_tests([Test("", "", "", maximum)]))
+        return breakdown(sums, scheme, self.decisions)
+
+    @cached_property
+    def fell_from(self) -> dict[str, Any] | None:
+        """The summary of the best earlier grade, if it is better than the current one.
+        A lower score does not count if the maximum is lower by at least as much."""
+        now, history = self.breakdown, self.result.history if self.result else []
+        if not history or now.tests is None:
+            return None
+        best = max(history, key=lambda summary: float(summary["score"]))
+        before = self.earlier_breakdown(best)
+        removed = max(0, before.code_max - now.code_max)
+        return best if total([before.tests or 0, -now.tests, -removed]) > 0 else None
 
     @property
     def code_score(self) -> float | None:
         """The score after adjustments but without marks, or None if there is none."""
-        return self.adjustment.applied_to(self.earned)
-
-    @property
-    def code_max(self) -> float:
-        """The maximum points in effect when `code_score` was computed."""
-        graded = self.result is not None and self.result.status == Status.GRADED
-        if self.result is None or not graded or self.adjustment.score is not None:
-            return self.lab.points
-        return round(self.result.max, 6)
+        return self.breakdown.code
 
     @property
     def unmarked(self) -> list[Mark]:
@@ -161,28 +157,11 @@ class Entry:
     @property
     def score(self) -> float | None:
         """The score with adjustments and marks, or None if there is none yet."""
-        if self.unmarked:
-            return None
-        marked = total(mark.value or 0 for mark in self.marks)
-        return self.adjustment.applied_to(self.earned, marked)
+        return self.breakdown.score
 
     @property
     def max(self) -> float:
-        """The maximum of `score`."""
-        return total([self.code_max, *(mark.max for mark in self.marks)])
-
-    @property
-    def class_max(self) -> float:
-        """The class's maximum. It differs from `max` only while some students have been
-        regraded with another maximum and this one has not."""
-        return total([self.lab.points, *(mark.max for mark in self.marks)])
-
-    @property
-    def class_score(self) -> float | None:
-        """The score out of `class_max`."""
-        if self.score is None or self.max in (0, self.class_max):
-            return self.score
-        return round(self.score / self.max * self.class_max, 2)
+        return self.breakdown.max
 
     @property
     def is_open(self) -> bool:
@@ -196,7 +175,7 @@ class Entry:
 
     @property
     def adjustment_notes(self) -> list[str]:
-        return self.adjustment.notes(self.earned)
+        return self.adjustment.notes(self.breakdown)
 
 
 @dataclass(frozen=True)
@@ -237,7 +216,7 @@ class Row:
 
     @property
     def score(self) -> float:
-        return total(entry.class_score or 0 for entry in self.entries)
+        return total(entry.score or 0 for entry in self.entries)
 
     @property
     def spent_ms(self) -> int:
@@ -251,7 +230,7 @@ class Row:
 
     @property
     def max(self) -> float:
-        return total(e.class_max for e in self.entries if not e.adjustment.excused)
+        return total(e.max for e in self.entries if not e.adjustment.excused)
 
 
 def label(labs: Sequence[Lab]) -> str:
@@ -262,7 +241,7 @@ def folder(labs: Sequence[Lab], out: str | None) -> Path:
     """Returns the output folder for the pages and the gradebook of these labs."""
     if out:
         return Path(out)
-    grades = PRODUCTS / "grades"
+    grades = products() / "grades"
     return grades / labs[0].id if len(labs) == 1 else grades
 
 
@@ -272,6 +251,9 @@ def flags(labs: Sequence[Lab], out_dir: Path) -> list[str]:
     for lab in labs:
         builtin = lab.home.is_relative_to(ROOT / "labs")
         args += ["--lab", lab.id if builtin else str(lab.origin or lab.path)]
+    course = current_course()
+    if course is not None and enclosing_course(Path()) != course.folder:
+        args += ["--course", str(course.folder)]
     default = out_dir.resolve() == folder(labs, None).resolve()
     return args if default else [*args, "--out", str(out_dir)]
 
@@ -279,6 +261,23 @@ def flags(labs: Sequence[Lab], out_dir: Path) -> list[str]:
 def results_folder(labs: Sequence[Lab], lab: Lab, out_dir: Path) -> Path:
     """Returns the folder that holds the results for `lab`, which is one of `labs`."""
     return out_dir if len(labs) == 1 else out_dir / lab.id
+
+
+def locate(lab: Lab, folder: Path) -> Path:
+    """Returns a lab's results folder, given that folder itself, the results folder of
+    several labs, or a course folder."""
+    inside = (folder / "grades" / lab.id, folder / lab.id)
+    return next((path for path in inside if path.is_dir()), folder)
+
+
+def with_results(labs: Sequence[Lab], folder: Path) -> dict[Lab, Path]:
+    """Returns the results folder of each lab that has results under `folder`."""
+    located = {lab: locate(lab, folder) for lab in labs}
+    return {
+        lab: path
+        for lab, path in located.items()
+        if any(result.lab == lab.id for result in results_in(path))
+    }
 
 
 def graded_labs(
@@ -303,29 +302,30 @@ def read(
 ) -> Sequence[LabResults]:
     """Loads the stored results. With `zero_refused`, refused submissions count as 0."""
     return CourseResults(
-        _read_lab(lab, path, zero_refused)
+        read_lab(lab, path, zero_refused)
         for lab, path in graded_labs(labs, out_dir, named)
     )
 
 
-def _read_lab(lab: Lab, out: Path, zero_refused: bool) -> LabResults:
+def read_lab(lab: Lab, out: Path, zero_refused: bool = False) -> LabResults:
     pairs = everything(out)
     obsolete = superseded([result for result, _ in pairs])
     pairs = [pair for pair in pairs if pair[0].student.file not in obsolete]
     if zero_refused:
         pairs = [(_zero(result), newer) for result, newer in pairs]
-    stored = settings.load(out)
-    found = LabResults(
+    return with_decisions(lab, out, pairs)
+
+
+def with_decisions(lab: Lab, out: Path, pairs: list[Pair]) -> LabResults:
+    """Combines results with the roster and the decisions that are stored in `out`."""
+    return LabResults(
         lab,
         pairs,
         stored_roster.load(lab, out),
         adjustments_file.load(out),
-        folder=out,
-        earlier_packages=stored.earlier_packages,
+        waivers.updated(lab, settings.load(out).waivers, {}),
+        out,
     )
-    tests = found.graded_lab.by_name if stored.waivers else {}
-    waivers = {name: each for name, each in stored.waivers.items() if name in tests}
-    return replace(found, waivers=waivers)
 
 
 def _zero(result: Result) -> Result:
@@ -340,7 +340,7 @@ def _order(receipt: Receipt) -> float:
     return int(receipt.upload or 0)
 
 
-def _ranked(pairs: list[Pair]) -> list[Pair]:
+def _ranked(pairs: list[Pair], scheme: Scheme) -> list[Pair]:
     """Sorts a student's results so that the one that counts comes last. That is the
     latest attempt if the order is known, and otherwise the best one."""
     if len(pairs) < 2:
@@ -351,7 +351,7 @@ def _ranked(pairs: list[Pair]) -> list[Pair]:
     def rank(pair: Pair) -> tuple[bool, float, float, str]:
         result = pair[0]
         order = _order(result.receipt) if known else 0
-        return result.counts, order, result.score, result.graded_at
+        return result.counts, order, Entry(scheme, result).score or 0, result.graded_at
 
     return sorted(pairs, key=rank)
 
@@ -359,44 +359,22 @@ def _ranked(pairs: list[Pair]) -> list[Pair]:
 def _entry(lab_results: LabResults, person: Person, index: int) -> Entry:
     """Builds a student's entry for one lab. `index` is the lab's position in the
     course."""
-    lab, roster = lab_results.waived_lab, lab_results.roster
+    scheme, roster = lab_results.scheme, lab_results.roster
     lines = tuple(person.lines.get(index, ()))
     adjustment = person.adjustments.get(index, Adjustment())
-    if adjustment.score is not None:  # dropping a test must not change its percentage
-        score = adjustment.score * lab.points / lab_results.graded_lab.points
-        adjustment = replace(adjustment, score=round(score, 6))
-    pairs = _ranked([lab_results.pairs[i] for i in person.submissions.get(index, ())])
+    pairs = [lab_results.pairs[i] for i in person.submissions.get(index, ())]
     marks = tuple(
         replace(mark, value=person.marks.get((index, mark.table)))
         for mark in lab_results.marks
     )
     if not pairs:
-        return Entry(lab, None, adjustment=adjustment, lines=lines, marks=marks)
-    *others, result = (
-        waived_result(r, lab, lab_results.waivers, lab_results.earlier_packages)
-        for r, _ in pairs
-    )
-    stored, newer = pairs[-1]
-    late = (
-        result.receipt.late
-        or lab_results.adjustments.is_late(result.receipt.time)
-        or (roster is not None and not roster.late.isdisjoint(lines))
-    )
+        return Entry(scheme, None, adjustment=adjustment, lines=lines, marks=marks)
+    *rest, (result, newer) = _ranked(pairs, scheme)
+    others = tuple(other for other, _ in rest)
+    flagged = result.receipt.late or bool(roster and roster.late.intersection(lines))
+    late = lab_results.adjustments.is_late(adjustment, result.receipt.time, flagged)
     group = matching.team_of(result.student, roster, lines)
-    fell = _fell(stored)
-    return Entry(
-        lab, result, newer, tuple(others), adjustment, lines, late, group, fell, marks
-    )
-
-
-def _fell(result: Result) -> dict[str, Any] | None:
-    """Returns the best earlier grade if it is better than the current one. A lower
-    score does not count if the maximum is lower by at least as much."""
-    best = max(result.history, key=lambda grade: float(grade["score"]), default=None)
-    if best is None or not result.counts:
-        return None
-    removed = max(0, best.get("max", result.max) - result.max)
-    return best if total([best["score"], -result.score, -removed]) > 0 else None
+    return Entry(scheme, result, newer, others, adjustment, lines, late, group, marks)
 
 
 def _with_teams(entries: list[Entry]) -> list[Entry]:
@@ -412,7 +390,8 @@ def _with_teams(entries: list[Entry]) -> list[Entry]:
 
 
 def _with_shared_marks(entries: list[Entry]) -> list[Entry]:
-    """Gives a student without a mark for written work the best mark in the team."""
+    """Gives a student without a mark for written work the best mark in the team. The
+    remaining students who have a score get the table's default, if it has one."""
     best: dict[tuple[str, str], float] = {}
     for entry in entries:
         for mark in entry.marks:
@@ -420,12 +399,14 @@ def _with_shared_marks(entries: list[Entry]) -> list[Entry]:
                 key = entry.team, mark.table
                 best[key] = max(mark.value, best.get(key, 0))
 
-    def filled(mark: Mark, team: str) -> Mark:
-        own = mark.value is not None
-        return mark if own else replace(mark, value=best.get((team, mark.table)))
+    def filled(mark: Mark, entry: Entry) -> Mark:
+        if mark.value is not None:
+            return mark
+        default = mark.default if entry.code_score is not None else None
+        return replace(mark, value=best.get((entry.team, mark.table), default))
 
     return [
-        replace(e, marks=tuple(filled(m, e.team) for m in e.marks)) if best else e
+        replace(e, marks=tuple(filled(m, e) for m in e.marks)) if e.marks else e
         for e in entries
     ]
 
@@ -489,6 +470,53 @@ def rows(course_results: Sequence[LabResults]) -> list[Row]:
     return [row for row in everybody(course_results) if row.has_page]
 
 
+def named(among: Sequence[Row], names: Sequence[str]) -> list[Row]:
+    """Returns the rows of the students whom the instructor named in an option."""
+    if not names:
+        return []
+    directory = Directory(
+        [[row.student, *(result.student for result in row.results)] for row in among]
+    )
+    # The members of a group share a result, so prefer a student's own identifiers.
+    personal = Directory([[row.student] for row in among])
+    chosen: set[int] = set()
+    for name in names:
+        found = personal.find(name) or directory.find(name)
+        if not found:
+            raise GraderError(
+                f"there is no student {name!r}; {directory.suggestion(name)}"
+            )
+        if len(found) > 1:
+            raise GraderError(
+                f"{name!r} matches {format_names(among[i].name for i in found)}; use a "
+                "login, ID or email address"
+            )
+        chosen.update(found)
+    return [among[index] for index in sorted(chosen)]
+
+
+def scorer(
+    lab: Lab, out: Path, submitters: Sequence[Student]
+) -> Callable[[Result], Breakdown]:
+    """Returns a function that scores a download's results during grading.
+    It ignores decisions that differ between the members of a group."""
+    pairs: list[Pair] = [
+        (Result(lab.id, each, "", "", "", "", 0, status=Status.GRADED), None)
+        for each in submitters
+    ]
+    pending = with_decisions(lab, out, pairs)
+    typed = replace(pending.adjustments, skip_unknown=True)
+    neutral = Entry(pending.scheme, None, marks=pending.marks)
+    entries: dict[str, Entry] = {}
+    if typed.students or typed.tables:
+        for each in everybody([replace(pending, adjustments=typed)]):
+            (entry,) = each.entries
+            file = entry.result.student.file if entry.result else ""
+            if entries.setdefault(file, entry).decisions != entry.decisions:
+                entries[file] = neutral
+    return lambda result: entries.get(result.student.file, neutral).breakdown_of(result)
+
+
 def row(lab: Lab, result: Result) -> Row:
     """Builds a row from a single result."""
-    return Row(result.student, (Entry(lab, result),))
+    return Row(result.student, (Entry(Scheme(lab), result),))

@@ -2,72 +2,69 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-from pathlib import Path
-from typing import Any, Iterator, Optional
+from dataclasses import dataclass, replace
+from typing import Iterator, Optional
 
-from grader.common.errors import GraderError
 from grader.common.text import number, one_line
-from grader.grades import identity
-from grader.results.deduction import Deduction
-from grader.results.reader import everything
+from grader.grades import class_results, identity
+from grader.grades.class_results import Entry, LabResults
 from grader.results.result import Result
+from grader.results.score import Breakdown, Deduction
 
 
 @dataclass(frozen=True)
 class Grade:
-    score: float | None  # None if there is no complete grade
+    score: float | None  # without marks if some are missing; None if there is no grade
     tests: dict[str, float]
-    max: float | None = None  # None if unknown
+    max: float | None = None
     deduction: Deduction | None = None
 
 
-def of_result(result: Result) -> Grade:
-    return Grade(
-        result.score if result.counts else None,
-        {test.name: test.points for test in result.tests},
-        result.max,
-        result.deduction,
-    )
+def _grade(entry: Entry, score: Breakdown, tests: dict[str, float]) -> Grade:
+    tests = {entry.lab.current_name(name): points for name, points in tests.items()}
+    tests = {n: points for n, points in tests.items() if n not in entry.scheme.waivers}
+    if score.score is None:
+        return Grade(score.code, tests, score.code_max, score.deduction)
+    return Grade(score.score, tests, score.max, score.deduction)
 
 
-def of_history(result: Result) -> Grade | None:
-    if not result.history:
-        return None
-    last: dict[str, Any] = result.history[-1]
-    deduction = Deduction(**last["deduction"]) if "deduction" in last else None
-    return Grade(last["score"], dict(last["tests"]), last.get("max"), deduction)
+def _of_result(entry: Entry, result: Result | None) -> Grade:
+    tests = {o.name: o.points * o.passed for o in result.outcomes} if result else {}
+    return _grade(entry, entry.breakdown_of(result), tests)
 
 
 # (old, new) grades, keyed by the student's unique file name and display name.
 Pairs = dict[tuple[str, str], tuple[Optional[Grade], Optional[Grade]]]
 
 
-def between(old: Path, new: Path) -> Pairs:
+def between(old: LabResults, new: LabResults) -> Pairs:
     """Pairs each student's grades from two folders, even if the submissions have
     different names."""
-    sides = [[result for result, _ in everything(folder)] for folder in (old, new)]
+    sides = [class_results.rows([each]) for each in (old, new)]
     pairs: Pairs = {}
     for group in identity.join([[r.student for r in side] for side in sides]).groups:
         grades: list[Grade | None] = [None, None]
         for member in group:
-            grades[member.list_index] = of_result(
-                sides[member.list_index][member.index]
-            )
+            (entry,) = sides[member.list_index][member.index].entries
+            grades[member.list_index] = _of_result(entry, entry.result)
         student = group[-1].student
         pairs[student.file, student.name] = (grades[0], grades[1])
     return dict(sorted(pairs.items()))
 
 
-def within(out: Path) -> Pairs:
+def within(lab_results: LabResults) -> Pairs:
     """Pairs the previous and current grades of each student who has both."""
     pairs: Pairs = {}
-    for result, attempt in everything(out):
-        latest = attempt or result
-        earlier = of_result(result) if attempt is not None else of_history(result)
-        if earlier is not None:
-            key = (result.student.file, result.student.name)
-            pairs[key] = (earlier, of_result(latest))
+    for row in class_results.rows([lab_results]):
+        (entry,), key = row.entries, (row.student.file, row.name)
+        if entry.newer is not None:
+            pairs[key] = _of_result(entry, entry.result), _of_result(entry, entry.newer)
+        elif entry.result is not None and entry.result.history:
+            last = entry.result.history[-1]
+            old = _grade(entry, entry.earlier_breakdown(last), last["tests"])
+            if "deduction" in last and "harms" not in last:  # from an earlier release
+                old = replace(old, deduction=Deduction(**last["deduction"]))
+            pairs[key] = old, _of_result(entry, entry.result)
     return pairs
 
 
@@ -90,7 +87,7 @@ def lines(pairs: Pairs) -> Iterator[str]:
         yield f"{one_line(name, 60)}: {scores[0]} -> {scores[1]}{delta}"
         yield from (f"    {line}" for line in changed)
         if change is not None and not changed:
-            yield "    the point values of the tests changed"
+            yield "    the point values, adjustments or marks changed"
     yield f"{len(pairs) - unchanged} changed, {unchanged} unchanged."
 
 
@@ -130,14 +127,3 @@ def _deduction(old: Grade | None, new: Grade | None) -> Iterator[str]:
 
 def _points(points: float | None) -> str:
     return "-" if points is None else number(points)
-
-
-def compare(folders: list[Path]) -> Iterator[str]:
-    if len(folders) == 1:
-        return lines(within(folders[0]))
-    if len(folders) == 2:
-        return lines(between(*folders))
-    raise GraderError(
-        "diff takes one results folder (to compare previous and current grades) or "
-        "two"
-    )

@@ -30,7 +30,7 @@ NOTES_COLUMN = "Final Points Notes"  # Canvas ignores titles that contain "Final
 def score_cell(entry: Entry) -> str:
     if entry.adjustment.excused:
         return "EX"
-    return "" if entry.class_score is None else number(entry.class_score)
+    return "" if entry.score is None else number(entry.score)
 
 
 def scores(row: Row) -> list[str]:
@@ -57,9 +57,7 @@ def notes(row: Row) -> str:
     """Explains a student's deductions, allowances and adjustments."""
     found = []
     for entry in row.entries:
-        result = entry.result
-        reasons = [result.deduction_reason, result.allowance_reason] if result else []
-        text = " ".join(filter(None, (*reasons, *entry.adjustment_notes)))
+        text = " ".join((*entry.breakdown.reasons, *entry.adjustment_notes))
         if text:
             found.append(f"{entry.lab.id}: {text}" if len(row.entries) > 1 else text)
     return " ".join(found)
@@ -93,7 +91,7 @@ def to_csv(course_results: Sequence[LabResults], column: str | None = None) -> s
     for each in (each for each in course_results if each.marks):
         names = ["Code", *(mark.title for mark in each.marks)]
         titles += [f"{name} ({each.lab.id})" for name in names]
-        possible += [each.waived_lab.points, *(mark.max for mark in each.marks)]
+        possible += [each.scheme.max, *(mark.max for mark in each.marks)]
     with_notes = any(map(notes, class_results.rows(course_results)))
     writer.writerow([*COLUMNS, *map(cell, titles), *[NOTES_COLUMN] * with_notes])
     blank = [""] * (len(COLUMNS) - 1)

@@ -6,9 +6,10 @@ from typing import Any
 
 from grader.common.errors import GraderError
 from grader.common.text import OUTPUT_MAX, cut, one_line, visible
-from grader.grades.class_results import Row
+from grader.grades.class_results import Entry, Row
 from grader.grades.visibility import ShownStatus, ShownTest, view
 from grader.results.result import write_atomically
+from labs.course.lab import total
 
 
 def results_json(row: Row) -> dict[str, Any]:
@@ -24,20 +25,15 @@ def results_json(row: Row) -> dict[str, Any]:
     output: list[str] = []
     for entry in row.entries:
         suffix = f" ({entry.lab.label})" if several else ""
-        marks = [
-            _item(mark.title + suffix, mark.value, "Marked by hand.", mark.max)
-            for mark in entry.marks
-            if mark.value is not None and entry.score is not None
-        ]
         heading = f"{entry.lab.label}\n" if several else ""
         if entry.result is None:
             lines = ["No files were submitted for this lab.", *entry.adjustment_notes]
             output.append(heading + visible("\n\n".join(lines)))
-            tests += marks
+            tests += _other_items(entry, suffix)
             continue
-        student_view = view(entry.result, entry.lab, not entry.is_open)
+        student_view = view(entry)
         paragraphs = [student_view.note] if student_view.note else []
-        paragraphs += filter(None, (student_view.deduction, student_view.allowance))
+        paragraphs += map(visible, entry.breakdown.reasons)
         paragraphs += map(visible, entry.adjustment_notes)
         paragraphs += [f"{n.message}\n{n.log}".strip() for n in student_view.needs]
         paragraphs += (
@@ -47,13 +43,7 @@ def results_json(row: Row) -> dict[str, Any]:
             output.append(heading + "\n\n".join(paragraphs))
         prefix = f"{entry.lab.id.removeprefix('lab')}." if several else ""
         tests += [_test(test, prefix) for test in student_view.tests]
-        if entry.result.deduction is not None:
-            points = -entry.result.deduction.points
-            tests.append(_item(f"Deduction{suffix}", points, student_view.deduction))
-        if entry.result.allowance is not None:
-            name, points = f"Earlier package{suffix}", entry.result.allowance.points
-            tests.append(_item(name, points, student_view.allowance))
-        tests += marks
+        tests += _other_items(entry, suffix)
     table: dict[str, Any] = {
         "score": row.score,
         "execution_time": round(row.spent_ms / 1000),
@@ -80,16 +70,32 @@ def results_json(row: Row) -> dict[str, Any]:
     return table
 
 
+def _other_items(entry: Entry, suffix: str) -> list[dict[str, Any]]:
+    """Returns entries for the points that do not come from tests, so that all entries
+    add up to the total."""
+    score, items = entry.breakdown, []
+    if deduction := score.deduction:
+        items.append(_item(f"Deduction{suffix}", -deduction.points, deduction.reason))
+    if allowance := score.allowance:
+        items.append(_item(f"Scaling{suffix}", allowance.points, allowance.reason))
+    if change := total([score.code or 0, -(score.tests or 0)]):
+        notes = " ".join(entry.adjustment_notes)
+        items.append(_item(f"Adjustment{suffix}", change, notes))
+    return items + [
+        _item(mark.title + suffix, mark.value, "Marked by hand.", mark.max)
+        for mark in entry.marks
+        if mark.value is not None and score.score is not None
+    ]
+
+
 def _item(name: str, points: float, text: str, maximum: float = 0) -> dict[str, Any]:
-    """Returns an entry for points that do not come from a test, so that the entries add
-    up to the total."""
     return {
         "name": name,
         "score": points,
         "max_score": maximum,
         "visibility": "visible",
         "status": ShownStatus.FAILED if points < maximum else ShownStatus.PASSED,
-        "output": text,
+        "output": visible(text),
     }
 
 

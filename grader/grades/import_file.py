@@ -30,6 +30,7 @@ from grader.grades.roster_formats import (
     value,
 )
 from grader.grades.written_cells import WrittenCells
+from grader.results.score import scaled
 from labs.course.lab import Lab
 
 EVERYBODY = "all"  # the value of --overwrite that selects every student
@@ -57,12 +58,6 @@ class Filled:
     skipped: dict[tuple[str, int], Reason] = field(default_factory=dict)
     notes: list[str] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
-
-
-def scaled(score: float, of: float, to: float) -> float:
-    """Converts a score to another maximum, and rounds it half up to two decimals."""
-    exact = Decimal(str(score)) * Decimal(str(to)) / Decimal(str(of))
-    return float(exact.quantize(Decimal("0.01"), ROUND_HALF_UP))
 
 
 def _canonical(cell: str) -> str:

@@ -2,23 +2,28 @@
 the names and full messages of hidden tests."""
 
 import xml.etree.ElementTree as xml
-from typing import Iterable
+from collections import Counter
+from collections.abc import Sequence
 
 from grader.common.text import visible
-from grader.results.result import Result
+from grader.grades.class_results import Row
 from grader.results.statuses import Status, Verdict
 
 
-def to_xml(results: Iterable[Result]) -> bytes:
+def to_xml(rows: Sequence[Row]) -> bytes:
+    """Returns one test suite for each student and lab."""
     root = xml.Element("testsuites")
-    for result in results:
+    submitted = [(row, e, e.result) for row in rows for e in row.entries if e.result]
+    authors = Counter((result.lab, result.student.file) for _, _, result in submitted)
+    for row, entry, result in sorted(submitted, key=lambda each: each[2].lab):
+        is_shared = authors[result.lab, result.student.file] > 1
         failures = sum(t.verdict == Verdict.FAILED for t in result.tests)
         errors = sum(t.verdict == Verdict.INFRA_ERROR for t in result.tests)
         suite = xml.SubElement(
             root,
             "testsuite",
             {
-                "name": visible(result.student.name),
+                "name": visible(row.name if is_shared else result.student.name),
                 "package": result.lab,
                 "tests": str(len(result.tests)),
                 "failures": str(failures),
@@ -28,17 +33,16 @@ def to_xml(results: Iterable[Result]) -> bytes:
         )
         if result.graded_at:
             suite.set("timestamp", result.graded_at)
-        deduction = visible(result.deduction_reason)
-        allowance = visible(result.allowance_reason)
+        deduction, allowance = entry.breakdown.deduction, entry.breakdown.allowance
         properties = xml.SubElement(suite, "properties")
         for name, value in (
-            ("score", result.score),
-            ("max", result.max),
+            ("score", "" if entry.score is None else f"{entry.score:g}"),
+            ("max", f"{entry.max:g}"),
             ("status", result.status),
             ("seed", result.seed),
             ("sandbox", result.level),
-            *([("deduction", deduction)] if deduction else []),
-            *([("allowance", allowance)] if allowance else []),
+            *([("deduction", visible(deduction.reason))] if deduction else []),
+            *([("allowance", allowance.reason)] if allowance else []),
         ):
             xml.SubElement(properties, "property", name=name, value=str(value))
         for test in result.tests:

@@ -9,20 +9,22 @@ Each table is self-contained, so that it can be pasted at the end of the file.
 
 from __future__ import annotations
 
-import json
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from grader.common.errors import GraderError
 from grader.common.students import Student
 from grader.common.text import number, one_line
+from grader.grades.decision_files import Key, Line
+from grader.results.score import scaled
+from labs.course.syllabus import toml_value
 
 if TYPE_CHECKING:
     from grader.grades.class_results import Row
 
-CHECKOFF, WRITTEN, POINTS = "checkoff", "written", "points"
+CHECKOFF, WRITTEN = "checkoff", "written"
+POINTS, OTHERS = "points", "everybody_else"  # the lines that do not name a student
 TITLES = {
     **{f"{WRITTEN}.{n}": f"Written question {n}" for n in (1, 2, 3)},
     CHECKOFF: "Check-off",
@@ -38,6 +40,7 @@ class Mark:
     table: str  # a key of TITLES
     max: float
     value: float | None = None  # None if the student is not marked yet
+    default: float | None = None  # the value for students without a line
 
     @property
     def title(self) -> str:
@@ -64,51 +67,47 @@ class Table:
 
 
 def take_tables(
-    path: Path, file: dict[str, Any], student_keys: Collection[str]
+    lines: dict[Key, Line], student_keys: Collection[str]
 ) -> tuple[Table, ...]:
-    """Removes the tables of marks from a parsed adjustments file, and returns them. A
-    section with only `student_keys` is kept, because it belongs to a student whose name
-    happens to match the name of a marks table."""
-    found: dict[str, dict[str, Any]] = {}
-    written = file.get(WRITTEN)
-    if isinstance(written, dict):
-        for key in [key for key, each in written.items() if isinstance(each, dict)]:
-            found[f"{WRITTEN}.{key}"] = written.pop(key)
-        if found and not written:
-            del file[WRITTEN]
-    for name in (*TITLES, WRITTEN):
-        table = file.get(name)
-        if isinstance(table, dict) and not set(table) <= set(student_keys):
-            if name in found:
-                raise GraderError(f"{path} has two [{name}] tables; merge them")
-            found[name] = file.pop(name)
-    for name in found.keys() - TITLES.keys():
-        raise GraderError(f"{path}: [{one_line(name)}] is unknown; use {TABLE_NAMES}")
-    tables = (_table(path, name, found[name]) for name in TITLES if name in found)
-    return tuple(table for table in tables if table is not None)
+    """Removes the tables of marks from `lines`, and returns them. A section with only
+    `student_keys` is kept, because it belongs to a student whose name happens to match
+    the name of a marks table."""
+    found: dict[str, dict[Key, Line]] = {}
+    for key, line in list(lines.items()):
+        size = 2 if key[0] == WRITTEN and key[2:] else 1
+        is_section = len(key) == 2 and key[1] in student_keys
+        if key[0] not in (*TITLES, WRITTEN) or not key[1:]:
+            continue
+        name = ".".join(key[:size])
+        if is_section and name not in found:
+            continue
+        if name not in TITLES:
+            raise GraderError(
+                f"{line.path}: [{one_line(name)}] is unknown; use {TABLE_NAMES}"
+            )
+        if found.setdefault(name, {}).setdefault(key[size:], lines.pop(key)) != line:
+            raise GraderError(f"{line.path} has two [{name}] tables; merge them")
+    return tuple(_table(name, found[name]) for name in TITLES if name in found)
 
 
 def _is_number(value: Any) -> bool:
     return type(value) in (int, float) and abs(value) < 1e6
 
 
-def _table(path: Path, name: str, lines: dict[str, Any]) -> Table | None:
-    """Validates a table. Returns None if it has neither points nor marks."""
-    where = f"{path}: in [{name}],"
-    values = {who: value for who, value in lines.items() if value != ""}
-    points = values.pop(POINTS, None)
-    if points is None and not values:
-        return None
-    if points is None or not _is_number(points) or points <= 0:
+def _table(name: str, lines: dict[Key, Line]) -> Table:
+    first_path = next(iter(lines.values())).path
+    points, path = lines.pop((POINTS,), Line(None, first_path))
+    if not _is_number(points) or points <= 0:
         raise GraderError(
-            f"{where} the marks need a positive maximum; put a line such as "
-            f"points = 2 below [{name}]"
+            f"{path}: in [{name}], the marks need a positive maximum; put a line such "
+            f"as points = 2 below [{name}]"
         )
-    for who, value in values.items():
-        if isinstance(value, dict):
+    values = {}
+    for key, (value, path) in lines.items():
+        where, who = f"{path}: in [{name}],", ".".join(key)
+        if key[1:]:
             raise GraderError(
-                f"{where} a name that contains a dot needs quotes, as in "
-                f'"{who}.{next(iter(value), "")}" = 1'
+                f'{where} a name that contains a dot needs quotes, as in "{who}" = 1'
             )
         if not _is_number(value):
             raise GraderError(
@@ -120,7 +119,8 @@ def _table(path: Path, name: str, lines: dict[str, Any]) -> Table | None:
                 f'{where} the mark of "{who}" is {value}; it must be from 0 to '
                 f"points = {points}. For extra points, use bonus"
             )
-    return Table(Mark(name, points), values)
+        values[who] = scaled(value)  # rounded, so that the gradebook's columns add up
+    return Table(Mark(name, scaled(points), default=values.pop(OTHERS, None)), values)
 
 
 def table_to_paste(
@@ -138,15 +138,15 @@ def table_to_paste(
             continue
         teams.add((entry.team, mark.value))
         points = mark.max
-        # JSON's escapes are valid in TOML, which also needs one for DEL.
-        key = json.dumps(who, ensure_ascii=False).replace("\x7f", "\\u007f")
         value = '""' if mark.value is None else f"{mark.value:g}"
         comment = "" if who == row.name else f"  # {one_line(row.name)}"
-        lines[who] = f"{key} = {value}{comment}"
+        lines[who] = f"{toml_value(who)} = {value}{comment}"
     return "\n".join([f"[{name}]", f"{POINTS} = {points:g}", *lines.values(), ""])
 
 
 def _identifier(student: Student) -> str:
     known = student.login or student.email or student.id or student.canvas
     known = known or student.participant or student.file
-    return known.upper() if known == POINTS else known  # lookups ignore the case
+    return (
+        known.upper() if known in (POINTS, OTHERS) else known
+    )  # lookups ignore the case

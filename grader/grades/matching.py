@@ -313,16 +313,19 @@ def _only(found: list[Person], where: str, advice: str) -> Person:
 
 
 def _apply_marks(people: list[Person], index: int, assignment: Assignment) -> None:
-    path = assignment.adjustments.path
+    typed = assignment.adjustments
     directory = Directory([person.records for person in people])
     for table in assignment.adjustments.tables:
         name = table.blank.table
         for who, value in table.values.items():
             found = [people[i] for i in directory.find(who)]
+            if typed.skip_unknown and len(found) != 1:
+                continue
+            path = typed.sources.get(who, typed.path)
             advice = "" if found else directory.suggestion(who)
             where = f'{path}: in [{name}], "{who}"'
             person = _only(found, where, f"correct or remove that line ({advice})")
-            if (index, name) in person.marks:
+            if person.marks.get((index, name), value) != value:
                 raise GraderError(
                     f"{path}: [{name}] has two lines for {describe(person.student)}; "
                     "remove one"
@@ -333,11 +336,14 @@ def _apply_marks(people: list[Person], index: int, assignment: Assignment) -> No
 def _apply_adjustments(
     people: list[Person], index: int, assignment: Assignment
 ) -> None:
-    path = assignment.adjustments.path
+    typed = assignment.adjustments
     directory = Directory([person.records for person in people])
     sections: dict[Person, str] = {}
     for who, adjustment in assignment.adjustments.students.items():
         found = [people[i] for i in directory.find(who)]
+        if typed.skip_unknown and len(found) != 1:
+            continue
+        path = typed.sources.get(who, typed.path)
         advice = "" if found else directory.suggestion(who)
         where = f'{path}: ["{who}"]'
         person = _only(found, where, f"correct or remove that section ({advice})")
@@ -357,6 +363,9 @@ def _apply_adjustments(
             for owner in directory.find(name)
             for position in _own_or_claimed(people[owner], index, submissions)
         ]
+        if typed.skip_unknown and len(positions) != 1:
+            continue
+        path = typed.sources.get(who, typed.path)
         where = f'{path}: in ["{who}"], submission = "{name}"'
         if not positions:
             raise GraderError(

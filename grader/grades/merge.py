@@ -1,15 +1,16 @@
-"""Imports results from the output folder of another machine."""
+"""Imports results and decisions from the folder of another machine or marker."""
 
+from collections.abc import Iterator
 from pathlib import Path
-from typing import Sequence
 
 from grader.common.errors import GraderError
-from grader.grades.class_results import results_folder
+from grader.common.text import counted, format_names
+from grader.grades import decision_files, stale_marks
+from grader.grades.marks import POINTS
 from grader.results import file_store, shard_log
 from grader.results.folders import out_folder
 from grader.results.reader import grades_in
 from grader.results.result import HISTORY_MAX, Attempt, Result, load, next_path
-from labs.course.lab import Lab
 
 
 def _in_order(path: Path) -> list[Result]:
@@ -29,8 +30,8 @@ def _add(path: Path, theirs: Path) -> bool:
         their_out, our_out = theirs.parents[1], path.parents[1]
         if file_store.has_files(their_out, result):
             file_store.save(our_out, file_store.files_of(their_out, result))
-        if result.answers:
-            file_store.save_one(our_out, file_store.load(their_out, result.answers))
+        for digest in filter(None, (result.answers, *result.attachments.values())):
+            file_store.save_one(our_out, file_store.load(their_out, digest))
         grade = ours[0] if ours and ours[0].counts else None
         if grade is not None and grade.summary() not in result.history:
             result.history = [*result.history, grade.summary()][-HISTORY_MAX:]
@@ -39,24 +40,31 @@ def _add(path: Path, theirs: Path) -> bool:
     return changed
 
 
-def add(labs: Sequence[Lab], out: Path, other: Path) -> int:
-    """Imports the newer results from `other`. Returns the number of results updated.
-
-    A grade is never replaced by a result that has no grade.
-    """
-    changed = found = 0
-    for lab in labs:
-        theirs = results_folder(labs, lab, other) / "results"
-        if not theirs.is_dir():
-            continue
-        with out_folder(results_folder(labs, lab, out)) as folder:
-            shard_log.merge(folder, theirs.parent)
-            for path in grades_in(theirs):
-                found += 1
-                changed += _add(folder / "results" / path.name, path)
-    if not found:
+def add(out: Path, other: Path) -> Iterator[str]:
+    """Merges one lab's results folder into `out`, and yields a report. A grade is never
+    replaced by a result without a grade, and an existing decision is never replaced."""
+    ours, theirs = decision_files.read(out), decision_files.read(other)
+    conflicts = {k for k in theirs if k in ours and ours[k].value != theirs[k].value}
+    if key := next((key for key in conflicts if key[-1] == POINTS), None):
         raise GraderError(
-            f"--add {other}: the folder contains no results; specify the --out "
-            "folder of the other machine"
+            f"{decision_files.describe(key)} differs between {ours[key].path} and "
+            f"{theirs[key].path}; agree on one maximum"
         )
-    return changed
+    with out_folder(out):
+        shard_log.merge(out, other)
+        stale_marks.add(out, stale_marks.load(other))
+        paths = grades_in(other / "results")
+        changed = sum(_add(out / "results" / path.name, path) for path in paths)
+        yield f"{other}: {counted(changed, 'newer result')} imported"
+        if new := {key: line for key, line in theirs.items() if key not in ours}:
+            path = decision_files.add(out, new)
+            yield f"{path}: {counted(len(new), 'line')} of marks and adjustments"
+    if conflicts:
+        names = (
+            f"{decision_files.describe(k)} ({ours[k].value}, theirs {theirs[k].value})"
+            for k in sorted(conflicts)
+        )
+        yield (
+            "Warning: these marks and adjustments differ, and yours were kept: "
+            + format_names(names, limit=None)
+        )

@@ -45,8 +45,8 @@ class Outdated:
         ]
 
 
-def _points(result: Result) -> dict[str, float]:
-    return {test.name: test.max for test in result.tests}
+def _points(lab: Lab, result: Result) -> dict[str, float]:
+    return {lab.current_name(each.name): each.points for each in result.outcomes}
 
 
 def _current_versions(
@@ -59,7 +59,7 @@ def _current_versions(
         return version.grader_version(), lab_version
     except GraderError:
         newest = max(grades, key=lambda result: result.graded_at)
-        same = _points(newest) == {test.name: test.points for test in lab.tests}
+        same = _points(lab, newest) == {test.name: test.points for test in lab.tests}
         return newest.grader, newest.lab_version if same else ""
 
 
@@ -76,7 +76,7 @@ def _changed(lab: Lab, grades: list[Result], current: str) -> dict[str, str]:
     one_each = {result.lab_version: result for result in grades}
     return {
         lab_version: "different tests"
-        if _points(result) == points
+        if _points(lab, result) == points
         else "different point values"
         for lab_version, result in one_each.items()
         if lab_version != current
@@ -123,7 +123,7 @@ def warning(old: Outdated, out_dir: Path) -> Advice:
     flags = class_results.flags([lab], out_dir)
     regrade_command = shlex.join([*COMMAND, "regrade", *flags])
     grade_command = f"make grade SUBMISSIONS=FOLDER LAB={flags[1]}"
-    if INSTALLED or "--out" in flags:
+    if INSTALLED or flags[2:]:
         grade_command = shlex.join([*COMMAND, "grade", *flags]) + " FOLDER"
     lost = len(old.lost)
     known = len(old.results) - lost

@@ -16,6 +16,7 @@ from typing import NamedTuple
 
 from grader.common.string_enum import StringEnum
 from grader.common.text import cut, number, visible
+from grader.grades.class_results import Entry
 from grader.results.result import Need, Result, TestResult
 from grader.results.statuses import BuildStatus, Kind, Status, Verdict, Waiver
 from labs.course.lab import ROOT, Lab, Test
@@ -57,8 +58,6 @@ class View:
     build_log: str
     note: str
     needs: list[Notice]
-    deduction: str  # the reason why the score is less than the sum of the tests
-    allowance: str  # the reason why it is more
 
 
 @dataclass(frozen=True)
@@ -73,8 +72,6 @@ class Notice:
 def _status(result: TestResult | None) -> ShownStatus:
     if result is None or result.verdict == Verdict.INFRA_ERROR:
         return ShownStatus.NOT_RUN
-    if result.waiver is not None:
-        return ShownStatus.WAIVED
     return ShownStatus.PASSED if result.passed else ShownStatus.FAILED
 
 
@@ -82,8 +79,6 @@ def _message(test: Test, result: TestResult | None) -> str:
     """Returns the message that the student may see for a test, before redaction."""
     if result is None or result.verdict == Verdict.INFRA_ERROR:
         return "Not graded yet. This is not your fault, and the test will be run again."
-    if result.waiver is not None:
-        return WAIVER_MESSAGES[result.waiver]
     if test.suite == "hidden" and result.kind != Kind.UNWRITTEN:
         if result.passed:
             return ""
@@ -113,44 +108,43 @@ def _labels(lab: Lab) -> list[tuple[str, str]]:
     return labels
 
 
-def _shown_tests(result: Result, lab: Lab) -> list[ShownTest]:
-    redact = _redactor(lab)
-    omitted = result.allowance.parts if result.allowance else ()
+def _shown_tests(entry: Entry, result: Result) -> list[ShownTest]:
+    lab, scheme, allowance = entry.lab, entry.scheme, entry.breakdown.allowance
+    redact, omitted = _redactor(lab), allowance.parts if allowance else ()
     shown = []
     for test, (name, label), stored in zip(
         lab.tests, _labels(lab), result.tests_of(lab)
     ):
         status, message = _status(stored), _message(test, stored)
-        if stored and stored.kind == Kind.UNWRITTEN and test.part in omitted:
+        points, worth = (stored.points, stored.max) if stored else (0, test.points)
+        if waiver := scheme.waivers.get(test.name):
+            worth = scheme.worth(test.name, worth)
+            points = worth if stored else 0
+            status, message = ShownStatus.WAIVED, WAIVER_MESSAGES[waiver]
+        elif stored and stored.kind == Kind.UNWRITTEN and test.part in omitted:
             status, message = ShownStatus.WAIVED, NOT_IN_PACKAGE
         # A hint is the instructor's own text, in which a suite's name is just a word.
         if message and test.suite != "hidden":
             message = redact(cut(visible(message)))
+        hidden = test.suite == "hidden"
+        todo = not hidden and stored is not None and stored.unimplemented
         shown.append(
             ShownTest(
-                name=name,
-                number=label,
-                part=test.part,
-                hidden=test.suite == "hidden",
-                status=status,
-                points=stored.points if stored is not None else 0,
-                max=test.points,
-                message=message,
-                unimplemented=test.suite == "public"
-                and bool(stored and stored.unimplemented),
+                name, label, test.part, hidden, status, points, worth, message, todo
             )
         )
     return shown
 
 
-def view(result: Result, lab: Lab, decided: bool = False) -> View:
-    """Returns the parts of a result that its student may see. `decided` is true if the
-    student has a grade whatever the result's status is."""
+def view(entry: Entry) -> View:
+    """Returns the parts of a result that its student may see."""
+    result, lab = entry.result, entry.lab
+    assert result is not None
     redact = _redactor(lab)
     log = result.build.log if result.build is not None else ""
     note = {
         Status.REFUSED: "Your submission was refused"
-        + (". " if result.zero or decided else " and has no grade. ")
+        + (" and has no grade. " if entry.is_open else ". ")
         + result.note,
         Status.PENDING: "Grading of this submission is not finished yet.",
         Status.INFRA_ERROR: (
@@ -161,7 +155,7 @@ def view(result: Result, lab: Lab, decided: bool = False) -> View:
     if result.build is not None and result.build.status == BuildStatus.INFRA_ERROR:
         log = ""
     return View(
-        _shown_tests(result, lab),
+        _shown_tests(entry, result),
         log and redact(cut(visible(log))),
         note and redact(cut(visible(note))),
         [
@@ -174,8 +168,6 @@ def view(result: Result, lab: Lab, decided: bool = False) -> View:
                 and (need.log or need.file not in lab.files)
             ),
         ],
-        visible(result.deduction_reason),
-        visible(result.allowance_reason),
     )
 
 

@@ -1,11 +1,14 @@
 """Formats the progress lines and the final summary of a grading run."""
 
+from __future__ import annotations
+
 from dataclasses import dataclass, field
 from statistics import median
 from typing import Iterator
 
 from grader.common.text import format_names, number, one_line
 from grader.results.result import Result
+from grader.results.score import Breakdown
 from grader.results.statuses import BuildStatus, Status
 
 
@@ -18,6 +21,7 @@ class Tally:
     # Students who were not regraded, because their files in the download have changed.
     changed: list[str] = field(default_factory=list)
     results: dict[str, Result] = field(default_factory=dict)
+    scores: dict[str, Breakdown] = field(default_factory=dict)  # of the graded results
     seconds: list[float] = field(default_factory=list)
 
     @property
@@ -30,13 +34,15 @@ class Tally:
         return [r for r in self.results.values() if not r.complete]
 
 
-def format_score(outcome: Result) -> str:
-    if outcome.counts:
-        return f"{number(outcome.score)}/{number(outcome.max)}"
-    return "no grade"
+def format_score(score: Breakdown | None) -> str:
+    if score is None or score.code is None:
+        return "no grade" if score is None else "excused"
+    if score.score is None:
+        return f"{number(score.code)}/{number(score.code_max)} without marks"
+    return f"{number(score.score)}/{number(score.max)}"
 
 
-def remark(outcome: Result) -> str:
+def remark(outcome: Result, score: Breakdown | None) -> str:
     if outcome.status == Status.REFUSED:
         return f"  refused: {one_line(outcome.note, 160)}"
     if outcome.status == Status.INFRA_ERROR:
@@ -55,8 +61,9 @@ def remark(outcome: Result) -> str:
         notes += [*outcome.remarks[:-1], "unmodified starter"]
     else:
         notes += outcome.remarks
-    notes = [one_line(" ".join(notes), 160), one_line(outcome.deduction_reason, 240)]
-    notes += ["earlier package"] if outcome.allowance else []
+    notes = [one_line(" ".join(notes), 160), *(score.reasons if score else ())]
+    if score and score.code not in (None, score.tests):
+        notes.append(f"adjusted; the tests gave {number(score.tests or 0)}")
     return "".join(f"  {note}" for note in notes if note)
 
 
@@ -89,9 +96,10 @@ def summary(tally: Tally, zero_refused: bool = False) -> Iterator[str]:
             f"graded: {format_names(tally.changed)}. Their grades are unchanged. "
             "Download this lab's submissions again and grade them."
         )
-    if graded:
-        mean = sum(r.score for r in graded) / len(graded)
-        yield f"Mean score {mean:.1f} of {number(graded[0].max)}."
+    if scores := [each for each in tally.scores.values() if each.code is not None]:
+        mean = sum(each.code or 0 for each in scores) / len(scores)
+        marks = " without marks" if scores[0].max != scores[0].code_max else ""
+        yield f"Mean score {mean:.1f} of {number(scores[0].code_max)}{marks}."
     if tally.seconds:
         yield f"Median time {median(tally.seconds):.1f} s per submission (wall clock)."
 

@@ -61,8 +61,6 @@ class Recorder:
             level = self.run.job.slot_config.level
             self.attempt.result.level = level.name
             self.attempt.result.reason = level.reason
-            submission = self.run.job.submission
-            self.attempt.result.earlier_package = submission.earlier_package
         self._save()
 
     def pytest_report_collectionfinish(self) -> str:

@@ -62,7 +62,7 @@ def build_with_reference(
 ) -> tuple[Built, list[Need]]:
     """Builds a submission, falling back on reference files if necessary. Returns the
     build to grade and the origin of each file from an earlier lab."""
-    if submission.earlier_package:
+    if submission.added_files_optional:
         lab = lab.for_earlier_package()
 
     def with_reference(from_reference: Mapping[str, str]) -> Built:

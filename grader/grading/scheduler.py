@@ -16,14 +16,14 @@ import sys
 import threading
 import time
 from collections import deque
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from contextlib import closing
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from grader.common.errors import GraderError, StoreError
 from grader.common.options import Options
-from grader.common.paths import judge_path
+from grader.common.paths import current_course, judge_path
 from grader.common.students import Source
 from grader.common.submission import Submission
 from grader.common.text import counted, one_line
@@ -41,6 +41,7 @@ from grader.results import version
 from grader.results.folders import out_folder, work_folder
 from grader.results.reader import results_in
 from grader.results.result import STARTER, Result
+from grader.results.score import Breakdown, Scheme, breakdown
 from grader.results.statuses import Status
 from grader.sandbox.slot import Level, SlotConfig
 from labs.course.lab import ROOT, SUITES, Lab
@@ -67,6 +68,8 @@ class Plan:
     backend: Backend = Backend()
     # For a regrade, the result that each submission must match, by student file name.
     previous: Mapping[str, Result] = field(default_factory=dict)
+    # Scores a grade with the instructor's decisions, for the progress lines.
+    score: Callable[[Result], Breakdown] | None = None
 
 
 @dataclass
@@ -86,7 +89,8 @@ class Grading:
     def __init__(self, plan: Plan, level: Level) -> None:
         self.plan, self.level, self.lab = plan, level, plan.lab
         self.options = plan.options
-        self.folder = str(plan.submissions.resolve())
+        # A course folder must not contain paths, because it is shared and moved.
+        self.folder = "" if current_course() else str(plan.submissions.resolve())
         self.version = version.lab_version(plan.lab, plan.options)
         self.earlier = version.earlier_seed(results_in(plan.out))
         self.reference = reference_files.wanted(plan.lab, plan.options.with_reference)
@@ -263,6 +267,7 @@ class Grading:
             self.options.seed,
             self.earlier,
         )
+        fresh.earlier_package = submission is not None and submission.earlier_package
         if task.source.stored:
             return results.with_metadata(fresh, self.plan.previous[fresh.student.file])
         fresh.folder = self.folder
@@ -377,14 +382,18 @@ class Grading:
                 tally.skipped += 1
             else:
                 tally.seconds.append(seconds)
+            score = None
+            if outcome.counts:
+                score = tally.scores[outcome.student.file] = self._score(outcome)
             took = "stored" if skipped else f"{seconds:5.1f} s"
-            report_progress(
-                self._line(
-                    outcome.student.name,
-                    format_score(outcome),
-                    took + remark(outcome) + note,
-                )
-            )
+            rest = took + remark(outcome, score) + note
+            report_progress(self._line(outcome.student.name, format_score(score), rest))
+
+    def _score(self, grade: Result) -> Breakdown:
+        if self.plan.score is not None:
+            return self.plan.score(grade)
+        earlier = grade.earlier_package
+        return breakdown(grade.outcomes, Scheme(self.lab), earlier_package=earlier)
 
 
 def check_tools(lab: Lab, options: Options) -> None:
@@ -425,6 +434,7 @@ def grade(plan: Plan, sources: list[Source]) -> Tally:
             options.judges,
             options.reference,
             plan.out,
+            *([course.folder] if (course := current_course()) else []),
         ]
         with plan.backend.hide(level, secrets):
             return grading.run(sources)

@@ -26,7 +26,7 @@ from grader.grading.judge_process import (
 from grader.grading.reference_files import build_with_reference, unwritten_parts
 from grader.grading.time_budget import Budget
 from grader.intake.folder_reader import Refusal, read_regular
-from grader.results.result import Build, Need, Result
+from grader.results.result import STARTER, Build, Need, Result
 from grader.results.statuses import BuildStatus, Fault, Kind, Status, Verdict
 from grader.results.version import grading_seed_of, race_seed
 from grader.sandbox.command_prefix import host_limits
@@ -36,6 +36,7 @@ from labs.course.lab import Test
 LIST_MAX = 64 * 1024  # the maximum size of the build's list of source files, in bytes
 NOT_BUILT = "Not run, because your code did not build. See the build log for details."
 UNWRITTEN = "Not run, because your {file} is missing, unmodified or does not build."
+RETIRED = "This test no longer exists, so you get its points."
 TIME_LIMIT_EXCEEDED = (
     "Not finished: the tests exceeded the total time limit of {limit} s per "
     "submission. An earlier test probably hung or was very slow."
@@ -212,6 +213,10 @@ class SubmissionRun:
         if file := unwritten_parts(self.lab, self.needs).get(test.part):
             message = UNWRITTEN.format(file=file)
             return TestOutcome(Verdict.FAILED, Kind.UNWRITTEN, message)
+        if test.retired:  # only the unmodified starter is sure to have failed it
+            if self.job.submission.untouched:
+                return TestOutcome(Verdict.FAILED, Kind.EXPECTATION, STARTER)
+            return TestOutcome(Verdict.PASSED, message=RETIRED)
         try:
             outcome = self._run_test(test)
             if outcome.fault != Fault.EXTERNAL or self.budget.is_over():
@@ -283,6 +288,7 @@ class SubmissionRun:
             if test.suite == suite
             and test.name not in self.stored_tests
             and test.part not in unwritten
+            and not test.retired
         ]
 
     def _judge(self, test: Test, alone: bool) -> Judge:

@@ -14,8 +14,9 @@ class_zip            reads files from a platform's zip file
 archives             opens or rejects an archive
 unpack_main          the program that unpacks an archive inside the sandbox
 select_files         decides which files belong to the lab
-answers_file         selects the file with the written answers
+answers_file         selects the written answers and their attachments
 editions             recognizes a submission from an earlier package
+survey               infers which lab and track a submission is for
 file_names           recognizes renamed copies of the lab's files
 split_files          handles source files that were split into several
 source_text          decodes and compares C source text

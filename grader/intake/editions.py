@@ -1,8 +1,8 @@
 """Recognizes a submission that was started from an earlier package.
 
-Every starter of the current packages has the comment "Package edition 2". Earlier
-packages lacked both that comment and the parts that lab.toml marks as `added`, and some
-of their tests were worth different points.
+Every starter of the current packages has the comment "Package edition 2". Students
+control that comment, so it affects one student's score only if the instructor allows it
+with --earlier-packages=yes.
 """
 
 from __future__ import annotations

@@ -30,6 +30,7 @@ from grader.intake.select_files import Choice, candidate, remarks
 from grader.intake.source_text import canonical_form
 from grader.results import file_store
 from grader.sandbox.slot import SlotConfig
+from labs.course.editions import differ
 from labs.course.lab import Lab
 
 NOT_SUBMITTED = "it was not in the same folder as this lab's files"
@@ -81,26 +82,30 @@ def _read(
     slot_config: SlotConfig | None,
 ) -> Submission:
     try:
-        uploads = list(_uploads(source, lab))
-        choice, found, earlier_package = _select(uploads, lab, slot_config)
+        uploads = list(uploads_of(source, lab))
+        choice, found, optional = _select(uploads, lab, slot_config)
     except Refusal as refusal:
         return Submission(refusal=str(refusal))
     only_file = uploads[0][0].name if sum(map(len, uploads)) == 1 else ""
-    required = lab.for_earlier_package() if earlier_package else lab
+    required = lab.for_earlier_package() if optional else lab
     submission = _from_choice(choice, required, reference, only_file)
     folders = {each.loaded.folder for each in choice.files.values()}
     submission = answers_file.attach(submission, found, folders, lab)
-    return replace(submission, earlier_package=earlier_package)
+    earlier = differ(lab) and editions.is_earlier(choice, lab)
+    return replace(submission, earlier_package=earlier, added_files_optional=optional)
 
 
 def _select(
     uploads: Sequence[Sequence[FileRef]], lab: Lab, slot_config: SlotConfig | None
 ) -> tuple[Choice, list[list[LoadedFile]], bool]:
-    """Like select_from_uploads(), but does not require the files of added parts if the
-    submission comes from an earlier package. The last value says whether it does."""
+    """Like select_from_uploads(), but --earlier-packages can make the files of added
+    parts optional. The last value says whether they are."""
     select = partial(submission_contents.select_from_uploads, uploads)
-    if not (lab.added_parts or lab.is_reweighted):
-        return (*select(lab, slot_config), False)
+    if not lab.earlier_packages or not lab.added_files:
+        choice, answers = select(lab, slot_config)
+        if lab.earlier_packages is None or set(lab.files) <= set(choice.files):
+            return choice, answers, False
+        return (*select(lab.for_earlier_package(), slot_config), True)
     with suppress(Refusal):  # it is raised again below if it matters
         choice, answers = select(lab, slot_config)
         if editions.is_surely_current(choice, lab):
@@ -190,7 +195,7 @@ def _text(choice: Choice, name: str) -> bytes:
     return text
 
 
-def _uploads(source: Source, lab: Lab) -> Iterator[Sequence[FileRef]]:
+def uploads_of(source: Source, lab: Lab) -> Iterator[Sequence[FileRef]]:
     """Yields the files of each upload in a submission, newest upload first."""
     if source.stored:
         yield [

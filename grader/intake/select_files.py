@@ -115,7 +115,7 @@ class Choice:
     # similarly named files that were not selected
     similar: list[str] = field(default_factory=list)
     ignored: list[str] = field(default_factory=list)  # remarks about unusable files
-    # The files in archives that may be answers.md; see answers_file.py.
+    # The files in archives that may hold written work; see answers_file.py.
     packed_answers: list[LoadedFile] = field(default_factory=list)
 
     def complete(self, lab: Lab) -> bool:

@@ -165,6 +165,15 @@ def _read(refs: Iterable[FileRef], lab: Lab) -> Iterable[LoadedFile]:
         yield LoadedFile(ref.parts, data)
 
 
+def read_all(
+    refs: Sequence[FileRef], lab: Lab, slot_config: SlotConfig
+) -> list[LoadedFile]:
+    """Reads the source files and Markdown files of one upload, for any lab."""
+    loose = [r for r in refs if is_source(r.name) or r.name.lower().endswith(".md")]
+    unpacked, _ = _unpack(refs, len(refs) == 1, lab, slot_config)
+    return [*_read(loose, lab), *unpacked]
+
+
 def select_from_uploads(
     uploads: Sequence[Sequence[FileRef]], lab: Lab, slot_config: SlotConfig | None
 ) -> tuple[Choice, list[list[LoadedFile]]]:

@@ -1,8 +1,7 @@
 """The stored result of each submission.
 
 statuses    enums for verdicts, kinds, statuses and faults
-deduction   the minimum cost of harmful mistakes
-allowance   the score of a submission from an earlier package
+score       turns verdicts, points and decisions into a score
 result      the JSON format, and atomic updates of a result file
 reader      reads all results in a folder
 file_store  stores submitted files by content hash

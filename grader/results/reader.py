@@ -1,16 +1,16 @@
 """Reads all results in a folder.
 
 The per-test results of 5,000 students would take gigabytes of memory, and most commands
-need only the scores. Per-test results are therefore discarded after reading, and are
+need only the outcomes. Everything else is therefore discarded after reading, and is
 reloaded on demand.
 """
 
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from copy import copy
-from functools import cached_property
+from functools import cache, cached_property
 from pathlib import Path
 
 from grader.common.errors import GraderError, StoreError
@@ -24,13 +24,16 @@ from grader.results.result import (
     parse,
     read_json,
 )
+from grader.results.score import Outcome
+from grader.results.statuses import Verdict
 
 
 class LazyResult(Result):
     """A stored result that loads its tests on first use."""
 
     path: Path
-    stored_score: float | None = None  # None in a copy made by dataclasses.replace
+    # None in a copy made by dataclasses.replace.
+    stored_outcomes: Sequence[Outcome] | None = None
 
     @cached_property
     def tests(self) -> list[TestResult]:  # type: ignore[override]
@@ -44,8 +47,14 @@ class LazyResult(Result):
         return current.tests
 
     @property
-    def score(self) -> float:
-        return super().score if self.stored_score is None else self.stored_score
+    def outcomes(self) -> Sequence[Outcome]:
+        stored = self.stored_outcomes
+        return super().outcomes if stored is None else stored
+
+
+@cache  # a whole class shares a few hundred distinct outcomes
+def _outcome(name: str, part: str, points: float, verdict: str, harm: str) -> Outcome:
+    return Outcome(name, part, round(points, 6), verdict == Verdict.PASSED, harm)
 
 
 def load_lazily(path: Path) -> Result | None:
@@ -53,11 +62,16 @@ def load_lazily(path: Path) -> Result | None:
     table = read_json(path)
     if table is None:
         return None
-    if not isinstance(table.get("score"), (int, float)):
-        return parse(table, path)
+    try:
+        outcomes = [
+            _outcome(t["name"], t["part"], t["max"], t["verdict"], t.get("harm", ""))
+            for t in table["tests"]
+        ]
+    except (KeyError, TypeError):
+        return parse(table, path)  # reports the problem
     result = parse(table | {"tests": []}, path, LazyResult)
     assert isinstance(result, LazyResult)
-    result.path, result.stored_score = path, round(table["score"], 6)
+    result.path, result.stored_outcomes = path, outcomes
     del result.tests
     return result
 

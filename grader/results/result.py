@@ -13,7 +13,7 @@ import json
 import os
 import re
 import uuid
-from collections.abc import Collection
+from collections.abc import Sequence
 from dataclasses import asdict, dataclass, field, replace
 from datetime import datetime, timezone
 from pathlib import Path
@@ -22,15 +22,9 @@ from typing import Any, Literal
 from grader.common.errors import GraderError, StoreError
 from grader.common.students import Platform, Receipt, Student
 from grader.common.text import cut, storable
-from grader.results.allowance import (
-    Allowance,
-    for_earlier_points,
-    for_parts,
-    omitted_parts,
-)
-from grader.results.deduction import Deduction, for_harm
-from grader.results.statuses import BuildStatus, Fault, Kind, Status, Verdict, Waiver
-from labs.course.lab import Lab, total
+from grader.results.score import Allowance, Deduction, Outcome, Scheme, breakdown
+from grader.results.statuses import BuildStatus, Fault, Kind, Status, Verdict
+from labs.course.lab import Lab
 
 SCHEMA = 1
 HISTORY_MAX = 50
@@ -94,8 +88,6 @@ class TestResult:
     fault: Fault | None = None  # set only for an infrastructure error
     harm: str = ""  # the harm that a failure showed, such as "lost write"
     unimplemented: bool = False  # whether the test reached a function that is a stub
-    # Set by grades/waivers.py when results are read. Not stored.
-    waiver: Waiver | None = None
 
     __test__ = False
 
@@ -154,7 +146,7 @@ class Result:
     remarks: list[str] = field(default_factory=list)
     # True for the unmodified starter. The last remark then tells the student about it.
     untouched: bool = False
-    folder: str = ""
+    folder: str = ""  # the download's path, unless the result is in a course
     receipt: Receipt = Receipt()
     # The content hash of each submitted file, by name (see file_store.py).
     stored: dict[str, str] = field(default_factory=dict)
@@ -162,9 +154,11 @@ class Result:
     # The content hash of each other file for the marker, by name.
     attachments: dict[str, str] = field(default_factory=dict)
     tests: list[TestResult] = field(default_factory=list)
-    deduction: Deduction | None = None  # kept up to date by add()
-    earlier_package: bool = False  # whether the student started from an earlier package
-    allowance: Allowance | None = None  # kept up to date by add()
+    earlier_package: bool = False  # whether the files look like an earlier package's
+    # The score without the instructor's decisions. settle() updates these three fields.
+    score: float = 0
+    deduction: Deduction | None = None
+    allowance: Allowance | None = None
     spent_ms: int = 0
     graded_at: str = ""
     history: list[dict[str, Any]] = field(default_factory=list)
@@ -184,20 +178,8 @@ class Result:
         )
 
     @property
-    def score(self) -> float:
-        deducted = self.deduction.points if self.deduction else 0
-        allowed = self.allowance.points if self.allowance else 0
-        return total([*(test.points for test in self.tests), -deducted, allowed])
-
-    @property
-    def deduction_reason(self) -> str:
-        """The explanation of a grade's deduction, or "" if there is none."""
-        return self.deduction.reason if self.deduction and self.counts else ""
-
-    @property
-    def allowance_reason(self) -> str:
-        """The explanation of a grade's allowance, or "" if there is none."""
-        return self.allowance.reason if self.allowance and self.counts else ""
+    def outcomes(self) -> Sequence[Outcome]:
+        return [Outcome(t.name, t.part, t.max, t.passed, t.harm) for t in self.tests]
 
     @property
     def key(self) -> tuple[str, str, str, str, str]:
@@ -210,7 +192,7 @@ class Result:
     def tests_of(self, lab: Lab) -> list[TestResult | None]:
         """Returns one item per test of the lab, in the lab's order. The item is None
         for a test that has not run."""
-        by_name = {test.name: test for test in self.tests}
+        by_name = {lab.current_name(test.name): test for test in self.tests}
         return [by_name.get(test.name) for test in lab.tests]
 
     def add(self, test: TestResult, lab: Lab) -> None:
@@ -218,38 +200,19 @@ class Result:
         kept = [t for t in self.tests if t.name != test.name]
         test.message = cut(storable(test.message))
         self.tests = sorted([*kept, test], key=lambda t: order.get(t.name, 0))
-        self.update_score(lab)
-
-    def update_score(self, lab: Lab) -> None:
-        """Computes the deduction and the allowance from the tests."""
-        self.allowance = None
-        failures = [(test.harm, test.max) for test in self.tests if test.harm]
-        self.deduction = for_harm(lab, failures, total(t.points for t in self.tests))
-        if self.earlier_package and total(t.max for t in self.tests) == self.max:
-            self._grant_allowance(lab)
-
-    def _grant_allowance(self, lab: Lab) -> None:
-        def without(parts: Collection[str]) -> list[TestResult]:
-            return [test for test in self.tests if test.part not in parts]
-
-        added = tuple(part.id for part in lab.added_parts)
-        omitted = omitted_parts(
-            added, lambda parts: _score(lab, without(parts), self.max)[:2]
-        )
-        score, of, self.deduction = _score(lab, without(omitted), self.max)
-        unscaled = self.score
-        if omitted:
-            self.allowance = for_parts(omitted, score, of, self.max, unscaled)
-        reweighted = [_with_earlier_points(lab, test) for test in without(added)]
-        score, of, _ = _score(lab, reweighted, self.max)
-        if of > 0:
-            earlier = for_earlier_points(added, score, of, self.max, unscaled)
-            if total([unscaled, earlier.points]) > self.score:
-                self.allowance = earlier
 
     def settle(self, lab: Lab, note: str = "") -> None:
-        """Updates the status and the timestamp to reflect the current verdicts."""
+        """Updates the score, the status and the timestamp to reflect the verdicts."""
         verdicts = {test.name: test.verdict for test in self.tests}
+        unfinished = [
+            Outcome(test.name, test.part, test.points, passed=False)
+            for test in lab.tests
+            if test.name not in verdicts
+        ]
+        outcomes = [*self.outcomes, *unfinished]
+        found = breakdown(outcomes, Scheme(lab), earlier_package=self.earlier_package)
+        self.score = found.tests or 0
+        self.deduction, self.allowance = found.deduction, found.allowance
         if Verdict.INFRA_ERROR in verdicts.values() or (
             self.build is not None and self.build.status == BuildStatus.INFRA_ERROR
         ):
@@ -266,6 +229,7 @@ class Result:
 
     def summary(self) -> dict[str, Any]:
         deduction = {"deduction": asdict(self.deduction)} if self.deduction else {}
+        harms = {test.name: test.harm for test in self.tests if test.harm}
         return {
             "submission": self.submission,
             "grader": self.grader,
@@ -276,12 +240,13 @@ class Result:
             "max": self.max,
             "tests": {test.name: test.points for test in self.tests},
             **deduction,
+            **({"harms": harms} if harms else {}),
         }
 
     def json(self) -> dict[str, Any]:
         table = asdict(self)
         table["sandbox"] = {"level": table.pop("level"), "reason": table.pop("reason")}
-        table.update(schema=SCHEMA, complete=self.complete, score=self.score)
+        table.update(schema=SCHEMA, complete=self.complete)
         table["receipt"] = {k: value for k, value in table["receipt"].items() if value}
         for parent, key in (
             *((table["student"], key) for key in ("canvas", "participant", "group")),
@@ -297,11 +262,7 @@ class Result:
             (table, "deduction"),
             (table, "earlier_package"),
             (table, "allowance"),
-            *(
-                (t, key)
-                for t in table["tests"]
-                for key in ("harm", "unimplemented", "waiver")
-            ),
+            *((t, key) for t in table["tests"] for key in ("harm", "unimplemented")),
             *((each, "fault") for each in (table["build"], *table["tests"]) if each),
         ):
             if not parent[key]:
@@ -358,24 +319,6 @@ def _parse_build(table: dict[str, Any]) -> Build:
     return build
 
 
-def _score(
-    lab: Lab, tests: list[TestResult], maximum: float
-) -> tuple[float, float, Deduction | None]:
-    """Returns the score, the maximum and the deduction if only `tests` count. `maximum`
-    is the value of all of the lab's tests."""
-    earned, of = total(t.points for t in tests), total(t.max for t in tests)
-    failures = [(test.harm, test.max) for test in tests if test.harm]
-    deduction = for_harm(lab, failures, earned, maximum - of)
-    return total([earned, -deduction.points if deduction else 0]), of, deduction
-
-
-def _with_earlier_points(lab: Lab, test: TestResult) -> TestResult:
-    earlier = lab.by_name[test.name].earlier if test.name in lab.by_name else None
-    if earlier is None or test.max == 0:  # a dropped test stays dropped
-        return test
-    return replace(test, points=earlier * test.points / test.max, max=earlier)
-
-
 def _parse_allowance(table: dict[str, Any] | None) -> Allowance | None:
     if table is None:
         return None
@@ -410,6 +353,7 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
             lab_version=table["lab_version"],
             seed=table["seed"],
             max=table["max"],
+            score=round(table.get("score") or 0, 6),
             status=Status.lenient(table["status"]),
             note=table["note"],
             spent_ms=table["spent_ms"],

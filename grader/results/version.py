@@ -16,6 +16,7 @@ from grader.common.students import Student
 from grader.results.result import Result
 from grader.results.statuses import Status
 from labs.course.lab import ROOT, SUITES, Lab
+from labs.course.syllabus import lab_toml
 
 # Paths under grader/ whose code cannot change a grade. Everything else is hashed, so a
 # new file or folder affects the version unless it is listed here.
@@ -33,6 +34,7 @@ _NOT_HASHED = (
     "grading/sharding.py",
     "grading/written_work.py",
     "intake/answers_file.py",
+    "intake/survey.py",
     "packaging/",
     "results/folders.py",
     "results/reader.py",
@@ -41,7 +43,13 @@ _NOT_HASHED = (
 )
 # Modules of labs/course/ that can change a grade. They define the default limits, and
 # the starter and reference files that submissions are compared with.
-_HASHED_COURSE_MODULES = ("lab.py", "merged_source.py", "starter.py", "syllabus.py")
+_HASHED_COURSE_MODULES = (
+    "editions.py",
+    "lab.py",
+    "merged_source.py",
+    "starter.py",
+    "syllabus.py",
+)
 
 
 @cache
@@ -93,8 +101,7 @@ def lab_version(lab: Lab, options: Options) -> str:
     kit = options.kit
     if not kit.is_dir():
         raise GraderError(f"there is no kit at {kit}; build it with 'make kit'")
-    files = [("lab.toml", lab.path)]
-    files += [
+    files = [
         (suite, judge_path(options.judges, lab, suite))
         for suite in SUITES
         if lab.of(suite)
@@ -108,7 +115,7 @@ def lab_version(lab: Lab, options: Options) -> str:
         for path in sorted(kit.rglob("*"))
         if path.is_file()
     ]
-    return _hash_files(files)
+    return hashlib.sha256((lab_toml(lab) + _hash_files(files)).encode()).hexdigest()
 
 
 # In a Gradescope package, this file holds the value of --seed that was given when the

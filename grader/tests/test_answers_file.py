@@ -218,7 +218,7 @@ def test_answers_survive_a_resubmission_without_them(
 
 
 def test_answers_do_not_need_the_download(course: Course) -> None:
-    (course.add_submission("ada") / "answers.md").write_bytes(FILLED)
+    write_files(course.add_submission("ada"), {"answers.md": FILLED, "plot.png": PNG})
     grade(course)
     shutil.rmtree(course.submissions)
     change_the_tests(course)
@@ -227,6 +227,7 @@ def test_answers_do_not_need_the_download(course: Course) -> None:
     assert call(course, "collect", f"--add={other}") == 0
     assert call(course, "extract", "ada") == 0
     assert (course.out / "extracted/ada/answers.md").read_bytes() == FILLED
+    assert (course.out / "extracted/ada/plot.png").read_bytes() == PNG
     (course.out / "files" / course.result("ada").answers).write_text("damaged")
     with pytest.raises(StoreError, match="grade the download again"):
         stored(course)

@@ -15,6 +15,7 @@ from grader.cli import examples
 from grader.grades.class_results import Entry, LabResults, Row
 from grader.grades.pages import answers_page
 from grader.results import file_store
+from grader.results.score import Scheme
 from grader.tests.conftest import Course, call
 from grader.tests.test_outputs import graded
 from grader.tests.test_pages import text_of
@@ -196,7 +197,9 @@ def test_a_group_is_shown_once(course: Course) -> None:
         if answer:
             text = filled_file(course.lab, [answer]).encode()
             result.answers = file_store.save_one(course.out, text)
-        rows.append(Row(result.student, (Entry(course.lab, result, team=team),)))
+        rows.append(
+            Row(result.student, (Entry(Scheme(course.lab), result, team=team),))
+        )
     lab_results = LabResults(course.lab, [], folder=course.out)
     assert answers_page.write(lab_results, rows, 0, course.out)
     assert sections(course)[0].endswith("ada; bo Ours cy Mine")
@@ -213,6 +216,7 @@ def test_a_damaged_file_affects_only_its_student(course: Course) -> None:
 
 def test_malformed_questions_do_not_stop_grading(course: Course, pool: Path) -> None:
     submit(course, "ada", "Ada one")
+    grade(course)
     pool.write_text("## Written questions\n\n### Unfinished\n")
     forget_questions()
     grade(course)

@@ -53,11 +53,12 @@ def test_the_examples_in_the_template_are_valid(course: Course) -> None:
     assert adjustments.load(course.out).students == {}
     text = re.sub(r"(?m)^# (?=\w+ = |\[)", "", adjustments.TEMPLATE)
     for encoding in ("utf-8", "utf-8-sig", "utf-16"):
-        (course.out / adjustments.NAME).write_text(text, encoding, newline="\r\n")
+        (course.out / "adjustments.toml").write_text(text, encoding, newline="\r\n")
         loaded = adjustments.load(course.out)
         assert loaded.students["jdoe"].bonus == 5
-        assert loaded.is_late("2026-09-30T23:59:01")
-        assert not loaded.is_late("2026-09-30T23:59:00")
+        own = loaded.students["jdoe"]
+        assert loaded.is_late(own, "2030-10-08T00:00:00", flagged=False)
+        assert not loaded.is_late(own, "2030-10-07T23:59:59", flagged=True)
 
 
 @pytest.mark.parametrize(
@@ -70,17 +71,23 @@ def test_the_examples_in_the_template_are_valid(course: Course) -> None:
         ("[ada]\nscore = nan", "score must be a number"),
         ("[ada]\nscore = true", "score must be a number"),
         ("[ada]\nscore = -5", "use bonus to subtract"),
-        ("[ada]\n[ada]", "only one section"),
+        ("[ada]\nscore = 1\n[ada]\nscore = 2", "is 1 in .* and 2 in .*delete one"),
+        ("[bo]\n[ada]\nscore = 1\nscore = 2", "line 4: .*appears twice"),
+        ("[ada]\nbonus = 1,5\n[bo]", "line 2: 'bonus = 1,5' .*decimal point"),
+        ("[ada]\nbonus = .5", "decimal point"),
+        ("[ada]\nbonus =", "add a value"),
+        ("[ada]\nexcused = True", "lower case"),
+        ("[ada]\n<<<<<<< HEAD\nbonus = 1", "merge conflict"),
         ("[ada]\ncomment = “Nice”", "straight double quotes"),
         ('due = "Monday"', "without quotes"),
-        ("[ada]\ndue = 2026-09-30", "above the first section"),
+        ("due = 2026-09-30 23:59", "with seconds"),
         ("{\\rtf1 ", "save it as plain text"),
     ],
 )
 def test_an_invalid_adjustment_is_explained(
     course: Course, text: str, words: str
 ) -> None:
-    (course.root / adjustments.NAME).write_text(text)
+    (course.root / "adjustments.toml").write_text(text)
     with pytest.raises(GraderError, match=words):
         adjustments.load(course.root)
 
@@ -224,8 +231,7 @@ def test_a_test_is_dropped_passed_and_restored(course: Course, capsys: Any) -> N
     assert "40 of 50" in page(course, "ada") and "dropped this" in page(course, "ada")
     assert "Hidden test 2 (part B)" in page(course, "ada")
     assert HIDDEN[0] not in page(course, "ada")
-    assert call(course, "diff") == 0
-    assert f"{HIDDEN[0]} is dropped" in capsys.readouterr().out
+    assert f"{HIDDEN[0]} is now dropped" in capsys.readouterr().err
     assert scores(f"--pass-test={HIDDEN[0]}") == ["70", "60", "70"]
     assert (course.out / "results/ada.json").read_bytes() == stored
     change_the_tests(course)
@@ -278,7 +284,8 @@ def test_deleting_a_test_from_lab_toml_keeps_the_numbers(
         as_earlier_release(course)
     table = rf'\[\[test\]\]\nname = "{HIDDEN[0]}"\n(.+\n)+'
     course.lab.path.write_text(re.sub(table, "", course.lab.path.read_text()))
-    assert call(course, "regrade") == call(course, "report") == 0
+    update = ["--update=points"] * earlier_release  # such a class keeps its points
+    assert call(course, "regrade", *update) == call(course, "report") == 0
     assert re.findall(r"Hidden test \d", page(course, "ada")) == ["Hidden test 2"]
     assert call(course, "diff") == 0
     assert f"{HIDDEN[0]}: 20 -> -" in capsys.readouterr().out

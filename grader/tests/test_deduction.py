@@ -8,11 +8,11 @@ from dataclasses import replace
 
 import pytest
 
-from grader.results.deduction import for_harm
 from grader.results.reader import results_in
+from grader.results.score import Deduction, Outcome, Scheme, breakdown
 from grader.tests.conftest import HIDDEN, Course, call
 from labs.course.errors import UserError
-from labs.course.lab import lab_of, load_lab
+from labs.course.lab import Lab, lab_of, load_lab
 from labs.course.syllabus import Syllabus, chosen, lab_toml
 
 LOST = "Ring.Finds harm lost write\n"  # the test is worth 10 of 70 points
@@ -47,13 +47,19 @@ def test_harmful_failures_together_cost_the_share(course: Course) -> None:
     assert {student: course.result(student).score for student in expected} == scores
     assert {r.student.name: r.score for r in results_in(course.out)} == scores
     assert course.result("enough").deduction is None
-    assert "another 10." in course.result("floor").deduction_reason
+    assert "another 10." in str(course.result("floor").deduction)
     assert "harm" not in json.dumps(course.result("harmless").json()["tests"])
+
+
+def deduction_for(lab: Lab, lost: float) -> Deduction | None:
+    passed = Outcome("Ring.Opens", "A", lab.points - lost, True)
+    failed = Outcome("Ring.Finds", "A", lost, False, "lost write")
+    return breakdown([passed, failed], Scheme(lab)).deduction
 
 
 def test_the_share_applies_to_the_selected_parts() -> None:
     lab = chosen(lab_of("lab3"), Syllabus("core", ("A", "B", "C")))
-    deduction = for_harm(lab, [("lost write", 1)], lab.points - 1)
+    deduction = deduction_for(lab, 1)
     assert lab.points < lab_of("lab3").points
     assert deduction is not None
     assert 0 <= round(deduction.points + 1 - lab.points / 10, 6) < 0.01
@@ -65,7 +71,7 @@ def test_the_share_survives_customization(course: Course, share: float) -> None:
     lab = with_share(course, share).lab
     lab.path.write_text(lab_toml(lab))
     assert load_lab(lab.path).harm_share == share
-    assert (for_harm(lab, [("lost write", 10)], 60) is None) == (share == 0)
+    assert (deduction_for(lab, 10) is None) == (share == 0)
 
 
 @pytest.mark.parametrize("share", [10, -0.1, '"10%"', "true", "nan"])

@@ -20,7 +20,7 @@ from grader.results.statuses import Kind
 from grader.tests.conftest import Course
 from grader.tests.fake_backend import FakeBackend
 from grader.tests.test_platforms import write_files
-from labs.course import syllabus
+from labs.course import frozen, syllabus
 from labs.course.errors import UserError
 from labs.course.lab import ROOT, TRACKS, Lab, all_labs, load_lab
 from labs.course.syllabus import Syllabus, chosen
@@ -29,6 +29,7 @@ EDITION = "/* Package edition 2. Keep this line. */\n"
 SOLUTION = "/* @solution {} */\nint f(void);\n/* @starter\n// yours\n@end */\n"
 EVERY_TRACK = 'added = ["core", "full"]\nadded_files = ["extra.c"]\n'
 CORE_ONLY = 'added = ["core"]\nadded_files = ["extra.c"]\n'
+LENIENT = "--earlier-packages=yes"
 # Part A is worth 40 points, and part B, which is in extra.c, is worth 30.
 FAILS_IN_A, FAILS_IN_B = "Ring.Finds fail\n", "Lists.Walk fail\n"
 
@@ -76,7 +77,7 @@ def test_added_parts_count_only_if_they_raise_the_percentage(course: Course) -> 
     submit(course, "harmful", "Lists.Walk harm lost write", "int extra;")
     submit(course, "current", EDITION + FAILS_IN_B, "int extra;")
     submit(course, "incomplete", EDITION)
-    run(course, "grade")
+    run(course, "grade", LENIENT)
     assert gradebook(course) == {
         "Possible": "70",
         "complete": "70",
@@ -95,29 +96,55 @@ def test_added_parts_count_only_if_they_raise_the_percentage(course: Course) -> 
     assert "Started from an earlier package (4)" in overview
 
 
-def reweight(course: Course, keys: str) -> Course:
-    """Gives Ring.Finds 10 more points than before, with more `keys`."""
+def reweight(course: Course, track: str) -> Course:
+    """Makes Ring.Finds worth 10 more points than in the earlier edition."""
+    table = frozen.to_toml(frozen.freeze(course.lab, Syllabus()))
+    table = table[table.index("[points") :].replace("[points", f"[{track}")
+    (course.lab.home / "edition1.toml").write_text(table)
     text = course.lab.path.read_text()
     start = text.index("points = 10", text.index('"Ring.Finds"'))
-    course.lab.path.write_text(f"{text[:start]}{keys}points = 20{text[start + 11 :]}")
+    course.lab.path.write_text(f"{text[:start]}points = 20{text[start + 11 :]}")
     return replace(course, lab=load_lab(course.lab.path))
 
 
-@pytest.mark.parametrize(
-    "keys, words", [("earlier = 10\n", []), ("earlier_core = 10\n", ["--track=core"])]
-)
-def test_changed_points_count_only_if_they_raise_the_percentage(
-    course: Course, keys: str, words: list[str]
+@pytest.mark.parametrize("without_comment, maximum", [(1, 80), (2, 80), (3, 40)])
+def test_the_majority_decides_the_edition_for_everybody(
+    course: Course, without_comment: int, maximum: int
 ) -> None:
-    course = reweight(with_part_b(course, ""), keys)
+    course = reweight(with_part_b(course, EVERY_TRACK), "full")
+    students = ["ada", "bo", "cy", "di"]
+    for index, student in enumerate(students):
+        comment = EDITION * (index >= without_comment)
+        submit(course, student, comment + FAILS_IN_A + FAILS_IN_B, "int extra;")
+    run(course, "grade", "--only=ada")
+    run(course, "grade")
+    score = "30" if maximum == 40 else "50"
+    expected = {"Possible": str(maximum)} | dict.fromkeys(students, score)
+    assert gradebook(course) == expected
+    differing = min(without_comment, 4 - without_comment)
+    overview = (course.out / "overview.html").read_text()
+    assert f"Files from another edition of the package ({differing})" in overview
+    # Once the class has grades, no majority changes its edition.
+    for student in students:
+        comment = EDITION * (maximum == 40)
+        submit(course, student, comment + FAILS_IN_A + FAILS_IN_B, "int extra;")
+    run(course, "grade")
+    assert gradebook(course) == expected
+
+
+@pytest.mark.parametrize("track", TRACKS)
+def test_changed_points_count_only_if_they_raise_the_percentage(
+    course: Course, track: str
+) -> None:
+    course, words = reweight(with_part_b(course, ""), track), [f"--track={track}"]
     submit(course, "lost", FAILS_IN_A, "int extra;")
     submit(course, "gained", FAILS_IN_B, "int extra;")
     submit(course, "current", EDITION + FAILS_IN_A, "int extra;")
-    run(course, "grade", *words)
+    run(course, "grade", LENIENT, *words)
     # With the earlier points, either failure leaves 60 of 70.
     expected = {"Possible": "80", "lost": "68.57", "gained": "70", "current": "60"}
     assert gradebook(course) == expected
-    assert "60 of 70 such points" in (course.out / "students/lost.html").read_text()
+    assert "60 of 70 points" in (course.out / "students/lost.html").read_text()
     assert course.result("gained").allowance is None
     run(course, "report", "--drop-test=Ring.Finds")
     assert gradebook(course)["lost"] == "60"
@@ -140,7 +167,7 @@ def test_the_reference_never_earns_points(course: Course) -> None:
     course = with_part_b(course, EVERY_TRACK)
     names = [test.name for test in course.lab.of(part="A")]
     submit(course, "ada", "".join(f"{name} fail\n" for name in names))
-    run(course, "grade")
+    run(course, "grade", LENIENT)
     result = course.result("ada")
     assert result.score == 0
     assert {test.kind for test in result.tests if test.part == "B"} == {Kind.UNWRITTEN}
@@ -150,14 +177,14 @@ def test_the_deduction_is_a_share_of_the_parts_that_count(course: Course) -> Non
     course = with_part_b(course, EVERY_TRACK)
     course.lab.path.write_text("harm_share = 0.5\n" + course.lab.path.read_text())
     submit(course, "ada", "Ring.Finds harm lost write")
-    run(course, "grade")
+    run(course, "grade", LENIENT)
     assert course.result("ada").score == 35
 
 
 def test_waivers_apply_before_the_scaling(course: Course) -> None:
     course = with_part_b(course, EVERY_TRACK)
     submit(course, "ada", FAILS_IN_A)
-    run(course, "grade", "--drop-test=Ring.Finds")
+    run(course, "grade", LENIENT, "--drop-test=Ring.Finds")
     assert gradebook(course) == {"Possible": "60", "ada": "60"}
 
 
@@ -186,14 +213,14 @@ def test_which_parts_are_new_is_remembered(
 ) -> None:
     course = with_part_b(course, keys)
     submit(course, "ada", "")
-    run(course, "grade", *words)
+    run(course, "grade", LENIENT, *words)
     submit(course, "bo", "")
     run(course, "grade")
     assert gradebook(course) == {"Possible": "70", "ada": score, "bo": score}
 
 
 @pytest.mark.parametrize("track", TRACKS)
-def test_a_class_that_an_earlier_release_graded(course: Course, track: str) -> None:
+def test_an_added_part_counts_only_after_a_regrade(course: Course, track: str) -> None:
     old = with_part_b(course, "core = false\n")
     if track == "full":
         text = old.lab.path.read_text().replace(', "extra.c"', "")
@@ -203,25 +230,22 @@ def test_a_class_that_an_earlier_release_graded(course: Course, track: str) -> N
     submit(old, "bo", FAILS_IN_A)
     submit(old, "cy", FAILS_IN_A)
     run(old, "grade", f"--track={track}")
-    if track == "core":
-        stored = old.out / "lab.toml"
-        stored.write_text(stored.read_text().replace("whole_track = true\n", ""))
     (old.out / "adjustments.toml").write_text("[cy]\nscore = 20\n")
     new = with_part_b(course, EVERY_TRACK if track == "full" else CORE_ONLY)
     run(new, "report")
     assert gradebook(new) == {"Possible": "40", "ada": "40", "bo": "30", "cy": "20"}
-    (old.out / "adjustments.toml").write_text("[cy]\nscore = 35\n")
-    run(new, "grade", "--only=ada")
-    expected = {"Possible": "70", "ada": "70", "bo": "52.50", "cy": "35"}
-    assert gradebook(new) == expected
+    run(new, "grade", "--only=ada", LENIENT)
+    assert gradebook(new) == {"Possible": "40", "ada": "40", "bo": "30", "cy": "20"}
     shutil.rmtree(new.submissions)
     run(new, "regrade")
-    assert gradebook(new) == expected
+    assert gradebook(new) == {"Possible": "70", "ada": "70", "bo": "52.50", "cy": "20"}
     overview = (new.out / "overview.html").read_text()
     assert "the maximum was 40" in overview and "Grades that fell" not in overview
 
 
-@pytest.mark.parametrize("words, score", [([], 52.5), (["--earlier-packages=no"], 30)])
+@pytest.mark.parametrize(
+    "words, score", [([], 0), ([LENIENT], 52.5), (["--earlier-packages=no"], 30)]
+)
 def test_gradescope(course: Course, words: list[str], score: float) -> None:
     course = with_part_b(course, EVERY_TRACK)
     folder = write_files(course.root / "gs", {"submission/ring.c": FAILS_IN_A.encode()})
@@ -281,7 +305,7 @@ def test_new_starters_next_to_earlier_work(
     lab: Lab, folder: str, tmp_path: Path
 ) -> None:
     starters = {name: syllabus.starter_of(lab, name) for name in lab.files}
-    source = Source(person("ada"), tmp_path)
+    source, lab = Source(person("ada"), tmp_path), replace(lab, earlier_packages=True)
     write_files(tmp_path, {f"{folder}/{n}": t.encode() for n, t in starters.items()})
     assert not read_submission(source, lab).earlier_package
     older = {

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from grader.grades import adjustments, class_results
+from grader.grades import class_results
 from grader.grades.marks import table_to_paste
 from grader.tests.conftest import Course, call
 from grader.tests.test_decisions import page
@@ -34,7 +34,7 @@ CANVAS = (
 
 
 def write(course: Course, text: str) -> None:
-    (course.out / adjustments.NAME).write_text(text)
+    (course.out / "adjustments.toml").write_text(text)
 
 
 def table(path: Path) -> dict[str, list[str]]:
@@ -102,7 +102,7 @@ def test_an_unmarked_student_is_not_exported(graded: Course, capsys: Any) -> Non
     [
         ("[ada]\nscore = 35", [], ["44.50", "35"]),
         ("[ada]\nbonus = 3", [], ["72.50", "63"]),
-        ("[ada]\nbonus = -65", [], ["4.50", "0"]),
+        ("[ada]\nbonus = -65", [], ["9.50", "0"]),
         ("[ada]\nexcused = true", [], ["EX", "EX"]),
         ("", ["--drop-test=Ring.Opens"], ["59.50", "50"]),
     ],
@@ -161,7 +161,7 @@ def test_students_may_be_named_like_the_tables(course: Course) -> None:
         ("[checkoff]\npoints = 2\na.okoro = 1", 'needs quotes, as in "a.okoro" = 1'),
         ("[checkoff]\npoints = 2\nadda = 1", "remove that line (similar names: ada)"),
         ("[checkoff]\npoints = 2\nada = 1\nAda = 2", "has two lines for ada"),
-        ("[checkoff]\npoints = 2\nada = 1\nada = 2", "one line in each table"),
+        ("[checkoff]\npoints = 2\nada = 1\nada = 2", "appears twice"),
         ("[written.4]\npoints = 2", "[written.4] is unknown; use [written.1]"),
         ("[written]\npoints = 2", "[written] is unknown; use [written.1]"),
         ("[check-off]\npoints = 2", "'check-off' is not a table of marks"),

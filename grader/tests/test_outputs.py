@@ -31,6 +31,7 @@ from grader.grading.progress import remark
 from grader.results import result as results
 from grader.results.reader import everything
 from grader.results.result import Build, Measure, Result, TestResult, load
+from grader.results.score import Scheme
 from grader.results.statuses import BuildStatus, Kind, Status, Verdict
 from grader.tests.conftest import HIDDEN, PUBLIC, Course
 from grader.tests.fake_backend import FakeBackend
@@ -121,7 +122,7 @@ def test_golden_files(course: Course) -> None:
         ).decode(),
     )
     golden("gradebook.csv", gradebook.to_csv([lab_results(course.lab, result)]))
-    golden("junit.xml", junit.to_xml([result]).decode())
+    golden("junit.xml", junit.to_xml([row(course.lab, result)]).decode())
 
 
 def student_outputs(result: Result, lab: Lab) -> list[str]:
@@ -356,7 +357,7 @@ def test_junit_is_well_formed_xml(course: Course) -> None:
     result = graded(
         course.lab, {"Ring.Finds": EVIL, HIDDEN[0]: "\ufffe\x01"}, name=EVIL
     )
-    tree = xml.fromstring(junit.to_xml([result]))
+    tree = xml.fromstring(junit.to_xml([row(course.lab, result)]))
     assert len(list(tree.iter("testcase"))) == 5
     assert len(list(tree.iter("failure"))) == 2
 
@@ -385,7 +386,7 @@ def test_gradescope_run(course: Course, capsys: Any) -> None:
 
 
 def test_gradescope_reports_labs_that_were_not_submitted(course: Course) -> None:
-    entries = (Entry(course.lab, None), Entry(course.lab, None))
+    entries = (Entry(Scheme(course.lab), None), Entry(Scheme(course.lab), None))
     table = gradescope_results.results_json(Row(Student("Ada", "ada"), entries))
     assert (table["score"], table["tests"]) == (0, [])
     assert table["output"].count("No files were submitted for this lab.") == 2
@@ -423,8 +424,8 @@ def test_gradescope_package(course: Course, tmp_path: Path) -> None:
 
 
 def test_diff_names_students_and_tests(course: Course) -> None:
-    old = diff.of_result(graded(course.lab, FAILS))
-    new = diff.of_result(graded(course.lab))
+    sides = (lab_results(course.lab, graded(course.lab, f)) for f in (FAILS, None))
+    ((old, new),) = diff.between(*sides).values()
     lines = list(
         diff.lines(
             {
@@ -453,10 +454,10 @@ def test_the_broken_rule_is_reported(course: Course) -> None:
     result = graded(course.lab)
     result.build = Build(BuildStatus.REFUSED, log)
     rule = "breaks a rule: ring.c:95: the attribute 'constructor' changes how the code"
-    assert class_statistics.review_reasons(Entry(course.lab, result))[0].startswith(
-        rule
-    )
-    assert remark(result).strip().startswith(rule)
+    assert class_statistics.review_reasons(Entry(Scheme(course.lab), result))[
+        0
+    ].startswith(rule)
+    assert remark(result, None).strip().startswith(rule)
     assert "Your code breaks a rule" in student_page(row(course.lab, result))
 
 
@@ -490,7 +491,7 @@ def test_diff_omits_tests_with_unchanged_outcomes() -> None:
     assert list(diff.lines({("a", "Ada"): (old, same)})) == ["0 changed, 1 unchanged."]
     assert list(diff.lines({("a", "Ada"): (old, less)}))[:2] == [
         "Ada: 9 -> 8  (-1)",
-        "    the point values of the tests changed",
+        "    the point values, adjustments or marks changed",
     ]
     assert list(diff.lines({("a", "Ada"): (old, lost)}))[1:-1] == [
         "    A.New: - -> 0",
@@ -596,7 +597,7 @@ def test_views_of_unfinished_results(course: Course) -> None:
     result = graded(course.lab)
     result.tests = result.tests[:2]
     result.settle(course.lab)
-    seen = view(result, course.lab)
+    seen = view(*row(course.lab, result).entries)
     assert [t.status for t in seen.tests] == ["passed"] * 2 + ["not run"] * 3
     assert "is not finished yet" in seen.note
 

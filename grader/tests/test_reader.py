@@ -9,8 +9,8 @@ import pytest
 
 from grader.common.errors import GraderError
 from grader.common.students import Student
-from grader.grades.class_results import row
 from grader.grades.pages.class_statistics import collect_statistics, table_context
+from grader.grades.class_results import row
 from grader.grades.visibility import view
 from grader.results.reader import everything, with_tests
 from grader.results.result import Measure, Result, TestResult, load
@@ -70,7 +70,7 @@ def test_lazy_and_eager_loading_agree(course: Course, indent: int | None) -> Non
         eager = load(course.out / f"results/{lazy.student.file}.json")
         assert eager is not None
         assert (lazy.score, lazy.tests) == (eager.score, eager.tests)
-        assert view(lazy, lab) == view(eager, lab)
+        assert view(*row(lab, lazy).entries) == view(*row(lab, eager).entries)
 
 
 def test_a_loaded_copy_leaves_the_original_without_tests(course: Course) -> None:

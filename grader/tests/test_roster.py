@@ -15,6 +15,7 @@ from grader.grades import attention, import_file, roster
 from grader.grades.class_results import LabResults
 from grader.results.result import Result
 from grader.results.statuses import Status
+from grader.results.statuses import Verdict
 from grader.tests.conftest import Course
 from grader.tests.test_outputs import graded
 
@@ -33,7 +34,9 @@ TABLE = f"""{HEADER}
 
 def result(course: Course, name: str, score: float = 70, **known: str) -> Result:
     found = graded(course.lab)
-    found.tests[0].points = score - sum(t.points for t in found.tests[1:])
+    passed = replace(found.tests[0], points=score, max=score)
+    failed = replace(found.tests[1], points=0, max=70 - score, verdict=Verdict.FAILED)
+    found.tests = [passed, failed]
     return replace(found, student=Student(name, known.pop("file", name), **known))
 
 

@@ -12,6 +12,7 @@ import pytest
 from grader.cli.autograder import files_of_package
 from grader.common.options import Options
 from grader.common.submission import Submission
+from grader.grades.class_results import row
 from grader.grades.visibility import view
 from grader.grading import scheduler
 from grader.intake.find_submissions import find_submissions
@@ -226,9 +227,9 @@ def test_the_result_lists_the_files_that_were_built(course: Course) -> None:
 def test_student_page_lists_helper_files(course: Course) -> None:
     result = graded(course.lab)
     result.files = ["ring.c"]
-    assert view(result, course.lab).needs == []
+    assert view(*row(course.lab, result).entries).needs == []
     result.files.append("ring_walk.c")
-    (notice,) = view(result, course.lab).needs
+    (notice,) = view(*row(course.lab, result).entries).needs
     assert notice.message == "Graded: ring.c, ring_walk.c."
 
 

@@ -33,6 +33,7 @@ def as_earlier_release(course: Course) -> None:
     """Removes everything that earlier releases did not store."""
     shutil.rmtree(course.out / "files")
     (course.out / "settings.json").unlink()
+    (course.out / "frozen.toml").unlink()
     for path in (course.out / "results").glob("*.json"):
         table = json.loads(path.read_text())
         table.pop("receipt", None)

@@ -63,13 +63,33 @@ def test_parts_are_stored_with_the_results(
         "Ring.SecretlyMinimal",
     }
     assert (project.result("ada").max, points(project.out)) == (40, "40")
-    for args in (["collect"], ["grade", folder], ["regrade"], ["report"]):
+    for args in (
+        ["collect"],
+        ["grade", folder],
+        ["report", "--track=full"],
+        ["regrade"],
+    ):
         call(project, *args)
         assert "stored" in capsys.readouterr().out or args != ["grade", folder]
         assert (project.result("ada").max, points(project.out)) == (40, "40")
-    call(project, "grade", folder, "--track=full")
+    call(project, "grade", folder, "--parts=all")
+    assert "part A to the full track, parts A, B" in capsys.readouterr().err
     assert (project.result("ada").max, points(project.out)) == (70, "70")
-    assert not (project.out / "lab.toml").exists()
+
+
+def test_merging_keeps_the_selection(
+    project: Course, capsys: pytest.CaptureFixture[str]
+) -> None:
+    project.add_submission("ada")
+    call(project, "grade", str(project.submissions), "--track=core", "--parts=A")
+    theirs = project.out.rename(project.root / "theirs")
+    assert call(project, "collect", f"--add={theirs}") == 0
+    assert call(project, "regrade") == 0
+    assert "All grades are up to date" in capsys.readouterr().out
+    assert points(project.out) == "40"
+    call(project, "regrade", "--parts=all")
+    assert call(project, "collect", f"--add={theirs}") == 2
+    assert "was graded with the core track, part A" in capsys.readouterr().err
 
 
 @pytest.mark.parametrize(

@@ -1,4 +1,4 @@
-"""Builds and unpacks the packages of the courses that grader/courses.md recommends."""
+"""Builds and unpacks the packages of the recommended courses."""
 
 from __future__ import annotations
 
@@ -16,9 +16,8 @@ from pathlib import Path
 from unittest import mock
 
 from handouts import build
-from labs.course import starter
-from labs.course.lab import Lab, all_labs, read_toml
-from labs.course.syllabus import chosen, parse
+from labs.course import course_file, starter
+from labs.course.lab import Lab, read_toml
 
 HANDOUTS = Path(__file__).resolve().parents[1]
 ROOT = HANDOUTS.parent
@@ -29,20 +28,11 @@ HUNT = re.compile(r'^HUNT\((\w+), (\w+),[^"]*"([\w-]+)"', re.MULTILINE)
 def recommended() -> dict[str, Lab]:
     """Returns each distinct lab of the recommended courses, keyed by a name like
     lab3-core-ABCD."""
-    return handed_out((ROOT / "grader/courses.md").read_text("utf-8"))
-
-
-def handed_out(text: str) -> dict[str, Lab]:
-    """Like recommended(), for the `make handout` commands in `text`."""
-    found = {}
-    for arguments in re.findall(r"^make handout\b(.*)$", text, re.MULTILINE):
-        given = dict(word.split("=") for word in arguments.split())
-        for lab in all_labs():
-            if lab.id in given.get("LAB", lab.id).split(","):
-                course = chosen(lab, parse(given.get("TRACK"), given.get("PARTS")))
-                parts = "".join(part.id for part in course.parts)
-                found[f"{lab.id}-{course.track}-{parts}"] = course
-    return found
+    return {
+        f"{lab.id}-{lab.track}-{''.join(part.id for part in lab.parts)}": lab
+        for course in course_file.recommended().values()
+        for lab in course.chosen_labs()
+    }
 
 
 @dataclass(frozen=True)

@@ -1,4 +1,4 @@
-"""Checks that the calendars in grader/teaching.md match grader/courses.md."""
+"""Checks that the calendars in grader/teaching.md match the recommended courses."""
 
 from __future__ import annotations
 
@@ -7,7 +7,8 @@ from dataclasses import dataclass
 
 import pytest
 
-from handouts.tests.course_packages import ROOT, handed_out
+from labs.course import course_file
+from labs.course.lab import ROOT
 
 WEEKS = {"Two weeks": 2, "Six weeks": 6, "Ten weeks": 10, "A long project": 14}
 
@@ -47,12 +48,13 @@ def calendar(course: str) -> list[Row]:
 
 
 def parts_of(course: str) -> dict[str, list[str]]:
-    labs = handed_out(sections("courses.md", "##")[course]).values()
+    (name,) = re.findall(r"--course (\S+)", sections("courses.md", "##")[course])
+    labs = course_file.recommended()[name].chosen_labs()
     return {lab.id: [part.id for part in lab.parts] for lab in labs}
 
 
 def test_every_course_has_a_calendar() -> None:
-    assert [name for name in sections("courses.md", "##") if parts_of(name)] == [*WEEKS]
+    assert len(course_file.recommended()) == len(WEEKS)
 
 
 @pytest.mark.parametrize("course", WEEKS)

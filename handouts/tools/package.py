@@ -24,7 +24,7 @@ from pathlib import Path
 from handouts.tools.directives import HandoutError, fill_file, readme
 from labs.course import prebuilt_judges as compiled_judges
 from labs.course import questions
-from labs.course.lab import JUDGE_LIMITS, Lab, load_lab
+from labs.course.lab import JUDGE_LIMITS, Lab, load_lab, total
 from labs.course.syllabus import starter_of, toml_table
 
 # Glob patterns, relative to the repository root. {slug} and {lab} are replaced by the
@@ -88,6 +88,7 @@ WITHHELD = [
     "labs/README.md",
     "tests/harness/README.md",
     "labs/{slug}/lab.toml",
+    "labs/{slug}/edition*.toml",
     "tests/{slug}/unit_hidden.cc",
     "tests/{slug}/*hidden_test.cc",
     "tests/{slug}/stress.cc",
@@ -177,11 +178,12 @@ def selected(lab: Lab) -> list[str]:
 
 
 def public_lab_toml(lab: Lab) -> bytes:
-    """Returns a lab.toml in which the hidden tests are replaced by their total points
-    per part."""
+    """Returns a lab.toml in which the hidden and retired tests are replaced by their
+    total points per part."""
     names = ("id", "slug", "title", "handout", "files", "needs", "harm_share")
     top = {name: getattr(lab, name) for name in names}
-    if lab.origin is not None:
+    # With a track, the judge runs only the listed tests.
+    if lab.origin is not None or load_lab(lab.path).by_name.keys() - lab.by_name.keys():
         top["track"] = lab.track
     if lab.store_lab is not None:  # the other lab's lab.toml is not packaged
         top |= {"store": lab.store, "store_files": lab.store_lab.sources}
@@ -189,14 +191,15 @@ def public_lab_toml(lab: Lab) -> bytes:
     limits = {name: getattr(lab.limits, name) for name in JUDGE_LIMITS}
     lines += ["", "[limits]", *toml_table(limits)]
     for part in lab.parts:
-        hidden = {"hidden_points": lab.points_of("hidden", part.id)}
+        unlisted = [t for t in lab.of(part=part.id) if t.suite == "hidden" or t.retired]
+        hidden = {"hidden_points": total(test.points for test in unlisted)}
         lines += [
             "",
             "[[part]]",
             *toml_table(asdict(part) | {"core": None, "after": None} | hidden),
         ]
-    omitted = dict.fromkeys(("core", "earlier", "earlier_core"))
-    for test in lab.of("public"):
+    omitted = dict.fromkeys(("core", "retired"))
+    for test in (each for each in lab.of("public") if not each.retired):
         table = asdict(test) | omitted | {"hint": test.hint or None}
         lines += ["", "[[test]]", *toml_table(table)]
     return ("\n".join(lines) + "\n").encode()
@@ -311,7 +314,7 @@ def check_compiled(name: str, data: bytes, root: Path) -> None:
 
 
 def check_nothing_leaks(lab: Lab, content: dict[str, bytes]) -> None:
-    full_lab = load_lab(lab.origin) if lab.origin else lab  # includes omitted parts
+    full_lab = load_lab(lab.path)  # includes the tests that this class does not have
     public = {name for test in full_lab.of("public") for name in test.name.split(".")}
     secrets: dict[bytes, str] = {}
     for test in full_lab.of("hidden"):

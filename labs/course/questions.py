@@ -17,7 +17,7 @@ from itertools import zip_longest
 from pathlib import Path
 
 from labs.course.errors import UserError
-from labs.course.lab import Lab
+from labs.course.lab import Lab, Question
 
 FILE_NAME = "answers.md"
 FOLDER = "grader/answers"
@@ -34,16 +34,6 @@ ENTRY = re.compile(
     r"\*\*Rubric\.\*\*\n\n+(?P<rubric>- .+)",
     re.S,
 )
-
-
-@dataclass(frozen=True)
-class Question:
-    lab: str  # the lab's ID
-    title: str
-    parts: frozenset[str]  # a course must include all of these
-    text: str
-    model_answer: str
-    rubric: tuple[str, ...]  # each item is worth one point
 
 
 @cache
@@ -90,6 +80,8 @@ def of_all_labs(root: Path) -> tuple[Question, ...]:
 
 def assigned(lab: Lab) -> tuple[Question, ...]:
     """Returns the questions in the package for the lab's selection of parts."""
+    if lab.questions is not None:
+        return lab.questions
     parts = {part.id for part in lab.parts}
     return tuple(each for each in pool(lab) if each.parts <= parts)[:PER_PACKAGE]
 
@@ -223,6 +215,7 @@ class Index:
 def _index(lab: Lab) -> Index:
     # If two labs use the same title, this lab's question takes precedence.
     known = sorted(of_all_labs(lab.root), key=lambda question: question.lab == lab.id)
+    known += assigned(lab)  # the kit may have changed or deleted these
     return Index(
         dict(enumerate(assigned(lab), 1)),
         {words(each.title): each for each in known},

@@ -19,6 +19,7 @@ from __future__ import annotations
 import argparse
 import json
 import sys
+import tarfile
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass, replace
@@ -28,7 +29,15 @@ from typing import Any
 
 from labs.course import starter
 from labs.course.errors import UserError
-from labs.course.lab import TRACKS, Lab, Limits, all_labs, find_lab, load_lab
+from labs.course.lab import (
+    TRACKS,
+    Lab,
+    Limits,
+    all_labs,
+    find_lab,
+    load_lab,
+    parse_toml,
+)
 
 # Low and high estimates of how many lines of finished C code a student writes per hour,
 # including time for reading and testing.
@@ -45,13 +54,23 @@ class Syllabus:
         """Whether this selects the full track with all parts."""
         return self == Syllabus()
 
+    def __str__(self) -> str:
+        plural = "s" if self.parts[1:] else ""
+        parts = f"part{plural} {', '.join(self.parts)}" if self.parts else "all parts"
+        return f"{self.track} track, {parts}"
+
+    def parts_of(self, lab: Lab) -> tuple[str, ...]:
+        """Returns the IDs of the selected parts of an original lab."""
+        on_track = (part.id for part in lab.parts if part.core or self.track == "full")
+        return self.parts or tuple(on_track)
+
 
 def parse(track: str | None, parts: str | None) -> Syllabus:
     """Parses the values of --track and --parts."""
     if track and track not in TRACKS:
         raise UserError(f"there is no track {track!r}; use core or full")
-    names = [name.strip().upper() for name in (parts or "").split(",")]
-    return Syllabus(track or "full", tuple(sorted({name for name in names if name})))
+    names = {name.strip().upper() for name in (parts or "").split(",")} - {""}
+    return Syllabus(track or "full", () if "ALL" in names else tuple(sorted(names)))
 
 
 def chosen(lab: Lab, syllabus: Syllabus) -> Lab:
@@ -68,7 +87,7 @@ def chosen(lab: Lab, syllabus: Syllabus) -> Lab:
     parts = [
         replace(part, core=True, after=())
         for part in lab.parts
-        if (part.id in syllabus.parts if syllabus.parts else part.core or not core)
+        if part.id in syllabus.parts_of(lab)
     ]
     if syllabus.parts:
         # Earlier packages had every listed part that existed on the full track, and a
@@ -83,26 +102,15 @@ def chosen(lab: Lab, syllabus: Syllabus) -> Lab:
     ids = {part.id for part in parts}
     tests = [test for test in lab.tests if test.part in ids]
     if core:
-        tests = [
-            replace(
-                test,
-                points=test.points if test.core is None else test.core,
-                earlier=test.earlier_core,
-            )
-            for test in tests
-        ]
-    tests = [replace(t, core=None, earlier_core=None) for t in tests if t.points > 0]
+        tests = [t if t.core is None else replace(t, points=t.core) for t in tests]
     customized = replace(
-        lab,
+        lab.with_tests(replace(test, core=None) for test in tests if test.points > 0),
         parts=tuple(parts),
-        tests=tuple(tests),
-        by_name={test.name: test for test in tests},
         track=syllabus.track,
         origin=lab.origin or lab.path,
-        whole_track=not syllabus.parts,
     )
     files = [name for name in lab.files if to_write(customized, name)]
-    if not files or not tests:
+    if not files or not customized.tests:
         raise UserError(
             f"this selection leaves nothing to write in {lab.id}; choose other parts"
         )
@@ -127,13 +135,23 @@ def core(lab: Lab) -> Lab:
 
 
 def describe_selection(lab: Lab) -> str:
-    """Describes a customized lab's track and parts in parentheses. Returns an empty
-    string for the original lab."""
-    if lab.origin is None:
-        return ""
-    parts = [part.id for part in lab.parts]
-    description = f"part {parts[0]}" if len(parts) == 1 else f"parts {', '.join(parts)}"
-    return f" ({lab.track} track, {description})"
+    """Describes a lab's track and parts in parentheses."""
+    parts = tuple(part.id for part in lab.parts) if lab.origin else ()
+    return f" ({Syllabus(lab.track, parts)})"
+
+
+def of_package(lab: Lab, folder: Path) -> Syllabus | None:
+    """Returns the selection in the lab's package, if `folder` has a readable one."""
+    wanted = f"dynamo-{lab.id}/labs/{lab.slug}/lab.toml"
+    try:
+        with tarfile.open(folder / f"dynamo-{lab.id}.tar.gz") as package:
+            file = package.extractfile(wanted)
+            table = parse_toml(file.read().decode() if file else "")
+        parts = tuple(part["id"] for part in table["part"])
+    except (OSError, EOFError, KeyError, ValueError, tarfile.TarError):
+        return None
+    whole = Syllabus(table.get("track", "full"))
+    return whole if whole.parts_of(lab) == parts else replace(whole, parts=parts)
 
 
 # ---- Starters ----
@@ -232,7 +250,8 @@ def hours(lines: int) -> str:
 def toml_value(value: Any) -> str:
     if isinstance(value, (list, tuple)):
         return "[" + ", ".join(toml_value(item) for item in value) + "]"
-    return json.dumps(str(value) if isinstance(value, Path) else value)
+    # JSON's escapes are valid in TOML, which also needs one for DEL.
+    return json.dumps(value, ensure_ascii=False).replace("\x7f", "\\u007f")
 
 
 def toml_table(table: Mapping[str, Any]) -> list[str]:
@@ -242,9 +261,8 @@ def toml_table(table: Mapping[str, Any]) -> list[str]:
 
 
 def lab_toml(lab: Lab) -> str:
-    """Returns the text of the lab.toml for a customized lab."""
-    names = "id slug title handout files needs given track whole_track origin".split()
-    names.append("harm_share")
+    """Returns the text of a lab.toml that describes a class's version of a lab."""
+    names = "id slug title handout files needs given track edition harm_share".split()
     lines = ["# Generated for the selected track and parts of the lab.", ""]
     lines += toml_table({name: getattr(lab, name) for name in names})
     lines += ["", "[limits]"]

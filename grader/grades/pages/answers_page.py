@@ -22,8 +22,8 @@ from grader.intake.answers_file import NOT_KEPT_HASH
 from grader.results import file_store
 from grader.results.result import Result, write_shared
 from labs.course import questions
-from labs.course.lab import Lab
-from labs.course.questions import Answers, Question
+from labs.course.lab import Lab, Question
+from labs.course.questions import Answers
 
 NAME = "answers.html"
 ATTACHMENTS = "attachments"  # the folder with the files that the page links to

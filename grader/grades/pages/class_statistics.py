@@ -27,13 +27,11 @@ class OutcomeCounts:
     kinds: Counter[Kind] = field(default_factory=Counter)
     # Run times, excluding build failures and tests cut off by the total time limit.
     ms: list[int] = field(default_factory=list)
-    points: float = 0  # the sum of all students' points
     # The file names of the students who failed the test, unless their code did not
     # build or is the unmodified starter.
     failed: list[str] = field(default_factory=list)
 
     def add(self, test: TestResult) -> None:
-        self.points += test.points
         if test.passed:
             self.passed += 1
         elif test.kind:
@@ -49,10 +47,10 @@ def _count(counts: dict[str, OutcomeCounts], entry: Entry, student: str) -> None
     result = entry.result
     if result is None or not result.counts:
         return
-    for test in filter(None, result.tests_of(entry.lab)):
-        if test.kind == Kind.UNWRITTEN:
+    for name, test in zip(entry.lab.by_name, result.tests_of(entry.lab)):
+        if test is None or test.kind == Kind.UNWRITTEN:
             continue
-        count = counts.setdefault(test.name, OutcomeCounts())
+        count = counts.get(name) or counts.setdefault(name, OutcomeCounts())
         count.add(test)
         if not (test.passed or test.kind == Kind.BUILD or result.untouched):
             count.failed.append(student)
@@ -161,6 +159,5 @@ def merge_statistics(parts: Iterable[Statistics]) -> Statistics:
                 total.judged += count.judged
                 total.kinds.update(count.kinds)
                 total.ms += count.ms
-                total.points += count.points
                 total.failed += count.failed
     return merged

@@ -94,7 +94,9 @@ class _Packer:
             return (self.pages / f"{student.file}.html").read_bytes()
         entry = entries[0].with_tests()
         if not personal:
-            adjustments = {replace(e.adjustment, submission="") for e in entries}
+            adjustments = {
+                replace(e.adjustment, submission="", due=None) for e in entries
+            }
             if len(adjustments) > 1 or len(members) < recipients:
                 entry = replace(entry, adjustment=Adjustment())
             marks = (m for m in entry.marks if all(m in e.marks for e in entries))

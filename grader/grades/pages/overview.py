@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from math import ceil
 from statistics import mean, median
 from typing import Any, Sequence
 
+from grader.common.paths import current_course
 from grader.common.text import format_names, number, visible
 from grader.grades import attention
 from grader.grades.class_results import Entry, LabResults, Row, label, rows
@@ -21,6 +22,7 @@ from grader.grades.pages.similar_page import Similar
 from grader.grades.pages.templating import environment
 from grader.grades.waivers import Waivers
 from grader.results.result import Result
+from grader.results.score import Breakdown
 from grader.results.statuses import Status
 from grader.results.version import explicit_seed
 from labs.course.lab import Lab, Part
@@ -146,7 +148,7 @@ def _mark_summaries(lab_results: LabResults, entries: list[Entry]) -> list[MarkS
         )
         for blank in lab_results.marks
     ]
-    totals = [entry.class_score for entry in entries if entry.class_score is not None]
+    totals = [entry.score for entry in entries if entry.score is not None]
     return [*found, MarkSummary("Total with the code", lab_results.points, totals)]
 
 
@@ -174,7 +176,8 @@ def _lab_summary(
     counts: dict[str, OutcomeCounts],
 ) -> LabSummary:
     """Summarizes one lab. `index` is the lab's position in each row's entries."""
-    lab = lab_results.waived_lab
+    lab, worth = lab_results.lab, lab_results.scheme.worth
+    lab = lab.with_tests(replace(t, points=worth(t.name, t.points)) for t in lab.tests)
     entries = [row.entries[index] for row in students]
     results = [entry.result for entry in entries if entry.result is not None]
     graded = sum(result.counts for result in results)
@@ -188,12 +191,16 @@ def _lab_summary(
         "median": median(scores) if scores else None,
         "seconds": median(ran) if ran else None,
     }
-    table = rates(lab, counts, students)
-    failed = [r for r in table if r.failed and r.name not in lab_results.waivers]
+    table, waivers = rates(lab, counts, students), lab_results.waivers
+    failed = [r for r in table if r.failed and r.name not in waivers]
 
     def part_mean(part: Part) -> float:
-        tests = [test.name for test in lab.of(part=part.id) if test.name in counts]
-        return sum(counts[name].points for name in tests) / graded
+        earned = (
+            rate.points * (rate.judged if rate.name in waivers else rate.passed)
+            for rate in table
+            if rate.part == part.id
+        )
+        return sum(earned) / graded
 
     return LabSummary(
         lab,
@@ -205,7 +212,7 @@ def _lab_summary(
         sorted(failed, key=lambda rate: -len(rate.failed))[:MOST_FAILED],
         [(part, part_mean(part)) for part in lab.parts if graded],
         [(row, entry) for row, entry in zip(students, entries) if entry.fell_from],
-        lab_results.waivers,
+        waivers,
         _mark_summaries(lab_results, entries),
     )
 
@@ -218,7 +225,7 @@ class ReviewItem:
     lab: Lab
     result: Result  # the newest result
     reasons: list[str]
-    earlier: Result | None = None  # an earlier grade that still counts
+    score: Breakdown  # may come from an earlier result
 
 
 def _ungraded(rows: list[Row]) -> list[ReviewItem]:
@@ -228,10 +235,11 @@ def _ungraded(rows: list[Row]) -> list[ReviewItem]:
     for row in rows:
         for entry in row.entries:
             decided = entry.adjustment.excused or entry.adjustment.score is not None
-            pairs = [(entry.result, None), (entry.newer, entry.result)]
-            for result, earlier in () if decided else pairs:
+            for result in () if decided else (entry.result, entry.newer):
                 if result is not None and (reason := _missing_grade_reason(result)):
-                    found.append(ReviewItem(row, entry.lab, result, [reason], earlier))
+                    found.append(
+                        ReviewItem(row, entry.lab, result, [reason], entry.breakdown)
+                    )
     order = (Status.REFUSED, Status.INFRA_ERROR, Status.PENDING)
     return sorted(found, key=lambda item: order.index(item.result.status))
 
@@ -261,7 +269,8 @@ def _to_review(
                 continue
             reasons = list(to_review.get((entry.lab.id, row.student.file), []))
             if entry.others:
-                scores = ", ".join(number(other.score) for other in entry.others)
+                others = map(entry.breakdown_of, entry.others)
+                scores = ", ".join(number(other.tests or 0) for other in others)
                 reasons.append(
                     f"submitted more than once; the other submissions scored {scores}"
                 )
@@ -269,7 +278,9 @@ def _to_review(
             if names := [name for team, name in same if team != entry.team]:
                 reasons.append(f"submitted the same files as {format_names(names, 3)}")
             if reasons:
-                found.append(ReviewItem(row, entry.lab, entry.result, reasons))
+                found.append(
+                    ReviewItem(row, entry.lab, entry.result, reasons, entry.breakdown)
+                )
     return found
 
 
@@ -293,6 +304,7 @@ def overview_page(
         .get_template("overview.html")
         .render(
             title=label([lab_results.lab for lab_results in course_results]),
+            course=current_course(),
             classes=[
                 _lab_summary(each, students, i, statistics.counts.get(each.lab.id, {}))
                 for i, each in enumerate(course_results)

@@ -66,7 +66,7 @@ def write(
     own, missing = documents.of_class(lab, folder, rows, index)
     if not own:
         return []
-    terms = list(map(Path, settings.load(folder).earlier_terms))
+    terms = [(folder / term).resolve() for term in settings.load(folder).earlier_terms]
     earlier = [each for term in terms for each in documents.of_earlier_term(lab, term)]
     ranked = pairs.rank(
         lab, [*own, *earlier, *documents.reference(lab)], folder / CACHE

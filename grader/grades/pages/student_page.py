@@ -46,7 +46,7 @@ def _lab_view(entry: Entry) -> LabView:
     shown = LabView(entry)
     if result is None:
         return shown
-    shown.seen = seen = view(result, lab, not entry.is_open)
+    shown.seen = seen = view(entry)
     shown.parts = [
         PartView(part, [test for test in seen.tests if test.part == part.id])
         for part in lab.parts

@@ -74,7 +74,11 @@ def of_class(
     missing = []
     for row in rows:
         entry = row.entries[index]
-        if entry.result is None or entry.earned is None or entry.result.untouched:
+        if (
+            entry.result is None
+            or entry.breakdown.tests is None
+            or entry.result.untouched
+        ):
             continue
         if file_store.has_files(out, entry.result):
             owners.setdefault((entry.team, entry.result.submission), []).append(row)
@@ -91,9 +95,8 @@ def of_class(
 
 
 def of_earlier_term(lab: Lab, folder: Path) -> list[Document]:
-    """Returns the documents in an earlier term's results folder, which may have a
-    subfolder for each lab."""
-    out = folder / lab.id if (folder / lab.id / "results").is_dir() else folder
+    """Returns the documents in an earlier term's course folder or results folder."""
+    out = class_results.locate(lab, folder)
     documents: list[Document] = []
     if (out / "results").is_dir():
         rows = class_results.rows(class_results.read([lab], out))

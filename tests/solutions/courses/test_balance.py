@@ -7,17 +7,17 @@ import re
 import pytest
 
 from handouts.tools import directives
-from labs.course import syllabus
-from labs.course.lab import ROOT, Lab, all_labs, lab_of
+from labs.course import course_file, syllabus
+from labs.course.lab import ROOT, Lab, lab_of
 
 GUIDE = (ROOT / "grader/courses.md").read_text("utf-8")
 # The lines of code in each course when its hours were first announced. Instructors have
 # planned their terms around these, so no course may grow by more than a tenth.
 ANNOUNCED_LINES = {
-    "Two weeks": 1051,
-    "Six weeks": 2151,
-    "Ten weeks": 3026,
-    "A long project": 6405,
+    "two-weeks": 1051,
+    "six-weeks": 2151,
+    "ten-weeks": 3026,
+    "long-project": 6405,
 }
 MAX_GROWTH = 0.10
 WRITTEN_SHARE = 0.02  # the share of the growth that is reserved for written answers
@@ -28,17 +28,13 @@ each_track = pytest.mark.parametrize("track", syllabus.TRACKS)
 
 
 def section(name: str) -> str:
-    return GUIDE.split(f"\n## {name}")[1].partition("\n## ")[0]
+    return GUIDE.split(f" --course {name}\n")[1].partition("\n## ")[0]
 
 
 def selections(name: str) -> list[tuple[str, str, str]]:
     """Returns the ID, track and parts of each lab in a course."""
-    found = []
-    for words in re.findall(r"(?m)^make handout(.*)$", section(name)):
-        given = dict(word.split("=") for word in words.split())
-        ids = [given["LAB"]] if "LAB" in given else [lab.id for lab in all_labs()]
-        found += [(i, given.get("TRACK", "full"), given.get("PARTS", "")) for i in ids]
-    return found
+    labs = course_file.recommended()[name].labs.items()
+    return [(lab, each.track, ",".join(each.parts)) for lab, each in labs]
 
 
 def customized(lab_id: str, track: str, parts: str = "") -> Lab:
@@ -50,9 +46,8 @@ def parts_of(name: str) -> set[tuple[str, str]]:
     return {(lab.id, part.id) for lab in labs for part in lab.parts}
 
 
-def test_every_course_in_the_guide_is_checked() -> None:
-    titles = re.findall(r"(?m)^## ([^:\n]+).*\n\n```sh\nmake handout", GUIDE)
-    assert titles == list(ANNOUNCED_LINES)
+def test_every_recommended_course_is_checked() -> None:
+    assert course_file.recommended().keys() == ANNOUNCED_LINES.keys()
 
 
 @each_course
@@ -93,7 +88,7 @@ def test_an_open_task_is_worth_about_a_tenth(
     assert 0.08 <= lab.points_of(part=part) / lab.points <= 0.12
 
 
-@pytest.mark.parametrize("name", ["Six weeks", "Ten weeks"])
+@pytest.mark.parametrize("name", ["six-weeks", "ten-weeks"])
 def test_students_write_the_central_ideas(name: str) -> None:
     """A lab's files include only those in which students have code to write."""
     labs = [customized(*selection) for selection in selections(name)]

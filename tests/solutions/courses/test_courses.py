@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 
 from handouts.tools import directives as handout
-from labs.course import starter, syllabus
+from labs.course import course_file, starter, syllabus
 from labs.course.lab import Lab, all_labs, lab_of
 from tests.solutions.mutants import mutant, workbench
 from tests.solutions.mutants.workbench import THOROUGH
@@ -25,12 +25,6 @@ ROOT = Path(__file__).resolve().parents[3]
 WORK = ROOT / "build/courses"
 LABS = all_labs()
 MAX_LINES, MAX_LINES_PER_LAB, HOURS = 3500, 900, (55, 80)
-# The guide gives its recommendations as commands, for example: make handout LAB=lab2
-# TRACK=full PARTS=A,B
-GUIDE = (ROOT / "grader/courses.md").read_text("utf-8")
-RECOMMENDED = re.findall(
-    r"^make handout LAB=(\S+) TRACK=(\w+) PARTS=(\S+)", GUIDE, re.MULTILINE
-)
 
 
 def course(lab_id: str, track: str, parts: str = "") -> Lab:
@@ -38,9 +32,14 @@ def course(lab_id: str, track: str, parts: str = "") -> Lab:
 
 
 CHOICES = {f"{lab.id}-core": course(lab.id, "core") for lab in LABS}
-for name, track, letters in RECOMMENDED:
-    key = f"{name}-{track}-{letters.replace(',', '').lower()}"
-    CHOICES[key] = course(name, track, letters)
+CHOICES |= {
+    f"{lab}-{each.track}-{''.join(each.parts).lower()}": syllabus.chosen(
+        lab_of(lab), each
+    )
+    for recommended in course_file.recommended().values()
+    for lab, each in recommended.labs.items()
+    if each.parts
+}
 
 
 def build_host(lab: Lab, texts: dict[str, str], name: str) -> Path:

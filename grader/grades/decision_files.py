@@ -1,0 +1,97 @@
+"""Combines the files in which the staff type their decisions about one lab.
+
+These are adjustments.toml and any files in marks/. With one file per marker, markers
+never edit the same lines. A table may appear several times, in one file or in several,
+as long as its values do not contradict each other.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from datetime import date
+from hashlib import sha256
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from grader.common.errors import GraderError
+from grader.common.text import one_line
+from grader.results.result import write_shared
+from labs.course import typed_toml
+from labs.course.syllabus import toml_value
+
+NAME, FOLDER = "adjustments.toml", "marks"
+
+Key = tuple[str, ...]  # the table's name and the line's, as in ("checkoff", "jdoe")
+
+
+class Line(NamedTuple):
+    value: Any
+    path: Path
+
+
+def _flattened(table: dict[str, Any], prefix: Key = ()) -> Iterator[tuple[Key, Any]]:
+    for name, value in table.items():
+        if isinstance(value, dict):
+            yield from _flattened(value, (*prefix, name))
+        else:
+            yield (*prefix, name), value
+
+
+def _lines(path: Path) -> Iterator[tuple[Key, Any]]:
+    """Parses each table of a file on its own, which allows repeated tables."""
+    text, first_line = "", 1
+    for piece in re.split(r"(?m)^(?=[ \t]*\[)", typed_toml.read_text(path)):
+        # An invalid text may end in the middle of a string of several lines.
+        if typed_toml.is_valid(text):
+            yield from _flattened(typed_toml.parse(path, text))
+            text, first_line = "", first_line + text.count("\n")
+        text += piece
+    yield from _flattened(typed_toml.parse(path, text, first_line))
+
+
+def _paths(out: Path) -> list[Path]:
+    found = sorted((out / FOLDER).glob("[!.#]*[!~]"))  # without editors' backups
+    for path in found:
+        if path.suffix.lower() != ".toml":
+            raise GraderError(
+                f"{path} does not end in .toml; rename it or move it away"
+            )
+    return [out / NAME, *found] if (out / NAME).exists() else found
+
+
+def describe(key: Key) -> str:
+    table = f" in [{'.'.join(key[:-1])}]" if key[1:] else ""
+    return one_line(f'"{key[-1]}"{table}')
+
+
+def read(out: Path) -> dict[Key, Line]:
+    """Returns all lines that have a value."""
+    found: dict[Key, Line] = {}
+    for path in _paths(out):
+        for key, value in _lines(path):
+            if value == "":
+                continue
+            first = found.setdefault(key, Line(value, path))
+            if first.value is not value and first.value != value:
+                raise GraderError(
+                    f"{describe(key)} is {first.value!r} in {first.path} and {value!r} "
+                    f"in {path}; delete one of these lines"
+                )
+    return found
+
+
+def add(out: Path, lines: dict[Key, Line]) -> Path:
+    """Writes lines to a new file in marks/, and returns its path."""
+    text, table = "# Merged from another results folder by collect --add.\n", Key()
+    for key in sorted(lines, key=lambda key: key[:-1]):
+        if key[:-1] != table:
+            table = key[:-1]
+            text += f"\n[{'.'.join(map(toml_value, table))}]\n"
+        value = lines[key].value
+        shown = value.isoformat() if isinstance(value, date) else toml_value(value)
+        text += f"{toml_value(key[-1])} = {shown}\n"
+    # Name it after its contents, so that two copies of a course cannot clash.
+    path = out / FOLDER / f"merged-{sha256(text.encode()).hexdigest()[:8]}.toml"
+    write_shared(path, text.encode())
+    return path

@@ -1,0 +1,120 @@
+"""Infers which lab, track and edition a submission was written for.
+
+Students control this evidence, so it is used only for decisions about a whole download.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import suppress
+from functools import cache
+
+from grader.common.students import Source
+from grader.intake import editions, submission_contents
+from grader.intake.folder_reader import LoadedFile, Refusal
+from grader.intake.read_submission import uploads_of
+from grader.intake.select_files import Choice, choose
+from grader.sandbox.slot import SlotConfig
+from labs.course import questions
+from labs.course.lab import Lab
+from labs.course.merged_source import whole
+from labs.course.syllabus import starter_of
+
+MIN_LENGTH = 20  # shorter lines could match by coincidence
+MIN_LINES = 5  # fewer lines do not distinguish two starters
+KEPT = 0.75  # students keep at least this share of the lines that they were given
+WRITTEN = 0.4  # and their own code matches at most this share of the reference's lines
+
+
+def _lines(text: str) -> frozenset[str]:
+    lines = ("".join(line.split()) for line in text.splitlines())
+    return frozenset(line for line in lines if len(line) >= MIN_LENGTH)
+
+
+@cache
+def _starter_lines(lab: Lab, name: str) -> frozenset[str]:
+    return _lines(starter_of(lab, name))
+
+
+@cache
+def _reference_lines(lab: Lab, name: str) -> frozenset[str]:
+    return _lines(whole(name, lab.root))
+
+
+def _has(own: frozenset[str], lines: frozenset[str]) -> bool:
+    return len(own & lines) >= max(MIN_LINES, KEPT * len(lines))
+
+
+def _lacks(own: frozenset[str], lines: frozenset[str]) -> bool:
+    return len(lines) >= MIN_LINES and len(own & lines) <= WRITTEN * len(lines)
+
+
+class Contents:
+    """The source files and the written work of one submission."""
+
+    def __init__(self, source: Source, lab: Lab, slot_config: SlotConfig) -> None:
+        """`lab` provides the size limits. Grading reports an unreadable submission."""
+        self.uploads: list[list[LoadedFile]] = []
+        self._choices: dict[Lab, Choice] = {}
+        with suppress(Refusal, OSError):
+            for refs in uploads_of(source, lab) if source.problem is None else ():
+                self.uploads.append(
+                    submission_contents.read_all(refs, lab, slot_config)
+                )
+
+    def choice(self, lab: Lab) -> Choice:
+        if lab not in self._choices:
+            self._choices[lab] = Choice()
+            for files in self.uploads:
+                with suppress(Refusal):
+                    self._choices[lab].add(choose(files, lab))
+        return self._choices[lab]
+
+    def texts(self, lab: Lab) -> dict[str, bytes]:
+        files = self.choice(lab).files.items()
+        return {name: each.text for name, each in files if isinstance(each.text, bytes)}
+
+    def has_work_for(self, lab: Lab) -> bool:
+        return not all(each.is_starter for each in self.choice(lab).files.values())
+
+    def answered_labs(self) -> set[str]:
+        """Returns the IDs of the labs that the written answers are for."""
+        texts = (
+            each.data.decode(errors="replace")
+            for files in self.uploads
+            for each in files
+            if isinstance(each.data, bytes) and each.name.lower().endswith(".md")
+        )
+        filled = (text for text in texts if not questions.is_blank(text))
+        titles = (questions.FILE_TITLE.match(text.lstrip("\ufeff")) for text in filled)
+        return {title[1].casefold() for title in titles if title}
+
+    def lab(self, labs: Sequence[Lab]) -> Lab | None:
+        """Returns the last of the labs that the student has worked on. Students often
+        include their files from earlier labs, and the starters of later ones."""
+        present = [lab for lab in labs if self.choice(lab).files]
+        worked_on = list(filter(self.has_work_for, present)) or present
+        return worked_on[-1] if worked_on else None
+
+    def is_earlier_edition(self, lab: Lab) -> bool | None:
+        """Returns None if the submission has no files that would show its edition."""
+        choice = self.choice(lab.for_earlier_package())
+        return editions.is_earlier(choice, lab) if choice.files else None
+
+    def evidence_for(self, other: Lab, lab: Lab) -> int:
+        """Compares two selections of one lab. Returns a positive number if the files
+        come from a package of `other`, which is larger for a better match."""
+        texts = self.texts(lab)
+        evidence = int(set(other.files) == texts.keys() != set(lab.files))
+        for name in texts.keys() & set(other.files):
+            own = _lines(texts[name].decode(errors="replace"))
+            ours, theirs = _starter_lines(lab, name), _starter_lines(other, name)
+            reference = _reference_lines(lab, name)
+            # A copy of the reference has every track's provided code, and the rest too.
+            has_more = _has(own, theirs - ours) and _lacks(
+                own, reference - ours - theirs
+            )
+            has_less = _has(own, theirs) and _lacks(own, (reference & ours) - theirs)
+            if has_more or has_less:
+                evidence += max(1, len(own & theirs) - len(theirs - own))
+        return evidence

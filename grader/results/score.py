@@ -1,0 +1,216 @@
+"""Computes a student's score for one lab. Every output shows the result of breakdown().
+
+The steps are, in order:
+
+1. Add up the points of the passed tests, with the class's waivers.
+2. Subtract the deduction, which gives harmful mistakes a minimum cost.
+3. Scale the score if it is not out of the class's maximum.
+4. Apply the instructor's score and bonus. The result is never negative.
+5. Add the marks.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from decimal import ROUND_HALF_UP, Decimal
+from functools import cached_property
+from itertools import combinations
+from math import ceil
+from typing import NamedTuple
+
+from grader.common.text import number
+from grader.results.statuses import Waiver
+from labs.course import editions
+from labs.course.lab import Lab, total
+
+
+class Outcome(NamedTuple):
+    """A test's verdict, and the test's frozen points at the time of grading."""
+
+    name: str
+    part: str
+    points: float
+    passed: bool
+    harm: str = ""
+
+
+@dataclass(frozen=True)
+class Scheme:
+    """The scoring rules of a whole class."""
+
+    lab: Lab  # with the frozen points
+    waivers: Mapping[str, Waiver] = field(default_factory=dict)  # by test name
+
+    @cached_property
+    def max(self) -> float:
+        return total(self.worth(test.name, test.points) for test in self.lab.tests)
+
+    @cached_property
+    def earlier_points(self) -> dict[str, float]:
+        return editions.earlier_points(self.lab)
+
+    def worth(self, test: str, points: float) -> float:
+        return 0 if self.waivers.get(test) == Waiver.DROPPED else points
+
+
+@dataclass(frozen=True)
+class Decisions:
+    """The instructor's decisions about one student."""
+
+    score: float | None = None  # out of the frozen points, including dropped tests
+    bonus: float = 0
+    excused: bool = False
+    # The value and the maximum of each mark. The value is None until it is marked.
+    marks: Sequence[tuple[float | None, float]] = ()
+
+
+@dataclass(frozen=True)
+class Deduction:
+    """Points that are subtracted from the sum of the tests' points."""
+
+    points: float
+    reason: str  # names no test, so students may see it
+
+
+@dataclass(frozen=True)
+class Allowance:
+    """Points that are added when a score is scaled to the class's maximum."""
+
+    parts: tuple[str, ...]  # the IDs of the parts that do not count
+    points: float
+    reason: str  # names no test, so students may see it
+
+
+@dataclass(frozen=True)
+class Breakdown:
+    """A score, and how it was reached. A value is None if it does not exist yet."""
+
+    tests: float | None  # after step 3
+    deduction: Deduction | None
+    allowance: Allowance | None
+    override: float | None  # the instructor's score, out of `code_max`
+    code: float | None  # after step 4
+    code_max: float
+    score: float | None  # after step 5
+    max: float
+
+    @property
+    def reasons(self) -> list[str]:
+        """Explains why `tests` differs from the sum of the tests' points."""
+        return [each.reason for each in (self.deduction, self.allowance) if each]
+
+
+def scaled(score: float, of: float = 1, to: float = 1) -> float:
+    """Converts a score to another maximum, and rounds it half up to two decimals."""
+    if of == to and round(score, 2) == score:
+        return score
+    exact = Decimal(str(score)) * Decimal(str(to)) / Decimal(str(of))
+    return float(exact.quantize(Decimal("0.01"), ROUND_HALF_UP))
+
+
+def breakdown(
+    outcomes: Sequence[Outcome] | None,
+    scheme: Scheme,
+    decisions: Decisions = Decisions(),
+    earlier_package: bool = False,
+) -> Breakdown:
+    """Returns a student's score. `outcomes` is None if the student has no graded
+    submission. `earlier_package` matters only with --earlier-packages=yes."""
+    tests = deduction = allowance = override = code = score = None
+    if outcomes is not None:
+        waived = [_waived(o, scheme) for o in outcomes] if scheme.waivers else outcomes
+        lenient = earlier_package and bool(scheme.lab.earlier_packages)
+        tests, deduction, allowance = _from_tests(waived, scheme, lenient)
+    if decisions.score is not None:
+        override = scaled(decisions.score, scheme.lab.points, scheme.max)
+    base = tests if override is None else override
+    if base is not None and not decisions.excused:
+        code = max(0, scaled(total([base, decisions.bonus])))
+        marked = [value for value, _ in decisions.marks if value is not None]
+        if len(marked) == len(decisions.marks):
+            score = total([code, *marked])
+    maximum = total([scheme.max, *(points for _, points in decisions.marks)])
+    return Breakdown(
+        tests, deduction, allowance, override, code, scheme.max, score, maximum
+    )
+
+
+def _waived(outcome: Outcome, scheme: Scheme) -> Outcome:
+    name = scheme.lab.current_name(outcome.name)
+    if name not in scheme.waivers:
+        return outcome
+    return Outcome(name, outcome.part, scheme.worth(name, outcome.points), passed=True)
+
+
+class _Sum(NamedTuple):
+    """The score of a set of tests, after the deduction."""
+
+    score: float
+    max: float
+    deduction: Deduction | None
+
+    def out_of(self, maximum: float) -> float:
+        return scaled(self.score, self.max, maximum) if self.max else 0
+
+
+# One way to score a submission, with the parts that it omits and an explanation.
+_Way = tuple[_Sum, tuple[str, ...], str]
+
+
+def _sum(outcomes: Sequence[Outcome], harm_share: float) -> _Sum:
+    """Adds up tests. Those that show a harm together cost at least `harm_share`.
+    tests/harness/report/verdict_printer.cc explains the same rule to students."""
+    failed = [each for each in outcomes if not each.passed]
+    maximum = total([each.points for each in outcomes])
+    earned = total([maximum, *(-each.points for each in failed)])
+    harmful = [each for each in failed if each.harm]
+    worth = total(each.points for each in harmful)
+    # The share is a minimum, so the difference is rounded up.
+    points = min(earned, ceil(round((harm_share * maximum - worth) * 100, 6)) / 100)
+    if not harmful or points <= 0:
+        return _Sum(earned, maximum, None)
+    harms = " or a ".join(sorted({each.harm for each in harmful}))
+    reason = (
+        f"Failures that show a {harms} together cost at least {harm_share * 100:g}% of "
+        f"the lab's points; these tests are worth only {number(worth)}, so the score "
+        f"is reduced by another {number(points)}."
+    )
+    return _Sum(total([earned, -points]), maximum, Deduction(points, reason))
+
+
+def _from_tests(
+    outcomes: Sequence[Outcome], scheme: Scheme, lenient: bool
+) -> tuple[float, Deduction | None, Allowance | None]:
+    whole = _sum(outcomes, scheme.lab.harm_share)
+    ways: list[_Way] = [(whole, (), "The points have changed since this was graded")]
+    ways += _for_earlier_package(outcomes, scheme) if lenient else []
+    best, omitted, why = max(ways, key=lambda way: way[0].out_of(scheme.max))
+    score = best.out_of(scheme.max)
+    if best is whole and whole.max in (0, scheme.max):
+        return score, whole.deduction, None
+    earned = total(each.points for each in outcomes if each.passed)
+    added = total([score, -earned, best.deduction.points if best.deduction else 0])
+    reason = (
+        f"{why}. The tests earned {number(best.score)} of {number(best.max)} points, "
+        f"which is scaled to {number(score)} of {number(scheme.max)}."
+    )
+    return score, best.deduction, Allowance(omitted, added, reason)
+
+
+def _for_earlier_package(outcomes: Sequence[Outcome], scheme: Scheme) -> list[_Way]:
+    """Returns the other ways to score a submission from an earlier package."""
+    lab, start = scheme.lab, "These files come from an earlier package, so"
+    added, ways = tuple(part.id for part in lab.added_parts), []
+    for size in range(1, len(added) + 1):
+        for parts in combinations(added, size):
+            rest = _sum([o for o in outcomes if o.part not in parts], lab.harm_share)
+            names = f"part{'s' if parts[1:] else ''} {' and '.join(parts)}"
+            ways.append((rest, parts, f"{start} {names} did not count"))
+    reweighted = [
+        o._replace(points=scheme.earlier_points.get(lab.current_name(o.name), o.points))
+        for o in outcomes
+        if o.points and o.part not in added
+    ]
+    why = f"{start} that package's parts and points were used"
+    return [*ways, (_sum(reweighted, lab.harm_share), added, why)]

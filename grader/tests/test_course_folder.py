@@ -1,0 +1,174 @@
+"""Tests init, course.toml, and the checks of a download, on the kit's real labs."""
+
+import csv
+import tarfile
+from pathlib import Path
+
+import pytest
+
+from grader.cli.parser import main
+from grader.tests.classes import zipped
+from grader.tests.fake_backend import FakeBackend
+from grader.tests.scripted_tools import tool_flags, write_tools
+from grader.tests.test_platforms import write_files
+from labs.course import course_file, frozen, questions, syllabus
+from labs.course.lab import ROOT, lab_of
+from labs.course.merged_source import whole
+
+
+@pytest.fixture
+def run(course, confine, capsys, monkeypatch):
+    """Runs commands in a temporary folder, and returns their output."""
+    write_tools(course.root / "tools", confine, ROOT)
+    monkeypatch.chdir(course.root)
+
+    def command(*words, status=0):
+        flags = tool_flags(course.root / "tools", words[0])
+        code = main([*map(str, words), *flags], FakeBackend())
+        output = "".join(capsys.readouterr())
+        assert code == status, output
+        return output
+
+    return command
+
+
+@pytest.fixture
+def fall(run, monkeypatch):
+    """Creates a six-week course, and makes it the current folder."""
+    run("init", "fall", "--course=six-weeks")
+    monkeypatch.chdir("fall")
+    return Path.cwd()
+
+
+def work(lab_id, track="core", parts=""):
+    """Returns the starter files of a package, each with a function added."""
+    lab = syllabus.chosen(lab_of(lab_id), syllabus.parse(track, parts))
+    own = "static int mine(void) { return 1; }\n"
+    return {name: syllabus.starter_of(lab, name) + own for name in lab.files}
+
+
+def download(name, files):
+    """Writes a download with one folder and one archive."""
+    data = {file: text.encode() for file, text in files.items()}
+    loose = {f"ada/{file}": each for file, each in data.items()}
+    return write_files(Path(name), loose | {"bob.zip": zipped(list(data.items()))})
+
+
+def edit(path, old, new):
+    assert old in path.read_text()
+    path.write_text(path.read_text().replace(old, new, 1))
+
+
+def test_the_default_is_the_core_track_of_all_labs(run):
+    run("init", "fall")
+    labs = course_file.load(Path("fall/course.toml")).labs
+    assert labs == {f"lab{n}": syllabus.Syllabus("core") for n in range(1, 6)}
+
+
+def test_init_refuses_unsafe_folders(run, fall):
+    assert "already holds a course" in run("init", fall, status=2)
+    assert "already holds a course" in run("init", "spring", status=2)
+    assert "inside the kit" in run("init", ROOT / "build/fall", status=2)
+    assert "six-weeks" in run("init", "../spring", "--course=six", status=2)
+    assert "has no results" in run("init", "../spring", "--adopt=.", status=2)
+    assert not Path("../spring").exists()
+
+
+@pytest.mark.parametrize(
+    "old, new, words",
+    [
+        ('track = "core"', 'trak = "core"', "[lab1] has the unknown key 'trak'"),
+        ('track = "core"', 'track = "short"', "use core or full"),
+        ('= "A,C"', '= "A,Z"', "lab1 has no part 'Z'"),
+        ('= "A,C"', "= A,C", "double quotes"),
+        ("[lab2]", "[lab9]", "unknown key 'lab9'"),
+        ("# due = 2030-09-30 23:59:00", 'due = "Monday"', "without quotes"),
+    ],
+)
+def test_mistakes_in_the_course_file_are_explained(run, fall, old, new, words):
+    edit(fall / "course.toml", old, new)
+    assert words in run("handout", status=2)
+    assert not list(fall.glob("grades/lab*"))
+
+
+def test_the_selection_changes_only_on_request(run, fall):
+    folder = download("first", work("lab1", parts="A,C"))
+    assert "(core track, parts A, C): 2 submissions" in run("grade", folder)
+    record = frozen.load(fall / "grades/lab1")
+    run("report", "--track=core")
+    assert "omit --track" in run("report", "--track=full", status=2)
+    edit(fall / "course.toml", '= "A,C"', '= "all"')
+    assert "regrade --lab lab1 --update points" in run("collect", status=2)
+    assert frozen.load(fall / "grades/lab1") == record
+    assert "is now 100" in run("regrade", "--lab=lab1", "--update=points")
+
+
+def test_edited_frozen_points_survive_a_regrade_from_outside(run, fall, monkeypatch):
+    run("grade", download("first", work("lab1", parts="A,C")))
+    out = fall / "grades/lab1"
+    before = course_file.load(fall / "course.toml").chosen_labs()[0].points
+    edit(out / "frozen.toml", '" = ', '" = 1')
+    assert "out of date" in run("collect")
+    monkeypatch.chdir("..")
+    output = run("regrade", "--lab=lab1", "--out", out)
+    assert output.count(f"{before + 10:.2f}/{before + 10:.2f}") == 2
+
+
+def test_a_download_for_another_lab_is_not_graded(run, fall):
+    first, second = work("lab1", parts="A,C"), work("lab2", parts="A,B")
+    answers = {"answers.md": questions.filled_file(lab_of("lab2"), ["Because."])}
+    for name, files in (("alone", second), ("answered", first | second | answers)):
+        output = run("grade", download(name, files), "--lab=lab1", status=2)
+        assert "looks like lab2, not lab1" in output
+    assert not (fall / "grades/lab1").exists()
+    run("grade", download("first", first))
+    mended = download("mended", second | {"ring.c": whole("ring.c")})
+    assert "looks like lab2" in run("grade", mended, "--lab=lab1", status=2)
+    assert "Lab 1" not in run("grade", mended)
+    assert "Lab 1" in run("grade", mended, "--lab=lab1", "--force")
+    essays = download("essays", {"essay.txt": "No code"})
+    assert "cannot tell which lab" in run("grade", essays, status=2)
+
+
+@pytest.mark.parametrize(
+    "lab, track, parts, words",
+    [
+        ("lab1", "core", "A,C", []),
+        ("lab1", "core", "A,C", ["--track=core"]),
+        ("lab1", "full", "", ["--track=core"]),
+        ("lab2", "core", "A,B", []),
+        ("lab3", "full", "A,D", []),
+        ("lab4", "core", "", []),
+        ("lab5", "core", "A,B,D,H", ["--track=core"]),
+    ],
+)
+def test_a_download_from_another_track_is_not_graded(run, lab, track, parts, words):
+    command = [
+        "grade",
+        download("in", work(lab, track, parts)),
+        "--lab",
+        lab,
+        "--out=out",
+    ]
+    assert f"look more like the {track} track" in run(*command, *words, status=2)
+    assert not Path("out").exists()
+    run(*command, f"--track={track}", f"--parts={parts}", "--no-report")
+
+
+@pytest.mark.parametrize("release", ["1344457", "c29d016", "0de38cd"])
+def test_released_results_keep_their_grades(run, release):
+    """Each archive has a class that the release graded, and its gradebook."""
+    with tarfile.open(Path(__file__).parent / f"golden/class-{release}.tar.xz") as tar:
+        tar.extractall()
+
+    def scores(name):
+        header, *rows = csv.reader(Path(name).read_text("utf-8-sig").splitlines())
+        columns = [i for i, title in enumerate(header) if title.startswith("Lab ")]
+        return {row[0].strip(): [row[i] for i in columns] for row in rows}
+
+    zero = ["--zero-refused"] * (release == "1344457")  # which was its only behaviour
+    run("init", "fall", "--adopt=grades")
+    # The first command migrates the folder, and the second one reads the result.
+    for where in ("--out=grades", "--out=grades", "--course=fall"):
+        run("collect", where, "--to=actual.csv", *zero)
+        assert scores("actual.csv") == scores("expected.csv")

@@ -1,0 +1,115 @@
+"""Reads and writes course.toml, which describes one term of a course.
+
+The recommended courses in recommended/ have the same format.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass, field
+from datetime import datetime
+from difflib import get_close_matches
+from pathlib import Path
+
+from labs.course import typed_toml
+from labs.course.errors import UserError
+from labs.course.lab import ROOT, Lab, Reader, lab_of
+from labs.course.syllabus import Syllabus, chosen, parse, toml_value
+
+NAME = "course.toml"
+RECOMMENDED = Path(__file__).with_name("recommended")
+DEFAULT = "ten-weeks"
+_TEXTS = ("name", "term", "policy")
+_TOP = """\
+# Every handout shows these three values. Use triple quotes for several lines.
+name = {name}
+term = {term}
+policy = {policy}  # for example, your rules on collaboration and language models
+
+# One table for each lab that you assign.
+#   track  "core" (the lecture's topics) or "full" (students write everything)
+#   parts  "all", or a list such as "A,B,D"
+#   due    optional; later submissions are listed as late, without a penalty
+"""
+_LAB = """
+[{lab}]
+track = "{track}"
+parts = "{parts}"
+# due = 2030-09-30 23:59:00
+"""
+
+
+@dataclass(frozen=True)
+class Course:
+    path: Path
+    labs: dict[str, Syllabus]  # by lab ID
+    name: str = ""
+    term: str = ""
+    policy: str = ""
+    due: dict[str, datetime] = field(default_factory=dict)  # by lab ID
+
+    @property
+    def folder(self) -> Path:
+        return self.path.parent
+
+    @property
+    def title(self) -> str:
+        return ", ".join(filter(None, (self.name, self.term)))
+
+    def results(self, lab_id: str) -> Path:
+        """Returns a lab's results folder."""
+        return self.folder / "grades" / lab_id
+
+    def chosen_labs(self) -> list[Lab]:
+        """Returns the kit's current labs with this course's tracks and parts."""
+        return [chosen(lab_of(lab), selection) for lab, selection in self.labs.items()]
+
+
+def _check_keys(reader: Reader, known: Collection[str]) -> None:
+    for key in reader.table:
+        if key not in known:
+            choices = get_close_matches(key, known, 1, 0.8) or known
+            raise reader.error(f"has the unknown key {key!r}; use {', '.join(choices)}")
+
+
+def _syllabus(reader: Reader) -> Syllabus:
+    parts = reader.table.get("parts")
+    if isinstance(parts, list):
+        reader.table["parts"] = ",".join(map(str, parts))
+    track, parts = reader.text("track", "core"), reader.text("parts", "all")
+    try:
+        return parse(track.strip().lower() or "core", parts)
+    except UserError as error:
+        raise reader.error(f"is invalid: {error}") from None
+
+
+def load(path: Path) -> Course:
+    table = typed_toml.parse(path, typed_toml.read_text(path))
+    top = Reader(path, "the file", table)
+    ids = sorted(p.parent.name.split("-")[0] for p in ROOT.glob("labs/*/lab.toml"))
+    _check_keys(top, [*_TEXTS, *ids])
+    labs, due = {}, {}
+    for lab in (each for each in ids if each in table):
+        reader = Reader(path, f"[{lab}]", table[lab])
+        _check_keys(reader, ("track", "parts", "due"))
+        labs[lab] = _syllabus(reader)
+        if "due" in table[lab]:
+            due[lab] = typed_toml.due_date(f"{path}: in [{lab}],", table[lab]["due"])
+    if not labs:
+        raise top.error("lists no labs; add a table such as [lab1]")
+    name, term, policy = (top.text(key, "").strip() for key in _TEXTS)
+    return Course(path, labs, name, term, policy, due)
+
+
+def recommended() -> dict[str, Course]:
+    """Returns the recommended courses by name."""
+    return {path.stem: load(path) for path in sorted(RECOMMENDED.glob("*.toml"))}
+
+
+def to_toml(course: Course) -> str:
+    """Returns the text of a new course.toml, which has no due dates yet."""
+    text = _TOP.format(**{key: toml_value(getattr(course, key)) for key in _TEXTS})
+    for lab, each in course.labs.items():
+        parts = ",".join(each.parts) or "all"
+        text += _LAB.format(lab=lab, track=each.track, parts=parts)
+    return text

@@ -1,0 +1,189 @@
+"""What a class was handed for one lab: its parts, points and written questions.
+
+They are recorded in frozen.toml in the lab's results folder. Grading combines that
+record with the kit's current tests, so updating the kit cannot change a maximum, a
+weight or a question.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from pathlib import Path
+from string import ascii_uppercase
+from typing import Any
+
+from labs.course import questions
+from labs.course.errors import UserError
+from labs.course.lab import (
+    EDITION,
+    SUITES,
+    Lab,
+    Part,
+    Question,
+    Reader,
+    Test,
+    read_toml,
+    total,
+)
+from labs.course.syllabus import Syllabus, chosen, parse, toml_table, toml_value
+
+NAME = "frozen.toml"
+HEADER = """\
+# What this class was handed. Updating the kit does not change this file. To change a
+# test's points or harm_share, edit them here and regrade. Keep this file private.
+"""
+RETIRED = "This test no longer exists."
+
+
+@dataclass(frozen=True)
+class Frozen:
+    syllabus: Syllabus  # the instructor's selection
+    parts: tuple[str, ...]  # the parts that this selection had at the time
+    tests: frozenset[Test]  # with only a name, a part, a suite and points
+    harm_share: float
+    questions: tuple[Question, ...]
+    edition: int = EDITION
+
+    @property
+    def points(self) -> float:
+        return total(test.points for test in self.tests)
+
+    def has_selection(self, syllabus: Syllabus, lab: Lab) -> bool:
+        """Returns whether `syllabus` selects the frozen track and parts of a lab."""
+        selected = syllabus.track, syllabus.parts_of(lab)
+        frozen = self.syllabus.track, self.parts
+        return syllabus == self.syllabus or selected == frozen
+
+
+def freeze(lab: Lab, syllabus: Syllabus) -> Frozen:
+    """Returns the kit's current points and questions for a selection."""
+    lab = chosen(lab, syllabus)
+    return Frozen(
+        syllabus,
+        tuple(part.id for part in lab.parts),
+        frozenset(Test(t.name, t.part, t.suite, t.points) for t in lab.tests),
+        lab.harm_share,
+        questions.assigned(lab),
+    )
+
+
+def apply(lab: Lab, frozen: Frozen) -> Lab:
+    """Returns the class's version of one of the kit's labs."""
+    syllabus = frozen.syllabus
+    existing = tuple(part.id for part in lab.parts if part.id in frozen.parts)
+    # Omitting a part requires a reference solution that can take its place.
+    if syllabus.parts_of(lab) != existing and (lab.root / "solution").is_dir():
+        syllabus = replace(syllabus, parts=existing)
+    selected = chosen(lab, syllabus)
+    known = {part.id: part for part in selected.parts}
+    return replace(
+        selected.with_tests(_current_tests(lab, frozen)),
+        parts=tuple(
+            known.get(each, Part(each, "Retired", "")) for each in frozen.parts
+        ),
+        harm_share=frozen.harm_share,
+        questions=tuple(_with_current_key(lab, each) for each in frozen.questions),
+        edition=frozen.edition,
+    )
+
+
+def _current_tests(lab: Lab, frozen: Frozen) -> list[Test]:
+    """Returns the kit's tests with their frozen points, followed by the retired tests.
+    If several tests were merged, all but one of them count as retired."""
+    found: dict[str, Test] = {}
+    retired = []
+    for test in sorted(frozen.tests, key=lambda t: (t.name not in lab.by_name, t.name)):
+        name = lab.current_name(test.name)
+        if name in lab.by_name and name not in found:
+            current = lab.by_name[name]
+            found[name] = replace(
+                current, part=test.part, points=test.points, core=None
+            )
+        else:
+            retired.append(replace(test, hint=RETIRED, retired=True))
+    return [found[name] for name in lab.by_name if name in found] + retired
+
+
+def _with_current_key(lab: Lab, question: Question) -> Question:
+    """Picks up corrections to the model answer and the rubric, provided that the
+    question and its number of points are unchanged."""
+
+    def asked(each: Question) -> tuple[str, str, int]:
+        return each.title, each.text, len(each.rubric)
+
+    try:
+        pool = questions.pool(lab)
+    except UserError:  # a typo in the kit's questions must not hold up grading
+        return question
+    return next((each for each in pool if asked(each) == asked(question)), question)
+
+
+# ---- The file ----
+
+
+def to_toml(frozen: Frozen) -> str:
+    top = {
+        "track": frozen.syllabus.track,
+        "selection": ",".join(frozen.syllabus.parts) or "all",
+        "parts": ",".join(frozen.parts),
+        "edition": frozen.edition,
+        "harm_share": frozen.harm_share,
+    }
+    lines = [HEADER, *toml_table(top)]
+    tests = sorted(frozen.tests, key=lambda test: test.name)
+    for part in frozen.parts:
+        for suite in SUITES:
+            if own := [t for t in tests if (t.part, t.suite) == (part, suite)]:
+                lines += ["", f"[points.{toml_value(part)}.{suite}]"]
+                lines += toml_table({toml_value(t.name): t.points for t in own})
+    for question in frozen.questions:
+        table = vars(question) | {"parts": sorted(question.parts)}
+        lines += ["", "[[question]]", *toml_table(table)]
+    return "\n".join(lines) + "\n"
+
+
+def read_points(path: Path, table: Any) -> Iterator[Test]:
+    """Reads tables of the form [PART.SUITE], which have one line for each test."""
+    for part, suites in Reader(path, "[points]", table).table.items():
+        for suite, points in Reader(path, f"part {part}", suites).table.items():
+            reader = Reader(path, f"{suite} in part {part}", points)
+            if suite not in SUITES:
+                raise reader.error("is not a suite; use public or hidden")
+            for name in points:
+                yield Test(name, part, suite, Reader(path, name, points).points(name))
+
+
+def _question(path: Path, table: Any) -> Question:
+    reader = Reader(path, "[[question]]", table)
+    if not isinstance(table.get("rubric"), list):
+        raise reader.error('needs rubric = ["...", ...]')
+    return Question(
+        reader.text("lab"),
+        reader.text("title"),
+        frozenset(reader.names("parts", list(ascii_uppercase))),
+        reader.text("text"),
+        reader.text("model_answer"),
+        tuple(map(str, table["rubric"])),
+    )
+
+
+def load(folder: Path) -> Frozen | None:
+    """Reads the record in a lab's results folder. Returns None if there is none."""
+    path = folder / NAME
+    if not path.is_file():
+        return None
+    table = read_toml(path)
+    top = Reader(path, "the file", table)
+    parts = tuple(top.text("parts").split(","))
+    tests = list(read_points(path, table.get("points")))
+    if not tests or len({t.name for t in tests if t.part in parts}) != len(tests):
+        raise top.error("must list each test once, under one of its parts")
+    return Frozen(
+        parse(top.text("track"), top.text("selection")),
+        parts,
+        frozenset(tests),
+        top.fraction("harm_share", 0),
+        tuple(_question(path, each) for each in table.get("question", [])),
+        top.count("edition", EDITION),
+    )
