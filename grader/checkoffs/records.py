@@ -70,7 +70,7 @@ def _load(path: Path) -> Record:
 
 
 class Records:
-    """The records of one lab. `by_student` lists each student's, oldest first."""
+    """One lab's records. `by_student` groups them by student, oldest first."""
 
     def __init__(self, out: Path, rows: Sequence[Row]) -> None:
         self.out = out

@@ -198,7 +198,7 @@ def resolve(
 
 
 def _updated(kit: Lab, old: Frozen, updates: list[str]) -> Frozen:
-    """Takes the points, the questions, both or neither from the kit."""
+    """Replaces the items named in `updates` with the kit's current versions."""
     if QUESTIONS not in updates:
         kit = replace(kit, questions=old.questions)
     current = frozen.freeze(kit, old.syllabus) if updates else old

@@ -57,7 +57,7 @@ class Download:
         return next(majority, None)
 
     def edition(self, lab: Lab) -> int:
-        """Returns the edition of most submissions, or the current one in a tie."""
+        """Returns the most common edition. Ties go to the current edition."""
         if not editions.differ(lab):
             return EDITION
         votes = Counter(each.is_earlier_edition(lab) for each in self.sample)

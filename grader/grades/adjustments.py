@@ -149,7 +149,7 @@ def _value(key: Key, line: Line) -> Any:
 
 
 def _class_due(out: Path, line: Line | None) -> datetime | None:
-    """Returns the class's deadline, which is in course.toml or in the given line."""
+    """Returns the class's deadline from course.toml or the given line."""
     typed = line and due_date(f"{line.path}:", line.value)
     course, lab = current_course(), out.resolve().name
     if course is None or course.results(lab).resolve() != out.resolve():

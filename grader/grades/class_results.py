@@ -114,7 +114,7 @@ class Entry:
         return breakdown(result.outcomes, self.scheme, self.decisions, earlier)
 
     def earlier_breakdown(self, summary: dict[str, Any]) -> Breakdown:
-        """Scores a grade from the result's history with the current decisions."""
+        """Recomputes a past grade with the instructor's current decisions."""
         lab, harms = self.lab, summary.get("harms", {})
         earlier = self.result is not None and self.result.earlier_package
         outcomes = [

@@ -54,7 +54,7 @@ class Filled:
     text: str = ""
     written: int = 0  # the number of cells that hold the student's current grade
     changed: set[int] = field(default_factory=set)  # the rows that the import changes
-    # Why a cell does not get a current grade, by lab ID and row of the stored roster.
+    # The reason why each cell is not updated, by lab ID and stored roster row.
     skipped: dict[tuple[str, int], Reason] = field(default_factory=dict)
     notes: list[str] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)

@@ -84,7 +84,7 @@ def is_stored(roster: Roster, out: Path) -> bool:
 
 def _save_students(lab: Lab, out: Path, roster: Roster) -> None:
     whole = _completed(roster, lab, out)
-    # Identifiers are stored anyway. As aliases, they would change the file needlessly.
+    # IDs are already stored; adding them as aliases would needlessly change the file.
     rows = [
         (s, sorted(set(whole.aliases[line]) - {s.login, s.id, s.email}))
         for line, s in whole.students.items()

@@ -38,5 +38,5 @@ def store(out: Path, fresh: Result, submission: Submission) -> None:
     }
     if kept:
         fresh.remarks.append(f"Kept from an earlier submission: {format_names(kept)}.")
-    # Without new written work, the marker must still learn which files were not kept.
+    # Report discarded files to the marker even if there is no new written work.
     fresh.attachments |= kept if answered or submission.attachments else attached

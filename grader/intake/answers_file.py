@@ -65,7 +65,7 @@ def may_be_written(parts: Folder) -> bool:
 
 
 def _priority(file: FileRef | LoadedFile) -> tuple[bool, bool, bool, int]:
-    """Orders files so that the limits exclude the least likely ones."""
+    """Sorts files so that the least relevant are dropped first."""
     return (
         not unpack_main.is_answers(os.fsencode(file.name)),
         not is_renamed_answers(file.name),

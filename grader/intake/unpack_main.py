@@ -41,7 +41,7 @@ DEPTH_MAX = 3  # maximum nesting depth of archives
 CHAIN_MAX = 8  # maximum length of a chain of symbolic links or compression layers
 HEADERS_MAX = 32 << 20  # bytes of tar headers that do not count as unpacked data
 OUTPUT_MAX = 32 << 20  # maximum total bytes of file contents in the output
-# The same for copies of answers.md and for attachments, which each count separately.
+# The same limit applies separately to copies of answers.md and to attachments.
 WRITTEN_MAX = 20 << 20
 ATTACHMENT_MAX = 10 << 20  # maximum size of one file of written work
 RECORDS_MAX = 2 * (OUTPUT_MAX + WRITTEN_MAX)  # maximum size of the output file

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import re
+import tomllib
+from dataclasses import replace
 from functools import cache
 from pathlib import Path
 
@@ -10,7 +12,8 @@ import pytest
 
 from handouts import build
 from handouts.tools import directives, package
-from labs.course.lab import Lab, all_labs
+from labs.course import frozen, questions
+from labs.course.lab import Lab, Test, all_labs, lab_of
 from labs.course.syllabus import chosen, parse
 
 HANDOUTS = Path(__file__).resolve().parents[1]
@@ -48,3 +51,29 @@ def test_the_handout_has_the_parts_of_the_course(name: str, page_of) -> None:
     shown = re.findall(r'id="(part-\w)"', page)
     assert shown == [part.anchor for part in lab.parts]
     assert "<!-- if" not in page and "<!-- end" not in page
+
+
+def test_a_rebuilt_handout_shows_the_course_and_its_frozen_lab(tmp_path: Path) -> None:
+    (tmp_path / "course.toml").write_text(
+        'name = "CS <244b>"\npolicy = "Work alone."\n'
+        '[lab1]\ntrack = "full"\ndue = 2030-09-30\n'
+    )
+    kit = lab_of("lab1")
+    record, kept = frozen.freeze(kit, parse("full", "")), kit.of("public", "A")[0].name
+    tests = {test for test in record.tests if test.part != "A"}
+    tests |= {Test(kept, "A", "public", 7), Test("Since.Retired", "A", "public", 2)}
+    asked = (replace(record.questions[0], title="Marmalade"),)
+    record = replace(record, tests=frozenset(tests), questions=asked)
+    (tmp_path / "grades/lab1").mkdir(parents=True)
+    (tmp_path / "grades/lab1/frozen.toml").write_text(frozen.to_toml(record), "utf-8")
+
+    assert build.main(["html", f"--course={tmp_path}", f"--out={tmp_path}"]) == 0
+
+    page = " ".join((tmp_path / "lab1.html").read_text("utf-8").split())
+    for text in ("CS &lt;244b&gt;", "Work alone.", "30 September 2030", "(9 points)"):
+        assert text in page
+    lab, _ = build.of_course(kit, tmp_path)
+    assert "Question 1: Marmalade" in questions.blank_file(lab)
+    packaged = tomllib.loads(package.public_lab_toml(lab).decode())
+    assert [t["points"] for t in packaged["test"] if t["part"] == "A"] == [7]
+    assert packaged["part"][0]["hidden_points"] == 2 and "track" in packaged

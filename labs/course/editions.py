@@ -40,7 +40,7 @@ def earlier_points(lab: Lab) -> dict[str, float]:
 
 
 def freeze_earlier(lab: Lab, syllabus: Syllabus) -> Frozen:
-    """Returns what a package of the earlier edition contained for a selection."""
+    """Returns the earlier edition's parts and points for a selection."""
     current, selected = frozen.freeze(lab, syllabus), chosen(lab, syllabus)
     parts = tuple(p.id for p in selected.parts if p not in selected.added_parts)
     tests = frozenset(t for t in _earlier_tests(selected) if t.part in parts)

@@ -31,7 +31,7 @@ _DUPLICATE = "this name appears twice in the same table or file; keep only one"
 
 
 def read_text(path: Path) -> str:
-    """Reads a file in any encoding and with any line endings that editors use."""
+    """Reads a file, handling the common encodings and line endings."""
     try:
         data = path.read_bytes()
     except OSError as error:

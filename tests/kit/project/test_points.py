@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from grader.results.deduction import for_harm
+from grader.results.score import Outcome, Scheme, breakdown
 from handouts.tools.package import public_lab_toml
 from labs.course.lab import MAX_ROBUSTNESS_SHARE, ROOT, Lab, all_labs
 from labs.course.syllabus import TRACKS, Syllabus, chosen
@@ -89,7 +89,9 @@ def test_students_see_the_graders_deduction_at_home(tmp_path: Path) -> None:
         return " ".join(process.stdout.split())
 
     lab = replace(mutant.lab, harm_share=0.3333)
-    deduction = for_harm(lab, [("stale read", test.points)], lab.points)
+    failed = Outcome(test.name, test.part, test.points, False, "stale read")
+    passed = [Outcome(t.name, t.part, t.points, True) for t in lab.tests if t != test]
+    deduction = breakdown([failed, *passed], Scheme(lab)).deduction
     assert deduction is not None
     at_home = summary(lab)
     assert deduction.reason.partition("; ")[0] in at_home
