@@ -184,12 +184,24 @@ def resolve(
                 "package, add --earlier-packages=no."
             )
     freeze = frozen.freeze if edition == EDITION else editions.freeze_earlier
-    if is_new or not (old and old.has_selection(selection, kit)):
+    is_grading = args.command in ("grade", "regrade")
+    if is_new or old is None:
         record = freeze(kit, selection)
+    elif not old.has_selection(selection, kit):
+        record = freeze(kit, selection)
+        if course and QUESTIONS not in args.update and _has_grades(out):
+            record = replace(record, questions=old.questions)  # they were answered
+        if not (course or is_grading) and old != freeze(kit, old.syllabus):
+            raise GraderError(
+                f"{out} has its own points for the {old.syllabus}; omit --track and "
+                "--parts, or pass them to regrade to replace those points"
+            )
     else:
-        follows_kit = regrades_everybody and not course and edition == EDITION
-        record = _updated(kit, old, [*args.update, *[POINTS] * follows_kit])
-        if not course and args.command in ("grade", "regrade"):
+        follows_kit = regrades_everybody and not (course or old.edited)
+        upgrades = is_grading and args.earlier_packages and old.edition != EDITION
+        implied = [POINTS] if upgrades or follows_kit and edition == EDITION else []
+        record = _updated(kit, old, [*args.update, *implied])
+        if (is_grading and not course) or record.edition != edition:
             notices += _unapplied_points(kit, record)
     notices += _changes(old, record) if old else []
     lab = _class_lab(kit, record, stored)

@@ -23,9 +23,9 @@ from grader.grades.gradebook import to_csv
 from grader.grading import reference_files, scheduler
 from grader.grading.judge_check import check_judges
 from grader.results.score import Scheme
-from grader.results.statuses import Waiver
 from labs.course.course_file import Course
-from labs.course.syllabus import chosen, describe_selection
+from labs.course.lab import Lab
+from labs.course.syllabus import describe_selection
 
 
 def report(args: argparse.Namespace) -> int:
@@ -261,26 +261,31 @@ def _hand_out(args: argparse.Namespace, course: Course) -> list[Setup]:
     return setups
 
 
+def _without_course(lab: Lab, args: argparse.Namespace) -> Setup:
+    """Returns the lab as a regrade of the default results folder would use it."""
+    out = class_results.folder([lab], None)
+    return class_setup.resolve(lab, out, args, regrades_everybody=True)
+
+
 def package_gradescope(args: argparse.Namespace) -> int:
     from grader.cli import autograder
 
-    seed, lenient = arguments.options(args).seed, args.earlier_packages
-    changes: dict[str, Waiver | None] = {}
+    seed = arguments.options(args).seed
     if course := current_course():
         setups = _hand_out(args, course)
-        labs = [setup.lab for setup in setups]
-        for setup in setups:
-            changes.update(waivers.updated(setup.lab, setup.settings.waivers, {}))
-        lenient = "yes" if any(lab.earlier_packages for lab in labs) else lenient
     else:
-        labs = [
-            chosen(lab, class_setup.requested(args, class_setup.packaged(lab)))
-            for lab in arguments.labs(args)
-        ]
-        changes = waivers.requested(labs, args)
-    flags = [f"--earlier-packages={lenient}"] if lenient else []
-    for lab in labs:
-        flags += waivers.flags(waivers.updated(lab, {}, changes))
+        setups = [_without_course(lab, args) for lab in arguments.labs(args)]
+    labs = [setup.lab for setup in setups]
+    answers = {lab.earlier_packages for lab in labs}
+    if len(answers) > 1:
+        raise GraderError(
+            "these labs treat earlier packages differently; package them separately, "
+            "or add --earlier-packages=yes or --earlier-packages=no"
+        )
+    flags = [f"--earlier-packages={'yes' if a else 'no'}" for a in answers - {None}]
+    changes = waivers.requested(labs, args)
+    for lab, setup in zip(labs, setups):
+        flags += waivers.flags(waivers.updated(lab, setup.settings.waivers, changes))
         print(lab.label + describe_selection(lab), file=sys.stderr)
     name = "-".join(lab.slug for lab in labs)
     target = Path(args.to) if args.to else products() / f"gradescope-{name}.zip"

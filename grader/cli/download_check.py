@@ -20,7 +20,7 @@ from grader.results import file_store
 from grader.results.reader import grades_in
 from grader.sandbox.slot import SlotConfig
 from labs.course import course_file, editions
-from labs.course.lab import EDITION, ROOT, Lab, all_labs, lab_of
+from labs.course.lab import EDITION, ROOT, Lab, all_labs, lab_of, load_lab
 from labs.course.syllabus import Syllabus, chosen
 
 SAMPLE = 25  # this many submissions represent a download
@@ -98,6 +98,9 @@ class Download:
             votes.update(best for best, amount in evidence.most_common(1) if amount)
         if 2 * sum(votes.values()) <= len(submitted):
             return
+        if len(submitted) == 1 and votes[Syllabus()]:  # a student may write everything
+            print("Warning: this submission does not use the package's provided code.")
+            return
         course = current_course()
         fix = f"correct {course.path}" if course else "specify --track and --parts"
         raise GraderError(
@@ -106,8 +109,22 @@ class Download:
             f"{fix} to match the package that you handed out. {OVERRIDE}"
         )
 
+    def check_edition(self, setup: Setup) -> None:
+        """Stops if a few early submissions chose another edition than the class has."""
+        lab, graded = setup.lab, len(grades_in(setup.out / "results"))
+        if lab.edition == EDITION or not 0 < 2 * graded < len(self.sources):
+            return
+        current = chosen(load_lab(lab.path), setup.record.syllabus)
+        if editions.differ(current) and self.edition(current) == EDITION:
+            raise GraderError(
+                f"{lab.id} has the points of an earlier package, but most submissions "
+                "come from the current one; add --earlier-packages=no to switch the "
+                f"class. {OVERRIDE}"
+            )
+
     def check(self, setups: Sequence[Setup]) -> None:
         for setup in setups:
+            self.check_edition(setup)
             if setup.lab.home.parent == ROOT / "labs":  # otherwise nothing is known
                 if len(setups) == 1:
                     self.check_lab(setup)

@@ -43,7 +43,8 @@ def load(lab: Lab, out: Path) -> tuple[Frozen | None, Settings]:
     record = replace(record, parts=parts, tests=tests, edition=edition)
     hidden = [test.name for test in newest.tests if test.suite == "hidden"]
     stored.hidden_order = stored.hidden_order or hidden
-    if stored.earlier_packages is None and any(r.earlier_package for r in grades):
+    mixed = any(r.earlier_package or (newest.stored and not r.stored) for r in grades)
+    if stored.earlier_packages is None and mixed:
         stored.earlier_packages = True  # this used to be the default
     share = _harm_share(frozen.apply(lab, record), grades)
     return replace(record, harm_share=share), stored

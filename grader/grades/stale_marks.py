@@ -10,6 +10,7 @@ import os
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from hashlib import sha256
 from pathlib import Path
 from typing import NamedTuple
 
@@ -32,6 +33,7 @@ class Record(NamedTuple):
     work: str  # the hash of the code or, for a written question, of answers.md
     attachments: str = ""  # their hashes
     context: str = ""  # the question's title, or the maximum that a score is out of
+    wording: str = ""  # the hash of the question's text
 
 
 def _identifiers(row: Row) -> list[str]:
@@ -52,10 +54,16 @@ def _current(row: Row, entry: Entry) -> Iterator[Record]:
         if mark.value is not None and mark.table == marks.CHECKOFF:
             yield Record(who, mark.table, mark.value, code)
         elif mark.value is not None:
-            asked = enumerate(questions.assigned(entry.lab), 1)
-            titles = {f"{marks.WRITTEN}.{n}": question.title for n, question in asked}
-            title = titles.get(mark.table, "")
-            yield Record(who, mark.table, mark.value, answers, attachments, title)
+            basis = answers, attachments, *_question(entry.lab, mark.table)
+            yield Record(who, mark.table, mark.value, *basis)
+
+
+def _question(lab: Lab, table: str) -> tuple[str, str]:
+    """Returns the title of a table's question, and the hash of its text."""
+    for position, question in enumerate(questions.assigned(lab), 1):
+        if table == f"{marks.WRITTEN}.{position}":
+            return question.title, sha256(question.text.encode()).hexdigest()[:8]
+    return "", ""
 
 
 def load(out: Path) -> set[Record]:
@@ -125,6 +133,8 @@ def _change(lab_results: LabResults, old: Record, now: Record) -> str:
     if old.context != now.context:
         what = "maximum" if now.table == SCORE else "question"
         return f"the {what} was {old.context}"
+    if old.wording != now.wording:
+        return "the question was reworded"
     if now.table in (SCORE, marks.CHECKOFF):
         return "new code" if old.work != now.work else ""
     same = old.work == now.work or _answer(lab_results, old) == _answer(

@@ -4,6 +4,7 @@ valid."""
 from __future__ import annotations
 
 import hashlib
+from dataclasses import replace
 from functools import cache
 from pathlib import Path
 from typing import Iterable
@@ -15,7 +16,7 @@ from grader.common.paths import judge_path, reference_object
 from grader.common.students import Student
 from grader.results.result import Result
 from grader.results.statuses import Status
-from labs.course.lab import ROOT, SUITES, Lab
+from labs.course.lab import EDITION, ROOT, SUITES, Lab
 from labs.course.syllabus import lab_toml
 
 # Paths under grader/ whose code cannot change a grade. Everything else is hashed, so a
@@ -115,7 +116,8 @@ def lab_version(lab: Lab, options: Options) -> str:
         for path in sorted(kit.rglob("*"))
         if path.is_file()
     ]
-    return hashlib.sha256((lab_toml(lab) + _hash_files(files)).encode()).hexdigest()
+    text = lab_toml(replace(lab, edition=EDITION))  # the number affects no verdict
+    return hashlib.sha256((text + _hash_files(files)).encode()).hexdigest()
 
 
 # In a Gradescope package, this file holds the value of --seed that was given when the

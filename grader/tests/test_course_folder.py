@@ -7,6 +7,8 @@ from pathlib import Path
 import pytest
 
 from grader.cli.parser import main
+from grader.common.options import Options
+from grader.results.version import lab_version
 from grader.tests.classes import zipped
 from grader.tests.fake_backend import FakeBackend
 from grader.tests.scripted_tools import tool_flags, write_tools
@@ -172,3 +174,10 @@ def test_released_results_keep_their_grades(run, release):
     for where in ("--out=grades", "--out=grades", "--course=fall"):
         run("collect", where, "--to=actual.csv", *zero)
         assert scores("actual.csv") == scores("expected.csv")
+
+
+def test_freezing_a_lab_does_not_change_its_version(run):
+    lab = lab_of("lab1")
+    options = Options(kit=Path("tools/kit"), judges=Path("tools/judges"))
+    record = frozen.freeze(lab, syllabus.Syllabus())
+    assert lab_version(frozen.apply(lab, record), options) == lab_version(lab, options)

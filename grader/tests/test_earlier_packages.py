@@ -17,7 +17,7 @@ from grader.common.students import Source, person
 from grader.intake.read_submission import read_submission
 from grader.intake.source_text import canonical_form
 from grader.results.statuses import Kind
-from grader.tests.conftest import Course
+from grader.tests.conftest import Course, call
 from grader.tests.fake_backend import FakeBackend
 from grader.tests.test_platforms import write_files
 from labs.course import frozen, syllabus
@@ -161,6 +161,20 @@ def test_a_graded_class_keeps_its_tests_if_the_maximum_is_unchanged(
     run(course, "report")
     assert gradebook(course) == {"Possible": "70", "ada": "70"}
     assert "Not graded yet" not in (course.out / "students/ada.html").read_text()
+
+
+def test_one_early_submission_does_not_decide_the_edition(
+    course: Course, capsys: pytest.CaptureFixture[str]
+) -> None:
+    course = with_part_b(course, EVERY_TRACK)
+    submit(course, "ada", FAILS_IN_B, "int extra;")
+    run(course, "grade")
+    for student in ("bo", "cy"):
+        submit(course, student, EDITION + FAILS_IN_B, "int extra;")
+    assert call(course, "grade", str(course.submissions)) == 2
+    assert "add --earlier-packages=no" in capsys.readouterr().err
+    run(course, "grade", "--earlier-packages=no")
+    assert gradebook(course) == {"Possible": "70", "ada": "60", "bo": "60", "cy": "60"}
 
 
 def test_the_reference_never_earns_points(course: Course) -> None:

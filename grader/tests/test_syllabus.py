@@ -120,3 +120,13 @@ def test_a_hand_written_lab_toml_is_not_modified(
     call(project, "grade", str(project.submissions), *args)
     assert project.result("ada").max == 70
     assert (project.out / "lab.toml").read_bytes() == own
+
+
+def test_edited_points_are_kept_without_a_course(project: Course) -> None:
+    project.add_submission("ada")
+    call(project, "grade", str(project.submissions))
+    path = project.out / "frozen.toml"
+    path.write_text(path.read_text().replace('" = 10', '" = 15', 1))
+    assert call(project, "report", "--parts=A") == 2
+    assert call(project, "regrade") == 0
+    assert (project.result("ada").max, points(project.out)) == (75, "75")

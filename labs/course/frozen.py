@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
+from hashlib import sha256
 from pathlib import Path
 from string import ascii_uppercase
 from typing import Any
@@ -44,6 +45,12 @@ class Frozen:
     harm_share: float
     questions: tuple[Question, ...]
     edition: int = EDITION
+    edited: bool = False  # whether the instructor has changed the points in the file
+
+    @property
+    def checksum(self) -> str:
+        points = sorted((test.name, float(test.points)) for test in self.tests)
+        return sha256(repr((points, float(self.harm_share))).encode()).hexdigest()[:8]
 
     @property
     def points(self) -> float:
@@ -128,6 +135,7 @@ def to_toml(frozen: Frozen) -> str:
         "selection": ",".join(frozen.syllabus.parts) or "all",
         "parts": ",".join(frozen.parts),
         "edition": frozen.edition,
+        "original_checksum": "" if frozen.edited else frozen.checksum,
         "harm_share": frozen.harm_share,
     }
     lines = [HEADER, *toml_table(top)]
@@ -179,7 +187,7 @@ def load(folder: Path) -> Frozen | None:
     tests = list(read_points(path, table.get("points")))
     if not tests or len({t.name for t in tests if t.part in parts}) != len(tests):
         raise top.error("must list each test once, under one of its parts")
-    return Frozen(
+    found = Frozen(
         parse(top.text("track"), top.text("selection")),
         parts,
         frozenset(tests),
@@ -187,3 +195,4 @@ def load(folder: Path) -> Frozen | None:
         tuple(_question(path, each) for each in table.get("question", [])),
         top.count("edition", EDITION),
     )
+    return replace(found, edited=table.get("original_checksum") != found.checksum)

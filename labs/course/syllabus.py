@@ -272,7 +272,7 @@ def lab_toml(lab: Lab) -> str:
     for part in lab.parts:
         lines += ["", "[[part]]", *toml_table(asdict(part))]
     for test in lab.tests:
-        lines += ["", "[[test]]", *toml_table(asdict(test))]
+        lines += ["", "[[test]]", *toml_table(vars(test) | {"core": None})]
     return "\n".join(lines) + "\n"
 
 

@@ -34,6 +34,7 @@ def test_default_groups_are_labs_course_and_store() -> None:
         "effort",
         "grade",
         "handout",
+        "init",
         "leaderboard",
         "regrade",
     ]
