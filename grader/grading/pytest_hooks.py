@@ -196,7 +196,8 @@ if int(pytest.__version__.split(".")[0]) >= 7:
     def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> Any:
         if file_path.name != "lab.toml":
             return None
-        return LabFile.from_parent(parent, path=file_path)
+        # The default name includes the folder, so -k Clock would match lab3-vclock.
+        return LabFile.from_parent(parent, path=file_path, name=file_path.name)
 
 else:  # pytest 6, as shipped with Ubuntu 22.04
 

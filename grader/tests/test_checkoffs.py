@@ -243,7 +243,7 @@ def test_an_earlier_package_is_not_asked_about_added_parts(
     }
     build_reference(lab)
     options = "--track=core", "--earlier-packages=yes"
-    grade(lab.id, tmp_path, files, *options, "--", "-k", "Clock")
+    grade(lab.id, tmp_path, files, *options, "--", "-k", "Clock.")
     # Of these two topics, a student with the current package would get both.
     topics = questions.TOPICS[lab.id]
     (added, *_) = (topic for topic in topics if topic.part == "E")
