@@ -1,8 +1,9 @@
 """Decides which parts, points, questions and settings apply to one lab of a class.
 
-In a course, the frozen record changes only with --update. Without a course, --track and
---parts change it too, and regrading the whole class applies edits to the kit's
-lab.toml. Every change is reported.
+In a course, the frozen record changes only with --update, or when --earlier-packages
+switches the edition. Without a course, --track and --parts change it too, and regrading
+the whole class applies the kit's points unless frozen.toml has been edited or is for an
+earlier edition. Every change is reported.
 """
 
 from __future__ import annotations
@@ -35,7 +36,7 @@ class Setup:
     """One lab of a class. Nothing is stored or printed until save() is called."""
 
     lab: Lab  # the class's version
-    stored_lab: Lab  # the same, before this command's changes
+    stored_lab: Lab  # the class's version before this command's changes
     out: Path
     record: Frozen
     settings: Settings

@@ -28,7 +28,7 @@ OVERRIDE = "To grade it anyway, add --force (make: FORCE=1)"
 
 
 class Download:
-    """Reads submissions only when a question about them is asked."""
+    """A download whose submissions are read lazily."""
 
     def __init__(
         self, sources: Sequence[Source], args: argparse.Namespace, work: Path
@@ -110,7 +110,7 @@ class Download:
         )
 
     def check_edition(self, setup: Setup) -> None:
-        """Stops if a few early submissions chose another edition than the class has."""
+        """Stops if the stored edition was inferred from a few atypical submissions."""
         lab, graded = setup.lab, len(grades_in(setup.out / "results"))
         if lab.edition == EDITION or not 0 < 2 * graded < len(self.sources):
             return
@@ -125,7 +125,7 @@ class Download:
     def check(self, setups: Sequence[Setup]) -> None:
         for setup in setups:
             self.check_edition(setup)
-            if setup.lab.home.parent == ROOT / "labs":  # otherwise nothing is known
+            if setup.lab.home.parent == ROOT / "labs":  # skip labs outside the kit
                 if len(setups) == 1:
                     self.check_lab(setup)
                 self.check_track(setup)

@@ -1,4 +1,4 @@
-"""Recovers what a class was handed from a results folder without a frozen.toml.
+"""Recovers a class's parts and points from a results folder without a frozen.toml.
 
 Earlier releases stored the points only inside each result, and the track and parts in a
 generated lab.toml.

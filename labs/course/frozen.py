@@ -1,4 +1,4 @@
-"""What a class was handed for one lab: its parts, points and written questions.
+"""Freezes a lab's parts, points and written questions for one class.
 
 They are recorded in frozen.toml in the lab's results folder. Grading combines that
 record with the kit's current tests, so updating the kit cannot change a maximum, a
@@ -31,8 +31,8 @@ from labs.course.syllabus import Syllabus, chosen, parse, toml_table, toml_value
 
 NAME = "frozen.toml"
 HEADER = """\
-# What this class was handed. Updating the kit does not change this file. To change a
-# test's points or harm_share, edit them here and regrade. Keep this file private.
+# This lab's parts, points and questions for this class. Keep this file private.
+# To change a test's points or harm_share, edit them here and regrade.
 """
 RETIRED = "This test no longer exists."
 
