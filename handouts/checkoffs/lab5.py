@@ -179,6 +179,6 @@ TOPICS = [
         "D",
         hedged_reads,
         "Each read adds the budget to the credit, and a hedged request costs 1,000. A "
-        "read that lacks credit is hedged later, unless its reply arrives first.",
+        "solution chooses the initial credit, and whether reads wait for credit.",
     ),
 ]

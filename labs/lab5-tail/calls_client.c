@@ -88,10 +88,9 @@ static void call_client_missing(struct reader *in, struct writer *out)
 }
 
 /* client_get(client, partition, *get, *nodes, *count)
- *     -> [code, get, [node, ...], untouched_count, rest_untouched]
+ *     -> [code, get, [node, ...], untouched_count]
  *
- * untouched_count is the number of untouched outputs among `get` and `count`.
- * rest_untouched is true if the unused part of `nodes` was not written. */
+ * untouched_count is the number of untouched outputs among `get` and `count`. */
 static void call_client_get(struct reader *in, struct writer *out)
 {
     struct client *client = read_client(in);
@@ -109,16 +108,13 @@ static void call_client_get(struct reader *in, struct writer *out)
 
     if (code == DYN_OK && !is_untouched(count))
         given = *counted < CLIENT_REPLICAS_MAX ? *counted : CLIENT_REPLICAS_MAX;
-    write_array(out, 5);
+    write_array(out, 4);
     write_int(out, code);
     answer_us(out, get);
     write_array(out, (uint32_t)given);
     for (size_t i = 0; i < given; i++)
         write_uint(out, node[i]);
     write_uint(out, untouched);
-    write_bool(out,
-               is_still_marked(node + given,
-                               (CLIENT_REPLICAS_MAX - given) * sizeof *node));
     free(nodes.room);
     free(count.room);
 }

@@ -109,21 +109,6 @@ static void call_hedge_times(struct reader *in, struct writer *out)
                                     : hedge_first(hedge));
 }
 
-/* hedge_delay(hedge, per_million) -> [code, us]
- *
- * Returns a percentile of the hedge_first histogram. */
-static void call_hedge_delay(struct reader *in, struct writer *out)
-{
-    struct hedge *hedge = read_hedge(in);
-    uint64_t us = 0;
-    int code =
-        histogram_percentile(hedge_first(hedge), (uint32_t)read_uint(in), &us);
-
-    write_array(out, 2);
-    write_int(out, code);
-    write_uint(out, us);
-}
-
 const struct call hedge_calls[] = {
     {"hedge_open", 5, call_hedge_open},
     {"hedge_close", 1, call_hedge_close},
@@ -134,6 +119,5 @@ const struct call hedge_calls[] = {
     {"hedge_give_up", 3, call_hedge_give_up},
     {"hedge_coordinator", 2, call_hedge_coordinator},
     {"hedge_times", 3, call_hedge_times},
-    {"hedge_delay", 2, call_hedge_delay},
     {NULL, 0, NULL},
 };

@@ -14,9 +14,9 @@ GRADED_TEST(Admission, KnowsTheLargestNumbers,
 {
     const uint64_t begin =
         (uint64_t{1} << 63) - 1 - 701 * uint64_t{ADMISSION_US_MAX};
-    AdmissionTwin admission(t, {begin, ADMISSION_US_MAX, ADMISSION_WINDOW_MAX,
-                                1000000, ADMISSION_US_MAX, ADMISSION_SLICES_MAX,
-                                ADMISSION_PATIENCE_MAX});
+    CheckedAdmission admission(
+        t, {begin, ADMISSION_US_MAX, ADMISSION_WINDOW_MAX, 1000000,
+            ADMISSION_US_MAX, ADMISSION_SLICES_MAX, ADMISSION_PATIENCE_MAX});
 
     admission.Slices(begin);
     admission.Note(begin, 2 * uint64_t{ADMISSION_US_MAX});
@@ -30,38 +30,19 @@ GRADED_TEST(Admission, KnowsTheLargestNumbers,
 }
 
 GRADED_TEST(AdmissionSlices, GrowToTheMost,
-            "The number of slices grows by one in each idle period, up to a "
-            "maximum of ten thousand.")
+            "The number of slices grows in each idle period, even up to a "
+            "maximum of a thousand.")
 {
-    AdmissionTwin admission(t, {0, 1, 2, 990000, 100, ADMISSION_SLICES_MAX, 2});
+    CheckedAdmission admission(t, {0, 1, 2, 990000, 100, 1000, 2});
 
-    for (const uint64_t now : {9998, 9999, 10000, 20000})
+    for (const uint64_t now : {998, 999, 1000, 20000})
         admission.Slices(now);
     admission.Note(20000, 5000);
     for (const uint64_t now : {20001, 20002, 20003, 20010})
         admission.Slices(now);
     // All slices of a period can be taken, even if there are hundreds.
-    AdmissionTwin busy(t, {0, 1, 1, 990000, 100, 260, 2});
+    CheckedAdmission busy(t, {0, 1, 1, 990000, 100, 260, 2});
     busy.TakeAll(300);
-}
-
-GRADED_TEST(AdmissionPatience, CountsPeriodsThatNobodySaw,
-            "Periods with no slices count towards the starvation limit "
-            "(`patience`), even if no function was called during them.")
-{
-    AdmissionTwin admission(t, {0, 100, 6, 500000, 50, 8, 2});
-
-    admission.Note(50, 400);
-    admission.Slices(450);
-    admission.Slices(750);
-    admission.Note(760, 400);
-    admission.TakeAll(1250);
-    admission.Slices(1350);
-    // A limit of 2^8 + 1 periods must not be truncated to 1.
-    AdmissionTwin patient(t, {0, 100, 6, 500000, 50, 8, 257});
-    patient.Note(50, 400);
-    for (const uint64_t now : {250, 350, 650, 750})
-        patient.Slices(now);
 }
 
 } // namespace

@@ -8,154 +8,87 @@
 namespace judge
 {
 
-// ---- The model ----
+// ---- The guarantees ----
 
-HistogramModel AdmissionModel::WindowOf(uint64_t period) const
+uint64_t CheckedAdmission::PercentileOfLast(uint64_t periods) const
 {
     HistogramModel all;
 
     for (const auto &[ended, times] : ended_)
-        if (ended < period && ended + config_.window >= period)
+        if (ended < period_ && ended + periods >= period_)
             all.Merge(times);
-    return all;
+    return all.Count() > 0 ? all.Percentile(config_.per_million) : 0;
 }
 
-std::optional<uint32_t> AdmissionModel::Known(uint64_t period) const
+void CheckedAdmission::Step()
 {
-    const auto later = ended_.lower_bound(period);
-    const uint64_t latest =
-        later == ended_.begin() ? 0 : std::prev(later)->first;
+    period_++;
+    const uint64_t us = PercentileOfLast(config_.window);
+    const uint64_t margin = config_.threshold_us / 50;
 
-    if (const auto found = slices_.find(period); found != slices_.end())
-        return found->second;
-    // After this many idle periods, the earlier history no longer matters.
-    if (period - latest > uint64_t{config_.window} + config_.most)
-        return config_.most;
-    return std::nullopt;
+    if (us > 0 && us >= config_.threshold_us - margin)
+        min_ /= 4;
+    else
+        min_ = std::min(config_.most, min_ + 1);
+    if (us <= config_.threshold_us + margin)
+        max_ = std::min(config_.most, max_ + 1 + config_.most / 10);
+    else if (max_ <= 1)
+        max_ = 1;
+    else if (PercentileOfLast(1) > config_.threshold_us + margin)
+        max_ -= std::max(1u, max_ / 4);
 }
 
-uint32_t AdmissionModel::Adjusted(uint64_t period) const
+void CheckedAdmission::Note(uint64_t now_us, uint64_t us)
 {
-    const HistogramModel window = WindowOf(period);
-    const uint32_t before = Known(period - 1).value();
-
-    return window.Count() > 0 &&
-                   window.Percentile(config_.per_million) > config_.threshold_us
-               ? before / 2
-               : std::min(config_.most, before + 1);
-}
-
-bool AdmissionModel::IsStarved(uint64_t period) const
-{
-    // Period 0 has a slice, so the loop never looks further back than that.
-    for (uint64_t ago = 1; ago <= config_.patience; ago++)
-        if (Known(period - ago) != 0u)
-            return false;
-    return true;
-}
-
-uint32_t AdmissionModel::SlicesOf(uint64_t period)
-{
-    uint64_t known = period;
-
-    while (!Known(known))
-        known--;
-    while (known++ < period) {
-        const uint32_t slices =
-            std::max<uint32_t>(Adjusted(known), IsStarved(known));
-
-        slices_[known] = slices;
-    }
-    return *Known(period);
-}
-
-void AdmissionModel::Note(uint64_t now_us, uint64_t us)
-{
+    call("admission_note", [&] { return seen.Note(now_us, us); });
     ended_[PeriodOf(now_us)].Record(us, 1);
 }
 
-bool AdmissionModel::Take(uint64_t now_us)
+bool CheckedAdmission::Take(uint64_t now_us)
 {
-    return ++attempts_[PeriodOf(now_us)] <= Slices(now_us);
+    const bool admitted =
+        call.Found("admission_take", [&] { return seen.Take(now_us); });
+    const uint32_t slices = Slices(now_us);
+    const uint64_t attempt = ++attempts_[period_];
+
+    t_.Expect(
+        admitted == (attempt <= slices),
+        "admission_take admits as many slices as this period has, which is " +
+            std::to_string(slices),
+        "call " + std::to_string(attempt) + " of the period was " +
+            (admitted ? "admitted" : "refused"));
+    return admitted;
 }
 
-uint32_t AdmissionModel::Slices(uint64_t now_us)
-{
-    return SlicesOf(PeriodOf(now_us));
-}
-
-std::string AdmissionModel::Why(uint64_t now_us)
-{
-    const uint64_t period = PeriodOf(now_us);
-    std::string text = "in period " + std::to_string(period) + "; ";
-
-    if (period == 0)
-        return text + "the first period always has 1 slice";
-    const uint32_t before = SlicesOf(period - 1);
-    const HistogramModel window = WindowOf(period);
-
-    if (window.Count() == 0 && before == config_.most)
-        return text +
-               "no request finished within the window, and the maximum "
-               "number of slices is " +
-               std::to_string(config_.most);
-    text += "period " + std::to_string(period - 1) + " had " +
-            std::to_string(before) + (before == 1 ? " slice" : " slices");
-    if (window.Count() == 0)
-        return text + ", and no request finished within the window";
-    text += ", and the " + ShowShare(config_.per_million) +
-            " quantile of the " + std::to_string(window.Count()) +
-            " requests in the window is " +
-            std::to_string(window.Percentile(config_.per_million)) +
-            " us, against a threshold of " +
-            std::to_string(config_.threshold_us) + " us";
-    if (Adjusted(period) == SlicesOf(period))
-        return text;
-    if (config_.patience == 0)
-        return text + "; with `patience` set to 0, every period gets at least "
-                      "one slice";
-    return text + "; the " + std::to_string(config_.patience) +
-           " previous periods had no slices, so the starvation limit has been "
-           "reached";
-}
-
-// ---- The student's controller and the model together ----
-
-void AdmissionTwin::Note(uint64_t now_us, uint64_t us)
-{
-    t->ExpectCode(DYN_OK, seen.Note(now_us, us), "admission_note");
-    model.Note(now_us, us);
-}
-
-bool AdmissionTwin::Take(uint64_t now_us)
-{
-    const int code = seen.Take(now_us);
-    const std::string why = model.Why(now_us);
-    const uint32_t slices = model.Slices(now_us);
-    const bool right = model.Take(now_us);
-
-    t->Expect(code == (right ? DYN_OK : DYN_ENOENT),
-              std::string(right ? "DYN_OK" : "DYN_ENOENT") + ": " +
-                  std::to_string(slices) + " slices may start " + why,
-              CodeText(code));
-    return right;
-}
-
-void AdmissionTwin::TakeAll(uint64_t now_us)
+void CheckedAdmission::TakeAll(uint64_t now_us)
 {
     while (Take(now_us))
         continue;
 }
 
-void AdmissionTwin::Slices(uint64_t now_us)
+uint32_t CheckedAdmission::Slices(uint64_t now_us)
 {
     uint32_t slices = 0;
 
-    t->ExpectCode(DYN_OK, seen.Slices(now_us, &slices), "admission_slices");
-    const uint32_t right = model.Slices(now_us);
-    t->Expect(slices == right,
-              std::to_string(right) + " slices " + model.Why(now_us),
+    call("admission_slices", [&] { return seen.Slices(now_us, &slices); });
+    // After this period, the number of slices stays at its maximum.
+    const uint64_t settled = (ended_.empty() ? 0 : ended_.rbegin()->first) +
+                             config_.window + config_.most;
+
+    while (period_ < std::min(settled, PeriodOf(now_us)))
+        Step();
+    period_ = PeriodOf(now_us);
+    t_.Expect(slices >= min_ && slices <= max_,
+              "period " + std::to_string(period_) + " has " +
+                  std::to_string(min_) + " .. " + std::to_string(max_) +
+                  " slices" + previous_ + "; the percentile of the window is " +
+                  ShowUs(PercentileOfLast(config_.window)) +
+                  ", against a threshold of " + ShowUs(config_.threshold_us),
               std::to_string(slices));
+    min_ = max_ = slices;
+    previous_ = ", after " + std::to_string(slices) + " in period " +
+                std::to_string(period_);
+    return slices;
 }
 
 // ---- A shared disk ----

@@ -1,63 +1,26 @@
-// admission_model.h: reference model for admission.h, and a simulation of a
-// disk that foreground and background work share.
+// admission_model.h: checks the guarantees of admission.h, and simulates a disk
+// that foreground and background work share.
 #pragma once
 
+#include "lab5-tail/caller.h"
 #include "lab5-tail/histogram_model.h"
 #include "lab5-tail/student_admission.h"
 
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
 namespace judge
 {
 
-// Remembers every request and every period, and evaluates the recurrence in
-// admission.h on demand.
-class AdmissionModel
+// Calls the student's controller, and checks that each number of slices can be
+// reached from the previous one under the rules of admission.h.
+class CheckedAdmission
 {
   public:
-    explicit AdmissionModel(const admission_config &config) : config_(config)
-    {
-    }
-    void Note(uint64_t now_us, uint64_t us);
-    bool Take(uint64_t now_us);
-    uint32_t Slices(uint64_t now_us);
-    // Explains the number of slices in the current period, for failure
-    // messages.
-    std::string Why(uint64_t now_us);
-
-  private:
-    uint64_t PeriodOf(uint64_t now_us) const
-    {
-        return (now_us - config_.begin_us) / config_.period_us;
-    }
-    // Returns the requests that finished in the window of a period.
-    HistogramModel WindowOf(uint64_t period) const;
-    // Returns a period's slices if they do not have to be derived from those
-    // of the previous period.
-    std::optional<uint32_t> Known(uint64_t period) const;
-    // Applies AIMD without the starvation limit. The previous period must be
-    // known.
-    uint32_t Adjusted(uint64_t period) const;
-    // Returns whether each of the `patience` previous periods had no slices.
-    bool IsStarved(uint64_t period) const;
-    uint32_t SlicesOf(uint64_t period);
-
-    admission_config config_;
-    // These maps are indexed by period.
-    std::map<uint64_t, HistogramModel> ended_; // request latencies
-    std::map<uint64_t, uint32_t> slices_ = {{0, 1}};
-    std::map<uint64_t, uint64_t> attempts_; // calls of Take
-};
-
-// Applies each call to both the student's controller and the model, and
-// compares the results.
-struct AdmissionTwin {
-    AdmissionTwin(Trial &trial, const admission_config &config)
-        : t(&trial), seen(trial, config), model(config)
+    CheckedAdmission(Trial &t, const admission_config &config)
+        : seen(t, config), call(t), t_(t), config_(config), max_(config.most)
     {
     }
     void Note(uint64_t now_us, uint64_t us);
@@ -65,11 +28,30 @@ struct AdmissionTwin {
     bool Take(uint64_t now_us);
     // Calls admission_take until no slices are left.
     void TakeAll(uint64_t now_us);
-    void Slices(uint64_t now_us);
+    uint32_t Slices(uint64_t now_us);
 
-    Trial *t;
     StudentAdmission seen;
-    AdmissionModel model;
+    Caller call;
+
+  private:
+    uint64_t PeriodOf(uint64_t now_us) const
+    {
+        return (now_us - config_.begin_us) / config_.period_us;
+    }
+    // Returns the percentile of the given number of periods before period_, or
+    // 0 if they have no requests.
+    uint64_t PercentileOfLast(uint64_t periods) const;
+    // Moves to the next period, and updates the bounds.
+    void Step();
+
+    Trial &t_;
+    admission_config config_;
+    // These maps are indexed by period.
+    std::map<uint64_t, HistogramModel> ended_; // request latencies
+    std::map<uint64_t, uint64_t> attempts_;    // calls of Take
+    uint64_t period_ = 0;
+    uint32_t min_ = 1, max_; // bounds on the slices of period_
+    std::string previous_;   // describes the last result, for failure messages
 };
 
 // The results of SimulateSharedDisk. The latencies are those of the foreground

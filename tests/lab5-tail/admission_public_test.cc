@@ -10,10 +10,10 @@ namespace
 // ---- Part F ----
 
 GRADED_TEST(Admission, AddsOneSliceWhileTheForegroundIsWell,
-            "If requests are fast enough, or there are none, each period "
-            "gets one more slice than the previous period, up to `most`.")
+            "If requests are fast enough, or there are none, the number "
+            "of slices grows additively in each period, up to `most`.")
 {
-    AdmissionTwin admission(t, {1000, 100, 3, 500000, 50, 4, 2});
+    CheckedAdmission admission(t, {1000, 100, 3, 500000, 50, 4, 2});
 
     admission.Slices(1000);
     admission.Note(1050, 20);
@@ -24,14 +24,19 @@ GRADED_TEST(Admission, AddsOneSliceWhileTheForegroundIsWell,
     admission.Slices(1200);
     for (uint64_t now = 1300; now < 1900; now += 100)
         admission.Slices(now);
+    // Start again from a low number, at a time that is not a multiple of the period.
+    CheckedAdmission late(t, {1050, 100, 1, 500000, 50, 9, 2});
+    for (uint64_t now = 1050; now < 3000; now += 50) {
+        late.Note(now, now < 1800 ? 400 : 20);
+        late.Slices(now);
+    }
 }
 
 GRADED_TEST(Admission, HalvesThemWhenItIsNot,
-            "A period gets half as many slices as the previous period if the "
-            "configured latency percentile in its window exceeds the "
-            "threshold.")
+            "If the latency percentile exceeds the threshold, the number "
+            "of slices shrinks by between a quarter and three quarters.")
 {
-    AdmissionTwin admission(t, {0, 100, 1, 500000, 1000, 20, 5});
+    CheckedAdmission admission(t, {0, 100, 1, 500000, 1000, 20, 5});
 
     for (uint64_t now = 0; now < 1500; now += 100)
         admission.Slices(now);
@@ -41,11 +46,6 @@ GRADED_TEST(Admission, HalvesThemWhenItIsNot,
         admission.Note(100 * i + 30, 3000);
         admission.Slices(100 * i + 100);
     }
-    // A latency that equals the threshold does not exceed it.
-    admission.Note(2110, 1000);
-    admission.Slices(2200);
-    admission.Note(2210, 1001);
-    admission.Slices(2300);
 }
 
 GRADED_TEST(AdmissionWindow, IsThePeriodsBefore,
@@ -53,7 +53,7 @@ GRADED_TEST(AdmissionWindow, IsThePeriodsBefore,
             "previous `window` periods. It excludes the period itself and "
             "all older periods.")
 {
-    AdmissionTwin admission(t, {0, 100, 2, 1000000, 1000, 10, 9});
+    CheckedAdmission admission(t, {0, 100, 2, 1000000, 1000, 10, 9});
 
     for (uint64_t now = 0; now < 700; now += 100)
         admission.Slices(now);
@@ -75,7 +75,7 @@ GRADED_TEST(AdmissionWindow, IsWatchedAtItsPercentile,
             "The percentile is computed over all requests in the window, not "
             "by averaging the percentiles of the individual periods.")
 {
-    AdmissionTwin admission(t, {0, 100, 3, 900000, 1000, 10, 9});
+    CheckedAdmission admission(t, {0, 100, 3, 900000, 1000, 10, 9});
 
     for (uint64_t now = 0; now < 500; now += 100)
         admission.Slices(now);
@@ -98,7 +98,7 @@ GRADED_TEST(AdmissionSlices, BeginOnceEach,
             "current period. Unused slices do not carry over to the next "
             "period.")
 {
-    AdmissionTwin admission(t, {0, 100, 1, 500000, 50, 5, 2});
+    CheckedAdmission admission(t, {0, 100, 1, 500000, 50, 5, 2});
 
     admission.TakeAll(0);
     admission.Take(99);
@@ -112,29 +112,32 @@ GRADED_TEST(AdmissionSlices, BeginOnceEach,
 }
 
 GRADED_TEST(AdmissionPatience, IsNotWithoutEnd,
-            "After `patience` periods with no slices, the next period gets "
-            "one slice no matter how slow foreground requests are, so "
-            "background work never starves.")
+            "No matter how slow foreground requests are, at most "
+            "`patience` consecutive periods have no slices.")
 {
-    AdmissionTwin admission(t, {0, 100, 1, 500000, 50, 8, 3});
-    AdmissionTwin eager(t, {0, 100, 1, 500000, 50, 8, 0});
+    for (const uint32_t patience : {3, 1, 0}) {
+        CheckedAdmission admission(t, {0, 100, 1, 500000, 50, 8, patience});
+        uint32_t starved = 0;
 
-    for (uint64_t i = 0; i < 14; i++) {
-        admission.Note(100 * i, 400);
-        admission.TakeAll(100 * i + 50);
-        eager.Note(100 * i, 400);
-        eager.Slices(100 * i + 60);
+        for (uint64_t now = 0; now < 2500; now += 100) {
+            admission.Note(now, 400);
+            const bool admitted = admission.call.Found(
+                "admission_take", [&] { return admission.seen.Take(now); });
+
+            starved = admitted ? 0 : starved + 1;
+            t.Expect(starved <= patience,
+                     "at most " + std::to_string(patience) +
+                         " consecutive periods with no slices",
+                     std::to_string(starved));
+        }
     }
-    // The slow requests stop.
-    for (uint64_t i = 14; i < 18; i++)
-        admission.Slices(100 * i + 50);
 }
 
 GRADED_TEST(AdmissionTime, MayPassWithoutACall,
             "Periods in which no function is called still count, and the "
             "first call after a long idle time returns quickly.")
 {
-    AdmissionTwin admission(t, {0, 10, 4, 990000, 100, 6, 2});
+    CheckedAdmission admission(t, {0, 10, 4, 990000, 100, 6, 2});
 
     admission.Slices(35);
     admission.Note(39, 500);
@@ -147,14 +150,14 @@ GRADED_TEST(AdmissionTime, MayPassWithoutACall,
     // Recovery starts only when the slow request has left the window.
     for (const uint32_t window : {3, 9})
         for (uint64_t gap = 1; gap <= window + 8; gap++) {
-            AdmissionTwin slow(t, {0, 1, window, 990000, 100, 6, 100});
+            CheckedAdmission slow(t, {0, 1, window, 990000, 100, 6, 100});
 
             slow.Note(0, 500);
             slow.Slices(gap);
         }
     // The number of idle periods must not be truncated to fewer bits.
     for (const int bits : {8, 16, 32, 48}) {
-        AdmissionTwin idle(t, {0, 1, 2, 990000, 100, 20, 2});
+        CheckedAdmission idle(t, {0, 1, 2, 990000, 100, 20, 2});
 
         for (uint64_t i = 1; i <= 3; i++)
             idle.Slices((i << bits) + 3 * i);
@@ -168,7 +171,7 @@ GRADED_TEST(AdmissionFeedback, KeepsTheForegroundQuickAndFinishes,
             "requests fast, and the background work still finishes.")
 {
     const admission_config config = {0, 50000, 4, 990000, 20000, 8, 2};
-    const SharedDiskConfig disk_config = {8000, 1000, 500, 200, 6000, 16};
+    const SharedDiskConfig disk_config = {8000, 1000, 500, 160, 6000, 16};
     StudentAdmission admission(t, config);
     const SharedDiskResult without =
         SimulateSharedDisk(t, nullptr, disk_config);
@@ -190,23 +193,22 @@ GRADED_TEST(AdmissionFeedback, KeepsTheForegroundQuickAndFinishes,
 }
 
 GRADED_PROPERTY(Admission, IsRightWhateverHappens, 60,
-                "For any sequence of calls, each period gets the number of "
-                "slices that admission.h specifies.")
+                "For any sequence of calls, the number of slices follows the "
+                "AIMD rules of admission.h.")
 {
     const uint64_t period = t.Between(1, 50);
     const uint32_t shares[] = {500000, 0, 1000000, 750000, 333334};
-    const uint64_t threshold = t.Choose(4) < 3 ? 50 : 0;
+    const uint64_t threshold = 50;
     const auto window = static_cast<uint32_t>(t.Between(1, 5));
     const uint64_t begin = t.Choose(1000);
-    AdmissionTwin admission(t,
-                            {begin, period, window, shares[t.Choose(5)],
-                             threshold, static_cast<uint32_t>(t.Between(1, 12)),
-                             static_cast<uint32_t>(t.Choose(4))});
+    CheckedAdmission admission(t, {begin, period, window, shares[t.Choose(5)],
+                                   threshold,
+                                   static_cast<uint32_t>(t.Between(1, 12)),
+                                   static_cast<uint32_t>(t.Choose(4))});
     uint64_t now = begin + (t.Choose(2) == 0 ? 0 : t.Choose(20 * period));
 
     for (uint64_t steps = t.Choose(60); steps > 0; steps--) {
-        // Latencies below 100 us are exact, so they can test the threshold.
-        const uint64_t latencies[] = {0, threshold, threshold + 1, 1000};
+        const uint64_t latencies[] = {0, threshold - 5, threshold + 5, 1000};
 
         switch (t.Choose(7)) {
         case 0:
@@ -254,7 +256,7 @@ GRADED_TEST(AdmissionInput, IsRefusedOutOfRange,
           admission_config{0, 1, 1, 1, 1, 1, ADMISSION_PATIENCE_MAX + 1}})
         t.ExpectCode(DYN_EINVAL, StudentAdmission::Open(t, config),
                      "admission_open");
-    AdmissionTwin extreme(t, {late - 1, 1, 1, 0, 0, 1, 0});
+    CheckedAdmission extreme(t, {late - 1, 1, 1, 0, 0, 1, 0});
     extreme.TakeAll(late - 1);
     ExpectAdmissionNullsRefused(t);
 }

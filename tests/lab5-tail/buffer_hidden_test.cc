@@ -13,7 +13,7 @@ GRADED_TEST(
     "Keys and values may contain arbitrary bytes and may have any length "
     "that buffer.h allows.")
 {
-    BufferTwin buffer(t, 9);
+    CheckedBuffer buffer(t, 9);
     const std::string zeros(3, '\0');
 
     for (const std::string &key :
@@ -38,7 +38,7 @@ GRADED_TEST(Buffer, HasRoomForThousands,
             "once it is full.")
 {
     const uint32_t capacity = 2000;
-    BufferTwin buffer(t, capacity);
+    CheckedBuffer buffer(t, capacity);
 
     for (uint32_t i = 0; i < capacity; i++)
         buffer.Put("key " + std::to_string(i), "v", i % 500 == 7);
@@ -52,9 +52,9 @@ GRADED_TEST(Buffer, HasRoomForThousands,
 
 GRADED_TEST(BufferDurable, MayWaitByTheHundred,
             "Any number of durable puts of one key can wait for the same "
-            "write, and are acknowledged in order.")
+            "write, and are all acknowledged.")
 {
-    BufferTwin buffer(t, 3);
+    CheckedBuffer buffer(t, 3);
 
     for (int i = 0; i < 300; i++)
         buffer.Put(i % 3 == 0 ? "a" : "b", std::to_string(i), i % 2 == 0);

@@ -2,225 +2,151 @@
 
 #include "harness/api/contract_checks.h"
 
-#include <algorithm>
-#include <map>
-
 namespace judge
 {
 
-// ---- The model ----
-
-bool BufferModel::IsOnDisk(const PutRecord &put) const
-{
-    return put.write && *put.write < finished_;
-}
-
-std::set<std::string> BufferModel::KeysWith(
-    const std::function<bool(const PutRecord &)> &condition) const
+std::set<std::string> CheckedBuffer::KeysWith(
+    const std::function<bool(const LoggedPut &)> &condition) const
 {
     std::set<std::string> keys;
 
-    for (const PutRecord &put : puts_)
-        if (!IsOnDisk(put) && condition(put))
-            keys.insert(put.object.key);
+    for (const LoggedPut &put : puts_)
+        if (put.stage != kOnDisk && condition(put))
+            keys.insert(put.key);
     return keys;
 }
 
-std::set<std::string> BufferModel::BufferedKeys() const
+std::set<std::string> CheckedBuffer::UnwrittenKeys() const
 {
-    return KeysWith([](const PutRecord &) { return true; });
+    return KeysWith([](const LoggedPut &) { return true; });
 }
 
-std::set<std::string> BufferModel::UrgentKeys() const
+void CheckedBuffer::Put(const std::string &key, const std::string &value,
+                        bool durable)
 {
-    return KeysWith(
-        [](const PutRecord &put) { return put.durable && !put.write; });
-}
+    uint64_t number = 0;
+    const auto put = [&] { return seen.Put({key, value}, durable, &number); };
 
-int BufferModel::Put(const Stored &object, bool durable, uint64_t *put)
-{
     // The first condition only avoids a slow scan.
-    if (puts_.size() >= capacity_ && !Get(object.key) &&
-        BufferedKeys().size() == capacity_)
-        return DYN_ERANGE;
-    *put = puts_.size();
-    puts_.push_back({object, durable});
-    return DYN_OK;
-}
-
-std::optional<std::string> BufferModel::Get(const std::string &key) const
-{
-    for (auto put = puts_.rbegin(); put != puts_.rend(); ++put)
-        if (!IsOnDisk(*put) && put->object.key == key)
-            return put->object.value;
-    return std::nullopt;
-}
-
-std::optional<Stored> BufferModel::Next()
-{
-    const std::set<std::string> urgent = UrgentKeys();
-    const auto oldest =
-        std::find_if(puts_.begin(), puts_.end(), [&](const PutRecord &put) {
-            return !put.write &&
-                   (urgent.empty() || urgent.count(put.object.key) > 0);
-        });
-
-    if (finished_ < writes_.size() || oldest == puts_.end())
-        return std::nullopt;
-    const std::string key = oldest->object.key;
-
-    for (PutRecord &put : puts_)
-        if (!put.write && put.object.key == key)
-            put.write = writes_.size();
-    writes_.push_back(key);
-    return Stored{key, *Get(key)};
-}
-
-int BufferModel::Written()
-{
-    if (finished_ == writes_.size())
-        return DYN_ENOENT;
-    finished_++;
-    return DYN_OK;
-}
-
-std::optional<uint64_t> BufferModel::Answer()
-{
-    for (uint64_t put = 0; put < puts_.size(); put++)
-        if (puts_[put].durable && IsOnDisk(puts_[put]) &&
-            acknowledged_.insert(put).second)
-            return put;
-    return std::nullopt;
-}
-
-uint64_t BufferModel::AtRisk() const
-{
-    return KeysWith([](const PutRecord &put) { return !put.durable; }).size();
-}
-
-std::string BufferModel::WhyNext() const
-{
-    std::map<std::string, uint64_t> dirty_since;
-    std::string text;
-    size_t listed = 0;
-
-    if (finished_ < writes_.size())
-        return "the write of " + ShowValue(writes_.back()) +
-               " is still in progress";
-    const std::set<std::string> urgent = UrgentKeys();
-
-    for (uint64_t put = 0; put < puts_.size(); put++)
-        if (!puts_[put].write)
-            dirty_since.emplace(puts_[put].object.key, put);
-    for (const auto &[key, put] : dirty_since) {
-        if (listed++ == 6)
-            return text + ", and others";
-        text += (text.empty() ? "the dirty objects are " : ", ") +
-                ShowValue(key) + " since put " + std::to_string(put) +
-                (urgent.count(key) > 0 ? " (with a pending durable put)" : "");
+    if (puts_.size() >= capacity_ && UnwrittenKeys().size() == capacity_ &&
+        UnwrittenKeys().count(key) == 0) {
+        t_.ExpectCode(DYN_ERANGE, put(), "buffer_put into a full buffer");
+        return;
     }
-    return text.empty() ? "no object is dirty" : text;
+    call("buffer_put", put);
+    t_.Expect(number == puts_.size(), "put " + std::to_string(puts_.size()),
+              "put " + std::to_string(number));
+    puts_.push_back({key, durable});
+    latest_[key] = value;
 }
 
-std::string BufferModel::WhyAnswer() const
+void CheckedBuffer::Get(const std::string &key) const
 {
+    const std::optional<std::string> value = seen.Get(key);
+    const std::string result = value ? ShowValue(*value) : "DYN_ENOENT";
+
+    if (latest_.count(key) == 0)
+        t_.Expect(!value, "DYN_ENOENT, because the key was never put", result);
+    else if (value || UnwrittenKeys().count(key) > 0)
+        t_.Expect(value == latest_.at(key),
+                  ShowValue(latest_.at(key)) + ", the latest value of the key",
+                  result);
+}
+
+void CheckedBuffer::ExpectFairOrder(const std::string &key)
+{
+    const auto urgent =
+        KeysWith([](const LoggedPut &put) { return put.durable; });
+    const bool skips = !urgent.empty() && urgent.count(key) == 0;
+
+    if (skips && skipped_urgent_)
+        t_.Fail("at least every second write is for a waiting durable put, "
+                "such as that of " +
+                    ShowValue(*urgent.begin()),
+                "two other writes in a row");
+    skipped_urgent_ = skips;
+    for (LoggedPut &put : puts_)
+        if (put.stage == kDirty && put.key != key &&
+            urgent.count(put.key) >= urgent.count(key) &&
+            ++put.overtaken > 4 * capacity_)
+            t_.Fail("no dirty object is overtaken more than " +
+                        std::to_string(4 * capacity_) + " times",
+                    ShowValue(put.key) + " is still waiting");
+}
+
+bool CheckedBuffer::Next()
+{
+    const std::set<std::string> dirty = UnwrittenKeys(); // unless writing_
+    Stored object;
+
+    if (!call.Found("buffer_next", [&] { return seen.Next(&object); })) {
+        if (!writing_ && !dirty.empty())
+            t_.Fail("a write of a dirty object, such as " +
+                        ShowValue(*dirty.begin()),
+                    "DYN_ENOENT");
+        return false;
+    }
+    const std::string result =
+        "write " + ShowValue(object.key) + " = " + ShowValue(object.value);
+
+    t_.Expect(!writing_, "DYN_ENOENT, because a write is in progress", result);
+    t_.Expect(dirty.count(object.key) > 0, "only dirty objects are written",
+              result);
+    t_.Expect(object.value == latest_[object.key],
+              "a write of the latest value, " + ShowValue(latest_[object.key]),
+              result);
+    ExpectFairOrder(object.key);
+    for (LoggedPut &put : puts_)
+        if (put.stage == kDirty && put.key == object.key)
+            put.stage = kWriting;
+    writing_ = true;
+    return true;
+}
+
+void CheckedBuffer::Written()
+{
+    if (!writing_)
+        return;
+    call("buffer_written", [&] { return seen.Written(); });
+    writing_ = false;
     for (uint64_t put = 0; put < puts_.size(); put++)
-        if (puts_[put].durable && !IsOnDisk(puts_[put]))
-            return "put " + std::to_string(put) +
-                   " is not ready, because neither its value nor a later "
-                   "value is on disk for the key " +
-                   ShowValue(puts_[put].object.key);
-    return "no durable put is waiting to be acknowledged";
+        if (puts_[put].stage == kWriting) {
+            puts_[put].stage = kOnDisk;
+            if (puts_[put].durable)
+                ready_.insert(put);
+        }
 }
 
-// ---- The student's buffer and the model together ----
-
-namespace
+bool CheckedBuffer::Answer()
 {
+    const std::optional<uint64_t> put = seen.Answer();
 
-std::string ShowWrite(const std::optional<Stored> &object)
-{
-    return object ? "write " + ShowValue(object->key) + " = " +
-                        ShowValue(object->value)
-                  : "nothing to write (DYN_ENOENT)";
+    if (put)
+        t_.Expect(ready_.erase(*put) > 0,
+                  "a durable put is acknowledged only once, after its value or "
+                  "a later one is on disk",
+                  "put " + std::to_string(*put));
+    else if (!ready_.empty())
+        t_.Fail("a durable put that is ready, such as put " +
+                    std::to_string(*ready_.begin()),
+                "DYN_ENOENT");
+    return put.has_value();
 }
 
-std::string ShowPut(const std::optional<uint64_t> &put)
+void CheckedBuffer::AtRisk() const
 {
-    return put ? "put " + std::to_string(*put) : "DYN_ENOENT";
-}
+    const uint64_t count = seen.AtRisk();
+    const uint64_t right =
+        KeysWith([](const LoggedPut &put) { return !put.durable; }).size();
 
-} // namespace
-
-void BufferTwin::Put(const std::string &key, const std::string &value,
-                     bool durable)
-{
-    uint64_t put = 0, right = 0;
-    const int code = seen.Put({key, value}, durable, &put);
-
-    t->ExpectCode(model.Put({key, value}, durable, &right), code, "buffer_put");
-    t->Expect(put == right, "put " + std::to_string(right),
-              "put " + std::to_string(put));
-}
-
-void BufferTwin::Get(const std::string &key) const
-{
-    const std::optional<std::string> value = seen.Get(key),
-                                     right = model.Get(key);
-    const auto show = [](const std::optional<std::string> &found) {
-        return found ? ShowValue(*found) : "DYN_ENOENT";
-    };
-
-    t->Expect(value == right,
-              right ? show(right) + ", the latest value of the key"
-                    : "DYN_ENOENT: the key is not in the buffer",
-              show(value));
-}
-
-bool BufferTwin::Next()
-{
-    const std::string why = model.WhyNext();
-    const std::optional<Stored> object = seen.Next(), right = model.Next();
-
-    t->Expect(object.has_value() == right.has_value() &&
-                  (!right || (object->key == right->key &&
-                              object->value == right->value)),
-              ShowWrite(right) + "; " + why, ShowWrite(object));
-    return right.has_value();
-}
-
-void BufferTwin::Written()
-{
-    const int code = seen.Written();
-
-    t->ExpectCode(model.Written(), code, "buffer_written");
-}
-
-bool BufferTwin::Answer()
-{
-    const std::string why = model.WhyAnswer();
-    const std::optional<uint64_t> put = seen.Answer(), right = model.Answer();
-
-    t->Expect(put == right,
-              right ? ShowPut(right) +
-                          ", the lowest-numbered durable put that is ready"
-                    : "DYN_ENOENT: " + why,
-              ShowPut(put));
-    return right.has_value();
-}
-
-void BufferTwin::AtRisk() const
-{
-    const uint64_t count = seen.AtRisk(), right = model.AtRisk();
-
-    t->Expect(count == right,
+    t_.Expect(count == right,
               std::to_string(right) +
                   ", the number of objects with an acknowledged put that is "
                   "not on disk yet",
               std::to_string(count));
 }
 
-void BufferTwin::WriteOne()
+void CheckedBuffer::WriteOne()
 {
     Next();
     Written();

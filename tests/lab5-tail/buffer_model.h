@@ -1,10 +1,12 @@
-// buffer_model.h: reference model for buffer.h.
+// buffer_model.h: checks the guarantees of buffer.h.
 #pragma once
 
+#include "lab5-tail/caller.h"
 #include "lab5-tail/student_buffer.h"
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -13,51 +15,14 @@
 namespace judge
 {
 
-// Records every put and derives each result from that history.
-class BufferModel
+// Calls the student's buffer, and judges each result against a log of the puts.
+// A put must not repeat a value whose write has started, because a buffer may
+// skip the second write. BufferedNode covers that case.
+class CheckedBuffer
 {
   public:
-    explicit BufferModel(uint32_t capacity) : capacity_(capacity)
-    {
-    }
-    int Put(const Stored &object, bool durable, uint64_t *put);
-    std::optional<std::string> Get(const std::string &key) const;
-    std::optional<Stored> Next();
-    int Written();
-    std::optional<uint64_t> Answer();
-    uint64_t AtRisk() const;
-    // These methods explain the results of Next and Answer for failure
-    // messages.
-    std::string WhyNext() const;
-    std::string WhyAnswer() const;
-
-  private:
-    struct PutRecord {
-        Stored object;
-        bool durable;
-        // The first write of the key that started after this put, as an index
-        // into writes_. nullopt means that the put is pending.
-        std::optional<size_t> write = {};
-    };
-    bool IsOnDisk(const PutRecord &put) const;
-    // Returns the keys of the matching puts that are not on disk.
-    std::set<std::string>
-    KeysWith(const std::function<bool(const PutRecord &)> &condition) const;
-    std::set<std::string> BufferedKeys() const;
-    std::set<std::string> UrgentKeys() const; // with a pending durable put
-
-    uint32_t capacity_;
-    std::vector<PutRecord> puts_;     // indexed by number
-    std::vector<std::string> writes_; // the key of each write that has started
-    size_t finished_ = 0;             // number of writes that have finished
-    std::set<uint64_t> acknowledged_;
-};
-
-// Applies each call to both the student's buffer and the model, and compares
-// the results.
-struct BufferTwin {
-    BufferTwin(Trial &trial, uint32_t capacity)
-        : t(&trial), seen(trial, capacity), model(capacity)
+    CheckedBuffer(Trial &t, uint32_t capacity)
+        : seen(t, capacity), call(t), t_(t), capacity_(capacity)
     {
     }
     void Put(const std::string &key, const std::string &value,
@@ -65,6 +30,7 @@ struct BufferTwin {
     void Get(const std::string &key) const;
     // Returns whether a write was started.
     bool Next();
+    // Finishes the write in progress, if there is one.
     void Written();
     // Returns whether a put was acknowledged.
     bool Answer();
@@ -73,9 +39,31 @@ struct BufferTwin {
     // that are ready.
     void WriteOne();
 
-    Trial *t;
     StudentBuffer seen;
-    BufferModel model;
+    Caller call;
+
+  private:
+    enum Stage { kDirty, kWriting, kOnDisk };
+    struct LoggedPut {
+        std::string key;
+        bool durable;
+        Stage stage = kDirty;
+        uint64_t overtaken = 0;
+    };
+    // Returns the keys of the matching puts that are not on disk.
+    std::set<std::string>
+    KeysWith(const std::function<bool(const LoggedPut &)> &condition) const;
+    std::set<std::string> UnwrittenKeys() const;
+    // Checks the limits on the order of writes, given that `key` is next.
+    void ExpectFairOrder(const std::string &key);
+
+    Trial &t_;
+    uint32_t capacity_;
+    std::vector<LoggedPut> puts_; // indexed by number
+    std::map<std::string, std::string> latest_;
+    std::set<uint64_t> ready_; // durable puts that can be acknowledged
+    bool writing_ = false;
+    bool skipped_urgent_ = false; // in the previous write
 };
 
 } // namespace judge

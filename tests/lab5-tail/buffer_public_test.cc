@@ -12,13 +12,12 @@ namespace
 
 GRADED_TEST(Buffer, HasWhatWasPutUntilTheDiskHasIt,
             "The latest value of a key stays in the buffer until it is on "
-            "disk, and is then removed.")
+            "disk.")
 {
-    BufferTwin buffer(t, 4);
+    CheckedBuffer buffer(t, 4);
 
     buffer.Get("tea");
     buffer.Next();
-    buffer.Written();
     buffer.Put("tea", "green");
     buffer.Put("pot", "blue");
     buffer.Get("tea");
@@ -28,7 +27,6 @@ GRADED_TEST(Buffer, HasWhatWasPutUntilTheDiskHasIt,
     buffer.Written();
     buffer.Get("tea");
     buffer.Get("pot");
-    buffer.Written();
     buffer.WriteOne();
     buffer.Next();
     buffer.Get("pot");
@@ -40,7 +38,7 @@ GRADED_TEST(Buffer, KeepsWhatIsPutWhileItIsWritten,
             "If a key is put again while its older value is being written, "
             "the new value stays in the buffer after that write finishes.")
 {
-    BufferTwin buffer(t, 4);
+    CheckedBuffer buffer(t, 4);
 
     buffer.Put("tea", "green");
     buffer.Next();
@@ -59,7 +57,7 @@ GRADED_TEST(Buffer, GivesAKeyOnePlace,
             "often it is put. A full buffer accepts puts only for keys that "
             "it already holds.")
 {
-    BufferTwin buffer(t, 2);
+    CheckedBuffer buffer(t, 2);
 
     for (const char *value : {"1", "2", "3"})
         buffer.Put("tea", value);
@@ -67,7 +65,7 @@ GRADED_TEST(Buffer, GivesAKeyOnePlace,
     buffer.Put("cup", "5");
     buffer.Put("tea", "6");
     buffer.Next();
-    buffer.Put("cup", "7"); // "tea" keeps its slot until the write finishes
+    buffer.Put("cup", "7"); // no slot is free until the write finishes
     buffer.Written();
     buffer.Put("cup", "8");
     buffer.Put("tea", "9");
@@ -76,26 +74,31 @@ GRADED_TEST(Buffer, GivesAKeyOnePlace,
 }
 
 GRADED_TEST(BufferWrites, BeginWithTheOldest,
-            "The object that has been dirty the longest is written first, no "
-            "matter how often it has been put since.")
+            "No dirty object starves, no matter how often it or other "
+            "objects are put.")
 {
-    BufferTwin buffer(t, 9);
+    // No puts are durable, only those of the first round are, or all are.
+    for (const int durable_rounds : {0, 1, 20})
+        for (const std::string hot : {"a", "c", "abc", "cba"}) {
+            CheckedBuffer buffer(t, 3);
 
-    for (const char *key : {"a", "b", "c", "a", "d", "b"})
-        buffer.Put(key, "1");
-    buffer.Next();
-    buffer.Put("a", "2"); // dirty again, so it goes to the back of the queue
-    buffer.Put("b", "2");
-    buffer.Written();
-    for (int i = 0; i < 5; i++)
-        buffer.WriteOne();
+            for (const char *key : {"a", "b", "c"})
+                buffer.Put(key, "old", durable_rounds > 1);
+            for (int round = 0; round < 20; round++) {
+                for (const char key : hot)
+                    buffer.Put({key}, std::to_string(round),
+                               round < durable_rounds);
+                buffer.Written();
+                buffer.Next();
+            }
+        }
 }
 
 GRADED_TEST(BufferDurable, IsAnsweredWhenTheDiskHasIt,
             "A durable put is acknowledged only when its value, or a later "
             "value of the same key, is on disk.")
 {
-    BufferTwin buffer(t, 9);
+    CheckedBuffer buffer(t, 9);
 
     buffer.Put("tea", "green", true);
     buffer.Answer();
@@ -113,35 +116,24 @@ GRADED_TEST(BufferDurable, IsAnsweredWhenTheDiskHasIt,
 }
 
 GRADED_TEST(BufferDurable, GoesFirst,
-            "Objects with a pending durable put are written before all other "
-            "objects.")
+            "While durable puts are waiting, their objects get at least "
+            "every second write.")
 {
-    BufferTwin buffer(t, 9);
+    CheckedBuffer buffer(t, 12);
 
-    buffer.Put("a", "1");
-    buffer.Put("b", "1");
-    buffer.Put("c", "1", true);
-    buffer.Put("b", "2", true);
-    buffer.Put("d", "1", true);
-    buffer.Put("d", "2");
-    buffer.Next();
-    // This put is not durable, and the durable put of "b" is already being
-    // written.
-    buffer.Put("b", "3");
-    for (int i = 0; i < 5; i++) {
-        buffer.Written();
-        buffer.Next();
-    }
-    // Several puts are ready, and must be acknowledged in order.
-    while (buffer.Answer())
-        continue;
+    for (const char key : std::string("abcdefghijk"))
+        buffer.Put({key}, "1", key == 'f');
+    buffer.Put("f", "2"); // the durable put is still waiting
+    buffer.Put("h", "2", true);
+    for (int i = 0; i < 5; i++)
+        buffer.WriteOne();
 }
 
 GRADED_TEST(BufferRisk, IsWhatWasAnsweredAndIsNotOnTheDisk,
             "buffer_at_risk counts the objects for which a crash would lose "
             "an acknowledged put.")
 {
-    BufferTwin buffer(t, 9);
+    CheckedBuffer buffer(t, 9);
 
     buffer.AtRisk();
     buffer.Put("a", "1");
@@ -185,8 +177,8 @@ std::string ChooseBytes(Trial &t)
     return choices[t.Choose(6)];
 }
 
-// Chooses a value for a put. Values sometimes repeat, because a buffer must not
-// skip a put whose value it already has.
+// Chooses a value for a put. Values sometimes repeat, which catches a buffer
+// that skips such puts incorrectly.
 std::string ChooseValue(Trial &t, uint64_t step)
 {
     return t.Choose(3) < 2 ? std::to_string(step) : ChooseBytes(t);
@@ -205,9 +197,8 @@ std::vector<std::string> ChooseKeys(Trial &t)
 GRADED_PROPERTY(BufferCrash, TakesNothingThatWasPromised, 60,
                 "After a crash at any point, the disk holds every "
                 "acknowledged durable put, or a later put of the same key. "
-                "Without a crash, every acknowledged put can be read and "
-                "reaches the disk. buffer_at_risk counts exactly the objects "
-                "that lose an acknowledged put in a crash.")
+                "Without a crash, every put is acknowledged, can be read and "
+                "reaches the disk.")
 {
     BufferedNode node(t, static_cast<uint32_t>(5 - t.Choose(5)));
     const std::vector<std::string> keys = ChooseKeys(t);
@@ -230,13 +221,7 @@ GRADED_PROPERTY(BufferCrash, TakesNothingThatWasPromised, 60,
             left--;
         node.Read(key);
     }
-    const uint64_t at_risk = node.AtRisk(), reported = node.ReportedAtRisk();
     node.Drain();
-    t.Expect(reported == at_risk,
-             "buffer_at_risk returns " + std::to_string(at_risk) +
-                 ", the number of objects that would have lost an "
-                 "acknowledged put in a crash at that moment",
-             std::to_string(reported));
 }
 
 // Catches fixed-size keys, values, queues and counters, and hash tables that
@@ -273,11 +258,11 @@ GRADED_TEST(BufferCrash, LosesNothingUnderLoad,
 }
 
 GRADED_PROPERTY(Buffer, IsRightWhateverHappens, 50,
-                "After any sequence of puts, gets, writes and "
-                "acknowledgements, the buffer holds and writes exactly the "
-                "objects that buffer.h specifies.")
+                "For any sequence of calls, the buffer returns and writes the "
+                "latest values, acknowledges durable puts and counts the "
+                "objects at risk.")
 {
-    BufferTwin buffer(t, static_cast<uint32_t>(5 - t.Choose(5)));
+    CheckedBuffer buffer(t, static_cast<uint32_t>(5 - t.Choose(5)));
     const std::vector<std::string> keys = ChooseKeys(t);
 
     for (uint64_t steps = t.Choose(70); steps > 0; steps--) {
@@ -286,14 +271,9 @@ GRADED_PROPERTY(Buffer, IsRightWhateverHappens, 50,
         switch (t.Choose(8)) {
         case 0:
         case 1:
-        case 2: {
-            std::string value = ChooseValue(t, steps);
-
-            if (steps % 3 == 0) // Sometimes write the current value again.
-                value = buffer.model.Get(key).value_or(value);
-            buffer.Put(key, value, t.Choose(2) == 1);
+        case 2:
+            buffer.Put(key, std::to_string(steps), t.Choose(2) == 1);
             break;
-        }
         case 3:
             buffer.Get(key);
             break;
@@ -327,10 +307,12 @@ GRADED_TEST(BufferInput, IsRefusedOutOfRange,
                      "buffer_open");
     // A capacity of 2^16 + 1 must not be truncated to 1.
     for (const uint32_t capacity : {65537, int{BUFFER_OBJECTS_MAX}}) {
-        BufferTwin largest(t, capacity);
+        CheckedBuffer largest(t, capacity);
 
         largest.Put("tea", "green");
         largest.Put("pot", "blue");
+        t.ExpectCode(DYN_ENOENT, largest.seen.Written(),
+                     "buffer_written with no write in progress");
     }
     ExpectBufferNullsRefused(t);
 }

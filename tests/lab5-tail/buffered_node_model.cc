@@ -39,14 +39,16 @@ void BufferedNode::Put(const std::string &key, const std::string &value,
     uint64_t number = 0;
     const int code = buffer_.Put({key, value}, durable, &number);
 
-    if (code == DYN_ERANGE || code == DYN_ENOMEM)
+    if (code == DYN_ERANGE || code == DYN_EINVAL || code == DYN_ENOMEM)
         return;
     t_.ExpectCode(DYN_OK, code, "buffer_put");
     Key &state = keys_[key];
     state.values.push_back(value);
     puts_[number] = {key, state.values.size()};
-    if (!durable)
-        state.acknowledged = state.plain = state.values.size();
+    if (durable)
+        waiting_.insert(number);
+    else
+        state.acknowledged = state.values.size();
 }
 
 bool BufferedNode::StartWrite()
@@ -57,7 +59,7 @@ bool BufferedNode::StartWrite()
     if (code == DYN_ENOENT || code == DYN_ENOMEM)
         return false;
     t_.ExpectCode(DYN_OK, code, "buffer_next");
-    writes_.emplace_back(object, keys_[object.key].values.size());
+    writes_.push_back(object);
     return true;
 }
 
@@ -77,10 +79,9 @@ void BufferedNode::FinishWrite()
     if (code == DYN_ENOMEM)
         return;
     t_.ExpectCode(DYN_OK, code, "buffer_written");
-    const auto [object, count] = writes_.front();
+    const Stored object = writes_.front();
     writes_.pop_front();
     keys_[object.key].disk = object.value;
-    keys_[object.key].written = count;
     ExpectDurableOnDisk(object.key);
 }
 
@@ -93,6 +94,7 @@ bool BufferedNode::Acknowledge()
     t_.Expect(puts_.count(*number) > 0,
               "buffer_answer returns the number of an accepted put",
               "put " + std::to_string(*number));
+    waiting_.erase(*number);
     const auto &[key, count] = puts_[*number];
     Key &state = keys_[key];
     state.durable = std::max(state.durable, count);
@@ -126,15 +128,10 @@ void BufferedNode::Drain()
     for (const auto &[key, state] : keys_)
         ExpectNotOlder(Harm::LostWrite, key, state.acknowledged, state.disk,
                        "once nothing is left to write, the disk holds");
-}
-
-uint64_t BufferedNode::AtRisk() const
-{
-    uint64_t count = 0;
-
-    for (const auto &[key, state] : keys_)
-        count += state.plain > state.written;
-    return count;
+    if (!waiting_.empty())
+        t_.Fail("every durable put is eventually acknowledged",
+                "put " + std::to_string(*waiting_.begin()) +
+                    " is still waiting");
 }
 
 } // namespace judge

@@ -1,7 +1,7 @@
 // buffered_node_model.h: a node that consists of the student's write buffer and
 // a simulated disk. It checks that no acknowledged put is lost or hidden.
 //
-// Unlike BufferTwin, the node accepts any order of writes and any rejected put,
+// Unlike CheckedBuffer, the node accepts any order of writes and any rejected put,
 // so it fails only if the buffer harms a client. It declares that harm, and may
 // therefore be used only by public tests.
 #pragma once
@@ -10,6 +10,7 @@
 
 #include <deque>
 #include <map>
+#include <set>
 #include <vector>
 
 namespace judge
@@ -35,15 +36,8 @@ class BufferedNode
     // older than the latest acknowledged put.
     void Read(const std::string &key);
     // Writes until the buffer has nothing left to write. The disk must then
-    // hold every acknowledged put.
+    // hold every acknowledged put, and no durable put may still be waiting.
     void Drain();
-
-    uint64_t ReportedAtRisk() const
-    {
-        return buffer_.AtRisk();
-    }
-    // Returns how many keys would lose an acknowledged put in a crash.
-    uint64_t AtRisk() const;
 
   private:
     // Each count is a length of a prefix of `values`.
@@ -51,8 +45,6 @@ class BufferedNode
         std::vector<std::string> values; // of the accepted puts, oldest first
         size_t acknowledged = 0;         // up to the latest acknowledged put
         size_t durable = 0; // up to the latest acknowledged durable put
-        size_t plain = 0;   // up to the latest non-durable put
-        size_t written = 0; // up to the start of the latest finished write
         std::optional<std::string> disk;
     };
 
@@ -68,9 +60,9 @@ class BufferedNode
     std::map<std::string, Key> keys_;
     // Maps the number of each accepted put to its key and its count.
     std::map<uint64_t, std::pair<std::string, size_t>> puts_;
-    // The writes in progress, oldest first, each with the count of the key's
-    // puts at its start. A correct buffer starts only one write at a time.
-    std::deque<std::pair<Stored, size_t>> writes_;
+    std::set<uint64_t> waiting_; // unacknowledged durable puts
+    // The writes in progress. A correct buffer starts only one at a time.
+    std::deque<Stored> writes_;
 };
 
 } // namespace judge

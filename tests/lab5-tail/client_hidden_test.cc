@@ -18,14 +18,11 @@ GRADED_TEST(Client, KnowsTheLargestNumbers,
     std::vector<uint32_t> nodes(CLIENT_NODES_MAX);
 
     std::iota(nodes.begin(), nodes.end(), UINT32_MAX - CLIENT_NODES_MAX + 1);
-    ClientTwin client(
+    CheckedClient client(
         t, {nodes, CLIENT_REPLICAS_MAX, CLIENT_US_MAX, CLIENT_US_MAX});
     client.Ask(late - CLIENT_US_MAX, UINT64_MAX);
     client.Next();
     client.Learn(RoundRobinView(UINT64_MAX, nodes, 1000, CLIENT_REPLICAS_MAX));
-    // Make a replica with the highest possible ID the preferred coordinator.
-    client.Answer(client.Get(998), UINT32_MAX);
-    client.Coordinator(998);
     const uint64_t get = client.Get(999);
     for (uint32_t i = 0; i < CLIENT_REPLICAS_MAX; i++)
         client.Answer(get, nodes[(999 + i) % CLIENT_NODES_MAX]);
@@ -35,7 +32,7 @@ GRADED_TEST(Client, KnowsTheLargestNumbers,
     client.Next();
     client.Missing(nodes[300]);
     client.Missing(nodes[300 - 256]);
-    ClientTwin wide(t, {{0}, 1, 10, 10});
+    CheckedClient wide(t, {{0}, 1, 10, 10});
     wide.Learn(RoundRobinView(0, {0, 1}, CLIENT_PARTITIONS_MAX, 1));
     wide.Answer(wide.Get(CLIENT_PARTITIONS_MAX - 1), 0);
     wide.Coordinator(CLIENT_PARTITIONS_MAX - 1);
@@ -44,17 +41,19 @@ GRADED_TEST(Client, KnowsTheLargestNumbers,
     wide.Learn(
         RoundRobinView(uint64_t{1} << 32, {2, 3}, CLIENT_PARTITIONS_MAX, 1));
     wide.Get(0);
-    ClientTwin zero(t, {{0}, 1, 10, 10});
-    zero.Learn(RoundRobinView(1, {1, 0}, 1, 2));
-    zero.Answer(zero.Get(0), 0);
-    zero.Coordinator(0);
+    CheckedClient zero(t, {{0}, 1, 10, 10});
+    zero.Learn(RoundRobinView(1, {1, 0, UINT32_MAX}, 1, 3));
+    for (const uint32_t node : {0u, UINT32_MAX}) {
+        zero.Answer(zero.Get(0), node);
+        zero.Coordinator(0);
+    }
 }
 
 GRADED_TEST(ClientGet, MayBeOneOfAThousand,
             "The client can track a thousand concurrent gets, each "
             "identified by its number.")
 {
-    ClientTwin client(t, {{1}, 2, 1000, 100});
+    CheckedClient client(t, {{1}, 2, 1000, 100});
 
     client.Learn(RoundRobinView(1, {1, 2, 3, 4, 5}, 5, 3));
     for (uint32_t i = 0; i < 1000; i++)
@@ -74,7 +73,7 @@ GRADED_PROPERTY(ClientView, MayGrowAndShrink, 20,
                 "Each new view may have more or fewer nodes and replicas "
                 "than the previous view.")
 {
-    ClientTwin client(t, {{1}, 1, 100, 10});
+    CheckedClient client(t, {{1}, 1, 100, 10});
 
     for (uint64_t stamp = 1; stamp <= 12; stamp++) {
         std::vector<uint32_t> nodes(t.Between(1, 40));

@@ -8,304 +8,216 @@
 namespace judge
 {
 
-// ---- The model ----
+// ---- The guarantees ----
 
-ClientModel::Position ClientModel::Latest(Kind kind) const
+static bool HasNode(const std::vector<uint32_t> &nodes, uint32_t node)
 {
-    for (size_t i = log_.size(); i-- > 0;)
-        if (log_[i].kind == kind)
-            return i;
-    return std::nullopt;
+    return std::count(nodes.begin(), nodes.end(), node) > 0;
 }
 
-ClientModel::Position ClientModel::NewestView() const
+std::vector<uint32_t> CheckedClient::ReplicasOf(uint32_t partition) const
 {
-    std::map<uint64_t, size_t> arrivals; // the first arrival of each stamp
+    const auto first = view_->replicas.begin() + partition * view_->n;
 
-    for (size_t i = 0; i < log_.size(); i++)
-        if (log_[i].kind == Kind::View)
-            arrivals.emplace(views_[log_[i].number].stamp, i);
-    return arrivals.empty() ? Position() : arrivals.rbegin()->second;
+    return {first, first + view_->n};
 }
 
-const StoreView *ClientModel::View() const
+uint64_t CheckedClient::PollInterval() const
 {
-    const Position newest = NewestView();
-
-    return newest ? &views_[log_[*newest].number] : nullptr;
+    return poll_in_flight_ ? config_.wait_us : config_.poll_us;
 }
 
-std::map<uint32_t, size_t> ClientModel::MissingNodes() const
+void CheckedClient::ExpectAvoidsMissing(
+    uint32_t node, const std::vector<uint32_t> &candidates) const
 {
-    const size_t since = NewestView().value_or(0);
-    std::map<uint32_t, size_t> missing;
-    std::set<uint32_t> replied_later;
-
-    for (size_t i = log_.size(); i-- > since;)
-        if (log_[i].kind == Kind::Reply)
-            replied_later.insert(log_[i].node);
-        else if (log_[i].kind == Kind::Missing &&
-                 replied_later.count(log_[i].node) == 0)
-            missing[log_[i].node] = i;
-    return missing;
+    for (const uint32_t other : candidates)
+        if (missing_.count(node) > 0 && maybe_missing_.count(other) == 0)
+            t_.Fail("a node that is not missing, such as " + ShowNodes({other}),
+                    ShowNodes({node}) + ", which is missing");
 }
 
-std::optional<uint32_t> ClientModel::NewlyMissing() const
+void CheckedClient::AllowAnyCoordinator()
 {
-    for (const auto &[node, marked] : MissingNodes())
-        if (marked > Latest(Kind::Poll))
-            return node;
-    return std::nullopt;
+    for (LoggedGet &get : gets_)
+        get.binding = false;
 }
 
-std::vector<uint32_t> ClientModel::ReplicasOf(uint32_t partition) const
+uint64_t CheckedClient::Next() const
 {
-    const StoreView &view = *View();
-    const auto first = view.replicas.begin() + partition * view.n;
+    const uint64_t at_us = seen.Next(), interval = PollInterval();
 
-    return {first, first + view.n};
+    if (!last_poll_us_ || !need_poll_.empty()) {
+        t_.Expect(at_us <= now_us_,
+                  "a poll is due immediately, because " +
+                      (last_poll_us_ ? ShowNodes({*need_poll_.begin()}) +
+                                           " has become missing"
+                                     : "no node has been polled yet"),
+                  ShowUs(at_us));
+        return at_us;
+    }
+    const uint64_t earliest =
+        extra_polls_ > 0 ? 0 : regular_poll_us_ + interval / 2;
+    const uint64_t latest = *last_poll_us_ + interval + (interval + 1) / 2;
+
+    t_.Expect(
+        std::max(at_us, now_us_) >= earliest &&
+            at_us <= std::max(latest, now_us_),
+        "the next poll is due between " + ShowUs(earliest) + " and " +
+            ShowUs(latest) + "; the last poll was sent at " +
+            ShowUs(*last_poll_us_) +
+            (poll_in_flight_ ? " and is unanswered" : " and was answered"),
+        ShowUs(at_us));
+    return at_us;
 }
 
-std::vector<uint32_t> ClientModel::EventsOf(uint64_t get, Kind kind) const
+std::optional<uint32_t> CheckedClient::Ask(uint64_t now_us, uint64_t random)
 {
-    std::vector<uint32_t> nodes;
+    const uint64_t due_us = Next();
+    const std::optional<uint32_t> node = seen.Ask(now_us, random);
 
-    for (const Event &event : log_)
-        if (event.kind == kind && event.number == get)
-            nodes.push_back(event.node);
-    return nodes;
+    t_.Expect(node.has_value() == (now_us >= due_us),
+              std::string(node ? "no poll" : "a poll") +
+                  ", because client_next returned " + ShowUs(due_us),
+              node ? ShowNodes({*node}) : "DYN_ENOENT");
+    now_us_ = now_us;
+    if (!node)
+        return node;
+    t_.Expect(HasNode(config_.seeds, *node) ||
+                  (view_ && HasNode(view_->nodes, *node)),
+              "the poll goes to a member or a seed", ShowNodes({*node}));
+    if (view_)
+        ExpectAvoidsMissing(*node, view_->nodes);
+    if (last_poll_us_ && now_us < regular_poll_us_ + PollInterval() / 2)
+        extra_polls_--;
+    else
+        regular_poll_us_ = now_us;
+    last_poll_us_ = now_us;
+    poll_in_flight_ = true;
+    need_poll_.clear();
+    return node;
 }
 
-bool ClientModel::IsInProgress(uint64_t get) const
+void CheckedClient::Learn(const StoreView &view)
 {
-    return get < gets_.size() && EventsOf(get, Kind::GiveUp).empty() &&
-           EventsOf(get, Kind::Reply).size() < config_.r;
+    call("client_learn", [&] { return seen.Learn(view); });
+    poll_in_flight_ = false;
+    if (view_ && view.stamp <= view_->stamp)
+        return;
+    view_ = view;
+    missing_.clear();
+    need_poll_.clear();
+    AllowAnyCoordinator();
 }
 
-std::optional<uint32_t> ClientModel::Preferred(uint32_t partition) const
+void CheckedClient::Missing(uint32_t node)
 {
-    for (auto at = log_.rbegin(); at != log_.rend(); ++at)
-        if (at->kind == Kind::Reply &&
-            gets_[at->number].partition == partition &&
-            EventsOf(at->number, Kind::Reply)[0] == at->node)
-            return at->node;
-    return std::nullopt;
+    const bool member = view_ && HasNode(view_->nodes, node);
+    const bool first = member && maybe_missing_.count(node) == 0;
+
+    call("client_missing", [&] {
+        const int code = seen.Missing(node);
+        const bool ignored = code == DYN_ENOENT || code == DYN_EEXIST ||
+                             code == DYN_EUNAVAILABLE;
+
+        return ignored && !first ? int{DYN_OK} : code;
+    });
+    if (!member || !missing_.insert(node).second)
+        return;
+    maybe_missing_.insert(node);
+    extra_polls_++;
+    if (first && !poll_in_flight_)
+        need_poll_.insert(node);
+    AllowAnyCoordinator();
 }
 
-uint64_t ClientModel::Next() const
+StartedGet CheckedClient::Start(uint32_t partition)
 {
-    const Position poll = Latest(Kind::Poll);
-    const bool answered = Latest(Kind::View) > poll;
+    StartedGet begun = {};
 
-    if (!poll || (answered && NewlyMissing()))
-        return 0;
-    return log_[*poll].number + (answered ? config_.poll_us : config_.wait_us);
+    if (!view_) {
+        t_.ExpectCode(DYN_EUNAVAILABLE, seen.Get(partition, &begun),
+                      "client_get without a view");
+        return {};
+    }
+    call("client_get", [&] { return seen.Get(partition, &begun); });
+    LoggedGet get = {begun.get, partition, ReplicasOf(partition)};
+
+    t_.Expect(std::is_permutation(begun.nodes.begin(), begun.nodes.end(),
+                                  get.queried.begin(), get.queried.end()),
+              "the get queries the replicas in the newest view, " +
+                  ShowNodes(get.queried),
+              ShowNodes(begun.nodes));
+    for (LoggedGet &earlier : gets_) {
+        if (earlier.number == get.number)
+            t_.Fail("a number that no earlier get has had",
+                    "get " + std::to_string(get.number));
+        if (earlier.partition == partition) {
+            earlier.binding = false;
+            get.binding = get.binding && !earlier.open;
+        }
+    }
+    gets_.push_back(get);
+    return {gets_.size() - 1, get.queried};
 }
 
-std::string ClientModel::WhyAsk() const
+void CheckedClient::Answer(uint64_t index, uint32_t node)
 {
-    const Position poll = Latest(Kind::Poll);
+    LoggedGet &get = gets_.at(index);
+    bool over = false, completes = false;
+    const auto answer = [&] { return seen.Answered(get.number, node, &over); };
 
-    if (!poll)
-        return "no node has been polled yet";
-    const std::string text =
-        "the last poll was sent at " + ShowUs(log_[*poll].number);
-
-    if (Latest(Kind::View) < poll)
-        return text + " and is still unanswered, with a timeout of " +
-               ShowUs(config_.wait_us);
-    if (const std::optional<uint32_t> node = NewlyMissing())
-        return text + " and was answered, but node " + std::to_string(*node) +
-               " has been marked missing since then";
-    return text + " and was answered, and the next poll is due " +
-           ShowUs(config_.poll_us) + " after that poll";
+    if (get.open && HasNode(get.queried, node) && !HasNode(get.replied, node)) {
+        call("client_answered", answer);
+        get.replied.push_back(node);
+        completes = get.replied.size() == config_.r;
+        get.open = !completes;
+        maybe_missing_.erase(node);
+    } else {
+        call.Found("client_answered", answer);
+    }
+    missing_.erase(node);
+    need_poll_.erase(node);
+    t_.Expect(over == completes,
+              completes ? "*over is true, because R replicas have replied"
+              : get.open
+                  ? "*over is false, because fewer than R replicas have replied"
+                  : "*over is false, because the get has already ended",
+              over ? "*over is true" : "*over is false");
 }
 
-std::optional<uint32_t> ClientModel::Ask(uint64_t now_us, uint64_t random)
+void CheckedClient::GiveUp(uint64_t index)
 {
-    if (now_us < Next())
-        return std::nullopt;
-    const std::map<uint32_t, size_t> missing = MissingNodes();
-    std::map<bool, std::vector<uint32_t>> groups; // keyed by "is missing"
+    LoggedGet &get = gets_.at(index);
+    const auto give_up = [&] { return seen.GiveUp(get.number); };
 
-    for (const uint32_t node : View() ? View()->nodes : config_.seeds)
-        groups[missing.count(node) > 0].push_back(node);
-    const std::vector<uint32_t> &candidates = groups.begin()->second;
-
-    log_.push_back({Kind::Poll, now_us, 0});
-    return candidates[random % candidates.size()];
+    if (get.open)
+        call("client_give_up", give_up);
+    else
+        call.Found("client_give_up", give_up);
+    get.open = false;
 }
 
-void ClientModel::Learn(const StoreView &view)
+void CheckedClient::Coordinator(uint32_t partition) const
 {
-    log_.push_back({Kind::View, views_.size(), 0});
-    views_.push_back(view);
-}
+    uint32_t node = 0;
 
-int ClientModel::Missing(uint32_t node)
-{
-    const StoreView *view = View();
-
-    if (!view || std::count(view->nodes.begin(), view->nodes.end(), node) == 0)
-        return DYN_ENOENT;
-    if (MissingNodes().count(node) > 0)
-        return DYN_EEXIST;
-    log_.push_back({Kind::Missing, 0, node});
-    return DYN_OK;
-}
-
-int ClientModel::Get(uint32_t partition, StartedGet *begun)
-{
-    if (!View())
-        return DYN_EUNAVAILABLE;
-    if (partition >= View()->partitions)
-        return DYN_EINVAL;
-    *begun = {gets_.size(), ReplicasOf(partition)};
-    gets_.push_back({partition, begun->nodes});
-    return DYN_OK;
-}
-
-int ClientModel::Answered(uint64_t get, uint32_t node, bool *over)
-{
-    const auto has_node = [node](const std::vector<uint32_t> &nodes) {
-        return std::count(nodes.begin(), nodes.end(), node) > 0;
-    };
-
-    if (!IsInProgress(get) || !has_node(gets_[get].queried) ||
-        has_node(EventsOf(get, Kind::Reply)))
-        return DYN_ENOENT;
-    log_.push_back({Kind::Reply, get, node});
-    *over = !IsInProgress(get);
-    return DYN_OK;
-}
-
-int ClientModel::GiveUp(uint64_t get)
-{
-    if (!IsInProgress(get))
-        return DYN_ENOENT;
-    log_.push_back({Kind::GiveUp, get, 0});
-    return DYN_OK;
-}
-
-int ClientModel::Coordinator(uint32_t partition, uint32_t *node) const
-{
-    if (!View())
-        return DYN_EUNAVAILABLE;
-    if (partition >= View()->partitions)
-        return DYN_EINVAL;
+    t_.ExpectCode(view_ ? DYN_OK : DYN_EUNAVAILABLE,
+                  seen.Coordinator(partition, &node), "client_coordinator");
+    if (!view_)
+        return;
     const std::vector<uint32_t> replicas = ReplicasOf(partition);
-    const std::map<uint32_t, size_t> missing = MissingNodes();
-    const std::optional<uint32_t> preferred = Preferred(partition);
-    const auto rank = [&](uint32_t each) {
-        return missing.count(each) > 0 ? 2 : each == preferred ? 0 : 1;
-    };
 
-    *node = *std::min_element(
-        replicas.begin(), replicas.end(),
-        [&](uint32_t a, uint32_t b) { return rank(a) < rank(b); });
-    return DYN_OK;
-}
-
-std::string ClientModel::WhyCoordinator(uint32_t partition) const
-{
-    const std::optional<uint32_t> preferred = Preferred(partition);
-    std::string text =
-        "the partition's replicas are " + ShowNodes(ReplicasOf(partition)) +
-        "; " +
-        (preferred ? "the first reply to this partition's latest answered get "
-                     "came from node " +
-                         std::to_string(*preferred)
-                   : "no get of this partition has received a reply");
-
-    for (const auto &[node, marked] : MissingNodes())
-        text += "; node " + std::to_string(node) + " is marked missing";
-    return text;
-}
-
-// ---- The student's client and the model together ----
-
-bool ClientTwin::Ask(uint64_t now_us, uint64_t random)
-{
-    const std::string why =
-        "the time is " + ShowUs(now_us) + ", and " + model.WhyAsk();
-    const std::optional<uint32_t> node = seen.Ask(now_us, random),
-                                  right = model.Ask(now_us, random);
-    const auto show = [](const std::optional<uint32_t> &who) {
-        return who ? "node " + std::to_string(*who)
-                   : "no poll is due (DYN_ENOENT)";
-    };
-
-    t->Expect(node == right, show(right) + ": " + why, show(node));
-    return right.has_value();
-}
-
-void ClientTwin::Next() const
-{
-    const uint64_t at_us = seen.Next(), right = model.Next();
-
-    t->Expect(at_us == right, ShowUs(right) + ": " + model.WhyAsk(),
-              ShowUs(at_us));
-}
-
-void ClientTwin::Learn(const StoreView &view)
-{
-    t->ExpectCode(DYN_OK, seen.Learn(view), "client_learn");
-    model.Learn(view);
-}
-
-void ClientTwin::Missing(uint32_t node)
-{
-    const int code = seen.Missing(node);
-
-    t->ExpectCode(model.Missing(node), code, "client_missing");
-}
-
-StartedGet ClientTwin::Start(uint32_t partition)
-{
-    StartedGet begun = {}, right = {};
-    const int code = seen.Get(partition, &begun);
-
-    t->ExpectCode(model.Get(partition, &right), code, "client_get");
-    t->Expect(begun.get == right.get && begun.nodes == right.nodes,
-              "get " + std::to_string(right.get) + ", querying " +
-                  ShowNodes(right.nodes) + " in this order",
-              "get " + std::to_string(begun.get) + ", querying " +
-                  ShowNodes(begun.nodes));
-    return right;
-}
-
-void ClientTwin::Answer(uint64_t get, uint32_t node)
-{
-    bool over = false, right = false;
-    const int code = seen.Answered(get, node, &over);
-
-    t->ExpectCode(model.Answered(get, node, &right), code, "client_answered");
-    t->Expect(
-        over == right,
-        right ? "*over is true, because R replicas have replied"
-              : "*over is false, because fewer than R replicas have replied",
-        over ? "*over is true" : "*over is false");
-}
-
-void ClientTwin::GiveUp(uint64_t get)
-{
-    const int code = seen.GiveUp(get);
-
-    t->ExpectCode(model.GiveUp(get), code, "client_give_up");
-}
-
-void ClientTwin::Coordinator(uint32_t partition) const
-{
-    uint32_t node = 0, right = 0;
-    const int code = seen.Coordinator(partition, &node);
-
-    t->ExpectCode(model.Coordinator(partition, &right), code,
-                  "client_coordinator");
-    if (code == DYN_OK)
-        t->Expect(node == right,
-                  "node " + std::to_string(right) + "; " +
-                      model.WhyCoordinator(partition),
-                  "node " + std::to_string(node));
+    t_.Expect(HasNode(replicas, node),
+              "one of the partition's replicas, " + ShowNodes(replicas),
+              ShowNodes({node}));
+    ExpectAvoidsMissing(node, replicas);
+    for (const LoggedGet &get : gets_)
+        if (get.partition == partition && get.binding &&
+            get.replied.size() == config_.r)
+            t_.Expect(node == get.replied[0],
+                      ShowNodes({get.replied[0]}) +
+                          ", which replied first to the partition's latest get",
+                      ShowNodes({node}));
 }
 
 // ---- Client-driven and server-driven coordination ----
@@ -343,12 +255,9 @@ std::vector<uint64_t> ChooseStamps(Trial &t)
 {
     if (t.Choose(3) < 2)
         return {0, 1, 2, 3, 4, 5};
-    return {0,
-            1,
-            uint64_t{1} << 32,
-            (uint64_t{1} << 63) + 1,
-            UINT64_MAX - 1,
-            UINT64_MAX};
+    const uint64_t high = uint64_t{1} << 32;
+
+    return {0, 1, high, high + 1, 2 * high, 5 * high};
 }
 
 CoordinationLatencies CompareCoordination(Trial &t, uint64_t gets)

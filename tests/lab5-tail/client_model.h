@@ -1,12 +1,12 @@
-// client_model.h: reference model for client.h, and a simulation that compares
-// client-driven with server-driven coordination.
+// client_model.h: checks the guarantees of client.h, and simulates client-driven
+// and server-driven coordination.
 #pragma once
 
+#include "lab5-tail/caller.h"
 #include "lab5-tail/histogram_model.h"
 #include "lab5-tail/student_client.h"
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -15,78 +15,22 @@
 namespace judge
 {
 
-// Logs every event, and derives each result from the order of the events.
-class ClientModel
+// Calls the student's client, and checks that client.h allows each result.
+// Tests identify gets by the order in which they started, counting from 0.
+class CheckedClient
 {
   public:
-    explicit ClientModel(const ClientConfig &config) : config_(config)
+    CheckedClient(Trial &t, const ClientConfig &config)
+        : seen(t, config), call(t), t_(t), config_(config)
     {
     }
+    // Returns the polled node, if any.
     std::optional<uint32_t> Ask(uint64_t now_us, uint64_t random);
-    uint64_t Next() const; // 0 means immediately
-    void Learn(const StoreView &view);
-    int Missing(uint32_t node);
-    int Get(uint32_t partition, StartedGet *begun);
-    int Answered(uint64_t get, uint32_t node, bool *over);
-    int GiveUp(uint64_t get);
-    int Coordinator(uint32_t partition, uint32_t *node) const;
-    // These methods explain the results of Ask and Coordinator for failure
-    // messages.
-    std::string WhyAsk() const;
-    std::string WhyCoordinator(uint32_t partition) const;
-
-  private:
-    enum class Kind { Poll, View, Missing, Reply, GiveUp };
-    struct Event {
-        Kind kind;
-        // The time of a poll, an index into views_, or the number of a get.
-        uint64_t number;
-        uint32_t node; // the node that is missing or has replied
-    };
-    struct LoggedGet {
-        uint32_t partition;
-        std::vector<uint32_t> queried;
-    };
-    // An index into log_. nullopt means never, and precedes every index.
-    using Position = std::optional<size_t>;
-
-    Position Latest(Kind kind) const;
-    // Finds the event that delivered the current view.
-    Position NewestView() const;
-    const StoreView *View() const; // NULL if there is none
-    // Maps each missing node to the event that marked it missing.
-    std::map<uint32_t, size_t> MissingNodes() const;
-    // Returns the lowest node that was marked missing after the last poll and
-    // is still missing.
-    std::optional<uint32_t> NewlyMissing() const;
-    std::vector<uint32_t> ReplicasOf(uint32_t partition) const;
-    // Returns the nodes of a get's events of one kind, in order.
-    std::vector<uint32_t> EventsOf(uint64_t get, Kind kind) const;
-    bool IsInProgress(uint64_t get) const;
-    // Returns the first responder of the partition's latest answered get.
-    std::optional<uint32_t> Preferred(uint32_t partition) const;
-
-    ClientConfig config_;
-    std::vector<Event> log_;
-    std::vector<StoreView> views_;
-    std::vector<LoggedGet> gets_; // indexed by number
-};
-
-// Applies each call to both the student's client and the model, and compares
-// the results.
-struct ClientTwin {
-    ClientTwin(Trial &trial, const ClientConfig &config)
-        : t(&trial), seen(trial, config), model(config)
-    {
-    }
-    // Returns whether a poll was due.
-    bool Ask(uint64_t now_us, uint64_t random);
-    void Next() const;
+    uint64_t Next() const;
     void Learn(const StoreView &view);
     void Missing(uint32_t node);
-    // Calls client_get. The result has no nodes if the call failed.
+    // Calls client_get. The result has no nodes if there is no view.
     StartedGet Start(uint32_t partition);
-    // Like Start, but returns only the get's number.
     uint64_t Get(uint32_t partition)
     {
         return Start(partition).get;
@@ -95,9 +39,33 @@ struct ClientTwin {
     void GiveUp(uint64_t get);
     void Coordinator(uint32_t partition) const;
 
-    Trial *t;
     StudentClient seen;
-    ClientModel model;
+    Caller call;
+
+  private:
+    struct LoggedGet {
+        uint64_t number; // chosen by the student
+        uint32_t partition;
+        std::vector<uint32_t> queried, replied = {};
+        bool open = true;
+        bool binding = true; // its first reply determines the coordinator
+    };
+    std::vector<uint32_t> ReplicasOf(uint32_t partition) const;
+    uint64_t PollInterval() const;
+    void ExpectAvoidsMissing(uint32_t node,
+                             const std::vector<uint32_t> &candidates) const;
+    void AllowAnyCoordinator();
+
+    Trial &t_;
+    ClientConfig config_;
+    std::optional<StoreView> view_;
+    std::vector<LoggedGet> gets_;
+    // Each set is a subset of the previous one: the nodes that may be marked
+    // missing, that must be, and that require an immediate poll.
+    std::set<uint32_t> maybe_missing_, missing_, need_poll_;
+    std::optional<uint64_t> last_poll_us_;
+    uint64_t now_us_ = 0, regular_poll_us_ = 0, extra_polls_ = 0;
+    bool poll_in_flight_ = false;
 };
 
 // Builds a view in which partition p is on nodes[p], nodes[p + 1] and so on,

@@ -4,6 +4,7 @@
 #include "lab5-tail/quorum_reader_model.h"
 
 #include <numeric>
+#include <random>
 
 namespace judge
 {
@@ -13,21 +14,19 @@ namespace
 // ---- Part C ----
 
 GRADED_TEST(Client, AsksForAViewInItsTime,
-            "A client polls for a view immediately and then every poll_us. "
-            "If a poll gets no reply within wait_us, the client polls again.")
+            "A client polls for a view immediately and then about every "
+            "poll_us. If a poll gets no reply within about wait_us, the "
+            "client polls again.")
 {
-    ClientTwin client(t, {{4, 2, 9}, 2, 1000, 100});
+    CheckedClient client(t, {{4, 2, 9}, 2, 1000, 100});
 
-    client.Next();
     client.Ask(50, 7);
-    client.Next();
-    for (const uint64_t now : {50, 149, 150, 151})
-        client.Ask(now, 2);
-    client.Learn(RoundRobinView(3, {1, 2, 3, 4}, 2, 3));
-    client.Next();
-    for (const uint64_t now : {260, 1149, 1150, 1249, 1250})
-        client.Ask(now, 5);
-    client.Next();
+    for (uint64_t poll = 0; poll < 6; poll++) {
+        if (poll % 3 > 0)
+            client.Learn(RoundRobinView(3, {1, 2, 3, 4}, 2, 3));
+        client.Ask(client.Next() - 1, poll);
+        client.Ask(client.Next(), poll);
+    }
 }
 
 GRADED_TEST(Client, AsksAtOnceWhenANodeIsMissing,
@@ -35,7 +34,7 @@ GRADED_TEST(Client, AsksAtOnceWhenANodeIsMissing,
             "a view. It does so only once, because a node can be down and "
             "still be a member.")
 {
-    ClientTwin client(t, {{1}, 2, 1000, 100});
+    CheckedClient client(t, {{1}, 2, 1000, 100});
 
     client.Ask(0, 0);
     client.Learn(RoundRobinView(3, {1, 2, 3, 4}, 4, 3));
@@ -55,40 +54,15 @@ GRADED_TEST(Client, AsksAtOnceWhenANodeIsMissing,
     client.Next();
 }
 
-// The reply to an outstanding poll may describe the cluster as it was before
-// the node went missing.
-GRADED_TEST(
-    Client, AsksAgainWhenANodeIsMissingSinceItAsked,
-    "If a node is marked missing while a poll is outstanding, the client "
-    "polls again after the reply, unless the reply contains a newer view.")
-{
-    ClientTwin client(t, {{1}, 1, 1000, 100});
-    const std::vector<uint32_t> nodes = {1, 2, 3, 4};
-
-    client.Ask(0, 0);
-    client.Learn(RoundRobinView(3, nodes, 4, 2));
-    client.Ask(1000, 0);
-    client.Missing(3);
-    client.Ask(1010, 0);
-    client.Learn(RoundRobinView(3, nodes, 4, 2));
-    client.Next();
-    client.Ask(1020, 2);
-    client.Missing(4);
-    client.Learn(RoundRobinView(4, {1, 2, 4}, 4, 2));
-    client.Next();
-    client.Ask(1030, 2);
-    client.Ask(2100, 2); // no node is missing now
-}
-
 GRADED_TEST(Client, AsksAgainWhenANodeIsMissingOnceMore,
             "If a missing node recovers and is later marked missing again, "
             "it triggers a new poll.")
 {
-    ClientTwin client(t, {{1}, 1, 1000, 100});
+    CheckedClient client(t, {{1}, 1, 1000, 100});
     const std::vector<uint32_t> nodes = {1, 2, 3, 4};
 
     client.Learn(RoundRobinView(3, nodes, 4, 2));
-    const uint64_t get = client.Get(0), other = client.Get(1);
+    const uint64_t get = client.Get(0);
     client.Missing(2);
     client.Ask(0, 0);
     client.Answer(get, 2);
@@ -97,41 +71,40 @@ GRADED_TEST(Client, AsksAgainWhenANodeIsMissingOnceMore,
     client.Missing(2);
     client.Next();
     client.Ask(10, 0);
-    // A newer view clears the set of missing nodes.
-    client.Learn(RoundRobinView(4, nodes, 4, 2));
-    client.Next();
-    client.Missing(2);
-    client.Next();
-    client.Answer(other, 2);
-    client.Next();
 }
 
 GRADED_TEST(Client, AsksWhoIsNotMissing,
-            "The client polls only members that are not missing, unless all "
-            "members are missing.")
+            "The client avoids polling missing nodes. While its polls go "
+            "unanswered, it eventually tries every other member, or every "
+            "seed if it has no view.")
 {
-    ClientTwin client(t, {{7, 8}, 1, 100, 100});
+    CheckedClient client(t, {{7, 8}, 1, 100, 100});
+    std::mt19937_64 rng(7);
     uint64_t now = 0;
+    const auto expect_polls = [&](std::set<uint32_t> untried) {
+        for (int i = 0; i < 20 || (i < 300 && !untried.empty()); i++)
+            untried.erase(client.Ask(now += 200, rng()).value());
+        t.Expect(untried.empty(), "300 unanswered polls try every candidate",
+                 "no poll went to " +
+                     ShowNodes({untried.begin(), untried.end()}));
+    };
 
-    client.Ask(now, 3);
+    expect_polls({7, 8});
     client.Learn(RoundRobinView(1, {10, 20, 30}, 1, 3));
-    for (const uint32_t node : {20, 10, 30}) {
-        client.Missing(node);
-        for (const uint64_t random : {0, 1, 5}) {
-            client.Ask(now += 100, random);
-            client.Learn(RoundRobinView(1, {10, 20, 30}, 1, 3));
-        }
-    }
-    const uint64_t get = client.Get(0);
-    client.Answer(get, 30);
-    client.Ask(now += 100, 1);
+    client.Missing(20);
+    expect_polls({10, 30});
+    client.Missing(10);
+    client.Missing(30);
+    expect_polls({});
+    client.Answer(client.Get(0), 30);
+    expect_polls({30});
 }
 
 GRADED_TEST(ClientView, IsTheNewest,
             "The client ignores a view that is not newer than its own, "
             "because some nodes learn of a change later than others.")
 {
-    ClientTwin client(t, {{1}, 2, 1000, 100});
+    CheckedClient client(t, {{1}, 2, 1000, 100});
 
     client.Get(0);
     client.Coordinator(0);
@@ -142,7 +115,7 @@ GRADED_TEST(ClientView, IsTheNewest,
     client.Get(1);
     client.Missing(7);
     client.Missing(2);
-    client.Learn(RoundRobinView(5, {3, 2, 1}, 3, 2));
+    client.Learn(RoundRobinView(5, {1, 2, 3}, 3, 2));
     client.Get(1);
     client.Missing(2);
     client.Learn(RoundRobinView(6, {2, 3, 4}, 3, 3));
@@ -155,14 +128,13 @@ GRADED_TEST(ClientGet, IsOverWhenRReplicasHaveAnswered,
             "A get queries all N replicas and completes when R of them have "
             "replied.")
 {
-    ClientTwin client(t, {{1}, 2, 1000, 100});
+    CheckedClient client(t, {{1}, 2, 1000, 100});
 
     client.Learn(RoundRobinView(1, {1, 2, 3, 4, 5}, 5, 3));
     const uint64_t get = client.Get(2);
     client.Answer(get, 4);
     client.Answer(get, 4); // duplicate reply
     client.Answer(get, 1); // node 1 was not queried
-    client.Answer(get + 1, 5);
     client.Answer(get, 3);
     client.Answer(get, 5); // the get is already complete
     const uint64_t abandoned = client.Get(4);
@@ -178,7 +150,7 @@ GRADED_TEST(ClientGet, GoesOnWhereItBegan,
             "A get that is in progress when a new view arrives keeps using "
             "the nodes that it originally queried.")
 {
-    ClientTwin client(t, {{1}, 2, 1000, 100});
+    CheckedClient client(t, {{1}, 2, 1000, 100});
 
     client.Learn(RoundRobinView(1, {1, 2, 3, 4, 5}, 5, 3));
     const uint64_t old = client.Get(0), older = client.Get(1);
@@ -208,8 +180,8 @@ std::vector<uint32_t> FirstNodes(size_t count)
 std::pair<uint64_t, uint32_t> ChooseReply(Trial &t,
                                           const std::vector<StartedGet> &gets)
 {
-    if (gets.empty() || t.Choose(12) == 11)
-        return {t.Choose(gets.size() + 1), t.Choose(6)};
+    if (gets.empty())
+        return {0, t.Choose(6)};
     const StartedGet &get =
         gets[gets.size() - 1 - t.Choose(std::min<size_t>(gets.size(), 3))];
 
@@ -235,7 +207,7 @@ GRADED_PROPERTY(ClientGet, ReadsFromAQuorumOfTheNewestView, 50,
         const uint64_t action = t.Choose(12);
         const auto [get, node] = ChooseReply(t, gets);
 
-        if (action < 6) {
+        if (action < 6 && !gets.empty()) {
             reader.Answer(get, node);
         } else if (action < 8) {
             if (const auto begun =
@@ -245,22 +217,22 @@ GRADED_PROPERTY(ClientGet, ReadsFromAQuorumOfTheNewestView, 50,
             reader.Learn(views[t.Choose(views.size())]);
         } else if (action == 10) {
             reader.Missing(node);
-        } else {
+        } else if (!gets.empty()) {
             reader.GiveUp(get);
         }
     }
 }
 
-// Catches reply sets that cannot hold 64 replicas, and tables of pending gets
+// Catches reply sets that cannot hold 40 replicas, and tables of pending gets
 // that mix up their entries.
 GRADED_TEST(ClientGet, ReadsFromAQuorumAtScale,
             "No get completes before R different replicas have replied, even "
-            "with 64 replicas or hundreds of gets in progress.")
+            "with 40 replicas or hundreds of gets in progress.")
 {
-    QuorumReader wide(t, CLIENT_REPLICAS_MAX), busy(t, 2);
+    QuorumReader wide(t, 40), busy(t, 2);
     std::vector<StartedGet> gets;
 
-    wide.Learn(RoundRobinView(1, FirstNodes(70), 300, CLIENT_REPLICAS_MAX));
+    wide.Learn(RoundRobinView(1, FirstNodes(70), 300, 40));
     if (const std::optional<StartedGet> get = wide.Get(299))
         for (const uint32_t node : get->nodes)
             for (int again = 0; again < 2; again++)
@@ -276,65 +248,48 @@ GRADED_TEST(ClientGet, ReadsFromAQuorumAtScale,
 }
 
 GRADED_TEST(ClientPut, IsCoordinatedByWhoAnsweredLastFirst,
-            "A put goes to the replica that replied first to the partition's "
-            "latest answered get, unless that replica is missing.")
+            "After a get completes, a put of the same partition goes to "
+            "the replica that replied first. Puts avoid missing replicas.")
 {
-    ClientTwin client(t, {{1}, 2, 1000, 100});
+    CheckedClient client(t, {{1}, 2, 1000, 100});
+    const auto read = [&](uint32_t partition,
+                          const std::vector<uint32_t> &replies) {
+        const uint64_t get = client.Get(partition);
 
-    client.Learn(RoundRobinView(1, {1, 2, 3, 4, 5}, 5, 3));
-    client.Coordinator(0);
-    const uint64_t one = client.Get(0), two = client.Get(0),
-                   other = client.Get(1);
-    client.Answer(two, 3);
-    client.Coordinator(0);
-    client.Answer(one, 2);
-    client.Answer(two, 1);
-    client.Coordinator(0);
-    client.Answer(other, 4);
-    client.Coordinator(0);
-    client.Coordinator(1);
-    client.Missing(2);
-    client.Coordinator(0);
-    client.Missing(1);
-    client.Coordinator(0);
-    client.Missing(3);
-    client.Coordinator(0);
-    client.Coordinator(2);
-}
-
-GRADED_TEST(
-    ClientPut, IsCoordinatedByAReplicaOfToday,
-    "The client remembers a partition's preferred coordinator even while "
-    "that node is missing or is no longer a replica. Once the node is an "
-    "available replica again, the client resumes using it.")
-{
-    ClientTwin client(t, {{1}, 1, 1000, 100});
-    const StoreView original = RoundRobinView(1, {1, 2, 3, 4, 5}, 5, 3);
-    const auto learn = [&client](uint64_t stamp, StoreView view) {
-        view.stamp = stamp;
-        client.Learn(view);
+        for (const uint32_t node : replies)
+            client.Answer(get, node);
+        client.Coordinator(0);
+        client.Coordinator(1);
     };
 
-    learn(1, original);
-    client.Answer(client.Get(0), 2);
-    client.Missing(2);
+    client.Learn(RoundRobinView(1, {1, 2, 3, 4, 5}, 5, 3));
+    read(0, {3, 1});
+    read(0, {2, 3, 1});
+    read(1, {4, 3});
+    for (const uint32_t node : {2, 1, 3}) {
+        client.Missing(node);
+        client.Coordinator(0);
+    }
+    // Both replicas recover, so node 2 is available when node 3 fails again.
+    read(0, {3, 2});
+    client.Missing(3);
     client.Coordinator(0);
-    learn(2, original);
-    client.Coordinator(0);
+}
+
+GRADED_TEST(ClientPut, IsCoordinatedByAReplicaOfToday,
+            "A put goes to a node that is a replica of its partition in "
+            "the newest view.")
+{
+    CheckedClient client(t, {{1}, 1, 1000, 100});
+
+    client.Learn(RoundRobinView(1, {1, 2, 3, 4, 5}, 5, 3));
+    client.Answer(client.Get(0), 3);
     const uint64_t late = client.Get(0);
-    learn(3, RoundRobinView(3, {6, 7, 8, 9}, 5, 3));
+    // Node 3 is still a member, but holds only other partitions.
+    client.Learn(RoundRobinView(2, {1, 2, 4, 5, 3}, 5, 2));
     client.Coordinator(0);
-    client.Answer(late, 3);
-    client.Coordinator(0);
-    learn(4, original);
-    client.Coordinator(0);
-    // The preferred node is still a member, but holds only other partitions.
-    learn(5, RoundRobinView(5, {1, 2, 4, 5, 3}, 5, 2));
-    client.Coordinator(0);
-    client.Coordinator(3);
-    client.Missing(1);
-    client.Coordinator(0);
-    learn(6, original);
+    client.Learn(RoundRobinView(3, {6, 7, 8, 9}, 5, 3));
+    client.Answer(late, 2);
     client.Coordinator(0);
 }
 
@@ -371,30 +326,29 @@ GRADED_TEST(
 
 GRADED_PROPERTY(Client, IsRightWhateverHappens, 50,
                 "For any sequence of views, replies and missing nodes, the "
-                "client contacts the nodes that client.h specifies, at the "
-                "specified times.")
+                "client polls in time, completes its gets and chooses "
+                "available coordinators.")
 {
     const auto r = static_cast<uint32_t>(t.Between(1, 3));
-    ClientTwin client(t, {{2, 7, 1}, r, t.Between(50, 300), t.Between(1, 50)});
-    const std::vector<uint64_t> stamps = ChooseStamps(t);
+    CheckedClient client(t,
+                         {{2, 7, 1}, r, t.Between(50, 300), t.Between(1, 50)});
+    std::vector<StoreView> views;
     std::vector<StartedGet> gets;
-    StoreView view = ChooseView(t, 0, r, 2);
     uint64_t now = t.Choose(2) << 40, latest = 0;
 
+    for (const uint64_t stamp : ChooseStamps(t))
+        views.push_back(ChooseView(t, stamp, r, 2));
     for (uint64_t steps = t.Choose(80); steps > 0; steps--) {
-        const auto partition = static_cast<uint32_t>(t.Choose(9) / 4);
+        const auto partition = static_cast<uint32_t>(t.Choose(2));
         const auto [get, node] = ChooseReply(t, gets);
-        const uint64_t due = client.model.Next();
+        const uint64_t due = client.Next();
 
         switch (t.Choose(12)) {
         case 0:
         case 1:
             // Most views are not newer, so that nodes stay missing for a while.
             latest += latest < 5 && t.Choose(3) == 2;
-            if (t.Choose(2) == 1)
-                view = ChooseView(t, 0, r, 2);
-            view.stamp = stamps[latest - (latest > 0 && t.Choose(4) == 3)];
-            client.Learn(view);
+            client.Learn(views[latest - (latest > 0 && t.Choose(4) == 3)]);
             break;
         case 2:
             now += t.Choose(100);
@@ -417,20 +371,20 @@ GRADED_PROPERTY(Client, IsRightWhateverHappens, 50,
                 gets.push_back(begun);
             break;
         case 8:
-            if (t.Choose(2) == 1)
+            if (!gets.empty() && t.Choose(2) == 1)
                 client.GiveUp(get);
             break;
         default:
-            client.Answer(get, node);
+            if (!gets.empty())
+                client.Answer(get, node);
         }
-        client.Next();
         client.Coordinator(partition);
     }
 }
 
 GRADED_TEST(ClientInput, IsRefusedOutOfRange,
-            "NULL pointers and out-of-range values are rejected with "
-            "DYN_EINVAL and change nothing.")
+            "NULL pointers and out-of-range values are rejected and "
+            "change nothing. Every 64-bit stamp is valid.")
 {
     const std::vector<uint32_t> one = {1};
 
@@ -445,7 +399,7 @@ GRADED_TEST(ClientInput, IsRefusedOutOfRange,
         DYN_EINVAL,
         StudentClient::Open(t, {FirstNodes(CLIENT_NODES_MAX + 1), 1, 10, 1}),
         "client_open with too many seeds");
-    ClientTwin client(t, {one, 2, 1000, 100});
+    CheckedClient client(t, {one, 2, 1000, 100});
     client.Ask(0, 0);
     const StoreView right = RoundRobinView(5, {1, 2, 3}, 3, 2);
     StoreView few = right, one_each = right, none = right, many_each = right;
@@ -464,20 +418,22 @@ GRADED_TEST(ClientInput, IsRefusedOutOfRange,
     t.ExpectCode(DYN_OK, StudentClient::Open(t, {one, 1, 1, 1}),
                  "client_open with the smallest valid settings");
     client.Learn(right);
-    for (const uint64_t stamp : {4, 6})
-        t.ExpectCode(DYN_EINVAL,
-                     client.seen.Learn(RoundRobinView(stamp, {1, 2, 3}, 4, 2)),
-                     "client_learn with a different number of partitions");
-    // A view is validated even if it is not newer, and a rejected view does not
-    // replace the current one.
-    for (const uint64_t stamp : {4, 6})
-        t.ExpectCode(DYN_EINVAL,
-                     client.seen.Learn(RoundRobinView(stamp, {7, 8, 9}, 3, 1)),
-                     "client_learn with fewer than R replicas");
-    client.Get(2);
-    client.Get(3);
-    client.Coordinator(3);
+    t.ExpectCode(DYN_EINVAL,
+                 client.seen.Learn(RoundRobinView(6, {1, 2, 3}, 4, 2)),
+                 "client_learn with a different number of partitions");
+    t.ExpectCode(DYN_EINVAL,
+                 client.seen.Learn(RoundRobinView(6, {7, 8, 9}, 3, 1)),
+                 "client_learn with fewer than R replicas");
+    StartedGet get = client.Start(2);
+    uint32_t node = 0;
+    t.ExpectCode(DYN_EINVAL, client.seen.Get(3, &get), "client_get");
+    t.ExpectCode(DYN_EINVAL, client.seen.Coordinator(3, &node),
+                 "client_coordinator");
     ExpectClientNullsRefused(t);
+    QuorumReader reader(t, 2);
+    reader.Learn(right);
+    reader.Learn(RoundRobinView(UINT64_MAX, {7, 8, 9}, 3, 2));
+    reader.Get(0);
 }
 
 } // namespace

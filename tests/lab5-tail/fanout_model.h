@@ -7,13 +7,8 @@
 namespace judge
 {
 
-// Checks that fanout_over has a relative error of at most one part in a
-// million.
 void ExpectPagesOver(const HistogramTwin &call, uint32_t calls, uint64_t us);
 
-// Checks that fanout_percentile is within 1 % of the exact latency. If the
-// requested fraction falls on the boundary between two recorded latencies,
-// either latency is accepted.
 void ExpectPagePercentile(const HistogramTwin &call, uint32_t calls,
                           uint32_t per_million);
 

@@ -5,310 +5,202 @@
 #include <algorithm>
 #include <queue>
 #include <tuple>
+#include <utility>
 
 namespace judge
 {
 
-namespace
-{
+// ---- The guarantees ----
 
 constexpr uint64_t kHedgeCost = 1000; // credit used by one hedged request
 
-std::string ShowHedgedRequest(const std::optional<HedgedRequest> &second)
+void CheckedHedge::AllowDelay(Read &read, size_t samples) const
 {
-    if (!second)
-        return "no hedged request (DYN_ENOENT)";
-    return "a hedged request to replica " + std::to_string(second->replica) +
-           " for read " + std::to_string(second->read);
+    const uint64_t end_us = read.begun_us + delays_[samples];
+    const uint64_t error = samples < HEDGE_LEARNED ? 0 : delays_[samples] / 100;
+
+    read.earliest_us = std::min(read.earliest_us, end_us - error);
+    read.latest_us = std::max(read.latest_us, end_us + error);
 }
 
-HistogramModel HistogramOf(const Latencies &samples)
+void CheckedHedge::RecordFirst(uint64_t us)
 {
-    HistogramModel histogram;
-
-    for (const uint64_t us : samples.latencies_us)
-        histogram.Record(us, 1);
-    return histogram;
+    first_.Record(us, 1);
+    delays_.push_back(first_.Count() < HEDGE_LEARNED
+                          ? config_.first_us
+                          : first_.Percentile(config_.per_million));
+    for (Read &read : reads_)
+        AllowDelay(read, first_.Count());
 }
 
-} // namespace
-
-// ---- The model ----
-
-size_t HedgeModel::Queried(uint64_t read) const
+void CheckedHedge::Advance(uint64_t now_us)
 {
-    return 1 + hedged_.count(read);
+    now_us_ = now_us;
+    for (Read &read : reads_)
+        if (min_credit_ < kHedgeCost && read.earliest_us <= now_us)
+            read.must_hedge = false;
 }
 
-bool HedgeModel::IsInProgress(uint64_t read) const
+void CheckedHedge::ExpectNoneDueBefore(uint64_t at_us,
+                                       const std::string &result) const
 {
-    return read < reads_.size() && !reads_[read].abandoned_us &&
-           reads_[read].replies.size() < Queried(read);
+    for (size_t i = 0; i < reads_.size() && min_credit_ >= kHedgeCost; i++)
+        if (const Read &read = reads_[i];
+            read.must_hedge && std::max(read.latest_us, now_us_) < at_us)
+            t_.Fail("a hedged request is due by " + ShowUs(read.latest_us) +
+                        ", when the delay of read " + std::to_string(i) +
+                        " has expired; the credit is at least " +
+                        std::to_string(min_credit_),
+                    result);
 }
 
-bool HedgeModel::IsWaiting(uint64_t read) const
+uint64_t CheckedHedge::Begin(uint64_t now_us,
+                             const std::vector<uint32_t> &replicas)
 {
-    return reads_[read].replies.empty() && !reads_[read].abandoned_us &&
-           reads_[read].replicas.size() > 1 && Queried(read) == 1;
-}
+    const bool has_second = replicas.size() > 1;
+    Read read = {now_us, replicas, {replicas[0]}, has_second, has_second};
+    uint64_t number = 0;
 
-// The hedged requests from any earlier time until now must stay within the
-// budget. If that period starts with a read, credit saved before it counts too.
-uint64_t HedgeModel::Credit() const
-{
-    const uint64_t reads = reads_.size(), hedges = hedged_.size();
-    uint64_t credit = reads * config_.budget - hedges * kHedgeCost;
-
-    for (uint64_t read = 0; read < reads; read++)
-        credit = std::min(
-            credit, HEDGE_CREDIT + (reads - 1 - read) * config_.budget -
-                        (hedges - reads_[read].earlier_hedges) * kHedgeCost);
-    return credit;
-}
-
-std::optional<std::pair<uint64_t, uint64_t>> HedgeModel::NextInLine() const
-{
-    std::vector<std::pair<uint64_t, uint64_t>> line;
-
-    for (uint64_t read = 0; read < reads_.size(); read++)
-        if (IsWaiting(read))
-            line.emplace_back(reads_[read].begun_us + reads_[read].delay_us,
-                              read);
-    if (line.empty() || Credit() < kHedgeCost)
-        return std::nullopt;
-    return *std::min_element(line.begin(), line.end());
-}
-
-uint64_t HedgeModel::Begin(uint64_t now_us,
-                           const std::vector<uint32_t> &replicas,
-                           uint64_t delay_us)
-{
-    reads_.push_back({now_us, delay_us, replicas, hedged_.size()});
-    return reads_.size() - 1;
-}
-
-std::optional<HedgedRequest> HedgeModel::Due(uint64_t now_us)
-{
-    const auto next = NextInLine();
-
-    if (!next || next->first > now_us)
-        return std::nullopt;
-    hedged_.insert(next->second);
-    return HedgedRequest{next->second, reads_[next->second].replicas[1]};
-}
-
-std::optional<uint64_t> HedgeModel::Next() const
-{
-    const auto next = NextInLine();
-
-    return next ? std::optional(next->first) : std::nullopt;
-}
-
-bool HedgeModel::Answered(uint64_t read, uint32_t replica, uint64_t now_us)
-{
-    if (!IsInProgress(read))
-        return false;
-    std::set<uint32_t> awaited(reads_[read].replicas.data(),
-                               reads_[read].replicas.data() + Queried(read));
-
-    for (const Reply &reply : reads_[read].replies)
-        awaited.erase(reply.replica);
-    if (awaited.count(replica) == 0)
-        return false;
-    reads_[read].replies.push_back({replica, now_us});
-    replied_.push_back(read);
-    return true;
-}
-
-bool HedgeModel::GiveUp(uint64_t read, uint64_t now_us)
-{
-    if (!IsInProgress(read))
-        return false;
-    reads_[read].abandoned_us = now_us;
-    return true;
-}
-
-std::optional<uint32_t> HedgeModel::Coordinator() const
-{
-    for (auto at = replied_.rbegin(); at != replied_.rend(); ++at)
-        if (std::count(at, replied_.rend(), *at) == 1) // a read's first reply
-            return reads_[*at].replies[0].replica;
-    return std::nullopt;
-}
-
-Latencies HedgeModel::Latency() const
-{
-    std::vector<uint64_t> samples;
-
-    for (const Read &read : reads_)
-        if (const auto end_us = read.replies.empty() ? read.abandoned_us
-                                                     : read.replies[0].at_us)
-            samples.push_back(*end_us - read.begun_us);
-    std::sort(samples.begin(), samples.end());
-    return {samples};
-}
-
-Latencies HedgeModel::First() const
-{
-    std::vector<uint64_t> samples;
-
-    for (const Read &read : reads_) {
-        std::optional<uint64_t> end_us = read.abandoned_us;
-
-        for (const Reply &reply : read.replies)
-            if (reply.replica == read.replicas[0])
-                end_us = reply.at_us;
-        if (end_us)
-            samples.push_back(*end_us - read.begun_us);
-    }
-    std::sort(samples.begin(), samples.end());
-    return {samples};
-}
-
-std::string HedgeModel::WhyNext() const
-{
-    const auto next = NextInLine();
-
-    if (next)
-        return "the next hedged request is for " + DescribeRead(next->second);
-    if (Credit() < kHedgeCost)
-        return "the credit is " + std::to_string(Credit()) + ", below 1,000";
-    return "no read is waiting to query a second replica";
-}
-
-std::string HedgeModel::DescribeRead(uint64_t read) const
-{
-    return "read " + std::to_string(read) + ", which started at " +
-           ShowUs(reads_[read].begun_us) + " with a delay of " +
-           ShowUs(reads_[read].delay_us);
-}
-
-std::string HedgeModel::Why(uint64_t now_us) const
-{
-    std::string reads;
-
-    for (uint64_t read = 0; read < reads_.size(); read++)
-        if (IsWaiting(read))
-            reads += (reads.empty() ? "" : "; ") + DescribeRead(read);
-    return "the time is " + ShowUs(now_us) + ", the credit is " +
-           std::to_string(Credit()) + " (a hedged request costs 1,000), and " +
-           (reads.empty() ? "no read is waiting"
-                          : "these reads are waiting: " + reads);
-}
-
-// ---- The student's hedge object and the model together ----
-
-uint64_t HedgeTwin::Begin(uint64_t now_us,
-                          const std::vector<uint32_t> &replicas)
-{
-    const Latencies first = model.First();
-    uint64_t read = 0, delay_us = config.first_us;
-
-    if (first.latencies_us.size() >= HEDGE_LEARNED) {
-        const uint64_t right = first.Percentile(config.per_million);
-
-        delay_us = seen.Delay(config.per_million);
-        t->Expect(IsNear(delay_us, right),
-                  "the " + ShowShare(config.per_million) +
-                      " quantile of hedge_first is " + ShowUs(right) +
-                      ", to within 1 %",
-                  ShowUs(delay_us));
-    }
-    t->ExpectCode(DYN_OK, seen.Begin(now_us, replicas, &read), "hedge_begin");
-    const uint64_t number = model.Begin(now_us, replicas, delay_us);
-    t->Expect(read == number, "read " + std::to_string(number),
-              "read " + std::to_string(read));
+    Advance(now_us);
+    call("hedge_begin", [&] { return seen.Begin(now_us, replicas, &number); });
+    t_.Expect(number == reads_.size(), "read " + std::to_string(reads_.size()),
+              "read " + std::to_string(number));
+    for (size_t age = 0; age <= HEDGE_LEARNED && age < delays_.size(); age++)
+        AllowDelay(read, first_.Count() - age);
+    reads_.push_back(read);
+    if (has_second)
+        min_credit_ =
+            std::min<uint64_t>(min_credit_ + config_.budget, HEDGE_CREDIT);
+    // Overfilling the bucket by a fraction of a request is harmless.
+    max_credit_ =
+        std::min(max_credit_ + config_.budget, HEDGE_CREDIT + kHedgeCost - 1);
     return number;
 }
 
-bool HedgeTwin::Due(uint64_t now_us)
+bool CheckedHedge::Due(uint64_t now_us)
 {
-    const std::string why = model.Why(now_us);
-    const std::optional<HedgedRequest> second = seen.Due(now_us),
-                                       right = model.Due(now_us);
+    const std::optional<uint64_t> next_us = Next();
+    HedgedRequest request = {};
 
-    t->Expect(second.has_value() == right.has_value() &&
-                  (!right || (second->read == right->read &&
-                              second->replica == right->replica)),
-              ShowHedgedRequest(right) + "; " + why, ShowHedgedRequest(second));
-    return right.has_value();
+    Advance(now_us);
+    if (!call.Found("hedge_due", [&] { return seen.Due(now_us, &request); })) {
+        ExpectNoneDueBefore(now_us + 1, "DYN_ENOENT");
+        if (next_us && *next_us <= now_us)
+            t_.Fail("a hedged request, because hedge_next returned " +
+                        ShowUs(*next_us),
+                    "DYN_ENOENT");
+        return false;
+    }
+    const std::string result = "a hedged request to replica " +
+                               std::to_string(request.replica) + " for read " +
+                               std::to_string(request.read);
+
+    t_.Expect(request.read < reads_.size() && reads_[request.read].may_hedge,
+              "a read is hedged at most once, and only if it has a second "
+              "replica and is waiting for its first reply",
+              result);
+    Read &read = reads_[request.read];
+
+    t_.Expect(std::count(read.replicas.begin() + 1, read.replicas.end(),
+                         request.replica) > 0,
+              "the request goes to one of the read's other replicas", result);
+    t_.Expect(
+        now_us >= read.earliest_us,
+        "the read is not hedged during its delay, which lasts at least until " +
+            ShowUs(read.earliest_us),
+        result);
+    t_.Expect(max_credit_ >= kHedgeCost,
+              "DYN_ENOENT, because the credit is at most " +
+                  std::to_string(max_credit_),
+              result);
+    read.may_hedge = read.must_hedge = false;
+    read.in_flight.insert(request.replica);
+    min_credit_ -= std::min(min_credit_, kHedgeCost);
+    max_credit_ -= kHedgeCost;
+    return true;
 }
 
-void HedgeTwin::AskAll(uint64_t now_us)
+void CheckedHedge::AskAll(uint64_t now_us)
 {
     while (Due(now_us))
         continue;
 }
 
-void HedgeTwin::Next() const
+std::optional<uint64_t> CheckedHedge::Next() const
 {
-    const std::optional<uint64_t> at_us = seen.Next(), right = model.Next();
-    const auto show = [](const std::optional<uint64_t> &us) {
-        return us ? ShowUs(*us) : "DYN_ENOENT";
-    };
+    const std::optional<uint64_t> at_us = seen.Next();
+    uint64_t earliest_us = UINT64_MAX;
 
-    t->Expect(at_us == right, show(right) + ": " + model.WhyNext(),
-              show(at_us));
+    ExpectNoneDueBefore(at_us.value_or(UINT64_MAX),
+                        at_us ? ShowUs(*at_us) : "DYN_ENOENT");
+    for (const Read &read : reads_)
+        if (read.may_hedge)
+            earliest_us = std::min(earliest_us, read.earliest_us);
+    if (at_us && std::max(*at_us, now_us_) < earliest_us)
+        t_.Fail(earliest_us == UINT64_MAX
+                    ? "DYN_ENOENT, because no read is waiting to be hedged"
+                    : "no read's delay expires before " + ShowUs(earliest_us),
+                ShowUs(*at_us));
+    return at_us;
 }
 
-void HedgeTwin::Answer(uint64_t read, uint32_t replica, uint64_t now_us)
+bool CheckedHedge::Answer(uint64_t number, uint32_t replica, uint64_t now_us)
 {
-    const int code = seen.Answered(read, replica, now_us);
+    Read &read = reads_.at(number);
+    const auto answer = [&] { return seen.Answered(number, replica, now_us); };
 
-    const bool right = model.Answered(read, replica, now_us);
-
-    t->Expect(code == (right ? DYN_OK : DYN_ENOENT),
-              right ? "DYN_OK: replica " + std::to_string(replica) +
-                          " was queried for read " + std::to_string(read) +
-                          " and had not replied yet"
-                    : "DYN_ENOENT: read " + std::to_string(read) +
-                          " is not waiting for a reply from replica " +
-                          std::to_string(replica),
-              CodeText(code));
+    Advance(now_us);
+    if (read.in_flight.erase(replica) == 0) {
+        call.Found("hedge_answered", answer);
+        return false;
+    }
+    call("hedge_answered", answer);
+    if (replica == read.replicas[0])
+        RecordFirst(now_us - read.begun_us);
+    if (!read.answered)
+        latency_.Record(now_us - read.begun_us, 1);
+    read.may_hedge = read.must_hedge = false;
+    return !std::exchange(read.answered, true);
 }
 
-void HedgeTwin::GiveUp(uint64_t read, uint64_t now_us)
+void CheckedHedge::GiveUp(uint64_t number, uint64_t now_us)
 {
-    const int code = seen.GiveUp(read, now_us);
-    const bool right = model.GiveUp(read, now_us);
+    Read &read = reads_.at(number);
 
-    t->Expect(code == (right ? DYN_OK : DYN_ENOENT),
-              right ? "DYN_OK: read " + std::to_string(read) +
-                          " is in progress, because a queried replica has "
-                          "not replied yet"
-                    : "DYN_ENOENT: read " + std::to_string(read) +
-                          " is not in progress",
-              CodeText(code));
+    if (read.in_flight.empty())
+        return;
+    Advance(now_us);
+    call("hedge_give_up", [&] { return seen.GiveUp(number, now_us); });
+    if (read.in_flight.count(read.replicas[0]) > 0)
+        RecordFirst(now_us - read.begun_us);
+    if (!read.answered)
+        latency_.Record(now_us - read.begun_us, 1);
+    read.may_hedge = read.must_hedge = false;
+    read.in_flight.clear();
 }
 
-void HedgeTwin::Coordinator() const
+void CheckedHedge::ExpectLatency() const
 {
-    const std::optional<uint32_t> replica = seen.Coordinator(),
-                                  right = model.Coordinator();
-    const auto show = [](const std::optional<uint32_t> &who) {
-        return who ? "replica " + std::to_string(*who) : "DYN_ENOENT";
-    };
-
-    t->Expect(replica == right,
-              right ? show(right) +
-                          ", which replied first to the latest answered read"
-                    : "DYN_ENOENT, because no read has received a reply",
-              show(replica));
-}
-
-void HedgeTwin::ExpectLatency() const
-{
-    ExpectTimes(*t, seen.Latency(), HistogramOf(model.Latency()),
-                "hedge_latency",
+    ExpectTimes(t_, seen.Latency(), latency_, "hedge_latency",
                 "from the start of each read until the first reply arrived "
                 "or the read was abandoned");
 }
 
-void HedgeTwin::ExpectFirst() const
+void CheckedHedge::ExpectFirst() const
 {
-    ExpectTimes(*t, seen.First(), HistogramOf(model.First()), "hedge_first",
+    ExpectTimes(t_, seen.First(), first_, "hedge_first",
                 "from the start of each read until its first replica replied "
                 "or the read was abandoned");
+}
+
+void CheckedHedge::ExpectCoordinator(uint32_t replica) const
+{
+    const std::optional<uint32_t> chosen = seen.Coordinator();
+
+    t_.Expect(chosen == replica,
+              "replica " + std::to_string(replica) +
+                  ", which has just sent a read's first reply",
+              chosen ? "replica " + std::to_string(*chosen) : "DYN_ENOENT");
 }
 
 // ---- Simulated workloads ----
@@ -355,8 +247,7 @@ class HedgeSimulation
             now_ = std::max(now_, *second);
             t_.Expect(SendHedgedRequests() > 0,
                       "hedge_due returns a replica at " + ShowUs(now_) +
-                          ", as hedge_next predicted (both must use the "
-                          "delay that was fixed when the read started)",
+                          ", as hedge_next predicted",
                       "DYN_ENOENT");
             return;
         }
@@ -413,11 +304,8 @@ class HedgeSimulation
                       "read " + std::to_string(due->read));
             // The host is untrusted, so validate the replica before using it as
             // an index.
-            t_.Expect(due->replica == (due->read + 1) % 3,
-                      "the hedged request for read " +
-                          std::to_string(due->read) +
-                          " goes to its second replica, " +
-                          std::to_string((due->read + 1) % 3),
+            t_.Expect(due->replica < 3 && due->replica != due->read % 3,
+                      "the request goes to one of the read's other replicas",
                       "replica " + std::to_string(due->replica));
             asked++;
             result_.hedges++;

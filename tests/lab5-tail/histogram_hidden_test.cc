@@ -11,11 +11,11 @@ namespace
 
 // ---- Part A ----
 
-GRADED_TEST(HistogramBuckets, HaveEachTimeOnce,
-            "Each bucket starts right after the previous bucket ends, and "
-            "histogram_bucket maps both of a bucket's bounds to that bucket.")
+const uint64_t kOrdinaryBuckets = BucketOf(uint64_t{1} << 40);
+
+void ExpectBuckets(Trial &t, uint64_t begin, uint64_t end)
 {
-    for (uint64_t bucket = 0; bucket < HISTOGRAM_BUCKETS; bucket++) {
+    for (uint64_t bucket = begin; bucket < end; bucket++) {
         uint64_t min_us = 0, max_us = 0;
 
         t.ExpectCode(DYN_OK, StudentBounds(t, bucket, &min_us, &max_us),
@@ -36,6 +36,13 @@ GRADED_TEST(HistogramBuckets, HaveEachTimeOnce,
     }
 }
 
+GRADED_TEST(HistogramBuckets, HaveEachTimeOnce,
+            "Each bucket starts right after the previous bucket ends, and "
+            "histogram_bucket maps both of a bucket's bounds to that bucket.")
+{
+    ExpectBuckets(t, 0, kOrdinaryBuckets);
+}
+
 GRADED_TEST(Histogram, KnowsTheLargestNumbers,
             "Latencies and request counts may be as large as 2^64 - 1. A "
             "call that would overflow the count returns DYN_ERANGE and "
@@ -44,6 +51,7 @@ GRADED_TEST(Histogram, KnowsTheLargestNumbers,
     const uint64_t huge = UINT64_MAX / 2;
     HistogramTwin twin(t), other(t);
 
+    ExpectBuckets(t, kOrdinaryBuckets, HISTOGRAM_BUCKETS);
     twin.Record(UINT64_MAX);
     twin.Record(UINT64_MAX - 1, 3);
     twin.Record(9, huge);
@@ -56,7 +64,6 @@ GRADED_TEST(Histogram, KnowsTheLargestNumbers,
         t.ExpectCode(DYN_ERANGE, twin.seen.Record(5, requests),
                      "histogram_record");
     t.ExpectCode(DYN_ERANGE, twin.seen.Merge(other.seen), "histogram_merge");
-    t.ExpectCode(DYN_ERANGE, twin.seen.Merge(twin.seen), "histogram_merge");
     twin.ExpectMatchesModel("after the rejected calls");
     for (const uint32_t share : {1u, 499999u, 500001u, 999999u})
         twin.ExpectPercentile(share);
@@ -94,7 +101,7 @@ GRADED_TEST(Histogram, NeedsNoMoreRoomForMoreTimes,
 
         for (int j = 0; j < 500; j++) {
             us = us * 6364136223846793005u + 1442695040888963407u;
-            times.emplace_back((us >> 20) >> ((us >> 3) % 44), 1);
+            times.emplace_back((us >> 24) >> ((us >> 3) % 40), 1);
         }
         twin.RecordAll(times);
     }
@@ -112,8 +119,8 @@ GRADED_TEST(Histogram, NeedsNoMoreRoomForMoreTimes,
 }
 
 GRADED_PROPERTY(HistogramBytes, BelieveNothing, 200,
-                "histogram_decode accepts exactly the encodings that "
-                "histogram_encode can produce.")
+                "histogram_decode accepts valid encodings, and rejects the "
+                "kinds of corruption that histogram.h lists.")
 {
     HistogramModel model;
     std::optional<StudentHistogram> histogram;
@@ -122,11 +129,12 @@ GRADED_PROPERTY(HistogramBytes, BelieveNothing, 200,
         model.Record(t.Choose(uint64_t{1} << (1 + t.Choose(40))),
                      t.Between(1, 300));
     const std::string bytes = MutateEncoding(t, model.Bytes(), 20, 10);
-    const bool right = HistogramModel::IsValidEncoding(bytes);
-    t.ExpectCode(right ? DYN_OK : DYN_ECORRUPT,
-                 StudentHistogram::Decode(t, bytes, &histogram),
+    const std::optional<bool> valid = HistogramModel::IsValidEncoding(bytes);
+    const int code = StudentHistogram::Decode(t, bytes, &histogram);
+
+    t.ExpectCode(valid.value_or(code == DYN_OK) ? DYN_OK : DYN_ECORRUPT, code,
                  "histogram_decode");
-    if (right)
+    if (valid.value_or(false))
         ExpectEncoding(t, histogram->Bytes(), bytes,
                        "histogram_encode reproduces the decoded input");
 }

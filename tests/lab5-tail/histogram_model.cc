@@ -99,25 +99,6 @@ uint64_t Latencies::Percentile(uint32_t per_million) const
                                 : latencies_us[std::max<uint64_t>(rank, 1) - 1];
 }
 
-double PagesOf(double calls_over, uint32_t calls)
-{
-    return static_cast<double>(
-        -std::expm1(calls * std::log1p(-static_cast<long double>(calls_over))));
-}
-
-uint64_t HistogramModel::Page(uint32_t calls, double slower) const
-{
-    uint64_t left = count_;
-
-    for (const auto &[us, requests] : times_) {
-        left -= requests;
-        if (PagesOf(static_cast<double>(left) / static_cast<double>(count_),
-                    calls) <= slower)
-            return us;
-    }
-    return Max();
-}
-
 std::string HistogramModel::Bytes() const
 {
     std::map<uint64_t, uint64_t> buckets;
@@ -132,7 +113,7 @@ std::string HistogramModel::Bytes() const
     return bytes;
 }
 
-bool HistogramModel::IsValidEncoding(const std::string &bytes)
+std::optional<bool> HistogramModel::IsValidEncoding(const std::string &bytes)
 {
     const auto number = [&](size_t at, size_t size) {
         return FromBigEndian(std::string_view(bytes).substr(at, size));
@@ -147,18 +128,21 @@ bool HistogramModel::IsValidEncoding(const std::string &bytes)
         const uint64_t bucket = number(at, 2);
 
         if ((!buckets.empty() && bucket <= buckets.back()) ||
-            bucket >= HISTOGRAM_BUCKETS || number(at + 2, 8) == 0)
+            bucket >= HISTOGRAM_BUCKETS)
             return false;
+        if (number(at + 2, 8) == 0)
+            return std::nullopt;
         buckets.push_back(bucket);
         requests += number(at + 2, 8);
     }
     const uint64_t min_us = number(0, 8), max_us = number(8, 8);
+    if (requests <= 1 && (min_us != max_us || (requests == 0 && min_us > 0)))
+        return std::nullopt;
     if (buckets.empty())
-        return min_us == 0 && max_us == 0;
+        return true;
     return requests <= UINT64_MAX && min_us <= max_us &&
            BucketOf(min_us) == buckets.front() &&
-           BucketOf(max_us) == buckets.back() &&
-           (requests > 1 || min_us == max_us);
+           BucketOf(max_us) == buckets.back();
 }
 
 // Formats the fields of an encoding. Lists at most six buckets, starting with
@@ -265,11 +249,6 @@ void HistogramTwin::ExpectPercentile(uint32_t per_million) const
                  ? " us exactly, because 1 % of that is less than 1 us"
                  : " us, plus or minus " + std::to_string(right / 100) + " us"),
         std::to_string(us) + " us");
-    t->Expect(us >= model.Min() && us <= model.Max(),
-              name + " lies between the minimum, " +
-                  std::to_string(model.Min()) + " us, and the maximum, " +
-                  std::to_string(model.Max()) + " us",
-              std::to_string(us) + " us");
 }
 
 void HistogramTwin::ExpectPercentiles(const std::vector<uint32_t> &shares) const

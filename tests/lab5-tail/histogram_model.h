@@ -39,12 +39,10 @@ class HistogramModel
         return times_.rbegin()->first;
     }
     std::string Bytes() const; // the encoding specified in histogram.h
-    // Returns whether `bytes` is the valid encoding of some histogram.
-    static bool IsValidEncoding(const std::string &bytes);
+    // Returns whether histogram_decode must accept `bytes` or reject them, or
+    // nullopt if it may do either.
+    static std::optional<bool> IsValidEncoding(const std::string &bytes);
 
-    // Returns the smallest recorded latency that is exceeded by at most the
-    // fraction `slower` of pages. Each page makes `calls` calls.
-    uint64_t Page(uint32_t calls, double slower) const;
     // Returns the fraction of requests in buckets above the bucket that
     // contains `us`.
     double ShareOver(uint64_t us) const;
@@ -60,10 +58,6 @@ struct Latencies {
 
     uint64_t Percentile(uint32_t per_million) const; // 0 if the list is empty
 };
-
-// Returns the fraction of pages that have at least one slow call, given the
-// fraction of calls that are slow.
-double PagesOf(double calls_over, uint32_t calls);
 
 // Checks that two encoded histograms are equal, and shows their fields if not.
 void ExpectEncoding(Trial &t, const std::string &seen,

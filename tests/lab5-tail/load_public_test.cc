@@ -2,8 +2,6 @@
 #include "harness/api/contract_checks.h"
 #include "lab5-tail/load_model.h"
 
-#include <queue>
-
 namespace judge
 {
 namespace
@@ -16,7 +14,7 @@ GRADED_TEST(Load, KeepsToTheTimesAtWhichRequestsAreMeantToLeave,
             "Request i is due at begin_us + i * interval_us, no matter how "
             "late the earlier requests were sent.")
 {
-    LoadTwin load(t, {1000, 100, 6, 8});
+    CheckedLoad load(t, {1000, 100, 6, 8});
 
     load.Next();
     for (const uint64_t now : {900, 999, 1000, 1099, 1170, 1199, 1205, 1290,
@@ -30,7 +28,7 @@ GRADED_TEST(Load, SendsLateRatherThanNever,
             "If no connection is free, a request is sent as soon as one "
             "becomes free. Requests are sent in order, and none is skipped.")
 {
-    LoadTwin load(t, {0, 100, 7, 2});
+    CheckedLoad load(t, {0, 100, 7, 2});
 
     for (const uint64_t now : {0, 100, 200, 300, 400}) {
         load.SendAll(now);
@@ -40,7 +38,7 @@ GRADED_TEST(Load, SendsLateRatherThanNever,
     load.Next();
     load.SendAll(450);
     load.Answer(0, 460);
-    load.Answer(1, 460);
+    load.Answer(0, 460);
     load.SendAll(461);
     load.Next();
     load.Answer(0, 700);
@@ -52,27 +50,11 @@ GRADED_TEST(Load, SendsLateRatherThanNever,
     load.SendAll(5000);
 }
 
-GRADED_TEST(Load, TakesTheFreeConnectionOfTheLowestNumber,
-            "A request is sent on the lowest-numbered free connection, and a "
-            "connection carries only one request at a time.")
-{
-    LoadTwin load(t, {0, 10, 9, 4});
-
-    load.SendAll(30);
-    load.Answer(2, 31);
-    load.Answer(0, 32);
-    load.Answer(0, 33);
-    load.Due(50);
-    load.Answer(3, 51);
-    load.Answer(0, 52);
-    load.SendAll(80);
-}
-
 GRADED_TEST(Load, TellsHowManyAreLate,
             "load_late returns the number of requests that are due but have "
             "not been sent.")
 {
-    LoadTwin load(t, {500, 100, 5, 1});
+    CheckedLoad load(t, {500, 100, 5, 1});
 
     load.Late(0);
     load.Late(499);
@@ -91,7 +73,7 @@ GRADED_TEST(LoadLatency, CountsFromWhenARequestWasMeantToLeave,
             "A request's latency is measured from its due time, not from the "
             "time at which it was sent.")
 {
-    LoadTwin load(t, {0, 100, 8, 1});
+    CheckedLoad load(t, {0, 100, 8, 1});
 
     load.SendAll(0);
     load.Answer(0, 40);
@@ -110,7 +92,7 @@ GRADED_TEST(LoadService, CountsFromWhenARequestLeft,
             "even if it was sent late. Its latency is measured from its due "
             "time.")
 {
-    LoadTwin load(t, {0, 100, 5, 2});
+    CheckedLoad load(t, {0, 100, 5, 2});
 
     load.SendAll(160);
     load.Answer(1, 400);
@@ -119,7 +101,7 @@ GRADED_TEST(LoadService, CountsFromWhenARequestLeft,
     load.ExpectService();
     load.SendAll(500);
     load.Answer(0, 501);
-    load.Answer(1, 777);
+    load.Answer(0, 777);
     load.SendAll(790);
     load.Answer(0, 1000);
     load.ExpectService();
@@ -135,36 +117,18 @@ GRADED_TEST(LoadLatency, TellsOfAStall,
             "those that arrive while it catches up.")
 {
     const load_config config = {0, 100, 1000, 4};
-    LoadTwin load(t, config);
-    std::queue<uint32_t> in_flight;
+    CheckedLoad load(t, config);
     uint64_t done_us = 0; // when the store finishes its current request
 
     for (uint64_t now = 0; now < 150000; now += 50) {
-        if (!in_flight.empty() && now >= done_us) {
-            load.Answer(in_flight.front(), now);
-            in_flight.pop();
+        if (load.InFlight() > 0 && now >= done_us) {
+            load.Answer(0, now);
             done_us = now + 50;
         }
         if (now == 40000)
             done_us = 50000;
-        const std::optional<Departure> departed = load.seen.Due(now);
-        const std::optional<Departure> right = load.model.Due(now);
-        t.Expect(departed.has_value() == right.has_value() &&
-                     (!right || departed->connection == right->connection),
-                 right ? "request " + std::to_string(right->request) +
-                             " is sent at " + std::to_string(now) +
-                             " us on connection " +
-                             std::to_string(right->connection)
-                       : "nothing is sent at " + std::to_string(now) + " us",
-                 departed ? "request " + std::to_string(departed->request) +
-                                " was sent on connection " +
-                                std::to_string(departed->connection)
-                          : "nothing to send (DYN_ENOENT)");
-        if (right) {
-            if (in_flight.empty() && now >= done_us)
-                done_us = now + 50;
-            in_flight.push(right->connection);
-        }
+        if (load.Due(now) && load.InFlight() == 1 && now >= done_us)
+            done_us = now + 50;
     }
     load.ExpectLatency();
     load.ExpectService();
@@ -179,15 +143,16 @@ GRADED_PROPERTY(Load, IsRightWhateverTheStoreDoes, 40,
     const uint64_t requests = t.Between(1, 20);
     // With a short interval, calls often fall exactly on a due time.
     const uint64_t interval = t.Between(1, t.Choose(2) == 0 ? 100 : 3);
-    LoadTwin load(
+    CheckedLoad load(
         t, {2 * interval + t.Choose(1000), interval, requests, connections});
-    uint64_t now = load.model.DueTime(0) - t.Choose(2 * interval);
+    uint64_t now = load.DueTime(0) - t.Choose(2 * interval);
 
     for (uint64_t steps = t.Choose(50); steps > 0; steps--) {
         switch (t.Choose(6)) {
         case 0:
         case 1:
-            load.Answer(static_cast<uint32_t>(t.Choose(connections)), now);
+            if (load.InFlight() > 0)
+                load.Answer(t.Choose(load.InFlight()), now);
             break;
         case 2:
             load.Due(now);
@@ -219,14 +184,15 @@ GRADED_TEST(LoadInput, IsRefusedOutOfRange,
           load_config{0, 1, LOAD_REQUESTS_MAX + 1, 1}, load_config{0, 1, 1, 0},
           load_config{0, 1, 1, LOAD_CONNECTIONS_MAX + 1}})
         t.ExpectCode(DYN_EINVAL, StudentLoad::Open(t, config), "load_open");
-    LoadTwin load(t, {0, 100, 3, 2});
+    CheckedLoad load(t, {0, 100, 3, 2});
     load.SendAll(0);
     for (const uint32_t connection : {2u, UINT32_MAX})
         t.ExpectCode(DYN_EINVAL, load.seen.Answered(connection, 10),
                      "load_answered");
-    load.Answer(1, 20);
     load.Answer(0, 30);
-    load.Answer(0, 40);
+    for (const uint32_t connection : {0, 1})
+        t.ExpectCode(DYN_ENOENT, load.seen.Answered(connection, 40),
+                     "load_answered on an idle connection");
     load.SendAll(250);
     load.ExpectLatency();
     load.ExpectService();

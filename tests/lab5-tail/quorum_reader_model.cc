@@ -40,11 +40,11 @@ std::optional<StartedGet> QuorumReader::Get(uint32_t partition)
                           ShowNodes({first, first + newest_->n}),
                       ShowNodes(begun.nodes));
     t_.Expect(!begun.nodes.empty(), "the get queries its replicas", "no nodes");
-    if (gets_.count(begun.get) > 0 && gets_[begun.get].open)
+    if (gets_.count(begun.get) > 0)
         FailStale("a new number for this get, so that it cannot take the "
                   "replies to an earlier get for its own",
                   "get " + std::to_string(begun.get) +
-                      ", which is still in progress");
+                      ", which has been used before");
     gets_[begun.get] = {{begun.nodes.begin(), begun.nodes.end()}, {}};
     return begun;
 }

@@ -2,7 +2,7 @@
 // fresh read depends on: a get queries the replicas of the newest view, and
 // completes only after R of them have replied.
 //
-// Unlike ClientTwin, the reader ignores polling, coordinators and gets that
+// Unlike CheckedClient, the reader ignores polling, coordinators and gets that
 // complete too late, so it fails only if a get can return stale data. It
 // declares that harm, and may therefore be used only by public tests.
 #pragma once

@@ -13,6 +13,7 @@
 #include "lab5-tail/student_hedge.h"
 #include "lab5-tail/student_load.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace judge
@@ -218,6 +219,7 @@ GRADED_REAL(
     };
     const auto begin = [&] {
         t.ExpectCode(DYN_OK, client.Get(0, &get), "client_get");
+        std::sort(get.nodes.begin(), get.nodes.end());
         t.Expect(get.nodes == nodes.cluster.Nodes(),
                  "the get goes to nodes 1, 2 and 3", ShowNodes(get.nodes));
         for (const node_id node : get.nodes)
@@ -253,16 +255,15 @@ GRADED_REAL(
 
 // ---- Part D ----
 
-// The budget allows a hedged request for every other read. While node 1 is
-// paused, every read needs a hedged request, so exactly half of the reads must
-// complete.
+// While node 1 is paused, every read needs a hedged request, but the budget
+// allows only one in four.
 GRADED_REAL(RealHedge, BypassesAPausedReplicaWithinItsBudget,
             "If a read's first replica is paused, a hedged request to a "
             "second real node completes the read, provided that the budget "
             "allows the request.")
 {
-    constexpr uint64_t kReads = 20;
-    StudentHedge hedge(t, {950000, kTickUs, 500});
+    constexpr uint64_t kReads = 40;
+    StudentHedge hedge(t, {950000, kTickUs, 250});
     Nodes nodes(2);
     uint64_t now = 0, hedged_requests = 0;
     const auto collect = [&] {
@@ -287,10 +288,10 @@ GRADED_REAL(RealHedge, BypassesAPausedReplicaWithinItsBudget,
             nodes.Send(1, read, {"GET", "cart"});
         }
         while (const auto second = hedge.Due(now)) {
-            t.Expect(++hedged_requests <= kReads / 2,
-                     "20 reads with a budget of 50 % trigger at most 10 "
-                     "hedged requests",
-                     "hedge_due returned an 11th hedged request");
+            t.Expect(++hedged_requests <= 20,
+                     "40 reads with a budget of 25 % trigger at most 10 hedged "
+                     "requests, plus 10 from a full bucket",
+                     "hedge_due returned a 21st hedged request");
             t.Expect(second->replica == 2,
                      "the hedged request goes to replica 2",
                      "replica " + std::to_string(second->replica));
@@ -298,7 +299,10 @@ GRADED_REAL(RealHedge, BypassesAPausedReplicaWithinItsBudget,
         }
         collect();
     }
-    expect_complete(kReads / 2, "while node 1 is paused");
+    t.Expect(hedged_requests >= 9,
+             "the budget of about 10 hedged requests is used",
+             std::to_string(hedged_requests) + " hedged requests");
+    expect_complete(hedged_requests, "while node 1 is paused");
     nodes.cluster.Resume(1);
     collect();
     expect_complete(kReads, "after node 1 is resumed");

@@ -80,17 +80,6 @@ int StudentBuffer::Next(Stored *started)
     return code;
 }
 
-std::optional<Stored> StudentBuffer::Next()
-{
-    Stored object;
-    const int code = Next(&object);
-
-    if (code == DYN_OK)
-        return object;
-    t_->ExpectCode(DYN_ENOENT, code, "buffer_next either succeeds or");
-    return std::nullopt;
-}
-
 int StudentBuffer::Written()
 {
     const json &answer =

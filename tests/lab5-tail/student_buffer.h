@@ -32,9 +32,8 @@ class StudentBuffer : public StudentObject
     // These methods return nullopt for DYN_ENOENT. Any other error fails the
     // test.
     std::optional<std::string> Get(const std::string &key) const;
-    std::optional<Stored> Next();
     std::optional<uint64_t> Answer();
-    // Like Next, but returns the result code. Sets *object only on success.
+    // Sets *object only on success.
     int Next(Stored *object);
     // Calls buffer_written, and checks that the key and value returned by
     // buffer_next stayed unchanged until this call.

@@ -132,11 +132,7 @@ int StudentClient::Get(uint32_t partition, StartedGet *begun)
     t_->Host().Answered(code == DYN_OK ? "get " + std::to_string(seen.get) +
                                              ", query " + ShowNodes(seen.nodes)
                                        : CodeText(code));
-    t_->Expect(untouched == (code == DYN_OK ? 0 : 2) && AnswerBool(answer, 4),
-               "client_get sets *get, *count and exactly *count nodes on "
-               "success, and writes nothing on failure",
-               CodeText(code) +
-                   ", but the output parameters do not match that result");
+    ExpectBothUntouched(*t_, code, untouched, "client_get");
     if (code == DYN_OK)
         *begun = seen;
     return code;
@@ -154,9 +150,10 @@ int StudentClient::Answered(uint64_t get, uint32_t node, bool *over)
     t_->Host().Answered(code != DYN_OK ? CodeText(code)
                         : seen         ? "the get is complete"
                                        : "the get is still in progress");
-    ExpectUntouched(*t_, code, AnswerBool(answer, 2), "client_answered");
-    if (code == DYN_OK)
+    if (code == DYN_OK) {
+        ExpectUntouched(*t_, code, AnswerBool(answer, 2), "client_answered");
         *over = seen;
+    }
     return code;
 }
 

@@ -128,21 +128,6 @@ StudentHistogram StudentHedge::First() const
                                 "hedge_first(" + Name() + ")");
 }
 
-uint64_t StudentHedge::Delay(uint32_t per_million) const
-{
-    const json &answer =
-        t_->Host().Call("histogram_percentile(hedge_first(" + Name() + "), " +
-                            std::to_string(per_million) + ")",
-                        "hedge_delay", json::array({handle_, per_million}));
-    const int code = AnswerCode(answer, 0);
-    const uint64_t us = AnswerUint(answer, 1);
-
-    t_->Host().Answered(code == DYN_OK ? std::to_string(us) + " us"
-                                       : CodeText(code));
-    t_->ExpectCode(DYN_OK, code, "histogram_percentile on hedge_first");
-    return us;
-}
-
 void ExpectHedgeNullsRefused(Trial &t)
 {
     StudentHedge hedge(t, {950000, 10, 50});

@@ -42,8 +42,6 @@ class StudentHedge : public StudentObject
     std::optional<uint32_t> Coordinator() const;
     StudentHistogram Latency() const;
     StudentHistogram First() const;
-    // Returns the result of histogram_percentile on hedge_first.
-    uint64_t Delay(uint32_t per_million) const;
 
   private:
     struct Unopened {

@@ -1,35 +1,14 @@
 /* admission.h: an admission controller that limits a node's background work
  * (section 6.5). You implement these functions in admission.c (lab 5, part F).
  *
- * Background work, such as hinted handoff and Merkle tree comparisons, competes
- * with clients for the disk and the network. In the paper, each node measures
- * how long its own resources take to serve client (foreground) requests. One
- * example is the 99th percentile of database read latency over the last 60 s.
- * While that value is well below a threshold, such as 50 ms, there is spare
- * capacity for background work. As the value approaches the threshold, that
- * spare capacity disappears. Delays in the network and on other nodes are not
- * counted, because less background work on this node would not reduce them.
- *
- * This controller divides time into periods, and decides how many slices of
+ * The controller divides time into periods, and decides how many slices of
  * background work may start in each period. It uses additive increase and
- * multiplicative decrease (AIMD). While foreground requests are fast, each
- * period gets one more slice than the previous period. When they are slow, each
- * period gets half as many slices as the previous period. The controller never
- * starves background work indefinitely, because postponed repairs still have to
- * be done eventually.
+ * multiplicative decrease (AIMD).
  *
- * The caller provides the clock and performs the work. These functions work on
- * in-memory data only. Times are in microseconds and come from a single clock.
- * They are below 2^63, are not before begin_us, and never decrease from one
- * call to the next. Every call must return quickly, even if billions of periods
- * have passed since the previous call.
- *
- * Ownership: the caller must close every controller that it opens.
- *
- * Errors: see err.h. NULL pointers are checked first and rejected with
- * DYN_EINVAL. Only admission_close accepts NULL. Any function that returns an
- * error code may return DYN_ENOMEM. A call that fails writes no output and has
- * no effect that a caller can observe. */
+ * The caller provides the clock and performs the work. Times are in
+ * microseconds and never decrease. Arguments are borrowed for the duration of
+ * the call. Periods without any call count too, and a call must return quickly
+ * however many of them have passed. */
 #ifndef DYNAMO_ADMISSION_H
 #define DYNAMO_ADMISSION_H
 
@@ -63,14 +42,12 @@ enum {
 
 struct admission; /* defined by your implementation */
 
-/* Creates a controller and stores it in *admission. The caller must close it.
- * Period i starts at begin_us + i * period_us and ends just before the next
- * period starts.
- * DYN_EINVAL: a setting is out of range. */
+/* Creates a controller, which the caller must close. Period i starts at
+ * begin_us + i * period_us, and no call comes before period 0. */
 int admission_open(struct admission **admission,
                    const struct admission_config *config);
 
-/* Frees the controller. NULL is allowed. */
+/* Frees the controller. */
 void admission_close(struct admission *admission);
 
 /* Records a client request that has just finished. `us` is the time that the
@@ -84,19 +61,26 @@ int admission_take(struct admission *admission, uint64_t now_us);
 
 /* Gets the number of slices allowed in the current period, used or not.
  *
- * Period 0 has 1 slice. The number for period i depends on the number for the
- * previous period and on the requests that finished within the window of period
- * i. The window consists of the periods from (i - window) to (i - 1), or as
- * many of them as exist.
- * - If any requests finished within the window, and their latency percentile
- *   (histogram_percentile with per_million) exceeds threshold_us, period i gets
- *   half as many slices as the previous period, rounded down.
- * - Otherwise, period i gets one more slice than the previous period, up to
- *   `most`.
- * - As an exception, if the result is 0 and each of the `patience` periods
- *   before i also had 0 slices, period i gets 1 slice. If `patience` is 0, no
- *   period ever has 0 slices. */
+ * Period 0 has 1 .. `most` slices. The number changes at the start of each
+ * later period, based on the requests that finished in the previous `window`
+ * periods. They are slow if their percentile exceeds threshold_us. Within 2 %
+ * of the threshold, you may decide either way.
+ * - If they are not slow, or there are none, add between 1 and 1 + most / 10
+ *   slices, up to `most`.
+ * - If they are slow, remove between a quarter and three quarters of the
+ *   slices, and at least one. You may keep the number unchanged if the requests
+ *   of the last period alone are not slow.
+ * - A single slice is always allowed instead of none. It is required after
+ *   `patience` consecutive periods with none. */
 int admission_slices(struct admission *admission, uint64_t now_us,
                      uint32_t *slices);
+
+/* Robustness (full track only)
+ *
+ * - NULL pointers and out-of-range settings return DYN_EINVAL. admission_close
+ *   accepts NULL.
+ * - A failed allocation returns DYN_ENOMEM and has no effect.
+ * - Settings may reach their limits, and times and latencies may reach
+ *   2^63 - 1. */
 
 #endif

@@ -2,33 +2,9 @@
  * written to disk (section 6.1). You implement these functions in buffer.c
  * (lab 5, part E).
  *
- * A put that waits for the disk is exposed to every spike in disk latency.
- * Dynamo normally accepts this, but offers a write buffer to a few
- * customer-facing services that trade durability for latency. A node with a
- * buffer stores the object in memory, replies immediately, and writes the
- * object to disk in the background. In the paper's measurement, even a very
- * small buffer of a thousand objects cut the 99.9th percentile latency by a
- * factor of five.
- *
- * However, a crash loses any data that is only in memory. For each put, one of
- * the N replicas therefore performs a durable write, and replies only when the
- * object is on its disk. The coordinator does not have to wait for that
- * replica, because it needs only W < N replies.
- *
- * The caller manages the clients and the disk. The disk writes one object at a
- * time. The caller asks the buffer which object to write and which put to
- * acknowledge. These functions work on in-memory data only.
- *
- * Ownership: the caller must close every buffer that it opens. Arguments are
- * borrowed only for the duration of the call. Data returned by a function stays
- * valid until the next call that modifies the buffer, unless the function's
- * comment says otherwise.
- *
- * Errors: see err.h. NULL pointers are checked first and rejected with
- * DYN_EINVAL, or with 0 if the function returns a count. Only buffer_close
- * accepts NULL, and the data pointer of an empty slice may be NULL. Any
- * function that returns an error code may return DYN_ENOMEM. A call that fails
- * changes no state and writes no output. */
+ * The caller manages the clients and the disk, which writes one object at a
+ * time. Keys and values are arbitrary bytes. They may be empty, with a NULL
+ * data pointer. Arguments are borrowed for the duration of the call. */
 #ifndef DYNAMO_BUFFER_H
 #define DYNAMO_BUFFER_H
 
@@ -42,64 +18,63 @@ enum { BUFFER_OBJECTS_MAX = 100000 };
 
 struct buffer; /* defined by your implementation */
 
-/* Creates an empty buffer and stores it in *buffer. The caller must close it.
- * The capacity is `most` objects, 1 .. BUFFER_OBJECTS_MAX (1,000 in the paper's
- * measurement).
- * DYN_EINVAL: `most` is out of range. */
+/* Creates an empty buffer, which the caller must close. It has space for `most`
+ * objects (1 .. BUFFER_OBJECTS_MAX) whose latest value is not on disk yet. */
 int buffer_open(struct buffer **buffer, uint32_t most);
 
-/* Frees the buffer and discards its contents, as a crash would. NULL is
- * allowed. */
+/* Frees the buffer and discards its contents, as a crash would. */
 void buffer_close(struct buffer *buffer);
 
 /* ---- Puts and gets ---- */
 
-/* Sets the value of a key. An object occupies one slot in the buffer, no matter
- * how many puts it receives. Stores the put's number in *put. Puts are numbered
- * from 0. The caller acknowledges a non-durable put immediately, and a durable
+/* Sets the value of a key, and stores the put's number in *put. Accepted puts
+ * are numbered consecutively from 0, because callers use the number as an
+ * index. The caller acknowledges a non-durable put immediately, and a durable
  * put when buffer_answer returns its number.
  * DYN_ERANGE: the key is not in the buffer, and the buffer is full. */
 int buffer_put(struct buffer *buffer, struct slice key, struct slice value,
                bool durable, uint64_t *put);
 
-/* Looks up the latest value of a key in the buffer.
- * DYN_ENOENT: the key is not in the buffer. The object may still be on disk. */
+/* Looks up the latest value of a key. The value stays valid until the next call
+ * that modifies the buffer.
+ * DYN_ENOENT: the caller should read the disk, which is up to date for this
+ * key. */
 int buffer_get(const struct buffer *buffer, struct slice key,
                struct slice *value);
 
-/* ---- The disk ----
- *
- * An object stays in the buffer until its latest value is on disk. A disk write
- * stores the value that was the latest when the write started. */
+/* ---- The disk ---- */
 
-/* Selects the object that the caller should start writing now. Its key and
- * value are borrowed until buffer_written is called.
+/* Selects a dirty object for the caller to write now. An object is dirty if no
+ * write of its latest value has started. The key and that value stay valid
+ * until buffer_written is called.
  *
- * An object is *dirty* if it has received a put since its last disk write
- * started, or has never been written to disk. The puts that it has received in
- * that time are its *pending* puts. Dirty objects with a pending durable put
- * are written before all other dirty objects. Within each of these two groups,
- * objects are ordered by the number of their first pending put, durable or not.
- * A frequently updated object therefore waits no longer than the others.
+ * Any order is allowed, within two limits:
+ * - A dirty object is urgent if a durable put is waiting for its next write.
+ *   While there are urgent objects, they get at least every second write.
+ * - No dirty object is overtaken more than 4 * `most` times. Only urgent
+ *   objects may overtake non-urgent ones without limit.
  * DYN_ENOENT: a write is in progress, or no object is dirty. */
 int buffer_next(struct buffer *buffer, struct slice *key, struct slice *value);
 
-/* Reports that the write in progress has finished and the object is on disk.
- * DYN_ENOENT: no write was in progress. */
+/* Reports that the write in progress has reached the disk. */
 int buffer_written(struct buffer *buffer);
 
-/* Selects a durable put that the caller should now acknowledge. A durable put
- * is ready when its value, or a later value of the same key, is on disk. If
- * several puts are ready, the put with the lowest number is selected. Each put
- * is returned only once.
+/* Selects any durable put that is ready to be acknowledged. A put is ready when
+ * its value, or a later value of the same key, is on disk. Each put is returned
+ * only once.
  * DYN_ENOENT: no durable put is ready. */
 int buffer_answer(struct buffer *buffer, uint64_t *put);
 
 /* Returns the number of objects for which a crash now would lose an
- * acknowledged put. An object is at risk if it has a non-durable (and therefore
- * already acknowledged) put, and neither that put nor a later put of the key is
- * on disk. This applies even if the disk holds identical bytes from an earlier
- * put. */
+ * acknowledged put, because neither that put nor a later one is on disk. */
 size_t buffer_at_risk(const struct buffer *buffer);
+
+/* Robustness (full track only)
+ *
+ * - NULL pointers and an out-of-range capacity return DYN_EINVAL, or 0 for a
+ *   count. buffer_close accepts NULL.
+ * - buffer_written returns DYN_ENOENT if no write is in progress.
+ * - A failed allocation returns DYN_ENOMEM and has no effect.
+ * - The capacity may reach its limit. */
 
 #endif

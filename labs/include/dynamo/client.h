@@ -2,29 +2,10 @@
  * replicas and coordinates its own gets (section 6.4). You implement these
  * functions in client.c (lab 5, part C).
  *
- * Behind a load balancer, a request reaches an arbitrary node. That node
- * queries the replicas, waits for enough replies, and then replies to the
- * client. This adds a network hop and another node that might be slow at that
- * moment. A client that queries the replicas directly avoids both. In the
- * paper, this cuts the mean and the 99.9th percentile latency by more than half
- * (Table 2). The cost is that the client's view of the membership goes stale
- * when nodes join or leave. The client therefore polls a node for its view
- * every ten seconds, and also polls immediately when it finds that a node is
- * missing.
- *
- * The caller provides the network, the clock and the random numbers. It calls
- * client_ask and client_get, sends requests to the nodes that those functions
- * return, and reports the results. These functions work on in-memory data only.
- * Times are in microseconds and come from a single clock. They are below 2^63
- * and never decrease from one call to the next.
- *
- * Ownership: the caller must close every client that it opens. Pointer
- * arguments are borrowed only for the duration of the call.
- *
- * Errors: see err.h. NULL pointers, including those inside a struct, are
- * checked first and rejected with DYN_EINVAL. Only client_close accepts NULL.
- * Any function that returns an error code may return DYN_ENOMEM. A call that
- * fails changes no state and writes no output. */
+ * The caller provides the network, the clock and the random numbers. It sends
+ * requests to the nodes that these functions select, and reports the results.
+ * Times are in microseconds and never decrease. Arguments are borrowed for the
+ * duration of the call. */
 #ifndef DYNAMO_CLIENT_H
 #define DYNAMO_CLIENT_H
 
@@ -56,12 +37,10 @@ struct client_config {
 
 struct client; /* defined by your implementation */
 
-/* Creates a client with no view and stores it in *client. The caller must close
- * it.
- * DYN_EINVAL: a setting is out of range. */
+/* Creates a client with no view, which the caller must close. */
 int client_open(struct client **client, const struct client_config *config);
 
-/* Frees the client, including any gets in progress. NULL is allowed. */
+/* Frees the client, including any gets in progress. */
 void client_close(struct client *client);
 
 /* ---- The membership view ---- */
@@ -74,7 +53,7 @@ struct client_view {
     uint64_t stamp;
     const node_id *nodes; /* the members, with no duplicates */
     size_t count;         /* r .. CLIENT_NODES_MAX */
-    uint32_t partitions;  /* 1 .. CLIENT_PARTITIONS_MAX */
+    uint32_t partitions;  /* 1 .. CLIENT_PARTITIONS_MAX; never changes */
     /* Replicas per partition: r .. count, and at most CLIENT_REPLICAS_MAX. */
     uint32_t n;
     /* The replicas of partition p are replicas[p * n .. p * n + n - 1]. They
@@ -83,81 +62,76 @@ struct client_view {
     const node_id *replicas;
 };
 
-/* Chooses a node to poll for its view, if a poll is due. Stores the node in
- * *node and treats the poll as sent. A poll is due in any of these cases:
- * - The client has never polled a node, even if it already has a view.
- * - The last poll is unanswered, and wait_us has elapsed since it was sent.
- * - The last poll was answered, and poll_us has elapsed since it was sent.
- * - The last poll was answered, and a node has been marked missing
- *   (client_missing) since the poll was sent and is still missing. This applies
- *   even if that node has been missing before.
+/* Chooses a node to poll for its view, and treats the poll as sent.
  *
- * The candidates are the members, or the seeds if the client has no view.
- * Missing nodes are excluded, unless all are missing. The result is the
- * candidate at index `random` modulo the number of candidates, counting from 0
- * in the order in which the candidates were supplied.
+ * The first poll is due immediately. The next one is due poll_us after the last
+ * poll was sent, or wait_us if that poll is unanswered. You may vary both
+ * intervals by up to half. Each time a node becomes missing, the client may
+ * send one extra poll. It must do so immediately, unless a poll is in flight.
+ *
+ * Poll a member or a seed, and avoid missing nodes unless all members are
+ * missing. While polls go unanswered, eventually try every member that is not
+ * missing, or every seed if there is no view. You may use `random` for this.
  * DYN_ENOENT: no poll is due. */
 int client_ask(struct client *client, uint64_t now_us, uint64_t random,
                node_id *node);
 
-/* Finds when the next poll is due, assuming that no event is reported before
- * then. This is the time at which client_ask will next return a node. A result
- * of 0 means immediately. */
+/* Finds when client_ask will next return a node, if nothing else happens. A
+ * time in the past, such as 0, means immediately. */
 int client_next(const struct client *client, uint64_t *at_us);
 
-/* Reports a view received from a node. The view counts as the reply to the last
- * poll, no matter how late it arrives. It replaces the client's view if it is
- * newer or if the client has no view. When the view is replaced, no node is
- * marked missing any longer.
- * DYN_EINVAL: a number is out of range, or the number of partitions differs
- * from that of the client's current view. The number of partitions never
- * changes. */
+/* Reports a view received from a node, which answers the last poll. The client
+ * keeps the newest view that it has received. */
 int client_learn(struct client *client, const struct client_view *view);
 
-/* Marks a node as missing, because it is unreachable or does not hold the
- * requested key. The node stays missing until the client receives a newer view
- * or the node replies to a get. A member that is down therefore triggers a
- * single poll, not one poll per request.
- * DYN_ENOENT: the node is not a member, or the client has no view.
- * DYN_EEXIST: the node is already marked missing. */
+/* Marks a member as missing, because it is unreachable or does not hold the
+ * requested key. The node stays missing until it replies to a get in progress.
+ * A late reply or a newer view may also clear the mark.
+ *
+ * If the node is not a member or is already missing, the call has no effect,
+ * and may return DYN_ENOENT or DYN_EEXIST. */
 int client_missing(struct client *client, node_id node);
 
 /* ---- Requests ---- */
 
-/* Starts a get of a key in the given partition. Stores the N replicas in
- * nodes[], in the order of the view, and their number in *count. nodes[] has
- * space for CLIENT_REPLICAS_MAX entries. The caller queries all N replicas at
- * once. Stores the get's number in *get. Gets are numbered from 0.
- * DYN_EUNAVAILABLE: the client has no view.
- * DYN_EINVAL: there is no such partition. */
+/* Starts a get of a key in the given partition. Stores its N replicas in
+ * nodes[], which has space for CLIENT_REPLICAS_MAX entries, and N in *count.
+ * The caller queries them all. Stores a number in *get that this client has
+ * never used before.
+ * DYN_EUNAVAILABLE: the client has no view. */
 int client_get(struct client *client, uint32_t partition, uint64_t *get,
                node_id *nodes, size_t *count);
 
-/* Records a replica's reply to a get. Sets *over to whether R replicas have now
- * replied. If they have, the get is complete, and the caller merges their
- * replies to obtain the result. A new view does not affect a get that is in
- * progress.
- * DYN_ENOENT: no such get is in progress, the node was not queried, or the node
- * has already replied. */
+/* Records a replica's reply, and sets *over to whether it completes the get. A
+ * get completes when R different nodes that it queried have replied, even if
+ * the view has changed since it started.
+ *
+ * A duplicate, late or unsolicited reply does not count, and may return
+ * DYN_ENOENT. */
 int client_answered(struct client *client, uint64_t get, node_id node,
                     bool *over);
 
-/* Abandons a get when the caller stops waiting for its replies.
- * DYN_ENOENT: no such get is in progress. */
+/* Abandons a get. May return DYN_ENOENT if the get has already ended. */
 int client_give_up(struct client *client, uint64_t get);
 
-/* Chooses the node that should coordinate a put of a key in the given
- * partition. Only a replica can coordinate a put. The first replica to reply to
- * a get of this partition becomes the partition's preferred node, replacing the
- * previous preferred node. That node is currently fast, and if the get was for
- * the same key, it has the value that was read (section 5).
+/* Chooses a replica of the given partition to coordinate a put. It must not be
+ * missing, unless all replicas are.
  *
- * If there is no preferred node, or if that node is currently missing or does
- * not hold this partition, the result is the first replica that is not missing.
- * If all replicas are missing, the result is the first replica.
- * DYN_EUNAVAILABLE: the client has no view.
- * DYN_EINVAL: there is no such partition. */
+ * After a get of the partition completes, choose the replica that replied
+ * first, which is fast and has the value that was read (section 5). This is
+ * optional if gets of the partition overlap, or if the view has changed or a
+ * node has become missing since the get started.
+ * DYN_EUNAVAILABLE: the client has no view. */
 int client_coordinator(const struct client *client, uint32_t partition,
                        node_id *node);
+
+/* Robustness (full track only)
+ *
+ * - NULL pointers, including those inside a struct, and out-of-range numbers
+ *   return DYN_EINVAL and have no effect. So does a newer view with a different
+ *   number of partitions. client_close accepts NULL.
+ * - A failed allocation returns DYN_ENOMEM and has no effect.
+ * - Sizes, node IDs and stamps may reach their limits, and times may reach
+ *   2^63 - 1. */
 
 #endif
