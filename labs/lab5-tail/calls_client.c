@@ -90,7 +90,8 @@ static void call_client_missing(struct reader *in, struct writer *out)
 /* client_get(client, partition, *get, *nodes, *count)
  *     -> [code, get, [node, ...], untouched_count]
  *
- * untouched_count is the number of untouched outputs among `get` and `count`. */
+ * untouched_count is the number of untouched outputs among `get` and
+ * `count`. */
 static void call_client_get(struct reader *in, struct writer *out)
 {
     struct client *client = read_client(in);

@@ -24,7 +24,7 @@ GRADED_TEST(Admission, AddsOneSliceWhileTheForegroundIsWell,
     admission.Slices(1200);
     for (uint64_t now = 1300; now < 1900; now += 100)
         admission.Slices(now);
-    // Start again from a low number, at a time that is not a multiple of the period.
+    // Recover from a low number. The periods are not aligned with time 0.
     CheckedAdmission late(t, {1050, 100, 1, 500000, 50, 9, 2});
     for (uint64_t now = 1050; now < 3000; now += 50) {
         late.Note(now, now < 1800 ? 400 : 20);
@@ -152,6 +152,7 @@ GRADED_TEST(AdmissionTime, MayPassWithoutACall,
         for (uint64_t gap = 1; gap <= window + 8; gap++) {
             CheckedAdmission slow(t, {0, 1, window, 990000, 100, 6, 100});
 
+            slow.Slices(0);
             slow.Note(0, 500);
             slow.Slices(gap);
         }

@@ -68,9 +68,9 @@ void CheckedBuffer::ExpectFairOrder(const std::string &key)
     for (LoggedPut &put : puts_)
         if (put.stage == kDirty && put.key != key &&
             urgent.count(put.key) >= urgent.count(key) &&
-            ++put.overtaken > 4 * capacity_)
-            t_.Fail("no dirty object is overtaken more than " +
-                        std::to_string(4 * capacity_) + " times",
+            ++put.waited > 4 * capacity_)
+            t_.Fail("a dirty object waits for at most " +
+                        std::to_string(4 * capacity_) + " other writes",
                     ShowValue(put.key) + " is still waiting");
 }
 

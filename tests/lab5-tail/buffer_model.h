@@ -48,7 +48,7 @@ class CheckedBuffer
         std::string key;
         bool durable;
         Stage stage = kDirty;
-        uint64_t overtaken = 0;
+        uint64_t waited = 0; // number of other writes
     };
     // Returns the keys of the matching puts that are not on disk.
     std::set<std::string>

@@ -1,9 +1,9 @@
 // buffered_node_model.h: a node that consists of the student's write buffer and
 // a simulated disk. It checks that no acknowledged put is lost or hidden.
 //
-// Unlike CheckedBuffer, the node accepts any order of writes and any rejected put,
-// so it fails only if the buffer harms a client. It declares that harm, and may
-// therefore be used only by public tests.
+// Unlike CheckedBuffer, the node accepts any order of writes and any rejected
+// put, so it fails only if the buffer harms a client. It declares that harm,
+// and may therefore be used only by public tests.
 #pragma once
 
 #include "lab5-tail/student_buffer.h"

@@ -101,11 +101,11 @@ void CheckedClient::Learn(const StoreView &view)
 {
     call("client_learn", [&] { return seen.Learn(view); });
     poll_in_flight_ = false;
+    need_poll_.clear();
     if (view_ && view.stamp <= view_->stamp)
         return;
     view_ = view;
     missing_.clear();
-    need_poll_.clear();
     AllowAnyCoordinator();
 }
 

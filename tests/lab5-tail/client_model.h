@@ -1,5 +1,5 @@
-// client_model.h: checks the guarantees of client.h, and simulates client-driven
-// and server-driven coordination.
+// client_model.h: checks the guarantees of client.h, and simulates
+// client-driven and server-driven coordination.
 #pragma once
 
 #include "lab5-tail/caller.h"

@@ -130,7 +130,8 @@ GRADED_TEST(HedgeAnswers, OfWhoeverIsFirstAreTheReads,
 }
 
 GRADED_TEST(HedgeAnswers, AreOfReadsThatAreUnderWay,
-            "Duplicate and unsolicited replies have no effect.")
+            "Duplicate and unsolicited replies have no effect. A read "
+            "ends when every queried replica has replied.")
 {
     CheckedHedge hedge(t, {950000, 50, kFullBudget});
 
@@ -148,6 +149,11 @@ GRADED_TEST(HedgeAnswers, AreOfReadsThatAreUnderWay,
     hedge.Answer(1, 0, 121);
     hedge.ExpectLatency();
     hedge.ExpectFirst();
+    // Reads that never end would use more and more memory.
+    hedge.Answer(hedge.Begin(200, {5, 6}), 5, 210);
+    for (const uint64_t read : {0, 1, 2})
+        t.ExpectCode(DYN_ENOENT, hedge.seen.GiveUp(read, 220),
+                     "hedge_give_up of a read that has ended");
 }
 
 GRADED_TEST(HedgeAnswers, ThatNeverComeCountAsWell,
@@ -340,10 +346,7 @@ GRADED_TEST(HedgeInput, IsRefusedOutOfRange,
          {std::vector<uint32_t>{}, many})
         t.ExpectCode(DYN_EINVAL, hedge.seen.Begin(0, replicas, &read),
                      "hedge_begin");
-    hedge.Answer(hedge.Begin(10, {1, 2}), 1, 20);
-    for (const uint64_t ended : {0, 9})
-        t.ExpectCode(DYN_ENOENT, hedge.seen.GiveUp(ended, 30),
-                     "hedge_give_up of a read that is not in progress");
+    hedge.Begin(10, {1, 2});
     ExpectHedgeNullsRefused(t);
 }
 

@@ -22,6 +22,13 @@ GRADED_TEST(Load, KeepsToTheTimesAtWhichRequestsAreMeantToLeave,
         load.SendAll(now);
         load.Next();
     }
+    // The schedule must also hold after 2^32 us, which is 71 minutes.
+    CheckedLoad slow(t, {0, 3000000, 1500, 1});
+    for (uint64_t request = 0; request < 1440; request++) {
+        slow.Due(slow.DueTime(request));
+        slow.Answer(0, slow.DueTime(request));
+    }
+    slow.Next();
 }
 
 GRADED_TEST(Load, SendsLateRatherThanNever,

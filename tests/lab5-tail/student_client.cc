@@ -150,10 +150,9 @@ int StudentClient::Answered(uint64_t get, uint32_t node, bool *over)
     t_->Host().Answered(code != DYN_OK ? CodeText(code)
                         : seen         ? "the get is complete"
                                        : "the get is still in progress");
-    if (code == DYN_OK) {
-        ExpectUntouched(*t_, code, AnswerBool(answer, 2), "client_answered");
+    ExpectUntouched(*t_, code, AnswerBool(answer, 2), "client_answered");
+    if (code == DYN_OK)
         *over = seen;
-    }
     return code;
 }
 

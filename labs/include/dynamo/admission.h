@@ -75,7 +75,7 @@ int admission_take(struct admission *admission, uint64_t now_us);
 int admission_slices(struct admission *admission, uint64_t now_us,
                      uint32_t *slices);
 
-/* Robustness (full track only)
+/* ---- Robustness (full track only) ----
  *
  * - NULL pointers and out-of-range settings return DYN_EINVAL. admission_close
  *   accepts NULL.

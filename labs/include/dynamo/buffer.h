@@ -51,8 +51,8 @@ int buffer_get(const struct buffer *buffer, struct slice key,
  * Any order is allowed, within two limits:
  * - A dirty object is urgent if a durable put is waiting for its next write.
  *   While there are urgent objects, they get at least every second write.
- * - No dirty object is overtaken more than 4 * `most` times. Only urgent
- *   objects may overtake non-urgent ones without limit.
+ * - A dirty object waits for at most 4 * `most` other writes to start. While it
+ *   is not urgent, writes of urgent objects do not count.
  * DYN_ENOENT: a write is in progress, or no object is dirty. */
 int buffer_next(struct buffer *buffer, struct slice *key, struct slice *value);
 
@@ -69,7 +69,7 @@ int buffer_answer(struct buffer *buffer, uint64_t *put);
  * acknowledged put, because neither that put nor a later one is on disk. */
 size_t buffer_at_risk(const struct buffer *buffer);
 
-/* Robustness (full track only)
+/* ---- Robustness (full track only) ----
  *
  * - NULL pointers and an out-of-range capacity return DYN_EINVAL, or 0 for a
  *   count. buffer_close accepts NULL.

@@ -125,7 +125,7 @@ int client_give_up(struct client *client, uint64_t get);
 int client_coordinator(const struct client *client, uint32_t partition,
                        node_id *node);
 
-/* Robustness (full track only)
+/* ---- Robustness (full track only) ----
  *
  * - NULL pointers, including those inside a struct, and out-of-range numbers
  *   return DYN_EINVAL and have no effect. So does a newer view with a different

@@ -31,7 +31,7 @@ int fanout_percentile(const struct histogram *call, uint32_t calls,
 int fanout_budget(uint32_t calls, uint32_t per_million,
                   uint32_t *calls_per_million);
 
-/* Robustness (full track only)
+/* ---- Robustness (full track only) ----
  *
  * - NULL pointers and out-of-range arguments return DYN_EINVAL, and an empty
  *   histogram returns DYN_ENOENT.

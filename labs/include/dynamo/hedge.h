@@ -76,7 +76,8 @@ int hedge_answered(struct hedge *hedge, uint64_t read, uint32_t replica,
                    uint64_t now_us);
 
 /* Abandons a read in progress. Each histogram that has no sample for the read
- * yet records the time elapsed so far, so that timeouts show up in the tail. */
+ * yet records the time elapsed so far, so that timeouts show up in the tail.
+ * DYN_ENOENT: the read has already ended. */
 int hedge_give_up(struct hedge *hedge, uint64_t read, uint64_t now_us);
 
 /* ---- Statistics ---- */
@@ -97,11 +98,10 @@ const struct histogram *hedge_latency(const struct hedge *hedge);
  * reply from replicas[0], even if another replica replied earlier. */
 const struct histogram *hedge_first(const struct hedge *hedge);
 
-/* Robustness (full track only)
+/* ---- Robustness (full track only) ----
  *
  * - NULL pointers and out-of-range numbers return DYN_EINVAL, or NULL for a
  *   histogram, and have no effect. hedge_close accepts NULL.
- * - hedge_give_up returns DYN_ENOENT if the read is not in progress.
  * - A failed allocation returns DYN_ENOMEM and has no effect.
  * - Settings and replica IDs may reach their limits, and times may reach
  *   2^63 - 1. */

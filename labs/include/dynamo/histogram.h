@@ -88,7 +88,7 @@ int histogram_encode(const struct histogram *histogram, uint8_t *bytes,
 int histogram_decode(struct histogram **histogram, const uint8_t *bytes,
                      size_t length);
 
-/* Robustness (full track only)
+/* ---- Robustness (full track only) ----
  *
  * - NULL pointers and out-of-range arguments return DYN_EINVAL, or 0 for a
  *   count. histogram_close accepts NULL, as do empty `bytes`.

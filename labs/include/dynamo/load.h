@@ -67,7 +67,7 @@ const struct histogram *load_latency(const struct load *load);
 /* Returns the service times, from when each request was sent to its reply. */
 const struct histogram *load_service(const struct load *load);
 
-/* Robustness (full track only)
+/* ---- Robustness (full track only) ----
  *
  * - NULL pointers and out-of-range arguments return DYN_EINVAL, or 0 or NULL if
  *   there is no error code. load_close accepts NULL.

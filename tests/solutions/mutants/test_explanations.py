@@ -13,7 +13,6 @@ EXPLANATIONS = {
     "lab4-sloppy-owner-forgotten": "targets[i].owner is list[i]",
     "lab4-sloppy-takes-the-suspected": "is in the list and is not suspected",
     "lab5-load-due-carries-two": "a connection carries one request at a time",
-    "lab5-load-due-highest-connection": "the free connection with the lowest number",
     "lab5-load-due-one-more": "only the configured number of requests",
     "lab5-load-due-strictly-after": "sent as soon as it is due",
     "lab5-load-due-without-time": "no request is sent before its due time",
