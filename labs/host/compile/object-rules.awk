@@ -168,6 +168,32 @@ function compile_traps(    name, code, table, object, command) {
     print object >names
 }
 
+# Returns whether `name` is one of the optional callbacks of register.h or coordinator.h,
+# and the student has chosen a design without them.
+function is_omitted_callback(name) {
+    return name ~ /^(register|coordinator)_(open|on_request|on_message|on_timer|close)$/ &&
+        !(name in defined || name in provided) &&
+        !((declared[name] "_open") in defined || (declared[name] "_open") in provided)
+}
+
+# Compiles stubs for the omitted callbacks, and adds the resulting object to FILE. The
+# starter and reference versions of masking.c and dvv.c then still link. Their programs
+# fail to open with DYN_ETODO (-7), so the other stubs are never called.
+function compile_stubs(    name, code, object, command) {
+    for (name in stub_candidates)
+        if (is_omitted_callback(name))
+            code = code "int " name "() { return -7; }\n"
+    if (code == "")
+        return
+    object = list[1]
+    sub(/[^\/]*$/, "omitted-callbacks.o", object)
+    command = "gcc -w -x c -c - -o '" object "'"
+    print code | command
+    if (close(command) != 0)
+        exit 1
+    print object >names
+}
+
 # Returns the name of a file in BESIDE_C that defines the function `name` but is not
 # being linked, or "" if there is none.
 function unlinked_definer(name,    files, n, i, text, found) {
@@ -279,6 +305,8 @@ FILENAME != "-" {
     if ($7 == "UND") {
         if (is_student)
             uses[object] = uses[object] " " $8
+        else
+            stub_candidates[$8]
         next
     }
     if (!is_student) {
@@ -332,6 +360,8 @@ END {
                 renamed[object] = renamed[object] " --redefine-sym=" name "=" name "." stem[definer]
             } else if (name ~ replaced)
                 guards[object] = guards[object] " --redefine-sym=" name "=host_" name
+            else if (is_omitted_callback(name) && family_of[object] ~ /^(masking|dvv)$/)
+                stub_candidates[name]
             else if (!(name in provided) && name !~ allowed)
                 forbid(object, name)
         }
@@ -357,4 +387,5 @@ END {
         print object, options renamed[object] guards[object] >names
     }
     compile_traps()
+    compile_stubs()
 }
