@@ -20,6 +20,7 @@ from grader.intake import (
     class_zip,
     editions,
     folder_reader,
+    misnamed_helpers,
     split_files,
     submission_contents,
     unextended,
@@ -159,7 +160,7 @@ def _from_choice(
         "added."
     ]
     return Submission(
-        own | added,
+        own | added | misnamed_helpers.needed(choice, own | added | earlier, lab),
         earlier=earlier,
         reference=replaced,
         unused={

@@ -112,6 +112,8 @@ class Choice:
     files: dict[str, Candidate] = field(default_factory=dict)
     needs: dict[str, Candidate] = field(default_factory=dict)
     split: dict[str, LoadedFile] = field(default_factory=dict)  # see split_files.py
+    # other C files next to the selected ones; see misnamed_helpers.py
+    adjacent: list[LoadedFile] = field(default_factory=list)
     # similarly named files that were not selected
     similar: list[str] = field(default_factory=list)
     ignored: list[str] = field(default_factory=list)  # remarks about unusable files
@@ -132,6 +134,7 @@ class Choice:
                 if name not in own or own[name].is_starter > candidate.is_starter:
                     own[name] = candidate
         self.split = older.split | self.split
+        self.adjacent += older.adjacent
         self.similar += older.similar
         self.ignored += older.ignored
 

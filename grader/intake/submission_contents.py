@@ -9,8 +9,9 @@ from __future__ import annotations
 
 import os
 from collections.abc import Collection, Iterable, Sequence
+from contextlib import suppress
 
-from grader.intake import answers_file, unpack_main
+from grader.intake import answers_file, misnamed_helpers, unpack_main
 from grader.intake.archives import (
     MAX_CHAR_BYTES,
     Packed,
@@ -46,12 +47,17 @@ def _select_from_upload(
     choice = _choose(loaded_files, lab)
     if choice.complete(lab):
         choice.packed_answers = _packed_answers(refs, lab, slot_config)
+        with suppress(Refusal, OSError):  # these files only improve an error message
+            choice.adjacent = list(
+                _read(misnamed_helpers.adjacent(refs, choice, lab), lab)
+            )
         return choice
     rest = [ref for ref in refs if not _may_be_lab_file(ref.name, wanted)]
     unpacked, failed = _unpack(rest, len(refs) == 1, lab, slot_config)
     loaded_files += unpacked
     loaded_files += _read([ref for ref in rest if is_source(ref.name)], lab)
     choice = _choose(loaded_files, lab)
+    choice.adjacent = misnamed_helpers.adjacent(loaded_files, choice, lab)
     choice.packed_answers = _written_work(unpacked, failed)
     if failed and all(c.is_starter for c in choice.files.values()):
         raise next(iter(failed.values()))
