@@ -88,7 +88,7 @@ static void call_count(struct reader *in, struct writer *out)
     write_uint(out, quorum_count(quorum, read_uint(in) != 0));
 }
 
-/* quorum_silent(vote, capacity) -> [count, [node, ...], clean]
+/* quorum_silent(vote, capacity) -> [count, [node, ...]]
  *
  * A capacity of 0 passes a NULL array. A nil capacity passes a NULL array with
  * a capacity of 1. */
@@ -103,14 +103,11 @@ static void call_silent(struct reader *in, struct writer *out)
 
     count = quorum_silent(quorum, nodes, capacity);
     listed = nodes == NULL ? 0 : count < capacity ? count : capacity;
-    write_array(out, 3);
+    write_array(out, 2);
     write_uint(out, count);
     write_array(out, (uint32_t)listed);
     for (size_t i = 0; i < listed; i++)
         write_uint(out, nodes[i]);
-    write_bool(out, nodes == NULL ||
-                        is_still_marked(nodes + listed,
-                                        (capacity - listed) * sizeof *nodes));
     free(nodes);
 }
 

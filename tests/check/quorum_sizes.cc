@@ -221,6 +221,13 @@ class QuorumChecker
             known_versions_[{self, key}].Learn({UINT64_MAX, UINT64_MAX},
                                                client_request.request->number);
         }
+        // The put may have been combined with another put that overwrites it.
+        for (const TraceEvent *store : stores_[{self, key}])
+            if (!version && store->number > client_request.request->number &&
+                Holders(self, key, VersionOf(*store), reply.number,
+                        &false_claims)
+                        .size() >= setting_.w)
+                return;
         if (holders.size() < setting_.w)
             Break(client_request, reply,
                   PutText(holders, version, false_claims));

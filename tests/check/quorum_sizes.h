@@ -38,7 +38,8 @@ struct QuorumSetting {
 //   coordinates.
 // - The coordinator, if it has written to its store and synced since it learned
 //   of the version.
-// If no "store" message was sent, only the coordinator can count.
+// If the value was never sent, any "store" of the key since the request may
+// stand in for it. Otherwise, only the coordinator can count.
 //
 // A get requires R nodes. A node counts if it sent a "value" or "version"
 // message for the key after the request arrived, and the coordinator has

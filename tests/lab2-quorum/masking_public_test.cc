@@ -5,7 +5,7 @@
 #include "harness/world/single_node.h"
 #include "lab2-quorum/worlds_model.h"
 
-#include <map>
+#include <set>
 
 namespace judge
 {
@@ -115,19 +115,18 @@ GRADED_TEST(MaskingOpen, RefusesSizesThatAreNotSafeAndLive,
 // Runs a get whose first R replies all differ.
 void ExpectSecondQuery(Trial &t, ByzantineMode lie)
 {
-    const char *const rule =
-        "if no value is vouched for, a get queries all replicas again, "
-        "including those that have already replied";
+    const char *const rule = "a get completes once no put is in progress, even "
+                             "if its first R replies vouched for no value";
     Setup setup = MaskingOf(5, 4, 1);
     const uint32_t reader = 3, liar = 4;
     std::vector<int> puts;
 
     // Leave enough time for a get before the puts are retried.
     setup.retry_ms = 1000;
-    setup.give_up_ms = 20000;
+    setup.give_up_ms = 40000;
     setup.liars = {{liar, lie}};
     World world(t, setup);
-    PutNow(&world, 0, "x", "a", 2 * setup.retry_ms + 10,
+    PutNow(&world, 0, "x", "a", BudgetMs(setup),
            "a put that reaches W correct replicas succeeds");
     // Start three concurrent puts that each need one more version reply, from
     // the reader. Cut their outgoing links before that reply arrives. Each
@@ -149,10 +148,12 @@ void ExpectSecondQuery(Trial &t, ByzantineMode lie)
     const int get = world.Invoke(reader, false, "x", "");
     world.Quiet(10);
     JoinAll(&world);
-    world.Quiet(4 * setup.retry_ms);
-    for (const int put : puts)
+    for (const int put : puts) {
+        Await(&world, put, setup.give_up_ms);
         ExpectReplyCode(&world, put, DYN_OK,
                         "a put completes once the network recovers");
+    }
+    Await(&world, get, setup.give_up_ms);
     ExpectReplyCode(&world, get, DYN_OK, rule);
     world.Expect(Safe(world.Operations()));
     world.Close();
@@ -161,154 +162,86 @@ void ExpectSecondQuery(Trial &t, ByzantineMode lie)
 // Catches an implementation that, after R inconclusive replies, waits only for
 // the remaining replica. That replica may be Byzantine and never reply.
 GRADED_WORLD(Masking, AsksAllAgainWhereNothingIsVouchedFor, 1, 0,
-             "If no value is vouched for by f + 1 replicas, a get queries "
-             "all replicas again, and completes once enough of them agree.")
+             "If no value is vouched for by f + 1 replicas, a get keeps "
+             "querying, and completes once enough of them agree.")
 {
     for (const ByzantineMode lie : {ByzantineMode::Silent, ByzantineMode::Forge,
                                     ByzantineMode::Equivocate})
         ExpectSecondQuery(t, lie);
 }
 
-// A Byzantine replica keeps sending higher versions while no value is vouched
-// for. That must not postpone the get's repeated queries.
-void ExpectLiarCannotPostponeQueries(Trial &t, const Setup &setup, node_id self)
+// Runs a get during which the correct replicas first disagree and then all hold
+// `agreed`. The Byzantine replica is silent, or keeps sending higher versions.
+void ExpectGetSeesAgreement(Trial &t, version agreed, bool liar_is_silent)
 {
-    SingleNode node(t, NodeOf(setup, self));
-    const SentMessages first = node.Get("x");
-    const auto reply = [&](const auto &query, uint64_t counter) {
-        return node.Tell(query.first, {MESSAGE_VALUE,
-                                       query.second.operation,
-                                       "x",
-                                       {counter, query.first},
-                                       ValueName(query.first)});
-    };
-    size_t queries = 0;
+    Setup setup = MaskingOf(5, 4, 1);
+    setup.nodes = 6;
+    const node_id liar = ReplicasOf(setup, "x")[0] + 1;
+    const uint64_t agreed_ms = 2 * setup.retry_ms;
+    SingleNode node(t, NonReplicaOf(setup));
+    ScriptedOperation get(&node, false);
+    std::optional<OwnedMessage> query; // the latest that the liar received
 
-    for (const auto &query : first)
-        (void)reply(query, 2);
-    for (uint64_t step = 1; step <= 8 && !first.empty(); step++)
-        queries += node.Wait(setup.retry_ms / 2).size() +
-                   reply(first[0], 2 + step).size();
-    t.Expect(queries > 0,
-             "if no value is vouched for, a get queries all N replicas again "
-             "every retry_ms, even while replies keep arriving",
-             "the node sent nothing for four retry intervals");
+    get.Run(
+        BudgetMs(setup, agreed_ms),
+        [&](node_id to, const OwnedMessage &request) {
+            if (to == liar)
+                query = request;
+            else if (get.age_ms < agreed_ms)
+                get.Deliver(to, ReplyTo(request, {2, to}, ValueName(to)));
+            else
+                get.Deliver(to, ReplyTo(request, agreed, "new"));
+        },
+        [&] {
+            if (query && !liar_is_silent)
+                get.Deliver(liar, ReplyTo(*query, {9 + get.age_ms, 1}, "lie"));
+        });
+    get.ExpectResult(t, DYN_OK,
+                     "a get completes soon after all correct replicas hold the "
+                     "same version and value");
     node.Close();
 }
 
-// Catches an implementation that omits a replica when it queries again, or that
-// keeps a replica's old reply although the new one has a higher version.
+// Catches an implementation that keeps a replica's old reply although the new
+// one has a higher version, or that lets a Byzantine node postpone its retries.
 GRADED_TEST(Masking, UsesTheRepliesToRepeatedQueries,
-            "While no value is vouched for, a get keeps querying all N "
-            "replicas, and a replica's newer reply replaces its older one.")
+            "While no value is vouched for, a get keeps querying, and uses the "
+            "newer replies.")
 {
-    Setup setup = MaskingOf(5, 4, 1);
-
-    setup.nodes = 6;
-    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
-    const node_id self = OthersThan(setup, replicas)[0] + 1;
-    ExpectLiarCannotPostponeQueries(t, setup, self);
-    // Each of these is higher than the versions 2.1 to 2.6 of the first round.
+    // Each of these is higher than the initial versions 2.1 to 2.6.
     for (const version agreed : {version{2, 7}, version{3, 1}})
-        for (const uint32_t silent : {replicas.front(), replicas.back()}) {
-            SingleNode node(t, NodeOf(setup, self));
-            std::map<node_id, uint64_t> queries; // node -> operation number
-            const auto await_queries = [&](SentMessages sent,
-                                           const char *rule) {
-                queries.clear();
-                for (int step = 0; step <= 2; step++) {
-                    for (const auto &[to, message] : sent)
-                        if (message.kind == MESSAGE_READ)
-                            queries[to] = message.operation;
-                    if (queries.size() == setup.n)
-                        return;
-                    sent = node.Wait(setup.retry_ms);
-                }
-                t.Fail(rule, "only " + Count(queries.size(), "replica") +
-                                 " of 5 received a query within two retry "
-                                 "intervals");
-            };
-
-            await_queries(node.Get("x"), "a get queries all N replicas");
-            for (int round = 0; round < 2; round++) {
-                SentMessages sent;
-
-                for (const auto &[to, operation] : queries)
-                    if (to != silent + 1)
-                        for (auto &message : node.Tell(to, {MESSAGE_VALUE,
-                                                            operation,
-                                                            "x",
-                                                            {2, to},
-                                                            ValueName(to)}))
-                            sent.push_back(message);
-                await_queries(sent, "if no value is vouched for, a get queries "
-                                    "all N replicas again");
-            }
-            for (const auto &[to, operation] : queries)
-                if (to != silent + 1 && !node.Replied())
-                    for (const auto &[target, store] :
-                         node.Tell(to, {MESSAGE_VALUE, operation, "x", agreed,
-                                        "new"}))
-                        // A write-back is allowed, but not required.
-                        if (store.kind == MESSAGE_STORE && !node.Replied())
-                            (void)node.Tell(target,
-                                            {MESSAGE_STORED, store.operation,
-                                             "x", store.version});
-            t.Expect(node.Replied() == DYN_OK,
-                     "a get completes once enough replicas agree",
-                     "R replicas replied with version " +
-                         std::to_string(agreed.counter) + "." +
-                         std::to_string(agreed.writer) +
-                         ", but the get did not succeed");
-            node.Close();
-        }
+        for (const bool liar_is_silent : {true, false})
+            ExpectGetSeesAgreement(t, agreed, liar_is_silent);
 }
 
-// Runs a put during which one replica forges the version in every reply. The
-// put must not adopt the forged counter, and must still reach all replicas.
-void ExpectPutIgnoresForgery(Trial &t, SingleNode *node, const Setup &setup,
-                             const std::string &value)
+// Runs two puts during which the first f replicas to reply forge the version in
+// every reply. The correct replicas all report different counters.
+void ExpectPutsIgnoreForgeries(Trial &t, Setup setup)
 {
-    SentMessages sent = node->Put("x", value);
-    const node_id liar = ReplicasOf(setup, "x")[0] + 1;
-    std::set<node_id> recipients;
+    constexpr uint64_t kForged = UINT64_MAX - 9;
+    setup.nodes++;
+    SingleNode node(t, NonReplicaOf(setup));
+    std::set<node_id> liars;
 
-    for (uint64_t ms = 0; ms <= setup.give_up_ms; ms += setup.retry_ms) {
-        for (size_t i = 0; i < sent.size() && i < 100; i++) {
-            const auto [to, request] = sent[i];
-            OwnedMessage reply = ReplyTo(request);
+    for (int i = 0; i < 2; i++) {
+        ScriptedOperation put(&node, true);
 
-            if (request.kind == MESSAGE_STORE) {
-                recipients.insert(to);
-                t.Expect(request.version.counter < 1000,
-                         "Byzantine nodes cannot make counters grow faster "
-                         "than puts do",
-                         "a \"store\" has the counter " +
-                             std::to_string(request.version.counter));
-            }
-            if (to == liar)
-                reply.version = {5000, to};
-            for (const auto &next : node->Tell(to, reply))
-                sent.push_back(next);
-        }
-        sent = node->Wait(setup.retry_ms);
+        put.Run(BudgetMs(setup), [&](node_id to, const OwnedMessage &request) {
+            OwnedMessage reply = ReplyTo(request, {to, to});
+
+            t.Expect(request.version.counter < kForged,
+                     "Byzantine nodes cannot exhaust the version counters",
+                     "a put adopted a forged counter close to 2^64");
+            if (liars.size() < setup.f)
+                liars.insert(to);
+            if (liars.count(to) > 0)
+                reply.version = {kForged, 1};
+            put.Deliver(to, reply);
+        });
+        put.ExpectResult(
+            t, DYN_OK,
+            "a put succeeds even if f replicas forge their versions");
     }
-    t.Expect(recipients.size() == setup.n,
-             "a put is sent to all N replicas, even to one that reported a "
-             "higher version",
-             "only " + Count(recipients.size(), "replica") +
-                 " of 5 received a \"store\"");
-}
-
-void ExpectPutsIgnoreForgeries(Trial &t)
-{
-    Setup setup = MaskingOf(5, 4, 1);
-
-    setup.nodes = 6;
-    SingleNode node(
-        t, NodeOf(setup, OthersThan(setup, ReplicasOf(setup, "x"))[0] + 1));
-    for (const char *value : {"a", "b"})
-        ExpectPutIgnoresForgery(t, &node, setup, value);
     node.Close();
 }
 
@@ -320,7 +253,8 @@ GRADED_WORLD(Masking, GivesLiarsNoSayInCounters, 4, 0,
              "replicas.")
 {
     EnableTracing(t);
-    ExpectPutsIgnoreForgeries(t);
+    ExpectPutsIgnoreForgeries(t, MaskingOf(5, 4, 1));
+    ExpectPutsIgnoreForgeries(t, MaskingOf(9, 7, 2));
     // Use different values for R and W, so that a coordinator that confuses
     // them replies too early.
     Setup setup = MaskingOf(6, 4, 1);
@@ -338,7 +272,6 @@ GRADED_WORLD(Masking, GivesLiarsNoSayInCounters, 4, 0,
     sizes.liars = {world.Nodes()[liar]};
     world.Expect(QuorumSizes(ReadTrace(world.Trace().Text()), sizes));
     world.Expect(Safe(world.Operations(), GetFailurePolicy::UnlessOverlapped));
-    ExpectNoForgedCounters(&world);
     world.Close();
 }
 

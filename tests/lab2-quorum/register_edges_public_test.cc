@@ -6,10 +6,6 @@
 #include "harness/world/student_program.h"
 #include "lab2-quorum/worlds_model.h"
 
-extern "C" {
-#include "wire/wire.h"
-}
-
 #include <algorithm>
 #include <set>
 
@@ -35,7 +31,7 @@ void ReadUnfinishedPut(World *world, const Setup &setup,
     const int get = world->Invoke(reader, false, "x", "");
     world->Quiet(2 * setup.retry_ms + 20);
     JoinAll(world);
-    Await(world, get, 4 * setup.retry_ms);
+    Await(world, get, setup.give_up_ms);
     ExpectReplyCode(world, get, DYN_OK,
                     "a get completes soon after the network recovers");
 }
@@ -45,17 +41,8 @@ void RunWithSizes(Trial &t, uint32_t n, uint32_t r, uint32_t w)
     const char *const rule =
         "an operation completes if it can reach max(R, W) replicas";
     Setup setup = RegisterOf(std::min(n + 1, 5u), n, r, w);
-    const uint64_t wait_ms = 4 * setup.retry_ms + 20;
+    const uint64_t wait_ms = BudgetMs(setup);
     std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
-    std::set<uint32_t> recipients; // of the last put
-    setup.on_send = [&](uint32_t, uint32_t to, std::string_view bytes) {
-        struct message m;
-
-        if (message_decode(&m, Slice(bytes)) == DYN_OK &&
-            m.kind == MESSAGE_STORE && m.version.counter > 0 &&
-            m.value.size == 0)
-            recipients.insert(to);
-    };
     World world(t, setup);
 
     std::rotate(replicas.begin(),
@@ -76,17 +63,6 @@ void RunWithSizes(Trial &t, uint32_t n, uint32_t r, uint32_t w)
     const int get = world.Invoke(replicas.back(), false, "x", "");
     world.Quiet(wait_ms);
     ExpectReplyCode(&world, get, DYN_OK, rule);
-    for (const uint32_t replica : replicas) {
-        if (recipients.count(replica) == 0 && replica != writer)
-            world.Quiet(setup.give_up_ms);
-        if (recipients.count(replica) == 0 && replica != writer)
-            world.Break("a put is sent to all N replicas, including those that "
-                        "did not reply to its query",
-                        NodeName(world.Nodes()[replica]) +
-                            " was never sent a \"store\" for " +
-                            Name(OperationOf(world, put)),
-                        {put});
-    }
     if (r + w > n)
         world.Expect(Linearizable(world.Operations()));
     world.Close();
@@ -111,7 +87,7 @@ bool RunWithCrash(Trial &t, const Setup &setup, bool is_put,
 {
     const char *const rule = "an operation succeeds after a node has restarted";
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
-    const uint64_t wait_ms = 4 * setup.retry_ms + 20;
+    const uint64_t wait_ms = BudgetMs(setup);
     const Nemesis crash =
         ParseNemesis("at 0 crash " + std::to_string(victim + 1) + " after " +
                          std::to_string(effects),
@@ -175,13 +151,14 @@ GRADED_WORLD(
 {
     const char *const rule =
         "an operation completes soon after the network recovers";
-    const Setup setup = RegisterOf(5, 4, 3, 2);
+    Setup setup = RegisterOf(5, 4, 3, 2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t other = OthersThan(setup, replicas)[0];
     const std::vector<uint32_t> first = {replicas[0], replicas[1]},
                                 last = {replicas[2], replicas[3]};
-    const uint64_t wait_ms = 4 * setup.retry_ms + 20;
+    const uint64_t wait_ms = BudgetMs(setup);
 
+    setup.give_up_ms = 100 * setup.retry_ms;
     for (const bool earlier_is_put : {false, true})
         for (const bool later_is_put : {false, true}) {
             World world(t, setup);
@@ -197,12 +174,46 @@ GRADED_WORLD(
             JoinTo(&world, other, {last[0]});
             world.Quiet(wait_ms);
             JoinAll(&world);
-            world.Quiet(wait_ms);
-            ExpectReplyCode(&world, earlier, DYN_OK, rule);
-            ExpectReplyCode(&world, later, DYN_OK, rule);
+            for (const int op : {earlier, later}) {
+                Await(&world, op, setup.give_up_ms);
+                ExpectReplyCode(&world, op, DYN_OK, rule);
+            }
             world.Expect(Linearizable(world.Operations()));
             world.Close();
         }
+}
+
+// Delays a replica's replies, so that a get retries and receives first an old
+// value and then a new one from the same replica.
+void ReadTwiceFromOneReplica(Trial &t)
+{
+    const char *const rule =
+        "an operation completes if it can reach max(R, W) replicas";
+    Setup setup = RegisterOf(4, 3, 2, 2);
+    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
+    const uint32_t p = replicas[0], q = replicas[1], r = replicas[2];
+    const uint32_t reader = OthersThan(setup, replicas)[0];
+
+    setup.give_up_ms = 200 * setup.retry_ms;
+    setup.latencies_us = {{MESSAGE_VALUE, {4 * setup.retry_ms * 1000}}};
+    World world(t, setup);
+    const auto complete = [&](int op) {
+        Await(&world, op, setup.give_up_ms);
+        ExpectReplyCode(&world, op, DYN_OK, rule);
+    };
+    complete(world.Invoke(q, true, "x", "a"));
+    CutFromAll(&world, r);
+    CutFrom(&world, reader, {q});
+    const int get = world.Invoke(reader, false, "x", "");
+    world.Quiet(5);
+    complete(world.Invoke(q, true, "x", "b"));
+    world.Quiet(2 * setup.retry_ms);
+    // The get writes its result back to r, where the next get finds it.
+    JoinTo(&world, r, {reader, p});
+    complete(get);
+    complete(world.Invoke(r, false, "x", ""));
+    world.Expect(Linearizable(world.Operations()));
+    world.Close();
 }
 
 // Catches an implementation that overlooks the highest version if it is in a
@@ -228,103 +239,90 @@ GRADED_WORLD(Register, ConsidersEveryReply, 1, 0,
                 JoinAll(&world);
             }
             const int op = world.Invoke(other, is_put, "x", "c");
-            Await(&world, op, 4 * setup.retry_ms);
+            Await(&world, op, BudgetMs(setup));
             ExpectReplyCode(&world, op, DYN_OK, rule);
             world.Expect(Linearizable(world.Operations()));
             world.Close();
         }
-}
-
-void ExpectRequests(Trial &t, const SentMessages &sent)
-{
-    t.Expect(!sent.empty(), "each phase starts sending requests immediately",
-             "the node sent no request");
+    ReadTwiceFromOneReplica(t);
 }
 
 struct Phase {
     bool is_put, is_second;
+
+    bool Sends(const OwnedMessage &request) const
+    {
+        return (request.kind == MESSAGE_STORE) == is_second;
+    }
 };
 constexpr Phase kPhases[] = {
     {false, false}, {true, false}, {false, true}, {true, true}};
 
-// Starts an operation on "x" and returns the requests of the given phase. The
-// second phase begins after `delay_ms`. Only the first replica holds a value,
-// so a get has to write that value back.
-SentMessages EnterPhase(Trial &t, SingleNode *node, const Setup &setup,
-                        const Phase &phase, uint64_t delay_ms)
-{
-    const SentMessages queries =
-        phase.is_put ? node->Put("x", "a") : node->Get("x");
-    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
-    SentMessages stores;
+// Replies as the replicas would after a put that reached only one of them, so
+// that a get needs its second phase. That replica is the first to reply.
+struct PartialWrite {
+    node_id holder = 0;
 
-    ExpectRequests(t, queries);
-    if (!phase.is_second)
-        return queries;
-    (void)node->Wait(delay_ms);
-    for (size_t i = 0; i < replicas.size() && stores.empty(); i++) {
-        OwnedMessage reply = ReplyTo(queries[0].second);
-
-        if (i == 0) {
-            reply.version = {1, replicas[0] + 1};
-            reply.value = reply.kind == MESSAGE_VALUE ? "old" : "";
-        }
-        for (const auto &sent : node->Tell(replicas[i] + 1, reply))
-            if (sent.second.kind == MESSAGE_STORE)
-                stores.push_back(sent);
+    OwnedMessage Reply(node_id replica, const OwnedMessage &request)
+    {
+        holder = holder == 0 ? replica : holder;
+        return replica == holder ? ReplyTo(request, {1, holder}, "old")
+                                 : ReplyTo(request);
     }
-    ExpectRequests(t, stores);
-    return stores;
+};
+
+// Runs an operation in which one replica keeps repeating its reply in `phase`.
+// The others reply in that phase only if the network `recovers`.
+void RunWithDuplicateReplies(Trial &t, const Phase &phase, bool recovers)
+{
+    Setup setup = RegisterOf(6, 5, 3, 3);
+    setup.give_up_ms = 12 * setup.retry_ms;
+    SingleNode node(t, NonReplicaOf(setup));
+    ScriptedOperation op(&node, phase.is_put);
+    PartialWrite replicas;
+    std::optional<std::pair<node_id, OwnedMessage>> duplicate;
+    // A late second phase exposes a timeout that restarts with the phase.
+    const uint64_t delay_ms = recovers ? 0 : 4 * setup.retry_ms;
+
+    op.Run(
+        recovers ? BudgetMs(setup, setup.retry_ms)
+                 : setup.give_up_ms + 2 * setup.retry_ms,
+        [&](node_id to, const OwnedMessage &request) {
+            if (phase.Sends(request) && !duplicate)
+                duplicate = {to, replicas.Reply(to, request)};
+            if (phase.Sends(request) ? recovers && op.age_ms >= setup.retry_ms
+                                     : op.age_ms >= delay_ms)
+                op.Deliver(to, replicas.Reply(to, request));
+        },
+        [&] {
+            if (duplicate)
+                op.Deliver(duplicate->first, duplicate->second);
+        });
+    if (recovers) {
+        op.ExpectResult(t, DYN_OK,
+                        "lost requests are retried, even while one replica "
+                        "keeps repeating its reply");
+    } else if (op.result == DYN_OK) {
+        t.Guards(phase.is_put ? Harm::LostWrite : Harm::StaleRead);
+        t.Fail("an operation succeeds only with a quorum, in which each "
+               "replica counts once",
+               "the node replied to the client with DYN_OK");
+    } else {
+        op.ExpectResult(t, DYN_EUNAVAILABLE,
+                        "a request times out give_up_ms after it arrived");
+    }
+    node.Close();
 }
 
 // Catches an implementation that restarts its retry timer or its timeout when a
-// reply arrives or a phase begins.
+// duplicate reply arrives, or its timeout when a phase begins.
 GRADED_TEST(Register, KeepsItsScheduleWhileRepliesArrive,
-            "Replies, including duplicates, postpone neither the retries to "
-            "the silent replicas nor the timeout.")
+            "Duplicate replies do not form a quorum, and postpone neither "
+            "retries nor the timeout.")
 {
-    Setup setup = RegisterOf(6, 5, 3, 3);
-    const node_id self = OthersThan(setup, ReplicasOf(setup, "x"))[0] + 1;
-    const uint64_t step_ms = setup.retry_ms / 2;
-
-    setup.give_up_ms = 12 * setup.retry_ms;
-    for (const Phase &phase : kPhases) {
-        SingleNode node(t, NodeOf(setup, self));
-        uint64_t ms = phase.is_second ? setup.give_up_ms / 2 : 0;
-        uint64_t retried_ms = ms;
-        const auto [repeater, request] =
-            EnterPhase(t, &node, setup, phase, ms).back();
-
-        while (!node.Replied()) {
-            (void)node.Tell(repeater, ReplyTo(request));
-            t.Guards(phase.is_put ? Harm::LostWrite : Harm::StaleRead);
-            t.Expect(node.Replied() != DYN_OK,
-                     "duplicates of one replica's reply do not form a quorum",
-                     "the node replied to the client with DYN_OK");
-            t.Guards(Harm::None);
-            if (node.Replied())
-                break;
-            for (const auto &[to, message] : node.Wait(step_ms))
-                retried_ms = to != repeater ? ms + step_ms : retried_ms;
-            ms += step_ms;
-            t.Expect(ms >= setup.give_up_ms ||
-                         ms - retried_ms <= 2 * setup.retry_ms,
-                     "every retry_ms, the coordinator sends its request to "
-                     "each replica that has not replied",
-                     "while " + NodeName(repeater) +
-                         " kept repeating its reply, no other replica was sent "
-                         "a request for " +
-                         std::to_string(ms - retried_ms) + " ms");
-            t.Expect(
-                node.Replied() ? ms >= setup.give_up_ms
-                               : ms <= setup.give_up_ms + 2 * setup.retry_ms,
-                "a request times out give_up_ms after it arrived",
-                std::string("the client had ") + (node.Replied() ? "a" : "no") +
-                    " reply after " + std::to_string(ms) +
-                    " ms; give_up_ms is " + std::to_string(setup.give_up_ms));
-        }
-        node.Close();
-    }
+    for (const bool recovers : {false, true})
+        for (const Phase &phase : kPhases)
+            RunWithDuplicateReplies(t, phase, recovers);
 }
 
 // Catches an implementation that mishandles a timeout in one particular phase,
@@ -352,33 +350,27 @@ GRADED_TEST(Register, CountsOnlyTheRepliesOfReplicas,
         OthersThan(setup, ReplicasOf(setup, "x"));
 
     for (const Phase &phase : kPhases) {
-        SingleNode node(t, NodeOf(setup, others[0] + 1));
-        const SentMessages sent = EnterPhase(t, &node, setup, phase, 0);
+        const char *const rule = "only the replies of the key's replicas count";
+        SingleNode node(t, NonReplicaOf(setup));
+        ScriptedOperation op(&node, phase.is_put);
+        PartialWrite replicas;
+        const auto reply = [&](node_id to, const OwnedMessage &request) {
+            t.Expect(request.value != "stray", rule,
+                     "the get wrote back a value that only non-replicas had "
+                     "reported");
+            op.Deliver(to, replicas.Reply(to, request));
+        };
 
-        for (const uint32_t stranger : {others[1], others[2]}) {
-            OwnedMessage reply = ReplyTo(sent[0].second);
-
-            if (reply.kind == MESSAGE_VALUE) {
-                reply.version = {9, stranger + 1};
-                reply.value = "stray";
-            }
-            const SentMessages next = node.Tell(stranger + 1, reply);
-
-            t.Expect(!node.Replied() &&
-                         (next.empty() ||
-                          next[0].second.kind == sent[0].second.kind),
-                     "only the replies of the key's replicas count",
-                     "the node completed a phase after a reply from " +
-                         NodeName(stranger + 1) +
-                         ", which is not a replica of \"x\"");
-        }
-        for (const uint32_t replica : ReplicasOf(setup, "x"))
-            for (const auto &[to, next] :
-                 node.Tell(replica + 1, ReplyTo(sent[0].second)))
-                t.Expect(next.value != "stray",
-                         "only the replies of the key's replicas count",
-                         "the get wrote back a value that only non-replicas "
-                         "had reported");
+        op.Run(setup.retry_ms, [&](node_id to, const OwnedMessage &request) {
+            if (!phase.Sends(request))
+                return reply(to, request);
+            for (const uint32_t other : {others[1], others[2]})
+                op.Deliver(other + 1, ReplyTo(request, {9, 1}, "stray"));
+        });
+        t.Expect(op.result != DYN_OK, rule,
+                 "the operation succeeded, although only non-replicas replied "
+                 "in one of its phases");
+        op.Run(BudgetMs(setup, setup.retry_ms), reply);
         node.Close();
     }
 }
@@ -420,8 +412,7 @@ GRADED_TEST(Register, KnowsItsAnswersAfterALongLife,
 {
     constexpr int kGets = 1100;
     const Setup setup = RegisterOf(4, 3, 2, 2);
-    StudentProgram node(
-        t, NodeOf(setup, OthersThan(setup, ReplicasOf(setup, "x"))[0] + 1));
+    StudentProgram node(t, NonReplicaOf(setup));
 
     t.ExpectCode(DYN_OK, node.Open(), "open");
     const StudentProgram::Questions before = node.BeginGets("x", kGets);

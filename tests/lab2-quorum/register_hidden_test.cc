@@ -35,12 +35,14 @@ GRADED_WORLD(RegisterPlacement, KeepsToThePreferenceList, 4, 0,
         // Operations must succeed while all non-replicas are unreachable.
         for (const uint32_t node : others)
             CutFromAll(&world, node);
-        PutNow(&world, replicas[t.Choose(3)], key, first, 120, rule);
-        GetNow(&world, replicas[t.Choose(3)], key, first, 120, rule);
+        PutNow(&world, replicas[t.Choose(3)], key, first, BudgetMs(setup),
+               rule);
+        GetNow(&world, replicas[t.Choose(3)], key, first, BudgetMs(setup),
+               rule);
         // Now coordinate through a node that is not a replica.
         JoinTo(&world, other, replicas);
-        GetNow(&world, other, key, first, 120, rule);
-        PutNow(&world, other, key, second, 120, rule);
+        GetNow(&world, other, key, first, BudgetMs(setup), rule);
+        PutNow(&world, other, key, second, BudgetMs(setup), rule);
         // The coordinator is not a replica, so it must not count towards the
         // quorum of two. A single replica is not enough.
         const int put = StartStalledPut(&world, setup, other, key,
@@ -56,9 +58,9 @@ GRADED_WORLD(RegisterPlacement, KeepsToThePreferenceList, 4, 0,
         // Do not check the value that the get returns. The interrupted put may
         // have a higher version than this put, in which case its value may
         // reappear.
-        PutNow(&world, other, key, second, 120, rule);
+        PutNow(&world, other, key, second, BudgetMs(setup), rule);
         const int last = world.Invoke(others[0], false, key, "");
-        world.Quiet(120);
+        world.Quiet(BudgetMs(setup));
         ExpectReplyCode(&world, last, DYN_OK, rule);
     }
     world.Expect(Linearizable(world.Operations()));
@@ -72,7 +74,7 @@ GRADED_WORLD(RegisterPlacement, KeepsToThePreferenceList, 4, 0,
 void ReadInPairs(World *world, const Setup &setup,
                  const std::vector<uint32_t> &replicas)
 {
-    const uint64_t wait_ms = 2 * setup.retry_ms + 100;
+    const uint64_t wait_ms = BudgetMs(setup) + 100;
 
     for (int round = 0; round < 2; round++)
         for (size_t i = 0; i < 3; i++)
@@ -135,10 +137,10 @@ GRADED_WORLD(Register, GivesNoVersionTwiceInSeveralLives, 2, 0,
         JoinAll(&world);
         world.Restart(other);
         CutFromAll(&world, reached);
-        PutNow(&world, other, "x", ValueName(number++), 120,
+        PutNow(&world, other, "x", ValueName(number++), BudgetMs(setup),
                "a put that reaches W replicas succeeds");
         JoinAll(&world);
-        world.Quiet(120);
+        world.Quiet(BudgetMs(setup));
         ReadInPairs(&world, setup, replicas);
     }
     world.Expect(Linearizable(world.Operations()));
@@ -174,24 +176,24 @@ GRADED_WORLD(RegisterSizes, LetAGetMissAPutWhereTheyAllowIt, 1, 0,
              "itself, and does not see puts made through other nodes.")
 {
     const char *const rule = "with R = W = 1, a single replica is enough";
+    const Setup setup = RegisterOf(3, 3, 1, 1);
 
     {
-        World world(t, RegisterOf(3, 3, 1, 1));
+        World world(t, setup);
 
         CutFromAll(&world, 2);
-        PutNow(&world, 2, "y", "c", 120, rule);
-        GetNow(&world, 2, "y", "c", 120, rule);
+        PutNow(&world, 2, "y", "c", BudgetMs(setup), rule);
+        GetNow(&world, 2, "y", "c", BudgetMs(setup), rule);
         world.Close();
     }
-    const Setup setup = RegisterOf(3, 3, 1, 1);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     World world(t, setup);
-    PutNow(&world, replicas[0], "x", "a", 120, rule);
-    world.Quiet(300); // wait for the put to reach all replicas
+    PutNow(&world, replicas[0], "x", "a", BudgetMs(setup), rule);
+    world.Quiet(setup.give_up_ms); // wait for the put to reach all replicas
     CutFromAll(&world, replicas[2]);
-    PutNow(&world, replicas[0], "x", "b", 120, rule);
-    GetNow(&world, replicas[2], "x", "a", 120,
-           "a put is sent to all N replicas even if W = 1, and a get needs "
+    PutNow(&world, replicas[0], "x", "b", BudgetMs(setup), rule);
+    GetNow(&world, replicas[2], "x", "a", BudgetMs(setup),
+           "a put reaches all N replicas even if W = 1, and a get needs "
            "only one reply if R = 1");
     world.Close();
 }
@@ -219,8 +221,10 @@ GRADED_WORLD(Register, TakesNoAnswerToAnEarlierLife, 1, 0,
         const int before = world.Invoke(other, false, "x", "");
         world.Quiet(10);
         world.Crash(other);
-        PutNow(&world, replicas[0], "x", "a", 40,
-               "a put succeeds when there are no faults");
+        const int put = world.Invoke(replicas[0], true, "x", "a");
+        Await(&world, put, setup.give_up_ms);
+        ExpectReplyCode(&world, put, DYN_OK,
+                        "a put that reaches all replicas succeeds");
         world.Restart(other);
         const int get = world.Invoke(other, false, "x", "");
         world.Quiet(500);
@@ -313,13 +317,13 @@ GRADED_WORLD(Register, HoldsWhatItAcknowledged, 8, 0,
         World world(t, simple);
 
         CutFromAll(&world, replicas[0]);
-        PutNow(&world, other, "x", "a", 120,
+        PutNow(&world, other, "x", "a", BudgetMs(setup),
                "a put that reaches W replicas succeeds");
         world.Crash(replicas[1]);
         world.Restart(replicas[1]);
         JoinAll(&world);
         CutFromAll(&world, replicas[2]);
-        GetNow(&world, other, "x", "a", 120,
+        GetNow(&world, other, "x", "a", BudgetMs(setup),
                "a replica that has replied \"stored\" still holds the value "
                "after a crash");
         world.Close();

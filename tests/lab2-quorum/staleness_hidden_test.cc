@@ -88,7 +88,7 @@ GRADED_PROPERTY(StalenessMany, DrawsEveryDelayAnew, 12,
 
 // Availability is quoted in nines, so small errors close to 1 matter.
 GRADED_TEST(Staleness, KeepsItsDigits,
-            "Availability is accurate to within 1e-12 for up to 64 replicas, "
+            "Availability is accurate to within 1e-9 for up to 64 replicas, "
             "and results are correct at the limits of every argument's range.")
 {
     const double probabilities[] = {0,   1e-9,  0.01,     0.5,

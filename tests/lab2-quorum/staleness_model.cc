@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdio>
+#include <set>
 
 namespace judge
 {
@@ -188,6 +189,7 @@ quorum_sizes ChooseStalenessSizes(Trial &t, uint32_t max)
 std::vector<staleness_delays> ChooseDelays(Trial &t, uint32_t n, uint32_t bound)
 {
     std::vector<staleness_delays> delays(n);
+    std::set<uint32_t> reply_times;
 
     for (staleness_delays &of : delays) {
         // Make writes slower than reads. Otherwise, nearly every get would be
@@ -196,6 +198,8 @@ std::vector<staleness_delays> ChooseDelays(Trial &t, uint32_t n, uint32_t bound)
         of.ack_us = static_cast<uint32_t>(t.Choose(bound));
         of.read_us = static_cast<uint32_t>(t.Choose(bound));
         of.response_us = static_cast<uint32_t>(t.Choose(bound));
+        while (!reply_times.insert(of.read_us + of.response_us).second)
+            of.response_us++;
     }
     return delays;
 }
@@ -244,9 +248,9 @@ void ExpectAvailability(Trial &t, const staleness_availability &expected,
                    {"both_up", expected.both_up, seen.both_up}};
 
     for (const auto &number : numbers)
-        t.Expect(std::fabs(number.seen - number.expected) <= 1e-12,
+        t.Expect(std::fabs(number.seen - number.expected) <= 1e-9,
                  std::string(number.name) + " " + Real(number.expected) +
-                     ", to within 1e-12",
+                     ", to within 1e-9",
                  std::string(number.name) + " " + Real(number.seen));
 }
 

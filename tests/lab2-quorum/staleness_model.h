@@ -32,8 +32,8 @@ staleness_availability AvailabilityOf(const quorum_sizes &sizes, double up);
 
 // Generates valid quorum sizes with n <= max.
 quorum_sizes ChooseStalenessSizes(Trial &t, uint32_t max);
-// Generates delays for n replicas. Write delays are below 4 * bound, and all
-// other delays are below `bound`. A small bound makes ties likely.
+// Generates delays for n replicas. A small `bound` makes ties likely, except
+// between the replies to the get, whose order would then be unspecified.
 std::vector<staleness_delays> ChooseDelays(Trial &t, uint32_t n,
                                            uint32_t bound);
 
@@ -47,7 +47,7 @@ void ExpectOutcome(Trial &t, const staleness_outcome &expected,
 void CompareSimulation(Trial &t, const quorum_sizes &sizes, const Legs &legs,
                        uint64_t seed);
 
-// Compares the probabilities with the tolerance of 1e-12 that staleness.h
+// Compares the probabilities with the tolerance of 1e-9 that staleness.h
 // specifies.
 void ExpectAvailability(Trial &t, const staleness_availability &expected,
                         const staleness_availability &seen);

@@ -173,24 +173,12 @@ uint64_t StudentQuorum::Silent(size_t capacity, std::vector<node_id> *nodes)
     const uint64_t count = AnswerUint(answer, 0);
 
     *nodes = AnswerNodes(answer, 1);
-    only_results_ = AnswerBool(answer, 2);
     t_->Host().Answered(std::to_string(count) + ", " + ShowList(*nodes, 20));
     return count;
 }
 
-std::vector<node_id> StudentQuorum::Silent()
-{
-    std::vector<node_id> nodes;
-    const uint64_t count = Silent(2000, &nodes);
-
-    t_->Expect(count == nodes.size(),
-               "quorum_silent returns at most the number of voters",
-               std::to_string(count));
-    return nodes;
-}
-
 int StudentOpenQuorum(Trial &t, const std::vector<node_id> &voters,
-                      uint64_t count, uint64_t needed, bool *only_results)
+                      uint64_t count, uint64_t needed)
 {
     const int handle = t.NextHandle();
     const std::string name = "quorum " + std::to_string(handle);
@@ -198,7 +186,7 @@ int StudentOpenQuorum(Trial &t, const std::vector<node_id> &voters,
         t.Host().Call(OpenText(name, voters, count, needed), "quorum_open",
                       OpenArguments(handle, voters, count, needed));
     const int code =
-        ParseCreateReply(t, answer, "quorum_open", "*quorum", only_results);
+        ParseCreateReply(t, answer, "quorum_open", "*quorum", nullptr);
 
     if (code == DYN_OK) {
         t.Host().Call("quorum_close(" + name + ")", "quorum_close",
@@ -240,26 +228,8 @@ Facts StudentFacts(Trial &t, const quorum_sizes &sizes)
     return facts;
 }
 
-// Like OneNumber, but if a failed call wrote to its output, sets *only_results
-// to false instead of failing the test.
-static int NumberOf(Trial &t, const json &answer, const std::string &function,
-                    uint64_t *number, bool *only_results)
-{
-    const int code = AnswerCode(answer, 0);
-    const bool untouched = AnswerBool(answer, 2);
-
-    *number = AnswerUint(answer, 1);
-    t.Host().Answered(code == DYN_OK ? std::to_string(*number)
-                                     : CodeText(code));
-    if (code == DYN_OK)
-        ExpectUntouched(t, code, untouched, function);
-    if (only_results != nullptr)
-        *only_results = code == DYN_OK || untouched;
-    return code;
-}
-
 int StudentChoose(Trial &t, const std::vector<RegisterReply> &replies,
-                  uint32_t f, uint64_t *chosen, bool *only_results)
+                  uint32_t f, uint64_t *chosen)
 {
     const json &answer = t.Host().Call(
         "masking_choose(" +
@@ -268,8 +238,7 @@ int StudentChoose(Trial &t, const std::vector<RegisterReply> &replies,
             ", f " + std::to_string(f) + ")",
         "masking_choose", json::array({Flat(replies), replies.size(), f, 0}));
 
-    const int code =
-        NumberOf(t, answer, "masking_choose", chosen, only_results);
+    const int code = OneNumber(t, answer, "masking_choose", chosen);
     if (code == DYN_OK)
         t.Expect(*chosen < replies.size(), "*chosen is the index of a reply",
                  "index " + std::to_string(*chosen) + " of " +
@@ -278,7 +247,7 @@ int StudentChoose(Trial &t, const std::vector<RegisterReply> &replies,
 }
 
 int StudentCounter(Trial &t, const std::vector<RegisterReply> &replies,
-                   uint32_t f, uint64_t *counter, bool *only_results)
+                   uint32_t f, uint64_t *counter)
 {
     const json &answer = t.Host().Call(
         "masking_counter(" +
@@ -287,17 +256,16 @@ int StudentCounter(Trial &t, const std::vector<RegisterReply> &replies,
             ", f " + std::to_string(f) + ")",
         "masking_counter", json::array({Flat(replies), replies.size(), f, 0}));
 
-    return NumberOf(t, answer, "masking_counter", counter, only_results);
+    return OneNumber(t, answer, "masking_counter", counter);
 }
 
-int StudentSize(Trial &t, uint32_t n, uint32_t f, uint32_t *size,
-                bool *only_results)
+int StudentSize(Trial &t, uint32_t n, uint32_t f, uint32_t *size)
 {
     const json &answer = t.Host().Call("masking_size(N " + std::to_string(n) +
                                            ", f " + std::to_string(f) + ")",
                                        "masking_size", json::array({n, f, 0}));
     uint64_t number;
-    const int code = NumberOf(t, answer, "masking_size", &number, only_results);
+    const int code = OneNumber(t, answer, "masking_size", &number);
 
     *size = static_cast<uint32_t>(number);
     return code;

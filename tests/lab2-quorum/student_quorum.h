@@ -37,15 +37,7 @@ class StudentQuorum
     int Decision();
     uint64_t Count(bool yes);
     uint64_t Silent(size_t capacity, std::vector<node_id> *nodes);
-    // Returns all voters that have not voted yet. There must be at most 2,000.
-    std::vector<node_id> Silent();
     void Close();
-
-    // Returns true if the last call to Silent wrote nothing except its results.
-    bool OnlyResults() const
-    {
-        return only_results_;
-    }
 
     int Handle() const
     {
@@ -59,20 +51,13 @@ class StudentQuorum
   private:
     Trial *t_;
     int handle_;
-    bool only_results_ = true;
     std::shared_ptr<bool> open_;
 };
-
-// The functions below set *only_results to true if the call wrote nothing
-// except its results. A failed call must not have written anything (err.h).
-// Only dedicated tests check the flag, so that a single bug does not fail many
-// tests.
 
 // Calls quorum_open with possibly invalid arguments, closes the quorum
 // immediately, and returns the error code.
 int StudentOpenQuorum(Trial &t, const std::vector<node_id> &voters,
-                      uint64_t count, uint64_t needed,
-                      bool *only_results = nullptr);
+                      uint64_t count, uint64_t needed);
 
 int StudentFacts(Trial &t, const quorum_sizes &sizes, Facts *facts);
 Facts StudentFacts(Trial &t, const quorum_sizes &sizes);
@@ -87,11 +72,10 @@ struct RegisterReply {
 std::string Show(const RegisterReply &reply); // "node 3: 7.1 'ab'"
 
 int StudentChoose(Trial &t, const std::vector<RegisterReply> &replies,
-                  uint32_t f, uint64_t *chosen, bool *only_results = nullptr);
+                  uint32_t f, uint64_t *chosen);
 int StudentCounter(Trial &t, const std::vector<RegisterReply> &replies,
-                   uint32_t f, uint64_t *counter, bool *only_results = nullptr);
-int StudentSize(Trial &t, uint32_t n, uint32_t f, uint32_t *size,
-                bool *only_results = nullptr);
+                   uint32_t f, uint64_t *counter);
+int StudentSize(Trial &t, uint32_t n, uint32_t f, uint32_t *size);
 
 void ExpectQuorumNullsRefused(Trial &t);
 void ExpectMaskingNullsRefused(Trial &t);

@@ -126,17 +126,12 @@ int StudentMany(Trial &t, const quorum_sizes &sizes, const Legs &legs,
             seed + ", count " + std::to_string(count) + ")",
         "staleness_many", arguments);
     const int code = AnswerCode(answer, 0);
-    const uint64_t before = *generator;
 
     *outcomes = AnswerOutcomes(t, answer, 1);
     *generator = AnswerUint(answer, 3);
     t.Host().Answered(dyn_error_name(code));
     if (count > 0)
         ExpectUntouched(t, code, AnswerBool(answer, 2), "staleness_many");
-    t.Expect(code == DYN_OK || *generator == before,
-             "a call that fails does not advance the generator",
-             "staleness_many returned " + std::string(dyn_error_name(code)) +
-                 " but changed the generator's state");
     t.Expect(outcomes->size() == (code == DYN_OK ? count : 0),
              "as many outcomes as were requested",
              std::to_string(outcomes->size()));

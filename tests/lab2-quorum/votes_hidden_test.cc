@@ -181,32 +181,32 @@ GRADED_PROPERTY(
 // Otherwise, a Byzantine node could vouch for its own value by replying f + 1
 // times.
 GRADED_TEST(MaskingChoose, CountsANodeOnce,
-            "If a node replies more than once, only its first reply counts.")
+            "If a node replies more than once, it still counts only once.")
 {
     const RegisterReply lie = {9, {8, 8}, {'l'}}, another = {9, {7, 1}, {'m'}},
                         good = {1, {3, 1}, {'g'}}, same = {2, {3, 1}, {'g'}};
 
     CompareChoice(t, {lie, lie, lie}, 1);
     CompareChoice(t, {lie, good, lie, same, lie}, 1);
-    CompareChoice(t, {another, lie, {3, {8, 8}, {'l'}}, good, same}, 1);
-    CompareChoice(t, {lie, {3, {8, 8}, {'l'}}, another}, 1);
+    CompareChoice(t, {another, lie, good, lie, same}, 1);
     CompareCounter(t, {lie, lie, good, same}, 1);
     CompareCounter(t, {lie, lie}, 1);
-    CompareCounter(t, {good, {1, {9, 1}, {}}, lie}, 1);
+    CompareCounter(t, {another, good, lie}, 1);
 }
 
 GRADED_PROPERTY(MaskingCounter, IsRightForAnyReplies, 40,
                 "For any set of replies, masking_counter returns the highest "
                 "counter that f + 1 distinct nodes have reached or exceeded.")
 {
-    std::vector<RegisterReply> replies(t.Choose(9));
+    std::vector<RegisterReply> replies(t.Between(1, 8));
 
     for (RegisterReply &reply : replies) {
         reply.from = ChooseNode(t);
         reply.at.counter = t.Choose(6) == 5 ? UINT64_MAX : t.Choose(5);
         reply.at.writer = static_cast<node_id>(t.Choose(3));
     }
-    CompareCounter(t, replies, static_cast<uint32_t>(t.Choose(4)));
+    CompareCounter(t, WithConsistentDuplicates(replies),
+                   static_cast<uint32_t>(t.Choose(4)));
 }
 
 GRADED_TEST(MaskingChoose, KnowsItsLimits,

@@ -20,7 +20,7 @@ int Ones(uint32_t set)
     return __builtin_popcount(set);
 }
 
-// Returns the first reply from each node. Later replies do not count.
+// Returns the first reply from each node.
 std::map<node_id, RegisterReply>
 FirstOfEach(const std::vector<RegisterReply> &replies)
 {
@@ -89,9 +89,12 @@ std::vector<node_id> VoteModel::Silent() const
 void VoteTwin::Vote(node_id voter, bool yes)
 {
     const int expected = model.Vote(voter, yes);
+    const int seen = quorum.Vote(voter, yes);
 
+    if (expected != DYN_OK && seen < 0 && seen != DYN_ETODO)
+        return; // any error will do
     t_.ExpectCode(
-        expected, quorum.Vote(voter, yes),
+        expected, seen,
         expected == DYN_EEXIST ? "quorum_vote for a node that has already voted"
         : expected == DYN_ENOENT ? "quorum_vote for a node that is not a voter"
                                  : "quorum_vote for a voter's first vote");
@@ -121,13 +124,20 @@ void VoteTwin::CompareCounts()
     }
 }
 
-void VoteTwin::CompareSilent()
+void VoteTwin::CompareSilent(size_t capacity)
 {
-    const std::vector<node_id> seen = quorum.Silent();
+    std::vector<node_id> silent = model.Silent(), seen;
+    const uint64_t count = quorum.Silent(capacity, &seen);
 
-    t_.Expect(seen == model.Silent(),
-              ShowList(model.Silent()) + ", in the order of `voters`",
-              ShowList(seen));
+    t_.Expect(count == silent.size(),
+              std::to_string(silent.size()) + " silent voters",
+              std::to_string(count));
+    std::sort(silent.begin(), silent.end());
+    std::sort(seen.begin(), seen.end());
+    t_.Expect(
+        std::includes(silent.begin(), silent.end(), seen.begin(), seen.end()),
+        "as many of " + ShowList(silent) + " as fit, in any order",
+        ShowList(seen));
 }
 
 node_id ChooseNode(Trial &t)
@@ -162,6 +172,16 @@ uint32_t FewestShared(uint32_t n, uint32_t a, uint32_t b)
                 Ones(other) == static_cast<int>(b))
                 fewest = std::min(fewest, Ones(one & other));
     return static_cast<uint32_t>(fewest);
+}
+
+std::vector<RegisterReply>
+WithConsistentDuplicates(std::vector<RegisterReply> replies)
+{
+    const auto first = FirstOfEach(replies);
+
+    for (RegisterReply &reply : replies)
+        reply = first.at(reply.from);
+    return replies;
 }
 
 Vouched HighestVouched(const std::vector<RegisterReply> &replies, uint32_t f)

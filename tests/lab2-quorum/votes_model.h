@@ -20,7 +20,7 @@ class VoteModel
     {
     }
 
-    int Vote(node_id voter, bool yes); // returns the expected error code
+    int Vote(node_id voter, bool yes); // returns the suggested code
     int Decision() const;
     uint64_t Count(bool yes) const;
     std::vector<node_id> Silent() const;
@@ -48,7 +48,7 @@ class VoteTwin
     void Vote(node_id voter, bool yes);
     void CompareDecision();
     void CompareCounts();
-    void CompareSilent();
+    void CompareSilent(size_t capacity = 2000);
 
     StudentQuorum quorum;
     VoteModel model;
@@ -65,6 +65,11 @@ std::vector<node_id> ChooseVoters(Trial &t, size_t min, size_t max);
 // Returns the minimum overlap between subsets of sizes a and b of n nodes, by
 // trying all pairs of subsets. n must be at most 8.
 uint32_t FewestShared(uint32_t n, uint32_t a, uint32_t b);
+
+// Makes all replies from the same node identical, so that it does not matter
+// which of them counts.
+std::vector<RegisterReply>
+WithConsistentDuplicates(std::vector<RegisterReply> replies);
 
 // The highest version that f + 1 distinct nodes vouch for, and the values that
 // masking_choose may pick for it. `values` is empty if no pair is vouched for.

@@ -39,15 +39,10 @@ GRADED_TEST(Quorum, OpensWithWhatCanBeReachedAndRefusesTheRest,
     };
 
     for (const auto &c : cases) {
-        bool only;
-
-        t.ExpectCode(
-            c.code,
-            StudentOpenQuorum(t, c.voters, c.voters.size(), c.needed, &only),
-            "quorum_open with " + std::to_string(c.voters.size()) +
-                " voters and needed = " + std::to_string(c.needed));
-        t.Expect(only, "quorum_open leaves *quorum unchanged if it fails",
-                 "*quorum was modified");
+        t.ExpectCode(c.code,
+                     StudentOpenQuorum(t, c.voters, c.voters.size(), c.needed),
+                     "quorum_open with " + std::to_string(c.voters.size()) +
+                         " voters and needed = " + std::to_string(c.needed));
     }
 }
 
@@ -90,7 +85,7 @@ GRADED_PROPERTY(Quorum, IsImpossibleWhenTooFewAreLeft, 40,
 
 // A reply that the network duplicates must not count as two votes.
 GRADED_TEST(Quorum, CountsEachVoterOnce,
-            "A second vote from the same node returns DYN_EEXIST and changes "
+            "A second vote from the same node returns an error and changes "
             "nothing. The first vote stands.")
 {
     VoteTwin twin(t, {4, 2, 9}, 2);
@@ -111,7 +106,7 @@ GRADED_TEST(Quorum, CountsEachVoterOnce,
 
 GRADED_TEST(
     Quorum, TurnsStrangersAway,
-    "A vote from a node that is not a voter returns DYN_ENOENT and changes "
+    "A vote from a node that is not a voter returns an error and changes "
     "nothing.")
 {
     VoteTwin twin(t, {4, 2, 9}, 1);
@@ -148,8 +143,7 @@ GRADED_TEST(Quorum, KeepsItsDecision,
 // A coordinator uses this list to decide which requests to resend.
 GRADED_PROPERTY(QuorumSilent, ListsThoseWhoHaveNotVoted, 30,
                 "quorum_silent returns the number of voters that have not "
-                "voted. It stores as many of them as fit in the array, in "
-                "the order of `voters`.")
+                "voted. It stores as many of them as fit in the array.")
 {
     const std::vector<node_id> voters = ChooseVoters(t, 1, 7);
     VoteTwin twin(t, voters, t.Between(1, voters.size()));
@@ -158,20 +152,7 @@ GRADED_PROPERTY(QuorumSilent, ListsThoseWhoHaveNotVoted, 30,
         if (t.Choose(2) == 1)
             twin.Vote(voter, t.Choose(2) == 0);
     twin.CompareSilent();
-    const size_t capacity = t.Choose(voters.size() + 1);
-    std::vector<node_id> expected = twin.model.Silent(), seen;
-    const uint64_t count = twin.quorum.Silent(capacity, &seen);
-    t.Expect(count == expected.size(),
-             std::to_string(expected.size()) + " silent voters",
-             std::to_string(count));
-    expected.resize(std::min(expected.size(), capacity));
-    t.Expect(seen == expected,
-             "the first " + std::to_string(expected.size()) +
-                 " silent voters, in the order of `voters`",
-             "a different list");
-    t.Expect(twin.quorum.OnlyResults(),
-             "quorum_silent leaves the unused elements of nodes[] untouched",
-             "the call wrote past the end of its results");
+    twin.CompareSilent(t.Between(1, voters.size()));
 }
 
 GRADED_TEST(BadInput, QuorumRefusesNullPointers,
@@ -179,6 +160,7 @@ GRADED_TEST(BadInput, QuorumRefusesNullPointers,
             "they return a count. quorum_close accepts NULL.")
 {
     ExpectQuorumNullsRefused(t);
+    VoteTwin(t, {1, 2}, 1).CompareSilent(0); // an empty array may be NULL
 }
 
 // ---- Part A: sizes ----
@@ -302,7 +284,7 @@ std::vector<uint8_t> Text(const std::string &text)
 // counter, as a Byzantine node's reply might.
 std::vector<RegisterReply> ChooseReplies(Trial &t, size_t max)
 {
-    std::vector<RegisterReply> replies(t.Choose(max + 1));
+    std::vector<RegisterReply> replies(t.Between(1, max));
 
     for (RegisterReply &reply : replies) {
         reply.from = ChooseNode(t);
@@ -311,7 +293,7 @@ std::vector<RegisterReply> ChooseReplies(Trial &t, size_t max)
         reply.value =
             Text(std::string(1, static_cast<char>('a' + t.Choose(2))));
     }
-    return replies;
+    return WithConsistentDuplicates(replies);
 }
 
 GRADED_TEST(MaskingChoose, TakesTheHighestPairThatIsVouchedFor,
@@ -328,6 +310,7 @@ GRADED_TEST(MaskingChoose, TakesTheHighestPairThatIsVouchedFor,
     CompareChoice(t, {old[0], old[1], fresh[0], fresh[1], lie}, 1);
     CompareChoice(t, {fresh[0], lie, old[0], fresh[1], old[1]}, 1);
     CompareChoice(t, {lie, fresh[0], old[0], old[1]}, 1);
+    CompareChoice(t, {lie, old[0], lie, old[1]}, 1); // a node counts once
     CompareChoice(t, {lie}, 0);
     // If the counters are equal, the higher writer ID wins, regardless of the
     // order of the replies.
@@ -347,16 +330,6 @@ GRADED_TEST(MaskingChoose, TakesTheHighestPairThatIsVouchedFor,
     }
 }
 
-// Checks that a failed call left its output untouched. A caller may keep using
-// its previous result after an error.
-void ExpectNothingWritten(Trial &t, bool only, const char *function)
-{
-    t.Expect(only,
-             std::string(function) +
-                 " leaves its output argument untouched if it fails",
-             "the output argument was modified");
-}
-
 GRADED_PROPERTY(MaskingChoose, IsRightForAnyReplies, 60,
                 "For any set of replies, masking_choose picks the pair with "
                 "the highest version among those that f + 1 distinct nodes "
@@ -371,7 +344,6 @@ GRADED_TEST(MaskingChoose, AnswersNothingThatNobodyVouchesFor,
             "masking_choose returns DYN_EUNAVAILABLE if no (version, value) "
             "pair is vouched for by f + 1 distinct nodes.")
 {
-    CompareChoice(t, {}, 0);
     CompareChoice(t, {{1, {1, 1}, Text("a")}}, 1);
     CompareChoice(t,
                   {{1, {1, 1}, Text("a")},
@@ -389,10 +361,6 @@ GRADED_TEST(MaskingChoose, AnswersNothingThatNobodyVouchesFor,
     // The initial state of an unwritten key must be vouched for like any other
     // pair.
     CompareChoice(t, {{1, {0, 0}, Text("")}, {2, {0, 0}, Text("")}}, 1);
-    uint64_t chosen;
-    bool only;
-    StudentChoose(t, {{1, {1, 1}, Text("a")}}, 1, &chosen, &only);
-    ExpectNothingWritten(t, only, "masking_choose");
 }
 
 GRADED_TEST(MaskingCounter, IsWhatOneMoreThanTheLiarsHaveReached,
@@ -410,18 +378,14 @@ GRADED_TEST(MaskingCounter, IsWhatOneMoreThanTheLiarsHaveReached,
     CompareCounter(t, {one, two, three}, 2); // expect 5
     CompareCounter(t, {one, two, three}, 0); // expect 7
     CompareCounter(t, {one, two, three}, 3); // too few replies
-    CompareCounter(t, {}, 0);
-    uint64_t counter;
-    bool only;
-    StudentCounter(t, {one, two, three}, 3, &counter, &only);
-    ExpectNothingWritten(t, only, "masking_counter");
+    CompareCounter(t, {high, one, high}, 1); // a node counts once
 }
 
 GRADED_TEST(MaskingSize, IsTheSmallestQuorumThatMasksLiars,
             "masking_size returns the smallest R = W that is both safe and "
             "live. No such size exists if N < 4f + 1.")
 {
-    for (uint32_t n = 0; n <= 14; n++)
+    for (uint32_t n = 1; n <= 14; n++)
         for (uint32_t f = 0; f <= 4; f++) {
             uint32_t expected = 0, seen;
 
@@ -439,10 +403,6 @@ GRADED_TEST(MaskingSize, IsTheSmallestQuorumThatMasksLiars,
                          std::to_string(expected) + " for " + of,
                          std::to_string(seen));
         }
-    uint32_t size;
-    bool only;
-    StudentSize(t, 4, 1, &size, &only);
-    ExpectNothingWritten(t, only, "masking_size");
 }
 
 GRADED_TEST(BadInput, MaskingRefusesNullPointers,
@@ -451,6 +411,7 @@ GRADED_TEST(BadInput, MaskingRefusesNullPointers,
 {
     ExpectMaskingNullsRefused(t);
     CompareChoice(t, {}, 1);
+    CompareCounter(t, {}, 0);
 }
 
 } // namespace

@@ -1,9 +1,9 @@
 #include "lab2-quorum/worlds_model.h"
 
 #include "check/linearizable.h"
-#include "harness/trace/reader.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace judge
 {
@@ -79,12 +79,11 @@ Setup MaskingOf(uint32_t n, uint32_t quorum, uint32_t f)
     return setup;
 }
 
-OwnedMessage ReplyTo(const OwnedMessage &request)
+uint64_t BudgetMs(const Setup &setup, uint64_t outage_ms)
 {
-    return {request.kind == MESSAGE_STORE  ? MESSAGE_STORED
-            : request.kind == MESSAGE_READ ? MESSAGE_VALUE
-                                           : MESSAGE_VERSION,
-            request.operation, request.key, request.version};
+    constexpr uint64_t kMessageDelaysMs = 30;
+
+    return 3 * outage_ms + 4 * uint64_t{setup.retry_ms} + kMessageDelaysMs;
 }
 
 // ---- Fault injection ----
@@ -124,18 +123,63 @@ int StartStalledGet(World *world, const Setup &setup, uint32_t coordinator,
     return StartStalled(world, setup, coordinator, false, key, "", {});
 }
 
-// ---- Checks ----
+// ---- Scripted replicas ----
 
-void ExpectNoForgedCounters(World *world)
+OwnedMessage ReplyTo(const OwnedMessage &request, version held,
+                     const std::string &value)
 {
-    for (const TraceEvent &event : ReadTrace(world->Trace().Text()).events)
-        if (event.kind == "send" && event.label.value_or("") == "store" &&
-            std::stoull(event.version.value_or("0")) >= 1000)
-            world->Break(
-                "Byzantine nodes cannot make counters grow faster than puts do",
-                "node " + std::to_string(event.n.value_or(0)) +
-                    " sent a \"store\" with version " + *event.version +
-                    " after fewer than 20 puts");
+    if (request.kind == MESSAGE_STORE)
+        return {MESSAGE_STORED, request.operation, request.key,
+                request.version};
+    if (request.kind == MESSAGE_READ)
+        return {MESSAGE_VALUE, request.operation, request.key, held, value};
+    return {MESSAGE_VERSION, request.operation, request.key, held};
+}
+
+ScriptedOperation::ScriptedOperation(SingleNode *node, bool is_put)
+    : node_(node)
+{
+    Collect(is_put ? node->Put("x", "a") : node->Get("x"));
+}
+
+void ScriptedOperation::Collect(const SentMessages &sent)
+{
+    for (const auto &[to, message] : sent)
+        in_flight_[{to, message.kind, message.operation}] = message;
+    if (!result)
+        result = node_->Replied();
+}
+
+void ScriptedOperation::Deliver(node_id from, const OwnedMessage &message)
+{
+    Collect(node_->Tell(from, message));
+}
+
+void ScriptedOperation::Run(uint64_t until_ms, const Script &script,
+                            const std::function<void()> &each_step)
+{
+    constexpr uint64_t kStepMs = 10;
+
+    for (; !result && age_ms < until_ms; age_ms += kStepMs) {
+        for (const auto &[address, request] : std::exchange(in_flight_, {}))
+            script(std::get<0>(address), request);
+        each_step();
+        Collect(node_->Wait(kStepMs));
+    }
+}
+
+void ScriptedOperation::ExpectResult(Trial &t, int code,
+                                     const std::string &rule) const
+{
+    t.Expect(result == code, rule,
+             "the client got " + (result ? CodeName(*result) : "no reply") +
+                 " within " + std::to_string(age_ms) + " ms; expected " +
+                 CodeName(code));
+}
+
+NodeSetup NonReplicaOf(const Setup &setup)
+{
+    return NodeOf(setup, OthersThan(setup, ReplicasOf(setup, "x"))[0] + 1);
 }
 
 } // namespace judge

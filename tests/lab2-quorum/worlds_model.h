@@ -2,10 +2,11 @@
 // and C.
 #pragma once
 
-#include "harness/world/owned_message.h"
+#include "harness/world/single_node.h"
 #include "harness/world/test_helpers.h"
 
 #include <string>
+#include <tuple>
 #include <vector>
 
 namespace judge
@@ -32,9 +33,9 @@ void ExpectLinearizable(
 Setup RegisterOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w);
 Setup MaskingOf(uint32_t n, uint32_t quorum, uint32_t f);
 
-// Returns an honest replica's reply to a request for a key that it has never
-// stored.
-OwnedMessage ReplyTo(const OwnedMessage &request);
+// Returns the time from an operation's arrival by which it must succeed, if a
+// quorum becomes reachable after `outage_ms` ("Liveness" in register.h).
+uint64_t BudgetMs(const Setup &setup, uint64_t outage_ms = 0);
 
 // ---- Fault injection ----
 
@@ -53,12 +54,43 @@ int StartStalledPut(World *world, const Setup &setup, uint32_t coordinator,
 int StartStalledGet(World *world, const Setup &setup, uint32_t coordinator,
                     const std::string &key);
 
-// ---- Checks ----
+// ---- Scripted replicas ----
 
-// Checks that no put adopted a counter from a Byzantine node. Forged counters
-// start at 1,000. The tests issue far fewer puts than that, which leaves
-// headroom for implementations that skip a few counters. Call EnableTracing
-// before the simulation starts.
-void ExpectNoForgedCounters(World *world);
+// Returns the reply of a correct replica that holds `value` at version `held`.
+OwnedMessage ReplyTo(const OwnedMessage &request, version held = {},
+                     const std::string &value = "");
+
+// A put or get of "x" on a coordinator that is not a replica. The test plays
+// the replicas, in whatever order the coordinator contacts them.
+class ScriptedOperation
+{
+  public:
+    // Responds to a request, usually by calling Deliver.
+    using Script = std::function<void(node_id to, const OwnedMessage &request)>;
+
+    ScriptedOperation(SingleNode *node, bool is_put);
+
+    void Deliver(node_id from, const OwnedMessage &message);
+    // Runs until the client gets a reply or the operation is `until_ms` old.
+    // `each_step` is called every few milliseconds.
+    void Run(
+        uint64_t until_ms, const Script &script,
+        const std::function<void()> &each_step = [] {});
+    void ExpectResult(Trial &t, int code, const std::string &rule) const;
+
+    std::optional<int> result; // the code of the reply to the client
+    uint64_t age_ms = 0;
+
+  private:
+    void Collect(const SentMessages &sent);
+
+    SingleNode *node_;
+    // Keyed by recipient, kind and operation number, which drops duplicates.
+    std::map<std::tuple<node_id, message_kind, uint64_t>, OwnedMessage>
+        in_flight_;
+};
+
+// Returns the configuration of a node that is not a replica of "x".
+NodeSetup NonReplicaOf(const Setup &setup);
 
 } // namespace judge

@@ -21,10 +21,11 @@ typedef uint64_t timer_id;   /* never 0; not reused while the node is running */
 
 /* Returns the time on this node's clock, in milliseconds. The clock never goes
  * backwards while the node is running, and does not advance during a handler.
- * It need not agree with the clock of any other node. */
+ * It may go backwards across a restart, and differ from other clocks. */
 uint64_t env_now_ms(const struct env *env);
 
-/* Returns a random number in [0, bound), or 0 if `bound` is 0. */
+/* Returns a random number in [0, bound), or 0 if `bound` is 0. The sequence is
+ * different after every restart. */
 uint64_t env_random(struct env *env, uint64_t bound);
 
 /* Sends a message to a node. The message may be lost, delayed, duplicated or
@@ -53,10 +54,7 @@ void env_cancel(struct env *env, timer_id timer);
  * them is lost, all later ones are lost too. Each put or delete is atomic.
  *
  * If the disk fills up or fails, the node terminates as if it had crashed, and
- * keeps the data that was already durable. Either none of the handler's effects
- * happen, or they stop at the first send or reply whose preceding writes could
- * not be made durable. Handlers cannot recover from this and are not expected
- * to. */
+ * keeps the data that was already durable. */
 
 enum { STORE_KEY_MAX = 511, STORE_VALUE_MAX = 4 << 20 }; /* in bytes */
 

@@ -2,17 +2,8 @@
  *
  * A function that can fail returns an int: DYN_OK (0) or one of the negative
  * codes below. Unless its comment says otherwise, a function that fails changes
- * no state and writes no output. If an output array is larger than the result,
- * the function leaves the remaining elements untouched. In a struct, array
- * elements beyond `count` may have any value.
- *
- * If several errors apply, a function returns the error that its comment lists
- * first, unless the comment says otherwise. A NULL pointer is reported before
- * any other error.
- *
- * DYN_ENOMEM may take precedence over the remaining errors: a decoder may
- * allocate memory before it has fully validated its input, but never more
- * memory than an input of that size could require. */
+ * no state and returns no pointer to new memory. Its other outputs are
+ * unspecified. If several errors apply, it may return any of them. */
 #ifndef DYNAMO_ERR_H
 #define DYNAMO_ERR_H
 
@@ -40,5 +31,15 @@ enum dyn_error {
  * name is "DYN_E?" and the description is "an unknown error". */
 const char *dyn_error_name(int code);
 const char *dyn_error_text(int code);
+
+/* ---- Robustness (full track only) ----
+ *
+ * A function rejects an invalid argument with either DYN_EINVAL or DYN_ERANGE,
+ * or with 0 if it returns a count or a fraction. An array may be NULL if its
+ * count or capacity is 0.
+ *
+ * If an allocation fails, a function either succeeds anyway or returns
+ * DYN_ENOMEM and leaks nothing. A decoder never allocates more memory than an
+ * input of that size could require. */
 
 #endif

@@ -44,14 +44,8 @@ struct program {
 
     /* Starts the node, or restarts it after a crash. After a crash, the local
      * store holds the data that was durable, and all other state is lost.
-     * `config` is borrowed until open returns. Stores the new state in *node;
-     * the runtime passes that state to the other functions and releases it by
-     * calling close. open may call any function in env.h.
-     *
-     * Returns DYN_OK, DYN_EINVAL if the configuration is out of range,
-     * DYN_ENOMEM, or DYN_ECORRUPT if this program could not have written the
-     * store. To detect that case, the program writes an identifying mark to its
-     * store. */
+     * `config` is borrowed until open returns. Stores the new state in *node
+     * and returns DYN_OK. open may call any function in env.h. */
     int (*open)(struct node **node, const struct config *config,
                 struct env *env);
 
@@ -66,8 +60,8 @@ struct program {
     void (*on_timer)(struct node *node, struct env *env, timer_id timer,
                      int kind, uint64_t arg);
 
-    /* Frees all of the node's state. NULL is ignored. This function is not
-     * called when the node crashes. */
+    /* Frees all of the node's state. This function is not called when the node
+     * crashes. */
     void (*close)(struct node *node);
 };
 
@@ -78,5 +72,12 @@ extern const struct program masking_program;  /* lab 2, masking.c */
 extern const struct program vclock_program;   /* lab 3, coordinator.c */
 extern const struct program dvv_program;      /* lab 3, dvv.c */
 extern const struct program failure_program;  /* lab 4, dynamo_node.c */
+
+/* ---- Robustness (full track only) ----
+ *
+ * open returns DYN_EINVAL for an invalid configuration, and DYN_ECORRUPT for
+ * another program's store (setup.h checks both). If an allocation fails, open
+ * or a request may fail with DYN_ENOMEM, but a running node keeps working.
+ * close ignores NULL. */
 
 #endif

@@ -26,21 +26,12 @@ void ExpectUntouched(Trial &t, int code, bool untouched,
         t.Expect(!untouched, "a successful call sets its output argument",
                  function +
                      " returned DYN_OK but did not set its output argument");
-    else
-        t.Expect(untouched,
-                 "a failed call does not modify its output arguments",
-                 function + " returned " + CodeText(code) +
-                     " but modified its output arguments");
 }
 
 void ExpectBothUntouched(Trial &t, int code, uint64_t untouched,
                          const std::string &function)
 {
-    t.Expect(untouched == (code == DYN_OK ? 0 : 2),
-             function + " sets its output arguments if and only if it succeeds",
-             CodeText(code) + (code != DYN_OK
-                                   ? ", but an output argument was modified"
-                                   : ", but an output argument was not set"));
+    ExpectUntouched(t, code, untouched > 0, function);
 }
 
 int ParseCreateReply(Trial &t, const nlohmann::json &reply,

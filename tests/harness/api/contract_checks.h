@@ -17,7 +17,7 @@ namespace judge
 // result of a step.
 std::string CodeText(int code);
 
-// Checks that `function` set its output arguments if and only if it succeeded.
+// Checks that `function` set its output arguments if it succeeded.
 void ExpectUntouched(Trial &t, int code, bool untouched,
                      const std::string &function);
 

@@ -9,8 +9,8 @@
 namespace judge
 {
 
-// A call with a NULL argument. It must return DYN_EINVAL, or 0 if the function
-// returns a count.
+// A call with a NULL argument. It must return DYN_EINVAL or DYN_ERANGE, or 0 if
+// the function returns a count.
 struct NullCall {
     const char *text, *function;
     nlohmann::json arguments;

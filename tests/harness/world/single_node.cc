@@ -4,6 +4,7 @@
 #include "harness/base/violation.h"
 #include "harness/trace/event_text.h"
 #include "harness/world/call_recorder.h"
+#include "harness/world/monitors/node_copy.h"
 #include "harness/world/open_failure.h"
 #include "harness/world/requests.h"
 #include "harness/world/trace_message.h"
@@ -67,7 +68,8 @@ void SingleNode::Open()
 
     host_ = MakeNode();
     CallRecorder::TraceNextNode(trace_);
-    const int code = host_->Open(setup_, now_ms_, 1, stored_, &effects);
+    const uint64_t seed = t_.NextMoment(); // differs for every restart
+    const int code = host_->Open(setup_, now_ms_, seed, stored_, &effects);
     Log("open", setup_.self).Signed("code", code);
     if (code == DYN_ETODO)
         t_.SawUnimplemented(UnimplementedInOpen(setup_, effects));
@@ -380,7 +382,7 @@ std::vector<OwnedMessage> RepliesOfCopy(const NodeSetup &setup,
     std::vector<OwnedMessage> held;
     Effects effects;
 
-    if (const int code = host->Open(setup, 1000, 1, stored, &effects);
+    if (const int code = host->Open(setup, 1000, kCopySeed, stored, &effects);
         code != DYN_OK)
         throw OpenViolation("a node can reopen its own store", setup, code,
                             effects);
@@ -423,7 +425,7 @@ int CodeOfOpen(const NodeSetup &setup, const Entries &stored)
 {
     const std::unique_ptr<NodeHost> host = MakeNode();
     Effects effects;
-    const int code = host->Open(setup, 1000, 1, stored, &effects);
+    const int code = host->Open(setup, 1000, kCopySeed, stored, &effects);
 
     if (code == DYN_ETODO)
         throw OpenViolation("open is implemented", setup, code, effects);

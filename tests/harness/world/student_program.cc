@@ -55,7 +55,9 @@ int StudentProgram::Open()
 #define CONFIG_VALUE(name, least, most, usual, text)                           \
     arguments.push_back(setup_.name);
 #include "dynamo/config.def"
-    for (const json &last : {json(setup_.disk), json(now_ms_), json(1), store})
+    const uint64_t seed = t_.NextMoment(); // differs for every restart
+    for (const json &last :
+         {json(setup_.disk), json(now_ms_), json(seed), store})
         arguments.push_back(last);
     const json &response = t_.Host().Call(
         "open the program \"" + setup_.program + "\"", "node_open", arguments);
@@ -292,7 +294,7 @@ StudentProgram::Served StudentProgram::AwaitReply()
 {
     constexpr int kLimit = 10 * 1000; // guards against infinite loops
     // A node may check its deadlines only when it retries.
-    const uint64_t until_ms = now_ms_ + setup_.give_up_ms + setup_.retry_ms;
+    const uint64_t until_ms = now_ms_ + setup_.give_up_ms + 2 * setup_.retry_ms;
     Served served;
 
     for (int fired = 0; fired < kLimit && !served.replied; fired++) {

@@ -98,6 +98,12 @@ def student(tmp_path: Path) -> Iterator[Student]:
     shutil.rmtree(ROOT / each.hosts, ignore_errors=True)
 
 
+def test_the_advice_for_a_misnamed_helper_is_the_same(student: Student) -> None:
+    student.write({"ring.c": CALLS, "util.c": HELPER, "try.c": "int main(void) {}\n"})
+    assert "rename util.c to ring_util.c" in student.both().messages
+    assert "try.c" not in student.submit().files
+
+
 def test_any_relative_path_to_a_graded_header_works(student: Student) -> None:
     paths = ["../starter/ring_own.h", "./ring_own.h", "starter/ring_own.h", "ring.h"]
     paths += ["../labs/include/dynamo/ring.h", "dynamo/../dynamo/ring.h", "hash.h"]

@@ -48,7 +48,8 @@ NodeCopy::NodeCopy(const NodeSetup &setup, const Entries &store)
     : self_(setup.self), host_(MakeNode())
 {
     Effects effects;
-    const int code = host_->Open(setup, kCopyTimeMs, 1, store, &effects);
+    const int code =
+        host_->Open(setup, kCopyTimeMs, kCopySeed, store, &effects);
 
     if (code != DYN_OK)
         throw OpenViolation("a node can reopen its own store", setup, code,

@@ -13,6 +13,9 @@
 namespace judge
 {
 
+// Seeds env_random in a copy. It differs from the seed of the original node.
+constexpr uint64_t kCopySeed = UINT64_MAX;
+
 // Each call returns the messages that the copy sent. Messages to the copy
 // itself are also delivered. Time stands still, so timers never fire.
 class NodeCopy

@@ -245,15 +245,31 @@ class RegisterQuorum : public Monitor
                  {put->id}});
     }
 
+    // Returns the versions of the puts that overlap `put`, in ascending order.
+    std::vector<TraceVersion> ConcurrentVersions(const Operation &put)
+    {
+        std::set<TraceVersion> versions;
+
+        for (const Operation &other : cluster_.Operations())
+            if (other.is_put && other.key == put.key &&
+                (!Succeeded(other) || other.returned > put.invoked))
+                for (const TraceVersion &version :
+                     keys_[put.key].versions.VersionsOf(other.value))
+                    versions.insert(version);
+        return {versions.begin(), versions.end()};
+    }
+
     void CheckPut(const Operation &put)
     {
         KeyState &key = keys_[put.key];
-        const std::vector<TraceVersion> versions =
-            key.versions.VersionsOf(put.value);
+        std::vector<TraceVersion> versions = key.versions.VersionsOf(put.value);
 
         // With W = 1, a replica can complete a put before it sends a message.
         if (versions.empty() && config_.w == 1)
             return;
+        // A put need not be sent if a concurrent put overwrites it.
+        if (versions.empty())
+            versions = ConcurrentVersions(put);
         CheckHolders(put, versions.empty() ? kHighestVersion : versions.front(),
                      config_.w,
                      "a put succeeds only after W distinct replicas have "

@@ -72,17 +72,15 @@ class RegisterReplica : public Monitor
 
     void OnHandlerEnd(node_id node) override
     {
-        if (request_ && request_->replies != 1)
-            cluster_.Break(
-                {"a replica replies to a request immediately, with a single "
-                 "message",
-                 NodeName(node) + " sent " +
-                     Count(request_->replies, "reply message") +
-                     " from the handler of " + DescribeRequest(),
-                 Harm::None,
-                 node,
-                 {},
-                 request_->event});
+        if (request_ && !request_->replied)
+            cluster_.Break({"a replica replies to a request immediately",
+                            NodeName(node) +
+                                " sent no reply from the handler of " +
+                                DescribeRequest(),
+                            Harm::None,
+                            node,
+                            {},
+                            request_->event});
         ForgetHandler();
     }
 
@@ -106,7 +104,7 @@ class RegisterReplica : public Monitor
         std::string key;
         TraceVersion version;
         uint64_t event;
-        size_t replies = 0;
+        bool replied = false;
     };
 
     // The highest version that a replica's replies have shown it to hold.
@@ -140,7 +138,7 @@ class RegisterReplica : public Monitor
             : request_->kind == MESSAGE_READ ? MESSAGE_VALUE
                                              : MESSAGE_VERSION;
 
-        request_->replies++;
+        request_->replied = true;
         if (reply.kind == expected && reply.operation == request_->operation &&
             View(reply.key) == request_->key &&
             (expected != MESSAGE_STORED ||
