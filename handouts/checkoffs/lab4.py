@@ -18,7 +18,6 @@ PEER = 2
 def suspicion(random: Random, runner: Runner) -> Prediction:
     timeout, probe = random.randrange(100, 200, 20), random.choice((30, 40, 50))
     cap = probe * random.choice((3, 5, 6))
-    # The first reply is quick, so a detector may not adapt its timeout.
     answered = random.randrange(0, 50, 10)
     first = answered + random.randrange(60, 100, 10)
     requests = [answered, first, first + random.randrange(60, 100, 10)]
@@ -47,8 +46,7 @@ def suspicion(random: Random, runner: Runner) -> Prediction:
             chart.point(time)
     return Prediction(
         f"A detector has patience_ms = {timeout}, probe_ms = {probe} and probe_most_ms "
-        f"= {cap}. The picture shows all calls, which concern a single peer. That peer "
-        "has never been slow, so its timeout is patience_ms.",
+        f"= {cap}. The picture shows all calls, which concern a single peer.",
         chart.finish(),
         "From what time on is the peer suspected? What time does detector_next give "
         "after the last call?",
@@ -201,8 +199,9 @@ TOPICS = [
         "Suspicion",
         "A",
         suspicion,
-        "The timeout runs from the oldest unanswered request. The backoff interval "
-        "doubles up to its cap, and runs from the time of the last probe.",
+        "The timeout runs from the oldest unanswered request. In the suggested design, "
+        "it is patience_ms, and the interval since the last probe doubles up to its "
+        "cap. Other schedules within the limits of detector.h are also correct.",
     ),
     Topic(
         "Fallback nodes",

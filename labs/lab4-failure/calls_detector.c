@@ -53,7 +53,7 @@ static void call_detector_suspects(struct reader *in, struct writer *out)
 }
 
 /* detector_due(detector, now, capacity, null)
- *     -> [code, count, [node, ...], untouched]
+ *     -> [code, count, [node, ...], count untouched]
  *
  * `null` selects the pointer to pass as NULL: 0 for none, 1 for nodes, 2 for
  * count. */
@@ -77,9 +77,7 @@ static void call_detector_due(struct reader *in, struct writer *out)
     write_array(out, (uint32_t)listed);
     for (size_t i = 0; i < listed; i++)
         write_uint(out, nodes[i]);
-    write_bool(out, counted == (code == DYN_OK) &&
-                        is_still_marked(nodes + listed,
-                                        (capacity - listed) * sizeof *nodes));
+    write_bool(out, !counted);
     free(count);
     free(nodes);
 }

@@ -3,7 +3,7 @@
 #include "dynamo/sloppy.h"
 
 /* sloppy_targets([node, ...], [suspected: 0 or 1, ...], count, n, null)
- *       -> [code, [node, owner, ...], untouched]
+ *       -> [code, [node, owner, ...]]
  *
  * `null` selects the pointer to pass as NULL: 0 for none, 1 for list, 2 for
  * suspected, 3 for targets. */
@@ -33,16 +33,13 @@ static void call_sloppy_targets(struct reader *in, struct writer *out)
                           count, n, null == 3 ? NULL : targets);
     if (code == DYN_OK && null == 0 && n <= count)
         written = (uint32_t)n;
-    write_array(out, 3);
+    write_array(out, 2);
     write_int(out, code);
     write_array(out, 2 * written);
     for (uint32_t i = 0; i < written; i++) {
         write_uint(out, targets[i].node);
         write_uint(out, targets[i].owner);
     }
-    write_bool(out, written > 0 ||
-                        is_still_marked(targets, (n <= count ? n : count) *
-                                                     sizeof *targets));
     free(list);
     free(suspected);
     free(targets);

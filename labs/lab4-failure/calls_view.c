@@ -45,7 +45,7 @@ static void *read_results(struct reader *in, size_t size, size_t *capacity)
 }
 
 /* view_changes(view, capacity)
- *     -> [count, [stamp, by, node, kind, weight, ...], rest untouched] */
+ *     -> [count, [stamp, by, node, kind, weight, ...]] */
 static void call_view_changes(struct reader *in, struct writer *out)
 {
     struct view *view = read_view(in);
@@ -55,7 +55,7 @@ static void call_view_changes(struct reader *in, struct writer *out)
     count = view_changes(view, changes, capacity);
     if (changes != NULL)
         listed = count < capacity ? count : capacity;
-    write_array(out, 3);
+    write_array(out, 2);
     write_uint(out, count);
     write_array(out, (uint32_t)(5 * listed));
     for (size_t i = 0; i < listed; i++) {
@@ -65,13 +65,10 @@ static void call_view_changes(struct reader *in, struct writer *out)
         write_uint(out, changes[i].kind);
         write_uint(out, changes[i].weight);
     }
-    write_bool(out, changes == NULL ||
-                        is_still_marked(changes + listed,
-                                        (capacity - listed) * sizeof *changes));
     free(changes);
 }
 
-/* view_members(view, capacity) -> [count, [node, ...], rest untouched] */
+/* view_members(view, capacity) -> [count, [node, ...]] */
 static void call_view_members(struct reader *in, struct writer *out)
 {
     struct view *view = read_view(in);
@@ -81,12 +78,9 @@ static void call_view_members(struct reader *in, struct writer *out)
     count = view_members(view, members, capacity);
     if (members != NULL)
         listed = count < capacity ? count : capacity;
-    write_array(out, 3);
+    write_array(out, 2);
     write_uint(out, count);
     write_nodes(out, members, listed);
-    write_bool(out, members == NULL ||
-                        is_still_marked(members + listed,
-                                        (capacity - listed) * sizeof *members));
     free(members);
 }
 

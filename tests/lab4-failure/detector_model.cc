@@ -5,119 +5,119 @@
 namespace judge
 {
 
-void DetectorModel::Asked(node_id node, uint64_t now_ms)
+static std::string ShowTime(std::optional<uint64_t> ms)
 {
-    const uint64_t earliest = now_ms + config_.patience_ms + config_.probe_ms,
-                   slack = uint64_t{config_.patience_ms} *
-                           (DETECTOR_PATIENCE_MOST - 1);
+    return ms ? std::to_string(*ms) + " ms" : "DYN_ENOENT";
+}
 
-    pending_.insert(
+void CheckedDetector::Asked(node_id node, uint64_t now_ms)
+{
+    t_.ExpectCode(DYN_OK, student.Asked(node, now_ms), "detector_asked");
+    outages_.insert(
         {node,
-         {now_ms, earliest, earliest + (slow_.count(node) ? slack : 0), 0}});
+         {now_ms, now_ms + config_.patience_ms * DETECTOR_PATIENCE_MOST}});
 }
 
-void DetectorModel::Heard(node_id node, uint64_t now_ms)
+void CheckedDetector::Heard(node_id node, uint64_t now_ms)
 {
-    const auto found = pending_.find(node);
-
-    if (found == pending_.end())
-        return;
-    if (10 * (now_ms - found->second.asked_ms) > config_.patience_ms)
-        slow_.insert(node);
-    pending_.erase(found);
+    t_.ExpectCode(DYN_OK, student.Heard(node, now_ms), "detector_heard");
+    outages_.erase(node);
 }
 
-bool DetectorModel::Suspects(node_id node, uint64_t now_ms, bool seen)
+uint64_t CheckedDetector::ProbeDeadline(const Outage &outage) const
 {
-    const auto found = pending_.find(node);
+    const uint64_t since_ms = std::max(outage.suspected_ms, outage.probed_ms),
+                   max_ms = config_.probe_most_ms,
+                   age_ms = std::min(max_ms, since_ms - outage.asked_ms -
+                                                 config_.patience_ms);
 
-    if (found == pending_.end())
-        return false;
-    PendingRequest &request = found->second;
-    if (request.probes > 0 || now_ms >= SuspicionOf(request.last_ms))
-        return true;
-    if (now_ms < SuspicionOf(request.first_ms))
-        return false;
-    if (seen)
-        request.last_ms = now_ms + config_.probe_ms;
-    else
-        request.first_ms = now_ms + config_.probe_ms + 1;
-    return seen;
+    return since_ms + std::min(max_ms, 4 * (age_ms + config_.probe_ms));
 }
 
-std::vector<node_id> DetectorModel::Due(uint64_t now_ms, size_t capacity,
-                                        const std::vector<node_id> &seen)
-{
-    std::vector<node_id> due;
-
-    for (auto &[node, request] : pending_) {
-        if (request.first_ms > now_ms || due.size() == capacity)
-            continue;
-        if (request.last_ms > now_ms &&
-            std::find(seen.begin(), seen.end(), node) == seen.end()) {
-            request.first_ms = now_ms + 1;
-            continue;
-        }
-        due.push_back(node);
-        uint64_t pause_ms = config_.probe_ms;
-        for (int i = 0; i <= request.probes; i++)
-            pause_ms = std::min<uint64_t>(2 * pause_ms, config_.probe_most_ms);
-        request.probes++;
-        request.first_ms = request.last_ms = now_ms + pause_ms;
-    }
-    return due;
-}
-
-std::optional<uint64_t> DetectorModel::Next(std::optional<uint64_t> seen)
-{
-    std::optional<uint64_t> first, last;
-
-    for (const auto &[node, request] : pending_) {
-        first = std::min(first.value_or(request.first_ms), request.first_ms);
-        last = std::min(last.value_or(request.last_ms), request.last_ms);
-    }
-    if (!seen || !first || *seen < *first || *seen > *last)
-        return last;
-    for (auto &[node, request] : pending_)
-        request.first_ms = std::max(request.first_ms, *seen);
-    return seen;
-}
-
-void ExpectDetector(Trial &t, const StudentDetector &seen,
-                    DetectorModel *expected, const std::vector<node_id> &nodes,
-                    uint64_t now_ms)
+void CheckedDetector::Check(const std::vector<node_id> &nodes, uint64_t now_ms)
 {
     for (const node_id node : nodes) {
-        const bool suspected = seen.Suspects(node, now_ms),
-                   right = expected->Suspects(node, now_ms, suspected);
+        const auto at = outages_.find(node);
+        const std::string subject =
+            "at " + ShowTime(now_ms) + ", node " + std::to_string(node);
 
-        t.Expect(suspected == right,
-                 std::string("at ") + std::to_string(now_ms) + " ms, node " +
-                     std::to_string(node) + " is " + (right ? "" : "not ") +
-                     "suspected",
-                 right ? "the node is not suspected" : "the node is suspected");
+        if (student.Suspects(node, now_ms)) {
+            t_.Expect(at != outages_.end() &&
+                          now_ms - at->second.asked_ms >= config_.patience_ms,
+                      subject + " is not suspected, because no request to it "
+                                "has been outstanding for patience_ms",
+                      "the node is suspected");
+            at->second.suspected_ms = std::min(at->second.suspected_ms, now_ms);
+        } else if (at != outages_.end()) {
+            t_.Expect(now_ms < at->second.suspected_ms,
+                      subject +
+                          " is suspected, because it has sent nothing since "
+                          "the request at " +
+                          ShowTime(at->second.asked_ms),
+                      "the node is not suspected");
+        }
     }
-    const std::optional<uint64_t> next = seen.Next(),
-                                  right = expected->Next(next);
+    const std::optional<uint64_t> next = student.Next();
 
-    t.Expect(next == right,
-             right
-                 ? "the next probe is due at " + std::to_string(*right) + " ms"
-                 : "DYN_ENOENT, because no probe is scheduled",
-             next ? std::to_string(*next) + " ms" : "DYN_ENOENT");
+    t_.Expect(!next || !outages_.empty(),
+              "DYN_ENOENT, because no request is outstanding", ShowTime(next));
+    for (const auto &[node, outage] : outages_)
+        if (!next || *next > std::max(now_ms, ProbeDeadline(outage)))
+            t_.Fail("a time no later than " + ShowTime(ProbeDeadline(outage)) +
+                        ", by which node " + std::to_string(node) +
+                        " must be probed",
+                    ShowTime(next));
 }
 
-void ExpectDue(Trial &t, StudentDetector *seen, DetectorModel *expected,
-               uint64_t now_ms, size_t capacity)
+void CheckedDetector::RecordProbe(node_id node, uint64_t now_ms)
+{
+    t_.Expect(outages_.count(node) > 0,
+              "only nodes with an outstanding request are probed",
+              "node " + std::to_string(node) + " is listed");
+    Outage &outage = outages_.at(node);
+    const auto pause_ms = static_cast<double>(now_ms - outage.probed_ms);
+
+    outage.excess =
+        1 + std::max(0.0, outage.excess - 4 * pause_ms / config_.probe_most_ms);
+    t_.Expect(outage.excess <= 50,
+              "the probes back off, so that a node gets at most 50 + 4 * T / "
+              "probe_most_ms of them in any period of length T",
+              "node " + std::to_string(node) +
+                  " got more; its last two probes were " +
+                  ShowTime(now_ms - outage.probed_ms) + " apart");
+    outage.probed_ms = now_ms;
+}
+
+void CheckedDetector::Due(uint64_t now_ms, size_t capacity)
 {
     std::vector<node_id> nodes;
 
-    t.ExpectCode(DYN_OK, seen->Due(now_ms, capacity, &nodes), "detector_due");
-    const std::vector<node_id> due = expected->Due(now_ms, capacity, nodes);
-    t.Expect(nodes == due,
-             "the nodes that are due for a probe at " + std::to_string(now_ms) +
-                 " ms: " + ShowNodes(due),
-             ShowNodes(nodes));
+    do {
+        t_.ExpectCode(DYN_OK, student.Due(now_ms, capacity, &nodes),
+                      "detector_due");
+        for (const node_id node : nodes)
+            RecordProbe(node, now_ms);
+    } while (!nodes.empty());
+    for (const auto &[node, outage] : outages_)
+        if (ProbeDeadline(outage) <= now_ms)
+            t_.Fail("node " + std::to_string(node) + " is due for a probe by " +
+                        ShowTime(ProbeDeadline(outage)),
+                    "detector_due did not list it at " + ShowTime(now_ms));
+    const std::optional<uint64_t> next = student.Next();
+
+    t_.Expect(!next || *next > now_ms,
+              "a time after " + ShowTime(now_ms) + ", because no probe is due",
+              ShowTime(next));
+}
+
+uint64_t CheckedDetector::Probe(int times, uint64_t now_ms)
+{
+    for (; times > 0; times--) {
+        Check({outages_.begin()->first}, now_ms);
+        now_ms = std::max(now_ms, student.Next().value_or(0));
+        Due(now_ms);
+    }
+    return now_ms;
 }
 
 } // namespace judge

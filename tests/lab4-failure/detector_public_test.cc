@@ -8,56 +8,25 @@ namespace
 
 // ---- Part A ----
 
-// Applies each call to both the student's detector and the model.
-struct DetectorTwin {
-    DetectorTwin(Trial &trial, const detector_config &config)
-        : t(&trial), seen(trial, config), model(config)
-    {
-    }
-    void Asked(node_id node, uint64_t now_ms)
-    {
-        model.Asked(node, now_ms);
-        t->ExpectCode(DYN_OK, seen.Asked(node, now_ms), "detector_asked");
-    }
-    void Heard(node_id node, uint64_t now_ms)
-    {
-        model.Heard(node, now_ms);
-        t->ExpectCode(DYN_OK, seen.Heard(node, now_ms), "detector_heard");
-    }
-    void Check(const std::vector<node_id> &nodes, uint64_t now_ms)
-    {
-        ExpectDetector(*t, seen, &model, nodes, now_ms);
-    }
-    void Due(uint64_t now_ms, size_t capacity = 8)
-    {
-        ExpectDue(*t, &seen, &model, now_ms, capacity);
-    }
-
-    Trial *t;
-    StudentDetector seen;
-    DetectorModel model;
-};
-
 // If the timeout is too short, every slow reply diverts requests to the wrong
 // nodes. If it is too long, requests keep waiting for a dead node.
 GRADED_TEST(Detector, SuspectsWhoLeavesAQuestionOpen,
-            "A node is suspected once a request to it has been outstanding "
-            "for patience_ms, and stays suspected until a message arrives "
-            "from it.")
+            "A node is suspected once a request to it has timed out, and stays "
+            "suspected until a message arrives from it.")
 {
-    DetectorTwin twin(t, {100, 50, 400});
+    CheckedDetector detector(t, {100, 50, 400});
 
-    twin.Check({1}, 0);
-    twin.Asked(1, 1000);
+    detector.Check({1}, 0);
+    detector.Asked(1, 1000);
     for (const uint64_t now : {1000, 1099, 1100, 5000})
-        twin.Check({1}, now);
-    twin.Heard(1, 5001);
-    twin.Check({1}, 5001);
-    twin.Check({1}, 9000);
-    twin.Asked(1, 9000);
-    twin.Check({1}, 9099);
-    twin.Heard(1, 9099);
-    twin.Check({1}, 9200);
+        detector.Check({1}, now);
+    detector.Heard(1, 5001);
+    detector.Check({1}, 5001);
+    detector.Check({1}, 9000);
+    detector.Asked(1, 9000);
+    detector.Check({1}, 9099);
+    detector.Heard(1, 9099);
+    detector.Check({1}, 9200);
 }
 
 // A busy coordinator sends requests to a dead node constantly. If each request
@@ -66,36 +35,32 @@ GRADED_TEST(Detector, CountsTheOldestOpenQuestion,
             "The timeout is measured from the oldest outstanding request to "
             "a node. Later requests do not restart it.")
 {
-    DetectorTwin twin(t, {100, 50, 400});
+    CheckedDetector detector(t, {100, 50, 400});
 
-    for (uint64_t now = 0; now <= 90; now += 30)
-        twin.Asked(1, now);
-    twin.Check({1}, 99);
-    twin.Check({1}, 100);
-    twin.Asked(1, 120);
-    twin.Check({1}, 120);
-    twin.Check({1}, 160);
+    for (uint64_t now = 0; now <= 450; now += 90) {
+        detector.Asked(1, now);
+        detector.Check({1}, now);
+    }
 }
 
 GRADED_TEST(Detector, TellsNodesApart,
             "A message from one node does not affect whether any other node "
             "is suspected.")
 {
-    DetectorTwin twin(t, {100, 50, 400});
+    CheckedDetector detector(t, {100, 50, 400});
     const std::vector<node_id> all = {1, 2, 3, 4, 7};
 
-    twin.Asked(4, 0);
-    twin.Asked(2, 10);
-    twin.Asked(1, 20);
-    twin.Heard(2, 30);
-    twin.Heard(7, 40);
-    twin.Check(all, 99);
-    twin.Check(all, 100);
-    twin.Check(all, 120);
-    twin.Heard(4, 130);
-    twin.Asked(2, 140);
-    twin.Check(all, 141);
-    twin.Check(all, 240);
+    detector.Asked(4, 0);
+    detector.Asked(2, 10);
+    detector.Asked(1, 20);
+    detector.Heard(2, 30);
+    detector.Heard(7, 40);
+    detector.Check(all, 99);
+    detector.Check(all, 420);
+    detector.Heard(4, 430);
+    detector.Asked(2, 440);
+    detector.Check(all, 441);
+    detector.Check(all, 840);
 }
 
 // ---- Probes ----
@@ -103,116 +68,94 @@ GRADED_TEST(Detector, TellsNodesApart,
 // A rack that is down for a day must not be probed thousands of times a minute,
 // but its recovery must still be detected promptly.
 GRADED_TEST(DetectorProbes, ComeLessAndLessOften,
-            "The first probe is due probe_ms after the suspicion began. The "
-            "interval then doubles with each probe, up to probe_most_ms.")
+            "Probes become less frequent during a long outage, but are never "
+            "more than probe_most_ms apart.")
 {
-    DetectorTwin twin(t, {100, 50, 300});
+    CheckedDetector detector(t, {100, 50, 60000});
+    uint64_t now = 1000;
 
-    twin.Due(0);
-    twin.Asked(1, 1000);
-    twin.Due(1100);
-    twin.Due(1149);
-    for (const uint64_t now :
-         {1150, 1151, 1249, 1250, 1449, 1450, 1749, 1750, 2049, 2050, 2350}) {
-        twin.Check({1}, now);
-        twin.Due(now);
+    // Further requests do not restart the backoff.
+    for (int probes = 0; probes < 60; probes++) {
+        detector.Asked(1, now);
+        now = detector.Probe(1, now);
     }
-    // The interval is measured from when detector_due returns the node, not
-    // from when the probe became due.
-    twin.Due(2900);
-    twin.Due(2950);
-    twin.Due(3199);
-    twin.Due(3200);
+    // A node that was paused for a day does not catch up on missed probes.
+    (void)detector.Probe(20, now + 24 * 3600 * 1000);
 }
 
 GRADED_TEST(DetectorProbes, StayDueIfThereIsNoRoom,
-            "detector_due lists nodes in ascending order of ID, up to the "
-            "given capacity. Nodes that do not fit remain due.")
+            "detector_due lists no more nodes than the given capacity. Nodes "
+            "that do not fit remain due.")
 {
-    DetectorTwin twin(t, {100, 50, 400});
+    CheckedDetector detector(t, {100, 50, 400});
 
     for (const node_id node : {5, 2, 9, 1, 7})
-        twin.Asked(node, 0);
-    twin.Due(150, 2);
-    twin.Due(150, 2);
-    twin.Due(160, 2);
-    twin.Due(160, 2);
-    // The nodes that were probed first become due again before the node that
-    // was probed last.
-    twin.Due(255, 3);
-    twin.Due(400, 1);
-    twin.Due(400, 4);
+        detector.Asked(node, 0);
+    detector.Due(800, 2);
+    detector.Due(1200, 1);
 }
 
 GRADED_TEST(DetectorProbes, BeginAnewOnceTheNodeWasHeard,
-            "A node that has replied is no longer probed. If it stops "
-            "replying again, the backoff restarts from probe_ms.")
+            "A node that has replied is not probed. If it stops replying "
+            "again, the backoff restarts.")
 {
-    DetectorTwin twin(t, {100, 50, 400});
+    CheckedDetector detector(t, {100, 50, 60000});
 
-    twin.Asked(1, 0);
-    for (const uint64_t now : {150, 250, 450})
-        twin.Due(now);
-    twin.Heard(1, 460);
-    twin.Check({1}, 460);
-    twin.Due(2000);
-    twin.Asked(1, 2000);
-    for (const uint64_t now : {2149, 2150, 2249, 2250})
-        twin.Due(now);
-    // A node that is merely slow is not probed.
-    twin.Asked(2, 2300);
-    twin.Heard(2, 2399);
-    twin.Due(2600);
+    detector.Asked(1, 0);
+    const uint64_t now = detector.Probe(10, 0);
+    detector.Heard(1, now);
+    detector.Check({1}, now);
+    detector.Due(now + 60000);
+    detector.Asked(1, now + 60000);
+    (void)detector.Probe(3, now + 60000);
 }
 
 GRADED_TEST(DetectorProbes, AreToldBeforeTheyAreDue,
-            "detector_next reports the time of the earliest pending probe "
-            "across all nodes, even if that time has passed.")
+            "detector_next returns a time that is early enough for the probes "
+            "of all nodes.")
 {
-    DetectorTwin twin(t, {100, 50, 400});
+    CheckedDetector detector(t, {100, 50, 60000});
 
-    twin.Check({}, 0);
-    twin.Asked(3, 40);
-    twin.Check({}, 40);
-    twin.Asked(1, 20 + 40);
-    twin.Check({}, 60);
-    twin.Due(190);
-    twin.Check({}, 190);
-    twin.Heard(1, 195);
-    twin.Check({}, 195);
-    twin.Check({}, 5000);
-    twin.Heard(3, 5000);
-    twin.Check({}, 5000);
+    detector.Check({}, 0);
+    detector.Asked(2, 40);
+    const uint64_t now = detector.Probe(10, 40);
+    for (const node_id node : {1, 3}) {
+        detector.Asked(node, now);
+        detector.Check({}, now);
+        detector.Heard(node, now);
+    }
+    detector.Heard(2, now);
+    detector.Check({}, now);
 }
 
 GRADED_PROPERTY(Detector, IsRightAfterAnyHistory, 40,
                 "After any sequence of requests, replies and probes, the "
-                "detector suspects and probes the nodes that detector.h "
-                "specifies.")
+                "detector stays within the limits of detector.h.")
 {
     const uint32_t probe = static_cast<uint32_t>(t.Between(1, 40));
-    DetectorTwin twin(t, {static_cast<uint32_t>(t.Between(1, 60)), probe,
-                          probe + static_cast<uint32_t>(t.Choose(200))});
-    uint64_t now = t.Choose(1000);
-    const std::vector<node_id> nodes = {1, 2, 0, 1u << 31, UINT32_MAX};
+    CheckedDetector detector(t, {static_cast<uint32_t>(t.Between(1, 60)), probe,
+                                 probe + static_cast<uint32_t>(t.Choose(200))});
+    // A real clock counts from 1970, and does not fit in 32 bits.
+    uint64_t now = t.Choose(2) * 1700000000000;
+    const std::vector<node_id> nodes = {1, 2, 0, 257, 70000};
 
     for (uint64_t steps = t.Choose(40); steps > 0; steps--) {
         const node_id node = nodes[t.Choose(nodes.size())];
 
         switch (t.Choose(7) % 4) {
         case 0:
-            twin.Asked(node, now);
+            detector.Asked(node, now);
             break;
         case 1:
-            now += t.Choose(120);
+            now += t.Choose(200);
             break;
         case 2:
-            twin.Due(now, t.Between(1, 4));
+            detector.Due(now, t.Between(1, 4));
             break;
         default:
-            twin.Heard(node, now);
+            detector.Heard(node, now);
         }
-        twin.Check(nodes, now);
+        detector.Check(nodes, now);
     }
 }
 
@@ -231,16 +174,11 @@ GRADED_TEST(BadInput, DetectorRefusesWhatIsOutOfRange,
     for (const detector_config &config : bad)
         t.ExpectCode(DYN_EINVAL, StudentDetector::Refused(t, config),
                      "detector_open");
-    DetectorTwin twin(t, {1, 1, 1}), wide(t, {max_ms, max_ms, max_ms});
-    twin.Asked(1, 0);
-    t.ExpectCode(DYN_EINVAL, twin.seen.Due(10, 0, &nodes),
+    CheckedDetector detector(t, {1, 1, 1}), wide(t, {max_ms, max_ms, max_ms});
+    detector.Asked(1, 0);
+    t.ExpectCode(DYN_EINVAL, detector.student.Due(10, 0, &nodes),
                  "detector_due with a capacity of 0");
-    twin.Due(10);
-    wide.Asked(1, 1);
-    wide.Check({1}, max_ms);
-    wide.Check({1}, 1 + max_ms);
-    wide.Due(2 * max_ms);
-    wide.Due(2 * max_ms + 1);
+    detector.Due(10);
     ExpectDetectorNullsRefused(t);
 }
 

@@ -32,10 +32,7 @@ GRADED_WORLD(Gossip, BelievesNothing, 20, 0,
             bytes[at] = static_cast<char>(t.Choose(256));
         const std::optional<ViewModel> read = ViewModel::Read(bytes);
         const SentMessages sent = subject.SendView(2, bytes);
-        if (!read) {
-            subject.ExpectNothing(sent, "after receiving this invalid view: " +
-                                            ShowBytes(bytes));
-        } else {
+        if (read) {
             subject.view.Merge(*read);
             if (subject.view.Bytes() != bytes)
                 subject.ExpectView(sent, 2,

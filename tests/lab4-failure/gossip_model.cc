@@ -138,26 +138,30 @@ SentMessages GossipNode::RunRound(uint64_t times)
     return Gossip(node.Wait(times * setup.gossip_ms));
 }
 
-void GossipNode::ExpectNothing(const SentMessages &sent,
-                               const std::string &when)
+std::optional<std::string> GossipNode::ViewSentTo(node_id to,
+                                                  const SentMessages &sent)
 {
-    t->Expect(sent.empty(),
-              "the node sends neither \"view?\" nor \"view\" " + when,
-              ShowSent(sent));
+    for (auto at = sent.rbegin(); at != sent.rend(); ++at)
+        if (at->first == to && at->second.kind == MESSAGE_VIEW)
+            return at->second.view;
+    return std::nullopt;
+}
+
+void GossipNode::ExpectNoView(const SentMessages &sent, const std::string &when)
+{
+    for (const auto &[to, message] : sent)
+        if (message.kind == MESSAGE_VIEW)
+            t->Fail("the node does not send its view " + when,
+                    ShowSent({{to, message}}));
 }
 
 void GossipNode::ExpectView(const SentMessages &sent, node_id to,
                             const std::string &when)
 {
-    t->Expect(sent.size() == 1 && sent[0].first == to &&
-                  sent[0].second.kind == MESSAGE_VIEW,
-              "exactly one \"view\" is sent to node " + std::to_string(to) +
-                  " " + when,
-              ShowSent(sent));
-    if (sent[0].second.view != view.Bytes())
-        t->Fail("the message carries the sender's whole view, " +
-                    Show(view.All()),
-                "the message carries " + ShowView(sent[0].second.view));
+    if (ViewSentTo(to, sent) != view.Bytes())
+        t->Fail("node " + std::to_string(to) + " is sent the view " +
+                    Show(view.All()) + " " + when,
+                ShowSent(sent));
 }
 
 void GossipNode::ExpectStored(const std::string &when)
@@ -181,12 +185,14 @@ void GossipNode::ExpectReportsView(const std::string &when)
 
 std::string GossipNode::ReportedView()
 {
-    const SentMessages sent = Ask(self % setup.nodes + 1, "");
+    const node_id peer = self % setup.nodes + 1;
+    const SentMessages sent = Ask(peer, std::string(16, '\xff'));
+    const std::optional<std::string> reported = ViewSentTo(peer, sent);
 
-    t->Expect(sent.size() == 1 && sent[0].second.kind == MESSAGE_VIEW,
+    t->Expect(reported.has_value(),
               "the node replies to a \"view?\" with a different hash",
               ShowSent(sent));
-    return sent[0].second.view;
+    return *reported;
 }
 
 void GossipNode::ExpectSurvivesCrash(const std::string &revealed,

@@ -46,8 +46,12 @@ struct GossipNode {
     static SentMessages Gossip(const SentMessages &sent);
     static std::string ShowSent(const SentMessages &sent);
 
-    void ExpectNothing(const SentMessages &sent, const std::string &when);
-    // Checks that `sent` is a single "view" to node `to` that carries the
+    // Returns the last view that `sent` has for a node.
+    static std::optional<std::string> ViewSentTo(node_id to,
+                                                 const SentMessages &sent);
+
+    void ExpectNoView(const SentMessages &sent, const std::string &when);
+    // Checks that `sent` includes a "view" to node `to` that carries the
     // expected view.
     void ExpectView(const SentMessages &sent, node_id to,
                     const std::string &when);

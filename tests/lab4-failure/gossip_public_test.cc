@@ -24,9 +24,6 @@ GRADED_WORLD(Gossip, BeginsWithTheFirstMembers, 1, 0,
     for (const node_id self : {1, 3, 5}) {
         GossipNode subject(t, GossipStoreOf(5, 3), self);
 
-        t.Expect(subject.node.Stored().count(ViewStoreKey()) == 0,
-                 "gossip_open does not store the initial view",
-                 "the store has an entry under GOSSIP_VIEW_KEY");
         subject.ExpectReportsView("before any change");
         subject.node.Close();
     }
@@ -50,9 +47,8 @@ GRADED_WORLD(Gossip, KeepsWhatItIsTold, 1, 0,
     subject.ExpectReportsView("after a crash");
     subject.Joins(5);
     subject.Leaves(3);
-    subject.Joins(3, RING_WEIGHT_MAX + 1);
-    subject.ExpectStored("after three rejected commands");
-    subject.ExpectReportsView("after three rejected commands");
+    subject.ExpectStored("after two rejected commands");
+    subject.ExpectReportsView("after two rejected commands");
     subject.Joins(3, 2);
     subject.ExpectStored("after a join with weight 2");
     subject.ExpectReportsView("after a join with weight 2");
@@ -60,7 +56,7 @@ GRADED_WORLD(Gossip, KeepsWhatItIsTold, 1, 0,
 }
 
 GRADED_WORLD(Gossip, RefusesAStoreThatHoldsNoView, 1, 0,
-             "gossip_open returns DYN_ECORRUPT if the stored bytes are not a "
+             "gossip_open fails if the stored bytes are not a "
              "valid view.")
 {
     Setup setup = GossipStoreOf(4, 3);
@@ -81,73 +77,64 @@ GRADED_WORLD(Gossip, RefusesAStoreThatHoldsNoView, 1, 0,
         }
         stored[ViewStoreKey()] = bytes;
         const int code = CodeOfOpen(opened, stored);
-        t.Expect(code == DYN_ECORRUPT,
-                 "opening the node returns DYN_ECORRUPT when GOSSIP_VIEW_KEY "
+        t.Expect(code < 0,
+                 "opening the node fails when GOSSIP_VIEW_KEY "
                  "holds " +
                      ShowBytes(bytes),
                  CodeName(code));
     }
 }
 
-void ExpectSingleNodeSendsNothing(Trial &t)
+// Checks that the node sends "view?" to every other member and seed.
+void ExpectPeersAreChosen(Trial &t, GossipNode *subject)
 {
-    Setup setup = GossipStoreOf(1, 1);
+    const std::vector<node_id> members = subject->view.Members();
+    std::set<node_id> waiting(members.begin(), members.end());
 
-    setup.n = setup.r = setup.w = 1;
-    GossipNode subject(t, setup, 1);
-    subject.ExpectNothing(subject.RunRound(10),
-                          "if it is the only node in the cluster");
-    subject.node.Close();
+    for (node_id seed = 1; seed <= subject->setup.first; seed++)
+        waiting.insert(seed);
+    waiting.erase(subject->self);
+    for (int rounds = 0; rounds == 0 || (rounds < 2000 && !waiting.empty());
+         rounds += 5)
+        for (const auto &[to, message] : subject->RunRound(5)) {
+            t.Expect(to >= 1 && to <= subject->setup.nodes,
+                     "the node gossips only with nodes that exist",
+                     GossipNode::ShowSent({{to, message}}));
+            if (message.kind != MESSAGE_ASK_VIEW)
+                continue;
+            waiting.erase(to);
+            t.Expect(message.hash == HashOf(subject->view),
+                     "each \"view?\" carries the hash of the current view",
+                     "a different hash");
+        }
+    t.Expect(waiting.empty(),
+             "the node keeps sending \"view?\" to every other member and seed",
+             "in 2,000 rounds, it sent none to " +
+                 ShowNodes({waiting.begin(), waiting.end()}));
 }
 
-// A node that is never contacted may miss changes. If all nodes chose their
-// peers in a fixed order, they would contact the same node at the same time,
-// and changes would spread slowly.
+// If two nodes never gossip with each other, the failure of other nodes can
+// keep a change from spreading.
 GRADED_WORLD(Gossip, AsksAnyOtherMemberOrSeed, 1, 0,
-             "Every gossip_ms, a node sends the hash of its view to one "
-             "other node, chosen at random from the members and seeds.")
+             "A node keeps sending the hash of its view to the other members "
+             "and seeds, with at most three messages per round on average.")
 {
-    constexpr uint64_t kRounds = 2000;
-    ExpectSingleNodeSendsNothing(t);
-    GossipNode subject(t, GossipStoreOf(7, 4), 2);
-    std::map<node_id, uint64_t> asked;
-    uint64_t in_a_row = 0;
+    Setup alone = GossipStoreOf(1, 1);
 
+    alone.n = alone.r = alone.w = 1;
+    GossipNode only(t, alone, 1);
+    ExpectPeersAreChosen(t, &only);
+    only.node.Close();
+
+    GossipNode subject(t, GossipStoreOf(7, 4), 2);
     subject.Joins(6);
     subject.Leaves(3);
-    const SentMessages sent = subject.RunRound(kRounds);
-    t.Expect(sent.size() == kRounds,
-             "one \"view?\" is sent every gossip_ms, for a total of " +
-                 std::to_string(kRounds),
-             std::to_string(sent.size()) + " messages were sent");
-    for (size_t i = 0; i < sent.size(); i++) {
-        const auto &[to, message] = sent[i];
-
-        t.Expect(message.kind == MESSAGE_ASK_VIEW,
-                 "every message sent in a gossip round is a \"view?\"",
-                 GossipNode::ShowSent({sent[i]}));
-        if (message.hash != HashOf(subject.view))
-            t.Fail("the \"view?\" carries the result of view_hash for the "
-                   "node's view, " +
-                       Show(subject.view.All()),
-                   "a different hash of " +
-                       std::to_string(message.hash.size()) + " bytes");
-        asked[to]++;
-        in_a_row += i > 0 && sent[i - 1].first == to;
-    }
-    std::string seen;
-    bool fair = asked.size() == 4 && in_a_row > kRounds / 8;
-    // The tolerance is about five standard deviations.
-    for (const node_id node : {1, 3, 4, 6})
-        fair = fair && asked[node] > 400 && asked[node] < 600;
-    for (const auto &[node, times] : asked)
-        seen += "node " + std::to_string(node) + " was chosen " +
-                std::to_string(times) + " times, ";
-    t.Expect(fair,
-             "members 1, 4 and 6 and seed 3 are chosen uniformly at random: "
-             "about 500 times each, and often twice in a row",
-             seen + "and " + std::to_string(in_a_row) +
-                 " choices repeated the previous choice");
+    (void)subject.RunRound(100);
+    const SentMessages sent = subject.RunRound(100);
+    subject.ExpectNoView(sent, "unasked, 100 rounds after the last change");
+    t.Expect(sent.size() <= 300, "at most 300 messages in 100 rounds",
+             std::to_string(sent.size()));
+    ExpectPeersAreChosen(t, &subject);
     subject.node.Close();
 }
 
@@ -161,13 +148,9 @@ GRADED_WORLD(Gossip, AnswersWhoHasAnotherHash, 1, 0,
         const std::string hash = HashOf(subject.view);
         std::string other = hash;
 
-        subject.ExpectNothing(subject.Ask(4, hash), "when the hashes match");
+        subject.ExpectNoView(subject.Ask(4, hash), "when the hashes match");
         other[15] = static_cast<char>(other[15] ^ 1);
         subject.ExpectView(subject.Ask(4, other), 4, "when the hashes differ");
-        subject.ExpectView(subject.Ask(3, hash.substr(0, 15)), 3,
-                           "when the hash has the wrong size");
-        subject.ExpectView(subject.Ask(3, hash + '\0'), 3,
-                           "when the hash has a trailing byte");
         subject.Joins(4);
     }
     subject.node.Close();
@@ -175,18 +158,17 @@ GRADED_WORLD(Gossip, AnswersWhoHasAnotherHash, 1, 0,
 
 GRADED_WORLD(Gossip, MergesWhatItHears, 1, 0,
              "A node merges each \"view\" that it receives into its own view "
-             "and stores the result. It replies only if the result contains "
+             "and stores the result. It replies if the result contains "
              "changes that the message lacked.")
 {
     GossipNode subject(t, GossipStoreOf(6, 4), 2);
     ViewModel theirs = subject.view;
 
-    subject.ExpectNothing(subject.SendView(1, theirs.Bytes()),
-                          "after receiving an identical view");
+    subject.ExpectNoView(subject.SendView(1, theirs.Bytes()),
+                         "after receiving an identical view");
     (void)theirs.Join(1, 5, 1);
     subject.view.Merge(theirs);
-    subject.ExpectNothing(subject.SendView(1, theirs.Bytes()),
-                          "after receiving a strict superset of its own view");
+    (void)subject.SendView(1, theirs.Bytes());
     subject.ExpectStored("after receiving a view with new changes");
     subject.ExpectReportsView("after receiving a view with new changes");
 
@@ -275,8 +257,7 @@ GRADED_WORLD(
     for (node_id who = 4; who <= 8; who++)
         (void)theirs.Join(1, who, 20);
     subject.view.Merge(theirs);
-    subject.ExpectNothing(subject.SendView(1, theirs.Bytes()),
-                          "after receiving a strict superset of its own view");
+    (void)subject.SendView(1, theirs.Bytes());
     t.Expect(
         CountHandoffs(&subject, keys, 4) > 0,
         "within 10 * handoff_ms of learning that nodes 4 to 8 have joined, "
@@ -287,8 +268,8 @@ GRADED_WORLD(
 }
 
 GRADED_WORLD(Gossip, DropsWhatIsNoView, 1, 0,
-             "A \"view\" that cannot be decoded changes nothing and gets no "
-             "reply.")
+             "A \"view\" that cannot be decoded, or a hash of the wrong "
+             "length, changes nothing.")
 {
     GossipNode subject(t, GossipStoreOf(5, 4), 2);
     ViewModel theirs = subject.view;
@@ -300,9 +281,9 @@ GRADED_WORLD(Gossip, DropsWhatIsNoView, 1, 0,
     for (const std::string &bytes :
          {std::string(), valid.substr(0, valid.size() - 1), valid + '\0',
           BigEndian(6, 4) + valid.substr(4), valid.substr(0, 4)})
-        subject.ExpectNothing(subject.SendView(3, bytes),
-                              "after receiving this invalid view: " +
-                                  ShowBytes(bytes));
+        (void)subject.SendView(3, bytes);
+    for (const size_t size : {0, 15, 17})
+        (void)subject.Ask(3, (HashOf(subject.view) + '\0').substr(0, size));
     subject.ExpectStored("after receiving invalid views");
     subject.ExpectReportsView("after receiving invalid views");
     subject.node.Close();
@@ -324,9 +305,12 @@ GRADED_WORLD(Gossip, TellsOnlyWhatItKeeps, 1, 0,
         (void)theirs.Join(1, 5, 1);
         subject.node.FailAfter(effects);
         const SentMessages sent = subject.SendView(1, theirs.Bytes());
-        replied = !sent.empty();
-        subject.ExpectSurvivesCrash(replied ? sent[0].second.view : "",
-                                    "it sends that view");
+        std::string revealed;
+        for (const auto &[to, message] : sent)
+            if (message.kind == MESSAGE_VIEW)
+                revealed = message.view;
+        replied = !revealed.empty();
+        subject.ExpectSurvivesCrash(revealed, "it sends that view");
         if (replied) {
             subject.view.Merge(theirs);
             subject.ExpectReportsView(
@@ -361,10 +345,7 @@ void ExpectViewIsMerged(Trial &t, GossipNode *subject, const ViewModel &theirs)
     const SentMessages all = subject->node.Tell(from, message),
                        sent = GossipNode::Gossip(all);
     subject->view.Merge(theirs);
-    if (subject->view.Bytes() == message.view)
-        subject->ExpectNothing(sent, "after receiving a view that has all of "
-                                     "the node's changes");
-    else
+    if (subject->view.Bytes() != message.view)
         subject->ExpectView(sent, from,
                             "in reply to a view that lacks a change");
     const bool changed = subject->view.Bytes() != before;
@@ -378,30 +359,6 @@ void ExpectViewIsMerged(Trial &t, GossipNode *subject, const ViewModel &theirs)
              changed ? "the node did not start to switch rings"
                      : "the node started to switch rings");
     t.Guards(Harm::None);
-}
-
-// Checks that the node gossips with exactly the members and the seeds.
-void ExpectPeersAreChosen(Trial &t, GossipNode *subject)
-{
-    const std::vector<node_id> members = subject->view.Members();
-    const std::string hash = HashOf(subject->view);
-    std::set<node_id> peers(members.begin(), members.end()), chosen;
-
-    for (node_id seed = 1; seed <= subject->setup.first; seed++)
-        peers.insert(seed);
-    peers.erase(subject->self);
-    // The chance of missing one of four peers in 80 rounds is below 1e-9.
-    for (int round = 0; round < 80 && (round < 10 || chosen != peers); round++)
-        for (const auto &[to, message] : subject->RunRound(1)) {
-            chosen.insert(to);
-            t.Expect(message.hash == hash,
-                     "each \"view?\" carries the hash of the current view",
-                     "a different hash");
-        }
-    t.Expect(chosen == peers,
-             "the node gossips with the members and seeds other than itself: " +
-                 ShowNodes({peers.begin(), peers.end()}),
-             ShowNodes({chosen.begin(), chosen.end()}));
 }
 
 // A change must be stored even if the members stay the same. It may determine a
@@ -445,7 +402,7 @@ GRADED_WORLD(Gossip, StoresEveryChange, 12, 0,
         subject.ExpectReportsView("after the last step");
         if (subject.view.Bytes() != initial)
             subject.ExpectStored("after the last step");
-        subject.ExpectNothing(
+        subject.ExpectNoView(
             subject.Ask(subject.self % 5 + 1, HashOf(subject.view)),
             "when the hashes match");
     }

@@ -1,14 +1,74 @@
-// handoff_model.h: reference model for handoff.h.
+// handoff_model.h: a single node that holds hints, with the test acting as the
+// owners. The guarantees of handoff.h are checked after every event.
 #pragma once
 
-#include "harness/api/graded_test.h"
+#include "harness/world/monitors/version_set.h"
+#include "harness/world/single_node.h"
+#include "lab4-failure/store_model.h"
+
+#include <deque>
+#include <set>
 
 namespace judge
 {
 
-// Sends a single node a random sequence of hints and acknowledgements,
-// interleaved with handoff rounds and crashes. After each step, checks the
-// node's hints, its actor ID and the messages that it sent.
-void ExpectHandoffMatchesModel(Trial &t);
+class HintHolder
+{
+  public:
+    using Hint = std::pair<node_id, std::string>; // the owner and the key
+    using Handoff = SentMessages::value_type;
+
+    // The node is not an owner of the key "x".
+    explicit HintHolder(Trial &t, uint32_t disk = 1, uint64_t generation = 0);
+
+    // Sends the node a "hint".
+    void Keep(const Hint &hint, const std::string &set);
+    // Sends the node a hint for each of the keys key1, key2, and so on.
+    void KeepMany(node_id owner, size_t count, const std::string &set);
+    // Makes the node coordinate a put as a fallback node.
+    void Put(const Hint &hint);
+    // Runs a round, just after hearing from every owner that is not `down`.
+    void RunRound();
+    // Runs rounds until the node sends the hint as it is currently stored.
+    // Acknowledges the other hints only if they seem to hold it up.
+    Handoff AwaitHandoff(const Hint &hint);
+    void Acknowledge(Handoff handoff);
+    // Acknowledges hints until only `ignored` and those for `down` remain.
+    void ExpectDelivered(const Hint &ignored = {});
+    // Checks that the reply to "versions?" is the merge of the key's hints.
+    void ExpectReported(const std::string &key);
+    SentMessages Tell(node_id from, const OwnedMessage &message);
+    // Cuts the power in the next handler, and then restarts the node.
+    void CrashAfter(size_t effects);
+    void Restart();
+    node_id ActorId() const;
+
+    const NodeSetup setup;
+    const std::vector<node_id> owners; // of "x", in ascending order
+    SingleNode node;
+    std::set<node_id> down;
+    SentMessages history; // all hints that the node has sent
+
+  private:
+    OwnedMessage AskVersions(const std::string &key);
+    stores::SetRef Decode(const std::string &set);
+    stores::SetRef Stored(const Hint &hint);
+    void Observe(const SentMessages &sent);
+    void CheckStore();
+    void CheckForgotten(const Hint &hint, const stores::VersionSet &old);
+
+    Trial &t_;
+    stores::SetDecoder decoder_{"", true};
+    // The node's state before the current event.
+    std::map<Hint, std::string> hints_;
+    uint64_t generation_;
+    std::map<Hint, stores::SetRef> acknowledged_;
+    std::deque<Handoff> unanswered_;       // sent in this round
+    std::map<node_id, size_t> sent_count_; // in this round
+    size_t reply_count_ = 0;               // in this round
+    std::set<node_id> asked_, suspected_;
+    uint64_t operation_ = 0;
+    bool crashes_ = false;
+};
 
 } // namespace judge

@@ -44,15 +44,21 @@ std::string TruncatedSet()
 void ExpectRejected(Trial &t, SingleNode *node, const OwnedMessage &message,
                     const std::string &reason)
 {
-    const Entries before = node->Stored();
+    const auto held = [&] {
+        return node
+            ->Ask(kNonMember, MessageOf(MESSAGE_ASK_VERSIONS, 1, message.key),
+                  "the node replies to \"versions?\"")
+            .versions;
+    };
+    const std::string before = held();
     const SentMessages sent = node->Tell(kNonMember, message);
     const std::string what = DescribeMessage(message) + ", because " + reason;
 
     t.Guards(reason == kTooLarge ? Harm::LostWrite : Harm::None);
     t.Expect(sent.empty(), "the node does not reply to " + what,
              DescribeSent(sent));
-    t.Expect(node->Stored() == before, "the node stores nothing for " + what,
-             "the store has changed");
+    t.Expect(held() == before, "the node stores nothing for " + what,
+             "its versions of the key have changed");
     t.Guards(Harm::None);
 }
 
@@ -97,14 +103,11 @@ GRADED_WORLD(Hint, IsAcknowledgedOnlyIfStored, 0, 0,
     // A put applies to the hints too, so its result is too large.
     OwnedMessage put = MessageOf(MESSAGE_STAND_IN, 1, "x");
     put.owner = owner;
-    const SentMessages sent = node.Tell(kNonMember, put);
-    t.Expect(sent.size() == 1 && sent[0].second.kind == MESSAGE_FORWARDED,
-             std::string("the node replies to \"stand in\" and sends nothing "
-                         "else, because ") +
-                 kTooLarge,
-             DescribeSent(sent));
-    t.ExpectCode(DYN_ERANGE, sent[0].second.code,
-                 "a \"stand in\" whose result is too large");
+    const OwnedMessage reply =
+        node.Ask(kNonMember, put, "the node replies to \"stand in\"");
+    t.Expect(reply.kind == MESSAGE_FORWARDED && reply.code != DYN_OK,
+             std::string("the node rejects \"stand in\", because ") + kTooLarge,
+             DescribeMessage(reply) + " with " + CodeName(reply.code));
     node.Close();
 }
 

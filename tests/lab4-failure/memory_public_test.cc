@@ -22,26 +22,25 @@ GRADED_TEST(
     const detector_config config = {100, 50, 400};
 
     for (const node_id others : {0, 1, 4, 8, 16, 24, 32}) {
-        StudentDetector seen(t, config);
-        DetectorModel model(config);
+        CheckedDetector detector(t, config);
         std::vector<node_id> nodes = {77};
 
         for (node_id node = 100; node < 100 + others; node++) {
             nodes.push_back(node);
-            model.Asked(node, node);
-            t.ExpectCode(DYN_OK, seen.Asked(node, node), "detector_asked");
+            detector.Asked(node, node);
         }
         ExpectHandlesAllocationFailures(
-            t, "detector_asked", [&] { return seen.Asked(77, 400); },
-            [&] { ExpectDetector(t, seen, &model, nodes, 400); });
-        model.Asked(77, 400);
-        ExpectDetector(t, seen, &model, nodes, 600);
-        ExpectDue(t, &seen, &model, 600, 64);
+            t, "detector_asked",
+            [&] { return detector.student.Asked(77, 600); },
+            [&] { detector.Check(nodes, 600); });
+        detector.Asked(77, 600);
+        detector.Due(1400, 64);
         ExpectHandlesAllocationFailures(
-            t, "detector_heard", [&] { return seen.Heard(77, 600); },
-            [&] { ExpectDetector(t, seen, &model, nodes, 600); });
-        model.Heard(77, 600);
-        ExpectDetector(t, seen, &model, nodes, 700);
+            t, "detector_heard",
+            [&] { return detector.student.Heard(77, 1400); },
+            [&] { detector.Check(nodes, 1400); });
+        detector.Heard(77, 1400);
+        detector.Check(nodes, 1500);
     }
     ExpectHandlesAllocationFailures(
         t, "detector_open", [&] { return StudentDetector::Refused(t, config); },
@@ -61,7 +60,8 @@ OwnedMessage HintOf(node_id owner, const SetModel &set)
 // Catches a node that ignores an error and acts on an incomplete result.
 GRADED_TEST(HandoffMemory, LosesNoHint,
             "A node that runs out of memory may ignore a message. It never "
-            "loses a hinted version or reuses its actor ID.")
+            "loses a hinted version, and never reuses an actor ID, even if it "
+            "has run out of generations.")
 {
     const Setup setup = SloppyStoreOf(5, 3, 2, 2);
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
@@ -110,8 +110,9 @@ GRADED_TEST(HandoffMemory, LosesNoHint,
     deliver(put, Harm::LostWrite, [&] {
         const bool is_sent =
             std::any_of(sent.begin(), sent.end(), [](const auto &one) {
-                return one.second.kind != MESSAGE_FORWARDED ||
-                       one.second.code == DYN_OK;
+                return one.second.kind == MESSAGE_FORWARDED
+                           ? one.second.code == DYN_OK
+                           : one.second.operation >> 63 == 0;
             });
         const std::vector<DottedValue> versions = VersionsOf(t, hint());
 
@@ -125,13 +126,33 @@ GRADED_TEST(HandoffMemory, LosesNoHint,
                  "the hint is " + SetText(Slice(hint())) +
                      ", and the node sent " + DescribeSent(sent));
     });
-    deliver(MessageOf(MESSAGE_MERGED, HandoffNumber(own.Bytes()), "x"),
-            Harm::LostWrite, [&] {
-                t.Expect(!hint().empty() || RetiredActorIds(node.Stored()) > 0,
-                         "the node either keeps a hint that contains its actor "
-                         "ID, or retires that ID",
-                         "the node deleted the hint and kept its actor ID");
-            });
+    // AwaitReply runs handoff rounds, in which the owners reply.
+    const auto expect_no_reuse = [&](uint64_t before) {
+        const uint64_t after = StoredGeneration(node.Stored());
+
+        t.Guards(Harm::LostWrite);
+        t.Expect(after < HANDOFF_NAMES && (!hint().empty() || after > before),
+                 "the node either keeps the hint that contains its counter, or "
+                 "stores a generation above " +
+                     std::to_string(before) + " and below HANDOFF_NAMES",
+                 "the hint is " + SetText(Slice(hint())) +
+                     ", and the generation is " + std::to_string(after));
+        t.Guards(Harm::None);
+    };
+    FailEachAllocation(
+        t, [&] { (void)node.AwaitReply(); },
+        [&] {
+            expect_no_reuse(0);
+            node.Reopen(original);
+        });
+    const node_id last = HANDOFF_NAMES - 1;
+    Entries exhausted = original;
+
+    exhausted[{static_cast<char>(NAME_KEY)}] = BigEndian(last, 4);
+    node.Reopen(exhausted);
+    (void)node.Deliver(other, HintOf(owner, SetModel::Of(last << 10 | self)));
+    (void)node.AwaitReply();
+    expect_no_reuse(last);
     node.Close();
 }
 
@@ -464,7 +485,8 @@ void ExpectViewSurvivesAllocationFailures(Trial &t)
     const Entries original = node.Stored();
     const ViewModel before = FirstView(setup);
     ViewModel joined = before, left = before;
-    OwnedMessage view = MessageOf(MESSAGE_VIEW);
+    OwnedMessage view = MessageOf(MESSAGE_VIEW),
+                 ask = MessageOf(MESSAGE_ASK_VIEW);
     StudentProgram::Served served;
     const auto attempt = [&](const ViewModel &after,
                              const std::function<void()> &action) {
@@ -475,20 +497,17 @@ void ExpectViewSurvivesAllocationFailures(Trial &t)
             const bool changed = served.replied ? served.replied == DYN_OK
                                                 : stored != before.Bytes();
             const ViewModel &expected = changed ? after : before;
-            const SentMessages sent =
-                node.Deliver(2, MessageOf(MESSAGE_ASK_VIEW)).sent;
+            const SentMessages sent = node.Deliver(2, ask).sent;
 
             t.Expect(stored == expected.Bytes(),
                      "the stored view is " + Show(expected.All()),
                      ShowView(stored));
             for (const auto &[to, reply] : served.sent)
-                t.Expect(reply.kind != MESSAGE_VIEW ||
-                             (changed && reply.view == stored),
-                         "the node replies to a \"view\" only after it has "
-                         "stored the merged view",
+                t.Expect(reply.kind != MESSAGE_VIEW || reply.view == stored,
+                         "the node sends only a view that it has stored",
                          "the stored view is " + ShowView(stored) +
                              ", and the reply has " + ShowView(reply.view));
-            t.Expect(sent.size() == 1 && sent[0].second.view == stored,
+            t.Expect(GossipNode::ViewSentTo(2, sent) == stored,
                      "the node replies to \"view?\" with its stored view, " +
                          ShowView(stored),
                      GossipNode::ShowSent(sent));
@@ -496,6 +515,7 @@ void ExpectViewSurvivesAllocationFailures(Trial &t)
         });
     };
 
+    ask.hash.resize(16);
     (void)joined.Join(1, 5, 2);
     (void)left.Leave(1, 4);
     view.view = joined.Bytes();

@@ -61,8 +61,8 @@ class TargetRules
     std::set<node_id> healthy_;
 };
 
-} // namespace
-
+// Finds the only targets that satisfy all rules, by trying every node for every
+// owner.
 std::vector<target> TargetsOf(const std::vector<node_id> &list,
                               const std::vector<bool> &suspected, size_t n)
 {
@@ -76,6 +76,8 @@ std::vector<target> TargetsOf(const std::vector<node_id> &list,
     }
     return targets;
 }
+
+} // namespace
 
 void ExpectTargets(Trial &t, const std::vector<node_id> &list,
                    const std::vector<bool> &suspected, size_t n)

@@ -6,10 +6,6 @@
 namespace judge
 {
 
-// Finds the only targets that satisfy all rules, by trying every node for every
-// owner.
-std::vector<target> TargetsOf(const std::vector<node_id> &list,
-                              const std::vector<bool> &suspected, size_t n);
 // Calls the student's sloppy_targets and checks the result against sloppy.h.
 void ExpectTargets(Trial &t, const std::vector<node_id> &list,
                    const std::vector<bool> &suspected, size_t n);

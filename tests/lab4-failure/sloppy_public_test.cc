@@ -136,8 +136,7 @@ GRADED_WORLD(StandIn, CountsItself, 1, 0,
 GRADED_WORLD(
     StandIn, IsRepairedByAHint, 1, 0,
     "If a fallback node lacks versions that other nodes have, read repair "
-    "sends it those versions as a hint for the owner. If the fallback node "
-    "does not reply, the coordinator starts to suspect it.")
+    "sends it those versions as a hint for the owner.")
 {
     const Setup setup = HintlessStoreOf(6, 3, 2, 1);
     Setup full_list = setup;
@@ -158,7 +157,8 @@ GRADED_WORLD(
             const auto [to, message] = sent[i];
             OwnedMessage versions = message;
 
-            if (message.kind == MESSAGE_MERGE || message.kind == MESSAGE_HINT)
+            if (to == stand_in &&
+                (message.kind == MESSAGE_MERGE || message.kind == MESSAGE_HINT))
                 repairs.push_back({to, message});
             if (message.kind != MESSAGE_ASK_VERSIONS)
                 continue;
@@ -171,45 +171,29 @@ GRADED_WORLD(
             sent.insert(sent.end(), more.begin(), more.end());
         }
     };
-    // Repeats the get until the condition holds, because the time until a node
-    // is suspected depends on the student's detector.
-    const auto get_until = [&](auto condition) {
-        for (int tries = 0; tries < 10 && (tries == 0 || !condition());
-             tries++) {
-            asked.clear();
-            repairs.clear();
-            answer(lone.Get("x"));
-            for (int waits = 0; waits < 4; waits++)
-                answer(lone.Wait(setup.retry_ms)); // no further replies arrive
-        }
-        return condition();
-    };
 
-    t.Expect(get_until([&] {
-                 return asked.count(stand_in) > 0 && asked.count(gone) == 0;
-             }),
+    // The time until a node is suspected depends on the student's detector.
+    for (int tries = 0; tries < 10 && repairs.empty(); tries++) {
+        answer(lone.Get("x"));
+        for (int waits = 0; waits < 4; waits++)
+            answer(lone.Wait(setup.retry_ms));
+    }
+    t.Expect(asked.count(stand_in) > 0,
              "node " + std::to_string(stand_in) +
                  " is contacted as the fallback node for node " +
                  std::to_string(gone) + ", which does not reply",
-             "the fallback node was not contacted, or the unresponsive node "
-             "was still being contacted");
-    const std::string rule =
-        "node " + std::to_string(stand_in) + " is sent a \"hint\" for node " +
-        std::to_string(gone) + ", and no other read repair is sent";
+             "the fallback node was not contacted");
+    const std::string rule = "node " + std::to_string(stand_in) +
+                             " is sent a \"hint\" for node " +
+                             std::to_string(gone);
     t.Expect(!repairs.empty(), rule, "no read repair was sent");
     for (const auto &[to, message] : repairs) {
-        t.Expect(to == stand_in && message.kind == MESSAGE_HINT &&
-                     message.owner == gone,
-                 rule,
+        t.Expect(message.kind == MESSAGE_HINT && message.owner == gone, rule,
                  std::string("\"") + message_label(message.kind) +
                      "\" to node " + std::to_string(to) + ", owner " +
                      std::to_string(message.owner));
         ExpectSet(t, message.versions, set, "the set in the \"hint\"");
     }
-    t.Expect(get_until([&] { return asked.count(stand_in) == 0; }),
-             "node " + std::to_string(stand_in) +
-                 " is no longer contacted, because it does not reply to hints",
-             "the node is still being contacted");
     lone.Close();
 }
 

@@ -9,7 +9,6 @@
 
 extern "C" {
 #include "dynamo/handoff.h"
-#include "dynamo/hash.h"
 #include "wire/wire.h"
 }
 
@@ -234,7 +233,7 @@ std::string StoredHint(const Entries &stored, node_id owner,
     return at == stored.end() ? "" : at->second;
 }
 
-uint64_t RetiredActorIds(const Entries &stored)
+uint64_t StoredGeneration(const Entries &stored)
 {
     const auto at = stored.find(std::string(1, static_cast<char>(NAME_KEY)));
 
@@ -320,14 +319,6 @@ void ExpectHintsDelivered(World *world, const Setup &setup, uint64_t ms)
         }
         world->Quiet(50);
     }
-}
-
-uint64_t HandoffNumber(const std::string &set)
-{
-    const Digest hash = Md5(set);
-
-    return FromBigEndian({reinterpret_cast<const char *>(hash.data()), 8}) |
-           uint64_t{1} << 63;
 }
 
 // ---- Runs ----

@@ -77,13 +77,11 @@ std::string DescribeSent(const SentMessages &sent);
 std::string StoredHint(const Entries &stored, node_id owner,
                        const std::string &key);
 // Returns the number that is stored under NAME_KEY, or 0 if there is none.
-uint64_t RetiredActorIds(const Entries &stored);
+uint64_t StoredGeneration(const Entries &stored);
 Finding NoHintsRemain(const World &world);
 // Runs the simulation until no node has any hints. Fails the test if that takes
 // longer than `ms`.
 void ExpectHintsDelivered(World *world, const Setup &setup, uint64_t ms);
-// Returns the operation number that handoff.h specifies for handing off a set.
-uint64_t HandoffNumber(const std::string &set);
 
 // ---- Runs ----
 

@@ -1,6 +1,7 @@
 #include "lab4-failure/student_detector.h"
 
 #include "harness/api/common_checks.h"
+#include "harness/api/contract_checks.h"
 #include "harness/host/host_reply.h"
 
 #include <nlohmann/json.hpp>
@@ -82,22 +83,14 @@ int StudentDetector::Due(uint64_t now_ms, size_t capacity,
     const int code = AnswerCode(answer, 0);
     const uint64_t count = AnswerUint(answer, 1);
     const std::vector<node_id> listed = AnswerNodes(answer, 2);
-    const bool tidy = AnswerBool(answer, 3);
+    const bool untouched = AnswerBool(answer, 3);
 
     t_->Host().Answered(code == DYN_OK ? ShowNodes(listed) : CodeText(code));
     t_->Expect(count <= capacity,
                "*count does not exceed the capacity, which is " +
                    std::to_string(capacity),
                std::to_string(count));
-    t_->Expect(
-        tidy,
-        code == DYN_OK
-            ? "detector_due sets *count and writes nothing past the last node "
-              "that it lists"
-            : "a call that fails leaves its output parameters unchanged",
-        code == DYN_OK
-            ? "detector_due did not set *count, or wrote past the last node"
-            : "detector_due modified nodes[] or *count");
+    ExpectUntouched(*t_, code, untouched, "detector_due");
     if (code == DYN_OK)
         *nodes = listed;
     return code;

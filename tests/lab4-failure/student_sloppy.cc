@@ -41,15 +41,11 @@ int SloppyTargets(Trial &t, const std::vector<node_id> &list,
         "sloppy_targets", json::array({list, flags, list.size(), n, null}));
     const int code = AnswerCode(answer, 0);
     const std::vector<uint32_t> numbers = AnswerNodes(answer, 1);
-    const bool tidy = AnswerBool(answer, 2);
     std::vector<target> found;
 
     for (size_t i = 0; i + 1 < numbers.size(); i += 2)
         found.push_back({numbers[i], numbers[i + 1]});
     t.Host().Answered(code == DYN_OK ? ShowTargets(found) : CodeText(code));
-    t.Expect(code == DYN_OK || tidy,
-             "a call that fails leaves its output parameters unchanged",
-             "sloppy_targets modified targets[]");
     t.Expect(code != DYN_OK || found.size() == n,
              std::to_string(n) + " targets", std::to_string(found.size()));
     if (code == DYN_OK)

@@ -6,6 +6,7 @@
 #include "harness/host/host_reply.h"
 #include "lab4-failure/student_detector.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 namespace judge
@@ -176,10 +177,6 @@ uint64_t StudentView::ListChanges(uint64_t capacity, Changes *changes) const
                             word(i + 3), word(i + 4)});
     t_->Host().Answered(std::to_string(count) +
                         (capacity > 0 ? ", " + Show(*changes) : ""));
-    t_->Expect(
-        AnswerBool(answer, 2),
-        "view_changes writes nothing past the last change that it stores",
-        "view_changes modified later elements of the array");
     return count;
 }
 
@@ -195,10 +192,6 @@ uint64_t StudentView::ListMembers(uint64_t capacity,
     *nodes = AnswerNodes(answer, 1);
     t_->Host().Answered(std::to_string(count) +
                         (capacity > 0 ? ", " + ShowNodes(*nodes) : ""));
-    t_->Expect(
-        AnswerBool(answer, 2),
-        "view_members writes nothing past the last member that it stores",
-        "view_members modified later elements of the array");
     return count;
 }
 
@@ -222,6 +215,7 @@ std::vector<node_id> StudentView::AllMembers(size_t count) const
 
     t_->Expect(seen <= count + 4, std::to_string(count) + " members",
                std::to_string(seen));
+    std::sort(nodes.begin(), nodes.end());
     return nodes;
 }
 

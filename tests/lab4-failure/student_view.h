@@ -71,8 +71,8 @@ class StudentView : public StudentObject
     // entries.
     uint64_t ListChanges(uint64_t capacity, Changes *changes) const;
     uint64_t ListMembers(uint64_t capacity, std::vector<node_id> *nodes) const;
-    // These methods return all entries. `count` is the expected number of
-    // entries.
+    // These methods return all entries, sorting the members. `count` is the
+    // expected number of entries.
     Changes AllChanges(size_t count) const;
     std::vector<node_id> AllMembers(size_t count) const;
 

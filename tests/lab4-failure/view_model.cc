@@ -234,15 +234,23 @@ ViewTwin::ViewTwin(Trial &trial, const Changes &changes)
 {
 }
 
+// If the stamps have run out, any error will do.
+static void ExpectChangeCode(Trial &t, int expected, int seen, const char *of)
+{
+    if (expected != DYN_ERANGE || seen == DYN_OK)
+        t.ExpectCode(expected, seen, of);
+}
+
 void ViewTwin::Join(node_id by, node_id node, uint32_t weight)
 {
-    t->ExpectCode(model.Join(by, node, weight), view.Join(by, node, weight),
-                  "view_join");
+    ExpectChangeCode(*t, model.Join(by, node, weight),
+                     view.Join(by, node, weight), "view_join");
 }
 
 void ViewTwin::Leave(node_id by, node_id node)
 {
-    t->ExpectCode(model.Leave(by, node), view.Leave(by, node), "view_leave");
+    ExpectChangeCode(*t, model.Leave(by, node), view.Leave(by, node),
+                     "view_leave");
 }
 
 void ViewTwin::Merge(const ViewTwin &from)

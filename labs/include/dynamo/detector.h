@@ -1,23 +1,8 @@
 /* detector.h: a local, timeout-based failure detector (section 4.8.3). You
  * implement these functions in detector.c (lab 4, part A).
  *
- * A node detects failures from its own traffic and does not consult other
- * nodes. It suspects a peer that leaves a request unanswered for too long, and
- * stops suspecting the peer as soon as any message arrives from it. Suspected
- * peers are probed with exponential backoff. A peer that stays down therefore
- * causes very little traffic, yet its recovery is still detected.
- *
- * These functions work on in-memory data only. Times come from this node's
- * clock (env_now_ms). They are below 2^63 ms and never decrease from one call
- * to the next.
- *
- * Ownership: the caller must close every detector that it opens. Pointer
- * arguments are borrowed only for the duration of the call.
- *
- * Errors: see err.h. NULL pointers are checked first and rejected with
- * DYN_EINVAL, or with false if the function returns a bool. Only detector_close
- * accepts NULL. Any function that returns an error code may return
- * DYN_ENOMEM. */
+ * Times come from this node's clock (env_now_ms), and never decrease from one
+ * call to the next. Pointer arguments are borrowed only during the call. */
 #ifndef DYNAMO_DETECTOR_H
 #define DYNAMO_DETECTOR_H
 
@@ -33,13 +18,9 @@ struct detector; /* defined by your implementation */
 
 /* All values are in milliseconds, in the range 1 .. DETECTOR_MS_MAX. */
 struct detector_config {
-    /* The timeout: how long a request may go unanswered before the node is
-     * suspected. */
-    uint32_t patience_ms;
-    /* The delay from the start of the suspicion to the first probe. */
-    uint32_t probe_ms;
-    /* The maximum interval between two probes; at least probe_ms. */
-    uint32_t probe_most_ms;
+    uint32_t patience_ms;   /* the timeout for a request */
+    uint32_t probe_ms;      /* the initial interval between probes */
+    uint32_t probe_most_ms; /* the maximum interval; at least probe_ms */
 };
 
 enum {
@@ -48,55 +29,56 @@ enum {
     DETECTOR_PATIENCE_MOST = 4,
 };
 
-/* Creates a detector with no suspected nodes and stores it in *detector. The
- * caller must close it.
- * DYN_EINVAL: a setting is out of range. */
+/* Creates a detector with no suspected nodes. The caller must close it. */
 int detector_open(struct detector **detector,
                   const struct detector_config *config);
 
 /* Frees the detector. NULL is allowed. */
 void detector_close(struct detector *detector);
 
-/* Records that a node is being sent a request that requires a reply. If a
- * request to that node is already outstanding, the timeout still runs from the
- * earlier request. */
+/* Records that a node is being sent a request that requires a reply. */
 int detector_asked(struct detector *detector, node_id node, uint64_t now_ms);
 
 /* Records that a message arrived from a node, whether or not it is a reply.
- * Afterwards, no request to that node is outstanding. It is not an error to
- * call this function when no request is outstanding. */
+ * Afterwards, no request to that node is outstanding. */
 int detector_heard(struct detector *detector, node_id node, uint64_t now_ms);
 
-/* Returns whether a node is suspected. A node is suspected if a request to it
- * has been outstanding for at least patience_ms.
- *
- * A detector may optionally adapt its timeout. This is allowed for a node that
- * has been slow at least once, meaning that a message arrived from it after a
- * request had been outstanding for more than a tenth of patience_ms. For such a
- * node, the detector may use a longer timeout, up to DETECTOR_PATIENCE_MOST
- * times patience_ms, and may choose a different timeout for each request. */
+/* Returns whether a node is suspected, which is the case once its oldest
+ * outstanding request has timed out. The timeout may be anything from
+ * patience_ms to DETECTOR_PATIENCE_MOST times patience_ms. A node stays
+ * suspected until a message arrives from it. */
 bool detector_suspects(const struct detector *detector, node_id node,
                        uint64_t now_ms);
 
 /* ---- Probes ----
  *
- * A probe checks whether a suspected node is alive. The first probe is due
- * probe_ms after the suspicion began. Each later probe is due one backoff
- * interval after detector_due last returned the node. The first interval is
- * twice probe_ms, and each later interval is twice the previous one. All
- * intervals are capped at probe_most_ms. */
+ * Probes find out whether a suspected node has recovered. Only a node with an
+ * outstanding request may be probed. Any schedule within these limits is
+ * correct:
+ * - Recovery is detected quickly. A suspected node never waits longer than
+ *   probe_most_ms for a probe. When it has been suspected for a time T, it also
+ *   waits no longer than 4 * (T + probe_ms) for the next one.
+ * - Long outages are cheap. In any period of length T during one outage, a node
+ *   gets at most 50 + 4 * T / probe_most_ms probes.
+ *
+ * Suggested design (not graded): send the first probe probe_ms after the
+ * suspicion began, and then double the interval up to probe_most_ms. */
 
-/* Lists the nodes that are due for a probe. Stores them in
- * nodes[0 .. *count - 1] in ascending order, and treats them as probed at
- * `now_ms`. If more than `capacity` nodes are due, those with the lowest IDs
- * are listed and the others remain due.
- * DYN_EINVAL: `capacity` is 0. */
+/* Stores the nodes that are due for a probe in nodes[0 .. *count - 1], and
+ * treats them as probed at `now_ms`. Nodes that do not fit remain due. */
 int detector_due(struct detector *detector, uint64_t now_ms, node_id *nodes,
                  size_t capacity, size_t *count);
 
-/* Stores in *at_ms the time at which the next probe is due. That time may be in
- * the past.
- * DYN_ENOENT: no probe will become due unless another request is sent. */
+/* Stores in *at_ms the time at which detector_due should be called next, even
+ * if no node is suspected yet. The time is in the future unless a probe is due.
+ * DYN_ENOENT: no request is outstanding. */
 int detector_next(const struct detector *detector, uint64_t *at_ms);
+
+/* ---- Robustness (full track only) ----
+ *
+ * NULL pointers, settings that are out of range and a capacity of 0 are
+ * rejected with DYN_EINVAL, or with false. A call that runs out of memory
+ * returns DYN_ENOMEM and changes nothing. There may be more than 1,000 nodes,
+ * and times may approach 2^63 ms. */
 
 #endif

@@ -1,12 +1,8 @@
 /* gossip.h: the gossip protocol that spreads membership changes between nodes
  * (section 4.8.1). You implement these functions in gossip.c (lab 4, part F).
  *
- * Ownership: the caller must close every gossip object that it opens. Pointer
- * arguments are borrowed only for the duration of the call, except that the
- * pointers in the configuration stay valid for the lifetime of the object.
- *
- * Errors: any function that returns an error code may return DYN_ENOMEM.
- * Pointers are never NULL, except in calls to gossip_close. */
+ * Pointer arguments are borrowed only during the call. The pointers in the
+ * configuration stay valid until gossip_close. */
 #ifndef DYNAMO_GOSSIP_H
 #define DYNAMO_GOSSIP_H
 
@@ -22,27 +18,22 @@ struct gossip; /* defined by your implementation */
 
 struct gossip_config {
     node_id self;
-    /* The initial members of the cluster, with no duplicates. Every node is
-     * configured with this list, which may include this node. */
+    /* The initial members of the cluster, which may include this node. */
     const node_id *seeds;
     size_t seed_count; /* at least 1 */
 };
 
 /* ---- The local view ----
  *
- * Each node has one view (view.h). It keeps the view in its local store under
- * GOSSIP_VIEW_KEY (a 1-byte key), encoded by view_encode. After a change, the
- * node must store its view before it sends any message or reply. This ensures
- * that no other node learns of a change that this node could lose in a crash.
- * If the new view cannot be stored, the node keeps the old view. */
+ * A node stores its view (view.h) under GOSSIP_VIEW_KEY (a 1-byte key), encoded
+ * by view_encode. It must store a change before it sends or acknowledges it, so
+ * that nobody learns of a change that the node could lose in a crash. */
 
 enum { GOSSIP_VIEW_KEY = 0xf3 };
 
 /* Creates a node's gossip object and loads the view from the local store. If no
  * view is stored, the initial view consists of one join for each seed, in
- * order, with weight 1 and with `by` set to that seed. This initial view is the
- * same on all nodes, and this function does not store it.
- * DYN_ECORRUPT: the stored bytes are not a valid view. */
+ * order, with weight 1 and with `by` set to that seed. */
 int gossip_open(struct gossip **gossip, const struct gossip_config *config,
                 struct env *env);
 
@@ -53,39 +44,42 @@ void gossip_close(struct gossip *gossip);
 const struct view *gossip_view(const struct gossip *gossip);
 
 /* Applies a join or leave of `node` that an administrator has submitted to this
- * node. On DYN_OK, the change is in both the view and the store. Any other
- * result is an error from view_join, view_leave or env_put, and means that
- * nothing has changed. These functions send no messages; other nodes learn of
- * the change by requesting the view. */
+ * node. Returns any error from view_join or view_leave. */
 int gossip_join(struct gossip *gossip, struct env *env, node_id node,
                 uint32_t weight);
 int gossip_leave(struct gossip *gossip, struct env *env, node_id node);
 
 /* ---- Exchanging views ----
  *
- *     "view?"   Carries the hash of the sender's view (view_hash). If the
- *               receiver's view has the same hash, the receiver does not
- *               reply, and the sender does not wait for a reply. Otherwise
- *               the receiver replies with "view".
- *     "view"    Carries the whole encoded view. The receiver merges it into
- *               its own view. If the merged view contains changes that the
- *               message lacked, the receiver replies with another "view".
- * Both nodes therefore have the same view once the third message has arrived,
- * and each reply contains more changes than the previous one. A "view" that is
- * late, duplicated or unsolicited is handled like any other. A "view" that
- * cannot be decoded or cannot be stored is dropped without a reply. */
+ *     "view?"   Carries the hash of the sender's view (view_hash). The
+ *               receiver replies with "view" if and only if its hash differs.
+ *     "view"    Carries the whole encoded view, and may be unsolicited. The
+ *               receiver merges it into its own view, and replies with "view"
+ *               if it has changes that the message lacked.
+ *
+ * In a healthy cluster of n nodes, a change must reach all nodes within
+ * 10 + 4 * log2(n) rounds. Every node, even a non-member, keeps sending "view?"
+ * to each of the other members and seeds from time to time. While the views
+ * stay the same, nodes soon stop sending "view", and each sends at most three
+ * messages per round on average.
+ *
+ * Suggested design (not graded): in each round, send "view?" to one node that
+ * you choose with env_random. */
 
-/* Sends "view?" to one node, chosen with env_random. This function is called
- * every gossip_ms. The node is chosen uniformly from the members and the seeds,
- * excluding this node. A node that has left therefore learns of changes only if
- * it is a seed or sends "view?" itself. If there is no other node to choose,
- * nothing is sent. */
+/* Starts a round. Called every gossip_ms. */
 void gossip_look(struct gossip *gossip, struct env *env);
 
 /* Handles a "view?" or "view" and returns true, or returns false for any other
  * message. Sets *changed to whether the message added any changes to this
- * node's view. *changed is false for any other message. */
+ * node's view. */
 bool gossip_take(struct gossip *gossip, struct env *env, node_id from,
                  const struct message *message, bool *changed);
+
+/* ---- Robustness (full track only) ----
+ *
+ * gossip_open fails if the stored view is corrupt. A corrupt "view" changes
+ * nothing, and a hash of the wrong length is harmless. If memory runs out, a
+ * change is either applied and stored, or not applied at all. A view may have
+ * thousands of changes. */
 
 #endif

@@ -2,14 +2,8 @@
  * delivers them when those nodes recover (section 4.6). You implement these
  * functions in handoff.c (lab 4, part C).
  *
- * Ownership: the caller must close every handoff object that it opens. Pointer
- * arguments are borrowed only for the duration of the call, except that the
- * pointers in the configuration stay valid for the lifetime of the object.
- *
- * Errors: any function that returns an error code may return DYN_ENOMEM, an
- * error from env_put, or the error that the functions in `rules` return for a
- * set that cannot be decoded. Pointers are never NULL, except in calls to
- * handoff_close. */
+ * Pointer arguments are borrowed only during the call. The pointers in the
+ * configuration stay valid until handoff_close. */
 #ifndef DYNAMO_HANDOFF_H
 #define DYNAMO_HANDOFF_H
 
@@ -28,12 +22,14 @@ struct handoff_config {
     uint32_t disk;                     /* 1 .. HANDOFF_DISKS (program.h) */
     const struct version_rules *rules; /* operations on version sets */
     struct detector *detector;
+    /* Returns the highest counter of `actor` that this node stores for `key`,
+     * not counting its hint for `owner`. Pass `of` as the first argument. */
+    uint64_t (*counter_elsewhere)(void *of, struct env *env, node_id owner,
+                                  struct slice key, node_id actor);
+    void *of;
 };
 
-/* Creates a node's handoff object. Hints stored before a restart are kept.
- * DYN_EINVAL: a setting is out of range.
- * DYN_ECORRUPT: the value stored under NAME_KEY (see below) is not 4 bytes
- * long. */
+/* Creates a node's handoff object. Hints stored before a restart are kept. */
 int handoff_open(struct handoff **handoff, const struct handoff_config *config,
                  struct env *env);
 
@@ -43,14 +39,15 @@ void handoff_close(struct handoff *handoff);
 /* ---- Hints ----
  *
  * A hint is a set of versions of one key, kept for an owner that did not reply.
- * In the local store, the hint's key consists of HINT_PREFIX (1 byte), the
- * owner (4 bytes, big-endian) and the client's key. Its value is the encoded
- * set. Hints are always kept separate from the set that the node holds as an
- * owner of the key. */
+ * Its key in the store consists of HINT_PREFIX (1 byte), the owner (4 bytes,
+ * big-endian) and the client's key. Its value is the encoded set. After a
+ * membership change, the provided node deletes misplaced hints itself. For any
+ * records of your own, use longer keys that start with NAME_KEY. */
 
 enum { HINT_PREFIX = 0xf1 };
 
-/* Merges a set into the hint for the given owner and key. */
+/* Merges a set into the hint for the given owner and key. Returns DYN_OK only
+ * if the result is stored. */
 int handoff_keep(struct handoff *handoff, struct env *env, node_id owner,
                  struct slice key, struct slice set);
 
@@ -60,62 +57,54 @@ int handoff_keep(struct handoff *handoff, struct env *env, node_id owner,
 int handoff_held(struct handoff *handoff, struct env *env, struct slice key,
                  const node_id *owners, size_t count, struct slice *set);
 
-/* Returns whether the store contains any hints. This function is called after
- * every event, so it must not scan the rest of the store. env_next finds the
- * first key after HINT_PREFIX directly. */
+/* Returns whether the store contains any hints. Called after every event. */
 bool handoff_any(struct env *env);
 
 /* ---- Handing off ----
  *
- * A node delivers a hint by sending it to its owner in a "merge". The hint may
- * grow while that message is in flight. The node therefore deletes the hint
- * only when the owner replies "merged" for exactly the set that the hint holds
- * at that time.
+ * A node sends a hint to its owner in a "merge" whose operation number has the
+ * highest bit set. The owner's "merged" echoes the number and the key.
+ * - A hint is deleted only after its owner has acknowledged every version in
+ *   it. A hint can grow while it is in flight. Replies can arrive twice, or
+ *   after a restart, and anti-entropy causes "merged" replies with numbers of
+ *   its own.
+ * - An owner that replies immediately gets all of its hints within 10 rounds,
+ *   however many there are, and the node deletes them. Earlier message loss,
+ *   an owner that is down, or a hint that is never acknowledged must not
+ *   prevent this.
+ * - At most HANDOFF_MOST hints are in flight to an owner. Those from earlier
+ *   rounds count as lost.
+ * - A suspected owner is sent no hints. Report requests with detector_asked.
  *
- * To make this possible, the operation number identifies the set. The number
- * consists of the first 8 bytes (big-endian) of the MD5 of the set, with the
- * highest bit set. A reply remains valid even if it arrives late, twice, or
- * after this node has restarted, so the node needs no record of what it has
- * sent. */
+ * Suggested design (not graded): derive the number from the MD5 of the set, so
+ * that a reply identifies the set that it acknowledges. Scan the hints in store
+ * order, and send the next hint whenever one is acknowledged. */
 
 enum { HANDOFF_MOST = 32 };
 
-/* Runs one handoff round, which sends hints to owners that are not suspected.
- * The round starts after the most recently sent hint. If no later hint can be
- * sent, it starts from the first hint in the store instead. It stops when
- * HANDOFF_MOST hints are in flight, or at the last hint. Hints still in flight
- * from the previous call are considered lost. Every owner that is contacted is
- * reported to the detector (detector_asked). After a restart, or after a round
- * that sends nothing, the node may forget which hint it sent most recently. */
+/* Starts a round. Called every handoff_ms while there are hints. */
 void handoff_look(struct handoff *handoff, struct env *env);
 
-/* Handles a reply to a hint and returns true, or returns false for any other
- * message. A reply to a hint is a "merged" whose operation has the highest bit
- * set. Coordinators never set that bit in their operations.
- *
- * If the hint still holds exactly the acknowledged set, it is deleted and the
- * number of hints in flight goes down by one. The node then sends the next
- * hint, if there is one. The search for that hint starts after the most
- * recently sent hint and skips hints whose owners are suspected. A reply never
- * makes the node wrap around to the first hint in the store. */
+/* Handles a "merged" whose operation has the highest bit set and returns true,
+ * or returns false for any other message. */
 bool handoff_take(struct handoff *handoff, struct env *env, node_id from,
                   const struct message *message);
 
 /* ---- Actor IDs ----
  *
- * For each key, a node counts the puts that it coordinates under its actor ID,
- * which is the node part of a dot (dvv.h). In the identifiers below, "name"
- * means actor ID. A node that has lost track of its counters must not use the
- * same actor ID again, or two versions would get the same dot. A node loses
- * track in two cases: when it loses its disk, and when it deletes a hint whose
- * clock has an entry for its current actor ID. The node then switches to a new
- * actor ID, made up of these fields:
- *     disk - 1 (8 bits), forgotten (14 bits), node (10 bits)
- * `forgotten` is the number of actor IDs that the node has retired on its
- * current disk. It is stored under NAME_KEY (a 1-byte key) as 4 bytes,
- * big-endian. It must be stored before the hint is deleted, because the node
- * may crash between the two steps. A node's first actor ID equals its node
- * ID. */
+ * For each key, a node counts its puts under its actor ID ("name"), which is
+ * the node part of a dot (dvv.h):
+ *     disk - 1 (8 bits), generation (14 bits), node (10 bits)
+ * The generation starts at 0, and is stored under NAME_KEY (a 1-byte key) as 4
+ * bytes, big-endian.
+ *
+ * A node that forgets a counter would give two versions the same dot. It must
+ * therefore store a higher generation before it deletes a hint in which its
+ * current actor ID has a higher counter than counter_elsewhere returns.
+ *
+ * Every new actor ID makes clocks longer. The generation may change only for a
+ * hint whose clock has an entry for the current ID, and should change only when
+ * it must. */
 
 enum {
     NAME_KEY = 0xf2,
@@ -124,8 +113,15 @@ enum {
     HANDOFF_DISKS = 1 << 8,
 };
 
-/* Returns the node's current actor ID. (A node that has used up all
- * HANDOFF_NAMES actor IDs keeps its hints instead of deleting them.) */
+/* Returns the node's current actor ID. */
 node_id handoff_name(const struct handoff *handoff);
+
+/* ---- Robustness (full track only) ----
+ *
+ * handoff_open fails if a setting is out of range, or if the value under
+ * NAME_KEY is not 4 bytes long. The rules for deleting a hint also hold when
+ * memory or generations run out. handoff_held returns DYN_ENOMEM instead of an
+ * incomplete set. handoff_keep fails if the merged set would be corrupt or
+ * larger than STORE_VALUE_MAX bytes. */
 
 #endif

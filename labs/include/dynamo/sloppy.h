@@ -11,21 +11,20 @@
 
 /* Chooses the nodes to contact for the n replicas of a key.
  *
- * The key's full preference list is list[0 .. count - 1], with no duplicates.
- * Its first `n` nodes are the key's owners. The remaining nodes can act as
- * fallback nodes (stand-ins) for owners that have failed. suspected[i] says
- * whether list[i] is suspected.
+ * The key's full preference list is list[0 .. count - 1], and its first `n`
+ * nodes are the key's owners. suspected[i] says whether list[i] is suspected.
  *
- * Sets targets[i] to the target for the owner list[i]. An owner that is not
- * suspected is its own target. A suspected owner is replaced by the first
- * available non-owner in the list. A node is available if it is neither
- * suspected nor already the fallback node for an earlier owner. If no node is
- * available, the owner remains its own target, because some node has to be
- * contacted and the suspicion may be wrong.
- *
- * DYN_EINVAL: a pointer is NULL, or n is 0 or greater than `count`. Nothing is
- * written in that case. */
+ * Sets targets[i] to the target for the owner list[i]. All nodes must choose in
+ * the same way, so that gets find earlier puts. A suspected owner is replaced
+ * by a fallback node: the first non-owner that is neither suspected nor taken
+ * by an earlier owner. If there is no such node, or the owner is not suspected,
+ * the owner is its own target. */
 int sloppy_targets(const node_id *list, const bool *suspected, size_t count,
                    size_t n, struct target *targets);
+
+/* ---- Robustness (full track only) ----
+ *
+ * Returns DYN_EINVAL if a pointer is NULL, or if n is not in 1 .. count. The
+ * list may have hundreds of nodes. */
 
 #endif

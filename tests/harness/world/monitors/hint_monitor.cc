@@ -135,20 +135,6 @@ class HintMonitor : public Monitor
         return in_timer_ && cluster_.ConfigOf(node).gossip_ms > 0;
     }
 
-    node_id ActorIdOf(node_id node) const
-    {
-        const Entries &store = cluster_.StoreOf(node);
-        const auto found =
-            store.find(std::string(1, static_cast<char>(NAME_KEY)));
-        const uint64_t retired =
-            found == store.end() ? 0
-                                 : FromBigEndian(found->second.substr(0, 4));
-        const uint64_t disk = cluster_.ConfigOf(node).disk;
-
-        return static_cast<node_id>(
-            ((disk - 1) * HANDOFF_NAMES + retired) * HANDOFF_NODES + node);
-    }
-
     void Break(const std::string &rule, const char *verb, const Hint &hint,
                std::string_view set, const std::string &details)
     {
@@ -177,20 +163,12 @@ class HintMonitor : public Monitor
     void CheckDeletion(const Hint &hint, std::string_view set)
     {
         const Counters clock = ClockOfHint(set);
-        const node_id actor = ActorIdOf(std::get<0>(hint));
 
         if (const auto dot = UncoveredDot(clock, acknowledged_[hint]))
             Break("a node deletes a hint only after the owner has "
                   "acknowledged every version in it",
                   "deleted", hint, set,
                   "although the owner has not acknowledged " + *dot);
-        if (stores::CounterOf(clock, actor) > 0)
-            Break("a node stores a new actor ID under NAME_KEY before it "
-                  "deletes a hint whose clock has an entry for its current "
-                  "actor ID",
-                  "deleted", hint, set,
-                  "while its stored actor ID was still " +
-                      std::to_string(actor));
     }
 
     std::map<node_id, Entries> hints_; // each node's hints before the write

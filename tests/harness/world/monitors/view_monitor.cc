@@ -145,8 +145,8 @@ class ViewMonitor : public Monitor
             return std::nullopt;
         if (!stored_[node].empty())
             return MissingChange(view, stored_[node]);
-        // The initial view is not stored. It has one join for each seed, and
-        // these sort before all other changes.
+        // The initial view need not be stored. It has one join for each seed,
+        // and these sort before all other changes.
         const NodeSetup config = cluster_.ConfigOf(node);
         const size_t seeds =
             config.first > 0 ? config.first : config.members.size();
