@@ -284,12 +284,12 @@ void handoff_look(struct handoff *handoff, struct env *env)
 
 /* @solution */
 
-/* Switches to a new actor ID before a hint is deleted, if the hint's `set` has
- * a counter for the current ID. Deleting the hint loses that counter, so
- * keeping the ID could give two versions the same dot. Returns false if the
+/* Switches to a new actor ID if the hint for `owner` and `key` holds this
+ * node's only copy of its latest counter. Deleting the hint loses that counter,
+ * so keeping the ID could give two versions the same dot. Returns false if the
  * hint must be kept because the IDs are exhausted or an error occurred. */
 static bool rotate_clock_id(struct handoff *handoff, struct env *env,
-                            struct slice set)
+                            node_id owner, struct slice key, struct slice hint)
 {
     static const uint8_t name_key = NAME_KEY;
     uint8_t number[4];
@@ -298,12 +298,15 @@ static bool rotate_clock_id(struct handoff *handoff, struct env *env,
     size_t count;
     uint64_t counter;
 
-    if (handoff->config.rules->read(set, &values, &count, &clock) != DYN_OK)
+    if (handoff->config.rules->read(hint, &values, &count, &clock) != DYN_OK)
         return false;
     counter = vclock_counter(clock, handoff_name(handoff));
     vclock_close(clock);
     free(values);
     if (counter == 0)
+        return true;
+    if (handoff->config.counter_elsewhere(handoff->config.of, env, owner, key,
+                                          handoff_name(handoff)) >= counter)
         return true;
     if (handoff->rotations + 1 == HANDOFF_NAMES)
         return false;
@@ -332,7 +335,7 @@ bool handoff_take(struct handoff *handoff, struct env *env, node_id from,
         hint_id(set) != message->operation)
         return true; /* the hint was already deleted, or has changed since */
     /* The owner has the hint now, so it can be deleted (section 4.6). */
-    if (rotate_clock_id(handoff, env, set))
+    if (rotate_clock_id(handoff, env, from, message->key, set))
         (void)env_delete(env, store_key);
     if (handoff->in_flight > 0)
         handoff->in_flight--;

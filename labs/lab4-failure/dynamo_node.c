@@ -344,7 +344,9 @@ static int open_handoff(struct dynamo_node *node, struct env *env)
         .self = node->config.self,
         .disk = node->config.disk,
         .rules = coordinator_rules(node->coordinator),
-        .detector = node->detector};
+        .detector = node->detector,
+        .counter_elsewhere = lab4_hooks_counter_elsewhere,
+        .of = &node->hooks};
     int rv;
 
     if (node->config.handoff_ms == UINT32_MAX && node->gossip == NULL &&

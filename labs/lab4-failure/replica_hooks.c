@@ -2,6 +2,7 @@
  * function hook_NAME implements the member NAME of struct surroundings. */
 #include "replica_hooks.h"
 
+#include "dynamo/bytes.h"
 #include "dynamo/err.h"
 #include "dynamo/sloppy.h"
 #include "dynamo/surroundings.h"
@@ -9,6 +10,7 @@
 
 #include <assert.h>
 #include <stdlib.h>
+#include <string.h>
 
 /* ---- Choosing replicas ---- */
 
@@ -94,29 +96,39 @@ static int merge_fetched(const struct replica_hooks *hooks, struct slice key,
     return rv;
 }
 
+/* Finds the owners for which this node may have hints for a key. If the
+ * membership can change, any node may have owned the key in the past. */
+static int find_hint_owners(struct replica_hooks *hooks, struct slice key,
+                            const node_id **owners, size_t *count)
+{
+    if (hooks->uses.dynamic_membership) {
+        *owners = hooks->uses.config->members;
+        *count = hooks->uses.config->member_count;
+        return DYN_OK;
+    }
+    *owners = hooks->nodes;
+    *count = hooks->uses.config->n;
+    return lab4_placement_find_owners(hooks->uses.placement, key, hooks->nodes);
+}
+
 static int hook_held(void *context, struct env *env, struct slice key,
                      struct slice *set)
 {
     struct replica_hooks *const hooks = context;
-    const struct config *const config = hooks->uses.config;
-    struct handoff *const handoff = hooks->uses.handoff;
+    const node_id *owners;
+    size_t count;
     int rv;
 
-    if (handoff == NULL) {
+    if (hooks->uses.handoff == NULL) {
         *set = (struct slice){NULL, 0};
         return DYN_OK;
     }
-    /* If the membership can change, any node may have owned the key in the
-     * past, so check the hints for all nodes. */
-    if (hooks->uses.dynamic_membership) {
-        rv = handoff_held(handoff, env, key, config->members,
-                          config->member_count, set);
-        return rv == DYN_OK ? merge_fetched(hooks, key, set) : rv;
-    }
-    rv = lab4_placement_find_owners(hooks->uses.placement, key, hooks->nodes);
-    if (rv != DYN_OK)
-        return rv;
-    return handoff_held(handoff, env, key, hooks->nodes, config->n, set);
+    rv = find_hint_owners(hooks, key, &owners, &count);
+    if (rv == DYN_OK)
+        rv = handoff_held(hooks->uses.handoff, env, key, owners, count, set);
+    if (rv == DYN_OK && hooks->uses.dynamic_membership)
+        rv = merge_fetched(hooks, key, set);
+    return rv;
 }
 
 static int hook_hold(void *context, struct env *env, node_id owner,
@@ -146,6 +158,85 @@ static int hook_missed(void *context, struct env *env, node_id owner,
     if (hooks->uses.config->sloppy == 0 || hooks->uses.handoff == NULL)
         return DYN_OK;
     return hook_hold(context, env, owner, key, set);
+}
+
+/* ---- Counters that outlive a hint ---- */
+
+/* Returns the set that this node holds as an owner, which may be empty. The
+ * coordinator has no lookup function, so this scans from the highest possible
+ * key that is less than `key`. */
+static struct slice own_set(struct node *coordinator, struct env *env,
+                            struct slice key)
+{
+    uint8_t bytes[KEY_SIZE_MAX];
+    struct slice before = {bytes, sizeof bytes}, found, set;
+
+    memset(bytes, 0xff, sizeof bytes);
+    memcpy(bytes, key.data, key.size);
+    if (bytes[key.size - 1] == 0)
+        before.size = key.size - 1;
+    else
+        bytes[key.size - 1]--;
+    if (coordinator_next(coordinator, env, before, &found, &set) != DYN_OK ||
+        found.size != key.size || memcmp(found.data, key.data, key.size) != 0)
+        return (struct slice){NULL, 0};
+    return set;
+}
+
+static struct slice hinted_set(struct env *env, node_id owner, struct slice key)
+{
+    uint8_t name[HINT_HEADER_SIZE + KEY_SIZE_MAX] = {HINT_PREFIX};
+    struct slice set = {NULL, 0};
+
+    bytes_write(name + 1, HINT_OWNER_SIZE, owner);
+    memcpy(name + HINT_HEADER_SIZE, key.data, key.size);
+    (void)env_get(env, (struct slice){name, HINT_HEADER_SIZE + key.size}, &set);
+    return set;
+}
+
+static uint64_t counter_in(const struct node *coordinator, struct slice set,
+                           node_id actor)
+{
+    const struct version_rules *const rules = coordinator_rules(coordinator);
+    struct vclock *clock;
+    struct slice *values;
+    size_t count;
+    uint64_t counter;
+
+    if (set.size == 0 || rules->read(set, &values, &count, &clock) != DYN_OK)
+        return 0;
+    counter = vclock_counter(clock, actor);
+    vclock_close(clock);
+    STUDENT_FREE(values);
+    return counter;
+}
+
+/* Considers exactly the stored sets that a put is applied to. It is safe to
+ * rely on the node's own set even if the ring changes later, because
+ * rebalance.c turns that set into hints before it drops it. */
+uint64_t lab4_hooks_counter_elsewhere(void *context, struct env *env,
+                                      node_id owner, struct slice key,
+                                      node_id actor)
+{
+    struct replica_hooks *const hooks = context;
+    struct node *const coordinator = hooks->uses.coordinator;
+    const node_id *owners;
+    size_t count;
+    uint64_t highest, counter;
+
+    if (key.size == 0 || key.size > KEY_SIZE_MAX ||
+        find_hint_owners(hooks, key, &owners, &count) != DYN_OK)
+        return 0;
+    highest = counter_in(coordinator, own_set(coordinator, env, key), actor);
+    for (size_t i = 0; i < count; i++) {
+        if (owners[i] == owner)
+            continue;
+        counter =
+            counter_in(coordinator, hinted_set(env, owners[i], key), actor);
+        if (counter > highest)
+            highest = counter;
+    }
+    return highest;
 }
 
 /* ---- Writes to the local replica ---- */

@@ -49,4 +49,10 @@ int lab4_hooks_reserve(struct replica_hooks *hooks, const struct ring *ring);
 /* Registers the callbacks with the coordinator. */
 void lab4_hooks_install(struct replica_hooks *hooks);
 
+/* Implements counter_elsewhere of handoff.h. `context` points to the hooks. An
+ * error lowers the result, which at worst wastes an actor ID. */
+uint64_t lab4_hooks_counter_elsewhere(void *context, struct env *env,
+                                      node_id owner, struct slice key,
+                                      node_id actor);
+
 #endif

@@ -11,8 +11,7 @@ namespace judge
 
 std::vector<MonitorKind> RepairMonitors();
 
-// Checks that a hint loses no versions until its owner has acknowledged them,
-// and that the node retires its actor ID before it forgets its own counter.
+// Checks that a hint loses no versions until its owner has acknowledged them.
 std::unique_ptr<Monitor> CreateHintMonitor(MonitoredCluster &cluster);
 // Checks that anti-entropy ignores replies that match no outstanding request.
 std::unique_ptr<Monitor> CreateComparisonMonitor(MonitoredCluster &cluster);
