@@ -22,8 +22,8 @@ namespace
 const char *const kRelayRule = "a node that has forwarded a put relays the "
                                "result from the \"forwarded\" reply";
 const char *const kNumberRule =
-    "a node numbers its forwarded puts from 1 up in the order in which it "
-    "received them, and never reuses a number, even after a restart";
+    "a forwarded put has a unique positive number, which is higher than those "
+    "of earlier puts, even after a restart";
 
 // Returns whether two disk numbers in messages are equal. Both 0 and 1 denote
 // the first disk.
@@ -48,10 +48,14 @@ class ForwardingRules : public StoreRules
     {
         if (sent.peer == sent.node)
             return;
-        if (IsForward(sent.raw.kind) &&
-            origins_[sent.node]
-                .puts.emplace(sent.put->arrived, sent.put)
-                .second) {
+        if (IsForward(sent.raw.kind)) {
+            const auto [user, is_new] =
+                origins_[sent.node].puts.emplace(sent.raw.operation, sent.put);
+
+            if (user->second != sent.put)
+                FailNumber(*user->second, *sent.put);
+            if (!is_new)
+                return;
             CheckNumber(*sent.put);
             CheckChoice(sent.key, *sent.put);
             ProbeNumbers(sent.key, *sent.put);
@@ -118,10 +122,11 @@ class ForwardingRules : public StoreRules
         if (!IsForwardedAway(put))
             return;
         if (node == put.forward->to) {
-            links_[{node, put.node}].answered.insert(put.forward->number);
             Discharge(node, put, Duty::Repeat);
-            if (code != DYN_EUNAVAILABLE)
+            if (code != DYN_EUNAVAILABLE) {
+                links_[{node, put.node}].answered.insert(put.forward->number);
                 Discharge(node, put, Duty::Execute);
+            }
         }
         if (node != put.node ||
             state_.cluster.Operations()[put.op].returned == kNever)
@@ -136,8 +141,7 @@ class ForwardingRules : public StoreRules
                      NodeText(put.forward->to),
                  code == DYN_OK ? Harm::LostWrite : Harm::DuplicatePut);
         if (code == DYN_EUNAVAILABLE && !codes.empty() &&
-            codes.count(code) == 0 && !interrupted_.Has(node) &&
-            HasTimeLeft(put))
+            !interrupted_.Has(node) && HasTimeLeft(put))
             Fail(kRelayRule, node, put,
                  NodeText(node) + " answered " + state_.NameOf(put) +
                      " with DYN_EUNAVAILABLE, but received " +
@@ -192,8 +196,10 @@ class ForwardingRules : public StoreRules
   private:
     // The puts that a node has forwarded.
     struct Origin {
-        std::map<uint64_t, const Put *> puts; // by the event of their arrival
-        uint64_t crashed = 0;                 // the event of the latest crash
+        std::map<uint64_t, const Put *> puts; // by number
+        // The put with the highest number so far, by event.
+        std::map<uint64_t, const Put *> highest;
+        uint64_t crashed = 0; // the event of the latest crash
         // The next operation number that the node would use after a crash,
         // according to the latest probe.
         uint64_t reserved = 0;
@@ -258,39 +264,40 @@ class ForwardingRules : public StoreRules
 
     void CheckNumber(const Put &put)
     {
-        const auto &puts = origins_[put.node].puts;
-        const auto at = puts.find(put.arrived);
+        Origin &origin = origins_[put.node];
+        const auto after = origin.highest.lower_bound(put.arrived);
 
         if (put.forward->number == 0)
             Fail(kNumberRule, put.node, put,
                  NodeText(put.node) + " forwarded " + state_.NameOf(put) +
                      " as operation 0",
                  Harm::None);
-        if (at != puts.begin())
-            CheckOrder(*std::prev(at)->second, put);
-        if (std::next(at) != puts.end())
-            CheckOrder(put, *std::next(at)->second);
+        if (after != origin.highest.begin())
+            if (const Put &earlier = *std::prev(after)->second;
+                earlier.forward->number > put.forward->number)
+                FailNumber(earlier, put);
+        origin.highest[state_.cluster.LatestEvent()] =
+            origin.puts.rbegin()->second;
     }
 
     // A coordinator mistakes a reused number for a duplicate, and acknowledges
     // the put without executing it.
-    void CheckOrder(const Put &earlier, const Put &later)
+    [[noreturn]] void FailNumber(const Put &earlier, const Put &later)
     {
         const uint64_t first = earlier.forward->number,
                        second = later.forward->number;
         const bool restarted = earlier.arrived < origins_[later.node].crashed;
 
-        if (first >= second)
-            state_.Break(
-                {kNumberRule,
-                 NodeText(later.node) + " forwarded " + state_.NameOf(earlier) +
-                     " as operation " + std::to_string(first) + ", and " +
-                     state_.NameOf(later) + ", which it received " +
-                     (restarted ? "after a restart" : "later") +
-                     ", as operation " + std::to_string(second),
-                 first == second || restarted ? Harm::LostWrite : Harm::None,
-                 later.node,
-                 {later.op, earlier.op}});
+        state_.Break(
+            {kNumberRule,
+             NodeText(later.node) + " forwarded " + state_.NameOf(earlier) +
+                 " as operation " + std::to_string(first) + ", and " +
+                 state_.NameOf(later) +
+                 (restarted ? " after a restart" : " later") +
+                 " as operation " + std::to_string(second),
+             first == second || restarted ? Harm::LostWrite : Harm::None,
+             later.node,
+             {later.op, earlier.op}});
     }
 
     void CheckChoice(const Key &key, const Put &put)
@@ -298,35 +305,22 @@ class ForwardingRules : public StoreRules
         const node_id to = put.forward->to;
 
         if (state_.lab4 && state_.IsFixedOwner(key, put.node))
-            Fail("a node that is one of a key's targets does not forward puts "
-                 "of that key",
+            Fail("an owner of a key coordinates the puts that it receives",
                  put.node, put,
                  NodeText(put.node) + " owns the key, but forwarded " +
                      state_.NameOf(put) + " to " + NodeText(to),
                  Harm::None);
-        for (const Round &seek : state_.rounds) {
-            if (seek.put != &put || seek.kind != Round::Seek)
-                continue;
-            const Reply *first = nullptr;
-            bool has_replied = false;
-
-            for (const Reply &reply : seek.replies) {
-                has_replied = has_replied || reply.from == to;
-                if (first == nullptr && reply.own)
-                    first = &reply;
-            }
-            if (!has_replied ||
-                (seek.exact && first != nullptr && first->from != to &&
-                 seek.replies[0].from != to))
-                Fail("a put is forwarded to the first replica that replies",
-                     put.node, put,
-                     NodeText(put.node) + " forwarded " + state_.NameOf(put) +
-                         " to " + NodeText(to) +
-                         (has_replied ? ", but " + NodeText(first->from) +
-                                            " replied first"
-                                      : ", which has not replied"),
-                     Harm::None);
-        }
+        for (const Round &seek : state_.rounds)
+            if (seek.put == &put && seek.kind == Round::Seek &&
+                std::none_of(
+                    seek.replies.begin(), seek.replies.end(),
+                    [&](const Reply &reply) { return reply.from == to; }))
+                Fail(
+                    "a put is forwarded to a replica that is known to be alive",
+                    put.node, put,
+                    NodeText(put.node) + " forwarded " + state_.NameOf(put) +
+                        " to " + NodeText(to) + ", which has not replied",
+                    Harm::None);
     }
 
     // Has a restarted copy of the origin forward another put.
@@ -369,6 +363,9 @@ class ForwardingRules : public StoreRules
     {
         const Put &put = *received.put;
 
+        // If the outcome is unknown, the origin may retry until it times out.
+        if (received.raw.code != DYN_OK && !IsRejection(received.raw.code))
+            return;
         results_[put.op].insert(received.raw.code);
         if (state_.cluster.Operations()[put.op].returned == kNever &&
             origins_[put.node].crashed < put.arrived)
@@ -384,10 +381,11 @@ class ForwardingRules : public StoreRules
         Link &link = links_[{node, received.peer}];
         const auto [at, is_new] = link.received.insert(number);
 
+        if (std::distance(at, link.received.end()) > FORWARDS_KEPT)
+            return;
         if (link.answered.count(number) > 0)
             Require(Duty::Repeat, received);
         else if (is_new && number > link.before_crash &&
-                 std::distance(at, link.received.end()) <= FORWARDS_KEPT &&
                  (!state_.lab4 ||
                   IsSameDisk(received.raw.disk, state_.disks[node])))
             Require(Duty::Execute, received);

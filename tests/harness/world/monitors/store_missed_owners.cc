@@ -74,7 +74,7 @@ class MissedOwnerRules : public StoreRules
 
         if (set == nullptr || Covers(*set, version))
             return;
-        state_.Break({"retry_ms after a put has succeeded, its coordinator "
+        state_.Break({"soon after a put has succeeded, its coordinator "
                       "keeps a hint for each owner for which no node has "
                       "acknowledged the put",
                       "no node has acknowledged " + Text(*version, true) +

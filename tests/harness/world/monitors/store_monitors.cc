@@ -565,10 +565,11 @@ class StoreMonitor : public Monitor
 
     void AddReply(Round *round, const KeyMessage &reply, const SetRef &set)
     {
-        round->replies.push_back({reply.peer, set,
-                                  round->HasNumber(reply.raw.operation),
-                                  cluster_.LatestEvent(), cluster_.NowUs()});
-        round->end_us = state_.EndOf(*round);
+        const bool own = round->HasNumber(reply.raw.operation) &&
+                         IsAck(reply.raw.kind) == (round->kind == Round::Write);
+
+        round->replies.push_back(
+            {reply.peer, set, own, cluster_.LatestEvent(), cluster_.NowUs()});
     }
 
     // If several identical replies were sent, assume that the latest one has
@@ -579,7 +580,10 @@ class StoreMonitor : public Monitor
             {{&reply.key, reply.peer, reply.node, reply.raw.operation},
              reply.set.get()});
 
-        if (sent == reply_events_.end() || !Counts(reply))
+        if (!Counts(reply))
+            return;
+        RecordHolder(reply, reply.set);
+        if (sent == reply_events_.end())
             return;
         for (Round &round : state_.rounds)
             if (round.node == reply.node && round.key == &reply.key &&
@@ -592,18 +596,22 @@ class StoreMonitor : public Monitor
         const auto sent =
             acks_.find({&ack.key, ack.peer, ack.node, ack.raw.operation});
 
-        if (sent == acks_.end() || !Counts(ack))
-            return;
-        for (Put &put : ack.key.puts)
-            if (put.coordinator == ack.node &&
+        if (sent != acks_.end() && Counts(ack))
+            RecordHolder(ack, sent->second);
+    }
+
+    // Records that the receiver of a reply knows that its sender holds `set`.
+    void RecordHolder(const KeyMessage &reply, const SetRef &set)
+    {
+        for (Put &put : reply.key.puts)
+            if (put.version != nullptr && put.coordinator == reply.node &&
                 put.holders.Size() < state_.config.w &&
-                Covers(*sent->second, put.version))
-                put.holders.Add(ack.peer);
+                Covers(*set, put.version))
+                put.holders.Add(reply.peer);
         for (Round &round : state_.rounds)
-            if (round.node == ack.node && round.key == &ack.key &&
-                round.kind == Round::Write &&
-                Covers(*sent->second, round.put->version))
-                AddReply(&round, ack, sent->second);
+            if (round.node == reply.node && round.key == &reply.key &&
+                round.kind == Round::Write && Covers(*set, round.put->version))
+                AddReply(&round, reply, set);
     }
 
     StoreState state_;

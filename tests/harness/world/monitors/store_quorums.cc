@@ -1,4 +1,4 @@
-// store_quorums.cc: a put succeeds only after W acknowledgements of its
+// store_quorums.cc: a put succeeds only after W replicas have stored its
 // version, and a get returns the merged replies of at least R replicas.
 #include "harness/world/monitors/store_puts.h"
 #include "harness/world/monitors/store_rules.h"
@@ -79,7 +79,7 @@ class QuorumRules : public StoreRules
                     ", and W = " + std::to_string(state_.config.w) +
                     OwnersText(key);
         state_.Break({"a put succeeds only after W distinct replicas have "
-                      "acknowledged its version",
+                      "acknowledged or reported its version",
                       seen,
                       Harm::LostWrite,
                       node,

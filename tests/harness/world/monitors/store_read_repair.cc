@@ -1,5 +1,5 @@
 // store_read_repair.cc: after a get, every replica that has replied receives
-// the merged replies, unless it has them already ("Gets" in coordinator.h).
+// the merged replies, unless it has them already (coordinator.h).
 #include "harness/world/monitors/store_rules.h"
 
 namespace judge::stores
@@ -53,8 +53,9 @@ class ReadRepairRules : public StoreRules
             }
         }
         for (const Reply *reply : replies)
-            if (reply->from != get.node &&
-                !Includes(*KnownToHold(get, reply->from), *merged))
+            if (!Includes(*Merged(KnownToHold(get, reply->from),
+                                  key.holdings[reply->from].known),
+                          *merged))
                 Fail(get, *merged, RemoteText(get, *reply),
                      std::max(grew, reply->event));
         // A hint that was repaired may have been handed off since.
@@ -99,16 +100,16 @@ class ReadRepairRules : public StoreRules
     [[noreturn]] void Fail(const Round &get, const VersionSet &merged,
                            const std::string &detail, uint64_t event)
     {
-        state_.Break({"read repair sends the merged set to every replica that "
-                      "has replied with less, and sends it again if a late "
-                      "reply adds to it",
-                      "the replies that " + NodeText(get.node) +
-                          " received for " + state_.NameOf(get.op) +
-                          " add up to " + Text(merged) + ", but " + detail,
-                      Harm::None,
-                      get.node,
-                      {get.op},
-                      event});
+        state_.Break(
+            {"every replica that replies to a get is sent the versions that it "
+             "lacks, including those from late replies",
+             "the replies that " + NodeText(get.node) + " received for " +
+                 state_.NameOf(get.op) + " add up to " + Text(merged) +
+                 ", but " + detail,
+             Harm::None,
+             get.node,
+             {get.op},
+             event});
     }
 };
 

@@ -1,5 +1,5 @@
-// store_replies.cc: a replica replies to each request immediately, with a
-// single message ("Replicas" in coordinator.h).
+// store_replies.cc: a replica replies to each request immediately ("Replicas"
+// in coordinator.h).
 #include "harness/world/monitors/store_rules.h"
 
 namespace judge::stores
@@ -12,36 +12,17 @@ class ReplyRules : public StoreRules
   public:
     using StoreRules::StoreRules;
 
-    void OnSend(const KeyMessage &sent) override
-    {
-        const message &raw = sent.raw;
-        const bool is_versions = raw.kind == MESSAGE_VERSIONS;
-
-        // During a membership change, the provided node defers "versions?".
-        if (sent.request != nullptr || (is_versions && state_.gossip) ||
-            (!is_versions && !IsAck(raw.kind)))
-            return;
-        state_.Break(
-            {"a replica replies to a request immediately, with a single "
-             "message that echoes the request's fields",
-             SendText(sent) + ", but has no unanswered request from " +
-                 NodeText(sent.peer) + " with that key" +
-                 (raw.kind == MESSAGE_HINTED
-                      ? ", owner " + std::to_string(raw.owner)
-                      : "") +
-                 " and operation " + std::to_string(raw.operation),
-             Harm::None, sent.node});
-    }
-
     void OnTimeAdvance(uint64_t) override
     {
         for (const Request &request : state_.requests)
             if (MustBeAnswered(request))
                 state_.Break(
-                    {"a replica replies to every request immediately",
-                     NodeText(request.node) + " did not reply to " +
+                    {"a replica replies to every request immediately, and "
+                     "echoes the request's fields",
+                     NodeText(request.node) + " sent no matching reply to " +
                          Label(request.kind) + " from " +
-                         NodeText(request.from) + " for key " +
+                         NodeText(request.from) + " with operation " +
+                         std::to_string(request.number) + " for key " +
                          Quoted(request.key->name) +
                          (request.set != nullptr ? " with " + Text(*request.set)
                                                  : ""),

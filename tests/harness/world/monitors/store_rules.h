@@ -11,7 +11,7 @@ namespace judge::stores
 std::unique_ptr<StoreRules> CreateVersionRules(StoreState &state);
 // Nodes store sets before they acknowledge them, and do not lose them later.
 std::unique_ptr<StoreRules> CreateDurabilityRules(StoreState &state);
-// Replicas reply to each request immediately and exactly once.
+// Replicas reply to each request immediately.
 std::unique_ptr<StoreRules> CreateReplyRules(StoreState &state);
 // A result is based on R replies or W acknowledgements.
 std::unique_ptr<StoreRules> CreateQuorumRules(StoreState &state);

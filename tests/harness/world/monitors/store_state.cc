@@ -50,7 +50,8 @@ NodeSet StoreState::Repliers(const Round &round) const
     NodeSet repliers;
 
     for (const Reply &reply : round.replies)
-        if (reply.own)
+        if (reply.own &&
+            (round.kind != Round::Seek || reply.from != round.node))
             repliers.Add(reply.from);
     if (round.kind == Round::Write || IsFixedOwner(*round.key, round.node))
         repliers.Add(round.node);
@@ -65,9 +66,8 @@ uint64_t StoreState::EndOf(const Round &round) const
     if (!round.code)
         return kNever;
     const bool is_kept =
-        round.kind == Round::Get
-            ? Repliers(round).Size() < config.n
-            : round.kind == Round::Write && KeepsHintsForFixedOwners();
+        round.kind == Round::Get ||
+        (round.kind == Round::Write && KeepsHintsForFixedOwners());
 
     if (!is_kept)
         return round.finished_us;

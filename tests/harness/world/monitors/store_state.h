@@ -66,8 +66,8 @@ struct Put {
     node_id coordinator = 0, actor = 0;
     uint32_t disk = 0;
     uint64_t created = 0;
-    // The nodes from which the coordinator has received an acknowledgement of
-    // the version, and the coordinator itself.
+    // The nodes that have acknowledged or reported the version to the
+    // coordinator, and the coordinator itself.
     NodeSet holders;
 };
 
@@ -112,12 +112,12 @@ struct Request {
     bool interrupted = false; // the node has been paused since
 };
 
-// A "versions" reply that was created after the round's start, or an
-// acknowledgement of the round's version.
+// A "versions" reply that was created after the round's start, or any reply
+// that shows that its sender holds the round's version.
 struct Reply {
     node_id from = 0;
     SetRef set;
-    bool own = false; // it echoes one of the round's numbers
+    bool own = false; // it answers one of the round's requests
     uint64_t event = 0, time_us = 0;
 };
 
