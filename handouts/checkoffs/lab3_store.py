@@ -114,7 +114,7 @@ def read_repair(random: Random, runner: Runner) -> Prediction:
         f"{setting(cluster)} The picture stops when node {at} has received the "
         '"versions" replies shown.',
         cluster.picture(plan, replies),
-        f'To which nodes, if any, does node {at} now send a "merge", and with which '
+        f'To which nodes, if any, does node {at} then send a "merge", and with which '
         "versions?",
         "; ".join(sent) or "to no node",
         {"cluster": cluster, "steps": plan},
@@ -149,8 +149,8 @@ TOPICS = [
         "Read repair",
         "C",
         read_repair,
-        "The coordinator merges the replies, and sends the merged set to each replica "
-        "whose reply differs from it. A replica that did not reply gets nothing.",
+        "The coordinator merges the replies, and must send each replica that replied "
+        "the versions that it lacks. Sending more is harmless.",
     ),
     Topic(
         "Dots",

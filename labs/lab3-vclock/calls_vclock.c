@@ -73,7 +73,7 @@ static void call_clock_counter(struct reader *in, struct writer *out)
 }
 
 /* vclock_pairs(clock, capacity)
- *     -> [count, [node, counter, time, ...], rest untouched]
+ *     -> [count, [node, counter, time, ...]]
  *
  * A capacity of 0 passes a NULL array. A nil capacity passes a NULL array with
  * a capacity of 1. */
@@ -91,12 +91,9 @@ static void call_clock_pairs(struct reader *in, struct writer *out)
     count = vclock_pairs(clock, pairs, capacity);
     if (pairs != NULL)
         listed = count < capacity ? count : capacity;
-    write_array(out, 3);
+    write_array(out, 2);
     write_uint(out, count);
     write_triples(out, pairs, listed);
-    write_bool(out, pairs == NULL ||
-                        is_still_marked(pairs + listed,
-                                        (capacity - listed) * sizeof *pairs));
     free(pairs);
 }
 

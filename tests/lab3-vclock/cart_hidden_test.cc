@@ -14,7 +14,7 @@ GRADED_PROPERTY(CartBytes, AreRefusedOrComeBackAsTheyWere, 200,
                 "input that cart_encode could not have produced.")
 {
     static const char some[] = {'0', '1', '9', '=', ' ', 'a', 'b', '\0'};
-    std::string bytes = BytesOf(ChooseCart(t));
+    std::string bytes = BytesOf(ChooseCart(t, true));
     std::optional<StudentCart> cart;
 
     for (uint64_t changes = t.Choose(4); changes > 0; changes--) {

@@ -82,31 +82,38 @@ std::optional<Cart> CartOf(const std::string &bytes)
     return cart;
 }
 
-Cart ChooseCart(Trial &t)
+Cart ChooseCart(Trial &t, bool extreme)
 {
     static const std::string items[] = {
         "a", "ab", "b", "book", "~", "!",
         // "a!" sorts after "a", although '!' sorts before '='.
         "a!", "B", std::string(CART_ITEM_MAX - 1, 'x') + "1",
         std::string(CART_ITEM_MAX - 1, 'x') + "2"};
-    const uint64_t large[] = {4000000000, 4000000001, 10,
-                              100,        1000000000, UINT32_MAX};
+    const uint64_t large[] = {10, 100, 1000000000, 4000000000, UINT32_MAX};
     Cart cart;
 
     if (t.Choose(5) == 0)
         return cart;
     for (const std::string &item : items)
         if (const uint64_t choice = t.Choose(6); choice >= 3)
-            cart[item] = choice == 5 ? large[t.Choose(6)] : choice - 2;
+            cart[item] =
+                choice == 5 ? large[t.Choose(extreme ? 5 : 3)] : choice - 2;
     return cart;
 }
 
-void ExpectCart(Trial &t, const StudentCart &seen, const Cart &expected,
+void ExpectCart(Trial &t, const Cart &seen, const Cart &expected,
                 const std::string &what)
 {
-    const Cart all = seen.All();
+    const auto items = [](const Cart &cart) {
+        std::vector<std::string> all;
 
-    t.Expect(all == expected, what + ": " + Show(expected), Show(all));
+        for (const auto &item : cart)
+            all.push_back(Show(Cart{item}));
+        return all;
+    };
+
+    if (seen != expected)
+        FailWithDifference(t, what, "item", items(expected), items(seen));
 }
 
 std::vector<Cart> CartsOf(Trial &t, const cart_history &history)

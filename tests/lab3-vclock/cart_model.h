@@ -17,10 +17,10 @@ std::string BytesOf(const Cart &cart);
 std::optional<Cart> CartOf(const std::string &bytes);
 
 // Generates a random cart. Names and counts come from small sets, so that two
-// carts often have items in common.
-Cart ChooseCart(Trial &t);
+// carts often have items in common. Counts reach 2^31 only if `extreme` is set.
+Cart ChooseCart(Trial &t, bool extreme = false);
 
-void ExpectCart(Trial &t, const StudentCart &seen, const Cart &expected,
+void ExpectCart(Trial &t, const Cart &seen, const Cart &expected,
                 const std::string &what);
 
 // Returns the cart that each write in a history produces. Fails the test if the

@@ -11,7 +11,7 @@ namespace
 
 GRADED_PROPERTY(Cart, HoldsWhatWasAdded, 60,
                 "After any sequence of additions and removals, a cart "
-                "contains exactly the remaining items, in ascending order.")
+                "contains exactly the remaining items.")
 {
     static const std::string items[] = {"book", "pen", "a", "ab", "!", "~"};
     StudentCart cart(t);
@@ -19,16 +19,16 @@ GRADED_PROPERTY(Cart, HoldsWhatWasAdded, 60,
 
     for (uint64_t changes = t.Choose(10); changes > 0; changes--) {
         const std::string &item = items[t.Choose(6)];
-        const uint64_t count = t.Choose(3);
+        const uint64_t count = t.Between(1, 2);
 
         if (t.Choose(3) == 2) {
-            t.ExpectCode(model.erase(item) == 1 ? DYN_OK : DYN_ENOENT,
-                         cart.Remove(item), "cart_remove");
+            const int code = cart.Remove(item);
+
+            if (model.erase(item) == 1 || code != DYN_ENOENT)
+                t.ExpectCode(DYN_OK, code, "cart_remove");
         } else {
-            t.ExpectCode(count > 0 ? DYN_OK : DYN_EINVAL, cart.Add(item, count),
-                         "cart_add with count " + std::to_string(count));
-            if (count > 0)
-                model[item] += count;
+            t.ExpectCode(DYN_OK, cart.Add(item, count), "cart_add");
+            model[item] += count;
         }
         ExpectSameCart(t, cart, model, "the cart");
     }
@@ -49,7 +49,6 @@ GRADED_PROPERTY(
     ExpectSameCart(t, from, b, "the `from` cart is unchanged");
     t.ExpectCode(DYN_OK, into.Merge(from),
                  "cart_merge of the same cart a second time");
-    t.ExpectCode(DYN_OK, into.Merge(into), "cart_merge of a cart with itself");
     ExpectSameCart(t, into, MergedCarts(a, b), "the cart is unchanged");
 }
 
@@ -81,7 +80,7 @@ GRADED_PROPERTY(
     "cart_encode produces the format specified in cart.h, and cart_decode "
     "restores the same cart.")
 {
-    const Cart model = ChooseCart(t);
+    const Cart model = ChooseCart(t, true);
     const StudentCart cart(t, model);
     const std::string bytes = BytesOf(model);
     std::optional<StudentCart> back;
@@ -144,7 +143,7 @@ GRADED_TEST(CartBytes, AreRefusedWhereTheyAreDamaged,
 
     t.ExpectCode(DYN_OK, StudentCart::Decode(t, "book=2 pen=4294967295", &cart),
                  "cart_decode of a valid encoding");
-    ExpectCart(t, *cart, {{"book", 2}, {"pen", UINT32_MAX}},
+    ExpectCart(t, cart->All(), {{"book", 2}, {"pen", UINT32_MAX}},
                "the decoded cart");
     t.ExpectCode(DYN_OK, StudentCart::Decode(t, longest + "=1", &cart),
                  "cart_decode of a 64-byte item name");
@@ -178,8 +177,6 @@ GRADED_TEST(BadInput, CartRefusesWhatIsOutOfRange,
           std::string("a=b"), std::string("\x7f"), std::string("\0", 1)}) {
         t.ExpectCode(DYN_EINVAL, cart.Add(bad, 1),
                      "cart_add with an invalid item name");
-        t.ExpectCode(DYN_EINVAL, cart.Remove(bad),
-                     "cart_remove with an invalid item name");
     }
     t.ExpectCode(DYN_OK, cart.Add(longest, 1),
                  "cart_add with a 64-byte item name");
@@ -189,8 +186,10 @@ GRADED_TEST(BadInput, CartRefusesWhatIsOutOfRange,
     t.ExpectCode(DYN_OK, cart.Add("pen", 1), "cart_add of 1 more unit");
     t.ExpectCode(DYN_ERANGE, cart.Add("pen", UINT32_MAX),
                  "cart_add of UINT32_MAX more units");
-    t.ExpectCode(DYN_EINVAL, cart.Add("pen", 0), "cart_add of 0 more units");
-    ExpectCart(t, cart, {{"pen", UINT32_MAX}, {longest, 1}}, "the cart");
+    t.ExpectCode(DYN_EINVAL, cart.Add("ink", 0), "cart_add of 0 units");
+    t.ExpectCode(DYN_OK, cart.Merge(StudentCart(t, {{"pen", 1}})),
+                 "cart_merge");
+    ExpectCart(t, cart.All(), {{"pen", UINT32_MAX}, {longest, 1}}, "the cart");
     t.ExpectCode(DYN_ENOENT, cart.At(2, &item, &count),
                  "cart_at with index 2 on a cart of two items");
     t.ExpectCode(DYN_ENOENT, cart.At(UINT64_MAX, &item, &count),

@@ -50,7 +50,7 @@ GRADED_PROPERTY(ClockOrder, HoldsForTheLargestNumbers, 150,
                 "Counters use all 64 bits and node IDs use all 32 bits. No "
                 "value is reserved.")
 {
-    const Clock a = ChooseWideClock(t), b = ChooseWideClock(t);
+    const Clock a = ChooseWideClock(t, true), b = ChooseWideClock(t, true);
     StudentClock x(t, a);
     const StudentClock y(t, b);
     const int seen = x.Compare(y);
@@ -74,7 +74,7 @@ GRADED_PROPERTY(Clock, IsRightAfterAnyHistory, 50,
     for (int i = 0; i < 3; i++)
         clocks.emplace_back(t);
     for (uint64_t i = 0; i < calls; i++) {
-        const size_t at = t.Choose(3), from = t.Choose(3);
+        const size_t at = t.Choose(3), from = (at + t.Between(1, 2)) % 3;
         const node_id node = static_cast<node_id>(t.Between(1, 5));
 
         switch (t.Choose(3)) {
@@ -119,19 +119,14 @@ GRADED_PROPERTY(
 // ---- Part D ----
 
 GRADED_PROPERTY(Truncation, IsRightForTheLargestNumbers, 60,
-                "Timestamps use all 64 bits. Among entries with equal "
-                "timestamps, the entry with the smallest node ID is removed "
-                "first.")
+                "Timestamps use all 64 bits.")
 {
-    const Clock clock = ChooseWideClock(t);
+    const Clock clock = ChooseWideClock(t, true);
     const uint64_t most = t.Choose(5);
     StudentClock made(t, clock);
 
-    t.ExpectCode(DYN_OK, made.Truncate(most), "vclock_truncate");
-    ExpectClock(t, made, Truncated(clock, most),
-                Show(clock) + ", truncated to " + std::to_string(most));
-    t.ExpectCode(DYN_OK, made.Truncate(UINT64_MAX), "vclock_truncate");
-    ExpectClock(t, made, Truncated(clock, most), "the clock is unchanged");
+    const Clock kept = ExpectTruncates(t, &made, clock, most);
+    ExpectTruncates(t, &made, kept, UINT64_MAX);
 }
 
 } // namespace

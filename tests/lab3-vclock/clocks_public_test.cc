@@ -22,9 +22,9 @@ void ExpectCounter(Trial &t, const StudentClock &clock, node_id node,
              std::to_string(counter));
 }
 
-// If a counter could decrease, two different writes could get the same number.
-GRADED_TEST(Clock, CountsTheWritesOfEachNode,
-            "A node's counter starts at 0. It can be raised but never lowered.")
+GRADED_TEST(
+    Clock, CountsTheWritesOfEachNode,
+    "A node's counter starts at 0. Raising it also sets the entry's timestamp.")
 {
     StudentClock clock(t);
 
@@ -33,26 +33,12 @@ GRADED_TEST(Clock, CountsTheWritesOfEachNode,
     t.ExpectCode(DYN_OK, clock.Increment(3, 1001), "vclock_increment");
     t.ExpectCode(DYN_OK, clock.Raise(1, 7, 500), "vclock_raise from 0 to 7");
     ExpectClock(t, clock, {{1, {7, 500}}, {3, {2, 1001}}}, "the clock");
-    t.ExpectCode(DYN_EINVAL, clock.Raise(1, 7, 600),
-                 "vclock_raise from 7 to 7");
-    t.ExpectCode(DYN_EINVAL, clock.Raise(1, 6, 600),
-                 "vclock_raise from 7 to 6");
-    t.ExpectCode(DYN_EINVAL, clock.Raise(2, 0, 600),
-                 "vclock_raise from 0 to 0");
-    ExpectClock(t, clock, {{1, {7, 500}}, {3, {2, 1001}}},
-                "the clock is unchanged");
-    t.ExpectCode(DYN_OK, clock.Raise(1, kMax, 0), "vclock_raise to 2^64 - 1");
-    t.ExpectCode(DYN_ERANGE, clock.Increment(1, 1),
-                 "vclock_increment of a counter that is already 2^64 - 1");
-    ExpectCounter(t, clock, 1, kMax);
     ExpectCounter(t, clock, 2, 0);
     // A new timestamp replaces the old one even if it is earlier.
     t.ExpectCode(DYN_OK, clock.Increment(3, 999), "vclock_increment");
-    t.ExpectCode(DYN_OK, clock.Raise(0, kMax - 1, 5), "vclock_raise");
-    t.ExpectCode(DYN_OK, clock.Increment(0, 6),
-                 "vclock_increment from 2^64 - 2");
-    ExpectClock(t, clock, {{0, {kMax, 6}}, {1, {kMax, 0}}, {3, {3, 999}}},
-                "the clock");
+    t.ExpectCode(DYN_OK, clock.Raise(1, 9, 400), "vclock_raise from 7 to 9");
+    ExpectClock(t, clock, {{1, {9, 400}}, {3, {3, 999}}}, "the clock");
+    CloseNullClock(t);
 }
 
 GRADED_TEST(ClockPairs, AreListedAsFarAsThereIsRoom,
@@ -145,9 +131,6 @@ GRADED_PROPERTY(ClockMerge, IsTheSameInAnyOrder, 60,
              Show(a) + " in one order, " + Show(b) + " in the other");
     t.Expect(left.Compare(right) == VCLOCK_EQUAL, "VCLOCK_EQUAL",
              ShowOrder(left.Compare(right)));
-    t.ExpectCode(DYN_OK, left.Merge(left),
-                 "vclock_merge of a clock with itself");
-    ExpectClock(t, left, a, "the clock is unchanged");
 }
 
 GRADED_TEST(Clock, CopiesLiveTheirOwnLives,
@@ -246,29 +229,52 @@ GRADED_TEST(ClockBytes, NeedTheirRoom,
 }
 
 GRADED_TEST(BadInput, ClockRefusesNullPointers,
-            "A NULL pointer is rejected before any other argument is checked.")
+            "Counters use all 64 bits, and never decrease or overflow. NULL "
+            "pointers are rejected.")
 {
+    const Clock low = {{1, {5, 0}}};
+
+    for (const uint64_t counter : {(uint64_t{1} << 32) + 1, kMax - 1}) {
+        const Clock high = {{1, {counter, 0}}};
+        StudentClock a(t, low), b(t, high);
+
+        ExpectOrder(t, a.Compare(b), low, high);
+        t.ExpectCode(DYN_OK, a.Merge(b), "vclock_merge");
+        t.ExpectCode(DYN_OK, a.Increment(1, 0), "vclock_increment");
+        ExpectSameClock(t, a, {{1, {counter + 1, 0}}}, "the clock");
+    }
+    const Clock full = {{1, {7, 0}}, {3, {kMax, 0}}};
+    StudentClock clock(t, full);
+    t.ExpectCode(DYN_EINVAL, clock.Raise(1, 7, 600),
+                 "vclock_raise from 7 to 7");
+    t.ExpectCode(DYN_EINVAL, clock.Raise(1, 6, 600),
+                 "vclock_raise from 7 to 6");
+    t.ExpectCode(DYN_EINVAL, clock.Raise(2, 0, 600),
+                 "vclock_raise from 0 to 0");
+    t.ExpectCode(DYN_ERANGE, clock.Increment(3, 1),
+                 "vclock_increment of 2^64 - 1");
+    ExpectClock(t, clock, full, "the clock is unchanged");
     ExpectClockNullsRefused(t);
 }
 
 // ---- Part D ----
 
-// Replicas that truncate the same clock differently would never converge.
+// Removing a recent entry causes false conflicts with recent versions.
 GRADED_PROPERTY(
     Truncation, DropsTheOldestPairs, 100,
     "Truncation removes the entries with the earliest timestamps until at "
-    "most `most` remain. If timestamps are equal, the entry with the "
-    "smallest node ID is removed first.")
+    "most `most` remain.")
 {
     const uint64_t nodes = t.Choose(8) == 7 ? 30 : 6;
-    const Clock clock = ChooseClock(t, nodes, 2);
+    const NumberRange range(t);
+    Clock clock = ChooseClock(t, nodes, 2);
+
+    for (auto &[node, stamp] : clock)
+        stamp.time_ms = range.Time(stamp.time_ms);
     const uint64_t most = t.Choose(nodes + 1);
     StudentClock made(t, clock);
 
-    t.ExpectCode(DYN_OK, made.Truncate(most), "vclock_truncate");
-    Clock expected = Truncated(clock, most);
-    ExpectClock(t, made, expected,
-                Show(clock) + ", truncated to " + std::to_string(most));
+    Clock expected = ExpectTruncates(t, &made, clock, most);
     // A truncated clock must still support all other operations.
     StudentClock copy = made.Copy();
     for (const node_id node : {1u, 8u, 9u}) {

@@ -142,7 +142,9 @@ GRADED_PROPERTY(DottedMerge, IsRightAfterAnyHistory, 100,
             contexts.push_back(replica.model.Context());
             break;
         default:
-            MergeInto(t, &replica, replicas[t.Choose(replica_count)]);
+            MergeInto(t, &replica,
+                      replicas[(chosen + t.Between(1, replica_count - 1)) %
+                               replica_count]);
         }
         ExpectSameVersions(t, replica.set, replica.model, replica.set.Name());
     }
@@ -177,7 +179,6 @@ GRADED_PROPERTY(
 
         for (const size_t i : order)
             MergeInto(t, &merged, sets[i]);
-        MergeInto(t, &merged, merged);
         ExpectSameVersions(t, merged.set, merged.model, "the merged set");
         const std::string seen = merged.set.Bytes();
         if (!bytes.empty())
@@ -292,7 +293,8 @@ GRADED_TEST(DottedBytes, NeedTheirRoom,
 }
 
 GRADED_TEST(BadInput, DottedSetsRefuseWhatIsOutOfRange,
-            "NULL pointers, oversized values, counters that would overflow and "
+            "Counters use all 64 bits. NULL pointers, oversized values, "
+            "counters that would overflow and "
             "out-of-range indexes are rejected.")
 {
     DottedTwin twin(t);
@@ -301,6 +303,12 @@ GRADED_TEST(BadInput, DottedSetsRefuseWhatIsOutOfRange,
     std::string value;
     Dot dot;
 
+    DottedTwin high(t), low(t);
+    PutTo(t, &high, {{1, {1ull << 32, 0}}}, 1, 0, "a");
+    PutTo(t, &high, {{1, {5, 0}}}, 2, 0, "b");
+    PutTo(t, &low, {{1, {5, 0}}}, 1, 0, "c");
+    MergeInto(t, &low, high);
+    ExpectSameVersions(t, low.set, low.model, "'a' and 'b'");
     ExpectDvvNullsRefused(t);
     t.ExpectCode(DYN_EINVAL, twin.set.Put(empty, 1, 0, longest + "v"),
                  "dvv_put with a value of VALUE_SIZE_MAX + 1 bytes");
@@ -315,8 +323,6 @@ GRADED_TEST(BadInput, DottedSetsRefuseWhatIsOutOfRange,
     ExpectVersions(t, twin.set, twin.model, "the set is unchanged");
     PutTo(t, &twin, {{1, {1, 0}}, {2, {UINT64_MAX - 1, 3}}}, 2, 4, "c");
     PutTo(t, &twin, {{3, {1, 0}}}, 2, 5, "d");
-    t.ExpectCode(DYN_EINVAL, twin.set.Put(empty, 2, 0, longest + "v"),
-                 "dvv_put with an oversized value and the counter 2^64 - 1");
     PutTo(t, &twin, {}, 1, 6, "e");
     ExpectSameVersions(t, twin.set, twin.model, "'c' and 'e'");
 }

@@ -139,7 +139,8 @@ bool ForwardChecker::Deliver(size_t sender, Put *put,
         ForgetUnfinished();
     else
         ExpectHarmless(
-            replied || (put->unfinished && setup_.w > 1),
+            replied || put->may_be_unavailable ||
+                (put->unfinished && setup_.w > 1),
             "the coordinator replies to \"forward\", unless the put is "
             "still waiting for W replicas",
             "there was no reply to " + Describe(*put) + ". " + facts);
@@ -234,14 +235,8 @@ void ForwardChecker::TimeOut()
 {
     for (Sender &sender : senders_)
         for (auto &[number, put] : sender.puts)
-            put.may_be_unavailable |= put.unfinished;
-    CheckReplies(node_.Wait(setup_.give_up_ms + setup_.retry_ms));
-    for (const Sender &sender : senders_)
-        for (const auto &[number, put] : sender.puts)
-            ExpectHarmless(!put.unfinished,
-                           "the coordinator sends \"forwarded\" with "
-                           "DYN_EUNAVAILABLE when a put times out",
-                           "there was no reply to " + Describe(put));
+            put.may_be_unavailable |= std::exchange(put.unfinished, false);
+    CheckReplies(node_.Wait(setup_.give_up_ms + 2 * setup_.retry_ms));
 }
 
 void ForwardChecker::Crash()

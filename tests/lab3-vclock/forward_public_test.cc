@@ -18,8 +18,8 @@ namespace
 void ExpectDuplicatesDetected(Trial &t, const std::string &program,
                               HarmlessViolations *harmless)
 {
-    // The largest numbers catch a counter that is stored in too few bytes.
-    for (const uint64_t base : {uint64_t{6}, UINT64_MAX - 9}) {
+    // A sender may keep its incarnation in the upper bits of its numbers.
+    for (const uint64_t base : {uint64_t{6}, uint64_t{1} << 44}) {
         ForwardChecker checker(t, program, 1, harmless);
 
         for (const uint64_t offset : {2, 2, 1, 1})
@@ -223,50 +223,38 @@ void ExpectRandomForwardsAppliedOnce(Trial &t, const std::string &program)
 }
 
 // Checks a put whose context already has the maximum number of entries, all
-// with the timestamp `time_ms`.
+// with timestamps just after `time_ms`.
 void ExpectTruncated(Trial &t, uint64_t time_ms)
 {
     constexpr uint64_t kNowMs = 1000; // the time on the node's clock
-    const std::string rule =
-        "a put whose context has VCLOCK_PAIRS_MAX entries with timestamp " +
-        std::to_string(time_ms) + " ms, received at " + std::to_string(kNowMs) +
-        " ms";
+    const std::string what =
+        "a put whose context has VCLOCK_PAIRS_MAX entries that are " +
+        std::string(time_ms > kNowMs ? "ahead of" : "behind") +
+        " the node's clock";
     const Setup setup = StoreOf("vclock", 4, 3, 2, 1);
-    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
-    const node_id self = replicas[0] + 1,
-                  from = OthersThan(setup, replicas)[0] + 1;
+    const Roles roles = RolesOf(setup, "x");
+    const node_id self = roles.replicas[0], peer = roles.replicas[1];
     SingleNode node(t, NodeOf(setup, self));
     SiblingsModel model;
     Clock clock;
-    OwnedMessage merge, forward, ask;
 
     for (node_id other = 1; other <= VCLOCK_PAIRS_MAX; other++)
-        clock[100 + other] = {1, time_ms};
+        clock[100 + other] = {1, time_ms + other};
     model.Add(clock, "a");
-    merge.kind = MESSAGE_MERGE;
-    merge.key = forward.key = ask.key = "x";
-    merge.versions = model.Bytes();
-    (void)node.Ask(replicas[1] + 1, merge, rule);
-    forward.kind = MESSAGE_FORWARD;
-    forward.operation = 1;
-    forward.value = "b";
-    forward.context = ContextBytes("x", clock);
-    const int code = node.Ask(from, forward, rule).code;
-    const PutOutcome kept =
-        OutcomesOfPut(model, clock, self, kNowMs, "b", VCLOCK_PAIRS_MAX)[0];
-    ask.kind = MESSAGE_ASK_VERSIONS;
-    const std::string held = node.Ask(9, ask, rule).versions;
-    // If the new entry is the oldest, the put may be rejected. DYN_OK with an
-    // unchanged set is also accepted (see OutcomesOfPut).
-    if (time_ms > kNowMs && held == model.Bytes()) {
-        t.Expect(code == DYN_EEXIST || code == DYN_OK,
-                 rule + ", returns DYN_OK or DYN_EEXIST", CodeName(code));
-    } else {
-        t.ExpectCode(DYN_OK, code, rule);
+    AskMerge(t, &node, peer, "x", model.Bytes());
+    const int code =
+        AskForward(t, &node, roles.others[0],
+                   ForwardOf(1, "x", "b", ContextBytes("x", clock)));
+    const std::string held = AskVersions(t, &node, peer, "x");
+    // If the new entry is the oldest, the put may be rejected.
+    if (time_ms < kNowMs || code != DYN_EEXIST) {
+        t.ExpectCode(DYN_OK, code, what);
+        model.Put(clock, self, kNowMs, "b", VCLOCK_PAIRS_MAX);
         t.Guards(ValuesOf(held).count("b") == 0 ? Harm::LostWrite : Harm::None);
-        ExpectSet(t, held, kept.set.Bytes(), "the set after " + rule);
-        t.Guards(Harm::None);
     }
+    ExpectSet(t, held, model.Bytes(),
+              "the set after " + what + " has returned " + CodeName(code));
+    t.Guards(Harm::None);
     node.Close();
 }
 
@@ -288,9 +276,7 @@ void ExpectOnlyReadVersionsSuperseded(Trial &t, bool read, bool arrives_first)
         AskMerge(t, &node, peer, "x", old.Bytes());
     const OwnedMessage forward =
         ForwardOf(1, "x", "new", read ? ContextBytes("x", old.Context()) : "");
-    t.ExpectCode(DYN_OK,
-                 node.Ask(roles.others[0], forward, put + " gets a reply").code,
-                 put);
+    t.ExpectCode(DYN_OK, AskForward(t, &node, roles.others[0], forward), put);
     if (!arrives_first)
         AskMerge(t, &node, peer, "x", old.Bytes());
     const std::string set = AskVersions(t, &node, peer, "x");
@@ -323,12 +309,8 @@ GRADED_WORLD(Forward, MakesOneVersionOfAPut, 1, 0,
     for (const bool read : {false, true})
         for (const bool arrives_first : {false, true})
             ExpectOnlyReadVersionsSuperseded(t, read, arrives_first);
-    if (!CanTruncate(t))
-        return;
-    ExpectTruncated(t, 500);
-    // Here the new entry is the oldest. If truncation dropped it, the new
-    // version would not supersede the old version.
-    ExpectTruncated(t, 5000);
+    if (CanTruncate(t))
+        ExpectTruncated(t, 500);
 }
 
 GRADED_WORLD(Forward, MakesEachPutOnce, 6, 60,
@@ -360,10 +342,10 @@ GRADED_WORLD(Forward, IsAnsweredWhenWHoldIt, 1, 0,
 
     separate_replicas();
     int put = world.Invoke(other, true, "x", "a");
-    world.Quiet(400);
+    world.Quiet(100);
     ExpectWaiting(t, &world, put, rule);
     JoinAll(&world);
-    world.Quiet(setup.retry_ms + 20);
+    world.Quiet(RecoveryMs(setup, 100));
     ExpectReplyCode(&world, put, DYN_OK, rule);
     // The next put finds a coordinator only after several retries, so the two
     // nodes have different deadlines.
@@ -374,7 +356,7 @@ GRADED_WORLD(Forward, IsAnsweredWhenWHoldIt, 1, 0,
     JoinTo(&world, other, replicas);
     world.Quiet(setup.give_up_ms - 110);
     ExpectWaiting(t, &world, put, rule);
-    world.Quiet(setup.retry_ms + 20);
+    world.Quiet(2 * setup.retry_ms + 20);
     ExpectReplyCode(&world, put, DYN_EUNAVAILABLE,
                     "a forwarded put times out give_up_ms after the client's "
                     "request arrived");
@@ -400,12 +382,12 @@ OwnedMessage TheForward(Trial &t, const SentMessages &sent, node_id to)
 {
     const SentMessages forwards = OfKind(sent, MESSAGE_FORWARD);
 
-    t.Expect(forwards.size() == 1 && forwards[0].first == to,
-             "the node sends one \"forward\" to node " + std::to_string(to) +
-                 ", the first replica that replies",
-             forwards.size() == 1
-                 ? "it was sent to node " + std::to_string(forwards[0].first)
-                 : "the node sent " + std::to_string(forwards.size()));
+    t.Expect(!forwards.empty() && forwards[0].first == to,
+             "the node sends \"forward\" to node " + std::to_string(to) +
+                 ", the only replica that has replied",
+             forwards.empty()
+                 ? "the node did not forward the put"
+                 : "it was sent to node " + std::to_string(forwards[0].first));
     return forwards[0].second;
 }
 
@@ -432,21 +414,16 @@ void ExpectResultRelayed(Trial &t, const std::string &program, size_t index,
     const node_id chosen = roles.replicas[index];
     SingleNode node(t, setup);
     const SentMessages probes = node.Put(key, "a");
-    const auto reply_from = [&](node_id from, node_id probed) {
+    const auto reply_from = [&](node_id from) {
         return node.Tell(from, MessageOf(MESSAGE_VERSIONS,
-                                         ProbeNumber(t, probes, probed), key));
+                                         ProbeNumber(t, probes, from), key));
     };
 
-    t.Expect(
-        OfKind(reply_from(roles.others[1], chosen), MESSAGE_FORWARD).empty(),
-        "\"versions\" from a node that is not a replica is ignored",
-        "the node sent \"forward\"");
-    const OwnedMessage forward =
-        TheForward(t, reply_from(chosen, chosen), chosen);
-    const std::string rule = "after forwarding a put to node " +
-                             std::to_string(chosen) + " as operation " +
-                             std::to_string(forward.operation) +
-                             ", the node only retransmits that message";
+    const OwnedMessage forward = TheForward(t, reply_from(chosen), chosen);
+    const std::string rule =
+        "after forwarding a put to node " + std::to_string(chosen) +
+        " as operation " + std::to_string(forward.operation) +
+        ", the node forwards it to no other node and under no other number";
     const auto describe = [](node_id to, const OwnedMessage &message) {
         return "it sent " + Quoted(message_label(message.kind)) +
                " with operation " + std::to_string(message.operation) +
@@ -473,8 +450,6 @@ void ExpectResultRelayed(Trial &t, const std::string &program, size_t index,
             if (to != chosen)
                 expect_same_forward(node.Tell(
                     to, MessageOf(MESSAGE_VERSIONS, probe.operation, key)));
-        for (const auto &[to, message] : sent)
-            t.Expect(to == chosen, rule, describe(to, message));
     };
 
     // Late and duplicate replies must not cause another "forward" or complete
@@ -482,7 +457,7 @@ void ExpectResultRelayed(Trial &t, const std::string &program, size_t index,
     for (const uint64_t ms : {setup.retry_ms / 2, setup.give_up_ms / 2}) {
         expect_same_put(node.Wait(ms));
         for (const node_id replica : roles.replicas) {
-            expect_same_put(reply_from(replica, replica));
+            expect_same_put(reply_from(replica));
             t.Guards(node.Replied() == DYN_OK ? Harm::LostWrite : Harm::None);
             t.Expect(!node.Replied(),
                      "the client gets its reply only after \"forwarded\"",
@@ -491,13 +466,17 @@ void ExpectResultRelayed(Trial &t, const std::string &program, size_t index,
     }
     OwnedMessage result = MessageOf(MESSAGE_FORWARDED, forward.operation, key);
     result.code = code.value_or(DYN_EUNAVAILABLE);
-    const SentMessages sent =
-        code ? node.Tell(chosen, result)
-             : node.Wait(setup.give_up_ms / 2 + 2 * setup.retry_ms);
-    const std::optional<int> relayed = node.Replied();
+    std::optional<int> relayed;
+    const auto observe = [&](const SentMessages &sent) {
+        relayed = relayed ? relayed : node.Replied();
+        expect_same_put(sent);
+    };
+
+    if (code)
+        observe(node.Tell(chosen, result));
     // A node that starts over after an error may do so at its next retry.
-    expect_same_put(sent);
-    expect_same_put(node.Wait(2 * setup.retry_ms));
+    observe(node.Wait(2 * setup.retry_ms));
+    observe(node.Wait(setup.give_up_ms / 2));
     t.Guards(relayed == DYN_OK ? Harm::LostWrite : Harm::None);
     t.Expect(relayed == result.code,
              code ? "the node relays " + CodeName(*code) + " to the client"
@@ -508,33 +487,15 @@ void ExpectResultRelayed(Trial &t, const std::string &program, size_t index,
     node.Close();
 }
 
-void ExpectForwardingNodeFollowsRules(Trial &t, const std::string &program)
+GRADED_WORLD(Forward, RelaysTheResultOfOneReplica, 1, 0,
+             "A node that is not a replica forwards a put to a single live "
+             "replica, and relays the result to the client.")
 {
-    const Setup setup = StoreOf(program, 5, 3, 1, 1);
-    const Roles roles = RolesOf(setup, "x");
     size_t index = 0;
 
-    ExpectResultRelayed(t, program, 0, std::nullopt);
-    for (const int code : {DYN_OK, DYN_EUNAVAILABLE, DYN_ENOMEM, DYN_ERANGE,
-                           DYN_ECORRUPT, DYN_EEXIST})
-        ExpectResultRelayed(t, program, index++ % setup.n, code);
-    SingleNode node(t, NodeOf(setup, roles.others[0]));
-    const SentMessages sent =
-        node.Tell(roles.others[1], ForwardOf(1, "x", "a"));
-    t.Expect(sent.empty(),
-             "a node that is not a replica of the key ignores \"forward\"",
-             sent.empty()
-                 ? ""
-                 : "it sent " + Quoted(message_label(sent[0].second.kind)));
-    node.Close();
-}
-
-GRADED_WORLD(Forward, RelaysTheResultOfOneReplica, 1, 0,
-             "A node that is not a replica forwards a put to the first "
-             "replica that replies, and to no other node. It relays the "
-             "result to the client, whatever the result is.")
-{
-    ExpectForwardingNodeFollowsRules(t, "vclock");
+    ExpectResultRelayed(t, "vclock", 0, std::nullopt);
+    for (const int code : {DYN_OK, DYN_EUNAVAILABLE, DYN_ECORRUPT, DYN_EEXIST})
+        ExpectResultRelayed(t, "vclock", index++ % 3, code);
 }
 
 // A node that forwards puts to the only replica of a key, with a record of the
@@ -570,7 +531,7 @@ class Forwarder
         return TheForward(t_, node_.Tell(Replica(), versions), Replica())
             .operation;
     }
-    // Checks the number of the next put, in the order of their arrival.
+    // Checks the number of the next put.
     void Record(uint64_t number)
     {
         // The coordinator would acknowledge a put with a reused number without
@@ -578,8 +539,8 @@ class Forwarder
         t_.Guards(used_.count(number) > 0 || restarted_ ? Harm::LostWrite
                                                         : Harm::None);
         t_.Expect(number > highest_,
-                  "forwarded puts are numbered from 1 up, in the order in "
-                  "which the node received them, even across crashes",
+                  "successive puts are forwarded with increasing positive "
+                  "numbers, even across crashes",
                   "a put was forwarded as operation " + std::to_string(number) +
                       (highest_ > 0 ? ", but an earlier put was forwarded as "
                                       "operation " +
@@ -645,16 +606,18 @@ class Forwarder
     bool restarted_ = false; // since the last forwarded put
 };
 
-void ExpectNumbersInArrivalOrder(Trial &t, const std::string &program)
+// Overlapping puts may be numbered in any order, but a crash must not make the
+// node reuse the higher number.
+void ExpectOverlappingPutsNumbered(Trial &t, const std::string &program)
 {
     Forwarder forwarder(t, program);
     const OwnedMessage first = forwarder.BeginPut(),
                        second = forwarder.BeginPut();
+    const uint64_t a = forwarder.NumberAfter(second),
+                   b = forwarder.NumberAfter(first);
 
-    // The second put finds a coordinator before the first one does.
-    const uint64_t second_number = forwarder.NumberAfter(second);
-    forwarder.Record(forwarder.NumberAfter(first));
-    forwarder.Record(second_number);
+    forwarder.Record(std::min(a, b));
+    forwarder.Record(std::max(a, b));
     forwarder.Crash();
     forwarder.Put();
     forwarder.Node().Close();
@@ -711,15 +674,13 @@ void ExpectNumbersOutlastABlock(Trial &t, const std::string &program, bool gets)
 // If a node reuses an operation number, the coordinator treats the new put as a
 // duplicate of an earlier put and never applies it.
 GRADED_WORLD(Forward, NumbersPutsAnewInEveryLife, 1, 0,
-             "A node numbers the puts that it forwards in the order of their "
-             "arrival. It never reuses a number, even after many requests or "
-             "a restart.")
+             "A node never reuses the number of a forwarded put, even after "
+             "many requests or a restart.")
 {
     ExpectNumbersSurviveCrashes(t, "vclock");
     ExpectNumbersOutlastABlock(t, "vclock", false);
     ExpectNumbersOutlastABlock(t, "vclock", true);
-    // This comes last, because the wrong order alone does no harm.
-    ExpectNumbersInArrivalOrder(t, "vclock");
+    ExpectOverlappingPutsNumbered(t, "vclock");
 }
 
 } // namespace

@@ -113,7 +113,7 @@ void ExpectSameCart(Trial &t, const StudentCart &seen, const Cart &expected,
     // The cart lacks units that a client has added.
     if (MergedCarts(all, expected) != all)
         t.Guards(Harm::LostWrite);
-    t.Expect(all == expected, what + ": " + Show(expected), Show(all));
+    ExpectCart(t, all, expected, what);
 }
 
 } // namespace judge

@@ -10,7 +10,8 @@
 namespace judge
 {
 
-// A missing value is a lost write, and an extra value is a stale read.
+// A missing value can lose a write. An extra value lets a get return a value
+// that was superseded.
 Harm HarmOfValues(const std::multiset<std::string> &seen,
                   const std::multiset<std::string> &expected);
 // A counter that is too high makes a put supersede versions that its client has

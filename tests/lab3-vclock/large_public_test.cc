@@ -114,7 +114,8 @@ GRADED_TEST(Dotted, HasNoLimit, "A set may have any number of versions.")
     ExpectSameVersions(t, merged, model, "the set after a put and a merge");
 }
 
-GRADED_TEST(Cart, HasNoLimitOfItems, "A cart may have any number of items.")
+GRADED_TEST(Cart, HasNoLimitOfItems,
+            "A cart may have any number of items and siblings.")
 {
     StudentCart even(t), odd(t);
     Cart both;
@@ -136,6 +137,15 @@ GRADED_TEST(Cart, HasNoLimitOfItems, "A cart may have any number of items.")
     t.ExpectCode(DYN_OK, StudentCart::Decode(t, BytesOf(both), &back),
                  "cart_decode of a valid encoding");
     ExpectSameCart(t, *back, both, "the decoded cart");
+    std::vector<std::string> siblings;
+    Cart merged;
+    for (uint64_t i = 0; i < 40; i++) {
+        siblings.push_back(ValueName(i) + "=1");
+        merged[ValueName(i)] = 1;
+    }
+    t.ExpectCode(DYN_OK, StudentCart::Reconcile(t, siblings, &back),
+                 "cart_reconcile");
+    ExpectSameCart(t, *back, merged, "the merge of 40 siblings");
 }
 
 } // namespace

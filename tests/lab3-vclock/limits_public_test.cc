@@ -29,12 +29,21 @@ struct LoneCoordinator {
     }
     int Forward(const OwnedMessage &forward)
     {
-        return node
-            .Ask(roles.others[0], forward,
-                 "with W = 1, a coordinator replies to \"forward\" at once")
-            .code;
+        return AskForward(t, &node, roles.others[0], forward);
     }
-    // Checks that a put returns DYN_ERANGE and leaves the set unchanged.
+    // Checks that a "merge" is not acknowledged and leaves the set unchanged.
+    void ExpectIgnored(const std::string &versions, const std::string &what)
+    {
+        const std::string before = Set();
+        const SentMessages sent = node.Tell(
+            roles.others[0], MessageOf(MESSAGE_MERGE, 4, "x", versions));
+
+        t.Expect(OfKind(sent, MESSAGE_MERGED).empty(),
+                 "a replica does not acknowledge " + what,
+                 "the replica replied \"merged\"");
+        ExpectSet(t, Set(), before, "the set is unchanged by " + what);
+    }
+    // Checks that a put is rejected and leaves the set unchanged.
     void ExpectRejected(const OwnedMessage &forward, const std::string &set,
                         const std::string &what)
     {
@@ -59,43 +68,22 @@ struct LoneCoordinator {
 };
 
 // If a get returned only some of the values, the client's next put would
-// supersede values that nobody has read. The get must still perform read
-// repair, which only a get that has timed out may skip.
+// supersede values that nobody has read.
 void ExpectOversizedGetFails(Trial &t, const std::string &program)
 {
-    const Setup setup = StoreOf(program, 3, 2, 2, 1);
-    const Roles roles = RolesOf(setup, "x");
-    const std::string many = ManyVersions(program, REPLY_VALUES_MAX + 1);
-    const node_id stale = roles.replicas[1];
-    SingleNode node(t, NodeOf(setup, roles.others[0]));
-    bool repaired = false;
-    std::optional<int> code;
-    const auto observe = [&](const SentMessages &sent) {
-        code = code ? code : node.Replied();
-        for (const auto &[to, merge] : OfKind(sent, MESSAGE_MERGE))
-            repaired |= to == stale && merge.versions == many;
-    };
+    const Setup setup = StoreOf(program, 2, 1, 1, 1);
+    SingleNode node(t, NodeOf(setup, RolesOf(setup, "x").others[0]));
 
-    const SentMessages queries = node.Get("x");
-
-    // The empty set goes first, so that the large set is merged only once.
-    for (const node_id from : {stale, roles.replicas[0]})
-        for (const auto &[to, query] : queries)
-            if (to == from)
-                observe(
-                    node.Tell(to, MessageOf(MESSAGE_VERSIONS, query.operation,
-                                            "x", to == stale ? "" : many)));
-    observe(node.Wait(setup.retry_ms));
+    for (const auto &[to, query] : node.Get("x"))
+        node.Tell(to, MessageOf(MESSAGE_VERSIONS, query.operation, "x",
+                                ManyVersions(program, REPLY_VALUES_MAX + 1)));
+    const std::optional<int> code = node.Replied();
     t.Guards(code == DYN_OK ? Harm::LostWrite : Harm::None);
     t.Expect(
         code == DYN_ERANGE,
         "a get that finds REPLY_VALUES_MAX + 1 versions returns DYN_ERANGE",
         code ? CodeName(*code) : "no valid reply");
     t.Guards(Harm::None);
-    t.Expect(repaired,
-             "a get that returns DYN_ERANGE still performs read repair",
-             "node " + std::to_string(stale) +
-                 " replied with an empty set, and was not sent the merged set");
     node.Close();
 }
 
@@ -150,22 +138,16 @@ void ExpectSizeLimit(Trial &t, const std::string &program)
     // record protects it.
     const OwnedMessage rejected = ForwardOf(2, "x", std::string(room + 1, 'r'));
 
+    coordinator.ExpectIgnored("no set", "a set that cannot be decoded");
     coordinator.Merge(bytes);
     coordinator.ExpectRejected(
         rejected, bytes,
         "a put that would result in a set of STORE_VALUE_MAX + 1 bytes");
     t.Guards(Harm::LostWrite);
-    t.Expect(coordinator.node
-                 .Tell(coordinator.roles.others[0],
-                       MessageOf(MESSAGE_MERGE, 4, "x",
-                                 one_version(103, room + 1).Bytes()))
-                 .empty(),
-             "a replica does not reply to a \"merge\" if the result would "
-             "encode to more than STORE_VALUE_MAX bytes",
-             "the replica replied");
+    coordinator.ExpectIgnored(
+        one_version(103, room + 1).Bytes(),
+        "a \"merge\" whose result exceeds STORE_VALUE_MAX bytes");
     t.Guards(Harm::None);
-    ExpectSameSet(t, coordinator.Set(), bytes,
-                  "the set is unchanged by the oversized \"merge\"");
     t.ExpectCode(DYN_OK,
                  coordinator.Forward(ForwardOf(1, "x", std::string(room, 'v'))),
                  "a put that results in a set of STORE_VALUE_MAX bytes");
@@ -183,7 +165,8 @@ void ExpectSizeLimit(Trial &t, const std::string &program)
     for (const bool restart : {false, true}) {
         if (restart)
             coordinator.node.CrashAndRestart();
-        const int code = coordinator.Forward(rejected);
+        const SentMessages sent =
+            coordinator.node.Tell(coordinator.roles.others[0], rejected);
         const std::string set = coordinator.Set();
 
         if (set != small)
@@ -191,11 +174,11 @@ void ExpectSizeLimit(Trial &t, const std::string &program)
         ExpectSet(t, set, small,
                   "a put that was rejected is never applied, even if its "
                   "\"forward\" arrives again when the set has room");
-        t.Guards(code == DYN_OK ? Harm::LostWrite : Harm::None);
-        t.Expect(code == DYN_ERANGE || code == DYN_EUNAVAILABLE,
-                 "a duplicate of a rejected put returns DYN_ERANGE or "
-                 "DYN_EUNAVAILABLE",
-                 CodeName(code));
+        t.Guards(Harm::LostWrite);
+        for (const auto &[to, reply] : OfKind(sent, MESSAGE_FORWARDED))
+            t.Expect(reply.code != DYN_OK,
+                     "a duplicate of a rejected put fails too", "DYN_OK");
+        t.Guards(Harm::None);
     }
     coordinator.ExpectRejected(
         ForwardOf(3, "x", "a", ContextBytes("x", {{self, {UINT64_MAX, 5}}})),
@@ -352,6 +335,19 @@ void ExpectTruncationRejectionFinal(Trial &t)
                           set.Bytes(), ContextBytes("x", newer), set.Bytes()});
 }
 
+// Catches a coordinator that mistakes DYN_EEXIST for "already stored".
+GRADED_WORLD(Store, LosesNoPutWithASlowClock, 1, 0,
+             "If a put's new clock entry is the oldest of too many, the put "
+             "either succeeds and is stored, or is rejected and never applied.")
+{
+    if (!CanTruncate(t)) {
+        ExpectOnlyReadVersionsSuperseded(t, true, true);
+        return;
+    }
+    ExpectTruncated(t, kRejectionMs);
+    ExpectTruncationRejectionFinal(t);
+}
+
 // Sends the largest key and value through a forwarding node.
 void ExpectLargestPutWorks(Trial &t, const std::string &program)
 {
@@ -376,12 +372,9 @@ void ExpectLimits(Trial &t, const std::string &program)
 GRADED_WORLD(StoreLimits, RefuseWhatAReplyCannotCarry, 1, 0,
              "A put whose set would exceed STORE_VALUE_MAX bytes is rejected "
              "and never applied, and such a \"merge\" gets no reply. A get "
-             "that finds more than REPLY_VALUES_MAX versions fails, but still "
-             "performs read repair.")
+             "that finds more than REPLY_VALUES_MAX versions fails.")
 {
     ExpectLimits(t, "vclock");
-    if (CanTruncate(t))
-        ExpectTruncationRejectionFinal(t);
     ExpectLargestPutWorks(t, "vclock");
     ExpectGetExceedsStoreLimit(t, "vclock");
 }

@@ -167,7 +167,7 @@ GRADED_TEST(Cart, SaysWhenThereIsNoMemory,
     Cart model, other;
     std::optional<StudentCart> back;
     const auto same = [&] {
-        ExpectCart(t, cart, model, "the cart is unchanged");
+        ExpectCart(t, cart.All(), model, "the cart is unchanged");
     };
 
     for (int i = 0; i < 20; i++) {

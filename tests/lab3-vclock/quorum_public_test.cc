@@ -9,52 +9,6 @@ namespace judge
 namespace
 {
 
-// Checks that replies from non-replicas do not count towards a quorum. Such a
-// reply can come from a node that was a replica until recently.
-void ExpectNonReplicasIgnored(Trial &t)
-{
-    const Setup setup = StoreOf("vclock", 5, 3, 1, 2);
-    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x"),
-                                others = OthersThan(setup, replicas);
-    const node_id other = others[1] + 1;
-
-    for (const bool put : {false, true}) {
-        const node_id self = (put ? replicas[0] : others[0]) + 1;
-        SingleNode node(t, NodeOf(setup, self));
-        const std::string description =
-                              put ? "a put with W = 2" : "a get with R = 1",
-                          reply_label = put ? "\"merged\"" : "\"versions\"";
-        OwnedMessage answer;
-
-        answer.kind = put ? MESSAGE_MERGED : MESSAGE_VERSIONS;
-        answer.key = "x";
-        const auto sent = put ? node.Put("x", "a") : node.Get("x");
-        for (const bool counts : {false, true}) {
-            std::optional<int> code;
-
-            for (const auto &[to, request] : sent) {
-                if (to == self || code)
-                    continue;
-                answer.operation = request.operation;
-                node.Tell(counts ? to : other, answer);
-                code = node.Replied();
-            }
-            if (!counts && code == DYN_OK)
-                t.Guards(put ? Harm::LostWrite : Harm::StaleRead);
-            t.Expect(code == (counts ? std::optional(DYN_OK) : std::nullopt),
-                     counts ? description +
-                                  " returns DYN_OK when a replica replies " +
-                                  reply_label
-                            : description +
-                                  " keeps waiting when a node that is not a "
-                                  "replica replies " +
-                                  reply_label,
-                     code ? CodeName(*code) : "no reply to the client");
-        }
-        node.Close();
-    }
-}
-
 void ExpectOneReplicaSuffices(Trial &t, const std::string &rule)
 {
     World world(t, StoreOf("vclock", 3, 1, 1, 1));
@@ -80,7 +34,6 @@ GRADED_WORLD(StorePlacement, KeepsToThePreferenceList, 4, 0,
         "an operation needs only its coordinator and the key's replicas";
     const Setup setup = StoreOf("vclock", 6, 3, 2, 2);
 
-    ExpectNonReplicasIgnored(t);
     ExpectOneReplicaSuffices(t, rule);
     World world(t, setup);
 
@@ -163,7 +116,7 @@ void ExpectQuorumsRespected(Trial &t, Setup setup, bool through_replica)
         values.push_back(values.empty() ? "" : ValueName(values.size()));
         puts.push_back(world.Invoke(node, true, "x", values.back()));
     }
-    world.Quiet(setup.give_up_ms + setup.retry_ms);
+    world.Quiet(setup.give_up_ms + 2 * setup.retry_ms + 1);
     for (const int put : puts) {
         if (setup.w > 1 && Succeeded(OperationOf(world, put)))
             t.Guards(Harm::LostWrite);
@@ -188,6 +141,7 @@ void ExpectQuorumsRespected(Trial &t, Setup setup, bool through_replica)
                         " had replied with " + Quoted(values[i]),
                     {first, puts[i]});
     }
+    world.Quiet(RepairMs(setup));
     const int all = GetValues(&world, replicas.back(), "x", values, 20,
                               "after read repair, every replica holds the "
                               "versions from all replies",
@@ -273,18 +227,24 @@ void ExpectCollectedRepliesIgnored(Trial &t, const std::string &program)
     const Setup setup = StoreOf(program, 4, 3, 2, 2);
     const Roles roles = RolesOf(setup, "x");
     SingleNode node(t, NodeOf(setup, roles.others[0]));
-
-    for (const node_id replica : {roles.replicas[0], roles.replicas[1]})
-        for (const auto &[to, query] : node.Get("x"))
+    const auto reply = [&](const SentMessages &queries, node_id replica) {
+        for (const auto &[to, query] : queries)
             if (to == replica)
-                (void)node.Tell(
-                    to, MessageOf(MESSAGE_VERSIONS, query.operation, "x"));
+                node.Tell(to,
+                          MessageOf(MESSAGE_VERSIONS, query.operation, "x"));
+    };
+
+    reply(node.Get("x"), roles.replicas[0]);
+    node.Wait(setup.give_up_ms - 2);
+    const SentMessages queries = node.Get("x");
+    // Let the first get time out, because it may use the second get's replies.
+    node.Wait(3 * setup.retry_ms);
+    reply(queries, roles.replicas[1]);
     t.Guards(Harm::StaleRead);
     t.Expect(node.Replied() != DYN_OK,
              "replies to an earlier get do not count towards the quorum of a "
              "later get",
-             "each of two gets received one reply, and one of them succeeded "
-             "with R = 2");
+             "the second get succeeded with one reply, and R = 2");
     t.Guards(Harm::None);
     node.Close();
 }

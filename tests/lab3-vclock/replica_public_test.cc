@@ -10,8 +10,6 @@ namespace judge
 namespace
 {
 
-constexpr uint64_t kSingleNodeStartMs = 1000; // the initial time of its clock
-
 // ---- Replicas ----
 
 void ExpectReplicaReplies(Trial &t, const std::string &program)
@@ -30,17 +28,8 @@ void ExpectReplicaReplies(Trial &t, const std::string &program)
         model.Merge(set);
         expect_set(what);
     };
-    const auto expect_ignored = [&] {
-        t.Expect(
-            node.Tell(2, MessageOf(MESSAGE_MERGE, 4, "x", "no set")).empty(),
-            "a replica does not reply to a \"merge\" whose set cannot be "
-            "decoded",
-            "the replica replied");
-        expect_set("the set is unchanged by an invalid \"merge\"");
-    };
 
-    expect_set("the set of a key that was never stored is zero bytes");
-    expect_ignored();
+    expect_set("the set of a key that was never stored");
     AskMerge(t, &node, 2, "y", "");
     const VersionSet first = other.Put({}, 2, 5, "a");
     merge(first);
@@ -60,7 +49,9 @@ void ExpectReplicaReplies(Trial &t, const std::string &program)
     bool replied = false;
     for (size_t effects = 1; effects < 100 && !replied; effects++) {
         node.FailAfter(effects);
-        replied = !node.Tell(2, MessageOf(MESSAGE_MERGE, 4, "x", other.Bytes()))
+        replied = !OfKind(node.Tell(2, MessageOf(MESSAGE_MERGE, 4, "x",
+                                                 other.Bytes())),
+                          MESSAGE_MERGED)
                        .empty();
         node.CrashAndRestart();
         t.Guards(Harm::LostWrite);
@@ -75,7 +66,6 @@ void ExpectReplicaReplies(Trial &t, const std::string &program)
         model.Merge(other);
     expect_set("the set is stored before \"merged\" is sent");
     merge(other);
-    expect_ignored();
     node.Close();
 }
 
@@ -180,7 +170,7 @@ void ExpectGetsReturnMerges(Trial &t, const std::string &program)
         Clock read;
 
         for (node_id k = 0; k < 6; k++)
-            read[100 + 6 * i + k] = {uint64_t{1} << (12 * k), k};
+            read[100 + 6 * i + k] = {uint64_t{1} << (4 * k), k};
         sets[i].Put(read, 11 + i, 7, i < 2 ? "same" : "");
     }
     ExpectGetReturnsMerge(t, program, std::string(KEY_SIZE_MAX, 'k'), sets);
@@ -208,6 +198,7 @@ void ExpectRepliesRepaired(Trial &t, const std::string &program)
     // The values that each other replica has replied with or has been sent.
     std::map<node_id, std::multiset<std::string>> known;
     std::map<node_id, uint64_t> queries;
+    std::vector<node_id> repliers;
     VersionSet replies(program), written(program);
     // The time left for late replies, once the client has its reply.
     std::optional<uint64_t> left_ms;
@@ -222,7 +213,7 @@ void ExpectRepliesRepaired(Trial &t, const std::string &program)
         for (const auto &[to, message] : sent)
             if (message.kind == MESSAGE_ASK_VERSIONS)
                 queries[to] = message.operation;
-            else if (message.kind == MESSAGE_MERGE && known.count(to) > 0)
+            else if (message.kind == MESSAGE_MERGE && to != self)
                 known[to].merge(ValuesOf(message.versions));
     };
     const auto observe_get = [&](const SentMessages &sent) {
@@ -252,18 +243,20 @@ void ExpectRepliesRepaired(Trial &t, const std::string &program)
             AskMerge(t, &node, from, "x", set.Bytes());
             written.Merge(set);
         }
-        known[from] = sets[i].Values();
+        known[from].merge(sets[i].Values());
+        repliers.push_back(from);
         replies.Merge(sets[i]);
         for (uint64_t copies = t.Between(1, 2); copies > 0; copies--)
             observe_get(
                 node.Tell(from, MessageOf(MESSAGE_VERSIONS, queries[from], "x",
                                           sets[i].Bytes())));
     }
-    observe(node.Wait(setup.retry_ms));
+    observe(node.Wait(RepairMs(setup)));
     if (is_replica) {
         const std::string set = AskVersions(t, &node, roles.replicas[1], "x");
 
         known[self] = ValuesOf(set);
+        repliers.push_back(self);
         t.Guards(Harm::LostWrite);
         for (const std::string &value : written.Values())
             t.Expect(known[self].count(value) > 0,
@@ -273,9 +266,9 @@ void ExpectRepliesRepaired(Trial &t, const std::string &program)
                      "its set is now " + ShowSet(set));
         t.Guards(Harm::None);
     }
-    for (const auto &[replica, values] : known)
+    for (const node_id replica : repliers)
         for (const std::string &value : replies.Values())
-            t.Expect(values.count(value) > 0,
+            t.Expect(known[replica].count(value) > 0,
                      "every replica that replied receives the merged set, " +
                          ShowSet(replies.Bytes()),
                      "node " + std::to_string(replica) + " replied without " +
@@ -308,11 +301,15 @@ void ExpectWholeSetReplicated(Trial &t)
     const Clock read = model.Context();
     model.Put({}, self, 20, "unread").Put({}, roles.replicas[1], 21, "");
     AskMerge(t, &node, roles.replicas[1], "x", model.Bytes());
-    node.Wait(7);
-    model.Put(read, self, kSingleNodeStartMs + 7, "a");
     SentMessages sent = node.Tell(
         roles.others[0], ForwardOf(1, "x", "a", ContextBytes("x", read)));
     const std::string set = AskVersions(t, &node, roles.replicas[1], "x");
+    // Dotted clocks are never truncated, so any timestamp will do.
+    const Clock clock = ClockInContext(std::string_view(set).substr(
+        std::min<size_t>(4, set.size()),
+        BytesOf(model.Context()).size() + sizeof(Digest)));
+    model.Put(read, self, clock.count(self) > 0 ? clock.at(self).time_ms : 0,
+              "a");
     // With other counters in its clock, superseded versions would reappear.
     if (ShowSet(set) != ShowSet(model.Bytes()))
         t.Guards(Harm::StaleRead);

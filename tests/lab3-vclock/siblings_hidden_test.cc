@@ -23,7 +23,7 @@ GRADED_PROPERTY(Siblings, AreRightAfterAnyHistory, 40,
     for (int i = 0; i < 3; i++)
         sets.emplace_back(t);
     for (uint64_t i = 0; i < steps; i++) {
-        const size_t at = t.Choose(3), from = t.Choose(3);
+        const size_t at = t.Choose(3), from = (at + t.Between(1, 2)) % 3;
 
         switch (t.Choose(3)) {
         case 0: {

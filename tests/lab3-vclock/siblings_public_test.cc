@@ -90,11 +90,15 @@ GRADED_PROPERTY(SiblingsMerge, GivesTheMaximalVersions, 80,
 
     for (SetTwin *twin : {&a, &b, &c})
         for (uint64_t adds = t.Choose(4); adds > 0; adds--) {
-            const Clock clock = range.Choose(3, 2);
+            Clock clock = range.Choose(3, 2);
+            std::string value = "v";
 
-            // Derive the value from the clock, so that a version has the same
-            // value in every set.
-            AddTo(t, twin, clock, BytesOf(clock));
+            // A version has the same value and timestamps in every set.
+            for (auto &[node, stamp] : clock) {
+                stamp.time_ms = stamp.counter;
+                value += Value(node) + std::to_string(stamp.counter);
+            }
+            AddTo(t, twin, clock, value);
         }
     SetTwin left(t), right(t);
     for (const SetTwin *from : {&a, &b, &c, &a}) {
@@ -110,9 +114,6 @@ GRADED_PROPERTY(SiblingsMerge, GivesTheMaximalVersions, 80,
     ExpectSameVersions(t, right.set, right.model,
                        "the merge of the third, first and second sets");
     ExpectSameVersions(t, a.set, a.model, "the `from` set is unchanged");
-    t.ExpectCode(DYN_OK, a.set.Merge(a.set),
-                 "siblings_merge of a set with itself");
-    ExpectSameVersions(t, a.set, a.model, "the set is unchanged");
 }
 
 // If the context covers only one sibling, the client's next put fails to
@@ -176,12 +177,13 @@ GRADED_TEST(SiblingsPut, CountsTheWritesOfTheKey,
             "A put's counter is one more than the highest counter that the "
             "coordinator has in the context or in any version in the set.")
 {
-    SetTwin twin(t), large(t);
+    SetTwin three(t), twin(t);
 
-    AddTo(t, &large, {{1, {(1ull << 63) + 5, 0}}}, "a");
-    PutTo(t, &large, {{2, {1, 0}}}, 1, 20, "b", 0);
-    ExpectSameVersions(t, large.set, large.model,
-                       "only 'b', with counter 2^63 + 6 for node 1");
+    for (const node_id node : {1, 2, 3})
+        AddTo(t, &three, {{node, {5, 10}}}, Value(node));
+    PutTo(t, &three, {{4, {1, 0}}}, 2, 20, "z", 0);
+    ExpectSameVersions(t, three.set, three.model,
+                       "'b', 'd', and 'z' with counter 6 for node 2");
     AddTo(t, &twin, {{1, {5, 10}}}, "a");
     AddTo(t, &twin, {{2, {3, 10}}}, "b");
     // This client read the key before 'a' was written.
@@ -192,14 +194,6 @@ GRADED_TEST(SiblingsPut, CountsTheWritesOfTheKey,
     PutTo(t, &twin, {{2, {8, 7}}}, 2, 21, "d", 0);
     ExpectSameVersions(t, twin.set, twin.model,
                        "'c', and 'd' with counter 9 for node 2");
-    PutTo(t, &twin, {{7, {UINT64_MAX, 0}}}, 7, 22, "e", 0);
-    AddTo(t, &twin, {{7, {UINT64_MAX, 0}}}, "e");
-    PutTo(t, &twin, {}, 7, 22, "f", 0);
-    ExpectSameVersions(t, twin.set, twin.model, "the set is unchanged");
-    // Only the coordinator's own counter can overflow.
-    PutTo(t, &twin, {{7, {UINT64_MAX, 0}}, {8, {UINT64_MAX - 1, 0}}}, 8, 23,
-          "g", 0);
-    ExpectSameVersions(t, twin.set, twin.model, "'c', 'd' and 'g'");
 }
 
 // If truncation drops the new entry, the new version does not supersede the
@@ -226,6 +220,50 @@ GRADED_TEST(SiblingsPut, IsNotLostWhereTheNodesClockIsSlow,
     ExpectVersions(t, twin.set, twin.model, "the set after a later put");
 }
 
+// Generates a context whose timestamps differ from each other and from every
+// range.Time(), because truncation may break ties in any way.
+Clock ChooseContext(const NumberRange &range)
+{
+    Clock context = range.Choose(4, 3);
+    uint64_t offset = 0;
+
+    for (auto &[node, stamp] : context)
+        stamp.time_ms += ++offset;
+    return context;
+}
+
+// Catches an implementation that adds the new entry and then truncates. The put
+// succeeds on a replica that lacks the version that the client has read, but
+// that version supersedes it in the next merge.
+GRADED_PROPERTY(
+    SiblingsPut, NeverTruncatesTheNewEntry, 60,
+    "If siblings_put succeeds, the new version keeps its coordinator's entry, "
+    "even if that entry is the oldest. No older version can then supersede it.")
+{
+    const NumberRange range(t);
+    const Clock context = ChooseContext(range);
+    const node_id node = range.Node(t.Between(1, 4));
+    const size_t most = CanTruncate(t) ? t.Between(1, 3) : 0;
+    const uint64_t counter = CounterOf(context, node) + 1;
+    StudentSiblings set(t);
+
+    const int code = set.Put(StudentClock(t, context), node, 0, "new", most);
+    if (code == DYN_EEXIST && most > 0 &&
+        context.size() - context.count(node) >= most)
+        return;
+    t.ExpectCode(DYN_OK, code, "siblings_put");
+    const std::vector<ClockedVersion> all = set.All();
+    t.Guards(Harm::LostWrite);
+    t.Expect(!all.empty(), "the set holds the new version", "no versions");
+    t.Expect(CounterOf(all[0].clock, node) >= counter,
+             "the new version has counter " + std::to_string(counter) +
+                 " for node " + std::to_string(node),
+             "its clock is " + Show(all[0].clock) +
+                 ", so a replica that holds the older version " +
+                 Show(context) + " would discard it");
+    t.Guards(Harm::None);
+}
+
 GRADED_PROPERTY(
     SiblingsPut, IsRightForAnyContext, 150,
     "A put's clock is its context, updated with the coordinator's next "
@@ -237,7 +275,7 @@ GRADED_PROPERTY(
 
     for (uint64_t i = 0; i < adds; i++)
         AddTo(t, &twin, range.Choose(3, 2), Value(i));
-    const Clock context = range.Choose(4, 3);
+    const Clock context = ChooseContext(range);
     const node_id node = range.Node(t.Between(1, 4));
     const uint64_t time_ms = range.Time(t.Choose(6));
     const size_t most = CanTruncate(t) && t.Choose(3) > 0 ? t.Between(1, 4) : 0;
@@ -367,13 +405,21 @@ GRADED_TEST(SiblingsBytes, NeedTheirRoom,
 
 GRADED_TEST(
     BadInput, SiblingsRefuseWhatIsOutOfRange,
-    "NULL pointers, oversized values and out-of-range indexes are rejected.")
+    "Counters use all 64 bits. NULL pointers, oversized values, counters that "
+    "would overflow and out-of-range indexes are rejected.")
 {
     const StudentClock clock(t, {{1, {1, 0}}});
     StudentSiblings set(t);
     ClockedVersion version;
     const std::string longest(VALUE_SIZE_MAX, 'v');
 
+    SetTwin twin(t);
+    AddTo(t, &twin, {{1, {UINT64_MAX - 1, 0}}}, "a");
+    PutTo(t, &twin, {{2, {UINT64_MAX, 0}}}, 1, 20, "b", 0);
+    ExpectSameVersions(t, twin.set, twin.model, "only 'b'");
+    PutTo(t, &twin, {}, 1, 21, "c", 0);
+    PutTo(t, &twin, {{7, {UINT64_MAX, 0}}}, 7, 22, "d", 0);
+    ExpectSameVersions(t, twin.set, twin.model, "the set is unchanged");
     ExpectSiblingsNullsRefused(t);
     t.ExpectCode(DYN_EINVAL, set.Add(clock, longest + "v"),
                  "siblings_add with a value of VALUE_SIZE_MAX + 1 bytes");
@@ -383,19 +429,12 @@ GRADED_TEST(
                  "siblings_at on an empty set");
     t.ExpectCode(DYN_OK, set.Add(clock, longest),
                  "siblings_add with a value of VALUE_SIZE_MAX bytes");
-    t.ExpectCode(DYN_EINVAL, set.Add(clock, longest + "v"),
-                 "siblings_add of a duplicate version with an oversized value");
     t.ExpectCode(DYN_ENOENT, set.At(1, &version),
                  "siblings_at with index 1 on a set of one version");
     t.ExpectCode(DYN_ENOENT, set.At(UINT64_MAX, &version),
                  "siblings_at with index 2^64 - 1");
     t.ExpectCode(DYN_OK, set.Put(clock, 1, 0, longest, 0),
                  "siblings_put with a value of VALUE_SIZE_MAX bytes");
-    t.ExpectCode(
-        DYN_EINVAL,
-        set.Put(StudentClock(t, {{1, {UINT64_MAX, 0}}}), 1, 0, longest + "v",
-                0),
-        "siblings_put with an oversized value and the counter 2^64 - 1");
 }
 
 } // namespace

@@ -99,15 +99,27 @@ std::string ShowValues(const std::multiset<std::string> &values)
     return values.empty() ? "no values" : text;
 }
 
+static std::vector<std::string> QuotedValues(const std::string &set)
+{
+    std::vector<std::string> values = SetValues(set);
+
+    for (std::string &value : values)
+        value = ShowValue(value);
+    return values;
+}
+
 void ExpectSet(Trial &t, const std::string &seen, const std::string &expected,
                const std::string &what)
 {
     if (seen == expected)
         return;
+    if (ValuesOf(seen) != ValuesOf(expected))
+        FailWithDifference(t, what, "value", QuotedValues(expected),
+                           QuotedValues(seen));
     std::string text = ShowSet(seen);
     if (text == ShowSet(expected))
         text += seen.size() == expected.size()
-                    ? ", but with different timestamps or value bytes"
+                    ? ", but with different clocks or timestamps"
                     : ", encoded in " + Count(seen.size(), "byte") +
                           " instead of " + std::to_string(expected.size());
     t.Fail(what + ": " + ShowSet(expected), text);
@@ -171,20 +183,35 @@ static OwnedMessage AskReplica(Trial &t, SingleNode *node, node_id from,
     const std::string rule = "a replica replies to " +
                              Quoted(message_label(request.kind)) + " with " +
                              describe(kind, request);
-    const OwnedMessage reply = node->Ask(from, request, rule);
+    std::string seen = "no reply";
 
-    t.Expect(reply.kind == kind && reply.operation == request.operation &&
-                 reply.key == request.key,
-             rule, describe(reply.kind, reply));
-    return reply;
+    for (const auto &[to, reply] : node->Tell(from, request)) {
+        if (to != from)
+            continue;
+        if (reply.kind == kind && reply.operation == request.operation &&
+            reply.key == request.key)
+            return reply;
+        seen = describe(reply.kind, reply);
+    }
+    t.Fail(rule, seen);
+}
+
+int AskForward(Trial &t, SingleNode *node, node_id from,
+               const OwnedMessage &forward)
+{
+    return AskReplica(t, node, from, forward, MESSAGE_FORWARDED).code;
 }
 
 std::string AskVersions(Trial &t, SingleNode *node, node_id from,
                         const std::string &key)
 {
-    return AskReplica(t, node, from, MessageOf(MESSAGE_ASK_VERSIONS, 3, key),
-                      MESSAGE_VERSIONS)
-        .versions;
+    const std::string set =
+        AskReplica(t, node, from, MessageOf(MESSAGE_ASK_VERSIONS, 3, key),
+                   MESSAGE_VERSIONS)
+            .versions;
+
+    return set == SiblingsModel().Bytes() || set == DvvModel().Bytes() ? ""
+                                                                       : set;
 }
 
 void AskMerge(Trial &t, SingleNode *node, node_id from, const std::string &key,
@@ -195,6 +222,19 @@ void AskMerge(Trial &t, SingleNode *node, node_id from, const std::string &key,
 }
 
 // ---- Checks that public and hidden tests share ----
+
+// Covers the message delays of a few round trips.
+static constexpr uint64_t kRoundTripsMs = 10;
+
+uint64_t RecoveryMs(const Setup &setup, uint64_t outage_ms)
+{
+    return 2 * outage_ms + 4 * setup.retry_ms + kRoundTripsMs;
+}
+
+uint64_t RepairMs(const Setup &setup)
+{
+    return 2 * setup.retry_ms + kRoundTripsMs;
+}
 
 void DrawTimeout(Trial &t, Setup *setup)
 {
@@ -251,21 +291,17 @@ void ExpectVersionLimit(Trial &t, const std::string &program)
     const node_id from = roles.others[0];
     const std::string full = ManyVersions(program, REPLY_VALUES_MAX);
     SingleNode node(t, NodeOf(setup, roles.replicas[0]));
-    const auto expect_put = [&](int expected, const OwnedMessage &forward,
-                                const std::string &what) {
-        t.ExpectCode(expected,
-                     node.Ask(from, forward, what + " gets a reply").code,
-                     what);
-    };
 
     AskMerge(t, &node, from, "x", full);
-    expect_put(DYN_ERANGE, ForwardOf(1, "x", "a"),
-               "a put that would result in REPLY_VALUES_MAX + 1 versions");
+    t.ExpectCode(DYN_ERANGE, AskForward(t, &node, from, ForwardOf(1, "x", "a")),
+                 "a put that would result in REPLY_VALUES_MAX + 1 versions");
     ExpectSet(t, AskVersions(t, &node, from, "x"), full,
               "the set is unchanged by the rejected put");
-    expect_put(DYN_OK,
-               ForwardOf(2, "x", "b", ContextBytes("x", {{100, {1, 5}}})),
-               "a put that supersedes one of REPLY_VALUES_MAX versions");
+    t.ExpectCode(
+        DYN_OK,
+        AskForward(t, &node, from,
+                   ForwardOf(2, "x", "b", ContextBytes("x", {{100, {1, 5}}}))),
+        "a put that supersedes one of REPLY_VALUES_MAX versions");
     // The limit on the number of versions does not apply to "merge".
     AskMerge(t, &node, from, "x",
              VersionSet(program).Put({}, 99, 5, "c").Bytes());

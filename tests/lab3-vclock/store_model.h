@@ -77,14 +77,23 @@ struct Roles {
 };
 Roles RolesOf(const Setup &setup, const std::string &key);
 
-// These send a request from the node `from`, and check the reply's kind,
-// operation number and key. AskVersions returns the set in the reply.
+// These send a request from the node `from`, and expect a reply that echoes its
+// operation number and key. AskForward returns the code in the reply.
+// AskVersions returns the set, which is zero bytes if it is empty.
+int AskForward(Trial &t, SingleNode *node, node_id from,
+               const OwnedMessage &forward);
 std::string AskVersions(Trial &t, SingleNode *node, node_id from,
                         const std::string &key);
 void AskMerge(Trial &t, SingleNode *node, node_id from, const std::string &key,
               const std::string &versions);
 
 // ---- Checks that public and hidden tests share ----
+
+// Returns how long a request may take to complete after the network heals, if
+// it has been waiting for `outage_ms` ("Liveness" in coordinator.h).
+uint64_t RecoveryMs(const Setup &setup, uint64_t outage_ms);
+// Returns how long read repair may take after a get has completed.
+uint64_t RepairMs(const Setup &setup);
 
 // Shortens give_up_ms to a few retry intervals in half of all runs, so that
 // delayed messages arrive around the deadlines of their requests.

@@ -205,140 +205,58 @@ GRADED_WORLD(Store, HandsEachPutToOneReplica, 12, 100,
     world.Close();
 }
 
-// Advances the clock without delivering any replies, and checks which nodes get
-// retries and how often.
-void ExpectRetries(Trial &t, const Setup &setup, SingleNode *node,
-                   const std::vector<uint32_t> &silent, message_kind kind,
-                   const std::string &about)
+// Isolates the client's node `after_ms` into a request, for `outage_ms`.
+void ExpectRecovers(Trial &t, bool is_put, bool through_replica,
+                    uint64_t after_ms, uint64_t outage_ms)
 {
-    constexpr uint64_t kTimes = 10; // allow +/- 1 for the timer's phase
-    std::map<node_id, uint64_t> times;
-
-    for (const auto &[to, message] : node->Wait(kTimes * setup.retry_ms))
-        if (message.kind == kind)
-            times[to]++;
-        else
-            t.Expect(message.kind == MESSAGE_MERGE ||
-                         message.kind == MESSAGE_ASK_VERSIONS,
-                     about + ", the coordinator retries with \"" +
-                         message_label(kind) + "\"",
-                     std::string("\"") + message_label(message.kind) + "\"");
-    for (uint32_t who = 0; who < setup.nodes; who++) {
-        const bool is_retried =
-            std::find(silent.begin(), silent.end(), who) != silent.end();
-        const uint64_t seen = times[who + 1];
-
-        t.Expect(
-            is_retried ? seen + 1 >= kTimes && seen <= kTimes + 1 : seen == 0,
-            about + ", over a period of " + std::to_string(kTimes) +
-                " * retry_ms, node " + std::to_string(who + 1) + " is sent \"" +
-                message_label(kind) + "\" " +
-                (is_retried ? std::to_string(kTimes) + " times" : "0 times"),
-            std::to_string(seen) + " times");
-    }
-}
-
-// Checks the retry interval. Retrying too often wastes bandwidth, but clients
-// cannot observe that, so this check counts messages.
-void ExpectRetryIntervals(Trial &t)
-{
-    const Setup setup = StoreOf("vclock", 5, 3, 3, 3);
+    const Setup setup = StoreOf("vclock", 4, 3, 2, 2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
-    const uint32_t other = OthersThan(setup, replicas)[0];
-    OwnedMessage versions;
+    const uint32_t entry =
+        through_replica ? replicas[0] : OthersThan(setup, replicas)[0];
+    World world(t, setup);
 
-    versions.kind = MESSAGE_VERSIONS;
-    versions.key = "x";
-    {
-        SingleNode node(t, NodeOf(setup, other + 1));
-        const auto sent = node.Get("x");
-
-        t.Expect(!sent.empty(), "a get queries the replicas",
-                 "no requests were sent");
-        versions.operation = sent[0].second.operation;
-        ExpectRetries(t, setup, &node, replicas, MESSAGE_ASK_VERSIONS,
-                      "during a get with no replies");
-        (void)node.Tell(replicas[0] + 1, versions);
-        ExpectRetries(t, setup, &node, {replicas[1], replicas[2]},
-                      MESSAGE_ASK_VERSIONS, "during a get with one reply");
-        node.Close();
+    // Retries must not depend on any particular replica.
+    world.Crash(replicas[t.Between(1, 2)]);
+    if (after_ms == 0)
+        CutFromAll(&world, entry);
+    const int op = world.Invoke(entry, is_put, "x", "a");
+    if (after_ms > 0) {
+        world.Quiet(after_ms);
+        CutFromAll(&world, entry);
     }
-    {
-        SingleNode node(t, NodeOf(setup, replicas[0] + 1));
-
-        (void)node.Put("x", "a");
-        ExpectRetries(t, setup, &node, {replicas[1], replicas[2]},
-                      MESSAGE_MERGE,
-                      "during a put that no other replica has "
-                      "acknowledged");
-        node.Close();
+    world.Quiet(outage_ms);
+    JoinAll(&world);
+    // In short runs, check that other requests do not postpone the retries.
+    const uint64_t step_ms = setup.retry_ms / 2;
+    for (uint64_t ms = 0; ms < RecoveryMs(setup, after_ms + outage_ms);
+         ms += step_ms) {
+        if (outage_ms < setup.retry_ms)
+            world.Invoke(entry, false, "y", "");
+        world.Quiet(step_ms);
     }
-    SingleNode node(t, NodeOf(setup, other + 1));
-    const auto sent = node.Put("x", "a");
-    t.Expect(!sent.empty(),
-             "a node that is not a replica queries the replicas before it "
-             "forwards a put",
-             "no requests were sent");
-    versions.operation = sent[0].second.operation;
-    ExpectRetries(t, setup, &node, replicas, MESSAGE_ASK_VERSIONS,
-                  "during a put that is waiting for a live replica");
-    (void)node.Tell(replicas[1] + 1, versions);
-    ExpectRetries(t, setup, &node, {replicas[1]}, MESSAGE_FORWARD,
-                  "after a put has been forwarded");
-    node.Close();
+    ExpectReplyCode(&world, op, DYN_OK,
+                    "a request succeeds soon after the network heals, because "
+                    "lost messages are retransmitted");
+    world.Close();
 }
 
-GRADED_WORLD(
-    Store, AsksAgain, 2, 0,
-    "Every retry_ms, the coordinator resends its request once to each "
-    "replica that has not replied. A forwarded put is resent only to the "
-    "replica that was originally chosen for it.")
+GRADED_WORLD(Store, AsksAgain, 2, 0,
+             "If messages are lost for T ms, a request still succeeds within 3 "
+             "* T + 4 * retry_ms.")
 {
-    ExpectRetryIntervals(t);
-    Setup setup = StoreOf("vclock", 3, 3, 2, 2);
-    World world(t, setup);
-    const std::string rule = "a lost request is retransmitted within retry_ms";
-    const uint32_t node = static_cast<uint32_t>(t.Choose(3));
-
-    CutFromAll(&world, node);
-    const int put = world.Invoke(node, true, "x", "a");
-    world.Quiet(20);
-    ExpectPending(&world, put, rule);
-    JoinAll(&world);
-    world.Quiet(setup.retry_ms + 20);
-    ExpectReplyCode(&world, put, DYN_OK, rule);
-    CutFromAll(&world, node);
-    const int get = world.Invoke(node, false, "x", "");
-    world.Quiet(3 * setup.retry_ms);
-    ExpectPending(&world, get, rule);
-    JoinAll(&world);
-    world.Quiet(setup.retry_ms + 20);
-    ExpectFound(&world, get, "a", rule);
-    world.Close();
-    // Repeat the check for a forwarded put. First drop the query that finds a
-    // live replica, and then drop the "forward" itself.
-    const Setup wide = StoreOf("vclock", 4, 3, 2, 2);
-    const uint32_t other = OthersThan(wide, ReplicasOf(wide, "x"))[0];
-    for (const bool answered : {false, true}) {
-        World second_world(t, wide);
-
-        if (!answered)
-            CutFromAll(&second_world, other);
-        const int forwarded = second_world.Invoke(other, true, "x", "b");
-        second_world.Quiet(1); // the replicas' replies are now in flight
-        CutFromAll(&second_world, other);
-        second_world.Quiet(20);
-        ExpectPending(&second_world, forwarded, rule);
-        JoinAll(&second_world);
-        second_world.Quiet(wide.retry_ms + 20);
-        ExpectReplyCode(&second_world, forwarded, DYN_OK, rule);
-        second_world.Close();
+    for (const uint64_t outage_ms : {20, 320}) {
+        for (const bool is_put : {true, false})
+            for (const bool through_replica : {true, false})
+                ExpectRecovers(t, is_put, through_replica, 0, outage_ms);
+        // Lose the "forward", and then the "forwarded".
+        for (const uint64_t after_ms : {1, 3})
+            ExpectRecovers(t, true, false, after_ms, outage_ms);
     }
 }
 
 // Keeps a request one reply short of its quorum until it times out, while the
 // other replies arrive one by one and are duplicated. The monitors check that
-// these replies postpone neither the retries nor the timeout.
+// these replies do not postpone the timeout.
 void ExpectScheduleKept(Trial &t, bool is_put, bool through_replica)
 {
     Setup setup = StoreOf("vclock", 5, 4, 4, 4);
@@ -382,7 +300,7 @@ GRADED_WORLD(
 
             world.Quiet(setup.give_up_ms - 10);
             ExpectPending(&world, op, rule);
-            world.Quiet(20);
+            world.Quiet(2 * setup.retry_ms + 20);
             ExpectReplyCode(&world, op, DYN_EUNAVAILABLE, rule);
         }
     world.Close();
@@ -451,46 +369,32 @@ GRADED_WORLD(StoreSizes, AreWhatItWaitsFor, 1, 0,
 void ExpectGetStateFreed(Trial &t)
 {
     const Setup setup = StoreOf("vclock", 4, 3, 2, 2);
-    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
-    const node_id late = replicas[2] + 1;
-    SiblingsModel siblings;
+    const Roles roles = RolesOf(setup, "x");
+    const node_id late = roles.replicas[2];
+    const std::string set = VersionSet("vclock").Put({}, 3, 5, "a").Bytes();
+    SingleNode node(t, NodeOf(setup, roles.others[0]));
+    uint64_t number = 0;
 
-    siblings.Add({{3, {1, 5}}}, "a");
-    for (const bool forgotten : {false, true}) {
-        SingleNode node(t, NodeOf(setup, OthersThan(setup, replicas)[0] + 1));
-        OwnedMessage versions;
-
-        versions.kind = MESSAGE_VERSIONS;
-        versions.key = "x";
-        versions.versions = siblings.Bytes();
-        for (const auto &[to, query] : node.Get("x")) {
-            versions.operation = query.operation;
-            if (to != late)
-                (void)node.Tell(to, versions);
-        }
-        (void)node.Wait(forgotten ? 100 * setup.give_up_ms
-                                  : setup.retry_ms / 2);
-        versions.versions.clear();
-        const size_t sent = node.Tell(late, versions).size();
-        t.Expect(
-            sent == (forgotten ? 0 : 1),
-            forgotten
-                ? "a late reply to a get that completed long ago triggers no "
-                  "messages, because the coordinator has discarded the get's "
-                  "state"
-                : "a stale replica is still repaired if it replies within "
-                  "retry_ms after the get has completed",
-            std::to_string(sent) + " messages were sent");
-        node.Close();
-    }
+    for (const auto &[to, query] : node.Get("x"))
+        if (to == late)
+            number = query.operation;
+        else
+            node.Tell(to,
+                      MessageOf(MESSAGE_VERSIONS, query.operation, "x", set));
+    node.Wait(100 * setup.give_up_ms);
+    t.Expect(OfKind(node.Tell(late, MessageOf(MESSAGE_VERSIONS, number, "x")),
+                    MESSAGE_MERGE)
+                 .empty(),
+             "a node frees the state of a get even if a replica never replies",
+             "the node still had the get's set after 100 * give_up_ms");
+    node.Close();
 }
 
 // Read repair delivers the puts that a replica missed while it was unreachable.
 GRADED_WORLD(ReadRepair, ReachesStaleReplicas, 2, 0,
              "After a get, missing versions are sent to every stale replica, "
              "including the coordinator and replicas that reply late. The "
-             "coordinator discards the get's state soon after it replies to "
-             "the client.")
+             "coordinator eventually frees the get's state.")
 {
     ExpectGetStateFreed(t);
     const Setup setup = StoreOf("vclock", 4, 3, 1, 1);
@@ -512,7 +416,7 @@ GRADED_WORLD(ReadRepair, ReachesStaleReplicas, 2, 0,
         // All replicas reply to this get, so the order of their replies must
         // not matter.
         const int get = world.Invoke(reader, false, "x", "");
-        world.Quiet(40);
+        world.Quiet(RepairMs(setup));
         ExpectReplyCode(&world, get, DYN_OK, rule);
         for (const uint32_t node : replicas)
             CutFromAll(&world, node);
@@ -545,9 +449,7 @@ GRADED_WORLD(Context, IsRefusedWhereItIsDamaged, 1, 0,
         {good + good, "is a valid context repeated twice"},
         {"x", "is the single byte \"x\""},
         {std::string(16, '\0'), "is 16 zero bytes"},
-        {std::string(20, '\0'), "is 20 zero bytes"},
-        {ContextBytes("x", {{1, {0, 5}}}),
-         "has a correct checksum, but a clock with a counter of 0"}};
+        {std::string(20, '\0'), "is 20 zero bytes"}};
     if (good.size() > 1000)
         world.Break(
             "the context of a single version is at most 1000 bytes long",

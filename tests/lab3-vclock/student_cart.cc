@@ -126,12 +126,9 @@ Cart StudentCart::All() const
 
         t_->ExpectCode(DYN_OK, At(i, &item, &many),
                        "cart_at with an index below cart_count");
-        t_->Expect(
-            all.empty() || all.rbegin()->first < item,
-            "items in ascending order, with no duplicates",
-            ShowText(item) +
-                (all.empty() ? "" : " after " + ShowText(all.rbegin()->first)));
-        all[item] = many;
+        t_->Expect(all.emplace(item, many).second,
+                   "each item appears in the cart only once",
+                   ShowText(item) + " appears twice");
     }
     return all;
 }

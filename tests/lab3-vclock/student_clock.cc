@@ -2,6 +2,7 @@
 
 #include "harness/api/common_checks.h"
 #include "harness/host/host_reply.h"
+#include "lab3-vclock/report_text.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -36,8 +37,8 @@ std::string ShowPairs(const std::vector<vclock_pair> &pairs)
             return "<" + text + ", ... " + std::to_string(pairs.size()) +
                    " entries>";
         text += (i > 0 ? ", " : "") + std::to_string(pairs[i].node) + ":" +
-                std::to_string(pairs[i].counter) + " @" +
-                std::to_string(pairs[i].time_ms);
+                ShowNumber(pairs[i].counter) + " @" +
+                ShowNumber(pairs[i].time_ms);
     }
     return "<" + text + ">";
 }
@@ -126,15 +127,15 @@ int StudentClock::Decode(Trial &t, const std::string &bytes,
 int StudentClock::Raise(node_id node, uint64_t counter, uint64_t time_ms)
 {
     return Code("vclock_raise(" + Name() + ", node " + std::to_string(node) +
-                    ", counter " + std::to_string(counter) + ", time " +
-                    std::to_string(time_ms) + ")",
+                    ", counter " + ShowNumber(counter) + ", time " +
+                    ShowNumber(time_ms) + ")",
                 "vclock_raise", json::array({handle_, node, counter, time_ms}));
 }
 
 int StudentClock::Increment(node_id node, uint64_t time_ms)
 {
     return Code("vclock_increment(" + Name() + ", node " +
-                    std::to_string(node) + ", time " + std::to_string(time_ms) +
+                    std::to_string(node) + ", time " + ShowNumber(time_ms) +
                     ")",
                 "vclock_increment", json::array({handle_, node, time_ms}));
 }
@@ -157,9 +158,6 @@ uint64_t StudentClock::Pairs(size_t capacity,
 
     *pairs = AnswerPairs(*t_, answer, 1);
     t_->Host().Answered(std::to_string(count) + ", " + ShowPairs(*pairs));
-    t_->Expect(AnswerBool(answer, 2),
-               "vclock_pairs leaves the unused elements of pairs[] untouched",
-               "vclock_pairs wrote past the last entry");
     return count;
 }
 
@@ -263,13 +261,17 @@ int StudentHistory(Trial &t, const std::string &function, uint64_t most,
     return code;
 }
 
+void CloseNullClock(Trial &t)
+{
+    t.Host().Call("vclock_close(NULL)", "vclock_close", json::array({nullptr}));
+    t.Host().Answered("done");
+}
+
 void ExpectClockNullsRefused(Trial &t)
 {
     const StudentClock clock(t, {{1, {1, 0}}});
     const int c = clock.Handle();
 
-    t.Host().Call("vclock_close(NULL)", "vclock_close", json::array({nullptr}));
-    t.Host().Answered("done");
     ExpectNullsRefused(
         t, {{"vclock_open(NULL)", "vclock_open", json::array({nullptr}), false},
             {"vclock_copy(NULL, clock)", "vclock_copy",

@@ -88,4 +88,7 @@ int StudentHistory(Trial &t, const std::string &function, uint64_t most,
 void ExpectClockNullsRefused(Trial &t);
 void ExpectTruncationNullsRefused(Trial &t);
 
+// Calls vclock_close(NULL), which provided code relies on.
+void CloseNullClock(Trial &t);
+
 } // namespace judge

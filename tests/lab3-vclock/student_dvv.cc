@@ -2,6 +2,7 @@
 
 #include "harness/api/common_checks.h"
 #include "harness/host/host_reply.h"
+#include "lab3-vclock/report_text.h"
 
 #include <nlohmann/json.hpp>
 
@@ -12,7 +13,7 @@ using nlohmann::json;
 
 std::string Show(const Dot &dot)
 {
-    return "(" + std::to_string(dot.first) + ", " + std::to_string(dot.second) +
+    return "(" + std::to_string(dot.first) + ", " + ShowNumber(dot.second) +
            ")";
 }
 

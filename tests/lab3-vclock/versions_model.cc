@@ -13,24 +13,33 @@ std::string AfterLength(const std::string &bytes)
     return BigEndian(bytes.size(), 4) + bytes;
 }
 
-std::string Show(const std::map<std::string, ClockedVersion> &versions)
+std::vector<std::string>
+ItemsOf(const std::map<std::string, ClockedVersion> &versions)
 {
-    std::string text;
+    std::vector<std::string> items;
 
     for (const auto &[bytes, version] : versions)
-        text += (text.empty() ? "" : "; ") + judge::Show(version.clock) + " " +
-                ShowValue(version.value);
-    return versions.empty() ? "no versions" : text;
+        items.push_back(Show(version.clock) + " " + ShowValue(version.value));
+    return items;
 }
 
-std::string Show(const std::map<Dot, std::string> &versions)
+std::vector<std::string> ItemsOf(const std::map<Dot, std::string> &versions)
 {
-    std::string text;
+    std::vector<std::string> items;
 
     for (const auto &[dot, value] : versions)
-        text += (text.empty() ? "" : "; ") + judge::Show(dot) + " " +
-                ShowValue(value);
-    return versions.empty() ? "no versions" : text;
+        items.push_back(Show(dot) + " " + ShowValue(value));
+    return items;
+}
+
+std::vector<std::string> ItemsOf(const Clock &clock)
+{
+    std::vector<std::string> items;
+
+    for (const auto &[node, stamp] : clock)
+        items.push_back(std::to_string(node) + ":" + ShowNumber(stamp.counter) +
+                        " @" + ShowNumber(stamp.time_ms));
+    return items;
 }
 
 // Returns true if some node has a higher counter in `a` than in `b`.
@@ -300,24 +309,23 @@ Clock ChooseClock(Trial &t, uint64_t nodes, uint64_t most)
     return clock;
 }
 
-Clock ChooseWideClock(Trial &t)
+Clock ChooseWideClock(Trial &t, bool extreme)
 {
     const node_id nodes[] = {1, 0, 2, 255, 256, 65536, 1u << 31, UINT32_MAX};
-    const uint64_t numbers[] = {1,          2,          255,       256,
-                                1ull << 32, 1ull << 63, UINT64_MAX};
-    const uint64_t pairs = t.Choose(6);
+    const uint64_t numbers[] = {
+        1,          2,         255, 256, (1ull << 32) + 1, (1ull << 57) + 1,
+        1ull << 63, UINT64_MAX};
+    const uint64_t pairs = t.Choose(6), choices = extreme ? 8 : 6;
     Clock clock;
 
     for (uint64_t i = 0; i < pairs; i++)
-        clock[nodes[t.Choose(8)]] = {numbers[t.Choose(7)],
-                                     numbers[t.Choose(7)] - 1};
+        clock[nodes[t.Choose(8)]] = {numbers[t.Choose(choices)],
+                                     numbers[t.Choose(choices)] - 1};
     return clock;
 }
 
-NumberRange::NumberRange(Trial &t) : t_(t)
+NumberRange::NumberRange(Trial &t) : t_(t), wide_(t.Choose(4) == 3)
 {
-    if (const uint64_t choice = t.Choose(8); choice >= 5)
-        wide_ = choice - 5;
 }
 
 node_id NumberRange::Node(uint64_t small) const
@@ -329,23 +337,18 @@ node_id NumberRange::Node(uint64_t small) const
 
 uint64_t NumberRange::Time(uint64_t small) const
 {
-    const uint64_t times[] = {
-        0, 7, (1ull << 32) + 1, (1ull << 63) + 9, UINT64_MAX - 1, UINT64_MAX};
+    const uint64_t times[] = {0,          1ull << 31, 1ull << 32,
+                              1ull << 33, 1ull << 40, 1ull << 41};
 
-    return wide_ ? times[small] : small;
+    return wide_ ? times[small] : 10 * small;
 }
 
 Clock NumberRange::Choose(uint64_t nodes, uint64_t most) const
 {
-    const uint64_t counters[][3] = {{5, (1ull << 32) + 1, (1ull << 33) + 1},
-                                    {255, (1ull << 63) + 300, UINT64_MAX - 100},
-                                    {UINT32_MAX, (1ull << 33) - 1, 1ull << 53}};
     Clock clock;
 
     for (const auto &[node, stamp] : ChooseClock(t_, nodes, most))
-        clock[Node(node)] = {wide_ ? counters[*wide_][stamp.counter - 1]
-                                   : stamp.counter,
-                             Time(stamp.time_ms)};
+        clock[Node(node)] = {stamp.counter, Time(stamp.time_ms)};
     return clock;
 }
 
@@ -356,6 +359,30 @@ bool CanTruncate(Trial &t)
 
 // ---- Checks ----
 
+Clock ExpectTruncates(Trial &t, StudentClock *made, const Clock &clock,
+                      size_t most)
+{
+    const Clock example = Truncated(clock, most);
+    const auto times = [](const Clock &of) {
+        std::multiset<uint64_t> all;
+
+        for (const auto &[node, stamp] : of)
+            all.insert(stamp.time_ms);
+        return all;
+    };
+    Clock kept;
+
+    t.ExpectCode(DYN_OK, made->Truncate(most), "vclock_truncate");
+    const Clock all = made->All();
+    for (const auto &entry : clock)
+        if (all.count(entry.first) > 0)
+            kept.insert(entry);
+    ExpectClock(t, *made, all, times(kept) == times(example) ? kept : example,
+                Show(clock) + ", truncated to " + std::to_string(most) +
+                    " with ties broken in any way");
+    return kept;
+}
+
 void ExpectClock(Trial &t, const StudentClock &seen, const Clock &expected,
                  const std::string &what)
 {
@@ -365,7 +392,8 @@ void ExpectClock(Trial &t, const StudentClock &seen, const Clock &expected,
 void ExpectClock(Trial &t, const StudentClock &seen, const Clock &all,
                  const Clock &expected, const std::string &what)
 {
-    t.Expect(all == expected, what + ": " + Show(expected), Show(all));
+    if (!(all == expected))
+        FailWithDifference(t, what, "counter", ItemsOf(expected), ItemsOf(all));
     // vclock_counter must agree with the entries that vclock_pairs returned.
     for (const auto &[node, stamp] : expected) {
         const uint64_t counter = seen.Counter(node);
@@ -413,7 +441,8 @@ void ExpectVersions(Trial &t, const std::vector<ClockedVersion> &seen,
                                       return a.first == b.first &&
                                              a.second.value == b.second.value;
                                   });
-    t.Expect(equal, what + ": " + Show(versions), Show(all));
+    if (!equal)
+        FailWithDifference(t, what, "version", ItemsOf(versions), ItemsOf(all));
 }
 
 void ExpectVersions(Trial &t, const std::map<Dot, std::string> &seen,
@@ -421,7 +450,9 @@ void ExpectVersions(Trial &t, const std::map<Dot, std::string> &seen,
 {
     const std::map<Dot, std::string> versions = expected.Versions();
 
-    t.Expect(seen == versions, what + ": " + Show(versions), Show(seen));
+    if (seen != versions)
+        FailWithDifference(t, what, "version", ItemsOf(versions),
+                           ItemsOf(seen));
 }
 
 void ExpectVersions(Trial &t, const StudentDvv &seen, const DvvModel &expected,

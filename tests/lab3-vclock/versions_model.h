@@ -4,6 +4,7 @@
 
 #include "check/history.h"
 #include "harness/api/contract_checks.h"
+#include "lab3-vclock/report_text.h"
 #include "lab3-vclock/student_dvv.h"
 #include "lab3-vclock/student_siblings.h"
 
@@ -75,8 +76,9 @@ struct PutOutcome {
 // SiblingsModel::Put. Two more are acceptable if the clock has too many entries
 // and the new entry is the oldest:
 // - The put is rejected, which siblings.h allows.
-// - The new entry is truncated like any other. Previously released versions of
-//   siblings.h specified this, so it still earns full points.
+// - The new entry is truncated like any other, as the first release of
+//   siblings.h specified. Classes that use that release do not count
+//   SiblingsPut.NeverTruncatesTheNewEntry, the test that forbids this.
 std::vector<PutOutcome> OutcomesOfPut(const SiblingsModel &set,
                                       const Clock &context, node_id node,
                                       uint64_t time_ms,
@@ -115,12 +117,12 @@ class DvvModel
 // and counters in 1 .. most.
 Clock ChooseClock(Trial &t, uint64_t nodes, uint64_t most);
 // Generates a clock whose node IDs, counters and timestamps are boundary
-// values.
-Clock ChooseWideClock(Trial &t);
+// values. Counters and timestamps reach 2^63 only if `extreme` is set.
+Clock ChooseWideClock(Trial &t, bool extreme = false);
 
-// Maps small node IDs, counters and timestamps to the ones that a case uses.
-// Most cases keep them. The others use numbers whose order changes if they are
-// truncated to 32 bits or treated as signed.
+// Maps small node IDs and timestamps to the ones that a case uses. Most cases
+// keep them. The others use large ones, like the actor IDs of lab 4 and the
+// timestamps of real nodes.
 class NumberRange
 {
   public:
@@ -128,15 +130,20 @@ class NumberRange
 
     node_id Node(uint64_t small) const;  // for 1 .. 4
     uint64_t Time(uint64_t small) const; // for 0 .. 5
-    // Like ChooseClock, for up to four nodes and counters up to 3.
+    // Like ChooseClock, for up to four nodes.
     Clock Choose(uint64_t nodes, uint64_t most) const;
 
   private:
     Trial &t_;
-    std::optional<size_t> wide_; // the row of the table of counters
+    bool wide_;
 };
 
 // ---- Checks ----
+
+// Truncates the student's copy of `clock`, and checks that only the oldest
+// entries were removed. Returns the remaining entries.
+Clock ExpectTruncates(Trial &t, StudentClock *made, const Clock &clock,
+                      size_t most);
 
 void ExpectClock(Trial &t, const StudentClock &seen, const Clock &expected,
                  const std::string &what);

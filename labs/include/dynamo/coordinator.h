@@ -1,13 +1,9 @@
-/* coordinator.h: Dynamo's get and put operations (sections 4.3 to 4.5). Under
- * the conditions given below, the store never loses an acknowledged write, and
- * keeps concurrent versions until a client reconciles them. You implement
- * vclock_program in coordinator.c (lab 3, part C). dvv_program (dvv.c) is the
- * same program with a different kind of version set.
+/* coordinator.h: Dynamo's get and put operations (sections 4.3 to 4.5). You
+ * implement vclock_program in coordinator.c (lab 3, part C). It uses the
+ * version sets of siblings.h. dvv_program (dvv.c) is the same program with the
+ * sets of dvv.h.
  *
- *     get(key) -> (context, values)     put(key, context, value)
- *
- * A replica holds a set of versions for each key. vclock_program uses the sets
- * of siblings.h, and dvv_program uses those of dvv.h. */
+ *     get(key) -> (context, values)     put(key, context, value) */
 #ifndef DYNAMO_COORDINATOR_H
 #define DYNAMO_COORDINATOR_H
 
@@ -30,188 +26,104 @@
 
 /* ---- Guarantees ----
  *
- * Replies to a get:
- *     DYN_OK            At least R replicas have replied. The reply holds
- *                       the value of every version that one of those replicas
- *                       holds and none of them has superseded, in any order.
- *                       It also holds a single context for these values. If
- *                       there is no such version, it holds no values.
- *     DYN_ERANGE        There are more than REPLY_VALUES_MAX such values.
- *                       The reply may still hold all of them and their
- *                       context. A real node then passes them to its client.
- * Replies to a put:
- *     DYN_OK            The put succeeded.
- *     DYN_ERANGE        The resulting set would have more than
- *                       REPLY_VALUES_MAX versions or encode to more than
- *                       STORE_VALUE_MAX bytes, or a counter is already
- *                       UINT64_MAX.
- *     DYN_ECORRUPT      The context is invalid.
- *     DYN_EEXIST        siblings_put rejected the put (siblings.h).
- * Replies to either request:
- *     DYN_EINVAL        The size of the key or value is outside the limits
- *                       in message.h.
- *     DYN_EUNAVAILABLE  The request timed out (give_up_ms has elapsed since
- *                       it arrived), or its outcome cannot be determined.
- *     DYN_ENOMEM        Out of memory.
- * Every request gets exactly one reply, unless its coordinator crashes.
+ * Replies. Every request gets exactly one reply, unless its node crashes.
+ * - A get returns DYN_OK with the values and the context of the merged sets of
+ *   at least R replicas, all read after the request arrived.
+ * - A put returns DYN_OK once W replicas are known to have stored its version.
+ * - A put is rejected with DYN_ECORRUPT if its context is invalid, or with the
+ *   error from siblings_put. A rejected put never takes effect.
+ * - A request fails with DYN_EUNAVAILABLE if it has not completed after
+ *   give_up_ms, or if the outcome of a forwarded put is unknown. Such a put may
+ *   still take effect. The timeout may be up to 2 * retry_ms late.
  *
- * Outcome. Puts have at-most-once semantics. A put that returned DYN_OK has
- * taken effect exactly once. A put that returned DYN_EUNAVAILABLE or
- * DYN_ENOMEM, or got no reply, may have taken effect, may take effect later, or
- * may never take effect, but it never takes effect twice. A put that returned
- * any other error has not taken effect.
+ * Safety. A put has *read* the values of the get whose context it carries, and
+ * everything that the puts of those values had read.
+ * - A put takes effect at most once. It supersedes the values that it has read,
+ *   and no others.
+ * - A get returns only values that were written, none of which supersedes
+ *   another.
+ * - If R + W > N, a get returns every value that was acknowledged before the
+ *   get was issued, or a value that supersedes it.
+ * These guarantees hold even if messages are lost, delayed, duplicated or
+ * reordered, nodes crash at any point, and no two clocks agree. vclock_program
+ * may assume that R + W > N, that no clock is truncated, that each put uses the
+ * context of a fresh get, and that no two clients put the same key through the
+ * same coordinator.
  *
- * A put carries the context of a get, and is said to have *read* the values
- * that the get returned. Transitively, it has also read everything that the
- * puts of those values had read. A put supersedes the values that it has read,
- * and no others.
- * - A get returns only values that were written, never returns the same put
- *   twice, and never returns a value that is superseded by another value in the
- *   same reply.
- * - If R + W > N, a get returns every value whose put returned DYN_OK before
- *   the get was issued, except for values that are superseded by another value
- *   in the reply.
+ * Latency. A slow or dead replica must not delay a request that the others can
+ * serve. A node therefore contacts all N replicas at once, and proceeds as soon
+ * as it has enough replies.
  *
- * dvv_program provides these guarantees regardless of the order in which
- * clients use the contexts returned by gets, and even if they use an old
- * context or no context. vclock_program provides them as long as all of the
- * following hold:
- * - No two clients put the same key through the same coordinator.
- * - Each client bases its put on the get that it has just completed, and never
- *   uses a context for a second put.
- * - No clock is truncated.
- * If R + W <= N, a put in vclock_program may supersede values that it has not
- * read.
+ * Liveness. If the nodes that a request needs are reachable from T ms after it
+ * arrived, it succeeds within 3 * T + 4 * retry_ms of its arrival, plus message
+ * delays, unless it times out first. Retrying every retry_ms meets this budget,
+ * and so does exponential backoff.
  *
- * The guarantees hold even if messages are lost, delayed, duplicated or
- * reordered, nodes crash at any point and restart with only their local stores,
- * and no two clocks agree.
- *
- * Liveness. Suppose that from some point on, the network delivers all messages
- * between a node X and at least max(R, W) replicas, and all messages among
- * those replicas. Suppose also that nodes that are no longer reachable do not
- * reply. Then every later request to X completes with DYN_OK, soon after X's
- * next retry (retry_ms). */
+ * Read repair (section 5). Consider the replicas that reply to a successful get
+ * no later than retry_ms after its completion, including the coordinator if it
+ * is a replica. Within 2 * retry_ms of the completion, each of them is sent the
+ * versions that it lacks from the merge of their replies. The node eventually
+ * frees the get's state, even if a replica never replies. */
 
-/* ---- Required behaviour ----
+/* ---- Protocol ----
  *
- * Configuration. The configuration and placement are the same as for
- * register_program (register.h), and open returns DYN_EINVAL in the same cases.
+ * Nodes with different implementations must work together in one cluster. Keys
+ * are placed as in register.h, and only a key's replicas store it.
  *
- * Contexts. Contexts are opaque to clients. A context consists of a set's
- * context clock, encoded by vclock_encode, followed by a 16-byte MD5 checksum.
- * The checksum covers the key's length (4 bytes, big-endian), the key and the
- * encoded clock, in that order. A context that has been modified or truncated,
- * or that belongs to another key, is therefore detected and rejected. A client
- * that has not read anything sends an empty (zero-length) context.
+ * Contexts. A context consists of a set's context clock, encoded by
+ * vclock_encode, followed by a 16-byte MD5 checksum. The checksum covers the
+ * key's length (4 bytes, big-endian), the key and the encoded clock, in that
+ * order. A client that has not read anything sends a zero-length context.
  *
- * Replicas. A replica holds a set of versions for each key, initially empty. It
- * handles two requests:
- *     "versions?"  The replica replies "versions" with its encoded set
- *                  (siblings.h, dvv.h), or with zero bytes if it has never
- *                  stored the key.
+ * Replicas. A replica replies to any node immediately, and echoes `operation`
+ * and `key`. Zero bytes may be used in place of an encoded empty set.
+ *     "versions?"  The replica replies "versions" with its stored set, or
+ *                  with zero bytes if it has never stored the key.
  *     "merge"      The replica merges the received set into its own, and
- *                  replies "merged" once the result is stored. Zero bytes
- *                  represent an empty set. The replica does not reply if the
- *                  set cannot be decoded, or if the result would encode to
- *                  more than STORE_VALUE_MAX bytes.
- * A replica replies to any node immediately, with a single message that echoes
- * `operation` and `key`. If only empty sets have been merged into a key, the
- * replica may reply with either zero bytes or an encoded empty set. A node that
- * is not a replica of the key need not reply, and its replies do not count.
+ *                  replies "merged" once the result is stored.
  *
- * Gets. Any node can coordinate a get. It queries all N replicas at once,
- * merges the replies of R of them, and replies to the client. It then performs
- * read repair (section 5). The node keeps the get's state until all N replicas
- * have replied, or until retry_ms has elapsed since its reply to the client.
- * During that time, it also merges late replies. It sends the merged set to
- * every replica whose reply differs from that set, including itself and
- * replicas that reply late. If a late reply adds to the set, the node sends the
- * set again.
+ * Puts. A replica coordinates the puts that it receives. It creates the version
+ * with siblings_put or dvv_put under its own ID, stores it, and then sends it
+ * to the other replicas in a "merge". vclock_program truncates the version's
+ * clock to VCLOCK_PAIRS_MAX entries, using env_now_ms as the timestamp.
+ * dvv_program must send its whole set.
  *
- * Puts. Only a replica of the key can coordinate a put, because a new version
- * needs a counter from its coordinator. The coordinator creates the version
- * with siblings_put or dvv_put, passing its own ID and env_now_ms.
- * vclock_program truncates the clock to VCLOCK_PAIRS_MAX entries. The
- * coordinator stores the set and sends the whole set in a "merge" to all other
- * replicas at once. It replies to the client once W replicas, including itself,
- * have stored the set. In vclock_program, each version has its own clock, so
- * the coordinator may instead send a set that contains only the new version, as
- * the paper's coordinator does (section 4.5).
- *
- * Forwarding. If a node receives a put but is not a replica of the key, it
- * sends "versions?" to the replicas. It sends the put in a "forward" to the
- * first replica that replies, and to no other replica. It then relays the
- * result from the "forwarded" reply to the client. Until "forwarded" arrives,
- * the node retransmits "forward" to the same replica every retry_ms, with the
- * same `operation`, and sends nothing to the other replicas. `operation` is at
- * least 1. A node never uses the same number for two forwarded puts, even
- * across crashes, and assigns increasing numbers in the order in which it
- * received the puts.
- *
- * "forward" is idempotent. The coordinator creates one version for a put, no
- * matter how many times "forward" arrives. If it has ever rejected the put, it
- * creates no version. This holds even if the coordinator crashes. The
- * coordinator replies when the put is finished: either when W replicas have
- * stored it, or when it times out with DYN_EUNAVAILABLE, give_up_ms after
- * "forward" first arrived. A node that is not a replica does not reply.
- *
- * To detect duplicates, the coordinator compares the number of a "forward" with
- * all numbers that it has ever received from the same sender, including before
- * crashes:
- *     It is higher than all     The put is new. Create a version.
- *     of them.
- *
- *     Fewer than FORWARDS_KEPT  Create a version, unless this put has
- *     of them are higher.       already been applied or rejected. If that
- *                               may have happened before a crash and the
- *                               coordinator cannot tell, create no version
- *                               and reply DYN_EUNAVAILABLE.
- *
- *     At least FORWARDS_KEPT    You may reply DYN_EUNAVAILABLE without
- *     of them are higher.       creating a version.
- *
- * Timing. Until a client request has been answered, the node that handles it
- * sends its message every retry_ms to each of the N replicas that has not
- * replied, whether or not that replica was contacted before. */
+ * Forwarding. Any other node finds a live replica with "versions?", and sends
+ * the put to that replica in a "forward". The replica handles it like a
+ * client's put, and returns the result in "forwarded" for the node to relay.
+ * - A put is only ever forwarded to one replica, under one `operation` number.
+ * - That number is unique and positive. It is higher than the numbers of all
+ *   puts that the node had forwarded when this put arrived, even before a
+ *   crash.
+ * - "forward" is idempotent, even if the replica crashes. A duplicate of a
+ *   finished put gets the result again.
+ * - The replica may reply DYN_EUNAVAILABLE without executing the put in two
+ *   cases: it has received FORWARDS_KEPT higher numbers from the sender, or it
+ *   received an equal or higher number before it last crashed. */
 
 enum { FORWARDS_KEPT = 64 };
 
 /* ---- Implementation choices ----
  *
- * The following are up to you:
- * - The layout of the local store, and how operations are numbered and tracked.
- * - The order in which the replicas are contacted.
- * - Whether a coordinator that is also a replica sends messages to itself or
- *   accesses its local store directly.
- * - How long a coordinator keeps sending a put after replying to the client,
- *   and whether it sends the set as originally created or as currently stored.
- * - Whether a get that has timed out performs read repair.
- * - Whether a put that failed for lack of memory counts as rejected.
- * - Whether vclock_program keeps more versions than it has to. For example, a
- *   node could use a second actor ID in clocks when the client of a put has not
- *   read the node's latest version. */
+ * Everything else is up to you. For example, a node may:
+ * - use any store layout, and access its own replica without a message;
+ * - learn from any reply that a replica holds a version;
+ * - keep sending a put after replying to the client;
+ * - repair replicas whenever it notices that they are stale. */
 
 /* ---- Code shared by the two programs ----
  *
- * The two programs differ only in their kind of version set. If your
- * coordinator accesses sets only through the rules below, the same code works
- * for both programs, and dvv_program does not need its own coordinator. The
- * tests use only the two programs, so this whole section is optional. */
+ * If your coordinator accesses sets only through the rules below, the same code
+ * works for both programs. This section is optional in lab 3. */
 
-/* The operations on one kind of version set. Sets are passed in and out in
- * encoded form, and zero bytes represent an empty set. Every result is
- * allocated with malloc and must be freed by the caller. The functions return
- * DYN_ECORRUPT if a set cannot be decoded. */
+/* The operations on one kind of version set. Sets are passed in encoded form,
+ * and zero bytes represent an empty set. The caller must free every result. The
+ * functions return DYN_ECORRUPT if a set cannot be decoded. */
 struct version_rules {
     const char *name; /* the name of the program */
 
     /* Applies a put that this node coordinates, and stores the resulting set in
-     * *made. The coordinator, not this function, checks whether the set is too
-     * large for the store. Any error from this function becomes the reply to
-     * the put.
-     * DYN_ERANGE: the set would have more than REPLY_VALUES_MAX versions, or a
-     * counter is UINT64_MAX. */
+     * *made. Any error becomes the reply to the put. */
     int (*put)(struct slice set, const struct vclock *context, node_id node,
                uint64_t time_ms, struct slice value, struct slice *made);
 
@@ -226,11 +138,8 @@ struct version_rules {
                 struct vclock **context);
 };
 
-/* Checks whether merge and read are implemented, by calling both with empty
- * sets. Returns DYN_ETODO if either is not implemented, and DYN_OK otherwise.
- * `file` is the source file that should define them, and is used in the log
- * message. Without this check, an unimplemented function would show up in tests
- * only as replicas that never reply. */
+/* Returns DYN_ETODO and logs the name of `file` if merge or read is not
+ * implemented yet. */
 static inline int version_rules_written(const struct version_rules *rules,
                                         struct env *env, const char *file)
 {
@@ -270,5 +179,17 @@ void coordinator_on_timer(struct node *node, struct env *env, timer_id timer,
                           int kind, uint64_t arg);
 /* Frees all of the node's state. NULL is ignored. */
 void coordinator_close(struct node *node);
+
+/* ---- Robustness (full track only) ----
+ *
+ * The rules at the end of program.h apply. In addition:
+ * - A replica does not acknowledge a set that it cannot decode or store.
+ * - A put is rejected with DYN_ERANGE if its counter would overflow, or if the
+ *   resulting set would exceed REPLY_VALUES_MAX versions or STORE_VALUE_MAX
+ *   bytes.
+ * - A get that finds more than REPLY_VALUES_MAX values returns DYN_ERANGE. It
+ *   may still include all the values and their context.
+ * - If an allocation fails, a node may drop a message or reply DYN_ENOMEM,
+ *   which leaves the outcome of a put unknown. Safety must still hold. */
 
 #endif

@@ -8,14 +8,7 @@
  * if the writer has read only <A1>. Here, a dot identifies the version, and a
  * separate clock records the causal history.
  *
- * Ownership: as in siblings.h.
- *
- * Errors: see err.h. NULL pointers are checked first and rejected with
- * DYN_EINVAL, or with 0 if the function returns a count. There are two
- * exceptions: dvv_close accepts NULL, and an array may be NULL if its capacity
- * or length is 0. The value's size is checked next, and a value longer than
- * VALUE_SIZE_MAX is rejected with DYN_EINVAL. Any function that returns an
- * error code may return DYN_ENOMEM. A function that fails has no effect. */
+ * Ownership is the same as in siblings.h. */
 #ifndef DYNAMO_DVV_H
 #define DYNAMO_DVV_H
 
@@ -45,29 +38,22 @@ struct dot {
     uint64_t counter; /* at least 1 */
 };
 
-/* Creates an empty set with an empty clock and stores it in *set. The caller
- * must close it. */
+/* Creates an empty set with an empty clock. */
 int dvv_open(struct dvv **set);
 
 /* Frees the set and all its versions. NULL is allowed. */
 void dvv_close(struct dvv *set);
 
-/* Creates the version for a put, as its coordinator does. This takes four
- * steps:
- * - Remove the versions whose dots the context covers, because the client has
- *   read them. Versions that the client has not read are kept.
- * - Merge the context into the set's clock, as vclock_merge does.
- * - Increment the node's counter, with `time_ms` as its timestamp.
- * - Add the value, using the node and its new counter as the dot.
- * DYN_ERANGE: the counter is already UINT64_MAX. */
+/* Creates the version for a put that `node` coordinates. The put supersedes
+ * exactly the versions that the context covers, and the context is merged into
+ * the set's clock. The new version's dot is the node's next counter in that
+ * clock, with the timestamp `time_ms`. */
 int dvv_put(struct dvv *set, const struct vclock *context, node_id node,
             uint64_t time_ms, struct slice value);
 
-/* Merges another replica's set into this set. A version that is in both sets is
- * kept once (a dot always identifies the same value). A version that is in only
- * one set is kept if the other set's clock does not cover its dot. The clocks
- * are merged in the same way as in vclock_merge. The result does not depend on
- * the order in which sets are merged. The two arguments may be the same set. */
+/* Merges another replica's set into this set. The result has every version that
+ * neither set has superseded, and the merge of the two clocks. A dot always
+ * identifies the same value. */
 int dvv_merge(struct dvv *into, const struct dvv *from);
 
 /* Returns the number of versions. */
@@ -80,8 +66,8 @@ size_t dvv_count(const struct dvv *set);
 int dvv_at(const struct dvv *set, size_t index, struct dot *dot,
            struct slice *value);
 
-/* Creates the context that a get returns, which is a copy of the set's clock.
- * Stores the context in *context. The caller must close it. */
+/* Creates the context that a get returns, which is a copy of the set's
+ * clock. */
 int dvv_context(const struct dvv *set, struct vclock **context);
 
 /* ---- Encoding ----
@@ -92,21 +78,16 @@ int dvv_context(const struct dvv *set, struct vclock **context);
  * counter. Each version consists of its node (4), its counter (8), the length
  * of its value (4) and the value. */
 
-/* Serialises the set. Sets *length to the length of the encoding in bytes, even
- * on DYN_ERANGE.
- * DYN_ERANGE: the length exceeds `capacity`; nothing is written to bytes[]. */
+/* Serialises the set, with the same conventions as vclock_encode. */
 int dvv_encode(const struct dvv *set, uint8_t *bytes, size_t capacity,
                size_t *length);
 
-/* Creates a set from the output of dvv_encode and stores it in *set. The caller
- * must close it. The input comes from the network and must be treated as
- * untrusted.
- * DYN_ECORRUPT: any of the following is true:
- * - the input is too short or too long;
- * - vclock_decode rejects the clock;
- * - a value is longer than VALUE_SIZE_MAX bytes;
- * - the versions are not in strictly ascending order;
- * - a dot is not covered by the clock, or its counter is 0. */
+/* Creates a set from the output of dvv_encode. */
 int dvv_decode(struct dvv **set, const uint8_t *bytes, size_t length);
+
+/* ---- Robustness (full track only) ----
+ *
+ * The rules at the end of vclock.h apply. A value longer than VALUE_SIZE_MAX is
+ * invalid, and so is an encoding whose clock does not cover all its dots. */
 
 #endif

@@ -1,17 +1,8 @@
 /* vclock.h: vector clocks, which record the writes that a version descends from
  * (section 4.4). You implement these functions in vclock.c (lab 3).
  *
- * These functions work on in-memory data only. Timestamps are passed in as
- * arguments.
- *
- * Ownership: the caller must close every clock that it opens, copies or
- * decodes. Pointer arguments are borrowed only for the duration of the call.
- *
- * Errors: see err.h. NULL pointers are checked first and rejected with
- * DYN_EINVAL, or with 0 if the function returns a count. There are two
- * exceptions: vclock_close accepts NULL, and an array may be NULL if its
- * capacity or length is 0. Any function that returns an error code may return
- * DYN_ENOMEM. */
+ * The caller must close every clock that a function creates. Pointer arguments
+ * are borrowed only for the duration of the call. */
 #ifndef DYNAMO_VCLOCK_H
 #define DYNAMO_VCLOCK_H
 
@@ -25,54 +16,48 @@
  * A clock has one entry, a (node, counter) pair, for each node that coordinated
  * a write in the version's causal history. The entry means that this history
  * includes the first `counter` writes coordinated by that node. A node with no
- * entry has counter 0. */
+ * entry has counter 0. A clock may have any number of entries. */
 
 struct vclock; /* defined by your implementation */
 
 struct vclock_pair {
     node_id node;
     uint64_t counter; /* at least 1 */
-    /* The time of the write with this counter, according to the node's physical
-     * clock. The timestamp is used only for truncation, and carries no
-     * information about causality. */
+    /* The node's physical time at that write. It is used only for
+     * truncation. */
     uint64_t time_ms;
 };
 
-/* Creates an empty clock and stores it in *clock. An empty clock represents an
- * empty causal history. The caller must close it. */
+/* Creates an empty clock. */
 int vclock_open(struct vclock **clock);
 
-/* Creates a copy of a clock, with the same entries. The caller must close the
- * copy. */
+/* Creates an independent copy of a clock. */
 int vclock_copy(struct vclock **copy, const struct vclock *clock);
 
 /* Frees the clock. NULL is allowed. */
 void vclock_close(struct vclock *clock);
 
-/* Raises the node's counter to `counter` and sets the entry's timestamp.
- * DYN_EINVAL: `counter` is not higher than the node's current counter. */
+/* Raises the node's counter to `counter`, which is higher than its current
+ * counter, and sets the entry's timestamp. */
 int vclock_raise(struct vclock *clock, node_id node, uint64_t counter,
                  uint64_t time_ms);
 
-/* Increments the node's counter and sets the entry's timestamp.
- * DYN_ERANGE: the counter is already UINT64_MAX. */
+/* Increments the node's counter and sets the entry's timestamp. */
 int vclock_increment(struct vclock *clock, node_id node, uint64_t time_ms);
 
 /* Returns the node's counter, or 0 if the node has no entry. */
 uint64_t vclock_counter(const struct vclock *clock, node_id node);
 
-/* Returns the number of entries and copies them to pairs[] in ascending order
- * of node. If there are more than `capacity` entries, only the first `capacity`
- * are copied. This function does not allocate memory. */
+/* Returns the number of entries, and copies the first `capacity` of them to
+ * pairs[] in ascending order of node. `pairs` may be NULL if `capacity` is
+ * 0. */
 size_t vclock_pairs(const struct vclock *clock, struct vclock_pair *pairs,
                     size_t capacity);
 
 /* ---- Order ----
  *
  * Vector clocks form a partial order, which represents the happens-before
- * relation: a <= b if no node has a higher counter in a than in b. In that
- * case, a replica that has the version with clock b can discard the version
- * with clock a. */
+ * relation: a <= b if no node has a higher counter in a than in b. */
 
 enum vclock_order {
     VCLOCK_EQUAL = 1,     /* a <= b and b <= a */
@@ -82,62 +67,50 @@ enum vclock_order {
 };
 
 /* Compares two clocks, ignoring their timestamps. Returns an enum vclock_order
- * value, or DYN_EINVAL. */
+ * value. */
 int vclock_compare(const struct vclock *a, const struct vclock *b);
 
 /* Sets *into to the smallest clock that is >= both clocks. For each node, the
- * entry with the higher counter wins. If the counters are equal, the entry with
- * the later timestamp wins. The two arguments may be the same clock. */
+ * entry with the higher counter wins. If the counters are equal, the later
+ * timestamp wins, so that replicas converge on the same encoding. */
 int vclock_merge(struct vclock *into, const struct vclock *from);
 
 /* ---- Encoding ----
  *
  * All numbers are big-endian. The encoding consists of the number of entries (4
  * bytes), followed by the entries in ascending order of node. Each entry
- * consists of the node (4), the counter (8) and the timestamp in ms (8). Clocks
- * with the same entries therefore have the same encoding. */
+ * consists of the node (4), the counter (8) and the timestamp in ms (8). */
 
-/* Serialises the clock. Sets *length to the length of the encoding in bytes,
- * even on DYN_ERANGE.
- * DYN_ERANGE: the length exceeds `capacity`; nothing is written to bytes[]. */
+/* Serialises the clock and sets *length to the length of the encoding.
+ * DYN_ERANGE: the length exceeds `capacity`. *length is still set, so a caller
+ * can pass NULL and 0 to query it. */
 int vclock_encode(const struct vclock *clock, uint8_t *bytes, size_t capacity,
                   size_t *length);
 
-/* Creates a clock from the output of vclock_encode and stores it in *clock. The
- * caller must close it. The input comes from the network and must be treated as
- * untrusted.
- * DYN_ECORRUPT: the input is too short or too long, a counter is 0, or the
- * nodes are not in strictly ascending order. */
+/* Creates a clock from the output of vclock_encode. */
 int vclock_decode(struct vclock **clock, const uint8_t *bytes, size_t length);
 
 /* ---- Truncation (part D) ----
  *
  * A clock gains an entry for every node that ever coordinates a write of its
- * key. When the number of entries reaches a threshold, Dynamo drops the oldest
- * entry, and so loses information that comparisons need. In this lab, a clock
- * may have up to 10 entries. */
+ * key. Dynamo bounds its size by dropping the oldest entries. */
 
 enum { VCLOCK_PAIRS_MAX = 10 };
 
-/* Removes the oldest entries until at most `most` remain. The entry with the
- * earliest timestamp is removed first. Among entries with equal timestamps, the
- * entry with the smallest node ID is removed first, so all replicas that
- * truncate the same clock keep the same entries. If `most` is 0, all entries
- * are removed. */
+/* Removes the entries with the earliest timestamps until at most `most` remain.
+ * You may break ties in any way. */
 int vclock_truncate(struct vclock *clock, size_t most);
 
-/* The i-th write in a history, counting from 0. Its clock is built in three
- * steps:
+/* The i-th write in a history, counting from 0. The tests compute its clock in
+ * three steps:
  * - Merge the clocks of the versions that the write has read.
- * - Raise the counter of the write's node to one more than the highest counter
- *   that this node assigned to any earlier write in the history.
- * - Truncate the clock to `most` entries with vclock_truncate. (Unlike
- *   siblings_put in siblings.h, this step can remove the new entry too.) */
+ * - Set the node's counter to the number of its writes so far, including this
+ *   one.
+ * - Truncate the clock to `most` entries. This can remove the new entry too. In
+ *   a tie, the smallest node ID is removed first. */
 struct vclock_write {
-    node_id node; /* the coordinator of the write */
-    /* The time on the coordinator's clock, which need not agree with the clock
-     * of any other node. */
-    uint64_t time_ms;
+    node_id node;     /* the coordinator of the write */
+    uint64_t time_ms; /* the clocks of different nodes need not agree */
     /* Bit k is set if this write has read the version of write k, where
      * k < i. */
     uint32_t read;
@@ -153,17 +126,25 @@ struct vclock_history {
 };
 
 /* Builds a history in which truncation causes a false conflict. `second`
- * descends from `first`, meaning that it has read the version of `first` or a
- * descendant of that version, and yet their clocks are concurrent. `most` is
- * 1 .. VCLOCK_PAIRS_MAX.
- * DYN_EINVAL: `most` is out of range. */
+ * descends from `first`, meaning that it has read that version or one of its
+ * descendants, and yet their clocks are concurrent. `most` is 1 ..
+ * VCLOCK_PAIRS_MAX. */
 int vclock_false_conflict(struct vclock_history *history, size_t most);
 
 /* Builds a history in which truncation causes a lost write. Neither `first` nor
- * `second` descends from the other, and yet the clock of `first` precedes the
- * clock of `second`. A replica that receives both versions therefore discards
- * `first`. Without truncation, the two clocks would be concurrent.
- * DYN_EINVAL: `most` is out of range. */
+ * `second` descends from the other, and their untruncated clocks are
+ * concurrent. With truncation, the clock of `first` precedes the clock of
+ * `second`. */
 int vclock_lost_write(struct vclock_history *history, size_t most);
+
+/* ---- Robustness (full track only) ----
+ *
+ * Counters and timestamps may use all 64 bits. A function fails without any
+ * effect (err.h) in these cases:
+ * - DYN_EINVAL: a required pointer is NULL, or an argument is outside its
+ *   documented range. Functions that return a count return 0 instead.
+ * - DYN_ERANGE: a counter would overflow.
+ * - DYN_ECORRUPT: the encoder could not have produced the decoder's input.
+ * - DYN_ENOMEM: an allocation failed. */
 
 #endif
