@@ -2,7 +2,7 @@
 
 #include "harness/api/common_checks.h"
 #include "harness/host/host_reply.h"
-#include "lab3-vclock/report_text.h"
+#include "lab3-vclock/report_model.h"
 
 #include <nlohmann/json.hpp>
 

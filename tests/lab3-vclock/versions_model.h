@@ -4,7 +4,7 @@
 
 #include "check/history.h"
 #include "harness/api/contract_checks.h"
-#include "lab3-vclock/report_text.h"
+#include "lab3-vclock/report_model.h"
 #include "lab3-vclock/student_dvv.h"
 #include "lab3-vclock/student_siblings.h"
 

@@ -1,4 +1,4 @@
-// report_text.h: keeps the reports about large numbers and collections short.
+// report_model.h: keeps the reports about large numbers and collections short.
 #pragma once
 
 #include "harness/api/graded_test.h"

@@ -1,4 +1,4 @@
-#include "lab3-vclock/report_text.h"
+#include "lab3-vclock/report_model.h"
 
 #include "check/history.h"
 
