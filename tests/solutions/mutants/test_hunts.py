@@ -102,10 +102,11 @@ def test_write_is_lost_only_if_its_own_entry_is_truncated(tmp_path: Path) -> Non
     )
     assert (result.verdict, result.kind) == ("failed", "not found"), result.message
     # This solution's truncation can drop even the clock entry of the new version.
-    out, lab = tmp_path / "lists", lab_of("lab3")
+    out, lab = tmp_path / "mutant", lab_of("lab3")
     out.mkdir()
-    folder = ROOT / "tests/solutions/alternatives/lab3-lists"
-    code, output = workbench.build(lab, folder, out)
+    for file, text in edited(load("lab3-siblings-put-keeps-quiet")).items():
+        (out / file).write_text(text)
+    code, output = workbench.build(lab, out, out)
     assert code == 0, output
     explorer = workbench.link_explorer(lab, out)
     result = run_search(SEARCHES[2], out, "--seed=0x1", f"--direct={explorer}")

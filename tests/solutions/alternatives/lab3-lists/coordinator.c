@@ -1209,9 +1209,6 @@ static int put_version(struct slice set, const struct vclock *context,
     if (code == DYN_OK)
         code =
             siblings_put(held, context, node, time_ms, value, VCLOCK_PAIRS_MAX);
-    /* the new version appears to be superseded already */
-    if (code == DYN_EEXIST)
-        code = DYN_OK;
     if (code == DYN_OK) {
         siblings_encode(held, NULL, 0, &size);
         code = size > STORE_VALUE_MAX || siblings_count(held) > REPLY_VALUES_MAX

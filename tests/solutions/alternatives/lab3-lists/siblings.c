@@ -267,14 +267,13 @@ int siblings_put(struct siblings *set, const struct vclock *context,
     if (highest == UINT64_MAX)
         return DYN_ERANGE;
 
-    /* Truncation may drop the new entry like any other entry. This is
-     * deliberate: solutions that do so must still pass the graded tests, and
-     * mutants/test_hunts.py relies on this behaviour. */
     code = vclock_copy(&clock, context);
     if (code == DYN_OK)
         code = vclock_raise(clock, node, highest + 1, time_ms);
     if (code == DYN_OK && most > 0)
         code = vclock_truncate(clock, most);
+    if (code == DYN_OK && vclock_counter(clock, node) == 0)
+        code = DYN_EEXIST; /* the new entry was the oldest */
     if (code == DYN_OK)
         code = siblings_add(set, clock, value);
     vclock_close(clock);
