@@ -11,6 +11,9 @@
 #define HOST_MARKER_SYMBOL HOST_MARKER "forbidden symbol "
 /* Followed by AddressSanitizer's description of the address. */
 #define HOST_MARKER_READ_ONLY HOST_MARKER "fault in read-only data"
+/* Followed by a stack trace. The judge requests it with HOST_STACK_SIGNAL. */
+#define HOST_MARKER_STACK HOST_MARKER "stopped by the judge"
+#define HOST_STACK_SIGNAL SIGURG
 #define HOST_MARKER_NO_MEMORY HOST_MARKER "malloc gave NULL"
 
 #endif

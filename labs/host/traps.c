@@ -54,10 +54,21 @@ static void on_fault(int signal, siginfo_t *info, void *context)
     sanitizer_action.sa_sigaction(signal, info, context);
 }
 
+/* This handler is not async-signal-safe. If it deadlocks, the judge kills the
+ * host and reports the hang without a stack trace. */
+static void on_stack_request(int signal)
+{
+    (void)signal;
+    print("\n" HOST_MARKER_STACK "\n");
+    __sanitizer_print_stack_trace();
+    _exit(1);
+}
+
 void traps_install(void)
 {
     struct sigaction action;
 
+    (void)signal(HOST_STACK_SIGNAL, on_stack_request);
     if (sigaction(SIGSEGV, NULL, &sanitizer_action) != 0 ||
         !(sanitizer_action.sa_flags & SA_SIGINFO))
         return;

@@ -7,7 +7,8 @@
 #ifndef HOST_TRAPS_H
 #define HOST_TRAPS_H
 
-/* Installs a SIGSEGV handler that runs before AddressSanitizer's. */
+/* Installs a SIGSEGV handler that runs before AddressSanitizer's, and a handler
+ * that prints the stack of a call that does not return. */
 void traps_install(void);
 
 #endif

@@ -75,7 +75,7 @@ std::string BaseName(const std::string &path)
     return path.substr(path.rfind('/') + 1);
 }
 
-// Returns the offsets of up to 12 frames of the sanitizer stack trace that
+// Returns the offsets of up to 20 frames of the sanitizer stack trace that
 // starts at line `from`. Frames outside the host executable are skipped.
 std::vector<std::string> FrameOffsets(const std::vector<std::string> &lines,
                                       size_t from)
@@ -87,7 +87,7 @@ std::vector<std::string> FrameOffsets(const std::vector<std::string> &lines,
     for (size_t i = from; i < lines.size(); i++) {
         if (lines[i].find("#") == std::string::npos)
             break;
-        if (lines[i].size() >= 300 || offsets.size() == 12)
+        if (lines[i].size() >= 300 || offsets.size() == 20)
             continue;
         const auto match = Match(lines[i], frame);
 
@@ -104,6 +104,7 @@ std::vector<std::string> StudentFrames(const std::vector<std::string> &lines,
     std::vector<std::string> frames = Symbolize(FrameOffsets(lines, from));
 
     frames.erase(std::remove(frames.begin(), frames.end(), ""), frames.end());
+    frames.resize(std::min<size_t>(frames.size(), 12));
     return frames;
 }
 
@@ -160,12 +161,13 @@ const struct {
     {"stack-use-after-scope",
      "access to a local variable that has gone out of scope"},
     {"stack-use-after-return",
-     "access to a local variable of a function that has returned (did you "
-     "keep a pointer that was valid only during a call?)"},
+     "access to a local variable of a function that has returned (the pointer "
+     "is uninitialised, or was valid only during an earlier call)"},
     {"stack-buffer-underflow", "access before the start of a local array"},
     {"attempting double-free", "the same block was freed twice"},
     {"attempting free on address which was not malloc()-ed",
-     "free was called on a pointer that malloc did not return"},
+     "free was called on a pointer that malloc did not return (check that it "
+     "is initialised)"},
     {"stack-overflow", "the stack is exhausted (check for infinite recursion)"},
     {"SEGV", "access to an invalid address (check for a NULL or uninitialised "
              "pointer, or an index or length that is far too large)"},
@@ -223,8 +225,11 @@ Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
                 FormatFrames(StudentFrames(lines, i + 1), "freed in");
             seen += !frames.empty()
                         ? frames
-                        : "  freed by the caller: arguments are valid only "
-                          "during the call; copy the data that you keep\n";
+                        : "  Your code did not free this block. Either the "
+                          "pointer is uninitialised and\n"
+                          "  holds a leftover address, or it was kept from an "
+                          "earlier call. Arguments are\n"
+                          "  valid only during their call.\n";
         } else if (!allocated &&
                    line.find("allocated by thread") != std::string::npos) {
             allocated = true;
@@ -277,6 +282,16 @@ std::optional<Violation> DiagnoseTrap(const std::string &err,
     return violation;
 }
 
+// Returns whether `text` mentions an address that starts with six equal bytes,
+// as a pointer does if it is read from a newly allocated block.
+bool MentionsFillPattern(const std::string &text)
+{
+    const auto match = Match(text, "0x([0-9a-f]{16})");
+
+    return !match.empty() && match[1].compare(0, 10, match[1], 2, 10) == 0 &&
+           match[1].rfind("00", 0) != 0 && match[1].rfind("ff", 0) != 0;
+}
+
 Violation DiagnoseUndefined(const std::vector<std::string> &lines, size_t at)
 {
     std::string text = lines[at].substr(0, 400);
@@ -293,6 +308,9 @@ Violation DiagnoseUndefined(const std::vector<std::string> &lines, size_t at)
             AddErrorStack(lines, i, &violation);
             break;
         }
+    if (MentionsFillPattern(text))
+        violation.seen += "The pointer is uninitialised: the tests fill memory "
+                          "from malloc with this pattern.\n";
     return violation;
 }
 
@@ -419,7 +437,7 @@ std::vector<std::string> Symbolize(const std::vector<std::string> &offsets)
     command.insert(command.end(), offsets.begin(), offsets.end());
     // Each line looks like "ring_join at /home/ann/starter/ring.c:120". Frames
     // in the kit's own code, whose paths contain dynamo-kit/, become empty
-    // strings.
+    // strings. So do the sanitizers' frames, which are not in C files.
     for (std::string line : Lines(Printable(CommandOutput(command)))) {
         // The discriminator identifies a basic block within the line, which
         // does not help the reader.
@@ -427,7 +445,11 @@ std::vector<std::string> Symbolize(const std::vector<std::string> &offsets)
         const size_t at = line.find(" at ");
         const bool in_kit = line.find("dynamo-kit/") != std::string::npos ||
                             line.find("??") != std::string::npos ||
-                            line.rfind("__interceptor_", 0) == 0;
+                            line.find("libsanitizer/") != std::string::npos ||
+                            (line.find(".c:") == std::string::npos &&
+                             line.find(".h:") == std::string::npos) ||
+                            line.rfind("__", 0) == 0 ||
+                            line.rfind("_Z", 0) == 0;
 
         locations.push_back(
             at == std::string::npos || in_kit || line.size() > 600
@@ -435,6 +457,15 @@ std::vector<std::string> Symbolize(const std::vector<std::string> &offsets)
                 : line.substr(0, at) + " at " + BaseName(line.substr(at + 4)));
     }
     return locations;
+}
+
+std::string DescribeStoppedStack(const std::string &err)
+{
+    const size_t at = err.rfind(HOST_MARKER_STACK);
+
+    if (at == std::string::npos)
+        return "";
+    return FormatFrames(StudentFrames(Lines(err.substr(at)), 1), "stopped in");
 }
 
 std::string ExternalSignal(int status)

@@ -23,6 +23,10 @@ constexpr char kSandboxMemoryLimit[] = "confine: stopped at more than ";
 Violation DiagnoseExit(int status, const std::string &out,
                        const std::string &err);
 
+// Formats the student's frames in the stack trace that a host printed to `err`
+// after HOST_STACK_SIGNAL. Returns "" if there is no such trace.
+std::string DescribeStoppedStack(const std::string &err);
+
 // Describes the signal that killed a process, if the signal must have come from
 // another process or the OOM killer. Returns an empty string if student code
 // could have raised the signal.

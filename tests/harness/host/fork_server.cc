@@ -365,7 +365,7 @@ ForkServer::Usage ForkServer::UsageOf(size_t host)
         const std::vector<pid_t> pids = NamespacePids(pid);
         if (inner && pids.size() > deepest && pids.back() == *inner) {
             deepest = pids.size();
-            root = pid;
+            root = usage.pid = pid;
             usage.is_zombie = process.state == 'Z' || process.state == 'X';
         }
     }

@@ -41,6 +41,7 @@ class ForkServer
     std::optional<int> Wait(size_t host, Clock::time_point until);
 
     struct Usage {
+        pid_t pid = 0; // in the judge's namespace, or 0 if unknown
         long resident_mb = 0;
         double cpu_s = 0;
         bool is_zombie = false; // the host has exited but has not been reaped

@@ -4,6 +4,7 @@
 #include "harness/base/printable.h"
 #include "harness/base/violation.h"
 #include "harness/host/crash_diagnosis.h"
+#include "host/markers.h"
 
 #include <algorithm>
 #include <cerrno>
@@ -190,15 +191,47 @@ void HostProcess::EnforceLimits(double *cpu_at_start)
                   " seconds of CPU time");
 }
 
+// The output pipes normally reach end of file when the host exits. The deadline
+// is needed because a grandchild may keep them open.
+void HostProcess::ReadOutputUntilExit(Clock::time_point deadline)
+{
+    while ((out_ >= 0 || err_ >= 0) && Clock::now() < deadline) {
+        pollfd fds[2] = {{out_, POLLIN, 0}, {err_, POLLIN, 0}};
+
+        if (poll(fds, 2, 20) == 0 &&
+            (!server_->IsAlive() || server_->UsageOf(index_).is_zombie))
+            break;
+        if (fds[0].revents != 0)
+            ReadOutput(&out_, &stdout_);
+        if (fds[1].revents != 0)
+            ReadOutput(&err_, &stderr_);
+    }
+}
+
+// Interrupts the current call, and returns the functions that it was in.
+// Returns "" if the judge may not signal the host, or the host does not react.
+std::string HostProcess::StopAndDescribeStack()
+{
+    const pid_t pid = server_->UsageOf(index_).pid;
+
+    if (pid <= 0 || kill(pid, HOST_STACK_SIGNAL) != 0)
+        return "";
+    ReadOutputUntilExit(Clock::now() + std::chrono::seconds(2));
+    return DescribeStoppedStack(stderr_);
+}
+
 void HostProcess::ThrowFlood()
 {
+    const std::string printed = Printed();
+    const std::string stack = StopAndDescribeStack();
+
     flood_seen = true;
     Kill(ViolationKind::Flood,
          "the code printed more than " +
              std::to_string(printed_in_call_ >> 20) +
              " MB without returning, and was stopped. Look for an infinite "
              "loop around the statement that printed this output:\n" +
-             Tail(Printed(), 8));
+             Tail(printed, 8) + stack);
 }
 
 void HostProcess::ThrowHang(const std::string &time)
@@ -215,7 +248,8 @@ void HostProcess::ThrowHang(const std::string &time)
                           "repeated unnecessarily."
                         : ": the last call did not return. Look for a loop "
                           "whose condition never becomes false.") +
-             (printed.empty() ? "" : "\nOutput:\n" + Tail(printed, 12)));
+             "\n" + StopAndDescribeStack() +
+             (printed.empty() ? "" : "Output:\n" + Tail(printed, 12)));
 }
 
 // Handles the loss of the host. Collects its remaining output and its exit
@@ -224,19 +258,7 @@ void HostProcess::ThrowExitDiagnosis()
 {
     const auto deadline = Clock::now() + std::chrono::seconds(2);
 
-    // The output pipes normally reach end of file when the host exits. Use a
-    // deadline, because a grandchild may keep them open.
-    while ((out_ >= 0 || err_ >= 0) && Clock::now() < deadline) {
-        pollfd fds[2] = {{out_, POLLIN, 0}, {err_, POLLIN, 0}};
-
-        if (poll(fds, 2, 20) == 0 &&
-            (!server_->IsAlive() || server_->UsageOf(index_).is_zombie))
-            break;
-        if (fds[0].revents != 0)
-            ReadOutput(&out_, &stdout_);
-        if (fds[1].revents != 0)
-            ReadOutput(&err_, &stderr_);
-    }
+    ReadOutputUntilExit(deadline);
     std::optional<int> status;
     if (server_->IsAlive())
         status = server_->Wait(index_, deadline);

@@ -51,6 +51,8 @@ class HostProcess
     void DrainOutput();
     bool ReadOutput(int *fd, std::string *text);
     void EnforceLimits(double *cpu_at_start); // memory, output and CPU time
+    std::string StopAndDescribeStack();
+    void ReadOutputUntilExit(ForkServer::Clock::time_point deadline);
     [[noreturn]] void ThrowFlood();
     [[noreturn]] void ThrowHang(const std::string &time);
     [[noreturn]] void Kill(ViolationKind kind, const std::string &seen);

@@ -45,6 +45,16 @@ BEHAVIOURS = {
     "wild_pointer": """
     volatile int *nowhere = (int *)(intptr_t)(0x123450 + ZERO);
     *nowhere = 1; /* here */""",
+    "uninitialised_pointer": """
+    int *volatile *block = malloc(sizeof *block);
+    HIDE(block);
+    **block = 1; /* here */""",
+    "overflow_in_memcmp": """
+    char *volatile block = calloc(4, 1);
+    return memcmp(block, "\\0\\0\\0\\0abcd", 8 + ZERO); /* here */""",
+    "overflow_in_printf": """
+    char *volatile block = malloc(4);
+    printf("%s!", block); /* here */""",
     "wild_length": """
     static const uint8_t bytes[4];
     size_t length = 1 << 30;
@@ -287,6 +297,9 @@ IN_RING_LEAVE = {
     "recursion": sanitizer("stack", "recursion"),
     "null_pointer": sanitizer("null pointer"),
     "wild_pointer": sanitizer("SEGV", "pointer"),
+    "uninitialised_pointer": sanitizer("The pointer is uninitialised"),
+    "overflow_in_memcmp": sanitizer("  in overflow_in_memcmp at"),
+    "overflow_in_printf": sanitizer("  in overflow_in_printf at"),
     "wild_length": sanitizer("in bytes_read at bytes.h:", "called from wild_length at"),
     "signed_overflow": sanitizer("signed integer overflow"),
     "division_by_zero": sanitizer("division by zero"),
@@ -301,7 +314,9 @@ IN_RING_LEAVE = {
     "exit_127": Expected("exit", ("exit status 127",)),
     "hoards": Expected("sanitizer", line=True),
     "maps_memory_itself": Expected("expectation"),
-    "prints_forever": Expected("flood", ("infinite loop", "still here")),
+    "prints_forever": Expected(
+        "flood", ("infinite loop", "still here", "stopped in prints_forever at")
+    ),
     "prints_garbage": Expected("crash", ("\\x1b[2J\\xff\\xfe\\x00\\x9b",)),
     "prints_and_dies": sanitizer("null pointer", "Output:", "got here"),
     "prints_and_is_wrong": Expected(
@@ -421,6 +436,8 @@ def test_an_infinite_loop_is_stopped(run: Judge) -> None:
     check_report(judged, LEAVE)
     assert judged.kind == "hang"
     assert "2 second" in judged.message
+    assert "stopped in endless_loop at ring.c:" in judged.message
+    assert "called from ring_leave at ring.c:" in judged.message
     # The judge must not rerun a hanging call to shrink or report the failure.
     assert int(str(judged.result["ms"])) < 15000
 
