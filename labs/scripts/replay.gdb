@@ -5,6 +5,7 @@ set confirm off
 set print frame-arguments all
 set print thread-events off
 set substitute-path dynamo-kit labs
+source labs/scripts/slices.gdb
 
 python
 import os

@@ -152,7 +152,8 @@ bool FailureFiles::SaveCalls(const Session &session) const
             << "\n";
         return static_cast<bool>(gdb);
     }
-    gdb << "set breakpoint pending on\n"
+    gdb << "source labs/scripts/slices.gdb\n"
+        << "set breakpoint pending on\n"
         << "set confirm off\n"
         << "set print frame-arguments all\n"
         << "set substitute-path dynamo-kit labs\n"

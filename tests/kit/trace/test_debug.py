@@ -264,3 +264,18 @@ def test_real_processes_cannot_be_replayed() -> None:
     output = make("debug-lab2", f"T={REAL}", f"SRC={source}")
     assert "  Debug  " not in output
     assert "runs on real processes" in output and "SCENARIO=FILE" in output
+
+
+def test_an_encoded_set_is_printed_as_in_the_trace() -> None:
+    scenario = WORK / "wipe.scenario"
+    scenario.write_text(
+        "cluster program dynamo nodes 3\nwipe 2\nsettle\nput tea green at 2\n"
+    )
+    command = ("debug-lab4", f"SCENARIO={scenario}")
+    events = events_of_page(make(*command))
+    merge = next(e for e in events if e["e"] == "send" and e["kind"] == "merge")
+    assert merge["versions"] == "(2/disk2/gen0, 1) green of <2/disk2/gen0:1>"
+    receipt = next(e["i"] for e in events if e["e"] == "recv" and e["m"] == merge["m"])
+    output = make(*command, f"EVENT={receipt}", gdb=("print *message",))
+    assert 'key = 3 bytes: "tea"' in output, output
+    assert merge["versions"].replace("green", '"green"') in output, output
