@@ -88,3 +88,13 @@ def test_the_starter_replaces_a_file_that_earlier_packages_lacked(
         assert "merkle.c" in make(str(host)).stderr
     finally:
         shutil.rmtree(hosts, ignore_errors=True)
+
+
+def test_every_search_runs_in_a_course_that_omits_tests(tmp_path: Path) -> None:
+    lab = tmp_path / "lab.toml"
+    lab.write_text('track = "core"\n' + lab_of("lab3").path.read_text())
+    flags = f"--lab={lab} --host=build/hosts/solution/lab3/host --steps= --case=0"
+    command = ["make", "search-lab3", f"judge_flags={flags} --seed=1 --shrink-s=0"]
+    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
+    assert "Race.LosesAWrite" in done.stdout, done.stderr
+    assert "TruncatedStore.LosesAWrite" in done.stdout
