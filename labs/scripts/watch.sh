@@ -3,7 +3,9 @@
 #
 #     sh watch.sh MAKE LAB FOLDER
 #
-# The first run shows all results, and later runs show only the results that changed.
+# The first run shows all results, and later runs show only the failures and the
+# results that changed.
+#
 # The script polls the files because change notifications are unreliable in shared
 # folders and containers.
 set -u

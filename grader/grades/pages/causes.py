@@ -51,7 +51,10 @@ def _title(test: ShownTest, fields: dict[str, str]) -> str:
         return test.message
     if test.unimplemented:
         return "These tests call functions that are not implemented yet."
-    rule = _HANDOUT_LINK.sub("", fields.get("Broken", fields.get("Rule", "")))
+    # "Test" means that the broken rule is not the test's own. Results from earlier
+    # releases label that rule "Broken".
+    label = "Expected" if "Test" in fields else "Rule"
+    rule = _HANDOUT_LINK.sub("", fields.get("Broken", fields.get(label, "")))
     if not rule.strip():
         return test.message.strip().partition("\n")[0][:200] or test.name
     title = f"Broken rule: {' '.join(rule.split())}"

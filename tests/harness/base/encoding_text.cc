@@ -1,5 +1,7 @@
 #include "harness/base/encoding_text.h"
 
+#include "harness/base/actor_text.h"
+
 extern "C" {
 #include "dynamo/view.h"
 }
@@ -66,7 +68,7 @@ DecodedText ReadClock(std::string_view bytes, Counters *counters)
 
         in.Number(8); // skip the timestamp
         (*counters)[node] = counter;
-        text += (text.size() > 1 ? " " : "") + std::to_string(node) + ":" +
+        text += (text.size() > 1 ? " " : "") + ActorText(node) + ":" +
                 std::to_string(counter);
     }
     return in.Finish(text + ">");
@@ -120,7 +122,7 @@ DecodedText ReadDotted(std::string_view bytes, std::vector<std::string> *values)
         const uint64_t node = in.Number(4), counter = in.Number(8);
         const std::string_view value = in.Take(in.Number(4));
         const std::string dot =
-            "(" + std::to_string(node) + ", " + std::to_string(counter) + ")";
+            "(" + ActorText(node) + ", " + std::to_string(counter) + ")";
 
         values->emplace_back(value);
         text += (text.empty() ? "" : " | ") + dot + " " + EscapedPrefix(value);

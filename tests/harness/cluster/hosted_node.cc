@@ -86,6 +86,9 @@ class HostedProgram
 
     void Request(env *env, request_id id, const request &req)
     {
+        if (budget_bytes >
+            0) // outside tests, the list would grow without bound
+            received_.Add(id);
         Replay(host_->Request(env_now_ms(env), id, Slice(RequestBytes(req))),
                env);
     }
@@ -141,6 +144,9 @@ class HostedProgram
                 std::fprintf(stderr, "node %u %s\n", setup_.self, note.c_str());
         }
         for (size_t i = 0; i < effects.count; i++) {
+            if (effects.list[i].kind == EFFECT_REPLY && budget_bytes > 0)
+                if (const auto ignored = received_.Reply(effects.list[i].id))
+                    Note(env, *ignored);
             if (effects.list[i].kind == EFFECT_NOTE)
                 Note(env, View(effects.list[i].bytes));
             else if (IsValid(effects.list[i], sender))
@@ -193,6 +199,7 @@ class HostedProgram
 
     NodeSetup setup_;
     std::unique_ptr<NodeHost> host_;
+    ReceivedRequests received_;
     size_t debug_bytes_ = 0;
     size_t spent_bytes_ = 0;
     Clock::duration unchecked_time_{0};

@@ -66,8 +66,9 @@ void NodeFailure::Throw() const
 void ReportFailureAndWait(const NodeFailure &failure)
 {
     const Violation &violation = failure.violation;
-    nlohmann::json report = {violation.kind, violation.expected, violation.seen,
-                             failure.fault, nullptr};
+    nlohmann::json report = {violation.kind, violation.expected,
+                             violation.seen, failure.fault,
+                             nullptr,        violation.site};
 
     if (const auto &where = violation.unimplemented)
         report[4] = {where->function, where->file, where->program};
@@ -165,8 +166,9 @@ void NodeProcess::HandleLine(const std::string &line)
     const auto report = nlohmann::json::parse(line, nullptr, false);
     unsigned id, peer, client;
 
-    if (report.is_array() && report.size() == 5) {
+    if (report.is_array() && report.size() == 6) {
         failure_ = {{report[0], report[1], report[2]}, report[3]};
+        failure_->violation.site = report[5];
         if (const nlohmann::json &where = report[4]; !where.is_null())
             failure_->violation.unimplemented =
                 Unimplemented{where[0], where[1], where[2]};

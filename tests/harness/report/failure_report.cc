@@ -212,6 +212,22 @@ bool FailedInNode(const Outcome &outcome)
            (steps.empty() || !steps.back().answer.empty());
 }
 
+// Returns FailureText::cause: the location of an error, the rule that a node
+// broke, or the function whose result was wrong.
+std::string CauseOf(const Outcome &outcome)
+{
+    const Violation &violation = *outcome.violation;
+    const std::vector<Step> &steps = outcome.session->Steps();
+
+    if (violation.kind != ViolationKind::Expectation)
+        return KindName(violation.kind) + (" " + violation.site);
+    if (FailedInNode(outcome) || steps.empty() ||
+        steps.back().function.empty() ||
+        steps.back().function.rfind("node_", 0) == 0)
+        return violation.expected;
+    return steps.back().function;
+}
+
 } // namespace
 
 FailureReport::FailureReport(const TrialInfo &info, uint64_t seed)
@@ -227,8 +243,13 @@ FailureText FailureReport::Text(uint64_t number, int shrink_steps,
     for (const char *extension :
          {".gdb", ".steps", ".calls", ".jsonl", ".html"})
         files_.Remove(extension);
-    return outcome.trace.empty() ? TextOfCalls(number, shrink_steps, outcome)
-                                 : TextOfRun(number, shrink_steps, outcome);
+    FailureText text = outcome.trace.empty()
+                           ? TextOfCalls(number, shrink_steps, outcome)
+                           : TextOfRun(number, shrink_steps, outcome);
+
+    text.cause = CauseOf(outcome);
+    text.again = Command("test", number);
+    return text;
 }
 
 FailureText FailureReport::Brief(const Violation &violation)
@@ -302,9 +323,7 @@ FailureText FailureReport::TextOfRun(uint64_t number, int shrink_steps,
         timeline.broken_rule && !IsSameRule(info_.rule, violation.expected);
     std::string finding;
 
-    if (is_other_rule)
-        finding += Paragraph("  Broken    ", violation.expected);
-    else if (!timeline.broken_rule && !violation.expected.empty())
+    if (!violation.expected.empty() && (is_other_rule || !timeline.broken_rule))
         finding += Paragraph("  Expected  ", violation.expected);
     finding += EventField(timeline);
     // Other kinds of violation, such as sanitizer reports, are already
@@ -312,15 +331,14 @@ FailureText FailureReport::TextOfRun(uint64_t number, int shrink_steps,
     finding += violation.kind == ViolationKind::Expectation
                    ? OneSentencePerLine("  Seen      ", violation.seen)
                    : "  Seen      " + Indented(violation.seen);
-    // A monitor's rule is usually unrelated to the purpose of the test, so it
-    // comes first.
-    std::string text = is_other_rule && timeline.blames_node &&
-                               violation.kind == ViolationKind::Expectation
-                           ? finding +
-                                 Paragraph("  Test      ", Rule(violation)) +
-                                 Place(violation)
-                           : Paragraph("  Rule      ", Rule(violation)) +
-                                 Place(violation) + finding;
+    // The broken rule may be unrelated to the purpose of the test, so it comes
+    // first.
+    std::string text =
+        is_other_rule && violation.kind == ViolationKind::Expectation
+            ? finding + Paragraph("  Test      ", Rule(violation)) +
+                  Place(violation)
+            : Paragraph("  Rule      ", Rule(violation)) + Place(violation) +
+                  finding;
     text += Printed(outcome);
     if (!timeline.operations.empty())
         text += "\n" + Shifted(timeline.operations) + "\n";

@@ -17,6 +17,10 @@ struct FailureText {
     std::string full;
     std::string
         summary; // only the expected and actual behaviour, and the trace's URL
+    // A key that is equal for failures that probably come from the same bug.
+    // Empty if the failure cannot be compared with others.
+    std::string cause = {};
+    std::string again = {}; // the command that repeats the failure
 };
 
 class FailureReport

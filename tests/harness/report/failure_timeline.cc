@@ -59,12 +59,9 @@ class TimelineWriter
         if (const size_t handler = SuspectHandler(trace_, links_);
             handler != kNoEvent)
             timeline.suspect_handler = Number(handler);
-        for (const size_t index : links_.violations) {
-            const TraceEvent &violation = trace_.events[index];
-
-            timeline.broken_rule |= violation.rule == PlainText(rule);
-            timeline.blames_node |= violation.n && violation.at;
-        }
+        for (const size_t index : links_.violations)
+            timeline.broken_rule |=
+                trace_.events[index].rule == PlainText(rule);
         return timeline;
     }
 

@@ -30,8 +30,6 @@ struct FailureTimeline {
     std::string faulty_event;
     // The event whose handler the debugger stops in, such as "#12", if any.
     std::string suspect_handler;
-    // Whether the violation blames a node for that event, as monitors do.
-    bool blames_node = false;
     // Whether the violated rule is the `rule` passed to BuildFailureTimeline.
     bool broken_rule = false;
 };

@@ -36,6 +36,7 @@ class LineBuilder
         FindLostWrites();
         FindPinnedEvents();
         FindFocus();
+        FindIgnoredReplies();
         for (size_t i = 0; i < trace_.events.size(); i++) {
             const size_t before = lines.size();
 
@@ -75,7 +76,8 @@ class LineBuilder
 
     // Finds the last relevant event, which is the end of the last operation
     // involved. If one of the operations never ended, the whole trace is
-    // relevant.
+    // relevant. An operation can outlive its reply, as in read repair. Its
+    // later messages count too, unless a value is missing from a reply.
     void FindEnd()
     {
         const bool all =
@@ -87,10 +89,16 @@ class LineBuilder
                        found->second.end == kNoEvent;
             });
 
+        size_t messages_end = 0;
+
+        for (const size_t index : links_.violations)
+            if (!trace_.events[index].missing)
+                messages_end = index;
         end_ = all ? trace_.events.size() : 0;
         for (size_t i = 0; i < trace_.events.size(); i++)
             if (Involved(i) &&
-                Is(trace_.events[i], {"invoke", "reply", "return"}))
+                (Is(trace_.events[i], {"invoke", "reply", "return"}) ||
+                 (i < messages_end && Is(trace_.events[i], {"send", "recv"}))))
                 end_ = std::max(end_, i);
     }
 
@@ -105,7 +113,8 @@ class LineBuilder
 
     bool IsReply(size_t send) const
     {
-        return is_reply_.count(send) > 0;
+        return is_reply_.count(send) > 0 ||
+               (send != kNoEvent && IsReplyLabel(*trace_.events[send].label));
     }
 
     // Finds the messages that are replies. When a node handles a request, the
@@ -212,6 +221,22 @@ class LineBuilder
         for (size_t i = 0; trace_.run.tested && i < trace_.events.size(); i++)
             if (Is(trace_.events[i], {"put", "delete"}))
                 replies_.erase(links_.events[i].handler);
+    }
+
+    // Finds the last few replies that had no effect. They often explain a
+    // missing or wrong result, whichever operation they belong to.
+    void FindIgnoredReplies()
+    {
+        constexpr size_t kMaxShown = 3;
+
+        for (size_t i = trace_.events.size(), shown = 0;
+             shown < kMaxShown && i-- > 0;)
+            if (trace_.events[i].kind == "note" &&
+                trace_.events[i].text->rfind(kIgnoredReply, 0) == 0) {
+                focus_.insert(i);
+                pinned_.insert(i);
+                shown++;
+            }
     }
 
     // Returns whether a send is shown on the line of the message it replies to.

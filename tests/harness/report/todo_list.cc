@@ -8,9 +8,9 @@ namespace judge
 void TodoList::Add(const Verdict &verdict, const GradedTest &test, bool shown)
 {
     if (!verdict.unimplemented) {
-        if (verdict.status == Status::Failed && !verdict.search &&
-            (failure_.empty() || test.place < failure_place_)) {
-            failure_ = verdict.test;
+        if (verdict.status != Status::NotFound &&
+            (!failure_ || test.place < failure_place_)) {
+            failure_ = verdict;
             failure_place_ = test.place;
         }
         return;
@@ -56,13 +56,24 @@ std::string TodoList::List() const
 
 std::string TodoList::Next() const
 {
-    if (functions_.empty())
-        return "";
-    const Function first = InOrder().front();
-    const bool fails = !failure_.empty() && failure_place_ < first.place;
+    const std::string failure =
+        !failure_ ? ""
+                  : failure_->test +
+                        (failure_->status == Status::InfraError
+                             ? ", which could not run; see its message above\n"
+                             : ", which fails\n");
 
-    return "Next: " + (fails ? failure_ + ", which fails\n      then " : "") +
-           first.name + (first.file.empty() ? "" : " in " + first.file) + "; " +
+    if (functions_.empty())
+        return !failure_ ? ""
+                         : "Next: " + failure +
+                               (failure_->again.empty()
+                                    ? ""
+                                    : "      " + failure_->again + "\n");
+    const Function first = InOrder().front();
+    const bool fails = failure_ && failure_place_ < first.place;
+
+    return "Next: " + (fails ? failure + "      then " : "") + first.name +
+           (first.file.empty() ? "" : " in " + first.file) + "; " +
            std::to_string(first.tests) +
            (first.tests == 1 ? " test depends on it\n"
                              : " tests depend on it\n");

@@ -6,6 +6,7 @@
 #include "harness/report/verdict.h"
 
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -26,7 +27,8 @@ class TodoList
 
     // Returns a line such as "Next: ring_open in ring.c; 12 tests depend on
     // it". If a failed test comes before that function in the suggested order
-    // of work, the test is named first. Returns "" if no test reached a stub.
+    // of work, the test is named first. If no test reached a stub, the
+    // command that repeats the failure follows. Returns "" if nothing failed.
     std::string Next() const;
 
   private:
@@ -42,7 +44,7 @@ class TodoList
     std::vector<Function> InOrder() const;
 
     std::map<std::string, Function> functions_; // keyed by name and file
-    std::string failure_;                       // the first test that failed
+    std::optional<Verdict> failure_;            // the first test that failed
     std::pair<size_t, size_t> failure_place_;
 };
 

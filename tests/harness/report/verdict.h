@@ -45,7 +45,7 @@ struct Verdict {
     Fault fault = Fault::Student;      // meaningless if Succeeded()
     std::string message;               // the full failure report
     std::string summary; // printed instead of `message` after several failures
-    std::string site;    // see Violation::site
+    std::string cause, again; // see FailureText
     Harm harm = Harm::None;
     // Set if the test failed because it reached a stub.
     std::optional<Place> unimplemented;
@@ -67,16 +67,17 @@ struct Verdict {
         return kind ? KindName(*kind) : NamesOf(status).kind;
     }
 
-    void SetInfraError(Fault cause, const std::string &text)
+    void SetInfraError(Fault party, const std::string &text)
     {
         status = Status::InfraError;
         kind.reset();
         harm = Harm::None;
         unimplemented.reset();
-        fault = cause;
+        fault = party;
         message = text;
         summary.clear();
-        site.clear();
+        cause.clear();
+        again.clear();
     }
 };
 

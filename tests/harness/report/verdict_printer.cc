@@ -26,9 +26,8 @@ int passed = 0, failed = 0, infra_errors = 0, searches = 0;
 int todos = 0; // failed tests that reached a stub
 TodoList todo_list;
 int reports = 0; // failure reports so far
-constexpr int kMaxFullReports = 5;
-// Maps the location of each sanitizer error to the first test that reported it.
-std::map<std::string, std::string> memory_errors;
+// Maps each Verdict::cause to the test whose report describes it.
+std::map<std::string, std::string> reported_causes;
 // The failures that showed a harm.
 struct {
     std::set<std::string> harms;
@@ -43,21 +42,33 @@ bool Colour()
     return terminal;
 }
 
-// Prints the full report for the first few failures, and a summary for the
-// rest.
+int MaxFullReports()
+{
+    return TheOptions().changes ? 1 : 2;
+}
+
+// Prints the full report for the first causes, and a summary for the rest.
 void PrintReport(const Verdict &v)
 {
-    const std::string &site = v.site;
-
-    // A single memory error can fail every test, so report each location only
-    // once.
-    if (!site.empty() && !memory_errors.emplace(site, v.test).second)
-        std::printf("        same error as %s, in %s\n",
-                    memory_errors[site].c_str(), site.c_str());
-    else if (!v.message.empty() && reports++ < kMaxFullReports)
+    if (v.message.empty())
+        return;
+    if (v.search || v.summary.empty() || reports++ < MaxFullReports())
         std::printf("\n%s\n", v.message.c_str());
     else
         std::fputs(v.summary.c_str(), stdout);
+}
+
+// Returns the earlier test that failed for the same reason, or "" if this is
+// the first one.
+std::string EarlierFailureLike(const Verdict &v)
+{
+    const std::string &cause =
+        v.status == Status::InfraError ? v.message : v.cause;
+
+    if (cause.empty() || v.Succeeded())
+        return "";
+    const auto [entry, is_new] = reported_causes.emplace(cause, v.test);
+    return is_new ? "" : entry->second;
 }
 
 // Returns false if standard output cannot be written.
@@ -70,13 +81,18 @@ bool PrintLine(const Verdict &v, const GradedTest &test)
                 Colour() ? "\033[0m" : "");
     if (!v.search)
         std::printf("%s  %4g p  ", test.part.c_str(), test.points);
-    std::printf("%s\n", v.test.c_str());
+    const std::string earlier = EarlierFailureLike(v);
+    if (earlier.empty())
+        std::printf("%s\n", v.test.c_str());
+    else
+        std::printf("%s (fails like %s)\n", v.test.c_str(), earlier.c_str());
     if (!v.remark.empty())
         std::printf("        %s\n", v.remark.c_str());
     for (const Metric &m : v.measures)
         std::printf("        %s: %g %s\n", m.name.c_str(), m.value,
                     m.unit.c_str());
-    PrintReport(v);
+    if (earlier.empty())
+        PrintReport(v);
     if (std::fflush(stdout) == 0)
         return true;
     if (errno != EPIPE) // EPIPE just means that the reader has exited
@@ -180,16 +196,18 @@ void PrintCounts()
 void PrintSummary()
 {
     std::fputs(todo_list.List().c_str(), stdout);
-    if (reports > kMaxFullReports)
-        std::printf("\n  Only the first %d failures are shown in full. To see "
-                    "another one, run: make test-%s T=Suite.Test\n",
-                    kMaxFullReports, TheLab().id.c_str());
+    if (reports > MaxFullReports() || failed - todos > reports + searches)
+        std::printf("\n  To see the full report for any test, run: make "
+                    "test-%s T=Suite.Test\n",
+                    TheLab().id.c_str());
     if (searches == 0) {
         PrintPoints();
         PrintHarmDeduction();
     }
     PrintCounts();
     std::fputs(todo_list.Next().c_str(), stdout);
+    if (TheOptions().only_case && failed + infra_errors + searches == 0)
+        std::printf("Next: omit CASE= to run the test's other cases\n");
 }
 
 } // namespace

@@ -25,9 +25,10 @@ namespace
 
 // The explorer writes its reports to this descriptor.
 constexpr int kExplorerReportFd = 3;
-// Limits on the wall time and CPU time without output. See HangDetector.
-constexpr int kHangMs = 20 * 1000;
-constexpr int kHangCpuMs = 15 * 1000;
+// Limits on the wall time and CPU time without output. See HangDetector. They
+// can be low, because a suspected hang only ends the exploration.
+constexpr int kHangMs = 5 * 1000;
+constexpr int kHangCpuMs = 4 * 1000;
 constexpr size_t kMaxReportBytes = 4 << 20;
 constexpr int kShrinkAttempts = 4000;
 constexpr int kShrinkSeconds = 15;

@@ -56,7 +56,7 @@ bool LastRun::Failed(const std::string &test)
     const auto found = LastResults().find(test);
 
     return found != LastResults().end() &&
-           found->second.result == Result::Failed;
+           found->second.result != Result::Passed;
 }
 
 long LastRun::Ms(const std::string &test)

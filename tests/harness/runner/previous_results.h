@@ -12,8 +12,7 @@ namespace judge
 class LastRun
 {
   public:
-    // Returns true if the test failed last time. Tests that reached a stub do
-    // not count, because there is no benefit in rerunning them first.
+    // Returns true if the test failed or reached a stub last time.
     static bool Failed(const std::string &test);
 
     // Returns the test's last duration in milliseconds, or 0 if it has never

@@ -439,12 +439,13 @@ class Runner
     {
         verdict->message = text.full;
         verdict->summary = text.summary;
+        verdict->cause = text.cause;
+        verdict->again = text.again;
     }
 
     static void Classify(const Violation &violation, Verdict *verdict)
     {
         verdict->kind = violation.kind;
-        verdict->site = violation.site;
         verdict->harm = violation.unimplemented ? Harm::None : violation.harm;
         verdict->unimplemented.reset();
         if (violation.unimplemented)

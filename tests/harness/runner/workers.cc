@@ -67,9 +67,10 @@ std::string SerializeVerdict(size_t at, const Verdict &v)
 {
     nlohmann::json fields = {
         {"test", v.test},       {"status", v.status},   {"fault", v.fault},
-        {"message", v.message}, {"summary", v.summary}, {"site", v.site},
-        {"seed", v.seed},       {"ms", v.ms},           {"events", v.events},
-        {"remark", v.remark},   {"search", v.search},   {"harm", v.harm}};
+        {"message", v.message}, {"summary", v.summary}, {"cause", v.cause},
+        {"again", v.again},     {"seed", v.seed},       {"ms", v.ms},
+        {"events", v.events},   {"remark", v.remark},   {"search", v.search},
+        {"harm", v.harm}};
 
     if (v.kind)
         fields["kind"] = *v.kind;
@@ -91,7 +92,8 @@ Verdict DeserializeVerdict(const nlohmann::json &fields)
     v.fault = fields.at("fault");
     v.message = fields.at("message");
     v.summary = fields.at("summary");
-    v.site = fields.at("site");
+    v.cause = fields.at("cause");
+    v.again = fields.at("again");
     v.harm = fields.at("harm");
     v.seed = fields.at("seed");
     v.ms = fields.at("ms");
@@ -123,27 +125,37 @@ void SendToMainProcess(int to, const std::string &line)
 // A flag in shared memory that is set when a worker claims a test.
 using Taken = std::atomic<bool>;
 
-// Returns the order in which a worker tries to claim tests. The first `urgent`
-// tests precede all others. Fast tests come next, in their original order,
-// because they catch most bugs. Slow tests follow, shortest first.
-//
-// One worker sets `longest_first` to run the slow tests in reverse order, so
-// that the longest test does not start last.
-std::vector<size_t> Order(bool longest_first, size_t urgent)
+// Sorts the tests into the suggested order of work from lab.toml. The student
+// is probably working on the first test that failed last time, so that test
+// moves ahead of the slow tests that passed.
+void SortPlan()
+{
+    std::stable_sort(
+        plan.begin(), plan.end(), [](const Planned &a, const Planned &b) {
+            return GradedAs(a.Name()).place < GradedAs(b.Name()).place;
+        });
+    const auto failed = [](const Planned &p) {
+        return LastRun::Failed(p.Name());
+    };
+    const auto current = std::find_if(plan.begin(), plan.end(), failed);
+
+    if (current != plan.end())
+        std::stable_partition(plan.begin(), current + 1, [&](const Planned &p) {
+            return !p.IsSlow() || failed(p);
+        });
+}
+
+// Returns the order in which a worker tries to claim tests. One worker sets
+// `longest_first`, so that the longest test does not start last.
+std::vector<size_t> Order(bool longest_first)
 {
     std::vector<size_t> order(plan.size());
 
     std::iota(order.begin(), order.end(), size_t{0});
-    const auto others = order.begin() + static_cast<long>(urgent);
-    const auto is_slow = [](size_t at) { return plan[at].IsSlow(); };
-    const auto sooner = [&](size_t a, size_t b) {
-        return is_slow(b) && plan[a].LastMs() < plan[b].LastMs();
-    };
-
-    std::stable_sort(order.begin(), others, sooner);
-    std::stable_sort(others, order.end(), sooner);
     if (longest_first)
-        std::reverse(std::find_if(others, order.end(), is_slow), order.end());
+        std::stable_sort(order.begin(), order.end(), [](size_t a, size_t b) {
+            return plan[a].IsSlow() && plan[a].LastMs() > plan[b].LastMs();
+        });
     return order;
 }
 
@@ -155,9 +167,14 @@ std::vector<size_t> Order(bool longest_first, size_t urgent)
         if (taken[at].exchange(true))
             continue;
         SendToMainProcess(verdicts, "[" + std::to_string(at) + "]\n");
-        SendToMainProcess(
-            verdicts,
-            SerializeVerdict(at, RunGradedTest(plan[at].info, plan[at].body)));
+        const Verdict verdict = RunGradedTest(plan[at].info, plan[at].body);
+        const bool hung = verdict.kind == ViolationKind::Hang ||
+                          verdict.kind == ViolationKind::Flood;
+
+        // Earlier tests still run, because they may show a more basic failure.
+        if (hung && !TheOptions().quiet)
+            std::fill(taken + at, taken + plan.size(), true);
+        SendToMainProcess(verdicts, SerializeVerdict(at, verdict));
     }
     StopAllProcesses();
     _exit(testing::UnitTest::GetInstance()->ad_hoc_test_result().Failed() ? 3
@@ -184,86 +201,45 @@ Worker StartWorker(Taken *taken, const std::vector<size_t> &order)
     return {pid, ends[0]};
 }
 
-// Prints verdicts in test order, with two exceptions. The first `urgent` tests
-// are printed as soon as they finish, and the first failure is printed without
-// waiting for slow tests.
+// Prints verdicts in the order of the plan.
 class Printer
 {
   public:
-    explicit Printer(size_t urgent) : urgent_(urgent), next_(urgent)
-    {
-        if (urgent > 0 && !terse_)
-            std::printf("  Tests that failed last time:\n");
-    }
-
     void Take(size_t at, const Verdict &verdict)
     {
-        const bool is_new = LastRun::Update(verdict);
-
-        ended_.emplace(at, Ended{verdict, is_new});
-        if (at < urgent_) {
-            Print(at);
-            if (++urgent_printed_ == urgent_ && next_ < plan.size() && !terse_)
-                std::printf("%s  Remaining tests:\n",
-                            verdict.status == Status::Passed ? "\n" : "");
-        }
-        if (urgent_printed_ == urgent_)
-            PrintOthers();
-        std::fflush(stdout);
+        waiting_.emplace(at, verdict);
+        while (waiting_.count(printed_) > 0)
+            PrintFirst();
     }
 
-    // Returns the number of failures that were not printed because they are
-    // unchanged since the last run. Tests that reached a stub are not counted,
-    // because the summary covers them.
-    int UnchangedFailures() const
+    // Prints the verdicts that are waiting for a test that never started.
+    void Finish()
     {
-        return unchanged_failures_;
+        while (!waiting_.empty())
+            PrintFirst();
+        if (printed_ < plan.size() && !TheOptions().quiet)
+            std::printf("\n  The run stopped early because a call did not "
+                        "return. It skipped %zu of %zu tests, which\n"
+                        "  the points below omit. To run them anyway, select "
+                        "them with PART= or T=.\n",
+                        plan.size() - printed_, plan.size());
     }
 
   private:
-    static bool IsFailure(const Verdict &verdict)
+    void PrintFirst()
     {
-        return verdict.status != Status::Passed && !verdict.unimplemented;
+        const Verdict &verdict = waiting_.begin()->second;
+        const bool is_new = LastRun::Update(verdict);
+        const bool fails = !verdict.Succeeded() && !verdict.unimplemented;
+
+        RecordOrExit(verdict, is_new || fails || !TheOptions().changes);
+        std::fflush(stdout);
+        waiting_.erase(waiting_.begin());
+        printed_++;
     }
 
-    void PrintOthers()
-    {
-        while (ended_.count(next_) > 0)
-            Print(next_++);
-        for (size_t at = next_; at < plan.size() && !failure_shown_; at++) {
-            const bool ended = ended_.count(at) > 0;
-
-            if (!ended && !plan[at].IsSlow())
-                return;
-            if (ended && IsFailure(ended_.at(at).verdict))
-                Print(at);
-        }
-    }
-
-    void Print(size_t at)
-    {
-        auto &[verdict, is_new, printed] = ended_.at(at);
-        const bool shown = is_new || !TheOptions().changes;
-
-        if (std::exchange(printed, true))
-            return;
-        RecordOrExit(verdict, shown);
-        unchanged_failures_ += !shown && IsFailure(verdict);
-        failure_shown_ |= shown && IsFailure(verdict);
-    }
-
-    struct Ended {
-        Verdict verdict;
-        bool is_new;
-        bool printed = false;
-    };
-
-    const bool terse_ = TheOptions().quiet || TheOptions().changes;
-    const size_t urgent_;
-    size_t next_, urgent_printed_ = 0;
-    int unchanged_failures_ = 0;
-    bool failure_shown_ = false;
-    std::map<size_t, Ended> ended_;
+    size_t printed_ = 0;
+    std::map<size_t, Verdict> waiting_; // keyed by position in the plan
 };
 
 // Reads and processes a worker's output. Returns false once the worker has
@@ -326,18 +302,7 @@ int RunInWorkers(size_t count)
     planning = true;
     int worst = RUN_ALL_TESTS();
     planning = false;
-    // Sort the tests into the suggested order of work from lab.toml.
-    std::stable_sort(
-        plan.begin(), plan.end(), [](const Planned &a, const Planned &b) {
-            return GradedAs(a.Name()).place < GradedAs(b.Name()).place;
-        });
-    const auto others =
-        std::stable_partition(plan.begin(), plan.end(), [](const Planned &p) {
-            return LastRun::Failed(p.Name());
-        });
-    // If every test failed last time, none of them needs priority.
-    const size_t urgent =
-        others == plan.end() ? 0 : static_cast<size_t>(others - plan.begin());
+    SortPlan();
     void *shared =
         mmap(nullptr, plan.size() * sizeof(Taken) + 1, PROT_READ | PROT_WRITE,
              MAP_SHARED | MAP_ANONYMOUS, -1, 0);
@@ -345,14 +310,14 @@ int RunInWorkers(size_t count)
         Infra("cannot allocate shared memory");
     // zero-filled, so all flags are false
     Taken *taken = static_cast<Taken *>(shared);
-    Printer printer(urgent);
+    Printer printer;
     std::vector<Worker> workers;
     // each worker crash consumes a test, which bounds the restarts
     size_t restarts = plan.size();
 
     std::fflush(stdout);
     for (size_t i = 0; i < std::min(count, plan.size()); i++)
-        workers.push_back(StartWorker(taken, Order(i == 1, urgent)));
+        workers.push_back(StartWorker(taken, Order(i == 1)));
     while (!workers.empty()) {
         std::vector<pollfd> waiting;
 
@@ -367,11 +332,10 @@ int RunInWorkers(size_t count)
                 worst = std::max(worst, status);
                 workers.erase(workers.begin() + static_cast<long>(i));
                 if (WIFSIGNALED(status) && restarts-- > 0)
-                    workers.push_back(StartWorker(taken, Order(false, urgent)));
+                    workers.push_back(StartWorker(taken, Order(false)));
             }
     }
-    if (printer.UnchangedFailures() > 0 && !TheOptions().quiet)
-        std::printf("  %d still failing.\n", printer.UnchangedFailures());
+    printer.Finish();
     return worst;
 }
 

@@ -2,11 +2,11 @@
 //
 // GoogleTest is used only to select the tests. Each worker repeatedly claims
 // the next unclaimed test and sends its verdict to the main process, which
-// prints the verdicts in order.
+// prints the verdicts in the suggested order of work, so that the most basic
+// failure comes first.
 //
-// Tests that failed last time run first, and their verdicts are printed
-// immediately. Tests that were slow last time run last, and the first failure
-// is printed without waiting for them.
+// No further tests are started after a call fails to return, because each of
+// them could take just as long. The grader does not use workers.
 #pragma once
 
 #include "harness/api/graded_test.h"

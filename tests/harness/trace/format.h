@@ -7,6 +7,9 @@ namespace judge
 // The prefix of a note that contains a line printed by student code.
 constexpr char kPrints[] = "prints: ";
 
+// The prefix of a note about a reply that no client receives.
+constexpr char kIgnoredReply[] = "env_reply has no effect: ";
+
 // The text of a violation refers to operations as "op 3" and to events as
 // "#178". The timeline of a failure report shows everything that is referenced
 // this way.

@@ -1,8 +1,12 @@
 #include "harness/world/requests.h"
 
+#include "harness/trace/format.h"
+
 extern "C" {
 #include "wire/wire.h"
 }
+
+#include <utility>
 
 namespace judge
 {
@@ -33,6 +37,27 @@ std::string AdminCommandText(node_id who, uint32_t weight)
     return weight == 0 ? "administrator command: " + node + " leaves"
                        : "administrator command: " + node + " joins, weight " +
                              std::to_string(weight);
+}
+
+std::string IgnoredReplyText(request_id request, bool received)
+{
+    return kIgnoredReply + ("request " + std::to_string(request)) +
+           (received ? " has already ended" : " was never sent to this node");
+}
+
+request_id ReceivedRequests::Add(request_id request)
+{
+    answered_[request] = false;
+    return request;
+}
+
+std::optional<std::string> ReceivedRequests::Reply(request_id request)
+{
+    const auto found = answered_.find(request);
+
+    if (found != answered_.end() && !std::exchange(found->second, true))
+        return std::nullopt;
+    return IgnoredReplyText(request, found != answered_.end());
 }
 
 } // namespace judge

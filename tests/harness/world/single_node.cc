@@ -133,6 +133,22 @@ static std::string DescribeLostEffect(const Effects &effects, size_t from)
     }
 }
 
+void SingleNode::ApplyReply(const effect &effect)
+{
+    struct slice values[REPLY_VALUES_MAX];
+    struct reply reply;
+
+    if (const auto ignored = received_.Reply(effect.id)) {
+        trace_.Debug((now_ms_ - kBeginMs) * 1000, setup_.self, *ignored);
+    } else if (reply_decode(&reply, values, effect.bytes) == DYN_OK) {
+        replied_ = reply.code;
+        Log("note", setup_.self)
+            .Whole("text", "replies with " + CodeName(reply.code));
+        if (reply.code == DYN_ETODO)
+            t_.SawUnimplemented();
+    }
+}
+
 SentMessages SingleNode::ApplyEffects(const Effects &effects)
 {
     const node_id self = setup_.self;
@@ -182,13 +198,7 @@ SentMessages SingleNode::ApplyEffects(const Effects &effects)
             if (timers_.erase(effect.id) > 0)
                 Log("cancel", self).Number("timer", effect.id);
         } else if (effect.kind == EFFECT_REPLY) {
-            struct slice values[REPLY_VALUES_MAX];
-            struct reply reply;
-
-            if (reply_decode(&reply, values, effect.bytes) == DYN_OK)
-                replied_ = reply.code;
-            if (replied_ == DYN_ETODO)
-                t_.SawUnimplemented();
+            ApplyReply(effect);
         } else if (effect.kind == EFFECT_NOTE) {
             trace_.Debug((now_ms_ - kBeginMs) * 1000, self,
                          TraceBytes(View(effect.bytes)));
@@ -289,10 +299,8 @@ std::optional<int> SingleNode::SendCommand(node_id who, uint32_t weight)
     Log("note", setup_.self)
         .Whole("text", AdminCommandText(who, weight))
         .Number("request", requests_ + 1);
-    ApplyAndDeliver(host_->Request(now_ms_, ++requests_, Slice(bytes)));
-    if (replied_)
-        Log("note", setup_.self)
-            .Whole("text", "replies with " + CodeName(*replied_));
+    ApplyAndDeliver(
+        host_->Request(now_ms_, received_.Add(++requests_), Slice(bytes)));
     return replied_;
 }
 
@@ -306,7 +314,8 @@ SentMessages SingleNode::Get(const std::string &key)
     Log("note", setup_.self)
         .Whole("text", "client request: get \"" + TraceBytes(key) + "\"")
         .Number("request", requests_ + 1);
-    return ApplyAndDeliver(host_->Request(now_ms_, ++requests_, Slice(bytes)));
+    return ApplyAndDeliver(
+        host_->Request(now_ms_, received_.Add(++requests_), Slice(bytes)));
 }
 
 SentMessages SingleNode::Put(const std::string &key, const std::string &value)
@@ -321,7 +330,8 @@ SentMessages SingleNode::Put(const std::string &key, const std::string &value)
         .Whole("text", "client request: put \"" + TraceBytes(key) + "\" \"" +
                            TraceBytes(value) + "\"")
         .Number("request", requests_ + 1);
-    return ApplyAndDeliver(host_->Request(now_ms_, ++requests_, Slice(bytes)));
+    return ApplyAndDeliver(
+        host_->Request(now_ms_, received_.Add(++requests_), Slice(bytes)));
 }
 
 std::optional<int> SingleNode::AdminJoin(node_id who, uint32_t weight)

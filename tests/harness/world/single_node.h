@@ -4,6 +4,7 @@
 #include "harness/api/graded_test.h"
 #include "harness/world/node_host.h"
 #include "harness/world/owned_message.h"
+#include "harness/world/requests.h"
 #include "harness/world/trace_log.h"
 
 #include <deque>
@@ -85,6 +86,7 @@ class SingleNode
     std::unique_ptr<NodeHost> host_;
     Entries stored_;
     uint64_t now_ms_ = kBeginMs, messages_ = 0, events_ = 0, requests_ = 0;
+    ReceivedRequests received_;
     size_t effect_limit_ = SIZE_MAX;
     // the node's undelivered messages to itself, with their trace numbers
     std::deque<std::pair<uint64_t, std::string>> self_messages_;
@@ -99,6 +101,7 @@ class SingleNode
     TraceLog::Line Log(const char *kind, node_id node);
     void LogSend(node_id from, node_id to, slice bytes);
     void Open();
+    void ApplyReply(const effect &effect);
     std::optional<int> SendCommand(node_id who, uint32_t weight);
     // Applies a handler's effects and delivers any messages that the node sent
     // to itself. Returns all the messages that the node sent.

@@ -119,6 +119,10 @@ void StudentProgram::ApplyEffects(const std::vector<uint8_t> &bytes,
             stored_[std::string(View(effect.key))] = View(effect.bytes);
         } else if (effect.kind == EFFECT_DELETE) {
             stored_.erase(std::string(View(effect.key)));
+        } else if (const auto ignored = effect.kind == EFFECT_REPLY
+                                            ? received_.Reply(effect.id)
+                                            : std::nullopt) {
+            ignored_reply_ = "; " + *ignored;
         } else if (effect.kind == EFFECT_REPLY && !served->replied &&
                    reply_decode(&reply, values, effect.bytes) == DYN_OK) {
             served->replied = reply.code;
@@ -138,13 +142,15 @@ void StudentProgram::Handle(const std::string &text,
 {
     const bool before = served->replied.has_value();
 
+    ignored_reply_.clear();
     ApplyEffects(AnswerBytes(t_.Host().Call(text, function, arguments), 1),
                  served, sent);
     t_.Host().Answered(
         "sends " + std::to_string(sent->size()) + " messages" +
         (before || !served->replied
              ? ""
-             : ", replies to the client with " + CodeText(*served->replied)));
+             : ", replies to the client with " + CodeText(*served->replied)) +
+        ignored_reply_);
 }
 
 StudentProgram::Questions StudentProgram::BeginGets(const std::string &key,
@@ -165,8 +171,9 @@ StudentProgram::Questions StudentProgram::BeginGets(const std::string &key,
     for (int i = 0; i < count; i++)
         ApplyEffects(
             AnswerBytes(
-                t_.Host().Quiet("node_request",
-                                json::array({now_ms_, ++requests_, bytes})),
+                t_.Host().Quiet(
+                    "node_request",
+                    json::array({now_ms_, received_.Add(++requests_), bytes})),
                 1),
             &served, &sent);
     for (const Sent &one : sent)
@@ -204,7 +211,8 @@ StudentProgram::Served StudentProgram::Command(node_id who, uint32_t weight)
     std::vector<Sent> sent;
 
     Handle(AdminCommandText(who, weight), "node_request",
-           json::array({now_ms_, ++requests_, bytes}), &served, &sent);
+           json::array({now_ms_, received_.Add(++requests_), bytes}), &served,
+           &sent);
     DeliverAll(std::move(sent), false, &served);
     return served;
 }
@@ -284,7 +292,8 @@ StudentProgram::Serve(const std::string &key,
     req.value = Slice(bytes);
     Handle(std::string("client request: ") + (value ? "put " : "get ") + key,
            "node_request",
-           json::array({now_ms_, ++requests_, Binary(RequestBytes(req))}),
+           json::array({now_ms_, received_.Add(++requests_),
+                        Binary(RequestBytes(req))}),
            &served, &sent);
     DeliverAll(std::move(sent), true, &served);
     return served;

@@ -6,6 +6,7 @@
 
 #include "harness/api/graded_test.h"
 #include "harness/world/owned_message.h"
+#include "harness/world/requests.h"
 #include "harness/world/test_helpers.h"
 
 #include <functional>
@@ -87,6 +88,8 @@ class StudentProgram
     NodeSetup setup_;
     uint64_t requests_ = 0, now_ms_ = 1000;
     Entries stored_;
+    ReceivedRequests received_;
+    std::string ignored_reply_; // appended to the result of the current step
     std::map<uint64_t, Timer> timers_;
 };
 

@@ -1,6 +1,7 @@
 // world_effects.cc: applies the effects that a handler recorded. Outgoing
 // messages are passed to world_network.cc.
 #include "harness/trace/format.h"
+#include "harness/world/requests.h"
 #include "harness/world/trace_message.h"
 #include "harness/world/world_state.h"
 
@@ -198,9 +199,17 @@ void World::State::Reply(uint64_t request, slice bytes)
         Log("note", current)
             .Whole("text", "replies with " + std::string(CodeName(reply.code)));
         Notify(&Monitor::OnCommandReply, state.id, reply.code);
+        return;
     }
-    if (found == state.requests.end())
-        return; // a duplicate reply, or a request from before a crash
+    if (found == state.requests.end()) {
+        // See StartOperation for how request IDs are assigned.
+        const bool received =
+            (request - 1) % nodes.size() == current &&
+            (request - 1) / nodes.size() < state.request_count;
+
+        trace.Debug(TraceTime(), state.id, IgnoredReplyText(request, received));
+        return;
+    }
     const int op = found->second;
     state.requests.erase(found);
     if (reply_decode(&reply, values.data(), bytes) != DYN_OK)

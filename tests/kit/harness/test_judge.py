@@ -48,6 +48,7 @@ def check_infra(run: bad_ring.Run, *words: str) -> None:
     assert run.status not in (0, 1)
     assert run.result["verdict"] == "infra-error"
     assert run.kind == "infra"
+    assert "which could not run" in run.stdout.splitlines()[-1]
     for word in words:
         assert word in run.message
 
@@ -279,12 +280,19 @@ def test_an_earlier_failure_comes_first(
     )
 
 
-def test_next_line_is_omitted_if_no_test_reaches_a_stub(
+def test_a_failing_run_ends_with_the_command_to_run_next(
     starter: Path, results: Path
 ) -> None:
     run = bad_ring.judge(starter, f"{POSITION}:{EFFICIENCY}", results=results)
     assert "1 passed, 1 failed\n" in run.stdout
-    assert "Next:" not in run.stdout
+    name, command = run.stdout.splitlines()[-2:]
+    assert name == f"Next: {POSITION}, which fails"
+    assert f"  Again     {command.strip()}\n" in run.stdout
+
+
+def test_a_passing_case_suggests_the_other_cases(starter: Path, results: Path) -> None:
+    run = bad_ring.judge(starter, EFFICIENCY, "--case=1", results=results)
+    assert run.stdout.splitlines()[-1].startswith("Next: omit CASE=")
 
 
 def test_the_host_option_is_required(judge_built: None, results: Path) -> None:
@@ -517,7 +525,7 @@ def test_a_memory_error_is_reported_once(
     ]
     assert len(reported) > 1
     assert run.stdout.count("after-free") == 1
-    assert run.stdout.count(f"same error as {reported[0]}, in ") == len(reported) - 1
+    assert run.stdout.count(f"(fails like {reported[0]})") == len(reported) - 1
 
 
 def test_a_random_seed_is_printed(starter: Path, results: Path) -> None:

@@ -48,7 +48,7 @@ def run(program: bytes, tmp_path: Path, results: Path):
 
 def lines(run: bad_ring.Run) -> list[str]:
     """Returns the status and name of each test that was printed."""
-    found = re.findall(r"(?m)^  (ok|FAIL|todo) .* (\w+\.\w+)", run.stdout)
+    found = re.findall(r"(?m)^  (ok|FAIL|todo) .*? (\w+\.[A-Z]\w+)", run.stdout)
     return [f"{mark} {test}" for mark, test in found]
 
 
@@ -64,9 +64,8 @@ def test_parallel_results_match_serial_results(run) -> None:
 
 
 def test_parallel_output_matches_serial_output(run) -> None:
-    # Only the first five failures are printed in full, and the two runs differ in
-    # order, so compare the output of runs with at most five failures.
-    tests = "*-OutOfMemory.*:BadInput.IsRefusedUnderStrategies2And3"
+    # Reports depend on the order of the failures, so only one of these tests fails.
+    tests = f"{IMPLEMENTED}:{IMBALANCE}:RingJoin.*"
     alone, shared = run("none", tests), run("none", tests, "--jobs=3")
     assert sorted(shared.stdout.split("\n")) == sorted(alone.stdout.split("\n"))
 
@@ -78,63 +77,43 @@ def test_tests_run_in_the_suggested_order(run) -> None:
     assert tests == [name for name in order if name in tests] and len(tests) > 30
 
 
-@pytest.mark.parametrize("jobs", ["--jobs=1", "--jobs=2"])
-def test_previous_failures_run_first(run, jobs: str) -> None:
-    first = lines(run("refuses", IMPLEMENTED, jobs))
-    assert len(first) == 2 and f"FAIL {LEAVE}" in first
-    second = run("refuses", "*", jobs)
-    assert lines(second)[0] == f"FAIL {LEAVE}"
-    output = second.stdout
-    assert (
-        output.index("failed last time")
-        < output.index(LEAVE)
-        < output.index("Remaining")
-    )
-    assert sorted(lines(second)) == sorted(lines(run("refuses")))
-
-
 def write_last_run(folder: Path, result: str) -> None:
-    """Writes a last-run file with two slow tests followed by a fast one."""
+    """Records two slow tests that passed, followed by a fast one with this result."""
     (folder / "failures").mkdir()
-    times = {LEAVE: 5000, EFFICIENCY: 5000, IMBALANCE: 1}
-    text = "".join(f"{test} {result} {ms}\n" for test, ms in times.items())
-    (folder / "failures/last-run").write_text(text)
+    (folder / "failures/last-run").write_text(
+        f"{LEAVE} passed 5000\n{EFFICIENCY} passed 5000\n{IMBALANCE} {result} 1\n"
+    )
 
 
-@pytest.mark.parametrize("last_time", ["passed", "failed"])
-def test_the_first_failure_does_not_wait_for_slow_tests(
-    last_time: str, program: bytes, tmp_path: Path
+@pytest.mark.parametrize(
+    ("last_time", "first"), [("passed", LEAVE), ("failed", IMBALANCE)]
+)
+def test_only_a_previous_failure_overtakes_slow_tests(
+    run, last_time: str, first: str, tmp_path: Path
 ) -> None:
-    """The two slow tests hang, and would occupy both workers if they ran first."""
     write_last_run(tmp_path, last_time)
-    host = bad_ring.committing(program, 3, tmp_path / "host")
-    command = [str(JUDGE), f"--host={host}", f"--lab={bad_ring.LAB}", "--jobs=2"]
-    command += [f"--steps={tmp_path}/failures"]
-    command += [f"--gtest_filter={IMPLEMENTED}:{IMBALANCE}:MovedKeys.*"]
-    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as judge:
-        first = next(line for line in judge.stdout if line.startswith("  FAIL"))
-        judge.kill()
-    assert IMBALANCE in first
+    judged = run("refuses", f"{IMPLEMENTED}:{IMBALANCE}", "--jobs=2")
+    assert lines(judged)[0] == f"FAIL {first}"
+    assert f"1 passed, 2 failed\nNext: {LEAVE}, which fails\n" in judged.stdout
 
 
-def test_a_failure_that_is_printed_early_counts_once(run, tmp_path: Path) -> None:
-    write_last_run(tmp_path, "passed")
-    judged = run("none", f"{IMPLEMENTED}:{IMBALANCE}", "--jobs=2")
-    expected = [f"FAIL {IMBALANCE}", f"ok {EFFICIENCY}", f"todo {LEAVE}"]
-    assert sorted(lines(judged)) == expected
-    assert "1 passed, 1 failed, 1 not written yet" in judged.stdout
+def test_a_hang_stops_the_run_only_at_home(run, tmp_path: Path) -> None:
+    lab = f"--lab={bad_ring.copy_lab(tmp_path / 'lab.toml', hang_s=2)}"
+    home = run("loops", IMPLEMENTED, lab, "--jobs=1")
+    assert home.kind == "hang" and home.status == 1
+    assert "skipped 1 of 2 tests" in home.stdout
+    assert len(run("loops", IMPLEMENTED, lab, "--quiet").results) == 2
 
 
 @pytest.mark.parametrize("jobs", ["--jobs=1", "--jobs=2"])
-def test_only_changes_are_shown(run, jobs: str) -> None:
-    run("none", "*", jobs)
-    broken = run("refuses", "*", jobs, "--changes")
-    assert f"FAIL {LEAVE}" in lines(broken) and "  Expected" in broken.stdout
-    assert not any(line.startswith("ok") for line in lines(broken))
-    again = run("refuses", "*", jobs, "--changes")
-    assert lines(again) == [] and "still failing" in again.stdout
-    assert "  todo  " not in again.stdout and "\nNext: " in again.stdout
-    assert again.stdout.splitlines()[-1] == broken.stdout.splitlines()[-1]
+def test_watching_shows_only_failures_and_changes(run, jobs: str) -> None:
+    tests = f"{IMPLEMENTED}:RingJoin.*"
+    run("none", tests, jobs)
+    for _ in range(2):
+        broken = run("refuses", tests, jobs, "--changes")
+        assert lines(broken) == [f"FAIL {LEAVE}"]
+        assert "\n  Seen      DYN_EINVAL" in broken.stdout
+        assert "  todo  " not in broken.stdout and "\nNext: " in broken.stdout
 
 
 def children(pid: int) -> list[int]:

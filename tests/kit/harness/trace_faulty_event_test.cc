@@ -88,7 +88,6 @@ TEST(FaultyEventTest, TheTimelineShowsTheEventItsHandlerAndItsCauses)
     EXPECT_EQ(timeline.faulty_event,
               "#12 n1 -> n1: stored x 1.1 number=1\n"
               "in the handler of #11 n1 <- n1: store x 1.1 \"b\" number=1");
-    EXPECT_TRUE(timeline.blames_node);
     for (const char *part : {">>     #2 ", " #3 ", " #11 ", "=>    #12 ",
                              "stored x 1.1 number=1 (op 0)  [BREAKS THE RULE]",
                              "store x 1.1 \"b\" number=1 (op 0)\n      #11 "})

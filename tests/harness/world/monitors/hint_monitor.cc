@@ -1,4 +1,5 @@
 // hint_monitor.cc: checks when a node may modify or delete a hint (handoff.h).
+#include "harness/base/actor_text.h"
 #include "harness/base/bytes.h"
 #include "harness/world/monitors/repair_monitors.h"
 #include "harness/world/monitors/version_set.h"
@@ -42,8 +43,8 @@ std::optional<std::string> UncoveredDot(const Counters &clock,
 {
     for (const auto &[actor, counter] : clock)
         if (stores::CounterOf(other, actor) < counter)
-            return "(" + std::to_string(actor) + ", " +
-                   std::to_string(counter) + ")";
+            return "(" + ActorText(actor) + ", " + std::to_string(counter) +
+                   ")";
     return std::nullopt;
 }
 

@@ -1,5 +1,7 @@
 #include "harness/world/monitors/version_set.h"
 
+#include "harness/base/actor_text.h"
+
 #include "check/history.h"
 #include "harness/base/bytes.h"
 
@@ -167,7 +169,7 @@ std::string Text(const Counters &clock)
     std::string text;
 
     for (const auto &[actor, counter] : clock)
-        text += (text.empty() ? "" : " ") + std::to_string(actor) + ":" +
+        text += (text.empty() ? "" : " ") + ActorText(actor) + ":" +
                 std::to_string(counter);
     return "<" + text + ">";
 }
@@ -176,7 +178,7 @@ std::string Text(const Version &version, bool dotted)
 {
     if (!dotted)
         return Text(version.clock) + " " + *version.value;
-    return "(" + std::to_string(version.clock[0].first) + ", " +
+    return "(" + ActorText(version.clock[0].first) + ", " +
            std::to_string(version.clock[0].second) + ") " + *version.value;
 }
 
