@@ -11,6 +11,7 @@ from __future__ import annotations
 import argparse
 import os
 import sys
+from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -22,13 +23,18 @@ from grader.grades import class_results, migrate_points, settings
 from grader.grades.settings import Settings
 from grader.results.reader import results_in
 from grader.results.result import write_shared
-from labs.course import editions, frozen, syllabus
+from labs.course import editions, frozen, questions, syllabus
 from labs.course.course_file import Course
 from labs.course.frozen import Frozen
 from labs.course.lab import EDITION, Lab
 from labs.course.syllabus import Syllabus
 
 POINTS, QUESTIONS = "points", "questions"  # the values of --update
+EARLIER_EDITION = (
+    "most submissions come from an earlier package, so its parts and points apply to "
+    f"the whole class. If you handed out the current package, add --update {POINTS}."
+)
+CountEditions = Callable[[Lab], Counter[int]]  # counts a download's submissions
 
 
 @dataclass
@@ -143,10 +149,54 @@ def _changes(old: Frozen, new: Frozen) -> list[str]:
             f"the points were updated. The maximum was {number(old.points)} and is now "
             f"{number(new.points)}."
         )
-    if [q.text for q in old.questions] != [q.text for q in new.questions]:
-        titles = "; ".join(question.title for question in new.questions) or "none"
+    if [q.text for q in old.questions or ()] != [q.text for q in new.questions or ()]:
+        titles = "; ".join(question.title for question in new.questions or ()) or "none"
         found.append(f"the written questions are now: {titles}.")
     return found
+
+
+def _selection(
+    kit: Lab, out: Path, old: Frozen | None, args: argparse.Namespace
+) -> Syllabus:
+    course = current_course()
+    if course and out.resolve() == course.results(kit.id).resolve():
+        return _in_course(course, kit, old, args)
+    if old:
+        return requested(args, old.syllabus)
+    if course:
+        return requested(args, course.labs.get(kit.id, Syllabus()))
+    return requested(args, Syllabus() if args.out else packaged(kit))
+
+
+def most_common_edition(votes: Counter[int], default: int = EDITION) -> int:
+    """Ties go to the later edition."""
+    return max(votes, key=lambda edition: (votes[edition], edition), default=default)
+
+
+def _edition_after_first(lab: Lab, count_editions: CountEditions | None) -> int:
+    """Returns a class's edition when --earlier-packages rules out the first one."""
+    votes = count_editions(lab) if count_editions else Counter()
+    del votes[editions.FIRST]
+    return most_common_edition(votes, editions.latest_like(lab, editions.SECOND))
+
+
+def _reselected(
+    kit: Lab, out: Path, old: Frozen, new: Frozen, args: argparse.Namespace
+) -> Frozen:
+    """Returns the record of a class whose track or parts change from `old` to `new`."""
+    if current_course():
+        answered = QUESTIONS not in args.update and _has_grades(out)
+        return replace(new, questions=old.questions) if answered else new
+    if not _is_grading(args) and old != editions.freeze(kit, old.syllabus, new.edition):
+        raise GraderError(
+            f"{out} has its own points for the {old.syllabus}; omit --track and "
+            "--parts, or pass them to regrade to replace those points"
+        )
+    return new
+
+
+def _is_grading(args: argparse.Namespace) -> bool:
+    return args.command in ("grade", "regrade")
 
 
 def resolve(
@@ -154,55 +204,36 @@ def resolve(
     out: Path,
     args: argparse.Namespace,
     regrades_everybody: bool = False,
-    find_edition: Callable[[Lab], int] | None = None,
+    count_editions: CountEditions | None = None,
 ) -> Setup:
-    """Combines the course, the results folder and the options. `find_edition` infers
-    the edition of a new class that has no course."""
+    """Combines the course, the results folder and the options."""
     notices: list[str] = []
     old, stored = _load(kit, out, args, notices)
     if args.earlier_packages:
         stored.earlier_packages = args.earlier_packages == "yes"
         notices.append(f"--earlier-packages={args.earlier_packages} is now stored.")
-    course = current_course()
-    if course and out.resolve() == course.results(kit.id).resolve():
-        selection = _in_course(course, kit, old, args)
-    elif old or course:
-        listed = course.labs.get(kit.id, Syllabus()) if course else Syllabus()
-        selection = requested(args, old.syllabus if old else listed)
-    else:
-        selection = requested(args, Syllabus() if args.out else packaged(kit))
+    course, selection = current_course(), _selection(kit, out, old, args)
     # Without a course, a class counts as new until it has a grade.
-    is_new = old is None or bool(find_edition and not course and not _has_grades(out))
+    is_new = old is None or bool(count_editions and not (course or _has_grades(out)))
     edition = old.edition if old else EDITION
-    if POINTS in args.update or stored.earlier_packages is not None:
+    if POINTS in args.update:
         edition = EDITION
-    elif is_new and find_edition and not course:
-        edition = find_edition(syllabus.chosen(kit, selection))
-        if edition != EDITION:
-            notices.append(
-                "most submissions come from an earlier package, so its parts and "
-                "points apply to the whole class. If you handed out the current "
-                "package, add --earlier-packages=no."
-            )
-    freeze = frozen.freeze if edition == EDITION else editions.freeze_earlier
-    is_grading = args.command in ("grade", "regrade")
+    elif is_new and count_editions and not course:
+        edition = most_common_edition(count_editions(syllabus.chosen(kit, selection)))
+    if edition == editions.FIRST and stored.earlier_packages is not None:
+        edition = _edition_after_first(syllabus.chosen(kit, selection), count_editions)
     if is_new or old is None:
-        record = freeze(kit, selection)
+        record = editions.freeze(kit, selection, edition)
+        notices += [EARLIER_EDITION] if edition != EDITION else []
     elif not old.has_selection(selection, kit):
-        record = freeze(kit, selection)
-        if course and QUESTIONS not in args.update and _has_grades(out):
-            record = replace(record, questions=old.questions)  # they were answered
-        if not (course or is_grading) and old != freeze(kit, old.syllabus):
-            raise GraderError(
-                f"{out} has its own points for the {old.syllabus}; omit --track and "
-                "--parts, or pass them to regrade to replace those points"
-            )
+        new = editions.freeze(kit, selection, edition)
+        record = _reselected(kit, out, old, new, args)
     else:
         follows_kit = regrades_everybody and not (course or old.edited)
-        upgrades = is_grading and args.earlier_packages and old.edition != EDITION
+        upgrades = _is_grading(args) and args.earlier_packages and old.edition < edition
         implied = [POINTS] if upgrades or follows_kit and edition == EDITION else []
-        record = _updated(kit, old, [*args.update, *implied])
-        if (is_grading and not course) or record.edition != edition:
+        record = _updated(kit, old, [*args.update, *implied], edition)
+        if (_is_grading(args) and not course) or record.edition != edition:
             notices += _unapplied_points(kit, record)
     notices += _changes(old, record) if old else []
     lab = _class_lab(kit, record, stored)
@@ -210,16 +241,20 @@ def resolve(
     return Setup(lab, before, out, record, stored, notices)
 
 
-def _updated(kit: Lab, old: Frozen, updates: list[str]) -> Frozen:
-    """Replaces the items named in `updates` with the kit's current versions."""
+def _updated(kit: Lab, old: Frozen, updates: list[str], edition: int) -> Frozen:
+    """Replaces the items named in `updates` with the kit's versions."""
     if QUESTIONS not in updates:
         kit = replace(kit, questions=old.questions)
-    current = frozen.freeze(kit, old.syllabus) if updates else old
+    if not updates and old.questions is not None:
+        return old
+    current = editions.freeze(kit, old.syllabus, edition)
+    if QUESTIONS in updates and current.questions is None:
+        questions.pool(kit)  # raises the error that names the typo
     return current if POINTS in updates else replace(old, questions=current.questions)
 
 
 def _unapplied_points(kit: Lab, record: Frozen) -> list[str]:
-    if _updated(kit, record, [POINTS]).tests == record.tests:
+    if _updated(kit, record, [POINTS], EDITION).tests == record.tests:
         return []
     return [
         "this class keeps the points that it was handed, although the kit's differ. To "

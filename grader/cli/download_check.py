@@ -11,7 +11,7 @@ from math import ceil
 from pathlib import Path
 
 from grader.cli import arguments, installed
-from grader.cli.class_setup import Setup
+from grader.cli.class_setup import Setup, most_common_edition
 from grader.common.errors import GraderError
 from grader.common.paths import current_course
 from grader.common.students import Source
@@ -56,15 +56,16 @@ class Download:
         majority = (lab for lab, n in votes.items() if 2 * n > sum(votes.values()))
         return next(majority, None)
 
-    def edition(self, lab: Lab) -> int:
-        """Returns the most common edition. Ties go to the current edition."""
-        if not editions.differ(lab):
-            return EDITION
-        votes = Counter(each.is_earlier_edition(lab) for each in self.sample)
-        if votes[True] and votes[False] and len(self.sample) < len(self.sources):
+    def editions(self, lab: Lab) -> Counter[int]:
+        """Counts the submissions by the edition of their package."""
+        if editions.latest_like(lab, editions.FIRST) == EDITION:
+            return Counter()
+        votes = Counter(filter(None, (each.edition(lab) for each in self.sample)))
+        if len(votes) > 1 and len(self.sample) < len(self.sources):
             print("Checking which edition of the package most students have.")
-            votes = Counter(self.read(s).is_earlier_edition(lab) for s in self.sources)
-        return editions.EARLIER if votes[True] > votes[False] else EDITION
+            everybody = map(self.read, self.sources)
+            votes = Counter(filter(None, (each.edition(lab) for each in everybody)))
+        return votes
 
     def check_lab(self, setup: Setup) -> None:
         """Stops if the download is for another lab. A folder with the work for several
@@ -115,11 +116,14 @@ class Download:
         if lab.edition == EDITION or not 0 < 2 * graded < len(self.sources):
             return
         current = chosen(load_lab(lab.path), setup.record.syllabus)
-        if editions.differ(current) and self.edition(current) == EDITION:
+        stored = editions.latest_like(current, lab.edition)
+        found = most_common_edition(self.editions(current), stored)
+        if found > stored:
+            is_first = stored == editions.FIRST
+            option = "--earlier-packages=no" if is_first else "--update points"
             raise GraderError(
                 f"{lab.id} has the points of an earlier package, but most submissions "
-                "come from the current one; add --earlier-packages=no to switch the "
-                f"class. {OVERRIDE}"
+                f"come from a later one; add {option} to switch the class. {OVERRIDE}"
             )
 
     def check(self, setups: Sequence[Setup]) -> None:

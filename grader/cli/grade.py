@@ -106,7 +106,7 @@ def _setups(download: Download, args: argparse.Namespace) -> list[Setup]:
         has_everybody = all(path.stem in files for path in grades_in(out / "results"))
         everybody = has_everybody and not args.only
         setups.append(
-            class_setup.resolve(kit, out.resolve(), args, everybody, download.edition)
+            class_setup.resolve(kit, out.resolve(), args, everybody, download.editions)
         )
     if not args.force:
         download.check(setups)

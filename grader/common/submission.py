@@ -22,7 +22,7 @@ class Submission:
     # Notes for the student about how the files were interpreted, one sentence each.
     remarks: tuple[str, ...] = ()
     untouched: bool = False  # True if the lab's files are the unmodified starter
-    earlier_package: bool = False  # True if the files look like an earlier package's
+    edition: int = 0  # of the package that the files seem to come from; 0 if unknown
     # True if the files of added parts are in `earlier` or `reference`; see
     # Lab.for_earlier_package().
     added_files_optional: bool = False

@@ -22,7 +22,7 @@ from grader.grades.roster_formats import FORMATS, format_of
 from grader.intake.migrate_names import is_anonymous
 from grader.results import shard_log
 from labs.course import editions
-from labs.course.lab import EDITION, Lab
+from labs.course.lab import Lab
 
 
 @dataclass(frozen=True)
@@ -56,7 +56,7 @@ def _score(entry: Entry) -> str:
 
 
 def _edition_finding(lab: Lab, entries: list[tuple[Row, Entry]]) -> Finding:
-    if lab.earlier_packages and lab.edition == EDITION:
+    if lab.earlier_packages and lab.edition != editions.FIRST:
         return Finding(
             "Started from an earlier package",
             [
@@ -69,17 +69,17 @@ def _edition_finding(lab: Lab, entries: list[tuple[Row, Entry]]) -> Finding:
             "count only in their favour. If you handed out only the current package, "
             "add --earlier-packages=no to the report or collect command.",
         )
-    is_earlier = lab.edition != EDITION
+    expected = (0, lab.edition, editions.latest_like(lab, lab.edition))
     return Finding(
         "Files from another edition of the package",
         [
             (row, "")
-            for row, entry in (entries if editions.differ(lab) else [])
-            if (result := entry.result) and (result.stored or result.earlier_package)
-            if result.earlier_package != is_earlier
+            for row, entry in entries
+            if entry.result and entry.result.edition not in expected
         ],
-        "They are graded like the rest of the class. If you handed out both editions, "
-        "grade the download again with --earlier-packages=yes.",
+        "They are graded like the rest of the class. If you also handed out packages "
+        "without the comment 'Package edition', grade the download again with "
+        "--earlier-packages=yes.",
     )
 
 

@@ -116,9 +116,17 @@ class Entry:
     def earlier_breakdown(self, summary: dict[str, Any]) -> Breakdown:
         """Recomputes a past grade with the instructor's current decisions."""
         lab, harms = self.lab, summary.get("harms", {})
+        causes = summary.get("causes", {})
         earlier = self.result is not None and self.result.earlier_package
         outcomes = [
-            Outcome(name, test.part, test.points, points > 0, harms.get(name, ""))
+            Outcome(
+                name,
+                test.part,
+                test.points,
+                points > 0,
+                harms.get(name, ""),
+                causes.get(name, ""),
+            )
             for name, points in summary["tests"].items()
             if (test := lab.by_name.get(lab.current_name(name)))
         ]

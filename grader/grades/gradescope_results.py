@@ -75,7 +75,8 @@ def _other_items(entry: Entry, suffix: str) -> list[dict[str, Any]]:
     add up to the total."""
     score, items = entry.breakdown, []
     if deduction := score.deduction:
-        items.append(_item(f"Deduction{suffix}", -deduction.points, deduction.reason))
+        title = "Deduction" if deduction.points > 0 else "Repeated failures"
+        items.append(_item(title + suffix, -deduction.points, deduction.reason))
     if allowance := score.allowance:
         items.append(_item(f"Scaling{suffix}", allowance.points, allowance.reason))
     if change := total([score.code or 0, -(score.tests or 0)]):

@@ -6,6 +6,7 @@ generated lab.toml.
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
@@ -16,6 +17,7 @@ from grader.results.result import Result
 from grader.results.score import Scheme, breakdown
 from grader.results.statuses import Status
 from labs.course import editions, frozen
+from labs.course.errors import UserError
 from labs.course.frozen import Frozen
 from labs.course.lab import EDITION, Lab, Test, load_lab, read_toml
 from labs.course.syllabus import Syllabus
@@ -31,14 +33,15 @@ def load(lab: Lab, out: Path) -> tuple[Frozen | None, Settings]:
     grades = [
         r for r in results_in(out) if (r.status, r.lab) == (Status.GRADED, lab.id)
     ]
+    second = editions.latest_like(lab, editions.SECOND)
     if not grades:
-        return frozen.freeze(lab, syllabus) if syllabus else None, stored
+        return editions.freeze(lab, syllabus, second) if syllabus else None, stored
     # After a partial regrade, the newest grade has the class's current points.
     newest = max(grades, key=lambda result: result.graded_at)
     tests = frozenset(Test(t.name, t.part, t.suite, t.max) for t in newest.tests)
     parts = tuple(sorted({test.part for test in tests}))
     # The releases that had edition 1 did not store the submitted files.
-    edition = EDITION if newest.stored else editions.EARLIER
+    edition = second if newest.stored else editions.FIRST
     record = frozen.freeze(lab, syllabus or _lost_selection(lab, tests, parts))
     record = replace(record, parts=parts, tests=tests, edition=edition)
     hidden = [test.name for test in newest.tests if test.suite == "hidden"]
@@ -62,13 +65,22 @@ def _lost_selection(
     lab: Lab, tests: frozenset[Test], parts: tuple[str, ...]
 ) -> Syllabus:
     """Recognizes the core track in results that were merged without their lab.toml.
-    Only that track omits the tests of provided code, or uses their `core` points."""
-    points = {test.name: test.points for test in tests}
-    telling = [
-        t for t in lab.tests if t.part in parts and t.core not in (None, t.points)
-    ]
-    is_core = telling and all(points.get(t.name, 0) == t.core for t in telling)
-    return Syllabus("core", parts) if is_core else Syllabus()
+    Only that track omits the tests of provided code."""
+
+    def points(track: str, edition: int) -> dict[str, float]:
+        record = editions.freeze(lab, Syllabus(track, parts), edition)
+        return {lab.current_name(test.name): test.points for test in record.tests}
+
+    graded = {lab.current_name(test.name): test.points for test in tests}
+    with suppress(
+        UserError, OSError
+    ):  # the lab lacks these parts, or has no core track
+        for edition in (editions.SECOND, EDITION):
+            core, full = points("core", edition), points("full", edition)
+            telling = [name for name in full if core.get(name) != full[name]]
+            if telling and all(graded.get(name) == core.get(name) for name in telling):
+                return Syllabus("core", parts)
+    return Syllabus()
 
 
 def _harm_share(lab: Lab, grades: list[Result]) -> float:

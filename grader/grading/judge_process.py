@@ -40,8 +40,9 @@ class TestOutcome:
     ms: int = 0
     measures: tuple[Measure, ...] = ()
     fault: Fault | None = None  # set only for an infrastructure error
-    harm: str = ""  # set only for a failure; see results/deduction.py
+    harm: str = ""  # set only for a failure; see results/score.py
     unimplemented: bool = False  # whether the test reached a function that is a stub
+    cause: str = ""  # see score.Outcome
 
     __test__ = False
 
@@ -65,6 +66,7 @@ def _parse_outcome(table: dict[str, Any]) -> TestOutcome:
         fault,
         str(table.get("harm") or "") if verdict == Verdict.FAILED else "",
         "unimplemented" in table,
+        str(table.get("cause") or ""),
     )
 
 

@@ -108,6 +108,7 @@ class Recorder:
             fault=outcome.fault,
             harm=outcome.harm,
             unimplemented=outcome.unimplemented,
+            cause=outcome.cause,
         )
         result.add(stored, self.run.lab)
 

@@ -267,7 +267,7 @@ class Grading:
             self.options.seed,
             self.earlier,
         )
-        fresh.earlier_package = submission is not None and submission.earlier_package
+        fresh.edition = submission.edition if submission else 0
         if task.source.stored:
             return results.with_metadata(fresh, self.plan.previous[fresh.student.file])
         fresh.folder = self.folder

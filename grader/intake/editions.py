@@ -1,6 +1,6 @@
 """Recognizes a submission that was started from an earlier package.
 
-Every starter of the current packages has the comment "Package edition 2". Students
+Since the second edition, every starter has the comment "Package edition N". Students
 control that comment, so it affects one student's score only if the instructor allows it
 with --earlier-packages=yes.
 """
@@ -12,9 +12,10 @@ from collections.abc import Iterator
 
 from grader.intake.select_files import Candidate, Choice, candidate
 from grader.intake.split_files import parent_file
+from labs.course.editions import FIRST, latest_like
 from labs.course.lab import Lab
 
-_EDITION = re.compile(rb"Package\s+edition\s+\d")
+_EDITION = re.compile(rb"Package\s+edition\s+(\d)")
 
 
 def _older_files(choice: Choice, lab: Lab) -> Iterator[Candidate]:
@@ -26,17 +27,19 @@ def _older_files(choice: Choice, lab: Lab) -> Iterator[Candidate]:
             yield candidate(lab, name, loaded)
 
 
-def _has_edition(file: Candidate) -> bool:
-    return isinstance(file.text, bytes) and _EDITION.search(file.text) is not None
+def _number(file: Candidate) -> int:
+    found = _EDITION.search(file.text) if isinstance(file.text, bytes) else None
+    return int(found[1]) if found else FIRST
+
+
+def edition_of(choice: Choice, lab: Lab) -> int | None:
+    """Returns the edition whose points fit the files, or None if there are no files."""
+    numbers = [_number(file) for file in _older_files(choice, lab)]
+    return latest_like(lab, max(numbers)) if numbers else None
 
 
 def is_surely_current(choice: Choice, lab: Lab) -> bool:
     """Returns whether a file that the student has edited has the edition comment. An
     unmodified starter may come from a new package that lies next to the work."""
-    return any(_has_edition(f) and not f.is_starter for f in _older_files(choice, lab))
-
-
-def is_earlier(choice: Choice, lab: Lab) -> bool:
-    """Returns whether there are files of older parts, and none has the comment."""
-    files = list(_older_files(choice, lab))
-    return bool(files) and not any(map(_has_edition, files))
+    files = _older_files(choice, lab)
+    return any(_number(file) > FIRST and not file.is_starter for file in files)

@@ -31,7 +31,7 @@ from grader.intake.select_files import Choice, candidate, remarks
 from grader.intake.source_text import canonical_form
 from grader.results import file_store
 from grader.sandbox.slot import SlotConfig
-from labs.course.editions import differ
+from labs.course.editions import FIRST
 from labs.course.lab import Lab
 
 NOT_SUBMITTED = "it was not in the same folder as this lab's files"
@@ -92,8 +92,8 @@ def _read(
     submission = _from_choice(choice, required, reference, only_file)
     folders = {each.loaded.folder for each in choice.files.values()}
     submission = answers_file.attach(submission, found, folders, lab)
-    earlier = differ(lab) and editions.is_earlier(choice, lab)
-    return replace(submission, earlier_package=earlier, added_files_optional=optional)
+    edition = editions.edition_of(choice, lab) or 0
+    return replace(submission, edition=edition, added_files_optional=optional)
 
 
 def _select(
@@ -113,7 +113,7 @@ def _select(
             return choice, answers, False
     with suppress(Refusal):
         choice, answers = select(lab.for_earlier_package(), slot_config)
-        if editions.is_earlier(choice, lab):
+        if editions.edition_of(choice, lab) == FIRST:
             return choice, answers, True
     return (*select(lab, slot_config), False)
 

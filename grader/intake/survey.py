@@ -96,10 +96,8 @@ class Contents:
         worked_on = list(filter(self.has_work_for, present)) or present
         return worked_on[-1] if worked_on else None
 
-    def is_earlier_edition(self, lab: Lab) -> bool | None:
-        """Returns None if the submission has no files that would show its edition."""
-        choice = self.choice(lab.for_earlier_package())
-        return editions.is_earlier(choice, lab) if choice.files else None
+    def edition(self, lab: Lab) -> int | None:
+        return editions.edition_of(self.choice(lab.for_earlier_package()), lab)
 
     def evidence_for(self, other: Lab, lab: Lab) -> int:
         """Compares two selections of one lab. Returns a positive number if the files

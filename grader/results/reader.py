@@ -53,8 +53,10 @@ class LazyResult(Result):
 
 
 @cache  # a whole class shares a few hundred distinct outcomes
-def _outcome(name: str, part: str, points: float, verdict: str, harm: str) -> Outcome:
-    return Outcome(name, part, round(points, 6), verdict == Verdict.PASSED, harm)
+def _outcome(
+    name: str, part: str, points: float, verdict: str, harm: str, cause: str
+) -> Outcome:
+    return Outcome(name, part, round(points, 6), verdict == Verdict.PASSED, harm, cause)
 
 
 def load_lazily(path: Path) -> Result | None:
@@ -64,7 +66,14 @@ def load_lazily(path: Path) -> Result | None:
         return None
     try:
         outcomes = [
-            _outcome(t["name"], t["part"], t["max"], t["verdict"], t.get("harm", ""))
+            _outcome(
+                t["name"],
+                t["part"],
+                t["max"],
+                t["verdict"],
+                t.get("harm", ""),
+                t.get("cause", ""),
+            )
             for t in table["tests"]
         ]
     except (KeyError, TypeError):

@@ -24,6 +24,7 @@ from grader.common.students import Platform, Receipt, Student
 from grader.common.text import cut, storable
 from grader.results.score import Allowance, Deduction, Outcome, Scheme, breakdown
 from grader.results.statuses import BuildStatus, Fault, Kind, Status, Verdict
+from labs.course import editions
 from labs.course.lab import Lab
 
 SCHEMA = 1
@@ -88,6 +89,7 @@ class TestResult:
     fault: Fault | None = None  # set only for an infrastructure error
     harm: str = ""  # the harm that a failure showed, such as "lost write"
     unimplemented: bool = False  # whether the test reached a function that is a stub
+    cause: str = ""  # see score.Outcome
 
     __test__ = False
 
@@ -154,7 +156,7 @@ class Result:
     # The content hash of each other file for the marker, by name.
     attachments: dict[str, str] = field(default_factory=dict)
     tests: list[TestResult] = field(default_factory=list)
-    earlier_package: bool = False  # whether the files look like an earlier package's
+    edition: int = 0  # of the package that the files seem to come from; 0 if unknown
     # The score without the instructor's decisions. settle() updates these three fields.
     score: float = 0
     deduction: Deduction | None = None
@@ -178,8 +180,16 @@ class Result:
         )
 
     @property
+    def earlier_package(self) -> bool:
+        """Whether --earlier-packages=yes applies to these files."""
+        return self.edition == editions.FIRST
+
+    @property
     def outcomes(self) -> Sequence[Outcome]:
-        return [Outcome(t.name, t.part, t.max, t.passed, t.harm) for t in self.tests]
+        return [
+            Outcome(t.name, t.part, t.max, t.passed, t.harm, t.cause)
+            for t in self.tests
+        ]
 
     @property
     def key(self) -> tuple[str, str, str, str, str]:
@@ -230,6 +240,7 @@ class Result:
     def summary(self) -> dict[str, Any]:
         deduction = {"deduction": asdict(self.deduction)} if self.deduction else {}
         harms = {test.name: test.harm for test in self.tests if test.harm}
+        causes = {test.name: test.cause for test in self.tests if test.cause}
         return {
             "submission": self.submission,
             "grader": self.grader,
@@ -241,12 +252,14 @@ class Result:
             "tests": {test.name: test.points for test in self.tests},
             **deduction,
             **({"harms": harms} if harms else {}),
+            **({"causes": causes} if causes else {}),
         }
 
     def json(self) -> dict[str, Any]:
         table = asdict(self)
         table["sandbox"] = {"level": table.pop("level"), "reason": table.pop("reason")}
         table.update(schema=SCHEMA, complete=self.complete)
+        table["earlier_package"] = self.earlier_package
         table["receipt"] = {k: value for k, value in table["receipt"].items() if value}
         for parent, key in (
             *((table["student"], key) for key in ("canvas", "participant", "group")),
@@ -260,9 +273,14 @@ class Result:
             (table, "folder"),
             (table, "grading_seed"),
             (table, "deduction"),
+            (table, "edition"),
             (table, "earlier_package"),
             (table, "allowance"),
-            *((t, key) for t in table["tests"] for key in ("harm", "unimplemented")),
+            *(
+                (t, key)
+                for t in table["tests"]
+                for key in ("harm", "unimplemented", "cause")
+            ),
             *((each, "fault") for each in (table["build"], *table["tests"]) if each),
         ):
             if not parent[key]:
@@ -294,6 +312,7 @@ class Result:
             "attachments",
             "tests",
             "deduction",
+            "edition",
             "earlier_package",
             "allowance",
             "spent_ms",
@@ -375,7 +394,9 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
             grading_seed=str(table.get("grading_seed", "")),
             tests=list(map(_parse_test, table["tests"])),
             deduction=Deduction(**deduction) if deduction else None,
-            earlier_package=bool(table.get("earlier_package")),
+            edition=editions.FIRST
+            if table.get("earlier_package")
+            else table.get("edition", 0),
             allowance=_parse_allowance(table.get("allowance")),
         )
     except (KeyError, TypeError, AttributeError) as error:

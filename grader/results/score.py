@@ -3,7 +3,8 @@
 The steps are, in order:
 
 1. Add up the points of the passed tests, with the class's waivers.
-2. Subtract the deduction, which gives harmful mistakes a minimum cost.
+2. Apply the deduction, which limits the cost of one mistake that fails many tests, and
+   gives safety failures a minimum cost.
 3. Scale the score if it is not out of the class's maximum.
 4. Apply the instructor's score and bonus. The result is never negative.
 5. Add the marks.
@@ -24,6 +25,9 @@ from grader.results.statuses import Waiver
 from labs.course import editions
 from labs.course.lab import Lab, total
 
+# Failures with one cause together cost at most this fraction of the lab's points.
+CAUSE_SHARE = 0.1
+
 
 class Outcome(NamedTuple):
     """A test's verdict, and the test's frozen points at the time of grading."""
@@ -33,6 +37,8 @@ class Outcome(NamedTuple):
     points: float
     passed: bool
     harm: str = ""
+    # The rule that a protocol monitor saw broken, if the test passes without monitors.
+    cause: str = ""
 
 
 @dataclass(frozen=True)
@@ -48,7 +54,7 @@ class Scheme:
 
     @cached_property
     def earlier_points(self) -> dict[str, float]:
-        return editions.earlier_points(self.lab)
+        return editions.first_points(self.lab)
 
     def worth(self, test: str, points: float) -> float:
         return 0 if self.waivers.get(test) == Waiver.DROPPED else points
@@ -69,7 +75,7 @@ class Decisions:
 class Deduction:
     """Points that are subtracted from the sum of the tests' points."""
 
-    points: float
+    points: float  # negative if points are returned
     reason: str  # names no test, so students may see it
 
 
@@ -158,25 +164,43 @@ class _Sum(NamedTuple):
 _Way = tuple[_Sum, tuple[str, ...], str]
 
 
+def _cost(failed: Sequence[Outcome], cap: float) -> float:
+    """Adds up the points of failed tests, but at most `cap` for each cause."""
+    by_cause: dict[str, float] = {}
+    for each in failed:
+        by_cause[each.cause] = by_cause.get(each.cause, 0) + each.points
+    return total(min(cap, p) if cause else p for cause, p in by_cause.items())
+
+
 def _sum(outcomes: Sequence[Outcome], harm_share: float) -> _Sum:
-    """Adds up tests. Those that show a harm together cost at least `harm_share`.
-    tests/harness/report/verdict_printer.cc explains the same rule to students."""
+    """Adds up tests, and applies the deduction. tests/harness/report/score_summary.cc
+    explains the same rules to students."""
     failed = [each for each in outcomes if not each.passed]
     maximum = total([each.points for each in outcomes])
     earned = total([maximum, *(-each.points for each in failed)])
+    cap = ceil(round(CAUSE_SHARE * maximum * 100, 6)) / 100
     harmful = [each for each in failed if each.harm]
-    worth = total(each.points for each in harmful)
+    worth = _cost(harmful, cap)
+    score = total([maximum, -worth, -_cost([f for f in failed if not f.harm], cap)])
+    reasons = []
+    if score > earned:
+        reasons.append(
+            "Tests that fail only because of the same protocol rule together cost at "
+            f"most {CAUSE_SHARE:.0%} of the lab's points, so the score is raised by "
+            f"{number(total([score, -earned]))}."
+        )
     # The share is a minimum, so the difference is rounded up.
-    points = min(earned, ceil(round((harm_share * maximum - worth) * 100, 6)) / 100)
-    if not harmful or points <= 0:
-        return _Sum(earned, maximum, None)
-    harms = " or a ".join(sorted({each.harm for each in harmful}))
-    reason = (
-        f"Failures that show a {harms} together cost at least {harm_share * 100:g}% of "
-        f"the lab's points; these tests are worth only {number(worth)}, so the score "
-        f"is reduced by another {number(points)}."
-    )
-    return _Sum(total([earned, -points]), maximum, Deduction(points, reason))
+    points = min(score, ceil(round((harm_share * maximum - worth) * 100, 6)) / 100)
+    if harmful and points > 0:
+        score = total([score, -points])
+        harms = " or a ".join(sorted({each.harm for each in harmful}))
+        reasons.append(
+            f"Failures that show a {harms} together cost at least "
+            f"{harm_share * 100:g}% of the lab's points; these tests are worth only "
+            f"{number(worth)}, so the score is reduced by another {number(points)}."
+        )
+    deduction = Deduction(total([earned, -score]), " ".join(reasons))
+    return _Sum(score, maximum, deduction if reasons else None)
 
 
 def _from_tests(

@@ -7,6 +7,7 @@ NAME.tests, next to the judge. The actions are:
 
   fail [MESSAGE]  fails the test
   harm HARM       fails the test with a harm, such as "lost write"
+  cause RULE      fails the test only because a monitor saw a safety rule broken
   hang SECONDS    sleeps, then reports a hang
   slow SECONDS    sleeps, then passes
   infra           reports a fault of the kit
@@ -87,12 +88,15 @@ def main():
                 emit(out, test, "infra-error", "infra", "no socket", "kit")
             elif action == "harm":
                 emit(out, test, "failed", "expectation", "was 3, not 4", harm=argument)
+            elif action == "cause":
+                fields = {"harm": "safety violation", "cause": argument}
+                emit(out, test, "failed", "expectation", "was 3, not 4", **fields)
             elif action == "fail":
                 message = json.loads(argument) if argument.startswith('"') else argument
                 emit(out, test, "failed", "expectation", message or "was 3, not 4")
             else:
                 emit(out, test, "passed")
-            failed += action in ("fail", "hang", "harm")
+            failed += action in ("fail", "hang", "harm", "cause")
     return 1 if failed else 0
 
 

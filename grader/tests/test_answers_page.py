@@ -216,11 +216,15 @@ def test_a_damaged_file_affects_only_its_student(course: Course) -> None:
 
 def test_malformed_questions_do_not_stop_grading(course: Course, pool: Path) -> None:
     submit(course, "ada", "Ada one")
-    grade(course)
+    repaired = pool.read_text()
     pool.write_text("## Written questions\n\n### Unfinished\n")
     forget_questions()
     grade(course)
     assert "'Unfinished' needs" in text_of(course.out / "overview.html")
+    pool.write_text(repaired)
+    forget_questions()
+    grade(course)
+    assert "[[question]]" in (course.out / "frozen.toml").read_text()
 
 
 def test_there_is_no_page_without_answers(course: Course) -> None:

@@ -1,4 +1,4 @@
-"""Tests that harmful failures have a minimum cost, and that all outputs agree on it."""
+"""Tests the minimum and maximum cost of a mistake, and that all outputs agree."""
 
 import csv
 import html
@@ -11,9 +11,10 @@ import pytest
 from grader.results.reader import results_in
 from grader.results.score import Deduction, Outcome, Scheme, breakdown
 from grader.tests.conftest import HIDDEN, Course, call
+from labs.course import editions, frozen
 from labs.course.errors import UserError
 from labs.course.lab import Lab, lab_of, load_lab
-from labs.course.syllabus import Syllabus, chosen, lab_toml
+from labs.course.syllabus import Syllabus, lab_toml
 
 LOST = "Ring.Finds harm lost write\n"  # the test is worth 10 of 70 points
 STALE = f"{HIDDEN[0]} harm stale read\n"  # the test is worth 20 points
@@ -51,6 +52,20 @@ def test_harmful_failures_together_cost_the_share(course: Course) -> None:
     assert "harm" not in json.dumps(course.result("harmless").json()["tests"])
 
 
+def test_one_mistake_is_charged_once(course: Course) -> None:
+    one = f"Ring.Finds cause unique\n{HIDDEN[0]} cause unique\n"
+    course.add_submission("one", one)
+    course.add_submission("two", one + "Lists.Walk cause durable")
+    course.add_submission("unrelated", one + "Lists.Walk fail")
+    assert call(course, "grade", str(course.submissions)) == 0
+    rows = list(csv.reader((course.out / "gradebook.csv").read_text().splitlines()))
+    assert [row[5] for row in rows[1:]] == ["70", "63", "56", "53"]
+    assert "the score is raised by 23." in rows[2][6]
+    assert call(course, "export", "gradescope", tools=False) == 0
+    table = json.loads((course.out / "gradescope/one/results.json").read_text())
+    assert table["score"] == sum(test["score"] for test in table["tests"]) == 63
+
+
 def deduction_for(lab: Lab, lost: float) -> Deduction | None:
     passed = Outcome("Ring.Opens", "A", lab.points - lost, True)
     failed = Outcome("Ring.Finds", "A", lost, False, "lost write")
@@ -58,7 +73,8 @@ def deduction_for(lab: Lab, lost: float) -> Deduction | None:
 
 
 def test_the_share_applies_to_the_selected_parts() -> None:
-    lab = chosen(lab_of("lab3"), Syllabus("core", ("A", "B", "C")))
+    selection = Syllabus("core", ("A", "B", "C"))
+    lab = frozen.apply(lab_of("lab3"), editions.freeze(lab_of("lab3"), selection, 2))
     deduction = deduction_for(lab, 1)
     assert lab.points < lab_of("lab3").points
     assert deduction is not None

@@ -20,12 +20,12 @@ from grader.results.statuses import Kind
 from grader.tests.conftest import Course, call
 from grader.tests.fake_backend import FakeBackend
 from grader.tests.test_platforms import write_files
-from labs.course import frozen, syllabus
+from labs.course import editions, frozen, syllabus
 from labs.course.errors import UserError
 from labs.course.lab import ROOT, TRACKS, Lab, all_labs, load_lab
 from labs.course.syllabus import Syllabus, chosen
 
-EDITION = "/* Package edition 2. Keep this line. */\n"
+EDITION = "/* Package edition 3. Keep this line. */\n"
 SOLUTION = "/* @solution {} */\nint f(void);\n/* @starter\n// yours\n@end */\n"
 EVERY_TRACK = 'added = ["core", "full"]\nadded_files = ["extra.c"]\n'
 CORE_ONLY = 'added = ["core"]\nadded_files = ["extra.c"]\n'
@@ -278,6 +278,23 @@ def test_invalid_keys_are_rejected(course: Course) -> None:
 # ---- The real labs ----
 
 
+@pytest.mark.parametrize(
+    "edition, totals",
+    [(2, [100, 100, 100, 163, 129]), (3, [100, 100, 100, 100, 100])],
+)
+def test_a_new_class_gets_the_points_of_its_package(
+    edition: int, totals: list[int], tmp_path: Path
+) -> None:
+    found = []
+    for lab in all_labs():
+        text = f"/* Package edition {edition}. */ int work;".encode()
+        write_files(tmp_path / lab.id, dict.fromkeys(lab.files, text))
+        submission = read_submission(Source(person("ada"), tmp_path / lab.id), lab)
+        record = editions.freeze(lab, Syllabus(), submission.edition)
+        found.append(frozen.apply(lab, record).points)
+    assert found == totals
+
+
 def test_every_current_starter_is_listed() -> None:
     """A later lab recognizes a starter of an earlier lab only by its hash. Otherwise it
     would be built with the stubs instead of the reference solution."""
@@ -321,14 +338,14 @@ def test_new_starters_next_to_earlier_work(
     starters = {name: syllabus.starter_of(lab, name) for name in lab.files}
     source, lab = Source(person("ada"), tmp_path), replace(lab, earlier_packages=True)
     write_files(tmp_path, {f"{folder}/{n}": t.encode() for n, t in starters.items()})
-    assert not read_submission(source, lab).earlier_package
+    assert read_submission(source, lab).edition == 3
     older = {
         n: starters[n].replace(EDITION, "") for n in lab.for_earlier_package().files
     }
     older[lab.files[0]] += "static int work(void) { return 1; }\n"
     write_files(tmp_path, {f"starter/{n}": t.encode() for n, t in older.items()})
     submission = read_submission(source, lab)
-    assert submission.earlier_package and not submission.untouched
+    assert submission.edition == 1 and not submission.untouched
     assert submission.files == {name: text.encode() for name, text in older.items()}
     assert set(lab.added_files) <= set(submission.reference)
 

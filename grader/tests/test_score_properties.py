@@ -31,7 +31,12 @@ def test_passing_one_more_test_never_lowers_a_score(seed):
         decisions = Decisions(bonus=rng.choice([0, -7.5, 3]), marks=[(1.5, 2)])
         outcomes = [
             Outcome(
-                t.name, t.part, t.points, False, "stale read" * (rng.random() < 0.1)
+                t.name,
+                t.part,
+                t.points,
+                False,
+                "stale read" * (rng.random() < 0.1),
+                rng.choice(["", "", "durable", "unique"]),
             )
             for t in lab.tests
         ]

@@ -9,14 +9,14 @@ import os
 import shutil
 import subprocess
 import sys
-import tomllib
 from dataclasses import dataclass
 from fractions import Fraction
 from pathlib import Path
 
 from grader.tests.conftest import FAKE_BACKEND
 from grader.tests.scripted_tools import tool_flags, write_tools
-from labs.course.lab import ROOT
+from labs.course.lab import ROOT, load_lab
+from labs.course.syllabus import Syllabus, chosen
 
 IDS = {"abara": 5101, "brandt": 5102, "hale": 5103, "moss": 5104}
 LAB_TOML = "labs/lab1-ring/lab.toml"
@@ -100,9 +100,8 @@ class Assistant:
 
 
 def six_week_points(kit):
-    tests = tomllib.loads((kit / LAB_TOML).read_text())["test"]
-    core = {t["name"]: t.get("core", t["points"]) for t in tests if t["part"] in "AC"}
-    return {name: Fraction(points) for name, points in core.items() if points}
+    lab = chosen(load_lab(kit / LAB_TOML), Syllabus("core", ("A", "C")))
+    return {test.name: Fraction(str(test.points)) for test in lab.tests}
 
 
 def cell(points, failed, extra=0, extra_max=0):
@@ -118,9 +117,10 @@ def update_kit(kit, renamed, retired, reweighted):
         t for t in tables if f'"{retired}"' not in t and f'"{reweighted}"' not in t
     ]
     for name in (reweighted, "New.Test"):
-        tables.append(f'\nname = "{name}"\npart = "A"\nsuite = "public"\npoints = 17\n')
-    text = "[[test]]".join(tables) + f'[renamed]\n"{renamed}" = "New.Name"\n'
-    (kit / LAB_TOML).write_text(text)
+        tables.append(f'\nname = "{name}"\npart = "A"\nsuite = "public"\nweight = 17\n')
+    (kit / LAB_TOML).write_text("[[test]]".join(tables))
+    with (kit / LAB_TOML).with_name("renamed.toml").open("a") as table:
+        table.write(f'"{renamed}" = "New.Name"\n"{retired}" = false\n')
     pool = kit / "grader/answers/lab1.md"
     head, title, rest = pool.read_text().partition("## Written questions")
     pool.write_text(head + title + rest.replace("\n### ", NEW_QUESTION + "\n### ", 1))

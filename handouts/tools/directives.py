@@ -242,7 +242,7 @@ def has_gaps(lab: Lab) -> bool:
 
 def tests(lab: Lab, part: str) -> str:
     rows = ["| test | points |", "|:--|--:|"]
-    rows += [f"| `{test.name}` | {test.points} |" for test in lab.of("public", part)]
+    rows += [f"| `{test.name}` | {test.points:g} |" for test in lab.of("public", part)]
     rows.append(f"| hidden tests | {lab.points_of('hidden', part):g} |")
     return "\n".join(rows)
 
@@ -379,7 +379,7 @@ def first_test(lab: Lab, _: str) -> str:
 
 def first_pass(lab: Lab, _: str) -> str:
     test = lab.of("public")[0]
-    return f"ok    {test.part} {test.points:5} p  {test.name}"
+    return f"ok    {test.part} {test.points:5g} p  {test.name}"
 
 
 def first_file(lab: Lab, _: str) -> str:

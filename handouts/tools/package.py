@@ -77,10 +77,11 @@ HANDED_OUT = [
     "handouts/diagrams/svg.py",
     "labs/course/errors.py",
     "labs/course/lab.py",
+    "labs/course/points.py",
 ]
 # The following files are generated rather than copied: README.md, compile_flags.txt,
-# labs/{slug}/lab.toml, starter/answers.md, the handout and the guide, the binaries from
-# compiled(), and the manifest labs/packed.
+# the lab's lab.toml and renamed.toml, starter/answers.md, the handout and the guide,
+# the binaries from compiled(), and the manifest labs/packed.
 
 # Files in the COVERED directories that are not copied.
 WITHHELD = [
@@ -88,6 +89,7 @@ WITHHELD = [
     "labs/README.md",
     "tests/harness/README.md",
     "labs/{slug}/lab.toml",
+    "labs/{slug}/renamed.toml",
     "labs/{slug}/edition*.toml",
     "tests/{slug}/unit_hidden.cc",
     "tests/{slug}/*hidden_test.cc",
@@ -190,18 +192,27 @@ def public_lab_toml(lab: Lab) -> bytes:
     lines = ["# This lab's parts, tests and points.", "", *toml_table(top)]
     limits = {name: getattr(lab.limits, name) for name in JUDGE_LIMITS}
     lines += ["", "[limits]", *toml_table(limits)]
+    omitted = dict.fromkeys(("core", "after", "weight", "retired"))
     for part in lab.parts:
         unlisted = [t for t in lab.of(part=part.id) if t.suite == "hidden" or t.retired]
         hidden = {"hidden_points": total(test.points for test in unlisted)}
         lines += [
             "",
             "[[part]]",
-            *toml_table(asdict(part) | {"core": None, "after": None} | hidden),
+            *toml_table(asdict(part) | omitted | hidden),
         ]
-    omitted = dict.fromkeys(("core", "retired"))
     for test in (each for each in lab.of("public") if not each.retired):
         table = asdict(test) | omitted | {"hint": test.hint or None}
         lines += ["", "[[test]]", *toml_table(table)]
+    return ("\n".join(lines) + "\n").encode()
+
+
+def public_renamed_toml(lab: Lab) -> bytes:
+    """Returns the entries of renamed.toml for the public tests."""
+    lines = ["# The former names of tests, which still work in T= and fault scripts."]
+    for old, new in lab.renamed.items():
+        if lab.suites.get(lab.current_name(old)) == "public":
+            lines.append(f'"{old}" = "{new}"')
     return ("\n".join(lines) + "\n").encode()
 
 
@@ -426,6 +437,7 @@ def write(lab: Lab, generated: dict[str, bytes], out: Path) -> Path:
     content["compile_flags.txt"] = COMPILE_FLAGS.encode()
     content["README.md"] = readme(lab).encode()
     content[f"labs/{lab.slug}/lab.toml"] = public_lab_toml(lab)
+    content[f"labs/{lab.slug}/renamed.toml"] = public_renamed_toml(lab)
     content.update(generated)
     if any(name.startswith(compiled_judges.FOLDER) for name in generated):
         content[compiled_judges.SOURCES] = compiled_judges.sums_of_sources(content)

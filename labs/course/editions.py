@@ -1,7 +1,7 @@
-"""The points of the earlier edition of the student packages.
+"""The parts and points of earlier editions of the student packages.
 
-That edition lacked the parts that lab.toml marks as `added`. If its tests were worth
-other points, the lab's folder lists them in edition1.toml.
+If a lab's points changed after edition N, its folder lists the old points in
+editionN.toml. The first edition also lacked the parts that lab.toml marks as `added`.
 """
 
 from __future__ import annotations
@@ -12,11 +12,10 @@ from pathlib import Path
 
 from labs.course import frozen
 from labs.course.frozen import Frozen
-from labs.course.lab import Lab, Test, read_toml
+from labs.course.lab import EDITION, Lab, Test, read_toml
 from labs.course.syllabus import Syllabus, chosen
 
-EARLIER = 1
-TABLE = f"edition{EARLIER}.toml"
+FIRST, SECOND = 1, 2
 
 
 @cache
@@ -24,25 +23,36 @@ def _table(path: Path, track: str) -> tuple[Test, ...]:
     return tuple(frozen.read_points(path, read_toml(path).get(track, {})))
 
 
-def _earlier_tests(lab: Lab) -> tuple[Test, ...]:
-    path = lab.home / TABLE
-    return _table(path, lab.track) if path.is_file() else ()
+def tests_of(lab: Lab, edition: int) -> tuple[Test, ...]:
+    """Returns an edition's table for the lab's track, which is empty if the next
+    edition has the same points."""
+    path = lab.home / f"edition{edition}.toml"
+    # A lab.toml without weights is the instructor's own table for the second edition.
+    applies = path.is_file() and (edition == FIRST or lab.is_weighted)
+    return _table(path, lab.track) if applies else ()
 
 
-def differ(lab: Lab) -> bool:
-    """Returns whether the edition affects the grading of this lab."""
-    return bool(lab.added_parts or _earlier_tests(lab))
+def latest_like(lab: Lab, edition: int) -> int:
+    """Returns the latest edition with the same parts and points as `edition`."""
+    if edition <= FIRST and lab.added_parts:
+        return FIRST
+    return next((n for n in range(edition, EDITION) if tests_of(lab, n)), EDITION)
 
 
-def earlier_points(lab: Lab) -> dict[str, float]:
-    """Returns the earlier edition's points by the tests' current names."""
-    return {lab.current_name(test.name): test.points for test in _earlier_tests(lab)}
+def first_points(lab: Lab) -> dict[str, float]:
+    """Returns the first edition's points by the tests' current names."""
+    return {lab.current_name(t.name): t.points for t in _tests_since(lab, FIRST)}
 
 
-def freeze_earlier(lab: Lab, syllabus: Syllabus) -> Frozen:
-    """Returns the earlier edition's parts and points for a selection."""
+def _tests_since(lab: Lab, edition: int) -> tuple[Test, ...]:
+    return next(filter(None, (tests_of(lab, n) for n in range(edition, EDITION))), ())
+
+
+def freeze(lab: Lab, syllabus: Syllabus, edition: int) -> Frozen:
+    """Returns an edition's parts and points for a selection."""
     current, selected = frozen.freeze(lab, syllabus), chosen(lab, syllabus)
-    parts = tuple(p.id for p in selected.parts if p not in selected.added_parts)
-    tests = frozenset(t for t in _earlier_tests(selected) if t.part in parts)
+    lacking = selected.added_parts if edition == FIRST else ()
+    parts = tuple(part.id for part in selected.parts if part not in lacking)
+    tests = frozenset(t for t in _tests_since(selected, edition) if t.part in parts)
     tests = tests or frozenset(t for t in current.tests if t.part in parts)
-    return replace(current, parts=parts, tests=tests, edition=EARLIER)
+    return replace(current, parts=parts, tests=tests, edition=edition)

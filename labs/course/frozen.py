@@ -43,7 +43,8 @@ class Frozen:
     parts: tuple[str, ...]  # the parts that this selection had at the time
     tests: frozenset[Test]  # with only a name, a part, a suite and points
     harm_share: float
-    questions: tuple[Question, ...]
+    # None while a typo in the kit's questions prevents freezing them.
+    questions: tuple[Question, ...] | None
     edition: int = EDITION
     edited: bool = False  # whether the instructor has changed the points in the file
 
@@ -66,12 +67,16 @@ class Frozen:
 def freeze(lab: Lab, syllabus: Syllabus) -> Frozen:
     """Returns the kit's current points and questions for a selection."""
     lab = chosen(lab, syllabus)
+    try:
+        assigned = questions.assigned(lab)
+    except UserError:  # reported by the commands that need the questions
+        assigned = None
     return Frozen(
         syllabus,
         tuple(part.id for part in lab.parts),
         frozenset(Test(t.name, t.part, t.suite, t.points) for t in lab.tests),
         lab.harm_share,
-        questions.assigned(lab),
+        assigned,
     )
 
 
@@ -90,7 +95,8 @@ def apply(lab: Lab, frozen: Frozen) -> Lab:
             known.get(each, Part(each, "Retired", "")) for each in frozen.parts
         ),
         harm_share=frozen.harm_share,
-        questions=tuple(_with_current_key(lab, each) for each in frozen.questions),
+        questions=frozen.questions
+        and tuple(_with_current_key(lab, each) for each in frozen.questions),
         edition=frozen.edition,
     )
 
@@ -137,6 +143,7 @@ def to_toml(frozen: Frozen) -> str:
         "edition": frozen.edition,
         "original_checksum": "" if frozen.edited else frozen.checksum,
         "harm_share": frozen.harm_share,
+        "questions_pending": True if frozen.questions is None else None,
     }
     lines = [HEADER, *toml_table(top)]
     tests = sorted(frozen.tests, key=lambda test: test.name)
@@ -145,7 +152,7 @@ def to_toml(frozen: Frozen) -> str:
             if own := [t for t in tests if (t.part, t.suite) == (part, suite)]:
                 lines += ["", f"[points.{toml_value(part)}.{suite}]"]
                 lines += toml_table({toml_value(t.name): t.points for t in own})
-    for question in frozen.questions:
+    for question in frozen.questions or ():
         table = vars(question) | {"parts": sorted(question.parts)}
         lines += ["", "[[question]]", *toml_table(table)]
     return "\n".join(lines) + "\n"
@@ -187,12 +194,13 @@ def load(folder: Path) -> Frozen | None:
     tests = list(read_points(path, table.get("points")))
     if not tests or len({t.name for t in tests if t.part in parts}) != len(tests):
         raise top.error("must list each test once, under one of its parts")
+    asked = tuple(_question(path, each) for each in table.get("question", []))
     found = Frozen(
         parse(top.text("track"), top.text("selection")),
         parts,
         frozenset(tests),
         top.fraction("harm_share", 0),
-        tuple(_question(path, each) for each in table.get("question", [])),
+        None if top.flag("questions_pending", False) else asked,
         top.count("edition", EDITION),
     )
     return replace(found, edited=table.get("original_checksum") != found.checksum)

@@ -108,7 +108,7 @@ def chosen(lab: Lab, syllabus: Syllabus) -> Lab:
         parts=tuple(parts),
         track=syllabus.track,
         origin=lab.origin or lab.path,
-    )
+    ).with_divided_points()
     files = [name for name in lab.files if to_write(customized, name)]
     if not files or not customized.tests:
         raise UserError(
@@ -270,9 +270,13 @@ def lab_toml(lab: Lab) -> str:
         {n: getattr(lab.limits, n) for n in Limits.__dataclass_fields__}
     )
     for part in lab.parts:
-        lines += ["", "[[part]]", *toml_table(asdict(part))]
+        lines += ["", "[[part]]", *toml_table(asdict(part) | {"weight": None})]
     for test in lab.tests:
-        lines += ["", "[[test]]", *toml_table(vars(test) | {"core": None})]
+        lines += [
+            "",
+            "[[test]]",
+            *toml_table(vars(test) | {"core": None, "weight": None}),
+        ]
     return "\n".join(lines) + "\n"
 
 

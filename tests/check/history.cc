@@ -34,12 +34,14 @@ Finding Broken(const std::string &rule, const std::string &text)
 
 Harm HarmOf(const Finding &finding)
 {
-    if (finding.pattern == "lost write" || finding.pattern == "too few writes")
+    if (finding.pattern == "lost write")
         return Harm::LostWrite;
     if (finding.pattern == "doubled write")
         return Harm::DuplicatePut;
-    // Any other finding with a position is about the result of a get.
-    return finding.at && finding.pattern != "unanswered read" ? Harm::StaleRead
+    if (finding.pattern == "stale read" || finding.pattern == "new then old")
+        return Harm::StaleRead;
+    // A finding without a position is about liveness or convergence.
+    return finding.at && finding.pattern != "unanswered read" ? Harm::Unsafe
                                                               : Harm::None;
 }
 

@@ -82,13 +82,23 @@ class Trial
     // called.
     Violation ViolationOf(const std::string &expected,
                           const std::string &seen) const;
-    // Declares the harm that a failure of the following expectations would
-    // demonstrate, until the next call. Only public tests may declare harm, so
-    // that students can find every harmful mistake at home. Monitors and
-    // history checkers determine the harm of their own findings.
+    // Guards(Harm::Unsafe) declares that the following expectations check a
+    // safety rule, until the next call. Only public tests may do so, so that
+    // students can find every harmful mistake at home. Monitors and history
+    // checkers classify their own findings.
     void Guards(Harm harm)
     {
         harm_ = harm;
+    }
+
+    // Whether protocol monitors watch this trial's clusters.
+    bool IsMonitored() const
+    {
+        return monitored_;
+    }
+    void SetMonitored(bool monitored)
+    {
+        monitored_ = monitored;
     }
     // Records that student code returned DYN_ETODO. Only the first occurrence
     // is kept.
@@ -251,6 +261,7 @@ class Trial
     Choices choices_;
     int handles_ = 0;
     Harm harm_ = Harm::None;
+    bool monitored_ = true;
     std::optional<Violation> violation_;
     std::optional<Unimplemented> unimplemented_;
     bool tracing_ = false, hit_ = false, drew_faults_ = false;

@@ -7,16 +7,20 @@ namespace judge
 
 enum class Harm {
     None,
-    LostWrite,    // an acknowledged write can be lost
-    StaleRead,    // a get can return a value that its contract forbids
-    DuplicatePut, // a put can take effect twice, or after it was rejected
+    // The node broke a rule that protects clients from the harms below, but
+    // this run does not show a client being affected.
+    Unsafe,
+    // Only the checkers of client histories report these.
+    LostWrite,    // an acknowledged write was lost
+    StaleRead,    // a get returned a value that its contract forbids
+    DuplicatePut, // a put took effect twice, or after it was rejected
 };
 
 // Returns the name used in results.
 inline const char *HarmName(Harm harm)
 {
-    constexpr const char *kNames[] = {"", "lost write", "stale read",
-                                      "duplicate put"};
+    constexpr const char *kNames[] = {"", "safety violation", "lost write",
+                                      "stale read", "duplicate put"};
 
     return kNames[static_cast<int>(harm)];
 }

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <filesystem>
+#include <numeric>
 #include <stdexcept>
 #include <toml++/toml.h>
 
@@ -25,16 +27,77 @@ std::string RequiredString(const toml::table &table, const char *key,
     return *value;
 }
 
-double Points(const toml::table &test, const std::string &name,
-              const std::string &path)
+// Reads `key` from the table of a part or test, which `owner` describes.
+double Amount(const toml::table &table, const char *key,
+              const std::string &owner, const std::string &path)
 {
-    const auto points = test["points"].value<double>();
+    const auto amount = table[key].value<double>();
 
-    if (!points || !std::isfinite(*points) || *points < 0)
-        throw std::runtime_error(path + ": test " + name +
-                                 " needs a 'points' value that is a "
-                                 "non-negative number");
-    return *points;
+    if (!amount || !std::isfinite(*amount) || *amount < 0)
+        throw std::runtime_error(path + ": " + owner + " needs a '" + key +
+                                 "' value that is a non-negative number");
+    return *amount;
+}
+
+// Divides `total` into whole numbers in proportion to `weights`, exactly as
+// labs/course/points.py does.
+std::vector<double> Apportion(double total, const std::vector<double> &weights)
+{
+    const double sum = std::accumulate(weights.begin(), weights.end(), 0.0);
+    std::vector<double> shares;
+    double cumulative = 0, assigned = 0;
+
+    for (const double weight : weights) {
+        cumulative += weight;
+        shares.push_back(std::floor(total * cumulative / sum + 0.5) - assigned);
+        assigned += shares.back();
+    }
+    return shares;
+}
+
+// Replaces the weights of a part's tests with their share of its points.
+void DividePoints(double points, const std::vector<GradedTest *> &tests)
+{
+    std::vector<double> weights;
+
+    for (const GradedTest *test : tests)
+        weights.push_back(test->points);
+    const std::vector<double> hundredths = Apportion(100 * points, weights);
+    for (size_t i = 0; i < tests.size(); i++)
+        tests[i]->points = hundredths[i] / 100;
+}
+
+toml::table ParseToml(const std::string &path)
+{
+    try {
+        return toml::parse_file(path);
+    } catch (const toml::parse_error &error) {
+        throw std::runtime_error(
+            path + ", line " + std::to_string(error.source().begin.line) +
+            ": " + std::string(error.description()) + "; fix the TOML file");
+    }
+}
+
+// Reads the renamed.toml next to a lab.toml, omitting deleted tests.
+std::map<std::string, std::string> ReadRenamed(std::filesystem::path path)
+{
+    std::map<std::string, std::string> renamed;
+
+    if (!std::filesystem::exists(path.replace_filename("renamed.toml")))
+        return renamed;
+    const toml::table table = ParseToml(path);
+    for (const auto &entry : table)
+        if (const auto name = entry.second.value<std::string>())
+            renamed.emplace(std::string_view(entry.first), *name);
+    return renamed;
+}
+
+// An instructor's own lab.toml may use the former names of tests.
+std::string CurrentTestName(const LabFile &lab, std::string name)
+{
+    for (size_t i = 0; i < lab.renamed.size() && lab.renamed.count(name); i++)
+        name = lab.renamed.at(name);
+    return name;
 }
 
 } // namespace
@@ -42,15 +105,13 @@ double Points(const toml::table &test, const std::string &name,
 LabFile LoadLab(const std::string &path)
 {
     LabFile lab;
-    toml::table root;
+    const toml::table root = ParseToml(path);
+    // Either parts have points and tests have weights, or tests have points.
+    const bool weighted = bool(root["part"][0]["points"]);
+    std::vector<double> part_points;
+    std::map<size_t, std::vector<GradedTest *>> tests_by_part;
 
-    try {
-        root = toml::parse_file(path);
-    } catch (const toml::parse_error &error) {
-        throw std::runtime_error(
-            path + ", line " + std::to_string(error.source().begin.line) +
-            ": " + std::string(error.description()) + "; fix the TOML file");
-    }
+    lab.renamed = ReadRenamed(path);
     lab.id = RequiredString(root, "id", path);
     lab.title = RequiredString(root, "title", path);
     lab.handout = RequiredString(root, "handout", path);
@@ -88,14 +149,21 @@ LabFile LoadLab(const std::string &path)
                                  RequiredString(part, "title", path),
                                  RequiredString(part, "anchor", path),
                                  part["hidden_points"].value_or(0.0)});
+            if (weighted)
+                part_points.push_back(Amount(
+                    part, "points", "part " + lab.parts.back().id, path));
         }
     if (const toml::array *tests = root["test"].as_array())
         for (const toml::node &node : *tests) {
             const toml::table &test = *node.as_table();
-            const std::string name = RequiredString(test, "name", path);
+            const std::string name =
+                CurrentTestName(lab, RequiredString(test, "name", path));
+            const char *key = weighted ? "weight" : "points";
             GradedTest entry = {RequiredString(test, "part", path),
                                 RequiredString(test, "suite", path),
-                                Points(test, name, path),
+                                weighted && !test.contains(key)
+                                    ? 1
+                                    : Amount(test, key, "test " + name, path),
                                 {0, lab.tests.size()}};
 
             if (entry.suite != "public" && entry.suite != "hidden")
@@ -115,7 +183,11 @@ LabFile LoadLab(const std::string &path)
                 throw std::runtime_error(path + ": test " + name +
                                          " is listed twice; remove one of "
                                          "the entries");
+            tests_by_part[entry.place.first].push_back(&lab.tests.at(name));
         }
+    part_points = Apportion(100, part_points);
+    for (size_t i = 0; i < part_points.size(); i++)
+        DividePoints(part_points[i], tests_by_part[i]);
     return lab;
 }
 
@@ -135,6 +207,19 @@ const GradedTest &GradedAs(const std::string &test)
     const auto found = the_lab.tests.find(test);
 
     return found == the_lab.tests.end() ? none : found->second;
+}
+
+std::vector<std::string> NamesOfTest(const std::string &test)
+{
+    const auto &renamed = the_lab.renamed;
+    std::vector<std::string> names = {test};
+
+    // The bound on i protects against a cycle in the table.
+    for (size_t i = 0; i < names.size() && i < renamed.size(); i++)
+        for (const auto &[former, replacement] : renamed)
+            if (replacement == names[i])
+                names.push_back(former);
+    return names;
 }
 
 } // namespace judge

@@ -32,6 +32,8 @@ struct LabFile {
     HostLimits limits;
     std::vector<Part> parts;
     std::map<std::string, GradedTest> tests; // keyed by "Suite.Name"
+    // Maps the former names of tests to their replacements; see renamed.toml.
+    std::map<std::string, std::string> renamed;
     // True if a course has selected only some of the lab's tests.
     bool is_subset = false;
     // Failures with a Harm together cost at least this fraction of the points.
@@ -50,5 +52,8 @@ const LabFile &TheLab();
 // Returns the test's entry in TheLab(). A test that is not listed is worth no
 // points and sorts last.
 const GradedTest &GradedAs(const std::string &test);
+
+// Returns a test's name followed by its former names, ending with the oldest.
+std::vector<std::string> NamesOfTest(const std::string &test);
 
 } // namespace judge

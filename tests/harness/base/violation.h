@@ -55,6 +55,8 @@ struct Violation {
     // The location of a sanitizer error, such as "take at coordinator.c:737".
     std::string site = {};
     Harm harm = Harm::None;
+    // The rule of the monitor that stopped the run, if one did.
+    std::string rule = {};
 };
 
 // The party responsible for a test that did not pass.

@@ -8,6 +8,7 @@
 #include "harness/host/session.cc"
 #include "harness/report/stub_finder.cc"
 #include "harness/report/todo_list.cc"
+#include "harness/report/score_summary.cc"
 #include "harness/report/verdict_printer.cc"
 #include "harness/trace/html_page.cc"
 #include "harness/trace/reader.cc"

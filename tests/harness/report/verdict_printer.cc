@@ -2,15 +2,14 @@
 
 #include "harness/base/lab_file.h"
 #include "harness/base/options.h"
+#include "harness/report/score_summary.h"
 #include "harness/report/todo_list.h"
 
 #include <cerrno>
 #include <cinttypes>
-#include <cmath>
 #include <cstdio>
 #include <cstring>
 #include <nlohmann/json.hpp>
-#include <set>
 #include <stdexcept>
 #include <unistd.h>
 
@@ -20,20 +19,13 @@ namespace
 {
 
 std::FILE *results = nullptr;
-// Points earned and points available, keyed by part.
-std::map<std::string, std::pair<double, double>> points;
+ScoreSummary score_summary;
 int passed = 0, failed = 0, infra_errors = 0, searches = 0;
 int todos = 0; // failed tests that reached a stub
 TodoList todo_list;
 int reports = 0; // failure reports so far
 // Maps each Verdict::cause to the test whose report describes it.
 std::map<std::string, std::string> reported_causes;
-// The failures that showed a harm.
-struct {
-    std::set<std::string> harms;
-    std::string first_test;
-    double points = 0;
-} harmful;
 
 bool Colour()
 {
@@ -116,6 +108,8 @@ bool WriteResult(const Verdict &v)
         line["fault"] = FaultName(v.fault);
     if (v.harm != Harm::None)
         line["harm"] = HarmName(v.harm);
+    if (v.passes_without_monitors)
+        line["cause"] = v.cause;
     if (v.unimplemented)
         line["unimplemented"] = {{"function", v.unimplemented->function},
                                  {"file", v.unimplemented->file}};
@@ -139,50 +133,6 @@ bool WriteResult(const Verdict &v)
     return true;
 }
 
-void PrintPoints()
-{
-    double hidden = 0;
-
-    std::printf("\n");
-    for (const Part &part : TheLab().parts) {
-        if (!points.count(part.id))
-            continue; // none of this part's tests ran
-        hidden += part.hidden_points;
-        std::printf("  Part %s  %-44s %4g of %g points\n", part.id.c_str(),
-                    part.title.c_str(), points[part.id].first,
-                    points[part.id].second);
-    }
-    if (hidden > 0)
-        std::printf("  Hidden tests are worth %g more point%s.\n", hidden,
-                    hidden == 1 ? "" : "s");
-}
-
-// Explains the deduction that grader/results/deduction.py will compute. It is
-// only an upper bound, because tests that did not run may show a harm too.
-void PrintHarmDeduction()
-{
-    double total = 0;
-    std::string harms;
-
-    for (const Part &part : TheLab().parts)
-        total += part.hidden_points;
-    for (const auto &entry : TheLab().tests)
-        total += entry.second.points;
-    const double missing = TheLab().harm_share * total - harmful.points;
-    const double deduction = std::ceil(missing * 100 - 1e-6) / 100;
-
-    if (harmful.harms.empty() || deduction <= 0)
-        return;
-    for (const std::string &harm : harmful.harms)
-        harms += (harms.empty() ? "a " : " or a ") + harm;
-    std::printf("  Failures that show %s together cost\n"
-                "  at least %g%% of the lab's points; these tests are worth "
-                "only %g, so grading\n"
-                "  reduces the score by up to another %g. Start with %s.\n",
-                harms.c_str(), TheLab().harm_share * 100, harmful.points,
-                deduction, harmful.first_test.c_str());
-}
-
 void PrintCounts()
 {
     std::printf(searches > 0 ? "\n%d found, %d not found"
@@ -200,10 +150,8 @@ void PrintSummary()
         std::printf("\n  To see the full report for any test, run: make "
                     "test-%s T=Suite.Test\n",
                     TheLab().id.c_str());
-    if (searches == 0) {
-        PrintPoints();
-        PrintHarmDeduction();
-    }
+    if (searches == 0)
+        score_summary.Print();
     PrintCounts();
     std::fputs(todo_list.Next().c_str(), stdout);
     if (TheOptions().only_case && failed + infra_errors + searches == 0)
@@ -234,16 +182,7 @@ bool Record(const Verdict &v, bool shown)
     todos += todo;
     if (!v.Succeeded() && !TheOptions().quiet)
         todo_list.Add(v, test, shown);
-    auto &part = points[test.part];
-    part.second += test.points;
-    if (v.status == Status::Passed)
-        part.first += test.points;
-    if (v.status == Status::Failed && v.harm != Harm::None && test.points > 0) {
-        if (harmful.harms.empty())
-            harmful.first_test = v.test;
-        harmful.harms.insert(HarmName(v.harm));
-        harmful.points += test.points;
-    }
+    score_summary.Add(v, test);
     if (results != nullptr && !WriteResult(v))
         return false;
     // Tests that reached a stub are listed together at the end.

@@ -3,6 +3,7 @@
 #include "harness/runner/runner.h"
 
 #include "harness/api/allocation_passes.h"
+#include "harness/base/lab_file.h"
 #include "harness/base/options.h"
 #include "harness/base/printable.h"
 #include "harness/cases/case_sequence.h"
@@ -34,12 +35,14 @@ namespace
 
 using Clock = std::chrono::steady_clock;
 
-// Hashes a test's name with FNV-1a. The hash is mixed into the test's seed.
+// Hashes a test's original name with FNV-1a. The hash is mixed into the test's
+// seed, so renaming a test does not change its cases.
 uint64_t HashName(const std::string &name)
 {
     uint64_t hash = 0xcbf29ce484222325u;
+    const std::string original = NamesOfTest(name).back();
 
-    for (const char c : name)
+    for (const char c : original)
         hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3u;
     return hash;
 }
@@ -97,6 +100,8 @@ class Runner
                 RunCase(cases.Number(), cases.TheChoices(), &verdict);
             if (info_.explored > 0 && verdict.status == Status::Passed)
                 CheckDeterminism(only.value_or(0), &verdict);
+            if (!only && stopped_by_monitor_ && !info_.search_anchor)
+                verdict.passes_without_monitors = PassesWithoutMonitors();
         } catch (const InfraError &error) {
             verdict.SetInfraError(
                 error.fault,
@@ -197,6 +202,17 @@ class Runner
             verdict->status = Status::Failed;
             ReportFailure(number, std::move(outcome), verdict);
         }
+    }
+
+    // Monitors watch every cluster, so one mistake can stop dozens of tests
+    // that are about something else. Returns whether this test is one of them.
+    bool PassesWithoutMonitors()
+    {
+        monitored_ = tracing_ = recording_ = false;
+        for (Cases cases = LocalCases(); cases.Next();)
+            if (Attempt(cases.TheChoices(), HostChoice::Reuse).violation)
+                return false;
+        return true;
     }
 
     // Writes the file that --trace names, and the recording next to it.
@@ -383,6 +399,7 @@ class Runner
         if (recording_)
             recorder.emplace();
         Trial trial(host, std::move(choices));
+        trial.SetMonitored(monitored_);
         if (tracing_)
             trial.Trace(trace_head_);
         try {
@@ -443,9 +460,10 @@ class Runner
         verdict->again = text.again;
     }
 
-    static void Classify(const Violation &violation, Verdict *verdict)
+    void Classify(const Violation &violation, Verdict *verdict)
     {
         verdict->kind = violation.kind;
+        stopped_by_monitor_ = !violation.rule.empty();
         verdict->harm = violation.unimplemented ? Harm::None : violation.harm;
         verdict->unimplemented.reset();
         if (violation.unimplemented)
@@ -558,6 +576,7 @@ class Runner
                 return outcome.violation && outcome.violation->kind == kind &&
                        // Shrinking must not change the score.
                        outcome.violation->harm == failure.violation->harm &&
+                       outcome.violation->rule == failure.violation->rule &&
                        outcome.hit == failure.hit;
             });
         EnableSymbolizer(true);
@@ -571,6 +590,7 @@ class Runner
     const uint64_t seed_;
     const FailureReport report_;
     bool stepwise_ = false, tracing_ = false, recording_ = false;
+    bool monitored_ = true, stopped_by_monitor_ = false;
     std::string trace_head_;
     int explorer_shrink_steps_ =
         0; // shrinking steps already made by the explorer

@@ -70,7 +70,7 @@ std::string SerializeVerdict(size_t at, const Verdict &v)
         {"message", v.message}, {"summary", v.summary}, {"cause", v.cause},
         {"again", v.again},     {"seed", v.seed},       {"ms", v.ms},
         {"events", v.events},   {"remark", v.remark},   {"search", v.search},
-        {"harm", v.harm}};
+        {"harm", v.harm}, {"passes", v.passes_without_monitors}};
 
     if (v.kind)
         fields["kind"] = *v.kind;
@@ -95,6 +95,7 @@ Verdict DeserializeVerdict(const nlohmann::json &fields)
     v.cause = fields.at("cause");
     v.again = fields.at("again");
     v.harm = fields.at("harm");
+    v.passes_without_monitors = fields.at("passes");
     v.seed = fields.at("seed");
     v.ms = fields.at("ms");
     v.events = fields.at("events");

@@ -1,5 +1,6 @@
 #include "harness/script/fault_script.h"
 
+#include "harness/base/lab_file.h"
 #include "harness/script/line_reader.h"
 
 #include <algorithm>
@@ -465,9 +466,12 @@ std::shared_ptr<const Nemesis> LoadedFaultScript()
 
 const std::vector<uint64_t> *RecordedChoices(const std::string &test)
 {
-    if (loaded_script == nullptr || loaded_script->drawn.count(test) == 0)
+    if (loaded_script == nullptr)
         return nullptr;
-    return &loaded_script->drawn.at(test);
+    for (const std::string &name : NamesOfTest(test))
+        if (loaded_script->drawn.count(name) != 0)
+            return &loaded_script->drawn.at(name);
+    return nullptr;
 }
 
 std::string NemesisMs(uint64_t us)

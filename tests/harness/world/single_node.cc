@@ -278,18 +278,13 @@ SentMessages SingleNode::Wait(uint64_t ms)
 OwnedMessage SingleNode::Ask(node_id from, const OwnedMessage &message,
                              const std::string &rule)
 {
-    std::vector<OwnedMessage> replies;
-
+    // A node may repair the sender whenever it notices that it is stale.
     for (const auto &[to, sent] : Tell(from, message))
-        if (to == from)
-            replies.push_back(sent);
-    if (replies.size() != 1)
-        t_.Fail(rule, std::string("in response to \"") +
-                          message_label(message.kind) + "\" for " +
-                          Quoted(message.key) + ", the replica sent " +
-                          Count(replies.size(), "reply message") +
-                          " from the handler instead of exactly one");
-    return replies[0];
+        if (to == from && sent.kind != MESSAGE_MERGE && sent.kind != MESSAGE_HINT)
+            return sent;
+    t_.Fail(rule, std::string("the node sent no reply to \"") +
+                      message_label(message.kind) + "\" for " +
+                      Quoted(message.key));
 }
 
 std::optional<int> SingleNode::SendCommand(node_id who, uint32_t weight)

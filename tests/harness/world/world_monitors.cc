@@ -33,6 +33,7 @@ void World::State::Break(const BrokenRule &broken)
     Mark(broken.rule, broken.seen, broken.ops, IndexOf(broken.node), {},
          broken.at.value_or(LatestEvent()));
     violation.harm = broken.harm;
+    violation.rule = broken.rule;
     throw violation;
 }
 

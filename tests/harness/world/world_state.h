@@ -234,7 +234,8 @@ struct World::State final : MonitoredCluster {
             nodes[i].lie =
                 lie == setup.liars.end() ? ByzantineMode::None : lie->second;
         }
-        monitors = MonitorsFor(setup.program, *this);
+        if (t.IsMonitored())
+            monitors = MonitorsFor(setup.program, *this);
         for (const auto &[node, ms] : setup.ahead_ms)
             SkewBy(node, ms);
         for (uint32_t i = 0; i < setup.nodes; i++)

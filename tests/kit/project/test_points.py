@@ -1,18 +1,19 @@
-"""Checks that each lab's points follow the harm that a mistake does."""
+"""Checks how each lab's points are divided, and what a mistake costs."""
 
 from __future__ import annotations
 
 import re
 import subprocess
 from dataclasses import replace
+from itertools import combinations
 from pathlib import Path
 
 import pytest
 
 from grader.results.score import Outcome, Scheme, breakdown
 from handouts.tools.package import public_lab_toml
-from labs.course.lab import MAX_ROBUSTNESS_SHARE, ROOT, Lab, all_labs
-from labs.course.syllabus import TRACKS, Syllabus, chosen
+from labs.course.lab import MAX_ROBUSTNESS_SHARE, ROOT, Lab, all_labs, lab_of
+from labs.course.syllabus import TRACKS, Syllabus, chosen, effort
 from tests.solutions.mutants import workbench
 from tests.solutions.mutants.mutant import edited, load
 
@@ -34,10 +35,25 @@ def in_hidden_tests(pattern: str, folder: Path) -> list[str]:
 
 @each_lab
 @pytest.mark.parametrize("track", TRACKS)
-def test_robustness_is_a_small_share(lab: Lab, track: str) -> None:
+def test_every_selection_totals_100_in_whole_points(lab: Lab, track: str) -> None:
+    ids = [part for part, lines in effort(lab).items() if lines and len(part) == 1]
+    for parts in [(), *combinations(ids, 1), *combinations(ids, 3)]:
+        selected = chosen(lab, Syllabus(track, parts))
+        assert selected.points == 100
+        assert all(selected.points_of(part=p.id) % 1 == 0 for p in selected.parts)
+        robustness = sum(test.points for test in selected.tests if test.robustness)
+        assert robustness <= (100 * MAX_ROBUSTNESS_SHARE if track == "full" else 0)
+
+
+@each_lab
+@pytest.mark.parametrize("track", TRACKS)
+def test_points_reflect_effort(lab: Lab, track: str) -> None:
+    """A part's share of the points is within 10 of its share of the lines."""
     lab = chosen(lab, Syllabus(track))
-    points = sum(test.points for test in lab.tests if test.robustness)
-    assert round(points / lab.points, 9) <= MAX_ROBUSTNESS_SHARE
+    lines = effort(lab)
+    for part in lab.parts:
+        share = 100 * lines[part.id] / sum(lines.values())
+        assert lab.points_of(part=part.id) == pytest.approx(share, abs=10), part.id
 
 
 @each_lab
@@ -71,29 +87,51 @@ def test_the_search_finds_calls_but_not_comments(tmp_path: Path) -> None:
     assert found == [f"a_hidden_test.cc:{line}" for line in (2, 3, 4)]
 
 
-def test_students_see_the_graders_deduction_at_home(tmp_path: Path) -> None:
-    mutant = load("lab2-register-no-write-back")
-    test = mutant.lab.by_name[mutant.caught_by[0]]
-    for name, text in edited(mutant).items():
-        (tmp_path / name).write_text(text)
-    status, output = workbench.build(mutant.lab, tmp_path, tmp_path / "out")
+def summary(lab: Lab, host: Path, *flags: str) -> str:
+    judge = str(workbench.judge_of(lab, "public"))
+    command = [judge, f"--host={host}", "--shrink-s=0", "--steps=", *flags]
+    process = subprocess.run(command, capture_output=True, text=True)
+    return " ".join(process.stdout.split())
+
+
+def test_the_judge_and_the_grader_divide_points_alike() -> None:
+    lab = lab_of("lab1")
+    printed = summary(lab, workbench.HOSTS / "lab1/host", f"--lab={lab.path}")
+    shown = {name: float(p) for p, name in re.findall(r"([\d.]+) p (\S+)", printed)}
+    assert shown == {test.name: test.points for test in lab.of("public")}
+
+
+def build(name: str, folder: Path) -> Lab:
+    mutant = load(name)
+    for file, text in edited(mutant).items():
+        (folder / file).write_text(text)
+    status, output = workbench.build(mutant.lab, folder, folder / "out")
     assert status == 0, output
+    return mutant.lab
 
-    def summary(lab: Lab) -> str:
-        (tmp_path / "lab.toml").write_bytes(public_lab_toml(lab))
-        flags = [f"--lab={tmp_path}/lab.toml", f"--host={tmp_path}/out/host"]
-        flags += [f"--gtest_filter={test.name}", "--shrink-s=0", f"--steps={tmp_path}"]
-        judge = str(workbench.judge_of(lab, "public"))
-        process = subprocess.run([judge, *flags], capture_output=True, text=True)
-        assert process.returncode == 1, process.stderr
-        return " ".join(process.stdout.split())
 
-    lab = replace(mutant.lab, harm_share=0.3333)
-    failed = Outcome(test.name, test.part, test.points, False, "stale read")
-    passed = [Outcome(t.name, t.part, t.points, True) for t in lab.tests if t != test]
-    deduction = breakdown([failed, *passed], Scheme(lab)).deduction
-    assert deduction is not None
-    at_home = summary(lab)
-    assert deduction.reason.partition("; ")[0] in at_home
-    assert f"another {deduction.points:g}. Start with {test.name}." in at_home
-    assert "together cost" not in summary(replace(lab, harm_share=0))
+@pytest.mark.parametrize(
+    "name", ["lab2-operation-numbers-from-the-clock", "lab2-register-no-write-back"]
+)
+def test_one_safety_mistake_costs_10_to_25(name: str, tmp_path: Path) -> None:
+    whole = build(name, tmp_path)
+    results = workbench.judge(whole, tmp_path / "out", None, shrink_s=0)
+    for track in TRACKS:
+        lab = chosen(whole, Syllabus(track))
+        outcomes = [
+            Outcome(t.name, t.part, t.points, r.verdict == "passed", r.harm, r.cause)
+            for t in lab.tests
+            if (r := results[t.name])
+        ]
+        assert 75 <= (breakdown(outcomes, Scheme(lab)).score or 0) <= 90
+
+
+@pytest.mark.parametrize("share", [0, 0.25])
+def test_students_see_the_minimum_cost_at_home(share: float, tmp_path: Path) -> None:
+    name = "lab2-register-no-write-back"
+    lab = replace(build(name, tmp_path), harm_share=share)
+    (tmp_path / "lab.toml").write_bytes(public_lab_toml(lab))
+    flags = f"--lab={tmp_path}/lab.toml", f"--gtest_filter={load(name).caught_by[0]}"
+    printed = summary(lab, tmp_path / "out/host", *flags)
+    assert "0 passed, 1 failed" in printed
+    assert re.findall(r"cost at least (\d+)%", printed) == (["25"] if share else [])

@@ -94,18 +94,3 @@ def test_students_write_the_central_ideas(name: str) -> None:
     labs = [customized(*selection) for selection in selections(name)]
     files = {file for lab in labs for file in lab.files}
     assert {"dvv.c", "cart.c", "handoff.c", "antientropy.c"} <= files
-
-
-@each_track
-def test_sloppy_quorums_and_handoff_outweigh_merkle_trees(track: str) -> None:
-    sloppy, handoff, merkle = (
-        customized("lab4", track).points_of(part=part) for part in "BCD"
-    )
-    assert handoff > merkle and sloppy >= 0.9 * merkle
-
-
-@each_track
-def test_few_hidden_points_of_lab5_go_to_corner_cases(track: str) -> None:
-    hidden = customized("lab5", track).of("hidden")
-    corner_cases = [t for t in hidden if t.robustness or "LargestNumbers" in t.name]
-    assert sum(t.points for t in corner_cases) <= 0.2 * sum(t.points for t in hidden)

@@ -56,6 +56,9 @@ def test_saved_script_reproduces_the_failure(
     assert f"T={test} NEMESIS={saved}" in first.message
     script = Path(shutil.copy(saved, tmp_path / "again.nemesis"))
     assert word in script.read_text(), script.read_text()
+    # A script from an earlier release has the test's former name.
+    former = next((old for old, new in lab.renamed.items() if new == test), test)
+    script.write_text(script.read_text().replace(test, former))
 
     replayed = workbench.judge(lab, tmp_path, [test], seed="0x7777", nemesis=script)[
         test

@@ -53,6 +53,7 @@ class Result:
     message: str
     events: int | None  # length of the failing run, or None if there is no trace
     harm: str = ""  # for example, "lost write"
+    cause: str = ""  # the broken rule, if the test passes without monitors
 
 
 def judge_of(lab: Lab, suite: str) -> Path:
@@ -269,6 +270,7 @@ def read_results(out: Path) -> dict[str, Result]:
             line["message"],
             count_events(out / "steps" / f"{line['test']}.jsonl"),
             line.get("harm", ""),
+            line.get("cause", ""),
         )
         for line in map(json.loads, lines)
     }

@@ -1,0 +1,72 @@
+"""Checks that the former names of tests keep working."""
+
+import os
+import subprocess
+from dataclasses import replace
+
+import pytest
+
+from labs.course import editions
+from labs.course.lab import RENAMED, ROOT, all_labs, lab_of, load_lab, read_toml
+from labs.course.syllabus import lab_toml
+
+each_lab = pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
+
+
+@each_lab
+def test_a_lab_toml_of_an_earlier_release_still_loads(lab, tmp_path):
+    """Also catches a test that was renamed or deleted without an entry."""
+    old = editions.tests_of(lab, editions.SECOND) or lab.tests
+    path = tmp_path / "lab.toml"
+    path.write_text(lab_toml(lab.with_tests(replace(t, hint="A hint.") for t in old)))
+    loaded = load_lab(path)
+    assert [test.points for test in loaded.tests] == [test.points for test in old]
+    for test in loaded.tests:
+        assert lab.suites.get(test.name) == (None if test.retired else test.suite)
+
+
+@each_lab
+def test_no_former_name_is_reused(lab):
+    if (lab.home / RENAMED).exists():
+        assert not read_toml(lab.home / RENAMED).keys() & lab.by_name.keys()
+
+
+@pytest.mark.parametrize(
+    "typed, translated",
+    [
+        ("Old.First", "New.Third"),
+        ("Other.Test:Old.Second", "Other.Test:New.Third"),
+        ("Old.F*", "Old.F*:New.Third"),
+        ("*-Old.First", "*-New.Third"),
+        ("Old.Deleted", "Old.Deleted"),
+        ("my-(own*.scenario", "my-(own*.scenario"),
+    ],
+)
+def test_filters_are_translated(typed, translated):
+    table = '"Old.First" = "Old.Second"\n"Old.Second" = "New.Third"\n'
+    output = subprocess.check_output(
+        ["awk", "-f", ROOT / "labs/scripts/current-names.awk"],
+        input=table + '"Old.Deleted" = false\n',
+        env=os.environ | {"FILTER": typed},
+        text=True,
+    )
+    assert output.strip() == translated
+
+
+def dry_run(*words):
+    process = subprocess.run(
+        ["make", "-n", *words], cwd=ROOT, capture_output=True, text=True
+    )
+    return process.stdout + process.stderr
+
+
+@pytest.mark.parametrize("target", ["test-lab2", "debug-lab2", "trace-lab2"])
+def test_make_accepts_a_former_name(target):
+    old, new = next(iter(lab_of("lab2").renamed.items()))
+    assert f"'{new}'" in dry_run(target, f"T={old}")
+
+
+def test_a_part_and_a_filter_both_apply():
+    test = lab_of("lab2").of("public", "A")[0].name
+    assert f"filter='{test}'" in dry_run("test-lab2", "PART=a", f"T={test}")
+    assert f"no test '{test}' in part B" in dry_run("test-lab2", "PART=B", f"T={test}")
