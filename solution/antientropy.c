@@ -12,7 +12,8 @@
 
 /* The core track provides the trees, the state of a comparison, and the
  * iteration over peers and ranges. Your part is the protocol:
- * antientropy_storing, antientropy_look and antientropy_take. */
+ * antientropy_storing, antientropy_look and antientropy_take. The helpers
+ * follow the suggested design, and you may change or replace them. */
 
 #include "dynamo/bytes.h"
 

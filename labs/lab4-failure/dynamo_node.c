@@ -90,7 +90,8 @@ static struct dynamo_node *as_dynamo_node(struct node *state)
 
 /* Returns DYN_ETODO if antientropy_take is not implemented. Without this check,
  * the node would start and then silently never repair a replica. The test
- * request names an invalid range, so no reply is sent. */
+ * request names an invalid range. A protocol that does not use "tree?" may
+ * accept an empty "sync" instead. */
 static int check_antientropy_stub(struct dynamo_node *node, struct env *env)
 {
     const size_t size = node->config.n * sizeof(node_id);
@@ -102,7 +103,9 @@ static int check_antientropy_stub(struct dynamo_node *node, struct env *env)
 
     memset(node->nodes, 0xff, size);
     if (!antientropy_take(node->trees.antientropy, env, node->config.self,
-                          &request))
+                          &request) &&
+        !antientropy_take(node->trees.antientropy, env, node->config.self,
+                          &(struct message){.kind = MESSAGE_SYNC}))
         return log_error(env, "antientropy_take", DYN_ETODO);
     return DYN_OK;
 }
@@ -573,7 +576,8 @@ static void on_message(struct node *state, struct env *env, node_id from,
     } else if (message->kind == MESSAGE_PONG) {
         if (lab4_barrier_on_pong(&node->barrier, from, message->operation))
             poll_barrier(node, env);
-    } else if (message->kind == MESSAGE_ASK_TREE &&
+    } else if ((message->kind == MESSAGE_ASK_TREE ||
+                message->kind == MESSAGE_SYNC) &&
                lab4_trees_are_rebuilding(&node->trees)) {
         /* An incomplete tree would make most keys look different. Reply with a
          * "pong" instead, so that the peer does not suspect this node. */

@@ -1,67 +1,24 @@
 #include "lab4-failure/antientropy_model.h"
 
-#include "harness/base/bytes.h"
-#include "harness/world/owned_message.h"
 #include "harness/world/set_text.h"
 #include "harness/world/trace_log.h"
 
+extern "C" {
+#include "wire/wire.h"
+}
+
 #include <algorithm>
-#include <deque>
 
 namespace judge
 {
-
-Owners OwnersOf(const Setup &setup, const std::string &key)
+namespace
 {
-    Owners owners;
 
-    for (const uint32_t node : ReplicasOf(setup, key))
-        owners.push_back(node + 1);
-    std::sort(owners.begin(), owners.end());
-    return owners;
-}
+// The byte budget of antientropy.h, for one ordered pair of owners.
+constexpr uint64_t kBytesPerRound = 1024, kBytesPerKey = 8192;
+constexpr uint64_t kMinMeasuredRounds = 10;
 
-std::string RangeName(const Owners &owners)
-{
-    std::string name;
-
-    for (const node_id owner : owners)
-        name += BigEndian(owner, 4);
-    return name;
-}
-
-std::string ShowOwners(const Owners &owners)
-{
-    std::string text;
-
-    for (size_t i = 0; i < owners.size(); i++)
-        text += (i == 0                   ? ""
-                 : i + 1 == owners.size() ? " and "
-                                          : ", ") +
-                std::to_string(owners[i]);
-    return text;
-}
-
-std::string PathBytes(const MerkleNode &node)
-{
-    std::string path;
-
-    for (uint32_t i = 0; i < node.depth; i++)
-        path += static_cast<char>(i % 2 == 0 ? node.path[i / 2] >> 4
-                                             : node.path[i / 2] & 15);
-    return path;
-}
-
-MerkleModel TreeOf(const Setup &setup, const Owners &owners,
-                   const std::map<std::string, std::string> &holds)
-{
-    MerkleModel tree;
-
-    for (const auto &[key, set] : holds)
-        if (OwnersOf(setup, key) == owners)
-            tree.Put(key, set);
-    return tree;
-}
+} // namespace
 
 std::string SetNumber(uint64_t number)
 {
@@ -85,384 +42,295 @@ std::string MergedSets(Trial &t, const std::string &a, const std::string &b)
     return SetOf(versions);
 }
 
-// ---- One replica ----
+// ---- Nodes ----
 
-Replica::Replica(Trial &trial, const Setup &cluster, node_id id, Entries stored)
-    : t(&trial), setup(cluster), self(id),
-      node(trial, NodeOf(cluster, id), std::move(stored))
+SyncCluster::SyncCluster(Trial &t, const Setup &setup,
+                         std::vector<node_id> members)
+    : t_(t), setup_(setup),
+      placement_(setup.ring,
+                 members.empty() ? NodeOf(setup, 1).members : members)
 {
-}
+    NodeSetup config = NodeOf(setup, 1);
 
-std::vector<std::string> Replica::KeysOf(const Owners &owners,
-                                         size_t count) const
-{
-    std::vector<std::string> keys;
-
-    for (uint64_t i = 0; keys.size() < count; i++)
-        if (OwnersOf(setup, ManyKey(i)) == owners)
-            keys.push_back(ManyKey(i));
-    return keys;
-}
-
-void Replica::Merge(const std::string &key, const std::string &set)
-{
-    OwnedMessage merge;
-
-    merge.kind = MESSAGE_MERGE;
-    merge.operation = ++asked_;
-    merge.key = key;
-    merge.versions = set;
-    // Log the merge as a single line, to leave space in the timeline for the
-    // steps under test.
-    const size_t sent =
-        node.DeliverMany(self == 1 ? 2 : 1, {merge},
-                         "the test sends the node a \"merge\" for \"" +
-                             TraceBytes(key) + "\": " + SetText(Slice(set)));
-    t->Expect(sent == 1, "the node sends exactly one reply to \"merge\"",
-              std::to_string(sent) + " messages were sent");
-    const auto before = holds.find(key);
-    holds[key] =
-        before == holds.end() ? set : MergedSets(*t, before->second, set);
-}
-
-void Replica::MergeMany(uint64_t first, uint64_t count)
-{
-    std::vector<OwnedMessage> merges(count);
-
-    for (uint64_t i = 0; i < count; i++) {
-        merges[i].kind = MESSAGE_MERGE;
-        merges[i].operation = ++asked_;
-        merges[i].key = ManyKey(first + i);
-        merges[i].versions = holds[merges[i].key] = SetNumber(first + i);
-    }
-    const size_t sent = node.DeliverMany(self == 1 ? 2 : 1, merges,
-                                         "the test sends the node a \"merge\" "
-                                         "for each of " +
-                                             std::to_string(count) + " keys");
-    t->Expect(sent == count,
-              "the node sends exactly one reply to each \"merge\"",
-              std::to_string(sent) + " messages were sent in reply to " +
-                  std::to_string(count));
-}
-
-std::string Replica::Held(const std::string &key)
-{
-    OwnedMessage ask;
-
-    ask.kind = MESSAGE_ASK_VERSIONS;
-    ask.operation = ++asked_;
-    ask.key = key;
-    return node.Ask(self == 1 ? 2 : 1, ask, "the node replies to \"versions?\"")
-        .versions;
-}
-
-SentMessages Replica::AskTree(node_id from, const std::string &range,
-                              const std::string &path, const std::string &hash,
-                              uint64_t *bytes)
-{
-    OwnedMessage ask;
-
-    ask.kind = MESSAGE_ASK_TREE;
-    ask.operation = ++asked_ + (uint64_t{1} << 63);
-    ask.range = range;
-    ask.path = path;
-    ask.hash = hash;
-    if (bytes != nullptr)
-        *bytes += BytesOf(ask).size();
-    return node.Tell(from, ask);
-}
-
-void Replica::ExpectTree(const Owners &owners, const MerkleNode &where,
-                         const Digest &hash, const std::string &tree)
-{
-    const node_id from = owners[0] == self ? owners[1] : owners[0];
-    const std::string range = RangeName(owners), path = PathBytes(where);
-    const SentMessages sent =
-        AskTree(from, range, path, std::string(hash.begin(), hash.end()));
-    const std::string about = "the range of nodes " + ShowOwners(owners) +
-                              ", " + Show(where) + ", requested by node " +
-                              std::to_string(from);
-
-    t->Expect(sent.size() == 1 && sent[0].first == from &&
-                  sent[0].second.kind == MESSAGE_TREE &&
-                  sent[0].second.operation == asked_ + (uint64_t{1} << 63) &&
-                  sent[0].second.range == range && sent[0].second.path == path,
-              "the node immediately replies to \"tree?\" with a \"tree\" "
-              "that has the same operation, range and path: " +
-                  about,
-              DescribeSent(sent));
-    if (sent[0].second.tree != tree)
-        t->Fail(
-            about + ": " +
-                (tree.empty() ? "an empty description, because the hashes match"
-                              : ShowDescription(tree)),
-            sent[0].second.tree.empty() ? "an empty description"
-                                        : ShowDescription(sent[0].second.tree));
-}
-
-void Replica::ExpectNoTree(node_id from, const std::string &range,
-                           const std::string &path, const std::string &why)
-{
-    const SentMessages sent = AskTree(from, range, path, std::string(16, 'h'));
-
-    t->Expect(sent.empty(), "the node does not reply to \"tree?\" " + why,
-              DescribeSent(sent));
-}
-
-void Replica::ExpectTreeOf(const Owners &owners, const MerkleModel &model)
-{
-    Digest other = {};
-    std::deque<MerkleNode> ask = {{}};
-
-    other[15] = 1;
-    while (!ask.empty()) {
-        const MerkleNode where = ask.front();
-
-        ask.pop_front();
-        ExpectTree(owners, where, other, model.Describe(where));
-        if (model.Describe(where)[0] == 'N')
-            for (const MerkleNode &child : ChildrenOf(where))
-                ask.push_back(child);
+    if (!members.empty())
+        config.members = std::move(members);
+    for (const node_id id : config.members) {
+        config.self = id;
+        config.is_peer = nodes_.size() % 2 == 1;
+        nodes_.try_emplace(id, t, config);
     }
 }
 
-SentMessages Replica::AntiEntropyMessages(const SentMessages &sent)
+Owners SyncCluster::OwnersOf(const std::string &key) const
 {
-    SentMessages compared;
+    Owners owners = placement_.Owners(key, setup_.n);
 
-    for (const auto &[to, message] : sent)
-        if (message.kind == MESSAGE_ASK_TREE ||
-            message.kind == MESSAGE_ASK_VERSIONS ||
-            message.kind == MESSAGE_MERGE)
-            compared.push_back({to, message});
-    return compared;
+    std::sort(owners.begin(), owners.end());
+    return owners;
 }
 
-SentMessages Replica::RunRound()
+std::string SyncCluster::Held(node_id node, const std::string &key)
 {
-    return AntiEntropyMessages(node.Wait(setup.sync_ms));
+    for (const auto &[to, reply] :
+         Node(node).Tell(kTestSender, MessageOf(MESSAGE_ASK_VERSIONS, 1, key)))
+        if (to == kTestSender)
+            return reply.versions;
+    return "";
 }
 
-OwnedMessage Replica::ExpectTreeRequest(const SentMessages &sent, node_id to,
-                                        const Owners &owners,
-                                        const MerkleNode &where,
-                                        const Digest &hash,
-                                        const std::string &when)
+void SyncCluster::RestartAll()
 {
-    const std::string rule = when + ", node " + std::to_string(self) +
-                             " sends node " + std::to_string(to) +
-                             " a \"tree?\" for the range of nodes " +
-                             ShowOwners(owners) + ", " + Show(where) +
-                             ", and sends no other request";
-
-    t->Expect(sent.size() == 1 && sent[0].first == to &&
-                  sent[0].second.kind == MESSAGE_ASK_TREE &&
-                  sent[0].second.range == RangeName(owners) &&
-                  sent[0].second.path == PathBytes(where),
-              rule, DescribeSent(sent));
-    t->Expect(sent[0].second.hash == std::string(hash.begin(), hash.end()),
-              "the \"tree?\" carries the result of merkle_hash for " +
-                  Show(where) + " in the sender's tree of that range",
-              "a different hash of " +
-                  std::to_string(sent[0].second.hash.size()) + " bytes");
-    t->Expect(sent[0].second.operation >> 63 != 0,
-              "the operation number has its highest bit set",
-              std::to_string(sent[0].second.operation));
-    return sent[0].second;
+    for (auto &[id, node] : nodes_)
+        node.CrashAndRestart();
 }
 
-void Replica::ExpectNothing(const SentMessages &sent, const std::string &when)
+void SyncCluster::Stop(node_id node)
 {
-    t->Expect(sent.empty(), "no anti-entropy message is sent " + when,
-              DescribeSent(sent));
+    Node(node).Close();
+    nodes_.erase(node);
 }
 
-SentMessages Replica::Answer(node_id from, const OwnedMessage &asked,
-                             const std::string &tree)
+void SyncCluster::Close()
 {
-    OwnedMessage answer;
-
-    answer.kind = MESSAGE_TREE;
-    answer.operation = asked.operation;
-    answer.range = asked.range;
-    answer.path = asked.path;
-    answer.tree = tree;
-    return AntiEntropyMessages(node.Tell(from, answer));
+    for (auto &[id, node] : nodes_)
+        node.Close();
 }
 
-Replica::Traffic Replica::ActAsPeer(node_id peer,
-                                    std::map<std::string, std::string> *theirs,
-                                    SentMessages sent)
-{
-    Trees trees;
+// ---- Writes ----
 
-    return ActAsPeer(peer, theirs, std::move(sent), &trees);
+void SyncCluster::WriteUnchecked(node_id node, const Sets &sets)
+{
+    std::vector<OwnedMessage> merges;
+
+    for (const auto &[key, set] : sets)
+        merges.push_back(MessageOf(MESSAGE_MERGE, 1, key, set));
+    (void)Node(node).DeliverMany(
+        kTestSender, merges,
+        "the test sends this node a \"merge\" for " +
+            (sets.size() == 1
+                 ? "\"" + TraceBytes(merges[0].key) +
+                       "\": " + SetText(Slice(merges[0].versions))
+                 : "each of " + std::to_string(sets.size()) + " keys"));
 }
 
-Replica::Traffic Replica::ActAsPeer(node_id peer,
-                                    std::map<std::string, std::string> *theirs,
-                                    SentMessages sent, Trees *trees)
+void SyncCluster::Require(const std::string &key, const std::string &set)
 {
-    // A generous limit: many times the number of messages needed to request
-    // every key individually.
-    const uint64_t max_messages =
-        1000 + 64 * (theirs->size() + node.Stored().size());
-    Traffic traffic;
-    size_t outstanding = 0;
+    std::string &merged = merged_[key];
 
-    while (!sent.empty()) {
-        t->Expect(traffic.trees + traffic.versions + traffic.merges +
-                          sent.size() <
-                      max_messages,
-                  "the comparison terminates",
-                  "after " + std::to_string(traffic.trees) + " \"tree?\" and " +
-                      std::to_string(traffic.versions) +
-                      " \"versions?\" requests, the node is still sending: " +
-                      DescribeSent(sent));
-        const auto [to, message] = sent.front();
-        OwnedMessage answer;
-        SentMessages more;
+    merged = merged.empty() ? set : MergedSets(t_, merged, set);
+    differing_.insert(key);
+}
 
-        sent.erase(sent.begin());
-        t->Expect(to == peer, "a comparison involves only one peer",
-                  DescribeSent({{to, message}}));
-        traffic.wire += BytesOf(message).size();
-        answer.operation = message.operation;
-        answer.key = message.key;
-        if (message.kind == MESSAGE_ASK_TREE) {
-            Owners owners;
-            MerkleNode where;
+void SyncCluster::Write(node_id node, const Sets &sets)
+{
+    WriteUnchecked(node, sets);
+    for (const auto &[key, set] : sets)
+        Require(key, set);
+}
 
-            for (size_t at = 0; at + 4 <= message.range.size(); at += 4)
-                owners.push_back(static_cast<uint8_t>(message.range[at + 3]));
-            where.depth = static_cast<uint32_t>(message.path.size());
-            for (size_t i = 0; i < message.path.size() && i < 32; i++)
-                where.path[i / 2] |= static_cast<uint8_t>(
-                    (message.path[i] & 15) << (i % 2 == 0 ? 4 : 0));
-            if (trees->count(owners) == 0)
-                (*trees)[owners] = TreeOf(setup, owners, *theirs);
-            const MerkleModel &tree = (*trees)[owners];
-            const Digest hash = tree.Hash(where);
-            answer.kind = MESSAGE_TREE;
-            answer.range = message.range;
-            answer.path = message.path;
-            if (message.hash != std::string(hash.begin(), hash.end()))
-                answer.tree = tree.Describe(where);
-            traffic.trees++;
-            traffic.bytes += message.range.size() + message.path.size() +
-                             message.hash.size() + answer.range.size() +
-                             answer.path.size() + answer.tree.size();
-            traffic.wire += BytesOf(answer).size();
-            more = AntiEntropyMessages(node.Tell(peer, answer));
-        } else if (message.kind == MESSAGE_ASK_VERSIONS) {
-            const auto found = theirs->find(message.key);
+void SyncCluster::Track(node_id node, const std::string &key)
+{
+    client_keys_.insert(key);
+    if (const std::string set = Held(node, key); !set.empty())
+        Require(key, set);
+}
 
-            answer.kind = MESSAGE_VERSIONS;
-            if (found != theirs->end())
-                answer.versions = found->second;
-            traffic.versions++;
-            traffic.keys.insert(message.key);
-            traffic.wire += BytesOf(answer).size();
-            outstanding--;
-            more = AntiEntropyMessages(node.Tell(peer, answer));
-        } else {
-            const auto found = theirs->find(message.key);
+void SyncCluster::Load(uint64_t count)
+{
+    std::map<node_id, Sets> stores;
 
-            (*theirs)[message.key] =
-                found == theirs->end()
-                    ? message.versions
-                    : MergedSets(*t, found->second, message.versions);
-            for (auto &[owners, tree] : *trees)
-                if (owners == OwnersOf(setup, message.key))
-                    tree.Put(message.key, (*theirs)[message.key]);
-            traffic.merges++;
-        }
-        for (const auto &one : more)
-            outstanding += one.second.kind == MESSAGE_ASK_VERSIONS;
-        t->Expect(outstanding <= 2 * MERKLE_LEAF_MAX,
-                  "at most " + std::to_string(2 * MERKLE_LEAF_MAX) +
-                      " \"versions?\" requests are outstanding at a time",
-                  std::to_string(outstanding));
-        sent.insert(sent.end(), more.begin(), more.end());
+    for (; loaded_ < count; loaded_++) {
+        const std::string key = ManyKey(loaded_);
+
+        for (const node_id owner : OwnersOf(key))
+            stores[owner][key] = merged_[key] = SetOf({{70, 1, "a"}});
     }
-    return traffic;
+    for (const auto &[owner, sets] : stores)
+        WriteUnchecked(owner, sets);
 }
 
-Replica::Traffic Replica::ActAsRequester(const Owners &owners,
-                                         const MerkleModel &tree)
+void SyncCluster::Diverge(uint64_t count)
 {
-    const node_id from = owners[0] == self ? owners[1] : owners[0];
-    std::deque<MerkleNode> ask = {{}};
-    Traffic traffic;
+    std::map<node_id, Sets> stores;
 
-    while (!ask.empty()) {
-        const MerkleNode where = ask.front();
-        const Digest hash = tree.Hash(where);
-        const SentMessages sent =
-            AskTree(from, RangeName(owners), PathBytes(where),
-                    std::string(hash.begin(), hash.end()), &traffic.wire);
-        MerkleDifference difference;
+    for (; count > 0; count--, writes_++) {
+        const std::string key = writes_ % 2 == 0 && writes_ < loaded_
+                                    ? ManyKey(writes_)
+                                    : "new-" + std::to_string(writes_);
 
-        ask.pop_front();
-        traffic.trees++;
-        t->Expect(sent.size() == 1 && sent[0].first == from &&
-                      sent[0].second.kind == MESSAGE_TREE,
-                  "the node replies with \"tree\" to a \"tree?\" for " +
-                      Show(where),
-                  DescribeSent(sent));
-        const std::string &bytes = sent[0].second.tree;
-        traffic.wire += BytesOf(sent[0].second).size();
-        if (bytes.empty())
+        stores[OwnersOf(key)[writes_ / 2 % setup_.n]][key] =
+            SetOf({{70, 2, "b"}});
+    }
+    for (const auto &[owner, sets] : stores)
+        if (nodes_.count(owner) > 0)
+            Write(owner, sets);
+}
+
+// ---- The network ----
+
+void SyncCluster::Post(const Packet &packet, uint64_t latency_ms)
+{
+    in_flight_.emplace(now_ms_ + latency_ms, packet);
+}
+
+void SyncCluster::Send(node_id from, const SentMessages &sent)
+{
+    constexpr uint64_t kMaxMessages = 100 * 1000; // stops infinite loops
+
+    for (const auto &[to, message] : sent) {
+        if (to == from) // SingleNode has delivered the message
             continue;
-        t->Expect(tree.Compare(where, bytes, &difference) == DYN_OK,
-                  "the reply is a valid description of " + Show(where),
-                  ShowDescription(bytes));
-        ask.insert(ask.end(), difference.nodes.begin(), difference.nodes.end());
-        traffic.keys.insert(difference.keys.begin(), difference.keys.end());
+        const size_t bytes = BytesOf(message).size();
+
+        for (Traffic *sum : {&total_, &traffic_[message.kind]}) {
+            sum->messages++;
+            sum->bytes += bytes;
+        }
+        if (total_.messages > kMaxMessages)
+            Fail("anti-entropy does not flood the network", TrafficText());
+        if ((message.kind == MESSAGE_ASK_VERSIONS ||
+             message.kind == MESSAGE_MERGE) &&
+            message.operation >> 63 == 0 &&
+            client_keys_.count(message.key) == 0)
+            Fail("anti-entropy sets the highest bit of its operation "
+                 "numbers, so that no reply counts towards a client's "
+                 "quorum",
+                 "node " + std::to_string(from) + " sent " +
+                     DescribeMessage(message));
+        if (faulty_network)
+            faulty_network({from, to, message});
+        else
+            Post({from, to, message});
     }
-    return traffic;
 }
 
-ByteBudget BudgetOf(size_t n, uint64_t count, uint64_t differ, size_t key_size,
-                    size_t set_size)
+void SyncCluster::Run(uint64_t ms)
 {
-    OwnedMessage ask, tree, leaf, ask_key, key;
-    ByteBudget budget;
-    uint64_t subtrees = 1; // number of subtrees at the current depth
+    for (; ms > 0; ms--) {
+        now_ms_++;
+        for (auto &[id, node] : nodes_)
+            Send(id, node.Wait(1));
+        while (!in_flight_.empty() && in_flight_.begin()->first <= now_ms_) {
+            const auto entry = in_flight_.extract(in_flight_.begin());
+            const auto &[from, to, message] = entry.mapped();
 
-    ask.kind = MESSAGE_ASK_TREE;
-    tree.kind = leaf.kind = MESSAGE_TREE;
-    ask_key.kind = MESSAGE_ASK_VERSIONS;
-    key.kind = MESSAGE_MERGE; // a "versions" message has the same fields
-    for (OwnedMessage *message : {&ask, &tree, &leaf, &ask_key, &key}) {
-        message->operation = UINT64_MAX;
-        message->range.resize(4 * n);
-        message->key.resize(key_size);
+            if (nodes_.count(to) > 0)
+                Send(to, Node(to).Tell(from, message));
+        }
     }
-    ask.hash.resize(16);
-    tree.tree.resize(1 + 16 * 16);
-    leaf.tree.resize(3 + MERKLE_LEAF_MAX * (2 + key_size + 16));
-    key.versions.resize(set_size);
-    // At each depth, at most `differ` subtrees differ, and each is requested
-    // once. Positions are uniformly distributed hashes, so at the first depth
-    // with as many subtrees as keys, assume that no subtree has more than
-    // MERKLE_LEAF_MAX keys.
-    for (bool deepest = false; !deepest; subtrees *= 16) {
-        deepest = subtrees >= count;
-        budget.trees += std::min(subtrees, differ) *
-                        (BytesOf(ask).size() + BytesOf(tree).size());
-        ask.path += '\0';
-        tree.path = leaf.path = ask.path;
+}
+
+// ---- Checks ----
+
+std::string SyncCluster::TrafficText() const
+{
+    std::string text;
+
+    for (const auto &[kind, sum] : traffic_)
+        text += (text.empty() ? "" : ", ") + std::to_string(sum.messages) +
+                " \"" + message_label(kind) + "\" (" +
+                std::to_string(sum.bytes) + " bytes)";
+    return "the nodes sent " + (text.empty() ? "no messages" : text);
+}
+
+// Fails the test without a timeline if the run has had too many messages for
+// anyone to read. Analysing such a trace would take minutes.
+void SyncCluster::Fail(const std::string &expected, const std::string &seen)
+{
+    constexpr uint64_t kMaxTracedMessages = 3000;
+
+    if (total_.messages > kMaxTracedMessages)
+        t_.KeepRun("", "", 0, t_.NextMoment());
+    t_.Fail(expected, seen);
+}
+
+void SyncCluster::ExpectOnlyOnOwners(const std::string &key)
+{
+    const Owners owners = OwnersOf(key);
+
+    for (const auto &[id, node] : nodes_)
+        if (std::count(owners.begin(), owners.end(), id) == 0 &&
+            Held(id, key) == merged_[key])
+            Fail("anti-entropy copies a key only to its owners",
+                 "node " + std::to_string(id) + " holds \"" + TraceBytes(key) +
+                     "\", which it does not own");
+}
+
+std::string SyncCluster::FindStaleReplica()
+{
+    for (; !differing_.empty(); differing_.erase(differing_.begin())) {
+        const std::string &key = *differing_.begin();
+
+        for (const node_id owner : OwnersOf(key)) {
+            if (nodes_.count(owner) == 0)
+                continue;
+            if (const std::string set = Held(owner, key); set != merged_[key])
+                return "for \"" + TraceBytes(key) + "\" in " +
+                       Show(NodeOfKey(key, 3)) + ", node " +
+                       std::to_string(owner) + " still holds " +
+                       SetText(Slice(set)) + " instead of " +
+                       SetText(Slice(merged_[key]));
+        }
+        ExpectOnlyOnOwners(key);
     }
-    // Each path ends at a leaf, whose description may be longer than 16 hashes.
-    budget.trees += differ * BytesOf(leaf).size();
-    // Each key needs a request, a reply and a "merge".
-    budget.versions =
-        differ * (BytesOf(ask_key).size() + 2 * BytesOf(key).size());
-    // Identical trees still need one request and one reply.
-    if (differ == 0)
-        budget.trees = BytesOf(ask).size() + BytesOf(tree).size();
-    return budget;
+    return "";
+}
+
+void SyncCluster::ExpectConvergence(
+    const std::string &when, const std::function<void()> &before_each_round)
+{
+    const uint64_t rounds =
+        ConvergenceMs(setup_, differing_.size()) / setup_.sync_ms + 1;
+    std::string stale;
+
+    faulty_network = nullptr;
+    total_ = {};
+    traffic_.clear();
+    for (uint64_t round = 0; round < rounds; round++) {
+        before_each_round();
+        Run(setup_.sync_ms);
+        stale = FindStaleReplica();
+        if (stale.empty())
+            return;
+    }
+    Fail("the owners of each key converge within " + std::to_string(rounds) +
+             " rounds " + when,
+         stale + ". In that time, " + TrafficText());
+}
+
+void SyncCluster::ExpectCheapConvergence(uint64_t min_rounds)
+{
+    const uint64_t differing = differing_.size(), start_ms = now_ms_;
+    const std::string when = "if they differ in " + std::to_string(differing) +
+                             " of " + std::to_string(merged_.size()) + " keys";
+    std::set<Owners> ranges;
+
+    for (uint64_t i = 0; i < 1000; i++)
+        ranges.insert(OwnersOf(ManyKey(i)));
+    const auto elapsed = [&] { return (now_ms_ - start_ms) / setup_.sync_ms; };
+    const auto check = [&] {
+        const uint64_t rounds =
+            std::max({elapsed(), min_rounds, kMinMeasuredRounds});
+        const uint64_t budget = (kBytesPerRound * ranges.size() * rounds +
+                                 kBytesPerKey * differing) *
+                                setup_.n * (setup_.n - 1);
+
+        if (total_.bytes > budget)
+            Fail("the nodes send at most " + std::to_string(budget) +
+                     " bytes in " + std::to_string(rounds) + " rounds " + when,
+                 std::to_string(total_.bytes) + " bytes by round " +
+                     std::to_string(elapsed()) + ": " + TrafficText());
+    };
+
+    ExpectConvergence(when, check);
+    // Comparisons that are still in progress belong to this measurement.
+    for (uint64_t more = 0;
+         more < kMinMeasuredRounds + differing / 5 || elapsed() < min_rounds;
+         more++) {
+        check();
+        Run(setup_.sync_ms);
+    }
+    check();
 }
 
 } // namespace judge

@@ -1,131 +1,109 @@
-// antientropy_model.h: test fixture that runs anti-entropy against a single
-// node and checks the messages that the node sends.
+// antientropy_model.h: a cluster for checking the guarantees of antientropy.h.
+//
+// Unlike World, it lets a test write any set to a single replica. It makes no
+// assumptions about the protocol that the nodes use to converge.
 #pragma once
 
+#include "harness/api/placement_model.h"
 #include "harness/world/single_node.h"
 #include "lab4-failure/merkle_model.h"
 #include "lab4-failure/store_model.h"
 
-extern "C" {
-#include "dynamo/antientropy.h"
-}
-
+#include <functional>
 #include <map>
-#include <optional>
 #include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
 namespace judge
 {
 
+// The sender of the test's own messages. It is never a member.
+constexpr node_id kTestSender = 9;
+
 // The IDs of a range's owners, in ascending order.
 using Owners = std::vector<node_id>;
+// Encoded sets, by key.
+using Sets = std::map<std::string, std::string>;
 
-// OwnersOf returns the owners of a key's range. RangeName returns the name of
-// the range that has the given owners.
-Owners OwnersOf(const Setup &setup, const std::string &key);
-std::string RangeName(const Owners &owners);
-// Formats a list of owners, such as "1, 2 and 5".
-std::string ShowOwners(const Owners &owners);
-// Encodes the path of a subtree for use in a message.
-std::string PathBytes(const MerkleNode &node);
-
-// A single node under test. The test plays the role of all of its peers.
-// `setup` should come from SyncedStoreOf.
-class Replica
+class SyncCluster
 {
   public:
-    Replica(Trial &trial, const Setup &setup, node_id self,
-            Entries stored = {});
-
-    // Returns `count` keys in the range that has these owners.
-    std::vector<std::string> KeysOf(const Owners &owners, size_t count) const;
-    // Sends the node a "merge", as another replica would.
-    void Merge(const std::string &key, const std::string &set);
-    // Sends the node `count` keys, numbered from `first`. Key ManyKey(i) gets
-    // the set SetNumber(i). The node must not hold any of these keys yet.
-    void MergeMany(uint64_t first, uint64_t count);
-    // Returns the set that the node reports in reply to "versions?".
-    std::string Held(const std::string &key);
-
-    // ---- Requests to the node ----
-
-    // Sends the node a "tree?" and returns all messages that it sends in
-    // response. Adds the size of the request to *bytes.
-    SentMessages AskTree(node_id from, const std::string &range,
-                         const std::string &path, const std::string &hash,
-                         uint64_t *bytes = nullptr);
-    // Checks that the node replies to a "tree?" with exactly the description
-    // `tree`, which may be empty.
-    void ExpectTree(const Owners &owners, const MerkleNode &node,
-                    const Digest &hash, const std::string &tree);
-    void ExpectNoTree(node_id from, const std::string &range,
-                      const std::string &path, const std::string &why);
-    // Checks the node's entire tree for a range against `model`.
-    void ExpectTreeOf(const Owners &owners, const MerkleModel &model);
-
-    // ---- Requests from the node ----
-
-    // Advances time by sync_ms and returns the anti-entropy messages that the
-    // node sends.
-    SentMessages RunRound();
-    // Returns the anti-entropy messages among `sent`.
-    static SentMessages AntiEntropyMessages(const SentMessages &sent);
-    // Checks that `sent` is a single "tree?" to node `to`, and returns that
-    // message.
-    OwnedMessage ExpectTreeRequest(const SentMessages &sent, node_id to,
-                                   const Owners &owners, const MerkleNode &node,
-                                   const Digest &hash, const std::string &when);
-    void ExpectNothing(const SentMessages &sent, const std::string &when);
-    // Replies to a "tree?" with the description `tree`.
-    SentMessages Answer(node_id from, const OwnedMessage &asked,
-                        const std::string &tree);
-    // Statistics for one comparison.
-    struct Traffic {
-        uint64_t trees = 0, versions = 0, merges = 0;
-        uint64_t bytes = 0; // size of ranges, paths, hashes and descriptions
-        uint64_t wire = 0;  // encoded size of all messages in both directions
-        std::set<std::string> keys; // the keys that were requested
+    struct Packet {
+        node_id from, to;
+        OwnedMessage message;
     };
-    using Trees = std::map<Owners, MerkleModel>;
-    // Acts as the node's peer, using *holds as the peer's data. Replies to
-    // `sent` and to all later requests until the node stops sending. *trees
-    // caches the peer's trees, which are built on demand and kept up to date.
-    Traffic ActAsPeer(node_id peer, std::map<std::string, std::string> *holds,
-                      SentMessages sent, Trees *trees);
-    Traffic ActAsPeer(node_id peer, std::map<std::string, std::string> *holds,
-                      SentMessages sent);
-    // Acts as a peer that has the given tree for a range. Requests subtrees
-    // from the node until all differing keys are found.
-    Traffic ActAsRequester(const Owners &owners, const MerkleModel &tree);
 
-    Trial *t;
-    Setup setup;
-    node_id self;
-    SingleNode node;
-    // The sets that the test has sent to the node, indexed by key.
-    std::map<std::string, std::string> holds;
+    // If `members` is empty, the node IDs start at 1.
+    SyncCluster(Trial &t, const Setup &setup,
+                std::vector<node_id> members = {});
+
+    SingleNode &Node(node_id id)
+    {
+        return nodes_.at(id);
+    }
+    Owners OwnersOf(const std::string &key) const;
+    // Returns the set that a node reports in reply to "versions?".
+    std::string Held(node_id node, const std::string &key);
+
+    // Gives all owners the same sets for ManyKey(0) to ManyKey(count - 1).
+    void Load(uint64_t count);
+    // Merges sets into one replica. The other owners must receive them by the
+    // end of the next ExpectConvergence.
+    void Write(node_id node, const Sets &sets);
+    // Like Write, but ExpectConvergence ignores these sets.
+    void WriteUnchecked(node_id node, const Sets &sets);
+    // Writes `count` keys, each to one of its owners. Every second key is new,
+    // and the others are updates of loaded keys.
+    void Diverge(uint64_t count);
+    // Makes ExpectConvergence check a key that a client's request has changed.
+    void Track(node_id node, const std::string &key);
+
+    void RestartAll();
+    void Stop(node_id node); // the node stays down
+    // Puts a packet in flight.
+    void Post(const Packet &packet, uint64_t latency_ms = 1);
+    void Run(uint64_t ms);
+
+    // Ends the network's faults, and checks that the running owners converge
+    // within the time budget. `when` describes the situation to the student.
+    void ExpectConvergence(
+        const std::string &when,
+        const std::function<void()> &before_each_round = [] {});
+    // Also checks the byte budget, and runs for at least `min_rounds` rounds.
+    void ExpectCheapConvergence(uint64_t min_rounds = 0);
+    void Close();
+
+    // If set, this function receives every packet that is sent. The packet is
+    // lost unless the function calls Post.
+    std::function<void(const Packet &)> faulty_network;
 
   private:
-    uint64_t asked_ = 0;
-};
+    struct Traffic {
+        uint64_t messages = 0, bytes = 0;
+    };
 
-// Builds the model tree for the keys in `holds` that belong to a range.
-MerkleModel TreeOf(const Setup &setup, const Owners &owners,
-                   const std::map<std::string, std::string> &holds);
+    void Send(node_id from, const SentMessages &sent);
+    void Require(const std::string &key, const std::string &set);
+    // Describes a replica that is still stale, or returns an empty string.
+    std::string FindStaleReplica();
+    void ExpectOnlyOnOwners(const std::string &key);
+    std::string TrafficText() const;
+    [[noreturn]] void Fail(const std::string &expected,
+                           const std::string &seen);
 
-// An upper bound on the encoded bytes that two replicas may exchange. BudgetOf
-// computes it for a range with n owners and `count` keys, of which `differ`
-// keys differ. Keys have at most `key_size` bytes, and sets at most `set_size`
-// bytes.
-struct ByteBudget {
-    uint64_t trees = 0;    // requests and replies for subtrees
-    uint64_t versions = 0; // requests and replies for keys
+    Trial &t_;
+    Setup setup_;
+    Placement placement_;
+    std::map<node_id, SingleNode> nodes_;
+    std::multimap<uint64_t, Packet> in_flight_; // by arrival time
+    uint64_t now_ms_ = 0, loaded_ = 0, writes_ = 0;
+    Sets merged_; // the result of all writes to each key
+    std::set<std::string> differing_, client_keys_;
+    // The traffic since the start of the last ExpectConvergence.
+    Traffic total_;
+    std::map<message_kind, Traffic> traffic_;
 };
-ByteBudget BudgetOf(size_t n, uint64_t count, uint64_t differ, size_t key_size,
-                    size_t set_size);
 
 // Returns a distinct single-version set for each number.
 std::string SetNumber(uint64_t number);

@@ -64,7 +64,14 @@ GRADED_WORLD(NewDisk, CountsUnderANewName, 2, 0,
     }
     JoinAll(&world);
     // Replicas never converge if they have different values for the same dot.
-    world.Quiet(ConvergenceMs(setup));
+    // The gets below report that as a lost write.
+    for (uint64_t ms = 0; ms < ConvergenceMs(setup);
+         ms += RecoveryDetectionMs(setup)) {
+        world.Quiet(RecoveryDetectionMs(setup));
+        if (ReplicasAgree(world, setup, OthersThan(setup, {}), {"x"}).verdict ==
+            Finding::Verdict::Holds)
+            break;
+    }
     for (uint32_t node = 0; node < setup.nodes; node++)
         GetLatestValues(
             t, &world, node, "x", values, setup.give_up_ms,

@@ -50,7 +50,8 @@ void Add(const OwnedMessage &message, Repair *sum)
     const size_t bytes = BytesOf(message).size();
 
     sum->bytes += bytes;
-    if (message.kind == MESSAGE_ASK_TREE || message.kind == MESSAGE_TREE)
+    if (message.kind == MESSAGE_ASK_TREE || message.kind == MESSAGE_TREE ||
+        message.kind == MESSAGE_SYNC)
         sum->trees += bytes;
 }
 
@@ -67,15 +68,14 @@ OwnedMessage MergeOf(const std::string &key, uint64_t edition)
 
 // ---- Complete nodes ----
 
-// Runs one comparison, started by the first node, until no messages remain in
-// flight.
-Repair RunComparison(SingleNode *first, SingleNode *second, uint64_t sync_ms)
+// Runs one round of `starter`, until no messages remain in flight.
+void RunRound(SingleNode *first, SingleNode *second, SingleNode *starter,
+              uint64_t sync_ms, Repair *sum)
 {
     // Each entry is a recipient and a message.
     std::deque<std::pair<node_id, OwnedMessage>> in_flight;
-    Repair sum;
 
-    for (auto &sent : first->Wait(sync_ms))
+    for (auto &sent : starter->Wait(sync_ms))
         in_flight.push_back(sent);
     while (!in_flight.empty()) {
         const auto [to, message] = in_flight.front();
@@ -84,12 +84,18 @@ Repair RunComparison(SingleNode *first, SingleNode *second, uint64_t sync_ms)
         // Probes and replies to "merge" are not part of anti-entropy.
         if (message.kind != MESSAGE_MERGED && message.kind != MESSAGE_PING &&
             message.kind != MESSAGE_PONG)
-            Add(message, &sum);
+            Add(message, sum);
         for (auto &sent :
              to == 1 ? first->Tell(2, message) : second->Tell(1, message))
             in_flight.push_back(sent);
     }
-    return sum;
+}
+
+bool HoldsEdition(SingleNode *node, const std::string &key, uint64_t edition)
+{
+    return node->Ask(kTestSender, MessageOf(MESSAGE_ASK_VERSIONS, 1, key),
+                     "the node replies to \"versions?\"")
+               .versions == SetOfEdition(edition);
 }
 
 } // namespace
@@ -116,18 +122,20 @@ std::vector<Repair> RepairOfNodes(uint64_t keys)
             (void)(ahead ? second.Tell(1, MergeOf(key, edition))
                          : first.Tell(2, MergeOf(key, edition)));
         });
-        Repair repair = RunComparison(&first, &second, setup.sync_ms);
-        // The replicas are now identical, so the next round must not exchange
-        // any keys.
-        const Repair again = RunComparison(&first, &second, setup.sync_ms);
-        if (repair.trees == 0 || again.trees == 0)
-            throw std::runtime_error("no \"tree?\" was sent within " +
-                                     std::to_string(setup.sync_ms) + " ms");
-        if (again.bytes != again.trees)
-            throw std::runtime_error(
-                "after comparing two nodes that differed in " +
-                std::to_string(differ) + " of " + std::to_string(keys) +
-                " keys, some keys still differ");
+        Repair repair;
+        uint64_t rounds = 0;
+        // The nodes take turns, because a protocol may only push or only pull.
+        ForDiffering(keys, differ, [&](const std::string &key, bool ahead) {
+            while (!HoldsEdition(ahead ? &first : &second, key, edition)) {
+                if (rounds / 2 * setup.sync_ms > ConvergenceMs(setup, differ))
+                    throw std::runtime_error(
+                        "after comparing two nodes that differed in " +
+                        std::to_string(differ) + " of " + std::to_string(keys) +
+                        " keys, some keys still differ");
+                RunRound(&first, &second, rounds++ % 2 == 0 ? &first : &second,
+                         setup.sync_ms, &repair);
+            }
+        });
         repair.keys = keys;
         repair.differ = differ;
         repair.naive = Naive(keys, repair);
@@ -165,15 +173,6 @@ struct Tree {
     }
 };
 
-MerkleNode NodeOf(const merkle_node &node)
-{
-    MerkleNode same;
-
-    same.depth = node.depth;
-    std::copy(node.path.byte, node.path.byte + 16, same.path.begin());
-    return same;
-}
-
 // Computes the traffic that two nodes with these trees would exchange. `ahead`
 // contains the keys for which the second tree has the newer version.
 Repair RunComparison(const Tree &first, const Tree &second,
@@ -202,8 +201,8 @@ Repair RunComparison(const Tree &first, const Tree &second,
         ask.kind = MESSAGE_ASK_TREE;
         answer.kind = MESSAGE_TREE;
         ask.operation = answer.operation = ++operation;
-        ask.range = answer.range = RangeName({1, 2});
-        ask.path = answer.path = PathBytes(NodeOf(node));
+        ask.range = answer.range = BigEndian(1, 4) + BigEndian(2, 4);
+        ask.path = answer.path = std::string(node.depth, 0); // only sizes count
         ask.hash = std::string(ours.byte, ours.byte + 16);
         if (!std::equal(ours.byte, ours.byte + 16, theirs.byte)) {
             answer.tree = std::string(buffer, buffer + length);

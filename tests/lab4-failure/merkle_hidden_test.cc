@@ -45,8 +45,8 @@ GRADED_TEST(MerkleKeys, MayHaveAnyBytes,
 }
 
 GRADED_PROPERTY(MerkleCompare, BelievesNothing, 150,
-                "merkle_compare rejects an invalid description with "
-                "DYN_ECORRUPT, and compares any valid description as "
+                "merkle_compare rejects an invalid description, "
+                "and compares any valid description as "
                 "merkle.h specifies.")
 {
     const uint64_t sizes[] = {0, 2, 16, 17, 40};

@@ -246,6 +246,12 @@ int MerkleModel::Compare(const MerkleNode &node, const std::string &description,
 
 // ---- The student's tree and the model together ----
 
+void ExpectMerkleError(Trial &t, int code, const std::string &call)
+{
+    t.Expect(code < 0 && code != DYN_ETODO, call + " returns an error",
+             CodeName(code));
+}
+
 void MerkleTwin::Put(const std::string &key, const std::string &stored)
 {
     model.Put(key, stored);
@@ -268,7 +274,10 @@ void MerkleTwin::PutMany(uint64_t first, uint64_t count, uint64_t edition)
 
 void MerkleTwin::Remove(const std::string &key)
 {
-    t->ExpectCode(model.Remove(key), tree.Remove(key), "merkle_remove");
+    const int expected = model.Remove(key), code = tree.Remove(key);
+
+    if (code != DYN_OK)
+        t->ExpectCode(expected, code, "merkle_remove");
 }
 
 void MerkleTwin::ExpectHash(const MerkleNode &node, const std::string &what)
@@ -331,10 +340,17 @@ MerkleDifference MerkleTwin::ExpectDifference(const MerkleNode &node,
                                               const std::string &description)
 {
     MerkleDifference right, seen;
+    const int code = tree.Compare(node, description, &seen);
+    const auto same = [](const auto &a, const auto &b) {
+        return std::is_permutation(a.begin(), a.end(), b.begin(), b.end());
+    };
 
-    t->ExpectCode(model.Compare(node, description, &right),
-                  tree.Compare(node, description, &seen), "merkle_compare");
-    t->Expect(seen.keys == right.keys && seen.nodes == right.nodes,
+    if (model.Compare(node, description, &right) == DYN_OK)
+        t->ExpectCode(DYN_OK, code, "merkle_compare");
+    else
+        ExpectMerkleError(*t, code,
+                          "merkle_compare with an invalid description");
+    t->Expect(same(seen.keys, right.keys) && same(seen.nodes, right.nodes),
               "the differences in " + Show(node) + ": " + Show(right),
               Show(seen));
     return right;

@@ -60,6 +60,9 @@ std::vector<std::string> KeysWithCommonPrefix(size_t count, uint32_t depth);
 std::string ManyKey(uint64_t number);
 std::string ManyStored(uint64_t number, uint64_t edition);
 
+// Checks that a call has failed. Any error code is accepted.
+void ExpectMerkleError(Trial &t, int code, const std::string &call);
+
 // Applies each call to both the student's tree and the model.
 struct MerkleTwin {
     explicit MerkleTwin(Trial &trial) : t(&trial), tree(trial)

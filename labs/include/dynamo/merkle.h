@@ -3,16 +3,8 @@
  * keys (section 4.7). You implement these functions in merkle.c (lab 4,
  * part D).
  *
- * These functions work on in-memory data only.
- *
- * Ownership: the caller must close every tree that it opens. Pointer arguments
- * are borrowed only for the duration of the call. Keys are copied.
- *
- * Errors: see err.h. NULL pointers are checked first and rejected with
- * DYN_EINVAL, or with 0 if the function returns a count. There are two
- * exceptions: merkle_close accepts NULL, and a byte array, including the data
- * of a slice, may be NULL if its length or capacity is 0. Any function that
- * returns an error code may return DYN_ENOMEM. */
+ * Pointer arguments are borrowed only for the duration of the call. Keys are
+ * copied. */
 #ifndef DYNAMO_MERKLE_H
 #define DYNAMO_MERKLE_H
 
@@ -36,13 +28,10 @@ int merkle_open(struct merkle **tree);
 /* Frees the tree. NULL is allowed. */
 void merkle_close(struct merkle *tree);
 
-/* Records the value currently stored under a key, replacing any earlier value.
- * DYN_EINVAL: the size of the key is out of range. */
+/* Records the value stored under a key, replacing any earlier value. */
 int merkle_put(struct merkle *tree, struct slice key, struct slice stored);
 
-/* Removes a key from the tree.
- * DYN_ENOENT: the key is not in the tree. This error is also returned if the
- * key's size is out of range. */
+/* Removes a key. If the key is absent, returns DYN_ENOENT or DYN_OK. */
 int merkle_remove(struct merkle *tree, struct slice key);
 
 /* Returns the number of keys in the tree. */
@@ -78,9 +67,7 @@ struct merkle_node {
  * Cost: one merkle_put or merkle_remove, plus the merkle_hash of the whole tree
  * that follows it, may call md5 (hash.h) at most MERKLE_MD5_MAX times in total,
  * regardless of the number of keys. This limit applies if the hash of the whole
- * tree was requested just before the update.
- * DYN_EINVAL: the depth is out of range, or the rest of the path is not
- * zero. */
+ * tree was requested just before the update. */
 int merkle_hash(struct merkle *tree, const struct merkle_node *node,
                 struct digest *hash);
 
@@ -98,10 +85,7 @@ int merkle_hash(struct merkle *tree, const struct merkle_node *node,
  *           the key itself, and the MD5 of its stored value (16).
  *     'N'   For more keys: the hashes of the 16 subtrees that are one hex
  *           digit deeper.
- * Numbers are big-endian. Sets *length to the length of the description in
- * bytes, even on DYN_ERANGE.
- * DYN_EINVAL: as for merkle_hash.
- * DYN_ERANGE: the length exceeds `capacity`; nothing is written to bytes[]. */
+ * Numbers are big-endian. Sets *length to the length of the description. */
 int merkle_describe(struct merkle *tree, const struct merkle_node *node,
                     uint8_t *bytes, size_t capacity, size_t *length);
 
@@ -110,12 +94,10 @@ enum { MERKLE_DESCRIPTION_MAX = 3 + MERKLE_LEAF_MAX * (2 + 256 + 16) };
 
 /* The differences between two trees within one subtree. */
 struct merkle_difference {
-    /* The subtrees to request next, in ascending order of path. */
-    struct merkle_node nodes[16];
+    struct merkle_node nodes[16]; /* in any order */
     size_t node_count;
-    /* The keys that differ, in ascending order of position. They point into the
-     * description and into the tree, and are valid until the tree is
-     * modified. */
+    /* The keys are in any order. They point into the description or the tree,
+     * and are valid until the tree is modified. */
     struct slice keys[2 * MERKLE_LEAF_MAX];
     size_t key_count;
 };
@@ -125,21 +107,23 @@ struct merkle_difference {
  *
  * If neither side has more than MERKLE_LEAF_MAX keys, `keys` receives the keys
  * that exist on only one side or have different values on the two sides, and
- * `nodes` is empty. Each key is listed once and may point into either the tree
- * or the description. Otherwise, `nodes` receives the subtrees one hex digit
- * deeper whose hashes differ, and `keys` is empty.
- *
- * The description comes from the network and must be treated as untrusted.
- * DYN_EINVAL: as for merkle_hash.
- * DYN_ECORRUPT: the input is not a valid description of this subtree, for any
- * of these reasons:
- * - it is too short or too long, or starts with an unknown tag;
- * - it has more than MERKLE_LEAF_MAX keys;
- * - a key's size is out of range, or its position is outside the subtree;
- * - the positions are not in strictly ascending order;
- * - it is an 'N' at depth MERKLE_DEPTH_MAX. */
+ * `nodes` is empty. Otherwise, `nodes` receives the subtrees one hex digit
+ * deeper whose hashes differ, and `keys` is empty. Nothing is listed twice. */
 int merkle_compare(struct merkle *tree, const struct merkle_node *node,
                    const uint8_t *bytes, size_t length,
                    struct merkle_difference *difference);
+
+/* Robustness (full track only)
+ *
+ * These calls return an error and change nothing:
+ * - A call with a NULL pointer, other than an empty byte array, returns
+ *   DYN_EINVAL. merkle_count returns 0.
+ * - A call that runs out of memory returns DYN_ENOMEM.
+ * - merkle_describe returns DYN_ERANGE if `capacity` is too small, but still
+ *   sets *length.
+ * - merkle_put rejects a key of an invalid size, and all functions reject an
+ *   invalid merkle_node.
+ * - merkle_compare rejects bytes that merkle_describe could not have written
+ *   for this subtree. */
 
 #endif

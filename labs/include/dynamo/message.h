@@ -44,6 +44,7 @@ struct message {
     node_id owner;
     struct slice range, path, hash, tree, view;
     uint64_t disk;
+    struct slice payload; /* at most STORE_VALUE_MAX bytes */
 };
 
 /* The kinds of request. Clients send gets and puts. From lab 4 on,
