@@ -18,7 +18,7 @@ namespace judge
 struct Repair {
     uint64_t keys = 0, differ = 0;
     uint64_t bytes = 0; // encoded size of all messages
-    // the part of `bytes` used by "tree?" and "tree" messages
+    // the part of `bytes` used by "tree?", "tree" and "sync" messages
     uint64_t trees = 0;
     uint64_t naive = 0; // the cost of sending every key and hash instead
     bool whole = true;  // true for complete nodes, false for merkle.h alone

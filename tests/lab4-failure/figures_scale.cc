@@ -60,6 +60,7 @@ std::vector<std::string> KeysOf(const Setup &setup, uint32_t owner,
 struct TrafficMonitor {
     std::set<std::string> missing; // keys that the node has not received
     uint64_t bytes = 0, own_bytes = 0;
+    bool opaque = false; // the node has been sent a "sync"
 
     void Sent(uint32_t from, uint32_t to, std::string_view bytes_sent)
     {
@@ -72,16 +73,31 @@ struct TrafficMonitor {
             from == kFailedNode || to == kFailedNode ? bytes_sent.size() : 0;
         if (to == kFailedNode && message.versions.size > 0)
             missing.erase(std::string(View(message.key)));
+        opaque = opaque || (to == kFailedNode && message.kind == MESSAGE_SYNC);
+    }
+
+    // Only the node's store shows which keys a "sync" has carried.
+    void ReadStore(const World &world, const Setup &setup)
+    {
+        const std::vector<std::string> keys(missing.begin(), missing.end());
+        NodeSetup node = NodeOf(setup, kFailedNode + 1);
+
+        node.disk = world.DiskOf(kFailedNode);
+        const auto sets = StoredSetsOf(node, world.Stored(kFailedNode), keys);
+        for (size_t i = 0; i < keys.size(); i++)
+            if (!sets[i].empty())
+                missing.erase(keys[i]);
     }
 };
 
 // Calls `restart` and runs the simulation until the node has received all of
 // `keys`.
-Recovery Await(World *world, TrafficMonitor *monitor, uint32_t nodes,
+Recovery Await(World *world, TrafficMonitor *monitor, const Setup &setup,
                const std::vector<std::string> &keys,
                const std::function<void()> &restart)
 {
     constexpr uint64_t kPollMs = 5;
+    const uint32_t nodes = setup.nodes;
     Recovery recovery;
 
     *monitor = TrafficMonitor();
@@ -97,7 +113,10 @@ Recovery Await(World *world, TrafficMonitor *monitor, uint32_t nodes,
                 std::to_string(keys.size()) +
                 " keys had not reached their owner after " +
                 std::to_string(kTimeoutMs / 1000) + " seconds");
+        const uint64_t writes = world->Writes();
         world->Quiet(kPollMs);
+        if (monitor->opaque && world->Writes() != writes)
+            monitor->ReadStore(*world, setup);
         recovery.ms += kPollMs;
     }
     recovery.bytes = monitor->bytes;
@@ -154,10 +173,10 @@ Scale ScaleOf(uint32_t nodes, uint64_t seed)
     world.Crash(kFailedNode);
     world.Quiet(kDownMs);
     PutAll(&world, setup, &trial, missed);
-    scale.hints = Await(&world, &monitor, nodes, missed,
+    scale.hints = Await(&world, &monitor, setup, missed,
                         [&] { world.Restart(kFailedNode); });
     world.Quiet(10 * kSyncMs);
-    scale.trees = Await(&world, &monitor, nodes, keys,
+    scale.trees = Await(&world, &monitor, setup, keys,
                         [&] { world.RestartEmpty(kFailedNode); });
     world.Close();
     rusage used = {};

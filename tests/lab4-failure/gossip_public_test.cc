@@ -192,17 +192,13 @@ GRADED_WORLD(Gossip, MergesWhatItHears, 1, 0,
 // node keeps restarting its anti-entropy comparisons and never finishes one.
 void ExpectComparisonCompletes(Trial &t)
 {
-    Replica replica(t, GossipStoreOf(3, 3), 2);
-    std::map<std::string, std::string> theirs = {{"b", SetNumber(2)}};
+    SyncCluster cluster(t, GossipStoreOf(3, 3));
 
-    replica.Merge("a", SetNumber(1));
-    (void)replica.ActAsPeer(1, &theirs, replica.RunRound());
-    t.Expect(replica.Held("b") == theirs["b"],
-             "if the view does not change during an anti-entropy comparison, "
-             "the node fetches the peer's versions of \"b\" (does "
-             "gossip_take set *changed to false when the view is unchanged?)",
-             "the node does not hold the peer's versions of \"b\"");
-    replica.node.Close();
+    cluster.Write(2, {{"a", SetNumber(1)}});
+    cluster.ExpectConvergence("while the view does not change (does "
+                              "gossip_take set *changed to false in that "
+                              "case?)");
+    cluster.Close();
 }
 
 // Counts the messages in which the node hands off one of `keys` to a node with

@@ -116,59 +116,34 @@ GRADED_WORLD(Hint, IsAcknowledgedOnlyIfStored, 0, 0,
 // If a tree records a set that the node does not hold, comparisons overlook
 // versions that the node is missing.
 GRADED_WORLD(Tree, IgnoresRejectedSets, 0, 0,
-             "A set that is too large or cannot be decoded changes neither "
-             "the store nor the tree, however it reaches the node. A set of "
-             "exactly STORE_VALUE_MAX bytes changes both.")
+             "A set that is too large or cannot be decoded does not keep the "
+             "replicas from converging. A set of exactly STORE_VALUE_MAX "
+             "bytes is stored.")
 {
-    const Setup setup = SyncedStoreOf(3, 3, 1, 1);
-    const Owners range = {1, 2, 3};
-    const std::string small = SetOf({kSmallVersion});
-    std::vector<DottedValue> padding =
-        Padding({kSmallVersion}, STORE_VALUE_MAX + 1);
-    const std::string excess = SetOf(padding);
-    Replica replica(t, setup, 2);
-    SingleNode &node = replica.node;
-    MerkleModel ours, theirs;
-    const auto expect_unchanged = [&] {
-        replica.ExpectTreeOf(range, ours);
-        ExpectSet(t, replica.Held("x"), small, "the node's set");
-    };
+    const DottedValue missed = {71, 1, "b"};
+    std::vector<DottedValue> excess =
+        Padding({kSmallVersion, missed}, STORE_VALUE_MAX + 1);
+    SyncCluster cluster(t, SyncedStoreOf(2, 2, 1, 1));
 
-    replica.Merge("x", small);
-    ours.Put("x", small);
-    for (const char *key : {"x", "y"})
-        ExpectRejected(t, &node,
-                       MessageOf(MESSAGE_MERGE, 1, key, TruncatedSet()),
+    // Merging `excess` would give both replicas the same set.
+    excess.insert(excess.begin(), missed);
+    cluster.Write(1, {{"x", SetOf({kSmallVersion, missed})}});
+    cluster.Write(2, {{"x", SetOf({kSmallVersion})}});
+    for (const node_id id : {1, 2}) {
+        ExpectRejected(t, &cluster.Node(id),
+                       MessageOf(MESSAGE_MERGE, 1, "x", TruncatedSet()),
                        kTruncated);
-    expect_unchanged();
-    ExpectRejected(t, &node, MessageOf(MESSAGE_MERGE, 1, "x", excess),
-                   kTooLarge);
-    expect_unchanged();
-
-    // Anti-entropy merges the peer's reply with coordinator_merge.
-    theirs.Put("x", SetNumber(1));
-    const OwnedMessage request = replica.ExpectTreeRequest(
-        replica.RunRound(), 1, range, {}, ours.Hash({}), "after sync_ms");
-    for (const auto &[peer, ask] :
-         replica.Answer(1, request, theirs.Describe({})))
-        for (const auto &[to, sent] : node.Tell(
-                 peer, MessageOf(MESSAGE_VERSIONS, ask.operation, "x", excess)))
-            if (sent.kind == MESSAGE_MERGE)
-                ExpectSet(t, sent.versions, small, "the set in the \"merge\"");
-    expect_unchanged();
-
-    padding.back().value.pop_back();
-    (void)node.Ask(3, MessageOf(MESSAGE_MERGE, 1, "x", SetOf(padding)),
-                   "the node replies to a \"merge\" whose result has exactly "
-                   "STORE_VALUE_MAX bytes");
-    padding.insert(padding.begin(), kSmallVersion);
-    ours.Put("x", SetOf(padding));
-    replica.ExpectTreeOf(range, ours);
-    (void)node.Put("x", "");
-    t.ExpectCode(DYN_ERANGE, node.Replied().value_or(DYN_EUNAVAILABLE),
-                 "a put whose result is too large");
-    replica.ExpectTreeOf(range, ours);
-    node.Close();
+        ExpectRejected(t, &cluster.Node(id),
+                       MessageOf(MESSAGE_MERGE, 1, "x", SetOf(excess)),
+                       kTooLarge);
+    }
+    cluster.ExpectConvergence("after both have rejected the same sets");
+    excess.back().value.pop_back();
+    (void)cluster.Node(1).Ask(
+        2, MessageOf(MESSAGE_MERGE, 1, "x", SetOf(excess)),
+        "the node replies to a \"merge\" whose result has exactly "
+        "STORE_VALUE_MAX bytes");
+    cluster.Close();
 }
 
 } // namespace

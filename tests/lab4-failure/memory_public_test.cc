@@ -7,6 +7,7 @@
 #include "lab4-failure/gossip_model.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace judge
 {
@@ -252,49 +253,56 @@ GRADED_TEST(MerkleMemory, SurvivesAFailedSplit,
 
 // ---- Part E ----
 
-// Checks that the node's tree for the range of nodes 1 to 3 describes the sets
-// that the node holds for `keys`.
-void ExpectTreeMatchesStore(Trial &t, StudentProgram *node,
-                            const std::vector<std::string> &keys)
+// Runs anti-entropy between node 2 and a node 1 that starts with `set` for the
+// key "a", and checks that the two converge.
+void ExpectConvergesWithPeer(Trial &t, const Setup &setup, StudentProgram *node,
+                             const std::string &set)
 {
-    const auto ask = [&](const OwnedMessage &request) {
-        const SentMessages sent = node->Deliver(3, request).sent;
-
-        t.Expect(sent.size() == 1,
-                 "once memory is available again, the node replies to " +
-                     DescribeMessage(request),
-                 DescribeSent(sent));
-        return sent[0].second;
+    constexpr int kMaxRoundTrips = 20;
+    const OwnedMessage query = MessageOf(MESSAGE_ASK_VERSIONS, 1, "a");
+    const auto held = [](const SentMessages &sent) {
+        return sent.empty() ? "no reply"
+                            : SetText(Slice(sent[0].second.versions));
     };
-    OwnedMessage request = MessageOf(MESSAGE_ASK_TREE, uint64_t{1} << 63);
-    MerkleModel tree;
+    SingleNode peer(t, NodeOf(setup, 1));
+    std::string ours, theirs;
 
-    for (const std::string &key : keys)
-        if (const std::string set =
-                ask(MessageOf(MESSAGE_ASK_VERSIONS, 1, key)).versions;
-            !set.empty())
-            tree.Put(key, set);
-    request.range = RangeName({1, 2, 3});
-    const std::string seen = ask(request).tree;
-    t.Expect(seen == tree.Describe({}),
-             "the tree describes the sets that the node holds: " +
-                 ShowDescription(tree.Describe({})),
-             ShowDescription(seen));
+    if (!set.empty())
+        (void)peer.Tell(kTestSender, MessageOf(MESSAGE_MERGE, 1, "a", set));
+    for (uint64_t ms = 0; ms < ConvergenceMs(setup); ms += setup.sync_ms) {
+        SentMessages to_peer = node->AwaitReply().sent,
+                     to_node = peer.Wait(setup.sync_ms);
+
+        for (int trip = 0; trip < kMaxRoundTrips; trip++) {
+            for (const auto &[to, message] : std::exchange(to_peer, {}))
+                for (const auto &reply : peer.Tell(2, message))
+                    to_node.push_back(reply);
+            for (const auto &[to, message] : std::exchange(to_node, {}))
+                for (const auto &reply : node->Deliver(1, message).sent)
+                    to_peer.push_back(reply);
+        }
+        ours = held(node->Deliver(kTestSender, query).sent);
+        theirs = held(peer.Tell(kTestSender, query));
+        if (ours == theirs)
+            return peer.Close();
+    }
+    t.Fail("two replicas converge after an allocation has failed on node 2",
+           "node 1 holds " + theirs + ", but node 2 holds " + ours);
 }
 
 // If a tree differs from the store, comparisons overlook the missing versions.
 GRADED_TEST(TreeMemory, MatchesTheStore,
-            "If an allocation fails while a node opens, stores a set or "
-            "compares trees, its trees still describe exactly the sets that "
-            "it holds.")
+            "Replicas still converge if an allocation fails while a node "
+            "opens, stores a set or compares trees.")
 {
-    Setup setup = SyncedStoreOf(3, 3, 1, 1);
+    Setup setup = SyncedStoreOf(2, 2, 1, 1);
 
     setup.give_up_ms = setup.sync_ms; // AwaitReply then runs a single round
     StudentProgram node(t, NodeOf(setup, 2));
-    OwnedMessage request;
-    MerkleModel theirs;
-    const auto check = [&] { ExpectTreeMatchesStore(t, &node, {"a", "b"}); };
+    std::string peer_set;
+    const auto check = [&] {
+        ExpectConvergesWithPeer(t, setup, &node, peer_set);
+    };
     // If `storing` fails, the node must not acknowledge the write.
     const auto expect_stored = [&](bool acknowledged,
                                    const std::string &value) {
@@ -326,6 +334,8 @@ GRADED_TEST(TreeMemory, MatchesTheStore,
                 node.Reopen(original);
             });
         (void)node.Deliver(1, merge);
+        peer_set = number == 1 ? merge.versions
+                               : MergedSets(t, peer_set, merge.versions);
     }
     const Entries before_put = node.Stored();
     std::optional<int> put_code;
@@ -337,6 +347,7 @@ GRADED_TEST(TreeMemory, MatchesTheStore,
             node.Reopen(before_put);
         });
     node.Close();
+    peer_set.clear();
     int code = DYN_OK;
     FailEachAllocation(
         t, [&] { code = node.Open(); },
@@ -349,32 +360,8 @@ GRADED_TEST(TreeMemory, MatchesTheStore,
         });
     t.ExpectCode(DYN_OK, node.Open(), "open");
     const Entries original = node.Stored();
-    const auto start = [&] {
-        node.Reopen(original);
-        const SentMessages sent =
-            Replica::AntiEntropyMessages(node.AwaitReply().sent);
-
-        t.Expect(!sent.empty(), "a comparison starts after sync_ms",
-                 "the node sent no request");
-        request = sent[0].second;
-    };
-
-    theirs.Put("b", SetNumber(7));
-    start();
-    FailEachAllocation(
-        t,
-        [&] {
-            request.kind = MESSAGE_TREE;
-            request.tree = theirs.Describe({});
-            for (const auto &[to, ask] : node.Deliver(1, request).sent)
-                (void)node.Deliver(1, MessageOf(MESSAGE_VERSIONS, ask.operation,
-                                                ask.key, SetNumber(7)));
-        },
-        [&] {
-            (void)node.AwaitReply();
-            check();
-            start();
-        });
+    peer_set = SetNumber(7);
+    FailEachAllocation(t, check, [&] { node.Reopen(original); });
     node.Close();
 }
 

@@ -94,12 +94,13 @@ void VaryQuorums(Trial &t, Setup *setup)
     setup->w = static_cast<uint32_t>(t.Between(1, setup->n));
 }
 
-uint64_t ConvergenceMs(const Setup &setup)
+uint64_t ConvergenceMs(const Setup &setup, uint64_t keys)
 {
-    // Three replicas converge once each has been compared with every other
-    // replica twice, so allow enough rounds for that. Also allow time for the
-    // failure detectors to notice the nodes that have recovered.
-    return (3 * setup.nodes + 4) * setup.sync_ms + RecoveryDetectionMs(setup);
+    // The time budget of antientropy.h. A round trip takes 2 ms.
+    constexpr uint64_t kRoundsPerNode = 40, kMsPerKey = 10 * 2;
+
+    return kRoundsPerNode * setup.nodes * setup.sync_ms + kMsPerKey * keys +
+           RecoveryDetectionMs(setup);
 }
 
 uint64_t RecoveryDetectionMs(const Setup &setup)
@@ -111,7 +112,9 @@ uint64_t RecoveryDetectionMs(const Setup &setup)
 void ExpectReplicasAgree(World *world, const Setup &setup,
                          const std::vector<std::string> &keys)
 {
-    ExpectWithin(world, ConvergenceMs(setup), 5 * setup.sync_ms, [&] {
+    const uint64_t ms = ConvergenceMs(setup, keys.size());
+
+    ExpectWithin(world, ms, 5 * setup.sync_ms, [&] {
         return ReplicasAgree(*world, setup, OthersThan(setup, {}), keys);
     });
 }

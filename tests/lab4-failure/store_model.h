@@ -40,8 +40,8 @@ Setup RepairedStoreOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w);
 // most five.
 void VaryQuorums(Trial &t, Setup *setup);
 // Returns the time allowed for all replicas to converge once the faults have
-// ended.
-uint64_t ConvergenceMs(const Setup &setup);
+// ended, if `keys` keys differ.
+uint64_t ConvergenceMs(const Setup &setup, uint64_t keys = 1);
 // Checks that all owners of each key hold the same non-empty encoded set.
 // `members` lists the indexes of the cluster's members. If the membership can
 // change (gossip_ms > 0), also checks that only a key's owners hold the key.

@@ -37,6 +37,7 @@ bool HasVersion(const std::string &label)
         Has_path = 0,
         Has_hash = 0,
         Has_tree = 0,
+        Has_payload = 0,
         Has_view = 0
     };
 #define HAS(name) | Has_##name

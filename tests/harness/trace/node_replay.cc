@@ -59,7 +59,7 @@ std::string Lab4Functions(const Trace &trace, const TraceLinks &links,
     const std::string &label = *trace.events[send].label;
     if (label == "view" || label == "view?")
         return "gossip_take";
-    if (label == "tree" || label == "tree?")
+    if (label == "tree" || label == "tree?" || label == "sync")
         return "antientropy_take";
     if (label == "hint")
         return "handoff_take";

@@ -146,6 +146,10 @@ void LogMessage(TraceLog::Line *line, slice bytes)
                                                     m.tree, "description"));
         return;
     }
+    if (m.kind == MESSAGE_SYNC) {
+        line->Text("payload", View(m.payload));
+        return;
+    }
     if (m.kind == MESSAGE_ASK_VIEW || m.kind == MESSAGE_VIEW) {
         if (m.kind == MESSAGE_VIEW)
             line->Whole("view", DecodedOrSize(ViewText(View(m.view), 2), m.view,

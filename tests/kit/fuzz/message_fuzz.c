@@ -46,7 +46,7 @@ static void try_message(struct slice bytes)
           first.kind == MESSAGE_PONG || first.kind == MESSAGE_ASK_TREE ||
           first.kind == MESSAGE_TREE || first.kind == MESSAGE_ASK_VIEW ||
           first.kind == MESSAGE_VIEW || first.kind == MESSAGE_ASK_STATUS ||
-          first.kind == MESSAGE_STATUS);
+          first.kind == MESSAGE_STATUS || first.kind == MESSAGE_SYNC);
     check(first.key.size <= KEY_SIZE_MAX);
     size = message_encode(&first, NULL, 0);
     buffer = allocate(size);
@@ -64,6 +64,7 @@ static void try_message(struct slice bytes)
           same_bytes(first.path, second.path) &&
           same_bytes(first.hash, second.hash) &&
           same_bytes(first.tree, second.tree) &&
+          same_bytes(first.payload, second.payload) &&
           same_bytes(first.view, second.view));
     free(buffer);
 }

@@ -59,6 +59,7 @@ static void write_messages(struct seeds *seeds)
                               .hash = value,
                               .tree = value,
                               .view = value,
+                              .payload = value,
                               .disk = 300};
     struct request request = {.key = key,
                               .value = value,

@@ -224,6 +224,8 @@ message Example(message_kind kind)
         result.disk = 300;
     if (has.count("view"))
         result.view = Slice(key);
+    if (has.count("payload"))
+        result.payload = Slice(value);
     return result;
 }
 
@@ -245,6 +247,7 @@ void ExpectSame(const message &a, const message &b)
     EXPECT_EQ(Text(a.tree), Text(b.tree));
     EXPECT_EQ(a.disk, b.disk);
     EXPECT_EQ(Text(a.view), Text(b.view));
+    EXPECT_EQ(Text(a.payload), Text(b.payload));
 }
 
 // ---- Messages ----

@@ -28,9 +28,9 @@ FOLDERS = sorted(path for path in HERE.glob("lab*-*") if path.is_dir())
 EDITS = sorted(HERE.glob("lab*-*.toml"))
 WITH_NODES = ("lab2", "lab3")
 # To save time, `make test` runs only the first alternative of each lab and skips lab
-# 4's hidden suite.
+# 4's hidden suite. It also runs lab4-opaque, the only one that sends "sync" messages.
 FIRST = {lab_of(folder.name).id: folder for folder in reversed(FOLDERS)}.values()
-CHOSEN = FOLDERS if THOROUGH else list(FIRST)
+CHOSEN = FOLDERS if THOROUGH else [*FIRST, HERE / "lab4-opaque"]
 CASES = [
     pytest.param(lab_of(folder.name), folder, suite, id=f"{folder.name}-{suite}")
     for folder in CHOSEN

@@ -5,9 +5,7 @@ namespace judge
 
 std::vector<MonitorKind> RepairMonitors()
 {
-    return {{"hints", CreateHintMonitor},
-            {"comparisons", CreateComparisonMonitor},
-            {"views", CreateViewMonitor}};
+    return {{"hints", CreateHintMonitor}, {"views", CreateViewMonitor}};
 }
 
 } // namespace judge

@@ -1,4 +1,4 @@
-// repair_monitors.h: the monitors for handoff.h, antientropy.h and gossip.h.
+// repair_monitors.h: the monitors for handoff.h and gossip.h.
 //
 // These headers specify how hints and views are stored, so their monitors read
 // those entries of a node's store directly.
@@ -13,8 +13,6 @@ std::vector<MonitorKind> RepairMonitors();
 
 // Checks that a hint loses no versions until its owner has acknowledged them.
 std::unique_ptr<Monitor> CreateHintMonitor(MonitoredCluster &cluster);
-// Checks that anti-entropy ignores replies that match no outstanding request.
-std::unique_ptr<Monitor> CreateComparisonMonitor(MonitoredCluster &cluster);
 // Checks that a view is durable before it is sent or a command is acknowledged,
 // and that it never loses a change.
 std::unique_ptr<Monitor> CreateViewMonitor(MonitoredCluster &cluster);

@@ -108,6 +108,8 @@ class StoreMonitor : public Monitor
         std::optional<KeyMessage> received = Decode(node, from, raw);
 
         BeginHandler(received ? &received->key : nullptr);
+        if (raw.kind == MESSAGE_SYNC)
+            ReceiveOpaque(node, from);
         if (!received)
             return;
         Key &key = received->key;
@@ -363,6 +365,21 @@ class StoreMonitor : public Monitor
     }
 
     // ---- Versions ----
+
+    // A "sync" may carry any version that its sender knows. That includes a
+    // version that no other message has revealed, which cannot be tracked.
+    void ReceiveOpaque(node_id node, node_id from)
+    {
+        for (auto &[name, key] : state_.keys) {
+            for (const Put &put : key.puts)
+                if (put.version == nullptr && HasReceived(from, put) &&
+                    (!put.forward || put.forward->to == from))
+                    key.monitored = false;
+            if (key.monitored)
+                key.holdings[node].known =
+                    Merged(key.holdings[node].known, key.holdings[from].known);
+        }
+    }
 
     static bool HasNewVersion(const Key &key, const VersionSet &set)
     {

@@ -1,5 +1,4 @@
 // unit_repair.cc: unity build of the monitors for background repair.
-#include "comparison_monitor.cc"
 #include "hint_monitor.cc"
 #include "repair_monitors.cc"
 #include "view_monitor.cc"
