@@ -303,7 +303,7 @@ void RunWithDuplicateReplies(Trial &t, const Phase &phase, bool recovers)
                         "lost requests are retried, even while one replica "
                         "keeps repeating its reply");
     } else if (op.result == DYN_OK) {
-        t.Guards(phase.is_put ? Harm::LostWrite : Harm::StaleRead);
+        t.Guards(Harm::Unsafe);
         t.Fail("an operation succeeds only with a quorum, in which each "
                "replica counts once",
                "the node replied to the client with DYN_OK");
@@ -426,7 +426,7 @@ GRADED_TEST(Register, KnowsItsAnswersAfterALongLife,
     node.Close();
     t.ExpectCode(DYN_OK, node.Open(),
                  "open with the local store left by the first run");
-    t.Guards(Harm::StaleRead);
+    t.Guards(Harm::Unsafe);
     for (const auto &[to, operation] : node.BeginGets("x", kGets))
         if (before.count({to, operation}) > 0)
             t.Expect(!node.Tell(to, {MESSAGE_VALUE, operation, "x", {}, ""}),

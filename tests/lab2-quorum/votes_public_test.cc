@@ -355,7 +355,7 @@ GRADED_TEST(MaskingChoose, AnswersNothingThatNobodyVouchesFor,
     CompareChoice(t, {{1, {1, 1}, Text("ab")}, {2, {1, 1}, Text("a")}}, 1);
     CompareChoice(t, {{1, {1, 1}, Text("")}, {2, {1, 1}, Text("a")}}, 1);
     // The values differ only after a zero byte.
-    t.Guards(Harm::StaleRead);
+    t.Guards(Harm::Unsafe);
     CompareChoice(t, {{1, {1, 1}, {0, 'a'}}, {2, {1, 1}, {0, 'b'}}}, 1);
     t.Guards(Harm::None);
     // The initial state of an unwritten key must be vouched for like any other

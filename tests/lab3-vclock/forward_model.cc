@@ -113,7 +113,7 @@ bool ForwardChecker::Deliver(size_t sender, Put *put,
         const std::string change = "the set changed from " + ShowSet(before) +
                                    " to " + ShowSet(set_) + ". " + facts;
 
-        t_.Guards(Harm::DuplicatePut);
+        t_.Guards(Harm::Unsafe);
         t_.Expect(put->version == 0,
                   "a duplicate \"forward\" creates no second version",
                   Describe(*put) + " was applied again: " + change);
@@ -121,7 +121,7 @@ bool ForwardChecker::Deliver(size_t sender, Put *put,
         ExpectHarmless(!put->corrupt,
                        "a put with a corrupt context creates no version",
                        change);
-        t_.Guards(Harm::LostWrite);
+        t_.Guards(Harm::Unsafe);
         t_.Expect(ValuesOf(set_).count(put->message.value) == 1,
                   "the set contains the value of " + Describe(*put), change);
         t_.Guards(Harm::None);
@@ -179,7 +179,7 @@ void ForwardChecker::CheckReply(Put *put, int code)
 
         for (const auto &[replica, version] : acknowledged_)
             holders += version >= put->version;
-        t_.Guards(Harm::LostWrite);
+        t_.Guards(Harm::Unsafe);
         t_.Expect(put->version > 0, "a put that returns DYN_OK has a version",
                   seen + ", but it was never applied. The set is " +
                       ShowSet(set_));
@@ -196,7 +196,7 @@ void ForwardChecker::CheckReply(Put *put, int code)
             "least FORWARDS_KEPT other numbers from its sender",
             seen + ", although none of these applies");
     } else {
-        t_.Guards(code == DYN_ENOMEM ? Harm::None : Harm::DuplicatePut);
+        t_.Guards(code == DYN_ENOMEM ? Harm::None : Harm::Unsafe);
         t_.Expect(put->version == 0,
                   "a put that has been applied returns DYN_OK or "
                   "DYN_EUNAVAILABLE, because other errors mean that it had no "

@@ -250,7 +250,7 @@ void ExpectTruncated(Trial &t, uint64_t time_ms)
     if (time_ms < kNowMs || code != DYN_EEXIST) {
         t.ExpectCode(DYN_OK, code, what);
         model.Put(clock, self, kNowMs, "b", VCLOCK_PAIRS_MAX);
-        t.Guards(ValuesOf(held).count("b") == 0 ? Harm::LostWrite : Harm::None);
+        t.Guards(ValuesOf(held).count("b") == 0 ? Harm::Unsafe : Harm::None);
     }
     ExpectSet(t, held, model.Bytes(),
               "the set after " + what + " has returned " + CodeName(code));
@@ -282,9 +282,8 @@ void ExpectOnlyReadVersionsSuperseded(Trial &t, bool read, bool arrives_first)
     const std::string set = AskVersions(t, &node, peer, "x");
     const std::multiset<std::string> values = ValuesOf(set);
 
-    t.Guards(Harm::LostWrite);
+    t.Guards(Harm::Unsafe);
     t.Expect(values.count("new") > 0, put + " is stored", ShowSet(set));
-    t.Guards(read ? Harm::StaleRead : Harm::LostWrite);
     t.Expect((values.count("old") == 0) == read,
              put + (read ? " supersedes" : " keeps") + " \"old\"",
              ShowSet(set));
@@ -431,10 +430,9 @@ void ExpectResultRelayed(Trial &t, const std::string &program, size_t index,
     };
     const auto expect_same_forward = [&](const SentMessages &sent) {
         for (const auto &[to, message] : OfKind(sent, MESSAGE_FORWARD)) {
-            t.Guards(Harm::DuplicatePut);
+            t.Guards(Harm::Unsafe);
             t.Expect(to == chosen && message.operation == forward.operation,
                      rule, describe(to, message));
-            t.Guards(Harm::LostWrite);
             t.Expect(message.key == key && message.value == "a",
                      "every \"forward\" has the key and value of the put",
                      "key " + Quoted(message.key) + " and value " +
@@ -458,7 +456,7 @@ void ExpectResultRelayed(Trial &t, const std::string &program, size_t index,
         expect_same_put(node.Wait(ms));
         for (const node_id replica : roles.replicas) {
             expect_same_put(reply_from(replica));
-            t.Guards(node.Replied() == DYN_OK ? Harm::LostWrite : Harm::None);
+            t.Guards(node.Replied() == DYN_OK ? Harm::Unsafe : Harm::None);
             t.Expect(!node.Replied(),
                      "the client gets its reply only after \"forwarded\"",
                      "the node replied after \"versions\"");
@@ -477,7 +475,7 @@ void ExpectResultRelayed(Trial &t, const std::string &program, size_t index,
     // A node that starts over after an error may do so at its next retry.
     observe(node.Wait(2 * setup.retry_ms));
     observe(node.Wait(setup.give_up_ms / 2));
-    t.Guards(relayed == DYN_OK ? Harm::LostWrite : Harm::None);
+    t.Guards(relayed == DYN_OK ? Harm::Unsafe : Harm::None);
     t.Expect(relayed == result.code,
              code ? "the node relays " + CodeName(*code) + " to the client"
                   : "a forwarded put times out with DYN_EUNAVAILABLE if its "
@@ -536,7 +534,7 @@ class Forwarder
     {
         // The coordinator would acknowledge a put with a reused number without
         // applying it. Numbers that restart too low are reused sooner or later.
-        t_.Guards(used_.count(number) > 0 || restarted_ ? Harm::LostWrite
+        t_.Guards(used_.count(number) > 0 || restarted_ ? Harm::Unsafe
                                                         : Harm::None);
         t_.Expect(number > highest_,
                   "successive puts are forwarded with increasing positive "

@@ -8,19 +8,12 @@ namespace judge
 Harm HarmOfValues(const std::multiset<std::string> &seen,
                   const std::multiset<std::string> &expected)
 {
-    if (!std::includes(seen.begin(), seen.end(), expected.begin(),
-                       expected.end()))
-        return Harm::LostWrite;
-    return seen == expected ? Harm::None : Harm::StaleRead;
+    return seen == expected ? Harm::None : Harm::Unsafe;
 }
 
 Harm HarmOfClock(const Clock &seen, const Clock &expected)
 {
-    const int order = OrderOf(seen, expected);
-
-    if (order == VCLOCK_EQUAL)
-        return Harm::None;
-    return order == VCLOCK_BEFORE ? Harm::StaleRead : Harm::LostWrite;
+    return OrderOf(seen, expected) == VCLOCK_EQUAL ? Harm::None : Harm::Unsafe;
 }
 
 void ExpectOrder(Trial &t, int seen, const Clock &a, const Clock &b)
@@ -29,11 +22,10 @@ void ExpectOrder(Trial &t, int seen, const Clock &a, const Clock &b)
 
     // A false conflict keeps a superseded version, and a false order discards a
     // current one. Either of two equal versions may be discarded.
-    if (seen == VCLOCK_CONCURRENT)
-        t.Guards(Harm::StaleRead);
-    else if (seen >= VCLOCK_EQUAL && seen <= VCLOCK_AFTER &&
-             expected != VCLOCK_EQUAL)
-        t.Guards(Harm::LostWrite);
+    if (seen == VCLOCK_CONCURRENT ||
+        (seen >= VCLOCK_EQUAL && seen <= VCLOCK_AFTER &&
+         expected != VCLOCK_EQUAL))
+        t.Guards(Harm::Unsafe);
     t.Expect(seen == expected,
              ShowOrder(expected) + " for " + Show(a) + " and " + Show(b),
              ShowOrder(seen));
@@ -45,7 +37,7 @@ void ExpectWaiting(Trial &t, World *world, int op, const std::string &rule)
     const Operation &operation = OperationOf(*world, op);
 
     if (Succeeded(operation))
-        t.Guards(operation.is_put ? Harm::LostWrite : Harm::StaleRead);
+        t.Guards(Harm::Unsafe);
     ExpectPending(world, op, rule);
 }
 
@@ -83,14 +75,8 @@ void ExpectSameVersions(Trial &t, const StudentDvv &seen,
                         const DvvModel &expected, const std::string &what)
 {
     const std::map<Dot, std::string> all = seen.All();
-    const auto &versions = expected.Versions();
 
-    // A version with the wrong dot counts as missing, because a merge may
-    // discard it.
-    t.Guards(
-        std::includes(all.begin(), all.end(), versions.begin(), versions.end())
-            ? Harm::StaleRead
-            : Harm::LostWrite);
+    t.Guards(Harm::Unsafe);
     ExpectVersions(t, all, expected, what);
     t.Guards(Harm::None);
     ExpectSameClock(t, seen.Context(), expected.Context(),
@@ -112,7 +98,7 @@ void ExpectSameCart(Trial &t, const StudentCart &seen, const Cart &expected,
 
     // The cart lacks units that a client has added.
     if (MergedCarts(all, expected) != all)
-        t.Guards(Harm::LostWrite);
+        t.Guards(Harm::Unsafe);
     ExpectCart(t, all, expected, what);
 }
 

@@ -51,9 +51,9 @@ struct LoneCoordinator {
         const std::string after = Set();
 
         if (code == DYN_OK && after == set)
-            t.Guards(Harm::LostWrite);
+            t.Guards(Harm::Unsafe);
         if (code != DYN_OK && code != DYN_EUNAVAILABLE && code != DYN_ENOMEM) {
-            t.Guards(Harm::DuplicatePut);
+            t.Guards(Harm::Unsafe);
             ExpectSet(t, after, set,
                       "the set is unchanged by the rejected put");
             t.Guards(Harm::None);
@@ -78,7 +78,7 @@ void ExpectOversizedGetFails(Trial &t, const std::string &program)
         node.Tell(to, MessageOf(MESSAGE_VERSIONS, query.operation, "x",
                                 ManyVersions(program, REPLY_VALUES_MAX + 1)));
     const std::optional<int> code = node.Replied();
-    t.Guards(code == DYN_OK ? Harm::LostWrite : Harm::None);
+    t.Guards(code == DYN_OK ? Harm::Unsafe : Harm::None);
     t.Expect(
         code == DYN_ERANGE,
         "a get that finds REPLY_VALUES_MAX + 1 versions returns DYN_ERANGE",
@@ -106,7 +106,7 @@ void ExpectGetExceedsStoreLimit(Trial &t, const std::string &program)
         served = node.Deliver(
             to, MessageOf(MESSAGE_VERSIONS, operation, "x", set.Bytes()));
     }
-    t.Guards(served.replied == DYN_OK ? Harm::StaleRead : Harm::None);
+    t.Guards(served.replied == DYN_OK ? Harm::Unsafe : Harm::None);
     t.Expect(served.values.size() == 6,
              "a get returns all 6 values in its replies, even if their merge "
              "exceeds STORE_VALUE_MAX bytes",
@@ -143,7 +143,7 @@ void ExpectSizeLimit(Trial &t, const std::string &program)
     coordinator.ExpectRejected(
         rejected, bytes,
         "a put that would result in a set of STORE_VALUE_MAX + 1 bytes");
-    t.Guards(Harm::LostWrite);
+    t.Guards(Harm::Unsafe);
     coordinator.ExpectIgnored(
         one_version(103, room + 1).Bytes(),
         "a \"merge\" whose result exceeds STORE_VALUE_MAX bytes");
@@ -170,11 +170,11 @@ void ExpectSizeLimit(Trial &t, const std::string &program)
         const std::string set = coordinator.Set();
 
         if (set != small)
-            t.Guards(Harm::DuplicatePut);
+            t.Guards(Harm::Unsafe);
         ExpectSet(t, set, small,
                   "a put that was rejected is never applied, even if its "
                   "\"forward\" arrives again when the set has room");
-        t.Guards(Harm::LostWrite);
+        t.Guards(Harm::Unsafe);
         for (const auto &[to, reply] : OfKind(sent, MESSAGE_FORWARDED))
             t.Expect(reply.code != DYN_OK,
                      "a duplicate of a rejected put fails too", "DYN_OK");
@@ -221,7 +221,7 @@ void ExpectRejectionFinal(Trial &t, const std::string &program,
     std::vector<std::pair<node_id, OwnedMessage>> rejected;
     const auto expect_not_in = [&](const std::string &set,
                                    const std::string &where) {
-        t.Guards(Harm::DuplicatePut);
+        t.Guards(Harm::Unsafe);
         if (ValuesOf(set).count(value) > 0)
             t.Fail(rule, Quoted(value) + " is in " + where);
         t.Guards(Harm::None);
@@ -295,7 +295,7 @@ void ExpectRejectionFinal(Trial &t, const std::string &program,
             const SentMessages sent = node.Tell(from, put);
 
             expect_not_applied(sent);
-            t.Guards(Harm::LostWrite);
+            t.Guards(Harm::Unsafe);
             for (const auto &[to, reply] : OfKind(sent, MESSAGE_FORWARDED))
                 t.Expect(reply.code != DYN_OK, rule,
                          "a duplicate of its \"forward\" returned DYN_OK");
@@ -414,7 +414,7 @@ void ExpectReplicaTruthfulWithoutMemory(Trial &t, const std::string &program)
                  "no reply");
         const auto values = ValuesOf(reply->versions);
 
-        t.Guards(Harm::LostWrite);
+        t.Guards(Harm::Unsafe);
         t.Expect(values.count("a") == 1 && (!stored || values.count(value) > 0),
                  "the set contains every version that the node has "
                  "acknowledged, even if an allocation failed",
@@ -457,7 +457,7 @@ void ExpectReplicaTruthfulWithoutMemory(Trial &t, const std::string &program)
             deliver(sender, forward, MESSAGE_FORWARDED);
             const std::string twice =
                 set_with("c", reply && reply->code == DYN_OK);
-            t.Guards(Harm::DuplicatePut);
+            t.Guards(Harm::Unsafe);
             if (once != a.Bytes())
                 ExpectSet(t, twice, once,
                           "the set is unchanged by a duplicate \"forward\"");
@@ -467,7 +467,7 @@ void ExpectReplicaTruthfulWithoutMemory(Trial &t, const std::string &program)
                 deliver(sender, forward, MESSAGE_FORWARDED);
                 const std::string restarted = set_with("c", true);
 
-                t.Guards(Harm::DuplicatePut);
+                t.Guards(Harm::Unsafe);
                 ExpectSet(t, restarted, twice,
                           "the set is unchanged by a duplicate \"forward\" "
                           "after a restart");
@@ -498,7 +498,7 @@ void ExpectGetCompleteWithoutMemory(Trial &t, const std::string &program)
                                       .Bytes()));
         },
         [&] {
-            t.Guards(Harm::StaleRead);
+            t.Guards(Harm::Unsafe);
             t.Expect(served.replied != DYN_OK || served.values.size() == 2,
                      "a get that returns DYN_OK has the values from both "
                      "replies, even if an allocation failed",

@@ -119,7 +119,7 @@ void ExpectQuorumsRespected(Trial &t, Setup setup, bool through_replica)
     world.Quiet(setup.give_up_ms + 2 * setup.retry_ms + 1);
     for (const int put : puts) {
         if (setup.w > 1 && Succeeded(OperationOf(world, put)))
-            t.Guards(Harm::LostWrite);
+            t.Guards(Harm::Unsafe);
         ExpectReplyCode(&world, put, setup.w == 1 ? DYN_OK : DYN_EUNAVAILABLE,
                         "a put at an isolated replica succeeds if W = 1, and "
                         "times out otherwise");
@@ -134,7 +134,7 @@ void ExpectQuorumsRespected(Trial &t, Setup setup, bool through_replica)
 
         if (std::count(get.values.begin(), get.values.end(), values[i]) == 1)
             continue;
-        t.Guards(Harm::StaleRead);
+        t.Guards(Harm::Unsafe);
         world.Break("a get returns the versions of all replicas that replied",
                     DescribeOperation(get) + " returned " + Outcome(get) +
                         ", but node " + std::to_string(replicas[i] + 1) +
@@ -212,7 +212,7 @@ void ExpectEarlierRepliesIgnored(Trial &t, const std::string &program,
         second = world.Invoke(entry, is_put, "x", "b");
     world.Quiet(15);
     if (Succeeded(OperationOf(world, second)))
-        t.Guards(is_put ? Harm::LostWrite : Harm::StaleRead);
+        t.Guards(Harm::Unsafe);
     ExpectPending(&world, second,
                   "replies to an earlier request do not count towards the "
                   "quorum of a later request",
@@ -240,7 +240,7 @@ void ExpectCollectedRepliesIgnored(Trial &t, const std::string &program)
     // Let the first get time out, because it may use the second get's replies.
     node.Wait(3 * setup.retry_ms);
     reply(queries, roles.replicas[1]);
-    t.Guards(Harm::StaleRead);
+    t.Guards(Harm::Unsafe);
     t.Expect(node.Replied() != DYN_OK,
              "replies to an earlier get do not count towards the quorum of a "
              "later get",
@@ -318,7 +318,7 @@ GRADED_WORLD(Store, KeepsKeysApart, 1, 0,
         for (size_t i = 0; i < kRequests; i++) {
             ExpectReplyCode(&world, ops[i], DYN_OK,
                             "a node handles any number of requests at once");
-            t.Guards(Harm::StaleRead);
+            t.Guards(Harm::Unsafe);
             if (!is_put)
                 ExpectFound(&world, ops[i], ValueName(i), rule);
             t.Guards(Harm::None);

@@ -54,7 +54,7 @@ void ExpectReplicaReplies(Trial &t, const std::string &program)
                           MESSAGE_MERGED)
                        .empty();
         node.CrashAndRestart();
-        t.Guards(Harm::LostWrite);
+        t.Guards(Harm::Unsafe);
         if (const std::string set = AskVersions(t, &node, 9, "x");
             set != other.Bytes())
             ExpectSet(t, set, model.Bytes(),
@@ -257,7 +257,7 @@ void ExpectRepliesRepaired(Trial &t, const std::string &program)
 
         known[self] = ValuesOf(set);
         repliers.push_back(self);
-        t.Guards(Harm::LostWrite);
+        t.Guards(Harm::Unsafe);
         for (const std::string &value : written.Values())
             t.Expect(known[self].count(value) > 0,
                      "read repair keeps the versions that the coordinator "
@@ -312,7 +312,7 @@ void ExpectWholeSetReplicated(Trial &t)
               "a");
     // With other counters in its clock, superseded versions would reappear.
     if (ShowSet(set) != ShowSet(model.Bytes()))
-        t.Guards(Harm::StaleRead);
+        t.Guards(Harm::Unsafe);
     ExpectSet(t, set, model.Bytes(), "the coordinator's set after a put");
     for (const auto &retry : node.Wait(setup.retry_ms))
         sent.push_back(retry);

@@ -31,7 +31,7 @@ void AddTo(Trial &t, SetTwin *twin, const Clock &clock,
     const int code = twin->set.Add(made, value);
 
     if (expected == DYN_OK && code == DYN_EEXIST)
-        t.Guards(Harm::LostWrite);
+        t.Guards(Harm::Unsafe);
     t.ExpectCode(
         expected, code,
         expected == DYN_OK
@@ -213,7 +213,7 @@ GRADED_TEST(SiblingsPut, IsNotLostWhereTheNodesClockIsSlow,
     if (std::none_of(all.begin(), all.end(), [](const auto &each) {
             return each.value == "slow" && each.clock.count(1) > 0;
         }))
-        t.Guards(Harm::LostWrite);
+        t.Guards(Harm::Unsafe);
     ExpectVersions(t, all, twin.model, "the set after the put");
     t.Guards(Harm::None);
     PutTo(t, &twin, read, 1, 102, "in time", most);
@@ -253,7 +253,7 @@ GRADED_PROPERTY(
         return;
     t.ExpectCode(DYN_OK, code, "siblings_put");
     const std::vector<ClockedVersion> all = set.All();
-    t.Guards(Harm::LostWrite);
+    t.Guards(Harm::Unsafe);
     t.Expect(!all.empty(), "the set holds the new version", "no versions");
     t.Expect(CounterOf(all[0].clock, node) >= counter,
              "the new version has counter " + std::to_string(counter) +

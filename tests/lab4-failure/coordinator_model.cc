@@ -87,7 +87,7 @@ class WatchedOperation
         const std::string held = Held();
         const std::vector<DottedValue> versions = VersionsOf(t_, held);
 
-        t_.Guards(Harm::LostWrite);
+        t_.Guards(Harm::Unsafe);
         t_.Expect(
             versions.size() == VersionsOf(t_, earlier.Bytes()).size() + 1 &&
                 std::any_of(versions.begin(), versions.end(),
@@ -216,7 +216,7 @@ class WatchedOperation
             }
             (void)node_.Ask(kOutsider, message, "the node acknowledges a set");
             all.Merge(set);
-            t_.Guards(Harm::StaleRead);
+            t_.Guards(Harm::Unsafe);
             ExpectSet(t_, Held(), all.Bytes(),
                       "the node's own set merged with its hints, in the "
                       "\"versions\" reply,");
@@ -278,7 +278,7 @@ class WatchedOperation
         if (code_ != DYN_OK || is_done_elsewhere_ ||
             replied_.size() + 1 >= needed)
             return;
-        t_.Guards(IsGet() ? Harm::StaleRead : Harm::LostWrite);
+        t_.Guards(Harm::Unsafe);
         t_.Fail("DYN_OK needs replies from " + std::to_string(needed) +
                     " distinct nodes, one of which may be the coordinator",
                 ShowResult());
@@ -299,7 +299,7 @@ class WatchedOperation
             return;
         if (!IsOwner(owner)) {
             // A fallback node would keep the put as its own data forever.
-            t_.Guards(IsGet() || forwards ? Harm::None : Harm::LostWrite);
+            t_.Guards(IsGet() || forwards ? Harm::None : Harm::Unsafe);
             t_.Fail("a fallback node is sent \"hint\" or \"stand in\", on "
                     "behalf of one of the owners " +
                         ShowNodes(owners_),
@@ -312,7 +312,7 @@ class WatchedOperation
             forward_.emplace_back(to, message);
         if (to != forward_[0].first ||
             message.operation != forward_[0].second.operation) {
-            t_.Guards(Harm::DuplicatePut);
+            t_.Guards(Harm::Unsafe);
             t_.Fail(
                 "even if the targets change, a put is only retransmitted as " +
                     DescribeSent(forward_),

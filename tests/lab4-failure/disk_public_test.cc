@@ -118,7 +118,7 @@ void ExpectDisksHaveSeparateNumbers(Trial &t, const Setup &setup, node_id self)
         node.CrashAndRestart();
         const uint64_t second =
             ForwardedPut(t, &node, 0, &coordinator).operation;
-        t.Guards(Harm::LostWrite);
+        t.Guards(Harm::Unsafe);
         t.Expect(first >= lowest && second > first,
                  "on disk " + std::to_string(disk) +
                      ", operation numbers start at " + std::to_string(lowest) +
@@ -203,7 +203,7 @@ GRADED_WORLD(NewDisk, MakesNoForwardedPutASecondTime, 3, 0,
     const int get = world.Invoke(asked, false, "x", "");
     Await(&world, get, setup.give_up_ms);
     if (OperationOf(world, get).values.size() > 1)
-        t.Guards(Harm::DuplicatePut);
+        t.Guards(Harm::Unsafe);
     ExpectFound(&world, get, "a",
                 "a put creates only one version, no matter how often it is "
                 "retried");
@@ -248,7 +248,7 @@ void ExpectDiskIsEchoed(Trial &t, bool to_fallback)
     SentMessages sent = node.Tell(coordinator, versions);
     for (const auto &retry : node.Wait(setup.retry_ms))
         sent.push_back(retry);
-    t.Guards(Harm::DuplicatePut);
+    t.Guards(Harm::Unsafe);
     for (const auto &[to, retry] : sent)
         t.Expect(retry.kind != put.kind || retry.disk == 2,
                  "a retry of " + DescribeMessage(put) +
@@ -279,7 +279,7 @@ GRADED_WORLD(NewDisk, IsToldToWhoForwards, 1, 0,
         const OwnedMessage answer =
             lone.Ask(asker, message, "the node replies to a forwarded put");
         if (answer.code == DYN_OK && disk < node.disk)
-            t.Guards(Harm::DuplicatePut);
+            t.Guards(Harm::Unsafe);
         t.Expect(
             answer.kind == MESSAGE_FORWARDED && answer.operation == operation &&
                 answer.code == DYN_EUNAVAILABLE,
@@ -310,7 +310,7 @@ GRADED_WORLD(NewDisk, IsToldToWhoForwards, 1, 0,
     }
     message.kind = MESSAGE_ASK_VERSIONS;
     message.operation = 10;
-    t.Guards(Harm::DuplicatePut);
+    t.Guards(Harm::Unsafe);
     t.Expect(lone.Ask(asker, message, "a replica replies to \"versions?\"")
                  .versions.empty(),
              "the rejected puts create no versions",

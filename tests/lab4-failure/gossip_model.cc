@@ -207,7 +207,7 @@ void GossipNode::ExpectSurvivesCrash(const std::string &revealed,
         return; // other checks report invalid encodings
     const Changes kept = is->All();
     // A node that returns to an earlier ring reads from former owners.
-    t->Guards(Harm::StaleRead);
+    t->Guards(Harm::Unsafe);
     for (const Change &change : was->All())
         t->Expect(std::count(kept.begin(), kept.end(), change) > 0,
                   "after a crash, the node still has the change \"" +

@@ -345,7 +345,7 @@ void ExpectViewIsMerged(Trial &t, GossipNode *subject, const ViewModel &theirs)
         subject->ExpectView(sent, from,
                             "in reply to a view that lacks a change");
     const bool changed = subject->view.Bytes() != before;
-    t.Guards(changed ? Harm::StaleRead : Harm::None);
+    t.Guards(changed ? Harm::Unsafe : Harm::None);
     t.Expect(changed == (all.size() > sent.size()),
              std::string("gossip_take sets *changed to ") +
                  (changed ? "true, because the message added a change"

@@ -140,7 +140,7 @@ void HintHolder::Keep(const Hint &hint, const std::string &set)
         return;
     // A hint that is stored under the wrong key is not lost.
     if (hints_.count(hint) > 0 || hints_.empty())
-        t_.Guards(Harm::LostWrite);
+        t_.Guards(Harm::Unsafe);
     t_.Fail(
         ShowHint(hint) +
             " is stored under the key that handoff.h specifies, and holds " +
@@ -188,7 +188,7 @@ void HintHolder::Put(const Hint &hint)
         return;
     // Lower IDs belong to an earlier disk or generation.
     if (actor < ActorId() && !sent.empty())
-        t_.Guards(Harm::LostWrite);
+        t_.Guards(Harm::Unsafe);
     t_.Fail("\"stand in\" adds the value \"" + put.value + "\" to " +
                 ShowHint(hint) + ", with the actor ID " +
                 std::to_string(ActorId()) + " (disk " +
@@ -281,7 +281,7 @@ void HintHolder::ExpectReported(const std::string &key)
 {
     const stores::SetRef reported = Decode(AskVersions(key).versions);
 
-    t_.Guards(Harm::StaleRead);
+    t_.Guards(Harm::Unsafe);
     for (const node_id owner : SortedOwners(setup, key))
         t_.Expect(Includes(*reported, *Stored({owner, key})),
                   "the \"versions\" reply includes " + ShowHint({owner, key}) +
@@ -327,7 +327,7 @@ void HintHolder::CheckForgotten(const Hint &hint, const stores::VersionSet &old)
         counter = std::max(
             counter,
             stores::CounterOf(Stored({owner, hint.second})->clock, ActorId()));
-    t_.Guards(Harm::LostWrite);
+    t_.Guards(Harm::Unsafe);
     if (!Includes(*Merged(now, delivered), old))
         t_.Fail(ShowHint(hint) + " keeps " + Text(old) +
                     " until that node has acknowledged all of it",

@@ -54,7 +54,7 @@ void ExpectRejected(Trial &t, SingleNode *node, const OwnedMessage &message,
     const SentMessages sent = node->Tell(kNonMember, message);
     const std::string what = DescribeMessage(message) + ", because " + reason;
 
-    t.Guards(reason == kTooLarge ? Harm::LostWrite : Harm::None);
+    t.Guards(reason == kTooLarge ? Harm::Unsafe : Harm::None);
     t.Expect(sent.empty(), "the node does not reply to " + what,
              DescribeSent(sent));
     t.Expect(held() == before, "the node stores nothing for " + what,
@@ -94,7 +94,7 @@ GRADED_WORLD(Hint, IsAcknowledgedOnlyIfStored, 0, 0,
 
     const std::string largest = SetOf(Padding({}, STORE_VALUE_MAX));
     keep("x", largest);
-    t.Guards(Harm::LostWrite);
+    t.Guards(Harm::Unsafe);
     t.Expect(StoredHint(node.Stored(), owner, "x") == largest,
              "the node keeps an acknowledged hint of STORE_VALUE_MAX bytes",
              "the hint is missing or has changed");

@@ -79,12 +79,12 @@ GRADED_TEST(HandoffMemory, LosesNoHint,
     (void)node.Deliver(owner, HintOf(other, more));
     const Entries original = node.Stored();
     const auto hint = [&] { return StoredHint(node.Stored(), owner, "x"); };
-    const auto deliver = [&](const OwnedMessage &message, Harm harm,
+    const auto deliver = [&](const OwnedMessage &message,
                              const std::function<void()> &check) {
         FailEachAllocation(
             t, [&] { sent = node.Deliver(owner, message).sent; },
             [&] {
-                t.Guards(harm);
+                t.Guards(Harm::Unsafe);
                 check();
                 t.Guards(Harm::None);
                 node.Reopen(original);
@@ -92,13 +92,13 @@ GRADED_TEST(HandoffMemory, LosesNoHint,
     };
 
     ExpectSet(t, hint(), own.Bytes(), "the stored hint");
-    deliver(HintOf(owner, more), Harm::LostWrite, [&] {
+    deliver(HintOf(owner, more), [&] {
         if (!sent.empty() || hint() != own.Bytes())
             ExpectSet(t, hint(), all.Bytes(),
                       "unless the node ignores a second \"hint\", its stored "
                       "hint");
     });
-    deliver(MessageOf(MESSAGE_ASK_VERSIONS, 1, "x"), Harm::StaleRead, [&] {
+    deliver(MessageOf(MESSAGE_ASK_VERSIONS, 1, "x"), [&] {
         for (const auto &[to, reply] : sent)
             ExpectSet(t, reply.versions, all.Bytes(),
                       "unless the node ignores \"versions?\", the set in its "
@@ -108,7 +108,7 @@ GRADED_TEST(HandoffMemory, LosesNoHint,
     OwnedMessage put = MessageOf(MESSAGE_STAND_IN, 1, "x");
     put.owner = owner;
     put.value = "new";
-    deliver(put, Harm::LostWrite, [&] {
+    deliver(put, [&] {
         const bool is_sent =
             std::any_of(sent.begin(), sent.end(), [](const auto &one) {
                 return one.second.kind == MESSAGE_FORWARDED
@@ -131,7 +131,7 @@ GRADED_TEST(HandoffMemory, LosesNoHint,
     const auto expect_no_reuse = [&](uint64_t before) {
         const uint64_t after = StoredGeneration(node.Stored());
 
-        t.Guards(Harm::LostWrite);
+        t.Guards(Harm::Unsafe);
         t.Expect(after < HANDOFF_NAMES && (!hint().empty() || after > before),
                  "the node either keeps the hint that contains its counter, or "
                  "stores a generation above " +
@@ -310,7 +310,7 @@ GRADED_TEST(TreeMemory, MatchesTheStore,
             node.Deliver(3, MessageOf(MESSAGE_ASK_VERSIONS, 1, "a")).sent;
         const std::string set = sent.empty() ? "" : sent[0].second.versions;
 
-        t.Guards(sent.empty() ? Harm::None : Harm::LostWrite);
+        t.Guards(sent.empty() ? Harm::None : Harm::Unsafe);
         t.Expect(!acknowledged || HasValue(set, value),
                  "the node holds the value \"" + value +
                      "\", because it has acknowledged the write",

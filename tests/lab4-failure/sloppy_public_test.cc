@@ -222,7 +222,7 @@ GRADED_WORLD(StrictStore, RefusesWhatASloppyOneTakes, 3, 0,
     world.Quiet(setup.give_up_ms + 20);
     if (OperationOf(world, put).returned != kNever &&
         OperationOf(world, put).code == DYN_OK)
-        t.Guards(Harm::LostWrite);
+        t.Guards(Harm::Unsafe);
     ExpectReplyCode(&world, put, DYN_EUNAVAILABLE, rule);
     ExpectReplyCode(&world, get, DYN_EUNAVAILABLE, rule);
     world.Close();

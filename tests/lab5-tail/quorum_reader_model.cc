@@ -6,7 +6,7 @@ namespace judge
 void QuorumReader::FailStale(const std::string &expected,
                              const std::string &seen)
 {
-    t_.Guards(Harm::StaleRead);
+    t_.Guards(Harm::Unsafe);
     t_.Fail(expected, seen);
 }
 

@@ -10,7 +10,7 @@ enum class Harm {
     // The node broke a rule that protects clients from the harms below, but
     // this run does not show a client being affected.
     Unsafe,
-    // Only the checkers of client histories report these.
+    // These are used only if the report shows what a client saw.
     LostWrite,    // an acknowledged write was lost
     StaleRead,    // a get returned a value that its contract forbids
     DuplicatePut, // a put took effect twice, or after it was rejected

@@ -66,11 +66,13 @@ std::vector<Planned> plan;
 std::string SerializeVerdict(size_t at, const Verdict &v)
 {
     nlohmann::json fields = {
-        {"test", v.test},       {"status", v.status},   {"fault", v.fault},
-        {"message", v.message}, {"summary", v.summary}, {"cause", v.cause},
-        {"again", v.again},     {"seed", v.seed},       {"ms", v.ms},
-        {"events", v.events},   {"remark", v.remark},   {"search", v.search},
-        {"harm", v.harm}, {"passes", v.passes_without_monitors}};
+        {"test", v.test},       {"status", v.status},
+        {"fault", v.fault},     {"message", v.message},
+        {"summary", v.summary}, {"cause", v.cause},
+        {"again", v.again},     {"seed", v.seed},
+        {"ms", v.ms},           {"events", v.events},
+        {"remark", v.remark},   {"search", v.search},
+        {"harm", v.harm},       {"passes", v.passes_without_monitors}};
 
     if (v.kind)
         fields["kind"] = *v.kind;

@@ -208,7 +208,7 @@ static int GetAndCompare(Trial *guarded, World *world, uint32_t node,
                 ops.insert(put.id);
         }
         if (guarded != nullptr)
-            guarded->Guards(misses ? Harm::LostWrite : Harm::StaleRead);
+            guarded->Guards(misses ? Harm::LostWrite : Harm::Unsafe);
         world->Break(rule,
                      DescribeOperation(seen) + " returned " + Outcome(seen) +
                          "; expected " + Outcome(expected),

@@ -280,7 +280,8 @@ OwnedMessage SingleNode::Ask(node_id from, const OwnedMessage &message,
 {
     // A node may repair the sender whenever it notices that it is stale.
     for (const auto &[to, sent] : Tell(from, message))
-        if (to == from && sent.kind != MESSAGE_MERGE && sent.kind != MESSAGE_HINT)
+        if (to == from && sent.kind != MESSAGE_MERGE &&
+            sent.kind != MESSAGE_HINT)
             return sent;
     t_.Fail(rule, std::string("the node sent no reply to \"") +
                       message_label(message.kind) + "\" for " +

@@ -27,7 +27,7 @@ class SingleNode
     SingleNode &operator=(const SingleNode &) = delete;
 
     // Delivers a message and returns the node's reply to `from`. Fails the test
-    // with `rule` unless the node sends exactly one message to `from`.
+    // with `rule` if there is none.
     OwnedMessage Ask(node_id from, const OwnedMessage &message,
                      const std::string &rule);
     // Delivers a message and returns all the messages that the node sends, to

@@ -147,7 +147,7 @@ class HintMonitor : public Monitor
                             " and key \"" + TraceBytes(key) +
                             "\", which held " + SetText(Slice(set)) + ", " +
                             details,
-                        Harm::LostWrite, node});
+                        Harm::Unsafe, node});
     }
 
     void CheckUpdate(const Hint &hint, std::string_view old,

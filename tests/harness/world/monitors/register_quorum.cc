@@ -187,8 +187,7 @@ class RegisterQuorum : public Monitor
                      std::to_string(pending.replies.size()) +
                      " of R = " + std::to_string(config_.r) +
                      " such replies (" + ListReplies(pending) + ")",
-                 IfOverlapping(operation.is_put ? Harm::LostWrite
-                                                : Harm::StaleRead),
+                 IfOverlapping(Harm::Unsafe),
                  operation.node,
                  {operation.id}});
     }
@@ -232,7 +231,7 @@ class RegisterQuorum : public Monitor
                  seen + ", but op " + std::to_string(pending.completed.op) +
                      " had already completed with version " +
                      Shown(pending.completed.version),
-                 Harm::LostWrite,
+                 Harm::Unsafe,
                  node,
                  {put->id, pending.completed.op}});
         if (!CoversQuorum(pending, version))
@@ -240,7 +239,7 @@ class RegisterQuorum : public Monitor
                 {"a new version is higher than the versions of the "
                  "R replicas that the put queried",
                  seen + ", but the replies were " + ListReplies(pending),
-                 IfOverlapping(Harm::LostWrite),
+                 IfOverlapping(Harm::Unsafe),
                  node,
                  {put->id}});
     }
@@ -274,7 +273,7 @@ class RegisterQuorum : public Monitor
                      config_.w,
                      "a put succeeds only after W distinct replicas have "
                      "acknowledged its version",
-                     Harm::LostWrite);
+                     Harm::Unsafe);
         if (versions.front() > key.completed.version)
             key.completed = {versions.front(), put.id};
     }
@@ -299,7 +298,7 @@ class RegisterQuorum : public Monitor
                 {"a get returns the value with the highest version among the "
                  "replies of R replicas",
                  seen + ", but the replies were " + ListReplies(pending),
-                 IfOverlapping(Harm::StaleRead),
+                 IfOverlapping(Harm::Unsafe),
                  get.node,
                  {get.id}});
         if (!overlap_)
@@ -311,7 +310,7 @@ class RegisterQuorum : public Monitor
                  seen + ", but op " + std::to_string(pending.completed.op) +
                      " had already completed with version " +
                      Shown(pending.completed.version),
-                 Harm::StaleRead,
+                 Harm::Unsafe,
                  get.node,
                  {get.id, pending.completed.op}});
         if (get.values.empty())
@@ -320,7 +319,7 @@ class RegisterQuorum : public Monitor
         CheckHolders(get, versions.front(), config_.n - config_.r + 1,
                      "a get returns a value only after N - R + 1 replicas are "
                      "known to hold it, so that no later get can miss it",
-                     Harm::StaleRead);
+                     Harm::Unsafe);
         if (versions.front() > key.completed.version)
             key.completed = {versions.front(), get.id};
     }
@@ -343,7 +342,7 @@ class RegisterQuorum : public Monitor
                  DescribeOperation(get) + " returned " + Outcome(get) +
                      ", which only " + Count(replies, "replica") +
                      " had reported; f is " + std::to_string(config_.f),
-                 Harm::StaleRead,
+                 Harm::Unsafe,
                  get.node,
                  {get.id}});
     }

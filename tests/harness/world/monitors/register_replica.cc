@@ -60,7 +60,7 @@ class RegisterReplica : public Monitor
                                 ", but its reply at " + At(promise.event) +
                                 " showed that it held version " +
                                 Shown(promise.version),
-                            Harm::LostWrite, node});
+                            Harm::Unsafe, node});
         if (version <= promise.version)
             return;
         // If the handler has written something, assume that it was the value.
@@ -170,7 +170,7 @@ class RegisterReplica : public Monitor
                      " of " + Quoted(key) +
                      ", but if it crashed now, it would restart with version " +
                      Shown(durable),
-                 Harm::LostWrite, node});
+                 Harm::Unsafe, node});
     }
 };
 

@@ -106,7 +106,7 @@ class RegisterUniqueness : public Monitor
                 {rule,
                  NodeName(node) + " sent " + describe(query.operation) +
                      ", as it did before its restart, at " + At(first),
-                 Harm::StaleRead, node});
+                 Harm::Unsafe, node});
         if (std::exchange(state.has_queried, true))
             return;
         const bool is_get = query.kind == MESSAGE_READ;
@@ -122,7 +122,7 @@ class RegisterUniqueness : public Monitor
                      NodeName(node) + " has sent " + describe(sent.operation) +
                          ". If it crashed now, it would use that number again "
                          "for its next request",
-                     Harm::StaleRead, node});
+                     Harm::Unsafe, node});
     }
 
     void CheckVersion(node_id node, const message &message)
@@ -146,7 +146,7 @@ class RegisterUniqueness : public Monitor
                                 Quoted(std::string(View(message.value))) +
                                 ", but that version was already used for " +
                                 Quoted(*value),
-                            Harm::LostWrite, node});
+                            Harm::Unsafe, node});
         }
     }
 
@@ -171,7 +171,7 @@ class RegisterUniqueness : public Monitor
                  "node that coordinated that put",
                  seen + ", but node " + std::to_string(version.second) +
                      " has coordinated no put of that value",
-                 Harm::StaleRead, node});
+                 Harm::Unsafe, node});
         for (const TraceVersion &other : keys_[key].VersionsOf(value))
             if (other != version && other.second == version.second)
                 others.push_back(Shown(other));
@@ -180,7 +180,7 @@ class RegisterUniqueness : public Monitor
                             "effect at most once",
                             seen + ", but the put of that value already has " +
                                 "version " + Listed(others),
-                            Harm::DuplicatePut, node, puts});
+                            Harm::Unsafe, node, puts});
     }
 
     // Starts another put on a restarted copy, and lets every replica report the
@@ -221,7 +221,7 @@ class RegisterUniqueness : public Monitor
                          Shown(version) + " of " + Quoted(key) +
                          ". If it crashed now, it could give the same version "
                          "to a put of another value",
-                     Harm::LostWrite, node});
+                     Harm::Unsafe, node});
     }
 };
 

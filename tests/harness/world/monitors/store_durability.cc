@@ -77,7 +77,7 @@ class DurabilityRules : public StoreRules
                       what + ". If it crashed at that moment, it would " +
                           "restart with " + Text(stored) + ", which " +
                           ShortfallText(stored, needed),
-                      Harm::LostWrite, node, MissingPuts(key, stored, needed)});
+                      Harm::Unsafe, node, MissingPuts(key, stored, needed)});
     }
 
     // Checks that a write has not replaced versions that it should have kept.
@@ -104,7 +104,7 @@ class DurabilityRules : public StoreRules
                               ShortfallText(*sent.set, *promised) +
                               ". The node previously held " + Text(*promised) +
                               (state_.lab4 ? ", including its hints" : ""),
-                          Harm::LostWrite, sent.node,
+                          Harm::Unsafe, sent.node,
                           MissingPuts(sent.key, *sent.set, *promised)});
         // During a membership change, a reply to a coordinator can include
         // versions that the node has fetched but not stored.

@@ -30,7 +30,7 @@ class FanoutRules : public StoreRules
                               SendText(sent) + " and named " +
                                   NodeText(raw.owner) +
                                   ", which does not own the key",
-                              Harm::LostWrite, sent.node});
+                              Harm::Unsafe, sent.node});
         } else if (!key.IsOwner(sent.peer)) {
             state_.Break({state_.sloppy
                               ? "a fallback node is sent \"hint\" instead of "

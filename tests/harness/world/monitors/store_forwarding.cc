@@ -94,7 +94,7 @@ class ForwardingRules : public StoreRules
                      Text(*put.version, state_.dotted) + " for " +
                      state_.NameOf(put) + ", whose " + Label(forward.kind) +
                      " names disk " + std::to_string(forward.disk),
-                 Harm::DuplicatePut);
+                 Harm::Unsafe);
         Discharge(put.coordinator, put, Duty::Execute);
 
         // Probe after the second put of an origin, and after a put that was
@@ -139,7 +139,7 @@ class ForwardingRules : public StoreRules
                      CodeName(code) +
                      ", but has not received that result from " +
                      NodeText(put.forward->to),
-                 code == DYN_OK ? Harm::LostWrite : Harm::DuplicatePut);
+                 Harm::Unsafe);
         if (code == DYN_EUNAVAILABLE && !codes.empty() &&
             !interrupted_.Has(node) && HasTimeLeft(put))
             Fail(kRelayRule, node, put,
@@ -288,16 +288,16 @@ class ForwardingRules : public StoreRules
                        second = later.forward->number;
         const bool restarted = earlier.arrived < origins_[later.node].crashed;
 
-        state_.Break(
-            {kNumberRule,
-             NodeText(later.node) + " forwarded " + state_.NameOf(earlier) +
-                 " as operation " + std::to_string(first) + ", and " +
-                 state_.NameOf(later) +
-                 (restarted ? " after a restart" : " later") +
-                 " as operation " + std::to_string(second),
-             first == second || restarted ? Harm::LostWrite : Harm::None,
-             later.node,
-             {later.op, earlier.op}});
+        state_.Break({kNumberRule,
+                      NodeText(later.node) + " forwarded " +
+                          state_.NameOf(earlier) + " as operation " +
+                          std::to_string(first) + ", and " +
+                          state_.NameOf(later) +
+                          (restarted ? " after a restart" : " later") +
+                          " as operation " + std::to_string(second),
+                      first == second || restarted ? Harm::Unsafe : Harm::None,
+                      later.node,
+                      {later.op, earlier.op}});
     }
 
     void CheckChoice(const Key &key, const Put &put)
@@ -355,7 +355,7 @@ class ForwardingRules : public StoreRules
                          ". If it crashed at that moment and restarted, it "
                          "would forward its next put as operation " +
                          std::to_string(sent.operation),
-                     Harm::LostWrite);
+                     Harm::Unsafe);
         }
     }
 
@@ -434,7 +434,7 @@ class ForwardingRules : public StoreRules
                      ". If it crashed now and restarted, a retransmission "
                      "would change its set from " +
                      Text(*sets[0]) + " to " + Text(*sets[1]),
-                 Harm::DuplicatePut);
+                 Harm::Unsafe);
     }
 
     std::map<node_id, Origin> origins_;

@@ -52,7 +52,7 @@ std::optional<node_id> ActorOf(const Version &version, const Put &put,
         how + ". No node has sent " + Text(version, state.dotted) +
             " before, and " + NodeText(node) +
             " has not received a put of that value",
-        Harm::StaleRead, node};
+        Harm::Unsafe, node};
 
     for (const Put &put : key.puts)
         if (put.version != nullptr && (put.version->clock == version.clock ||
@@ -119,20 +119,20 @@ Put *MatchVersion(StoreState &state, node_id node, Key &key,
         fail(kAtMostOnce,
              "for which " + NodeText(put.coordinator) + " already created " +
                  Text(*put.version, state.dotted) + " at " + At(put.created),
-             Harm::DuplicatePut);
+             Harm::Unsafe);
     if (best.rank == Rejected)
         fail("a put that was rejected never takes effect",
              "which was rejected with " + std::string(CodeName(put.rejection)),
-             Harm::DuplicatePut);
+             Harm::Unsafe);
     if (!put.context)
         fail("a put with an invalid context is rejected",
-             "whose context is invalid", Harm::LostWrite);
+             "whose context is invalid", Harm::Unsafe);
     if (best.rank == WrongClock)
         fail(state.dotted ? "the dot of a new version is higher than its put's "
                             "context"
                           : "the clock of a new version is its put's context "
                             "with one counter raised",
-             "whose context is " + Text(*put.context), Harm::LostWrite);
+             "whose context is " + Text(*put.context), Harm::Unsafe);
     put.version = version;
     put.coordinator = node;
     put.actor = *ActorOf(*version, put, state.dotted);
@@ -188,7 +188,7 @@ Put *MatchForward(StoreState &state, const KeyMessage &sent)
                          (context ? "the context " + Text(*context)
                                   : "an invalid context") +
                          ", but has received no such put",
-                     Harm::LostWrite, sent.node});
+                     Harm::Unsafe, sent.node});
     if (best.tied && best.rank != Forwarded) {
         sent.key.monitored = false;
         return nullptr;
@@ -200,7 +200,7 @@ Put *MatchForward(StoreState &state, const KeyMessage &sent)
                      SendText(sent) + " for " + state.NameOf(put) +
                          ", although it has already created the version " +
                          Text(*put.version, state.dotted),
-                     Harm::DuplicatePut,
+                     Harm::Unsafe,
                      sent.node,
                      {put.op}});
     if (!put.forward)
@@ -223,7 +223,7 @@ Put *MatchForward(StoreState &state, const KeyMessage &sent)
                          ", and then " +
                          text(sent.peer, raw.operation, raw.disk) +
                          ", so the put can be executed twice",
-                     Harm::DuplicatePut,
+                     Harm::Unsafe,
                      sent.node,
                      {put.op}});
     }

@@ -56,7 +56,7 @@ class QuorumRules : public StoreRules
                      ", which it already used at " + At(first_use) +
                      ". A delayed reply to the earlier request would count "
                      "towards the quorum",
-                 is_query ? Harm::StaleRead : Harm::LostWrite,
+                 Harm::Unsafe,
                  sent.node,
                  {reuser->op}});
     }
@@ -81,7 +81,7 @@ class QuorumRules : public StoreRules
         state_.Break({"a put succeeds only after W distinct replicas have "
                       "acknowledged or reported its version",
                       seen,
-                      Harm::LostWrite,
+                      Harm::Unsafe,
                       node,
                       {put.op}});
     }
@@ -103,7 +103,7 @@ class QuorumRules : public StoreRules
                  get, context,
                  ", but it could count only " + repliers.Text() + ", and R = " +
                      std::to_string(state_.config.r) + OwnersText(key),
-                 Harm::StaleRead);
+                 Harm::Unsafe);
         const std::optional<VersionSet> result = ResultOf(get, context);
         if (!result)
             return;
@@ -113,7 +113,7 @@ class QuorumRules : public StoreRules
                      Text(*own.known) +
                      ". A put with this context would supersede a version "
                      "that its client has not read",
-                 Harm::LostWrite);
+                 Harm::Unsafe);
         for (const Reply &reply : get.replies)
             if (Includes(*result, *reply.set))
                 included.Add(reply.from);
@@ -124,7 +124,7 @@ class QuorumRules : public StoreRules
             Fail(kGetResultRule, get, context,
                  ", which omits part of the replies: " +
                      RepliesText(get, may_read_locally),
-                 Harm::StaleRead);
+                 Harm::Unsafe);
     }
 
   private:
@@ -218,7 +218,7 @@ class QuorumRules : public StoreRules
                 Fail(kGetResultRule, get, context,
                      ", but that context covers " + Count(found, "version") +
                          " with the value " + *value,
-                     Harm::StaleRead);
+                     Harm::Unsafe);
             ambiguous = ambiguous || found > wanted;
         }
         if (ambiguous)
@@ -238,7 +238,7 @@ class QuorumRules : public StoreRules
                     Fail(kGetResultRule, get, result.clock,
                          ", but " + Text(*other, false) + " supersedes " +
                              Text(*version, false),
-                         Harm::StaleRead);
+                         Harm::Unsafe);
             merged = Merged(merged, version->clock);
         }
         if (merged != result.clock)
@@ -247,7 +247,7 @@ class QuorumRules : public StoreRules
                      Text(merged) +
                      ". A put with the returned context would supersede a "
                      "version that its client has not read",
-                 Harm::LostWrite);
+                 Harm::Unsafe);
     }
 
     // The first event in which a node sent a query (true) or a set (false) with

@@ -18,7 +18,7 @@ class VersionRules : public StoreRules
     {
         if (state_.HasFixedTargets() && !key.IsOwner(put.coordinator))
             Fail("only a replica of the key coordinates a put", put,
-                 ", but is not one of the key's replicas", Harm::LostWrite);
+                 ", but is not one of the key's replicas", Harm::Unsafe);
         for (const Put &other : key.puts)
             if (&other != &put && other.version != nullptr &&
                 other.actor == put.actor)
@@ -42,7 +42,7 @@ class VersionRules : public StoreRules
                 ", but all the sets and puts that it has received "
                 "add up to " +
                 Text(known),
-            Harm::LostWrite, sent.node};
+            Harm::Unsafe, sent.node};
 
         for (const Version *version : known.versions)
             if (!Contains(*sent.set, version) && Covers(*sent.set, version)) {
@@ -66,7 +66,7 @@ class VersionRules : public StoreRules
                               NodeText(put.coordinator) +
                               " has already created its version " +
                               Text(*put.version, state_.dotted),
-                          Harm::DuplicatePut,
+                          Harm::Unsafe,
                           node,
                           {put.op}});
         if (put.context && !StoreState::IsLarge(key) && !HasMaxCounter(key))
@@ -116,7 +116,7 @@ class VersionRules : public StoreRules
                  ", but " + NodeText(other.coordinator) + " already used " +
                      Text(*other.version, state_.dotted) + " for " +
                      state_.NameOf(other) + " at " + At(other.created) + when,
-                 Harm::LostWrite, {other.op});
+                 Harm::Unsafe, {other.op});
         };
 
         // A crash can delay the first appearance of a version, so the order of
@@ -143,7 +143,7 @@ class VersionRules : public StoreRules
                  ", whose context is " + Text(read.clock) +
                      ", but the resulting set " + Text(set) + " " +
                      ShortfallText(set, read),
-                 Harm::StaleRead);
+                 Harm::Unsafe);
         if (put.handler == state_.handler && !Includes(set, held))
             Fail(state_.lab4 ? "a put is applied to the node's own set merged "
                                "with all its hints for the key"
@@ -151,7 +151,7 @@ class VersionRules : public StoreRules
                  put,
                  " while it held " + Text(held) + ", but the resulting set " +
                      Text(set) + " " + ShortfallText(set, held),
-                 Harm::LostWrite, MissingPuts(key, set, held));
+                 Harm::Unsafe, MissingPuts(key, set, held));
     }
 };
 

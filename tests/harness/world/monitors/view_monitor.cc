@@ -2,7 +2,7 @@
 // (gossip.h).
 //
 // A node that forgets a membership change returns to an earlier ring, and reads
-// from nodes that no longer own the keys. The harm is therefore a stale read.
+// from nodes that no longer own the keys.
 #include "harness/base/bytes.h"
 #include "harness/world/monitors/repair_monitors.h"
 
@@ -156,7 +156,7 @@ class ViewMonitor : public Monitor
     }
 
     void Break(node_id node, const std::string &rule, const std::string &action,
-               Harm harm = Harm::StaleRead)
+               Harm harm = Harm::Unsafe)
     {
         cluster_.Break(
             {rule, "node " + std::to_string(node) + " " + action, harm, node});
