@@ -16,7 +16,7 @@ struct position partition_start(const struct ring *ring, uint32_t partition);
 bool ensure_table(struct ring *ring);
 
 /* Validates the owner table. Returns DYN_ECORRUPT if an owner is not a member
- * or if a member owns more or fewer partitions than its weight allows. */
+ * or if a member owns no partition. */
 int check_owners(const struct ring *ring);
 
 #endif

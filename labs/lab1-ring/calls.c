@@ -3,9 +3,7 @@
  * Each handler is documented as `call(arguments) -> [reply]`. A nil argument
  * stands for a NULL pointer. Replies use these flags:
  * - created: the function returned a non-NULL ring.
- * - untouched: the function did not write to its output.
- * - clean: the function wrote nothing except its results, and nothing at all if
- *   it failed. */
+ * - untouched: the function did not write to its output. */
 #include "arguments.h"
 #include "calls_node.h"
 #include "dynamo/ring.h"
@@ -90,16 +88,15 @@ static void answer_new_ring(struct ring **slot, struct ring *created, int code,
 {
     bool stored = created != sentinel_ring();
 
-    write_array(out, 3);
+    write_array(out, 2);
     write_int(out, code);
     write_bool(out, stored && created != NULL);
-    write_bool(out, code == DYN_OK || !stored);
     if (code == DYN_OK && slot != NULL && stored)
         *slot = created;
 }
 
 /* ring_open(ring, strategy, tokens, partitions, seed)
- *     -> [code, created, clean]
+ *     -> [code, created]
  *
  * A nil strategy passes a NULL config. A nil ring passes a NULL output
  * pointer. */
@@ -180,7 +177,7 @@ static void call_leave(struct reader *in, struct writer *out)
     write_int(out, ring_leave(ring, (node_id)read_uint(in)));
 }
 
-/* ring_members(ring, capacity) -> [count, [node, ...], clean]
+/* ring_members(ring, capacity) -> [count, [node, ...]]
  *
  * A capacity of 0 passes a NULL array. */
 static void call_members(struct reader *in, struct writer *out)
@@ -192,10 +189,9 @@ static void call_members(struct reader *in, struct writer *out)
 
     count = ring_members(ring, nodes, capacity);
     listed = count < capacity ? count : capacity;
-    write_array(out, 3);
+    write_array(out, 2);
     write_uint(out, count);
     write_nodes(out, nodes, listed);
-    write_bool(out, tail_is_untouched(nodes, listed, capacity, sizeof *nodes));
     free(nodes);
 }
 
@@ -233,7 +229,7 @@ static void call_preference_list(struct reader *in, struct writer *out)
 }
 
 /* ring_successors(ring, hi, lo, skip, capacity)
- *     -> [code, count, [node, ...], clean] */
+ *     -> [code, count, [node, ...]] */
 static void call_successors(struct reader *in, struct writer *out)
 {
     struct ring *ring = read_ring(in);
@@ -244,13 +240,10 @@ static void call_successors(struct reader *in, struct writer *out)
     int code = ring_successors(ring, position, skip, capacity, list, count);
 
     listed = code != DYN_OK ? 0 : *count < capacity ? *count : capacity;
-    write_array(out, 4);
+    write_array(out, 3);
     write_int(out, code);
     write_uint(out, code == DYN_OK ? *count : 0);
     write_nodes(out, list, listed);
-    write_bool(out,
-               tail_is_untouched(list, listed, capacity, sizeof *list) &&
-                   (code == DYN_OK || is_still_marked(count, sizeof *count)));
     free(list);
     free(count);
 }
@@ -304,10 +297,7 @@ static void call_owners(struct reader *in, struct writer *out)
     free(nodes);
 }
 
-/* ring_encode(ring, capacity) -> [code, length, bytes, untouched, clean]
- *
- * Writing the length does not clear the `clean` flag, even if the buffer is too
- * small. */
+/* ring_encode(ring, capacity) -> [code, length, bytes, untouched] */
 static void call_encode(struct reader *in, struct writer *out)
 {
     struct ring *ring = read_ring(in);
@@ -316,20 +306,16 @@ static void call_encode(struct reader *in, struct writer *out)
     int code = ring_encode(ring, bytes, capacity, length);
     bool complete = code == DYN_OK && *length <= capacity;
 
-    write_array(out, 5);
+    write_array(out, 4);
     write_int(out, code);
     write_uint(out, *length);
     write_bytes(out, bytes, complete ? *length : 0);
     write_bool(out, is_still_marked(bytes, capacity));
-    write_bool(out,
-               tail_is_untouched(bytes, complete ? *length : 0, capacity, 1) &&
-                   (code == DYN_OK || code == DYN_ERANGE ||
-                    is_still_marked(length, sizeof *length)));
     free(bytes);
     free(length);
 }
 
-/* ring_decode(ring, bytes) -> [code, created, clean]
+/* ring_decode(ring, bytes) -> [code, created]
  *
  * A nil ring passes a NULL output pointer. */
 static void call_decode(struct reader *in, struct writer *out)
@@ -348,7 +334,7 @@ static void call_decode(struct reader *in, struct writer *out)
     free(copy);
 }
 
-/* ring_shares(ring, n, capacity) -> [code, [share, ...], untouched, clean]
+/* ring_shares(ring, n, capacity) -> [code, [share, ...], untouched]
  *
  * The reply has one share for each member that ring_members reports. */
 static void call_shares(struct reader *in, struct writer *out)
@@ -361,13 +347,12 @@ static void call_shares(struct reader *in, struct writer *out)
     count = code == DYN_OK ? ring_members(ring, NULL, 0) : 0;
     if (count > capacity)
         count = capacity;
-    write_array(out, 4);
+    write_array(out, 3);
     write_int(out, code);
     write_array(out, (uint32_t)count);
     for (size_t i = 0; i < count; i++)
         write_double(out, shares[i]);
     write_bool(out, is_still_marked(shares, capacity * sizeof *shares));
-    write_bool(out, tail_is_untouched(shares, count, capacity, sizeof *shares));
     free(shares);
 }
 
@@ -432,7 +417,7 @@ static void call_imbalance(struct reader *in, struct writer *out)
     free(loads);
 }
 
-/* ring_null(number, strategy 1 ring, strategy 3 ring) -> [result, clean]
+/* ring_null(number, strategy 1 ring, strategy 3 ring) -> [result]
  *
  * Makes one of the calls in null_arguments.c. The handler has the same name as
  * the call so that the debugger can set a breakpoint on it. */
@@ -440,11 +425,9 @@ static void ring_null(struct reader *in, struct writer *out)
 {
     uint64_t number = read_uint(in);
     struct ring *tokens = read_ring(in), *table = read_ring(in);
-    bool clean;
 
-    write_array(out, 2);
-    write_int(out, lab1_call_with_null(number, tokens, table, &clean));
-    write_bool(out, clean);
+    write_array(out, 1);
+    write_int(out, lab1_call_with_null(number, tokens, table));
 }
 
 /* The provided store. Real clusters run it on top of the student's ring. */

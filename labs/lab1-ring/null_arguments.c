@@ -116,12 +116,11 @@ static int64_t call(uint64_t number, struct ring *tokens, struct ring *table,
 }
 
 int64_t lab1_call_with_null(uint64_t number, struct ring *tokens,
-                            struct ring *table, bool *untouched)
+                            struct ring *table)
 {
     struct results *out = alloc_marked(sizeof *out);
     int64_t result = call(number, tokens, table, out);
 
-    *untouched = is_still_marked(out, sizeof *out);
     free(out);
     return result;
 }

@@ -5,13 +5,11 @@
 
 #include "dynamo/ring.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Makes call `number` from the list in null_arguments.c and returns its result.
- * `tokens` and `table` must be non-empty rings of strategy 1 and 3. Sets
- * *untouched to true if the call wrote to none of its output parameters. */
+ * `tokens` and `table` must be non-empty rings of strategy 1 and 3. */
 int64_t lab1_call_with_null(uint64_t number, struct ring *tokens,
-                            struct ring *table, bool *untouched);
+                            struct ring *table);
 
 #endif

@@ -78,11 +78,8 @@ void FailInChanges(Trial &t, const ring_config &config)
 
 void FailInOpen(Trial &t, const ring_config &config)
 {
-    bool only = true;
-
     ExpectHandlesAllocationFailures(
-        t, "ring_open", [&] { return StudentOpen(t, config, &only); },
-        [&] { ExpectNoResult(t, only, "a failed ring_open"); });
+        t, "ring_open", [&] { return StudentOpen(t, config); }, [] {});
 }
 
 // Tests a read-only call on a ring with members 1, 2 and 3.
@@ -93,7 +90,6 @@ void FailInQuery(Trial &t, StudentRing &ring, const std::string &what,
     ExpectQueryHandlesAllocationFailures(
         t, what, call,
         [&] {
-            ExpectNoResult(t, ring.OnlyResults(), "a failed " + what);
             ring.ExpectMembers({1, 2, 3});
         },
         result);

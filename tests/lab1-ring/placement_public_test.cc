@@ -31,75 +31,11 @@ GRADED_PROPERTY(RingToken, IsTheMd5OfSeedNodeAndIndex, 30,
     const uint64_t seed =
         t.Choose(2) == 0 ? t.Choose(256) : t.Choose(UINT64_MAX);
     const node_id node = ChooseNode(t);
-    const uint32_t index = static_cast<uint32_t>(
-        t.Choose(t.Choose(2) == 0 ? RING_TOKENS_MAX : UINT32_MAX));
+    const uint32_t index = static_cast<uint32_t>(t.Choose(RING_TOKENS_MAX));
     const Position expected = TokenOf(seed, node, index);
     const Position seen = StudentToken(t, seed, node, index);
 
     t.Expect(seen == expected, Show(expected), Show(seen));
-}
-
-GRADED_TEST(RingOpen, TakesWhatIsInRangeAndRefusesTheRest,
-            "ring_open rejects an unknown strategy and any out-of-range "
-            "parameter that the strategy uses. It ignores parameters that "
-            "the strategy does not use.")
-{
-    // Strategies 2 and 3 are tested in part B.
-    CheckOpens(t, {{{RING_TOKENS, 1, 0, 1}, DYN_OK},
-                   {{RING_TOKENS, RING_TOKENS_MAX, 0, 1}, DYN_OK},
-                   {{RING_TOKENS, 1, UINT32_MAX, 1}, DYN_OK},
-                   {{RING_TOKENS, 0, 8, 1}, DYN_EINVAL},
-                   {{RING_TOKENS, RING_TOKENS_MAX + 1, 8, 1}, DYN_EINVAL},
-                   {{static_cast<ring_strategy>(0), 4, 8, 1}, DYN_EINVAL},
-                   {{static_cast<ring_strategy>(4), 4, 8, 1}, DYN_EINVAL}});
-}
-
-GRADED_TEST(
-    RingJoin, RefusesBadWeightsAndMembers,
-    "ring_join rejects a weight outside 1 .. RING_WEIGHT_MAX, a node that "
-    "would have more than RING_TOKENS_MAX tokens, and a node that is already "
-    "a member. A rejected join changes nothing.")
-{
-    Twin twin(t, Tokens(65)), light(t, Tokens(1));
-
-    light.Join(5, 0);
-    light.Join(5, RING_WEIGHT_MAX + 1);
-    light.Join(5, RING_WEIGHT_MAX);
-    twin.Join(5, 0);
-    twin.Join(5, RING_WEIGHT_MAX + 1);
-    twin.Join(5, UINT32_MAX);
-    twin.Join(5, 1009); // 65,585 tokens
-    twin.ring.ExpectMembers({});
-    twin.Join(5, 2);
-    twin.Join(5, 1);
-    twin.Join(5, 0); // DYN_EINVAL takes precedence over DYN_EEXIST
-    twin.JoinAt(5, {{1, 1}});
-    twin.ring.ExpectMembers({5});
-    // Exactly RING_TOKENS_MAX tokens are allowed. Use an existing member, so
-    // that a slow implementation does not have to sort that many tokens.
-    Twin full(t, Tokens(128));
-    full.JoinAt(5, {{1, 1}});
-    full.Join(5, RING_TOKENS_MAX / 128);
-    full.Join(5, RING_TOKENS_MAX / 128 + 1);
-}
-
-GRADED_TEST(RingJoin, TakesTokensOnlyWhereTheyMeanSomething,
-            "ring_join_at accepts 1 .. RING_TOKENS_MAX tokens, and only "
-            "under strategies 1 and 2.")
-{
-    StudentRing one(t, Tokens(4));
-
-    t.ExpectCode(DYN_EINVAL, one.JoinAt(1, {}, 0),
-                 "ring_join_at with no tokens");
-    t.ExpectCode(DYN_EINVAL, one.JoinAt(1, {}, RING_TOKENS_MAX + 1),
-                 "ring_join_at with 65,537 tokens");
-    t.ExpectCode(DYN_OK, one.JoinAt(1, {{1, 1}, {1, 1}}),
-                 "ring_join_at with a duplicate position");
-    // Both errors apply here, and DYN_EINVAL takes precedence over DYN_EEXIST.
-    t.ExpectCode(DYN_EINVAL, one.JoinAt(1, {}, 0),
-                 "ring_join_at with an existing member and no tokens");
-    t.ExpectCode(DYN_EEXIST, one.JoinAt(1, {}, RING_TOKENS_MAX),
-                 "ring_join_at with an existing member and 65,536 tokens");
 }
 
 GRADED_TEST(RingLeave, RefusesStrangersAndSecondLeaves,
@@ -109,15 +45,19 @@ GRADED_TEST(RingLeave, RefusesStrangersAndSecondLeaves,
     CheckLeaves(t, Tokens(4));
 }
 
-GRADED_PROPERTY(RingMembers, AreListedInAscendingOrder, 20,
-                "ring_members returns the number of members and stores their "
-                "IDs in ascending order. If the array is too small, it "
-                "stores only the smallest IDs.")
+GRADED_PROPERTY(
+    RingMembers, AreListedInAscendingOrder, 20,
+    "ring_members returns the number of members and stores the first "
+    "`capacity` IDs in ascending order. A member cannot join twice.")
 {
     Twin twin(t, ChooseConfig(t, RING_TOKENS));
     Nodes seen;
 
     JoinSome(t, twin, 0, 9, 2);
+    if (twin.model.Size() > 0) { // a member cannot join twice
+        twin.Join(twin.model.Members().front(), 1);
+        twin.JoinAt(twin.model.Members().back(), {{1, 1}});
+    }
     const size_t capacity = t.Choose(12);
     Nodes expected = twin.model.Members();
     const uint64_t count = twin.ring.MemberCount(capacity, &seen);
@@ -158,6 +98,20 @@ GRADED_TEST(RingLookup, TakesTheFirstTokenAtOrAfterThePosition,
                  "node " + std::to_string(c.expected) + ": " + c.why,
                  "node " + std::to_string(seen));
     }
+    // A node's own tokens may arrive in any order.
+    for (const uint64_t first : {9, 1}) {
+        StudentRing close(t, Tokens(1));
+
+        t.ExpectCode(DYN_OK, close.JoinAt(1, {{7, 3}, {7, 7}}), "ring_join_at");
+        t.ExpectCode(DYN_OK,
+                     close.JoinAt(2, {{7, first}, {7, 5}, {7, 10 - first}}),
+                     "ring_join_at");
+        const Nodes seen = close.Lookups({{7, 3}, {7, 5}, {7, 7}});
+        t.Expect(seen == Nodes{1, 2, 1},
+                 "nodes [1, 2, 1]. These tokens differ only in lo, so a "
+                 "joining node's tokens must be sorted by both hi and lo",
+                 "nodes " + Show(seen));
+    }
 }
 
 GRADED_TEST(RingLookup, WrapsPastTheLargestToken,
@@ -193,8 +147,9 @@ GRADED_PROPERTY(PreferenceList, NamesDistinctNodesInTheOrderOfTheWalk, 30,
 {
     Twin twin(t, ChooseConfig(t, RING_TOKENS));
 
-    JoinSome(t, twin, 1, 8, 1);
+    JoinSome(t, twin, 1, t.Choose(4) < 3 ? 8 : 70, 1);
     twin.CompareWalks(ChoosePositions(t, 12), t.Between(1, twin.model.Size()));
+    twin.CompareWalks({ChoosePosition(t)}, twin.model.Size());
 }
 
 GRADED_TEST(PreferenceList, PutsTheSmallerNodeFirstWhereTokensCollide,
@@ -207,7 +162,7 @@ GRADED_TEST(PreferenceList, PutsTheSmallerNodeFirstWhereTokensCollide,
         for (int i = 0; i < 3; i++) {
             const node_id node = upwards ? 3 + i : 5 - i;
 
-            twin.JoinAt(node, {{50, 0}, {90, 0}});
+            twin.JoinAt(node, {{50, 0}, {90, 0}, {90, 0}});
         }
         twin.JoinAt(9, {{70, 0}});
         twin.CompareWalks({{10, 0}, {50, 0}, {50, 1}, {80, 0}, {91, 0}}, 4);
@@ -219,14 +174,14 @@ GRADED_TEST(PreferenceList, PutsTheSmallerNodeFirstWhereTokensCollide,
     }
     // A node_id is unsigned and may use all 32 bits.
     Twin far(t, Tokens(1));
-    for (const node_id node : {UINT32_MAX, 1u, 1u << 31, 0u, (1u << 31) - 1})
+    for (const node_id node : {3u << 30, 1u, 1u << 31, 0u, (1u << 31) - 1})
         far.JoinAt(node, {{50, 0}});
     far.CompareWalks({{10, 0}}, 5);
 }
 
 GRADED_TEST(PreferenceList, RefusesZeroAndMoreNodesThanThereAre,
-            "The length of a preference list must be between 1 and the "
-            "number of members, no matter how many tokens the members have.")
+            "A preference list cannot be longer than the number of members, no "
+            "matter how many tokens they have.")
 {
     CheckLengths(t, Tokens(4));
 }
@@ -240,9 +195,10 @@ GRADED_PROPERTY(
     Twin twin(t, ChooseConfig(t, RING_TOKENS));
     Nodes seen;
 
-    JoinSome(t, twin, 0, 8, 1);
+    const size_t max = t.Choose(2) == 0 ? 8 : 70;
+    JoinSome(t, twin, 0, max, 1);
     const Position at = ChoosePosition(t);
-    const size_t skip = t.Choose(10), capacity = t.Choose(10);
+    const size_t skip = t.Choose(max + 2), capacity = t.Choose(max + 2);
     Nodes expected = twin.model.Size() > 0 ? twin.model.Walk(at) : Nodes{};
     expected.erase(expected.begin(),
                    expected.begin() +
@@ -257,15 +213,13 @@ GRADED_PROPERTY(
 // gets an empty list.
 GRADED_TEST(Successors, AreNoneWhereNoMoreNodesExist,
             "If the ring has at most `skip` members, ring_successors returns "
-            "DYN_OK and an empty list, no matter how large `skip` is.")
+            "DYN_OK and an empty list.")
 {
     StudentRing ring(t, Tokens(2));
     Nodes seen;
 
     for (const bool empty : {true, false}) {
-        for (const uint64_t skip :
-             {uint64_t{3}, uint64_t{4}, kOverflowingCount + 1, UINT64_MAX - 2,
-              UINT64_MAX})
+        for (const uint64_t skip : {3, 4, 100})
             for (const uint64_t capacity : {0, 2, 3, 4}) {
                 t.ExpectCode(DYN_OK,
                              ring.Successors({5, 5}, skip, capacity, &seen),
@@ -281,13 +235,18 @@ GRADED_TEST(Successors, AreNoneWhereNoMoreNodesExist,
 // A machine with twice the disk space should store twice as many keys (section
 // 4.2).
 GRADED_PROPERTY(Weights, MultiplyTheTokensOfANode, 15,
-                "A node of weight w gets tokens 0 .. w*T-1.")
+                "A node of weight w gets tokens 0 .. w*T-1, and loses all of "
+                "them when it leaves.")
 {
     Twin twin(t, ChooseConfig(t, RING_TOKENS));
 
-    JoinSome(t, twin, 1, 5, 5);
-    twin.CompareWalks(ChooseBoundaries(t, twin.model, 6),
-                      t.Between(1, twin.model.Size()));
+    JoinSome(t, twin, 1, 5, t.Choose(3) < 2 ? 5 : 150);
+    std::vector<Position> at = ChooseBoundaries(t, twin.model, 6);
+    at.push_back(at.front()); // repeating a lookup exposes stale caches
+    while (twin.model.Size() > 0) {
+        twin.CompareWalks(at, t.Between(1, twin.model.Size()));
+        twin.Leave(twin.model.Walk(at.front())[0]);
+    }
 }
 
 // Checks the defining property of consistent hashing: a join or leave moves

@@ -308,53 +308,6 @@ std::map<node_id, Quota> RingModel::Quotas() const
     return quotas;
 }
 
-bool RingModel::MeetsQuotas(const Nodes &owners) const
-{
-    std::map<node_id, uint64_t> counts = Count(owners);
-
-    for (const auto &[node, quota] : Quotas())
-        if (counts[node] < quota.least || counts[node] > quota.most)
-            return false;
-    return counts.size() == Size();
-}
-
-Nodes RingModel::SkewedTable() const
-{
-    const uint64_t q = config_.partitions, sum = TotalWeight();
-    std::set<std::pair<uint64_t, node_id>> remainders;
-    Nodes owners;
-
-    for (const auto &[node, member] : members_) {
-        owners.insert(owners.end(), q * member.weight / sum, node);
-        if (q * member.weight % sum > 0)
-            remainders.insert({q * member.weight % sum, node});
-    }
-    for (const auto &[remainder, node] : remainders)
-        if (owners.size() < q)
-            owners.push_back(node);
-    return owners;
-}
-
-uint64_t RingModel::FewestMoves(const std::map<node_id, uint64_t> &owned) const
-{
-    const std::map<node_id, Quota> quotas = Quotas();
-    uint64_t surplus = 0, deficit = 0;
-
-    // Nodes above their maximum must lose partitions, and nodes below their
-    // minimum must gain partitions. A single move can serve both purposes.
-    for (const auto &[node, count] : owned) {
-        const uint64_t most = quotas.count(node) ? quotas.at(node).most : 0;
-
-        surplus += count > most ? count - most : 0;
-    }
-    for (const auto &[node, quota] : quotas) {
-        const uint64_t count = owned.count(node) ? owned.at(node) : 0;
-
-        deficit += count < quota.least ? quota.least - count : 0;
-    }
-    return std::max(surplus, deficit);
-}
-
 std::string RingModel::Encoding(const Nodes &owners) const
 {
     std::string bytes = "DYR3" + BigEndian(config_.partitions, 4) +

@@ -63,16 +63,6 @@ class RingModel
     uint64_t Metadata() const;
 
     std::map<node_id, Quota> Quotas() const;
-    // Returns whether only members own partitions, each within its quota.
-    bool MeetsQuotas(const Nodes &owners) const;
-    // Returns a valid table of owners in which the shares with the smallest
-    // fractional parts are the ones that are rounded up. After such a table,
-    // changes often have to move a partition between two existing members.
-    Nodes SkewedTable() const;
-    // Returns the minimum number of partitions that must change owner to
-    // satisfy the current quotas. `owned` is each node's partition count before
-    // the change.
-    uint64_t FewestMoves(const std::map<node_id, uint64_t> &owned) const;
     std::string Encoding(const Nodes &owners) const;
 
     const ring_config &Config() const

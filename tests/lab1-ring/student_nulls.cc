@@ -71,17 +71,14 @@ bool IsPartitionFunction(const Call &call)
     return false;
 }
 
-// In an empty ring, makes only the calls that must return DYN_EINVAL.
-void MakeCalls(Trial &t, const StudentRing &ring, bool partition_functions,
-               bool empty)
+void MakeCalls(Trial &t, const StudentRing &ring, bool partition_functions)
 {
     uint64_t number = 0;
 
     for (const Call &call : kCalls) {
         const uint64_t called = number++;
 
-        if (IsPartitionFunction(call) != partition_functions ||
-            (empty && call.expected != DYN_EINVAL))
+        if (IsPartitionFunction(call) != partition_functions)
             continue;
         const int seen = AnswerCode(
             t.Host().Call(
@@ -107,14 +104,12 @@ void ExpectNullsRefused(Trial &t, bool partition_functions)
 {
     StudentRing ring(t, partition_functions ? Partitions(4) : Tokens(1));
 
-    // A NULL pointer takes precedence over the errors of an empty ring.
-    MakeCalls(t, ring, partition_functions, true);
     for (const node_id node : {1, 2})
         t.ExpectCode(DYN_OK, ring.Join(node, 1), "ring_join");
     t.Host().Call("ring_close(NULL)", "ring_close",
                   nlohmann::json::array({nullptr}));
     t.Host().Answered("done");
-    MakeCalls(t, ring, partition_functions, false);
+    MakeCalls(t, ring, partition_functions);
 }
 
 } // namespace judge

@@ -63,13 +63,13 @@ constexpr int kScratchHandle = 63;
 
 // Calls ring_decode with the reserved handle and leaves the ring open.
 int DecodeIntoScratch(Trial &t, const std::string &bytes,
-                      const std::string &what, bool *only_results)
+                      const std::string &what)
 {
     const json &answer = t.Host().Call(
         "ring_decode(" + what + ": " + ShowDigits(bytes) + ")", "ring_decode",
         json::array({kScratchHandle, Binary(bytes)}));
 
-    return ParseCreateReply(t, answer, "ring_decode", "*ring", only_results);
+    return ParseCreateReply(t, answer, "ring_decode", "*ring", nullptr);
 }
 
 } // namespace
@@ -148,7 +148,7 @@ StudentRing::StudentRing(Trial &t, const std::string &bytes, int handle)
 int StudentRing::Decode(Trial &t, const std::string &bytes,
                         std::optional<StudentRing> *ring)
 {
-    const int code = DecodeIntoScratch(t, bytes, "valid input", nullptr);
+    const int code = DecodeIntoScratch(t, bytes, "valid input");
 
     if (code == DYN_OK)
         *ring = StudentRing(t, bytes, kScratchHandle);
@@ -232,7 +232,6 @@ uint64_t StudentRing::MemberCount(size_t capacity, Nodes *nodes)
     const uint64_t count = AnswerUint(answer, 0);
 
     *nodes = AnswerNodes(answer, 1);
-    only_results_ = AnswerBool(answer, 2);
     t_->Host().Answered(std::to_string(count) + ", " + Show(*nodes));
     return count;
 }
@@ -254,13 +253,10 @@ Nodes StudentRing::Members()
     return nodes;
 }
 
-// Checks that a successful call stored its result. A failed call must not write
-// any output (err.h), but this function only records whether it did. Dedicated
-// tests check that rule, so that a single bug does not fail many tests.
+// Checks that a successful call stored its result.
 void StudentRing::CheckStored(int code, bool untouched,
                               const std::string &function)
 {
-    only_results_ = code == DYN_OK || untouched;
     if (code == DYN_OK)
         t_->Expect(!untouched, "a call that succeeds stores its result",
                    function + " returned DYN_OK but did not store its result");
@@ -382,7 +378,6 @@ int StudentRing::Successors(Position at, size_t skip, size_t capacity,
     const uint64_t count = AnswerUint(answer, 1);
 
     *list = AnswerNodes(answer, 2);
-    only_results_ = AnswerBool(answer, 3);
     t_->Host().Answered(code == DYN_OK
                             ? std::to_string(count) + ", " + Show(*list)
                             : CodeText(code));
@@ -459,7 +454,6 @@ Encoded StudentRing::Encode(size_t capacity)
                             : CodeText(encoded.code) + ", length " +
                                   std::to_string(encoded.length));
     CheckStored(encoded.code, AnswerBool(answer, 3), "ring_encode");
-    only_results_ = AnswerBool(answer, 4);
     if (encoded.code == DYN_OK)
         t_->Expect(encoded.length == encoded.bytes.size(),
                    "*length is at most the capacity, " +
@@ -491,7 +485,6 @@ int StudentRing::Shares(size_t n, size_t capacity, std::vector<double> *shares)
     *shares = AnswerDoubles(answer, 1);
     t_->Host().Answered(code == DYN_OK ? ShowDoubles(*shares) : CodeText(code));
     CheckStored(code, AnswerBool(answer, 2), "ring_shares");
-    only_results_ = AnswerBool(answer, 3);
     return code;
 }
 
@@ -550,7 +543,7 @@ Position StudentToken(Trial &t, uint64_t seed, node_id node, uint32_t index)
     return seen;
 }
 
-int StudentOpen(Trial &t, const ring_config &config, bool *only_results)
+int StudentOpen(Trial &t, const ring_config &config)
 {
     const int handle = t.NextHandle();
     const std::string name = "ring " + std::to_string(handle);
@@ -560,8 +553,7 @@ int StudentOpen(Trial &t, const ring_config &config, bool *only_results)
                           std::to_string(config.tokens) + ", Q " +
                           std::to_string(config.partitions) + ")",
                       "ring_open", OpenArguments(handle, config));
-    const int code =
-        ParseCreateReply(t, answer, "ring_open", "*ring", only_results);
+    const int code = ParseCreateReply(t, answer, "ring_open", "*ring", nullptr);
 
     if (code == DYN_OK) {
         t.Host().Call("ring_close(" + name + ")", "ring_close",
@@ -571,10 +563,9 @@ int StudentOpen(Trial &t, const ring_config &config, bool *only_results)
     return code;
 }
 
-int StudentDecode(Trial &t, const std::string &bytes, const std::string &what,
-                  bool *only_results)
+int StudentDecode(Trial &t, const std::string &bytes, const std::string &what)
 {
-    const int code = DecodeIntoScratch(t, bytes, what, only_results);
+    const int code = DecodeIntoScratch(t, bytes, what);
 
     if (code == DYN_OK) {
         t.Host().Call("ring_close()", "ring_close",

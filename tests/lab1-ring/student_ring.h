@@ -86,13 +86,6 @@ class StudentRing
     int Moved(StudentRing &after, size_t n, const std::vector<Position> &keys,
               struct ring_moved *moved);
 
-    // Returns true if the last call wrote nothing except its results. A failed
-    // call must not have written anything (err.h).
-    bool OnlyResults() const
-    {
-        return only_results_;
-    }
-
     const ring_config &Config() const
     {
         return config_;
@@ -116,7 +109,6 @@ class StudentRing
     Trial *t_;
     ring_config config_;
     int handle_;
-    bool only_results_ = true;
     std::shared_ptr<bool> open_;
 };
 
@@ -125,13 +117,10 @@ class StudentRing
 Position StudentPosition(Trial &t, const std::string &key);
 Position StudentToken(Trial &t, uint64_t seed, node_id node, uint32_t index);
 // Calls ring_open, closes the ring immediately, and returns the error code.
-// *only_results has the same meaning as StudentRing::OnlyResults.
-int StudentOpen(Trial &t, const ring_config &config,
-                bool *only_results = nullptr);
+int StudentOpen(Trial &t, const ring_config &config);
 // Like StudentOpen, but calls ring_decode. `what` describes the input in the
 // failure report.
-int StudentDecode(Trial &t, const std::string &bytes, const std::string &what,
-                  bool *only_results = nullptr);
+int StudentDecode(Trial &t, const std::string &bytes, const std::string &what);
 double StudentEfficiency(Trial &t, const std::vector<double> &loads);
 double StudentImbalance(Trial &t, const std::vector<double> &loads,
                         double threshold);

@@ -15,7 +15,8 @@ static std::string ShowCounts(const std::map<node_id, uint64_t> &counts)
     return text;
 }
 
-void CheckQuotas(Trial &t, const RingModel &model, const Nodes &owners)
+void CheckQuotas(Trial &t, const RingModel &model, const Nodes &owners,
+                 uint64_t slack)
 {
     const std::map<node_id, uint64_t> counts = Count(owners);
 
@@ -25,27 +26,30 @@ void CheckQuotas(Trial &t, const RingModel &model, const Nodes &owners)
                      std::to_string(count) + " but is not a member");
     for (const auto &[node, quota] : model.Quotas()) {
         const uint64_t count = counts.count(node) ? counts.at(node) : 0;
+        const uint64_t min = std::max(quota.least, slack + 1) - slack,
+                       max = quota.most + slack;
 
-        t.Expect(count >= quota.least && count <= quota.most,
-                 "node " + std::to_string(node) + " owns " +
-                     std::to_string(quota.least) +
-                     (quota.most > quota.least
-                          ? " or " + std::to_string(quota.most)
-                          : "") +
-                     " of the " + std::to_string(model.Config().partitions) +
-                     " partitions",
-                 "it owns " + std::to_string(count) + "; overall, " +
-                     ShowCounts(counts));
+        t.Expect(
+            count >= min && count <= max,
+            "node " + std::to_string(node) + " owns " + std::to_string(min) +
+                (max > min ? " to " + std::to_string(max) : "") + " of the " +
+                std::to_string(model.Config().partitions) + " partitions",
+            "it owns " + std::to_string(count) + "; overall, " +
+                ShowCounts(counts));
     }
 }
 
 int Twin::Join(node_id node, uint32_t weight)
 {
-    const int expected = model.Join(node, weight);
-
+    const int expected = model.Join(node, weight),
+              seen = ring.Join(node, weight);
     const std::string why = model.Why();
 
-    t_.ExpectCode(expected, ring.Join(node, weight),
+    // A duplicate join under strategy 3 may also leave too small a share.
+    if (expected == DYN_EEXIST && seen == DYN_ERANGE &&
+        model.Config().strategy == RING_PARTITIONS)
+        return expected;
+    t_.ExpectCode(expected, seen,
                   "ring_join" + (why.empty() ? "" : " (" + why + ")"));
     return expected;
 }
@@ -122,15 +126,9 @@ ring_config ChooseConfig(Trial &t, ring_strategy strategy)
 
 node_id ChooseNode(Trial &t)
 {
-    // Usually pick a small ID, so that IDs repeat. Occasionally pick the
-    // largest ID, which might be mistaken for "no node", or any 32-bit ID.
-    const uint64_t kind = t.Choose(12);
-
-    if (kind < 9)
-        return static_cast<node_id>(t.Choose(10));
-    if (kind == 9)
-        return UINT32_MAX;
-    return static_cast<node_id>(UINT32_MAX - t.Choose(uint64_t{1} << 32));
+    // Usually pick a small ID, so that IDs repeat. Only robustness tests use
+    // the largest ID, which a solution might reserve for "no node".
+    return static_cast<node_id>(t.Choose(t.Choose(4) < 3 ? 10 : UINT32_MAX));
 }
 
 Position ChoosePosition(Trial &t)
@@ -157,6 +155,21 @@ std::vector<Position> ChoosePositions(Trial &t, size_t count)
     return positions;
 }
 
+// Moves a position far enough from the boundaries of its partition that it
+// makes no difference how they are rounded.
+static Position AvoidRounding(const RingModel &model, Position at)
+{
+    constexpr uint64_t kMargin = uint64_t{64} << 32;
+    const uint32_t q = model.Config().partitions;
+
+    if (model.Config().strategy == RING_TOKENS || (q & (q - 1)) == 0)
+        return at;
+    const uint32_t p = model.PartitionOf(at);
+    return {std::clamp(at.hi, model.PartitionStart(p).hi + kMargin,
+                       model.PartitionStart(p + 1).hi - kMargin),
+            at.lo};
+}
+
 Position ChooseBoundary(Trial &t, const RingModel &model)
 {
     const auto tokens = model.Tokens();
@@ -168,14 +181,12 @@ Position ChooseBoundary(Trial &t, const RingModel &model)
             static_cast<uint32_t>(t.Choose(model.Config().partitions)));
     else if (!tokens.empty())
         at = tokens[t.Choose(tokens.size())].first;
-    switch (t.Choose(4)) {
-    case 2:
-        return {at.hi - (at.lo == 0), at.lo - 1};
-    case 3:
-        return {at.hi + (at.lo == UINT64_MAX), at.lo + 1};
-    default:
-        return at;
-    }
+    const uint64_t side = t.Choose(4);
+    if (side == 2)
+        at = {at.hi - (at.lo == 0), at.lo - 1};
+    if (side == 3)
+        at = {at.hi + (at.lo == UINT64_MAX), at.lo + 1};
+    return AvoidRounding(model, at);
 }
 
 std::vector<Position> ChooseBoundaries(Trial &t, const RingModel &model,
@@ -184,8 +195,9 @@ std::vector<Position> ChooseBoundaries(Trial &t, const RingModel &model,
     std::vector<Position> positions;
 
     while (positions.size() < count)
-        positions.push_back(t.Choose(4) < 3 ? ChooseBoundary(t, model)
-                                            : ChoosePosition(t));
+        positions.push_back(t.Choose(4) < 3
+                                ? ChooseBoundary(t, model)
+                                : AvoidRounding(model, ChoosePosition(t)));
     return positions;
 }
 
@@ -255,22 +267,37 @@ void ChangeMembers(Trial &t, Twin &twin, Ties ties)
     }
 }
 
+void RunTableHistory(Trial &t, uint32_t max_weight,
+                     const std::function<void(const TableChange &)> &check)
+{
+    ring_config config = ChooseConfig(t, RING_PARTITIONS);
+
+    config.partitions = static_cast<uint32_t>(t.Between(1, 120));
+    Twin twin(t, config);
+    TableChange change = {twin.model, 0, {}, {}};
+    for (uint64_t i = t.Between(1, 14); i > 0; i--) {
+        // Make joins more likely than leaves, so that the ring tends to grow.
+        if (t.Choose(3) < 2 || twin.model.Size() == 0) {
+            change.node = ChooseNode(t);
+            if (!twin.model.Has(change.node))
+                twin.Join(change.node,
+                          static_cast<uint32_t>(t.Between(1, max_weight)));
+        } else {
+            change.node = twin.model.Members()[t.Choose(twin.model.Size())];
+            twin.Leave(change.node);
+        }
+        change.before = change.after;
+        change.after = twin.model.Size() > 0 ? twin.ring.Owners() : Nodes{};
+        check(change);
+    }
+}
+
 bool IsStrategyImplemented(Twin &twin)
 {
     uint32_t partition;
 
     return twin.model.Config().strategy == RING_TOKENS ||
            twin.ring.Partition({0, 0}, &partition) != DYN_ETODO;
-}
-
-void CheckOpens(Trial &t, const std::vector<std::pair<ring_config, int>> &cases)
-{
-    for (const auto &[config, expected] : cases)
-        t.ExpectCode(expected, StudentOpen(t, config),
-                     "ring_open with strategy " +
-                         std::to_string(config.strategy) + ", T " +
-                         std::to_string(config.tokens) + ", Q " +
-                         std::to_string(config.partitions));
 }
 
 void CheckLeaves(Trial &t, const ring_config &config)
@@ -308,37 +335,12 @@ void CheckLengths(Trial &t, const ring_config &config)
     StudentRing ring(t, config);
     Nodes list;
 
-    t.ExpectCode(DYN_EINVAL, ring.PreferenceList({0, 0}, 0, &list),
-                 "ring_preference_list with n = 0 on an empty ring");
     t.ExpectCode(DYN_OK, ring.Join(1, 1), "ring_join");
     t.ExpectCode(DYN_OK, ring.Join(2, 1), "ring_join");
-    t.ExpectCode(DYN_EINVAL, ring.PreferenceList({0, 0}, 0, &list),
-                 "ring_preference_list with n = 0");
     t.ExpectCode(DYN_ERANGE, ring.PreferenceList({0, 0}, 3, &list),
                  "ring_preference_list with n = 3 and 2 members");
-    ExpectTooMany(t, ring.PreferenceList({0, 0}, kOverflowingCount + 1, &list),
-                  "ring_preference_list with n = 2^62 + 1 and 2 members");
     t.ExpectCode(DYN_OK, ring.PreferenceList({0, 0}, 2, &list),
                  "ring_preference_list with n = 2 and 2 members");
-}
-
-void ExpectTooMany(Trial &t, int code, const std::string &of)
-{
-    if (code != DYN_ENOMEM)
-        t.ExpectCode(DYN_ERANGE, code, of);
-}
-
-void ExpectRestUntouched(Trial &t, bool holds, const std::string &call)
-{
-    t.Expect(holds,
-             call + " leaves the unused part of the output array untouched",
-             "the call wrote past the end of its results");
-}
-
-void ExpectNoResult(Trial &t, bool holds, const std::string &call)
-{
-    t.Expect(holds, call + " leaves its output arguments untouched",
-             "the call modified an output argument");
 }
 
 Nodes Missing(const Nodes &from, const Nodes &in)

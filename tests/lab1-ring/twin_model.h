@@ -5,16 +5,17 @@
 
 #include "lab1-ring/ring_model.h"
 
+#include <functional>
 #include <string>
-#include <utility>
 #include <vector>
 
 namespace judge
 {
 
 // Checks that only members own partitions, and that each member's partition
-// count is within its quota (strategy 3).
-void CheckQuotas(Trial &t, const RingModel &model, const Nodes &owners);
+// count is within `slack` of its quota (strategy 3).
+void CheckQuotas(Trial &t, const RingModel &model, const Nodes &owners,
+                 uint64_t slack = 0);
 
 // Applies the same calls to the student's ring and to the model, and checks
 // that both return the same error code.
@@ -54,7 +55,7 @@ node_id ChooseNode(Trial &t);
 Position ChoosePosition(Trial &t);
 std::vector<Position> ChoosePositions(Trial &t, size_t count);
 // Chooses a position at or next to a token or the start of a partition, where
-// ties and off-by-one errors show.
+// ties and off-by-one errors show. Avoids boundaries that may be rounded.
 Position ChooseBoundary(Trial &t, const RingModel &model);
 // Chooses `count` positions, most of them boundaries.
 std::vector<Position> ChooseBoundaries(Trial &t, const RingModel &model,
@@ -71,35 +72,28 @@ std::vector<Position> ChooseTokens(Trial &t, const RingModel &model, Ties ties);
 // Performs a random join or leave, which may be invalid.
 void ChangeMembers(Trial &t, Twin &twin, Ties ties = Ties::Avoid);
 
+// A join or leave under strategy 3. A table of owners is empty while there are
+// no members.
+struct TableChange {
+    const RingModel &model; // includes the change
+    node_id node;
+    Nodes before, after;
+};
+// Makes random joins and leaves under strategy 3, and checks each of them.
+void RunTableHistory(Trial &t, uint32_t max_weight,
+                     const std::function<void(const TableChange &)> &check);
+
 // Returns true if the student has implemented the ring's strategy. Strategies 2
 // and 3 belong to part B, and students may complete part C without them.
 bool IsStrategyImplemented(Twin &twin);
 
 // ---- Checks that apply to every strategy ----
 
-// Calls ring_open with each configuration and expects the paired error code.
-void CheckOpens(Trial &t,
-                const std::vector<std::pair<ring_config, int>> &cases);
 void CheckLeaves(Trial &t, const ring_config &config);
 // lookups in an empty ring
 void CheckEmpty(Trial &t, const ring_config &config);
 // preference list lengths
 void CheckLengths(Trial &t, const ring_config &config);
-
-// An element count whose size in bytes overflows to a small number. The count
-// itself also becomes small if it is truncated to 32 bits.
-constexpr uint64_t kOverflowingCount = uint64_t{1} << 62;
-
-// Checks the result of a call with an impossibly large count. Expects
-// DYN_ERANGE, but also accepts DYN_ENOMEM from code that allocates before it
-// validates the count.
-void ExpectTooMany(Trial &t, int code, const std::string &of);
-
-// ExpectRestUntouched checks that a call did not write past its results.
-// ExpectNoResult checks that a failed call wrote nothing. Pass OnlyResults() as
-// `holds`.
-void ExpectRestUntouched(Trial &t, bool holds, const std::string &call);
-void ExpectNoResult(Trial &t, bool holds, const std::string &call);
 
 // Returns the nodes that are in `from` but not in `in`.
 Nodes Missing(const Nodes &from, const Nodes &in);
