@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <map>
+#include <set>
 
 namespace judge
 {
@@ -27,6 +28,7 @@ class OutageSimulation
 
     OutageScore Run(uint64_t requests)
     {
+        score_.runs = 1;
         for (;; tick_.now_ms += OUTAGE_TICK_MS) {
             DeliverReplies();
             FinishRequests();
@@ -112,7 +114,13 @@ class OutageSimulation
     void Count(uint64_t begun_ms, bool succeeded)
     {
         OutageScore::Losses &losses = LossesAt(begun_ms);
+        std::set<node_id> holders;
 
+        for (const Attempt &attempt : attempts_[begun_ms])
+            if (attempt.delay_ms)
+                holders.insert(attempt.node);
+        if (holders.size() < OUTAGE_OWNERS)
+            score_.missing_copies += OUTAGE_OWNERS - holders.size();
         score_.succeeded += succeeded;
         if (score_.exhausted_ms) {
             score_.lost_to_budget += !succeeded;
@@ -232,6 +240,36 @@ uint64_t OutageScore::Cost() const
     return to_owners + OUTAGE_FALLBACK_COST * to_fallbacks + probes;
 }
 
+void OutageScore::Add(const OutageScore &run)
+{
+    runs += run.runs;
+    requests += run.requests;
+    succeeded += run.succeeded;
+    to_owners += run.to_owners;
+    to_fallbacks += run.to_fallbacks;
+    probes += run.probes;
+    missing_copies += run.missing_copies;
+    lost_to_budget += run.lost_to_budget;
+    if (!exhausted_ms)
+        exhausted_ms = run.exhausted_ms;
+    for (size_t i = 0; i < kOutageKinds; i++) {
+        by_kind[i].requests += run.by_kind[i].requests;
+        by_kind[i].lost += run.by_kind[i].lost;
+        by_kind[i].cost += run.by_kind[i].cost;
+        if (by_kind[i].example.empty() && run.by_kind[i].lost > 0)
+            by_kind[i].example = "It is from run " + std::to_string(runs) +
+                                 ". " + run.by_kind[i].example;
+    }
+}
+
+double OutageScore::TotalCost() const
+{
+    const uint64_t total = Cost() + OUTAGE_MISSING_COST * missing_copies +
+                           OUTAGE_FAILURE_COST * (requests - succeeded);
+
+    return static_cast<double>(100 * total / requests) / 100;
+}
+
 double OutageScore::Percent() const
 {
     return static_cast<double>(10000 * succeeded / requests) / 100;
@@ -246,18 +284,22 @@ std::string OutageScore::Report() const
 {
     std::string text =
         TwoDecimals(Percent()) + " % (" + std::to_string(succeeded) + " of " +
-        std::to_string(requests) +
-        " requests)\nBudget used: " + std::to_string(Cost()) + " of " +
-        std::to_string(OUTAGE_BUDGET) + ", for " + std::to_string(to_owners) +
-        " messages to owners, " + std::to_string(to_fallbacks) +
-        " to fallback nodes and " + std::to_string(probes) + " probes";
+        std::to_string(requests) + " requests) answered, at a total cost of " +
+        TwoDecimals(TotalCost()) +
+        " per request\nMissing copies: " + std::to_string(missing_copies) +
+        "\nBudget used: " + std::to_string(Cost()) + " of " +
+        std::to_string(runs * OUTAGE_BUDGET) + ", for " +
+        std::to_string(to_owners) + " messages to owners, " +
+        std::to_string(to_fallbacks) + " to fallback nodes and " +
+        std::to_string(probes) + " probes";
     const Losses *worst = &without_outage;
     std::string heading = "\n";
 
     if (exhausted_ms)
-        text += "\nThe budget ran out at " + std::to_string(*exhausted_ms) +
-                " ms, and " + std::to_string(lost_to_budget) +
-                " requests were lost afterwards. Until then:";
+        text += "\nA run exhausted its budget at " +
+                std::to_string(*exhausted_ms) + " ms. In all runs, " +
+                std::to_string(lost_to_budget) +
+                " requests were lost for lack of budget. Other losses:";
     for (size_t i = 0; i < kOutageKinds; i++) {
         const Losses &losses = by_kind[i];
         const std::string name = NameOf(static_cast<OutageKind>(i));

@@ -20,6 +20,10 @@ constexpr uint64_t kOutageLowerTarget = 85, kOutageFullTarget = 94;
 // home. It lowers both targets by this many percentage points, so that a policy
 // that barely passes at home does not lose points by chance.
 constexpr uint64_t kOutageAllowance = 2;
+// The limit on the total cost per request, and what grading adds to it.
+constexpr double kOutageCostTarget = 6.7, kOutageCostAllowance = 0.1;
+// A score covers this many runs, each with its own series of outages.
+constexpr int kOutageRuns = 4;
 
 // The input to a policy in one tick.
 struct OutageTick {
@@ -48,6 +52,7 @@ struct OutageScore {
     };
     uint64_t requests = 0, succeeded = 0;
     uint64_t to_owners = 0, to_fallbacks = 0, probes = 0; // messages sent
+    uint64_t missing_copies = 0, runs = 0;
     // The time at which the budget ran out, and the number of requests that
     // failed afterwards. These requests are not counted in `by_kind`.
     std::optional<uint64_t> exhausted_ms;
@@ -55,8 +60,10 @@ struct OutageScore {
     std::array<Losses, kOutageKinds> by_kind;
     Losses without_outage;
 
-    uint64_t Cost() const;
-    double Percent() const; // of requests that succeeded, to two decimals
+    void Add(const OutageScore &run);
+    uint64_t Cost() const;    // of the messages
+    double TotalCost() const; // per request, as defined in outage.h
+    double Percent() const;   // of requests that succeeded, to two decimals
     bool Reaches(uint64_t percent) const;
     // Describes the score, the messages and the lost requests in several lines.
     std::string Report() const;

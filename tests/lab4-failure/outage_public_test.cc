@@ -24,6 +24,15 @@ OutageScore ScorePolicy(Trial &t, bool outages, uint64_t requests)
     return score;
 }
 
+OutageScore ScoreAllRuns(Trial &t)
+{
+    OutageScore total;
+
+    for (int run = 0; run < kOutageRuns; run++)
+        total.Add(ScorePolicy(t, true, OUTAGE_REQUESTS));
+    return total;
+}
+
 void ExpectShare(Trial &t, const OutageScore &score, uint64_t target)
 {
     const uint64_t percent =
@@ -44,7 +53,9 @@ void ReportLosses(Trial &t, const OutageScore &score)
                     static_cast<double>(part), Metric::kNeither});
     };
 
-    report("Budget used", score.Cost(), OUTAGE_BUDGET);
+    report("Budget used", score.Cost(), score.runs * OUTAGE_BUDGET);
+    report("Missing copies", score.missing_copies,
+           OUTAGE_OWNERS * score.requests);
     for (size_t i = 0; i < kOutageKinds; i++)
         report(std::string("Lost during ") + NameOf(static_cast<OutageKind>(i)),
                score.by_kind[i].lost, score.by_kind[i].requests);
@@ -63,7 +74,6 @@ GRADED_PROPERTY(Outage, FollowsTheRules, 4,
 
     t.Expect(score.succeeded == score.requests,
              "every request is answered in time", score.Report());
-    StudentOutage::CloseNull(t);
 }
 
 // Catches policies that do not remember failures, or never notice a recovery.
@@ -71,7 +81,7 @@ GRADED_RACE(Outage, ReachesTheLowerTarget,
             "During a series of outages, at least 85 % of requests reach a "
             "quorum before their deadline, within the message budget.")
 {
-    ExpectShare(t, ScorePolicy(t, true, OUTAGE_REQUESTS), kOutageLowerTarget);
+    ExpectShare(t, ScoreAllRuns(t), kOutageLowerTarget);
 }
 
 // Catches policies that handle only some kinds of outage.
@@ -79,15 +89,32 @@ GRADED_RACE(Outage, ReachesTheFullTarget,
             "During a series of outages, at least 94 % of requests reach a "
             "quorum before their deadline, within the message budget.")
 {
-    const OutageScore score = ScorePolicy(t, true, OUTAGE_REQUESTS);
+    const OutageScore score = ScoreAllRuns(t);
 
+    t.Measured({"Total cost", "per put", score.TotalCost(), Metric::kLeast});
     t.Measured(
-        {"Answered during outages", "%", score.Percent(), Metric::kMost});
+        {"Answered during outages", "%", score.Percent(), Metric::kNeither});
     ExpectShare(t, score, kOutageFullTarget);
     ReportLosses(t, score);
 }
 
-static_assert(kOutageLowerTarget == 85 && kOutageFullTarget == 94,
+// Catches policies that meet the other targets wastefully.
+GRADED_RACE(Outage, MeetsTheCostTarget,
+            "During a series of outages, messages, missing copies and failures "
+            "together cost at most 6.7 per request.")
+{
+    const OutageScore score = ScoreAllRuns(t);
+    const double max =
+        kOutageCostTarget + (TheOptions().race ? kOutageCostAllowance : 0);
+
+    t.Expect(score.TotalCost() <= max,
+             "a total cost of at most " + std::to_string(max).substr(0, 3) +
+                 " per request",
+             score.Report());
+}
+
+static_assert(kOutageCostTarget == 6.7 && kOutageLowerTarget == 85 &&
+                  kOutageFullTarget == 94,
               "update the rules above and the handout");
 
 } // namespace

@@ -126,10 +126,4 @@ std::vector<node_id> StudentOutage::ReadChosen(const json &chosen,
     return nodes;
 }
 
-void StudentOutage::CloseNull(Trial &t)
-{
-    t.Host().Call("outage_close(NULL)", "outage_close", json::array({nullptr}));
-    t.Host().Answered("done");
-}
-
 } // namespace judge

@@ -18,9 +18,6 @@ class StudentOutage : public StudentObject
     // an invalid list of nodes.
     OutageMessages Tick(const OutageTick &tick);
 
-    // Calls outage_close(NULL), which must do nothing.
-    static void CloseNull(Trial &t);
-
   private:
     void ExpectOk(int code, const char *function);
     std::vector<node_id> ReadChosen(const nlohmann::json &chosen,

@@ -13,9 +13,8 @@ namespace judge
 namespace
 {
 
-// Mean service times, and the mean time between a node's pauses.
-constexpr double kServiceUs = 1000, kSlowServiceUs = 1600,
-                 kBetweenPausesUs = 3000000;
+constexpr double kServiceUs = 1000, kSlowServiceUs = 1600; // means
+constexpr uint64_t kSlotUs = 333000;
 constexpr uint64_t kMinPauseUs = 50000, kMaxPauseUs = 150000;
 
 // Maps a random 64-bit number to the interval [0, 1).
@@ -39,26 +38,24 @@ std::string ShowMs(uint64_t us)
 
 RaceStore::RaceStore(Trial &t, uint32_t nodes, uint32_t replicas)
     : replicas_(replicas), placement_seed_(t.Choose(UINT64_MAX)),
-      service_seed_(t.Choose(UINT64_MAX)),
+      service_seed_(t.Choose(UINT64_MAX)), pause_seed_(t.Choose(UINT64_MAX)),
       slow_node_(static_cast<uint32_t>(t.Choose(nodes))), nodes_(nodes)
 {
-    for (Node &node : nodes_) {
-        node.state = t.Choose(UINT64_MAX);
-        ScheduleNextPause(&node);
+    for (uint32_t i = 0; i < nodes; i++) {
+        nodes_[i].slot = i;
+        std::swap(nodes_[i].slot, nodes_[t.Choose(i + 1)].slot);
     }
 }
 
-void RaceStore::ScheduleNextPause(Node *node)
+RaceStore::Pause RaceStore::PauseIn(uint64_t slot) const
 {
-    const Pause last = node->pauses.empty() ? Pause{} : node->pauses.back();
-    Pause next;
+    // The lengths of each pair of pauses add up to twice the mean.
+    const uint64_t spread =
+        MixSeed(~pause_seed_, slot / 2) % (kMaxPauseUs - kMinPauseUs);
 
-    node->state = MixSeed(node->state, 1);
-    next.at_us =
-        last.at_us + last.for_us + Exponential(kBetweenPausesUs, node->state);
-    node->state = MixSeed(node->state, 2);
-    next.for_us = kMinPauseUs + node->state % (kMaxPauseUs - kMinPauseUs + 1);
-    node->pauses.push_back(next);
+    return {slot * kSlotUs +
+                MixSeed(pause_seed_, slot) % (kSlotUs - kMaxPauseUs),
+            slot % 2 == 0 ? kMinPauseUs + spread : kMaxPauseUs - spread};
 }
 
 uint64_t RaceStore::PausedUs(uint32_t node, uint64_t from_us,
@@ -66,7 +63,10 @@ uint64_t RaceStore::PausedUs(uint32_t node, uint64_t from_us,
 {
     uint64_t us = 0;
 
-    for (const Pause &pause : nodes_.at(node).pauses) {
+    for (uint64_t slot = from_us / kSlotUs; slot <= to_us / kSlotUs; slot++) {
+        if (slot % Nodes() != nodes_.at(node).slot % Nodes())
+            continue;
+        const Pause pause = PauseIn(slot);
         const uint64_t from = std::max(from_us, pause.at_us),
                        to = std::min(to_us, pause.at_us + pause.for_us);
 
@@ -95,11 +95,11 @@ uint64_t RaceStore::ReplyTime(uint64_t get, uint32_t node, uint64_t now_us)
 
     at.free_us = std::max(at.free_us, now_us);
     for (;;) {
-        const Pause pause = at.pauses.back();
+        const Pause pause = PauseIn(at.slot);
 
         if (at.free_us >= pause.at_us) {
             at.free_us = std::max(at.free_us, pause.at_us + pause.for_us);
-            ScheduleNextPause(&at);
+            at.slot += Nodes();
             continue;
         }
         if (at.free_us + left <= pause.at_us)
@@ -220,10 +220,15 @@ class RaceSimulation
     {
         const StudentRace::Requests requests = client_->TimePasses(now_);
 
-        t_.Expect(!requests.asks.empty(),
-                  "race_ask returns a node at " + std::to_string(now_) +
-                      " us, as race_next predicted",
-                  "DYN_ENOENT");
+        if (requests.asks.empty() && requests.next_us &&
+            *requests.next_us <= now_)
+            t_.Fail("after a wake-up that sends nothing, race_next reports a "
+                    "time in the future",
+                    std::to_string(*requests.next_us) +
+                        " us, so the client would spin forever");
+        if (requests.asks.empty() && ++idle_wakeups_ > 50000)
+            t_.Fail("at most 50,000 wake-ups send nothing",
+                    "another one at " + std::to_string(now_) + " us");
         Take(requests);
     }
 
@@ -326,7 +331,7 @@ class RaceSimulation
     std::vector<uint64_t> busy_ = std::vector<uint64_t>(store_.Nodes());
     std::optional<uint64_t> next_us_;
     RaceResult result_;
-    uint64_t now_ = 0, begun_ = 0;
+    uint64_t now_ = 0, begun_ = 0, idle_wakeups_ = 0;
 };
 
 } // namespace

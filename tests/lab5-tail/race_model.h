@@ -43,18 +43,17 @@ class RaceStore
         uint64_t at_us = 0, for_us = 0;
     };
     struct Node {
-        uint64_t state; // PRNG state for generating pauses
-        // the time at which the node's queue becomes empty
-        uint64_t free_us = 0;
-        // All pauses so far. The last entry is the current or the next pause.
-        std::vector<Pause> pauses;
+        uint64_t free_us = 0; // when the node's queue becomes empty
+        uint64_t slot = 0;    // of the node's current or next pause
     };
 
-    void ScheduleNextPause(Node *node);
+    // Time is divided into slots. The nodes take turns to pause in them, so
+    // that all stores are about equally hard.
+    Pause PauseIn(uint64_t slot) const;
 
     uint32_t replicas_;
-    uint64_t placement_seed_, service_seed_;
-    uint32_t slow_node_; // the slow node
+    uint64_t placement_seed_, service_seed_, pause_seed_;
+    uint32_t slow_node_;
     std::vector<Node> nodes_;
 };
 

@@ -1,5 +1,6 @@
 // race_public_test.cc: graded tests for race.h, which also record the metrics
 // for the ranking.
+#include "harness/base/options.h"
 #include "lab5-tail/race_model.h"
 
 #include <string>
@@ -43,6 +44,12 @@ double Ms(uint64_t us)
     return static_cast<double>(us) / 1000;
 }
 
+uint64_t TailCostUs(const RaceResult &result)
+{
+    return result.Percentile(999000) * result.requests /
+           result.latencies_us.size();
+}
+
 void ReportOtherMetrics(Trial &t, const RaceResult &result)
 {
     t.Measured(
@@ -58,8 +65,8 @@ void ReportOtherMetrics(Trial &t, const RaceResult &result)
 GRADED_PROPERTY(
     Race, AsksEachGetOfNodesThatHoldIt, 20,
     "A get queries only replicas of its key, queries each replica at most "
-    "once, and sends no more queries after the first reply. race_next "
-    "reports the time of the next query.")
+    "once, and sends no more queries after the first reply. Every get "
+    "completes.")
 {
     const uint64_t gets = 1 + t.Choose(100), every_us = t.Choose(300);
     // Sometimes start just before the time exceeds 32 bits.
@@ -76,7 +83,6 @@ GRADED_PROPERTY(
         Run(t, &client, store, {gets, every_us, 0, begin_us});
         client.Close();
     }
-    StudentRace::CloseNull(t);
 }
 
 GRADED_RACE(Race, CutsTheTail,
@@ -87,14 +93,33 @@ GRADED_RACE(Race, CutsTheTail,
     const auto [baseline, seen] = RunBoth(t, kHalfLoad);
     const uint64_t max_us = baseline.Percentile(990000) / 2;
 
+    t.Measured({"Tail cost", "ms", Ms(TailCostUs(seen)), Metric::kLeast});
     t.Measured({"99.9th percentile", "ms", Ms(seen.Percentile(999000)),
-                Metric::kLeast});
+                Metric::kNeither});
     ReportOtherMetrics(t, seen);
     t.Expect(seen.Percentile(990000) <= max_us,
              "a 99th percentile latency of at most " + ShowMs(max_us) +
                  ", half that of a client that queries only the first replica",
              ShowMs(seen.Percentile(990000)) +
                  ". Slowest get: " + seen.slowest);
+}
+
+// Catches clients that hedge too late, too often or not at all.
+GRADED_RACE(Race, MeetsTheTailCostTarget,
+            "At half load, the 99.9th percentile latency multiplied by the "
+            "number of requests per get is at most 10 ms.")
+{
+    const RaceResult seen = RunBoth(t, kHalfLoad).seen;
+    // The secret workload in grading may be harder than the one at home.
+    const uint64_t max_us = TheOptions().race ? 10500 : 10000;
+
+    t.Expect(TailCostUs(seen) <= max_us,
+             "a tail cost of at most " + ShowMs(max_us),
+             ShowMs(TailCostUs(seen)) + ", from a 99.9th percentile of " +
+                 ShowMs(seen.Percentile(999000)) + " and " +
+                 std::to_string(seen.requests) + " requests for " +
+                 std::to_string(seen.latencies_us.size()) +
+                 " gets. Slowest get: " + seen.slowest);
 }
 
 GRADED_RACE(

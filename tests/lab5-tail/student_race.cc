@@ -97,10 +97,4 @@ StudentRace::Requests StudentRace::TimePasses(uint64_t now_us)
     return Report("race_ask(" + Name() + AtTime(now_us), 0, now_us, 0, {});
 }
 
-void StudentRace::CloseNull(Trial &t)
-{
-    t.Host().Call("race_close(NULL)", "race_close", json::array({nullptr}));
-    t.Host().Answered("done");
-}
-
 } // namespace judge

@@ -40,9 +40,6 @@ class StudentRace : public StudentObject
     Requests Answered(uint64_t now_us, uint64_t get, uint32_t node);
     Requests TimePasses(uint64_t now_us);
 
-    // Calls race_close(NULL), which must do nothing.
-    static void CloseNull(Trial &t);
-
   private:
     Requests Report(const std::string &text, int event, uint64_t now_us,
                     uint64_t get, const std::vector<uint32_t> &nodes);

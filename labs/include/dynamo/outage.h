@@ -2,17 +2,20 @@
  * send each put while nodes fail (sections 4.6 and 4.8.3). You implement these
  * functions in outage.c (lab 4, part H).
  *
- * This header sets the rules and leaves the strategy to you. The caller
- * simulates a coordinator and a cluster, which goes through a series of
- * outages. A request succeeds if OUTAGE_QUORUM distinct nodes reply to it
- * within OUTAGE_DEADLINE_MS. Your score is the share of requests that succeed.
+ * The caller simulates a coordinator and a cluster, which goes through a series
+ * of outages. A request succeeds if OUTAGE_QUORUM distinct nodes reply to it
+ * within OUTAGE_DEADLINE_MS.
  *
  * Every message counts against a budget, whether or not it arrives. A probe or
  * a message to one of the request's owners costs 1. A message to any other
  * node, a fallback node, costs OUTAGE_FALLBACK_COST, because its hint must be
  * handed off later. Replies are free. Once a message exceeds the remaining
- * budget, no more messages are sent. You do not have to send a request to every
- * owner, since anti-entropy updates the others.
+ * budget, no more messages are sent.
+ *
+ * Policies are ranked by their total cost per request. It includes the
+ * messages, OUTAGE_FAILURE_COST if the request fails, and OUTAGE_MISSING_COST
+ * for each copy short of N, which anti-entropy must supply later. A node has a
+ * copy if it ever replies to the request.
  *
  * Time starts at 0 and advances in ticks of OUTAGE_TICK_MS. One request starts
  * in each of the first OUTAGE_REQUESTS ticks. In every tick, the caller calls:
@@ -26,8 +29,7 @@
  * replies to every message, after 10 to 30 ms.
  *
  * Ownership: the caller must close every policy that it opens. Pointer
- * arguments are borrowed only for the duration of the call. They are never
- * NULL, except that outage_close accepts NULL.
+ * arguments are borrowed only for the duration of the call.
  *
  * Errors: see err.h. A function that returns an error code returns DYN_OK, or
  * DYN_ENOMEM, which ends the run. */
@@ -49,6 +51,8 @@ enum {
     OUTAGE_REQUESTS = 4800,
     OUTAGE_BUDGET = 16000, /* for the entire run */
     OUTAGE_FALLBACK_COST = 3,
+    OUTAGE_MISSING_COST = 3,
+    OUTAGE_FAILURE_COST = 20,
 };
 
 /* The state of one request at one node. */

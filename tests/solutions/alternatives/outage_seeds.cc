@@ -1,7 +1,7 @@
 // outage_seeds.cc: scores the outage.c that it is linked with on the seeds
-// 1 .. COUNT. It prints a line with the two targets and the allowance in
-// grading, and then one percentage per line. It uses the judge's model without
-// a host, which is much faster.
+// 1 .. COUNT. It prints a line with the targets and the allowances in grading,
+// and then a percentage and a total cost per line. It uses the judge's model
+// without a host, which is much faster.
 //
 //     outage_seeds COUNT
 #include "harness/cases/choices.cc"
@@ -39,9 +39,8 @@ judge::OutageMessages RunTick(outage *policy, const judge::OutageTick &tick)
     return messages;
 }
 
-double Score(uint64_t seed)
+judge::OutageScore Score(judge::Choices &choices)
 {
-    judge::Choices choices(seed);
     const judge::OutageCluster cluster(
         [&] { return choices.Choose(UINT64_MAX); }, true);
     outage *policy = nullptr;
@@ -51,7 +50,7 @@ double Score(uint64_t seed)
         cluster, OUTAGE_REQUESTS,
         [&](const judge::OutageTick &tick) { return RunTick(policy, tick); });
     outage_close(policy);
-    return score.Percent();
+    return score;
 }
 
 } // namespace
@@ -63,7 +62,15 @@ int main(int argc, char **argv)
         return 2;
     }
     std::cout << judge::kOutageLowerTarget << ' ' << judge::kOutageFullTarget
-              << ' ' << judge::kOutageAllowance << '\n';
-    for (int seed = 1; seed <= std::atoi(argv[1]); seed++)
-        std::cout << Score(static_cast<uint64_t>(seed)) << '\n';
+              << ' ' << judge::kOutageAllowance << ' '
+              << judge::kOutageCostTarget << ' ' << judge::kOutageCostAllowance
+              << '\n';
+    for (int seed = 1; seed <= std::atoi(argv[1]); seed++) {
+        judge::Choices choices(static_cast<uint64_t>(seed));
+        judge::OutageScore total;
+
+        for (int run = 0; run < judge::kOutageRuns; run++)
+            total.Add(Score(choices));
+        std::cout << total.Percent() << ' ' << total.TotalCost() << '\n';
+    }
 }

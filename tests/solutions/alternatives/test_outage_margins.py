@@ -21,6 +21,7 @@ HERE = Path(__file__).parent
 SEEDS = 200 if THOROUGH else 20
 MARGIN = 2  # percentage points by which a good policy must exceed the full target
 LOWER, FULL = "Outage.ReachesTheLowerTarget", "Outage.ReachesTheFullTarget"
+COST = "Outage.MeetsTheCostTarget"
 GOOD = [ROOT / "solution/outage.c", *sorted(HERE.glob("lab4-*/outage.c"))]
 SIMPLE = [
     name
@@ -35,6 +36,8 @@ class Scores:
     targets: dict[str, float]  # by test
     allowance: float  # by which grading lowers the targets
     percents: list[float]  # by seed
+    cost_allowance: float
+    costs: list[float]  # by seed
 
 
 @pytest.fixture(scope="module")
@@ -52,10 +55,13 @@ def score(model: Path, policy: Path, folder: Path) -> Scores:
     command = ["gcc", "-O1", *INCLUDES, *inputs, "-lstdc++", "-o", program]
     subprocess.run(command, check=True)
     output = subprocess.check_output([program, str(SEEDS)], text=True)
-    lower, full, allowance, *percents = map(float, output.split())
+    lower, full, allowance, cost, extra, *rest = map(float, output.split())
+    percents, costs = rest[::2], rest[1::2]
     assert len(percents) == SEEDS
     print(f" min {min(percents)}, mean {mean(percents):.2f}, max {max(percents)} ")
-    return Scores({LOWER: lower, FULL: full}, allowance, percents)
+    return Scores(
+        {LOWER: lower, FULL: full, COST: cost}, allowance, percents, extra, costs
+    )
 
 
 def test_there_are_enough_policies() -> None:
@@ -66,6 +72,15 @@ def test_there_are_enough_policies() -> None:
 def test_a_good_policy_always_passes(model: Path, policy: Path, tmp_path: Path) -> None:
     scores = score(model, policy, tmp_path)
     assert min(scores.percents) >= scores.targets[FULL] + MARGIN
+    assert max(scores.costs) <= scores.targets[COST]
+
+
+def test_a_wasteful_policy_always_fails(model: Path, tmp_path: Path) -> None:
+    policy = tmp_path / "outage.c"
+    policy.write_text(edited(load("lab4-outage-probes-too-often"))["outage.c"])
+    scores = score(model, policy, tmp_path)
+    assert min(scores.percents) >= scores.targets[FULL]
+    assert min(scores.costs) > scores.targets[COST] + scores.cost_allowance
 
 
 @pytest.mark.parametrize("name", SIMPLE)
