@@ -186,9 +186,9 @@ int ring_decode(struct ring **ring, const uint8_t *bytes, size_t length);
 /* ---- Metrics (section 6.2, Figures 6 and 8) ---- */
 
 /* Computes the fraction of the circle that each member stores, to within
- * 0.0001, if every position is stored on the first n nodes of its walk.
- * shares[i] belongs to the i-th member in ascending order of ID, and `capacity`
- * is the length of shares[]. */
+ * 0.0001. Every position is stored on the first n nodes of its walk. The result
+ * for the i-th member in ascending order of ID goes in shares[i], and
+ * `capacity` is the length of shares[]. */
 int ring_shares(const struct ring *ring, size_t n, double *shares,
                 size_t capacity);
 
