@@ -65,7 +65,7 @@ SOLUTIONS: dict[str, Callable[[], str]] = {
     "right": reference,
     "helper write": lambda: with_helper("write"),
     "helper open": lambda: with_helper("open"),
-    "mistake": lambda: mutant("lab1-boundary-rounded-down"),
+    "mistake": lambda: mutant("lab1-strategy2-from-start"),
     "starter": lambda: (ROOT / "starter/ring.c").read_text("utf-8"),
     "no build": lambda: reference().replace("int ring_join(", "int ring_join((", 1),
     "assembler": lambda: reference() + '\n__asm__(".data");\n',
