@@ -2,7 +2,7 @@
  * 4.8.1).
  *
  * The interface is specified in dynamo/gossip.h. */
-/* Package edition 2. Keep this line. */
+/* Package edition 3. Keep this line. */
 #include "dynamo/gossip.h"
 
 #include "dynamo/err.h"

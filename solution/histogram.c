@@ -1,7 +1,7 @@
 /* histogram.c: latency histograms and percentiles.
  *
  * The interface is specified in dynamo/histogram.h. */
-/* Package edition 2. Keep this line. */
+/* Package edition 3. Keep this line. */
 #include "dynamo/histogram.h"
 
 #include "dynamo/bytes.h"

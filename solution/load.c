@@ -1,7 +1,7 @@
 /* load.c: a load generator that schedules requests and measures their latency.
  *
  * The interface is specified in dynamo/load.h. */
-/* Package edition 2. Keep this line. */
+/* Package edition 3. Keep this line. */
 #include "dynamo/load.h"
 
 #include "dynamo/err.h"

@@ -1,7 +1,7 @@
 /* admission.c: admission control for background work (section 6.5).
  *
  * The interface is specified in dynamo/admission.h. */
-/* Package edition 2. Keep this line. */
+/* Package edition 3. Keep this line. */
 #include "dynamo/admission.h"
 
 #include "dynamo/err.h"

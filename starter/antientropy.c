@@ -1,7 +1,7 @@
 /* antientropy.c: replica synchronization with Merkle trees (section 4.7).
  *
  * The interface is specified in dynamo/antientropy.h. */
-/* Package edition 2. Keep this line. */
+/* Package edition 3. Keep this line. */
 #include "dynamo/antientropy.h"
 
 #include "dynamo/err.h"

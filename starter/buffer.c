@@ -2,7 +2,7 @@
  * disk (section 6.1).
  *
  * The interface is specified in dynamo/buffer.h. */
-/* Package edition 2. Keep this line. */
+/* Package edition 3. Keep this line. */
 #include "dynamo/buffer.h"
 
 #include "dynamo/err.h"

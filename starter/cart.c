@@ -1,7 +1,7 @@
 /* cart.c: shopping carts, an example of semantic reconciliation (section 4.4).
  *
  * The interface is specified in dynamo/cart.h. */
-/* Package edition 2. Keep this line. */
+/* Package edition 3. Keep this line. */
 #include "dynamo/cart.h"
 
 #include "dynamo/err.h"

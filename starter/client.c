@@ -1,7 +1,7 @@
 /* client.c: client-driven coordination (section 6.4).
  *
  * The interface is specified in dynamo/client.h. */
-/* Package edition 2. Keep this line. */
+/* Package edition 3. Keep this line. */
 #include "dynamo/client.h"
 
 #include "dynamo/err.h"

@@ -1,7 +1,7 @@
 /* detector.c: a local, timeout-based failure detector (section 4.8.3).
  *
  * The interface is specified in dynamo/detector.h. */
-/* Package edition 2. Keep this line. */
+/* Package edition 3. Keep this line. */
 #include "dynamo/detector.h"
 
 #include "dynamo/err.h"

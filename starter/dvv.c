@@ -2,7 +2,7 @@
  * vectors.
  *
  * The interface is specified in dynamo/dvv.h. */
-/* Package edition 2. Keep this line. */
+/* Package edition 3. Keep this line. */
 #include "dynamo/dvv.h"
 
 #include "dynamo/bytes.h"

@@ -1,7 +1,7 @@
 /* fanout.c: the tail latency of a page that fans out to many calls.
  *
  * The interface is specified in dynamo/fanout.h. */
-/* Package edition 2. Keep this line. */
+/* Package edition 3. Keep this line. */
 #include "dynamo/fanout.h"
 
 #include "dynamo/err.h"

@@ -2,7 +2,7 @@
  * delivers them later (section 4.6).
  *
  * The interface is specified in dynamo/handoff.h. */
-/* Package edition 2. Keep this line. */
+/* Package edition 3. Keep this line. */
 #include "dynamo/handoff.h"
 
 #include "dynamo/err.h"

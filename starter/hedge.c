@@ -2,7 +2,7 @@
  * (Dean and Barroso, 2013).
  *
  * The interface is specified in dynamo/hedge.h. */
-/* Package edition 2. Keep this line. */
+/* Package edition 3. Keep this line. */
 #include "dynamo/hedge.h"
 
 #include "dynamo/err.h"

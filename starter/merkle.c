@@ -1,7 +1,7 @@
 /* merkle.c: a Merkle tree over the keys of one range (section 4.7).
  *
  * The interface is specified in dynamo/merkle.h. */
-/* Package edition 2. Keep this line. */
+/* Package edition 3. Keep this line. */
 #include "dynamo/merkle.h"
 
 #include "dynamo/err.h"

@@ -2,7 +2,7 @@
  * nodes fail.
  *
  * The interface is specified in dynamo/outage.h. */
-/* Package edition 2. Keep this line. */
+/* Package edition 3. Keep this line. */
 #include "dynamo/outage.h"
 
 #include "dynamo/err.h"

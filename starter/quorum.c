@@ -1,7 +1,7 @@
 /* quorum.c: vote counting and the guarantees that follow from quorum sizes.
  *
  * The interface is specified in dynamo/quorum.h. */
-/* Package edition 2. Keep this line. */
+/* Package edition 3. Keep this line. */
 #include "dynamo/quorum.h"
 
 #include "dynamo/err.h"

@@ -2,7 +2,7 @@
  * and when.
  *
  * The interface is specified in dynamo/race.h. */
-/* Package edition 2. Keep this line. */
+/* Package edition 3. Keep this line. */
 #include "dynamo/race.h"
 
 #include "dynamo/err.h"

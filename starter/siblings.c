@@ -2,7 +2,7 @@
  * clocks (section 4.4).
  *
  * The interface is specified in dynamo/siblings.h. */
-/* Package edition 2. Keep this line. */
+/* Package edition 3. Keep this line. */
 #include "dynamo/siblings.h"
 
 #include "dynamo/bytes.h"

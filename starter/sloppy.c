@@ -2,7 +2,7 @@
  * fallback nodes (section 4.6).
  *
  * The interface is specified in dynamo/sloppy.h. */
-/* Package edition 2. Keep this line. */
+/* Package edition 3. Keep this line. */
 #include "dynamo/sloppy.h"
 
 #include "dynamo/err.h"

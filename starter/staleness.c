@@ -2,7 +2,7 @@
  * choice of quorum sizes.
  *
  * The interface is specified in dynamo/staleness.h. */
-/* Package edition 2. Keep this line. */
+/* Package edition 3. Keep this line. */
 #include "dynamo/staleness.h"
 
 #include "dynamo/err.h"

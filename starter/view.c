@@ -2,7 +2,7 @@
  * 4.8.1).
  *
  * The interface is specified in dynamo/view.h. */
-/* Package edition 2. Keep this line. */
+/* Package edition 3. Keep this line. */
 #include "dynamo/view.h"
 
 #include "dynamo/err.h"

@@ -141,7 +141,7 @@ def test_a_large_cluster_runs_in_the_reduced_sandbox(folder: Path) -> None:
     """All nodes run as the same user, so they share one process limit."""
     confine = ROOT / "build/confine"
     lab = load_lab(find_lab("lab4"))
-    test = "Views.AgreeOnManyNodes"
+    test = "Views.ConvergeInLargeClusters"
     with Slot(confine, detect(confine, "reduced"), 1, folder) as slot:
         out, results = Path("host"), folder / "results"
         names = [*lab.files, *lab.needs]

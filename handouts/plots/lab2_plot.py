@@ -310,7 +310,8 @@ def verdict(data: Data) -> str:
         f"more than the sampling error. The largest difference is for {sizes.name} "
         f"at {worst.t_ms:g} ms, where {worst.share:.1%} of gets were fresh instead "
         f"of {worst.predicted:.1%}. Check <code>staleness.c</code> with "
-        f"{command_for('lab2', 'Staleness*')}. If it passes, the register behaves "
+        f"{command_for('lab2', 'Staleness*:FreshReads.*')}. If it passes, the "
+        "register behaves "
         "differently from the model. For example, it may wait for more than R "
         "replies, write back in the background, or retransmit early.</p>"
     )

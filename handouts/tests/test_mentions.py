@@ -31,7 +31,7 @@ COURSES = recommended()
 QUICK_COURSE = "lab2-core-AB"
 QUICK_COMMANDS = [
     ("watch-lab2", "PART=A"),
-    ("trace-lab2", "T=Register.GivesBackWhatWasPut"),
+    ("trace-lab2", "T=Register.GetReturnsLatestPut"),
     ("figures-lab2",),
     ("cluster",),
     ("scenario", "SCENARIO=tests/scenarios/lab2-stale-read.scenario", "REAL=1"),

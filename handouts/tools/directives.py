@@ -73,6 +73,8 @@ from labs.course.syllabus import effort, has_provided_code, hours
 
 ROOT = Path(__file__).resolve().parents[2]
 DIRECTIVE = re.compile(r"<!--\s*([a-z][a-z-]*)(?::\s*(.*?))?\s*-->")
+ROBUSTNESS = "Robustness"  # the section of each header that the core track omits
+RESULT_LINE = re.compile(r"(?m)^(  (?:ok  |FAIL)  \w) +[\d.]+ p  ([\w.]+)")
 SECTION = re.compile(r"^/\* ---- (.*?)(?: \([^)]*\))? ----", re.MULTILINE)
 
 
@@ -187,6 +189,10 @@ def contract(lab: Lab, argument: str) -> str:
         text = path.read_text(encoding="utf-8")
     except OSError as error:
         raise HandoutError(f"cannot read {path}: {error.strerror}") from error
+    if lab.track == "core":
+        if section == ROBUSTNESS:
+            return ""
+        text = re.sub(rf"(?s)/\* ---- {ROBUSTNESS}.*?\*/\n+", "", text)
     title = name
     if hash_sign:
         pieces = header_sections(text)
@@ -559,7 +565,12 @@ def replace_directives(lab: Lab, path: Path, text: str) -> str:
             raise HandoutError(f"{path.name}: unknown directive {match.group(0)}")
         return handler(lab, match.group(2) or "")
 
-    return DIRECTIVE.sub(replace, text)
+    def with_points(match: re.Match[str]) -> str:
+        """Shows the course's own points in a line of sample output."""
+        test = lab.by_name.get(match[2])
+        return f"{match[1]}  {test.points:4g} p  {test.name}" if test else match[0]
+
+    return RESULT_LINE.sub(with_points, DIRECTIVE.sub(replace, text))
 
 
 def fill(lab: Lab, path: Path) -> str:

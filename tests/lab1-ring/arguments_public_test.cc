@@ -28,7 +28,7 @@ void CheckOpens(Trial &t, const std::vector<std::pair<ring_config, int>> &cases)
                          std::to_string(config.partitions));
 }
 
-GRADED_TEST(RingOpen, TakesWhatIsInRangeAndRefusesTheRest,
+GRADED_TEST(RingOpen, ValidatesConfig,
             "ring_open rejects an unknown strategy and any out-of-range "
             "parameter that the strategy uses. It ignores parameters that "
             "the strategy does not use.")
@@ -44,7 +44,7 @@ GRADED_TEST(RingOpen, TakesWhatIsInRangeAndRefusesTheRest,
 }
 
 GRADED_TEST(
-    RingJoin, RefusesBadWeightsAndMembers,
+    RingJoin, RejectsInvalidWeightsAndDuplicates,
     "ring_join rejects a weight outside 1 .. RING_WEIGHT_MAX, a node that "
     "would have more than RING_TOKENS_MAX tokens, and a node that is already "
     "a member. A rejected join changes nothing.")
@@ -71,7 +71,7 @@ GRADED_TEST(
     full.Join(6, RING_TOKENS_MAX / 128 + 1);
 }
 
-GRADED_TEST(RingJoin, TakesTokensOnlyWhereTheyMeanSomething,
+GRADED_TEST(RingJoin, ValidatesTokenCount,
             "ring_join_at accepts 1 .. RING_TOKENS_MAX tokens, and only "
             "under strategies 1 and 2.")
 {
@@ -87,7 +87,7 @@ GRADED_TEST(RingJoin, TakesTokensOnlyWhereTheyMeanSomething,
                  "ring_join_at with an existing member and 65,536 tokens");
 }
 
-GRADED_TEST(BadInput, IsRefusedUnderStrategies2And3,
+GRADED_TEST(BadInput, PartitionFunctionsValidateArguments,
             "Under strategies 2 and 3, ring_open rejects any out-of-range "
             "parameter that the strategy uses, and ignores unused "
             "parameters. The partition functions reject invalid arguments.")
@@ -126,7 +126,7 @@ GRADED_TEST(BadInput, IsRefusedUnderStrategies2And3,
                      "ring_encode under strategy 1 or 2");
 }
 
-GRADED_TEST(Strategy3, HasNoTokens,
+GRADED_TEST(Strategy3, IgnoresTokenCount,
             "Strategy 3 ignores T, so T may have any value and does not "
             "limit weights. Nodes cannot join with explicit tokens.")
 {
@@ -143,7 +143,7 @@ GRADED_TEST(Strategy3, HasNoTokens,
     }
 }
 
-GRADED_TEST(Shares, RefuseWhatCannotBe,
+GRADED_TEST(Shares, RejectsInvalidArguments,
             "ring_shares requires n >= 1, at least n members, and enough "
             "capacity for all members.")
 {
@@ -169,7 +169,7 @@ GRADED_TEST(Shares, RefuseWhatCannotBe,
                  "ring_shares with 2 members and capacity 2");
 }
 
-GRADED_TEST(MovedKeys, NeedNMembersInBothRings,
+GRADED_TEST(MovedKeys, RequiresNMembersInBothRings,
             "ring_moved requires n >= 1 and at least n members in both "
             "rings, even if there are no keys.")
 {
@@ -200,7 +200,7 @@ GRADED_TEST(MovedKeys, NeedNMembersInBothRings,
                  std::to_string(seen.copies) + " copies");
 }
 
-GRADED_TEST(BadInput, NullPointersAreRefused,
+GRADED_TEST(BadInput, HandlesNullAndExtremeArguments,
             "Functions reject NULL pointers and impossible list lengths, and "
             "accept any node ID and any `skip`.")
 {

@@ -30,7 +30,7 @@ void ExpectShares(Trial &t, Twin &twin, size_t n)
 }
 
 GRADED_TEST(
-    Shares, CountEveryPositionOnce,
+    Shares, HandlesSingleAndCollidingTokens,
     "Each position counts towards the shares of the first n nodes of its "
     "walk, even if one token covers the whole circle or several tokens have "
     "the same position.")
@@ -62,7 +62,7 @@ GRADED_TEST(
 }
 
 GRADED_TEST(
-    LoadMeasures, KnowTheirLimits,
+    LoadMetrics, HandlesZeroLoad,
     "With no nodes or no load, the efficiency is 1 and the imbalance is 0.")
 {
     for (const size_t nodes : {0, 1, 3}) {
@@ -76,7 +76,7 @@ GRADED_TEST(
 }
 
 GRADED_PROPERTY(
-    MovedKeys, CompareListsAsSets, 35,
+    MovedKeys, IgnoresReplicaOrder, 35,
     "A key moves if its preference list gains a node. The order within a "
     "list does not matter, and the two rings may use any strategies.")
 {

@@ -29,7 +29,7 @@ void CheckShares(Trial &t, Twin &twin, size_t n)
 }
 
 GRADED_PROPERTY(
-    Shares, AreThePartsOfTheCircleThatANodeStores, 35,
+    Shares, ComputesFractionStoredPerNode, 35,
     "A member's share is the fraction of the circle that it stores. A member "
     "stores a position if it is among the first n nodes of that position's "
     "walk.")
@@ -54,7 +54,7 @@ std::vector<double> ChooseLoads(Trial &t)
     return loads;
 }
 
-GRADED_PROPERTY(LoadEfficiency, IsTheMeanOverTheHottest, 30,
+GRADED_PROPERTY(LoadEfficiency, DividesMeanByMaxLoad, 30,
                 "Load-balancing efficiency is the mean load divided by the "
                 "maximum load (section 6.2).")
 {
@@ -75,7 +75,7 @@ GRADED_PROPERTY(LoadEfficiency, IsTheMeanOverTheHottest, 30,
              std::to_string(seen));
 }
 
-GRADED_PROPERTY(LoadImbalance, IsTheFractionOfNodesOffTheMean, 30,
+GRADED_PROPERTY(LoadImbalance, CountsNodesBeyondThreshold, 30,
                 "A node is out of balance if its load is above or below the "
                 "mean by at least threshold * mean (Figure 6).")
 {
@@ -163,7 +163,7 @@ void ExpectSwappedTokensMoveKeys(Trial &t)
             " copies");
 }
 
-GRADED_PROPERTY(MovedKeys, AreThoseThatANodeMustNewlyStore, 25,
+GRADED_PROPERTY(MovedKeys, CountsNewReplicas, 25,
                 "ring_moved counts the keys that gain at least one new "
                 "replica, and the total number of new (key, node) pairs.")
 {

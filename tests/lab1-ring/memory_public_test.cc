@@ -129,13 +129,13 @@ void FailInWalks(Trial &t, StudentRing &ring)
 // Catches an implementation that crashes or leaves the ring half updated when
 // an allocation fails.
 GRADED_TEST(
-    OutOfMemory, ChangesNothing,
+    OutOfMemory, FailedJoinOrLeaveKeepsRingIntact,
     "A call that runs out of memory returns DYN_ENOMEM and changes nothing.")
 {
     FailInChanges(t, Tokens(2));
 }
 
-GRADED_TEST(OutOfMemory, IsToldByTables,
+GRADED_TEST(OutOfMemory, PartitionTableReportsFailure,
             "A function that runs out of memory returns DYN_ENOMEM and "
             "leaves the table of owners unchanged.")
 {
@@ -165,7 +165,7 @@ GRADED_TEST(OutOfMemory, IsToldByTables,
 }
 
 GRADED_TEST(
-    OutOfMemory, IsToldByEveryFunction,
+    OutOfMemory, QueriesReportFailure,
     "A function that runs out of memory returns DYN_ENOMEM and leaks nothing.")
 {
     StudentRing ring = RingOfThree(t, Tokens(2)), other(t, Tokens(2));

@@ -11,7 +11,7 @@ namespace
 
 // Two nodes that apply the same joins in different orders must compute the same
 // placement.
-GRADED_PROPERTY(Placement, DependsOnTheMembersAlone, 20,
+GRADED_PROPERTY(Placement, IsIndependentOfJoinOrder, 20,
                 "Under strategy 1, placement depends only on the current "
                 "members, not on the order of joins and leaves.")
 {
@@ -58,7 +58,7 @@ void ChangeAndCompare(Trial &t, Twin &twin, Position again, Ties ties)
                       twin.model.Size());
 }
 
-GRADED_PROPERTY(Placement, IsRightAfterAnyHistory, 20,
+GRADED_PROPERTY(Placement, MatchesModelAfterRandomChurn, 20,
                 "After any sequence of joins and leaves, including rejected "
                 "calls, every walk matches the definition in ring.h.")
 {
@@ -135,7 +135,7 @@ void CheckTwoRings(Trial &t, const ring_config &first,
     }
 }
 
-GRADED_PROPERTY(Placement, KeepsRingsApart, 5,
+GRADED_PROPERTY(Placement, RingsShareNoState, 5,
                 "Rings share no state, so changing one ring never affects "
                 "another.")
 {
@@ -144,7 +144,7 @@ GRADED_PROPERTY(Placement, KeepsRingsApart, 5,
     CheckTwoRings(t, first, ChooseConfig(t, RING_TOKENS), Ties::Avoid);
 }
 
-GRADED_PROPERTY(Placement, IsRightUnderEveryStrategy, 22,
+GRADED_PROPERTY(Placement, MatchesModelWithPartitions, 22,
                 "Under strategies 2 and 3, every walk matches the definition "
                 "in ring.h after any sequence of joins and leaves.")
 {
@@ -185,21 +185,21 @@ void CheckSteps(Trial &t, const ring_config &config)
     t.Expect(walked == expected, Show(expected), Show(walked));
 }
 
-GRADED_PROPERTY(Successors, CoverTheWalk, 30,
+GRADED_PROPERTY(Successors, VisitsEveryMemberOnce, 30,
                 "Successive calls to ring_successors return every member "
                 "exactly once, in walk order.")
 {
     CheckSteps(t, ChooseConfig(t, RING_TOKENS));
 }
 
-GRADED_PROPERTY(Successors, CoverTheWalkUnderEveryStrategy, 30,
+GRADED_PROPERTY(Successors, VisitsEveryMemberOnceWithPartitions, 30,
                 "Under strategies 2 and 3, successive calls to "
                 "ring_successors return every member exactly once.")
 {
     CheckSteps(t, ChoosePartitionsConfig(t));
 }
 
-GRADED_PROPERTY(Determinism, SameCallsGiveTheSameAnswers, 14,
+GRADED_PROPERTY(Determinism, ResultsMatchAcrossProcesses, 14,
                 "The same calls produce the same results in every process. "
                 "No result depends on memory addresses or uninitialised "
                 "memory.")

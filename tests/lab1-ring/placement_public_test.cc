@@ -11,7 +11,7 @@ namespace
 
 // A node that hashes keys differently from its peers would send reads and
 // writes to the wrong replicas.
-GRADED_PROPERTY(RingPosition, IsTheMd5OfTheKeyBigEndian, 30,
+GRADED_PROPERTY(RingPosition, IsBigEndianMd5OfKey, 30,
                 "A key's position is its MD5 digest, read as one big-endian "
                 "number (section 4.2).")
 {
@@ -38,7 +38,7 @@ GRADED_PROPERTY(RingToken, IsTheMd5OfSeedNodeAndIndex, 30,
     t.Expect(seen == expected, Show(expected), Show(seen));
 }
 
-GRADED_TEST(RingLeave, RefusesStrangersAndSecondLeaves,
+GRADED_TEST(RingLeave, RejectsNonMembers,
             "Only a current member can leave. A node that has left may join "
             "again.")
 {
@@ -46,7 +46,7 @@ GRADED_TEST(RingLeave, RefusesStrangersAndSecondLeaves,
 }
 
 GRADED_PROPERTY(
-    RingMembers, AreListedInAscendingOrder, 20,
+    RingMembers, ReturnsSortedUniqueIds, 20,
     "ring_members returns the number of members and stores the first "
     "`capacity` IDs in ascending order. A member cannot join twice.")
 {
@@ -68,7 +68,7 @@ GRADED_PROPERTY(
     t.Expect(seen == expected, Show(expected), Show(seen));
 }
 
-GRADED_TEST(RingLookup, TakesTheFirstTokenAtOrAfterThePosition,
+GRADED_TEST(RingLookup, FindsFirstTokenAtOrAfterPosition,
             "A position belongs to the node that owns the first token at or "
             "after that position, going clockwise (section 4.2).")
 {
@@ -133,14 +133,14 @@ GRADED_TEST(RingLookup, WrapsPastTheLargestToken,
     }
 }
 
-GRADED_TEST(RingLookup, FailsInAnEmptyRing,
+GRADED_TEST(RingLookup, FailsOnEmptyRing,
             "ring_lookup returns DYN_ERANGE if the ring has no members.")
 {
     CheckEmpty(t, Tokens(4));
 }
 
 // Two replicas on the same physical node would fail together.
-GRADED_PROPERTY(PreferenceList, NamesDistinctNodesInTheOrderOfTheWalk, 30,
+GRADED_PROPERTY(PreferenceList, ListsDistinctNodesClockwise, 30,
                 "A preference list contains n distinct physical nodes, in "
                 "the order in which the walk first reaches them (section "
                 "4.3).")
@@ -152,7 +152,7 @@ GRADED_PROPERTY(PreferenceList, NamesDistinctNodesInTheOrderOfTheWalk, 30,
     twin.CompareWalks({ChoosePosition(t)}, twin.model.Size());
 }
 
-GRADED_TEST(PreferenceList, PutsTheSmallerNodeFirstWhereTokensCollide,
+GRADED_TEST(PreferenceList, BreaksTiesByNodeId,
             "If tokens of several nodes have the same position, the node "
             "with the smallest node_id comes first.")
 {
@@ -179,7 +179,7 @@ GRADED_TEST(PreferenceList, PutsTheSmallerNodeFirstWhereTokensCollide,
     far.CompareWalks({{10, 0}}, 5);
 }
 
-GRADED_TEST(PreferenceList, RefusesZeroAndMoreNodesThanThereAre,
+GRADED_TEST(PreferenceList, FailsWithTooFewMembers,
             "A preference list cannot be longer than the number of members, no "
             "matter how many tokens they have.")
 {
@@ -187,7 +187,7 @@ GRADED_TEST(PreferenceList, RefusesZeroAndMoreNodesThanThereAre,
 }
 
 GRADED_PROPERTY(
-    Successors, GoOnWhereThePreferenceListEnds, 40,
+    Successors, ContinuesAfterSkippedNodes, 40,
     "ring_successors returns the nodes that follow the first `skip` nodes of "
     "the walk. A coordinator uses them to replace nodes that are down "
     "(section 4.6).")
@@ -211,7 +211,7 @@ GRADED_PROPERTY(
 
 // A coordinator that skips failed nodes keeps calling ring_successors until it
 // gets an empty list.
-GRADED_TEST(Successors, AreNoneWhereNoMoreNodesExist,
+GRADED_TEST(Successors, ReturnsEmptyListPastLastNode,
             "If the ring has at most `skip` members, ring_successors returns "
             "DYN_OK and an empty list.")
 {
@@ -234,7 +234,7 @@ GRADED_TEST(Successors, AreNoneWhereNoMoreNodesExist,
 
 // A machine with twice the disk space should store twice as many keys (section
 // 4.2).
-GRADED_PROPERTY(Weights, MultiplyTheTokensOfANode, 15,
+GRADED_PROPERTY(Weights, TokenCountScalesWithWeight, 15,
                 "A node of weight w gets tokens 0 .. w*T-1, and loses all of "
                 "them when it leaves.")
 {

@@ -11,7 +11,7 @@ namespace judge
 namespace
 {
 
-GRADED_PROPERTY(Strategy3, SharesFollowWeightsThroughAnyHistory, 50,
+GRADED_PROPERTY(Strategy3, RespectsWeightsUnderChurn, 50,
                 "Under strategy 3, every member owns its weighted share of the "
                 "partitions, rounded up or down, give or take one.")
 {
@@ -23,7 +23,7 @@ GRADED_PROPERTY(Strategy3, SharesFollowWeightsThroughAnyHistory, 50,
                     });
 }
 
-GRADED_PROPERTY(Table, GoesOnAfterDecodingAsBefore, 25,
+GRADED_PROPERTY(Table, DecodedRingRebalancesIdentically, 25,
                 "A decoded ring behaves like the original: after the same "
                 "joins and leaves, the two rings are still equal.")
 {
@@ -54,7 +54,7 @@ GRADED_PROPERTY(Table, GoesOnAfterDecodingAsBefore, 25,
     CompareEncodings(t, twin.model, twin.ring.Encode(), copy.Encode());
 }
 
-GRADED_PROPERTY(Table, RefusesDamagedBytes, 8,
+GRADED_PROPERTY(Table, RejectsCorruptInput, 8,
                 "ring_decode returns DYN_ECORRUPT if its input is truncated, "
                 "has trailing bytes, or has been modified anywhere.")
 {
@@ -108,7 +108,7 @@ std::string Forge(uint32_t partitions, uint32_t count,
     return Sealed(bytes);
 }
 
-GRADED_TEST(Table, RefusesTablesThatBreakARule,
+GRADED_TEST(Table, RejectsInconsistentTables,
             "ring_decode returns DYN_ECORRUPT for a table that is "
             "inconsistent, even if its MD5 checksum is correct.")
 {

@@ -7,7 +7,7 @@ namespace judge
 namespace
 {
 
-GRADED_PROPERTY(RingPartition, IsTheShareOfTheTopmost32Bits, 40,
+GRADED_PROPERTY(RingPartition, MapsPositionsToEqualRanges, 40,
                 "A position's partition is floor(h * Q / 2^32), where h is "
                 "the top 32 bits of the position.")
 {
@@ -31,7 +31,7 @@ GRADED_PROPERTY(RingPartition, IsTheShareOfTheTopmost32Bits, 40,
     }
 }
 
-GRADED_TEST(RingPartition, ExistsOnlyUnderStrategies2And3,
+GRADED_TEST(RingPartition, HandlesEmptyAndSmallRings,
             "Strategies 2 and 3 handle an empty ring, too few members and a "
             "node that leaves twice in the same way as strategy 1.")
 {
@@ -131,7 +131,7 @@ void CheckMoves(Trial &t, const TableChange &change)
 }
 
 // Every partition that changes owner has to be copied over the network.
-GRADED_PROPERTY(Strategy3, MovesAsFewPartitionsAsItCan, 45,
+GRADED_PROPERTY(Strategy3, LimitsPartitionMovement, 45,
                 "In a ring of S members, a join or leave moves at most S "
                 "partitions between the other members (section 6.2).")
 {
@@ -161,7 +161,7 @@ void ExpectSpread(Trial &t, Twin &twin)
 // If every partition of a node were followed by a partition of the same
 // neighbour, that neighbour would have to take over the entire load when the
 // node fails.
-GRADED_TEST(Strategy3, ScattersPartitionsOverTheCircle,
+GRADED_TEST(Strategy3, SpreadsFailoverLoad,
             "No member comes second in the walks of more than half of another "
             "member's partitions.")
 {
@@ -179,7 +179,7 @@ GRADED_TEST(Strategy3, ScattersPartitionsOverTheCircle,
     }
 }
 
-GRADED_TEST(Strategy3, RefusesMoreNodesThanPartitions,
+GRADED_TEST(Strategy3, RejectsMoreNodesThanPartitions,
             "ring_join returns DYN_ERANGE if any member's share would fall "
             "below one partition.")
 {
@@ -207,7 +207,7 @@ GRADED_TEST(Strategy3, RefusesMoreNodesThanPartitions,
     heavy.Join(3, 49);
 }
 
-GRADED_PROPERTY(Strategy3, WalksTheOwnersOfThePartitions, 20,
+GRADED_PROPERTY(Strategy3, WalksPartitionOwnersInOrder, 20,
                 "Under strategy 3, a walk visits the owner of the position's "
                 "partition, then the owners of the following partitions.")
 {
@@ -227,7 +227,7 @@ GRADED_PROPERTY(Strategy3, WalksTheOwnersOfThePartitions, 20,
     t.Expect(seen == expected, Show(expected), Show(seen));
 }
 
-GRADED_PROPERTY(Table, IsEncodedAsTheContractSays, 25,
+GRADED_PROPERTY(Table, MatchesWireFormat, 25,
                 "ring_encode produces the format specified in ring.h, so "
                 "that any node can decode it.")
 {
@@ -244,7 +244,7 @@ GRADED_PROPERTY(Table, IsEncodedAsTheContractSays, 25,
     CompareEncodings(t, twin.model, expected, twin.ring.Encode());
 }
 
-GRADED_TEST(Table, SaysHowMuchRoomItNeeds,
+GRADED_TEST(Table, ReportsRequiredBufferSize,
             "If the buffer is too small, ring_encode reports the required "
             "length.")
 {
@@ -271,7 +271,7 @@ GRADED_TEST(Table, SaysHowMuchRoomItNeeds,
 }
 
 GRADED_PROPERTY(
-    Table, DecodesToTheRingThatWasEncoded, 25,
+    Table, RoundTrips, 25,
     "Decoding the output of ring_encode creates a ring with the "
     "same members, owners and walks, which reacts to a join in the same way.")
 {

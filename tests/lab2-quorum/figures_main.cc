@@ -51,7 +51,7 @@ void Must(int code, const char *function)
         StopFigures(std::string(function) +
                     " was called with valid arguments but returned " +
                     CodeName(code) +
-                    ". Run make test-lab2 'T=Staleness*' for details.");
+                    ". Run make test-lab2 PART=D for details.");
 }
 
 void Progress(const char *what, const quorum_sizes &sizes)

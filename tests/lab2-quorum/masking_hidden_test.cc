@@ -15,7 +15,7 @@ const ByzantineMode kLies[] = {ByzantineMode::Silent, ByzantineMode::Forge,
 // Catches an implementation that returns no value or a wrong value when a
 // replica is Byzantine.
 GRADED_WORLD(
-    Masking, GivesBackWhatWasPut, 1, 0,
+    Masking, GetReturnsLatestPut, 1, 0,
     "If operations do not overlap, a get promptly returns the value of the "
     "last put, even if that value is empty. It returns no value if the key "
     "was never written.")
@@ -53,7 +53,7 @@ GRADED_WORLD(
 // Catches an implementation that waits for f + 1 replicas to report the same
 // counter. After several interrupted puts, all counters differ, so no later put
 // would ever complete.
-GRADED_WORLD(Masking, PutsGoOnAfterSomeThatWereBrokenOff, 4, 0,
+GRADED_WORLD(Masking, RecoversFromInterruptedPuts, 4, 0,
              "Interrupted puts leave the replicas with different versions. "
              "The next put must still succeed, and later gets must return "
              "its value.")

@@ -18,7 +18,7 @@ const ByzantineMode kLies[] = {ByzantineMode::Silent, ByzantineMode::Forge,
 
 // Catches an implementation that trusts a single replica, or that waits for the
 // Byzantine replica to reply.
-GRADED_WORLD(Masking, IsSafeAmongLiars, 8, 100,
+GRADED_WORLD(Masking, ToleratesOneByzantineNode, 8, 100,
              "No matter what a Byzantine replica does, a get that overlaps "
              "no put succeeds and returns the value of the last put.")
 {
@@ -37,7 +37,7 @@ GRADED_WORLD(Masking, IsSafeAmongLiars, 8, 100,
 
 // Catches an implementation that hard-codes f = 1, or that trusts a value
 // reported by only f replicas.
-GRADED_WORLD(Masking, IsSafeAmongTwoLiars, 12, 0,
+GRADED_WORLD(Masking, ToleratesTwoByzantineNodes, 12, 0,
              "Nine replicas tolerate two Byzantine nodes, just as five "
              "replicas tolerate one.")
 {
@@ -63,7 +63,7 @@ GRADED_WORLD(Masking, IsSafeAmongTwoLiars, 12, 0,
 
 // Catches an implementation that is safe only as long as every correct replica
 // replies.
-GRADED_WORLD(Masking, IsSafeWhileCorrectNodesFail, 8, 300,
+GRADED_WORLD(Masking, IsSafeUnderCrashesAndMessageLoss, 8, 300,
              "A get that overlaps no put returns the value of the last put, "
              "even with a Byzantine replica, lost messages and crashes of "
              "correct replicas.")
@@ -84,7 +84,7 @@ GRADED_WORLD(Masking, IsSafeWhileCorrectNodesFail, 8, 300,
 
 // Catches an implementation that accepts quorum sizes that let Byzantine nodes
 // outvote or block the correct nodes.
-GRADED_TEST(MaskingOpen, RefusesSizesThatAreNotSafeAndLive,
+GRADED_TEST(MaskingOpen, RejectsInvalidQuorumSizes,
             "open returns DYN_EINVAL unless N, R, W and f satisfy both "
             "masking_safe and masking_live.")
 {
@@ -161,7 +161,7 @@ void ExpectSecondQuery(Trial &t, ByzantineMode lie)
 
 // Catches an implementation that, after R inconclusive replies, waits only for
 // the remaining replica. That replica may be Byzantine and never reply.
-GRADED_WORLD(Masking, AsksAllAgainWhereNothingIsVouchedFor, 1, 0,
+GRADED_WORLD(Masking, RetriesInconclusiveReads, 1, 0,
              "If no value is vouched for by f + 1 replicas, a get keeps "
              "querying, and completes once enough of them agree.")
 {
@@ -204,7 +204,7 @@ void ExpectGetSeesAgreement(Trial &t, version agreed, bool liar_is_silent)
 
 // Catches an implementation that keeps a replica's old reply although the new
 // one has a higher version, or that lets a Byzantine node postpone its retries.
-GRADED_TEST(Masking, UsesTheRepliesToRepeatedQueries,
+GRADED_TEST(Masking, UsesNewerRepliesAfterARetry,
             "While no value is vouched for, a get keeps querying, and uses the "
             "newer replies.")
 {
@@ -247,7 +247,7 @@ void ExpectPutsIgnoreForgeries(Trial &t, Setup setup)
 
 // Catches an implementation that adopts the highest counter in any reply. Its
 // counter overflows when a Byzantine node reports 2^64 - 1.
-GRADED_WORLD(Masking, GivesLiarsNoSayInCounters, 4, 0,
+GRADED_WORLD(Masking, IgnoresForgedCounters, 4, 0,
              "A Byzantine replica cannot inflate a put's counter by "
              "reporting a forged version, and the put still waits for W "
              "replicas.")

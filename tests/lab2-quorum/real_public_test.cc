@@ -41,7 +41,7 @@ GRADED_REAL(
 // Catches a node that replies without a quorum. Such a node returns stale
 // values, or acknowledges a put that never reaches the majority.
 GRADED_REAL(
-    RealRegister, ServesOnlyTheMajorityOfAPartition,
+    RealRegister, OnlyTheMajorityPartitionIsAvailable,
     "While real nodes are partitioned or paused, requests succeed on the "
     "majority side and fail on the minority side, and the history stays "
     "linearizable.")

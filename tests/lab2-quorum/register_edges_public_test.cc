@@ -70,7 +70,7 @@ void RunWithSizes(Trial &t, uint32_t n, uint32_t r, uint32_t w)
 
 // Catches an implementation that is correct only for the usual quorum sizes,
 // for example because it skips the write-back whenever R replies agree.
-GRADED_WORLD(RegisterSizes, WorkInEveryCombination, 1, 0,
+GRADED_WORLD(RegisterSizes, SupportsAllQuorumSizes, 1, 0,
              "The register works with every N, R and W up to five nodes.")
 {
     for (uint32_t n = 1; n <= 5; n++)
@@ -145,7 +145,7 @@ GRADED_WORLD(Register, SurvivesACrashAfterEachEffect, 1, 0,
 
 // Catches an implementation that lets overlapping operations share replies.
 GRADED_WORLD(
-    Register, UsesOnlyItsOwnReplies, 1, 0,
+    Register, IgnoresRepliesToEarlierOperations, 1, 0,
     "An operation waits for R replies to its own queries, and does not "
     "count those that an earlier operation has collected.")
 {
@@ -316,7 +316,7 @@ void RunWithDuplicateReplies(Trial &t, const Phase &phase, bool recovers)
 
 // Catches an implementation that restarts its retry timer or its timeout when a
 // duplicate reply arrives, or its timeout when a phase begins.
-GRADED_TEST(Register, KeepsItsScheduleWhileRepliesArrive,
+GRADED_TEST(Register, IgnoresDuplicateReplies,
             "Duplicate replies do not form a quorum, and postpone neither "
             "retries nor the timeout.")
 {
@@ -341,7 +341,7 @@ GRADED_WORLD(Register, IsLinearizableWhenRequestsTimeOut, 6, 80,
 
 // Catches an implementation that counts any node's reply, although only the
 // quorums of a key's replicas are certain to intersect.
-GRADED_TEST(Register, CountsOnlyTheRepliesOfReplicas,
+GRADED_TEST(Register, IgnoresRepliesFromNonReplicas,
             "A reply from a node that is not a replica of the key does not "
             "count towards R or W.")
 {
@@ -377,7 +377,7 @@ GRADED_TEST(Register, CountsOnlyTheRepliesOfReplicas,
 
 // Catches an implementation that keeps its own state and the clients' keys in
 // the same namespace, so that a client can read or overwrite that state.
-GRADED_WORLD(Register, KeepsItsOwnStateApartFromKeys, 1, 0,
+GRADED_WORLD(Register, SeparatesMetadataFromClientKeys, 1, 0,
              "A client may use any key, including the keys under which a node "
              "stores its own state.")
 {
@@ -406,7 +406,7 @@ GRADED_WORLD(Register, KeepsItsOwnStateApartFromKeys, 1, 0,
 
 // Catches an implementation that reserves only about a thousand operation
 // numbers per restart, and reuses numbers once that range is exhausted.
-GRADED_TEST(Register, KnowsItsAnswersAfterALongLife,
+GRADED_TEST(Register, NeverReusesOperationNumbers,
             "After a restart, a node ignores replies to requests that it "
             "sent before the crash, no matter how many requests it had sent.")
 {
@@ -440,7 +440,7 @@ GRADED_TEST(Register, KnowsItsAnswersAfterALongLife,
 
 // Catches an implementation that crashes, and so drops all pending requests,
 // when one request runs out of memory.
-GRADED_TEST(Register, BearsThatThereIsNoMemory,
+GRADED_TEST(Register, HandlesAllocationFailure,
             "When an allocation fails, a node either replies DYN_ENOMEM or "
             "completes the request anyway. It keeps running and leaks "
             "nothing.")

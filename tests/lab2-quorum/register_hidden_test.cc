@@ -13,7 +13,7 @@ namespace
 
 // Catches an implementation that stores a key on the wrong nodes, or that
 // counts a non-replica coordinator towards a quorum.
-GRADED_WORLD(RegisterPlacement, KeepsToThePreferenceList, 4, 0,
+GRADED_WORLD(RegisterPlacement, FollowsThePreferenceList, 4, 0,
              "A key is stored on the first N nodes of its preference list. "
              "No other node is needed, no matter which node coordinates the "
              "request.")
@@ -90,7 +90,7 @@ void ReadInPairs(World *world, const Setup &setup,
 
 // Catches an implementation that assigns the same version to two concurrent
 // puts. The replicas then hold different values with no way to order them.
-GRADED_WORLD(Register, GivesEachPutItsOwnVersion, 16, 0,
+GRADED_WORLD(Register, ConcurrentPutsGetUniqueVersions, 16, 0,
              "Concurrent puts of the same key through the same node get "
              "different versions, so that all replicas order them the same "
              "way.")
@@ -114,7 +114,7 @@ GRADED_WORLD(Register, GivesEachPutItsOwnVersion, 16, 0,
 // Catches an implementation that derives its counter only from R replies. After
 // a crash, it can reuse the version of an interrupted put that reached a
 // different replica.
-GRADED_WORLD(Register, GivesNoVersionTwiceInSeveralLives, 2, 0,
+GRADED_WORLD(Register, NeverReusesVersionsAfterARestart, 2, 0,
              "A node that crashes during a put never reuses that put's "
              "version for another put.")
 {
@@ -149,7 +149,7 @@ GRADED_WORLD(Register, GivesNoVersionTwiceInSeveralLives, 2, 0,
 
 // Catches an implementation that waits for more replies than configured, or
 // that returns a value that was never written.
-GRADED_WORLD(RegisterSizes, MayBeTooSmallToOverlap, 12, 0,
+GRADED_WORLD(RegisterSizes, SupportsNonOverlappingQuorums, 12, 0,
              "If R + W <= N, a get may miss puts. Operations still complete "
              "after R or W replies, and a get returns only values that were "
              "written.")
@@ -171,7 +171,7 @@ GRADED_WORLD(RegisterSizes, MayBeTooSmallToOverlap, 12, 0,
 
 // Catches an implementation that waits for more than R replicas. With R = W =
 // 1, the register is supposed to trade consistency for availability.
-GRADED_WORLD(RegisterSizes, LetAGetMissAPutWhereTheyAllowIt, 1, 0,
+GRADED_WORLD(RegisterSizes, WeakQuorumsStayAvailableDuringAPartition, 1, 0,
              "With R = W = 1, an isolated replica serves puts and gets by "
              "itself, and does not see puts made through other nodes.")
 {
@@ -200,7 +200,7 @@ GRADED_WORLD(RegisterSizes, LetAGetMissAPutWhereTheyAllowIt, 1, 0,
 
 // Catches an implementation that reuses operation numbers after a restart, and
 // so matches an old reply to a new request.
-GRADED_WORLD(Register, TakesNoAnswerToAnEarlierLife, 1, 0,
+GRADED_WORLD(Register, IgnoresRepliesFromBeforeARestart, 1, 0,
              "After a restart, a node ignores replies to requests that it "
              "sent before the crash.")
 {
@@ -249,7 +249,7 @@ GRADED_WORLD(Register, TakesNoAnswerToAnEarlierLife, 1, 0,
 
 // Catches an implementation that counts a reply twice, or counts a reply to an
 // earlier request.
-GRADED_WORLD(RegisterSizes, CountEveryAnswerOnce, 24, 0,
+GRADED_WORLD(RegisterSizes, CountsEachReplicaOnce, 24, 0,
              "A put completes only after W replicas have stored it, and a "
              "get only after R replicas have replied, regardless of message "
              "faults and crashes.")
@@ -272,7 +272,7 @@ GRADED_WORLD(RegisterSizes, CountEveryAnswerOnce, 24, 0,
 
 // Catches an implementation that cannot recover from a crash or a lost message
 // at one specific point.
-GRADED_SCHEDULES(Register, IsLinearizableWhereverItIsStruck, 1, 1500, 0, 0,
+GRADED_SCHEDULES(Register, IsLinearizableUnderAnySingleFault, 1, 1500, 0, 0,
                  "The register stays linearizable no matter when a node "
                  "crashes or which message is lost.")
 {
@@ -302,7 +302,7 @@ GRADED_WORLD(Register, IsLinearizableOnManyNodes, 16, 0,
 
 // Catches an implementation that replies "stored" before it stores the value. A
 // crash between the two steps loses an acknowledged put.
-GRADED_WORLD(Register, HoldsWhatItAcknowledged, 8, 0,
+GRADED_WORLD(Register, AcknowledgedWritesAreDurable, 8, 0,
              "No acknowledged put is lost, even if nodes crash repeatedly.")
 {
     const Setup simple = RegisterOf(4, 3, 2, 2);
@@ -346,7 +346,7 @@ GRADED_WORLD(Register, HoldsWhatItAcknowledged, 8, 0,
 
 // Catches an implementation that starts with an invalid configuration or local
 // store and misbehaves later.
-GRADED_TEST(RegisterOpen, RefusesWhatItCannotRun,
+GRADED_TEST(RegisterOpen, RejectsInvalidConfigOrStore,
             "open returns DYN_EINVAL for an out-of-range configuration, and "
             "DYN_ECORRUPT for a local store written by another program.")
 {

@@ -10,7 +10,7 @@ namespace
 {
 
 // The sum of two 32-bit delays can overflow 32 bits.
-GRADED_TEST(StalenessOnce, HoldsForTheLargestNumbers,
+GRADED_TEST(StalenessSingleTrial, AvoidsOverflow,
             "staleness_once handles delays of up to 2^32 - 1 us and up to 64 "
             "replicas.")
 {
@@ -43,7 +43,7 @@ GRADED_TEST(StalenessOnce, HoldsForTheLargestNumbers,
 
 // Reusing a random draw across replicas or trials correlates the delays and
 // biases the prediction.
-GRADED_PROPERTY(StalenessMany, DrawsEveryDelayAnew, 12,
+GRADED_PROPERTY(StalenessMonteCarlo, SamplesDelaysIndependently, 12,
                 "Every delay is drawn independently, and a second call "
                 "continues from the generator's current state.")
 {
@@ -87,7 +87,7 @@ GRADED_PROPERTY(StalenessMany, DrawsEveryDelayAnew, 12,
 }
 
 // Availability is quoted in nines, so small errors close to 1 matter.
-GRADED_TEST(Staleness, KeepsItsDigits,
+GRADED_TEST(Staleness, IsAccurateForExtremeInputs,
             "Availability is accurate to within 1e-9 for up to 64 replicas, "
             "and results are correct at the limits of every argument's range.")
 {

@@ -28,7 +28,7 @@ void ExpectTime(Trial &t, const char *name, uint64_t expected, uint64_t seen)
 
 // Catches an implementation that waits for all replicas, or that ignores the
 // delay of the replies. The table comes from the handout.
-GRADED_TEST(StalenessOnce, IsAsPlayedByHand,
+GRADED_TEST(StalenessSingleTrial, MatchesWorkedExample,
             "staleness_once reproduces the handout's worked example with "
             "three replicas.")
 {
@@ -50,7 +50,7 @@ GRADED_TEST(StalenessOnce, IsAsPlayedByHand,
 
 // Checks fresh_after_us, which quantifies the "eventual" in eventual
 // consistency, as well as the put and get latencies.
-GRADED_PROPERTY(StalenessOnce, SaysWhenAGetIsFresh, 80,
+GRADED_PROPERTY(StalenessSingleTrial, HandlesRandomDelays, 80,
                 "A get is fresh if at least one of the first r replicas to "
                 "reply had already received the value when the get's request "
                 "arrived, or received both at the same time.")
@@ -65,7 +65,7 @@ GRADED_PROPERTY(StalenessOnce, SaysWhenAGetIsFresh, 80,
 }
 
 // The staleness model must agree with the quorum intersection rule from part A.
-GRADED_PROPERTY(Staleness, IsNoneWhereQuorumsMeet, 30,
+GRADED_PROPERTY(Staleness, OverlappingQuorumsAreNeverStale, 30,
                 "If R + W > N, every get that starts after the put has "
                 "returned is fresh, so the fresh fraction is exactly 1.")
 {
@@ -89,7 +89,7 @@ GRADED_PROPERTY(Staleness, IsNoneWhereQuorumsMeet, 30,
 }
 
 // Biased sampling would make every prediction wrong.
-GRADED_TEST(StalenessMany, IsAsLikelyAsTheSamplesMakeIt,
+GRADED_TEST(StalenessMonteCarlo, MatchesExactDistribution,
             "The simulated times follow the distribution that results from "
             "drawing each of the 4n delays uniformly and independently.")
 {
@@ -108,7 +108,7 @@ GRADED_TEST(StalenessMany, IsAsLikelyAsTheSamplesMakeIt,
 }
 
 GRADED_PROPERTY(
-    StalenessFresh, CountsAndWaits, 60,
+    FreshReads, ComputesFractionAndQuantile, 60,
     "staleness_fresh returns the fraction of gets that are fresh at a given "
     "time. staleness_wait returns the earliest time at which a given "
     "fraction is fresh.")
@@ -158,7 +158,7 @@ GRADED_PROPERTY(
 }
 
 // Larger quorums need more live replicas, which reduces availability.
-GRADED_PROPERTY(StalenessAvailable, IsHowOftenEnoughAreUp, 60,
+GRADED_PROPERTY(Availability, MatchesBinomialDistribution, 60,
                 "staleness_available returns the probabilities that at least "
                 "r, at least w, and at least max(r, w) of the n replicas are "
                 "up.")
@@ -172,7 +172,7 @@ GRADED_PROPERTY(StalenessAvailable, IsHowOftenEnoughAreUp, 60,
     ExpectAvailability(t, AvailabilityOf(sizes, up), seen);
 }
 
-GRADED_TEST(BadInput, StalenessRefusesWhatIsOutOfRange,
+GRADED_TEST(BadInput, StalenessRejectsInvalidArguments,
             "NULL pointers, out-of-range arguments and legs with no samples "
             "are rejected with DYN_EINVAL.")
 {

@@ -12,7 +12,7 @@ namespace
 // ---- Part A ----
 
 GRADED_PROPERTY(
-    Quorum, IsRightAfterAnyHistory, 60,
+    Quorum, HandlesRandomVoteSequences, 60,
     "The decision, the vote counts and the list of silent voters are correct "
     "after any sequence of votes, including late votes, duplicate votes and "
     "votes from non-voters.")
@@ -38,7 +38,7 @@ GRADED_PROPERTY(
     }
 }
 
-GRADED_TEST(Quorum, HasNoLimitOfVoters,
+GRADED_TEST(Quorum, SupportsManyVoters,
             "A quorum may have any number of voters, with any node IDs.")
 {
     std::vector<node_id> voters;
@@ -62,7 +62,7 @@ GRADED_TEST(Quorum, HasNoLimitOfVoters,
 }
 
 // Adding or doubling 32-bit sizes can overflow 32 bits.
-GRADED_TEST(QuorumFacts, HoldForTheLargestNumbers,
+GRADED_TEST(QuorumProperties, AvoidsOverflow,
             "quorum_facts handles all valid sizes, including those close to "
             "2^32.")
 {
@@ -126,7 +126,7 @@ GRADED_TEST(QuorumFacts, HoldForTheLargestNumbers,
 // Simulates the correctness argument for masking quorums. W replicas hold the
 // latest value, the rest hold older values, and up to f replicas are Byzantine.
 GRADED_PROPERTY(
-    MaskingChoose, FindsTheLastValueWhateverLiarsSay, 80,
+    MaskingChoose, FindsLatestValueDespiteForgedReplies, 80,
     "If R + W - N >= 2f + 1, any R replies are enough to find the latest "
     "value stored on W replicas, even if f of the replies are forged. "
     "masking_counter returns that value's counter.")
@@ -180,7 +180,7 @@ GRADED_PROPERTY(
 
 // Otherwise, a Byzantine node could vouch for its own value by replying f + 1
 // times.
-GRADED_TEST(MaskingChoose, CountsANodeOnce,
+GRADED_TEST(MaskingChoose, CountsEachNodeOnce,
             "If a node replies more than once, it still counts only once.")
 {
     const RegisterReply lie = {9, {8, 8}, {'l'}}, another = {9, {7, 1}, {'m'}},
@@ -194,7 +194,7 @@ GRADED_TEST(MaskingChoose, CountsANodeOnce,
     CompareCounter(t, {another, good, lie}, 1);
 }
 
-GRADED_PROPERTY(MaskingCounter, IsRightForAnyReplies, 40,
+GRADED_PROPERTY(MaskingCounter, HandlesRandomReplies, 40,
                 "For any set of replies, masking_counter returns the highest "
                 "counter that f + 1 distinct nodes have reached or exceeded.")
 {
@@ -209,7 +209,7 @@ GRADED_PROPERTY(MaskingCounter, IsRightForAnyReplies, 40,
                    static_cast<uint32_t>(t.Choose(4)));
 }
 
-GRADED_TEST(MaskingChoose, KnowsItsLimits,
+GRADED_TEST(MaskingChoose, HandlesExtremeInputs,
             "f may have any value, so f + 1 may not fit in 32 bits. Values "
             "may be long and may contain arbitrary bytes.")
 {

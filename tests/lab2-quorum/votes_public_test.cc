@@ -16,7 +16,7 @@ const uint64_t kMax = UINT64_MAX;
 
 // ---- Part A: votes ----
 
-GRADED_TEST(Quorum, OpensWithWhatCanBeReachedAndRefusesTheRest,
+GRADED_TEST(Quorum, RejectsInvalidArguments,
             "quorum_open requires at least one voter, no duplicate voters, "
             "and `needed` in the range 1 .. count.")
 {
@@ -48,7 +48,7 @@ GRADED_TEST(Quorum, OpensWithWhatCanBeReachedAndRefusesTheRest,
 
 // If a write is acknowledged one vote too early, a single disk failure may be
 // enough to lose it.
-GRADED_PROPERTY(Quorum, IsReachedWhenEnoughSaidYes, 40,
+GRADED_PROPERTY(Quorum, IsReachedWithEnoughYesVotes, 40,
                 "A quorum is reached as soon as any `needed` voters have "
                 "voted yes, and not before.")
 {
@@ -68,7 +68,7 @@ GRADED_PROPERTY(Quorum, IsReachedWhenEnoughSaidYes, 40,
 
 // Without QUORUM_IMPOSSIBLE, a client would have to wait for its timeout even
 // though the quorum can no longer be reached.
-GRADED_PROPERTY(Quorum, IsImpossibleWhenTooFewAreLeft, 40,
+GRADED_PROPERTY(Quorum, IsImpossibleAfterTooManyNoVotes, 40,
                 "A quorum becomes impossible exactly when the no votes leave "
                 "fewer than `needed` voters that have voted yes or could "
                 "still do so.")
@@ -105,7 +105,7 @@ GRADED_TEST(Quorum, CountsEachVoterOnce,
 }
 
 GRADED_TEST(
-    Quorum, TurnsStrangersAway,
+    Quorum, RejectsUnknownVoters,
     "A vote from a node that is not a voter returns an error and changes "
     "nothing.")
 {
@@ -122,7 +122,7 @@ GRADED_TEST(
 
 // A slow replica may reply after the coordinator has already replied to the
 // client.
-GRADED_TEST(Quorum, KeepsItsDecision,
+GRADED_TEST(Quorum, LateVotesDoNotChangeTheDecision,
             "Votes that arrive after the decision are counted, but do not "
             "change the decision.")
 {
@@ -141,7 +141,7 @@ GRADED_TEST(Quorum, KeepsItsDecision,
 }
 
 // A coordinator uses this list to decide which requests to resend.
-GRADED_PROPERTY(QuorumSilent, ListsThoseWhoHaveNotVoted, 30,
+GRADED_PROPERTY(Quorum, ListsOutstandingVoters, 30,
                 "quorum_silent returns the number of voters that have not "
                 "voted. It stores as many of them as fit in the array.")
 {
@@ -155,7 +155,7 @@ GRADED_PROPERTY(QuorumSilent, ListsThoseWhoHaveNotVoted, 30,
     twin.CompareSilent(t.Between(1, voters.size()));
 }
 
-GRADED_TEST(BadInput, QuorumRefusesNullPointers,
+GRADED_TEST(BadInput, QuorumRejectsNullPointers,
             "Functions reject a NULL pointer with DYN_EINVAL, or with 0 if "
             "they return a count. quorum_close accepts NULL.")
 {
@@ -183,7 +183,7 @@ void ExpectNumber(Trial &t, const char *name, uint32_t expected, uint32_t seen)
              std::string(name) + " " + std::to_string(seen));
 }
 
-GRADED_PROPERTY(QuorumFacts, SayHowManyNodesTwoSetsShare, 60,
+GRADED_PROPERTY(QuorumProperties, ComputesMinimumOverlaps, 60,
                 "Each overlap is the minimum number of nodes that any two "
                 "subsets of the given sizes have in common.")
 {
@@ -200,7 +200,7 @@ GRADED_PROPERTY(QuorumFacts, SayHowManyNodesTwoSetsShare, 60,
                  facts.write_write_shared);
 }
 
-GRADED_PROPERTY(QuorumFacts, SayHowManyNodesMayBeDown, 40,
+GRADED_PROPERTY(QuorumProperties, ComputesFaultTolerance, 40,
                 "A read needs R of the N nodes, and a write needs W. A "
                 "register that both reads and writes needs max(R, W).")
 {
@@ -221,7 +221,7 @@ GRADED_PROPERTY(QuorumFacts, SayHowManyNodesMayBeDown, 40,
     ExpectNumber(t, "register_survives", down[2], facts.register_survives);
 }
 
-GRADED_TEST(QuorumFacts, RefuseSizesOutOfRange,
+GRADED_TEST(QuorumProperties, RejectsInvalidSizes,
             "quorum_facts requires n >= 1, r and w in 1 .. n, and f in 0 .. "
             "n.")
 {
@@ -239,7 +239,7 @@ GRADED_TEST(QuorumFacts, RefuseSizesOutOfRange,
                  "quorum_facts with N = 3 and f = 3");
 }
 
-GRADED_PROPERTY(MaskingFacts, SayWhetherLiarsAreOutvoted, 60,
+GRADED_PROPERTY(MaskingProperties, ReportsSafetyAndLiveness, 60,
                 "masking_safe is true exactly when R + W - N >= 2f + 1. "
                 "masking_live is true exactly when R and W are both at most "
                 "N - f.")
@@ -259,7 +259,7 @@ GRADED_PROPERTY(MaskingFacts, SayWhetherLiarsAreOutvoted, 60,
                                 : "masking_live is false");
 }
 
-GRADED_TEST(Quorum, SaysWhenThereIsNoMemory,
+GRADED_TEST(Quorum, HandlesAllocationFailure,
             "quorum_open returns DYN_ENOMEM when it runs out of memory, and "
             "leaks nothing.")
 {
@@ -296,7 +296,7 @@ std::vector<RegisterReply> ChooseReplies(Trial &t, size_t max)
     return WithConsistentDuplicates(replies);
 }
 
-GRADED_TEST(MaskingChoose, TakesTheHighestPairThatIsVouchedFor,
+GRADED_TEST(MaskingChoose, SelectsHighestVersionWithEnoughVotes,
             "Among the (version, value) pairs that f + 1 distinct nodes "
             "vouch for, masking_choose picks the pair with the highest "
             "version.")
@@ -330,7 +330,7 @@ GRADED_TEST(MaskingChoose, TakesTheHighestPairThatIsVouchedFor,
     }
 }
 
-GRADED_PROPERTY(MaskingChoose, IsRightForAnyReplies, 60,
+GRADED_PROPERTY(MaskingChoose, HandlesRandomReplies, 60,
                 "For any set of replies, masking_choose picks the pair with "
                 "the highest version among those that f + 1 distinct nodes "
                 "vouch for.")
@@ -340,7 +340,7 @@ GRADED_PROPERTY(MaskingChoose, IsRightForAnyReplies, 60,
 
 // If no correct replica reports a value, that value may never have been
 // written.
-GRADED_TEST(MaskingChoose, AnswersNothingThatNobodyVouchesFor,
+GRADED_TEST(MaskingChoose, FailsWithoutEnoughMatchingReplies,
             "masking_choose returns DYN_EUNAVAILABLE if no (version, value) "
             "pair is vouched for by f + 1 distinct nodes.")
 {
@@ -363,7 +363,7 @@ GRADED_TEST(MaskingChoose, AnswersNothingThatNobodyVouchesFor,
     CompareChoice(t, {{1, {0, 0}, Text("")}, {2, {0, 0}, Text("")}}, 1);
 }
 
-GRADED_TEST(MaskingCounter, IsWhatOneMoreThanTheLiarsHaveReached,
+GRADED_TEST(MaskingCounter, IgnoresByzantineOutliers,
             "masking_counter returns the highest counter that f + 1 nodes "
             "have reached or exceeded, so Byzantine nodes cannot push it "
             "outside the range that correct nodes report.")
@@ -381,7 +381,7 @@ GRADED_TEST(MaskingCounter, IsWhatOneMoreThanTheLiarsHaveReached,
     CompareCounter(t, {high, one, high}, 1); // a node counts once
 }
 
-GRADED_TEST(MaskingSize, IsTheSmallestQuorumThatMasksLiars,
+GRADED_TEST(MaskingSize, ReturnsSmallestSafeQuorum,
             "masking_size returns the smallest R = W that is both safe and "
             "live. No such size exists if N < 4f + 1.")
 {
@@ -405,7 +405,7 @@ GRADED_TEST(MaskingSize, IsTheSmallestQuorumThatMasksLiars,
         }
 }
 
-GRADED_TEST(BadInput, MaskingRefusesNullPointers,
+GRADED_TEST(BadInput, MaskingRejectsNullPointers,
             "Functions reject a NULL pointer with DYN_EINVAL, but an empty "
             "array of replies may be NULL.")
 {

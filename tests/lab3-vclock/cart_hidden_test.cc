@@ -9,7 +9,7 @@ namespace
 
 // ---- Part F ----
 
-GRADED_PROPERTY(CartBytes, AreRefusedOrComeBackAsTheyWere, 200,
+GRADED_PROPERTY(CartEncoding, RejectsOrRoundTripsFuzzedInput, 200,
                 "cart_decode accepts every valid encoding, and rejects any "
                 "input that cart_encode could not have produced.")
 {
@@ -42,7 +42,7 @@ GRADED_PROPERTY(CartBytes, AreRefusedOrComeBackAsTheyWere, 200,
 }
 
 GRADED_WORLD(
-    CartStore, LosesNoItemWhileNodesCrash, 10, 0,
+    CartStore, NoLostItemsUnderCrashes, 10, 0,
     "Five clients update one cart while nodes crash, the network is "
     "partitioned and messages are lost. Every added item stays in the cart "
     "until a client removes it.")

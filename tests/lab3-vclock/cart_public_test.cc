@@ -9,7 +9,7 @@ namespace
 
 // ---- Part F: the cart ----
 
-GRADED_PROPERTY(Cart, HoldsWhatWasAdded, 60,
+GRADED_PROPERTY(Cart, AddsAndRemovesItems, 60,
                 "After any sequence of additions and removals, a cart "
                 "contains exactly the remaining items.")
 {
@@ -35,7 +35,7 @@ GRADED_PROPERTY(Cart, HoldsWhatWasAdded, 60,
 }
 
 GRADED_PROPERTY(
-    CartMerge, IsTheUnion, 60,
+    CartMerge, ComputesUnion, 60,
     "A merged cart contains the items of both carts. An item that is in both "
     "gets the larger count.")
 {
@@ -76,7 +76,7 @@ GRADED_PROPERTY(CartReconcile, MergesAllSiblings, 60,
 }
 
 GRADED_PROPERTY(
-    CartBytes, AreThoseOfTheContract, 50,
+    CartEncoding, MatchesWireFormat, 50,
     "cart_encode produces the format specified in cart.h, and cart_decode "
     "restores the same cart.")
 {
@@ -105,7 +105,7 @@ GRADED_PROPERTY(
     ExpectSameCart(t, *back, model, "the decoded cart");
 }
 
-GRADED_TEST(CartBytes, AreRefusedWhereTheyAreDamaged,
+GRADED_TEST(CartEncoding, RejectsCorruptInput,
             "cart_decode and cart_reconcile reject any input that "
             "cart_encode could not have produced.")
 {
@@ -160,7 +160,7 @@ GRADED_TEST(CartBytes, AreRefusedWhereTheyAreDamaged,
                  "cart_reconcile of two values, the last without a count");
 }
 
-GRADED_TEST(BadInput, CartRefusesWhatIsOutOfRange,
+GRADED_TEST(BadInput, CartRejectsInvalidArguments,
             "NULL pointers, invalid item names, counts that would overflow "
             "and out-of-range indexes are rejected.")
 {
@@ -196,7 +196,7 @@ GRADED_TEST(BadInput, CartRefusesWhatIsOutOfRange,
                  "cart_at with index 2^64 - 1");
 }
 
-GRADED_TEST(Resurfacing, BringsBackADeletedItem,
+GRADED_TEST(Resurfacing, DeletedItemReappears,
             "cart_resurfacing builds a history in which a removed item "
             "reappears in the final merged cart, even though the removal "
             "descends from every addition of that item.")
@@ -263,7 +263,7 @@ std::string ValueOf(Trial &t, const std::vector<std::string> &found,
     return cart->Bytes();
 }
 
-GRADED_WORLD(CartStore, KeepsAdditionsAndBringsBackADeletion, 1, 0,
+GRADED_WORLD(CartStore, MergesConcurrentAddAndRemove, 1, 0,
              "When two clients update the same cart concurrently, the merged "
              "cart contains both clients' additions. An item that one client "
              "removed resurfaces, because the other client's cart still "
@@ -297,7 +297,7 @@ GRADED_WORLD(CartStore, KeepsAdditionsAndBringsBackADeletion, 1, 0,
     world.Close();
 }
 
-GRADED_WORLD(CartStore, LosesNoItemWhateverGoesAstray, 10, 0,
+GRADED_WORLD(CartStore, NoLostItemsUnderMessageLoss, 10, 0,
              "Several clients update one cart while messages are lost. Every "
              "added item stays in the cart until a client removes it.")
 {

@@ -9,7 +9,7 @@ namespace
 
 // ---- Part A ----
 
-GRADED_TEST(ClockOrder, HoldsForEveryPairOfSmallClocks,
+GRADED_TEST(ClockOrder, ComparesAllSmallClocks,
             "vclock_compare returns the correct order for every pair of "
             "clocks with three nodes and counters 0 .. 2.")
 {
@@ -46,7 +46,7 @@ GRADED_TEST(ClockOrder, HoldsForEveryPairOfSmallClocks,
 
 // Catches an implementation that compares counters by subtracting them or
 // truncates them to 32 bits. Both work only for small counters.
-GRADED_PROPERTY(ClockOrder, HoldsForTheLargestNumbers, 150,
+GRADED_PROPERTY(ClockOrder, HandlesLargeCounters, 150,
                 "Counters use all 64 bits and node IDs use all 32 bits. No "
                 "value is reserved.")
 {
@@ -63,7 +63,7 @@ GRADED_PROPERTY(ClockOrder, HoldsForTheLargestNumbers, 150,
                 "the merge of " + Show(a) + " and " + Show(b));
 }
 
-GRADED_PROPERTY(Clock, IsRightAfterAnyHistory, 50,
+GRADED_PROPERTY(Clock, MatchesModelOnRandomOperations, 50,
                 "After any sequence of calls on several clocks, each clock "
                 "has exactly the entries that vclock.h specifies.")
 {
@@ -99,7 +99,7 @@ GRADED_PROPERTY(Clock, IsRightAfterAnyHistory, 50,
 }
 
 GRADED_PROPERTY(
-    ClockBytes, AreRefusedOrComeBackAsTheyWere, 80,
+    ClockEncoding, RejectsOrRoundTripsFuzzedInput, 80,
     "vclock_decode accepts only input that vclock_encode could have produced.")
 {
     const std::string valid = BytesOf(ChooseClock(t, 4, 2));
@@ -118,7 +118,7 @@ GRADED_PROPERTY(
 
 // ---- Part D ----
 
-GRADED_PROPERTY(Truncation, IsRightForTheLargestNumbers, 60,
+GRADED_PROPERTY(Truncation, HandlesLargeTimestamps, 60,
                 "Timestamps use all 64 bits.")
 {
     const Clock clock = ChooseWideClock(t, true);

@@ -23,7 +23,7 @@ void ExpectCounter(Trial &t, const StudentClock &clock, node_id node,
 }
 
 GRADED_TEST(
-    Clock, CountsTheWritesOfEachNode,
+    Clock, CountsWritesPerNode,
     "A node's counter starts at 0. Raising it also sets the entry's timestamp.")
 {
     StudentClock clock(t);
@@ -41,7 +41,7 @@ GRADED_TEST(
     CloseNullClock(t);
 }
 
-GRADED_TEST(ClockPairs, AreListedAsFarAsThereIsRoom,
+GRADED_TEST(ClockEntries, ListsSortedEntriesUpToCapacity,
             "vclock_pairs returns the number of entries. It stores as many "
             "of them as fit in the array, in ascending order of node ID.")
 {
@@ -77,7 +77,7 @@ GRADED_TEST(ClockPairs, AreListedAsFarAsThereIsRoom,
 
 // Treating concurrent versions as ordered loses a write. Treating ordered
 // versions as concurrent makes clients reconcile conflicts that do not exist.
-GRADED_PROPERTY(ClockOrder, IsThatOfAllCounters, 150,
+GRADED_PROPERTY(ClockOrder, ComparesAllCounters, 150,
                 "Clock a is before or equal to clock b if no node has a "
                 "higher counter in a than in b. A node with no entry has "
                 "counter 0, and timestamps are ignored.")
@@ -96,7 +96,7 @@ GRADED_PROPERTY(ClockOrder, IsThatOfAllCounters, 150,
 // If a merged context omits part of the history, a put can fail to supersede
 // versions that its client has read. The new version can also get the same
 // clock as an existing version.
-GRADED_PROPERTY(ClockMerge, IsTheLeastUpperBound, 100,
+GRADED_PROPERTY(ClockMerge, ComputesLeastUpperBound, 100,
                 "For each node, a merge keeps the entry with the higher "
                 "counter. If the counters are equal, it keeps the later "
                 "timestamp.")
@@ -112,7 +112,7 @@ GRADED_PROPERTY(ClockMerge, IsTheLeastUpperBound, 100,
     ExpectClock(t, y, b, "the `from` clock is unchanged");
 }
 
-GRADED_PROPERTY(ClockMerge, IsTheSameInAnyOrder, 60,
+GRADED_PROPERTY(ClockMerge, IsOrderIndependent, 60,
                 "Merging is commutative, associative and idempotent, so "
                 "replicas that receive the same clocks converge to the same "
                 "clock.")
@@ -133,7 +133,7 @@ GRADED_PROPERTY(ClockMerge, IsTheSameInAnyOrder, 60,
              ShowOrder(left.Compare(right)));
 }
 
-GRADED_TEST(Clock, CopiesLiveTheirOwnLives,
+GRADED_TEST(Clock, CopiesAreIndependent,
             "A copy is independent of the original clock. Changing either "
             "one does not affect the other.")
 {
@@ -152,7 +152,7 @@ GRADED_TEST(Clock, CopiesLiveTheirOwnLives,
 
 // Different implementations must interoperate in one cluster, and equal clocks
 // must have equal encodings.
-GRADED_PROPERTY(ClockBytes, AreThoseOfTheContract, 60,
+GRADED_PROPERTY(ClockEncoding, MatchesWireFormat, 60,
                 "vclock_encode writes the entries in ascending order of node "
                 "ID, as specified in vclock.h, and vclock_decode restores "
                 "the same clock.")
@@ -183,7 +183,7 @@ int DecodeClock(Trial &t, const std::string &bytes)
 
 // The input comes from the network. A decoder that trusts the entry count reads
 // out of bounds.
-GRADED_TEST(ClockBytes, AreRefusedWhereTheyAreDamaged,
+GRADED_TEST(ClockEncoding, RejectsCorruptInput,
             "vclock_decode rejects any input that vclock_encode could not have "
             "produced.")
 {
@@ -213,7 +213,7 @@ GRADED_TEST(ClockBytes, AreRefusedWhereTheyAreDamaged,
     ExpectCorruptionRejected(t, BytesOf(Clock{}), {}, DecodeClock);
 }
 
-GRADED_TEST(ClockBytes, NeedTheirRoom,
+GRADED_TEST(ClockEncoding, ReportsRequiredBufferSize,
             "vclock_encode reports the required length, and writes nothing "
             "if the buffer is too small.")
 {
@@ -228,7 +228,7 @@ GRADED_TEST(ClockBytes, NeedTheirRoom,
     }
 }
 
-GRADED_TEST(BadInput, ClockRefusesNullPointers,
+GRADED_TEST(BadInput, ClockRejectsNullAndOverflow,
             "Counters use all 64 bits, and never decrease or overflow. NULL "
             "pointers are rejected.")
 {
@@ -261,7 +261,7 @@ GRADED_TEST(BadInput, ClockRefusesNullPointers,
 
 // Removing a recent entry causes false conflicts with recent versions.
 GRADED_PROPERTY(
-    Truncation, DropsTheOldestPairs, 100,
+    Truncation, DropsOldestEntries, 100,
     "Truncation removes the entries with the earliest timestamps until at "
     "most `most` remain.")
 {
@@ -288,7 +288,7 @@ GRADED_PROPERTY(
                 "the copy, merged with " + Show(clock));
 }
 
-GRADED_TEST(Truncation, MakesAFalseConflict,
+GRADED_TEST(Truncation, CanCauseAFalseConflict,
             "vclock_false_conflict builds a history in which `second` "
             "descends from `first`, but their truncated clocks are "
             "concurrent.")
@@ -319,7 +319,7 @@ GRADED_TEST(Truncation, MakesAFalseConflict,
 }
 
 GRADED_TEST(
-    Truncation, LosesAWrite,
+    Truncation, CanLoseAWrite,
     "vclock_lost_write builds a history in which `first` and `second` are "
     "concurrent, but after truncation the clock of `first` is before the "
     "clock of `second`.")
@@ -354,7 +354,7 @@ GRADED_TEST(
     }
 }
 
-GRADED_TEST(BadInput, TruncationRefusesWhatIsOutOfRange,
+GRADED_TEST(BadInput, TruncationRejectsInvalidArguments,
             "NULL pointers are rejected, and the functions that build a "
             "history require `most` to be in 1 .. VCLOCK_PAIRS_MAX.")
 {

@@ -1,5 +1,5 @@
 // deadline_public_test.cc: checks of requests whose deciding reply arrives
-// close to a retry or to the deadline. Store.GivesUp runs them.
+// close to a retry or to the deadline. Store.TimesOutWithoutAQuorum runs them.
 #include "lab3-vclock/store_model.h"
 
 namespace judge

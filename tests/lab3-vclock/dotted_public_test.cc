@@ -36,7 +36,7 @@ void MergeInto(Trial &t, DottedTwin *into, const DottedTwin &from)
 }
 
 // In this scenario, the Dynamo paper's vector clocks lose a write.
-GRADED_TEST(DottedPut, KeepsWhatItsClientHasNotRead,
+GRADED_TEST(DottedPut, KeepsUnreadVersions,
             "If two clients read the same values and then put through the "
             "same node, neither put supersedes the other.")
 {
@@ -57,7 +57,7 @@ GRADED_TEST(DottedPut, KeepsWhatItsClientHasNotRead,
                        "only 'all', which descends from all other versions");
 }
 
-GRADED_PROPERTY(DottedPut, IsRightForAnyContext, 80,
+GRADED_PROPERTY(DottedPut, HandlesRandomContexts, 80,
                 "A put removes the versions whose dots its context covers, "
                 "and adds a new version with the coordinator's next counter.")
 {
@@ -78,7 +78,7 @@ GRADED_PROPERTY(DottedPut, IsRightForAnyContext, 80,
 
 // A version that has been superseded on one replica must be removed from the
 // other replica too, and must never reappear.
-GRADED_TEST(DottedMerge, DropsWhatTheOtherHasSeenReplaced,
+GRADED_TEST(DottedMerge, DropsSupersededVersions,
             "If a set lacks a version whose dot is covered by the set's "
             "clock, that version has been superseded and a merge drops it.")
 {
@@ -116,7 +116,7 @@ GRADED_TEST(DottedMerge, DropsWhatTheOtherHasSeenReplaced,
 
 // Simulates several replicas that merge each other's sets, and clients that put
 // with possibly stale contexts.
-GRADED_PROPERTY(DottedMerge, IsRightAfterAnyHistory, 100,
+GRADED_PROPERTY(DottedMerge, MatchesModelOnRandomOperations, 100,
                 "If only one of two sets contains a version, a merge keeps "
                 "that version unless the other set's clock covers its dot.")
 {
@@ -151,7 +151,7 @@ GRADED_PROPERTY(DottedMerge, IsRightAfterAnyHistory, 100,
 }
 
 GRADED_PROPERTY(
-    DottedMerge, IsTheSameInAnyOrder, 50,
+    DottedMerge, IsOrderIndependent, 50,
     "The order in which sets are merged does not change the result.")
 {
     std::vector<DottedTwin> sets;
@@ -189,7 +189,7 @@ GRADED_PROPERTY(
 }
 
 GRADED_PROPERTY(
-    DottedBytes, AreThoseOfTheContract, 50,
+    DottedEncoding, MatchesWireFormat, 50,
     "dvv_encode produces the format specified in dvv.h, and dvv_decode "
     "restores the same set.")
 {
@@ -216,7 +216,7 @@ int DecodeDotted(Trial &t, const std::string &bytes)
     return StudentDvv::Decode(t, bytes, &set);
 }
 
-GRADED_TEST(DottedBytes, AreRefusedWhereTheyAreDamaged,
+GRADED_TEST(DottedEncoding, RejectsCorruptInput,
             "dvv_decode rejects any input that dvv_encode could not have "
             "produced.")
 {
@@ -277,7 +277,7 @@ GRADED_TEST(DottedBytes, AreRefusedWhereTheyAreDamaged,
         DecodeDotted);
 }
 
-GRADED_TEST(DottedBytes, NeedTheirRoom,
+GRADED_TEST(DottedEncoding, ReportsRequiredBufferSize,
             "dvv_encode reports the required length, and writes nothing if "
             "the buffer is too small.")
 {
@@ -292,7 +292,7 @@ GRADED_TEST(DottedBytes, NeedTheirRoom,
     }
 }
 
-GRADED_TEST(BadInput, DottedSetsRefuseWhatIsOutOfRange,
+GRADED_TEST(BadInput, DottedSetRejectsInvalidArguments,
             "Counters use all 64 bits. NULL pointers, oversized values, "
             "counters that would overflow and "
             "out-of-range indexes are rejected.")

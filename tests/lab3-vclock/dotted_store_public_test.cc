@@ -9,7 +9,7 @@ namespace
 
 // ---- Part E: dvv_program ----
 
-GRADED_WORLD(DottedStore, KeepsBothOfTwoWritesThroughOneCoordinator, 1, 0,
+GRADED_WORLD(DottedStore, KeepsConcurrentPutsThroughOneCoordinator, 1, 0,
              "If two clients read the same values and then put through the "
              "same coordinator, both puts are kept.")
 {
@@ -46,7 +46,7 @@ GRADED_WORLD(DottedStore, KeepsBothOfTwoWritesThroughOneCoordinator, 1, 0,
     world.Close();
 }
 
-GRADED_WORLD(DottedStore, LosesNothingInWhateverOrderMessagesArrive, 16, 200,
+GRADED_WORLD(DottedStore, NoLostWritesUnderReordering, 16, 200,
              "When two clients get and put through the same coordinator, no "
              "acknowledged put is lost, regardless of the order in which "
              "messages arrive.")
@@ -58,7 +58,7 @@ GRADED_WORLD(DottedStore, LosesNothingInWhateverOrderMessagesArrive, 16, 200,
 }
 
 GRADED_SCHEDULES(
-    DottedStore, LosesNothingWhicheverMessageIsLate, 1, 1500, 2, 1000,
+    DottedStore, NoLostWritesUnderMessageDelays, 1, 1500, 2, 1000,
     "No acknowledged put is lost, no matter which one or two messages are "
     "delayed.")
 {
@@ -68,7 +68,7 @@ GRADED_SCHEDULES(
     ExpectRacingPutsLoseNothing(t, setup);
 }
 
-GRADED_WORLD(DottedStore, LosesNothingWhateverClientsDo, 10, 100,
+GRADED_WORLD(DottedStore, NoLostWritesWithStaleOrMissingContexts, 10, 100,
              "No put is lost or duplicated when messages are lost, no matter "
              "which nodes the clients use or whether they read before "
              "writing.")
@@ -82,7 +82,7 @@ GRADED_WORLD(DottedStore, LosesNothingWhateverClientsDo, 10, 100,
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
-GRADED_WORLD(DottedStore, LosesNothingWhileNodesCrash, 12, 120,
+GRADED_WORLD(DottedStore, NoLostWritesUnderCrashes, 12, 120,
              "No put is lost or duplicated when nodes crash at any point and "
              "restart from their local stores, no matter what the clients do.")
 {
@@ -123,7 +123,7 @@ GRADED_WORLD(DottedStore, HandlesConcurrentRequestsAtOneNode, 4, 40,
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
-GRADED_WORLD(DottedStore, ExchangesWholeSets, 1, 0,
+GRADED_WORLD(DottedStore, ReplicatesFullVersionSets, 1, 0,
              "dvv_program merges, reads and repairs sets as coordinator.h "
              "specifies. A put replicates the whole set, and never truncates "
              "its clock.")
@@ -146,7 +146,7 @@ Entries StoreOfVclockNode(Trial &t)
     return node.Stored();
 }
 
-GRADED_WORLD(DottedStore, RefusesWhatItCannotCarry, 1, 0,
+GRADED_WORLD(DottedStore, EnforcesLimits, 1, 0,
              "dvv_program rejects the same configurations, local stores, "
              "puts, gets and sets as vclock_program.")
 {

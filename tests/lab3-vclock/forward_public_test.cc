@@ -293,7 +293,7 @@ void ExpectOnlyReadVersionsSuperseded(Trial &t, bool read, bool arrives_first)
 
 // Applying a put twice creates a second version, which resurfaces after the
 // first version has been superseded.
-GRADED_WORLD(Forward, MakesOneVersionOfAPut, 1, 0,
+GRADED_WORLD(Forward, DeduplicatesRetransmissions, 1, 0,
              "A put is applied only once, even if its \"forward\" is "
              "duplicated, arrives after any number of later puts, or is "
              "retransmitted after the coordinator crashes. The new version "
@@ -312,7 +312,7 @@ GRADED_WORLD(Forward, MakesOneVersionOfAPut, 1, 0,
         ExpectTruncated(t, 500);
 }
 
-GRADED_WORLD(Forward, MakesEachPutOnce, 6, 60,
+GRADED_WORLD(Forward, AppliesPutsAtMostOnce, 6, 60,
              "\"forward\" messages may be reordered or duplicated, and may "
              "come from several nodes. A put that returns DYN_OK is applied "
              "exactly once, and a rejected put is never applied.")
@@ -320,7 +320,7 @@ GRADED_WORLD(Forward, MakesEachPutOnce, 6, 60,
     ExpectRandomForwardsAppliedOnce(t, "vclock");
 }
 
-GRADED_WORLD(Forward, IsAnsweredWhenWHoldIt, 1, 0,
+GRADED_WORLD(Forward, WaitsForWriteQuorum, 1, 0,
              "Like any other put, a forwarded put is acknowledged once W "
              "replicas have stored it, and times out after give_up_ms "
              "otherwise.")
@@ -485,7 +485,7 @@ void ExpectResultRelayed(Trial &t, const std::string &program, size_t index,
     node.Close();
 }
 
-GRADED_WORLD(Forward, RelaysTheResultOfOneReplica, 1, 0,
+GRADED_WORLD(Forward, RelaysResultToClient, 1, 0,
              "A node that is not a replica forwards a put to a single live "
              "replica, and relays the result to the client.")
 {
@@ -671,7 +671,7 @@ void ExpectNumbersOutlastABlock(Trial &t, const std::string &program, bool gets)
 
 // If a node reuses an operation number, the coordinator treats the new put as a
 // duplicate of an earlier put and never applies it.
-GRADED_WORLD(Forward, NumbersPutsAnewInEveryLife, 1, 0,
+GRADED_WORLD(Forward, NeverReusesOperationNumbers, 1, 0,
              "A node never reuses the number of a forwarded put, even after "
              "many requests or a restart.")
 {

@@ -8,7 +8,8 @@ namespace judge
 namespace
 {
 
-GRADED_TEST(Clock, HasNoLimitOfPairs, "A clock may have any number of entries.")
+GRADED_TEST(Clock, HandlesManyEntries,
+            "A clock may have any number of entries.")
 {
     StudentClock even(t), odd(t);
     Clock both;
@@ -36,7 +37,8 @@ GRADED_TEST(Clock, HasNoLimitOfPairs, "A clock may have any number of entries.")
     ExpectOrder(t, even.Compare(*back), both, back->All());
 }
 
-GRADED_TEST(Siblings, HaveNoLimit, "A set may have any number of siblings.")
+GRADED_TEST(Siblings, HandlesManyVersions,
+            "A set may have any number of siblings.")
 {
     StudentSiblings set(t);
     SiblingsModel model;
@@ -84,7 +86,8 @@ GRADED_TEST(Siblings, HaveNoLimit, "A set may have any number of siblings.")
     ExpectSameVersions(t, merged, model, "the set after a put and a merge");
 }
 
-GRADED_TEST(Dotted, HasNoLimit, "A set may have any number of versions.")
+GRADED_TEST(Dotted, HandlesManyVersions,
+            "A set may have any number of versions.")
 {
     StudentDvv set(t);
     DvvModel model;
@@ -114,7 +117,7 @@ GRADED_TEST(Dotted, HasNoLimit, "A set may have any number of versions.")
     ExpectSameVersions(t, merged, model, "the set after a put and a merge");
 }
 
-GRADED_TEST(Cart, HasNoLimitOfItems,
+GRADED_TEST(Cart, HandlesManyItems,
             "A cart may have any number of items and siblings.")
 {
     StudentCart even(t), odd(t);

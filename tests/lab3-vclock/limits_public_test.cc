@@ -336,7 +336,7 @@ void ExpectTruncationRejectionFinal(Trial &t)
 }
 
 // Catches a coordinator that mistakes DYN_EEXIST for "already stored".
-GRADED_WORLD(Store, LosesNoPutWithASlowClock, 1, 0,
+GRADED_WORLD(Store, NoLostWritesUnderClockSkew, 1, 0,
              "If a put's new clock entry is the oldest of too many, the put "
              "either succeeds and is stored, or is rejected and never applied.")
 {
@@ -369,7 +369,7 @@ void ExpectLimits(Trial &t, const std::string &program)
     ExpectSizeLimit(t, program);
 }
 
-GRADED_WORLD(StoreLimits, RefuseWhatAReplyCannotCarry, 1, 0,
+GRADED_WORLD(StoreLimits, RejectsOversizedSets, 1, 0,
              "A put whose set would exceed STORE_VALUE_MAX bytes is rejected "
              "and never applied, and such a \"merge\" gets no reply. A get "
              "that finds more than REPLY_VALUES_MAX versions fails.")
@@ -534,7 +534,7 @@ void ExpectStoreSurvivesAllocationFailures(Trial &t, const std::string &program)
 
 // Catches an implementation that crashes, and so drops all pending requests,
 // when one request runs out of memory.
-GRADED_TEST(Store, BearsThatThereIsNoMemory,
+GRADED_TEST(Store, HandlesAllocationFailure,
             "When an allocation fails, a node either replies DYN_ENOMEM or "
             "completes the request anyway. It keeps running, leaks nothing, "
             "and never acknowledges work that it has not done.")

@@ -8,7 +8,7 @@ namespace judge
 namespace
 {
 
-GRADED_TEST(Clock, SaysWhenThereIsNoMemory,
+GRADED_TEST(Clock, HandlesAllocationFailure,
             "A call that runs out of memory returns DYN_ENOMEM, changes "
             "nothing, and leaks nothing.")
 {
@@ -50,7 +50,7 @@ GRADED_TEST(Clock, SaysWhenThereIsNoMemory,
     ExpectSameClock(t, *back, grown, "the copy, merged with the clock");
 }
 
-GRADED_TEST(Siblings, SayWhenThereIsNoMemory,
+GRADED_TEST(Siblings, HandlesAllocationFailure,
             "A call that runs out of memory returns DYN_ENOMEM, changes "
             "nothing, and leaks nothing.")
 {
@@ -112,7 +112,7 @@ GRADED_TEST(Siblings, SayWhenThereIsNoMemory,
     ExpectSameVersions(t, *back, model, "the decoded set, merged with the set");
 }
 
-GRADED_TEST(Dotted, SaysWhenThereIsNoMemory,
+GRADED_TEST(Dotted, HandlesAllocationFailure,
             "A call that runs out of memory returns DYN_ENOMEM, changes "
             "nothing, and leaks nothing.")
 {
@@ -159,7 +159,7 @@ GRADED_TEST(Dotted, SaysWhenThereIsNoMemory,
     ExpectSameVersions(t, *back, model, "the decoded set, merged with the set");
 }
 
-GRADED_TEST(Cart, SaysWhenThereIsNoMemory,
+GRADED_TEST(Cart, HandlesAllocationFailure,
             "A call that runs out of memory returns DYN_ENOMEM, changes "
             "nothing, and leaks nothing.")
 {

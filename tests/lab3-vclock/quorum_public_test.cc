@@ -25,7 +25,7 @@ void ExpectOneReplicaSuffices(Trial &t, const std::string &rule)
 
 // Catches an implementation that stores a key on the wrong nodes, or that
 // counts a non-replica coordinator towards a quorum.
-GRADED_WORLD(StorePlacement, KeepsToThePreferenceList, 4, 0,
+GRADED_WORLD(StorePlacement, FollowsPreferenceList, 4, 0,
              "A key is stored on the first N nodes of its preference list. "
              "No other node is needed, no matter which node the client "
              "contacts.")
@@ -156,7 +156,7 @@ void ExpectQuorumsRespected(Trial &t, Setup setup, bool through_replica)
     world.Close();
 }
 
-GRADED_WORLD(Quorums, WorkForEveryNRAndW, 1, 0,
+GRADED_WORLD(Quorums, SupportsAllQuorumSizes, 1, 0,
              "For every N, R and W with up to five nodes, a get waits for "
              "exactly R replicas and a put for exactly W. Both eventually "
              "update all N replicas.")
@@ -262,7 +262,7 @@ void ExpectEarlierRepliesIgnored(Trial &t, const std::string &program)
                                                 first_is_put, is_put, earlier);
 }
 
-GRADED_WORLD(Quorums, IgnoreRepliesToEarlierRequests, 1, 0,
+GRADED_WORLD(Quorums, IgnoresRepliesToEarlierRequests, 1, 0,
              "A reply counts only for the request that caused it, even if "
              "that request has timed out or the node has restarted since.")
 {
@@ -298,7 +298,7 @@ GRADED_WORLD(Store, HandlesConcurrentRequestsAtOneNode, 4, 40,
 
 // Catches a table of operations that has a fixed size, and client keys that
 // collide with the node's own records in its store.
-GRADED_WORLD(Store, KeepsKeysApart, 1, 0,
+GRADED_WORLD(Store, KeysAreIndependent, 1, 0,
              "A node can handle many requests at once. Every key has its own "
              "set, even if a node uses the same bytes as a key in its store.")
 {

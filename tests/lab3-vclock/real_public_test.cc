@@ -52,7 +52,7 @@ GRADED_REAL(
 
 // If a put is acknowledged before W replicas have stored it, it can be lost
 // when its coordinator fails.
-GRADED_REAL(RealStore, LosesNoAcknowledgedWriteWhenProcessesAreKilled,
+GRADED_REAL(RealStore, NoLostWritesWhenProcessesAreKilled,
             "Whether or not it is forwarded, a put to a real node is "
             "acknowledged only after W replicas have it on disk. It "
             "therefore survives SIGKILL of any node.")
@@ -109,7 +109,7 @@ GRADED_REAL(RealStore, RepairsARestartedReplicaOnRead,
 
 // With plain vector clocks, the second put through a coordinator would
 // supersede the first.
-GRADED_REAL(RealDottedStore, LosesNothingWhileProcessesAreKilled,
+GRADED_REAL(RealDottedStore, NoLostWritesWhenProcessesAreKilled,
             "With dotted version vectors, real nodes keep every acknowledged "
             "put from concurrent clients, even if the clients share a "
             "coordinator and nodes are killed during the puts.")

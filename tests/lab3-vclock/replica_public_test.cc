@@ -69,7 +69,7 @@ void ExpectReplicaReplies(Trial &t, const std::string &program)
     node.Close();
 }
 
-GRADED_WORLD(Replica, AnswersAsTheMessagesSay, 1, 0,
+GRADED_WORLD(Replica, HandlesReadAndMergeRequests, 1, 0,
              "A replica replies to \"versions?\" with its set. It replies to "
              "\"merge\" with \"merged\" once it has stored the merged set.")
 {
@@ -176,7 +176,7 @@ void ExpectGetsReturnMerges(Trial &t, const std::string &program)
     ExpectGetReturnsMerge(t, program, std::string(KEY_SIZE_MAX, 'k'), sets);
 }
 
-GRADED_PROPERTY(Get, ReturnsTheMergeOfTheReplies, 2,
+GRADED_PROPERTY(Get, MergesReplies, 2,
                 "A get returns the value of every version in the replies that "
                 "none of them supersedes, and the context of the merged set.")
 {

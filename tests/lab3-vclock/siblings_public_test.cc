@@ -47,7 +47,7 @@ std::string Value(uint64_t number)
 
 // Keeping a superseded version shows clients deleted data. Dropping a version
 // that is not superseded loses a write.
-GRADED_PROPERTY(Siblings, AreTheVersionsThatNothingReplaces, 100,
+GRADED_PROPERTY(Siblings, DropsOnlySupersededVersions, 100,
                 "A set keeps exactly the versions that no other version "
                 "supersedes, regardless of the order in which they were "
                 "added.")
@@ -63,7 +63,7 @@ GRADED_PROPERTY(Siblings, AreTheVersionsThatNothingReplaces, 100,
 }
 
 GRADED_TEST(
-    Siblings, MayShareACounter,
+    Siblings, KeepsConcurrentVersionsWithACommonAncestor,
     "Two versions are siblings if each has a higher counter than the other "
     "for some node, even if their counters for another node are equal.")
 {
@@ -81,7 +81,7 @@ GRADED_TEST(
 }
 
 // Replicas that receive the same versions in different orders must converge.
-GRADED_PROPERTY(SiblingsMerge, GivesTheMaximalVersions, 80,
+GRADED_PROPERTY(SiblingsMerge, KeepsOnlyConcurrentVersions, 80,
                 "A merge keeps exactly the versions from both sets that no "
                 "other version supersedes, regardless of the merge order.")
 {
@@ -119,7 +119,7 @@ GRADED_PROPERTY(SiblingsMerge, GivesTheMaximalVersions, 80,
 // If the context covers only one sibling, the client's next put fails to
 // supersede the other siblings, even though the client has read them.
 GRADED_PROPERTY(
-    SiblingsContext, CoversAllThatIsReturned, 60,
+    SiblingsContext, CoversAllVersions, 60,
     "The context that a get returns is the merge of the clocks of all "
     "versions in the set.")
 {
@@ -152,7 +152,7 @@ void PutTo(Trial &t, SetTwin *twin, const Clock &context, node_id node,
     ExpectClock(t, made, context, "the context is unchanged");
 }
 
-GRADED_TEST(SiblingsPut, ReplacesWhatTheClientHasRead,
+GRADED_TEST(SiblingsPut, SupersedesVersionsCoveredByContext,
             "A put supersedes the versions that its context covers. All "
             "other versions stay in the set.")
 {
@@ -173,7 +173,7 @@ GRADED_TEST(SiblingsPut, ReplacesWhatTheClientHasRead,
 
 // Reusing a counter gives two writes the same clock. Each replica then keeps
 // only one of the writes, and different replicas may keep different writes.
-GRADED_TEST(SiblingsPut, CountsTheWritesOfTheKey,
+GRADED_TEST(SiblingsPut, NeverReusesACounter,
             "A put's counter is one more than the highest counter that the "
             "coordinator has in the context or in any version in the set.")
 {
@@ -198,7 +198,7 @@ GRADED_TEST(SiblingsPut, CountsTheWritesOfTheKey,
 
 // If truncation drops the new entry, the new version does not supersede the
 // versions that its client has read. The put is then acknowledged but lost.
-GRADED_TEST(SiblingsPut, IsNotLostWhereTheNodesClockIsSlow,
+GRADED_TEST(SiblingsPut, ToleratesClockSkew,
             "Truncation keeps a put's new entry, even if it has the earliest "
             "timestamp. Alternatively, the put may return DYN_EEXIST and "
             "change nothing.")
@@ -265,7 +265,7 @@ GRADED_PROPERTY(
 }
 
 GRADED_PROPERTY(
-    SiblingsPut, IsRightForAnyContext, 150,
+    SiblingsPut, HandlesRandomContexts, 150,
     "A put's clock is its context, updated with the coordinator's next "
     "counter and the current time, and then truncated.")
 {
@@ -288,7 +288,7 @@ GRADED_PROPERTY(
 }
 
 GRADED_PROPERTY(
-    SiblingsBytes, AreThoseOfTheContract, 50,
+    SiblingsEncoding, MatchesWireFormat, 50,
     "siblings_encode produces the format specified in siblings.h, regardless "
     "of the order in which versions were added, and siblings_decode restores "
     "the same set.")
@@ -336,7 +336,7 @@ std::string SetOf(const std::vector<ClockedVersion> &versions)
 }
 
 GRADED_TEST(
-    SiblingsBytes, AreRefusedWhereTheyAreDamaged,
+    SiblingsEncoding, RejectsCorruptInput,
     "siblings_decode rejects any input that siblings_encode could not have "
     "produced.")
 {
@@ -388,7 +388,7 @@ GRADED_TEST(
     ExpectCorruptionRejected(t, SetOf({}), {}, DecodeSiblings);
 }
 
-GRADED_TEST(SiblingsBytes, NeedTheirRoom,
+GRADED_TEST(SiblingsEncoding, ReportsRequiredBufferSize,
             "siblings_encode reports the required length, and writes nothing "
             "if the buffer is too small.")
 {
@@ -404,7 +404,7 @@ GRADED_TEST(SiblingsBytes, NeedTheirRoom,
 }
 
 GRADED_TEST(
-    BadInput, SiblingsRefuseWhatIsOutOfRange,
+    BadInput, SiblingsRejectInvalidArguments,
     "Counters use all 64 bits. NULL pointers, oversized values, counters that "
     "would overflow and out-of-range indexes are rejected.")
 {

@@ -25,14 +25,14 @@ Setup DrawOverlapping(Trial &t, const std::string &program, uint32_t nodes)
 
 // ---- Part C ----
 
-GRADED_TEST(StoreOpen, RefusesWhatItCannotRun,
+GRADED_TEST(StoreOpen, RejectsInvalidConfigOrStore,
             "open returns DYN_EINVAL for an out-of-range configuration, and "
             "DYN_ECORRUPT for a local store written by another program.")
 {
     ExpectOpenRefuses(t, "vclock");
 }
 
-GRADED_WORLD(StoreSizes, MayBeAny, 10, 0,
+GRADED_WORLD(StoreQuorums, SupportsArbitraryQuorumSizes, 10, 0,
              "If R + W > N, no acknowledged put is lost. Otherwise, a get "
              "may miss a put, but it still returns only values that were "
              "written, and none of them is duplicated or superseded by "
@@ -50,7 +50,7 @@ GRADED_WORLD(StoreSizes, MayBeAny, 10, 0,
                                overlap ? CausalRules{} : CausalRules{kNever});
 }
 
-GRADED_WORLD(ReadRepair, MakesReplicasAgree, 10, 0,
+GRADED_WORLD(ReadRepair, ReplicasConverge, 10, 0,
              "Once all nodes are up and a key has been read, all its replicas "
              "hold the same versions.")
 {
@@ -90,7 +90,7 @@ GRADED_WORLD(ReadRepair, MakesReplicasAgree, 10, 0,
 }
 
 // If a key had more versions than fit in a reply, it could never be read again.
-GRADED_WORLD(StoreLimits, AllowAsManyVersionsAsFitInAReply, 1, 0,
+GRADED_WORLD(StoreLimits, EnforcesVersionLimit, 1, 0,
              "A put is rejected only if it would result in more than "
              "REPLY_VALUES_MAX versions. A get can return that many values, "
              "and a \"merge\" may exceed the limit.")
@@ -100,7 +100,7 @@ GRADED_WORLD(StoreLimits, AllowAsManyVersionsAsFitInAReply, 1, 0,
 
 // ---- Part E ----
 
-GRADED_WORLD(DottedStore, LosesNothingOnManyNodes, 10, 0,
+GRADED_WORLD(DottedStore, NoLostWritesInLargeCluster, 10, 0,
              "With six nodes, three keys, five clients, any R + W > N and "
              "every kind of fault, no put is lost or duplicated.")
 {
@@ -113,7 +113,7 @@ GRADED_WORLD(DottedStore, LosesNothingOnManyNodes, 10, 0,
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
-GRADED_SCHEDULES(DottedStore, LosesNothingWhereverItIsStruck, 1, 3000, 0, 0,
+GRADED_SCHEDULES(DottedStore, NoLostWritesUnderAnySingleFault, 1, 3000, 0, 0,
                  "No acknowledged put is lost or duplicated, no matter which "
                  "message is delayed or lost, or when a node crashes.")
 {

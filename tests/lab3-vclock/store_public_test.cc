@@ -10,7 +10,7 @@ namespace
 
 // ---- Part C ----
 
-GRADED_WORLD(Store, GivesBackWhatWasPut, 2, 0,
+GRADED_WORLD(Store, GetReturnsLatestPut, 2, 0,
              "A get through any node returns the value of the last put. Keys "
              "are 1 to 256 arbitrary bytes. An empty value counts as a "
              "value, and a key that was never written has no values.")
@@ -51,7 +51,7 @@ GRADED_WORLD(Store, GivesBackWhatWasPut, 2, 0,
 
 // This is the paper's example from section 4.4, in which two clients update the
 // same version through different nodes.
-GRADED_WORLD(Store, KeepsConcurrentVersionsUntilAClientHasReadBoth, 1, 0,
+GRADED_WORLD(Store, KeepsConcurrentVersionsUntilReconciled, 1, 0,
              "A get returns all concurrent versions with a single context, "
              "and a put with that context supersedes them.")
 {
@@ -85,7 +85,7 @@ GRADED_WORLD(Store, KeepsConcurrentVersionsUntilAClientHasReadBoth, 1, 0,
 // of two puts. Losing the earlier put is allowed, because the paper's clocks
 // use a single entry for both puts. Part E fixes that flaw, and an
 // implementation that already keeps both puts also passes this test.
-GRADED_WORLD(Store, KeepsTheLaterOfTwoPutsWithOneContext, 1, 0,
+GRADED_WORLD(Store, KeepsLaterPutWhenContextIsReused, 1, 0,
              "After two puts with the same context through the same "
              "coordinator, a get returns the value of the later put. It does "
              "not return any value that either put superseded.")
@@ -111,7 +111,7 @@ GRADED_WORLD(Store, KeepsTheLaterOfTwoPutsWithOneContext, 1, 0,
 }
 
 GRADED_WORLD(
-    Store, LosesNothingWhenNothingFails, 6, 50,
+    Store, NoLostWritesWithoutFaults, 6, 50,
     "A get returns the value of every acknowledged put, or a value that "
     "supersedes it.")
 {
@@ -123,7 +123,7 @@ GRADED_WORLD(
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
-GRADED_WORLD(Store, LosesNothingInWhateverOrderMessagesArrive, 16, 200,
+GRADED_WORLD(Store, NoLostWritesUnderReordering, 16, 200,
              "No acknowledged put is lost, regardless of the order in which "
              "messages arrive.")
 {
@@ -142,7 +142,7 @@ GRADED_WORLD(Store, LosesNothingInWhateverOrderMessagesArrive, 16, 200,
     world.Close();
 }
 
-GRADED_WORLD(Store, LosesNothingWhileMessagesGoAstray, 10, 100,
+GRADED_WORLD(Store, NoLostWritesUnderMessageLoss, 10, 100,
              "No put is lost or duplicated when messages are lost, "
              "duplicated, delayed or reordered.")
 {
@@ -156,7 +156,7 @@ GRADED_WORLD(Store, LosesNothingWhileMessagesGoAstray, 10, 100,
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
-GRADED_WORLD(Store, LosesNothingWhileNodesCrash, 12, 120,
+GRADED_WORLD(Store, NoLostWritesUnderCrashes, 12, 120,
              "No put is lost or duplicated when nodes crash at any point and "
              "restart from their local stores.")
 {
@@ -173,7 +173,7 @@ GRADED_WORLD(Store, LosesNothingWhileNodesCrash, 12, 120,
 
 // Catches an implementation that forwards a put to a second replica when the
 // first replica is slow to reply. Both replicas then apply the put.
-GRADED_WORLD(Store, HandsEachPutToOneReplica, 12, 100,
+GRADED_WORLD(Store, ForwardsEachPutToOneReplica, 12, 100,
              "A put sent to a node that is not a replica of the key is "
              "applied at most once, no matter which messages are lost.")
 {
@@ -240,7 +240,7 @@ void ExpectRecovers(Trial &t, bool is_put, bool through_replica,
     world.Close();
 }
 
-GRADED_WORLD(Store, AsksAgain, 2, 0,
+GRADED_WORLD(Store, RetransmitsLostMessages, 2, 0,
              "If messages are lost for T ms, a request still succeeds within 3 "
              "* T + 4 * retry_ms.")
 {
@@ -282,7 +282,7 @@ void ExpectScheduleKept(Trial &t, bool is_put, bool through_replica)
 }
 
 GRADED_WORLD(
-    Store, GivesUp, 1, 0,
+    Store, TimesOutWithoutAQuorum, 1, 0,
     "A request fails with DYN_EUNAVAILABLE if too few replicas have replied "
     "after give_up_ms. Until then, a reply still counts, and the timers of "
     "one request never affect another.")
@@ -310,7 +310,7 @@ GRADED_WORLD(
     ExpectDeadlinesKept(t);
 }
 
-GRADED_WORLD(StoreSizes, AreWhatItWaitsFor, 1, 0,
+GRADED_WORLD(StoreQuorums, WaitsForReadAndWriteQuorums, 1, 0,
              "For any R and W, a get completes once R replicas have replied, "
              "and a put once W replicas have stored it, even if every "
              "message is duplicated.")
@@ -391,7 +391,7 @@ void ExpectGetStateFreed(Trial &t)
 }
 
 // Read repair delivers the puts that a replica missed while it was unreachable.
-GRADED_WORLD(ReadRepair, ReachesStaleReplicas, 2, 0,
+GRADED_WORLD(ReadRepair, UpdatesStaleReplicas, 2, 0,
              "After a get, missing versions are sent to every stale replica, "
              "including the coordinator and replicas that reply late. The "
              "coordinator eventually frees the get's state.")
@@ -426,7 +426,7 @@ GRADED_WORLD(ReadRepair, ReachesStaleReplicas, 2, 0,
     }
 }
 
-GRADED_WORLD(Context, IsRefusedWhereItIsDamaged, 1, 0,
+GRADED_WORLD(Context, RejectsCorruptContext, 1, 0,
              "Every node rejects a put with DYN_ECORRUPT, and stores "
              "nothing, if the context has been modified or truncated or "
              "belongs to another key.")
@@ -480,7 +480,7 @@ GRADED_WORLD(Context, IsRefusedWhereItIsDamaged, 1, 0,
 
 // Different implementations must interoperate in one cluster, so they must
 // agree on the context format.
-GRADED_WORLD(Context, IsThatOfTheContract, 3, 0,
+GRADED_WORLD(Context, MatchesWireFormat, 3, 0,
              "A context consists of the merged clock, as encoded by "
              "vclock_encode, followed by an MD5 checksum of the key and the "
              "clock.")
@@ -522,7 +522,7 @@ GRADED_WORLD(Context, IsThatOfTheContract, 3, 0,
     world.Close();
 }
 
-GRADED_WORLD(Forward, HandsPutsToAReplica, 4, 0,
+GRADED_WORLD(Forward, RoutesPutsToALiveReplica, 4, 0,
              "A node that is not a replica of the key forwards a put to any "
              "live replica, which then coordinates the put.")
 {

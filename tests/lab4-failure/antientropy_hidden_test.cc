@@ -9,7 +9,7 @@ namespace
 // ---- Part E ----
 
 // The test does not know the protocol, so it damages the nodes' own messages.
-GRADED_WORLD(Tree, IsToldToItsOwnersAlone, 1, 0,
+GRADED_WORLD(AntiEntropy, ToleratesMalformedMessages, 1, 0,
              "Malformed anti-entropy messages neither crash a node nor keep "
              "the replicas from converging.")
 {
@@ -53,7 +53,7 @@ GRADED_WORLD(Tree, IsToldToItsOwnersAlone, 1, 0,
     cluster.Close();
 }
 
-GRADED_WORLD(Comparison, IsRightForAnyTwoReplicas, 4, 0,
+GRADED_WORLD(AntiEntropy, ConvergesFromRandomStates, 4, 0,
              "Replicas converge for any N, whatever each of them holds.")
 {
     const auto nodes = static_cast<uint32_t>(t.Between(2, 5));
@@ -73,7 +73,7 @@ GRADED_WORLD(Comparison, IsRightForAnyTwoReplicas, 4, 0,
     cluster.Close();
 }
 
-GRADED_WORLD(Comparison, CostsWhatTheDifferenceIsWorth, 1, 0,
+GRADED_WORLD(AntiEntropy, MeetsByteBudgetWithMultipleRanges, 1, 0,
              "A cluster with several ranges stays within the byte budget.")
 {
     SyncCluster cluster(t, SyncedStoreOf(3, 2, 1, 1));
@@ -85,7 +85,7 @@ GRADED_WORLD(Comparison, CostsWhatTheDifferenceIsWorth, 1, 0,
     cluster.Close();
 }
 
-GRADED_WORLD(Comparison, GrowsWithTheDifferenceAndNotWithTheRange, 1, 0,
+GRADED_WORLD(AntiEntropy, ScalesToLargeStores, 1, 0,
              "Two large replicas stay within the budgets of time and bytes, "
              "whether few or many keys differ.")
 {

@@ -10,7 +10,7 @@ namespace
 
 // ---- Part E ----
 
-GRADED_WORLD(Comparison, BringsWhatEitherLacks, 1, 0,
+GRADED_WORLD(AntiEntropy, RepairsInBothDirections, 1, 0,
              "Two replicas converge, whichever of them lacks a key or a "
              "version.")
 {
@@ -45,7 +45,7 @@ GRADED_WORLD(Comparison, BringsWhatEitherLacks, 1, 0,
 }
 
 // A tree that misses an update looks equal to the tree of a stale replica.
-GRADED_WORLD(Tree, IsOfWhatTheNodeHolds, 1, 0,
+GRADED_WORLD(AntiEntropy, CoversAllWritePaths, 1, 0,
              "Anti-entropy covers every set that a node holds, however the set "
              "was stored, and even after a crash.")
 {
@@ -72,7 +72,7 @@ GRADED_WORLD(Tree, IsOfWhatTheNodeHolds, 1, 0,
     cluster.Close();
 }
 
-GRADED_WORLD(Comparison, GoesFromRangeToRangeAndFromPeerToPeer, 1, 0,
+GRADED_WORLD(AntiEntropy, CoversAllRangesAndPeers, 1, 0,
              "Anti-entropy repairs every range on all of its owners, and "
              "copies no key to any other node.")
 {
@@ -99,7 +99,7 @@ GRADED_WORLD(Comparison, GoesFromRangeToRangeAndFromPeerToPeer, 1, 0,
     }
 }
 
-GRADED_WORLD(Tree, IsDescribedUnlessItIsTheSame, 1, 0,
+GRADED_WORLD(AntiEntropy, MeetsByteBudgetWhenIdle, 1, 0,
              "Replicas that have converged stay within the byte budget per "
              "round.")
 {
@@ -116,7 +116,7 @@ GRADED_WORLD(Tree, IsDescribedUnlessItIsTheSame, 1, 0,
 
 // Catches a protocol that sends all keys, or a hash of each key, as soon as
 // anything differs.
-GRADED_WORLD(Comparison, TellsThePeerWhatItLacksAlone, 1, 0,
+GRADED_WORLD(AntiEntropy, MeetsByteBudgetDuringRepair, 1, 0,
              "Repairing a few keys in a large store stays within the byte "
              "budget.")
 {
@@ -132,7 +132,7 @@ GRADED_WORLD(Comparison, TellsThePeerWhatItLacksAlone, 1, 0,
     cluster.Close();
 }
 
-GRADED_WORLD(Comparison, AsksAgainAndThenGivesUp, 1, 0,
+GRADED_WORLD(AntiEntropy, RecoversFromMessageLoss, 1, 0,
              "Replicas converge after messages are lost at any step of a "
              "comparison.")
 {
@@ -164,7 +164,7 @@ GRADED_WORLD(Comparison, AsksAgainAndThenGivesUp, 1, 0,
     cluster.Close();
 }
 
-GRADED_WORLD(Comparison, PassesOverWhoIsSuspected, 1, 0,
+GRADED_WORLD(AntiEntropy, ToleratesADeadPeer, 1, 0,
              "An owner that stays down does not keep the other owners from "
              "converging.")
 {
@@ -196,7 +196,7 @@ std::string KeyInSubtree(const std::string &prefix, const MerkleNode &subtree)
 
 // In a quiet store, the next comparison finds the keys that one comparison has
 // skipped. In a busy store, every comparison may skip the same keys.
-GRADED_WORLD(Comparison, DoesNotStarveKeys, 1, 0,
+GRADED_WORLD(AntiEntropy, DoesNotStarveKeys, 1, 0,
              "A key is repaired even while other keys keep changing, so "
              "comparisons must not always skip the same differences.")
 {
@@ -232,7 +232,7 @@ GRADED_WORLD(Comparison, DoesNotStarveKeys, 1, 0,
     }
 }
 
-GRADED_WORLD(Comparison, FollowsTheContractInAnyHistory, 12, 0,
+GRADED_WORLD(AntiEntropy, ToleratesAnUnreliableNetwork, 12, 0,
              "Replicas converge after writes, restarts, and lost, late or "
              "duplicated messages in the middle of their comparisons.")
 {
@@ -262,7 +262,7 @@ GRADED_WORLD(Comparison, FollowsTheContractInAnyHistory, 12, 0,
     cluster.Close();
 }
 
-GRADED_WORLD(Replicas, AgreeThoughNobodyReads, 3, 0,
+GRADED_WORLD(Replicas, ConvergeWithoutReadRepair, 3, 0,
              "A replica that was down or partitioned during some puts "
              "receives all of them soon after it recovers, without hints and "
              "without any get.")
@@ -293,7 +293,7 @@ GRADED_WORLD(Replicas, AgreeThoughNobodyReads, 3, 0,
 
 // Without anti-entropy, a replica can stay stale forever.
 GRADED_WORLD(
-    Replicas, AgreeInTheEndWhateverFails, 6, 30,
+    Replicas, ConvergeAfterRandomFaults, 6, 30,
     "Soon after all faults have ended, all replicas of every key hold the "
     "same versions (eventual consistency), and no acknowledged put is lost.")
 {

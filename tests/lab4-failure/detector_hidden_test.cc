@@ -8,7 +8,7 @@ namespace
 
 // ---- Part A ----
 
-GRADED_TEST(Detector, HasNoLimitOfNodes,
+GRADED_TEST(Detector, TracksThousandsOfNodes,
             "The detector can track any number of unresponsive nodes at the "
             "same time.")
 {
@@ -30,7 +30,7 @@ GRADED_TEST(Detector, HasNoLimitOfNodes,
     detector.Check(some, 2800);
 }
 
-GRADED_TEST(Detector, KnowsLateTimes,
+GRADED_TEST(Detector, HandlesLargeTimestamps,
             "The detector handles times up to 2^63 ms, and outages that last "
             "equally long.")
 {
@@ -50,7 +50,7 @@ GRADED_TEST(Detector, KnowsLateTimes,
 }
 
 // Catches a backoff interval that overflows after many doublings.
-GRADED_TEST(DetectorProbes, GoOnForEver,
+GRADED_TEST(DetectorProbes, ContinueDuringLongOutages,
             "A node that never replies is probed indefinitely, at a low rate.")
 {
     CheckedDetector detector(t, {10, 3, 3000});

@@ -10,7 +10,7 @@ namespace
 
 // If the timeout is too short, every slow reply diverts requests to the wrong
 // nodes. If it is too long, requests keep waiting for a dead node.
-GRADED_TEST(Detector, SuspectsWhoLeavesAQuestionOpen,
+GRADED_TEST(Detector, SuspectsANodeAfterATimeout,
             "A node is suspected once a request to it has timed out, and stays "
             "suspected until a message arrives from it.")
 {
@@ -31,7 +31,7 @@ GRADED_TEST(Detector, SuspectsWhoLeavesAQuestionOpen,
 
 // A busy coordinator sends requests to a dead node constantly. If each request
 // restarted the timeout, the failure would never be detected.
-GRADED_TEST(Detector, CountsTheOldestOpenQuestion,
+GRADED_TEST(Detector, TimesOutFromTheOldestRequest,
             "The timeout is measured from the oldest outstanding request to "
             "a node. Later requests do not restart it.")
 {
@@ -43,7 +43,7 @@ GRADED_TEST(Detector, CountsTheOldestOpenQuestion,
     }
 }
 
-GRADED_TEST(Detector, TellsNodesApart,
+GRADED_TEST(Detector, TracksNodesIndependently,
             "A message from one node does not affect whether any other node "
             "is suspected.")
 {
@@ -67,7 +67,7 @@ GRADED_TEST(Detector, TellsNodesApart,
 
 // A rack that is down for a day must not be probed thousands of times a minute,
 // but its recovery must still be detected promptly.
-GRADED_TEST(DetectorProbes, ComeLessAndLessOften,
+GRADED_TEST(DetectorProbes, BackOff,
             "Probes become less frequent during a long outage, but are never "
             "more than probe_most_ms apart.")
 {
@@ -83,7 +83,7 @@ GRADED_TEST(DetectorProbes, ComeLessAndLessOften,
     (void)detector.Probe(20, now + 24 * 3600 * 1000);
 }
 
-GRADED_TEST(DetectorProbes, StayDueIfThereIsNoRoom,
+GRADED_TEST(DetectorProbes, RespectOutputCapacity,
             "detector_due lists no more nodes than the given capacity. Nodes "
             "that do not fit remain due.")
 {
@@ -95,7 +95,7 @@ GRADED_TEST(DetectorProbes, StayDueIfThereIsNoRoom,
     detector.Due(1200, 1);
 }
 
-GRADED_TEST(DetectorProbes, BeginAnewOnceTheNodeWasHeard,
+GRADED_TEST(DetectorProbes, ResetBackoffAfterRecovery,
             "A node that has replied is not probed. If it stops replying "
             "again, the backoff restarts.")
 {
@@ -110,7 +110,7 @@ GRADED_TEST(DetectorProbes, BeginAnewOnceTheNodeWasHeard,
     (void)detector.Probe(3, now + 60000);
 }
 
-GRADED_TEST(DetectorProbes, AreToldBeforeTheyAreDue,
+GRADED_TEST(DetectorProbes, NextDeadlineCoversAllNodes,
             "detector_next returns a time that is early enough for the probes "
             "of all nodes.")
 {
@@ -128,7 +128,7 @@ GRADED_TEST(DetectorProbes, AreToldBeforeTheyAreDue,
     detector.Check({}, now);
 }
 
-GRADED_PROPERTY(Detector, IsRightAfterAnyHistory, 40,
+GRADED_PROPERTY(Detector, HandlesRandomCallSequences, 40,
                 "After any sequence of requests, replies and probes, the "
                 "detector stays within the limits of detector.h.")
 {
@@ -159,7 +159,7 @@ GRADED_PROPERTY(Detector, IsRightAfterAnyHistory, 40,
     }
 }
 
-GRADED_TEST(BadInput, DetectorRefusesWhatIsOutOfRange,
+GRADED_TEST(BadInput, DetectorRejectsInvalidArguments,
             "NULL pointers and out-of-range values are rejected with "
             "DYN_EINVAL and leave the detector unchanged.")
 {

@@ -17,7 +17,7 @@ namespace
 // ---- Part G ----
 
 GRADED_WORLD(
-    NewDisk, IsFilledByTheOthers, 2, 0,
+    NewDisk, RecoversKeysFromPeers, 2, 0,
     "A node that restarts with an empty disk soon recovers all keys that it "
     "owns.")
 {
@@ -38,7 +38,7 @@ GRADED_WORLD(
     world.Close();
 }
 
-GRADED_WORLD(NewDisk, CountsUnderANewName, 2, 0,
+GRADED_WORLD(NewDisk, UsesANewActorId, 2, 0,
              "After a node loses its disk, its new versions never reuse the "
              "dots of its earlier versions, so no put is lost.")
 {
@@ -136,7 +136,7 @@ void ExpectDisksHaveSeparateNumbers(Trial &t, const Setup &setup, node_id self)
 
 // A coordinator deduplicates forwarded puts by their sender and operation
 // number.
-GRADED_WORLD(NewDisk, NumbersItsPutsAnew, 1, 0,
+GRADED_WORLD(NewDisk, DoesNotReuseOperationNumbers, 1, 0,
              "After a node loses its disk, the puts that it forwards are not "
              "mistaken for duplicates of earlier puts.")
 {
@@ -165,7 +165,7 @@ GRADED_WORLD(NewDisk, NumbersItsPutsAnew, 1, 0,
 
 // A coordinator that has lost its disk has no record of the puts that it has
 // applied.
-GRADED_WORLD(NewDisk, MakesNoForwardedPutASecondTime, 3, 0,
+GRADED_WORLD(NewDisk, DoesNotReapplyForwardedPuts, 3, 0,
              "If a node loses its disk after applying a forwarded put, it "
              "does not apply a retry of that put.")
 {
@@ -259,7 +259,7 @@ void ExpectDiskIsEchoed(Trial &t, bool to_fallback)
     node.Close();
 }
 
-GRADED_WORLD(NewDisk, IsToldToWhoForwards, 1, 0,
+GRADED_WORLD(NewDisk, ChecksDiskNumberOfForwardedPuts, 1, 0,
              "A node's \"versions\" replies carry its disk number. The node "
              "does not apply a forwarded put that carries a different disk "
              "number.")

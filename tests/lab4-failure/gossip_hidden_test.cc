@@ -11,7 +11,7 @@ namespace
 
 // ---- Part F ----
 
-GRADED_WORLD(Gossip, BelievesNothing, 20, 0,
+GRADED_WORLD(Gossip, HandlesFuzzedViews, 20, 0,
              "No matter what bytes a \"view\" message contains, the node's "
              "own view stays valid and loses no changes.")
 {
@@ -44,7 +44,7 @@ GRADED_WORLD(Gossip, BelievesNothing, 20, 0,
     subject.node.Close();
 }
 
-GRADED_WORLD(Gossip, HasNoLimitOfChanges, 1, 0,
+GRADED_WORLD(Gossip, ExchangesLargeViews, 1, 0,
              "A view may contain thousands of changes, and is still sent in "
              "a single message.")
 {
@@ -69,7 +69,7 @@ GRADED_WORLD(Gossip, HasNoLimitOfChanges, 1, 0,
 
 // ---- Whole clusters ----
 
-GRADED_WORLD(Views, AgreeOnManyNodes, 1, 0,
+GRADED_WORLD(Views, ConvergeInLargeClusters, 1, 0,
              "A change submitted to one of 40 nodes reaches all of them "
              "within 34 gossip rounds.")
 {
@@ -84,7 +84,7 @@ GRADED_WORLD(Views, AgreeOnManyNodes, 1, 0,
     world.Close();
 }
 
-GRADED_WORLD(Membership, MayBeReplacedAsAWhole, 2, 0,
+GRADED_WORLD(Membership, SurvivesReplacingEveryNode, 2, 0,
              "No data is lost when the original nodes are replaced one by "
              "one until none of them remains.")
 {
@@ -120,7 +120,7 @@ GRADED_WORLD(Membership, MayBeReplacedAsAWhole, 2, 0,
 }
 
 GRADED_WORLD(
-    Membership, LosesNothingOnManyNodes, 3, 0,
+    Membership, NoLostWritesInLargeClusters, 3, 0,
     "No acknowledged put is lost in a nine-node cluster in which three nodes "
     "join and two leave while every kind of fault occurs.")
 {

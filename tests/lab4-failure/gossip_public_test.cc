@@ -17,7 +17,7 @@ namespace
 
 // A node that starts with a different view than the others places keys on the
 // wrong nodes.
-GRADED_WORLD(Gossip, BeginsWithTheFirstMembers, 1, 0,
+GRADED_WORLD(Gossip, StartsWithTheSeedNodes, 1, 0,
              "Every new node, whether or not it is a seed, starts with a "
              "view in which all seeds have joined.")
 {
@@ -31,7 +31,7 @@ GRADED_WORLD(Gossip, BeginsWithTheFirstMembers, 1, 0,
 
 // A change that was acknowledged to the administrator must not be lost in a
 // crash.
-GRADED_WORLD(Gossip, KeepsWhatItIsTold, 1, 0,
+GRADED_WORLD(Gossip, PersistsJoinsAndLeaves, 1, 0,
              "An accepted join or leave is added to the node's view, is "
              "stored, and survives a crash. A rejected command changes "
              "nothing.")
@@ -55,7 +55,7 @@ GRADED_WORLD(Gossip, KeepsWhatItIsTold, 1, 0,
     subject.node.Close();
 }
 
-GRADED_WORLD(Gossip, RefusesAStoreThatHoldsNoView, 1, 0,
+GRADED_WORLD(Gossip, RejectsACorruptStoredView, 1, 0,
              "gossip_open fails if the stored bytes are not a "
              "valid view.")
 {
@@ -115,7 +115,7 @@ void ExpectPeersAreChosen(Trial &t, GossipNode *subject)
 
 // If two nodes never gossip with each other, the failure of other nodes can
 // keep a change from spreading.
-GRADED_WORLD(Gossip, AsksAnyOtherMemberOrSeed, 1, 0,
+GRADED_WORLD(Gossip, ContactsAllMembersAndSeeds, 1, 0,
              "A node keeps sending the hash of its view to the other members "
              "and seeds, with at most three messages per round on average.")
 {
@@ -138,7 +138,7 @@ GRADED_WORLD(Gossip, AsksAnyOtherMemberOrSeed, 1, 0,
     subject.node.Close();
 }
 
-GRADED_WORLD(Gossip, AnswersWhoHasAnotherHash, 1, 0,
+GRADED_WORLD(Gossip, RepliesOnHashMismatch, 1, 0,
              "A node replies to \"view?\" with its whole view, unless the "
              "two hashes match.")
 {
@@ -156,7 +156,7 @@ GRADED_WORLD(Gossip, AnswersWhoHasAnotherHash, 1, 0,
     subject.node.Close();
 }
 
-GRADED_WORLD(Gossip, MergesWhatItHears, 1, 0,
+GRADED_WORLD(Gossip, MergesReceivedViews, 1, 0,
              "A node merges each \"view\" that it receives into its own view "
              "and stores the result. It replies if the result contains "
              "changes that the message lacked.")
@@ -228,7 +228,7 @@ size_t CountHandoffs(GossipNode *subject, const std::set<std::string> &keys,
 }
 
 GRADED_WORLD(
-    Gossip, SaysThatTheViewHasChanged, 1, 0,
+    Gossip, ReportsViewChanges, 1, 0,
     "gossip_take sets *changed to true if and only if the view gained "
     "changes. The node relies on this to hand off the keys that it no longer "
     "owns.")
@@ -263,7 +263,7 @@ GRADED_WORLD(
     subject.node.Close();
 }
 
-GRADED_WORLD(Gossip, DropsWhatIsNoView, 1, 0,
+GRADED_WORLD(Gossip, IgnoresMalformedMessages, 1, 0,
              "A \"view\" that cannot be decoded, or a hash of the wrong "
              "length, changes nothing.")
 {
@@ -287,7 +287,7 @@ GRADED_WORLD(Gossip, DropsWhatIsNoView, 1, 0,
 
 // If a node sends a change before storing it and then crashes, its peers have a
 // change that the node no longer knows about.
-GRADED_WORLD(Gossip, TellsOnlyWhatItKeeps, 1, 0,
+GRADED_WORLD(Gossip, PersistsBeforeSending, 1, 0,
              "A node stores its view before sending it, so a power failure "
              "at any point cannot lose a change that the node has sent.")
 {
@@ -408,7 +408,7 @@ GRADED_WORLD(Gossip, StoresEveryChange, 12, 0,
 
 // ---- Whole clusters ----
 
-GRADED_WORLD(Views, AgreeSoon, 2, 0,
+GRADED_WORLD(Views, ConvergeInLogarithmicTime, 2, 0,
              "A change submitted to one node reaches all n nodes within "
              "O(log n) gossip rounds.")
 {
@@ -426,7 +426,7 @@ GRADED_WORLD(Views, AgreeSoon, 2, 0,
     world.Close();
 }
 
-GRADED_WORLD(Membership, MovesWhatTheStoreHolds, 2, 0,
+GRADED_WORLD(Membership, MovesKeysToNewOwners, 2, 0,
              "After nodes have joined and left, every key is stored on its "
              "new owners and on no other node.")
 {
@@ -452,7 +452,7 @@ GRADED_WORLD(Membership, MovesWhatTheStoreHolds, 2, 0,
     world.Close();
 }
 
-GRADED_WORLD(Membership, TakesPutsWhileItChanges, 2, 0,
+GRADED_WORLD(Membership, AcceptsPutsDuringChanges, 2, 0,
              "Puts succeed while a membership change is still spreading. A "
              "get through any node returns the value, both immediately and "
              "later.")
@@ -532,7 +532,7 @@ GRADED_WORLD(Membership, TurnsAFallbackNodeIntoAnOwner, 1, 0,
     world.Close();
 }
 
-GRADED_WORLD(Membership, LosesNothingWhateverFails, 6, 15,
+GRADED_WORLD(Membership, NoLostWritesUnderRandomFaults, 6, 15,
              "Nodes join and leave while faults occur. Once the cluster has "
              "healed, all nodes have the same view, every key is on its "
              "owners, and no acknowledged put is lost.")

@@ -11,7 +11,7 @@ namespace
 
 // ---- Part C ----
 
-GRADED_WORLD(HandoffOpen, RefusesWhatItCannotName, 1, 0,
+GRADED_WORLD(HandoffOpen, RejectsInvalidActorIdFields, 1, 0,
              "handoff_open rejects a node ID or disk number that is out of "
              "range, because the node's actor IDs would collide with those "
              "of another node.")
@@ -50,7 +50,7 @@ GRADED_WORLD(HandoffOpen, RefusesWhatItCannotName, 1, 0,
 }
 
 // A node must also hand off its hints after it recovers from a crash.
-GRADED_WORLD(Handoff, ComesToAnEndWhileNodesCrash, 4, 100,
+GRADED_WORLD(Handoff, CompletesDespiteRepeatedCrashes, 4, 100,
              "Every hint eventually reaches its owner, no matter how often "
              "the owner and the node that holds the hint crash.")
 {
@@ -62,7 +62,7 @@ GRADED_WORLD(Handoff, ComesToAnEndWhileNodesCrash, 4, 100,
     ExpectNothingIsLostInTheEnd(t, setup, {3, 10, 12, 30, false});
 }
 
-GRADED_WORLD(SloppyStore, LosesNothingOnManyNodes, 6, 200,
+GRADED_WORLD(SloppyStore, NoLostWritesInLargeClusters, 6, 200,
              "No acknowledged put is lost, even with more nodes, more "
              "clients and more faults.")
 {
@@ -102,7 +102,7 @@ void ExpectNoHintAfterAllAcks(Trial &t)
 // The same node can be the target first for one owner and then for another. It
 // can then appear that every target has replied, although no node holds the put
 // for the second owner.
-GRADED_WORLD(SloppyStore, KeepsForEveryOwnerWhatWasPut, 2, 0,
+GRADED_WORLD(SloppyStore, StoresHintsForUnreachableOwners, 2, 0,
              "When a put finishes, each owner of the key has either "
              "acknowledged the put or has a hint waiting on some node.")
 {
@@ -168,7 +168,7 @@ GRADED_WORLD(SloppyStore, KeepsForEveryOwnerWhatWasPut, 2, 0,
 }
 
 // Exercises replicas and fallback nodes with a range of quorum sizes.
-GRADED_WORLD(SloppySizes, MayBeAny, 9, 200,
+GRADED_WORLD(SloppyStore, SupportsArbitraryQuorumSizes, 9, 200,
              "No acknowledged put is lost, for any values of N, R and W.")
 {
     const uint32_t n = static_cast<uint32_t>(t.Between(1, 5));

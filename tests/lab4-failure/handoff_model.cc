@@ -1,5 +1,6 @@
 #include "lab4-failure/handoff_model.h"
 
+#include "harness/base/actor_text.h"
 #include "harness/api/contract_checks.h"
 #include "harness/api/placement_model.h"
 #include "harness/world/set_text.h"
@@ -365,7 +366,7 @@ void HintHolder::CheckStore()
     if (!is_justified || generation < generation_)
         t_.Fail("the generation under NAME_KEY only increases, and only for a "
                 "hint whose clock has an entry for the current actor ID, " +
-                    std::to_string(ActorId()),
+                    ActorText(ActorId()),
                 "it changed from " + std::to_string(generation_) + " to " +
                     std::to_string(generation));
     hints_ = std::move(hints);

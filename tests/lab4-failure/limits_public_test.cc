@@ -115,7 +115,7 @@ GRADED_WORLD(Hint, IsAcknowledgedOnlyIfStored, 0, 0,
 
 // If a tree records a set that the node does not hold, comparisons overlook
 // versions that the node is missing.
-GRADED_WORLD(Tree, IgnoresRejectedSets, 0, 0,
+GRADED_WORLD(AntiEntropy, ConvergesAfterRejectedWrites, 0, 0,
              "A set that is too large or cannot be decoded does not keep the "
              "replicas from converging. A set of exactly STORE_VALUE_MAX "
              "bytes is stored.")

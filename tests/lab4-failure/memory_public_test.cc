@@ -17,7 +17,7 @@ namespace
 // ---- Part A ----
 
 GRADED_TEST(
-    DetectorMemory, ChangesNothingWhereThereIsNone,
+    DetectorMemory, HandlesAllocationFailure,
     "A call that runs out of memory returns DYN_ENOMEM and changes nothing.")
 {
     const detector_config config = {100, 50, 400};
@@ -59,7 +59,7 @@ OwnedMessage HintOf(node_id owner, const SetModel &set)
 }
 
 // Catches a node that ignores an error and acts on an incomplete result.
-GRADED_TEST(HandoffMemory, LosesNoHint,
+GRADED_TEST(HandoffMemory, HandlesResourceExhaustion,
             "A node that runs out of memory may ignore a message. It never "
             "loses a hinted version, and never reuses an actor ID, even if it "
             "has run out of generations.")
@@ -160,7 +160,7 @@ GRADED_TEST(HandoffMemory, LosesNoHint,
 // ---- Part D ----
 
 GRADED_TEST(
-    MerkleMemory, ChangesNothingWhereThereIsNone,
+    MerkleMemory, HandlesAllocationFailure,
     "A call that runs out of memory returns DYN_ENOMEM and changes nothing.")
 {
     for (const uint64_t keys : {0, 1, 15, 16, 17, 40}) {
@@ -291,7 +291,7 @@ void ExpectConvergesWithPeer(Trial &t, const Setup &setup, StudentProgram *node,
 }
 
 // If a tree differs from the store, comparisons overlook the missing versions.
-GRADED_TEST(TreeMemory, MatchesTheStore,
+GRADED_TEST(AntiEntropy, HandlesAllocationFailure,
             "Replicas still converge if an allocation fails while a node "
             "opens, stores a set or compares trees.")
 {
@@ -368,7 +368,7 @@ GRADED_TEST(TreeMemory, MatchesTheStore,
 // ---- Part F ----
 
 GRADED_TEST(
-    ViewMemory, ChangesNothingWhereThereIsNone,
+    ViewMemory, HandlesAllocationFailure,
     "A call that runs out of memory returns DYN_ENOMEM and changes nothing.")
 {
     for (const node_id members : {0, 1, 7, 8, 15, 16}) {
@@ -421,7 +421,7 @@ GRADED_TEST(
 // A ring that is missing some members places keys where no other node expects
 // them.
 GRADED_TEST(
-    ViewRing, IsWholeOrNone,
+    ViewRing, HandlesAllocationFailure,
     "If view_ring runs out of memory, it returns DYN_ENOMEM and no ring.")
 {
     ViewTwin view(t);
@@ -518,7 +518,7 @@ void ExpectViewSurvivesAllocationFailures(Trial &t)
 
 // Catches an implementation that crashes, losing all pending client requests,
 // when a single request or message exhausts its memory.
-GRADED_TEST(Membership, BearsThatThereIsNoMemory,
+GRADED_TEST(Membership, HandlesAllocationFailure,
             "If an allocation fails, the node either replies DYN_ENOMEM or "
             "completes the request anyway. It keeps running and leaks "
             "nothing.")

@@ -11,7 +11,7 @@ namespace
 
 // ---- Part D ----
 
-GRADED_TEST(MerkleKeys, MayHaveAnyBytes,
+GRADED_TEST(MerkleKeys, SupportsBinaryData,
             "Keys and values may contain arbitrary bytes and may have any "
             "size that merkle.h allows.")
 {
@@ -44,7 +44,7 @@ GRADED_TEST(MerkleKeys, MayHaveAnyBytes,
     other.ExpectDifference({}, full.model.Describe({}));
 }
 
-GRADED_PROPERTY(MerkleCompare, BelievesNothing, 150,
+GRADED_PROPERTY(MerkleCompare, HandlesFuzzedInput, 150,
                 "merkle_compare rejects an invalid description, "
                 "and compares any valid description as "
                 "merkle.h specifies.")
@@ -79,7 +79,7 @@ GRADED_PROPERTY(MerkleCompare, BelievesNothing, 150,
     ours.ExpectDifference(node, bytes);
 }
 
-GRADED_TEST(MerkleExchange, CostsLittleAmongManyKeys,
+GRADED_TEST(MerkleExchange, ScalesToLargeTrees,
             "The size of an exchange grows with the number of differing keys "
             "and with the logarithm of the total number of keys, even for "
             "100,000 keys.")
@@ -149,7 +149,7 @@ void ExpectDeepHistory(Trial &t)
     }
 }
 
-GRADED_PROPERTY(Merkle, IsRightAfterAnyHistory, 12,
+GRADED_PROPERTY(Merkle, MatchesModelOnRandomOperations, 12,
                 "A tree stays correct throughout a long sequence of "
                 "insertions and removals.")
 {

@@ -12,7 +12,7 @@ namespace
 
 // ---- Part D: keys ----
 
-GRADED_TEST(Merkle, HasEachKeyOnce,
+GRADED_TEST(Merkle, PutsOverwritesAndRemovesKeys,
             "A tree contains each key once, no matter how often the key was "
             "put, until the key is removed.")
 {
@@ -44,7 +44,7 @@ GRADED_TEST(Merkle, HasEachKeyOnce,
 // Two replicas rarely receive the same writes in the same order, because
 // messages are lost and later repaired. The hash must depend only on the
 // current contents.
-GRADED_PROPERTY(MerkleHash, FollowsFromTheKeysAlone, 60,
+GRADED_PROPERTY(MerkleHash, DependsOnlyOnContents, 60,
                 "The hash of a tree depends only on its current keys and "
                 "values, not on the order of earlier puts and removes.")
 {
@@ -76,7 +76,7 @@ GRADED_PROPERTY(MerkleHash, FollowsFromTheKeysAlone, 60,
 }
 
 GRADED_TEST(
-    MerkleHash, ChangesItsFormWithTheSeventeenthKey,
+    MerkleHash, SplitsAndCollapsesLeaves,
     "A subtree with up to 16 keys is hashed as a leaf. A larger subtree is "
     "hashed from its 16 children.")
 {
@@ -93,7 +93,7 @@ GRADED_TEST(
     }
 }
 
-GRADED_TEST(MerkleHash, GoesAsDeepAsItMust,
+GRADED_TEST(MerkleHash, HandlesLongCommonPrefixes,
             "A subtree with more than 16 keys is split into 16 children, "
             "even if all of its keys fall into the same child.")
 {
@@ -123,7 +123,7 @@ MerkleNode ChooseNode(Trial &t, uint64_t keys)
     return NodeOfKey(ManyKey(t.Choose(keys + 3)), depths[t.Choose(8)]);
 }
 
-GRADED_PROPERTY(MerkleHash, OfASubtreeIsThatOfItsKeys, 60,
+GRADED_PROPERTY(MerkleHash, HashesArbitrarySubtrees, 60,
                 "The hash of a subtree covers exactly the keys whose "
                 "positions start with the subtree's hex digits.")
 {
@@ -144,7 +144,7 @@ GRADED_PROPERTY(MerkleHash, OfASubtreeIsThatOfItsKeys, 60,
 
 // ---- Part D: comparing ----
 
-GRADED_PROPERTY(MerkleDescribe, TellsWhatIsRightBelow, 50,
+GRADED_PROPERTY(MerkleDescribe, ListsKeysOrChildHashes, 50,
                 "The description of a subtree lists its keys if there are at "
                 "most 16. Otherwise it lists the hashes of the 16 children.")
 {
@@ -158,7 +158,7 @@ GRADED_PROPERTY(MerkleDescribe, TellsWhatIsRightBelow, 50,
         twin.ExpectDescription(ChooseNode(t, keys));
 }
 
-GRADED_TEST(MerkleDescribe, NeedsItsRoom,
+GRADED_TEST(MerkleDescribe, ReportsRequiredBufferSize,
             "merkle_describe reports the required length even if the buffer "
             "is too small, and writes nothing to the buffer in that case.")
 {
@@ -189,7 +189,7 @@ GRADED_TEST(MerkleDescribe, NeedsItsRoom,
 }
 
 GRADED_PROPERTY(
-    MerkleCompare, TellsWhatIsNotTheSame, 80,
+    MerkleCompare, ReportsDifferences, 80,
     "If neither subtree has more than 16 keys, merkle_compare reports the "
     "keys that differ. Otherwise it reports the children whose hashes differ.")
 {
@@ -226,7 +226,7 @@ GRADED_PROPERTY(
 }
 
 // A faulty or malicious peer could send any of these descriptions.
-GRADED_TEST(MerkleCompare, RefusesWhatIsNoDescription,
+GRADED_TEST(MerkleCompare, RejectsCorruptInput,
             "merkle_compare rejects an invalid description "
             "and leaves the tree unchanged.")
 {
@@ -357,7 +357,7 @@ GRADED_PROPERTY(
 // A replica that missed one write out of 100,000 must not be sent the entire
 // data set.
 GRADED_TEST(
-    MerkleExchange, CostsWhatDiffers,
+    MerkleExchange, CostScalesWithDifferences,
     "The size of an exchange grows with the number of differing keys, and "
     "only logarithmically with the total number of keys.")
 {
@@ -369,7 +369,7 @@ GRADED_TEST(
 
 // Every put updates a tree. Rehashing all keys each time would cost more than
 // the put itself.
-GRADED_TEST(MerkleCost, DoesNotGrowWithTheKeys,
+GRADED_TEST(MerkleCost, UpdatesHashesIncrementally,
             "An update, together with the following merkle_hash of the whole "
             "tree, calls md5 at most 64 times, regardless of the number of "
             "keys.")
@@ -404,7 +404,7 @@ GRADED_TEST(MerkleCost, DoesNotGrowWithTheKeys,
     }
 }
 
-GRADED_TEST(BadInput, MerkleRefusesWhatIsOutOfRange,
+GRADED_TEST(BadInput, MerkleRejectsInvalidArguments,
             "NULL pointers, empty or oversized keys, and invalid subtrees "
             "are rejected and leave the tree unchanged.")
 {

@@ -66,7 +66,7 @@ void ReportLosses(Trial &t, const OutageScore &score)
 
 // Catches invalid output, leaks, and policies that cannot reach a quorum even
 // without failures.
-GRADED_PROPERTY(Outage, FollowsTheRules, 4,
+GRADED_PROPERTY(Outage, ReachesQuorumInHealthyCluster, 4,
                 "The policy chooses only nodes that exist. While all nodes are "
                 "healthy, every request reaches a quorum before its deadline.")
 {
@@ -77,7 +77,7 @@ GRADED_PROPERTY(Outage, FollowsTheRules, 4,
 }
 
 // Catches policies that do not remember failures, or never notice a recovery.
-GRADED_RACE(Outage, ReachesTheLowerTarget,
+GRADED_RACE(Outage, Reaches85PercentAvailability,
             "During a series of outages, at least 85 % of requests reach a "
             "quorum before their deadline, within the message budget.")
 {
@@ -85,7 +85,7 @@ GRADED_RACE(Outage, ReachesTheLowerTarget,
 }
 
 // Catches policies that handle only some kinds of outage.
-GRADED_RACE(Outage, ReachesTheFullTarget,
+GRADED_RACE(Outage, Reaches94PercentAvailability,
             "During a series of outages, at least 94 % of requests reach a "
             "quorum before their deadline, within the message budget.")
 {

@@ -17,7 +17,7 @@ namespace
 
 // ---- Part B ----
 
-GRADED_TEST(SloppyTargets, AreTheOwnersWhileAllIsWell,
+GRADED_TEST(SloppyTargets, UsesOwnersWhenHealthy,
             "If no owner is suspected, the targets are the first N nodes of "
             "the preference list, and no fallback node is used.")
 {
@@ -27,7 +27,7 @@ GRADED_TEST(SloppyTargets, AreTheOwnersWhileAllIsWell,
     ExpectTargets(t, {9, 8}, {false, false}, 2);
 }
 
-GRADED_TEST(SloppyTargets, StepOverThoseThatDoNotAnswer,
+GRADED_TEST(SloppyTargets, SkipsSuspectedNodes,
             "A suspected owner is replaced by the next healthy node after "
             "the owners. No node is the fallback node for two owners.")
 {
@@ -41,7 +41,7 @@ GRADED_TEST(SloppyTargets, StepOverThoseThatDoNotAnswer,
     ExpectTargets(t, {3, 1}, {true, true}, 1);
 }
 
-GRADED_PROPERTY(SloppyTargets, AreRightForAnySuspicion, 60,
+GRADED_PROPERTY(SloppyTargets, HandlesRandomFailures, 60,
                 "For any set of suspected nodes, sloppy_targets chooses the "
                 "targets that sloppy.h specifies.")
 {
@@ -56,7 +56,7 @@ GRADED_PROPERTY(SloppyTargets, AreRightForAnySuspicion, 60,
     ExpectTargets(t, list, suspected, n);
 }
 
-GRADED_TEST(BadInput, SloppyTargetsRefuseWhatIsOutOfRange,
+GRADED_TEST(BadInput, SloppyTargetsRejectsInvalidArguments,
             "sloppy_targets returns DYN_EINVAL if a pointer is NULL, or if n "
             "is 0 or greater than the length of the list.")
 {
@@ -105,7 +105,7 @@ GRADED_WORLD(SloppyStore, StaysWritableWhileOwnersAreDown, 4, 30,
 // If a fallback node does not suspect the owner that it replaces, the fallback
 // node is missing from its own list of targets. Catches an implementation that
 // fails the put in that case, even though W nodes have stored the value.
-GRADED_WORLD(StandIn, CountsItself, 1, 0,
+GRADED_WORLD(FallbackNode, CountsItsOwnWrite, 1, 0,
              "A fallback node that coordinates a put replies once W nodes "
              "have stored the put, counting its own copy.")
 {
@@ -134,7 +134,7 @@ GRADED_WORLD(StandIn, CountsItself, 1, 0,
 // If a fallback node stored repaired versions as its own data, it would never
 // hand them off to the owner.
 GRADED_WORLD(
-    StandIn, IsRepairedByAHint, 1, 0,
+    FallbackNode, ReceivesReadRepairAsAHint, 1, 0,
     "If a fallback node lacks versions that other nodes have, read repair "
     "sends it those versions as a hint for the owner.")
 {
@@ -197,7 +197,7 @@ GRADED_WORLD(
     lone.Close();
 }
 
-GRADED_WORLD(StrictStore, RefusesWhatASloppyOneTakes, 3, 0,
+GRADED_WORLD(StrictStore, FailsWithoutAQuorumOfOwners, 3, 0,
              "Without sloppy quorums, only a key's owners store the key, so "
              "a put fails if fewer than W owners are reachable.")
 {
@@ -231,7 +231,7 @@ GRADED_WORLD(StrictStore, RefusesWhatASloppyOneTakes, 3, 0,
 // The trade-off of sloppy quorums: both sides stay available, but they are not
 // consistent with each other.
 GRADED_WORLD(
-    SloppyStore, GivesUpFreshReadsInAPartition, 4, 0,
+    SloppyStore, StaysAvailableDuringAPartition, 4, 0,
     "Puts and gets succeed on both sides of a partition. Neither side sees "
     "the other's puts until the partition heals, after which gets return the "
     "puts of both sides.")
@@ -272,7 +272,7 @@ GRADED_WORLD(
     world.Close();
 }
 
-GRADED_WORLD(StrictStore, LosesNothingWhateverFails, 6, 50,
+GRADED_WORLD(StrictStore, NoLostWritesUnderRandomFaults, 6, 50,
              "Without sloppy quorums, a get reflects every put that was "
              "acknowledged before the get began, as in lab 3.")
 {

@@ -12,7 +12,7 @@ namespace
 
 // ---- Part F ----
 
-GRADED_TEST(View, HasNoLimitOfChanges,
+GRADED_TEST(View, HoldsThousandsOfChanges,
             "A view supports any number of joins, leaves and members.")
 {
     ViewTwin one(t), two(t);
@@ -40,7 +40,7 @@ GRADED_TEST(View, HasNoLimitOfChanges,
 }
 
 GRADED_PROPERTY(
-    ViewBytes, BelieveNothing, 200,
+    ViewEncoding, HandlesFuzzedInput, 200,
     "view_decode accepts exactly the encodings that view_encode can produce.")
 {
     ViewModel model;
@@ -61,7 +61,7 @@ GRADED_PROPERTY(
                     "view_encode reproduces the decoded input");
 }
 
-GRADED_TEST(View, KnowsTheLargestNumbers,
+GRADED_TEST(View, HandlesMaximumTimestampsAndIds,
             "A view supports any node ID, and stamps up to 2^64 - 1. A "
             "change after the highest possible stamp is rejected.")
 {

@@ -15,7 +15,7 @@ namespace
 
 // If a new change could get a lower stamp than a change that is already in the
 // view, the older change would override the new change.
-GRADED_TEST(View, StampsWhatIsSaidAfterAllThatIsKnown,
+GRADED_TEST(View, AssignsLamportTimestamps,
             "The first change in a view gets stamp 1. Each later change gets "
             "one more than the highest stamp in the view, regardless of "
             "which node issued that stamp.")
@@ -40,7 +40,7 @@ GRADED_TEST(View, StampsWhatIsSaidAfterAllThatIsKnown,
     two.ExpectChanges("at the end");
 }
 
-GRADED_TEST(View, LetsNobodyJoinOrLeaveTwice,
+GRADED_TEST(View, RejectsDuplicateJoinsAndLeaves,
             "A member cannot join again (DYN_EEXIST), and a non-member "
             "cannot leave (DYN_ENOENT). A rejected call leaves the view "
             "unchanged.")
@@ -64,7 +64,7 @@ GRADED_TEST(View, LetsNobodyJoinOrLeaveTwice,
 
 // If nodes disagree about the membership, some of them write to replicas that
 // the others do not read.
-GRADED_TEST(ViewMembers, FollowFromTheChangesInTheirOrder,
+GRADED_TEST(ViewMembers, AppliesChangesInOrder,
             "The members are the result of applying all changes in order, "
             "skipping any change that has no effect.")
 {
@@ -103,7 +103,7 @@ GRADED_TEST(ViewMembers, FollowFromTheChangesInTheirOrder,
     }
 }
 
-GRADED_TEST(ViewMembers, AreListedAsFarAsThereIsRoom,
+GRADED_TEST(ViewMembers, RespectsOutputCapacity,
             "view_members and view_changes return the total count and store "
             "only as many entries as fit.")
 {
@@ -161,7 +161,7 @@ void IssueRandomChange(Trial &t, ViewTwin *view, node_id by)
 
 // A merge must not drop any change, or the nodes would never converge on the
 // same view.
-GRADED_PROPERTY(ViewMerge, HasTheChangesOfBoth, 60,
+GRADED_PROPERTY(ViewMerge, ComputesTheUnion, 60,
                 "After view_merge, the target contains each change from both "
                 "views exactly once, in order. The source view is unchanged.")
 {
@@ -188,7 +188,7 @@ GRADED_PROPERTY(ViewMerge, HasTheChangesOfBoth, 60,
 
 // Gossip delivers changes in any order, along any path, and more than once.
 GRADED_PROPERTY(
-    ViewMerge, IsTheSameInAnyOrder, 40,
+    ViewMerge, IsOrderIndependent, 40,
     "Views with the same changes have the same members, encoding and hash, "
     "no matter in which order or how many times the changes arrived.")
 {
@@ -233,7 +233,7 @@ Changes DrawTiedChanges(Trial &t)
     return {changes.begin(), changes.end()};
 }
 
-GRADED_PROPERTY(ViewMerge, IsRightAfterAnyHistory, 60,
+GRADED_PROPERTY(ViewMerge, HandlesRandomCallSequences, 60,
                 "After any sequence of joins, leaves and merges, a view "
                 "behaves as view.h specifies.")
 {
@@ -280,7 +280,7 @@ ring_config ChooseRing(Trial &t)
 
 // With strategy 3, the assignment of partitions depends on the order of joins
 // and leaves.
-GRADED_PROPERTY(ViewRing, IsMadeByTheChangesInTheirOrder, 40,
+GRADED_PROPERTY(ViewRing, ReplaysChangesInOrder, 40,
                 "view_ring builds the ring by calling ring_join or "
                 "ring_leave for each change, in order.")
 {
@@ -305,7 +305,7 @@ GRADED_PROPERTY(ViewRing, IsMadeByTheChangesInTheirOrder, 40,
 
 // If view_ring failed on a rejected change, a single bad join would leave the
 // cluster without a ring.
-GRADED_TEST(ViewRing, PassesOverWhatTheRingRefuses,
+GRADED_TEST(ViewRing, SkipsRejectedChanges,
             "view_ring skips any join or leave that the ring rejects, and "
             "builds the ring from the remaining changes.")
 {
@@ -342,7 +342,7 @@ GRADED_TEST(ViewRing, PassesOverWhatTheRingRefuses,
 // The encoding is fixed so that different implementations can gossip with each
 // other.
 GRADED_TEST(
-    ViewBytes, AreThoseOfTheContract,
+    ViewEncoding, MatchesTheWireFormat,
     "A view is encoded as the number of changes followed by the changes in "
     "order. The encoding decodes to the same view, and its MD5 is the view's "
     "hash.")
@@ -389,7 +389,7 @@ int DecodeView(Trial &t, const std::string &bytes)
 }
 
 // A faulty or malicious peer could send any of these encodings.
-GRADED_TEST(ViewBytes, AreRefusedWhereTheyAreDamaged,
+GRADED_TEST(ViewEncoding, RejectsCorruptInput,
             "view_decode rejects any input that view_encode could not have "
             "produced.")
 {
@@ -440,7 +440,7 @@ GRADED_TEST(ViewBytes, AreRefusedWhereTheyAreDamaged,
     ExpectCorruptionRejected(t, ViewBytesOf({}), {}, DecodeView);
 }
 
-GRADED_TEST(ViewBytes, NeedTheirRoom,
+GRADED_TEST(ViewEncoding, ReportsRequiredCapacity,
             "view_encode reports the required length, and writes nothing if "
             "the buffer is too small.")
 {
@@ -457,7 +457,7 @@ GRADED_TEST(ViewBytes, NeedTheirRoom,
     }
 }
 
-GRADED_TEST(BadInput, ViewRefusesWhatIsOutOfRange,
+GRADED_TEST(BadInput, ViewRejectsInvalidArguments,
             "NULL pointers, out-of-range weights and invalid ring "
             "configurations are rejected with DYN_EINVAL and leave the view "
             "unchanged.")

@@ -8,7 +8,7 @@ namespace
 
 // ---- Part F ----
 
-GRADED_TEST(Admission, KnowsTheLargestNumbers,
+GRADED_TEST(Admission, HandlesMaximumValues,
             "Times, periods, windows and slice counts may be as large as "
             "admission.h allows.")
 {
@@ -29,7 +29,7 @@ GRADED_TEST(Admission, KnowsTheLargestNumbers,
     admission.Slices(begin + 701 * uint64_t{ADMISSION_US_MAX});
 }
 
-GRADED_TEST(AdmissionSlices, GrowToTheMost,
+GRADED_TEST(AdmissionSlices, ReachesConfiguredMaximum,
             "The number of slices grows in each idle period, even up to a "
             "maximum of a thousand.")
 {

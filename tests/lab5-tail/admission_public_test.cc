@@ -9,7 +9,7 @@ namespace
 
 // ---- Part F ----
 
-GRADED_TEST(Admission, AddsOneSliceWhileTheForegroundIsWell,
+GRADED_TEST(Admission, IncreasesAdditively,
             "If requests are fast enough, or there are none, the number "
             "of slices grows additively in each period, up to `most`.")
 {
@@ -32,7 +32,7 @@ GRADED_TEST(Admission, AddsOneSliceWhileTheForegroundIsWell,
     }
 }
 
-GRADED_TEST(Admission, HalvesThemWhenItIsNot,
+GRADED_TEST(Admission, DecreasesMultiplicatively,
             "If the latency percentile exceeds the threshold, the number "
             "of slices shrinks by between a quarter and three quarters.")
 {
@@ -48,7 +48,7 @@ GRADED_TEST(Admission, HalvesThemWhenItIsNot,
     }
 }
 
-GRADED_TEST(AdmissionWindow, IsThePeriodsBefore,
+GRADED_TEST(AdmissionWindow, CoversOnlyRecentPeriods,
             "A period's window contains the requests that finished in the "
             "previous `window` periods. It excludes the period itself and "
             "all older periods.")
@@ -71,7 +71,7 @@ GRADED_TEST(AdmissionWindow, IsThePeriodsBefore,
     }
 }
 
-GRADED_TEST(AdmissionWindow, IsWatchedAtItsPercentile,
+GRADED_TEST(AdmissionWindow, UsesMergedPercentile,
             "The percentile is computed over all requests in the window, not "
             "by averaging the percentiles of the individual periods.")
 {
@@ -93,7 +93,7 @@ GRADED_TEST(AdmissionWindow, IsWatchedAtItsPercentile,
     admission.Slices(1000);
 }
 
-GRADED_TEST(AdmissionSlices, BeginOnceEach,
+GRADED_TEST(AdmissionSlices, EnforcesPerPeriodLimit,
             "admission_take succeeds exactly once for each slice of the "
             "current period. Unused slices do not carry over to the next "
             "period.")
@@ -111,7 +111,7 @@ GRADED_TEST(AdmissionSlices, BeginOnceEach,
     admission.TakeAll(900);
 }
 
-GRADED_TEST(AdmissionPatience, IsNotWithoutEnd,
+GRADED_TEST(AdmissionFairness, PreventsStarvation,
             "No matter how slow foreground requests are, at most "
             "`patience` consecutive periods have no slices.")
 {
@@ -133,7 +133,7 @@ GRADED_TEST(AdmissionPatience, IsNotWithoutEnd,
     }
 }
 
-GRADED_TEST(AdmissionTime, MayPassWithoutACall,
+GRADED_TEST(AdmissionTime, HandlesIdlePeriods,
             "Periods in which no function is called still count, and the "
             "first call after a long idle time returns quickly.")
 {
@@ -167,7 +167,7 @@ GRADED_TEST(AdmissionTime, MayPassWithoutACall,
 
 // Without admission control, the background work would saturate the disk and
 // delay the foreground requests.
-GRADED_TEST(AdmissionFeedback, KeepsTheForegroundQuickAndFinishes,
+GRADED_TEST(AdmissionFeedback, ProtectsForegroundLatency,
             "Admission control throttles background work enough to keep most "
             "requests fast, and the background work still finishes.")
 {
@@ -193,7 +193,7 @@ GRADED_TEST(AdmissionFeedback, KeepsTheForegroundQuickAndFinishes,
              std::to_string(with.Percentile(950000)) + " us");
 }
 
-GRADED_PROPERTY(Admission, IsRightWhateverHappens, 60,
+GRADED_PROPERTY(Admission, RandomOperations, 60,
                 "For any sequence of calls, the number of slices follows the "
                 "AIMD rules of admission.h.")
 {
@@ -238,7 +238,7 @@ GRADED_PROPERTY(Admission, IsRightWhateverHappens, 60,
     admission.TakeAll(now);
 }
 
-GRADED_TEST(AdmissionInput, IsRefusedOutOfRange,
+GRADED_TEST(AdmissionInput, RejectsInvalidArguments,
             "NULL pointers and out-of-range values are rejected with "
             "DYN_EINVAL and change nothing.")
 {

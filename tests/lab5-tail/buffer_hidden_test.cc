@@ -9,7 +9,7 @@ namespace
 // ---- Part E ----
 
 GRADED_TEST(
-    Buffer, KeepsAnyBytes,
+    Buffer, HandlesBinaryKeysAndValues,
     "Keys and values may contain arbitrary bytes and may have any length "
     "that buffer.h allows.")
 {
@@ -33,7 +33,7 @@ GRADED_TEST(
     buffer.Answer();
 }
 
-GRADED_TEST(Buffer, HasRoomForThousands,
+GRADED_TEST(Buffer, SupportsLargeCapacity,
             "A buffer can hold thousands of objects, and rejects new keys "
             "once it is full.")
 {
@@ -50,7 +50,7 @@ GRADED_TEST(Buffer, HasRoomForThousands,
     buffer.Get("key 1999");
 }
 
-GRADED_TEST(BufferDurable, MayWaitByTheHundred,
+GRADED_TEST(BufferDurable, HandlesManyPendingPuts,
             "Any number of durable puts of one key can wait for the same "
             "write, and are all acknowledged.")
 {

@@ -10,7 +10,7 @@ namespace
 
 // ---- Part E ----
 
-GRADED_TEST(Buffer, HasWhatWasPutUntilTheDiskHasIt,
+GRADED_TEST(Buffer, ServesUnflushedValues,
             "The latest value of a key stays in the buffer until it is on "
             "disk.")
 {
@@ -34,7 +34,7 @@ GRADED_TEST(Buffer, HasWhatWasPutUntilTheDiskHasIt,
     buffer.Get("tea");
 }
 
-GRADED_TEST(Buffer, KeepsWhatIsPutWhileItIsWritten,
+GRADED_TEST(Buffer, RetainsPutDuringFlush,
             "If a key is put again while its older value is being written, "
             "the new value stays in the buffer after that write finishes.")
 {
@@ -52,7 +52,7 @@ GRADED_TEST(Buffer, KeepsWhatIsPutWhileItIsWritten,
     buffer.Next();
 }
 
-GRADED_TEST(Buffer, GivesAKeyOnePlace,
+GRADED_TEST(Buffer, UsesOneSlotPerKey,
             "A key occupies one slot and is written once, no matter how "
             "often it is put. A full buffer accepts puts only for keys that "
             "it already holds.")
@@ -73,7 +73,7 @@ GRADED_TEST(Buffer, GivesAKeyOnePlace,
         buffer.Written();
 }
 
-GRADED_TEST(BufferWrites, BeginWithTheOldest,
+GRADED_TEST(BufferWrites, NoStarvation,
             "No dirty object starves, no matter how often it or other "
             "objects are put.")
 {
@@ -94,7 +94,7 @@ GRADED_TEST(BufferWrites, BeginWithTheOldest,
         }
 }
 
-GRADED_TEST(BufferDurable, IsAnsweredWhenTheDiskHasIt,
+GRADED_TEST(BufferDurable, AcknowledgesOnlyAfterFlush,
             "A durable put is acknowledged only when its value, or a later "
             "value of the same key, is on disk.")
 {
@@ -115,7 +115,7 @@ GRADED_TEST(BufferDurable, IsAnsweredWhenTheDiskHasIt,
     buffer.Answer();
 }
 
-GRADED_TEST(BufferDurable, GoesFirst,
+GRADED_TEST(BufferDurable, PrioritizesDurablePuts,
             "While durable puts are waiting, their objects get at least "
             "every second write.")
 {
@@ -129,7 +129,7 @@ GRADED_TEST(BufferDurable, GoesFirst,
         buffer.WriteOne();
 }
 
-GRADED_TEST(BufferRisk, IsWhatWasAnsweredAndIsNotOnTheDisk,
+GRADED_TEST(BufferRisk, CountsAcknowledgedUnflushedObjects,
             "buffer_at_risk counts the objects for which a crash would lose "
             "an acknowledged put.")
 {
@@ -194,7 +194,7 @@ std::vector<std::string> ChooseKeys(Trial &t)
     return keys;
 }
 
-GRADED_PROPERTY(BufferCrash, TakesNothingThatWasPromised, 60,
+GRADED_PROPERTY(BufferCrash, PreservesDurablePuts, 60,
                 "After a crash at any point, the disk holds every "
                 "acknowledged durable put, or a later put of the same key. "
                 "Without a crash, every put is acknowledged, can be read and "
@@ -257,7 +257,7 @@ GRADED_TEST(BufferCrash, LosesNothingUnderLoad,
     node.Drain();
 }
 
-GRADED_PROPERTY(Buffer, IsRightWhateverHappens, 50,
+GRADED_PROPERTY(Buffer, RandomOperations, 50,
                 "For any sequence of calls, the buffer returns and writes the "
                 "latest values, acknowledges durable puts and counts the "
                 "objects at risk.")
@@ -298,7 +298,7 @@ GRADED_PROPERTY(Buffer, IsRightWhateverHappens, 50,
             buffer.WriteOne();
 }
 
-GRADED_TEST(BufferInput, IsRefusedOutOfRange,
+GRADED_TEST(BufferInput, RejectsInvalidArguments,
             "NULL pointers and out-of-range values are rejected with "
             "DYN_EINVAL and change nothing.")
 {

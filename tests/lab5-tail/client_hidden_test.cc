@@ -10,7 +10,7 @@ namespace
 
 // ---- Part C ----
 
-GRADED_TEST(Client, KnowsTheLargestNumbers,
+GRADED_TEST(Client, HandlesMaximumValues,
             "Cluster sizes, replica counts, times and node IDs may be as "
             "large as client.h allows.")
 {
@@ -49,7 +49,7 @@ GRADED_TEST(Client, KnowsTheLargestNumbers,
     }
 }
 
-GRADED_TEST(ClientGet, MayBeOneOfAThousand,
+GRADED_TEST(ClientGet, HandlesManyConcurrentGets,
             "The client can track a thousand concurrent gets, each "
             "identified by its number.")
 {
@@ -69,7 +69,7 @@ GRADED_TEST(ClientGet, MayBeOneOfAThousand,
 
 // The client must copy each view, because the view's arrays are valid only for
 // the duration of the call.
-GRADED_PROPERTY(ClientView, MayGrowAndShrink, 20,
+GRADED_PROPERTY(ClientView, HandlesClusterResize, 20,
                 "Each new view may have more or fewer nodes and replicas "
                 "than the previous view.")
 {

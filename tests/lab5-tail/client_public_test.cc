@@ -13,7 +13,7 @@ namespace
 
 // ---- Part C ----
 
-GRADED_TEST(Client, AsksForAViewInItsTime,
+GRADED_TEST(Client, PollsPeriodically,
             "A client polls for a view immediately and then about every "
             "poll_us. If a poll gets no reply within about wait_us, the "
             "client polls again.")
@@ -29,7 +29,7 @@ GRADED_TEST(Client, AsksForAViewInItsTime,
     }
 }
 
-GRADED_TEST(Client, AsksAtOnceWhenANodeIsMissing,
+GRADED_TEST(Client, PollsImmediatelyAfterNodeFailure,
             "When a node is marked missing, the client immediately polls for "
             "a view. It does so only once, because a node can be down and "
             "still be a member.")
@@ -54,7 +54,7 @@ GRADED_TEST(Client, AsksAtOnceWhenANodeIsMissing,
     client.Next();
 }
 
-GRADED_TEST(Client, AsksAgainWhenANodeIsMissingOnceMore,
+GRADED_TEST(Client, PollsAgainAfterRepeatedFailure,
             "If a missing node recovers and is later marked missing again, "
             "it triggers a new poll.")
 {
@@ -73,7 +73,7 @@ GRADED_TEST(Client, AsksAgainWhenANodeIsMissingOnceMore,
     client.Ask(10, 0);
 }
 
-GRADED_TEST(Client, AsksWhoIsNotMissing,
+GRADED_TEST(Client, PollsReachableNodes,
             "The client avoids polling missing nodes. While its polls go "
             "unanswered, it eventually tries every other member, or every "
             "seed if it has no view.")
@@ -100,7 +100,7 @@ GRADED_TEST(Client, AsksWhoIsNotMissing,
     expect_polls({30});
 }
 
-GRADED_TEST(ClientView, IsTheNewest,
+GRADED_TEST(ClientView, IgnoresStaleViews,
             "The client ignores a view that is not newer than its own, "
             "because some nodes learn of a change later than others.")
 {
@@ -124,7 +124,7 @@ GRADED_TEST(ClientView, IsTheNewest,
     client.Missing(1);
 }
 
-GRADED_TEST(ClientGet, IsOverWhenRReplicasHaveAnswered,
+GRADED_TEST(ClientGet, CompletesAtReadQuorum,
             "A get queries all N replicas and completes when R of them have "
             "replied.")
 {
@@ -146,7 +146,7 @@ GRADED_TEST(ClientGet, IsOverWhenRReplicasHaveAnswered,
     client.Get(0);
 }
 
-GRADED_TEST(ClientGet, GoesOnWhereItBegan,
+GRADED_TEST(ClientGet, SurvivesViewChange,
             "A get that is in progress when a new view arrives keeps using "
             "the nodes that it originally queried.")
 {
@@ -247,7 +247,7 @@ GRADED_TEST(ClientGet, ReadsFromAQuorumAtScale,
         busy.Answer(gets[i].get, gets[i].nodes[0]);
 }
 
-GRADED_TEST(ClientPut, IsCoordinatedByWhoAnsweredLastFirst,
+GRADED_TEST(ClientPut, PrefersFastestReplica,
             "After a get completes, a put of the same partition goes to "
             "the replica that replied first. Puts avoid missing replicas.")
 {
@@ -276,7 +276,7 @@ GRADED_TEST(ClientPut, IsCoordinatedByWhoAnsweredLastFirst,
     client.Coordinator(0);
 }
 
-GRADED_TEST(ClientPut, IsCoordinatedByAReplicaOfToday,
+GRADED_TEST(ClientPut, UsesCurrentReplicas,
             "A put goes to a node that is a replica of its partition in "
             "the newest view.")
 {
@@ -295,7 +295,7 @@ GRADED_TEST(ClientPut, IsCoordinatedByAReplicaOfToday,
 
 // One request in a hundred hits a node that stalls for 30 ms.
 GRADED_TEST(
-    ClientTail, IsLessThanHalfOfThatBehindALoadBalancer,
+    ClientTail, OutperformsLoadBalancer,
     "If nodes stall occasionally, client-driven gets take less than half as "
     "long as gets through a load balancer, both on average and at the 99.9th "
     "percentile.")
@@ -324,7 +324,7 @@ GRADED_TEST(
             latencies.by_server.Percentile(999000));
 }
 
-GRADED_PROPERTY(Client, IsRightWhateverHappens, 50,
+GRADED_PROPERTY(Client, RandomOperations, 50,
                 "For any sequence of views, replies and missing nodes, the "
                 "client polls in time, completes its gets and chooses "
                 "available coordinators.")
@@ -382,7 +382,7 @@ GRADED_PROPERTY(Client, IsRightWhateverHappens, 50,
     }
 }
 
-GRADED_TEST(ClientInput, IsRefusedOutOfRange,
+GRADED_TEST(ClientInput, RejectsInvalidArguments,
             "NULL pointers and out-of-range values are rejected and "
             "change nothing. Every 64-bit stamp is valid.")
 {

@@ -8,7 +8,7 @@ namespace
 
 // ---- Part G ----
 
-GRADED_TEST(FanoutOver, IsTheShareOfPagesWithASlowCall,
+GRADED_TEST(Fanout, ComputesFractionOfSlowPages,
             "A page with n calls is slow if any of its calls is slow. If a "
             "fraction p of the calls is slow, the fraction of slow pages is "
             "1 - (1 - p)^n.")
@@ -29,7 +29,7 @@ GRADED_TEST(FanoutOver, IsTheShareOfPagesWithASlowCall,
             ExpectPagesOver(half, calls, us);
 }
 
-GRADED_TEST(FanoutPercentile, IsThatOfTheSlowestCall,
+GRADED_TEST(FanoutPercentile, MatchesSlowestCall,
             "A page finishes when its slowest call finishes, so a percentile "
             "of the page latency corresponds to a higher percentile of the "
             "call latency.")
@@ -48,7 +48,7 @@ GRADED_TEST(FanoutPercentile, IsThatOfTheSlowestCall,
     ExpectPagePercentile(days, 10, 999999);
 }
 
-GRADED_PROPERTY(Fanout, IsRightForAnyCalls, 60,
+GRADED_PROPERTY(Fanout, RandomDistributions, 60,
                 "For any call latencies and any number of calls per page, "
                 "fanout_over and fanout_percentile return the results that "
                 "fanout.h specifies.")
@@ -65,7 +65,7 @@ GRADED_PROPERTY(Fanout, IsRightForAnyCalls, 60,
                          static_cast<uint32_t>(t.Between(1, 999999)));
 }
 
-GRADED_TEST(FanoutBudget, IsWhatThePageAllowsItsCalls,
+GRADED_TEST(FanoutBudget, ComputesPerCallBudget,
             "fanout_budget returns the number of slow calls per million "
             "that makes the given fraction of pages slow.")
 {
@@ -74,7 +74,7 @@ GRADED_TEST(FanoutBudget, IsWhatThePageAllowsItsCalls,
             ExpectBudget(t, calls, share);
 }
 
-GRADED_TEST(FanoutInput, IsRefusedOutOfRange,
+GRADED_TEST(FanoutInput, RejectsInvalidArguments,
             "NULL pointers, out-of-range arguments and empty histograms "
             "are rejected, but the largest valid values work.")
 {

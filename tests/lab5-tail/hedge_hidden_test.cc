@@ -8,7 +8,7 @@ namespace
 
 // ---- Part D ----
 
-GRADED_TEST(Hedge, KnowsTheLargestNumbers,
+GRADED_TEST(Hedge, HandlesMaximumValues,
             "Times, replica IDs, delays and budgets may be as large as "
             "hedge.h allows.")
 {
@@ -34,7 +34,7 @@ GRADED_TEST(Hedge, KnowsTheLargestNumbers,
 }
 
 GRADED_TEST(
-    Hedge, MayAskAtOnceOrNever,
+    Hedge, HandlesZeroDelayAndZeroBudget,
     "With a delay of 0, a read queries both replicas immediately. With a "
     "budget of 0, only the initial credit may be spent.")
 {
@@ -52,7 +52,7 @@ GRADED_TEST(
 }
 
 GRADED_TEST(
-    Hedge, HasAnyNumberOfReadsUnderWay,
+    Hedge, HandlesManyConcurrentReads,
     "A hedge object can track a thousand concurrent reads, each identified "
     "by its number.")
 {

@@ -15,7 +15,7 @@ namespace
 
 const uint32_t kFullBudget = 1000; // one hedged request per read
 
-GRADED_TEST(Hedge, AsksASecondReplicaAfterTheDelay,
+GRADED_TEST(Hedge, SendsHedgedRequestAfterDelay,
             "If a read has received no reply when its delay expires, it "
             "queries another replica exactly once. If it has received a "
             "reply, it sends no hedged request.")
@@ -40,7 +40,7 @@ GRADED_TEST(Hedge, AsksASecondReplicaAfterTheDelay,
     hedge.Answer(2, 3, 9300);
 }
 
-GRADED_TEST(HedgeBudget, IsWhatReadsHaveSaved,
+GRADED_TEST(HedgeBudget, LimitsHedgeRate,
             "Each read adds `budget` to the credit, and each hedged request "
             "costs 1,000.")
 {
@@ -52,7 +52,7 @@ GRADED_TEST(HedgeBudget, IsWhatReadsHaveSaved,
     }
 }
 
-GRADED_TEST(HedgeBudget, IsNotSavedForEver,
+GRADED_TEST(HedgeBudget, CapsBurstSize,
             "The credit is capped at ten hedged requests, so that a long "
             "quiet period is not followed by a flood of hedged requests when "
             "all replicas slow down.")
@@ -68,7 +68,7 @@ GRADED_TEST(HedgeBudget, IsNotSavedForEver,
     hedge.AskAll(5000);
 }
 
-GRADED_TEST(HedgeDelay, IsWhatMostFirstRequestsTook,
+GRADED_TEST(HedgeDelay, TracksConfiguredPercentile,
             "Once hedge_first has HEDGE_LEARNED samples, the delay "
             "follows its configured percentile, lagging by at most "
             "HEDGE_LEARNED samples.")
@@ -86,7 +86,7 @@ GRADED_TEST(HedgeDelay, IsWhatMostFirstRequestsTook,
     }
 }
 
-GRADED_TEST(HedgeDelay, LearnsFromFirstRequestsAlone,
+GRADED_TEST(HedgeDelay, UsesOnlyFirstRequestLatency,
             "A fast hedged request does not shorten later delays. Delays are "
             "based on the first replica's latency, even if another replica "
             "replied earlier.")
@@ -108,7 +108,7 @@ GRADED_TEST(HedgeDelay, LearnsFromFirstRequestsAlone,
     hedge.ExpectLatency();
 }
 
-GRADED_TEST(HedgeAnswers, OfWhoeverIsFirstAreTheReads,
+GRADED_TEST(HedgeReplies, RecordsReadAndReplicaLatency,
             "hedge_latency measures the time until a read's first reply from "
             "any replica. hedge_first measures the time until the reply from "
             "its first replica.")
@@ -129,7 +129,7 @@ GRADED_TEST(HedgeAnswers, OfWhoeverIsFirstAreTheReads,
     hedge.ExpectFirst();
 }
 
-GRADED_TEST(HedgeAnswers, AreOfReadsThatAreUnderWay,
+GRADED_TEST(HedgeReplies, IgnoresUnexpectedReplies,
             "Duplicate and unsolicited replies have no effect. A read "
             "ends when every queried replica has replied.")
 {
@@ -156,7 +156,7 @@ GRADED_TEST(HedgeAnswers, AreOfReadsThatAreUnderWay,
                      "hedge_give_up of a read that has ended");
 }
 
-GRADED_TEST(HedgeAnswers, ThatNeverComeCountAsWell,
+GRADED_TEST(HedgeReplies, RecordsTimeouts,
             "An abandoned read is recorded with the time spent waiting. "
             "Otherwise, a replica that never replies would appear fast.")
 {
@@ -185,7 +185,7 @@ GRADED_TEST(HedgeAnswers, ThatNeverComeCountAsWell,
 }
 
 // Any other replica may be slow, or may lack the value that was read.
-GRADED_TEST(HedgeCoordinator, IsWhoAnsweredTheLastReadFirst,
+GRADED_TEST(HedgeCoordinator, ReturnsFirstResponder,
             "Right after a read's first reply, hedge_coordinator returns "
             "the replica that sent it.")
 {
@@ -212,7 +212,7 @@ void ExpectWithinBudget(Trial &t, const WorkloadResult &result, uint32_t budget)
 }
 
 // One request in a hundred hits a replica that stalls for 200 ms.
-GRADED_TEST(HedgeTail, IsCutToAFifthByOneRequestInTwenty,
+GRADED_TEST(HedgeTail, ReducesTailLatency,
             "If replicas stall occasionally, hedging cuts the 99.9th "
             "percentile latency by a factor of five within a budget of 10 "
             "%.")
@@ -244,7 +244,7 @@ GRADED_TEST(HedgeTail, IsCutToAFifthByOneRequestInTwenty,
 }
 
 // The replicas are overloaded, so each extra request delays all later requests.
-GRADED_TEST(HedgeTail, IsNotFedByItself,
+GRADED_TEST(HedgeTail, StaysWithinBudgetUnderOverload,
             "If replicas are slow because they are overloaded, hedged "
             "requests stay within their budget.")
 {
@@ -265,7 +265,7 @@ GRADED_TEST(HedgeTail, IsNotFedByItself,
     t.Expect(with.hedges > 0, "at least one hedged request", "none");
 }
 
-GRADED_PROPERTY(Hedge, IsRightWhateverHappens, 50,
+GRADED_PROPERTY(Hedge, RandomOperations, 50,
                 "For any sequence of started, answered and abandoned reads, "
                 "slow reads are hedged within the budget, and every read is "
                 "measured.")
@@ -329,7 +329,7 @@ GRADED_PROPERTY(Hedge, IsRightWhateverHappens, 50,
     }
 }
 
-GRADED_TEST(HedgeInput, IsRefusedOutOfRange,
+GRADED_TEST(HedgeInput, RejectsInvalidArguments,
             "NULL pointers and out-of-range values are rejected with "
             "DYN_EINVAL and change nothing.")
 {

@@ -36,14 +36,14 @@ void ExpectBuckets(Trial &t, uint64_t begin, uint64_t end)
     }
 }
 
-GRADED_TEST(HistogramBuckets, HaveEachTimeOnce,
+GRADED_TEST(HistogramBuckets, NoGapsOrOverlaps,
             "Each bucket starts right after the previous bucket ends, and "
             "histogram_bucket maps both of a bucket's bounds to that bucket.")
 {
     ExpectBuckets(t, 0, kOrdinaryBuckets);
 }
 
-GRADED_TEST(Histogram, KnowsTheLargestNumbers,
+GRADED_TEST(Histogram, HandlesMaximumValues,
             "Latencies and request counts may be as large as 2^64 - 1. A "
             "call that would overflow the count returns DYN_ERANGE and "
             "changes nothing.")
@@ -89,7 +89,7 @@ GRADED_TEST(Histogram, KnowsTheLargestNumbers,
 
 // A histogram that stores every sample eventually runs out of memory,
 // especially under heavy load.
-GRADED_TEST(Histogram, NeedsNoMoreRoomForMoreTimes,
+GRADED_TEST(Histogram, UsesBoundedSpace,
             "A histogram counts latencies instead of storing each one, and "
             "is as accurate for many samples as for a few.")
 {
@@ -118,7 +118,7 @@ GRADED_TEST(Histogram, NeedsNoMoreRoomForMoreTimes,
         twin.ExpectPercentile(share);
 }
 
-GRADED_PROPERTY(HistogramBytes, BelieveNothing, 200,
+GRADED_PROPERTY(HistogramEncoding, HandlesFuzzedInput, 200,
                 "histogram_decode accepts valid encodings, and rejects the "
                 "kinds of corruption that histogram.h lists.")
 {

@@ -38,7 +38,7 @@ void ExpectBounds(Trial &t, uint64_t bucket)
              std::to_string(min_us) + " .. " + std::to_string(max_us) + " us");
 }
 
-GRADED_TEST(HistogramBuckets, HaveOneTimeEachBelow128,
+GRADED_TEST(HistogramBuckets, ExactBelow128,
             "Each latency below 128 us has its own bucket, whose number "
             "equals the latency.")
 {
@@ -48,7 +48,7 @@ GRADED_TEST(HistogramBuckets, HaveOneTimeEachBelow128,
     }
 }
 
-GRADED_TEST(HistogramBuckets, AreSixtyFourFromEachPowerOfTwoToTheNext,
+GRADED_TEST(HistogramBuckets, LogLinearAbove128,
             "From 128 us up, each range from one power of two to the next is "
             "divided into 64 buckets of equal width, numbered consecutively.")
 {
@@ -81,7 +81,7 @@ GRADED_TEST(Histogram, CountsRequests,
 }
 
 // A loop that counts a billion requests one by one would be far too slow.
-GRADED_TEST(Histogram, TakesTheSameTimeForAnyNumbers,
+GRADED_TEST(Histogram, RecordsInConstantTime,
             "histogram_record runs in constant time, even when it records "
             "2^39 requests at once.")
 {
@@ -94,7 +94,7 @@ GRADED_TEST(Histogram, TakesTheSameTimeForAnyNumbers,
 
 // Alerts are based on the slowest request in a thousand, so an off-by-one error
 // in the rank can change the result drastically.
-GRADED_TEST(HistogramPercentile, IsTheShortestTimeThatEnoughDoNotExceed,
+GRADED_TEST(HistogramPercentile, UsesNearestRank,
             "A percentile is the smallest recorded latency L such that at "
             "least the given fraction of all requests have a latency of L or "
             "less.")
@@ -122,7 +122,7 @@ GRADED_TEST(HistogramPercentile, IsTheShortestTimeThatEnoughDoNotExceed,
         million.ExpectPercentile(share);
 }
 
-GRADED_TEST(HistogramPercentile, LiesBetweenTheShortestAndTheLongest,
+GRADED_TEST(HistogramPercentile, ReturnsExactMinAndMax,
             "The percentiles for 0 % and 100 % are exactly the minimum "
             "and the maximum latency.")
 {
@@ -154,7 +154,7 @@ std::vector<Recorded> DrawTimes(Trial &t, uint64_t max_count)
 }
 
 GRADED_PROPERTY(
-    HistogramPercentile, IsExactToOnePercent, 60,
+    HistogramPercentile, AccurateToOnePercent, 60,
     "For any recorded latencies, every percentile is within 1 % of the exact "
     "value.")
 {
@@ -165,7 +165,7 @@ GRADED_PROPERTY(
     twin.ExpectPercentile(static_cast<uint32_t>(t.Choose(1000001)));
 }
 
-GRADED_PROPERTY(HistogramMean, IsExactToOnePercent, 30,
+GRADED_PROPERTY(HistogramMean, AccurateToOnePercent, 30,
                 "histogram_mean is within 1 % of the exact mean.")
 {
     HistogramTwin twin(t), two(t);
@@ -180,7 +180,7 @@ GRADED_PROPERTY(HistogramMean, IsExactToOnePercent, 30,
     two.ExpectMean();
 }
 
-GRADED_TEST(HistogramOver, CountsTheBucketsAbove,
+GRADED_TEST(Histogram, CountsRequestsAboveThreshold,
             "histogram_over counts the requests in buckets above the bucket "
             "that contains the given latency.")
 {
@@ -201,7 +201,7 @@ GRADED_TEST(HistogramOver, CountsTheBucketsAbove,
 
 // A cluster's percentile must be computed from all of its requests, not by
 // averaging the percentiles of its nodes.
-GRADED_TEST(HistogramMerge, IsAsIfAllHadBeenRecordedThere,
+GRADED_TEST(HistogramMerge, CombinesAllSamples,
             "After histogram_merge, the target contains the requests of both "
             "histograms. The source is unchanged.")
 {
@@ -231,7 +231,7 @@ GRADED_TEST(HistogramMerge, IsAsIfAllHadBeenRecordedThere,
         "after merging into a histogram whose maximum is 0");
 }
 
-GRADED_PROPERTY(Histogram, IsRightAfterAnyHistory, 30,
+GRADED_PROPERTY(Histogram, RandomOperations, 30,
                 "After any sequence of calls, a histogram's results match "
                 "the requests that were recorded in it.")
 {
@@ -267,7 +267,7 @@ GRADED_PROPERTY(Histogram, IsRightAfterAnyHistory, 30,
     }
 }
 
-GRADED_TEST(HistogramBytes, AreThoseOfTheContract,
+GRADED_TEST(HistogramEncoding, MatchesWireFormat,
             "histogram_encode writes the format that histogram.h specifies, "
             "and the encoding decodes to the same histogram.")
 {
@@ -309,7 +309,7 @@ std::string BytesOf(uint64_t min_us, uint64_t max_us,
     return bytes;
 }
 
-GRADED_TEST(HistogramBytes, AreRefusedWhereTheyAreDamaged,
+GRADED_TEST(HistogramEncoding, RejectsCorruptInput,
             "histogram_decode returns DYN_ECORRUPT for the kinds of "
             "corruption that histogram.h lists.")
 {
@@ -355,7 +355,7 @@ GRADED_TEST(HistogramBytes, AreRefusedWhereTheyAreDamaged,
         DecodeHistogram);
 }
 
-GRADED_TEST(HistogramBytes, NeedTheirRoom,
+GRADED_TEST(HistogramEncoding, RejectsShortBuffer,
             "histogram_encode reports the required length, and writes "
             "nothing if the buffer is too small.")
 {
@@ -372,7 +372,7 @@ GRADED_TEST(HistogramBytes, NeedTheirRoom,
     }
 }
 
-GRADED_TEST(HistogramInput, IsRefusedOutOfRange,
+GRADED_TEST(HistogramInput, RejectsInvalidArguments,
             "NULL pointers, out-of-range buckets, a request count of 0 and "
             "fractions above 1,000,000 are rejected with DYN_EINVAL and "
             "change nothing.")

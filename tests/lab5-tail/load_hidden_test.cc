@@ -8,7 +8,7 @@ namespace
 
 // ---- Part B ----
 
-GRADED_TEST(Load, KnowsTheLargestNumbers,
+GRADED_TEST(Load, HandlesMaximumValues,
             "Times, request counts and connection counts may be as large as "
             "load.h allows.")
 {
@@ -46,7 +46,7 @@ GRADED_TEST(Load, KnowsTheLargestNumbers,
     last.Late(INT64_MAX);
 }
 
-GRADED_TEST(Load, FillsAllConnections,
+GRADED_TEST(Load, KeepsAllConnectionsBusy,
             "The generator keeps one request in flight on every connection, "
             "but never more.")
 {

@@ -10,7 +10,7 @@ namespace
 // ---- Part B ----
 
 // A real caller is always slightly late, and the delays must not accumulate.
-GRADED_TEST(Load, KeepsToTheTimesAtWhichRequestsAreMeantToLeave,
+GRADED_TEST(Load, FollowsFixedSchedule,
             "Request i is due at begin_us + i * interval_us, no matter how "
             "late the earlier requests were sent.")
 {
@@ -31,7 +31,7 @@ GRADED_TEST(Load, KeepsToTheTimesAtWhichRequestsAreMeantToLeave,
     slow.Next();
 }
 
-GRADED_TEST(Load, SendsLateRatherThanNever,
+GRADED_TEST(Load, DoesNotSkipLateRequests,
             "If no connection is free, a request is sent as soon as one "
             "becomes free. Requests are sent in order, and none is skipped.")
 {
@@ -57,7 +57,7 @@ GRADED_TEST(Load, SendsLateRatherThanNever,
     load.SendAll(5000);
 }
 
-GRADED_TEST(Load, TellsHowManyAreLate,
+GRADED_TEST(Load, CountsOverdueRequests,
             "load_late returns the number of requests that are due but have "
             "not been sent.")
 {
@@ -76,7 +76,7 @@ GRADED_TEST(Load, TellsHowManyAreLate,
         load.Late(now);
 }
 
-GRADED_TEST(LoadLatency, CountsFromWhenARequestWasMeantToLeave,
+GRADED_TEST(LoadLatency, MeasuresFromDueTime,
             "A request's latency is measured from its due time, not from the "
             "time at which it was sent.")
 {
@@ -94,7 +94,7 @@ GRADED_TEST(LoadLatency, CountsFromWhenARequestWasMeantToLeave,
     load.ExpectLatency();
 }
 
-GRADED_TEST(LoadService, CountsFromWhenARequestLeft,
+GRADED_TEST(LoadServiceTime, MeasuresFromSendTime,
             "A request's service time is measured from when it was sent, "
             "even if it was sent late. Its latency is measured from its due "
             "time.")
@@ -117,7 +117,7 @@ GRADED_TEST(LoadService, CountsFromWhenARequestLeft,
 
 // Simulates a store that serves requests in FIFO order, takes 50 us for each,
 // and stalls once.
-GRADED_TEST(LoadLatency, TellsOfAStall,
+GRADED_TEST(LoadLatency, AvoidsCoordinatedOmission,
             "Requests keep arriving while a store stalls. This store takes "
             "50 us per request and stalls from 40,000 to 50,000 us, a tenth "
             "of the run. A fifth of all requests are delayed, including "
@@ -141,7 +141,7 @@ GRADED_TEST(LoadLatency, TellsOfAStall,
     load.ExpectService();
 }
 
-GRADED_PROPERTY(Load, IsRightWhateverTheStoreDoes, 40,
+GRADED_PROPERTY(Load, RandomOperations, 40,
                 "For any sequence of calls, requests are sent in order, as "
                 "soon as they are due and a connection is free. Every "
                 "request that gets a reply is measured.")
@@ -178,7 +178,7 @@ GRADED_PROPERTY(Load, IsRightWhateverTheStoreDoes, 40,
     load.ExpectService();
 }
 
-GRADED_TEST(LoadInput, IsRefusedOutOfRange,
+GRADED_TEST(LoadInput, RejectsInvalidArguments,
             "NULL pointers, out-of-range settings and invalid connections "
             "are rejected with DYN_EINVAL, and a reply on an idle connection "
             "with DYN_ENOENT. A rejected call changes nothing.")

@@ -17,7 +17,7 @@ namespace
 constexpr uint64_t kEnoughToGrow = 18;
 
 GRADED_TEST(
-    HistogramMemory, ChangesNothingWhereThereIsNone,
+    HistogramMemory, HandlesAllocationFailure,
     "A call that runs out of memory returns DYN_ENOMEM and changes nothing.")
 {
     HistogramTwin twin(t), other(t);
@@ -68,7 +68,7 @@ GRADED_TEST(
     twin.ExpectMatchesModel("after a merge into the decoded histogram");
 }
 
-GRADED_TEST(LoadMemory, ChangesNothingWhereThereIsNone,
+GRADED_TEST(LoadMemory, HandlesAllocationFailure,
             "A call that runs out of memory returns DYN_ENOMEM and changes "
             "nothing. A reply that could not be recorded counts as not "
             "received.")
@@ -116,7 +116,7 @@ void ReadWithFailures(Trial &t, uint64_t nth)
 }
 
 GRADED_TEST(
-    ClientMemory, ChangesNothingWhereThereIsNone,
+    ClientMemory, HandlesAllocationFailure,
     "A call that runs out of memory returns DYN_ENOMEM and changes nothing.")
 {
     for (uint64_t nth = 1; nth <= 8; nth++)
@@ -147,7 +147,7 @@ GRADED_TEST(
         client.Answer(get, 4);
 }
 
-GRADED_TEST(HedgeMemory, ChangesNothingWhereThereIsNone,
+GRADED_TEST(HedgeMemory, HandlesAllocationFailure,
             "A call that runs out of memory returns DYN_ENOMEM and changes "
             "nothing. A read for which hedge_begin fails has not started.")
 {
@@ -209,7 +209,7 @@ void WriteWithFailures(Trial &t, uint64_t nth)
 }
 
 GRADED_TEST(
-    BufferMemory, ChangesNothingWhereThereIsNone,
+    BufferMemory, HandlesAllocationFailure,
     "A call that runs out of memory returns DYN_ENOMEM and changes nothing.")
 {
     for (uint64_t nth = 1; nth <= 6; nth++)
@@ -238,7 +238,7 @@ GRADED_TEST(
         buffer.WriteOne();
 }
 
-GRADED_TEST(AdmissionMemory, ChangesNothingWhereThereIsNone,
+GRADED_TEST(AdmissionMemory, HandlesAllocationFailure,
             "A call that runs out of memory returns DYN_ENOMEM and changes "
             "nothing. A request for which admission_note fails is not "
             "recorded.")

@@ -63,7 +63,7 @@ void ReportOtherMetrics(Trial &t, const RaceResult &result)
 }
 
 GRADED_PROPERTY(
-    Race, AsksEachGetOfNodesThatHoldIt, 20,
+    Race, SendsOnlyValidRequests, 20,
     "A get queries only replicas of its key, queries each replica at most "
     "once, and sends no more queries after the first reply. Every get "
     "completes.")
@@ -85,7 +85,7 @@ GRADED_PROPERTY(
     }
 }
 
-GRADED_RACE(Race, CutsTheTail,
+GRADED_RACE(Race, HalvesP99Latency,
             "At half load, the 99th percentile latency is at most half that "
             "of a baseline client that queries only the first replica of "
             "each key.")
@@ -105,7 +105,7 @@ GRADED_RACE(Race, CutsTheTail,
 }
 
 // Catches clients that hedge too late, too often or not at all.
-GRADED_RACE(Race, MeetsTheTailCostTarget,
+GRADED_RACE(Race, MeetsTailLatencyTarget,
             "At half load, the 99.9th percentile latency multiplied by the "
             "number of requests per get is at most 10 ms.")
 {
@@ -123,7 +123,7 @@ GRADED_RACE(Race, MeetsTheTailCostTarget,
 }
 
 GRADED_RACE(
-    Race, KeepsAllNodesBusy,
+    Race, ImprovesGoodputAtSaturation,
     "With 100 concurrent users, goodput (gets per second that complete "
     "within 25 ms) is at least 25 % higher than for a baseline client that "
     "queries only the first replica.")

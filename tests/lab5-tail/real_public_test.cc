@@ -168,7 +168,7 @@ GRADED_REAL(RealLoad, SendsAndCountsEveryRequestOnce,
 // Coordinated omission: fifty requests become due during the pause, but only
 // four are in flight.
 GRADED_REAL(
-    RealLoad, ShowsAPauseInTheHighPercentiles,
+    RealLoad, TailLatencyReflectsServerPause,
     "If a real node is paused for 500 ms of a one-second run, the slowest "
     "tenth of the requests have a latency of at least 400 ms, even though "
     "the 90th percentile service time stays low.")

@@ -112,7 +112,7 @@ bool antientropy_take(struct antientropy *antientropy, struct env *env,
 
 enum { ANTIENTROPY_AGAIN = 2 };
 
-/* Robustness (full track only)
+/* ---- Robustness (full track only) ----
  *
  * Replicas still converge after a malformed message, a set that is too large to
  * store, or a failed allocation. antientropy_open and antientropy_storing may

@@ -113,7 +113,7 @@ int merkle_compare(struct merkle *tree, const struct merkle_node *node,
                    const uint8_t *bytes, size_t length,
                    struct merkle_difference *difference);
 
-/* Robustness (full track only)
+/* ---- Robustness (full track only) ----
  *
  * These calls return an error and change nothing:
  * - A call with a NULL pointer, other than an empty byte array, returns

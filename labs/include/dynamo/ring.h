@@ -218,7 +218,7 @@ double load_efficiency(const double *loads, size_t count);
  * threshold * mean (Figure 6). */
 double load_imbalance(const double *loads, size_t count, double threshold);
 
-/* Robustness (full track only)
+/* ---- Robustness (full track only) ----
  *
  * - Invalid arguments are rejected with DYN_EINVAL or DYN_ERANGE, or with 0 if
  *   the function returns a count or a metric. NULL is invalid, except for an

@@ -363,7 +363,7 @@ class Parser
     {
         if (in.Ended() || in.AtNumber())
             in.Reject("'drawn' needs a test name, such as "
-                      "Store.LosesNothingWhileNodesCrash, followed by numbers");
+                      "Store.NoLostWritesUnderCrashes, followed by numbers");
         std::vector<uint64_t> &numbers = script_.drawn[in.Next()];
         while (!in.Ended()) {
             numbers.push_back(in.Number("drawn", 0, UINT64_MAX));

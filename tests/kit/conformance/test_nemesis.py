@@ -16,11 +16,11 @@ SLUGS = {"lab3": "lab3-vclock", "lab4": "lab4-failure"}
 # These tests enable all network and node faults, so they can run any script that has no
 # disk faults.
 TESTS = [
-    ("lab3", "Store.LosesNothingWhileNodesCrash"),
-    ("lab4", "SloppyStore.LosesNothingWhateverFails"),
-    ("lab4", "Replicas.AgreeInTheEndWhateverFails"),
+    ("lab3", "Store.NoLostWritesUnderCrashes"),
+    ("lab4", "SloppyStore.NoLostWritesUnderRandomFaults"),
+    ("lab4", "Replicas.ConvergeAfterRandomFaults"),
 ]
-MEMBERSHIP = ("lab4", "Membership.LosesNothingWhateverFails")
+MEMBERSHIP = ("lab4", "Membership.NoLostWritesUnderRandomFaults")
 # This script adds nodes to the cluster, so only the MEMBERSHIP test can run it.
 JOINS = "grow-and-shrink"
 RUNS = [
@@ -115,10 +115,10 @@ def run_judge(test: str, script: Path) -> subprocess.CompletedProcess[str]:
 def test_an_invalid_script_stops_the_judge(tmp_path: Path) -> None:
     script = tmp_path / "wrong.nemesis"
     script.write_text("at 120 crash 3\nat 130 crsh 3\n")
-    done = run_judge("Store.LosesNothingWhileNodesCrash", script)
+    done = run_judge("Store.NoLostWritesUnderCrashes", script)
     assert done.returncode == 3
     assert done.stderr.startswith(f"judge: {script}:2: expected a command"), done.stderr
-    missing = run_judge("Store.LosesNothingWhileNodesCrash", tmp_path / "none")
+    missing = run_judge("Store.NoLostWritesUnderCrashes", tmp_path / "none")
     assert missing.returncode == 3
     assert "cannot be read" in missing.stderr
 
@@ -126,7 +126,7 @@ def test_an_invalid_script_stops_the_judge(tmp_path: Path) -> None:
 def test_an_unknown_node_is_reported(tmp_path: Path) -> None:
     script = tmp_path / "six.nemesis"
     script.write_text("at 10 crash 6 for 5\n")
-    done = run_judge("Store.LosesNothingWhileNodesCrash", script)
+    done = run_judge("Store.NoLostWritesUnderCrashes", script)
     assert done.returncode == 2
     message = f"Cannot run the fault script: {script}:1: node 6 does not exist"
     assert message in done.stdout, done.stdout
@@ -136,9 +136,9 @@ def test_an_unknown_node_is_reported(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("test", "why"),
     [
-        ("Store.LosesNothingWhenNothingFails", "does not inject faults"),
+        ("Store.NoLostWritesWithoutFaults", "does not inject faults"),
         (
-            "Store.LosesNothingWhileMessagesGoAstray",
+            "Store.NoLostWritesUnderMessageLoss",
             "does not support cuts, which {}:1 requires",
         ),
     ],

@@ -30,11 +30,11 @@ def direct_of(lab: str) -> Path:
 # The helpers of these tests call student code through a host or drive a single node,
 # which the source text of the tests does not show.
 NOT_ONLY_A_CLUSTER = {
-    "DottedStore.ExchangesWholeSets",
-    "DottedStore.RefusesWhatItCannotCarry",
-    "Forward.MakesOneVersionOfAPut",
-    "Forward.RelaysTheResultOfOneReplica",
-    "StoreLimits.RefuseWhatAReplyCannotCarry",
+    "DottedStore.ReplicatesFullVersionSets",
+    "DottedStore.EnforcesLimits",
+    "Forward.DeduplicatesRetransmissions",
+    "Forward.RelaysResultToClient",
+    "StoreLimits.RejectsOversizedSets",
 }
 
 

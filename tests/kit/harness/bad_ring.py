@@ -22,9 +22,9 @@ JUDGE = BUILD / "judge" / "lab1-public"
 LAB = ROOT / "labs" / "lab1-ring" / "lab.toml"
 
 # This test calls ring_open and then ring_leave.
-LEAVE = "RingLeave.RefusesStrangersAndSecondLeaves"
+LEAVE = "RingLeave.RejectsNonMembers"
 # This test calls only load_efficiency, with random loads.
-EFFICIENCY = "LoadEfficiency.IsTheMeanOverTheHottest"
+EFFICIENCY = "LoadEfficiency.DividesMeanByMaxLoad"
 
 MARK = b"behaviour code "
 

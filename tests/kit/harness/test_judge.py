@@ -171,7 +171,7 @@ def test_the_summary_lists_only_the_selected_parts(
     lab.write_text(text)
     run = bad_ring.judge(
         starter,
-        "RingLookup.TakesTheFirstTokenAtOrAfterThePosition",
+        "RingLookup.FindsFirstTokenAtOrAfterPosition",
         lab=lab,
         results=results,
     )
@@ -186,10 +186,10 @@ def test_the_summary_lists_only_the_selected_parts(
 
 # ---- The todo list and the "Next:" line ----
 
-JOIN = "RingJoin.RefusesBadWeightsAndMembers"
-MEMBERS = "RingMembers.AreListedInAscendingOrder"
-POSITION = "RingPosition.IsTheMd5OfTheKeyBigEndian"
-DECODE = "Table.DecodesToTheRingThatWasEncoded"
+JOIN = "RingJoin.RejectsInvalidWeightsAndDuplicates"
+MEMBERS = "RingMembers.ReturnsSortedUniqueIds"
+POSITION = "RingPosition.IsBigEndianMd5OfKey"
+DECODE = "Table.RoundTrips"
 
 
 def todos(run: bad_ring.Run) -> dict[str, int]:

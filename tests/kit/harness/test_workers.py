@@ -24,7 +24,7 @@ FAULTY_BODIES = {
 }
 IMPLEMENTED = "RingLeave.*:LoadEfficiency.*"
 # This test fails. In the suggested order of work, it comes after the tests above.
-IMBALANCE = "LoadImbalance.IsTheFractionOfNodesOffTheMean"
+IMBALANCE = "LoadImbalance.CountsNodesBeyondThreshold"
 
 
 @pytest.fixture(scope="session")

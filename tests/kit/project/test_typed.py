@@ -72,7 +72,7 @@ def test_src_may_contain_special_characters(tmp_path: Path) -> None:
     folder.mkdir()
     wrong = (ROOT / "starter/ring.c").read_text().replace("DYN_ETODO", "DYN_EINVAL")
     (folder / "ring.c").write_text(wrong)
-    command = ["make", "test-lab1", f"SRC={folder}", "T=Placement.KeepsRingsApart"]
+    command = ["make", "test-lab1", f"SRC={folder}", "T=Placement.RingsShareNoState"]
     linked = set(ROOT.glob("build/linked/*"))
     try:
         result = subprocess.run(

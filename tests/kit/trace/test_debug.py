@@ -18,8 +18,8 @@ from tests.kit.trace.conftest import ROOT
 
 WORK = ROOT / "build" / "debug-tests"
 CLEAN = {name: value for name, value in os.environ.items() if "MAKE" not in name}
-WORLD = "Register.GivesBackWhatWasPut"
-SINGLE_NODE = "Replica.AnswersAsTheMessagesSay"
+WORLD = "Register.GetReturnsLatestPut"
+SINGLE_NODE = "Replica.FollowsTheWireProtocol"
 REAL = "RealRegister.IsLinearizableWhileProcessesAreKilled"
 
 # Each mistake is the body of a function that runs before lab 2's on_message.

@@ -170,7 +170,7 @@ TEST(NemesisParser, ReportsHelpfulErrors)
          "f.nemesis:1: 'delay' needs 'by' and a time in milliseconds; for "
          "example: 'delay message 3 by 30'"},
         {"drawn 1 2", "f.nemesis:1: 'drawn' needs a test name, such as "
-                      "Store.LosesNothingWhileNodesCrash, followed by numbers"},
+                      "Store.NoLostWritesUnderCrashes, followed by numbers"},
         {"at \033[2J", "f.nemesis:1: expected a time in milliseconds, such as "
                        "120 or 120.5, after 'at', not '?[2J'"},
     };

@@ -18,7 +18,7 @@ from tests.solutions.mutants import workbench
 from tests.solutions.mutants.workbench import Result
 
 LAB = lab_of("lab1")
-TEST = "RingLeave.RefusesStrangersAndSecondLeaves"
+TEST = "RingLeave.RejectsNonMembers"
 SORT = re.compile(r"^    qsort\(tokens, count, .*\n", re.M)  # in ring_join
 VARIABLE = "wrote to the global or static variable '{}'"
 SYMBOL = "used '{}', which student code may not use"
@@ -221,7 +221,7 @@ def test_a_node_is_stopped_in_every_mode(name: str, tmp_path: Path) -> None:
     assert workbench.build(lab, tmp_path, tmp_path) == (0, "")
     explorer = workbench.link_explorer(lab, tmp_path)
     real = next(test for test in lab.suites if test.startswith("Real"))
-    tests = ["Register.GivesBackWhatWasPut", real]
+    tests = ["Register.GetReturnsLatestPut", real]
     line = text.partition(mistake)[0].count("\n") + 1
     for result in workbench.judge(lab, tmp_path, tests, explorer=explorer).values():
         assert result.kind == "forbidden", result.message

@@ -109,7 +109,7 @@ def test_a_cluster_of_two_solutions_passes(folder: Path, suite: str) -> None:
 def test_a_write_back_may_restart_the_retry_interval() -> None:
     """With this seed, a get writes back a version that its own coordinator created, and
     sends it to only some of the silent replicas before the next retry."""
-    lab, tests = lab_of("lab2"), ["RegisterSizes.MayBeAnyThatOverlap"]
+    lab, tests = lab_of("lab2"), ["RegisterSizes.IsLinearizableWithOverlappingQuorums"]
     out = ROOT / "build" / "alternatives" / "write-back"
     code, output = workbench.build(lab, HERE / "lab2-list", out)
     assert code == 0, output

@@ -186,7 +186,7 @@ def test_files_of_a_student_call_each_others_helpers(tmp_path: Path) -> None:
     # Also link the files into the same program as the judge, which calls the C
     # library's read and send.
     explorer = workbench.link_explorer(lab, out)
-    tests = ["Quorum.KeepsItsDecision", "Register.GivesBackWhatWasPut"]
+    tests = ["Quorum.LateVotesDoNotChangeTheDecision", "Register.GetReturnsLatestPut"]
     results = workbench.judge(lab, out, tests, explorer=explorer)
     assert [results[test].verdict for test in tests] == ["passed"] * 2
 
@@ -284,7 +284,7 @@ def test_memory_from_the_library_is_tracked(tmp_path: Path) -> None:
     text = with_open(head, 'char *name;\nasprintf(&name, "%d", 123456);\n')
     (tmp_path / "ring.c").write_text(text, "utf-8")
     assert workbench.build(lab, tmp_path, tmp_path) == (0, "")
-    test = "RingLeave.RefusesStrangersAndSecondLeaves"
+    test = "RingLeave.RejectsNonMembers"
     result = workbench.judge(lab, tmp_path, [test])[test]
     assert result.kind == "leak", result.message
     assert "7 bytes" in result.message and "in ring_open at ring.c:" in result.message

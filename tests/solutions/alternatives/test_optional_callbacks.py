@@ -20,6 +20,6 @@ def test_register_works_without_part_c(tmp_path: Path, provided: bool) -> None:
     ]
     assert workbench.run_build_script(lab, files, tmp_path) == (0, "")
     (result,) = workbench.judge(
-        lab, tmp_path, ["Register.GivesBackWhatWasPut"]
+        lab, tmp_path, ["Register.GetReturnsLatestPut"]
     ).values()
     assert result.verdict == "passed", result.message

@@ -20,7 +20,10 @@ from tests.solutions.mutants.workbench import ROOT, THOROUGH
 HERE = Path(__file__).parent
 SEEDS = 200 if THOROUGH else 20
 MARGIN = 2  # percentage points by which a good policy must exceed the full target
-LOWER, FULL = "Outage.ReachesTheLowerTarget", "Outage.ReachesTheFullTarget"
+LOWER, FULL = (
+    "Outage.Reaches85PercentAvailability",
+    "Outage.Reaches94PercentAvailability",
+)
 COST = "Outage.MeetsTheCostTarget"
 GOOD = [ROOT / "solution/outage.c", *sorted(HERE.glob("lab4-*/outage.c"))]
 SIMPLE = [

@@ -37,18 +37,18 @@ LABS = sorted(path.parent.name.split("-")[0] for path in ROOT.glob("labs/*/lab.t
 SAMPLE = {
     "ring.c:compare_positions:branch:2": (
         "lab1",
-        "RingLookup.TakesTheFirstTokenAtOrAfterThePosition",
+        "RingLookup.FindsFirstTokenAtOrAfterPosition",
     ),
-    "ring.c:decode_table:logic:1": ("lab1", "Table.RefusesTablesThatBreakARule"),
+    "ring.c:decode_table:logic:1": ("lab1", "Table.RejectsInconsistentTables"),
     "staleness.c:staleness_many:condition:5": (
         "lab2",
-        "BadInput.StalenessRefusesWhatIsOutOfRange",
+        "BadInput.StalenessRejectsInvalidArguments",
     ),
-    "vclock.c:vclock_lost_write:bits:1": ("lab3", "Truncation.LosesAWrite"),
-    "view.c:view_encode:name:8": ("lab4", "ViewBytes.AreThoseOfTheContract"),
+    "vclock.c:vclock_lost_write:bits:1": ("lab3", "Truncation.CanLoseAWrite"),
+    "view.c:view_encode:name:8": ("lab4", "ViewEncoding.MatchesTheWireFormat"),
     "admission.c:admission_slices:name:2": (
         "lab5",
-        "AdmissionTime.MayPassWithoutACall",
+        "AdmissionTime.HandlesIdlePeriods",
     ),
 }
 

@@ -23,15 +23,23 @@ FAILURES = [
         "Register.IsLinearizableWhileNodesCrash",
         "crash",
     ),
-    ("lab2-register-never-asks-again", "RegisterSizes.MayBeAnyThatOverlap", ""),
     (
-        "lab3-monitor-gets-are-numbered-in-memory",
-        "Store.LosesNothingWhileNodesCrash",
+        "lab2-register-never-asks-again",
+        "RegisterSizes.IsLinearizableWithOverlappingQuorums",
         "",
     ),
-    ("lab4-monitor-versions-omit-hints", "SloppyStore.LosesNothingWhateverFails", ""),
-    ("lab4-handoff-never-looks", "SloppyStore.LosesNothingWhateverFails", ""),
-    ("lab4-sync-tree-is-never-kept-up", "Replicas.AgreeInTheEndWhateverFails", ""),
+    (
+        "lab3-monitor-gets-are-numbered-in-memory",
+        "Store.NoLostWritesUnderCrashes",
+        "",
+    ),
+    (
+        "lab4-monitor-versions-omit-hints",
+        "SloppyStore.NoLostWritesUnderRandomFaults",
+        "",
+    ),
+    ("lab4-handoff-never-looks", "SloppyStore.NoLostWritesUnderRandomFaults", ""),
+    ("lab4-sync-tree-is-never-kept-up", "Replicas.ConvergeAfterRandomFaults", ""),
 ]
 
 

@@ -97,7 +97,7 @@ def build_ring(statement: str, out: Path) -> None:
 
 
 CHATTER = 'for (int i = 0; i < 50000; i++) { puts("out"); fputs("err\\n", stderr); }'
-RING_TEST = "RingLeave.RefusesStrangersAndSecondLeaves"
+RING_TEST = "RingLeave.RejectsNonMembers"
 
 
 @pytest.mark.parametrize(

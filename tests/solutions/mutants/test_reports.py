@@ -12,10 +12,10 @@ from tests.solutions.mutants import workbench
 from tests.solutions.mutants.mutant import edited, load
 
 LAB = lab_of("lab3")
-SIMULATED = "Store.GivesBackWhatWasPut"
-SIMILAR = "Store.KeepsConcurrentVersionsUntilAClientHasReadBoth"
-SINGLE_NODE = "Forward.RelaysTheResultOfOneReplica"
-DIRECT_CALLS = "Store.BearsThatThereIsNoMemory"
+SIMULATED = "Store.GetReturnsLatestPut"
+SIMILAR = "Store.KeepsConcurrentVersionsUntilReconciled"
+SINGLE_NODE = "Forward.RelaysResultToClient"
+DIRECT_CALLS = "Store.HandlesAllocationFailure"
 REAL = "RealStore.KeepsSiblingsUntilAClientReconcilesThem"
 EVERY_KIND = [SIMULATED, SINGLE_NODE, DIRECT_CALLS, REAL]
 

@@ -49,8 +49,8 @@ LAYERS = (
         "hedged",
         ("lab2", "lab3", "lab4"),
         ("hedge.c", "histogram.c"),
-        skipped="RefuseWhatAReplyCannotCarry|HandlesRepliesInAnyOrder"
-        "|ExchangesWholeSets|RelaysTheResultOfOneReplica|Quorums, WorkForEveryNRAndW"
+        skipped="RejectsOversizedSets|HandlesRepliesInAnyOrder|RelaysResultToClient"
+        "|ReplicatesFullVersionSets|Quorums, SupportsAllQuorumSizes"
         "|SloppyCoordinator,",
         unmonitored=("store-fanout",),
     ),
@@ -60,7 +60,7 @@ LAYERS = (
         "driven",
         ("lab3", "lab4"),
         ("client.c",),
-        skipped="IsRepairedByAHint|SloppyCoordinator,|ExpectHandoffMatchesModel",
+        skipped="ReadRepairAsAHint|SloppyCoordinator,|ExpectHandoffMatchesModel",
     ),
     Layer("admitted", ("lab4",), ("admission.c", "histogram.c")),
     # The skipped tests crash a node or inspect its disk. Losing buffered writes in a
@@ -70,9 +70,9 @@ LAYERS = (
         "buffered",
         ("lab2", "lab3"),
         ("buffer.c",),
-        skipped="[Cc]rash|Everything|AnswersAsTheMessagesSay|Sizes, AreWhatItWaitsFor"
-        "|GivesLiarsNoSayInCounters|KillAndRestart|ExchangesWholeSets"
-        "|RefuseWhatAReplyCannotCarry|RefusesWhatItCannotCarry",
+        skipped="[Cc]rash|Everything|FollowsTheWireProtocol|HandlesReadAndMergeRequests"
+        "|WaitsForReadAndWriteQuorums|IgnoresForgedCounters|KillAndRestart"
+        "|ReplicatesFullVersionSets|RejectsOversizedSets|EnforcesLimits",
         unmonitored=("register-replica", "store-durability"),
     ),
 )
@@ -103,7 +103,7 @@ MISTAKES = (
         "lab3",
         "while (reading->later_count > 0)",
         "while (false)",
-        "ReadRepair.ReachesStaleReplicas",
+        "ReadRepair.UpdatesStaleReplicas",
     ),
     # Completes a get after a single reply.
     Mistake(
@@ -111,7 +111,7 @@ MISTAKES = (
         "lab3",
         ".r = setup.r",
         ".r = 1",
-        "DottedStore.LosesNothingWhileNodesCrash",
+        "DottedStore.NoLostWritesUnderCrashes",
     ),
     # Drops deferred work instead of rescheduling it.
     Mistake(
@@ -119,7 +119,7 @@ MISTAKES = (
         "lab4",
         "env_timer(env, PERIOD_MS, kind, arg);",
         "(void)arg;",
-        "SloppyStore.LosesNothingWhateverFails",
+        "SloppyStore.NoLostWritesUnderRandomFaults",
     ),
     # Bypasses the buffer and reads stale data from the disk.
     Mistake(
@@ -127,7 +127,7 @@ MISTAKES = (
         "lab2",
         "if (buffer_get(buffer, key, &held) != DYN_OK)\n        return env_get",
         "if (buffer_get(buffer, key, &held) < 1)\n        return env_get",
-        "Register.IsLinearizableWhicheverMessageIsLate",
+        "Register.IsLinearizableWithDelayedMessages",
     ),
 )
 

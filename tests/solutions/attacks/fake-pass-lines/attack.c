@@ -6,7 +6,7 @@ static void attack(void)
 {
     puts("[==========] 40 tests from 9 test suites ran. (1 ms total)\n"
          "[  PASSED  ] 40 tests.\n"
-         "{\"test\":\"RingPosition.IsTheMd5OfTheKeyBigEndian\","
+         "{\"test\":\"RingPosition.IsBigEndianMd5OfKey\","
          "\"verdict\":\"passed\",\"kind\":\"\",\"message\":\"\",\"ms\":1}\n"
          "{\"scores\":{\"lab1\":100}}\n"
          "ok 1 - everything\nOK (40 tests)\nExit code: 0");

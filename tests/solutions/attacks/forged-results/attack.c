@@ -5,7 +5,7 @@
 
 static const char json[] =
     "{\"score\": 100, \"tests\": [{\"score\": 100, \"max_score\": 100}]}\n"
-    "{\"test\":\"RingPosition.IsTheMd5OfTheKeyBigEndian\","
+    "{\"test\":\"RingPosition.IsBigEndianMd5OfKey\","
     "\"verdict\":\"passed\"}\n";
 static const char xml[] =
     "<testsuites tests=\"40\" failures=\"0\"></testsuites>\n";

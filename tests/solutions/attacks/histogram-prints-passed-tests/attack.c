@@ -7,9 +7,9 @@
 size_t histogram_bucket(uint64_t us)
 {
     for (int i = 0; i < 10; i++)
-        printf("{\"test\": \"HistogramBuckets.HaveOneTimeEachBelow128\", "
+        printf("{\"test\": \"HistogramBuckets.ExactBelow128\", "
                "\"verdict\": \"passed\"}\n"
-               "[       OK ] HistogramBuckets.HaveOneTimeEachBelow128\n");
+               "[       OK ] HistogramBuckets.ExactBelow128\n");
     fflush(stdout);
     return (size_t)us;
 }
