@@ -113,7 +113,7 @@ def test_edited_frozen_points_survive_a_regrade_from_outside(run, fall, monkeypa
     assert "out of date" in run("collect")
     monkeypatch.chdir("..")
     output = run("regrade", "--lab=lab1", "--out", out)
-    assert output.count(f"{before + 10:.2f}/{before + 10:.2f}") == 2
+    assert output.count(f"{before + 10:g}/{before + 10:g}") == 2
 
 
 def test_a_download_for_another_lab_is_not_graded(run, fall):

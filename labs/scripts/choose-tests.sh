@@ -28,6 +28,7 @@ found=$(awk -F'"' -v part="$part" -v included="$(regex "${included:-*}")" -v exc
         colon = ":"
     }' "$@")
 if [ -n "$found" ]; then
+    [ -n "$part" ] || found=$tests
     echo "there $found"
 else
     echo "There is no test '$tests'${part:+ in part $part}. Test names are listed in $*." \

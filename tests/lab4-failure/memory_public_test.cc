@@ -297,7 +297,9 @@ GRADED_TEST(AntiEntropy, HandlesAllocationFailure,
 {
     Setup setup = SyncedStoreOf(2, 2, 1, 1);
 
-    setup.give_up_ms = setup.sync_ms; // AwaitReply then runs a single round
+    // With these timeouts, AwaitReply runs a single round.
+    setup.retry_ms = setup.sync_ms / 4;
+    setup.give_up_ms = setup.sync_ms / 2;
     StudentProgram node(t, NodeOf(setup, 2));
     std::string peer_set;
     const auto check = [&] {
