@@ -38,7 +38,7 @@ class CheckedAdmission
     {
         return (now_us - config_.begin_us) / config_.period_us;
     }
-    // Returns the percentile of the given number of periods before period_, or
+    // Returns the latency percentile over the given number of periods before period_, or
     // 0 if they have no requests.
     uint64_t PercentileOfLast(uint64_t periods) const;
     // Moves to the next period, and updates the bounds.

@@ -77,7 +77,7 @@ GRADED_TEST(BufferWrites, NoStarvation,
             "No dirty object starves, no matter how often it or other "
             "objects are put.")
 {
-    // No puts are durable, only those of the first round are, or all are.
+    // Puts are durable in no round, in the first round, or in all rounds.
     for (const int durable_rounds : {0, 1, 20})
         for (const std::string hot : {"a", "c", "abc", "cba"}) {
             CheckedBuffer buffer(t, 3);

@@ -74,7 +74,7 @@ void Trial::ExpectCode(int expected, int seen, const std::string &of)
     if (seen == DYN_ETODO && expected != DYN_ETODO)
         SawUnimplemented(
             {session_ != nullptr ? session_->LastUnimplemented() : ""});
-    // Either code may reject an invalid argument (err.h).
+    // An invalid argument may be rejected with either error code (err.h).
     if ((expected == DYN_EINVAL && seen == DYN_ERANGE) ||
         (expected == DYN_ERANGE && seen == DYN_EINVAL))
         return;

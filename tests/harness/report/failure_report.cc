@@ -331,8 +331,8 @@ FailureText FailureReport::TextOfRun(uint64_t number, int shrink_steps,
     finding += violation.kind == ViolationKind::Expectation
                    ? OneSentencePerLine("  Seen      ", violation.seen)
                    : "  Seen      " + Indented(violation.seen);
-    // The broken rule may be unrelated to the purpose of the test, so it comes
-    // first.
+    // Report the violated rule first, because it may be unrelated to what the
+    // test checks.
     std::string text =
         is_other_rule && violation.kind == ViolationKind::Expectation
             ? finding + Paragraph("  Test      ", Rule(violation)) +

@@ -47,7 +47,7 @@ struct Verdict {
     std::string summary; // printed instead of `message` after several failures
     std::string cause, again; // see FailureText
     Harm harm = Harm::None;
-    // Such failures are charged as one mistake if they have the same cause.
+    // Such failures are penalized only once if they have the same cause.
     bool passes_without_monitors = false;
     // Set if the test failed because it reached a stub.
     std::optional<Place> unimplemented;

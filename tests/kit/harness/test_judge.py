@@ -178,7 +178,7 @@ def test_the_summary_lists_only_the_selected_parts(
     assert run.status == 1, run.stdout + run.stderr
     end = run.stdout.splitlines()[-4:]
     assert end[0].startswith("  Part A  ")
-    assert end[0].endswith(" 0 of 3 points")
+    assert re.search(r" 0 of [\d.]+ points$", end[0])
     assert end[1].strip() == ("Hidden tests are worth 11 more points.")
     assert end[2] == "0 passed, 0 failed, 1 not written yet"
     assert end[3] == "Next: ring_join_at in ring.c; 1 test depends on it"

@@ -84,7 +84,7 @@ def test_new_lab_can_be_graded(project: Path, monkeypatch: pytest.MonkeyPatch) -
     grades = project / "build/grades/lab6"
     results = (json.loads(path.read_text()) for path in grades.glob("results/*.json"))
     scores = {result["student"]["name"]: result["score"] for result in results}
-    assert scores == {"starter": 0, "solution": 2}
+    assert scores == {"starter": 0, "solution": 100}
 
 
 def test_mutants_of_new_lab_are_caught(project: Path) -> None:

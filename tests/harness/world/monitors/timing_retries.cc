@@ -2,7 +2,7 @@
 // not stay silent for longer than the liveness budget in register.h allows. The
 // recipients and the schedule of the retries are up to the implementation.
 //
-// So are operation numbers, and messages are therefore attributed to a request
+// Nodes choose their own operation numbers, so messages are matched to a request
 // by their key. A key is checked only while its node has exactly one unanswered
 // request for it.
 #include "harness/trace/reader.h"
