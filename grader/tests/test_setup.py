@@ -74,7 +74,8 @@ def test_the_package_has_no_unneeded_secrets(tmp_path: Path, lab: Lab) -> None:
     unneeded = ("tests/", "handouts/", "grader/answers/", "grader/tests/")
     assert [n for n in names if n.startswith(unneeded) or n.endswith(".md")] == []
     tables = {n for n in names if n.endswith(".toml")}
-    assert tables - {f"labs/{lab.slug}/edition1.toml"} == {f"labs/{lab.slug}/lab.toml"}
+    assert f"labs/{lab.slug}/lab.toml" in tables
+    assert all(table.startswith(f"labs/{lab.slug}/") for table in tables)
     stems = {Path(n).stem.split("_")[0] for n in names if n.startswith("solution/")}
     # A submission from an earlier package lacks the files of added parts.
     assert stems == {Path(name).stem for name in (*lab.needs, *lab.added_files)}

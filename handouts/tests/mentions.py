@@ -27,7 +27,7 @@ FILE = re.compile(
     r"(?<![\w./*$…-])(?:\.?[\w*-]+/)*[\w*][\w*.-]*"
     r"\.(?:cc?|h|def|md|html|pdf|py|sh|awk|js|txt|toml|csv|nemesis|scenario)\b(?!\.\w)"
 )
-FOLDER = re.compile(r"(?:\.?[\w-]+/)+[\w-]*")
+FOLDER = re.compile(r"(?!\d)(?:\.?[\w-]+/)+[\w-]*")
 PLACEHOLDER = re.compile(r"[A-Z]{3,}|^Suite\.|^\.\.\.$|^file$|^folder$")
 SUITES = {test.name.partition(".")[0] for lab in all_labs() for test in lab.tests}
 SYSTEM_HEADERS = ["/usr/include", *glob("/usr/lib/gcc/*/*/include")]

@@ -230,7 +230,8 @@ MISTAKES_OF_PART_B = {"lab1-lookup-of-next-owner", "lab1-lookup-without-partitio
 
 @pytest.mark.parametrize("name", CHOICES)
 def test_mutants_lose_points(name: str) -> None:
-    """Checks that every mutant of student-written code fails a test worth points."""
+    """Checks that every mutant of student-written code fails a test worth points.
+    The core track does not grade mistakes that only robustness tests catch."""
     lab = CHOICES[name]
     texts = {file: normalize_space(written_text(lab, file)) for file in lab.files}
     missed, seen = [], 0
@@ -243,6 +244,9 @@ def test_mutants_lose_points(name: str) -> None:
             normalize_space(edit["find"]) in texts.get(edit["file"], "")
             for edit in edits
         ):
+            continue
+        tests = [wrong.lab.by_name[test] for test in wrong.caught_by]
+        if lab.track == "core" and tests and all(test.robustness for test in tests):
             continue
         seen += 1
         if not wrong.refused and not set(wrong.caught_by) & set(lab.by_name):
