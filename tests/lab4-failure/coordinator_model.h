@@ -10,7 +10,8 @@ namespace judge
 // Runs random operations while nodes fail and recover.
 void ExpectCoordinatorFollowsTargets(Trial &t);
 
-// Runs operations in which a fallback node is replaced or starts standing in for a different owner.
+// Runs operations in which a fallback node is replaced or starts standing in
+// for a different owner.
 void ExpectQuorumsSurviveFailover(Trial &t, uint32_t n, uint32_t r, uint32_t w);
 
 } // namespace judge

@@ -1,8 +1,8 @@
 #include "lab4-failure/handoff_model.h"
 
-#include "harness/base/actor_text.h"
 #include "harness/api/contract_checks.h"
 #include "harness/api/placement_model.h"
+#include "harness/base/actor_text.h"
 #include "harness/world/set_text.h"
 
 extern "C" {

@@ -38,8 +38,8 @@ class CheckedAdmission
     {
         return (now_us - config_.begin_us) / config_.period_us;
     }
-    // Returns the latency percentile over the given number of periods before period_, or
-    // 0 if they have no requests.
+    // Returns the latency percentile over the given number of periods before
+    // period_, or 0 if they have no requests.
     uint64_t PercentileOfLast(uint64_t periods) const;
     // Moves to the next period, and updates the bounds.
     void Step();

@@ -2,8 +2,8 @@
 // a simulated disk. It checks that no acknowledged put is lost or hidden.
 //
 // Unlike CheckedBuffer, the node accepts any order of writes and any rejected
-// put, so it fails only if the buffer harms a client. It reports safety failures,
-// and may therefore be used only by public tests.
+// put, so it fails only if the buffer harms a client. It reports safety
+// failures, and may therefore be used only by public tests.
 #pragma once
 
 #include "lab5-tail/student_buffer.h"

@@ -1,4 +1,5 @@
-// caller_model.h: makes calls that must succeed, with or without failing allocations.
+// caller_model.h: makes calls that must succeed, with or without failing
+// allocations.
 #pragma once
 
 #include "harness/api/contract_checks.h"

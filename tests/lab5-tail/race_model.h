@@ -47,8 +47,8 @@ class RaceStore
         uint64_t slot = 0;    // of the node's current or next pause
     };
 
-    // Time is divided into slots. The nodes take turns pausing, one per slot, so
-    // that every seed is about equally difficult.
+    // Time is divided into slots. The nodes take turns pausing, one per slot,
+    // so that every seed is about equally difficult.
     Pause PauseIn(uint64_t slot) const;
 
     uint32_t replicas_;

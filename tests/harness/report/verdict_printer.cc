@@ -39,7 +39,8 @@ int MaxFullReports()
     return TheOptions().changes ? 1 : 2;
 }
 
-// Prints a full report for the first few distinct failures, and a summary for the rest.
+// Prints a full report for the first few distinct failures, and a summary for
+// the rest.
 void PrintReport(const Verdict &v)
 {
     if (v.message.empty())

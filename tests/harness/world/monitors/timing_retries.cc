@@ -2,9 +2,9 @@
 // not stay silent for longer than the liveness budget in register.h allows. The
 // recipients and the schedule of the retries are up to the implementation.
 //
-// Nodes choose their own operation numbers, so messages are matched to a request
-// by their key. A key is checked only while its node has exactly one unanswered
-// request for it.
+// Nodes choose their own operation numbers, so messages are matched to a
+// request by their key. A key is checked only while its node has exactly one
+// unanswered request for it.
 #include "harness/trace/reader.h"
 #include "harness/world/monitors/register_versions.h"
 #include "harness/world/monitors/timing_monitors.h"
