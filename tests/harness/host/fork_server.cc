@@ -301,8 +301,12 @@ std::optional<int> ForkServer::ReadReply(Clock::time_point until)
             continue;
         if (ready <= 0)
             return {};
-        if (recv(control_, &value, sizeof value, MSG_DONTWAIT) !=
-            sizeof value) {
+        const ssize_t size = recv(control_, &value, sizeof value, MSG_DONTWAIT);
+        // If the server exits with unread requests, Linux reports a reset once,
+        // before the replies that are still queued.
+        if (size < 0 && errno == ECONNRESET)
+            continue;
+        if (size != sizeof value) {
             closed_ = true;
             return {};
         }
