@@ -60,7 +60,7 @@ static void on_stack_request(int signal)
 {
     (void)signal;
     print("\n" HOST_MARKER_STACK "\n");
-    __sanitizer_print_stack_trace();
+    __sanitizer_print_stack_trace(); // NOLINT(bugprone-signal-handler)
     _exit(1);
 }
 
