@@ -25,6 +25,12 @@ _IMPLEMENTED = re.compile(
 
 def is_unextended(text: bytes, split: Mapping[str, bytes]) -> bool:
     """Returns whether neither coordinator.c, whose contents are `text`, nor any file
-    that was split from it implements a function of surroundings.h."""
+    that was split from it implements a function of surroundings.h.
+
+    The library implements them all for a table of handlers. Handlers that never send a
+    message count as stubs.
+    """
     parts = [data for name, data in split.items() if name.startswith("coordinator_")]
-    return not any(_IMPLEMENTED.search(canonical_form(t)) for t in (text, *parts))
+    code = b"\n".join(canonical_form(each) for each in (text, *parts))
+    uses_library = b"coordinator_protocol={" in code and b"_send(" in code
+    return not uses_library and not _IMPLEMENTED.search(code)

@@ -10,6 +10,11 @@ from labs.course.lab import ROOT, Lab
 from labs.course.merged_source import whole
 
 
+def library_files(root: Path = ROOT) -> list[str]:
+    """Returns the library's sources as edits name them, such as lib/pending.c."""
+    return sorted(f"lib/{path.name}" for path in root.glob("labs/lib/*.c"))
+
+
 def apply_edits(
     origin: str, edits: Iterable[Mapping[str, object]], lab: Lab, root: Path = ROOT
 ) -> dict[str, str]:
@@ -17,22 +22,27 @@ def apply_edits(
 
     Each edit replaces the only occurrence of `find` in the merged source of `file` with
     `replace`. `origin` names the file that the edits came from, for error messages.
+    `file` may also be one of library_files().
     """
     texts: dict[str, str] = {}
     for number, edit in enumerate(edits, 1):
         file, find = str(edit.get("file")), edit.get("find")
-        if file not in lab.sources or not isinstance(find, str):
+        in_library = file in library_files(root)
+        if not (in_library or file in lab.sources) or not isinstance(find, str):
             raise UserError(
                 f"{origin}: edit {number} needs a 'find' string and a 'file' that is "
-                f"one of {', '.join(lab.sources)}"
+                f"one of {', '.join(lab.sources)} or lib/NAME.c"
             )
+        place = f"solution/{file} and the files split from it"
+        if in_library:
+            place = f"labs/{file}"
+            texts.setdefault(file, (root / place).read_text("utf-8"))
         text = texts[file] if file in texts else whole(file, root)
         count = text.count(find)
         if count != 1:
             raise UserError(
                 f"{origin}: the 'find' string of edit {number} occurs {count} times in "
-                f"solution/{file} and the files split from it, but must occur exactly "
-                f"once; update the edit:\n{find}"
+                f"{place}, but must occur exactly once; update the edit:\n{find}"
             )
         texts[file] = text.replace(find, str(edit.get("replace", "")))
     return texts

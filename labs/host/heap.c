@@ -7,6 +7,7 @@
 
 #include <errno.h>
 #include <sanitizer/asan_interface.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -73,13 +74,43 @@ NO_ASAN uint64_t heap_count(void)
     return heap.count;
 }
 
+/* The bounds of the code of labs/lib/, which the linker defines if the host
+ * contains any. */
+extern const char library_start[] __asm__("__start_library_text")
+    __attribute__((weak));
+extern const char library_end[] __asm__("__stop_library_text")
+    __attribute__((weak));
+
+static bool in_library(uintptr_t address)
+{
+    return address >= (uintptr_t)library_start &&
+           address < (uintptr_t)library_end;
+}
+
+/* Attributes a block that the library allocated to the library's caller. */
+static struct heap_block attribute_to_caller(struct heap_block block)
+{
+    enum { FRAMES_MAX = 16 };
+    void *frames[FRAMES_MAX];
+    size_t count;
+    int thread;
+
+    if (!in_library(block.site))
+        return block;
+    count = __asan_get_alloc_stack(block.address, frames, FRAMES_MAX, &thread);
+    for (size_t i = 1; i < count && in_library(block.site); i++)
+        if (in_library((uintptr_t)frames[i - 1]))
+            block.site = (uintptr_t)frames[i];
+    return block;
+}
+
 NO_ASAN size_t heap_held(struct heap_block *blocks, size_t capacity)
 {
     size_t i = 0;
 
     for (struct entry *e = heap.entries; e != NULL && i < capacity;
          e = e->hh.next)
-        blocks[i++] = e->block;
+        blocks[i++] = attribute_to_caller(e->block);
     return HASH_COUNT(heap.entries);
 }
 

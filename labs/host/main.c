@@ -50,7 +50,7 @@ const char *__asan_default_options(void)
            "thread_local_quarantine_size_kb=256:"
            "detect_stack_use_after_return=1:max_uar_stack_size_log=16:"
            "print_legend=0:"
-           "strict_string_checks=1:handle_abort=0:malloc_context_size=8:"
+           "strict_string_checks=1:handle_abort=0:malloc_context_size=12:"
            "intercept_tls_get_addr=0";
 }
 

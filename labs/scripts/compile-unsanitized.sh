@@ -27,15 +27,24 @@ object() { # SOURCE; prints the path of its object file, without the .o
     esac
 }
 
+# Prints the objcopy options with which build-host.sh hid the helpers of a student's
+# file. Their names may also occur in other files or in the library.
+hiding_options() { # SOURCE
+    [ -f "${1%.i}.names" ] || return 0
+    tr ' ' '\n' <"${1%.i}.names" |
+        grep -E '^--(keep-global-symbol=|redefine-sym=.*\.)' | grep -v '\.forbidden$'
+}
+
 compile() { # SOURCE OBJECT
-    now=$flags$headers$(cat "$1" "${1%/*}"/*.h 2>/dev/null | cksum)
+    hide=$(hiding_options "$1")
+    now=$flags$hide$headers$(cat "$1" "${1%/*}"/*.h 2>/dev/null | cksum)
     if [ ! -e "$2.o" ] || [ "$now" != "$(cat "$2.from" 2>/dev/null)" ]; then
         # A student's file may contain a leftover main function, and unused functions
         # that do not link. gcc 14 needs -fpermissive, as in build-host.sh.
         # shellcheck disable=SC2086 # $flags must be split into words
         case $1 in
         *.i) gcc $flags -fpermissive -ffunction-sections -c -o "$2.o" "$1" &&
-            objcopy -L main "$2.o" ;;
+            objcopy -L main $hide "$2.o" ;;
         *) gcc $flags -c -o "$2.o" "$1" ;;
         esac && printf '%s\n' "$now" >"$2.from"
     fi

@@ -11,17 +11,19 @@ export LC_ALL=C
 folder=$1 source_kb=$2 given=$3
 shift 3
 
-# Succeeds if none of the functions of surroundings.h is more than a stub.
+# Succeeds if none of the functions of surroundings.h is more than a stub. The library
+# defines them for a file that has a table of handlers and sends messages.
 # grader/intake/unextended.py uses the same patterns.
 is_unextended() {
     name='coordinator_(surround|rules|next|merge|drop)'
     stub='(\(void\)[A-Za-z0-9_]*;)*(return(NULL|0|DYN_[A-Z]*)?;)?\}'
+    table='coordinator_protocol=\{' send='_send\('
     for each in "$folder/coordinator.c" "$folder"/coordinator_*.[ch]; do
         [ ! -f "$each" ] || { cat "$each" && echo; }
     done | tr '\0' ' ' |
         sed -zE 's#//[^\n]*|/\*([^*]|\*+[^*/])*\*+/|"([^"\\\n]|\\.)*"|'"'([^'\\\\\n]|\\\\.)*'"'##g
             s/[[:space:]]//g; s/'"$name"'\([^(){};]*\)\{'"$stub"'//g' |
-        { ! grep -aqE "$name"'\([^(){};]*\)\{'; }
+        { ! grep -aqE "$name"'\([^(){};]*\)\{'"|$table.*$send|$send.*$table"; }
 }
 
 for file; do

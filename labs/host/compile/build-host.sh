@@ -3,8 +3,8 @@
 #
 #     sh build-host.sh KIT OUT LAB FILE...
 #
-#   KIT   The kit's build folder, with include/, obj/FOLDER/*.o and a copy of this
-#         script's folder.
+#   KIT   The kit's build folder, with include/, lib/, obj/FOLDER/*.o and a copy of
+#         this script's folder.
 #   OUT   The folder for the objects and the executable OUT/host, created if necessary.
 #         OUT/sources and OUT/objects list the files that were compiled and linked.
 #         OUT/compiled/NAME.o.i is the text that was compiled for NAME.c.
@@ -15,6 +15,8 @@
 # linked only if it defines a symbol that the other files need, like a member of a
 # static library. A leftover ring_old.c is therefore harmless. Any file may include
 # headers named ring_*.h.
+#
+# The library in labs/lib/ is linked last, as a static archive (see library.awk).
 #
 # If SOURCE_KB and SPLIT_FILES are set, the limits of those names in lab.toml apply as
 # they do in the grader.
@@ -234,7 +236,8 @@ select_split_files() {
     : >"$out/lacking"
     # shellcheck disable=SC2086
     readelf -sW $objects $ours "$own"/*.o "$@" | awk -v objects="$objects" -v further="$*" -v lacking="$out/lacking" \
-        -v backups="$backups" -f "$kit/split-files.awk" "$kit/allowed-symbols.txt" "$kit/heap.syms" \
+        -v backups="$backups" -v kit="$kit" -f "$kit/library.awk" -f "$kit/split-files.awk" \
+        "$kit/allowed-symbols.txt" "$kit/heap.syms" \
         "$kit"/include/dynamo/*.h - >"$out/needed" || exit 3
 }
 
@@ -303,7 +306,8 @@ done
 : >"$out/names" # remains empty if all files are precompiled
 # shellcheck disable=SC2086
 readelf -SsW $objects $ours | BESIDE_C=$others awk -v objects="${objects# }" -v names="$out/names" \
-    -f "$kit/system-library.awk" -f "$kit/object-rules.awk" \
+    -v kit="$kit" -v archive="$out/archive" \
+    -f "$kit/system-library.awk" -f "$kit/library.awk" -f "$kit/object-rules.awk" \
     "$kit/allowed-symbols.txt" "$kit/heap.syms" "$kit"/include/dynamo/*.h - >>"$out/refused" || exit 3
 if [ -s "$out/refused" ]; then
     report_unbuilt
@@ -332,6 +336,7 @@ while read -r object options; do
         printf '%s\n' "$options" >"$object.names"
     fi
 done <"$out/names"
+read -r archive <"$out/archive"
 
 # Use gold if it is available, because it links four times as fast and this runs on
 # every save. Unlike ld, gold needs --rosegment to make constant data non-executable.
@@ -342,10 +347,10 @@ command -v ld.gold >/dev/null && link="$link -fuse-ld=gold -Wl,--rosegment"
 # host from starting. Ubuntu randomises more address bits than Debian does.
 link="$link -static-libasan -static-libubsan -no-pie"
 # shellcheck disable=SC2086
-gcc $link -o "$out/host.part" "$kit"/obj/[!l]*/*.o "$own"/*.o $linked $ours \
+gcc $link -o "$out/host.part" "$kit"/obj/[!l]*/*.o "$own"/*.o $linked $ours "$archive" \
     -l:libcrypto.a -l:libseccomp.a -lmsgpuck -lm || { cat "$out/unbuilt" 2>/dev/null; exit 1; } >&2
 # shellcheck disable=SC2086
 printf '%s\n' "$@" $used >"$out/sources"
 # shellcheck disable=SC2086
-printf '%s\n' $linked $ours >"$out/objects"
+printf '%s\n' $linked $ours "$archive" >"$out/objects"
 mv "$out/host.part" "$out/host"

@@ -16,13 +16,22 @@ is_graded() {
     return 1
 }
 
+# Succeeds if the kit has the header that the path $1 refers to, and then sets `header`
+# to its usual name, such as dynamo/ring.h.
+is_kit_header() {
+    header=lib/${1##*/}
+    case /$1 in */"$header") [ ! -f "$kit/include/$header" ] || return 0 ;; esac
+    header=dynamo/${1##*/}
+    [ -f "$kit/include/$header" ]
+}
+
 # Makes `#include "$1"` find the student's or the kit's file of the same name. Fails if
 # there is none.
 forward() {
     if is_graded "${1##*/}"; then
         target=\"$(cd "${folder:-.}" && pwd)/${1##*/}\"
-    elif [ -f "$kit/include/dynamo/${1##*/}" ]; then
-        target="<dynamo/${1##*/}>"
+    elif is_kit_header "$1"; then
+        target="<$header>"
     else
         return 1
     fi
@@ -57,8 +66,8 @@ reject_header() {
     better=${stem}_${better#"${stem}_"}.h
     if is_graded "$name"; then
         advice="where your files are all in one folder; write #include \"$name\""
-    elif [ -f "$kit/include/dynamo/$name" ]; then
-        advice="which has only the course's own $name; write #include \"dynamo/$name\", and"
+    elif is_kit_header "$1" || is_kit_header "lib/$name"; then
+        advice="which has only the course's own $name; write #include \"$header\", and"
         advice="$advice move any declarations that you added to ${stem}_helpers.h"
     else
         advice="where your headers must be named ${stem}_*.h and be in the same folder as"
@@ -121,7 +130,7 @@ check_includes() {
             # -ef is in POSIX.1-2024, and dash supports it.
             # shellcheck disable=SC3013
             if is_graded "$name" && [ "$path" -ef "$folder$name" ]; then continue; fi
-            cmp -s "$path" "$kit/include/dynamo/$name" && continue
+            is_kit_header "$path" && cmp -s "$path" "$kit/include/$header" && continue
             reject_header "${path#"$folder"}"
             exit 2
         done

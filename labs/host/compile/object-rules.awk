@@ -2,11 +2,12 @@
 # decides which of their symbols are visible to other files.
 #
 #     readelf -SsW ring.o ours.o | BESIDE_C=FILES awk -v objects=ring.o -v names=FILE \
-#         -f system-library.awk -f object-rules.awk \
+#         -v kit=KIT -v archive=ARCHIVE -f system-library.awk -f library.awk -f object-rules.awk \
 #         allowed-symbols.txt heap.syms include/dynamo/*.h -
 #
 # Prints one line per violation. Also writes one line per object to FILE, with the
-# object's name and its objcopy options.
+# object's name and its objcopy options. Writes the path of the library archive to link
+# to ARCHIVE.
 #
 # Global variables and forbidden library functions are not violations until they are
 # used. Variables are moved to read-only memory, and forbidden symbols are redirected to
@@ -226,6 +227,26 @@ function definer_of(name, family,    i, object, found, others) {
     return others == 1 ? found : ""
 }
 
+# Makes the library's entry points available, because a table of handlers is defined.
+function provide_entry_points(    entries, i) {
+    has_handlers = 1
+    for (i = split(library_list("entry-points"), entries, " "); i > 0; i--)
+        provided[entries[i]] = 1
+}
+
+# Rejects a file that includes the declaration of its table of handlers, if neither that
+# table nor a program of the student's own is defined.
+function require_handlers(object,    table, entries, i) {
+    table = stem[object] "_protocol"
+    if (has_handlers || !is_library_name(object, table))
+        return
+    for (i = split(library_list("entry-points"), entries, " "); i > 0; i--)
+        if (entries[i] in defined)
+            return
+    reject(object, ": '" table "' is not defined; define this table of handlers as in " \
+        "the starter file")
+}
+
 BEGIN {
     count = split(objects, list, " ")
     for (i = 1; i <= count; i++) {
@@ -312,6 +333,8 @@ FILENAME != "-" {
     if (!is_student) {
         if ($5 != "LOCAL")
             provided[$8] = 1
+        if ($5 != "LOCAL" && is_handler_table(object, $8, 1))
+            provide_entry_points()
         next
     }
     # Skip generated symbols, including ARM mapping symbols such as $d.
@@ -324,6 +347,10 @@ FILENAME != "-" {
         defines[object] = defines[object] " " $8
         defined[$8] = 1
         defined_in[object, $8] = 1
+        if (is_handler_table(object, $8)) {
+            declared[$8] = family_of[object]
+            provide_entry_points()
+        }
     }
     if ($4 == "IFUNC")
         has_ifunc[object] = 1
@@ -349,10 +376,12 @@ END {
         if (object in nested)
             reject(object, ": pointers to nested functions are not allowed; " \
                 "move the nested function to file scope and make it static")
+        require_handlers(object)
         n = split(uses[object], symbols, " ")
         for (j = 1; j <= n; j++) {
             name = symbols[j]
-            if (name in counted || (name in defined && name in declared))
+            if (name in counted || (name in defined && name in declared) ||
+                is_library_name(object, name))
                 continue
             definer = definer_of(name, family_of[object])
             if (definer != "") {
@@ -388,4 +417,5 @@ END {
     }
     compile_traps()
     compile_stubs()
+    print kit "/lib/" (has_handlers ? "library.a" : "helpers.a") >archive
 }

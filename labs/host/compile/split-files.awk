@@ -2,7 +2,8 @@
 #
 #     readelf -sW ring.o ours.o ring_old.o ring_walk.o | awk -v objects=ring.o \
 #         -v further="ring_old.o ring_walk.o" -v backups=ring_old.o -v lacking=FILE \
-#         -f split-files.awk allowed-symbols.txt heap.syms include/dynamo/*.h -
+#         -v kit=KIT -f library.awk -f split-files.awk \
+#         allowed-symbols.txt heap.syms include/dynamo/*.h -
 #
 # Prints each object in `further` that defines a symbol needed by `objects`, by another
 # selected object, or by the kit. Writes one line to FILE for each symbol that remains
@@ -96,7 +97,18 @@ function resolve_uses(object, library,    names, n, i) {
             resolve(names[i], stem_of(object) ".c", family_of(object))
 }
 
+# Returns the functions of the student's files that labs/lib/ calls.
+function library_uses(    names, i, j, result) {
+    for (i = split(library_list("needs"), names, " "); i > 0; i--)
+        for (j = 1; j <= given; j++)
+            if (names[i] in header && header[names[i]] == stem_of(chosen[j]) &&
+                !index(entry_points " ", " " names[i] " "))
+                result = result " " names[i]
+    return result
+}
+
 BEGIN {
+    entry_points = library_list("entry-points")
     for (i = split(backups, names, " "); i > 0; i--)
         is_backup[names[i]] = 1
     parts = split(further, part, " ")
@@ -135,10 +147,12 @@ FILENAME != "-" {
 
 # "  NUMBER: VALUE SIZE TYPE BIND VISIBILITY SECTION NAME"
 /^ *[0-9]+: / && NF > 7 && $5 != "LOCAL" && $8 !~ /^__odr_asan\./ {
-    if ($7 == "UND")
-        uses[object] = uses[object] " " $8
-    else
+    if ($7 != "UND") {
         defines[object] = defines[object] " " $8
+        if (is_handler_table(object, $8, !index(" " objects " " further " ", " " object " ")))
+            defines[object] = defines[object] entry_points
+    } else if (!is_library_name(object, $8))
+        uses[object] = uses[object] " " $8
 }
 
 END {
@@ -146,6 +160,7 @@ END {
     for (i = 1; i <= n; i++)
         choose(own[i])
     given = n
+    kit_uses = library_uses()
     for (i = 1; i <= parts; i++)
         is_part[part[i]] = 1
     for (object in is_read)

@@ -64,7 +64,7 @@ class Workspace:
         built = self.build()
         assert built.returncode == 0, built.stderr
         assert self.used() == [*self.files, *files]
-        assert len((self.out / "objects").read_text().splitlines()) == len(self.used())
+        assert (self.out / "objects").read_text().count(".o\n") == len(self.used())
         return built.stderr
 
 

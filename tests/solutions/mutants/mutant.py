@@ -157,7 +157,7 @@ class JudgeRequest:
     def key(self) -> str:
         """Returns the cache key, a digest of all inputs that affect the result."""
         digest = hashlib.sha256(fingerprint(self.lab.id).encode())
-        for file in self.lab.sources:
+        for file in sorted({*self.lab.sources, *self.texts}):
             text = self.texts.get(file) or reference_text(file)
             digest.update(f"{file} {len(text)}\n{text}".encode())
         shrink_s = workbench.shrink_timeout_s(self.lab)
@@ -186,7 +186,7 @@ def evaluate_cached(request: JudgeRequest, out: Path) -> Evaluation:
 def build_and_judge(request: JudgeRequest, out: Path) -> Evaluation:
     folder = out / "source"
     shutil.rmtree(folder, ignore_errors=True)
-    folder.mkdir(parents=True)
+    (folder / "lib").mkdir(parents=True)
     for file, text in request.texts.items():
         (folder / file).write_text(text)
     code, output = workbench.build(request.lab, folder, out)

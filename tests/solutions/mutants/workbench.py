@@ -185,12 +185,24 @@ def reference_objects(lab_id: str) -> Path:
     return out
 
 
+def compile_library_file(source: Path, out: Path) -> Path:
+    """Compiles an edited file of labs/lib/. The object defines all the symbols of the
+    archive's member, so the linker never loads that member."""
+    target = out / f"lib-{source.stem}.o"
+    command = ["gcc", "-std=c11", "-fsigned-char", "-gdwarf-4"]
+    command += ["-fsanitize=address,undefined", "-fno-sanitize-recover=all"]
+    command += [f"-I{KIT}/include", f"-I{ROOT}/labs", f"-iquote{ROOT}/labs/lib"]
+    subprocess.run([*command, "-c", source, "-o", target], check=True)
+    subprocess.run(["objcopy", f"--redefine-syms={KIT}/heap.syms", target], check=True)
+    return target
+
+
 def build(lab: Lab, folder: Path, out: Path) -> tuple[int, str]:
     """Builds a host the same way as for a student. Returns the exit status and output.
 
     Most source files come from the reference solution. They are compiled only once, and
     their objects are copied to `out`. build-host.sh then finds that the copies are up
-    to date and does not recompile them.
+    to date and does not recompile them. Files in `folder`/lib replace the library's.
     """
     reference = reference_objects(lab.id)
     objects = out / "compiled"
@@ -207,7 +219,8 @@ def build(lab: Lab, folder: Path, out: Path) -> tuple[int, str]:
         # Also copy the final object file, which is the one that gets linked.
         linked = f"{path.stem}.o"
         shutil.copy2(reference / linked, out / linked)
-    return run_build_script(lab, sources(lab, folder), out)
+    library = [compile_library_file(path, out) for path in folder.glob("lib/*.c")]
+    return run_build_script(lab, sources(lab, folder) + library, out)
 
 
 def link_explorer(lab: Lab, out: Path) -> Path:
@@ -217,9 +230,9 @@ def link_explorer(lab: Lab, out: Path) -> Path:
             f"{explorer_of(lab).relative_to(ROOT)} is missing; run 'make ready' first."
         )
     objects: list[Path] = [explorer_of(lab), ROOT / "build/judge/harness/runner/main.o"]
-    objects += map(Path, (out / "objects").read_text().split())
     lab_objects = KIT.glob(f"obj/{lab.id}-*/*.o")
     objects += sorted(path for path in lab_objects if not path.name.startswith("calls"))
+    objects += map(Path, (out / "objects").read_text().split())
     libraries = ["-lgmock", "-lgtest", "-lcrypto", "-lmsgpuck", "-lpthread"]
     command: list[str | Path] = ["g++", "-fsanitize=address,undefined"]
     command += ["-Wl,--strip-debug"]
