@@ -1,84 +1,64 @@
 /* register.c: the versioned register from the lecture, replicated on N nodes.
  *
- * The interface is specified in dynamo/register.h, and the node callbacks are
- * specified in dynamo/program.h. */
+ * dynamo/register.h specifies its guarantees. lib/register_node.h describes
+ * these handlers, and includes the library that they can use. */
 /* Package edition 3. Keep this line. */
-#include "dynamo/register.h"
-
-#include "dynamo/err.h"
-#include "dynamo/quorum.h"
-#include "dynamo/setup.h"
+#include "lib/register_node.h"
 
 #include <assert.h>
-#include <stdbool.h>
 #include <stdlib.h>
-#include <string.h>
 
-struct node {
-    struct config config;
-    // Add fields for the ring and the operations in progress.
+struct node_state {
+    int unused; // Replace this with what the node keeps between operations.
 };
 
-void register_close(struct node *node)
+/* Restores the state that must survive a crash. Return DYN_OK until you have
+ * such state. */
+static int on_open(struct node *node, struct env *env)
 {
-    (void)node;
-}
-
-int register_open(struct node **node, const struct config *config,
-                  struct env *env, const struct register_rules *rules)
-{
-    // dynamo/setup.h has helpers that validate the configuration, build the
-    // ring and record which program owns the store.
-    (void)node;
-    (void)config;
-    (void)env;
-    (void)rules;
+    (void)node, (void)env;
     return DYN_ETODO;
 }
 
-void register_on_request(struct node *node, struct env *env, request_id request,
-                         const struct request *asked)
+/* Starts a get or a put. The client must eventually get exactly one reply. */
+static void on_request(struct node *node, struct env *env, request_id id,
+                       const struct request *request)
+{
+    (void)node, (void)request;
+    env_reply(env, id, &(struct reply){.code = DYN_ETODO});
+}
+
+/* As a replica, replies to a request. As a coordinator, advances the operation
+ * that a reply belongs to. Replies can be late or duplicated. */
+static void on_message(struct node *node, struct env *env, node_id from,
+                       const struct message *message)
+{
+    (void)node, (void)env, (void)from, (void)message;
+}
+
+/* Lets the operation make progress even though messages were lost. */
+static void on_retry(struct node *node, struct env *env, struct pending *op)
 {
     (void)node;
-    (void)asked;
-    env_reply(env, request, &(struct reply){.code = DYN_ETODO});
+    env_reply(env, op->request, &(struct reply){.code = DYN_ETODO});
 }
 
-void register_on_message(struct node *node, struct env *env, node_id from,
-                         const struct message *message)
+/* Ends an operation that has timed out. */
+static void on_deadline(struct node *node, struct env *env, struct pending *op)
 {
     (void)node;
-    (void)env;
-    (void)from;
-    (void)message;
+    env_reply(env, op->request, &(struct reply){.code = DYN_ETODO});
 }
 
-void register_on_timer(struct node *node, struct env *env, timer_id timer,
-                       int kind, uint64_t arg)
-{
-    (void)node;
-    (void)env;
-    (void)timer;
-    (void)kind;
-    (void)arg;
-}
-
-/* ---- Rules for a register without Byzantine replicas ---- */
-
-static bool suits(const struct config *config)
-{
-    (void)config;
-    return true;
-}
+/* ---- Rules for a register without Byzantine replicas ----
+ *
+ * Call these through node->rules, so that masking.c can substitute its own. */
 
 static int counter_of(const struct config *config,
                       const struct register_reply *replies, size_t count,
                       uint64_t *counter)
 {
-    (void)config;
-    (void)replies;
-    (void)count;
-    (void)counter;
+    (void)config, (void)replies, (void)count, (void)counter;
     return DYN_ETODO;
 }
 
@@ -86,32 +66,22 @@ static int choose(const struct config *config,
                   const struct register_reply *replies, size_t count,
                   size_t *chosen, uint32_t *needed)
 {
-    (void)config;
-    (void)replies;
-    (void)count;
-    (void)chosen;
-    (void)needed;
+    (void)config, (void)replies, (void)count, (void)chosen, (void)needed;
     return DYN_ETODO;
 }
 
 static const struct register_rules rules = {
     .name = "register",
-    .suits = suits,
     .counter = counter_of,
     .choose = choose,
 };
 
-static int node_open(struct node **node, const struct config *config,
-                     struct env *env)
-{
-    return register_open(node, config, env, &rules);
-}
-
-const struct program register_program = {
-    .name = "register",
-    .open = node_open,
-    .on_request = register_on_request,
-    .on_message = register_on_message,
-    .on_timer = register_on_timer,
-    .close = register_close,
+const struct register_protocol register_protocol = {
+    .rules = &rules,
+    .state_size = sizeof(struct node_state),
+    .on_open = on_open,
+    .on_request = on_request,
+    .on_message = on_message,
+    .on_retry = on_retry,
+    .on_deadline = on_deadline,
 };

@@ -42,6 +42,19 @@ def program_handlers(member):
     return ["lab_programs[%d]->%s" % (i, member) for i in range(count)]
 
 
+def protocol_handlers(member):
+    """Returns expressions for the handlers to which labs/lib/ passes the event."""
+    names = ["on_retry", "on_deadline"] if member == "on_timer" else [member]
+    tables = map(gdb.lookup_global_symbol, ["register_protocol", "coordinator_protocol"])
+    return [
+        "%s.%s" % (table.name, field.name)
+        for table in tables
+        if table is not None and table.type.code == gdb.TYPE_CODE_STRUCT
+        for field in table.type.fields()
+        if field.name in names and int(table.value()[field.name]) != 0
+    ]
+
+
 def break_in(expression):
     """Sets a breakpoint in a function, which may be static or have no debug information."""
     address = int(gdb.parse_and_eval("(unsigned long)(%s)" % expression))
@@ -101,6 +114,7 @@ class RunToHandler(gdb.Command):
 
     def invoke(self, arguments, from_tty):
         step, member, *functions = arguments.split()
+        functions = functions or protocol_handlers(member)
         if not (functions and run_to(int(step), functions)):
             run_to(int(step), program_handlers(member))
 

@@ -75,14 +75,14 @@ def source_with(name: str, mistake: str) -> str:
         for path in (ROOT / "solution").glob(pattern):
             shutil.copy2(path, folder)
     text = (ROOT / "solution/register.c").read_text()
-    start = text.index("const struct program register_program")
+    start = text.index("const struct register_protocol")
     (folder / "register.c").write_text(
         text[:start]
         + "static void faulty(struct node *node, struct env *env, node_id from,\n"
         + "const struct message *message)\n{"
         + mistake
-        + "register_on_message(node, env, from, message);\n}\n"
-        + text[start:].replace("= register_on_message", "= faulty")
+        + "on_message(node, env, from, message);\n}\n"
+        + text[start:].replace("= on_message", "= faulty")
     )
     return str(folder.relative_to(ROOT))
 
@@ -164,7 +164,7 @@ def test_event_chooses_any_handler_on_any_node() -> None:
         assert f"Replayed n{send['to']} " in output
         assert f"from {send['n']}, number {send['operation']}\n" in output
     invoke = next(e["i"] for e in events if e["e"] == "invoke")
-    assert "register_on_request (" in make(*command, f"EVENT={invoke}")
+    assert " on_request (" in make(*command, f"EVENT={invoke}")
     start = next(e["i"] for e in events if e["e"] == "open")
     assert "open (" in make(*command, f"EVENT={start}")
 

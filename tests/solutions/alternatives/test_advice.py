@@ -211,7 +211,7 @@ def test_a_node_is_stopped_in_every_mode(name: str, tmp_path: Path) -> None:
     workbench.require_built(lab)
     mistake = {"joins": "static int joins; joins++;", "time": "(void)time(NULL);"}[name]
     text, count = re.subn(
-        r"^void \w+_on_request\([^)]*\)\n\{$",
+        r"^static void on_request\([^)]*\)\n\{$",
         lambda match: f"{match[0]} {mistake}",
         "#include <time.h>\n" + (ROOT / "solution/register.c").read_text("utf-8"),
         flags=re.M,
