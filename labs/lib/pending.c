@@ -47,7 +47,7 @@ static void free_entries(struct entry *entry)
     }
 }
 
-/* Returns the link to an open operation, or the NULL link that ends the list. */
+/* Returns the link to an open operation, or the final NULL link. */
 static struct entry **link_to(struct pending_table *table, uint64_t number)
 {
     struct entry **link = &table->open;

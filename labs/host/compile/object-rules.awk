@@ -96,6 +96,8 @@ function is_reachable(user, wanted,    at, i, n, names, object, name) {
     if (!references_read++) {
         for (i = 1; i <= count; i++) {
             read_references(list[i])
+            if (list[i] in table_of)
+                reach(list[i], table_of[list[i]])
             for (name in declared)
                 if ((list[i], name) in defined_in)
                     reach(list[i], name)
@@ -347,8 +349,8 @@ FILENAME != "-" {
         defines[object] = defines[object] " " $8
         defined[$8] = 1
         defined_in[object, $8] = 1
-        if (is_handler_table(object, $8)) {
-            declared[$8] = family_of[object]
+        if (!has_handlers && is_handler_table(object, $8)) {
+            table_of[object] = $8
             provide_entry_points()
         }
     }
@@ -401,6 +403,8 @@ END {
         # Always pass one dummy symbol, because objcopy keeps every symbol if the list
         # is empty.
         options = "--keep-global-symbol=."
+        if (object in table_of)
+            options = options " --keep-global-symbol=" table_of[object]
         n = split(defines[object], symbols, " ")
         for (j = 1; j <= n; j++) {
             name = symbols[j]
