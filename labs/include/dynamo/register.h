@@ -1,6 +1,7 @@
 /* register.h: the versioned register from the lecture, which stores one value
  * per key on N replicas. The register is a program (program.h). You implement
- * register_program in register.c (lab 2, part B).
+ * it in register.c (lab 2, part B), either as handlers for lib/register_node.h
+ * or by defining register_program yourself.
  *
  * The node that receives a client's request coordinates it, whether or not that
  * node is a replica of the key.
@@ -106,7 +107,8 @@ struct register_rules {
 };
 
 /* Implements the callbacks of program.h for a register with the given rules.
- * The rules are borrowed for as long as the node runs. */
+ * The rules are borrowed for as long as the node runs. These functions are
+ * provided if you use lib/register_node.h. */
 int register_open(struct node **node, const struct config *config,
                   struct env *env, const struct register_rules *rules);
 void register_on_request(struct node *node, struct env *env, request_id request,
