@@ -45,6 +45,8 @@ HANDED_OUT = [
     "labs/host/compile/*",
     "labs/include/dynamo/*.h",
     "labs/include/dynamo/*.def",
+    "labs/include/lib/*.h",
+    "labs/lib/*.[ch]",
     "labs/wire/*.[ch]",
     "labs/env/*.[ch]",
     "labs/store/*.[ch]",
@@ -87,6 +89,7 @@ HANDED_OUT = [
 WITHHELD = [
     "labs/project.mk",
     "labs/README.md",
+    "labs/lib/README.md",
     "tests/harness/README.md",
     "labs/{slug}/lab.toml",
     "labs/{slug}/renamed.toml",
@@ -100,6 +103,8 @@ COVERED = [
     "labs/base",
     "labs/host",
     "labs/include/dynamo",
+    "labs/include/lib",
+    "labs/lib",
     "labs/{slug}",
     "labs/wire",
     "labs/env",
@@ -237,7 +242,7 @@ def distinctive_lines(text: str) -> tuple[str, ...]:
 
 def solution_lines(lab: Lab) -> dict[str, str]:
     """Maps each distinctive line of any lab's solution to the name of its file. Lines
-    that also occur in starter code are excluded."""
+    that also occur in starter code or in the library are excluded."""
 
     def lines(folder: str) -> dict[str, str]:
         return {
@@ -248,6 +253,8 @@ def solution_lines(lab: Lab) -> dict[str, str]:
 
     in_starter = lines("starter")
     given = collapse_whitespace(b"\n".join(starters(lab).values()).decode())
+    for path in sorted(lab.root.glob("labs/lib/*.[ch]")):
+        given += " " + collapse_whitespace(path.read_text(encoding="utf-8"))
     return {
         line: name
         for line, name in lines("solution").items()

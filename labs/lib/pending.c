@@ -6,7 +6,7 @@
 
 #include <stdlib.h>
 
-/* How many operation numbers a single store write reserves. */
+/* Operation numbers are reserved on disk in blocks of this size. */
 enum { RESERVE = 1024 };
 
 struct entry {

@@ -64,7 +64,7 @@ std::string AssignedWord(const std::string &line, const std::string &member)
 }
 
 // Scans the host's source files, which build-host.sh lists, for functions. A
-// stub is any function that contains `return DYN_ETODO`. The scan is a
+// stub is any function that returns or replies DYN_ETODO. The scan is a
 // heuristic and may mistake labels, declarations or comments for code. At
 // worst, the student is directed to a different unimplemented function.
 Code ReadCode()
@@ -97,7 +97,8 @@ Code ReadCode()
                 code.opens[program] = {AssignedWord(line, "open"), file};
             Function &function = functions.back();
             function.is_stub |=
-                line.find(" return DYN_ETODO;") != std::string::npos;
+                line.find(" return DYN_ETODO;") != std::string::npos ||
+                line.find("{.code = DYN_ETODO}") != std::string::npos;
             AddCalls(line, &function.calls);
         }
     }

@@ -203,6 +203,7 @@ LAB3 = starter.starter(
 )
 WITHOUT_STUBS = LAB3[: LAB3.index("/* ---- Lab 4 extensions")]
 RULES = "const struct version_rules *coordinator_rules(const struct node *n)"
+TABLE = "const struct coordinator_protocol coordinator_protocol = {f};\n"
 COORDINATORS = {
     "stubs": (True, {"coordinator.c": LAB3}),
     "no stubs": (True, {"coordinator.c": WITHOUT_STUBS}),
@@ -224,6 +225,8 @@ COORDINATORS = {
             "coordinator_more.c": f'char *a = "/*";\n{RULES} {{ return n->rules; }}',
         },
     ),
+    "library": (False, {"coordinator.c": "f() { pending_send (); }\n" + TABLE}),
+    "library stubs": (True, {"coordinator.c": "/* pending_send() */\n" + TABLE}),
     "extended": (False, {"coordinator.c": whole("coordinator.c")}),
 }
 

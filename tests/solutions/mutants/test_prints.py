@@ -19,7 +19,7 @@ from tests.solutions.mutants.mutant import edited, load
 from tests.solutions.mutants.workbench import THOROUGH, world_tests
 
 HANDLER = re.compile(
-    r"^void \w+_(on_message|look)\([^)]*struct env \*env[^)]*\)\n\{$", re.M
+    r"^(static )?void (\w+_)?(on_message|look)\([^)]*struct env \*env[^)]*\)\n\{$", re.M
 )
 PRINT = '\n    printf("at %p\\n", (void *)env);\n    fprintf(stderr, "and so on\\n");'
 # Each entry is a mutant and the file whose handlers get print statements.
@@ -60,7 +60,7 @@ def test_printing_an_address_does_not_affect_results(tmp_path: Path) -> None:
 
 
 HANDLERS = re.compile(
-    r"^\w+ \w+_(open|on_\w+|look)\([^)]*struct env \*env[^)]*\)\n\{$", re.M
+    r"^(static )?\w+ (\w+_)?(open|on_\w+|look)\([^)]*struct env \*env[^)]*\)\n\{$", re.M
 )
 # Both the text and the number of the notes depend on addresses.
 NOTES = """
@@ -75,7 +75,7 @@ def test_notes_do_not_affect_results(lab_id: str, tmp_path: Path) -> None:
     lab = lab_of(lab_id)
     for name in lab.files:
         text = HANDLERS.sub(lambda match: match[0] + NOTES, whole(name))
-        (tmp_path / name).write_text(text)
+        (tmp_path / name).write_text("#include <stdlib.h>\n" + text)
     assert any(NOTES in (tmp_path / name).read_text() for name in lab.files)
     assert workbench.build(lab, tmp_path, tmp_path) == (0, "")
     tests = None if THOROUGH else list(world_tests(lab, "public", real=True))[::4]
