@@ -47,7 +47,7 @@ struct position ring_position(struct slice key)
 struct position ring_token(uint64_t seed, node_id node, uint32_t index)
 {
     (void)seed, (void)node, (void)index;
-    return (struct position){0, 0};
+    return (struct position){0, DYN_ETODO};
 }
 
 int ring_open(struct ring **ring, const struct ring_config *config)
@@ -190,7 +190,7 @@ int ring_shares(const struct ring *ring, size_t n, double *shares,
 size_t ring_metadata(const struct ring *ring)
 {
     (void)ring;
-    return 0;
+    return DYN_ETODO;
 }
 
 int ring_moved(const struct ring *before, const struct ring *after, size_t n,
@@ -204,11 +204,11 @@ int ring_moved(const struct ring *before, const struct ring *after, size_t n,
 double load_efficiency(const double *loads, size_t count)
 {
     (void)loads, (void)count;
-    return 0;
+    return DYN_ETODO;
 }
 
 double load_imbalance(const double *loads, size_t count, double threshold)
 {
     (void)loads, (void)count, (void)threshold;
-    return 0;
+    return DYN_ETODO;
 }

@@ -46,6 +46,14 @@ GRADED_TEST(RingPartition, HandlesEmptyAndSmallRings,
     }
 }
 
+// Attributes a later failure to the stub of ring_partition, if the student has
+// not started part B. The test still passes if the walks are correct.
+void NoteMissingPartitions(Trial &t, Twin &twin)
+{
+    if (!IsStrategyImplemented(twin))
+        t.SawUnimplemented({"ring_partition"});
+}
+
 GRADED_TEST(Strategy2, WalksFromTheEndOfThePartition,
             "Under strategy 2, a walk starts at the first token at or after "
             "the end of the position's partition.")
@@ -55,6 +63,7 @@ GRADED_TEST(Strategy2, WalksFromTheEndOfThePartition,
     Twin twin(t, {RING_TOKENS_PARTITIONS, 1, 4, 1});
     const uint64_t quarter = uint64_t{1} << 62;
 
+    NoteMissingPartitions(t, twin);
     twin.JoinAt(1, {{quarter / 2, 0}});         // inside partition 0
     twin.JoinAt(2, {{quarter, 0}});             // at the start of partition 1
     twin.JoinAt(3, {{2 * quarter + 1, 0}});     // inside partition 2
@@ -79,6 +88,7 @@ GRADED_PROPERTY(Strategy2, PlacesWholePartitions, 25,
     if (exact)
         config.partitions = 1u << t.Choose(6);
     Twin twin(t, config);
+    NoteMissingPartitions(t, twin);
     JoinSome(t, twin, 1, 8, 3);
     twin.JoinAt(1000, ChooseTokens(t, twin.model, Ties::Avoid));
     twin.CompareWalks(ChooseBoundaries(t, twin.model, 6),

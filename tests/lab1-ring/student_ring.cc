@@ -15,6 +15,16 @@ namespace judge
 namespace
 {
 
+// The stub of a function without error codes returns DYN_ETODO as its result.
+template <typename Number>
+void FailIfStub(Trial &t, Number result, const std::string &function)
+{
+    if (result != static_cast<Number>(DYN_ETODO))
+        return;
+    t.SawUnimplemented({function});
+    t.Fail("a result from " + function, "DYN_ETODO");
+}
+
 using nlohmann::json;
 
 json Flat(const std::vector<Position> &positions)
@@ -496,6 +506,7 @@ uint64_t StudentRing::Metadata()
     const uint64_t entries = AnswerUint(answer, 0);
 
     t_->Host().Answered(std::to_string(entries));
+    FailIfStub(*t_, entries, "ring_metadata");
     return entries;
 }
 
@@ -540,6 +551,7 @@ Position StudentToken(Trial &t, uint64_t seed, node_id node, uint32_t index)
     const Position seen = {AnswerUint(answer, 0), AnswerUint(answer, 1)};
 
     t.Host().Answered(Show(seen));
+    FailIfStub(t, seen.lo, "ring_token");
     return seen;
 }
 
@@ -583,6 +595,7 @@ double StudentEfficiency(Trial &t, const std::vector<double> &loads)
     const double seen = AnswerDouble(answer, 0);
 
     t.Host().Answered(ShowNumber(seen));
+    FailIfStub(t, seen, "load_efficiency");
     return seen;
 }
 
@@ -596,6 +609,7 @@ double StudentImbalance(Trial &t, const std::vector<double> &loads,
     const double seen = AnswerDouble(answer, 0);
 
     t.Host().Answered(ShowNumber(seen));
+    FailIfStub(t, seen, "load_imbalance");
     return seen;
 }
 
