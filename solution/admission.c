@@ -1,7 +1,6 @@
 /* admission.c: admission control for background work (section 6.5).
  *
  * The interface is specified in dynamo/admission.h. */
-/* Package edition 3. Keep this line. */
 #include "dynamo/admission.h"
 
 #include "dynamo/err.h"
@@ -9,8 +8,6 @@
 #include <assert.h>
 #include <stdbool.h>
 #include <stdlib.h>
-
-/* @solution F */
 
 struct admission {
     struct admission_config config;
@@ -24,19 +21,9 @@ struct admission {
     struct histogram *latencies[];
 };
 
-/* @starter
-struct admission {
-    struct admission_config config;
-    // Add fields for the requests that finished in each period and for the
-    // number of slices in the current period.
-};
-
-@end */
-
 int admission_open(struct admission **admission,
                    const struct admission_config *config)
 {
-    /* @solution */
     struct admission *created;
 
     if (admission == NULL || config == NULL || config->begin_us > INT64_MAX ||
@@ -60,27 +47,16 @@ int admission_open(struct admission **admission,
         }
     *admission = created;
     return DYN_OK;
-    /* @starter
-    (void)admission;
-    (void)config;
-    return DYN_ETODO;
-    @end */
 }
 
 void admission_close(struct admission *admission)
 {
-    /* @solution */
     if (admission == NULL)
         return;
     for (size_t i = 0; i <= admission->config.window; i++)
         histogram_close(admission->latencies[i]);
     free(admission);
-    /* @starter
-    (void)admission;
-    @end */
 }
-
-/* @solution */
 
 /* Returns the histogram slot for `period`, which must be the current period or
  * one in its window. */
@@ -177,12 +153,8 @@ static int advance_to(struct admission *admission, uint64_t now_us)
     return DYN_OK;
 }
 
-/* @starter
-@end */
-
 int admission_note(struct admission *admission, uint64_t now_us, uint64_t us)
 {
-    /* @solution */
     int rv;
 
     if (admission == NULL)
@@ -191,17 +163,10 @@ int admission_note(struct admission *admission, uint64_t now_us, uint64_t us)
     if (rv != DYN_OK)
         return rv;
     return histogram_record(*histogram_of(admission, admission->period), us, 1);
-    /* @starter
-    (void)admission;
-    (void)now_us;
-    (void)us;
-    return DYN_ETODO;
-    @end */
 }
 
 int admission_take(struct admission *admission, uint64_t now_us)
 {
-    /* @solution */
     int rv;
 
     if (admission == NULL)
@@ -214,17 +179,11 @@ int admission_take(struct admission *admission, uint64_t now_us)
         return DYN_ENOENT;
     admission->taken++;
     return DYN_OK;
-    /* @starter
-    (void)admission;
-    (void)now_us;
-    return DYN_ETODO;
-    @end */
 }
 
 int admission_slices(struct admission *admission, uint64_t now_us,
                      uint32_t *slices)
 {
-    /* @solution */
     int rv;
 
     if (admission == NULL || slices == NULL)
@@ -234,10 +193,4 @@ int admission_slices(struct admission *admission, uint64_t now_us,
         return rv;
     *slices = admission->slices;
     return DYN_OK;
-    /* @starter
-    (void)admission;
-    (void)now_us;
-    (void)slices;
-    return DYN_ETODO;
-    @end */
 }

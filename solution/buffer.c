@@ -2,7 +2,6 @@
  * disk (section 6.1).
  *
  * The interface is specified in dynamo/buffer.h. */
-/* Package edition 3. Keep this line. */
 #include "dynamo/buffer.h"
 
 #include "dynamo/err.h"
@@ -10,8 +9,6 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
-
-/* @solution E */
 
 /* A buffered object. It is dirty if no disk write has started since its latest
  * put. A plain put is a put that is not durable. */
@@ -45,17 +42,8 @@ struct buffer {
     uint8_t *written_value;
 };
 
-/* @starter
-struct buffer {
-    uint32_t most;
-    // Add fields for the objects, the write in progress and the waiting puts.
-};
-
-@end */
-
 int buffer_open(struct buffer **buffer, uint32_t most)
 {
-    /* @solution */
     struct buffer *created;
 
     if (buffer == NULL || most < 1 || most > BUFFER_OBJECTS_MAX)
@@ -66,14 +54,7 @@ int buffer_open(struct buffer **buffer, uint32_t most)
     created->capacity = most;
     *buffer = created;
     return DYN_OK;
-    /* @starter
-    (void)buffer;
-    (void)most;
-    return DYN_ETODO;
-    @end */
 }
-
-/* @solution */
 
 static void free_object(struct object *object)
 {
@@ -82,12 +63,8 @@ static void free_object(struct object *object)
     free(object);
 }
 
-/* @starter
-@end */
-
 void buffer_close(struct buffer *buffer)
 {
-    /* @solution */
     if (buffer == NULL)
         return;
     if (buffer->writing != NULL &&
@@ -102,14 +79,9 @@ void buffer_close(struct buffer *buffer)
         free(buffer->waiters);
     }
     free(buffer);
-    /* @starter
-    (void)buffer;
-    @end */
 }
 
 /* ---- Puts and gets ---- */
-
-/* @solution */
 
 static bool is_invalid(struct slice slice)
 {
@@ -181,13 +153,9 @@ static void set_value(struct buffer *buffer, struct object *object,
     object->dirty_plain = object->dirty_plain || !durable;
 }
 
-/* @starter
-@end */
-
 int buffer_put(struct buffer *buffer, struct slice key, struct slice value,
                bool durable, uint64_t *put)
 {
-    /* @solution */
     struct object *object, *created = NULL;
     struct waiter *waiter = NULL;
     uint8_t *copy;
@@ -223,20 +191,11 @@ int buffer_put(struct buffer *buffer, struct slice key, struct slice value,
     }
     *put = buffer->next++;
     return DYN_OK;
-    /* @starter
-    (void)buffer;
-    (void)key;
-    (void)value;
-    (void)durable;
-    (void)put;
-    return DYN_ETODO;
-    @end */
 }
 
 int buffer_get(const struct buffer *buffer, struct slice key,
                struct slice *value)
 {
-    /* @solution */
     const struct object *object;
 
     if (buffer == NULL || value == NULL || is_invalid(key))
@@ -246,17 +205,9 @@ int buffer_get(const struct buffer *buffer, struct slice key,
         return DYN_ENOENT;
     *value = (struct slice){object->value, object->value_size};
     return DYN_OK;
-    /* @starter
-    (void)buffer;
-    (void)key;
-    (void)value;
-    return DYN_ETODO;
-    @end */
 }
 
 /* ---- Disk writes ---- */
-
-/* @solution */
 
 /* Returns true if `one` should be written before `other`. Objects with a
  * durable put go first, and ties go to the object that has been dirty
@@ -269,12 +220,8 @@ static bool has_priority(const struct object *one, const struct object *other)
     return one->first_dirty_put < other->first_dirty_put;
 }
 
-/* @starter
-@end */
-
 int buffer_next(struct buffer *buffer, struct slice *key, struct slice *value)
 {
-    /* @solution */
     struct object *found = NULL;
 
     if (buffer == NULL || key == NULL || value == NULL)
@@ -301,15 +248,7 @@ int buffer_next(struct buffer *buffer, struct slice *key, struct slice *value)
     *key = (struct slice){found->key, found->key_size};
     *value = (struct slice){found->value, found->value_size};
     return DYN_OK;
-    /* @starter
-    (void)buffer;
-    (void)key;
-    (void)value;
-    return DYN_ETODO;
-    @end */
 }
-
-/* @solution */
 
 static void remove_object(struct buffer *buffer, struct object *object)
 {
@@ -324,12 +263,8 @@ static void remove_object(struct buffer *buffer, struct object *object)
     free_object(object);
 }
 
-/* @starter
-@end */
-
 int buffer_written(struct buffer *buffer)
 {
-    /* @solution */
     struct object *written;
 
     if (buffer == NULL)
@@ -347,15 +282,10 @@ int buffer_written(struct buffer *buffer)
     if (!written->dirty)
         remove_object(buffer, written);
     return DYN_OK;
-    /* @starter
-    (void)buffer;
-    return DYN_ETODO;
-    @end */
 }
 
 int buffer_answer(struct buffer *buffer, uint64_t *put)
 {
-    /* @solution */
     struct waiter **at, *ready;
 
     if (buffer == NULL || put == NULL)
@@ -370,16 +300,10 @@ int buffer_answer(struct buffer *buffer, uint64_t *put)
     *put = ready->put;
     free(ready);
     return DYN_OK;
-    /* @starter
-    (void)buffer;
-    (void)put;
-    return DYN_ETODO;
-    @end */
 }
 
 size_t buffer_at_risk(const struct buffer *buffer)
 {
-    /* @solution */
     size_t count = 0;
 
     if (buffer == NULL)
@@ -388,8 +312,4 @@ size_t buffer_at_risk(const struct buffer *buffer)
          object = object->next)
         count += object->dirty_plain || object->writing_plain;
     return count;
-    /* @starter
-    (void)buffer;
-    return 0;
-    @end */
 }

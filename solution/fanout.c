@@ -1,12 +1,9 @@
 /* fanout.c: the tail latency of a page that fans out to many calls.
  *
  * The interface is specified in dynamo/fanout.h. */
-/* Package edition 3. Keep this line. */
 #include "dynamo/fanout.h"
 
 #include "dynamo/err.h"
-
-/* @solution G */
 
 #include <assert.h>
 #include <math.h>
@@ -40,13 +37,9 @@ static bool is_at_most(double share, uint32_t per_million)
     return share <= per_million / 1e6 * (1 + 1e-14);
 }
 
-/* @starter
-@end */
-
 int fanout_over(const struct histogram *call, uint32_t calls, uint64_t us,
                 double *share)
 {
-    /* @solution */
     if (call == NULL || share == NULL || !is_call_count(calls))
         return DYN_EINVAL;
     if (histogram_count(call) == 0)
@@ -55,16 +48,11 @@ int fanout_over(const struct histogram *call, uint32_t calls, uint64_t us,
         any_of((double)histogram_over(call, us) / (double)histogram_count(call),
                calls);
     return DYN_OK;
-    /* @starter
-    (void)call, (void)calls, (void)us, (void)share;
-    return DYN_ETODO;
-@end */
 }
 
 int fanout_percentile(const struct histogram *call, uint32_t calls,
                       uint32_t per_million, uint64_t *us)
 {
-    /* @solution */
     size_t low = 0, high = HISTOGRAM_BUCKETS - 1;
     uint64_t min_us = 0, max_us = 0, shortest_us, longest_us;
 
@@ -95,16 +83,11 @@ int fanout_percentile(const struct histogram *call, uint32_t calls,
         max_us = longest_us;
     *us = min_us + (max_us - min_us) / 2;
     return DYN_OK;
-    /* @starter
-    (void)call, (void)calls, (void)per_million, (void)us;
-    return DYN_ETODO;
-@end */
 }
 
 int fanout_budget(uint32_t calls, uint32_t per_million,
                   uint32_t *calls_per_million)
 {
-    /* @solution */
     uint32_t budget;
 
     if (calls_per_million == NULL || !is_call_count(calls) ||
@@ -118,8 +101,4 @@ int fanout_budget(uint32_t calls, uint32_t per_million,
     assert(budget <= per_million); /* a page is never faster than one call */
     *calls_per_million = budget;
     return DYN_OK;
-    /* @starter
-    (void)calls, (void)per_million, (void)calls_per_million;
-    return DYN_ETODO;
-@end */
 }

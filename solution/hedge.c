@@ -2,7 +2,6 @@
  * (Dean and Barroso, 2013).
  *
  * The interface is specified in dynamo/hedge.h. */
-/* Package edition 3. Keep this line. */
 #include "dynamo/hedge.h"
 
 #include "dynamo/err.h"
@@ -11,12 +10,8 @@
 #include <stdbool.h>
 #include <stdlib.h>
 
-/* @solution D */
-
 /* The amount of credit that one hedged request consumes. */
 enum { SECOND_REQUEST_COST = 1000 };
-
-/* @provided */
 
 /* The state of a read's request to one replica. */
 struct attempt {
@@ -41,20 +36,12 @@ struct hedge {
     struct read *reads; /* reads in progress, newest first */
     bool has_coordinator;
     uint32_t coordinator; /* valid only if has_coordinator is set */
+    /* The results of hedge_latency and hedge_first. */
     struct histogram *latency, *first;
 };
 
-/* @starter
-struct hedge {
-    struct hedge_config config;
-    // Add fields for the reads in progress and for the statistics.
-};
-
-@end */
-
 int hedge_open(struct hedge **hedge, const struct hedge_config *config)
 {
-    /* @provided */
     struct hedge *created;
     int rv;
 
@@ -74,16 +61,10 @@ int hedge_open(struct hedge **hedge, const struct hedge_config *config)
     }
     *hedge = created;
     return DYN_OK;
-    /* @starter
-    (void)hedge;
-    (void)config;
-    return DYN_ETODO;
-    @end */
 }
 
 void hedge_close(struct hedge *hedge)
 {
-    /* @provided */
     struct read *next;
 
     if (hedge == NULL)
@@ -95,18 +76,13 @@ void hedge_close(struct hedge *hedge)
     histogram_close(hedge->first);
     histogram_close(hedge->latency);
     free(hedge);
-    /* @starter
-    (void)hedge;
-    @end */
 }
-
-/* @provided */
 
 /* ---- Reads ---- */
 
 /* Returns the list link that points to the read with the given number, or NULL
  * if no such read is in progress. */
-static inline struct read **find(struct hedge *hedge, uint64_t number)
+static struct read **find_read(struct hedge *hedge, uint64_t number)
 {
     for (struct read **at = &hedge->reads; *at != NULL; at = &(*at)->next)
         if ((*at)->number == number)
@@ -114,15 +90,13 @@ static inline struct read **find(struct hedge *hedge, uint64_t number)
     return NULL;
 }
 
-static inline void end_read(struct read **at)
+static void end_read(struct read **at)
 {
     struct read *read = *at;
 
     *at = read->next;
     free(read);
 }
-
-/* @solution */
 
 static int delay_of(const struct hedge *hedge, uint64_t *us)
 {
@@ -151,13 +125,9 @@ static struct read *next_to_hedge(const struct hedge *hedge)
     return found;
 }
 
-/* @starter
-@end */
-
 int hedge_begin(struct hedge *hedge, uint64_t now_us, const uint32_t *replicas,
                 size_t count, uint64_t *read)
 {
-    /* @solution */
     struct read *created;
     uint64_t delay_us;
     int rv;
@@ -185,20 +155,11 @@ int hedge_begin(struct hedge *hedge, uint64_t now_us, const uint32_t *replicas,
         hedge->credit = HEDGE_CREDIT;
     *read = created->number;
     return DYN_OK;
-    /* @starter
-    (void)hedge;
-    (void)now_us;
-    (void)replicas;
-    (void)count;
-    (void)read;
-    return DYN_ETODO;
-    @end */
 }
 
 int hedge_due(struct hedge *hedge, uint64_t now_us, uint64_t *read,
               uint32_t *replica)
 {
-    /* @solution */
     struct read *due;
 
     if (hedge == NULL || read == NULL || replica == NULL)
@@ -213,18 +174,10 @@ int hedge_due(struct hedge *hedge, uint64_t now_us, uint64_t *read,
     *read = due->number;
     *replica = due->second.replica;
     return DYN_OK;
-    /* @starter
-    (void)hedge;
-    (void)now_us;
-    (void)read;
-    (void)replica;
-    return DYN_ETODO;
-    @end */
 }
 
 int hedge_next(const struct hedge *hedge, uint64_t *at_us)
 {
-    /* @solution */
     const struct read *due;
 
     if (hedge == NULL || at_us == NULL)
@@ -234,14 +187,7 @@ int hedge_next(const struct hedge *hedge, uint64_t *at_us)
         return DYN_ENOENT;
     *at_us = due->due_us;
     return DYN_OK;
-    /* @starter
-    (void)hedge;
-    (void)at_us;
-    return DYN_ETODO;
-    @end */
 }
-
-/* @solution */
 
 /* Records the time since the read started. This cannot fail, because the
  * histogram's request count never approaches 2^64. */
@@ -256,19 +202,15 @@ static bool is_in_flight(const struct attempt *attempt)
     return attempt->sent && !attempt->answered;
 }
 
-/* @starter
-@end */
-
 int hedge_answered(struct hedge *hedge, uint64_t read, uint32_t replica,
                    uint64_t now_us)
 {
-    /* @solution */
     struct read **at, *found;
     struct attempt *attempt;
 
     if (hedge == NULL)
         return DYN_EINVAL;
-    at = find(hedge, read);
+    at = find_read(hedge, read);
     if (at == NULL)
         return DYN_ENOENT;
     found = *at;
@@ -289,23 +231,15 @@ int hedge_answered(struct hedge *hedge, uint64_t read, uint32_t replica,
     if (!is_in_flight(&found->first) && !is_in_flight(&found->second))
         end_read(at);
     return DYN_OK;
-    /* @starter
-    (void)hedge;
-    (void)read;
-    (void)replica;
-    (void)now_us;
-    return DYN_ETODO;
-    @end */
 }
 
 int hedge_give_up(struct hedge *hedge, uint64_t read, uint64_t now_us)
 {
-    /* @solution */
     struct read **at;
 
     if (hedge == NULL)
         return DYN_EINVAL;
-    at = find(hedge, read);
+    at = find_read(hedge, read);
     if (at == NULL)
         return DYN_ENOENT;
     assert(is_in_flight(&(*at)->first) || is_in_flight(&(*at)->second));
@@ -315,48 +249,26 @@ int hedge_give_up(struct hedge *hedge, uint64_t read, uint64_t now_us)
         record_elapsed(hedge->latency, *at, now_us);
     end_read(at);
     return DYN_OK;
-    /* @starter
-    (void)hedge;
-    (void)read;
-    (void)now_us;
-    return DYN_ETODO;
-    @end */
 }
 
 /* ---- Statistics ---- */
 
 int hedge_coordinator(const struct hedge *hedge, uint32_t *replica)
 {
-    /* @solution */
     if (hedge == NULL || replica == NULL)
         return DYN_EINVAL;
     if (!hedge->has_coordinator)
         return DYN_ENOENT;
     *replica = hedge->coordinator;
     return DYN_OK;
-    /* @starter
-    (void)hedge;
-    (void)replica;
-    return DYN_ETODO;
-    @end */
 }
 
 const struct histogram *hedge_latency(const struct hedge *hedge)
 {
-    /* @provided */
     return hedge == NULL ? NULL : hedge->latency;
-    /* @starter
-    (void)hedge;
-    return NULL;
-    @end */
 }
 
 const struct histogram *hedge_first(const struct hedge *hedge)
 {
-    /* @provided */
     return hedge == NULL ? NULL : hedge->first;
-    /* @starter
-    (void)hedge;
-    return NULL;
-    @end */
 }

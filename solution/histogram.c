@@ -1,45 +1,22 @@
 /* histogram.c: latency histograms and percentiles.
  *
  * The interface is specified in dynamo/histogram.h. */
-/* Package edition 3. Keep this line. */
 #include "dynamo/histogram.h"
 
-#include "dynamo/bytes.h"
+#include "histogram_fields.h"
+
 #include "dynamo/err.h"
 
-/* @provided A */
 #include <assert.h>
-#include <stdbool.h>
-/* @starter
-@end */
 #include <stdlib.h>
-
-/* @solution */
 
 /* log2(HISTOGRAM_SINGLE). Latencies below 2^7 each have their own bucket. */
 enum { SINGLE_BITS = 7 };
-
-/* @provided */
-
-/* The number of requests in each bucket, and their total. */
-struct histogram {
-    uint64_t requests[HISTOGRAM_BUCKETS];
-    uint64_t count;
-    uint64_t min_us, max_us; /* both 0 if the histogram is empty */
-};
-
-/* @starter
-struct histogram {
-    uint64_t count;
-    // Add fields for the buckets and for anything else that you need.
-};
-@end */
 
 /* ---- Buckets ---- */
 
 size_t histogram_bucket(uint64_t us)
 {
-    /* @solution */
     unsigned bits = SINGLE_BITS;
 
     if (us < HISTOGRAM_SINGLE)
@@ -50,15 +27,10 @@ size_t histogram_bucket(uint64_t us)
      * the bucket within this power of two. */
     return HISTOGRAM_SINGLE + (bits - SINGLE_BITS) * HISTOGRAM_HALVES +
            (size_t)(us >> (bits - 6)) - HISTOGRAM_HALVES;
-    /* @starter
-    (void)us;
-    return DYN_ETODO;
-@end */
 }
 
 int histogram_bounds(size_t bucket, uint64_t *least_us, uint64_t *most_us)
 {
-    /* @solution */
     unsigned shift;
 
     if (least_us == NULL || most_us == NULL || bucket >= HISTOGRAM_BUCKETS)
@@ -71,17 +43,12 @@ int histogram_bounds(size_t bucket, uint64_t *least_us, uint64_t *most_us)
     *least_us = (HISTOGRAM_HALVES + bucket % HISTOGRAM_HALVES) << shift;
     *most_us = *least_us + (((uint64_t)1 << shift) - 1);
     return DYN_OK;
-    /* @starter
-    (void)bucket, (void)least_us, (void)most_us;
-    return DYN_ETODO;
-@end */
 }
 
 /* ---- Recording and queries ---- */
 
 int histogram_open(struct histogram **histogram)
 {
-    /* @solution */
     struct histogram *created;
 
     if (histogram == NULL)
@@ -91,22 +58,12 @@ int histogram_open(struct histogram **histogram)
         return DYN_ENOMEM;
     *histogram = created;
     return DYN_OK;
-    /* @starter
-    (void)histogram;
-    return DYN_ETODO;
-@end */
 }
 
 void histogram_close(struct histogram *histogram)
 {
-    /* @solution */
     free(histogram);
-    /* @starter
-    (void)histogram;
-@end */
 }
-
-/* @solution */
 
 /* Extends the recorded minimum and maximum to cover new requests. Must be
  * called before those requests are added to the count. */
@@ -120,13 +77,9 @@ static void update_extremes(struct histogram *histogram, uint64_t min_us,
         histogram->max_us = max_us;
 }
 
-/* @starter
-@end */
-
 int histogram_record(struct histogram *histogram, uint64_t us,
                      uint64_t requests)
 {
-    /* @solution */
     if (histogram == NULL || requests == 0)
         return DYN_EINVAL;
     if (requests > UINT64_MAX - histogram->count)
@@ -135,38 +88,22 @@ int histogram_record(struct histogram *histogram, uint64_t us,
     histogram->requests[histogram_bucket(us)] += requests;
     histogram->count += requests;
     return DYN_OK;
-    /* @starter
-    (void)histogram, (void)us, (void)requests;
-    return DYN_ETODO;
-@end */
 }
 
 uint64_t histogram_count(const struct histogram *histogram)
 {
-    /* @solution */
     return histogram == NULL ? 0 : histogram->count;
-    /* @starter
-    (void)histogram;
-    return 0;
-@end */
 }
 
 uint64_t histogram_over(const struct histogram *histogram, uint64_t us)
 {
-    /* @solution */
     uint64_t over = 0;
 
     for (size_t i = histogram_bucket(us) + 1;
          histogram != NULL && i < HISTOGRAM_BUCKETS; i++)
         over += histogram->requests[i];
     return over;
-    /* @starter
-    (void)histogram, (void)us;
-    return 0;
-@end */
 }
-
-/* @solution */
 
 /* Returns ceil(count * per_million / 1000000) without overflowing 64 bits. */
 static uint64_t rank_of(uint64_t count, uint32_t per_million)
@@ -193,13 +130,9 @@ static uint64_t midpoint(const struct histogram *histogram, size_t bucket)
     return min_us + (max_us - min_us) / 2;
 }
 
-/* @starter
-@end */
-
 int histogram_percentile(const struct histogram *histogram,
                          uint32_t per_million, uint64_t *us)
 {
-    /* @solution */
     uint64_t wanted, seen = 0;
     size_t bucket = 0;
 
@@ -217,15 +150,10 @@ int histogram_percentile(const struct histogram *histogram,
         bucket++;
     *us = midpoint(histogram, bucket);
     return DYN_OK;
-    /* @starter
-    (void)histogram, (void)per_million, (void)us;
-    return DYN_ETODO;
-@end */
 }
 
 int histogram_mean(const struct histogram *histogram, double *us)
 {
-    /* @solution */
     double sum = 0;
 
     if (histogram == NULL || us == NULL)
@@ -238,17 +166,12 @@ int histogram_mean(const struct histogram *histogram, double *us)
                 (double)histogram->requests[i] * (double)midpoint(histogram, i);
     *us = sum / (double)histogram->count;
     return DYN_OK;
-    /* @starter
-    (void)histogram, (void)us;
-    return DYN_ETODO;
-@end */
 }
 
-/* ---- Merging and serialization ---- */
+/* ---- Merging ---- */
 
 int histogram_merge(struct histogram *into, const struct histogram *from)
 {
-    /* @solution */
     if (into == NULL || from == NULL)
         return DYN_EINVAL;
     if (from->count > UINT64_MAX - into->count)
@@ -260,143 +183,4 @@ int histogram_merge(struct histogram *into, const struct histogram *from)
     for (size_t i = 0; i < HISTOGRAM_BUCKETS; i++)
         into->requests[i] += from->requests[i];
     return DYN_OK;
-    /* @starter
-    (void)into, (void)from;
-    return DYN_ETODO;
-@end */
-}
-
-/* @provided */
-
-enum {
-    TIME_SIZE = 8, /* size in bytes of the minimum or the maximum */
-    NUMBER_SIZE = 4,
-    BUCKET_SIZE = 2,
-    REQUESTS_SIZE = 8,
-    HEADER_SIZE = 2 * TIME_SIZE + NUMBER_SIZE,
-    ENTRY_SIZE = BUCKET_SIZE + REQUESTS_SIZE,
-};
-
-static size_t count_nonempty(const struct histogram *histogram)
-{
-    size_t buckets = 0;
-
-    for (size_t i = 0; i < HISTOGRAM_BUCKETS; i++)
-        buckets += histogram->requests[i] > 0;
-    return buckets;
-}
-
-/* @starter
-@end */
-
-int histogram_encode(const struct histogram *histogram, uint8_t *bytes,
-                     size_t capacity, size_t *length)
-{
-    /* @provided */
-    size_t buckets;
-
-    if (histogram == NULL || length == NULL || (bytes == NULL && capacity > 0))
-        return DYN_EINVAL;
-    buckets = count_nonempty(histogram);
-    *length = HEADER_SIZE + buckets * ENTRY_SIZE;
-    if (*length > capacity)
-        return DYN_ERANGE;
-    bytes_write(bytes, TIME_SIZE, histogram->min_us);
-    bytes_write(bytes + TIME_SIZE, TIME_SIZE, histogram->max_us);
-    bytes_write(bytes + 2 * TIME_SIZE, NUMBER_SIZE, buckets);
-    bytes += HEADER_SIZE;
-    for (size_t i = 0; i < HISTOGRAM_BUCKETS; i++) {
-        if (histogram->requests[i] == 0)
-            continue;
-        bytes_write(bytes, BUCKET_SIZE, i);
-        bytes_write(bytes + BUCKET_SIZE, REQUESTS_SIZE, histogram->requests[i]);
-        bytes += ENTRY_SIZE;
-    }
-    return DYN_OK;
-    /* @starter
-    (void)histogram, (void)bytes, (void)capacity, (void)length;
-    return DYN_ETODO;
-@end */
-}
-
-/* @provided */
-
-/* Decodes the bucket entries into an empty histogram. Returns false if they are
- * invalid. */
-static bool read_buckets(struct histogram *into, const uint8_t *bytes,
-                         size_t buckets)
-{
-    size_t next = 0; /* lowest bucket index that the next entry may have */
-
-    for (size_t i = 0; i < buckets; i++, bytes += ENTRY_SIZE) {
-        const size_t bucket = (size_t)bytes_read(bytes, BUCKET_SIZE);
-        const uint64_t requests =
-            bytes_read(bytes + BUCKET_SIZE, REQUESTS_SIZE);
-
-        if (bucket < next || bucket >= HISTOGRAM_BUCKETS || requests == 0 ||
-            requests > UINT64_MAX - into->count)
-            return false;
-        into->requests[bucket] = requests;
-        into->count += requests;
-        next = bucket + 1;
-    }
-    return true;
-}
-
-/* Returns true if the minimum and maximum are consistent with the bucket
- * counts. */
-static bool extremes_match(const struct histogram *histogram)
-{
-    const uint64_t min_us = histogram->min_us;
-    const uint64_t max_us = histogram->max_us;
-    const size_t first = histogram_bucket(min_us);
-    const size_t last = histogram_bucket(max_us);
-    uint64_t between = 0;
-
-    if (histogram->count == 0)
-        return min_us == 0 && max_us == 0;
-    if (min_us > max_us || histogram->requests[first] == 0 ||
-        histogram->requests[last] == 0 ||
-        (histogram->count == 1 && min_us != max_us))
-        return false;
-    for (size_t i = first; i <= last; i++)
-        between += histogram->requests[i];
-    return between == histogram->count;
-}
-
-/* @starter
-@end */
-
-int histogram_decode(struct histogram **histogram, const uint8_t *bytes,
-                     size_t length)
-{
-    /* @provided */
-    struct histogram *created;
-    size_t buckets;
-    int code;
-
-    if (histogram == NULL || (bytes == NULL && length > 0))
-        return DYN_EINVAL;
-    if (length < HEADER_SIZE)
-        return DYN_ECORRUPT;
-    buckets = (size_t)bytes_read(bytes + 2 * TIME_SIZE, NUMBER_SIZE);
-    if ((length - HEADER_SIZE) % ENTRY_SIZE != 0 ||
-        (length - HEADER_SIZE) / ENTRY_SIZE != buckets)
-        return DYN_ECORRUPT;
-    code = histogram_open(&created);
-    if (code != DYN_OK)
-        return code;
-    created->min_us = bytes_read(bytes, TIME_SIZE);
-    created->max_us = bytes_read(bytes + TIME_SIZE, TIME_SIZE);
-    if (!read_buckets(created, bytes + HEADER_SIZE, buckets) ||
-        !extremes_match(created)) {
-        histogram_close(created);
-        return DYN_ECORRUPT;
-    }
-    *histogram = created;
-    return DYN_OK;
-    /* @starter
-    (void)histogram, (void)bytes, (void)length;
-    return DYN_ETODO;
-@end */
 }

@@ -1,7 +1,6 @@
 /* load.c: a load generator that schedules requests and measures their latency.
  *
  * The interface is specified in dynamo/load.h. */
-/* Package edition 3. Keep this line. */
 #include "dynamo/load.h"
 
 #include "dynamo/err.h"
@@ -10,23 +9,17 @@
 #include <stdbool.h>
 #include <stdlib.h>
 
-/* @solution B */
-/* @starter
-@end */
 /* A connection and the request that it currently carries. */
 struct connection {
     bool busy;
-    uint64_t meant_us; /* time at which the request was due */
-    uint64_t left_us;  /* time at which the request was sent */
+    uint64_t due_us;  /* time at which the request was due */
+    uint64_t sent_us; /* time at which the request was sent */
 };
 
 struct load {
     struct load_config config;
     struct connection *connections;
     uint64_t next; /* number of the first request that has not been sent */
-    /* @starter
-    uint64_t next_us;
-@end */
     struct histogram *latency, *service;
 };
 
@@ -37,7 +30,7 @@ static bool in_range(uint64_t number, uint64_t most)
 
 int load_open(struct load **load, const struct load_config *config)
 {
-    struct load *made;
+    struct load *created;
     int rv;
 
     if (load == NULL || config == NULL || config->begin_us > INT64_MAX ||
@@ -45,27 +38,22 @@ int load_open(struct load **load, const struct load_config *config)
         !in_range(config->requests, LOAD_REQUESTS_MAX) ||
         !in_range(config->connections, LOAD_CONNECTIONS_MAX))
         return DYN_EINVAL;
-    made = calloc(1, sizeof *made);
-    if (made == NULL)
+    created = calloc(1, sizeof *created);
+    if (created == NULL)
         return DYN_ENOMEM;
-    made->config = *config;
-    /* @starter
-    made->next_us = config->begin_us;
-@end */
-    rv = histogram_open(&made->latency);
+    created->config = *config;
+    rv = histogram_open(&created->latency);
     if (rv == DYN_OK)
-        rv = histogram_open(&made->service);
-    made->connections = calloc(config->connections, sizeof *made->connections);
-    if (rv == DYN_OK && made->connections == NULL)
+        rv = histogram_open(&created->service);
+    created->connections =
+        calloc(config->connections, sizeof *created->connections);
+    if (rv == DYN_OK && created->connections == NULL)
         rv = DYN_ENOMEM;
     if (rv != DYN_OK) {
-        /* @solution */
-        load_close(made);
-        /* @starter
-@end */
+        load_close(created);
         return rv;
     }
-    *load = made;
+    *load = created;
     return DYN_OK;
 }
 
@@ -81,16 +69,12 @@ void load_close(struct load *load)
 
 /* ---- Sending requests ---- */
 
-/* @solution */
-
 static uint64_t due_time_us(const struct load *load, uint64_t request)
 {
     assert(request < load->config.requests);
     return load->config.begin_us + request * load->config.interval_us;
 }
 
-/* @starter
-@end */
 /* Returns the lowest-numbered free connection, or NULL if all are busy. */
 static struct connection *free_connection(const struct load *load)
 {
@@ -107,27 +91,12 @@ int load_due(struct load *load, uint64_t now_us, uint64_t *request,
 
     if (load == NULL || request == NULL || connection == NULL)
         return DYN_EINVAL;
-    /* @solution */
     chosen = free_connection(load);
     if (chosen == NULL || load->next == load->config.requests ||
         due_time_us(load, load->next) > now_us)
         return DYN_ENOENT;
     *chosen = (struct connection){true, due_time_us(load, load->next), now_us};
     *request = load->next++;
-    /* @starter
-    if (load->next == load->config.requests || load->next_us > now_us)
-        return DYN_ENOENT;
-    // Never send to the store faster than the configured rate.
-    load->next_us = now_us + load->config.interval_us;
-    chosen = free_connection(load);
-    if (chosen == NULL) {
-        // All connections are busy. The next request will find a free one.
-        load->next++;
-        return DYN_ENOENT;
-    }
-    *chosen = (struct connection){true, now_us, now_us};
-    *request = load->next++;
-@end */
     *connection = (uint32_t)(chosen - load->connections);
     return DYN_OK;
 }
@@ -136,21 +105,14 @@ int load_next(const struct load *load, uint64_t *at_us)
 {
     if (load == NULL || at_us == NULL)
         return DYN_EINVAL;
-    /* @solution */
     if (load->next == load->config.requests || free_connection(load) == NULL)
         return DYN_ENOENT;
     *at_us = due_time_us(load, load->next);
-    /* @starter
-    if (load->next == load->config.requests)
-        return DYN_ENOENT;
-    *at_us = load->next_us;
-@end */
     return DYN_OK;
 }
 
 uint64_t load_late(const struct load *load, uint64_t now_us)
 {
-    /* @solution */
     uint64_t due; /* number of requests that are due by now */
 
     if (load == NULL || now_us < load->config.begin_us)
@@ -159,11 +121,6 @@ uint64_t load_late(const struct load *load, uint64_t now_us)
     if (due > load->config.requests)
         due = load->config.requests;
     return due - load->next;
-    /* @starter
-    // No request is ever late, because each one is sent when it is due.
-    (void)load, (void)now_us;
-    return 0;
-@end */
 }
 
 /* ---- Measurements ---- */
@@ -180,8 +137,8 @@ int load_answered(struct load *load, uint32_t connection, uint64_t now_us)
     answered->busy = false;
     /* Recording cannot fail, because a histogram's request count never
      * approaches 2^64. */
-    (void)histogram_record(load->latency, now_us - answered->meant_us, 1);
-    (void)histogram_record(load->service, now_us - answered->left_us, 1);
+    (void)histogram_record(load->latency, now_us - answered->due_us, 1);
+    (void)histogram_record(load->service, now_us - answered->sent_us, 1);
     return DYN_OK;
 }
 

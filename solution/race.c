@@ -2,13 +2,9 @@
  * and when.
  *
  * The interface is specified in dynamo/race.h. */
-/* Package edition 3. Keep this line. */
 #include "dynamo/race.h"
 
 #include "dynamo/err.h"
-
-/* @solution H */
-
 #include "dynamo/hedge.h"
 
 #include <stdbool.h>
@@ -27,17 +23,8 @@ struct race {
     uint32_t first;
 };
 
-/* @starter
-struct race {
-    // Add fields for the state of the nodes and the gets in progress.
-    uint32_t nodes;
-};
-
-@end */
-
 int race_open(struct race **race, uint32_t nodes)
 {
-    /* @solution */
     const struct hedge_config config = {
         .per_million = 950000, .first_us = 10000, .budget = 100};
     struct race *created = calloc(1, sizeof *created);
@@ -53,29 +40,19 @@ int race_open(struct race **race, uint32_t nodes)
     }
     *race = created;
     return DYN_OK;
-    /* @starter
-    (void)race;
-    (void)nodes;
-    return DYN_ETODO;
-    @end */
 }
 
 void race_close(struct race *race)
 {
-    /* @solution */
     if (race == NULL)
         return;
     hedge_close(race->hedge);
     free(race);
-    /* @starter
-    (void)race;
-    @end */
 }
 
 int race_begin(struct race *race, uint64_t now_us, uint64_t get,
                const uint32_t *nodes, size_t count)
 {
-    /* @solution */
     /* The least loaded replica and the runner-up. */
     uint32_t best[2] = {nodes[0], nodes[0]};
     uint64_t read;
@@ -92,19 +69,10 @@ int race_begin(struct race *race, uint64_t now_us, uint64_t get,
     race->get = get;
     race->first = best[0];
     return hedge_begin(race->hedge, now_us, best, count > 1 ? 2 : 1, &read);
-    /* @starter
-    (void)race;
-    (void)now_us;
-    (void)get;
-    (void)nodes;
-    (void)count;
-    return DYN_ETODO;
-    @end */
 }
 
 int race_ask(struct race *race, uint64_t now_us, uint64_t *get, uint32_t *node)
 {
-    /* @solution */
     if (race->first_pending) {
         race->first_pending = false;
         *get = race->get;
@@ -117,37 +85,16 @@ int race_ask(struct race *race, uint64_t now_us, uint64_t *get, uint32_t *node)
     }
     race->in_flight[*node]++;
     return DYN_OK;
-    /* @starter
-    (void)race;
-    (void)now_us;
-    (void)get;
-    (void)node;
-    return DYN_ETODO;
-    @end */
 }
 
 int race_next(const struct race *race, uint64_t *at_us)
 {
-    /* @solution */
     return hedge_next(race->hedge, at_us);
-    /* @starter
-    (void)race;
-    (void)at_us;
-    return DYN_ETODO;
-    @end */
 }
 
 int race_answered(struct race *race, uint64_t now_us, uint64_t get,
                   uint32_t node)
 {
-    /* @solution */
     race->in_flight[node]--;
     return hedge_answered(race->hedge, get, node, now_us);
-    /* @starter
-    (void)race;
-    (void)now_us;
-    (void)get;
-    (void)node;
-    return DYN_ETODO;
-    @end */
 }

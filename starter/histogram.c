@@ -57,7 +57,7 @@ uint64_t histogram_count(const struct histogram *histogram)
 uint64_t histogram_over(const struct histogram *histogram, uint64_t us)
 {
     (void)histogram, (void)us;
-    return 0;
+    return DYN_ETODO;
 }
 
 int histogram_percentile(const struct histogram *histogram,

@@ -13,8 +13,8 @@
 /* A connection and the request that it currently carries. */
 struct connection {
     bool busy;
-    uint64_t meant_us; /* time at which the request was due */
-    uint64_t left_us;  /* time at which the request was sent */
+    uint64_t due_us;  /* time at which the request was due */
+    uint64_t sent_us; /* time at which the request was sent */
 };
 
 struct load {
@@ -32,7 +32,7 @@ static bool in_range(uint64_t number, uint64_t most)
 
 int load_open(struct load **load, const struct load_config *config)
 {
-    struct load *made;
+    struct load *created;
     int rv;
 
     if (load == NULL || config == NULL || config->begin_us > INT64_MAX ||
@@ -40,21 +40,22 @@ int load_open(struct load **load, const struct load_config *config)
         !in_range(config->requests, LOAD_REQUESTS_MAX) ||
         !in_range(config->connections, LOAD_CONNECTIONS_MAX))
         return DYN_EINVAL;
-    made = calloc(1, sizeof *made);
-    if (made == NULL)
+    created = calloc(1, sizeof *created);
+    if (created == NULL)
         return DYN_ENOMEM;
-    made->config = *config;
-    made->next_us = config->begin_us;
-    rv = histogram_open(&made->latency);
+    created->config = *config;
+    created->next_us = config->begin_us;
+    rv = histogram_open(&created->latency);
     if (rv == DYN_OK)
-        rv = histogram_open(&made->service);
-    made->connections = calloc(config->connections, sizeof *made->connections);
-    if (rv == DYN_OK && made->connections == NULL)
+        rv = histogram_open(&created->service);
+    created->connections =
+        calloc(config->connections, sizeof *created->connections);
+    if (rv == DYN_OK && created->connections == NULL)
         rv = DYN_ENOMEM;
     if (rv != DYN_OK) {
         return rv;
     }
-    *load = made;
+    *load = created;
     return DYN_OK;
 }
 
@@ -133,8 +134,8 @@ int load_answered(struct load *load, uint32_t connection, uint64_t now_us)
     answered->busy = false;
     /* Recording cannot fail, because a histogram's request count never
      * approaches 2^64. */
-    (void)histogram_record(load->latency, now_us - answered->meant_us, 1);
-    (void)histogram_record(load->service, now_us - answered->left_us, 1);
+    (void)histogram_record(load->latency, now_us - answered->due_us, 1);
+    (void)histogram_record(load->service, now_us - answered->sent_us, 1);
     return DYN_OK;
 }
 

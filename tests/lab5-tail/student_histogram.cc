@@ -132,9 +132,16 @@ uint64_t StudentHistogram::Count() const
 
 uint64_t StudentHistogram::Over(uint64_t us) const
 {
-    return Number("histogram_over(" + Name() + ", " + std::to_string(us) +
-                      " us)",
-                  "histogram_over", json::array({handle_, us}));
+    const uint64_t over =
+        Number("histogram_over(" + Name() + ", " + std::to_string(us) + " us)",
+               "histogram_over", json::array({handle_, us}));
+
+    // The stub returns DYN_ETODO, which is a valid count in a huge histogram.
+    if (over == static_cast<uint64_t>(DYN_ETODO) && Count() < over) {
+        t_->SawUnimplemented({"histogram_over"});
+        t_->Fail("a result from histogram_over", "DYN_ETODO");
+    }
+    return over;
 }
 
 int StudentHistogram::AnswerUs(const std::string &text,

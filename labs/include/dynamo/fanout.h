@@ -15,8 +15,8 @@
 enum { FANOUT_CALLS_MAX = 1000000 };
 
 /* Computes the fraction (0 .. 1) of pages that take longer than `us`, with a
- * relative error of at most 0.1 %. A call takes longer if histogram_over counts
- * it. */
+ * relative error of at most 0.1 %. Use histogram_over for the number of calls
+ * that take longer than `us`. */
 int fanout_over(const struct histogram *call, uint32_t calls, uint64_t us,
                 double *share);
 
