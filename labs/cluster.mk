@@ -14,7 +14,7 @@ files_store := $(notdir $(wildcard $(store_files:%=$(SRC)/%)))
 needs_store := $(filter-out $(files_store),$(store_files))
 store_host := $(H)/store/host
 $(store_host): $(H)/%/host: $$(sources) $(H)/%/sums $(KIT)/stamp
-	@flock $(@D) sh $(KIT)/build-host.sh $(KIT) $(@D) $(store_lab) $(sources)
+	@PROVIDED=$(provided) flock $(@D) sh $(KIT)/build-host.sh $(KIT) $(@D) $(store_lab) $(sources)
 own_store := $(if $(filter solution,$(SRC)),,$(files_store))
 store_origin := The store is $(store_lab:lab%=lab %)'s, built from $(if $(own_store),your own $(own_store)$(if \
     $(needs_store), and the reference's $(needs_store)),the reference solution).

@@ -15,10 +15,12 @@ from dataclasses import dataclass, replace
 from functools import cache
 
 from grader.checkoffs.statements import Function, Statement, Tokens, functions, lines_of
+from grader.intake.editions import edition_in
 from grader.intake.split_files import parent_file
-from labs.course import starter
+from labs.course import old_starters
 from labs.course.lab import Lab
-from labs.course.syllabus import starter_of
+from labs.course.merged_source import whole
+from labs.course.starter import provided_files, starter_of
 
 REMOVED_LINES_MAX = 6
 COLUMNS_MAX = 100
@@ -78,9 +80,11 @@ def ranked(lab: Lab, files: Mapping[str, bytes], seed: int) -> list[Candidate]:
     found = []
     for name, source in sorted(files.items()):
         parent = lab_file(lab, name)
-        if parent is None or not name.endswith(".c"):
+        if parent is None or not name.endswith(".c") or name in provided_files(lab):
             continue
-        for function, statement in _own_statements(source, _provided(lab, parent)):
+        is_old = edition_in(files.get(parent, source)) <= old_starters.LAST_EDITION
+        provided = _provided(lab, parent, is_old)
+        for function, statement in _own_statements(source, provided):
             score = _score(function, statement)
             if score >= MIN_SCORE:
                 found.append(Candidate(name, function, statement, score))
@@ -94,11 +98,15 @@ def ranked(lab: Lab, files: Mapping[str, bytes], seed: int) -> list[Candidate]:
 
 
 @cache
-def _provided(lab: Lab, name: str) -> _Provided:
-    pieces = starter.pieces(lab.root / "solution" / name)
-    solved = starter.starter(pieces, lambda _: False, lab.root / "solution")
+def _provided(lab: Lab, name: str, is_old: bool) -> _Provided:
+    starter, solved = starter_of(lab, name), whole(name, lab.root)
+    if is_old and (old := old_starters.starter_of(lab, name)):
+        starter, solved = old, old_starters.finished(name)
+    else:  # students may copy provided functions into their own files
+        files = provided_files(lab).items()
+        starter += "".join(data.decode() for n, data in files if parent_file(n, [name]))
     bodies = {function.name: function.body for function in functions(solved.encode())}
-    given = functions(starter_of(lab, name).encode())
+    given = functions(starter.encode())
     return _Provided(
         frozenset(each.tokens for function in given for each in function.statements),
         frozenset(each.name for each in given if bodies.get(each.name) == each.body),

@@ -13,7 +13,6 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
-from functools import cache
 
 from grader.checkoffs import candidates
 from grader.checkoffs.candidates import COLUMNS_MAX, Candidate
@@ -26,7 +25,7 @@ from grader.results.result import Result
 from grader.results.statuses import Kind, Verdict
 from handouts.checkoffs.sheet import CodeQuestion
 from labs.course.lab import Lab
-from labs.course.syllabus import to_write
+from labs.course.starter import to_write
 
 ATTEMPTS = 8
 # After this many attempts, a crash is accepted in place of a wrong result.
@@ -74,11 +73,6 @@ def find_question(bench: Workbench, result: Result, seed: int) -> CodeQuestion |
     return _question(bench, crash, result.seed) if crash else None
 
 
-@cache
-def _parts_in(lab: Lab, name: str) -> frozenset[str]:
-    return frozenset(to_write(lab, name))
-
-
 def usable_tests(lab: Lab, result: Result, file: str) -> dict[str, int]:
     """Returns the tests to run after a change to `file`, with their durations in
     milliseconds. These are public tests that the submission passed. If it has passed
@@ -92,7 +86,7 @@ def usable_tests(lab: Lab, result: Result, file: str) -> dict[str, int]:
     ]
     broken = {test.part for test in tests if test.name not in passed}
     working = {test.part for test in tests} - broken
-    parts = (working or broken) & (_parts_in(lab, parent) if parent else set())
+    parts = (working or broken) & set(to_write(lab, parent) if parent else ())
     return {
         t.name: passed[t.name] for t in tests if t.part in parts and t.name in passed
     }

@@ -26,7 +26,7 @@ from labs.course import questions
 from labs.course.lab import ROOT, Lab, read_toml, with_split
 from labs.course.merged_source import whole
 from labs.course.mutant_edits import apply_edits
-from labs.course.syllabus import starter_of
+from labs.course.starter import starter_of
 
 MUTANTS = 8  # the default number of mutants per lab
 

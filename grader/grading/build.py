@@ -24,6 +24,7 @@ from grader.sandbox.process import Completed
 from grader.sandbox.slot import Slot
 from grader.sandbox.staging import version_of
 
+PROVIDED_FOLDER = "provided"  # holds the provided files, next to the submitted ones
 LOG_MAX = 64 * 1024
 EXIT_OK, EXIT_COMPILE_ERROR, EXIT_RULE_VIOLATION = 0, 1, 2
 MIN_FREE_BYTES = 128 * MB
@@ -117,7 +118,8 @@ def build(
     def build_once() -> Built:
         before = version_of(kit)
         completed = slot.run_build(
-            ["/bin/sh", "@kit/build-host.sh", "@kit", "@out", lab, *names],
+            ["/usr/bin/env", f"PROVIDED={PROVIDED_FOLDER}"]
+            + ["/bin/sh", "@kit/build-host.sh", "@kit", "@out", lab, *names],
             kit=kit,
             files=files,
             out=out,

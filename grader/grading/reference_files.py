@@ -14,10 +14,11 @@ from pathlib import Path
 from grader.common.errors import GraderError
 from grader.common.paths import reference_object
 from grader.common.submission import Submission
-from grader.grading.build import Built
+from grader.grading.build import PROVIDED_FOLDER, Built
 from grader.results.result import Need
 from grader.results.statuses import BuildStatus
 from labs.course.lab import Lab
+from labs.course.starter import provided_files
 
 REQUESTED = "the instructor requested it"
 PROVIDED = "this course provides the file"
@@ -62,11 +63,14 @@ def build_with_reference(
 ) -> tuple[Built, list[Need]]:
     """Builds a submission, falling back on reference files if necessary. Returns the
     build to grade and the origin of each file from an earlier lab."""
+    provided = {
+        f"{PROVIDED_FOLDER}/{name}": data for name, data in provided_files(lab).items()
+    }
     if submission.added_files_optional:
         lab = lab.for_earlier_package()
 
     def with_reference(from_reference: Mapping[str, str]) -> Built:
-        names, files = list(lab.files), dict(submission.files)
+        names, files = list(lab.files), {**submission.files, **provided}
         for name in lab.needs:
             if name in from_reference:
                 built = reference_object(reference, name)

@@ -9,11 +9,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from functools import cache
 
 from grader.intake.select_files import Candidate, Choice, candidate
 from grader.intake.split_files import parent_file
 from labs.course.editions import FIRST, latest_like
-from labs.course.lab import Lab
+from labs.course.lab import EDITION, ROOT, Lab
 
 _EDITION = re.compile(rb"Package\s+edition\s+(\d)")
 
@@ -27,9 +28,21 @@ def _older_files(choice: Choice, lab: Lab) -> Iterator[Candidate]:
             yield candidate(lab, name, loaded)
 
 
+def edition_in(text: bytes) -> int:
+    """Returns the edition that a file was written for. The reference solution has no
+    edition comment, so it is recognized by its text."""
+    if found := _EDITION.search(text):
+        return int(found[1])
+    return EDITION if text in _reference_texts() else FIRST
+
+
+@cache
+def _reference_texts() -> frozenset[bytes]:
+    return frozenset(path.read_bytes() for path in ROOT.glob("solution/*.c"))
+
+
 def _number(file: Candidate) -> int:
-    found = _EDITION.search(file.text) if isinstance(file.text, bytes) else None
-    return int(found[1]) if found else FIRST
+    return edition_in(file.text) if isinstance(file.text, bytes) else FIRST
 
 
 def edition_of(choice: Choice, lab: Lab) -> int | None:

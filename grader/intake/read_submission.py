@@ -33,6 +33,7 @@ from grader.results import file_store
 from grader.sandbox.slot import SlotConfig
 from labs.course.editions import FIRST
 from labs.course.lab import Lab
+from labs.course.starter import provided_files
 
 NOT_SUBMITTED = "it was not in the same folder as this lab's files"
 UNTOUCHED = "your copy is the unmodified starter"
@@ -152,7 +153,8 @@ def _from_choice(
     if coordinator is not None and unextended.is_unextended(coordinator, own | added):
         del earlier[unextended.FILE]
         replaced[unextended.FILE] = unextended.REASON
-    header_error = split_files.missing_header(own, {*parts, *added})
+    provided = provided_files(lab)
+    header_error = split_files.missing_header(own, {*parts, *added, *provided})
     if header_error is not None:
         return Submission(refusal=header_error)
     reference_remark = [

@@ -27,7 +27,8 @@ from grader.intake.folder_reader import (
 )
 from grader.intake.source_text import definitions, canonical_form, decode_source
 from labs.course.lab import ROOT, Lab, load_lab
-from labs.course.syllabus import core, starter_of
+from labs.course.starter import PROVIDED, starter_of
+from labs.course.syllabus import core
 
 FOLDERS_MAX = 64  # limit on the number of folders that contain lab files
 
@@ -167,6 +168,8 @@ def choose(loaded_files: Iterable[LoadedFile], lab: Lab) -> Choice:
     unrecognized: list[LoadedFile] = []
     parts: dict[Folder, list[LoadedFile]] = {}
     for loaded in loaded_files:
+        if "/".join(loaded.folder[-2:]) in (PROVIDED, "labs/lib"):
+            continue  # grading uses its own copies
         if split_files.parent_file(loaded.name, files) is not None:
             parts.setdefault(loaded.folder, []).append(loaded)
         file = match_lab_file(loaded.name, files)

@@ -89,6 +89,12 @@ def missing_header(
         named = quoted_strings(submitted[file]).difference(split)
         missing = {header for header in named if parent_file(header, files) is not None}
         for header in required_headers(submitted[file]) if missing else ():
+            if header in missing and (ROOT / "solution" / header).is_file():
+                return (
+                    f"{quoted(header)}, which {file} includes, is missing. Only the "
+                    "core track provides it. Start from this course's package, or "
+                    "submit your own file of that name."
+                )
             if header in missing:
                 return (
                     f"{quoted(header)}, which {file} includes, is missing. Submit "

@@ -14,11 +14,13 @@ from grader.intake import editions, submission_contents
 from grader.intake.folder_reader import LoadedFile, Refusal
 from grader.intake.read_submission import uploads_of
 from grader.intake.select_files import Choice, choose
+from grader.intake.source_text import quoted_strings
+from grader.intake.split_files import parent_file, reference_helpers
 from grader.sandbox.slot import SlotConfig
-from labs.course import questions
+from labs.course import old_starters, questions
 from labs.course.lab import Lab
 from labs.course.merged_source import whole
-from labs.course.syllabus import starter_of
+from labs.course.starter import provided_files, starter_of
 
 MIN_LENGTH = 20  # shorter lines could match by coincidence
 MIN_LINES = 5  # fewer lines do not distinguish two starters
@@ -32,13 +34,15 @@ def _lines(text: str) -> frozenset[str]:
 
 
 @cache
-def _starter_lines(lab: Lab, name: str) -> frozenset[str]:
-    return _lines(starter_of(lab, name))
+def _starter_lines(lab: Lab, name: str, is_old: bool) -> frozenset[str]:
+    old = old_starters.starter_of(lab, name) if is_old else ""
+    return _lines(old or starter_of(lab, name))
 
 
 @cache
-def _reference_lines(lab: Lab, name: str) -> frozenset[str]:
-    return _lines(whole(name, lab.root))
+def _reference_lines(lab: Lab, name: str, is_old: bool) -> frozenset[str]:
+    old = old_starters.finished(name) if is_old else ""
+    return _lines(old or whole(name, lab.root))
 
 
 def _has(own: frozenset[str], lines: frozenset[str]) -> bool:
@@ -106,13 +110,35 @@ class Contents:
         evidence = int(set(other.files) == texts.keys() != set(lab.files))
         for name in texts.keys() & set(other.files):
             own = _lines(texts[name].decode(errors="replace"))
-            ours, theirs = _starter_lines(lab, name), _starter_lines(other, name)
-            reference = _reference_lines(lab, name)
+            is_old = editions.edition_in(texts[name]) <= old_starters.LAST_EDITION
+            ours, theirs = (_starter_lines(each, name, is_old) for each in (lab, other))
+            reference = _reference_lines(lab, name, is_old)
             # A copy of the reference has every track's provided code, and the rest too.
             has_more = _has(own, theirs - ours) and _lacks(
                 own, reference - ours - theirs
             )
             has_less = _has(own, theirs) and _lacks(own, (reference & ours) - theirs)
-            if has_more or has_less:
+            if has_more or has_less or self._headers_fit(other, lab, name):
                 evidence += max(1, len(own & theirs) - len(theirs - own))
         return evidence
+
+    def _headers_fit(self, other: Lab, lab: Lab, name: str) -> bool:
+        """Returns whether a file needs a header that only `other` provides, or does
+        without the header that only `lab` provides."""
+        text = self.texts(lab)[name]
+        ours, theirs = (
+            {each for each in provided_files(selection) if parent_file(each, [name])}
+            for selection in (lab, other)
+        )
+        included = quoted_strings(text)
+        # Copies of the reference, with or without its split files, suit every track.
+        if theirs and not ours:
+            missing = (included & theirs) - self.choice(lab).split.keys()
+            return bool(missing) and not reference_helpers({name: text})
+        own = _lines(text.decode(errors="replace"))
+        return (
+            bool(ours - theirs)
+            and included.isdisjoint(ours)
+            and editions.edition_in(text) > old_starters.LAST_EDITION
+            and not _has(own, _reference_lines(lab, name, False))
+        )

@@ -17,6 +17,7 @@ from grader.common.students import Student
 from grader.results.result import Result
 from grader.results.statuses import Status
 from labs.course.lab import EDITION, ROOT, SUITES, Lab
+from labs.course.starter import provided_files
 from labs.course.syllabus import lab_toml
 
 # Paths under grader/ whose code cannot change a grade. Everything else is hashed, so a
@@ -47,6 +48,7 @@ _NOT_HASHED = (
 _HASHED_COURSE_MODULES = (
     "editions.py",
     "lab.py",
+    "marked.py",
     "merged_source.py",
     "starter.py",
     "syllabus.py",
@@ -117,6 +119,7 @@ def lab_version(lab: Lab, options: Options) -> str:
         if path.is_file()
     ]
     text = lab_toml(replace(lab, edition=EDITION))  # the number affects no verdict
+    text += ascii(provided_files(lab))
     return hashlib.sha256((text + _hash_files(files)).encode()).hexdigest()
 
 

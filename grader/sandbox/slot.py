@@ -188,9 +188,12 @@ class Slot:
         self._reset_folder("tmp")
         self._reset_folder(inner.name, inner)
         for name, data in files.items():
-            if name in ("", ".", "..") or "/" in name:
+            if {"", ".", ".."} & set(name.split("/")) or name.count("/") > 1:
                 raise GraderError(f"'{name}' is not a plain file name; fix lab.toml")
             path = self.folder / "src" / name
+            if not path.parent.is_dir():
+                path.parent.mkdir()
+                self._set_permissions(path.parent, 0o750)
             path.write_bytes(data)
             self._set_permissions(path, 0o640)
         views = {

@@ -21,10 +21,11 @@ from grader.results.statuses import Kind
 from grader.tests.test_platforms import write_files
 from handouts.checkoffs import questions, runner
 from handouts.checkoffs.runner import Runner
-from labs.course import starter
+from labs.course import marked, old_starters
 from labs.course.lab import ROOT, Lab, lab_of
 from labs.course.merged_source import whole
-from labs.course.syllabus import Syllabus, chosen, starter_of
+from labs.course.starter import starter_of
+from labs.course.syllabus import Syllabus, chosen
 
 pytestmark = pytest.mark.xdist_group("checkoffs")  # grade the class only once
 BUILD = ROOT / "build"
@@ -43,9 +44,10 @@ Student,ID,SIS User ID,SIS Login ID,Section,Lab 1 (1)
 
 def partial_solution() -> str:
     """Returns a ring.c in which only part A is implemented."""
-    pieces = starter.pieces(ROOT / "solution/ring.c")
-    return starter.starter(
-        pieces, lambda piece: piece.part not in ("", "A"), ROOT / "solution"
+    return marked.starter(
+        marked.pieces(old_starters.solution() / "ring.c"),
+        lambda piece: piece.part not in ("", "A"),
+        old_starters.solution(),
     )
 
 

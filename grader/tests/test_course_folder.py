@@ -13,7 +13,7 @@ from grader.tests.classes import zipped
 from grader.tests.fake_backend import FakeBackend
 from grader.tests.scripted_tools import tool_flags, write_tools
 from grader.tests.test_platforms import write_files
-from labs.course import course_file, frozen, questions, syllabus
+from labs.course import course_file, frozen, questions, starter, syllabus
 from labs.course.lab import ROOT, lab_of
 from labs.course.merged_source import whole
 
@@ -46,7 +46,7 @@ def work(lab_id, track="core", parts=""):
     """Returns the starter files of a package, each with a function added."""
     lab = syllabus.chosen(lab_of(lab_id), syllabus.parse(track, parts))
     own = "static int mine(void) { return 1; }\n"
-    return {name: syllabus.starter_of(lab, name) + own for name in lab.files}
+    return {name: starter.starter_of(lab, name) + own for name in lab.files}
 
 
 def download(name, files):

@@ -20,7 +20,7 @@ from grader.results.statuses import Kind
 from grader.tests.conftest import Course, call
 from grader.tests.fake_backend import FakeBackend
 from grader.tests.test_platforms import write_files
-from labs.course import editions, frozen, syllabus
+from labs.course import editions, frozen, starter, syllabus
 from labs.course.errors import UserError
 from labs.course.lab import ROOT, TRACKS, Lab, all_labs, load_lab
 from labs.course.syllabus import Syllabus, chosen
@@ -303,13 +303,13 @@ def test_every_current_starter_is_listed() -> None:
     for lab, track in itertools.product(all_labs(), TRACKS):
         for name in lab.files:
             own = [
-                part for part in lab.parts if part.id in syllabus.to_write(lab, name)
+                part for part in lab.parts if part.id in starter.to_write(lab, name)
             ]
             for size in range(1, len(own) + 1):
                 for parts in itertools.combinations(own, size):
                     variant = replace(lab, track=track, parts=parts)
-                    text = canonical_form(syllabus.starter_of(variant, name).encode())
-                    if syllabus.to_write(variant, name):
+                    text = canonical_form(starter.starter_of(variant, name).encode())
+                    if starter.to_write(variant, name):
                         current.add(f"{name} {hashlib.sha256(text).hexdigest()[:16]}")
     missing = "\n".join(sorted(current.difference(listed)))
     assert not missing, f"Add these lines to released_starters.txt:\n{missing}"
@@ -326,7 +326,7 @@ CHANGED = [
 @pytest.mark.parametrize("lab", CHANGED)
 def test_added_files_are_those_that_only_added_parts_use(lab: Lab) -> None:
     added = {part.id for part in lab.added_parts}
-    files = [name for name in lab.files if set(syllabus.to_write(lab, name)) <= added]
+    files = [name for name in lab.files if set(starter.to_write(lab, name)) <= added]
     assert files == list(lab.added_files)
 
 
@@ -335,7 +335,7 @@ def test_added_files_are_those_that_only_added_parts_use(lab: Lab) -> None:
 def test_new_starters_next_to_earlier_work(
     lab: Lab, folder: str, tmp_path: Path
 ) -> None:
-    starters = {name: syllabus.starter_of(lab, name) for name in lab.files}
+    starters = {name: starter.starter_of(lab, name) for name in lab.files}
     source, lab = Source(person("ada"), tmp_path), replace(lab, earlier_packages=True)
     write_files(tmp_path, {f"{folder}/{n}": t.encode() for n, t in starters.items()})
     assert read_submission(source, lab).edition == 3

@@ -17,8 +17,8 @@ from grader.results.result import Result, TestResult
 from grader.results.statuses import Verdict
 from labs.course.lab import ROOT, Lab, all_labs, lab_of
 from labs.course.merged_source import whole
-from labs.course.starter import pieces
-from labs.course.syllabus import Syllabus, chosen, starter_of
+from labs.course.starter import starter_of, to_write
+from labs.course.syllabus import Syllabus, chosen
 
 # The lines that end in // + begin a statement that can be removed.
 SOURCE = b"""\
@@ -134,12 +134,8 @@ def test_only_code_that_students_write_is_a_candidate(lab: Lab, track: str) -> N
     assert ranked(lab, starters | earlier, 1) == []
     found = ranked(lab, {name: whole(name).encode() for name in lab.files}, 1)
     assert len(found) >= 8
-    kinds = ("solution",) if track == "core" else ("solution", "provided")
     for name in lab.files:
-        parts = [
-            each for each in pieces(ROOT / "solution" / name) if each.kind in kinds
-        ]
-        written = " ".join(tokens_of("".join(each.text for each in parts).encode()))
+        written = " ".join(tokens_of("".join(to_write(lab, name).values()).encode()))
         for each in found:
             # The rest of a block may include provided code.
             first = " ".join(each.statement.tokens).split(" ; ")[0]

@@ -15,7 +15,8 @@ from grader.intake.read_submission import read_submission
 from grader.intake.source_text import canonical_form, decode_source
 from grader.tests.conftest import Course
 from labs.course.lab import ROOT, Lab, all_labs, find_lab, load_lab
-from labs.course.syllabus import chosen, parse, starter_of
+from labs.course.starter import starter_of
+from labs.course.syllabus import chosen, parse
 
 STARTER = ROOT / "starter"
 WORK = b'#include "dynamo/ring.h"\nint work;\n'

@@ -17,7 +17,8 @@ from unittest import mock
 
 from handouts import build
 from labs.course import course_file, starter
-from labs.course.lab import Lab, read_toml
+from labs.course.lab import Lab, read_toml, with_split
+from labs.course.merged_source import whole
 
 HANDOUTS = Path(__file__).resolve().parents[1]
 ROOT = HANDOUTS.parent
@@ -74,14 +75,15 @@ class Package:
         """Replaces the starter files with the reference solution."""
         (self.home / "starter").mkdir(exist_ok=True)
         for name in self.lab.files:
-            (self.home / "starter" / name).write_text(solution(name), "utf-8")
+            (self.home / "starter" / name).write_text(solution(name, self.lab), "utf-8")
 
 
-def solution(name: str) -> str:
-    """Returns a file of the reference solution, with the same layout as the
-    corresponding starter file."""
-    folder = ROOT / "solution"
-    return starter.starter(starter.pieces(folder / name), lambda _: False, folder)
+def solution(name: str, lab: Lab | None = None) -> str:
+    """Returns a finished starter, which uses the provided files if `lab` has them."""
+    split = with_split(ROOT / "solution", [name])[1:]
+    if lab and split and split[0] in starter.provided_files(lab):
+        return (ROOT / "solution" / name).read_text("utf-8")
+    return whole(name)
 
 
 @contextmanager

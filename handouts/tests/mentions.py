@@ -19,7 +19,7 @@ from pathlib import Path
 from handouts.tests.course_packages import Package, solution
 from handouts.tests.documents import Document, from_html, from_markdown
 from labs.course.lab import all_labs
-from labs.course.syllabus import starter_of
+from labs.course.starter import starter_of
 
 PARTS = re.compile(r"\b[Pp]arts? ([A-Z](?:(?:, | and | or | to )[A-Z])*)\b|PART=(\w)\b")
 TEST = re.compile(r"(?<![\w./])[A-Z][a-z]\w+\.(?:[A-Z][a-z]\w*\*?|\*)")

@@ -15,7 +15,8 @@ import pytest
 
 from handouts.tests.course_packages import ROOT, THOROUGH, solution, unpack
 from labs.course.lab import lab_of
-from labs.course.syllabus import chosen, parse, starter_of
+from labs.course.starter import starter_of
+from labs.course.syllabus import chosen, parse
 
 pytestmark = pytest.mark.xdist_group("measure")  # the tests share one package
 LAB = chosen(lab_of("lab5"), parse("core", "A,B,D"))  # client.c is provided

@@ -69,7 +69,8 @@ from string import ascii_uppercase
 from labs.course import questions
 from labs.course.errors import UserError
 from labs.course.lab import SUITES, Lab, all_labs, load_lab
-from labs.course.syllabus import effort, has_provided_code, hours
+from labs.course.starter import effort, has_provided_code
+from labs.course.syllabus import hours
 
 ROOT = Path(__file__).resolve().parents[2]
 DIRECTIVE = re.compile(r"<!--\s*([a-z][a-z-]*)(?::\s*(.*?))?\s*-->")

@@ -24,8 +24,9 @@ from pathlib import Path
 from handouts.tools.directives import HandoutError, fill_file, readme
 from labs.course import prebuilt_judges as compiled_judges
 from labs.course import questions
-from labs.course.lab import JUDGE_LIMITS, Lab, load_lab, total
-from labs.course.syllabus import starter_of, toml_table
+from labs.course.lab import JUDGE_LIMITS, RENAMED, Lab, load_lab, read_toml, total
+from labs.course.starter import PROVIDED, provided_files, starter_of
+from labs.course.syllabus import toml_table
 
 # Glob patterns, relative to the repository root. {slug} and {lab} are replaced by the
 # lab's slug and ID, {file} by each of its source files, and {folder} by each
@@ -83,7 +84,7 @@ HANDED_OUT = [
 ]
 # The following files are generated rather than copied: README.md, compile_flags.txt,
 # the lab's lab.toml and renamed.toml, starter/answers.md, the handout and the guide,
-# the binaries from compiled(), and the manifest labs/packed.
+# labs/provided/, the binaries from compiled(), and the manifest labs/packed.
 
 # Files in the COVERED directories that are not copied.
 WITHHELD = [
@@ -125,6 +126,7 @@ COMPILE_FLAGS = """\
 -Wextra
 -Wpedantic
 -Ilabs/include
+-Ilabs/provided
 """
 
 ANSWERS = f"starter/{questions.FILE_NAME}"
@@ -187,7 +189,7 @@ def selected(lab: Lab) -> list[str]:
 def public_lab_toml(lab: Lab) -> bytes:
     """Returns a lab.toml in which the hidden and retired tests are replaced by their
     total points per part."""
-    names = ("id", "slug", "title", "handout", "files", "needs", "harm_share")
+    names = ("id", "slug", "title", "handout", "files", "needs", "given", "harm_share")
     top = {name: getattr(lab, name) for name in names}
     # With a track, the judge runs only the listed tests.
     if lab.origin is not None or load_lab(lab.path).by_name.keys() - lab.by_name.keys():
@@ -213,11 +215,13 @@ def public_lab_toml(lab: Lab) -> bytes:
 
 
 def public_renamed_toml(lab: Lab) -> bytes:
-    """Returns the entries of renamed.toml for the public tests."""
+    """Returns the entries of renamed.toml for the public and the deleted tests."""
     lines = ["# The former names of tests, which still work in T= and fault scripts."]
     for old, new in lab.renamed.items():
         if lab.suites.get(lab.current_name(old)) == "public":
             lines.append(f'"{old}" = "{new}"')
+    table = read_toml(lab.home / RENAMED) if (lab.home / RENAMED).is_file() else {}
+    lines += [f'"{old}" = false' for old in table if table[old] is False]
     return ("\n".join(lines) + "\n").encode()
 
 
@@ -263,11 +267,11 @@ def solution_lines(lab: Lab) -> dict[str, str]:
 
 
 def starters(lab: Lab) -> dict[str, bytes]:
-    """Returns the course's customized starter files by path, or an empty dictionary if
-    the course uses the default files."""
-    if lab.origin is None:
-        return {}
-    return {f"starter/{name}": starter_of(lab, name).encode() for name in lab.files}
+    """Returns the starters and the provided files for the lab's selection, by path."""
+    found = {f"{PROVIDED}/{name}": data for name, data in provided_files(lab).items()}
+    for name in lab.files if lab.origin else ():
+        found[f"starter/{name}"] = starter_of(lab, name).encode()
+    return found
 
 
 def inner_word(line: str) -> str:
@@ -344,7 +348,7 @@ def check_nothing_leaks(lab: Lab, content: dict[str, bytes]) -> None:
     solutions = {
         path.read_bytes(): path.name
         for path in (lab.root / "solution").rglob("*")
-        if path.is_file()
+        if path.is_file() and path.name not in provided_files(lab)
     }
     for name, data in content.items():
         for secret, meaning in secrets.items():

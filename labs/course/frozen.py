@@ -14,7 +14,7 @@ from pathlib import Path
 from string import ascii_uppercase
 from typing import Any
 
-from labs.course import questions
+from labs.course import old_starters, questions
 from labs.course.errors import UserError
 from labs.course.lab import (
     EDITION,
@@ -98,6 +98,7 @@ def apply(lab: Lab, frozen: Frozen) -> Lab:
         questions=frozen.questions
         and tuple(_with_current_key(lab, each) for each in frozen.questions),
         edition=frozen.edition,
+        given=old_starters.given(selected, frozen.edition) + selected.given,
     )
 
 

@@ -2,25 +2,27 @@
 
   python3 -m labs.course.merged_source ring.c
 
-solution/ring.c is split by responsibility into ring_table.c and other files, all of
-which include ring_parts.h. Students may split their files too, following the rules in
-labs/host/compile/build-host.sh.
+The result needs no provided files, so it is a valid submission on either track.
 """
 
 from __future__ import annotations
 
 import re
 import sys
+import zipfile
 from collections.abc import Callable
 from pathlib import Path
+from typing import Union
 
-from labs.course.lab import ROOT, with_split
+from labs.course.lab import EDITION, ROOT, with_split
+
+AnyPath = Union[Path, zipfile.Path]
 
 _INCLUDE = re.compile(r'^#include ["<](.*?)[">].*\n', re.MULTILINE)
 _PROTOTYPE = re.compile(r"^(?=[a-z][^(){};]*\()", re.MULTILINE)
 
 
-def inline_headers(text: str, folder: Path, adapt: Callable[[str], str]) -> str:
+def inline_headers(text: str, folder: AnyPath, adapt: Callable[[str], str]) -> str:
     """Replaces each #include of a header in `folder` with the header's text, after
     passing that text through `adapt`. Repeated includes of any header are dropped."""
     included: set[str] = set()
@@ -43,9 +45,8 @@ def whole(file: str, root: Path = ROOT) -> str:
     folder = root / "solution"
     names = [name for name in with_split(folder, [file]) if name.endswith(".c")]
     text = "\n".join((folder / name).read_text("utf-8") for name in names)
-    return inline_headers(
-        text, folder, lambda header: _PROTOTYPE.sub("static ", header)
-    )
+    text = inline_headers(text, folder, lambda each: _PROTOTYPE.sub("static ", each))
+    return f"{text}/* Package edition {EDITION}. Keep this line. */\n"
 
 
 if __name__ == "__main__":

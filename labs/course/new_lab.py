@@ -16,8 +16,6 @@ from pathlib import Path
 
 from labs.course.errors import UserError
 from labs.course.lab import all_labs
-from labs.course.starter import pieces
-from labs.course.starter import starter as starter_of
 
 ROOT = Path(__file__).resolve().parents[2]
 TEMPLATES = ROOT / "labs/new-lab"
@@ -27,6 +25,7 @@ DESTINATIONS = {
     "calls.c": "labs/@LAB@-@NAME@/calls.c",
     "contract.h": "labs/include/dynamo/@NAME@.h",
     "solution.c": "solution/@NAME@.c",
+    "starter.c": "starter/@NAME@.c",
     "student.h": "tests/@LAB@-@NAME@/student_@NAME@.h",
     "student.cc": "tests/@LAB@-@NAME@/student_@NAME@.cc",
     "public_test.cc": "tests/@LAB@-@NAME@/public_test.cc",
@@ -43,8 +42,8 @@ DESTINATIONS = {
 }
 NEXT = """Created lab {number} in {count} new files. Try it with: make test-{lab}
 Next:
-  1. Specify the API in labs/include/dynamo/{name}.h. Write the solution between
-     @solution and @starter in solution/{name}.c, then run make starter.
+  1. Specify the API in labs/include/dynamo/{name}.h. Write the solution in
+     solution/{name}.c, and its stubs in starter/{name}.c.
   2. Register the functions with the host in labs/{lab}-{name}/calls.c and with the
      judge in tests/{lab}-{name}/student_{name}.cc. Write the tests in that folder.
   3. List the tests and their points in labs/{lab}-{name}/lab.toml. Each graded test
@@ -80,22 +79,19 @@ def create_lab(name: str) -> list[Path]:
     for path, text in texts.items():
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(text, "utf-8")
-    starter = ROOT / f"starter/{name}.c"
-    source = ROOT / f"solution/{name}.c"
-    starter.write_text(starter_of(pieces(source), lambda _: True, source.parent))
     if shutil.which("clang-format"):  # line breaks depend on the length of the name
         sources = [path for path in texts if path.suffix in (".c", ".h", ".cc")]
-        subprocess.run(["clang-format", "-i", *sources, starter], check=True)
+        subprocess.run(["clang-format", "-i", *sources], check=True)
     print(
         NEXT.format(
             number=number,
-            count=len(texts) + 1,
+            count=len(texts),
             lab=f"lab{number}",
             name=name,
             mutants=MUTANTS,
         )
     )
-    return [*texts, starter]
+    return list(texts)
 
 
 def main(arguments: list[str]) -> int:

@@ -1,139 +1,150 @@
-"""Generates a starter file from the reference solution.
+"""Selects the starter and the provided code of a file for a lab's track and parts.
 
-  python3 -m labs.course.starter solution/ring.c > starter/ring.c
+  solution/NAME.c        what students write on the core track
+  solution/NAME_*.[ch]   provided to them if their starter includes one of these headers
+  starter/NAME.c         the starter, whose first comment names the file's part
+  starter/core/NAME.c    the core track's starter, if it differs
 
-Markers in solution/*.c, each on its own line, determine which code students write:
-
-  /* @solution B */   Starts code that students write. B is the part of the lab, and
-                      applies until another marker names a different part.
-  /* @provided B */   Like @solution, but the core track provides this code.
-  /* @starter         Ends that code and starts the stub that replaces it.
-  @end */             Ends the stub.
-  /* @part ring_walk.c B */
-                      Inserts the starter text of a file that was split from this one.
-  /* @part ring_walk.c provided B */
-                      Like @part, but the core track provides the file, except for any
-                      regions between @solution and @starter.
-
-If a course omits a part of a lab, the starter includes the code for that part, along
-with all code marked @provided in the same file.
+In a file with several parts, headings such as /* ---- Part B: ... ---- */ divide the
+text into sections. If a course omits some of those parts, students get the core starter
+with the solution's sections for the omitted parts.
 """
 
 from __future__ import annotations
 
 import re
-import sys
-from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from collections import Counter
+from collections.abc import Collection
+from dataclasses import replace
+from functools import cache
 from pathlib import Path
 
-from labs.course.errors import UserError
-from labs.course.merged_source import inline_headers
+from labs.course import marked
+from labs.course.lab import Lab, with_split
 
-_MARKER = re.compile(r" */\* @(solution|provided|part)((?: [\w.]+)*) \*/\n")
-_GUARD = re.compile(r"#ifndef (\w+)\n#define \1\n(.*)#endif\n*\Z", re.DOTALL)
+PROVIDED = "labs/provided"  # the folder of the provided files in a package
 
-
-@dataclass(frozen=True)
-class Piece:
-    """A run of lines between two markers. `in_provided_file` is True if the lines come
-    from a split file that the core track provides."""
-
-    kind: str  # "given", "solution", "provided" or "stub"
-    part: str
-    text: str
-    in_provided_file: bool = False
-
-    @property
-    def written(self) -> bool:
-        """Whether this is reference code that students may have to write."""
-        return self.kind in ("solution", "provided")
+_HEADING = re.compile(r"(?m)^(?=/\* ---- Part (\w+)\b)")
+_PART = re.compile(r"\b[Pp]art ([A-Z])\b")
+_PREAMBLE = ""  # the key of the text before the first heading
 
 
-Writes = Callable[[Piece], bool]
+def _sections(path: Path) -> dict[str, str]:
+    """Returns a file's text by part, in the order of the file."""
+    preamble, *rest = _HEADING.split(path.read_text("utf-8"))
+    found = {_PREAMBLE: preamble}
+    for part, text in zip(rest[::2], rest[1::2]):
+        found[part] = found.get(part, "") + text
+    return found
 
 
-def pieces(path: Path) -> list[Piece]:
-    """Splits a file at its markers, including the pieces of its split files."""
-    return [piece for piece in _read(path, "given", "given", "") if piece.text]
+def _omitted(lab: Lab, name: str) -> set[str]:
+    """Returns the sections of a file that the course does not assign."""
+    assigned = {_PREAMBLE, *(part.id for part in lab.parts)}
+    return _sections(lab.root / "starter" / name).keys() - assigned
 
 
-def _read(
-    path: Path, kind: str, base: str, part: str, split: bool = False
-) -> Iterator[Piece]:
-    """Yields the pieces of one file. `kind` is the kind of the lines before the first
-    marker, and `base` is the kind of later lines outside any marked region. A `split`
-    file needs no closing marker, because the whole file may be solution code."""
-    text, lines = "", path.read_text("utf-8").splitlines(keepends=True)
-    if split and (title := re.match(r"/\* \w+\.c: (\w)", lines[0])):
-        lines[0] = f"/* {title[1].upper()}{lines[0][title.end():]}"
-    for line in lines:
-        marker = _MARKER.fullmatch(line)
-        if marker is None and line.strip() not in ("/* @starter", "@end */"):
-            text += line
-            continue
-        yield Piece(kind, part, text, base == "provided")
-        text = ""
-        if marker is None:
-            kind = "stub" if "@starter" in line else base
-            continue
-        words = marker[2].split()
-        if marker[1] != "part":
-            kind, part = marker[1], (words or [part])[0]
-            continue
-        name, *words = words or [""]
-        if not (path.parent / name).is_file():
-            raise UserError(
-                f"{path}: @part refers to a missing file: {name or '(no name given)'}"
-            )
-        provided = words[:1] == ["provided"]
-        letter = (words[provided:] or [part])[0]
-        if provided:
-            yield from _read(path.parent / name, "provided", "provided", letter, True)
-        else:
-            yield from _read(path.parent / name, "solution", "given", letter, True)
-    if kind == "stub" or (kind != base and not split):
-        raise UserError(f"{path}: a marked region is not closed")
-    yield Piece(kind, part, text, base == "provided")
+def _starter_path(lab: Lab, name: str) -> Path:
+    core = lab.root / "starter/core" / name
+    if core.is_file() and (
+        lab.track == "core" or name in lab.files and _omitted(lab, name)
+    ):
+        return core
+    return lab.root / "starter" / name
 
 
-def starter(found: list[Piece], writes: Writes, folder: Path) -> str:
-    """Returns the starter text. Each piece for which `writes` returns True is replaced
-    by its stub."""
-    text, use_stub = "", True
-    for piece in found:
-        if piece.kind == "stub":
-            provided = Piece("provided", piece.part, "")
-            include = use_stub and not (piece.in_provided_file and writes(provided))
-        elif piece.kind == "given":
-            include, use_stub = True, writes(Piece("solution", piece.part, ""))
-        else:
-            use_stub = writes(piece)
-            include = not use_stub
-        text += piece.text if include else ""
-    return re.sub(r"\n{3,}", "\n\n", inline_headers(text, folder, _header_body))
+def _first_part(lab: Lab, name: str) -> str:
+    found = _PART.search((lab.root / "starter" / name).read_text("utf-8"))
+    return found[1] if found else lab.parts[0].id
 
 
-def _header_body(header: str) -> str:
-    """Removes the include guard from a header. Also removes the file names from its
-    section titles, since a starter is a single file."""
-    guarded = _GUARD.search(header)
-    return re.sub(r" \(\w+\.c\)(?= ----)", "", guarded[2] if guarded else header)
+def starter_of(lab: Lab, name: str) -> str:
+    """Returns the starter text for one of the lab's files."""
+    solution = lab.root / "solution" / name
+    if marked.is_marked(solution):
+        return marked.starter_of(lab, solution)
+    sections = _sections(_starter_path(lab, name))
+    for part in _omitted(lab, name):
+        sections[part] = _sections(solution)[part]
+    return "".join(sections.values())
 
 
-def code_lines(text: str) -> int:
-    """Counts the lines of C code, excluding blank lines and comments."""
-    text = re.sub(r"/\*.*?\*/", "", text, flags=re.DOTALL)
-    # Students do not have to write the reference's assertions.
-    text = re.sub(r"(?m)^ *(#include <assert\.h>|(static_)?assert\([^;]*;)", "", text)
-    return sum(
-        bool(line.strip()) for line in re.sub(r"//[^\n]*", "", text).splitlines()
+def partly_solved(lab: Lab, name: str, parts: Collection[str]) -> str:
+    """Returns a file as it would be after a core student has solved `parts`."""
+    rest = tuple(part for part in lab.parts if part.id not in parts)
+    if to_write(lab, name).keys() <= set(parts):
+        return (lab.root / "solution" / name).read_text("utf-8")
+    return starter_of(replace(lab, track="core", parts=rest), name)
+
+
+def _provided_with(lab: Lab, name: str) -> list[str]:
+    """Returns the names of the files in solution/ that a starter builds on."""
+    split = with_split(lab.root / "solution", [name])[1:]
+    text = _starter_path(lab, name).read_text("utf-8") if split else ""
+    return split if any(f'#include "{each}"' in text for each in split) else []
+
+
+@cache
+def provided_files(lab: Lab) -> dict[str, bytes]:
+    """Returns the provided files by name, including those that a student's files from
+    earlier labs may need."""
+    solution = lab.root / "solution"
+    if not solution.is_dir():  # an autograder has only the provided files
+        paths = sorted((lab.root / PROVIDED / lab.id).glob("*.[ch]"))
+        return {path.name: path.read_bytes() for path in paths}
+    store = lab.store_lab.sources if lab.store_lab else ()
+    return {
+        each: (solution / each).read_bytes()
+        for name in (*lab.sources, *store)
+        if name not in lab.given
+        for each in _provided_with(lab, name)
+    }
+
+
+def has_provided_code(lab: Lab) -> bool:
+    """Whether students get code that they would write in the whole lab."""
+    return any(
+        starter_of(lab, name) != (lab.root / "starter" / name).read_text("utf-8")
+        for name in lab.files
     )
 
 
-if __name__ == "__main__":
-    source = Path(sys.argv[1])
-    try:
-        sys.stdout.write(starter(pieces(source), lambda _: True, source.parent))
-    except (UserError, OSError) as error:
-        sys.exit(f"starter: {error}.")
+@cache
+def to_write(lab: Lab, name: str) -> dict[str, str]:
+    """Returns the reference code that students must write in a file, keyed by part."""
+    solution = lab.root / "solution"
+    if marked.is_marked(solution / name):
+        pieces = marked.to_write(lab, solution / name)
+    else:
+        first, provided = _first_part(lab, name), _provided_with(lab, name)
+        pieces = [
+            (part or first, text)
+            for each in with_split(solution, [name])
+            if each not in provided
+            for part, text in _sections(solution / each).items()
+        ]
+    texts = {
+        part.id: "".join(text for owner, text in pieces if owner == part.id)
+        for part in lab.parts
+    }
+    return {part: text for part, text in texts.items() if _code_lines(text)}
+
+
+def _code_lines(text: str) -> Counter[str]:
+    """Returns the lines of C code, excluding blank lines, comments and directives."""
+    text = re.sub(r"/\*.*?\*/|//[^\n]*", "", text, flags=re.DOTALL)
+    # Students do not have to write the reference's assertions.
+    text = re.sub(r"(?m)^ *(#.*|(static_)?assert\([^;]*;)", "", text)
+    return Counter(line.rstrip() for line in text.splitlines() if line.strip())
+
+
+def effort(lab: Lab) -> dict[str, int]:
+    """Returns the number of lines that students add to the starters, by part."""
+    total = dict.fromkeys((part.id for part in lab.parts), 0)
+    for name in lab.files:
+        path = _starter_path(lab, name)
+        given = {} if marked.is_marked(lab.root / "solution" / name) else _sections(path)
+        for part, text in to_write(lab, name).items():
+            stubs = given.get(_PREAMBLE, "") + given.get(part, "")
+            total[part] += sum((_code_lines(text) - _code_lines(stubs)).values())
+    return total

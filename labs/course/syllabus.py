@@ -8,10 +8,9 @@
 Both commands accept a selection such as --track core --parts A,B,C.
 
 On the full track, students write all of a lab's files. On the core track, they write
-only the central algorithms, and the rest is provided according to the markers in
-solution/ (see starter.py). The code for omitted parts is also provided. If nothing is
-left to write in a file, the compiled reference version is used, as for a file from an
-earlier lab.
+only the central algorithms, and the rest is provided (see starter.py). The code for
+omitted parts is also provided. If nothing is left to write in a file, the compiled
+reference version is used, as for a file from an earlier lab.
 """
 
 from __future__ import annotations
@@ -20,14 +19,11 @@ import argparse
 import json
 import sys
 import tarfile
-from collections import Counter
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass, replace
-from functools import cache
 from pathlib import Path
 from typing import Any
 
-from labs.course import starter
 from labs.course.errors import UserError
 from labs.course.lab import (
     TRACKS,
@@ -38,6 +34,7 @@ from labs.course.lab import (
     load_lab,
     parse_toml,
 )
+from labs.course.starter import effort, starter_of, to_write
 
 # Low and high estimates of how many lines of finished C code a student writes per hour,
 # including time for reading and testing.
@@ -115,17 +112,7 @@ def chosen(lab: Lab, syllabus: Syllabus) -> Lab:
             f"this selection leaves nothing to write in {lab.id}; choose other parts"
         )
     given = tuple(name for name in lab.files if name not in files)
-    # The core track provides the code that this lab adds to a file from an earlier lab.
-    # The student's version lacks that code, so the reference version must be used.
-    added = tuple(name for name in lab.needs if core and _adds_to(lab, name))
-    return replace(
-        customized, files=tuple(files), needs=lab.needs + given, given=added + given
-    )
-
-
-def _adds_to(lab: Lab, name: str) -> bool:
-    path = lab.root / "solution" / name
-    return path.is_file() and any(piece.part == lab.id for piece in _pieces(path))
+    return replace(customized, files=tuple(files), needs=lab.needs + given, given=given)
 
 
 def core(lab: Lab) -> Lab:
@@ -152,86 +139,6 @@ def of_package(lab: Lab, folder: Path) -> Syllabus | None:
         return None
     whole = Syllabus(table.get("track", "full"))
     return whole if whole.parts_of(lab) == parts else replace(whole, parts=parts)
-
-
-# ---- Starters ----
-
-
-@cache
-def _pieces(path: Path) -> list[starter.Piece]:
-    return starter.pieces(path)
-
-
-def part_of(lab: Lab, piece: starter.Piece) -> str:
-    """Returns the ID of a piece's part. Unlabelled pieces belong to the first part."""
-    return piece.part or lab.parts[0].id
-
-
-def _writes(lab: Lab, found: list[starter.Piece]) -> starter.Writes:
-    """Returns a predicate that is true for the pieces that students must write. Code
-    that a later lab adds to a file is marked with that lab's ID instead of a part. Such
-    code is replaced by its stub, unless the starter includes the file's @provided code.
-    """
-    parts = {part.id for part in lab.parts}
-
-    def is_for_later_lab(piece: starter.Piece) -> bool:
-        return piece.part.startswith("lab")
-
-    provided = lab.track == "core" or any(
-        part_of(lab, piece) not in parts and not is_for_later_lab(piece)
-        for piece in found
-        if piece.written
-    )
-
-    def writes(piece: starter.Piece) -> bool:
-        if is_for_later_lab(piece):
-            return not provided
-        selected = part_of(lab, piece) in parts
-        return selected and (piece.kind == "solution" or not provided)
-
-    return writes
-
-
-def has_provided_code(lab: Lab) -> bool:
-    """Whether any file that students write contains code that the course provides."""
-    files = [_pieces(lab.root / "solution" / name) for name in lab.files]
-    return any(
-        not all(map(_writes(lab, found), (piece for piece in found if piece.written)))
-        for found in files
-    )
-
-
-def starter_of(lab: Lab, name: str) -> str:
-    """Returns the starter text for one of the lab's files."""
-    found = _pieces(lab.root / "solution" / name)
-    return starter.starter(found, _writes(lab, found), lab.root / "solution")
-
-
-def to_write(lab: Lab, name: str) -> dict[str, str]:
-    """Returns the reference code that students must write in a file, keyed by part."""
-    found = _pieces(lab.root / "solution" / name)
-    writes = _writes(lab, found)
-    texts: dict[str, str] = {}
-    for piece in found:
-        part = part_of(lab, piece)
-        if piece.written and not part.startswith("lab") and writes(piece):
-            texts[part] = texts.get(part, "") + piece.text
-    return {part: text for part, text in texts.items() if starter.code_lines(text)}
-
-
-def effort(lab: Lab) -> dict[str, int]:
-    """Returns the number of lines to write for each part. Lines that the lab adds to a
-    file from an earlier lab are listed under that file's name."""
-    total: Counter[str] = Counter({part.id: 0 for part in lab.parts})
-    for name in lab.files:
-        parts = to_write(lab, name).items()
-        total.update({part: starter.code_lines(text) for part, text in parts})
-    for name in lab.needs if lab.origin is None else ():
-        found = _pieces(lab.root / "solution" / name)
-        added = [p.text for p in found if p.written and p.part == lab.id]
-        if added:
-            total[name] = starter.code_lines("".join(added))
-    return dict(total)
 
 
 def hours(lines: int) -> str:
@@ -292,7 +199,6 @@ def table(labs: list[Lab]) -> str:
         total += sum(lines.values())
         rows.append((lab.label, sum(lines.values())))
         rows += [(f"  {p.id}  {p.title}", lines[p.id]) for p in lab.parts]
-        rows += [(f"     additions to {n}", lines[n]) for n in lab.needs if n in lines]
     rows.append(("All", total))
     width = max(len(name) for name, _ in rows)
     return "\n".join(f"{name:{width}}  {n:5} lines, {hours(n)}" for name, n in rows)

@@ -4,7 +4,8 @@
 #     sh choose-tests.sh PART TESTS LAB_TOML...
 #
 # Prints "there FILTER" for the tests that match both, or an error message if there are
-# none.
+# none. The filter lists them by name, because a pattern could also match tests that the
+# course omits.
 set -u
 part=$1 tests=$2
 shift 2
@@ -28,8 +29,9 @@ found=$(awk -F'"' -v part="$part" -v included="$(regex "${included:-*}")" -v exc
         colon = ":"
     }' "$@")
 if [ -n "$found" ]; then
-    [ -n "$part" ] || found=$tests
     echo "there $found"
+elif for lab; do cat "${lab%/*}/renamed.toml"; done 2>/dev/null | grep -qxF "\"$tests\" = false"; then
+    echo "The test '$tests' was retired, and costs no points. Omit T= to run the current tests"
 else
     echo "There is no test '$tests'${part:+ in part $part}. Test names are listed in $*." \
         "Use * to match any string, ? to match one character and : to separate names," \

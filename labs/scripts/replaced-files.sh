@@ -26,12 +26,23 @@ is_unextended() {
         { ! grep -aqE "$name"'\([^(){};]*\)\{'"|$table.*$send|$send.*$table"; }
 }
 
+# Succeeds if the file $1 includes a header of its family that cannot be found.
+lacks_header() {
+    sed -n '/^ *# *if/q; s/^ *# *include *"\('"${1%.c}"'_[A-Za-z0-9_]*[.]h\)".*/\1/p' "$folder/$1" |
+        while read -r header; do
+            [ -f "$folder/$header" ] || [ -f "labs/provided/$header" ] ||
+                [ -f "solution/$header" ] || echo "$header"
+        done | grep -q .
+}
+
 for file; do
     case " $given " in *" $file "*) echo "$file:given" && continue ;; esac
     if [ "$(wc -c <"$folder/$file")" -gt $((source_kb * 1024)) ]; then
         echo "$file:large"
     elif cmp -s "$folder/$file" "labs/starter/${file%.c}"; then
         echo "$file:starter"
+    elif lacks_header "$file"; then
+        echo "$file:header"
     elif [ "$file" = coordinator.c ] && is_unextended; then
         echo "$file:unextended"
     fi

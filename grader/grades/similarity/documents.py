@@ -20,9 +20,10 @@ from grader.intake.source_text import without_comments
 from grader.intake.split_files import parent_file
 from grader.results import file_store
 from grader.results.result import Result
+from labs.course import old_starters
 from labs.course.lab import ROOT, Lab, load_lab
 from labs.course.merged_source import whole
-from labs.course.syllabus import starter_of
+from labs.course.starter import provided_files, starter_of
 
 REFERENCE = "the reference solution"
 
@@ -112,7 +113,10 @@ def of_earlier_term(lab: Lab, folder: Path) -> list[Document]:
 
 def reference(lab: Lab) -> list[Document]:
     names = [name for name in lab.files if (ROOT / "solution" / name).is_file()]
-    return [Document(REFERENCE, {name: whole(name).encode() for name in names})]
+    texts = {name: whole(name) for name in names}
+    if lab.edition <= old_starters.LAST_EDITION:
+        texts = {name: old_starters.finished(name) or texts[name] for name in names}
+    return [Document(REFERENCE, {name: texts[name].encode() for name in names})]
 
 
 def starter(lab: Lab) -> Document:
@@ -123,7 +127,12 @@ def starter(lab: Lab) -> Document:
             files[name] = starter_of(lab, name).encode()
         elif (ROOT / "starter" / name).is_file():
             files[name] = (ROOT / "starter" / name).read_bytes()
-    return Document("starter", files)
+        # Old packages may turn up in any class, and in earlier terms.
+        if old := old_starters.starter_of(lab, name):
+            files[f"edition2-{name}"] = old.encode()
+    library = {path.name: path.read_bytes() for path in ROOT.glob("labs/lib/*.c")}
+    provided = provided_files(lab) | (library if lab.has_nodes else {})
+    return Document("starter", files | dict(sorted(provided.items())))
 
 
 def own_code(lab: Lab, documents: Sequence[Document]) -> list[list[str]]:

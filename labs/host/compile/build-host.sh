@@ -18,6 +18,9 @@
 #
 # The library in labs/lib/ is linked last, as a static archive (see library.awk).
 #
+# PROVIDED names a folder with split files that the course provides. They are available
+# to a file that includes their header, unless the student has files of the same names.
+#
 # If SOURCE_KB and SPLIT_FILES are set, the limits of those names in lab.toml apply as
 # they do in the grader.
 #
@@ -37,7 +40,7 @@ if [ $# -lt 4 ]; then
     echo "usage: build-host.sh KIT OUT LAB FILE..." >&2
     exit 3
 fi
-kit=$1 out=$2 lab=$3
+kit=$1 out=$2 lab=$3 provided=${PROVIDED:-$1/provided}
 shift 3
 
 sanitize='-fsanitize=address,undefined -fno-sanitize-recover=all'
@@ -91,7 +94,7 @@ print_rules_hint() {
 }
 
 run_gcc() {
-    gcc -imacros "$kit/same-view.h" -I"$kit/include" -I"$forwarded" "$@"
+    gcc -imacros "$kit/same-view.h" -I"$kit/include" -I"$forwarded" -I"$provided" "$@"
 }
 
 cannot_check() {
@@ -221,13 +224,30 @@ done
     refuse "More than $SPLIT_FILES files have names like $first_part." \
         "Submit only the files that your code needs."
 
+# If the compiled $file includes a provided header, or an exact copy of one, adds the
+# provided files of its family to `split`.
+add_provided_files() {
+    family=${file##*/}
+    family=$provided/${family%.c}
+    for header in "$family"_*.h; do
+        [ -f "$header" ] && grep -qF "${header##*/}" "$object.d" || continue
+        own_header=$folder${header##*/}
+        [ ! -f "$own_header" ] || cmp -s "$header" "$own_header" || continue
+        for part in "$family"_*.c; do
+            [ ! -f "$part" ] || [ -f "$folder${part##*/}" ] || split="$split $part"
+        done
+        return
+    done
+}
+
 # shellcheck disable=SC2086
-made=$newline$(input_checksums "$@" $split)$newline
+made=$newline$(input_checksums "$@" $split "$provided"/*_*.c)$newline
 objects='' used=''
 for file in $sources; do
     compile "$file" || exit
     objects="$objects $object"
     [ ! -s "$object.said" ] || cat "$object.said" >&2
+    add_provided_files
 done
 
 # Writes the objects in $* that the other files need to OUT/needed, and the symbols that

@@ -1,9 +1,10 @@
 # includes.sh: makes #include find the same files at home and in grading. Sourced by
 # build-host.sh.
 #
-# Grading has only the kit's headers and the student's files in `graded`, which are all
-# in one folder. A relative path to such a file, such as "../starter/ring_parts.h", works
-# in both places. Any other file of the student's is rejected in both places.
+# Grading has only the kit's headers, the provided headers, and the student's files in
+# `graded`, which are all in one folder. A relative path to such a file, such as
+# "../starter/ring_parts.h", works in both places. Any other file of the student's is
+# rejected in both places.
 # shellcheck shell=sh disable=SC2154
 
 # Holds headers that forward to the file of the same name. It is nested so that paths
@@ -32,6 +33,8 @@ forward() {
         target=\"$(cd "${folder:-.}" && pwd)/${1##*/}\"
     elif is_kit_header "$1"; then
         target="<$header>"
+    elif [ -f "$provided/${1##*/}" ]; then
+        target="<${1##*/}>"
     else
         return 1
     fi
@@ -127,6 +130,7 @@ check_includes() {
                 reject_header "$path"
                 exit 2
             fi
+            case $name in *.h) ! cmp -s "$path" "$provided/$name" || continue ;; esac
             # -ef is in POSIX.1-2024, and dash supports it.
             # shellcheck disable=SC3013
             if is_graded "$name" && [ "$path" -ef "$folder$name" ]; then continue; fi

@@ -47,12 +47,4 @@ shallow='-Xclang -analyzer-config -Xclang mode=shallow,max-inlinable-size=100,ma
 git ls-files -co --exclude-standard 'labs/*.c' 'solution/*.c' 'grader/sandbox/confine/*.c' |
     xargs -P "$(nproc)" -n 4 sh -c 'clang-tidy --quiet "$@" -- -std=c11 -D_GNU_SOURCE \
         -Ilabs/include -Ilabs/host -Ilabs '"$shallow"' 2>/dev/null' tidy || status=1
-for file in solution/*.c; do
-    name=$(basename "$file")
-    case $name in *_*) continue ;; esac # split from another file
-    /usr/bin/python3 -m labs.course.starter "$file" | cmp -s - "starter/$name" || {
-        echo "starter/$name is out of date with solution/$name; run: make starter" >&2
-        status=1
-    }
-done
 exit $status

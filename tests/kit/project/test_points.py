@@ -13,7 +13,8 @@ import pytest
 from grader.results.score import Outcome, Scheme, breakdown
 from handouts.tools.package import public_lab_toml
 from labs.course.lab import MAX_ROBUSTNESS_SHARE, ROOT, Lab, all_labs, lab_of
-from labs.course.syllabus import TRACKS, Syllabus, chosen, effort
+from labs.course.starter import effort
+from labs.course.syllabus import TRACKS, Syllabus, chosen
 from tests.solutions.mutants import workbench
 from tests.solutions.mutants.mutant import edited, load
 

@@ -7,7 +7,7 @@ import re
 import pytest
 
 from handouts.tools import directives
-from labs.course import course_file, syllabus
+from labs.course import course_file, starter, syllabus
 from labs.course.lab import ROOT, Lab, lab_of
 
 GUIDE = (ROOT / "grader/courses.md").read_text("utf-8")
@@ -70,7 +70,7 @@ def test_effort_handouts_and_guide_agree(
 @each_course
 def test_a_course_stays_within_a_tenth_of_its_announced_size(name: str) -> None:
     labs = [customized(*selection) for selection in selections(name)]
-    lines = sum(sum(syllabus.effort(lab).values()) for lab in labs)
+    lines = sum(sum(starter.effort(lab).values()) for lab in labs)
     assert abs(lines / ANNOUNCED_LINES[name] + WRITTEN_SHARE - 1) <= MAX_GROWTH
 
 

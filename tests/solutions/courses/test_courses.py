@@ -9,6 +9,7 @@ lab.toml.
 from __future__ import annotations
 
 import re
+import shutil
 import subprocess
 from functools import cache
 from pathlib import Path
@@ -47,7 +48,10 @@ def build_host(lab: Lab, texts: dict[str, str], name: str) -> Path:
     whole = lab_of(lab.id)
     workbench.require_built(whole)
     source = WORK / name / "source"
-    source.mkdir(parents=True, exist_ok=True)
+    shutil.rmtree(source, ignore_errors=True)
+    source.mkdir(parents=True)
+    for file, data in starter.provided_files(lab).items():
+        (source / file).write_bytes(data)
     for file, text in texts.items():
         (source / file).write_text(text)
     code, output = workbench.build(whole, source, source.parent)
@@ -56,13 +60,13 @@ def build_host(lab: Lab, texts: dict[str, str], name: str) -> Path:
     return source.parent
 
 
-# To save time, `make test-all` checks only the starters of the core track.
-@pytest.mark.parametrize(
-    "name", [name for name in CHOICES if THOROUGH or name.endswith("-core")]
-)
+EVERY_CHOICE = CHOICES | {f"{lab.id}-full": lab for lab in LABS}
+
+
+@pytest.mark.parametrize("name", EVERY_CHOICE)
 def test_the_starter_scores_zero(name: str) -> None:
-    lab = CHOICES[name]
-    given = {file: syllabus.starter_of(lab, file) for file in lab.files}
+    lab = EVERY_CHOICE[name]
+    given = {file: starter.starter_of(lab, file) for file in lab.files}
     out = build_host(lab, given, name)
     results = workbench.judge(lab_of(lab.id), out, [test.name for test in lab.tests])
     earned = sorted(test for test, r in results.items() if r.verdict == "passed")
@@ -88,7 +92,7 @@ STARTERS = {name: lab for name, lab in CHOICES.items() if name.endswith("-core")
 @pytest.mark.parametrize("name", STARTERS)
 def test_the_todo_list_names_functions_that_students_write(name: str) -> None:
     lab = STARTERS[name]
-    given = {file: syllabus.starter_of(lab, file) for file in lab.files}
+    given = {file: starter.starter_of(lab, file) for file in lab.files}
     out = build_host(lab, given, name)
     tests = ":".join(test.name for test in lab.of("public"))
     command = [str(workbench.judge_of(lab, "public")), f"--host={out}/host"]
@@ -124,7 +128,7 @@ def test_points_of_the_core_course(lab: Lab) -> None:
 
 def test_the_core_track_fits_its_time_budget() -> None:
     sizes = {
-        lab.id: sum(syllabus.effort(course(lab.id, "core")).values()) for lab in LABS
+        lab.id: sum(starter.effort(course(lab.id, "core")).values()) for lab in LABS
     }
     assert max(sizes.values()) <= MAX_LINES_PER_LAB, sizes
     total = sum(sizes.values())
@@ -146,7 +150,7 @@ def test_the_hours_in_the_readme_are_current() -> None:
         (
             lab.id.removeprefix("lab"),
             *(
-                syllabus.hours(sum(syllabus.effort(course(lab.id, track)).values()))
+                syllabus.hours(sum(starter.effort(course(lab.id, track)).values()))
                 .removesuffix(" hours")
                 .removeprefix("about ")
                 for track in ("core", "full")
@@ -175,14 +179,8 @@ def test_a_part_needs_only_its_declared_prerequisites(lab: Lab, part: str) -> No
     """Checks that implementing only a part and its prerequisites earns all of the
     part's points. The hidden tests run only under `make test-more`, to save time."""
     written = prerequisites(lab, part)
-    texts = {}
-    for file in lab.files:
-        folder = lab.root / "solution"
-        found = starter.pieces(folder / file)
-        texts[file] = starter.starter(
-            found, lambda piece: syllabus.part_of(lab, piece) not in written, folder
-        )
-    out = build_host(lab, texts, f"{lab.id}-only-{part}")
+    texts = {file: starter.partly_solved(lab, file, written) for file in lab.files}
+    out = build_host(course(lab.id, "core"), texts, f"{lab.id}-only-{part}")
     tests = lab.of(None if THOROUGH else "public", part)
     results = workbench.judge(lab, out, [test.name for test in tests])
     failed = [r for r in results.values() if r.verdict != "passed"]
@@ -205,7 +203,7 @@ def test_provided_code_earns_no_points_in_a_later_part(lab: Lab, part: str) -> N
     if prerequisites(lab, part) == {part}:
         return  # test_the_starter_scores_zero covers this part
     alone = course(lab.id, "core", part)
-    given = {file: syllabus.starter_of(alone, file) for file in alone.files}
+    given = {file: starter.starter_of(alone, file) for file in alone.files}
     out = build_host(alone, given, f"{lab.id}-core-without-{part}")
     results = workbench.judge(lab, out, [test.name for test in alone.tests])
     assert sorted(test for test, r in results.items() if r.verdict == "passed") == []
@@ -215,8 +213,8 @@ def test_provided_code_earns_no_points_in_a_later_part(lab: Lab, part: str) -> N
 
 
 def written_text(lab: Lab, file: str) -> str:
-    """Returns the code of a file that students must write, without the markers."""
-    return "".join(syllabus.to_write(lab, file).values())
+    """Returns the code of a file that students must write."""
+    return "".join(starter.to_write(lab, file).values())
 
 
 def normalize_space(text: str) -> str:

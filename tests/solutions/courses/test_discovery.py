@@ -13,7 +13,7 @@ import pytest
 
 from handouts.plots import lab3_plot
 from handouts.tools import directives
-from labs.course import syllabus
+from labs.course import starter, syllabus
 from labs.course.lab import ROOT, lab_of
 from labs.course.merged_source import whole
 
@@ -35,7 +35,7 @@ def solved_up_to_part_c() -> None:
     (ROOT / SOURCE).mkdir(parents=True, exist_ok=True)
     for file in CORE.files:
         unsolved = file in ("dvv.c", "cart.c")
-        text = syllabus.starter_of(CORE, file) if unsolved else whole(file)
+        text = starter.starter_of(CORE, file) if unsolved else whole(file)
         (ROOT / SOURCE / file).write_text(text, "utf-8")
 
 

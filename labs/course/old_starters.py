@@ -1,0 +1,44 @@
+"""The starters of editions 1 and 2, which had the provided code inside them.
+
+The grader needs them to tell that code from a student's own. edition2.zip holds the
+marked solution from which they were generated.
+"""
+
+from __future__ import annotations
+
+import io
+import zipfile
+from functools import cache
+from pathlib import Path
+
+from labs.course import marked
+from labs.course.lab import ROOT, Lab
+
+LAST_EDITION = 2
+
+
+@cache
+def solution() -> zipfile.Path:
+    # Read into memory, because forked workers would share an open file's offset.
+    data = Path(__file__).with_name("edition2.zip").read_bytes()
+    return zipfile.Path(io.BytesIO(data))
+
+
+@cache
+def starter_of(lab: Lab, name: str) -> str:
+    """Returns the old starter for the lab's track and parts, or "" if there is none."""
+    path = solution() / name
+    return marked.starter_of(lab, path) if lab.root == ROOT and path.exists() else ""
+
+
+@cache
+def finished(name: str) -> str:
+    """Returns the old starter with the solution filled in, or "" if there is none."""
+    path = solution() / name
+    return marked.finished(path) if path.exists() else ""
+
+
+def given(lab: Lab, edition: int) -> tuple[str, ...]:
+    """Returns further files that always come from the reference in an old edition."""
+    applies = edition <= LAST_EDITION and (lab.id, lab.track) == ("lab4", "core")
+    return ("coordinator.c",) if applies and "coordinator.c" not in lab.given else ()
