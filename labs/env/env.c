@@ -4,6 +4,7 @@
 #include "env/arena.h"
 #include "env/borrowed.h"
 #include "env/effects.h"
+#include "env/send_filter.h"
 #include "wire/wire.h"
 
 #include <assert.h>
@@ -23,6 +24,8 @@ struct env {
     size_t notes, note_bytes; /* the notes' share of `count` and `arena` */
     struct arena arena;       /* holds the effects' payloads */
     struct borrowed borrowed;
+    send_filter *filter;
+    void *filter_arg;
 };
 
 /* ---- Runtime interface ---- */
@@ -177,7 +180,8 @@ static bool copy_encoded(struct env *env, struct slice *copied,
     return true;
 }
 
-void env_send(struct env *env, node_id to, const struct message *message)
+static void record_send(struct env *env, node_id to,
+                        const struct message *message)
 {
     struct effect *effect = prepare(env, EFFECT_SEND);
 
@@ -186,6 +190,25 @@ void env_send(struct env *env, node_id to, const struct message *message)
         return;
     effect->to = to;
     record(env);
+}
+
+void env_filter_sends(struct env *env, send_filter *filter, void *arg)
+{
+    env->filter = filter;
+    env->filter_arg = arg;
+}
+
+void env_send(struct env *env, node_id to, const struct message *message)
+{
+    send_filter *const filter = env->filter;
+
+    if (filter == NULL) {
+        record_send(env, to, message);
+        return;
+    }
+    env->filter = NULL;
+    filter(env->filter_arg, env, to, message);
+    env->filter = filter;
 }
 
 void env_reply(struct env *env, request_id request, const struct reply *reply)

@@ -21,6 +21,7 @@ struct pending_table {
     uint32_t n;
     struct entry *open;   /* newest first */
     struct entry *closed; /* closed during this event */
+    struct pending_placement placement;
     const char *counter;
     uint64_t next;     /* the number of the next operation */
     uint64_t reserved; /* the first number that is not reserved yet */
@@ -34,8 +35,12 @@ static void free_entries(struct entry *entry)
         struct pending *op = &entry->op;
 
         next = entry->next;
-        for (size_t i = 0; i < op->peer_count; i++)
+        for (size_t i = 0; i < op->peer_count; i++) {
             slice_free(&op->peers[i].value);
+            slice_free(&op->peers[i].set);
+        }
+        slice_free(&op->set);
+        slice_free(&op->context);
         if (op->quorum != NULL)
             quorum_close(op->quorum);
         slice_free(&op->key);
@@ -89,6 +94,25 @@ void pending_table_close(struct pending_table *table)
     free(table);
 }
 
+void pending_table_start_at(struct pending_table *table, uint64_t first)
+{
+    if (table->reserved == 0)
+        table->next = table->reserved = first;
+}
+
+void pending_table_set_placement(struct pending_table *table,
+                                 struct pending_placement placement)
+{
+    table->placement = placement;
+}
+
+int pending_table_replicas(const struct pending_table *table, struct slice key,
+                           node_id *replicas)
+{
+    return ring_preference_list(table->ring, ring_position(key), table->n,
+                                replicas);
+}
+
 struct pending *pending_table_get(struct pending_table *table, uint64_t number)
 {
     return (struct pending *)*link_to(table, number);
@@ -118,7 +142,8 @@ static int assign_number(struct pending_table *table, struct env *env,
     return DYN_OK;
 }
 
-static int find_replicas(const struct pending_table *table, struct pending *op)
+static int find_replicas(const struct pending_table *table, struct env *env,
+                         struct pending *op)
 {
     int rv;
 
@@ -126,8 +151,10 @@ static int find_replicas(const struct pending_table *table, struct pending *op)
     op->peers = calloc(table->n, sizeof *op->peers);
     if (op->replicas == NULL || op->peers == NULL)
         return DYN_ENOMEM;
-    rv = ring_preference_list(table->ring, ring_position(op->key), table->n,
-                              op->replicas);
+    if (table->placement.place != NULL)
+        rv = table->placement.place(table->placement.arg, env, op);
+    else
+        rv = pending_table_replicas(table, op->key, op->replicas);
     op->peer_count = table->n;
     for (size_t i = 0; i < op->peer_count; i++)
         op->peers[i].node = op->replicas[i];
@@ -142,8 +169,8 @@ struct pending *pending_open(struct pending_table *table, struct env *env,
     if (entry == NULL)
         return NULL;
     if (slice_assign(&entry->op.key, key) != DYN_OK ||
-        find_replicas(table, &entry->op) != DYN_OK ||
-        assign_number(table, env, &entry->op) != DYN_OK) {
+        assign_number(table, env, &entry->op) != DYN_OK ||
+        find_replicas(table, env, &entry->op) != DYN_OK) {
         free_entries(entry);
         return NULL;
     }

@@ -18,6 +18,23 @@ int pending_table_open(struct pending_table **table,
 /* Frees the table, which may be NULL, and all of its operations. */
 void pending_table_close(struct pending_table *table);
 
+/* Sets the first operation number, unless the store has a counter already. */
+void pending_table_start_at(struct pending_table *table, uint64_t first);
+
+/* Replaces the ring. `place` fills in op->replicas for each new operation, and
+ * pending_open fails if it returns an error. */
+struct pending_placement {
+    int (*place)(void *arg, struct env *env, struct pending *op);
+    void *arg;
+};
+
+void pending_table_set_placement(struct pending_table *table,
+                                 struct pending_placement placement);
+
+/* Fills in the key's N replicas according to the ring. */
+int pending_table_replicas(const struct pending_table *table, struct slice key,
+                           node_id *replicas);
+
 /* Returns the open operation with this number, or NULL. */
 struct pending *pending_table_get(struct pending_table *table, uint64_t number);
 

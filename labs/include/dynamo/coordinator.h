@@ -113,8 +113,9 @@ enum { FORWARDS_KEPT = 64 };
 
 /* ---- Code shared by the two programs ----
  *
- * If your coordinator accesses sets only through the rules below, the same code
- * works for both programs. This section is optional in lab 3. */
+ * The coordinator accesses sets only through the rules below, so the same code
+ * works for both programs. If you use lib/coordinator_node.h, you need this
+ * section only to write dvv_program on the full track. */
 
 /* The operations on one kind of version set. Sets are passed in encoded form,
  * and zero bytes represent an empty set. The caller must free every result. The

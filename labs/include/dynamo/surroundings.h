@@ -1,5 +1,6 @@
 /* surroundings.h: the interface between a coordinator and the rest of its node.
- * In lab 4, you add it to your coordinator.c from lab 3. */
+ * lib/coordinator_node.h implements it for you. Only a coordinator.c that does
+ * without that header must be extended for lab 4. */
 #ifndef DYNAMO_SURROUNDINGS_H
 #define DYNAMO_SURROUNDINGS_H
 

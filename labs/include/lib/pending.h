@@ -16,8 +16,15 @@ struct pending_table;
 struct peer {
     node_id node;
     bool replied;
-    struct version version;
-    struct slice value; /* owned (slices.h), and freed with the operation */
+    struct version version; /* for lab 2 */
+    struct slice value;     /* owned (slices.h), and freed with the operation */
+    struct slice set;       /* the same, for lab 3 */
+};
+
+/* Identifies a forwarded put by its sender and that node's operation number. */
+struct forward_id {
+    node_id node;
+    uint64_t number;
 };
 
 /* A get or put that is waiting for other nodes. It is lost in a crash. */
@@ -33,10 +40,15 @@ struct pending {
     request_id request;
     enum request_kind kind;
     int phase;
-    struct version version;
-    struct slice value;    /* owned, and freed with the operation */
-    struct quorum *quorum; /* closed with the operation */
+    struct version version; /* for lab 2 */
+    struct slice value;     /* owned, and freed with the operation */
+    struct quorum *quorum;  /* closed with the operation */
     void *extra; /* for anything else; passed to free() with the operation */
+
+    /* Also yours, for lab 3. */
+    struct slice set, context; /* owned, and freed with the operation */
+    struct forward_id origin;  /* for a put that was forwarded to this node */
+    node_id chosen;            /* for a put that this node forwards */
 };
 
 /* Creates an operation without timers, or returns NULL if out of memory. */

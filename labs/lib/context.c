@@ -1,10 +1,10 @@
-/* coordinator_contexts.c: encoding of the contexts that gets return and puts
- * pass back. A context is a vector clock followed by a checksum. */
-#include "coordinator_parts.h"
+/* context.c: a context is an encoded vector clock followed by a checksum. */
+#include "lib/context.h"
 
 #include "dynamo/bytes.h"
 #include "dynamo/err.h"
 #include "dynamo/hash.h"
+#include "lib/slices.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -29,33 +29,33 @@ static int context_digest(struct slice key, struct slice clock,
     return DYN_OK;
 }
 
-/* Encodes `clock` as a context for `key`. The caller frees context->data. */
-int write_context(struct slice key, const struct vclock *clock,
-                  struct slice *context)
+int context_encode(struct slice key, const struct vclock *clock,
+                   struct slice *owned)
 {
     struct digest digest;
     uint8_t *bytes;
-    size_t size;
+    size_t size = 0;
     int rv;
 
     (void)vclock_encode(clock, NULL, 0, &size);
     bytes = malloc(size + DIGEST_SIZE);
     if (bytes == NULL)
         return DYN_ENOMEM;
-    (void)vclock_encode(clock, bytes, size, &size);
-    rv = context_digest(key, (struct slice){bytes, size}, &digest);
+    rv = vclock_encode(clock, bytes, size, &size);
+    if (rv == DYN_OK)
+        rv = context_digest(key, (struct slice){bytes, size}, &digest);
     if (rv != DYN_OK) {
         free(bytes);
         return rv;
     }
     memcpy(bytes + size, digest.byte, DIGEST_SIZE);
-    *context = (struct slice){bytes, size + DIGEST_SIZE};
+    slice_free(owned);
+    *owned = (struct slice){bytes, size + DIGEST_SIZE};
     return DYN_OK;
 }
 
-/* Verifies a context and decodes its clock. The caller closes the clock. An
- * empty context yields an empty clock. */
-int read_context(struct slice key, struct slice context, struct vclock **clock)
+int context_decode(struct slice key, struct slice context,
+                   struct vclock **clock)
 {
     struct slice bytes = context;
     struct digest digest;

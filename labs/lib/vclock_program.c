@@ -1,6 +1,5 @@
-/* coordinator_vclock.c: the "vclock" program, which versions values with the
+/* vclock_program.c: the "vclock" program, which versions values with the
  * paper's vector clocks. */
-/* @provided */
 #include "dynamo/coordinator.h"
 #include "dynamo/err.h"
 #include "dynamo/siblings.h"
@@ -10,18 +9,19 @@
 
 /* Decodes a set, treating zero bytes as the empty set. The caller closes the
  * set. */
-static inline int open_set(struct slice bytes, struct siblings **set)
+static int open_set(struct slice bytes, struct siblings **set)
 {
     return bytes.size == 0 ? siblings_open(set)
                            : siblings_decode(set, bytes.data, bytes.size);
 }
 
-static inline int encode_set(const struct siblings *set, struct slice *bytes)
+static int encode_set(const struct siblings *set, struct slice *bytes)
 {
     uint8_t *buffer;
-    size_t size;
+    size_t size = 0;
 
-    (void)siblings_encode(set, NULL, 0, &size);
+    if (siblings_encode(set, NULL, 0, &size) == DYN_ETODO)
+        return DYN_ETODO;
     buffer = malloc(size);
     if (buffer == NULL)
         return DYN_ENOMEM;
@@ -30,14 +30,10 @@ static inline int encode_set(const struct siblings *set, struct slice *bytes)
     return DYN_OK;
 }
 
-/* @starter
-@end */
-
 static int put_version(struct slice set, const struct vclock *context,
                        node_id node, uint64_t time_ms, struct slice value,
                        struct slice *made)
 {
-    /* @provided */
     struct siblings *held;
     int rv = open_set(set, &held);
 
@@ -50,20 +46,10 @@ static int put_version(struct slice set, const struct vclock *context,
         rv = encode_set(held, made);
     siblings_close(held);
     return rv;
-    /* @starter
-    (void)set;
-    (void)context;
-    (void)node;
-    (void)time_ms;
-    (void)value;
-    (void)made;
-    return DYN_ETODO;
-    @end */
 }
 
 static int merge_versions(struct slice a, struct slice b, struct slice *merged)
 {
-    /* @provided */
     struct siblings *into, *from;
     int rv = open_set(a, &into);
 
@@ -80,18 +66,11 @@ static int merge_versions(struct slice a, struct slice b, struct slice *merged)
         rv = encode_set(into, merged);
     siblings_close(into);
     return rv;
-    /* @starter
-    (void)a;
-    (void)b;
-    (void)merged;
-    return DYN_ETODO;
-    @end */
 }
 
 static int read_versions(struct slice set, struct slice **values, size_t *count,
                          struct vclock **context)
 {
-    /* @provided */
     struct siblings *held;
     struct slice *array, value;
     const struct vclock *clock;
@@ -122,13 +101,6 @@ static int read_versions(struct slice set, struct slice **values, size_t *count,
     *values = array;
     *count = versions;
     return DYN_OK;
-    /* @starter
-    (void)set;
-    (void)values;
-    (void)count;
-    (void)context;
-    return DYN_ETODO;
-    @end */
 }
 
 static const struct version_rules rules = {
@@ -138,13 +110,39 @@ static const struct version_rules rules = {
     .read = read_versions,
 };
 
+/* Returns a function of part B that a get needs and that is still a stub, or
+ * NULL. A node drops the replies that it cannot merge, so the tests would
+ * otherwise report only a timeout. */
+static const char *find_stub(void)
+{
+    struct siblings *a = NULL, *b = NULL;
+    struct vclock *clock = NULL;
+    const char *stub = NULL;
+
+    if (siblings_open(&a) == DYN_ETODO)
+        return "siblings_open";
+    if (a != NULL && siblings_open(&b) == DYN_OK) {
+        if (siblings_merge(a, b) == DYN_ETODO)
+            stub = "siblings_merge";
+        else if (siblings_context(a, &clock) == DYN_ETODO)
+            stub = "siblings_context";
+    }
+    vclock_close(clock);
+    siblings_close(a);
+    siblings_close(b);
+    return stub;
+}
+
 static int node_open(struct node **node, const struct config *config,
                      struct env *env)
 {
-    int rv = version_rules_written(&rules, env, __FILE_NAME__);
+    const char *stub = find_stub();
 
-    /* @part coordinator_open.core provided C */
-    return rv == DYN_OK ? coordinator_open(node, config, env, &rules) : rv;
+    if (stub != NULL) {
+        env_note(env, "%s of siblings.c fails", stub);
+        return DYN_ETODO;
+    }
+    return coordinator_open(node, config, env, &rules);
 }
 
 const struct program vclock_program = {
