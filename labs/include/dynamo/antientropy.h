@@ -57,7 +57,11 @@ struct antientropy_config {
  * Bytes. Without faults, a node sends each other owner of a range, on average,
  * at most 1 KiB per round, plus 8 KiB in total for each key of the range that
  * differs. This budget is for up to 100,000 keys, with short keys and values,
- * and is measured over ten rounds or more. */
+ * and is measured over ten rounds or more.
+ *
+ * You need not wait for replies before sending more, but the tests fail a
+ * cluster that has over 50,000 messages in flight, or that sends over 100,000
+ * to converge. */
 
 /* ---- Interface ----
  *
