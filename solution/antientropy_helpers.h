@@ -49,7 +49,8 @@ const struct sync_range *sync_next_range(const struct sync_ranges *ranges,
 /* ---- Range names ---- */
 
 /* Sets *name to the name of the range that contains `key`, whether or not it is
- * in the table. The next call overwrites the name's bytes, and that includes a call from antientropy_storing during coordinator_merge. */
+ * in the table. The next call overwrites the name's bytes, and that includes a
+ * call from antientropy_storing during coordinator_merge. */
 int sync_range_name(struct sync_ranges *ranges, struct slice key,
                     struct slice *name);
 

@@ -28,9 +28,10 @@ struct merkle_item {
  * children, and an empty child may be NULL. Create an empty subtree with
  * calloc.
  *
- * `count` includes the keys of all descendants. Whether a subtree is a leaf in the sense of merkle.h depends only on `count`,
- * not on `split`. A put that runs out of memory can leave a subtree split even
- * though its keys would fit in a leaf. */
+ * `count` includes the keys of all descendants. Whether a subtree is a leaf in
+ * the sense of merkle.h depends only on `count`, not on `split`. A put that
+ * runs out of memory can leave a subtree split even though its keys would fit
+ * in a leaf. */
 struct merkle_subtree {
     size_t count;
     bool split, hash_valid;
@@ -74,7 +75,9 @@ struct merkle_node merkle_child_of(const struct merkle_node *node, unsigned i);
 
 /* ---- Leaves (subtrees that are not split) ---- */
 
-/* Creates the item for a key and its stored value. Returns NULL if out of memory. Free the item with free(), unless a leaf has taken ownership of it. */
+/* Creates the item for a key and its stored value. Returns NULL if out of
+ * memory. Free the item with free(), unless a leaf has taken ownership of it.
+ */
 struct merkle_item *merkle_create_item(struct slice key, struct slice stored);
 
 /* Returns the index of `position` in a leaf, or the index at which to insert it
@@ -82,15 +85,18 @@ struct merkle_item *merkle_create_item(struct slice key, struct slice stored);
 size_t merkle_find_item(const struct merkle_subtree *leaf,
                         const struct digest *position, bool *found);
 
-/* Inserts an item into a leaf that is not full, which takes ownership of it. Updates `count` and `hash_valid` of the leaf, but not of its ancestors. */
+/* Inserts an item into a leaf that is not full, which takes ownership of it.
+ * Updates `count` and `hash_valid` of the leaf, but not of its ancestors. */
 void merkle_insert_item(struct merkle_subtree *leaf, struct merkle_item *item);
 
-/* Distributes the items of a leaf at `depth` among new children. Returns DYN_OK, or DYN_ENOMEM with the leaf unchanged. */
+/* Distributes the items of a leaf at `depth` among new children. Returns
+ * DYN_OK, or DYN_ENOMEM with the leaf unchanged. */
 int merkle_split_leaf(struct merkle_subtree *leaf, uint32_t depth);
 
 /* ---- Lists of items ---- */
 
-/* Writes all items of a subtree to `list`, sorted by position, and returns their number. The subtree still owns the items. It may be NULL. */
+/* Writes all items of a subtree to `list`, sorted by position, and returns
+ * their number. The subtree still owns the items. It may be NULL. */
 size_t merkle_list_items(const struct merkle_subtree *tree,
                          struct merkle_item **list);
 
@@ -105,7 +111,9 @@ struct merkle_subtree *merkle_find_subtree(const struct merkle *tree,
                                            const struct merkle_node *node,
                                            struct merkle_items *items);
 
-/* Parses a peer's description of the leaf `node`, starting after the 'L' tag. The items are written to `storage`, an array of MERKLE_LEAF_MAX, and *items points to them. Returns DYN_OK or DYN_ECORRUPT. */
+/* Parses a peer's description of the leaf `node`, starting after the 'L' tag.
+ * The items are written to `storage`, an array of MERKLE_LEAF_MAX, and *items
+ * points to them. Returns DYN_OK or DYN_ECORRUPT. */
 int merkle_read_leaf(struct slice bytes, const struct merkle_node *node,
                      struct merkle_item *storage, struct merkle_items *items);
 
