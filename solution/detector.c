@@ -1,16 +1,12 @@
 /* detector.c: a local, timeout-based failure detector (section 4.8.3).
  *
  * The interface is specified in dynamo/detector.h. */
-/* Package edition 3. Keep this line. */
 #include "dynamo/detector.h"
 
 #include "dynamo/err.h"
 
-#include <stdlib.h>
-
-/* @solution A */
-
 #include <assert.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* A node that has not replied since it was sent a request at `asked_ms`. */
@@ -28,29 +24,16 @@ struct detector {
     size_t count, capacity;
 };
 
-/* @starter
-struct detector {
-    struct detector_config config;
-    // Add fields that record which nodes were sent a request, and when.
-};
-@end */
-
 /* ---- Suspicion ---- */
-
-/* @solution */
 
 static bool in_range(uint32_t ms)
 {
     return ms >= 1 && ms <= DETECTOR_MS_MAX;
 }
 
-/* @starter
-@end */
-
 int detector_open(struct detector **detector,
                   const struct detector_config *config)
 {
-    /* @solution */
     struct detector *created;
 
     if (detector == NULL || config == NULL || !in_range(config->patience_ms) ||
@@ -63,26 +46,15 @@ int detector_open(struct detector **detector,
     created->config = *config;
     *detector = created;
     return DYN_OK;
-    /* @starter
-    (void)detector;
-    (void)config;
-    return DYN_ETODO;
-    @end */
 }
 
 void detector_close(struct detector *detector)
 {
-    /* @solution */
     if (detector == NULL)
         return;
     free(detector->silent);
     free(detector);
-    /* @starter
-    (void)detector;
-    @end */
 }
-
-/* @solution */
 
 /* Returns the index of `node` in detector->silent, or the index at which to
  * insert it if *found is false. */
@@ -119,12 +91,8 @@ static uint64_t cap_pause(uint64_t pause_ms,
     return pause_ms < config->probe_most_ms ? pause_ms : config->probe_most_ms;
 }
 
-/* @starter
-@end */
-
 int detector_asked(struct detector *detector, node_id node, uint64_t now_ms)
 {
-    /* @solution */
     const struct detector_config *config;
     bool found;
     size_t at;
@@ -151,17 +119,10 @@ int detector_asked(struct detector *detector, node_id node, uint64_t now_ms)
         .pause_ms = cap_pause(2 * (uint64_t)config->probe_ms, config),
     };
     return DYN_OK;
-    /* @starter
-    (void)detector;
-    (void)node;
-    (void)now_ms;
-    return DYN_ETODO;
-    @end */
 }
 
 int detector_heard(struct detector *detector, node_id node, uint64_t now_ms)
 {
-    /* @solution */
     bool found;
     size_t at;
 
@@ -175,18 +136,11 @@ int detector_heard(struct detector *detector, node_id node, uint64_t now_ms)
     memmove(&detector->silent[at], &detector->silent[at + 1],
             (detector->count - at) * sizeof detector->silent[0]);
     return DYN_OK;
-    /* @starter
-    (void)detector;
-    (void)node;
-    (void)now_ms;
-    return DYN_ETODO;
-    @end */
 }
 
 bool detector_suspects(const struct detector *detector, node_id node,
                        uint64_t now_ms)
 {
-    /* @solution */
     bool found;
     size_t at;
 
@@ -195,12 +149,6 @@ bool detector_suspects(const struct detector *detector, node_id node,
     at = find(detector, node, &found);
     return found && now_ms - detector->silent[at].asked_ms >=
                         detector->config.patience_ms;
-    /* @starter
-    (void)detector;
-    (void)node;
-    (void)now_ms;
-    return false;
-    @end */
 }
 
 /* ---- Probes ---- */
@@ -208,7 +156,6 @@ bool detector_suspects(const struct detector *detector, node_id node,
 int detector_due(struct detector *detector, uint64_t now_ms, node_id *nodes,
                  size_t capacity, size_t *count)
 {
-    /* @solution */
     size_t due = 0;
 
     if (detector == NULL || nodes == NULL || count == NULL || capacity == 0)
@@ -226,19 +173,10 @@ int detector_due(struct detector *detector, uint64_t now_ms, node_id *nodes,
     }
     *count = due;
     return DYN_OK;
-    /* @starter
-    (void)detector;
-    (void)now_ms;
-    (void)nodes;
-    (void)capacity;
-    (void)count;
-    return DYN_ETODO;
-    @end */
 }
 
 int detector_next(const struct detector *detector, uint64_t *at_ms)
 {
-    /* @solution */
     uint64_t next;
 
     if (detector == NULL || at_ms == NULL)
@@ -251,9 +189,4 @@ int detector_next(const struct detector *detector, uint64_t *at_ms)
             next = detector->silent[i].probe_ms;
     *at_ms = next;
     return DYN_OK;
-    /* @starter
-    (void)detector;
-    (void)at_ms;
-    return DYN_ETODO;
-    @end */
 }

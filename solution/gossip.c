@@ -2,16 +2,12 @@
  * 4.8.1).
  *
  * The interface is specified in dynamo/gossip.h. */
-/* Package edition 3. Keep this line. */
 #include "dynamo/gossip.h"
 
 #include "dynamo/err.h"
 
-#include <stdlib.h>
-
-/* @solution F */
-
 #include <assert.h>
+#include <stdlib.h>
 #include <string.h>
 
 struct gossip {
@@ -113,17 +109,9 @@ static int initial_view(const struct gossip_config *config, struct view **view)
     return rv;
 }
 
-/* @starter
-struct gossip {
-    struct gossip_config config;
-    // Add a field for the view.
-};
-@end */
-
 int gossip_open(struct gossip **gossip, const struct gossip_config *config,
                 struct env *env)
 {
-    /* @solution */
     struct gossip *created = calloc(1, sizeof *created);
     struct slice stored;
     int rv;
@@ -140,34 +128,19 @@ int gossip_open(struct gossip **gossip, const struct gossip_config *config,
     else
         free(created);
     return rv;
-    /* @starter
-    (void)gossip;
-    (void)config;
-    (void)env;
-    return DYN_ETODO;
-    @end */
 }
 
 void gossip_close(struct gossip *gossip)
 {
-    /* @solution */
     if (gossip == NULL)
         return;
     view_close(gossip->view);
     free(gossip);
-    /* @starter
-    (void)gossip;
-    @end */
 }
 
 const struct view *gossip_view(const struct gossip *gossip)
 {
-    /* @solution */
     return gossip->view;
-    /* @starter
-    (void)gossip;
-    return NULL;
-    @end */
 }
 
 /* ---- Join and leave commands ---- */
@@ -175,7 +148,6 @@ const struct view *gossip_view(const struct gossip *gossip)
 int gossip_join(struct gossip *gossip, struct env *env, node_id node,
                 uint32_t weight)
 {
-    /* @solution */
     struct view *next;
     const int rv = copy_view(gossip->view, &next);
 
@@ -183,18 +155,10 @@ int gossip_join(struct gossip *gossip, struct env *env, node_id node,
         return rv;
     return commit_change(gossip, env, next,
                          view_join(next, gossip->config.self, node, weight));
-    /* @starter
-    (void)gossip;
-    (void)env;
-    (void)node;
-    (void)weight;
-    return DYN_ETODO;
-    @end */
 }
 
 int gossip_leave(struct gossip *gossip, struct env *env, node_id node)
 {
-    /* @solution */
     struct view *next;
     const int rv = copy_view(gossip->view, &next);
 
@@ -202,17 +166,9 @@ int gossip_leave(struct gossip *gossip, struct env *env, node_id node)
         return rv;
     return commit_change(gossip, env, next,
                          view_leave(next, gossip->config.self, node));
-    /* @starter
-    (void)gossip;
-    (void)env;
-    (void)node;
-    return DYN_ETODO;
-    @end */
 }
 
 /* ---- Exchanging views ---- */
-
-/* @solution */
 
 /* Appends `node` to `peers` unless it is already listed or is this node. */
 static void add_peer(const struct gossip *gossip, node_id *peers, size_t *count,
@@ -235,12 +191,8 @@ static void send_view(const struct gossip *gossip, struct env *env, node_id to)
     free_slice(bytes);
 }
 
-/* @starter
-@end */
-
 void gossip_look(struct gossip *gossip, struct env *env)
 {
-    /* @solution */
     const struct gossip_config *const config = &gossip->config;
     const size_t members = view_members(gossip->view, NULL, 0);
     node_id *const nodes =
@@ -268,13 +220,7 @@ void gossip_look(struct gossip *gossip, struct env *env)
                  &(struct message){.kind = MESSAGE_ASK_VIEW,
                                    .hash = {hash.byte, sizeof hash}});
     free(nodes);
-    /* @starter
-    (void)gossip;
-    (void)env;
-    @end */
 }
-
-/* @solution */
 
 static void answer_view_request(const struct gossip *gossip, struct env *env,
                                 node_id from, struct slice theirs)
@@ -319,13 +265,9 @@ static bool merge_view(struct gossip *gossip, struct env *env, node_id from,
     return changed;
 }
 
-/* @starter
-@end */
-
 bool gossip_take(struct gossip *gossip, struct env *env, node_id from,
                  const struct message *message, bool *changed)
 {
-    /* @solution */
     *changed = false;
     if (message->kind == MESSAGE_ASK_VIEW)
         answer_view_request(gossip, env, from, message->hash);
@@ -334,12 +276,4 @@ bool gossip_take(struct gossip *gossip, struct env *env, node_id from,
     else
         return false;
     return true;
-    /* @starter
-    (void)gossip;
-    (void)env;
-    (void)from;
-    (void)message;
-    (void)changed;
-    return false;
-    @end */
 }

@@ -2,14 +2,11 @@
  * nodes fail.
  *
  * The interface is specified in dynamo/outage.h. */
-/* Package edition 3. Keep this line. */
 #include "dynamo/outage.h"
 
 #include "dynamo/err.h"
 
 #include <stdlib.h>
-
-/* @solution H */
 
 /* A request goes to just enough unsuspected nodes for a quorum, in preference
  * order. A message that times out is replaced by one to the next node. Only a
@@ -30,39 +27,21 @@ static bool suspected(const struct peer *peer, uint64_t now_ms)
     return peer->waiting && now_ms - peer->since_ms >= TIMEOUT_MS;
 }
 
-/* @starter
-struct outage {
-    // Add fields for what you have learned about each node.
-    int unused;
-};
-
-@end */
-
 int outage_open(struct outage **outage)
 {
-    /* @solution */
     *outage = calloc(1, sizeof **outage);
     return *outage == NULL ? DYN_ENOMEM : DYN_OK;
-    /* @starter
-    (void)outage;
-    return DYN_ETODO;
-    @end */
 }
 
 void outage_close(struct outage *outage)
 {
-    /* @solution */
     free(outage);
-    /* @starter
-    (void)outage;
-    @end */
 }
 
 int outage_send(struct outage *outage, uint64_t now_ms,
                 const struct outage_request *request, node_id *nodes,
                 size_t *count)
 {
-    /* @solution */
     const struct outage_replica *const list = request->list;
     size_t expected = 0; /* replies that have arrived or may still arrive */
 
@@ -83,20 +62,11 @@ int outage_send(struct outage *outage, uint64_t now_ms,
         expected++;
     }
     return DYN_OK;
-    /* @starter
-    (void)outage;
-    (void)now_ms;
-    (void)request;
-    (void)nodes;
-    (void)count;
-    return DYN_ETODO;
-    @end */
 }
 
 int outage_probe(struct outage *outage, uint64_t now_ms, node_id *nodes,
                  size_t *count)
 {
-    /* @solution */
     *count = 0;
     for (node_id node = 0; node < OUTAGE_NODES; node++) {
         struct peer *const peer = &outage->peers[node];
@@ -108,27 +78,12 @@ int outage_probe(struct outage *outage, uint64_t now_ms, node_id *nodes,
         }
     }
     return DYN_OK;
-    /* @starter
-    (void)outage;
-    (void)now_ms;
-    (void)nodes;
-    (void)count;
-    return DYN_ETODO;
-    @end */
 }
 
 int outage_heard(struct outage *outage, uint64_t now_ms, node_id node,
                  uint64_t sent_ms)
 {
-    /* @solution */
     if (now_ms - sent_ms <= TIMEOUT_MS)
         outage->peers[node].waiting = false;
     return DYN_OK;
-    /* @starter
-    (void)outage;
-    (void)now_ms;
-    (void)node;
-    (void)sent_ms;
-    return DYN_ETODO;
-    @end */
 }

@@ -2,7 +2,6 @@
  * fallback nodes (section 4.6).
  *
  * The interface is specified in dynamo/sloppy.h. */
-/* Package edition 3. Keep this line. */
 #include "dynamo/sloppy.h"
 
 #include "dynamo/err.h"
@@ -12,7 +11,6 @@
 int sloppy_targets(const node_id *list, const bool *suspected, size_t count,
                    size_t n, struct target *targets)
 {
-    /* @solution B */
     size_t next = n; /* index of the next candidate fallback node */
 
     if (list == NULL || suspected == NULL || targets == NULL || n == 0 ||
@@ -29,12 +27,4 @@ int sloppy_targets(const node_id *list, const bool *suspected, size_t count,
             targets[i].node = list[next++];
     }
     return DYN_OK;
-    /* @starter
-    (void)list;
-    (void)suspected;
-    (void)count;
-    (void)n;
-    (void)targets;
-    return DYN_ETODO;
-    @end */
 }

@@ -2,19 +2,14 @@
  * 4.8.1).
  *
  * The interface is specified in dynamo/view.h. */
-/* Package edition 3. Keep this line. */
 #include "dynamo/view.h"
 
-#include "dynamo/err.h"
-
-#include <stdlib.h>
-
-/* @solution F */
-
 #include "dynamo/bytes.h"
+#include "dynamo/err.h"
 
 #include <assert.h>
 #include <stdbool.h>
+#include <stdlib.h>
 #include <string.h>
 
 struct view {
@@ -22,10 +17,9 @@ struct view {
     size_t count;
     node_id *members; /* derived from `changes`, sorted by node ID */
     size_t member_count;
-    size_t
-        /* Capacity of both arrays. Every member was added by a join, so there
-         * are never more members than changes. */
-        capacity;
+    /* Capacity of both arrays. Every member was added by a join, so there are
+     * never more members than changes. */
+    size_t capacity;
 };
 
 enum { HEADER_SIZE = 4, CHANGE_SIZE = 8 + 4 + 4 + 1 + 4 };
@@ -50,18 +44,10 @@ static int compare(const struct view_change *a, const struct view_change *b)
     return order;
 }
 
-/* @starter
-struct view {
-    size_t count;
-    // Add fields for the changes and for any state that you derive from them.
-};
-@end */
-
 /* ---- Membership changes ---- */
 
 int view_open(struct view **view)
 {
-    /* @solution */
     struct view *created;
 
     if (view == NULL)
@@ -71,26 +57,16 @@ int view_open(struct view **view)
         return DYN_ENOMEM;
     *view = created;
     return DYN_OK;
-    /* @starter
-    (void)view;
-    return DYN_ETODO;
-    @end */
 }
 
 void view_close(struct view *view)
 {
-    /* @solution */
     if (view == NULL)
         return;
     free(view->changes);
     free(view->members);
     free(view);
-    /* @starter
-    (void)view;
-    @end */
 }
-
-/* @solution */
 
 /* Returns the index of `node` in view->members, or the index at which to insert
  * it if *found is false. */
@@ -170,12 +146,8 @@ static int record_change(struct view *view, struct view_change change)
     return DYN_OK;
 }
 
-/* @starter
-@end */
-
 int view_join(struct view *view, node_id by, node_id node, uint32_t weight)
 {
-    /* @solution */
     bool member;
 
     if (view == NULL || weight < 1 || weight > RING_WEIGHT_MAX)
@@ -186,18 +158,10 @@ int view_join(struct view *view, node_id by, node_id node, uint32_t weight)
     return record_change(
         view, (struct view_change){
                   .by = by, .node = node, .kind = VIEW_JOIN, .weight = weight});
-    /* @starter
-    (void)view;
-    (void)by;
-    (void)node;
-    (void)weight;
-    return DYN_ETODO;
-    @end */
 }
 
 int view_leave(struct view *view, node_id by, node_id node)
 {
-    /* @solution */
     bool member;
 
     if (view == NULL)
@@ -207,17 +171,10 @@ int view_leave(struct view *view, node_id by, node_id node)
         return DYN_ENOENT;
     return record_change(
         view, (struct view_change){.by = by, .node = node, .kind = VIEW_LEAVE});
-    /* @starter
-    (void)view;
-    (void)by;
-    (void)node;
-    return DYN_ETODO;
-    @end */
 }
 
 int view_merge(struct view *into, const struct view *from)
 {
-    /* @solution */
     struct view merged = {.count = 0}, old;
     size_t i = 0, j = 0;
     int rv;
@@ -247,52 +204,32 @@ int view_merge(struct view *into, const struct view *from)
     free(old.changes);
     free(old.members);
     return rv;
-    /* @starter
-    (void)into;
-    (void)from;
-    return DYN_ETODO;
-    @end */
 }
 
 size_t view_changes(const struct view *view, struct view_change *changes,
                     size_t capacity)
 {
-    /* @solution */
     if (view == NULL || (changes == NULL && capacity > 0))
         return 0;
     for (size_t i = 0; i < view->count && i < capacity; i++)
         changes[i] = view->changes[i];
     return view->count;
-    /* @starter
-    (void)view;
-    (void)changes;
-    (void)capacity;
-    return 0;
-    @end */
 }
 
 /* ---- Derived state ---- */
 
 size_t view_members(const struct view *view, node_id *members, size_t capacity)
 {
-    /* @solution */
     if (view == NULL || (members == NULL && capacity > 0))
         return 0;
     for (size_t i = 0; i < view->member_count && i < capacity; i++)
         members[i] = view->members[i];
     return view->member_count;
-    /* @starter
-    (void)view;
-    (void)members;
-    (void)capacity;
-    return 0;
-    @end */
 }
 
 int view_ring(const struct view *view, const struct ring_config *config,
               struct ring **ring)
 {
-    /* @solution */
     struct ring *created;
     int rv;
 
@@ -318,12 +255,6 @@ int view_ring(const struct view *view, const struct ring_config *config,
     }
     *ring = created;
     return DYN_OK;
-    /* @starter
-    (void)view;
-    (void)config;
-    (void)ring;
-    return DYN_ETODO;
-    @end */
 }
 
 /* ---- Serialization ---- */
@@ -331,7 +262,6 @@ int view_ring(const struct view *view, const struct ring_config *config,
 int view_encode(const struct view *view, uint8_t *bytes, size_t capacity,
                 size_t *length)
 {
-    /* @solution */
     if (view == NULL || length == NULL || (bytes == NULL && capacity > 0))
         return DYN_EINVAL;
     *length = HEADER_SIZE + view->count * CHANGE_SIZE;
@@ -349,18 +279,10 @@ int view_encode(const struct view *view, uint8_t *bytes, size_t capacity,
         bytes_write(bytes + 17, 4, change->weight);
     }
     return DYN_OK;
-    /* @starter
-    (void)view;
-    (void)bytes;
-    (void)capacity;
-    (void)length;
-    return DYN_ETODO;
-    @end */
 }
 
 int view_hash(const struct view *view, struct digest *hash)
 {
-    /* @solution */
     uint8_t *bytes;
     size_t length;
 
@@ -374,14 +296,7 @@ int view_hash(const struct view *view, struct digest *hash)
     *hash = md5((struct slice){bytes, length});
     free(bytes);
     return DYN_OK;
-    /* @starter
-    (void)view;
-    (void)hash;
-    return DYN_ETODO;
-    @end */
 }
-
-/* @solution */
 
 static bool is_valid(const struct view_change *change)
 {
@@ -416,12 +331,8 @@ static int read_changes(struct view *view, const uint8_t *bytes, size_t count)
     return DYN_OK;
 }
 
-/* @starter
-@end */
-
 int view_decode(struct view **view, const uint8_t *bytes, size_t length)
 {
-    /* @solution */
     struct view *created;
     size_t count;
     int rv;
@@ -447,10 +358,4 @@ int view_decode(struct view **view, const uint8_t *bytes, size_t length)
     else
         view_close(created);
     return rv;
-    /* @starter
-    (void)view;
-    (void)bytes;
-    (void)length;
-    return DYN_ETODO;
-    @end */
 }
