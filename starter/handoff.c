@@ -11,7 +11,7 @@
 
 struct handoff {
     struct handoff_config config;
-    // Add fields for the next hint to send and the number of hints in flight.
+    // Add fields for the generation and for the progress of delivery.
 };
 
 int handoff_open(struct handoff **handoff, const struct handoff_config *config,
