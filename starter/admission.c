@@ -1,4 +1,5 @@
 /* admission.c: admission control for background work (section 6.5).
+ * This is part F.
  *
  * The interface is specified in dynamo/admission.h. */
 /* Package edition 3. Keep this line. */

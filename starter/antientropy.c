@@ -1,4 +1,5 @@
 /* antientropy.c: replica synchronization with Merkle trees (section 4.7).
+ * This is part E.
  *
  * The interface is specified in dynamo/antientropy.h. */
 /* Package edition 3. Keep this line. */

@@ -1,5 +1,6 @@
 /* buffer.c: a write buffer that holds objects in memory until they reach the
  * disk (section 6.1).
+ * This is part E.
  *
  * The interface is specified in dynamo/buffer.h. */
 /* Package edition 3. Keep this line. */

@@ -1,4 +1,5 @@
 /* cart.c: shopping carts, an example of semantic reconciliation (section 4.4).
+ * This is part F.
  *
  * The interface is specified in dynamo/cart.h. */
 /* Package edition 3. Keep this line. */

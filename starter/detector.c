@@ -1,4 +1,5 @@
 /* detector.c: a local, timeout-based failure detector (section 4.8.3).
+ * This is part A.
  *
  * The interface is specified in dynamo/detector.h. */
 /* Package edition 3. Keep this line. */

@@ -1,5 +1,6 @@
 /* dvv.c: the concurrent versions of one key, distinguished by dotted version
  * vectors.
+ * This is part E.
  *
  * The interface is specified in dynamo/dvv.h. */
 /* Package edition 3. Keep this line. */

@@ -1,4 +1,5 @@
 /* fanout.c: the tail latency of a page that fans out to many calls.
+ * This is part G.
  *
  * The interface is specified in dynamo/fanout.h. */
 /* Package edition 3. Keep this line. */

@@ -1,5 +1,6 @@
 /* gossip.c: the gossip protocol that spreads membership changes (section
  * 4.8.1).
+ * This is part F.
  *
  * The interface is specified in dynamo/gossip.h. */
 /* Package edition 3. Keep this line. */

@@ -1,5 +1,6 @@
 /* handoff.c: hinted handoff, which stores writes for unreachable owners and
  * delivers them later (section 4.6).
+ * This is part C.
  *
  * The interface is specified in dynamo/handoff.h. */
 /* Package edition 3. Keep this line. */

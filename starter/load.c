@@ -1,4 +1,5 @@
 /* load.c: a load generator that schedules requests and measures their latency.
+ * This is part B.
  *
  * The interface is specified in dynamo/load.h. */
 /* Package edition 3. Keep this line. */

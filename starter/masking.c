@@ -1,5 +1,6 @@
 /* masking.c: a register that tolerates f Byzantine replicas by using masking
  * quorums (Malkhi and Reiter, 1998).
+ * This is part C.
  *
  * The interface is specified in dynamo/masking.h. The parts that are shared
  * with the register of part B are specified in dynamo/register.h. */

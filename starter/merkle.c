@@ -1,4 +1,5 @@
 /* merkle.c: a Merkle tree over the keys of one range (section 4.7).
+ * This is part D.
  *
  * The interface is specified in dynamo/merkle.h. */
 /* Package edition 3. Keep this line. */

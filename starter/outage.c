@@ -1,5 +1,6 @@
 /* outage.c: a coordinator policy that decides where to send each put while
  * nodes fail.
+ * This is part H.
  *
  * The interface is specified in dynamo/outage.h. */
 /* Package edition 3. Keep this line. */

@@ -1,4 +1,5 @@
 /* quorum.c: vote counting and the guarantees that follow from quorum sizes.
+ * This is part A.
  *
  * The interface is specified in dynamo/quorum.h. */
 /* Package edition 3. Keep this line. */

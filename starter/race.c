@@ -1,5 +1,6 @@
 /* race.c: a client with a custom strategy for deciding which replicas to query,
  * and when.
+ * This is part H.
  *
  * The interface is specified in dynamo/race.h. */
 /* Package edition 3. Keep this line. */

@@ -1,4 +1,5 @@
 /* register.c: the versioned register from the lecture, replicated on N nodes.
+ * This is part B.
  *
  * dynamo/register.h specifies its guarantees. lib/register_node.h describes
  * these handlers, and includes the library that they can use. */

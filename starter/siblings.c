@@ -1,5 +1,6 @@
 /* siblings.c: the concurrent versions of one key, distinguished by vector
  * clocks (section 4.4).
+ * This is part B.
  *
  * The interface is specified in dynamo/siblings.h. */
 /* Package edition 3. Keep this line. */

@@ -1,5 +1,6 @@
 /* sloppy.c: sloppy quorums, which replace unreachable owners of a key with
  * fallback nodes (section 4.6).
+ * This is part B.
  *
  * The interface is specified in dynamo/sloppy.h. */
 /* Package edition 3. Keep this line. */

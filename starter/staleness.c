@@ -1,5 +1,6 @@
 /* staleness.c: the latency, staleness and availability that result from a
  * choice of quorum sizes.
+ * This is part D.
  *
  * The interface is specified in dynamo/staleness.h. */
 /* Package edition 3. Keep this line. */

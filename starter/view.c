@@ -1,5 +1,6 @@
 /* view.c: the membership view, a mergeable history of joins and leaves (section
  * 4.8.1).
+ * This is part F.
  *
  * The interface is specified in dynamo/view.h. */
 /* Package edition 3. Keep this line. */

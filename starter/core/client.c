@@ -1,4 +1,5 @@
 /* client.c: client-driven coordination (section 6.4).
+ * This is part C.
  *
  * The interface is specified in dynamo/client.h. */
 /* Package edition 3. Keep this line. */

@@ -1,5 +1,6 @@
 /* hedge.c: hedged reads, which query a second replica when the first is slow
  * (Dean and Barroso, 2013).
+ * This is part D.
  *
  * The interface is specified in dynamo/hedge.h. */
 /* Package edition 3. Keep this line. */

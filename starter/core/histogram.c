@@ -1,4 +1,5 @@
 /* histogram.c: latency histograms and percentiles.
+ * This is part A.
  *
  * The interface is specified in dynamo/histogram.h. */
 /* Package edition 3. Keep this line. */
