@@ -221,7 +221,7 @@ def test_the_result_lists_the_files_that_were_built(course: Course) -> None:
     scheduler.grade(plan, find_submissions(course.submissions).sources)
     ada = load(course.out / "results/ada.json")
     assert ada is not None and ada.tests and all(test.passed for test in ada.tests)
-    assert "ring_measures.c" in ada.files and "ring_old.c" not in ada.files
+    assert "ring_support.c" in ada.files and "ring_old.c" not in ada.files
 
 
 def test_student_page_lists_helper_files(course: Course) -> None:

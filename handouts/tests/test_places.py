@@ -24,22 +24,22 @@ MISTAKES = {
         "The expected list of 2 nodes is",
     ),
     "alternates between places instead of choosing the least used": (
-        "size_t there = in_place(ring, places, place, order, met);",
-        "size_t there = met > 0 && in_place(ring, places, place, order + met - 1, 1);",
+        "in_place(ring, places, place, order, listed)",
+        "listed > 0 && in_place(ring, places, place, order + listed - 1, 1)",
         "The expected list of 3 nodes is",
     ),
     "ignores the places": (
         "there < fewest",
-        "i == met",
+        "i == listed",
         "The expected list of 3 nodes is",
     ),
     "changes the order of the walk": (
-        "memmove(order + met + 1, order + met, (best - met) * sizeof *order);",
-        "order[best] = order[met];",
+        "memmove(order + listed + 1, order + listed, (best - listed) * sizeof *order);",
+        "order[best] = order[listed];",
         "The expected list of",
     ),
     "accepts any number of places": (
-        "|| count != ring->member_count",
+        "|| count != ring->members.count",
         "",
         "places has fewer entries than the ring has members",
     ),

@@ -23,8 +23,8 @@ RENAMED = {
     "position_of": "open",
     "compare_positions": "send",
     "compare_tokens": "close_range",
-    "write_number": "write_uint",
-    "read_number": "read",
+    "encoded_size": "write_uint",
+    "decode_table": "read",
 }
 HELPERS = r"""
 #include <assert.h>
