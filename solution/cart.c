@@ -1,271 +1,35 @@
 /* cart.c: shopping carts, an example of semantic reconciliation (section 4.4).
  *
  * The interface is specified in dynamo/cart.h. */
-/* Package edition 3. Keep this line. */
 #include "dynamo/cart.h"
 
+#include "cart_storage.h"
 #include "dynamo/err.h"
-
-#include <stdlib.h>
-
-/* @provided F */
-
-/* The core track provides everything in this file except cart_merge,
- * cart_reconcile and cart_resurfacing. Use find(), reserve() and insert() to
- * keep the items sorted. */
-
-#include <assert.h>
-#include <stdbool.h>
-#include <string.h>
-
-struct line {
-    uint8_t name[CART_ITEM_MAX];
-    size_t size; /* length of `name` in bytes */
-    uint32_t count;
-};
-
-/* The lines are sorted by item name. */
-struct cart {
-    struct line *lines; /* `count` used, `capacity` allocated */
-    size_t count, capacity;
-};
-
-/* @starter
-struct cart {
-    size_t count;
-    // Add fields for the items.
-};
-@end */
-
-/* ---- Cart operations ---- */
-
-/* @provided */
-
-static bool is_item(struct slice item)
-{
-    if (item.data == NULL || item.size < 1 || item.size > CART_ITEM_MAX)
-        return false;
-    for (size_t i = 0; i < item.size; i++)
-        if (item.data[i] < '!' || item.data[i] > '~' || item.data[i] == '=')
-            return false;
-    return true;
-}
-
-static int compare(const struct line *line, struct slice item)
-{
-    size_t common = line->size < item.size ? line->size : item.size;
-    int order = memcmp(line->name, item.data, common);
-
-    return order != 0 ? order
-                      : (line->size > item.size) - (line->size < item.size);
-}
-
-/* Returns the index of `item`, or the index at which to insert it if *found is
- * false. */
-static size_t find(const struct cart *cart, struct slice item, bool *found)
-{
-    size_t low = 0, high = cart->count;
-
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-
-        if (compare(&cart->lines[middle], item) < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    *found = low < cart->count && compare(&cart->lines[low], item) == 0;
-    return low;
-}
-
-/* Makes room for `capacity` items. The cart's contents do not change. */
-static int reserve(struct cart *cart, size_t capacity)
-{
-    struct line *grown;
-
-    if (capacity <= cart->capacity)
-        return DYN_OK;
-    if (capacity < 2 * cart->capacity)
-        capacity = 2 * cart->capacity;
-    grown = realloc(cart->lines, capacity * sizeof *grown);
-    if (grown == NULL)
-        return DYN_ENOMEM;
-    cart->lines = grown;
-    cart->capacity = capacity;
-    return DYN_OK;
-}
-
-/* Inserts a new item at index `at`. The caller must have reserved space for
- * it. */
-static void insert(struct cart *cart, size_t at, struct slice item,
-                   uint32_t count)
-{
-    struct line *line = &cart->lines[at];
-
-    assert(at <= cart->count && cart->count < cart->capacity);
-    assert(item.size >= 1 && item.size <= CART_ITEM_MAX);
-    assert(count > 0);
-    memmove(line + 1, line, (cart->count - at) * sizeof *line);
-    memcpy(line->name, item.data, item.size);
-    line->size = item.size;
-    line->count = count;
-    cart->count++;
-}
-
-static struct slice name_of(const struct line *line)
-{
-    return (struct slice){line->name, line->size};
-}
-
-/* @starter
-@end */
-
-int cart_open(struct cart **cart)
-{
-    /* @provided */
-    struct cart *created;
-
-    if (cart == NULL)
-        return DYN_EINVAL;
-    created = calloc(1, sizeof *created);
-    if (created == NULL)
-        return DYN_ENOMEM;
-    *cart = created;
-    return DYN_OK;
-    /* @starter
-    (void)cart;
-    return DYN_ETODO;
-    @end */
-}
-
-void cart_close(struct cart *cart)
-{
-    /* @provided */
-    if (cart == NULL)
-        return;
-    free(cart->lines);
-    free(cart);
-    /* @starter
-    (void)cart;
-    @end */
-}
-
-int cart_add(struct cart *cart, struct slice item, uint32_t count)
-{
-    /* @provided */
-    size_t at;
-    bool found;
-
-    if (cart == NULL || !is_item(item) || count == 0)
-        return DYN_EINVAL;
-    at = find(cart, item, &found);
-    if (found) {
-        if (count > UINT32_MAX - cart->lines[at].count)
-            return DYN_ERANGE;
-        cart->lines[at].count += count;
-        return DYN_OK;
-    }
-    if (reserve(cart, cart->count + 1) != DYN_OK)
-        return DYN_ENOMEM;
-    insert(cart, at, item, count);
-    return DYN_OK;
-    /* @starter
-    (void)cart;
-    (void)item;
-    (void)count;
-    return DYN_ETODO;
-    @end */
-}
-
-int cart_remove(struct cart *cart, struct slice item)
-{
-    /* @provided */
-    struct line *line;
-    size_t at;
-    bool found;
-
-    if (cart == NULL || !is_item(item))
-        return DYN_EINVAL;
-    at = find(cart, item, &found);
-    if (!found)
-        return DYN_ENOENT;
-    line = &cart->lines[at];
-    memmove(line, line + 1, (cart->count - at - 1) * sizeof *line);
-    cart->count--;
-    return DYN_OK;
-    /* @starter
-    (void)cart;
-    (void)item;
-    return DYN_ETODO;
-    @end */
-}
-
-size_t cart_count(const struct cart *cart)
-{
-    /* @provided */
-    return cart != NULL ? cart->count : 0;
-    /* @starter
-    (void)cart;
-    return 0;
-    @end */
-}
-
-int cart_at(const struct cart *cart, size_t index, struct slice *item,
-            uint32_t *count)
-{
-    /* @provided */
-    if (cart == NULL || item == NULL || count == NULL)
-        return DYN_EINVAL;
-    if (index >= cart->count)
-        return DYN_ENOENT;
-    *item = name_of(&cart->lines[index]);
-    *count = cart->lines[index].count;
-    return DYN_OK;
-    /* @starter
-    (void)cart;
-    (void)index;
-    (void)item;
-    (void)count;
-    return DYN_ETODO;
-    @end */
-}
-
-/* ---- Reconciliation ---- */
 
 int cart_merge(struct cart *into, const struct cart *from)
 {
-    /* @solution */
-    size_t missing = 0, at;
-    bool found;
+    int rv;
 
     if (into == NULL || from == NULL)
         return DYN_EINVAL;
-    for (size_t i = 0; i < from->count; i++) {
-        (void)find(into, name_of(&from->lines[i]), &found);
-        missing += !found;
-    }
-    if (reserve(into, into->count + missing) != DYN_OK)
-        return DYN_ENOMEM;
-    for (size_t i = 0; i < from->count; i++) {
-        const struct line *line = &from->lines[i];
+    /* Allocate first, so that `into` is unchanged if memory runs out. */
+    rv = cart_reserve(into, cart_count(into) + cart_count(from));
+    for (size_t i = 0; rv == DYN_OK && i < cart_count(from); i++) {
+        struct slice item;
+        uint32_t ours, theirs;
 
-        at = find(into, name_of(line), &found);
-        if (!found)
-            insert(into, at, name_of(line), line->count);
-        else if (into->lines[at].count < line->count)
-            into->lines[at].count = line->count;
+        (void)cart_at(from, i, &item, &theirs);
+        ours = cart_quantity(into, item);
+        /* Keep the larger count. The sum would include the units from a common
+         * ancestor twice. */
+        if (ours < theirs)
+            rv = cart_add(into, item, theirs - ours);
     }
-    return DYN_OK;
-    /* @starter
-    (void)into;
-    (void)from;
-    return DYN_ETODO;
-    @end */
+    return rv;
 }
 
 int cart_reconcile(struct cart **cart, const struct slice *values, size_t count)
 {
-    /* @solution */
     struct cart *created, *decoded;
     int rv;
 
@@ -286,140 +50,10 @@ int cart_reconcile(struct cart **cart, const struct slice *values, size_t count)
     else
         cart_close(created);
     return rv;
-    /* @starter
-    (void)cart;
-    (void)values;
-    (void)count;
-    return DYN_ETODO;
-    @end */
 }
-
-/* ---- Serialization ---- */
-
-/* @provided */
-
-static size_t count_digits(uint32_t number)
-{
-    size_t digits = 1;
-
-    while (number > 9) {
-        number /= 10;
-        digits++;
-    }
-    return digits;
-}
-
-/* Consumes one "name=count" entry and its separator from the front of
- * `rest`. */
-static int parse_line(struct slice *rest, struct slice *item, uint32_t *count)
-{
-    uint64_t number = 0;
-    size_t at = 0, first;
-
-    while (at < rest->size && rest->data[at] != '=')
-        at++;
-    *item = (struct slice){rest->data, at};
-    if (at == rest->size || !is_item(*item))
-        return DYN_ECORRUPT;
-    first = ++at;
-    while (at < rest->size && rest->data[at] >= '0' && rest->data[at] <= '9' &&
-           number <= UINT32_MAX)
-        number = 10 * number + (rest->data[at++] - '0');
-    if (at == first || rest->data[first] == '0' || number > UINT32_MAX)
-        return DYN_ECORRUPT;
-    *count = (uint32_t)number;
-    if (at < rest->size) {
-        /* The separator must be a space, and another entry must follow it. */
-        if (rest->data[at] != ' ' || at + 1 == rest->size)
-            return DYN_ECORRUPT;
-        at++;
-    }
-    *rest = (struct slice){rest->data + at, rest->size - at};
-    return DYN_OK;
-}
-
-/* @starter
-@end */
-
-int cart_encode(const struct cart *cart, uint8_t *bytes, size_t capacity,
-                size_t *length)
-{
-    /* @provided */
-    if (cart == NULL || length == NULL || (bytes == NULL && capacity > 0))
-        return DYN_EINVAL;
-    *length = cart->count > 0 ? cart->count - 1 : 0;
-    for (size_t i = 0; i < cart->count; i++)
-        *length += cart->lines[i].size + 1 + count_digits(cart->lines[i].count);
-    if (*length > capacity)
-        return DYN_ERANGE;
-    if (bytes == NULL)
-        return DYN_OK; /* an empty cart encodes to zero bytes */
-    for (size_t i = 0; i < cart->count; i++) {
-        const struct line *line = &cart->lines[i];
-        uint32_t number = line->count;
-        size_t digits = count_digits(number);
-
-        if (i > 0)
-            *bytes++ = ' ';
-        memcpy(bytes, line->name, line->size);
-        bytes += line->size;
-        *bytes++ = '=';
-        for (size_t k = digits; k > 0; k--) {
-            bytes[k - 1] = (uint8_t)('0' + number % 10);
-            number /= 10;
-        }
-        assert(number == 0);
-        bytes += digits;
-    }
-    return DYN_OK;
-    /* @starter
-    (void)cart;
-    (void)bytes;
-    (void)capacity;
-    (void)length;
-    return DYN_ETODO;
-    @end */
-}
-
-int cart_decode(struct cart **cart, const uint8_t *bytes, size_t length)
-{
-    /* @provided */
-    struct slice rest = {bytes, length}, item;
-    struct cart *created;
-    uint32_t count;
-    int rv;
-
-    if (cart == NULL || (bytes == NULL && length > 0))
-        return DYN_EINVAL;
-    rv = cart_open(&created);
-    if (rv != DYN_OK)
-        return rv;
-    while (rv == DYN_OK && rest.size > 0) {
-        rv = parse_line(&rest, &item, &count);
-        if (rv == DYN_OK && created->count > 0 &&
-            compare(&created->lines[created->count - 1], item) >= 0)
-            rv = DYN_ECORRUPT;
-        if (rv == DYN_OK)
-            rv = cart_add(created, item, count);
-    }
-    if (rv == DYN_OK)
-        *cart = created;
-    else
-        cart_close(created);
-    return rv;
-    /* @starter
-    (void)cart;
-    (void)bytes;
-    (void)length;
-    return DYN_ETODO;
-    @end */
-}
-
-/* ---- Deleted items that resurface ---- */
 
 int cart_resurfacing(struct cart_history *history)
 {
-    /* @solution */
     if (history == NULL)
         return DYN_EINVAL;
     /* Two clients read a cart that contains item 0. One removes the item, while
@@ -431,8 +65,4 @@ int cart_resurfacing(struct cart_history *history)
         .removal = 1,
     };
     return DYN_OK;
-    /* @starter
-    (void)history;
-    return DYN_ETODO;
-    @end */
 }

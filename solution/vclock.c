@@ -1,59 +1,20 @@
 /* vclock.c: vector clocks (section 4.4).
  *
  * The interface is specified in dynamo/vclock.h. */
-/* Package edition 3. Keep this line. */
 #include "dynamo/vclock.h"
 
-#include "dynamo/bytes.h"
 #include "dynamo/err.h"
-
-#include <stdlib.h>
-
-/* @provided A */
+#include "vclock_entries.h"
 
 #include <assert.h>
 #include <stdbool.h>
+#include <stdlib.h>
 #include <string.h>
 
-/* The entries are sorted by node ID, which is also their order in the encoding.
- * Clocks are small, so lookups use a linear search. */
-struct vclock {
-    struct vclock_pair *pairs; /* `count` used, `capacity` allocated */
-    size_t count, capacity;
-};
+/* ---- Part A: vector clocks ---- */
 
-/* @starter
-struct vclock {
-    size_t count;
-    // Add fields for the clock's entries.
-};
-@end */
-
-/* ---- Clocks ---- */
-
-/* @provided */
-
-/* Grows the entry array to at least `capacity` entries. The clock is unchanged
- * if memory runs out. */
-static int reserve(struct vclock *clock, size_t capacity)
-{
-    struct vclock_pair *grown;
-
-    if (capacity <= clock->capacity)
-        return DYN_OK;
-    if (capacity > SIZE_MAX / sizeof *grown)
-        return DYN_ENOMEM;
-    grown = realloc(clock->pairs, capacity * sizeof *grown);
-    if (grown == NULL)
-        return DYN_ENOMEM;
-    clock->pairs = grown;
-    clock->capacity = capacity;
-    return DYN_OK;
-}
-
-/* @solution */
-
-/* Returns the index of the node's entry, or the index at which to insert it. */
+/* Returns the index of the node's entry, or the index at which to insert it.
+ * Clocks are small, so a linear search is fast enough. */
 static size_t lower_bound(const struct vclock *clock, node_id node)
 {
     size_t i = 0;
@@ -75,7 +36,7 @@ static int set_entry(struct vclock *clock, struct vclock_pair pair)
     int rv;
 
     if (!has_entry_at(clock, i, pair.node)) {
-        rv = reserve(clock, clock->count + 1);
+        rv = vclock_reserve(clock, clock->count + 1);
         if (rv != DYN_OK)
             return rv;
         assert(clock->count < clock->capacity);
@@ -87,12 +48,8 @@ static int set_entry(struct vclock *clock, struct vclock_pair pair)
     return DYN_OK;
 }
 
-/* @starter
-@end */
-
 int vclock_open(struct vclock **clock)
 {
-    /* @solution */
     struct vclock *created;
 
     if (clock == NULL)
@@ -102,15 +59,10 @@ int vclock_open(struct vclock **clock)
         return DYN_ENOMEM;
     *clock = created;
     return DYN_OK;
-    /* @starter
-    (void)clock;
-    return DYN_ETODO;
-    @end */
 }
 
 int vclock_copy(struct vclock **copy, const struct vclock *clock)
 {
-    /* @solution */
     struct vclock *created;
     int rv;
 
@@ -119,7 +71,7 @@ int vclock_copy(struct vclock **copy, const struct vclock *clock)
     rv = vclock_open(&created);
     if (rv != DYN_OK)
         return rv;
-    rv = reserve(created, clock->count);
+    rv = vclock_reserve(created, clock->count);
     if (rv != DYN_OK) {
         vclock_close(created);
         return rv;
@@ -131,44 +83,26 @@ int vclock_copy(struct vclock **copy, const struct vclock *clock)
     created->count = clock->count;
     *copy = created;
     return DYN_OK;
-    /* @starter
-    (void)copy;
-    (void)clock;
-    return DYN_ETODO;
-    @end */
 }
 
 void vclock_close(struct vclock *clock)
 {
-    /* @solution */
     if (clock == NULL)
         return;
     free(clock->pairs);
     free(clock);
-    /* @starter
-    (void)clock;
-    @end */
 }
 
 int vclock_raise(struct vclock *clock, node_id node, uint64_t counter,
                  uint64_t time_ms)
 {
-    /* @solution */
     if (clock == NULL || counter <= vclock_counter(clock, node))
         return DYN_EINVAL;
     return set_entry(clock, (struct vclock_pair){node, counter, time_ms});
-    /* @starter
-    (void)clock;
-    (void)node;
-    (void)counter;
-    (void)time_ms;
-    return DYN_ETODO;
-    @end */
 }
 
 int vclock_increment(struct vclock *clock, node_id node, uint64_t time_ms)
 {
-    /* @solution */
     uint64_t counter;
 
     if (clock == NULL)
@@ -177,34 +111,21 @@ int vclock_increment(struct vclock *clock, node_id node, uint64_t time_ms)
     if (counter == UINT64_MAX)
         return DYN_ERANGE;
     return vclock_raise(clock, node, counter + 1, time_ms);
-    /* @starter
-    (void)clock;
-    (void)node;
-    (void)time_ms;
-    return DYN_ETODO;
-    @end */
 }
 
 uint64_t vclock_counter(const struct vclock *clock, node_id node)
 {
-    /* @solution */
     size_t i;
 
     if (clock == NULL)
         return 0;
     i = lower_bound(clock, node);
     return has_entry_at(clock, i, node) ? clock->pairs[i].counter : 0;
-    /* @starter
-    (void)clock;
-    (void)node;
-    return 0;
-    @end */
 }
 
 size_t vclock_pairs(const struct vclock *clock, struct vclock_pair *pairs,
                     size_t capacity)
 {
-    /* @solution */
     size_t stored;
 
     if (clock == NULL || (pairs == NULL && capacity > 0))
@@ -213,17 +134,7 @@ size_t vclock_pairs(const struct vclock *clock, struct vclock_pair *pairs,
     if (stored > 0)
         memcpy(pairs, clock->pairs, stored * sizeof *pairs);
     return clock->count;
-    /* @starter
-    (void)clock;
-    (void)pairs;
-    (void)capacity;
-    return 0;
-    @end */
 }
-
-/* ---- Comparison and merging ---- */
-
-/* @solution */
 
 /* Returns true if a <= b, meaning that no counter in a exceeds the same node's
  * counter in b (section 4.4). A missing entry counts as 0. */
@@ -235,12 +146,8 @@ static bool is_at_most(const struct vclock *a, const struct vclock *b)
     return true;
 }
 
-/* @starter
-@end */
-
 int vclock_compare(const struct vclock *a, const struct vclock *b)
 {
-    /* @solution */
     bool before, after;
 
     if (a == NULL || b == NULL)
@@ -250,16 +157,10 @@ int vclock_compare(const struct vclock *a, const struct vclock *b)
     if (before)
         return after ? VCLOCK_EQUAL : VCLOCK_BEFORE;
     return after ? VCLOCK_AFTER : VCLOCK_CONCURRENT;
-    /* @starter
-    (void)a;
-    (void)b;
-    return DYN_ETODO;
-    @end */
 }
 
 int vclock_merge(struct vclock *into, const struct vclock *from)
 {
-    /* @solution */
     size_t added = 0;
     int rv;
 
@@ -268,7 +169,7 @@ int vclock_merge(struct vclock *into, const struct vclock *from)
     /* Allocate first, so that `into` is unchanged if memory runs out. */
     for (size_t i = 0; i < from->count; i++)
         added += vclock_counter(into, from->pairs[i].node) == 0;
-    rv = reserve(into, into->count + added);
+    rv = vclock_reserve(into, into->count + added);
     if (rv != DYN_OK)
         return rv;
     for (size_t i = 0; i < from->count; i++) {
@@ -283,99 +184,12 @@ int vclock_merge(struct vclock *into, const struct vclock *from)
             into->pairs[at].time_ms = pair->time_ms;
     }
     return DYN_OK;
-    /* @starter
-    (void)into;
-    (void)from;
-    return DYN_ETODO;
-    @end */
 }
 
-/* ---- Serialization ---- */
-
-/* @provided */
-
-enum { HEADER_SIZE = 4, ENTRY_SIZE = 20 };
-
-/* @starter
-@end */
-
-int vclock_encode(const struct vclock *clock, uint8_t *bytes, size_t capacity,
-                  size_t *length)
-{
-    /* @provided */
-    if (clock == NULL || length == NULL || (bytes == NULL && capacity > 0))
-        return DYN_EINVAL;
-    *length = HEADER_SIZE + ENTRY_SIZE * clock->count;
-    if (*length > capacity || bytes == NULL)
-        return DYN_ERANGE;
-    bytes_write(bytes, 4, clock->count);
-    for (size_t i = 0; i < clock->count; i++) {
-        uint8_t *at = bytes + HEADER_SIZE + ENTRY_SIZE * i;
-
-        bytes_write(at, 4, clock->pairs[i].node);
-        bytes_write(at + 4, 8, clock->pairs[i].counter);
-        bytes_write(at + 12, 8, clock->pairs[i].time_ms);
-    }
-    return DYN_OK;
-    /* @starter
-    (void)clock;
-    (void)bytes;
-    (void)capacity;
-    (void)length;
-    return DYN_ETODO;
-    @end */
-}
-
-int vclock_decode(struct vclock **clock, const uint8_t *bytes, size_t length)
-{
-    /* @provided */
-    struct vclock *created;
-    uint64_t count;
-    int rv;
-
-    if (clock == NULL || (bytes == NULL && length > 0))
-        return DYN_EINVAL;
-    if (length < HEADER_SIZE)
-        return DYN_ECORRUPT;
-    count = bytes_read(bytes, 4);
-    if ((length - HEADER_SIZE) % ENTRY_SIZE != 0 ||
-        (length - HEADER_SIZE) / ENTRY_SIZE != count)
-        return DYN_ECORRUPT;
-    rv = vclock_open(&created);
-    if (rv != DYN_OK)
-        return rv;
-    rv = reserve(created, count);
-    for (size_t i = 0; rv == DYN_OK && i < count; i++) {
-        const uint8_t *at = bytes + HEADER_SIZE + ENTRY_SIZE * i;
-        struct vclock_pair pair = {(node_id)bytes_read(at, 4),
-                                   bytes_read(at + 4, 8),
-                                   bytes_read(at + 12, 8)};
-
-        if (pair.counter == 0 ||
-            (i > 0 && pair.node <= created->pairs[i - 1].node))
-            rv = DYN_ECORRUPT;
-        else
-            created->pairs[created->count++] = pair;
-    }
-    if (rv != DYN_OK) {
-        vclock_close(created);
-        return rv;
-    }
-    *clock = created;
-    return DYN_OK;
-    /* @starter
-    (void)clock;
-    (void)bytes;
-    (void)length;
-    return DYN_ETODO;
-    @end */
-}
-
-/* ---- Truncation ---- */
+/* ---- Part D: clock truncation ---- */
 
 int vclock_truncate(struct vclock *clock, size_t most)
 {
-    /* @solution D */
     if (clock == NULL)
         return DYN_EINVAL;
     while (clock->count > most) {
@@ -391,14 +205,7 @@ int vclock_truncate(struct vclock *clock, size_t most)
                 (clock->count - oldest) * sizeof *clock->pairs);
     }
     return DYN_OK;
-    /* @starter
-    (void)clock;
-    (void)most;
-    return DYN_ETODO;
-    @end */
 }
-
-/* @solution */
 
 /* Appends a write with a later timestamp than all earlier writes. `read` is the
  * bit mask of the writes that its client had read. */
@@ -438,12 +245,8 @@ static int check_history(const struct vclock_history *history,
     return DYN_OK;
 }
 
-/* @starter
-@end */
-
 int vclock_false_conflict(struct vclock_history *history, size_t most)
 {
-    /* @solution */
     struct vclock_history result = {.count = 0};
 
     if (check_history(history, most) != DYN_OK)
@@ -457,16 +260,10 @@ int vclock_false_conflict(struct vclock_history *history, size_t most)
     assert(result.second == result.count - 1);
     *history = result;
     return DYN_OK;
-    /* @starter
-    (void)history;
-    (void)most;
-    return DYN_ETODO;
-    @end */
 }
 
 int vclock_lost_write(struct vclock_history *history, size_t most)
 {
-    /* @solution */
     struct vclock_history result = {.count = 0};
     const node_id node = 1000;
     uint32_t chain;
@@ -487,9 +284,4 @@ int vclock_lost_write(struct vclock_history *history, size_t most)
     assert(result.count == most + 2);
     *history = result;
     return DYN_OK;
-    /* @starter
-    (void)history;
-    (void)most;
-    return DYN_ETODO;
-    @end */
 }

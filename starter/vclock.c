@@ -14,7 +14,7 @@ struct vclock {
     // Add fields for the clock's entries.
 };
 
-/* ---- Clocks ---- */
+/* ---- Part A: vector clocks ---- */
 
 int vclock_open(struct vclock **clock)
 {
@@ -68,8 +68,6 @@ size_t vclock_pairs(const struct vclock *clock, struct vclock_pair *pairs,
     return 0;
 }
 
-/* ---- Comparison and merging ---- */
-
 int vclock_compare(const struct vclock *a, const struct vclock *b)
 {
     (void)a;
@@ -83,8 +81,6 @@ int vclock_merge(struct vclock *into, const struct vclock *from)
     (void)from;
     return DYN_ETODO;
 }
-
-/* ---- Serialization ---- */
 
 int vclock_encode(const struct vclock *clock, uint8_t *bytes, size_t capacity,
                   size_t *length)
@@ -104,7 +100,7 @@ int vclock_decode(struct vclock **clock, const uint8_t *bytes, size_t length)
     return DYN_ETODO;
 }
 
-/* ---- Truncation ---- */
+/* ---- Part D: clock truncation ---- */
 
 int vclock_truncate(struct vclock *clock, size_t most)
 {
