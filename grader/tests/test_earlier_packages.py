@@ -302,9 +302,7 @@ def test_every_current_starter_is_listed() -> None:
     current = set()
     for lab, track in itertools.product(all_labs(), TRACKS):
         for name in lab.files:
-            own = [
-                part for part in lab.parts if part.id in starter.to_write(lab, name)
-            ]
+            own = [part for part in lab.parts if part.id in starter.to_write(lab, name)]
             for size in range(1, len(own) + 1):
                 for parts in itertools.combinations(own, size):
                     variant = replace(lab, track=track, parts=parts)

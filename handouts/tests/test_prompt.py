@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from handouts.tests.sessions import Terminal, free_ports
-from labs.course import starter
+from labs.course import marked, old_starters
 from labs.course.lab import lab_of, with_split
 from tests.kit.leftovers import check_nothing_is_left, processes_with, sockets_of
 
@@ -152,8 +152,9 @@ def test_a_stub_is_reported(tmp_path):
 
 def test_an_unfinished_coordinator_is_rejected_in_lab_4(tmp_path):
     """The extension has been started, so the build does not replace the file."""
-    pieces = starter.pieces(SOLUTION / "coordinator.c")
-    text = starter.starter(pieces, lambda piece: piece.part == "lab4", SOLUTION)
+    old = old_starters.solution()
+    pieces = marked.pieces(old / "coordinator.c")
+    text = marked.starter(pieces, lambda piece: piece.part == "lab4", old)
     text = text.replace("    (void)around;\n", "    node->around = *around;\n")
     source = sources("old-coordinator", "lab4", {"coordinator.c": text})
     with cluster(tmp_path, f"SRC={source}") as (terminal, printed):

@@ -143,7 +143,9 @@ def effort(lab: Lab) -> dict[str, int]:
     total = dict.fromkeys((part.id for part in lab.parts), 0)
     for name in lab.files:
         path = _starter_path(lab, name)
-        given = {} if marked.is_marked(lab.root / "solution" / name) else _sections(path)
+        given = (
+            {} if marked.is_marked(lab.root / "solution" / name) else _sections(path)
+        )
         for part, text in to_write(lab, name).items():
             stubs = given.get(_PREAMBLE, "") + given.get(part, "")
             total[part] += sum((_code_lines(text) - _code_lines(stubs)).values())

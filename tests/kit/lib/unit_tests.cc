@@ -1,7 +1,10 @@
 // unit_tests.cc: the tests of labs/lib, compiled as one.
+#include "context_test.cc"
 #include "counter_test.cc"
 #include "fixture.cc"
+#include "forwards_test.cc"
 #include "pending_test.cc"
 #include "register_node_test.cc"
 #include "register_record_test.cc"
+#include "route_test.cc"
 #include "slices_test.cc"

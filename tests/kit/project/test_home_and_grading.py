@@ -17,7 +17,7 @@ from grader.common.submission import Submission
 from grader.intake import unextended
 from grader.intake.find_submissions import find_submissions
 from grader.intake.read_submission import read_submission
-from labs.course import starter
+from labs.course import marked, old_starters
 from labs.course.lab import ROOT, all_labs, lab_of
 from labs.course.merged_source import whole
 
@@ -197,9 +197,9 @@ def test_make_reads_the_limits_of_every_lab() -> None:
         assert int(values[f"split_files_{lab.id}"]) == lab.limits.split_files
 
 
-SOLUTION = ROOT / "solution"
-LAB3 = starter.starter(
-    starter.pieces(SOLUTION / "coordinator.c"), lambda p: p.part == "lab4", SOLUTION
+SOLUTION = old_starters.solution()
+LAB3 = marked.starter(
+    marked.pieces(SOLUTION / "coordinator.c"), lambda p: p.part == "lab4", SOLUTION
 )
 WITHOUT_STUBS = LAB3[: LAB3.index("/* ---- Lab 4 extensions")]
 RULES = "const struct version_rules *coordinator_rules(const struct node *n)"

@@ -49,12 +49,14 @@ def test_every_selection_totals_100_in_whole_points(lab: Lab, track: str) -> Non
 @each_lab
 @pytest.mark.parametrize("track", TRACKS)
 def test_points_reflect_effort(lab: Lab, track: str) -> None:
-    """A part's share of the points is within 10 of its share of the lines."""
+    """A part's share of the points is close to its share of the lines. The full
+    track has the same weights, although it adds codecs to only some of the parts."""
+    margin = 10 if track == "core" else 15
     lab = chosen(lab, Syllabus(track))
     lines = effort(lab)
     for part in lab.parts:
         share = 100 * lines[part.id] / sum(lines.values())
-        assert lab.points_of(part=part.id) == pytest.approx(share, abs=10), part.id
+        assert lab.points_of(part=part.id) == pytest.approx(share, abs=margin), part.id
 
 
 @each_lab

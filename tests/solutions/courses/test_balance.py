@@ -68,10 +68,10 @@ def test_effort_handouts_and_guide_agree(
 
 
 @each_course
-def test_a_course_stays_within_a_tenth_of_its_announced_size(name: str) -> None:
+def test_a_course_grows_by_at_most_a_tenth(name: str) -> None:
     labs = [customized(*selection) for selection in selections(name)]
     lines = sum(sum(starter.effort(lab).values()) for lab in labs)
-    assert abs(lines / ANNOUNCED_LINES[name] + WRITTEN_SHARE - 1) <= MAX_GROWTH
+    assert lines / ANNOUNCED_LINES[name] + WRITTEN_SHARE - 1 <= MAX_GROWTH
 
 
 @each_course

@@ -19,8 +19,8 @@ DIRECT_CALLS = "Store.HandlesAllocationFailure"
 REAL = "RealStore.KeepsSiblingsUntilAClientReconcilesThem"
 EVERY_KIND = [SIMULATED, SINGLE_NODE, DIRECT_CALLS, REAL]
 
-REPLY = "env_reply(env, operation->request, reply);"
-ERROR = "env_reply(env, operation->request, &(struct reply){.code = DYN_EIO});"
+REPLY = "env_reply(env, id, reply);"
+ERROR = "env_reply(env, id, &(struct reply){.code = DYN_EIO});"
 
 
 def build(coordinator: str, out: Path) -> None:
@@ -29,8 +29,12 @@ def build(coordinator: str, out: Path) -> None:
 
 
 def build_replying_with(code: str, out: Path) -> None:
-    assert whole("coordinator.c").count(REPLY) == 1
-    build(whole("coordinator.c").replace(REPLY, f"do {{ {code} }} while (0);"), out)
+    """Builds a coordinator that runs `code` in place of every call of env_reply."""
+    wrapper = f"""#include "dynamo/coordinator.h"
+static void respond(struct env *env, request_id id, const struct reply *reply)
+{{ (void)env, (void)id; {code} }}
+"""
+    build(wrapper + whole("coordinator.c").replace("env_reply(", "respond("), out)
 
 
 def reports(out: Path, tests: list[str]) -> list[str]:

@@ -1,0 +1,55 @@
+"""Checks the size of the starters and the direction of calls between files."""
+
+import subprocess
+from graphlib import TopologicalSorter
+
+import pytest
+
+from labs.course import marked
+from labs.course.lab import ROOT, all_labs, lab_of
+from labs.course.starter import provided_files, starter_of
+from labs.course.syllabus import Syllabus, chosen
+
+PROTOCOLS = ("register.c", "coordinator.c")
+each_lab = pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
+
+
+@each_lab
+def test_core_starters_are_short(lab):
+    lab = chosen(lab, Syllabus("core"))
+    for name in lab.files:
+        limit = 100 if name in PROTOCOLS else 250
+        assert starter_of(lab, name).count("\n") <= limit, name
+
+
+@each_lab
+def test_the_full_track_provides_no_file_of_the_solution(lab):
+    assert provided_files(lab) == {}
+
+
+def test_an_omitted_part_is_filled_in():
+    lab = chosen(lab_of("lab3"), Syllabus("full", ("D",)))
+    before, after = starter_of(lab, "vclock.c").split("/* ---- Part D")
+    assert "DYN_ETODO" not in before and "DYN_ETODO" in after
+    assert {name.split("_")[0] for name in provided_files(lab)} == {"vclock"}
+
+
+def test_a_solution_with_marks_still_yields_a_starter(tmp_path):
+    path = tmp_path / "own.c"
+    path.write_text("a\n/* @solution */\nb\n/* @starter\nc\n@end */\n")
+    assert marked.starter_of(lab_of("lab1"), path) == "a\nc\n"
+
+
+def test_no_files_call_each_other_in_a_cycle(tmp_path):
+    defined, used = {}, {}
+    for path in [*ROOT.glob("solution/*.c"), *ROOT.glob("labs/lib/*.c")]:
+        out = tmp_path / "file.o"
+        command = ["gcc", "-Ilabs/include", "-c", path, "-o", out]
+        subprocess.run(command, cwd=ROOT, check=True)
+        listing = subprocess.check_output(["nm", "-gP", out], text=True)
+        symbols = dict(line.split()[:2] for line in listing.splitlines())
+        used[path.name] = [name for name in symbols if symbols[name] == "U"]
+        defined |= {name: path.name for name in symbols if symbols[name] != "U"}
+    calls = {file: {defined.get(name) for name in used[file]} for file in used}
+    assert "quorum.c" in calls["coordinator.c"] & calls["register.c"]
+    TopologicalSorter(calls).prepare()  # raises CycleError
