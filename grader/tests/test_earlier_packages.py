@@ -20,7 +20,7 @@ from grader.results.statuses import Kind
 from grader.tests.conftest import Course, call
 from grader.tests.fake_backend import FakeBackend
 from grader.tests.test_platforms import write_files
-from labs.course import editions, frozen, starter, syllabus
+from labs.course import editions, frozen, starter
 from labs.course.errors import UserError
 from labs.course.lab import ROOT, TRACKS, Lab, all_labs, load_lab
 from labs.course.syllabus import Syllabus, chosen

@@ -15,7 +15,7 @@ from grader.checkoffs.statements import functions, tokens_of, without_lines
 from grader.common.students import Student
 from grader.results.result import Result, TestResult
 from grader.results.statuses import Verdict
-from labs.course.lab import ROOT, Lab, all_labs, lab_of
+from labs.course.lab import Lab, all_labs, lab_of
 from labs.course.merged_source import whole
 from labs.course.starter import starter_of, to_write
 from labs.course.syllabus import Syllabus, chosen

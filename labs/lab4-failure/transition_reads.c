@@ -335,11 +335,14 @@ static bool on_versions_reply(struct transition_reads *reads, struct env *env,
 bool lab4_reads_on_message(struct transition_reads *reads, struct env *env,
                            node_id from, const struct message *message)
 {
-    if (message->kind == MESSAGE_ASK_VERSIONS)
+    switch (message->kind) {
+    case MESSAGE_ASK_VERSIONS:
         return on_versions_request(reads, env, from, message);
-    if (message->kind == MESSAGE_VERSIONS)
+    case MESSAGE_VERSIONS:
         return on_versions_reply(reads, env, from, message);
-    return false;
+    default:
+        return false;
+    }
 }
 
 void lab4_reads_retry(struct transition_reads *reads, struct env *env)

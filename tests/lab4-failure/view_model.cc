@@ -151,7 +151,7 @@ int ViewModel::Join(node_id by, node_id node, uint32_t weight)
 {
     const std::vector<node_id> members = Members();
 
-    if (weight < 1 || weight > RING_WEIGHT_MAX)
+    if (weight == 0 || weight > RING_WEIGHT_MAX)
         return DYN_EINVAL;
     if (std::count(members.begin(), members.end(), node) != 0)
         return DYN_EEXIST;

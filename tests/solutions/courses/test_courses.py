@@ -8,6 +8,7 @@ lab.toml.
 
 from __future__ import annotations
 
+import json
 import re
 import shutil
 import subprocess
@@ -81,6 +82,8 @@ def test_the_starter_scores_zero(name: str) -> None:
         if r.kind in ("sanitizer", "memory", "crash", "hang")
     ]
     assert not crashed, crashed[0].message
+    lines = map(json.loads, (out / "results.jsonl").read_text().splitlines())
+    assert [line["test"] for line in lines if "unimplemented" not in line] == []
 
 
 # The complete lab 2 has two programs, whose callbacks have the same names.
