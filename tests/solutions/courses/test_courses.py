@@ -226,7 +226,11 @@ def normalize_space(text: str) -> str:
 
 # These mutants patch a function of part A, but only to get a strategy of part B wrong.
 # A course without part B does not ask students to handle that strategy in the function.
-MISTAKES_OF_PART_B = {"lab1-lookup-of-next-owner", "lab1-lookup-without-partitions"}
+MISTAKES_OF_PART_B = {
+    "lab1-strategy2-is-strategy1",
+    "lab1-lookup-of-next-owner",
+    "lab1-lookup-without-partitions",
+}
 
 
 @pytest.mark.parametrize("name", CHOICES)
