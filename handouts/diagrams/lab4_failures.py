@@ -40,12 +40,10 @@ class File:
         evaluates. The box for the full course comes last, so that it is on top in
         viewers that ignore the conditions.
         """
-        if part := re.match(r"part ([A-Z])", self.caption):
-            condition, caption = part[1], self.caption.replace(part[0], "provided")
-        elif self.name == "coordinator.c":
-            condition, caption = "full", self.caption
-        else:
+        part = re.match(r"part ([A-Z])", self.caption)
+        if part is None:
             return self.box()
+        condition, caption = part[1], self.caption.replace(part[0], "provided")
         return [
             f"<!-- if: not {condition} -->",
             *replace(self, caption=caption, colours=PROVIDED).box(),
