@@ -118,7 +118,7 @@ static const struct version_rules rules = {
 static int node_open(struct node **node, const struct config *config,
                      struct env *env)
 {
-    if (version_rules_written(&rules, env, "dvv.c") == DYN_ETODO) {
+    if (version_rules_written(&rules, env, rules.name) == DYN_ETODO) {
         /* The tests report the function in the last note as not written. */
         env_note(env, "dvv_merge of dvv.c fails");
         return DYN_ETODO;

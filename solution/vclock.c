@@ -251,7 +251,7 @@ int vclock_false_conflict(struct vclock_history *history, size_t most)
 
     if (check_history(history, most) != DYN_OK)
         return DYN_EINVAL;
-    /* After a chain of most + 1 writes, truncation has removed the first
+    /* After a chain of `most` + 1 writes, truncation has removed the first
      * write's entry from the last write's clock. These two writes then look
      * concurrent, like <A1> and <B1,C1>. */
     add_chain(&result, most + 1, 0);

@@ -9,7 +9,7 @@ struct forward_table {
     struct forward_sender *senders;
 };
 
-/* Frees the table's memory. The numbers in the store remain. */
+/* Frees the in-memory table. The stored operation numbers are not deleted. */
 void forward_table_clear(struct forward_table *table);
 
 #endif

@@ -52,7 +52,7 @@ static void free_entries(struct entry *entry)
     }
 }
 
-/* Returns the link to an open operation, or the final NULL link. */
+/* Returns the list pointer to an open operation. It is NULL if not found. */
 static struct entry **link_to(struct pending_table *table, uint64_t number)
 {
     struct entry **link = &table->open;

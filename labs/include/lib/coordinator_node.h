@@ -39,8 +39,8 @@ struct coordinator_protocol {
     void (*on_message)(struct node *node, struct env *env, node_id from,
                        const struct message *message);
 
-    /* Handle the timers of an operation (pending.h), which is still open. Set
-     * timers only through pending.h, and not with env_timer. */
+    /* An operation's timer handlers, which are called only while it is open.
+     * Set timers only through pending.h, and not with env_timer. */
     void (*on_retry)(struct node *node, struct env *env, struct pending *op);
     void (*on_deadline)(struct node *node, struct env *env, struct pending *op);
 

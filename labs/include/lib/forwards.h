@@ -13,7 +13,7 @@ enum forward_state {
     FORWARD_NEW,      /* forwards_begin has certainly not succeeded for it */
     FORWARD_RUNNING,  /* it has begun, but not ended */
     FORWARD_DONE,     /* it has ended */
-    FORWARD_FORGOTTEN /* it may have begun, before a crash or long ago */
+    FORWARD_FORGOTTEN /* unknown, because of a crash or an eviction */
 };
 
 /* Returns the state of a put. If that is FORWARD_DONE, also sets *code. */
