@@ -41,7 +41,7 @@ static int leave_partitions(struct ring *ring, node_id node);
 struct position ring_position(struct slice key)
 {
     (void)key;
-    return (struct position){0, 0};
+    return (struct position){0, DYN_ETODO};
 }
 
 struct position ring_token(uint64_t seed, node_id node, uint32_t index)

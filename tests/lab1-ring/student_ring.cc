@@ -539,6 +539,7 @@ Position StudentPosition(Trial &t, const std::string &key)
     const Position seen = {AnswerUint(answer, 0), AnswerUint(answer, 1)};
 
     t.Host().Answered(Show(seen));
+    FailIfStub(t, seen.lo, "ring_position");
     return seen;
 }
 
