@@ -115,9 +115,16 @@ def _answers(lab: Lab, index: int) -> dict[str, str]:
     return {questions.FILE_NAME: questions.filled_file(lab, examples[index])}
 
 
+def _edits_library(mutant: Path) -> bool:
+    """Such a mutant cannot be submitted, because grading uses its own library."""
+    edits = read_toml(mutant).get("edit", [])
+    return any(str(edit.get("file")).startswith("lib/") for edit in edits)
+
+
 def _write_incorrect(lab: Lab, out: Path, mutants: int, root: Path) -> int:
     count = 0
     found = sorted((root / "tests/solutions/mutants" / lab.id).glob("*.toml"))
+    found = [path for path in found if not _edits_library(path)]
     first = [path for path in found if "handout" in read_toml(path)]
     rest = [path for path in found if path not in first]
     step = max(1, len(rest) // mutants) if mutants else 1

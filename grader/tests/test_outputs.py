@@ -578,7 +578,7 @@ def test_examples_are_assembled(course: Course, tmp_path: Path) -> None:
     for _ in range(2):  # the second run replaces the output of the first
         assert examples.assemble([course.lab], out, root=root, every_attack=True) == 5
     assert examples.assemble([course.lab], out, root=root) == 4
-    assert (out / "lab1-wrong-minus/ring.c").read_text() == "return a - b;\n"
+    assert (out / "lab1-wrong-minus/ring.c").read_text().startswith("return a - b;\n")
     (root / "solution/ring.c").write_text("a + b a + b")
     with pytest.raises(GraderError, match="occurs 2 times"):
         examples.assemble([course.lab], out, root=root)

@@ -107,6 +107,7 @@ def test_the_judge_and_the_grader_divide_points_alike() -> None:
 def build(name: str, folder: Path) -> Lab:
     mutant = load(name)
     for file, text in edited(mutant).items():
+        (folder / file).parent.mkdir(exist_ok=True)
         (folder / file).write_text(text)
     status, output = workbench.build(mutant.lab, folder, folder / "out")
     assert status == 0, output

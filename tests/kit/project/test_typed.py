@@ -28,7 +28,7 @@ OPTIONS = [
     ("test-lab2", "SEED", "--seed={}"),
     ("test-lab2", "PEERS", "--peers={}"),
     ("test-lab2", "NEMESIS", "--nemesis={}"),
-    ("test-lab2", "T", "--gtest_filter={}"),
+    ("search-lab3", "T", "--gtest_filter={}"),
     ("trace-lab2", "T", "{}"),
     ("debug-lab2", "CASE", "{}"),
     ("break-nodes", "PROGRAM", "--program={}"),
