@@ -194,20 +194,60 @@ std::string KeyInSubtree(const std::string &prefix, const MerkleNode &subtree)
             return key;
 }
 
+// Returns a key for each of the first `count` subtrees at depth 3, by index.
+// One pass is much faster than calling KeyInSubtree for each subtree.
+std::map<size_t, std::string> KeysOfFirstSubtrees(const std::string &prefix,
+                                                  size_t count)
+{
+    std::map<size_t, std::string> keys;
+
+    for (uint64_t i = 0; keys.size() < count; i++) {
+        const std::string key = prefix + std::to_string(i);
+        const auto position = Md5(key);
+        const size_t index = position[0] * 16u + position[1] / 16u;
+
+        if (index < count)
+            keys.emplace(index, key);
+    }
+    return keys;
+}
+
+// Expects the `cold` keys to converge while the `hot` keys change in every
+// round. `shape` describes the differing subtrees for the failure message.
+void ExpectNoStarvation(Trial &t, Sets hot, const Sets &cold, uint32_t round_ms,
+                        const std::string &shape)
+{
+    Setup setup = SyncedStoreOf(2, 2, 1, 1);
+    uint64_t counter = 0;
+
+    setup.sync_ms = round_ms;
+    SyncCluster cluster(t, setup);
+
+    cluster.Write(1, cold);
+    cluster.ExpectConvergence("while other keys change in every round. " +
+                                  shape +
+                                  " Does your stack or queue drop any of them?",
+                              [&] {
+                                  counter++;
+                                  for (auto &[key, set] : hot)
+                                      set = SetOf({{7, counter, "a"}});
+                                  cluster.WriteUnchecked(1, hot);
+                              });
+    cluster.Close();
+}
+
 // In a quiet store, the next comparison finds the keys that one comparison has
 // skipped. In a busy store, every comparison may skip the same keys.
 GRADED_WORLD(AntiEntropy, DoesNotStarveKeys, 1, 0,
              "A key is repaired even while other keys keep changing, so "
              "comparisons must not always skip the same differences.")
 {
-    Setup setup = SyncedStoreOf(2, 2, 1, 1);
+    // A round is long enough for a whole sequential comparison.
+    constexpr uint32_t kDeepRoundMs = 1000, kWideRoundMs = 15000;
 
-    setup.sync_ms = 1000; // enough for a whole comparison
     for (const size_t digit : {0, 15}) {
-        SyncCluster cluster(t, setup);
         MerkleNode parent;
         Sets hot, cold;
-        uint64_t counter = 0;
 
         // All 16 children differ on each level of the path 00 or ff.
         for (int depth = 0; depth < 3; depth++) {
@@ -217,19 +257,23 @@ GRADED_WORLD(AntiEntropy, DoesNotStarveKeys, 1, 0,
             }
             parent = ChildrenOf(parent)[digit];
         }
-        cluster.Write(1, cold);
-        cluster.ExpectConvergence(
-            "while other keys change in every round. All 16 subtrees differ "
-            "on three levels of the tree, so 46 subtrees can be pending at "
-            "once. Does your stack or queue drop any of them?",
-            [&] {
-                counter++;
-                for (auto &[key, set] : hot)
-                    set = SetOf({{7, counter, "a"}});
-                cluster.WriteUnchecked(1, hot);
-            });
-        cluster.Close();
+        ExpectNoStarvation(t, hot, cold, kDeepRoundMs,
+                           "All 16 subtrees differ on three levels of the "
+                           "tree, so 46 subtrees can be pending at once.");
     }
+    const auto hot_keys = KeysOfFirstSubtrees("hot-", 40 * 16);
+    const auto cold_keys = KeysOfFirstSubtrees("cold-", 40 * 16);
+    Sets hot, cold;
+
+    // All 16 children of 40 parents differ. The cold keys in its first and last
+    // child make each parent too large to be a leaf.
+    for (const auto &[index, key] : hot_keys) {
+        hot[key] = "";
+        if (index % 16 == 0 || index % 16 == 15)
+            cold[cold_keys.at(index)] = SetNumber(1);
+    }
+    ExpectNoStarvation(t, hot, cold, kWideRoundMs,
+                       "640 subtrees differ on one level of the tree.");
 }
 
 GRADED_WORLD(AntiEntropy, ToleratesAnUnreliableNetwork, 12, 0,
