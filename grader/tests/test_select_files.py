@@ -167,7 +167,7 @@ def test_a_lab_with_several_files(course: Course, large_lab: Lab) -> None:
     assert submission.files == {**starter, "quorum.c": b"int q;"}
     # The submission also contains the same work inside an older kit, whose starter has
     # different #include lines.
-    older = re.sub(rb'#include "dynamo/.*\n', b"", starter["register.c"], count=1)
+    older = re.sub(rb"#include <.*\n", b"", starter["register.c"], count=1)
     assert older != starter["register.c"]
     kits = {"old/quorum.c": b"int q;", "old/register.c": older}
     kits |= {"new/quorum.c": b"int q;", "new/register.c": starter["register.c"]}

@@ -27,7 +27,9 @@ def made_up_class(lab: Lab) -> list[Document]:
     """Each name starts with the origin of the code, followed by a colon."""
     file, *authors = AUTHORS[lab.id]
     given = documents.starter(lab).files
-    starter, texts = given[file].decode(), {}
+    # Lab 2's alternatives do not use the library, so they fit only the earlier starter.
+    starter = given[f"edition2-{file}" if lab.id == "lab2" else file].decode()
+    texts = {}
     for author in authors:
         own = alternative(author, file)
         if lab.track == "core":
