@@ -317,6 +317,10 @@ static bool accept_reply(struct router *router, node_id *from,
     if (contact == NULL)
         return false;
     enter(router, route);
+    /* The node may have become the fallback for another owner since the hint
+     * was sent. */
+    if (reply->kind == MESSAGE_HINTED && !contact->has_alias)
+        contact->target.owner = reply->owner;
     if (reply->kind == MESSAGE_HINTED)
         reply->kind = MESSAGE_MERGED;
     if (reply->kind == MESSAGE_MERGED)
