@@ -26,6 +26,7 @@ import sys
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
+from typing import cast
 
 from labs.course.errors import UserError
 from labs.course.lab import Lab
@@ -52,6 +53,10 @@ class Piece:
 
 
 Writes = Callable[[Piece], bool]
+
+
+def _folder(path: AnyPath) -> AnyPath:
+    return cast(AnyPath, path.parent)  # zipfile's type stubs say PathLike
 
 
 def is_marked(path: Path) -> bool:
@@ -87,16 +92,16 @@ def _read(
             kind, part = marker[1], (words or [part])[0]
             continue
         name, *words = words or [""]
-        if not (path.parent / name).is_file():
+        if not (_folder(path) / name).is_file():
             raise UserError(
                 f"{path}: @part refers to a missing file: {name or '(no name given)'}"
             )
         provided = words[:1] == ["provided"]
         letter = (words[provided:] or [part])[0]
         if provided:
-            yield from _read(path.parent / name, "provided", "provided", letter, True)
+            yield from _read(_folder(path) / name, "provided", "provided", letter, True)
         else:
-            yield from _read(path.parent / name, "solution", "given", letter, True)
+            yield from _read(_folder(path) / name, "solution", "given", letter, True)
     if kind == "stub" or (kind != base and not split):
         raise UserError(f"{path}: a marked region is not closed")
     yield Piece(kind, part, text, base == "provided")
@@ -159,12 +164,12 @@ def _writes(lab: Lab, found: list[Piece]) -> Writes:
 def starter_of(lab: Lab, path: AnyPath) -> str:
     """Returns the starter for the lab's track and parts."""
     found = pieces(path)
-    return starter(found, _writes(lab, found), path.parent)
+    return starter(found, _writes(lab, found), _folder(path))
 
 
 def finished(path: AnyPath) -> str:
     """Returns the starter with the solution in place of every stub."""
-    return starter(pieces(path), lambda _: False, path.parent)
+    return starter(pieces(path), lambda _: False, _folder(path))
 
 
 def to_write(lab: Lab, path: AnyPath) -> list[tuple[str, str]]:

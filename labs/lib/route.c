@@ -63,7 +63,7 @@ void route_retarget(struct route *route, const struct target *targets)
             contact = add_contact(route);
         if (contact == NULL)
             continue;
-        /* Until it replies, a node may become the fallback for another owner. */
+        /* Until it replies, a node may be assigned to another owner. */
         if (!contact->has_alias)
             contact->target = targets[i];
         contact->is_current = true;
@@ -80,7 +80,7 @@ static struct contact *bound_to(struct route *route, node_id peer)
     return NULL;
 }
 
-/* Returns whether a contact is a peer whose ID is not an alias yet. */
+/* Returns whether a contact is a peer that no node has been bound to. */
 static bool is_free_peer(struct route *route, const struct contact *contact)
 {
     return contact < route->contacts + route->n &&

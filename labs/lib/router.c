@@ -208,7 +208,7 @@ static void settle(struct router *router, struct env *env, struct route *route)
 
 /* ---- Outgoing messages ---- */
 
-/* Remembers the request that targets need if they are added later. */
+/* Saves the request, so that it can be sent to targets that are added later. */
 static int record_request(struct router *router, struct route *route,
                           const struct message *request)
 {
@@ -263,8 +263,8 @@ static void translate_send(void *arg, struct env *env, node_id to,
     env_send(env, to, &reply);
 }
 
-/* In lab 3, drops the messages that could not be translated in lab 4. The notes
- * appear in the report of the test that then fails. */
+/* In lab 3, drops any message that lab 4 would be unable to translate, and logs
+ * a note, which appears in the reports of failing tests. */
 static void check_send(void *arg, struct env *env, node_id to,
                        const struct message *message)
 {

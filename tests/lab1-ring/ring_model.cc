@@ -47,7 +47,7 @@ int RingModel::Join(node_id node, uint32_t weight)
     ModelMember member;
 
     why_.clear();
-    if (weight < 1 || weight > RING_WEIGHT_MAX) {
+    if (weight == 0 || weight > RING_WEIGHT_MAX) {
         why_ = "the weight must be 1 to " + std::to_string(RING_WEIGHT_MAX);
         return DYN_EINVAL;
     }

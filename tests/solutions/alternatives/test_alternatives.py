@@ -12,6 +12,7 @@ solution, in the same way as a mutant:
 
 from __future__ import annotations
 
+import shutil
 import tomllib
 from pathlib import Path
 
@@ -75,6 +76,8 @@ def test_correct_solution_passes(lab: Lab, folder: Path, suite: str) -> None:
         # With this seed, the local replica changes between a get's direct read and the
         # coordinator's reply to its own request.
         pytest.param(HERE / "lab3-deferred.toml", "0x39", id="lab3-deferred-0x39"),
+        # With this seed, a fallback node is assigned another owner between two retries.
+        pytest.param(HERE / "lab4-eager.toml", "0x10", id="lab4-eager-0x10"),
     ],
 )
 def test_edited_reference_passes(path: Path, seed: str) -> None:
@@ -82,7 +85,8 @@ def test_edited_reference_passes(path: Path, seed: str) -> None:
     workbench.require_built(lab)
     data = tomllib.loads(path.read_text())
     folder = ROOT / "build" / "alternatives" / f"{path.stem}-{seed}" / "source"
-    folder.mkdir(parents=True, exist_ok=True)
+    shutil.rmtree(folder, ignore_errors=True)
+    (folder / "lib").mkdir(parents=True)
     texts = apply_edits(path.name, data["edit"], lab)
     for file, text in texts.items():
         (folder / file).write_text(text)
