@@ -179,9 +179,15 @@ def to_write(lab: Lab, path: AnyPath) -> list[tuple[str, str]]:
     return [(_part_of(lab, each), each.text) for each in written]
 
 
-if __name__ == "__main__":
+def main() -> None:
     source = Path(sys.argv[1])
     try:
+        if not is_marked(source):
+            raise UserError(f"{source} has no marks; edit its starter by hand")
         sys.stdout.write(starter(pieces(source), lambda _: True, source.parent))
     except (UserError, OSError) as error:
         sys.exit(f"starter: {error}.")
+
+
+if __name__ == "__main__":
+    main()

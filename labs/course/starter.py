@@ -150,3 +150,7 @@ def effort(lab: Lab) -> dict[str, int]:
             stubs = given.get(_PREAMBLE, "") + given.get(part, "")
             total[part] += sum((_code_lines(text) - _code_lines(stubs)).values())
     return total
+
+
+if __name__ == "__main__":
+    marked.main()  # the command's former name

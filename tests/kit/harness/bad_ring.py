@@ -125,8 +125,9 @@ def source(behaviours: dict[str, str]) -> str:
     raw = (ROOT / "tests/solutions/attacks/raw.h").read_text()
     own = ("ring_open", "ring_close", "ring_leave", "load_efficiency")
     text = starter_without(*own)
-    # Make ring_position and ring_token return a wrong result, so that their tests fail.
+    # Make the positions and load_imbalance wrong, so that their tests fail.
     text = text.replace("{0, DYN_ETODO}", "{0, 0}")
+    text = text.replace("threshold;\n    return DYN_ETODO", "threshold;\n    return 0")
     text += HEAD + raw
     cases = ""
     for number, (name, body) in enumerate(behaviours.items(), 1):
