@@ -52,7 +52,8 @@ FORMER_NAMES = {
 GRADER_SYSTEM_TESTS = [
     f"grader/tests/test_{name}.py"
     for name in """attacks checkoffs course_folder decisions plugin provided_code sandbox
-        scheduler setup sharding similarity slurm stored_files term two_terms""".split()
+        scheduler setup sharding similarity slurm stored_files term
+        two_terms""".split()
 ]
 LOGS = ROOT / "build/prove"
 PYTHON = "/usr/bin/python3"

@@ -21,7 +21,7 @@
  * item's name is 1 .. CART_ITEM_MAX bytes long, and each byte is in '!' .. '~'
  * but is not '='. */
 
-struct cart; /* defined by your implementation */
+struct cart; /* defined in your file, or in a provided header */
 
 enum { CART_ITEM_MAX = 64 }; /* in bytes */
 

@@ -114,8 +114,8 @@ enum { FORWARDS_KEPT = 64 };
 /* ---- Code shared by the two programs ----
  *
  * The coordinator accesses sets only through the rules below, so the same code
- * works for both programs. If you use lib/coordinator_node.h, you need this
- * section only to write dvv_program on the full track. */
+ * works for both programs. If you use lib/coordinator_node.h, your
+ * coordinator.c does not need this section. */
 
 /* The operations on one kind of version set. Sets are passed in encoded form,
  * and zero bytes represent an empty set. The caller must free every result. The

@@ -31,7 +31,7 @@
  * set. If the clock covers a dot whose version is not in the set, that version
  * has been superseded. */
 
-struct dvv; /* defined by your implementation */
+struct dvv; /* defined in your file, or in a provided header */
 
 struct dot {
     node_id node;

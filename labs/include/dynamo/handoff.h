@@ -52,7 +52,7 @@ int handoff_keep(struct handoff *handoff, struct env *env, node_id owner,
                  struct slice key, struct slice set);
 
 /* Merges the hints kept for a key and the given owners, and stores the result
- * in *set. The caller must free *set, which has zero length if there are no
+ * in *set. The caller must free set->data. The set is empty if there are no
  * such hints. */
 int handoff_held(struct handoff *handoff, struct env *env, struct slice key,
                  const node_id *owners, size_t count, struct slice *set);

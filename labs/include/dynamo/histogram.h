@@ -32,7 +32,7 @@ int histogram_bounds(size_t bucket, uint64_t *least_us, uint64_t *most_us);
 
 /* ---- Recording and queries ---- */
 
-struct histogram; /* defined by your implementation */
+struct histogram; /* defined in your file, or in a provided header */
 
 /* Creates an empty histogram, which the caller must close. */
 int histogram_open(struct histogram **histogram);

@@ -20,7 +20,7 @@
  * of the value stored under that key. A key's position is the MD5 of the key.
  * (You may assume that no two inserted keys have the same position.) */
 
-struct merkle; /* defined by your implementation */
+struct merkle; /* defined in your file, or in a provided header */
 
 /* Creates an empty tree and stores it in *tree. The caller must close it. */
 int merkle_open(struct merkle **tree);

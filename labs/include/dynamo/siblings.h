@@ -21,7 +21,7 @@
  * supersedes a's. A set keeps all versions that are not superseded, however
  * many there are. These versions are concurrent, and are called siblings. */
 
-struct siblings; /* defined by your implementation */
+struct siblings; /* defined in your file, or in a provided header */
 
 /* Creates an empty set. */
 int siblings_open(struct siblings **set);

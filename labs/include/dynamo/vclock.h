@@ -18,7 +18,7 @@
  * includes the first `counter` writes coordinated by that node. A node with no
  * entry has counter 0. A clock may have any number of entries. */
 
-struct vclock; /* defined by your implementation */
+struct vclock; /* defined in your file, or in a provided header */
 
 struct vclock_pair {
     node_id node;
