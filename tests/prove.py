@@ -51,8 +51,8 @@ FORMER_NAMES = {
 # Grader tests that are slow or need system services. `make test` omits them.
 GRADER_SYSTEM_TESTS = [
     f"grader/tests/test_{name}.py"
-    for name in """attacks checkoffs course_folder decisions plugin provided_code sandbox
-        scheduler setup sharding similarity slurm stored_files term
+    for name in """attacks checkoffs course_folder decisions plugin provided_code
+        sandbox scheduler setup sharding similarity slurm stored_files term
         two_terms""".split()
 ]
 LOGS = ROOT / "build/prove"

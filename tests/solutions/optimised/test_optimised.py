@@ -132,12 +132,24 @@ MISTAKES = (
 )
 
 
+def redirect_library(lab: str, kit: Path) -> None:
+    """Redirects the library's calls to the layer. A coordinator's requests go through
+    the router first, so pending.o keeps calling env_send in those labs."""
+    commands = [["objcopy", "--redefine-syms=../heap.syms", "library.a"]]
+    if lab != "lab2":
+        commands.insert(0, ["ar", "x", "library.a", "pending.o"])
+        commands.append(["ar", "r", "library.a", "pending.o"])
+    for command in commands:
+        subprocess.run(command, cwd=kit / "lib", check=True)
+
+
 def kit_with(text: str, lab: str, kit: Path) -> None:
     """Copies the kit and wraps the lab's programs in a layer compiled from `text`."""
     shutil.rmtree(kit, ignore_errors=True)
     shutil.copytree(workbench.KIT, kit)
     with (kit / "heap.syms").open("a") as names:
         names.writelines(f"env_{name} layer_{name}\n" for name in RENAMED)
+    redirect_library(lab, kit)
     wrapper = (HERE / "layer.c").read_text("utf-8")
     programs = " ".join(f"LAYERED({name})" for name in PROGRAMS[lab])
     for source, to in ((wrapper, "programs"), (text, "layer")):
