@@ -161,6 +161,13 @@ def is_kit_file(parts: Folder) -> bool:
     )
 
 
+def _is_provided(loaded: LoadedFile) -> bool:
+    """Recognizes the library, and the provided files even without their labs/."""
+    if loaded.folder[-1:] == (Path(PROVIDED).name,):
+        return split_files.parent_file(loaded.name, lab_file_names()) is not None
+    return loaded.folder[-2:] == ("labs", "lib")
+
+
 def choose(loaded_files: Iterable[LoadedFile], lab: Lab) -> Choice:
     """Selects the lab's files from the files of one upload."""
     files = (*lab.files, *lab.needs)
@@ -168,7 +175,7 @@ def choose(loaded_files: Iterable[LoadedFile], lab: Lab) -> Choice:
     unrecognized: list[LoadedFile] = []
     parts: dict[Folder, list[LoadedFile]] = {}
     for loaded in loaded_files:
-        if "/".join(loaded.folder[-2:]) in (PROVIDED, "labs/lib"):
+        if _is_provided(loaded):
             continue  # grading uses its own copies
         if split_files.parent_file(loaded.name, files) is not None:
             parts.setdefault(loaded.folder, []).append(loaded)

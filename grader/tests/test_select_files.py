@@ -299,3 +299,8 @@ def test_an_unreadable_folder_raises_oserror(course: Course, tmp_path: Path) -> 
     gone = Source(person("ada"), tmp_path / "gone")
     with pytest.raises(OSError):
         read_submission(gone, course.lab)
+
+
+def test_a_provided_file_is_not_taken_for_a_renamed_lab_file(course: Course) -> None:
+    files = {"provided/ring_support.c": (ROOT / "solution/ring_support.c").read_bytes()}
+    assert submit(course, files).absent
