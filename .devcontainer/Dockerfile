@@ -2,9 +2,9 @@
 # and Arm.
 FROM debian:12
 COPY labs/packages.txt /opt/labs/
-COPY labs/scripts/install-packages.sh /opt/labs/scripts/
+COPY labs/framework/scripts/install-packages.sh /opt/labs/framework/scripts/
 RUN apt-get update -qq \
- && sh /opt/labs/scripts/install-packages.sh student debug figures \
+ && sh /opt/labs/framework/scripts/install-packages.sh student debug figures \
  && apt-get install -y -qq --no-install-recommends ca-certificates git less sudo \
  && rm -rf /var/lib/apt/lists/* /opt/labs \
  && useradd --create-home --shell /bin/bash student \

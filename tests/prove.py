@@ -166,7 +166,7 @@ def gtest(name: str, command: list[str], cores: int = 1) -> Step:
 def reference(lab: Lab) -> Step:
     """Returns a step that runs both of a lab's suites on the reference solution."""
     hosts = "build/hosts/solution"
-    judge = ["sh", "labs/scripts/run-judges.sh", ""]
+    judge = ["sh", "labs/framework/scripts/run-judges.sh", ""]
     judge += [f"build/judge/{lab.id}-{suite}" for suite in SUITES]
     judge += ["--", f"--host={hosts}/{lab.id}/host", f"--lab={lab.path}"]
     judge += ["--source=solution", f"--steps={hosts}/failures", f"--seed={SEED}"]

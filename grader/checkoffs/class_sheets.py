@@ -26,8 +26,8 @@ from grader.grading.scheduler import check_tools, report_progress
 from grader.results.folders import work_folder
 from grader.results.statuses import BuildStatus
 from grader.sandbox.slot import Level, SlotConfig
-from handouts.checkoffs.page import key_page, sheet_page
-from handouts.checkoffs.questions import topics_of
+from labs.framework.checkoffs.page import key_page, sheet_page
+from labs.framework.checkoffs.questions import topics_of
 from labs.course.lab import ROOT, Lab
 from labs.course.merged_source import whole
 from labs.course.syllabus import describe_selection

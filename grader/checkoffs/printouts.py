@@ -9,7 +9,7 @@ from grader.checkoffs.folder import FOLDER
 from grader.checkoffs.records import Record, Records, submission_of
 from grader.grades.class_results import Row
 from grader.results.result import write_shared
-from handouts.checkoffs.page import document, with_notice
+from labs.framework.checkoffs.page import document, with_notice
 
 OUTDATED = "This key is not based on the student's current submission."
 FORMER = "This student is no longer listed in the class."

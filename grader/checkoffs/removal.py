@@ -23,7 +23,7 @@ from grader.common.text import visible
 from grader.grading.judge_process import JudgeDied, JudgeTimeout, TestOutcome
 from grader.results.result import Result
 from grader.results.statuses import Kind, Verdict
-from handouts.checkoffs.sheet import CodeQuestion
+from labs.framework.checkoffs.sheet import CodeQuestion
 from labs.course.lab import Lab
 from labs.course.starter import to_write
 

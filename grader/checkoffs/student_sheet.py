@@ -16,9 +16,9 @@ from grader.grading import reference_files
 from grader.intake.read_submission import read_submission
 from grader.results.result import Result
 from grader.results.statuses import BuildStatus, Status
-from handouts.checkoffs.questions import draw
-from handouts.checkoffs.runner import Runner
-from handouts.checkoffs.sheet import CodeQuestion, Sheet
+from labs.framework.checkoffs.questions import draw
+from labs.framework.checkoffs.runner import Runner
+from labs.framework.checkoffs.sheet import CodeQuestion, Sheet
 from labs.course.lab import Lab
 
 QUESTIONS = 4

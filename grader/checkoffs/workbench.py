@@ -23,7 +23,7 @@ from grader.grading.reference_files import build_with_reference
 from grader.results.statuses import BuildStatus
 from grader.sandbox.command_prefix import host_limits
 from grader.sandbox.slot import Slot, SlotConfig
-from handouts.checkoffs.runner import Runner
+from labs.framework.checkoffs.runner import Runner
 from labs.course.lab import Lab
 
 _ORIGINAL, _VARIANT = Path("original"), Path("variant")

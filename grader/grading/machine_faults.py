@@ -50,7 +50,7 @@ SOURCE = """\
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-/* Leak detection needs a thread, so disable it, as labs/host/main.c does. */
+/* Leak detection needs a thread, so disable it, as labs/framework/host/main.c does. */
 const char *__asan_default_options(void);
 const char *__asan_default_options(void) { return "detect_leaks=0"; }
 int main(void)

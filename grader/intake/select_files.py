@@ -152,11 +152,18 @@ def candidate(lab: Lab, file: str, loaded: LoadedFile) -> Candidate:
         return Candidate(file, loaded, refusal, None)
 
 
+# Files that earlier packages had at other paths.
+_FORMER_KIT_FILE = re.compile(
+    r"(^|/)(labs/(base|env|host|lib|runtime|scripts|store|trace|wire)/"
+    r"|tests/(harness/|check/|lab[^/]+/[^/]+[.]cc$))"
+)
+
+
 def is_kit_file(parts: Folder) -> bool:
     """Returns whether a path belongs to the course kit. Students who submit their whole
     folder include such files."""
     tails = (parts[i:] for i in range(len(parts) - 1))
-    return any(
+    return _FORMER_KIT_FILE.search("/".join(parts)) is not None or any(
         tail[0] != "starter" and os.path.isfile(ROOT.joinpath(*tail)) for tail in tails
     )
 
@@ -165,7 +172,7 @@ def _is_provided(loaded: LoadedFile) -> bool:
     """Recognizes the library, and the provided files even without their labs/."""
     if loaded.folder[-1:] == (Path(PROVIDED).name,):
         return split_files.parent_file(loaded.name, lab_file_names()) is not None
-    return loaded.folder[-2:] == ("labs", "lib")
+    return loaded.folder[-2:] in (("framework", "lib"), ("labs", "lib"))
 
 
 def choose(loaded_files: Iterable[LoadedFile], lab: Lab) -> Choice:

@@ -1,7 +1,7 @@
 """Detects a coordinator.c from lab 3 that was never extended for lab 4.
 
 Such a file builds, but fails every test that needs hints or anti-entropy.
-labs/scripts/replaced-files.sh uses the same patterns in a student's package.
+labs/framework/scripts/replaced-files.sh uses the same patterns in a student's package.
 """
 
 from __future__ import annotations

@@ -37,7 +37,8 @@ class Kind(StringEnum):
     """The reason why a test did not pass."""
 
     NONE = ""
-    # Reported by the judge; see ViolationKind in tests/harness/base/violation.h.
+    # Reported by the judge; see ViolationKind in
+    # labs/framework/harness/base/violation.h.
     EXPECTATION = "expectation"
     CRASH = "crash"
     SANITIZER = "sanitizer"

@@ -530,7 +530,7 @@ def secrets() -> list[str]:
     )
     lines = [
         line.strip()
-        for path in [*ROOT.glob("solution/*.c"), *ROOT.glob("tests/*/*hidden_test.cc")]
+        for path in [*ROOT.glob("solution/*.c"), *ROOT.glob("tests/*/hidden/*_test.cc")]
         for line in path.read_text("utf-8").splitlines()
     ]
     return [line for line in lines if len(line) > 40 and line not in public]

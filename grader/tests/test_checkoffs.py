@@ -19,8 +19,8 @@ from grader.grades import class_results
 from grader.grading.judge_process import Judge
 from grader.results.statuses import Kind
 from grader.tests.test_platforms import write_files
-from handouts.checkoffs import questions, runner
-from handouts.checkoffs.runner import Runner
+from labs.framework.checkoffs import questions, runner
+from labs.framework.checkoffs.runner import Runner
 from labs.course import marked, old_starters
 from labs.course.lab import ROOT, Lab, lab_of
 from labs.course.merged_source import whole

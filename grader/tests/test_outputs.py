@@ -398,7 +398,7 @@ def test_gradescope_package(course: Course, tmp_path: Path) -> None:
         "Makefile",
         "labs/packages.txt",
         "labs/lab1-ring/lab.toml",
-        "tests/harness/runner/main.cc",
+        "labs/framework/harness/runner/main.cc",
         "tests/lab1-ring/hidden_test.cc",
         "grader/cli/parser.py",
         "grader/tests/x.py",

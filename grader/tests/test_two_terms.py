@@ -129,7 +129,7 @@ def update_kit(kit, renamed, retired, reweighted):
 
 def test_two_terms_with_two_assistants_and_a_kit_update(tmp_path, confine):
     upstream, tools = tmp_path / "upstream", tmp_path / "tools"
-    for name in ("grader", "handouts/checkoffs", "labs", "solution", "starter"):
+    for name in ("grader", "labs", "solution", "starter"):
         shutil.copytree(ROOT / name, upstream / name)
     shutil.copy(ROOT / ".gitignore", upstream)
     git(upstream, "init", "-q")

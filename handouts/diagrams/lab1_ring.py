@@ -8,8 +8,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from handouts.diagrams import svg
-from handouts.diagrams.svg import BLACK, GREY, WHITE, Point
+from labs.framework import svg
+from labs.framework.svg import BLACK, GREY, WHITE, Point
 
 
 class Stop(NamedTuple):

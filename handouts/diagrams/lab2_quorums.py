@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from handouts.diagrams import svg
+from labs.framework import svg
 from handouts.diagrams.sequence import Delivery, Diagram
-from handouts.diagrams.svg import BLACK, GREY, WHITE
+from labs.framework.svg import BLACK, GREY, WHITE
 
 READ, WRITE = svg.BLUE, svg.ORANGE
 

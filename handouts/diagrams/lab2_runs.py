@@ -15,9 +15,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from handouts.diagrams import svg
+from labs.framework import svg
 from handouts.diagrams.sequence import BORDER, Delivery, Diagram
-from handouts.diagrams.svg import BLACK, DARK_GREY, GREY, RED, WHITE
+from labs.framework.svg import BLACK, DARK_GREY, GREY, RED, WHITE
 
 Event = dict[str, Any]
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass, replace
 
-from handouts.diagrams import svg
+from labs.framework import svg
 from handouts.diagrams.sequence import Delivery, StepDiagram
-from handouts.diagrams.svg import DARK_GREY, Point
+from labs.framework.svg import DARK_GREY, Point
 
 WIDTH = 460  # narrow enough to be legible on a phone
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from handouts.diagrams import svg
-from handouts.diagrams.svg import DARK_GREY
+from labs.framework import svg
+from labs.framework.svg import DARK_GREY
 
 WIDTH = 450  # narrow enough to be legible on a phone
 LEFT, RIGHT = 26, 366  # the ends of the time axis

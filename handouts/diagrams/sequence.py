@@ -11,8 +11,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from enum import Enum, auto
 
-from handouts.diagrams import svg
-from handouts.diagrams.svg import BLUE, DARK_GREY, GREEN, GREY, ORANGE, RED, Point
+from labs.framework import svg
+from labs.framework.svg import BLUE, DARK_GREY, GREEN, GREY, ORANGE, RED, Point
 
 LIFELINE = "#aaa"
 BORDER = "#8a94a3"

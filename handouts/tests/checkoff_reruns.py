@@ -38,7 +38,7 @@ class Functions:
     """Has a method for each topic, named after its `predict` function."""
 
     def __init__(self, sources, library):
-        base = sorted(ROOT.glob("labs/base/*.c"))
+        base = sorted(ROOT.glob("labs/framework/base/*.c"))
         command = ["gcc", "-shared", "-fPIC", "-w", f"-I{ROOT}/labs/include"]
         command += ["-o", library, *sources, *base, "-lcrypto", "-lm"]
         subprocess.run(command, check=True)

@@ -68,7 +68,7 @@ def lab(tmp_path: Path) -> Lab:
     texts = {
         "labs/lab1-ring/lab.toml": LAB_TOML,
         "labs/include/dynamo/ring.h": HEADER,
-        "labs/host/main.c": "int main(void) { return 0; }\n",
+        "labs/framework/host/main.c": "int main(void) { return 0; }\n",
         "handouts/lab1.md": MARKDOWN,
         "handouts/guide.md": "# Errors\n",
         "handouts/student-README.md": "# Lab 1\n",
@@ -188,7 +188,7 @@ def test_the_package_contains_only_listed_files(lab: Lab, tmp_path: Path) -> Non
     (tmp_path / "handouts/notes.txt").write_text("for instructors", encoding="utf-8")
     found = members(package.write(lab, {"handouts/lab1.html": b"<p>"}, tmp_path / "o"))
     assert "labs/starter/ring" in found
-    assert "labs/host/main.c" in found
+    assert "labs/framework/host/main.c" in found
     assert "tests/lab1-ring/public_test.cc" in found
     assert found["handouts/lab1.html"] == b"<p>"
     assert not [n for n in found if n.startswith(("solution", "grader", "handouts/n"))]
@@ -203,7 +203,7 @@ def test_a_lab_without_questions_has_no_answers_file(lab: Lab, tmp_path: Path) -
 
 
 def test_maintainer_readmes_are_withheld(lab: Lab, tmp_path: Path) -> None:
-    for folder in ("labs", "solution", "starter", "tests/harness"):
+    for folder in ("labs", "solution", "starter", "labs/framework/harness"):
         (tmp_path / folder).mkdir(exist_ok=True)
         (tmp_path / folder / "README.md").write_text("# Notes\n", encoding="utf-8")
     found = members(package.write(lab, {}, tmp_path / "o"))
@@ -261,7 +261,9 @@ def test_split_solution_files_are_withheld(lab: Lab, tmp_path: Path, name: str) 
     (tmp_path / "solution" / name).write_text(f"{line}\n", encoding="utf-8")
     found = members(package.write(lab, {}, tmp_path / "o"))
     assert not [path for path in found if name in path]
-    (tmp_path / "labs/host/main.c").write_text(f"/* {line} */\n", encoding="utf-8")
+    (tmp_path / "labs/framework/host/main.c").write_text(
+        f"/* {line} */\n", encoding="utf-8"
+    )
     with pytest.raises(HandoutError, match=f"a line of the solution's {name}"):
         package.write(lab, {}, tmp_path / "o")
 

@@ -20,7 +20,7 @@ each_scenario = pytest.mark.parametrize("name", SCENARIOS)
 def run(name: str, out: Path, *options: str) -> tuple[int, str]:
     """Runs the launcher as `make scenario` does, but writes the page to `out`. Returns
     the exit status, and the output without the lines that name the cluster and page."""
-    command = [sys.executable, "labs/runtime/cluster.py", "scenario"]
+    command = [sys.executable, "labs/framework/runtime/cluster.py", "scenario"]
     command += [f"--out={out}", *options]
     command += [f"--scenario=tests/scenarios/{name}.scenario"]
     done = subprocess.run(

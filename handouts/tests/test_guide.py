@@ -112,8 +112,11 @@ def table(anchor: str) -> list[str]:
 def judge_source() -> str:
     """Returns the judge's source code with adjacent string literals joined, so that
     messages can be searched for."""
-    files = [*ROOT.glob("tests/harness/**/*.cc"), *ROOT.glob("tests/check/*.cc")]
-    files += ROOT.glob("labs/host/compile/*.awk")
+    files = [
+        *ROOT.glob("labs/framework/harness/**/*.cc"),
+        *ROOT.glob("labs/framework/check/*.cc"),
+    ]
+    files += ROOT.glob("labs/framework/host/compile/*.awk")
     code = "\n".join(path.read_text(encoding="utf-8") for path in files)
     return re.sub(r'"\s*"', "", code)
 
@@ -130,7 +133,11 @@ def test_listed_functions_are_allowed_by_the_build() -> None:
     section = GUIDE.partition("{#allowed}")[2].partition("\n# ")[0]
     listed = section.partition("The complete list")[0]
     names = set(re.findall(r"`([a-z_]+)`", listed)) - {"strtok", "assert"}
-    allowed = (ROOT / "labs/host/compile/allowed-symbols.txt").read_text().splitlines()
+    allowed = (
+        (ROOT / "labs/framework/host/compile/allowed-symbols.txt")
+        .read_text()
+        .splitlines()
+    )
     assert len(names) >= 25
     assert [n for n in names if not re.fullmatch("|".join(allowed), n)] == []
 
@@ -142,7 +149,7 @@ def test_anchors_linked_from_tests_exist(lab: Lab) -> None:
     tests = "".join(path.read_text() for path in ROOT.glob(f"tests/{lab.slug}/*.cc"))
     named = set(re.findall(rf"{lab.id}\.html#([\w-]+)", tests))
     named |= set(re.findall(r'^HUNT\([^"]*"([\w-]+)"', tests, re.MULTILINE))
-    report = (ROOT / "tests/harness/report/failure_report.cc").read_text()
+    report = (ROOT / "labs/framework/harness/report/failure_report.cc").read_text()
     if '"rules-of-the-house"' in report:
         named.add("rules-of-the-house")
     assert named <= anchors

@@ -168,7 +168,7 @@ def test_editors_get_the_flags_of_the_build(package: Package) -> None:
     """clangd reads compile_flags.txt, which has one compiler argument per line."""
     flags = package.read("compile_flags.txt").splitlines()
     build_flags = re.findall(
-        r"-(?:std|D)\S+", package.read("labs/host/compile/build-host.sh")
+        r"-(?:std|D)\S+", package.read("labs/framework/host/compile/build-host.sh")
     )
     assert set(build_flags[:2]) <= set(flags)
     documents_of(package)  # the first make run creates starter/

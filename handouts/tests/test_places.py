@@ -57,7 +57,10 @@ def figures_of(ring: str, folder: Path) -> Path:
     ring.c."""
     (folder / "ring.c").write_text(ring)
     program = folder / "figures"
-    sources = [*ROOT.glob("labs/lab1-ring/figures*.c"), *ROOT.glob("labs/base/*.c")]
+    sources = [
+        *ROOT.glob("labs/lab1-ring/figures*.c"),
+        *ROOT.glob("labs/framework/base/*.c"),
+    ]
     command = ["gcc", "-std=c11", "-D_DEFAULT_SOURCE=", "-w", "-o", program]
     command += [f"-I{ROOT}/labs/include", *sources, folder / "ring.c"]
     subprocess.run([*command, "-lcrypto", "-lm"], check=True)

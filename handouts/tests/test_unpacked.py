@@ -48,7 +48,11 @@ def test_a_newer_package_keeps_student_work_and_rebuilds(
 ) -> None:
     home = unpack(packed, tmp_path)
     (home / "labs/packed").unlink()  # older packages have no manifest
-    gone = ("labs/host/gone.c", "labs/lab1-ring/gone.c", "tests/harness/gone.cc")
+    gone = (
+        "labs/framework/host/gone.c",
+        "labs/lab1-ring/gone.c",
+        "labs/framework/harness/gone.cc",
+    )
     kept = ("starter/ring.c", "starter/ring_walk.c", "tests/nemesis/my own.nemesis")
     grade, product = home / "build/grades/mine", home / "build/kit/stamp"
     for path in (*(home / name for name in gone + kept), grade, product):
@@ -63,7 +67,7 @@ def test_a_newer_package_keeps_student_work_and_rebuilds(
         assert not (home / name).exists()
         assert (home / "older-package" / name).read_text() == "work in progress"
     built = make(home, "-n", "kit")
-    assert "labs/host/main.c" in built and "gone.c" not in built
+    assert "labs/framework/host/main.c" in built and "gone.c" not in built
 
     # Unpacking the same package again must not force a rebuild.
     product.parent.mkdir(exist_ok=True)
@@ -97,7 +101,7 @@ def test_make_points_out_the_answers_of_another_lab(
 
 def test_the_practice_command_has_its_modules(packed: Path, tmp_path: Path) -> None:
     script = (
-        "import handouts.checkoffs.__main__ as main, pathlib; "
+        "import labs.framework.checkoffs.__main__ as main, pathlib; "
         "print(main.load_lab(pathlib.Path('labs/lab1-ring/lab.toml')).id)"
     )
     command = ["/usr/bin/python3", "-E", "-c", script]
@@ -120,7 +124,7 @@ def test_part_letters_are_case_insensitive(packed: Path, tmp_path: Path) -> None
     def chosen(part: str) -> str:
         words = [
             "sh",
-            "labs/scripts/choose-tests.sh",
+            "labs/framework/scripts/choose-tests.sh",
             part,
             "",
             "labs/lab1-ring/lab.toml",

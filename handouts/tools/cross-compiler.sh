@@ -30,7 +30,7 @@ fail() {
 }
 
 command -v dpkg >/dev/null || fail 'this is not a Debian-based system'
-sh "$(dirname "$0")/../../labs/scripts/install-packages.sh" "cross-$machine" ||
+sh "$(dirname "$0")/../../labs/framework/scripts/install-packages.sh" "cross-$machine" ||
     fail 'the cross compiler is not installed'
 
 mkdir -p "$folder/apt/lists/partial" "$folder/apt/archives/partial" "$folder/bin"

@@ -410,7 +410,12 @@ def commands(lab: Lab, _: str) -> str:
     command = ["awk"]
     for name, has in lists.items():
         command += ["-v", f"{name}={lab.id if has else ''}"]
-    command += ["-f", "labs/scripts/help.awk", "Makefile", "labs/cluster.mk"]
+    command += [
+        "-f",
+        "labs/framework/scripts/help.awk",
+        "Makefile",
+        "labs/framework/make/cluster.mk",
+    ]
     command += map(str, lab.home.glob("*.mk"))
     help_text = subprocess.run(
         command, cwd=lab.root, capture_output=True, text=True, check=True

@@ -38,46 +38,39 @@ HANDED_OUT = [
     ".gitattributes",
     ".devcontainer/*",
     "labs/packages.txt",
-    "labs/scripts/*",
-    "labs/cluster.mk",
-    "labs/runtime/*.[ch]",
-    "labs/base/*.[ch]",
-    "labs/host/*",
-    "labs/host/compile/*",
+    "labs/framework/scripts/*",
+    "labs/framework/make/*.mk",
+    "labs/framework/runtime/*.[ch]",
+    "labs/framework/base/*.[ch]",
+    "labs/framework/host/*",
+    "labs/framework/host/compile/*",
     "labs/include/dynamo/*.h",
     "labs/include/dynamo/*.def",
     "labs/include/lib/*.h",
-    "labs/lib/*.[ch]",
-    "labs/wire/*.[ch]",
-    "labs/env/*.[ch]",
-    "labs/store/*.[ch]",
-    "labs/trace/*",
+    "labs/framework/lib/*.[ch]",
+    "labs/framework/wire/*.[ch]",
+    "labs/framework/env/*.[ch]",
+    "labs/framework/store/*.[ch]",
+    "labs/framework/trace/*",
     "labs/{slug}/*.[ch]",
     "labs/{slug}/*.mk",
     "labs/{slug}/measure/*.[ch]",
     "starter/{file}",
-    "tests/harness/*.h",
-    "tests/harness/{folder}/*",
-    "tests/harness/world/monitors/*",
+    "labs/framework/harness/*.h",
+    "labs/framework/harness/{folder}/*",
+    "labs/framework/harness/world/monitors/*",
     "tests/scenarios/{lab}-*.scenario",
     "tests/nemesis/*.nemesis",
     "tests/nemesis/README.md",
-    "tests/check/*.cc",
-    "tests/check/*.h",
-    "tests/{slug}/unit_[!h]*.cc",
-    "tests/{slug}/*public_test.cc",
-    "tests/{slug}/*hunts_test.cc",
-    "tests/{slug}/*_model.cc",
-    "tests/{slug}/*_model.h",
-    "tests/{slug}/student_*.cc",
-    "tests/{slug}/student_*.h",
-    "tests/{slug}/figures_*.cc",
-    "tests/{slug}/figures_*.h",
+    "labs/framework/check/*.cc",
+    "labs/framework/check/*.h",
+    "tests/{slug}/*.cc",
+    "tests/{slug}/*.h",
     "handouts/plots/common.py",
     "handouts/plots/page.css",
     "handouts/plots/{lab}[_-]*",
-    "handouts/checkoffs/*",
-    "handouts/diagrams/svg.py",
+    "labs/framework/checkoffs/*",
+    "labs/framework/svg.py",
     "labs/course/errors.py",
     "labs/course/lab.py",
     "labs/course/points.py",
@@ -90,34 +83,32 @@ HANDED_OUT = [
 WITHHELD = [
     "labs/project.mk",
     "labs/README.md",
-    "labs/lib/README.md",
-    "tests/harness/README.md",
+    "labs/framework/lib/README.md",
+    "labs/framework/harness/README.md",
     "labs/{slug}/lab.toml",
     "labs/{slug}/renamed.toml",
     "labs/{slug}/edition*.toml",
-    "tests/{slug}/unit_hidden.cc",
-    "tests/{slug}/*hidden_test.cc",
-    "tests/{slug}/stress.cc",
 ]
 COVERED = [
     "labs",
-    "labs/base",
-    "labs/host",
+    "labs/framework/base",
+    "labs/framework/host",
     "labs/include/dynamo",
     "labs/include/lib",
-    "labs/lib",
+    "labs/framework/lib",
     "labs/{slug}",
-    "labs/wire",
-    "labs/env",
-    "labs/store",
-    "tests/harness",
+    "labs/framework/wire",
+    "labs/framework/env",
+    "labs/framework/store",
+    "labs/framework/harness",
     "tests/nemesis",
-    "tests/check",
+    "labs/framework/check",
     "tests/{slug}",
 ]
 
-# For editors that use clangd: the language flags from labs/host/compile/build-host.sh,
-# and the include path relative to the package root.
+# For editors that use clangd: the language flags from
+# labs/framework/host/compile/build-host.sh, and the include path relative to the
+# package root.
 COMPILE_FLAGS = """\
 -std=c11
 -fsigned-char
@@ -134,7 +125,9 @@ MTIME = 1767225600  # 2026-01-01; a fixed timestamp makes the archive reproducib
 
 
 def patterns(lab: Lab, templates: list[str]) -> list[str]:
-    folders = [path.name for path in lab.root.glob("tests/harness/*") if path.is_dir()]
+    folders = [
+        path.name for path in lab.root.glob("labs/framework/harness/*") if path.is_dir()
+    ]
     found = []
     for template in templates:
         names = lab.files if "{file}" in template else [""]
@@ -154,6 +147,12 @@ def is_temporary(name: str) -> bool:
     return name == "__pycache__" or name.endswith(("~", ".pyc", ".swp", ".orig"))
 
 
+def is_hidden_in_old_layout(lab: Lab, path: Path) -> bool:
+    """Hidden tests are in tests/LAB/hidden/, which is never copied. Labs that earlier
+    releases generated keep them next to the public tests."""
+    return path.parent == lab.root / "tests" / lab.slug and "hidden" in path.name
+
+
 def selected(lab: Lab) -> list[str]:
     """Returns the paths of the files to copy, in a fixed order. Fails if a file in a
     covered directory is on neither list."""
@@ -169,6 +168,8 @@ def selected(lab: Lab) -> list[str]:
         for path in sorted(directory.iterdir()):
             name = path.relative_to(lab.root).as_posix()
             if path.is_dir() and not path.is_symlink() or is_temporary(path.name):
+                continue
+            if is_hidden_in_old_layout(lab, path):
                 continue
             if any(matches(name, pattern) for pattern in wanted):
                 found.append(name)
@@ -257,7 +258,7 @@ def solution_lines(lab: Lab) -> dict[str, str]:
 
     in_starter = lines("starter")
     given = collapse_whitespace(b"\n".join(starters(lab).values()).decode())
-    for path in sorted(lab.root.glob("labs/lib/*.[ch]")):
+    for path in sorted(lab.root.glob("labs/framework/lib/*.[ch]")):
         given += " " + collapse_whitespace(path.read_text(encoding="utf-8"))
     return {
         line: name
@@ -325,7 +326,13 @@ def check_no_model_answer(lab: Lab, content: dict[str, bytes]) -> None:
 def check_compiled(name: str, data: bytes, root: Path) -> None:
     """Fails if a binary contains debug information or local paths, or if a reference
     object contains the name of a source file."""
-    forbidden = [b".debug_", b"solution/", b"hidden_test", str(root).encode()]
+    forbidden = [
+        b".debug_",
+        b"solution/",
+        b"/hidden/",
+        b"hidden_test",
+        str(root).encode(),
+    ]
     if name.startswith("labs/reference/"):
         forbidden += [b".c\0", b"solution"]
     if not data.startswith(ELF) or any(word in data for word in forbidden):
@@ -417,7 +424,7 @@ def packed_name(name: str) -> str:
     """Returns a file's path inside the package.
 
     Starter files are stored under labs/, so that unpacking a newer package never
-    overwrites a student's work. labs/scripts/after-unpack.sh copies the missing ones to
+    overwrites a student's work. labs/framework/scripts/after-unpack.sh copies the missing ones to
     starter/. They have no .c or .md suffix, so they cannot be mistaken for submitted
     files.
     """

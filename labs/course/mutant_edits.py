@@ -12,7 +12,7 @@ from labs.course.merged_source import whole
 
 def library_files(root: Path = ROOT) -> list[str]:
     """Returns the library's sources as edits name them, such as lib/pending.c."""
-    return sorted(f"lib/{path.name}" for path in root.glob("labs/lib/*.c"))
+    return sorted(f"lib/{path.name}" for path in root.glob("labs/framework/lib/*.c"))
 
 
 def apply_edits(
@@ -35,7 +35,7 @@ def apply_edits(
             )
         place = f"solution/{file} and the files split from it"
         if in_library:
-            place = f"labs/{file}"
+            place = f"labs/framework/{file}"
             texts.setdefault(file, (root / place).read_text("utf-8"))
         text = texts[file] if file in texts else whole(file, root)
         count = text.count(find)

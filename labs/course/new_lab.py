@@ -2,7 +2,7 @@
 
   make new-lab NAME=leases
 
-The lab is generated from the templates in labs/new-lab/, and no existing file is
+The lab is generated from the templates in labs/framework/new-lab/, and no existing file is
 modified. The command prints the next steps.
 """
 
@@ -18,7 +18,7 @@ from labs.course.errors import UserError
 from labs.course.lab import all_labs
 
 ROOT = Path(__file__).resolve().parents[2]
-TEMPLATES = ROOT / "labs/new-lab"
+TEMPLATES = ROOT / "labs/framework/new-lab"
 MUTANTS, ATTACKS = "tests/solutions/mutants", "tests/solutions/attacks"
 DESTINATIONS = {
     "lab.toml": "labs/@LAB@-@NAME@/lab.toml",
@@ -29,10 +29,9 @@ DESTINATIONS = {
     "student.h": "tests/@LAB@-@NAME@/student_@NAME@.h",
     "student.cc": "tests/@LAB@-@NAME@/student_@NAME@.cc",
     "public_test.cc": "tests/@LAB@-@NAME@/public_test.cc",
-    "hidden_test.cc": "tests/@LAB@-@NAME@/hidden_test.cc",
+    "hidden_test.cc": "tests/@LAB@-@NAME@/hidden/hidden_test.cc",
     "unit_public.cc": "tests/@LAB@-@NAME@/unit_public.cc",
-    "unit_hidden.cc": "tests/@LAB@-@NAME@/unit_hidden.cc",
-    "unit_model.cc": "tests/@LAB@-@NAME@/unit_model.cc",
+    "unit_hidden.cc": "tests/@LAB@-@NAME@/hidden/unit_hidden.cc",
     "handout.md": "handouts/@LAB@.md",
     "failure.txt": "handouts/examples/@LAB@-failure.txt",
     "mutant.toml": f"{MUTANTS}/@LAB@/half-is-enough.toml",

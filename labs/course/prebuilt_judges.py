@@ -17,11 +17,14 @@ FOLDER = "labs/judges"
 SOURCES = f"{FOLDER}/sources"
 _JUDGE_SOURCE_PREFIXES = (
     "tests/",
-    *(f"labs/{n}/" for n in "base env include runtime store wire".split()),
-    "labs/host/markers.h",
-    "labs/host/heap.h",
-    "labs/host/libc_extras.c",
-    "labs/host/md5_count.",
+    "labs/include/",
+    *(f"labs/framework/{n}/" for n in "base env runtime store wire".split()),
+    "labs/framework/check/",
+    "labs/framework/harness/",
+    "labs/framework/host/markers.h",
+    "labs/framework/host/heap.h",
+    "labs/framework/host/libc_extras.c",
+    "labs/framework/host/md5_count.",
 )
 
 
@@ -37,7 +40,7 @@ def tools(lab: Lab) -> list[str]:
         names.append(f"{lab.id}-hunts")
     if lab.has_nodes:
         names += ["harness/runner/main.o", f"{lab.id}-direct.o"]
-    if (tests / "unit_figures.cc").is_file():
+    if any(tests.glob("*figures*.cc")):
         names.append(f"{lab.slug}/unit_figures.o")
     return names
 

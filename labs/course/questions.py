@@ -88,7 +88,7 @@ def assigned(lab: Lab) -> tuple[Question, ...]:
 
 # ---- The blank file ----
 
-# labs/scripts/after-unpack.sh also relies on the format of this line.
+# labs/framework/scripts/after-unpack.sh also relies on the format of this line.
 TITLE = "# Written answers for {lab} <!-- {checksum} -->"
 FILE_TITLE = re.compile(
     r"[\s#*]*written answers for (lab\w+)[\s*]*(?:<!-- ([0-9a-f]{8}) -->\s*)?", re.I

@@ -13,8 +13,8 @@
 enum { KEYS_PER_STEP = 256, BYTES_PER_STEP = 1 << 20 };
 
 /* In a host process, student code allocates from a separate heap
- * (labs/host/heap.h), and the build defines this macro as the function that
- * frees memory from that heap. */
+ * (labs/framework/host/heap.h), and the build defines this macro as the
+ * function that frees memory from that heap. */
 #ifndef STUDENT_FREE
 #define STUDENT_FREE free
 #endif

@@ -6,7 +6,7 @@ measure_h := $(wildcard labs/lab5-tail/measure/*.h) labs/lab5-tail/histogram_stu
 
 # Like the figures, the experiments are built without sanitizers.
 $(H)/lab5-measure: $(H)/%-measure: $(measure_c) $(measure_h) $(H)/%/host $$(plain_o) $(plain_library)
-	@$(call plain,$(measure_c) $(wildcard labs/base/*.c)) -lcrypto -lm
+	@$(call plain,$(measure_c) $(wildcard $(F)/base/*.c)) -lcrypto -lm
 $(H)/lab5-figures: labs/lab5-tail/histogram_stubs.h
 
 # Nodes run in a host process even for the reference solution, so that instructors get

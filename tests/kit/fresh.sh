@@ -40,7 +40,7 @@ here=$(cd "$(dirname "$0")/../.." && pwd)
     echo "fresh.sh: debootstrap needs root" >&2
     exit 1
 }
-command -v debootstrap >/dev/null || sh "$here/labs/scripts/install-packages.sh" fresh
+command -v debootstrap >/dev/null || sh "$here/labs/framework/scripts/install-packages.sh" fresh
 
 if [ ! -f "$folder/ready" ]; then
     mirror=$(sed -n 's/^deb \(\[[^]]*\] \)\?\([^ ]*\) bookworm main.*/\2/p;s/^URIs: //p' \

@@ -26,7 +26,7 @@ try() {
 apt-get install -y -qq make git python3-venv
 dpkg -P dynamo-labs
 # shellcheck disable=SC2046
-apt-mark auto $(sh labs/scripts/install-packages.sh --list student judges instructor) \
+apt-mark auto $(sh labs/framework/scripts/install-packages.sh --list student judges instructor) \
     >/dev/null 2>&1 || true
 apt-mark manual make git python3-venv >/dev/null
 apt-get autoremove -y -qq

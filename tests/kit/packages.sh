@@ -35,7 +35,7 @@ for package in build/handout/dynamo-*.tar.gz; do
     ) || { echo "$name: FAILED" && status=1; }
 done
 # Install Python only at this point, because the tests above must work without it.
-command -v python3 >/dev/null || sh labs/scripts/install-packages.sh figures
+command -v python3 >/dev/null || sh labs/framework/scripts/install-packages.sh figures
 for folder in "$work"/dynamo-*; do
     python3 -B handouts/tests/sessions.py "$folder" || { echo "${folder##*/}: FAILED" && status=1; }
 done

@@ -48,7 +48,11 @@ class Store:
         self.port = free_ports(nodes)
         self.ports = [self.port + number for number in range(nodes)]
         self.log = folder / "log"
-        command = [*wrapper, sys.executable, str(ROOT / "labs/runtime/cluster.py")]
+        command = [
+            *wrapper,
+            sys.executable,
+            str(ROOT / "labs/framework/runtime/cluster.py"),
+        ]
         command += [f"--node={NODE}", f"--nodes={nodes}", f"--port={self.port}"]
         command += [f"--data={folder / 'stores'}", *flags]
         with self.log.open("w") as log:

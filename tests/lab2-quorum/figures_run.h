@@ -9,7 +9,7 @@ namespace judge
 
 // Returns the trace of a run in which a get misses the same client's
 // acknowledged put, although no message is lost (N = 3, R = W = 1). The format
-// is JSON Lines (labs/trace/schema.md).
+// is JSON Lines (labs/framework/trace/schema.md).
 std::string StaleGet();
 
 } // namespace judge

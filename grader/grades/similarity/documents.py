@@ -130,7 +130,9 @@ def starter(lab: Lab) -> Document:
         # Old packages may turn up in any class, and in earlier terms.
         if old := old_starters.starter_of(lab, name):
             files[f"edition2-{name}"] = old.encode()
-    library = {path.name: path.read_bytes() for path in ROOT.glob("labs/lib/*.c")}
+    library = {
+        path.name: path.read_bytes() for path in ROOT.glob("labs/framework/lib/*.c")
+    }
     provided = provided_files(lab) | (library if lab.has_nodes else {})
     return Document("starter", files | dict(sorted(provided.items())))
 

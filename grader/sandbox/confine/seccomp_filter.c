@@ -6,10 +6,11 @@
  *
  * The "host" filter is an allowlist of the calls that a host needs in order to
  * load, run constructors, start the sanitizers and fork (see
- * labs/host/fork_server.h). Any other call is blocked and raises SIGSYS, which
- * is fatal by default. The filter traps instead of killing, so that the host
- * can catch the signal and report the forbidden call to the student. The host
- * installs a stricter filter before it handles its first request. */
+ * labs/framework/host/fork_server.h). Any other call is blocked and raises
+ * SIGSYS, which is fatal by default. The filter traps instead of killing, so
+ * that the host can catch the signal and report the forbidden call to the
+ * student. The host installs a stricter filter before it handles its first
+ * request. */
 #include "confine.h"
 
 #include <errno.h>
@@ -265,7 +266,8 @@ static void host_rules(scmp_filter_ctx ctx, const char *program)
     /* Allow signals only to this process, whose PID survives exec. The PIDs of
      * forked hosts are not known yet, so those hosts cannot send signals at
      * all. When a host calls abort(), the system call is trapped, and the judge
-     * reports it as an abort (see tests/harness/host/crash_diagnosis.cc). */
+     * reports it as an abort (see
+     * labs/framework/harness/host/crash_diagnosis.cc). */
     uint64_t self = (uint64_t)getpid();
     allow_if(ctx, SCMP_SYS(kill), 0, MASK_32, self);
     allow_if(ctx, SCMP_SYS(tkill), 0, MASK_32, self);
@@ -284,8 +286,8 @@ static void host_rules(scmp_filter_ctx ctx, const char *program)
     allow_if(ctx, SCMP_SYS(ioctl), 1, MASK_32, TCGETS); /* for isatty() */
 
     /* Allow a plain fork, but no threads or namespaces. RLIMIT_NPROC bounds the
-     * number of processes, and labs/host/lockdown.c prevents the forked hosts
-     * from forking again. */
+     * number of processes, and labs/framework/host/lockdown.c prevents the
+     * forked hosts from forking again. */
     allow_if(ctx, SCMP_SYS(clone), 0, MASK_64,
              SIGCHLD | CLONE_CHILD_SETTID | CLONE_CHILD_CLEARTID);
 

@@ -1,5 +1,5 @@
-// env_test.cc: tests how labs/env records, applies and encodes the effects of
-// handlers.
+// env_test.cc: tests how labs/framework/env records, applies and encodes the
+// effects of handlers.
 #include "harness/base/contract.h"
 #include "kit/harness/slices.h"
 

@@ -1,5 +1,5 @@
-// store_test.cc: tests the local storage engines (labs/store) against a
-// std::map.
+// store_test.cc: tests the local storage engines (labs/framework/store) against
+// a std::map.
 #include "kit/harness/store_helpers.h"
 
 extern "C" {

@@ -1,5 +1,5 @@
 // wire_test.cc: tests the encoding of messages, requests and replies
-// (labs/wire).
+// (labs/framework/wire).
 #include "harness/base/contract.h"
 #include "kit/harness/slices.h"
 

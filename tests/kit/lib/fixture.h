@@ -1,4 +1,4 @@
-// fixture.h: the fixture for the tests of labs/lib.
+// fixture.h: the fixture for the tests of labs/framework/lib.
 #pragma once
 
 #include "kit/harness/slices.h"

@@ -308,7 +308,7 @@ def test_a_wrong_value_is_detected(name: str) -> None:
 
 
 def mixed(number: int, more: int = 0) -> int:
-    """Returns the first output of labs/base/prng.c for the seed `number ^ more`."""
+    """Returns the first output of labs/framework/base/prng.c for the seed `number ^ more`."""
     z = ((number ^ more) + 0x9E3779B97F4A7C15) % 2**64
     z = (z ^ z >> 30) * 0xBF58476D1CE4E5B9 % 2**64
     z = (z ^ z >> 27) * 0x94D049BB133111EB % 2**64
@@ -643,7 +643,7 @@ def test_a_bad_option_is_reported(flags: list[str], words: list[str]) -> None:
 def test_help_names_every_option() -> None:
     done = run("--help")
     assert done.returncode == 0
-    source = (ROOT / "labs/load/options.c").read_text("ascii")
+    source = (ROOT / "labs/framework/load/options.c").read_text("ascii")
     for line in source.splitlines():
         if line.startswith('    {"'):
             assert f"--{line.split(chr(34))[1]}" in done.stdout
@@ -699,7 +699,11 @@ def test_a_store_of_three_nodes(tmp_path: Path) -> None:
     if not NODE.exists():
         pytest.fail(f"{NODE} is missing: run 'make build/dynamo-node' first")
     port = free_ports(3)
-    command = [sys.executable, str(ROOT / "labs/runtime/cluster.py"), f"--node={NODE}"]
+    command = [
+        sys.executable,
+        str(ROOT / "labs/framework/runtime/cluster.py"),
+        f"--node={NODE}",
+    ]
     command += ["--nodes=3", f"--port={port}", f"--data={tmp_path / 'stores'}"]
     with (tmp_path / "log").open("wb") as log:
         process = subprocess.Popen(
@@ -733,7 +737,7 @@ def test_results_can_be_plotted(redis: str, tmp_path: Path) -> None:
     load(redis, *flags, f"--histogram={histogram}")
     quiet = run(redis, *flags, f"--json={json_file}")
     assert quiet.returncode == 0 and quiet.stderr == ""
-    plot = [sys.executable, str(ROOT / "labs/load/plot.py")]
+    plot = [sys.executable, str(ROOT / "labs/framework/load/plot.py")]
     out = tmp_path / "picture.svg"
     files = [str(json_file), str(histogram), f"--out={out}"]
     done = subprocess.run([*plot, *files], capture_output=True, text=True)

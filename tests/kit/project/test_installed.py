@@ -114,7 +114,11 @@ def test_lists_all_packages_that_make_installs(prefix: Path, tmp_path: Path) -> 
     sections = set(re.findall(r"install-packages.sh (.+)", output))
     assert "instructor" in sections, output
     needed = run(
-        "sh", "labs/scripts/install-packages.sh", "--list", *sections, cwd=copy
+        "sh",
+        "labs/framework/scripts/install-packages.sh",
+        "--list",
+        *sections,
+        cwd=copy,
     )
     known = run(prefix / "bin/dynamo-labs", "--packages", cwd=copy)
     assert set(needed.stdout.split()) <= set(known.stdout.split())

@@ -26,7 +26,10 @@ PAGES = [
 ]
 GRADER = re.compile(r"(?:python3 -m grader|dynamo-labs) ((?!cluster|handout)[a-z].*)")
 PROGRAM = re.compile(r"build/dynamo-(load|node) (.*)")
-SOURCES = {"load": "labs/load/*.[ch]", "node": "labs/runtime/*.[ch]"}
+SOURCES = {
+    "load": "labs/framework/load/*.[ch]",
+    "node": "labs/framework/runtime/*.[ch]",
+}
 
 
 def commands(page: Path) -> Iterator[str]:

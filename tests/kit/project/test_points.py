@@ -28,7 +28,7 @@ def in_hidden_tests(pattern: str, folder: Path) -> list[str]:
     """Returns the location of each match in the code of a lab's hidden tests."""
     return [
         f"{path.name}:{number}"
-        for path in sorted(folder.glob("*hidden_test.cc"))
+        for path in sorted(folder.glob("*_test.cc"))
         for number, line in enumerate(path.read_text("utf-8").splitlines(), 1)
         if re.search(pattern, line.partition("//")[0])
     ]
@@ -72,13 +72,15 @@ def test_tests_of_failing_allocations_are_marked_as_robustness(lab: Lab) -> None
 
 @each_lab
 def test_allocation_failure_tests_are_public(lab: Lab) -> None:
-    assert in_hidden_tests(FAILS_ALLOCATIONS, ROOT / "tests" / lab.slug) == []
+    assert (
+        in_hidden_tests(FAILS_ALLOCATIONS, ROOT / "tests" / lab.slug / "hidden") == []
+    )
 
 
 @each_lab
 def test_only_public_tests_declare_harm(lab: Lab) -> None:
     """Students must be able to find every mistake that causes a deduction."""
-    assert in_hidden_tests(r"\bGuards\s*\(", ROOT / "tests" / lab.slug) == []
+    assert in_hidden_tests(r"\bGuards\s*\(", ROOT / "tests" / lab.slug / "hidden") == []
 
 
 def test_the_search_finds_calls_but_not_comments(tmp_path: Path) -> None:

@@ -45,7 +45,7 @@ def test_no_former_name_is_reused(lab):
 def test_filters_are_translated(typed, translated):
     table = '"Old.First" = "Old.Second"\n"Old.Second" = "New.Third"\n'
     output = subprocess.check_output(
-        ["awk", "-f", ROOT / "labs/scripts/current-names.awk"],
+        ["awk", "-f", ROOT / "labs/framework/scripts/current-names.awk"],
         input=table + '"Old.Deleted" = false\n',
         env=os.environ | {"FILTER": typed},
         text=True,

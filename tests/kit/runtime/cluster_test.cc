@@ -5,9 +5,9 @@
 #include "harness/base/violation.h"
 #include "harness/cluster/await.h"
 #include "harness/cluster/process_tree.h"
-#include "harness/cluster/random_load.h"
 #include "harness/cluster/resp_client.h"
-#include "harness/scenario/random_fault_run.h"
+#include "harness/soak/random_fault_run.h"
+#include "harness/soak/random_load.h"
 #include "kit/runtime/cluster_options.h"
 #include "kit/runtime/raw_connection.h"
 

@@ -5,7 +5,7 @@
 #include "harness/cluster/await.h"
 #include "harness/cluster/node_store.h"
 #include "harness/cluster/resp_client.h"
-#include "harness/scenario/convergence_check.h"
+#include "harness/soak/convergence_check.h"
 #include "kit/runtime/cluster_options.h"
 
 extern "C" {

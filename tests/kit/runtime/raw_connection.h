@@ -55,7 +55,7 @@ class RawListener
 // Returns true if a process is listening on `port`.
 bool PortIsOpen(uint16_t port);
 
-// Encode a greeting and a frame as specified in labs/runtime/frame.h.
+// Encode a greeting and a frame as specified in labs/framework/runtime/frame.h.
 std::string GreetingBytes(node_id sender);
 std::string FrameBytes(uint64_t number, const std::string &message);
 

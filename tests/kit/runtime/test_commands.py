@@ -12,7 +12,8 @@ import pytest
 ROOT = Path(__file__).resolve().parents[3]
 MAIN = "tests/kit/runtime/read_commands.c"
 SOURCES = [
-    f"labs/runtime/{name}.c" for name in ("redis_parser", "redis_inline", "buffer")
+    f"labs/framework/runtime/{name}.c"
+    for name in ("redis_parser", "redis_inline", "buffer")
 ]
 LIMIT = (3 << 20) + (64 << 10)  # COMMAND_SIZE_MAX
 STREAM = (
@@ -32,7 +33,7 @@ COMMANDS = (
 def reader(tmp_path_factory: pytest.TempPathFactory) -> Path:
     program = tmp_path_factory.mktemp("commands") / "read"
     flags = ["-g", "-O1", "-fsanitize=address,undefined", "-fno-sanitize-recover"]
-    flags += ["-Ilabs", "-Ilabs/include", "-o", str(program)]
+    flags += ["-Ilabs/framework", "-Ilabs", "-Ilabs/include", "-o", str(program)]
     subprocess.run(["gcc", *flags, MAIN, *SOURCES], cwd=ROOT, check=True)
     return program
 

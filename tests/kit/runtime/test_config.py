@@ -44,7 +44,7 @@ def program(tmp_path_factory: pytest.TempPathFactory) -> Path:
     sources += ["runtime/buffer.c", "wire/message.c", "wire/fields.c", "wire/cursor.c"]
     sources += ["runtime/frame.c"]
     command = ["gcc", "-std=c11", "-o", str(folder / "program"), f"-I{folder}"]
-    command += ["-Ilabs/include", "-Ilabs", str(folder / "main.c")]
+    command += ["-Ilabs/include", "-Ilabs/framework", "-Ilabs", str(folder / "main.c")]
     command += [f"labs/{source}" for source in sources]
     subprocess.run([*command, "-luv", "-lmsgpuck"], cwd=ROOT, check=True)
     return folder / "program"

@@ -8,7 +8,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
 INSTALLED = Path("/usr/include/hiredis")
-USERS = ["labs/load/server_response.c"]
+USERS = ["labs/framework/load/server_response.c"]
 
 
 def upgrade_header(text: str) -> str:
@@ -38,10 +38,23 @@ def test_both_versions_compile(tmp_path: Path) -> None:
             upgrade_header(text) if old else text, "utf-8"
         )
     assert "createBool" in (folder / "read.h").read_text("utf-8")
-    both = ["-Wall", "-Wextra", "-Werror", "-fsyntax-only", "-Ilabs", "-Ilabs/include"]
+    both = [
+        "-Wall",
+        "-Wextra",
+        "-Werror",
+        "-fsyntax-only",
+        "-Ilabs/framework",
+        "-Ilabs",
+        "-Ilabs/include",
+    ]
     for include in ([f"-I{tmp_path}"], []):
         for compiler in (
             ["gcc", "-std=c11", "-Wpedantic", *USERS],
-            ["g++", "-std=c++17", "-Itests", "tests/harness/cluster/resp_client.cc"],
+            [
+                "g++",
+                "-std=c++17",
+                "-Itests",
+                "labs/framework/harness/cluster/resp_client.cc",
+            ],
         ):
             subprocess.run([*compiler, *include, *both], cwd=ROOT, check=True)

@@ -23,7 +23,7 @@ def launch(folder, *flags):
     done = subprocess.run(
         [
             sys.executable,
-            ROOT / "labs/runtime/cluster.py",
+            ROOT / "labs/framework/runtime/cluster.py",
             f"--data={folder / 'stores'}",
         ]
         + [f"--port={free_ports(5)}", *flags],

@@ -17,7 +17,7 @@ def run(folder, text, real=False, *flags):
     path = folder / "s.scenario"
     path.write_bytes(text if isinstance(text, bytes) else text.encode())
     done = subprocess.run(
-        [sys.executable, ROOT / "labs/runtime/cluster.py", "scenario", *flags]
+        [sys.executable, ROOT / "labs/framework/runtime/cluster.py", "scenario", *flags]
         + [f"--scenario={path}", f"--real={int(real)}", f"--out={folder}"],
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,

@@ -1,4 +1,4 @@
-"""Runs the examples from labs/runtime/README.md exactly as they are written.
+"""Runs the examples from labs/framework/runtime/README.md exactly as they are written.
 
 The examples run against the five nodes of `make cluster`. The shopping cart runs while
 nodes are being killed, and every acknowledged write must survive.
@@ -29,7 +29,7 @@ CLIENTS = 4
 
 def block(language: str) -> str:
     """Returns the first code block in `language` under "Using the store"."""
-    text = (ROOT / "labs/runtime/README.md").read_text("utf-8")
+    text = (ROOT / "labs/framework/runtime/README.md").read_text("utf-8")
     section = text[text.index("## Using the store") :]
     found = re.search(rf"^```{language}\n(.*?)^```$", section, re.M | re.S)
     assert found, f"the README section has no {language} block"
@@ -160,7 +160,11 @@ def test_nodes_can_join_the_initial_members(tmp_path: Path) -> None:
 
 
 def launch_error(*flags: str) -> str:
-    command = [sys.executable, str(ROOT / "labs/runtime/cluster.py"), f"--node={NODE}"]
+    command = [
+        sys.executable,
+        str(ROOT / "labs/framework/runtime/cluster.py"),
+        f"--node={NODE}",
+    ]
     done = subprocess.run(
         command + list(flags),
         stdin=subprocess.DEVNULL,

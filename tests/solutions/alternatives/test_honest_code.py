@@ -301,6 +301,10 @@ def test_the_pure_standard_headers_are_allowed_in_full(tmp_path: Path) -> None:
     )
     names = set(re.findall(r"extern .*?(\w+) \(", (tmp_path / "list").read_text()))
     assert len(names) > 300
-    lines = (ROOT / "labs/host/compile/allowed-symbols.txt").read_text().splitlines()
+    lines = (
+        (ROOT / "labs/framework/host/compile/allowed-symbols.txt")
+        .read_text()
+        .splitlines()
+    )
     allowed = "|".join([*lines, r"_\w+|\w+_l|wcsto\w+"])
     assert [name for name in names if not re.fullmatch(allowed, name)] == ["strtok"]

@@ -1,4 +1,4 @@
-"""Tests how students' files are linked with the library in labs/lib/."""
+"""Tests how students' files are linked with the library in labs/framework/lib/."""
 
 from __future__ import annotations
 

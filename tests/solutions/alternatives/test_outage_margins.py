@@ -31,7 +31,7 @@ SIMPLE = [
     for name in NAMES
     if name.startswith("lab4-outage-") and load(name).caught_by[0] in (LOWER, FULL)
 ]
-INCLUDES = [f"-I{ROOT}/labs/include", f"-I{ROOT}/tests"]
+INCLUDES = [f"-I{ROOT}/labs/include", f"-I{ROOT}/labs/framework", f"-I{ROOT}/tests"]
 
 
 @dataclass(frozen=True)

@@ -42,7 +42,7 @@ def test_a_solution_with_marks_still_yields_a_starter(tmp_path):
 
 def test_no_files_call_each_other_in_a_cycle(tmp_path):
     defined, used = {}, {}
-    for path in [*ROOT.glob("solution/*.c"), *ROOT.glob("labs/lib/*.c")]:
+    for path in [*ROOT.glob("solution/*.c"), *ROOT.glob("labs/framework/lib/*.c")]:
         out = tmp_path / "file.o"
         command = ["gcc", "-Ilabs/include", "-c", path, "-o", out]
         subprocess.run(command, cwd=ROOT, check=True)

@@ -11,7 +11,7 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-HANDLERS = ("open", "request", "recv", "fire")  # see labs/trace/schema.md
+HANDLERS = ("open", "request", "recv", "fire")  # see labs/framework/trace/schema.md
 
 
 def count_events(trace: Path) -> int | None:

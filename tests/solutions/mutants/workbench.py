@@ -75,7 +75,8 @@ def world_tests(lab: Lab, suite: str, real: bool = False) -> dict[str, str]:
     """
     macros = "WORLD|SCHEDULES|REAL" if real else "WORLD|SCHEDULES"
     found = {}
-    for path in sorted((ROOT / "tests" / lab.slug).glob(f"*{suite}_test.cc")):
+    pattern = "hidden/*_test.cc" if suite == "hidden" else f"*{suite}_test.cc"
+    for path in sorted((ROOT / "tests" / lab.slug).glob(pattern)):
         for test in re.finditer(
             rf"^GRADED_(?:{macros})\(\s*(\w+),\s*(\w+).*?^}}",
             path.read_text("utf-8"),
@@ -186,12 +187,16 @@ def reference_objects(lab_id: str) -> Path:
 
 
 def compile_library_file(source: Path, out: Path) -> Path:
-    """Compiles an edited file of labs/lib/. The object defines all the symbols of the
+    """Compiles an edited file of labs/framework/lib/. The object defines all the symbols of the
     archive's member, so the linker never loads that member."""
     target = out / f"lib-{source.stem}.o"
     command = ["gcc", "-std=c11", "-fsigned-char", "-gdwarf-4"]
     command += ["-fsanitize=address,undefined", "-fno-sanitize-recover=all"]
-    command += [f"-I{KIT}/include", f"-I{ROOT}/labs", f"-iquote{ROOT}/labs/lib"]
+    command += [
+        f"-I{KIT}/include",
+        f"-I{ROOT}/labs/framework",
+        f"-iquote{ROOT}/labs/framework/lib",
+    ]
     subprocess.run([*command, "-c", source, "-o", target], check=True)
     subprocess.run(["objcopy", f"--redefine-syms={KIT}/heap.syms", target], check=True)
     return target

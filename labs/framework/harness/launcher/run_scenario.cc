@@ -1,0 +1,177 @@
+// run_scenario.cc: implements `make scenario`, which runs a scenario file in
+// the simulator or on real nodes.
+#include "harness/base/printable.h"
+#include "harness/interpreter/interpreter.h"
+#include "harness/launcher/commands.h"
+#include "harness/launcher/console.h"
+#include "harness/report/failure_files.h"
+#include "harness/scenario/real_stage.h"
+#include "harness/scenario/replicas.h"
+#include "harness/scenario/simulated_stage.h"
+#include "harness/world/call_recorder.h"
+
+namespace judge
+{
+namespace
+{
+
+// "save mine" at the prompt writes mine.scenario, so the extension is optional
+// here too.
+std::string ScenarioPath(const std::string &name)
+{
+    std::error_code ignored;
+    const std::string extended = name + ".scenario";
+
+    return !std::filesystem::exists(name, ignored) &&
+                   std::filesystem::exists(extended, ignored)
+               ? extended
+               : name;
+}
+
+[[noreturn]] void RejectLine(const Nemesis &script, const NemesisLine &line,
+                             const CommandError &error)
+{
+    throw UsageError(script.file + ":" + std::to_string(line.number) + ": " +
+                     error.what());
+}
+
+void CheckScript(const Nemesis &script, const NodeSetup &setup, bool simulated)
+{
+    if (!simulated && !script.messages.empty())
+        throw UsageError(script.file +
+                         ": faults for individual messages exist only in the "
+                         "simulator; run the file without REAL=1");
+    for (const NemesisLine &line : script.lines) {
+        try {
+            CheckLine(line, setup, simulated);
+        } catch (const CommandError &error) {
+            RejectLine(script, line, error);
+        }
+    }
+}
+
+// Runs the script, and echoes each line before its result. A successful
+// `expect` prints nothing.
+void RunLines(Interpreter &interpreter, const Nemesis &script)
+{
+    for (const NemesisLine &line : script.lines) {
+        if (line.kind != NemesisLine::Kind::Step ||
+            line.step.kind != ScenarioStep::Kind::Expect)
+            Print("> " + Printable(line.text) + "\n");
+        try {
+            interpreter.Run(line);
+        } catch (const CommandError &error) {
+            RejectLine(script, line, error);
+        }
+    }
+    interpreter.Finish();
+}
+
+// Returns the command that replays the scenario in gdb. `options` must not
+// include the scenario's own settings.
+std::string DebugCommand(const LaunchOptions &options, const std::string &lab)
+{
+    const std::string source = options.Text("source", "starter");
+    std::string command = "make debug-" + lab;
+
+    for (const char *name :
+         {"scenario", "program", "nodes", "n", "r", "w", "first", "seed"})
+        if (options.Has(name))
+            command += " " + FormatOption(name, options.Text(name));
+    return command + (source == "starter" ? "" : " SRC=" + source);
+}
+
+} // namespace
+
+Setup SimulatedSetup(const RealSetup &real, const Nemesis &script)
+{
+    Setup setup;
+
+    static_cast<ConfigValues &>(setup) = real;
+    setup.program = real.program;
+    setup.nodes = real.nodes;
+    setup.ring = real.ring;
+    // The simulator needs the script for faults that target individual
+    // messages.
+    setup.faults.script = std::make_shared<const Nemesis>(script);
+    return setup;
+}
+
+int RunScenario(LaunchOptions options)
+{
+    if (!options.Has("scenario"))
+        throw UsageError(
+            "specify a file, as in: make scenario SCENARIO=mine.scenario");
+    const Nemesis script = ReadNemesis(ScenarioPath(options.Text("scenario")));
+    const bool real = options.Text("real", "0") != "0";
+    const uint64_t seed = options.Number("seed", 1, 0, UINT64_MAX);
+    const std::string name = std::filesystem::path(script.file).stem();
+    const std::string head = ",\"test\":" + JsonString(name);
+    const LaunchOptions given = options;
+
+    for (const auto &[setting, value] : script.cluster)
+        options.AddSetting(setting, value);
+    RealSetup setup = ClusterOf(options);
+    const Setup simulated = SimulatedSetup(setup, script);
+    Trial trial(nullptr, Choices(seed));
+    // With --record=PATH, the run is saved as PATH.calls and PATH.jsonl.
+    std::optional<CallRecorder> recorder;
+    const auto save_calls = [&](const Violation *violation) {
+        if (const std::string calls =
+                recorder ? recorder->Finish(violation) : "";
+            !calls.empty())
+            WriteFile(options.Text("record") + ".calls", calls);
+    };
+    std::unique_ptr<Stage> stage;
+
+    CheckScript(script, NodeOf(simulated, 1), !real);
+    UseHostOf(options, setup.program);
+    Print(ClusterLine(setup) +
+          (real ? "   # real processes" : "   # simulated") +
+          ", SEED=" + std::to_string(seed) + "\n");
+    setup.traced = setup.stepped = true;
+    setup.budget_mb = 128;
+    setup.trace_mb = 8;
+    trial.Trace(head);
+    if (options.Has("record") && !real)
+        recorder.emplace();
+    try {
+        if (real)
+            stage = std::make_unique<RealStage>(setup, head);
+        else
+            stage = std::make_unique<SimulatedStage>(trial, simulated,
+                                                     kSimulatedSettleMs);
+    } catch (const Violation &violation) {
+        save_calls(&violation);
+        throw;
+    }
+    CheckCoordinator(*stage, 1);
+    Interpreter interpreter(*stage, {Print, ThrowIfInterrupted}, seed);
+    bool node_failed = false;
+
+    try {
+        RunLines(interpreter, script);
+        save_calls(nullptr);
+    } catch (const Violation &violation) {
+        Print("FAILED " + DescribeFailure(violation));
+        save_calls(&violation);
+        node_failed = true;
+    }
+    const size_t failed = interpreter.FailedExpectations();
+    if (!node_failed)
+        Print(failed == 0 ? "\nNo expectation failed.\n"
+                          : "\n" + Count(failed, "expectation") + " failed.\n");
+    Print("Page: " +
+          WriteTracePage(
+              interpreter.Trace(),
+              options.Text("record", options.Text("out", ".") + "/" + name),
+              options.Root()) +
+          "\n");
+    if (!node_failed && failed == 0)
+        return 0;
+    if (!real && !recorder)
+        Print("Debug: " + DebugCommand(given, LabOf(setup.program)) + "\n");
+    return 1;
+}
+
+} // namespace judge

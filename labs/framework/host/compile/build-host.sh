@@ -1,0 +1,376 @@
+#!/bin/sh
+# build-host.sh: compiles a student's files and links them into a host.
+#
+#     sh build-host.sh KIT OUT LAB FILE...
+#
+#   KIT   The kit's build folder, with include/, lib/, obj/FOLDER/*.o and a copy of
+#         this script's folder.
+#   OUT   The folder for the objects and the executable OUT/host, created if necessary.
+#         OUT/sources and OUT/objects list the files that were compiled and linked.
+#         OUT/compiled/NAME.o.i is the text that was compiled for NAME.c.
+#   LAB   The lab whose calls the host supports: lab1, lab2, and so on.
+#   FILE  A student's .c file, or a precompiled reference .o file, which is only linked.
+#
+# Students may split their code across files. A file named ring_*.c next to ring.c is
+# linked only if it defines a symbol that the other files need, like a member of a
+# static library. A leftover ring_old.c is therefore harmless. Any file may include
+# headers named ring_*.h.
+#
+# The library in labs/framework/lib/ is linked last, as a static archive (see library.awk).
+#
+# PROVIDED names a folder with split files that the course provides. They are available
+# to a file that includes their header, unless the student has files of the same names.
+#
+# If SOURCE_KB and SPLIT_FILES are set, the limits of those names in lab.toml apply as
+# they do in the grader.
+#
+# Each file is preprocessed once and rewritten by normalize.awk. The resulting text is
+# both checked by source-rules.awk and compiled.
+#
+# The code is built with AddressSanitizer and UndefinedBehaviorSanitizer. It is not
+# optimised, so that it builds quickly and is easy to debug. A file is recompiled when
+# its contents or the contents of its headers change.
+#
+# Exit status: 0 on success, 1 for a compiler or linker error, 2 for a violation of the
+# coding rules (explained on stderr), and 3 for a usage or internal error.
+set -u
+export LC_ALL=C
+
+if [ $# -lt 4 ]; then
+    echo "usage: build-host.sh KIT OUT LAB FILE..." >&2
+    exit 3
+fi
+kit=$1 out=$2 lab=$3 provided=${PROVIDED:-$1/provided}
+shift 3
+
+sanitize='-fsanitize=address,undefined -fno-sanitize-recover=all'
+# Use DWARF 4, because with DWARF 5, addr2line 2.40 attributes a function in a header to
+# the .c file. Use -fsigned-char so that Arm machines match the grading machines.
+language='-std=c11 -fsigned-char -D_DEFAULT_SOURCE= -O0 -Wall -Wextra -Wpedantic'
+# gcc 14 turned several warnings into errors, which this option undoes.
+case $(gcc -dumpversion) in 1[4-9]* | [2-9][0-9]*) language="$language -fpermissive" ;; esac
+flags="$language -gdwarf-4 -fno-omit-frame-pointer -fno-common $sanitize"
+flags="$flags -fdata-sections -ffunction-sections" # object-rules.awk needs these
+link="$sanitize -Wl,-z,relro -Wl,--build-id=none" # the build ID is never used
+PREPROCESSED_MB=8
+own=$(echo "$kit/obj/$lab"-*)
+if [ ! -d "$own" ]; then
+    echo "build-host.sh: the kit has no lab '$lab'; run make kit" >&2
+    exit 3
+fi
+
+# Prints one line per object, "OBJECT SUM FILE SUM FILE ...", with the checksums of its
+# inputs. The inputs are the build scripts, and every file that the compiler read except
+# for system headers. Checksums are used instead of timestamps because a
+# restored file can be older than its object. This runs on every save, so it handles all
+# the objects with only a few processes.
+input_checksums() {
+    lists=''
+    for source in "$@"; do
+        list=${source##*/}
+        list=$out/compiled/${list%.c}.o.d
+        [ ! -f "$list" ] || lists="$lists $list"
+    done
+    [ -n "$lists" ] || return 0
+    # A dependency file starts with "name.o:", followed by one or two files per line.
+    # Continued lines end with a backslash.
+    # shellcheck disable=SC2086
+    files=$(awk '{ sub(/^[^ ]*: */, ""); sub(/\\$/, ""); for (i = 1; i <= NF; i++) if ($i !~ /^\/usr\// && !seen[$i]++) print $i }' $lists)
+    # shellcheck disable=SC2086
+    cksum "$0" "$kit/includes.sh" "$kit/c-tokens.awk" "$kit/normalize.awk" "$kit/source-rules.awk" \
+        $files 2>/dev/null | awk '
+        FNR == NR { sum[$3] = $1 "." $2; if (NR <= 5) script = script sum[$3]; next }
+        FNR == 1 { line = substr(FILENAME, 1, length(FILENAME) - 2) " " script }
+        { sub(/^[^ ]*: */, "")
+          last = !sub(/\\$/, "")
+          for (i = 1; i <= NF; i++) if ($i in sum) line = line " " sum[$i] " " $i
+          if (last) print line }' - $lists
+}
+
+# Prints the closing line of a rejection. The grader recognises rule violations by the
+# "FILE: " or "FILE:LINE: " prefix.
+print_rules_hint() {
+    echo "${1##*/}: not built; see \"Coding rules\" in the handout" >&2
+}
+
+run_gcc() {
+    gcc -imacros "$kit/same-view.h" -I"$kit/include" -I"$forwarded" -I"$provided" "$@"
+}
+
+cannot_check() {
+    echo "build-host.sh: cannot check ${file##*/} against the coding rules" >&2
+    exit 3
+}
+
+# Writes the text to check and compile to $1. Returns like compile().
+prepare_text() {
+    preprocess "$object.raw" || return
+    check_includes || return
+    : >"$object.broken"
+    if [ "$(wc -c <"$object.raw")" -gt $((PREPROCESSED_MB << 20)) ]; then
+        echo "${file##*/}: its macros and headers expand to more than $PREPROCESSED_MB MB;" \
+            "replace the largest macros with functions" >"$object.broken"
+    else
+        # awk and gcc disagree on whether these two characters end a line.
+        tr '\0\r' '  ' <"$object.raw" | awk -v unsupported="$object.broken" \
+            -f "$kit/c-tokens.awk" -f "$kit/normalize.awk" >"$1" || cannot_check
+    fi
+    rm -f "$object.raw"
+    [ -s "$object.broken" ] || return 0
+    cat "$object.broken" >&2
+    print_rules_hint "$file"
+    return 2
+}
+
+# Checks and compiles the text in $1. Returns 1 for a compiler error.
+# shellcheck disable=SC2086
+compile_text() {
+    awk -f "$kit/c-tokens.awk" -f "$kit/source-rules.awk" "$1" >"$object.broken" &
+    rules=$!
+    # Some warnings, such as misleading indentation, need the original file.
+    run_gcc $language -fsyntax-only "$file" 2>"$object.original" &
+    syntax=$!
+    gcc $flags -c "$1" -o "$object" 2>"$object.said"
+    status=$?
+    wait "$syntax"
+    original=$?
+    # Diagnostics for the original file have the right columns and explain macros. Show
+    # them instead, unless only one of the two texts compiles or the compiler crashed.
+    if [ "$status" = 0 ] && [ "$original" = 0 ]; then
+        if [ -s "$object.said" ] || [ -s "$object.original" ]; then
+            ! run_gcc $language -S -o - "$file" >/dev/null 2>"$object.original" ||
+                mv "$object.original" "$object.said"
+        fi
+    elif [ "$status" = 1 ] && [ "$original" = 1 ]; then
+        # Ignore errors in the original that normalize.awk has repaired.
+        [ "$(grep -c ' error: ' "$object.original")" != "$(grep -c ' error: ' "$object.said")" ] ||
+            mv "$object.original" "$object.said"
+    fi
+    wait "$rules" || [ "$status" != 0 ] || cannot_check
+    [ "$status" != 0 ] || return 0
+    cat "$object.said" >&2
+    return 1
+}
+
+# Compiles $1 to $object, unless the object is up to date. Returns 1 for a compiler
+# error and 2 for a rule violation. Warnings are saved in $object.said.
+compile() {
+    file=$1
+    folder=${file%"${file##*/}"}
+    object=${file##*/}
+    object=$out/compiled/${object%.c}.o
+    from=
+    [ ! -f "$object.from" ] || read -r from <"$object.from"
+    case $from in "$object "*" $file"*) ;; *) from= ;; esac
+    case $made in *"$newline$from$newline"*) ;; *) from= ;; esac
+    if [ -z "$from" ]; then
+        rm -f "$object.from"
+        prepare_text "$object.i" || return
+        compile_text "$object.i" || return
+        rm -f "$object.original"
+        input_checksums "$file" >"$object.from"
+    fi
+}
+
+newline='
+'
+# shellcheck source=labs/framework/host/compile/includes.sh
+. "$kit/includes.sh"
+mkdir -p "$out/compiled" || exit 3
+rm -rf "$out/host" "$out/unbuilt" "$out/forwarded"
+
+refuse() { echo "$*" >&2; exit 2; }
+
+# Succeeds if the file $1 exceeds SOURCE_KB, and then sets `problem`.
+is_too_large() {
+    case $large in *"$newline$1$newline"*) ;; *) return 1 ;; esac
+    problem="'${1##*/}' is larger than $SOURCE_KB KB."
+    problem="$problem Remove unused code and generated data from it."
+}
+
+# `graded` lists the student's files that grading would receive, one per line.
+given="$*" stems='' ours='' sources='' split='' graded=$newline parts=0 large=''
+beside=${1%"${1##*/}"}
+[ -z "${SOURCE_KB:-}" ] ||
+    large=$newline$(find -L "${beside:-./}" -maxdepth 1 -name '*.[ch]' -size +"$SOURCE_KB"k \
+        -printf "$beside%f\n")$newline
+for file in "$@"; do
+    stem=${file##*/}
+    stem=${stem%.?}
+    stems="$stems $stem"
+    # Look for split files of precompiled objects too, because the student's other files
+    # may depend on them.
+    case $file in
+    *.o) ours="$ours $file" folder=$beside ;;
+    *) folder=${file%"${file##*/}"} sources="$sources $file" graded=$graded$file$newline ;;
+    esac
+    ! is_too_large "$file" || refuse "$problem"
+    for part in "$folder$stem"_*.[ch]; do
+        # Skip the unexpanded pattern, and copies such as "ring_old (2).c".
+        case ${part##*/} in *[!A-Za-z0-9_.-]*.c | *[]\(]*) continue ;; esac
+        case " $given$split " in *" $part "* | *"/${part##*/} "*) continue ;; esac
+        [ -f "$part" ] || continue
+        parts=$((parts + 1))
+        [ "$parts" != 1 ] || first_part=${part##*/}
+        if is_too_large "$part"; then
+            echo "'${part##*/}' was ignored: $problem" >&2
+            continue
+        fi
+        graded=$graded$part$newline
+        case $part in *.c) split="$split $part" ;; esac
+    done
+done
+[ "$parts" -le "${SPLIT_FILES:-$parts}" ] ||
+    refuse "More than $SPLIT_FILES files have names like $first_part." \
+        "Submit only the files that your code needs."
+
+# If the compiled $file includes a provided header, or an exact copy of one, adds the
+# provided files of its family to `split`.
+add_provided_files() {
+    family=${file##*/}
+    family=$provided/${family%.c}
+    for header in "$family"_*.h; do
+        [ -f "$header" ] && grep -qF "${header##*/}" "$object.d" || continue
+        own_header=$folder${header##*/}
+        [ ! -f "$own_header" ] || cmp -s "$header" "$own_header" || continue
+        for part in "$family"_*.c; do
+            [ ! -f "$part" ] || [ -f "$folder${part##*/}" ] || split="$split $part"
+        done
+        return
+    done
+}
+
+# shellcheck disable=SC2086
+made=$newline$(input_checksums "$@" $split "$provided"/*_*.c)$newline
+objects='' used=''
+for file in $sources; do
+    compile "$file" || exit
+    objects="$objects $object"
+    [ ! -s "$object.said" ] || cat "$object.said" >&2
+    add_provided_files
+done
+
+# Writes the objects in $* that the other files need to OUT/needed, and the symbols that
+# remain undefined to OUT/lacking.
+select_split_files() {
+    : >"$out/lacking"
+    # shellcheck disable=SC2086
+    readelf -sW $objects $ours "$own"/*.o "$@" | awk -v objects="$objects" -v further="$*" -v lacking="$out/lacking" \
+        -v backups="$backups" -v kit="$kit" -f "$kit/library.awk" -f "$kit/split-files.awk" \
+        "$kit/allowed-symbols.txt" "$kit/heap.syms" \
+        "$kit"/include/dynamo/*.h - >"$out/needed" || exit 3
+}
+
+# Compile split files until no symbol is missing or no file could supply one.
+tried='' compiled='' backups='' regular_failed=''
+while [ -n "$split" ]; do
+    # shellcheck disable=SC2086
+    select_split_files $compiled
+    [ -s "$out/lacking" ] || break
+    # shellcheck disable=SC2086
+    awk -v split_files="$split" -v tried="$tried" -f "$kit/system-library.awk" \
+        -f "$kit/split-candidates.awk" "$out/lacking" $sources $split >"$out/candidates" || exit 3
+    [ -s "$out/candidates" ] || break
+    while read -r kind part replaced <&3; do
+        tried="$tried $part"
+        if compile "$part" 2>"$out/refused" 3<&-; then
+            compiled="$compiled $object"
+            [ "$kind" = regular ] || backups="$backups $object"
+        else
+            [ $? = 1 ] && refusal=1
+            [ "$kind" = backup ] || regular_failed=${part##*/}
+            cat "$out/refused" >>"$out/unbuilt"
+            if [ -n "$replaced" ]; then
+                cat "$out/refused" >&2
+                echo "${part##*/} does not build, so its definition of '$replaced' was ignored." \
+                    "Fix the errors above, or delete the file if you do not need it." >&2
+            fi
+        fi
+    done 3<"$out/candidates"
+done
+for part in $tried; do
+    object=${part##*/}
+    object=$out/compiled/${object%.c}.o
+    grep -qxF "$object" "$out/needed" || continue
+    objects="$objects $object" used="$used $part"
+    [ ! -s "$object.said" ] || cat "$object.said" >&2
+    case ${regular_failed:+"$backups "} in *" $object "*)
+        cat "$out/unbuilt" >&2
+        echo "$regular_failed does not build, and ${part##*/} was used although it looks like a" \
+            "backup. Fix the errors above, or delete $regular_failed if you do not need it." >&2
+        regular_failed=
+        ;;
+    esac
+done
+
+# Reports the errors in split files if these might define a symbol that object-rules.awk
+# found missing.
+report_unbuilt() {
+    [ -s "$out/unbuilt" ] || return 0
+    while read -r name symbol; do
+        ! grep -qF "'$symbol'" "$out/refused" || [ "$name" = - ] || [ "$name" = '?' ] ||
+            echo "$name: '$symbol' is not defined in any file that compiles"
+    done <"$out/lacking" | grep . >&2 || return 0
+    cat "$out/unbuilt" >&2
+    exit "${refusal:-2}"
+}
+
+# Collect all rule violations, one per line, so that they are reported together.
+for object in $objects; do
+    [ ! -s "$object.broken" ] || cat "$object.broken"
+done >"$out/refused"
+others=
+for file in "$beside"*.c; do
+    [ ! -f "$file" ] || is_too_large "$file" || others=$others$file$newline
+done
+: >"$out/names" # remains empty if all files are precompiled
+# shellcheck disable=SC2086
+readelf -SsW $objects $ours | BESIDE_C=$others awk -v objects="${objects# }" -v names="$out/names" \
+    -v kit="$kit" -v archive="$out/archive" \
+    -f "$kit/system-library.awk" -f "$kit/library.awk" -f "$kit/object-rules.awk" \
+    "$kit/allowed-symbols.txt" "$kit/heap.syms" "$kit"/include/dynamo/*.h - >>"$out/refused" || exit 3
+if [ -s "$out/refused" ]; then
+    report_unbuilt
+    cat "$out/refused" >&2
+    for object in $objects; do
+        name=${object##*/}
+        name=${name%.o}.c
+        if [ -s "$object.broken" ] || grep -q "^$name:" "$out/refused"; then
+            print_rules_hint "$name"
+        fi
+    done
+    exit 2
+fi
+# Rename symbols: the functions in heap.syms, and those that object-rules.awk chose.
+linked=
+while read -r object options; do
+    place=$out/${object##*/}
+    linked="$linked $place"
+    before=
+    [ ! -f "$object.names" ] || read -r before <"$object.names"
+    # -nt is in POSIX.1-2024, and dash supports it.
+    # shellcheck disable=SC3013
+    if [ "$before" != "$options" ] || [ ! "$place" -nt "$object" ] || [ ! "$place" -nt "$kit/heap.syms" ]; then
+        # shellcheck disable=SC2086
+        objcopy $options --redefine-syms="$kit/heap.syms" "$object" "$place" || exit 1
+        printf '%s\n' "$options" >"$object.names"
+    fi
+done <"$out/names"
+read -r archive <"$out/archive"
+
+# Use gold if it is available, because it links four times as fast and this runs on
+# every save. Unlike ld, gold needs --rosegment to make constant data non-executable.
+command -v ld.gold >/dev/null && link="$link -fuse-ld=gold -Wl,--rosegment"
+# Link the sanitizers statically, because loading shared libraries would take a quarter
+# of a host's startup time. Use a fixed load address, because a randomised one can
+# collide with the memory that gcc 12's AddressSanitizer reserves, which prevents the
+# host from starting. Ubuntu randomises more address bits than Debian does.
+link="$link -static-libasan -static-libubsan -no-pie"
+# shellcheck disable=SC2086
+gcc $link -o "$out/host.part" "$kit"/obj/[!l]*/*.o "$own"/*.o $linked $ours "$archive" \
+    -l:libcrypto.a -l:libseccomp.a -lmsgpuck -lm || { cat "$out/unbuilt" 2>/dev/null; exit 1; } >&2
+# shellcheck disable=SC2086
+printf '%s\n' "$@" $used >"$out/sources"
+# shellcheck disable=SC2086
+printf '%s\n' $linked $ours "$archive" >"$out/objects"
+mv "$out/host.part" "$out/host"

@@ -1,0 +1,331 @@
+/* heap.c: see heap.h. Live blocks are kept in a uthash table that is keyed by
+ * address and preserves allocation order. */
+#define _POSIX_C_SOURCE 200809L
+#include "heap.h"
+
+#include "markers.h"
+
+#include <errno.h>
+#include <sanitizer/asan_interface.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <uthash.h>
+
+struct entry {
+    struct heap_block block;
+    UT_hash_handle hh;
+};
+
+/* The approximate overhead per block, in bytes: its table entry, and the
+ * sanitizer's redzones and shadow memory. The overhead counts towards the heap
+ * limit, so that tiny blocks cannot occupy several times the limit. */
+enum { BLOCK_COST = 192 };
+
+static struct {
+    struct entry *entries;
+    struct entry *unused; /* free list, linked through hh.next */
+    size_t held, limit;   /* bytes */
+    uint64_t count, fail_at;
+    struct heap_block refused;
+    void *padding; /* the last padding block (see heap_configure) */
+    uint8_t fill;
+} heap = {.limit = SIZE_MAX, .fill = 0xa5};
+
+/* A host is loaded at the same address on the student's machine as in grading,
+ * so a student could hard-code the address of these counters. To prevent
+ * tampering, heap_configure poisons them, and only functions with this
+ * attribute can access them. */
+#define NO_ASAN __attribute__((no_sanitize("address")))
+
+void *host_malloc(size_t size);
+void *host_calloc(size_t count, size_t size);
+void *host_realloc(void *old, size_t size);
+void *host_reallocarray(void *old, size_t count, size_t size);
+void *host_aligned_alloc(size_t alignment, size_t size);
+int host_posix_memalign(void **out, size_t alignment, size_t size);
+char *host_strdup(const char *text);
+char *host_strndup(const char *text, size_t size);
+void host_free(void *address);
+
+NO_ASAN void heap_configure(size_t limit_bytes, uint8_t fill)
+{
+    __asan_poison_memory_region(&heap, sizeof heap);
+    heap.limit = limit_bytes;
+    /* AddressSanitizer's malloc returns the same addresses in every process.
+     * For a non-default fill byte, allocate unused padding blocks so that the
+     * addresses differ too. */
+    if (fill != heap.fill)
+        for (size_t size = 16; size <= 1 << 16; size *= 2)
+            for (int i = 0; i < 3; i++)
+                heap.padding = malloc(size);
+    heap.fill = fill;
+}
+
+NO_ASAN void heap_fail_at(uint64_t nth)
+{
+    heap.fail_at = nth;
+    heap.count = 0;
+}
+
+NO_ASAN uint64_t heap_count(void)
+{
+    return heap.count;
+}
+
+/* The bounds of the code of labs/framework/lib/, which the linker defines if
+ * the host contains any. */
+extern const char library_start[] __asm__("__start_library_text")
+    __attribute__((weak));
+extern const char library_end[] __asm__("__stop_library_text")
+    __attribute__((weak));
+
+static bool in_library(uintptr_t address)
+{
+    return address >= (uintptr_t)library_start &&
+           address < (uintptr_t)library_end;
+}
+
+/* Attributes a block that the library allocated to the library's caller. */
+static struct heap_block attribute_to_caller(struct heap_block block)
+{
+    enum { FRAMES_MAX = 16 };
+    void *frames[FRAMES_MAX];
+    size_t count;
+    int thread;
+
+    if (!in_library(block.site))
+        return block;
+    count = __asan_get_alloc_stack(block.address, frames, FRAMES_MAX, &thread);
+    for (size_t i = 1; i < count && in_library(block.site); i++)
+        if (in_library((uintptr_t)frames[i - 1]))
+            block.site = (uintptr_t)frames[i];
+    return block;
+}
+
+NO_ASAN size_t heap_held(struct heap_block *blocks, size_t capacity)
+{
+    size_t i = 0;
+
+    for (struct entry *e = heap.entries; e != NULL && i < capacity;
+         e = e->hh.next)
+        blocks[i++] = attribute_to_caller(e->block);
+    return HASH_COUNT(heap.entries);
+}
+
+NO_ASAN size_t heap_bytes(void)
+{
+    return heap.held - HASH_COUNT(heap.entries) * BLOCK_COST;
+}
+
+NO_ASAN struct heap_block heap_refused(void)
+{
+    return heap.refused;
+}
+
+/* Records the first allocation that failed for lack of memory, and logs it to
+ * stderr. If the code then dereferences the NULL result, the crash report can
+ * show the cause. */
+NO_ASAN static void record_failure(size_t size, uint64_t site)
+{
+    if (heap.refused.size != 0)
+        return;
+    heap.refused = (struct heap_block){NULL, size > 0 ? size : 1, site};
+    fprintf(stderr,
+            HOST_MARKER_NO_MEMORY
+            ": the code requested %zu bytes with %zu MB already allocated\n",
+            size, heap.held >> 20);
+}
+
+/* Counts an allocation attempt, and returns whether it may succeed. */
+NO_ASAN static int may_allocate(size_t size, uint64_t site)
+{
+    heap.count++;
+    if (heap.fail_at != 0 && heap.count == heap.fail_at)
+        return 0;
+    if (size <= heap.limit && heap.held + BLOCK_COST <= heap.limit - size)
+        return 1;
+    record_failure(size, site);
+    return 0;
+}
+
+NO_ASAN static struct entry *new_entry(void)
+{
+    struct entry *e = heap.unused;
+
+    if (e == NULL)
+        return malloc(sizeof *e);
+    heap.unused = e->hh.next;
+    return e;
+}
+
+NO_ASAN static void *track(void *address, size_t size, uint64_t site)
+{
+    struct entry *e = address == NULL ? NULL : new_entry();
+
+    if (e == NULL) {
+        free(address);
+        record_failure(size, site);
+        return NULL;
+    }
+    e->block = (struct heap_block){address, size, site};
+    HASH_ADD_PTR(heap.entries, block.address, e);
+    heap.held += size + BLOCK_COST;
+    return address;
+}
+
+NO_ASAN static struct entry *find(void *address)
+{
+    struct entry *e;
+
+    HASH_FIND_PTR(heap.entries, &address, e);
+    return e;
+}
+
+NO_ASAN static void untrack(struct entry *e)
+{
+    heap.held -= e->block.size + BLOCK_COST;
+    HASH_DEL(heap.entries, e);
+    e->hh.next = heap.unused;
+    heap.unused = e;
+}
+
+NO_ASAN void heap_reset(void)
+{
+    for (struct entry *e = heap.entries, *next; e != NULL; e = next) {
+        void *const address = e->block.address;
+
+        next = e->hh.next;
+        untrack(e);
+        free(address);
+    }
+    heap.refused = (struct heap_block){NULL, 0, 0};
+}
+
+NO_ASAN void *heap_allocate(size_t alignment, size_t size, uint64_t site)
+{
+    void *address = NULL;
+
+    if (!may_allocate(size, site)) {
+        errno = ENOMEM;
+        return NULL;
+    }
+    if (alignment == 0)
+        address = malloc(size);
+    else if (posix_memalign(&address, alignment, size) != 0)
+        address = NULL;
+    if (address != NULL)
+        memset(address, heap.fill, size);
+    return track(address, size, site);
+}
+
+void *host_malloc(size_t size)
+{
+    return heap_allocate(0, size, CALLER());
+}
+
+void *host_aligned_alloc(size_t alignment, size_t size)
+{
+    return heap_allocate(alignment, size, CALLER());
+}
+
+int host_posix_memalign(void **out, size_t alignment, size_t size)
+{
+    void *address = heap_allocate(alignment, size, CALLER());
+
+    if (address == NULL)
+        return ENOMEM;
+    *out = address;
+    return 0;
+}
+
+static void *allocate_zeroed(size_t count, size_t size, uint64_t site)
+{
+    void *address;
+
+    if (size != 0 && count > SIZE_MAX / size) {
+        errno = ENOMEM;
+        return NULL;
+    }
+    address = heap_allocate(0, count * size, site);
+    if (address != NULL)
+        memset(address, 0, count * size);
+    return address;
+}
+
+void *host_calloc(size_t count, size_t size)
+{
+    return allocate_zeroed(count, size, CALLER());
+}
+
+/* Implements realloc. The block always moves, so that any stale pointer to the
+ * old block is detected. An unknown block is passed to the sanitizer's realloc,
+ * which reports the error. */
+static void *reallocate(void *old, size_t size, uint64_t site)
+{
+    struct entry *e;
+    void *address;
+
+    if (old == NULL)
+        return heap_allocate(0, size, site);
+    e = find(old);
+    if (e == NULL)
+        return realloc(old, size);
+    if (size == 0) {
+        untrack(e);
+        free(old);
+        return NULL;
+    }
+    address = heap_allocate(0, size, site);
+    if (address == NULL)
+        return NULL;
+    memcpy(address, old, e->block.size < size ? e->block.size : size);
+    untrack(e);
+    free(old);
+    return address;
+}
+
+void *host_realloc(void *old, size_t size)
+{
+    return reallocate(old, size, CALLER());
+}
+
+void *host_reallocarray(void *old, size_t count, size_t size)
+{
+    if (size != 0 && count > SIZE_MAX / size) {
+        errno = ENOMEM;
+        return NULL;
+    }
+    return reallocate(old, count * size, CALLER());
+}
+
+static char *copy_string(const char *text, size_t size, uint64_t site)
+{
+    char *copy = heap_allocate(0, size + 1, site);
+
+    if (copy != NULL) {
+        memcpy(copy, text, size);
+        copy[size] = '\0';
+    }
+    return copy;
+}
+
+char *host_strdup(const char *text)
+{
+    return copy_string(text, strlen(text), CALLER());
+}
+
+char *host_strndup(const char *text, size_t size)
+{
+    return copy_string(text, strnlen(text, size), CALLER());
+}
+
+void host_free(void *address)
+{
+    struct entry *e = address == NULL ? NULL : find(address);
+
+    if (e != NULL)
+        untrack(e);
+    free(address);
+}

@@ -1,0 +1,59 @@
+# Builds the hosts: the executables that contain a student's code.
+
+# The path includes SRC, so that different source folders never share objects.
+H := $(B)/hosts/$(subst /,_,$(SRC))
+# The core track's provided files are the split files of the solution.
+provided := $(if $(PROJECT),solution,labs/provided)
+# For a file from an earlier lab, use the student's version if it is in SRC. Otherwise
+# use the reference solution, which is source code in the full repository and an object
+# file in a student package.
+packed_reference := labs/reference/$(shell uname -m)
+reference_of = $(if $(PROJECT),solution/$1,$(packed_reference)/$(1:.c=.o))
+own_earlier = $(foreach f,$(needs_$1),$(if $(filter $f:%,$(replaced_$1)),,$(notdir $(wildcard $(SRC)/$f))))
+# If SRC lacks one of the added_files, the unmodified starter takes its place, so that
+# work that began in an earlier package can still be tested.
+absent_files := $(foreach f,$(added_files),$(if $(wildcard $(SRC)/$f),,$f))
+$(B)/starter/%.c: $(if $(PROJECT),starter/%.c,labs/starter/%)
+	@mkdir -p $(@D) && cp $< $@
+sources = $(foreach f,$(files_$*),$(if $(filter $f,$(absent_files)),$(B)/starter,$(SRC))/$f) \
+    $(foreach f,$(needs_$*),$(if $(filter $f,$(call own_earlier,$*)),$(SRC)/$f,$(call reference_of,$f)))
+# Grading replaces some of the student's versions too, and so does this build.
+# replaced_lab4 lists them as FILE:REASON.
+replaceable = $(strip $(foreach f,$(call own_earlier,$1),$(if $(wildcard $(call reference_of,$f)),$f)))
+$(foreach l,$(if $(filter solution,$(SRC)),,$(labs)),$(eval replaced_$l := $(if $(call replaceable,$l),$(shell \
+    sh $(F)/scripts/replaced-files.sh $(SRC) $(source_kb_$l) '$(given_$l)' $(call replaceable,$l)))))
+why_given := this course provides the file
+why_large = your copy is larger than $(source_kb_$*) KB
+why_header := your copy includes a header that is missing, or that only the core track provides
+why_starter := your copy is the unmodified starter
+why_unextended := your copy has not been extended for this lab (all functions of surroundings.h are missing or stubs)
+remark = echo 'The reference version of $(word 1,$1) from an earlier lab was used: $(why_$(word 2,$1)). This does not cost you any points.';
+
+# build-host.sh lists the host's inputs in the files `sources` and `objects`. The latter
+# ends with the library's archive, so it must follow all other objects in a link command.
+$(labs:%=$(H)/%/host): $(H)/%/host: $$(sources) $(H)/%/sums $(KIT)/stamp
+	@PROVIDED=$(provided) SOURCE_KB=$(source_kb_$*) SPLIT_FILES=$(split_files_$*) flock $(@D) sh $(KIT)/build-host.sh $(KIT) $(@D) $* $(sources)
+# Track the names and checksums of the source files. Timestamps are not enough, because
+# a file can be deleted, or be added or restored with an old timestamp.
+$(H)/%/sums: again
+	@$(if $(CHANGES),,$(foreach r,$(replaced_$*),$(call remark,$(subst :, ,$r))))
+	@$(if $(CHANGES),,$(foreach f,$(filter $(absent_files),$(files_$*)),echo $(call quoted,There is no $f in $(typed); its starter was used instead.);))
+	@mkdir -p $(@D); cksum $(sources) $(patsubst %.c,$(provided)/%_*.[ch],$(files_$*) $(needs_$*)) \
+	    $(patsubst $(packed_reference)/%.o,$(SRC)/%_*.[ch],$(sources:.c=_*.[ch])) >$@.$$$$ 2>/dev/null; \
+	    if cmp -s $@.$$$$ $@; then rm $@.$$$$; else mv $@.$$$$ $@; fi
+.PHONY: again
+$(packed_reference)/%.o:
+	@echo 'This lab needs $*.c from an earlier lab, but the package has no precompiled version for this machine ($(notdir $(packed_reference))).' \
+	    'Copy your own starter/$*.c from that lab to $(SRC)/$*.c.' >&2; exit 1
+
+# The lab's provided node code. calls*.c is excluded, because only hosts need it.
+program_c = $(filter-out labs/$(folder_$*)/calls%,$(filter labs/$(folder_$*)/%,$(lab_c)))
+# An explorer links a student's nodes, the public tests and the simulator into a single
+# program, so the judge does not trust its results. It is relinked on every save, so
+# debug information is stripped for speed.
+explorer = -o $@ $(filter %.o,$^) $(call objects,$(KIT)/obj,$(program_c)) $$(cat $(H)/$*/objects) $(direct_libs)
+# Debian 11's gold cannot link an explorer, so the rule falls back to the default
+# linker.
+quick_link := -Wl,--strip-debug $(if $(shell command -v ld.gold),-fuse-ld=gold)
+$(nodes:%=$(H)/%-direct): $(H)/%-direct: $(H)/%/host $(J)/%-direct.o $(J)/harness/runner/main.o
+	@gcc $(SANITIZE) $(quick_link) $(explorer) 2>/dev/null || gcc $(SANITIZE) $(explorer)

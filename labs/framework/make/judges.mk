@@ -1,0 +1,113 @@
+# Builds the judges, which start hosts and never contain student code.
+
+# A student package includes precompiled judges for some architectures. They are used as
+# long as the checksums of their sources match. File metadata is unreliable, because git
+# and unzip change timestamps and can drop the execute permission.
+compiled := $(wildcard labs/judges/$(shell uname -m))
+compiled := $(if $(compiled),$(shell sha256sum -c --status labs/judges/sources 2>/dev/null && echo $(compiled)))
+J := $(B)/judge$(if $(compiled),-compiled)
+$(B)/deps-student: $(if $(PROJECT),$(if $(compiled),,$(B)/deps-judges))
+suites := public $(if $(PROJECT),hidden)
+judges := $(foreach s,$(suites),$(labs:%=$(J)/%-$s))
+# Libraries for explorers. Naming libstdc++.so.6 lets gcc link it even if the C++
+# compiler is not installed.
+direct_libs := -lcrypto -lmsgpuck -lpthread -lrt -l:libstdc++.so.6 -lm
+
+ifneq ($(compiled),)
+$(J)/%: $(compiled)/% again
+	@cmp -s $< $@ || { mkdir -p $(@D) && cp $< $@.$$$$ && chmod 755 $@.$$$$ && mv $@.$$$$ $@; }
+else
+judge_libs := -lgmock -lgtest -lcrypto -lmsgpuck -lpthread
+# Judges are linked statically, so that they run on any Linux distribution.
+link_judge = g++ -static $(if $(filter -g0,$(JUDGE_DEBUG)),-s) -o $@ $^ $(real_libs) $(judge_libs)
+# On Debian 12, the static libuv library is named libuv_a.a.
+real_libs = $(if $(wildcard /usr/lib/*/libuv_a.a),-luv_a,-luv) -llmdb -lhiredis
+strip_debug := -Wl,--strip-debug
+
+# $(call unit,NAME,PATTERNS) declares that the matching files are compiled together, and
+# expands to their object file. Most compile time is spent on headers, so such a unity
+# build is three times as fast. File-local names must be unique within a unit.
+# A file belongs to the first unit that matches it.
+unit = $(eval unit_$1 := $(filter-out $(claimed),$(sort $(wildcard $2))))$(eval claimed += $(unit_$1))$(J)/$1.o
+in_harness = $(1:%=$(F)/harness/%/*.cc)
+# These files are in no unit, because only some programs link them.
+claimed := $(addprefix $(F)/harness/,runner/main.cc trace/trace_tool.cc world/direct_% world/isolated_node.cc \
+    scenario/replicas.cc) tests/kit/%_main.cc tests/kit/runtime/cluster_options.cc
+
+harness_o := $(call unit,harness/calls,$(call in_harness,host api)) \
+    $(call unit,harness/basics,$(call in_harness,base cases script)) \
+    $(call unit,harness/reports,$(call in_harness,trace report runner) $(F)/harness/world/call_recorder.cc) $(J)/c/base/err.o
+check_o := $(call unit,checkers,$(F)/check/*.cc)
+monitors_o := $(call unit,harness/monitors,$(call in_harness,world/monitors))
+node_o := $(call objects,$(J)/c,$(filter-out $(F)/base/err.c,$(node_c)))
+world_o := $(call unit,harness/simulator,$(call in_harness,world)) $(monitors_o) $(check_o) $(node_o)
+isolated_o := $(J)/harness/world/isolated_node.o
+disk_o := $(addprefix $(J)/c/store/,errors.o lmdb.o wal.o wal_format.o)
+runtime_o := $(call objects,$(J)/c,$(filter-out %/main.c,$(wildcard $(F)/runtime/*.c))) $(disk_o)
+# Support for real clusters. A program that links these objects also acts as the node
+# executable (hosted_node.h).
+real_o := $(world_o) $(isolated_o) $(call unit,harness/processes,$(call in_harness,cluster scenario)) \
+    $(J)/harness/scenario/replicas.o $(runtime_o)
+soak_o := $(call unit,harness/soak,$(call in_harness,soak))
+launcher_o := $(call unit,harness/interpreter,$(call in_harness,interpreter)) $(call unit,harness/launcher,$(call in_harness,launcher))
+direct_o := $(addprefix $(J)/harness/world/,direct_node.o direct_heap.o) $(J)/c/host/md5_count.o $(J)/c/host/libc_extras.o $(J)/harness/linking/debian11_shims.o
+
+# Library headers are precompiled both with and without optimisation. g++ uses the
+# variant that matches its options, and falls back to the plain header.
+precompiled := $(addprefix $(J)/harness/linking/precompiled.h.gch/,O1 O0)
+use_precompiled := -I$(J) -include harness/linking/precompiled.h
+$(precompiled): $(F)/harness/linking/precompiled.h | $(B)/deps-student $(B)/deps-judges
+	@mkdir -p $(@D) && g++ $(CXXFLAGS) -$(@F) -x c++-header $< -o $@
+# These files redefine library functions, so they cannot use the precompiled header.
+$(addprefix $(J)/harness/,linking/debian11_shims.o linking/no_network.o world/direct_new.o): use_precompiled :=
+
+# A lab's units. Its tests are listed by hand, because the list sets their order. A lab may
+# also list its models or figures by hand, in a file with the name of the unit.
+lab_unit = $(call unit,$1/unit_$2,$(or $(wildcard tests/$1/unit_$2.cc),$(3:%=tests/$1/%)))
+lab_units := $(foreach l,$(labs),$(call lab_unit,$(folder_$l),model,*_model.cc student_*.cc) \
+    $(call lab_unit,$(folder_$l),figures,figures_*.cc) $(call lab_unit,$(folder_$l),hidden,hidden/unit_hidden.cc))
+
+cxx_sources = $(or $(unit_$*),$(call source,$*.cc))
+$(J)/%.o: $$(cxx_sources) | $(B)/deps-student $(B)/deps-judges $(precompiled)
+	@mkdir -p $(@D)
+	@echo '  c++ $*'
+	@printf '#include "%s"\n' $(cxx_sources) | \
+	    g++ $(CXXFLAGS) $(use_precompiled) -MMD -MP -Itests -I$(F) -Ilabs -Ilabs/include -x c++ -c - -o $@
+# This code runs only once, or mostly waits, so optimising it is not worth the compile time.
+$(J)/%/unit_public.o $(J)/%/unit_hidden.o $(J)/%/real_public_test.o $(J)/harness/processes.o \
+    $(J)/harness/scenario/replicas.o $(soak_o) $(launcher_o): CXXFLAGS += -O0
+# These files are large and not performance-critical, and -Og cuts their compile time by
+# a quarter.
+$(J)/harness/basics.o $(J)/harness/reports.o $(J)/%/unit_figures.o: CXXFLAGS += -Og
+# C sources, including the nodes that are built into the judges.
+$(J)/%.o: $$(call source,$$*.c) | $(B)/deps-student $(B)/deps-judges
+	@mkdir -p $(@D) && gcc $(CFLAGS) -O2 -MMD -MP -Ilabs/include -I$(F) -Ilabs -c $< -o $@
+$(J)/c/%.o: $$(call source,$$*.c) | $(B)/deps-student $(B)/deps-judges
+	@mkdir -p $(@D) && gcc $(CFLAGS) -O2 -MMD -MP -Ilabs/include -I$(F) -Ilabs -c $< -o $@
+
+# A judge consists of the lab's models, the simulator (if the lab has nodes), the
+# harness and one test suite. The linker keeps the first copy of each template
+# instantiation, so the optimised objects are listed first.
+model_o = $(J)/$(folder_$*)/unit_model.o
+judge_parts = $(model_o) $(if $(filter $*,$(nodes)),$(world_o) $(isolated_o)) $(J)/harness/runner/main.o $(J)/harness/linking/no_network.o $(harness_o)
+$(labs:%=$(J)/%-public): $(J)/%-public: $$(judge_parts) $(J)/$$(folder_$$*)/unit_public.o \
+    $$(if $$(filter $$*,$(real)),$(real_o) $(J)/$$(folder_$$*)/real_public_test.o)
+$(labs:%=$(J)/%-hidden): $(J)/%-hidden: $$(judge_parts) $(J)/$$(folder_$$*)/unit_hidden.o
+$(hunts:%=$(J)/%-hunts): $(J)/%-hunts: $$(judge_parts) $(J)/$$(folder_$$*)/hunts_test.o
+$(judges) $(hunts:%=$(J)/%-hunts):
+	@$(link_judge)
+
+# A single relocatable object with a test suite, GoogleTest and the simulator. Linking
+# it with a student's nodes produces an explorer.
+$(nodes:%=$(J)/%-direct.o): $(J)/%-direct.o: $$(model_o) $(world_o) $(harness_o) $(direct_o) \
+    $(J)/harness/world/direct_new.o $(J)/$$(folder_$$*)/unit_public.o $$(if $$(filter $$*,$(hunts)),$(J)/$$(folder_$$*)/hunts_test.o)
+	@g++ -r $(if $(filter -g0,$(JUDGE_DEBUG)),$(strip_debug)) -o $@ $^ -lgmock -lgtest
+$(J)/trace-tool: $(J)/harness/trace/trace_tool.o $(J)/harness/linking/no_network.o $(harness_o)
+	@$(link_judge)
+$(J)/dynamo-cluster: $(harness_o) $(real_o) $(J)/harness/linking/no_network.o $(soak_o) $(launcher_o)
+	@$(link_judge) -ledit -ltinfo -lbsd -lmd
+endif
+.PHONY: judges
+judges: $(judges)
+
+-include $(shell find $(J) $(KIT) -name '*.d' 2>/dev/null)

@@ -1,0 +1,29 @@
+# Builds the kit: the parts of a host that students do not write.
+
+KIT := $(B)/kit
+node_c := $(wildcard $(F)/base/*.c $(F)/wire/*.c $(F)/env/*.c) $(F)/store/memory.c
+lab_c := $(filter-out $(wildcard labs/lab*/figures*),$(wildcard labs/lab*/*.c))
+lib_c := $(sort $(wildcard $(F)/lib/*.c))
+kit_c := $(wildcard $(F)/host/*.c) $(node_c) $(lab_c) $(lib_c)
+kit_files := $(patsubst labs/include/%,$(KIT)/include/%,$(wildcard labs/include/*/*)) \
+    $(patsubst $(F)/host/compile/%,$(KIT)/%,$(wildcard $(F)/host/compile/*))
+
+.PHONY: kit
+kit: $(KIT)/stamp
+$(KIT)/stamp: $(call objects,$(KIT)/obj,$(kit_c)) $(kit_files) $(F)/scripts/archive-library.sh
+	@rm -f $(filter-out $^,$(wildcard $(KIT)/obj/*/*.o)) # remove objects of deleted sources
+	@sh $(F)/scripts/archive-library.sh $(KIT)/lib $(call objects,$(KIT)/obj,$(lib_c))
+	@touch $@
+$(KIT)/include/%: labs/include/%
+	@mkdir -p $(@D) && cp $< $@
+$(KIT)/%: $(F)/host/compile/%
+	@mkdir -p $(@D) && cp $< $@
+# Use-after-return detection is disabled here, because only student code needs it. The
+# path prefix dynamo-kit/ lets crash reports distinguish the kit's files from the
+# student's. In a host, memory that student code allocated must be freed with host_free.
+# PWD keeps this folder's path out of the objects, whose hash versions the grades.
+$(KIT)/obj/%.o: $$(call source,$$*.c) $(F)/make/kit.mk $(F)/make/options.mk | $(B)/deps-student
+	@mkdir -p $(@D) && PWD=/proc/self/cwd gcc $(CFLAGS) $(SANITIZE) --param asan-use-after-return=0 -O2 -MMD -MP \
+	    -ffile-prefix-map=labs/=dynamo-kit/ -DSTUDENT_FREE=host_free -Ilabs/include -I$(F)/host -I$(F) -Ilabs -c $< -o $@
+# The library runs on behalf of student code, so undefined behaviour in it is fatal too.
+$(KIT)/obj/lib/%.o: CFLAGS += -fno-sanitize-recover=all

@@ -1,0 +1,33 @@
+# Finds the labs and their features.
+
+# A lab is a folder with a lab.toml. build/labs.mk defines these variables for each lab:
+#   labs += lab2
+#   folder_lab2 := lab2-quorum
+#   files_lab2 := quorum.c register.c    the files that students write
+#   needs_lab2 := ring.c                 the required files from earlier labs
+#   given_lab2 :=                        those of them that the course always provides
+#   source_kb_lab2 := 256                limits on the files, with split_files_lab2
+#   store_lab5 := lab3                   for a lab without nodes, the store that it runs
+#   added_files += outage.c              files that earlier packages did not ask for
+labs :=
+added_files :=
+# Skip this for install and uninstall, so that sudo leaves no root-owned files in
+# build/.
+ifeq ($(filter install uninstall,$(MAKECMDGOALS)),)
+-include $(B)/labs.mk
+endif
+$(B)/labs.mk: $(wildcard labs/*/lab.toml) $(F)/scripts/lab-variables.awk
+	@mkdir -p $(@D) && awk -f $(F)/scripts/lab-variables.awk $(filter %.toml,$^) >$@.$$$$ && mv $@.$$$$ $@
+
+# A lab's features are detected from its files. `nodes` lists the labs that run in the
+# simulated cluster, and `hunts` the labs with tests that search for a failing run.
+# Figures measure either plain functions (`functions`) or simulated clusters (`worlds`).
+having = $(foreach l,$(labs),$(if $(wildcard $(subst LAB,$(folder_$l),$(1))),$l))
+nodes := $(call having,labs/LAB/programs.c)
+# Labs with graded tests on real clusters, and labs whose host contains a store.
+real := $(call having,tests/LAB/real_public_test.cc)
+real_nodes := $(sort $(nodes) $(call having,labs/LAB/store.c))
+hunts := $(call having,tests/LAB/hunts_test.cc)
+functions := $(call having,labs/LAB/figures.c)
+worlds := $(call having,tests/LAB/*figures*.cc)
+drawn := $(sort $(functions) $(worlds))

@@ -1,0 +1,40 @@
+# Command-line variables, compiler flags and helper functions.
+
+# Pass variables to programs exactly as the user typed them. A $ in a value is not
+# expanded, and single quotes protect the value from the shell. $(call
+# flag,--seed=,$(SEED)) expands to nothing if SEED is empty.
+$(foreach v,$(filter-out MAKE% -%,$(.VARIABLES)),$(if $(findstring $$,$(value $v)),$(if \
+    $(filter command environment,$(origin $v)),$(eval override $v := $$(value $v)))))
+quoted = '$(subst ','\'',$(1))'
+flag = $(if $(2),$(1)$(call quoted,$(2)))
+
+# SRC is the folder whose files are tested. Rules use a path without special characters,
+# while messages show the path as it was typed.
+SRC ?= $(firstword $(wildcard solution starter))
+typed := $(SRC)
+override SRC := $(shell sh $(F)/scripts/safe-path.sh $(B)/linked $(call quoted,$(SRC)))
+shown_src := $(if $(filter $(B)/linked/%,$(SRC)),$(call quoted,$(typed)),$(SRC))
+
+# Run one job per core, unless the command line overrides it.
+JOBS ?= $(shell nproc 2>/dev/null || echo 1)
+ifeq ($(filter -j% --jobserver%,$(MAKEFLAGS)),)
+MAKEFLAGS += -j$(JOBS)
+endif
+unexport ASAN_OPTIONS
+unexport UBSAN_OPTIONS
+
+# Treat warnings as errors only in the full repository, because students' compilers may
+# issue different warnings.
+STRICT := $(wildcard tests/kit)
+# Plain char is signed on x86 and unsigned on Arm, so force it to be signed.
+CFLAGS := -std=c11 -fsigned-char -g -O1 -Wall -Wextra -Wpedantic $(if $(STRICT),-Werror) -fno-omit-frame-pointer
+# Omitting debug information cuts a judge's build time by a third. To debug a judge, run
+# make clean and then make JUDGE_DEBUG=-g.
+JUDGE_DEBUG := -g0
+CXXFLAGS := -std=c++17 -fsigned-char -O1 $(JUDGE_DEBUG) $(if $(STRICT),-Wall -Wextra -Werror)
+# See labs/framework/host/compile/build-host.sh for why -no-pie is needed.
+SANITIZE := -fsanitize=address,undefined -no-pie
+
+# An object file has the path of its source below labs/framework/, labs/ or tests/.
+objects = $(patsubst labs/%.c,$1/%.o,$(2:$(F)/%=labs/%))
+source = $(firstword $(wildcard $(F)/$1 labs/$1) tests/$1)

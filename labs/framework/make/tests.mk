@@ -1,0 +1,49 @@
+# Runs and debugs a lab's tests.
+
+# The labs requested with test-LAB, or with test in a student package.
+asked := $(filter $(labs),$(MAKECMDGOALS:test-%=%) $(if $(PROJECT),,$(if $(filter test,$(MAKECMDGOALS)),$(labs))))
+# The former names of tests still work.
+ifneq ($(T),)
+override T := $(shell FILTER=$(call quoted,$(T)) awk -f $(F)/scripts/current-names.awk \
+    $(wildcard $(foreach l,$(or $(filter $(labs),$(subst -, ,$(MAKECMDGOALS))),$(labs)),labs/$(folder_$l)/renamed.toml)) </dev/null)
+endif
+# PART and T select tests. Report unknown names before building anything.
+ifneq ($(asked),)
+ifneq ($(PART)$(T),)
+chosen := $(shell sh $(F)/scripts/choose-tests.sh $(call quoted,$(PART)) $(call quoted,$(T)) $(foreach l,$(asked),labs/$(folder_$l)/lab.toml))
+$(if $(filter there,$(firstword $(chosen))),,$(error $(chosen)))
+override T := $(wordlist 2,99,$(chosen))
+endif
+ifeq ($(wildcard $(PROJECT) $(J))$(compiled),)
+$(info Compiling the tests first, because they were modified or are not precompiled for this machine. This takes at least two minutes.)
+else ifeq ($(wildcard $(PROJECT) $(KIT)/stamp),)
+$(info The first build takes up to a minute.)
+endif
+endif
+
+judge_flags = --lab=labs/$(folder_$*)/lab.toml --source=$(call quoted,$(shown_src)) --host=$(H)/$*/host --steps=$(H)/failures \
+    $(call flag,--seed=,$(SEED)) $(call flag,--case=,$(CASE)) $(call flag,--peers=,$(PEERS)) \
+    $(call flag,--gtest_filter=,$(T)) $(call flag,--nemesis=,$(NEMESIS)) \
+    $(if $(filter $*,$(nodes)),--direct=$(H)/$*-direct)
+
+# In a student package, show which of the student's files from earlier labs are used.
+earlier = $(if $(PROJECT)$(CHANGES),,$(strip $(call own_earlier,$*)))
+$(labs:%=test-%): test-%: $(H)/%/host $$(if $$(filter $$*,$(nodes)),$(H)/%-direct) $(suites:%=$(J)/$$*-%) ## run a lab's tests
+	@$(if $(earlier),echo 'Using your own files from earlier labs: $(earlier)')
+	@sh $(F)/scripts/run-judges.sh $(call quoted,$(T)) $(suites:%=$(J)/$*-%) -- $(judge_flags) --jobs=$(JOBS) $(if $(filter yes,$(CHANGES)),--changes) $(if $(CHANGES),|| :)
+$(labs:%=watch-%): watch-%: ## rerun the tests whenever you save a file, and show the results that changed
+	@sh $(F)/scripts/watch.sh $(MAKE) $* $(call quoted,$(SRC))
+$(nodes:%=trace-%): trace-%: $(H)/%/host $(suites:%=$(J)/$$*-%) $$(if $$(filter $$*,$(hunts)),$(J)/%-hunts) $(J)/trace-tool ## draw a cluster run as an HTML page: T=Suite.Test SEED=0x1 CASE=7
+	@sh $(F)/scripts/trace.sh $* $(call quoted,$(T)) $(call quoted,$(SEED)) $(call quoted,$(CASE)) \
+	    $(J) $(H) labs/$(folder_$*)/lab.toml $(call quoted,$(NEMESIS))
+$(labs:%=debug-%): debug-%: $(H)/%/host $(J)/trace-tool | $(B)/deps-debug ## replay the last failure of T=Suite.Test, or a SCENARIO=file, in gdb; EVENT=143 stops in the handler of that event
+	@sh $(F)/scripts/debug.sh $* $(call quoted,$(T)) $(SRC) $(call quoted,$(SEED)) $(call quoted,$(CASE)) $(H) $(J) \
+	    $(call quoted,$(EVENT)) $(call quoted,$(SCENARIO)) $(call quoted,$(NEMESIS))
+# With the default filter, *, a judge skips what a course's lab.toml does not list, and
+# searches are never listed.
+$(hunts:%=search-%): search-%: $(H)/%/host $(H)/%-direct $(J)/%-hunts ## search for a run in which vector clocks lose a write: T=Race.LosesAWrite
+	@sh $(F)/scripts/run-judges.sh $(call quoted,$(T)) $(J)/$*-hunts -- $(judge_flags) $(if $(filter-out *,$(T)),,'--gtest_filter=*.*')
+$(labs:%=practice-%): practice-%: $(H)/%/host $(J)/dynamo-cluster | $(B)/deps-practice ## write a practice check-off sheet and its key for your code: SEED=5
+	@$(PY) -c 'import tomllib' 2>/dev/null || sh $(F)/scripts/install-packages.sh toml
+	@$(PY) -m labs.framework.checkoffs --lab=labs/$(folder_$*)/lab.toml --judges=$(J) --host=$< --out=$(B)/practice $(call flag,--seed=,$(SEED))
+.PHONY: $(foreach t,test watch trace debug search practice figures find,$(labs:%=$t-%))

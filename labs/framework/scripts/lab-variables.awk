@@ -1,0 +1,46 @@
+# lab-variables.awk: generates the Makefile's per-lab variables from the lab.toml files.
+#
+#     awk -f labs/framework/scripts/lab-variables.awk labs/lab1-ring/lab.toml ...
+#
+# The lists `files`, `needs`, `given` and `store_files` may span multiple lines. The
+# default limits are those of labs/course/lab.py.
+FNR == 1 {
+    split(FILENAME, path, "/")
+    lab = path[2]
+    key = ""
+    sub(/-.*/, "", lab)
+    printf "labs += %s\nfolder_%s := %s\n", lab, lab, path[2]
+    printf "source_kb_%s := 256\nsplit_files_%s := 500\n", lab, lab
+}
+/^(source_kb|split_files) *=/ {
+    split($0, words, /[ =#]+/)
+    gsub(/_/, "", words[2])
+    printf "%s_%s := %d\n", words[1], lab, words[2]
+}
+/^added_files *=/ {
+    added = $0
+    gsub(/^[^=]*=|#.*|[][",]/, " ", added)
+    printf "added_files +=%s\nadded_%s +=%s\n", added, lab, added
+}
+/^\[/ { key = "done" }
+key == "done" { next }
+/^store *=/ {
+    split($0, quoted, "\"")
+    printf "store_%s := %s\n", lab, quoted[2]
+}
+/^(files|needs|given|store_files) *=/ {
+    key = $1
+    sub(/=.*/, "", key)
+    names = ""
+    sub(/^[^=]*=/, "")
+}
+key != "" {
+    sub(/#.*/, "")
+    names = names " " $0
+    if (names ~ /\]/) {
+        gsub(/[][",]/, " ", names)
+        gsub(/  +/, " ", names)
+        printf "%s_%s :=%s\n", key, lab, names
+        key = ""
+    }
+}

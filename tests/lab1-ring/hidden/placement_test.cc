@@ -1,0 +1,247 @@
+// placement_test.cc: hidden tests of key placement under strategy 1
+// (part A) and strategies 2 and 3 (part B).
+#include "lab1-ring/twin_model.h"
+
+#include <algorithm>
+
+namespace judge
+{
+namespace
+{
+
+// Two nodes that apply the same joins in different orders must compute the same
+// placement.
+GRADED_PROPERTY(Placement, IsIndependentOfJoinOrder, 20,
+                "Under strategy 1, placement depends only on the current "
+                "members, not on the order of joins and leaves.")
+{
+    const ring_config config = ChooseConfig(t, RING_TOKENS);
+    StudentRing one(t, config), two(t, config);
+    std::vector<node_id> nodes;
+
+    for (node_id node = 0; node < 8; node++)
+        if (t.Choose(2) == 1)
+            nodes.push_back(node);
+    if (nodes.empty())
+        return;
+    for (const node_id node : nodes)
+        t.ExpectCode(DYN_OK, one.Join(node, 1), "ring_join");
+    // Build the second ring in a different order, with an extra node that joins
+    // and then leaves.
+    for (size_t i = nodes.size(); i > 1; i--)
+        std::swap(nodes[i - 1], nodes[t.Choose(i)]);
+    const size_t extra_join_at = t.Choose(nodes.size());
+    for (size_t i = 0; i < nodes.size(); i++) {
+        if (i == extra_join_at)
+            t.ExpectCode(DYN_OK, two.Join(99, 2), "ring_join");
+        t.ExpectCode(DYN_OK, two.Join(nodes[i], 1), "ring_join");
+    }
+    t.ExpectCode(DYN_OK, two.Leave(99), "ring_leave");
+    const std::vector<Position> at = ChoosePositions(t, 12);
+    const std::vector<Nodes> a = one.PreferenceLists(at, nodes.size());
+    const std::vector<Nodes> b = two.PreferenceLists(at, nodes.size());
+    for (size_t i = 0; i < at.size(); i++)
+        t.Expect(a[i] == b[i],
+                 "two rings with the same members both return " + Show(a[i]),
+                 Show(b[i]) + " from the second ring");
+}
+
+// Makes a random change and then compares some walks. The position `again`
+// is looked up after every change, which exposes stale caches.
+void ChangeAndCompare(Trial &t, Twin &twin, Position again, Ties ties)
+{
+    ChangeMembers(t, twin, ties);
+    if (twin.model.Size() == 0)
+        return;
+    twin.CompareWalks({again, ChooseBoundary(t, twin.model),
+                       ChooseBoundary(t, twin.model), again},
+                      twin.model.Size());
+}
+
+GRADED_PROPERTY(Placement, MatchesModelAfterRandomChurn, 20,
+                "After any sequence of joins and leaves, including rejected "
+                "calls, every walk matches the definition in ring.h.")
+{
+    Twin twin(t, ChooseConfig(t, RING_TOKENS));
+    const Position again = ChoosePosition(t);
+
+    for (uint64_t i = t.Between(1, 20); i > 0; i--)
+        ChangeAndCompare(t, twin, again, Ties::Favour);
+    twin.ring.ExpectMembers(twin.model.Members());
+    if (twin.model.Size() > 0)
+        twin.CompareWalks(ChoosePositions(t, 10),
+                          t.Between(1, twin.model.Size()));
+}
+
+GRADED_TEST(Placement, ComparesAll128Bits,
+            "Positions are compared as unsigned 128-bit numbers, first by hi "
+            "and then by lo. The top bit is not a sign bit.")
+{
+    Twin twin(t, Tokens(1));
+    const uint64_t top = uint64_t{1} << 63;
+
+    twin.JoinAt(1, {{7, 5}});
+    twin.JoinAt(2, {{7, top}});
+    twin.JoinAt(3, {{7, top + 1}});
+    twin.JoinAt(4, {{top, 0}});
+    twin.JoinAt(5, {{top + 7, 3}});
+    twin.JoinAt(6, {{(uint64_t{1} << 32) + 7, 1}});
+    twin.CompareWalks({{7, 5},
+                       {7, 6},
+                       {7, top},
+                       {7, top + 1},
+                       {7, UINT64_MAX},
+                       {8, 0},
+                       {top - 1, 9},
+                       {top, 1},
+                       {top + 7, 4},
+                       {UINT64_MAX, 0}},
+                      6);
+    // Add enough members to overflow a small array or an 8-bit index.
+    for (node_id node = 10; node < 270; node++)
+        twin.JoinAt(node, {{node, top - node}});
+    twin.CompareWalks({{0, 0}, {40, 0}, {UINT64_MAX, 1}}, twin.model.Size());
+    const Nodes expected = twin.model.Walk({40, 0});
+    Nodes seen;
+    t.ExpectCode(DYN_OK, twin.ring.Successors({40, 0}, 0, 300, &seen),
+                 "ring_successors");
+    t.Expect(seen == expected, Show(expected), Show(seen));
+    // Give one member more tokens than an 8-bit index can count.
+    Twin heavy(t, Tokens(1));
+    std::vector<Position> last;
+    heavy.Join(1, 300);
+    heavy.Join(2, 300);
+    for (uint32_t index = 292; index < 300; index++)
+        last.push_back(TokenOf(1, 1, index));
+    heavy.CompareWalks(last, 1);
+    heavy.Leave(1);
+    heavy.CompareWalks(last, 1);
+}
+
+// Interleaves membership changes on two rings, then compares both with their
+// models.
+void CheckTwoRings(Trial &t, const ring_config &first,
+                   const ring_config &second, Ties ties)
+{
+    Twin one(t, first), two(t, second);
+    const Position again = ChoosePosition(t);
+
+    for (uint64_t i = t.Between(2, 20); i > 0; i--)
+        ChangeAndCompare(t, t.Choose(3) < 2 ? one : two, again, ties);
+    for (Twin *twin : {&one, &two}) {
+        twin->ring.ExpectMembers(twin->model.Members());
+        if (twin->model.Size() > 0)
+            twin->CompareWalks(ChoosePositions(t, 6), twin->model.Size());
+    }
+}
+
+GRADED_PROPERTY(Placement, RingsShareNoState, 5,
+                "Rings share no state, so changing one ring never affects "
+                "another.")
+{
+    const ring_config first = ChooseConfig(t, RING_TOKENS);
+
+    CheckTwoRings(t, first, ChooseConfig(t, RING_TOKENS), Ties::Avoid);
+}
+
+GRADED_PROPERTY(Placement, MatchesModelWithPartitions, 22,
+                "Under strategies 2 and 3, every walk matches the definition "
+                "in ring.h after any sequence of joins and leaves.")
+{
+    const ring_config first = ChoosePartitionsConfig(t);
+
+    CheckTwoRings(t, first, ChoosePartitionsConfig(t), Ties::Favour);
+}
+
+void CheckSteps(Trial &t, const ring_config &config)
+{
+    Twin twin(t, config);
+    Nodes walked;
+
+    JoinSome(t, twin, 1, 9, 2);
+    for (uint64_t i = t.Choose(5); i > 0; i--)
+        ChangeMembers(t, twin);
+    if (twin.model.Size() == 0)
+        return;
+    const Nodes owners = twin.model.Config().strategy == RING_PARTITIONS
+                             ? twin.ring.Owners()
+                             : Nodes{};
+    const Position at = ChooseBoundaries(t, twin.model, 1)[0];
+    const size_t step = t.Between(1, 4);
+    for (;;) {
+        Nodes some;
+
+        t.ExpectCode(DYN_OK,
+                     twin.ring.Successors(at, walked.size(), step, &some),
+                     "ring_successors");
+        if (some.empty())
+            break;
+        walked.insert(walked.end(), some.begin(), some.end());
+        t.Expect(walked.size() <= twin.model.Size(),
+                 "the walk contains no more nodes than the ring has members",
+                 Show(walked));
+    }
+    const Nodes expected = twin.model.Walk(at, owners);
+    t.Expect(walked == expected, Show(expected), Show(walked));
+}
+
+GRADED_PROPERTY(Successors, VisitsEveryMemberOnce, 30,
+                "Successive calls to ring_successors return every member "
+                "exactly once, in walk order.")
+{
+    CheckSteps(t, ChooseConfig(t, RING_TOKENS));
+}
+
+GRADED_PROPERTY(Successors, VisitsEveryMemberOnceWithPartitions, 30,
+                "Under strategies 2 and 3, successive calls to "
+                "ring_successors return every member exactly once.")
+{
+    CheckSteps(t, ChoosePartitionsConfig(t));
+}
+
+GRADED_PROPERTY(Determinism, ResultsMatchAcrossProcesses, 14,
+                "The same calls produce the same results in every process. "
+                "No result depends on memory addresses or uninitialised "
+                "memory.")
+{
+    // Favour strategy 3, because its random choices are the most likely source
+    // of nondeterminism.
+    const ring_config config = t.Choose(2) == 0
+                                   ? ChooseConfig(t, RING_PARTITIONS)
+                                   : ChooseAnyConfig(t);
+    const std::vector<Position> at = ChoosePositions(t, 4);
+    std::vector<std::pair<node_id, bool>> calls(t.Between(1, 16));
+    std::vector<Nodes> seen[2];
+
+    for (auto &[node, join] : calls) {
+        node = static_cast<node_id>(t.Choose(7));
+        join = t.Choose(3) > 0;
+    }
+    for (const int turn : {0, 1}) {
+        if (turn == 1)
+            t.OtherHost(0x00);
+        StudentRing ring(t, config);
+
+        t.ExpectCode(DYN_OK, ring.Join(7, 1), "ring_join");
+        for (const auto &[node, join] : calls) {
+            if (join)
+                ring.Join(node, 1);
+            else
+                ring.Leave(node);
+        }
+        seen[turn].push_back(ring.Members());
+        if (!seen[turn][0].empty())
+            for (const Nodes &walk :
+                 ring.PreferenceLists(at, seen[turn][0].size()))
+                seen[turn].push_back(walk);
+        ring.Close();
+    }
+    for (size_t i = 0; i < seen[0].size() && i < seen[1].size(); i++)
+        t.Expect(seen[0][i] == seen[1][i],
+                 Show(seen[0][i]) + ", as in the first process",
+                 Show(seen[1][i]) + " in the second process");
+    t.FirstHost();
+}
+
+} // namespace
+} // namespace judge

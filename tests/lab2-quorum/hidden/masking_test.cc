@@ -1,0 +1,94 @@
+// masking_test.cc: hidden tests of the masking register (part C) with
+// Byzantine replicas.
+#include "check/safe.h"
+#include "lab2-quorum/worlds_model.h"
+
+namespace judge
+{
+namespace
+{
+
+const ByzantineMode kLies[] = {ByzantineMode::Silent, ByzantineMode::Forge,
+                               ByzantineMode::Equivocate,
+                               ByzantineMode::Replay};
+
+// Catches an implementation that returns no value or a wrong value when a
+// replica is Byzantine.
+GRADED_WORLD(
+    Masking, GetReturnsLatestPut, 1, 0,
+    "If operations do not overlap, a get promptly returns the value of the "
+    "last put, even if that value is empty. It returns no value if the key "
+    "was never written.")
+{
+    const char *const rule =
+        "a get that overlaps no put returns the value of the last put, or no "
+        "value if the key was never written";
+    for (const bool two : {false, true})
+        for (const ByzantineMode lie : kLies) {
+            Setup setup = two ? MaskingOf(9, 7, 2) : MaskingOf(5, 4, 1);
+            // Corrupt the first replicas in the preference list, because a
+            // coordinator is likely to contact them first.
+            const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
+
+            setup.liars = {{replicas[0], lie}};
+            if (two)
+                setup.liars[replicas[1]] = lie;
+            World world(t, setup);
+            GetNow(&world, replicas[2], "x", std::nullopt, BudgetMs(setup),
+                   rule);
+            for (uint32_t i = 0; i < 6; i++) {
+                const std::string value = i == 3 ? "" : ValueName(i);
+                const uint32_t writer = replicas[2 + i % 3],
+                               reader = replicas[2 + (i + 1) % 3];
+
+                PutNow(&world, writer, "x", value, BudgetMs(setup), rule);
+                GetNow(&world, reader, "x", value, BudgetMs(setup), rule);
+                GetNow(&world, writer, "y", std::nullopt, BudgetMs(setup),
+                       rule);
+            }
+            world.Close();
+        }
+}
+
+// Catches an implementation that waits for f + 1 replicas to report the same
+// counter. After several interrupted puts, all counters differ, so no later put
+// would ever complete.
+GRADED_WORLD(Masking, RecoversFromInterruptedPuts, 4, 0,
+             "Interrupted puts leave the replicas with different versions. "
+             "The next put must still succeed, and later gets must return "
+             "its value.")
+{
+    const char *const rule =
+        "a put that reaches W correct replicas returns DYN_OK";
+    Setup setup = MaskingOf(5, 4, 1);
+
+    setup.liars = {{4, kLies[t.Choose(4)]}};
+    World world(t, setup);
+    PutNow(&world, 0, "x", "a", BudgetMs(setup), rule);
+    // Use interrupted puts to leave three replicas with three different values
+    // and counters.
+    for (uint32_t node = 0; node < 3; node++) {
+        for (uint32_t times = 0; times <= node; times++) {
+            StartStalledPut(&world, setup, node, "x",
+                            "broken off " + std::to_string(10 * node + times),
+                            {});
+            world.Crash(node);
+            world.Restart(node);
+            for (uint32_t to = 0; to < 5; to++)
+                if (to != node)
+                    world.Join(node, to);
+        }
+    }
+    for (uint32_t node = 0; node < 4; node++)
+        PutNow(&world, node, "x", ValueName(node + 1), BudgetMs(setup), rule);
+    world.Quiet(setup.retry_ms);
+    world.Expect(Safe(world.Operations()));
+    for (uint32_t node = 0; node < 4; node++)
+        GetNow(&world, node, "x", "e", BudgetMs(setup),
+               "once all replicas hold the last put, every get returns its "
+               "value");
+    world.Close();
+}
+
+} // namespace
+} // namespace judge

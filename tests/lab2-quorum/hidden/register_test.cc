@@ -1,0 +1,370 @@
+// register_test.cc: hidden tests of the register (part B).
+#include "check/acknowledged.h"
+#include "check/invented_values.h"
+#include "check/linearizable.h"
+#include "check/quorum_sizes.h"
+#include "harness/world/single_node.h"
+#include "lab2-quorum/worlds_model.h"
+
+namespace judge
+{
+namespace
+{
+
+// Catches an implementation that stores a key on the wrong nodes, or that
+// counts a non-replica coordinator towards a quorum.
+GRADED_WORLD(RegisterPlacement, FollowsThePreferenceList, 4, 0,
+             "A key is stored on the first N nodes of its preference list. "
+             "No other node is needed, no matter which node coordinates the "
+             "request.")
+{
+    const char *const rule =
+        "an operation completes if its coordinator can reach the key's "
+        "replicas";
+    const Setup setup = RegisterOf(6, 3, 2, 2);
+    World world(t, setup);
+
+    for (int i = 0; i < 4; i++) {
+        const std::string key = "key" + std::to_string(t.Choose(1000));
+        const std::vector<uint32_t> replicas = ReplicasOf(setup, key);
+        const std::vector<uint32_t> others = OthersThan(setup, replicas);
+        const uint32_t other = others[t.Choose(others.size())];
+        const std::string first = ValueName(uint64_t(i) * 2),
+                          second = ValueName(uint64_t(i) * 2 + 1);
+
+        // Operations must succeed while all non-replicas are unreachable.
+        for (const uint32_t node : others)
+            CutFromAll(&world, node);
+        PutNow(&world, replicas[t.Choose(3)], key, first, BudgetMs(setup),
+               rule);
+        GetNow(&world, replicas[t.Choose(3)], key, first, BudgetMs(setup),
+               rule);
+        // Now coordinate through a node that is not a replica.
+        JoinTo(&world, other, replicas);
+        GetNow(&world, other, key, first, BudgetMs(setup), rule);
+        PutNow(&world, other, key, second, BudgetMs(setup), rule);
+        // The coordinator is not a replica, so it must not count towards the
+        // quorum of two. A single replica is not enough.
+        const int put = StartStalledPut(&world, setup, other, key,
+                                        "broken off " + first, {replicas[2]});
+        world.Quiet(300);
+        ExpectPending(&world, put, "a put waits for W replicas");
+        CutFrom(&world, other, {replicas[0], replicas[1]});
+        const int get = world.Invoke(other, false, key, "");
+        world.Quiet(300);
+        ExpectPending(&world, get, "a get waits for R replicas");
+        world.Quiet(setup.give_up_ms);
+        JoinAll(&world);
+        // Do not check the value that the get returns. The interrupted put may
+        // have a higher version than this put, in which case its value may
+        // reappear.
+        PutNow(&world, other, key, second, BudgetMs(setup), rule);
+        const int last = world.Invoke(others[0], false, key, "");
+        world.Quiet(BudgetMs(setup));
+        ExpectReplyCode(&world, last, DYN_OK, rule);
+    }
+    world.Expect(Linearizable(world.Operations()));
+    world.Close();
+}
+
+// Issues gets through each replica while only one other replica is reachable,
+// so that the caller can check that the results agree. The coordinator might
+// not contact the reachable replica until it retries. The get then needs two
+// round trips, at up to 21 ms per message.
+void ReadInPairs(World *world, const Setup &setup,
+                 const std::vector<uint32_t> &replicas)
+{
+    const uint64_t wait_ms = BudgetMs(setup) + 100;
+
+    for (int round = 0; round < 2; round++)
+        for (size_t i = 0; i < 3; i++)
+            for (const size_t far : {(i + 1) % 3, (i + 2) % 3}) {
+                CutFromAll(world, replicas[far]);
+                const int get = world->Invoke(replicas[i], false, "x", "");
+                world->Quiet(wait_ms);
+                ExpectReplyCode(world, get, DYN_OK,
+                                "a get that reaches R replicas succeeds");
+                JoinAll(world);
+            }
+}
+
+// Catches an implementation that assigns the same version to two concurrent
+// puts. The replicas then hold different values with no way to order them.
+GRADED_WORLD(Register, ConcurrentPutsGetUniqueVersions, 16, 0,
+             "Concurrent puts of the same key through the same node get "
+             "different versions, so that all replicas order them the same "
+             "way.")
+{
+    Setup setup = RegisterOf(4, 3, 2, 2);
+    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
+    const uint32_t coordinator = static_cast<uint32_t>(t.Choose(4));
+
+    setup.faults.jitter_us = 20000;
+    World world(t, setup);
+    for (uint64_t i = 0; i < 3; i++)
+        world.Invoke(coordinator, true, "x", ValueName(i));
+    world.Quiet(400);
+    for (int op = 0; op < 3; op++)
+        ExpectReplyCode(&world, op, DYN_OK, "concurrent puts all succeed");
+    ReadInPairs(&world, setup, replicas);
+    world.Expect(Linearizable(world.Operations()));
+    world.Close();
+}
+
+// Catches an implementation that derives its counter only from R replies. After
+// a crash, it can reuse the version of an interrupted put that reached a
+// different replica.
+GRADED_WORLD(Register, NeverReusesVersionsAfterARestart, 2, 0,
+             "A node that crashes during a put never reuses that put's "
+             "version for another put.")
+{
+    const Setup setup = RegisterOf(4, 3, 2, 2);
+    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
+    const uint32_t other = OthersThan(setup, replicas)[0];
+    uint64_t number = 0;
+    World world(t, setup);
+
+    if (t.Choose(2) == 0)
+        PutNow(&world, other, "x", ValueName(number++), 40,
+               "a put succeeds when there are no faults");
+    for (int life = 0; life < 3; life++) {
+        // The put reaches a single replica, and then its coordinator crashes.
+        const uint32_t reached = replicas[t.Choose(3)];
+
+        StartStalledPut(&world, setup, other, "x", ValueName(number++),
+                        {reached});
+        world.Crash(other);
+        JoinAll(&world);
+        world.Restart(other);
+        CutFromAll(&world, reached);
+        PutNow(&world, other, "x", ValueName(number++), BudgetMs(setup),
+               "a put that reaches W replicas succeeds");
+        JoinAll(&world);
+        world.Quiet(BudgetMs(setup));
+        ReadInPairs(&world, setup, replicas);
+    }
+    world.Expect(Linearizable(world.Operations()));
+    world.Close();
+}
+
+// Catches an implementation that waits for more replies than configured, or
+// that returns a value that was never written.
+GRADED_WORLD(RegisterSizes, SupportsNonOverlappingQuorums, 12, 0,
+             "If R + W <= N, a get may miss puts. Operations still complete "
+             "after R or W replies, and a get returns only values that were "
+             "written.")
+{
+    // Combine non-overlapping quorums with every kind of fault.
+    struct {
+        uint32_t n, r, w;
+    } const sizes[] = {{3, 1, 1}, {3, 1, 2}, {3, 2, 1}, {5, 2, 2}, {5, 1, 3}};
+    const auto &size = sizes[t.Choose(5)];
+    Setup setup = RegisterOf(size.n, size.n, size.r, size.w);
+
+    setup.faults = DrawFaults(t, Everything());
+    World world(t, setup);
+    AddClients(t, &world, Load{});
+    world.Run();
+    world.Expect(NoInventedValues(world.Operations()));
+    world.Close();
+}
+
+// Catches an implementation that waits for more than R replicas. With R = W =
+// 1, the register is supposed to trade consistency for availability.
+GRADED_WORLD(RegisterSizes, WeakQuorumsStayAvailableDuringAPartition, 1, 0,
+             "With R = W = 1, an isolated replica serves puts and gets by "
+             "itself, and does not see puts made through other nodes.")
+{
+    const char *const rule = "with R = W = 1, a single replica is enough";
+    const Setup setup = RegisterOf(3, 3, 1, 1);
+
+    {
+        World world(t, setup);
+
+        CutFromAll(&world, 2);
+        PutNow(&world, 2, "y", "c", BudgetMs(setup), rule);
+        GetNow(&world, 2, "y", "c", BudgetMs(setup), rule);
+        world.Close();
+    }
+    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
+    World world(t, setup);
+    PutNow(&world, replicas[0], "x", "a", BudgetMs(setup), rule);
+    world.Quiet(setup.give_up_ms); // wait for the put to reach all replicas
+    CutFromAll(&world, replicas[2]);
+    PutNow(&world, replicas[0], "x", "b", BudgetMs(setup), rule);
+    GetNow(&world, replicas[2], "x", "a", BudgetMs(setup),
+           "a put reaches all N replicas even if W = 1, and a get needs "
+           "only one reply if R = 1");
+    world.Close();
+}
+
+// Catches an implementation that reuses operation numbers after a restart, and
+// so matches an old reply to a new request.
+GRADED_WORLD(Register, IgnoresRepliesFromBeforeARestart, 1, 0,
+             "After a restart, a node ignores replies to requests that it "
+             "sent before the crash.")
+{
+    const char *const rule =
+        "a node ignores replies to requests that it sent before a crash";
+    Setup setup = RegisterOf(4, 3, 2, 2);
+    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
+    const uint32_t other = OthersThan(setup, replicas)[0];
+
+    // Delay replies until after the coordinator has restarted. The first
+    // simulation delays "value" replies that report an unwritten key, and the
+    // second delays "stored" replies.
+    setup.latencies_us = {{MESSAGE_VALUE, {150 * 1000}}};
+    EnableTracing(t);
+    {
+        World world(t, setup);
+
+        const int before = world.Invoke(other, false, "x", "");
+        world.Quiet(10);
+        world.Crash(other);
+        const int put = world.Invoke(replicas[0], true, "x", "a");
+        Await(&world, put, setup.give_up_ms);
+        ExpectReplyCode(&world, put, DYN_OK,
+                        "a put that reaches all replicas succeeds");
+        world.Restart(other);
+        const int get = world.Invoke(other, false, "x", "");
+        world.Quiet(500);
+        Finding finding = QuorumSizes(ReadTrace(world.Trace().Text()));
+        finding.rule = rule;
+        finding.operations.push_back(before);
+        world.Expect(finding);
+        ExpectFound(&world, get, "a", rule);
+        world.Close();
+    }
+    setup.latencies_us = {{MESSAGE_STORED, {300 * 1000}}};
+    World world(t, setup);
+    world.Invoke(other, true, "x", "a");
+    world.Quiet(10);
+    world.Crash(other);
+    world.Restart(other);
+    const int put = StartStalledPut(&world, setup, other, "x", "b", {});
+    world.Quiet(400);
+    ExpectPending(&world, put, rule);
+    world.Close();
+}
+
+// Catches an implementation that counts a reply twice, or counts a reply to an
+// earlier request.
+GRADED_WORLD(RegisterSizes, CountsEachReplicaOnce, 24, 0,
+             "A put completes only after W replicas have stored it, and a "
+             "get only after R replicas have replied, regardless of message "
+             "faults and crashes.")
+{
+    EnableTracing(t);
+    const uint32_t n = static_cast<uint32_t>(t.Between(2, 5));
+    const uint32_t r = static_cast<uint32_t>(t.Between(1, n));
+    const uint32_t w = static_cast<uint32_t>(t.Between(1, n));
+    Setup setup = RegisterOf(n, n, r, w);
+
+    setup.faults = Everything();
+    setup.faults.copy = 300;
+    setup.faults = DrawFaults(t, setup.faults);
+    World world(t, setup);
+    AddClients(t, &world, Load{});
+    world.Run();
+    world.Expect(QuorumSizes(ReadTrace(world.Trace().Text())));
+    world.Close();
+}
+
+// Catches an implementation that cannot recover from a crash or a lost message
+// at one specific point.
+GRADED_SCHEDULES(Register, IsLinearizableUnderAnySingleFault, 1, 1500, 0, 0,
+                 "The register stays linearizable no matter when a node "
+                 "crashes or which message is lost.")
+{
+    Setup setup = RegisterOf(3, 3, 2, 2);
+
+    setup.order = Order::Chosen;
+    setup.max_losses = setup.max_crashes = 1;
+    ExpectLinearizable(t, setup,
+                       {{{true, "x", "a", 0, 0}, {true, "x", "b", 0, 0}},
+                        {{false, "x", "", 2, 0}}});
+}
+
+// Catches an implementation that works only if every node is a replica.
+GRADED_WORLD(Register, IsLinearizableOnManyNodes, 16, 0,
+             "The register stays linearizable with more nodes than replicas, "
+             "several keys and every kind of fault.")
+{
+    const bool wide = t.Choose(2) == 1;
+    Setup setup = wide ? RegisterOf(7, 5, 3, 3) : RegisterOf(6, 3, 2, 2);
+    Load load;
+
+    load.operations = 6;
+    load.keys = 3;
+    setup.faults = DrawFaults(t, Everything());
+    ExpectLinearizable(t, setup, load);
+}
+
+// Catches an implementation that replies "stored" before it stores the value. A
+// crash between the two steps loses an acknowledged put.
+GRADED_WORLD(Register, AcknowledgedWritesAreDurable, 8, 0,
+             "No acknowledged put is lost, even if nodes crash repeatedly.")
+{
+    const Setup simple = RegisterOf(4, 3, 2, 2);
+    const std::vector<uint32_t> replicas = ReplicasOf(simple, "x");
+    const uint32_t other = OthersThan(simple, replicas)[0];
+    Setup setup = RegisterOf(3, 3, 2, 2);
+    Load load;
+
+    // Crash a replica right after it has replied, so that it loses all state
+    // that is not durable yet.
+    {
+        World world(t, simple);
+
+        CutFromAll(&world, replicas[0]);
+        PutNow(&world, other, "x", "a", BudgetMs(setup),
+               "a put that reaches W replicas succeeds");
+        world.Crash(replicas[1]);
+        world.Restart(replicas[1]);
+        JoinAll(&world);
+        CutFromAll(&world, replicas[2]);
+        GetNow(&world, other, "x", "a", BudgetMs(setup),
+               "a replica that has replied \"stored\" still holds the value "
+               "after a crash");
+        world.Close();
+    }
+    load.readers = 0;
+    load.operations = 8;
+    load.keys = 4;
+    load.pause_ms = 10;
+    setup.faults.jitter_us = 3000;
+    setup.faults.strike = 600;
+    setup.faults.max_strikes = 40;
+    setup.faults.crashes = true;
+    World world(t, setup);
+    AddClients(t, &world, load);
+    world.Run();
+    world.Expect(AcknowledgedSurvive(world.Operations()));
+    world.Expect(NoInventedValues(world.Operations()));
+    world.Close();
+}
+
+// Catches an implementation that starts with an invalid configuration or local
+// store and misbehaves later.
+GRADED_TEST(RegisterOpen, RejectsInvalidConfigOrStore,
+            "open returns DYN_EINVAL for an out-of-range configuration, and "
+            "DYN_ECORRUPT for a local store written by another program.")
+{
+    const NodeSetup good = NodeOf(RegisterOf(4, 3, 2, 2), 2);
+
+    ExpectOpenValidatesConfig(t, good);
+    for (const uint32_t partitions : {4, 3}) {
+        NodeSetup table = good;
+
+        table.ring = {RING_PARTITIONS, 0, partitions, 1};
+        t.ExpectCode(partitions == 4 ? DYN_OK : DYN_EINVAL, CodeOfOpen(table),
+                     "open with 4 members and a strategy 3 ring of " +
+                         std::to_string(partitions) + " partitions");
+    }
+    t.ExpectCode(DYN_ECORRUPT, CodeOfOpen(good, {{"?", "rubbish"}}),
+                 "open with a local store that contains only the value "
+                 "\"rubbish\" under the key \"?\"");
+}
+
+} // namespace
+} // namespace judge

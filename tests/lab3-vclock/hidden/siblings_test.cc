@@ -1,0 +1,93 @@
+// siblings_test.cc: hidden tests of siblings.h and dvv.h.
+#include "harness/api/contract_checks.h"
+#include "lab3-vclock/versions_model.h"
+
+namespace judge
+{
+namespace
+{
+
+// ---- Part B ----
+
+GRADED_PROPERTY(Siblings, MatchesModelOnRandomOperations, 40,
+                "After any sequence of puts, gets and merges on several "
+                "replicas, each replica holds exactly the versions that "
+                "siblings.h specifies.")
+{
+    std::vector<StudentSiblings> sets;
+    std::vector<SiblingsModel> models(3);
+    std::vector<Clock> contexts = {{}};
+    const uint64_t steps = t.Choose(12),
+                   most = CanTruncate(t) ? t.Choose(3) : 0;
+
+    for (int i = 0; i < 3; i++)
+        sets.emplace_back(t);
+    for (uint64_t i = 0; i < steps; i++) {
+        const size_t at = t.Choose(3), from = (at + t.Between(1, 2)) % 3;
+
+        switch (t.Choose(3)) {
+        case 0: {
+            const Clock &context = contexts[t.Choose(contexts.size())];
+            const node_id node = static_cast<node_id>(at + 1);
+            const std::string value(1, static_cast<char>('a' + i));
+            const StudentClock made(t, context);
+            const int expected = models[at].Put(context, node, i, value, most);
+
+            t.ExpectCode(expected, sets[at].Put(made, node, i, value, most),
+                         "siblings_put");
+            break;
+        }
+        case 1:
+            contexts.push_back(models[at].Context());
+            ExpectClock(t, sets[at].Context(), contexts.back(), "the context");
+            break;
+        default:
+            models[at].Merge(models[from]);
+            t.ExpectCode(DYN_OK, sets[at].Merge(sets[from]), "siblings_merge");
+        }
+        ExpectVersions(t, sets[at], models[at], sets[at].Name());
+    }
+    for (size_t i = 0; i < sets.size(); i++)
+        ExpectBytes(t, sets[i].Bytes(), models[i].Bytes(),
+                    "the encoding of the set");
+}
+
+GRADED_PROPERTY(SiblingsEncoding, RejectsOrRoundTripsFuzzedInput, 60,
+                "siblings_decode accepts only input that siblings_encode "
+                "could have produced.")
+{
+    SiblingsModel model;
+    std::optional<StudentSiblings> set;
+
+    for (uint64_t adds = t.Choose(4); adds > 0; adds--)
+        model.Add(ChooseClock(t, 3, 2), "ab");
+    const std::string bytes = Overwritten(t, model.Bytes());
+    const int code = StudentSiblings::Decode(t, bytes, &set);
+    if (code == DYN_OK || bytes == model.Bytes())
+        ExpectDecoded(t, code, set, bytes);
+    else
+        t.ExpectCode(DYN_ECORRUPT, code,
+                     "siblings_decode of an invalid encoding");
+}
+
+// ---- Part E: dotted version vectors ----
+
+GRADED_PROPERTY(
+    DottedEncoding, RejectsOrRoundTripsFuzzedInput, 60,
+    "dvv_decode accepts only input that dvv_encode could have produced.")
+{
+    DvvModel model;
+    std::optional<StudentDvv> set;
+
+    for (uint64_t puts = t.Choose(4); puts > 0; puts--)
+        model.Put({}, static_cast<node_id>(t.Between(1, 2)), puts, "ab");
+    const std::string bytes = Overwritten(t, model.Bytes());
+    const int code = StudentDvv::Decode(t, bytes, &set);
+    if (code == DYN_OK || bytes == model.Bytes())
+        ExpectDecoded(t, code, set, bytes);
+    else
+        t.ExpectCode(DYN_ECORRUPT, code, "dvv_decode of an invalid encoding");
+}
+
+} // namespace
+} // namespace judge

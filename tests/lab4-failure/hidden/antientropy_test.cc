@@ -1,0 +1,104 @@
+// antientropy_test.cc: hidden graded tests for anti-entropy.
+#include "lab4-failure/antientropy_model.h"
+
+namespace judge
+{
+namespace
+{
+
+// ---- Part E ----
+
+// The test does not know the protocol, so it damages the nodes' own messages.
+GRADED_WORLD(AntiEntropy, ToleratesMalformedMessages, 1, 0,
+             "Malformed anti-entropy messages neither crash a node nor keep "
+             "the replicas from converging.")
+{
+    const Setup setup = SyncedStoreOf(2, 2, 1, 1);
+    SyncCluster cluster(t, setup);
+    // Replies to damaged messages are damaged in turn, so set a limit.
+    int remaining = 0;
+
+    cluster.Load(40);
+    cluster.faulty_network = [&](const SyncCluster::Packet &packet) {
+        for (const auto field :
+             {&OwnedMessage::range, &OwnedMessage::path, &OwnedMessage::hash,
+              &OwnedMessage::tree, &OwnedMessage::payload}) {
+            const size_t size = (packet.message.*field).size();
+
+            if (size == 0 || remaining-- <= 0)
+                continue;
+            for (const size_t wrong :
+                 {size_t{0}, size / 2, size - 1, size + 40}) {
+                SyncCluster::Packet damaged = packet;
+
+                (damaged.message.*field).resize(wrong, '\x01');
+                // An empty description is valid, and would end the comparison.
+                if (wrong > 0 || field != &OwnedMessage::tree)
+                    cluster.Post(damaged);
+            }
+        }
+        cluster.Post(packet);
+    };
+    cluster.Run(setup.sync_ms / 2); // write between two rounds
+    // In each round, the damage starts one step later.
+    for (uint64_t ms = 0; ms < 10; ms++) {
+        remaining = 0;
+        cluster.Diverge(2);
+        cluster.Run(setup.sync_ms / 2 - 1 + ms);
+        remaining = 10;
+        cluster.Run(setup.sync_ms / 2 + 1 - ms);
+    }
+    cluster.Diverge(2);
+    cluster.ExpectConvergence("after malformed messages");
+    cluster.Close();
+}
+
+GRADED_WORLD(AntiEntropy, ConvergesFromRandomStates, 4, 0,
+             "Replicas converge for any N, whatever each of them holds.")
+{
+    const auto nodes = static_cast<uint32_t>(t.Between(2, 5));
+    SyncCluster cluster(
+        t,
+        SyncedStoreOf(nodes, static_cast<uint32_t>(t.Between(2, nodes)), 1, 1));
+    const uint64_t empty_node = t.Choose(nodes + 1);
+    std::map<node_id, Sets> stores;
+
+    for (uint64_t i = t.Between(1, 150); i > 0; i--)
+        for (const node_id owner : cluster.OwnersOf(ManyKey(i)))
+            if (owner != empty_node && t.Choose(4) != 3)
+                stores[owner][ManyKey(i)] = SetNumber(t.Choose(3));
+    for (const auto &[owner, sets] : stores)
+        cluster.Write(owner, sets);
+    cluster.ExpectConvergence("without any faults");
+    cluster.Close();
+}
+
+GRADED_WORLD(AntiEntropy, MeetsByteBudgetWithMultipleRanges, 1, 0,
+             "A cluster with several ranges stays within the byte budget.")
+{
+    SyncCluster cluster(t, SyncedStoreOf(3, 2, 1, 1));
+
+    cluster.Load(6000);
+    cluster.Diverge(4);
+    cluster.RestartAll();
+    cluster.ExpectCheapConvergence();
+    cluster.Close();
+}
+
+GRADED_WORLD(AntiEntropy, ScalesToLargeStores, 1, 0,
+             "Two large replicas stay within the budgets of time and bytes, "
+             "whether few or many keys differ.")
+{
+    SyncCluster cluster(t, SyncedStoreOf(2, 2, 1, 1));
+
+    cluster.Load(20000);
+    cluster.RestartAll();
+    for (const uint64_t differing : {1, 30, 1000, 1}) {
+        cluster.Diverge(differing);
+        cluster.ExpectCheapConvergence();
+    }
+    cluster.Close();
+}
+
+} // namespace
+} // namespace judge

@@ -1,0 +1,184 @@
+// handoff_test.cc: hidden graded tests for hinted handoff.
+#include "harness/world/single_node.h"
+#include "lab4-failure/store_model.h"
+
+#include <set>
+
+namespace judge
+{
+namespace
+{
+
+// ---- Part C ----
+
+GRADED_WORLD(HandoffOpen, RejectsInvalidActorIdFields, 1, 0,
+             "handoff_open rejects a node ID or disk number that is out of "
+             "range, because the node's actor IDs would collide with those "
+             "of another node.")
+{
+    const auto code = [](node_id self, uint32_t disk) {
+        Setup setup = SloppyStoreOf(3, 3, 2, 2);
+        NodeSetup node = NodeOf(setup, 1);
+
+        node.members.push_back(self);
+        node.self = self;
+        node.disk = disk;
+        return CodeOfOpen(node);
+    };
+
+    t.ExpectCode(DYN_OK, code(HANDOFF_NODES - 1, HANDOFF_DISKS),
+                 "opening node 1023 with disk number 256");
+    const auto expect_error = [&](int seen, const std::string &what) {
+        t.Expect(seen < 0, what + " fails", CodeName(seen));
+    };
+
+    expect_error(code(HANDOFF_NODES, 1), "opening node 1024");
+    expect_error(code(4, 0), "opening a node with disk number 0");
+    expect_error(code(4, HANDOFF_DISKS + 1),
+                 "opening a node with disk number 257");
+    const NodeSetup node = NodeOf(SloppyStoreOf(3, 3, 2, 2), 1);
+    SingleNode first(t, node);
+    Entries stored = first.Stored();
+
+    first.Close();
+    for (const size_t size : {0, 3, 5}) {
+        stored[{static_cast<char>(NAME_KEY)}] = std::string(size, '\0');
+        expect_error(CodeOfOpen(node, stored),
+                     "opening a node that has " + std::to_string(size) +
+                         " bytes stored under NAME_KEY");
+    }
+}
+
+// A node must also hand off its hints after it recovers from a crash.
+GRADED_WORLD(Handoff, CompletesDespiteRepeatedCrashes, 4, 100,
+             "Every hint eventually reaches its owner, no matter how often "
+             "the owner and the node that holds the hint crash.")
+{
+    Setup setup = SloppyStoreOf(5, 3, 1, 1);
+
+    setup.faults = DrawFaults(t, Everything());
+    setup.faults.crashes = true;
+    setup.faults.strike = 400;
+    ExpectNothingIsLostInTheEnd(t, setup, {3, 10, 12, 30, false});
+}
+
+GRADED_WORLD(SloppyStore, NoLostWritesInLargeClusters, 6, 200,
+             "No acknowledged put is lost, even with more nodes, more "
+             "clients and more faults.")
+{
+    Setup setup =
+        SloppyStoreOf(static_cast<uint32_t>(t.Between(7, 9)), 3, 2, 2);
+
+    setup.faults = DrawFaults(t, Everything());
+    ExpectNothingIsLostInTheEnd(t, setup, {5, 8, 3, 40, false});
+}
+
+// Catches an implementation that sends every put twice in a healthy cluster,
+// the second time as hints.
+void ExpectNoHintAfterAllAcks(Trial &t)
+{
+    const Setup setup = SloppyStoreOf(5, 3, 2, 2);
+    const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
+    SingleNode node(t, NodeOf(setup, owners[0] + 1));
+
+    for (const auto &[to, message] : node.Put("x", "a")) {
+        OwnedMessage merged;
+
+        merged.kind = MESSAGE_MERGED;
+        merged.operation = message.operation;
+        merged.key = message.key;
+        if (message.kind == MESSAGE_MERGE && to != owners[0] + 1)
+            (void)node.Tell(to, merged);
+    }
+    (void)node.Wait(10 * setup.retry_ms);
+    t.Expect(CountHints(node.Stored()) == 0,
+             "the coordinator keeps no hint for a put that all owners "
+             "acknowledged promptly",
+             "hints in the store: " +
+                 std::to_string(CountHints(node.Stored())));
+    node.Close();
+}
+
+// The same node can be the target first for one owner and then for another. It
+// can then appear that every target has replied, although no node holds the put
+// for the second owner.
+GRADED_WORLD(SloppyStore, StoresHintsForUnreachableOwners, 2, 0,
+             "When a put finishes, each owner of the key has either "
+             "acknowledged the put or has a hint waiting on some node.")
+{
+    ExpectNoHintAfterAllAcks(t);
+    const Setup setup = SloppyStoreOf(5, 3, 2, 2);
+    Setup full_list = setup;
+    full_list.n = 5;
+    std::vector<node_id> list; // the key's full preference list
+    for (const uint32_t node : ReplicasOf(full_list, "x"))
+        list.push_back(node + 1);
+    const node_id gone = list[1 + t.Choose(2)]; // never replies
+    SingleNode lone(t, NodeOf(setup, list[3])); // the first fallback node
+    std::set<node_id> acknowledged;
+    const auto deliver = [&](SentMessages sent) {
+        for (size_t i = 0; i < sent.size(); i++) {
+            const auto [to, message] = sent[i];
+            OwnedMessage answer = message;
+
+            if (to == gone || to == list[4])
+                continue;
+            if (message.kind == MESSAGE_PING)
+                answer.kind = MESSAGE_PONG;
+            else if (message.kind == MESSAGE_MERGE)
+                answer.kind = MESSAGE_MERGED;
+            else
+                continue;
+            if (answer.kind == MESSAGE_MERGED)
+                acknowledged.insert(to);
+            answer.versions.clear();
+            const auto more = lone.Tell(to, answer);
+            sent.insert(sent.end(), more.begin(), more.end());
+        }
+    };
+
+    // `gone` is suspected by the time of the second put.
+    for (uint64_t put = 1; put <= 2; put++) {
+        OwnedMessage message;
+
+        message.kind = MESSAGE_STAND_IN;
+        message.operation = put;
+        message.key = "x";
+        message.value = ValueName(put);
+        message.owner = list[0];
+        acknowledged.clear();
+        const Entries before = lone.Stored();
+        deliver(lone.Tell(list[4], message));
+        for (uint64_t ms = 0; ms < setup.give_up_ms + 1000; ms += 10)
+            deliver(lone.Wait(10));
+        for (size_t i = 0; i < setup.n; i++)
+            t.Expect(
+                acknowledged.count(list[i]) > 0 ||
+                    StoredHint(lone.Stored(), list[i], "x") !=
+                        StoredHint(before, list[i], "x"),
+                "node " + std::to_string(list[i]) +
+                    ", an owner of \"x\", has either acknowledged put " +
+                    std::to_string(put) +
+                    " or has a hint waiting for it by the time the put "
+                    "finishes",
+                "the owner did not acknowledge the put, and there is no such "
+                "hint");
+    }
+    lone.Close();
+}
+
+// Exercises replicas and fallback nodes with a range of quorum sizes.
+GRADED_WORLD(SloppyStore, SupportsArbitraryQuorumSizes, 9, 200,
+             "No acknowledged put is lost, for any values of N, R and W.")
+{
+    const uint32_t n = static_cast<uint32_t>(t.Between(1, 5));
+    Setup setup = SloppyStoreOf(n + static_cast<uint32_t>(t.Between(0, 2)), n,
+                                static_cast<uint32_t>(t.Between(1, n)),
+                                static_cast<uint32_t>(t.Between(1, n)));
+
+    setup.faults = DrawFaults(t, Everything());
+    ExpectNothingIsLostInTheEnd(t, setup, {3, 4, 2, 60, false});
+}
+
+} // namespace
+} // namespace judge

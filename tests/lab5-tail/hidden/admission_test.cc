@@ -1,0 +1,49 @@
+// admission_test.cc: hidden graded tests for admission.h.
+#include "lab5-tail/admission_model.h"
+
+namespace judge
+{
+namespace
+{
+
+// ---- Part F ----
+
+GRADED_TEST(Admission, HandlesMaximumValues,
+            "Times, periods, windows and slice counts may be as large as "
+            "admission.h allows.")
+{
+    const uint64_t begin =
+        (uint64_t{1} << 63) - 1 - 701 * uint64_t{ADMISSION_US_MAX};
+    CheckedAdmission admission(
+        t, {begin, ADMISSION_US_MAX, ADMISSION_WINDOW_MAX, 1000000,
+            ADMISSION_US_MAX, ADMISSION_SLICES_MAX, ADMISSION_PATIENCE_MAX});
+
+    admission.Slices(begin);
+    admission.Note(begin, 2 * uint64_t{ADMISSION_US_MAX});
+    // Advance only a few periods per call, because an implementation that
+    // merges the whole window for each period is slow but correct.
+    for (uint64_t periods = 1; periods <= 700;
+         periods += periods < 580 ? 20 : 1)
+        admission.Slices(begin + periods * ADMISSION_US_MAX);
+    admission.Note(begin + 700 * uint64_t{ADMISSION_US_MAX}, uint64_t{1} << 62);
+    admission.Slices(begin + 701 * uint64_t{ADMISSION_US_MAX});
+}
+
+GRADED_TEST(AdmissionSlices, ReachesConfiguredMaximum,
+            "The number of slices grows in each idle period, even up to a "
+            "maximum of a thousand.")
+{
+    CheckedAdmission admission(t, {0, 1, 2, 990000, 100, 1000, 2});
+
+    for (const uint64_t now : {998, 999, 1000, 20000})
+        admission.Slices(now);
+    admission.Note(20000, 5000);
+    for (const uint64_t now : {20001, 20002, 20003, 20010})
+        admission.Slices(now);
+    // All slices of a period can be taken, even if there are hundreds.
+    CheckedAdmission busy(t, {0, 1, 1, 990000, 100, 260, 2});
+    busy.TakeAll(300);
+}
+
+} // namespace
+} // namespace judge

@@ -1,0 +1,67 @@
+// load_test.cc: hidden graded tests for load.h.
+#include "lab5-tail/load_model.h"
+
+namespace judge
+{
+namespace
+{
+
+// ---- Part B ----
+
+GRADED_TEST(Load, HandlesMaximumValues,
+            "Times, request counts and connection counts may be as large as "
+            "load.h allows.")
+{
+    const uint64_t begin = (uint64_t{1} << 63) - 1 - 5'000'000'000'000'000;
+    const uint64_t many = LOAD_REQUESTS_MAX;
+    CheckedLoad load(t, {begin, LOAD_US_MAX, many, LOAD_CONNECTIONS_MAX});
+
+    load.Late(begin - 1);
+    load.Next();
+    load.SendAll(begin);
+    for (const uint64_t requests : {many - 1, many})
+        load.Late(begin + requests * LOAD_US_MAX);
+    // Send enough requests for their offsets from begin_us to exceed 2^32 us.
+    for (int i = 0; i < 1300; i++)
+        load.Due(begin + many * LOAD_US_MAX);
+    load.Answer(1, begin + many * LOAD_US_MAX);
+    load.Answer(1298, begin + many * LOAD_US_MAX);
+    load.Due(begin + many * LOAD_US_MAX);
+    load.Next();
+    load.ExpectLatency();
+    load.ExpectService();
+    // The number of elapsed intervals and the service time exceed 32 bits.
+    const uint64_t later = (uint64_t{1} << 32) + 3;
+    CheckedLoad dense(t, {0, 1, many, 1});
+    dense.Due(0);
+    dense.Late(later);
+    dense.Answer(0, later);
+    dense.ExpectService();
+    // Due times may lie beyond the latest possible time.
+    CheckedLoad last(t, {INT64_MAX, LOAD_US_MAX, 2, 2});
+    last.Late(0);
+    last.SendAll(0);
+    last.SendAll(INT64_MAX);
+    last.Next();
+    last.Late(INT64_MAX);
+}
+
+GRADED_TEST(Load, KeepsAllConnectionsBusy,
+            "The generator keeps one request in flight on every connection, "
+            "but never more.")
+{
+    const uint32_t connections = 300;
+    CheckedLoad load(t, {0, 1, 1000, connections});
+
+    load.SendAll(5000);
+    load.Late(5000);
+    for (size_t nth = 0; nth < load.InFlight(); nth += 6)
+        load.Answer(nth, 6000);
+    load.Next();
+    load.SendAll(6001);
+    load.Late(6001);
+    load.ExpectLatency();
+}
+
+} // namespace
+} // namespace judge
