@@ -34,3 +34,24 @@ def headless_chromium() -> Iterator[webdriver.Chrome]:
     with webdriver.Chrome(service=Service(str(DRIVER)), options=options) as browser:
         browser.set_script_timeout(300)
         yield browser
+
+
+def set_viewport(browser: webdriver.Chrome, width: int, height: int) -> None:
+    """Overrides the viewport size. Resizing the window instead might take effect only
+    after the next page has loaded."""
+    browser.execute_cdp_cmd(
+        "Emulation.setDeviceMetricsOverride",
+        {"width": width, "height": height, "deviceScaleFactor": 1, "mobile": False},
+    )
+
+
+def clipped(browser: webdriver.Chrome, selector: str) -> list[str]:
+    """Returns the text of the matching elements whose content overflows them, or that
+    extend beyond the right edge of the window."""
+    script = """
+        return [...document.querySelectorAll(arguments[0])]
+          .filter((e) => e.scrollHeight > e.clientHeight + 1
+            || e.scrollWidth > e.clientWidth + 1
+            || e.getBoundingClientRect().right > innerWidth + 1)
+          .map((e) => e.textContent)"""
+    return list(browser.execute_script(script, selector))

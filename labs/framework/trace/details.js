@@ -1,8 +1,6 @@
 // details.js: the details panel, which shows the selected event and the contents of the node's
 // store at the time of the event.
 
-const chosen = { index: none };
-
 function storeList(node, index) {
   const maxKeys = 8;
   const rank = ([key]) => (filter.key !== null && key.includes(filter.key) ? 0 : 1);
@@ -81,7 +79,7 @@ function describe() {
         "p",
         {},
         "j, k: next and previous event · f: go to the failure · " +
-          "a: toggle all events · Esc: clear the selection · ?: legend",
+          "a: toggle all events · u: unfold · Esc: clear the selection · ?: legend",
       ),
     );
     return;
@@ -129,9 +127,10 @@ function describe() {
     );
   left.append(rawToggle(event));
   const node = event.fields.n ?? message?.to;
+  const last = layout.rows[layout.rowOf[event.index]]?.events.at(-1) ?? event;
   parts.push(
     left,
-    node !== undefined && event.kind !== "invoke" ? storeList(node, event.index) : html("div"),
+    node !== undefined && last.kind !== "invoke" ? storeList(node, last.index) : html("div"),
   );
   panel.replaceChildren(...parts);
 }

@@ -28,8 +28,6 @@ function drawCalls(operation, top, bottom) {
 
 // A bar's title shows the value before the key, because operations are usually easier to tell apart
 // by their values.
-const onlyOneKey = new Set([...operations.values()].map((operation) => operation.key)).size <= 1;
-
 function barTitle(operation) {
   const key = onlyOneKey || operation.key === undefined ? "" : ` ${operation.key}`;
   if (operation.do === "put") return `put ${valueText(operation.value ?? "")}${key}`;
@@ -49,6 +47,7 @@ function barOf(operation) {
       (involved.has(operation.number) ? " involved" : "") +
       (missing.has(operation.number) ? " missing" : "") +
       (highlight.operation === operation.number ? " chosen" : "") +
+      (bottom - top >= 100 ? " tall" : "") +
       (isDim ? " dim" : ""),
     "data-op": operation.number,
     title:
@@ -67,7 +66,7 @@ function barOf(operation) {
         "span",
         { class: "got" },
         operation.how === "open"
-          ? "no reply yet"
+          ? "pending"
           : operation.how === "unknown"
             ? "? abandoned"
             : (operation.how === "ok" ? "→ " : "✗ ") + operation.outcome,
@@ -94,48 +93,29 @@ function bandOf(interval) {
 
 // ---- Event descriptions ----
 
-// Returns an event's description, with stored values decoded as on the rest of the page.
-function descriptionOf(event) {
-  return event.kind === "put"
-    ? `local store: ${storeKeyText(event.fields.key)} = ${storedText(event.fields)}`
-    : event.what;
-}
-
 function rowElement(row, previous) {
   if (row.gap) return html("div", { class: "row gap", role: "listitem" }, `⋯ ${row.count} hidden`);
   const { event } = row;
-  const mark =
-    { invoke: " begin", return: " end", abandon: " end" }[event.kind] ?? ` ${event.kind}`;
+  const isCall = row.events.some(({ kind }) => ["invoke", "return", "abandon"].includes(kind));
   const item = html(
     "div",
     {
       class:
-        "row" +
-        mark +
-        (wraps(event) ? " wraps" : "") +
+        `row ${event.kind}` +
+        (isCall ? " call" : "") +
         (event.handler !== none ? " effect" : "") +
         (event.index === faulty ? " faulty" : "") +
         dim(event.index) +
-        (involved.has(event.op) && ["invoke", "return", "abandon"].includes(event.kind)
-          ? " involved"
-          : ""),
+        (isCall && involved.has(event.op) ? " involved" : ""),
       role: "listitem",
       "data-row": event.index,
       title: event.what,
       "aria-setsize": events.length,
       "aria-posinset": event.index + 1,
     },
-    html(
-      "span",
-      { class: "who" },
-      event.who.replace(/ <- /, " ← ").replace(/ -> /, " → ").replace(/ -x /, " ⇸ "),
-    ),
+    html("span", { class: "who" }, row.who),
     " ",
-    html(
-      "span",
-      { class: "what" },
-      event.kind === "violation" ? `✖ BROKEN: ${event.fields.rule}` : descriptionOf(event),
-    ),
+    html("span", { class: "what" }, row.what),
   );
   item.dataset.newTime = !previous?.event || previous.event.fields.t !== event.fields.t;
   return item;
@@ -162,12 +142,9 @@ function drawAxes(top, bottom) {
   }
 }
 
-// Maps the index of each handler's triggering event to the index of its last effect.
-const handlerEnds = new Map();
-for (const event of events) if (event.handler !== none) handlerEnds.set(event.handler, event.index);
-
 function drawHandlers(first, last, top, bottom) {
-  for (const [begin, end] of handlerEnds) {
+  for (const [begin, ofHandler] of effects) {
+    const end = ofHandler.at(-1).index;
     const x = layout.x.get(events[begin].fields.n);
     if (x === undefined || end < first || begin > last) continue;
     const [y1, y2] = [yOf(begin), yOf(end)];
@@ -190,12 +167,8 @@ function drawWindow(top, bottom) {
   drawn.bottom = bottom;
   const firstRow = rowAt(top);
   const lastRow = rowAt(bottom);
-  const indexOf = (row) => (row === undefined ? 0 : row.gap ? row.first : row.event.index);
-  const first = indexOf(layout.rows[firstRow]);
-  const last = Math.max(
-    first,
-    indexOf(layout.rows[lastRow]) + (layout.rows[lastRow]?.gap ? layout.rows[lastRow].count : 0),
-  );
+  const first = firstRow === 0 ? 0 : layout.rows[firstRow].first;
+  const last = layout.rows[lastRow + 1]?.first ?? events.length;
   const touches = (begin, end) => begin <= last && (end === none ? events.length : end) >= first;
 
   picture.replaceChildren();
@@ -208,17 +181,9 @@ function drawWindow(top, bottom) {
   for (const operation of operations.values())
     if (touches(operation.invoke, operation.end)) add(drawCalls(operation, top, bottom));
   for (const message of messages.values())
-    if (touches(message.begin, message.end === none ? message.begin : message.end))
+    if (touches(message.begin, message.end === none && !layout.live ? message.begin : message.end))
       add(drawMessage(message));
-  for (const { event } of rows)
-    if (event)
-      add(
-        event.kind === "cut" || event.kind === "join"
-          ? drawCut(event)
-          : event.kind === "violation"
-            ? drawViolation(event)
-            : drawMark(event),
-      );
+  for (const row of rows) if (!row.gap) drawRow(row).forEach(add);
   for (const event of violations) add(drawOrder(event));
 
   element("bands").replaceChildren(

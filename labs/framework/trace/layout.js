@@ -1,5 +1,5 @@
-// layout.js: filters the events and computes their positions. Each event gets one row, and time
-// runs downwards. The columns are, from left to right, clients, nodes and event descriptions.
+// layout.js: filters the events, groups them into rows and computes their positions. Time runs
+// downwards. The columns are, from left to right, clients, nodes and event descriptions.
 
 const rowHeight = 22;
 const gapHeight = 18;
@@ -8,10 +8,11 @@ const gutterWidth = 104;
 
 const filter = {
   key: null,
-  nodes: new Set(nodes),
-  labels: new Set(labels),
-  groups: new Set(["timers", "store", "notes", "faults"]),
+  hiddenNodes: new Set(),
+  hiddenLabels: new Set(),
+  hiddenGroups: new Set(),
   only: false,
+  folded: true,
 };
 
 const groupOf = {
@@ -32,38 +33,28 @@ const groupOf = {
   skew: "faults",
   wipe: "faults",
   full: "faults",
-  available: "faults",
+  room: "faults",
   fail: "faults",
   phase: "faults",
 };
 
-// The range of event indexes covered by the operations involved in violations. If an operation
-// never finished, the range extends to the last violation.
-const brokenSpan = (() => {
-  const broken = [...involved].map((op) => operations.get(op)).filter(Boolean);
-  const shown = Math.max(...violations.map((event) => event.index));
-  return [
-    Math.min(...broken.map((operation) => operation.invoke)),
-    Math.max(...broken.map((operation) => (operation.end === none ? shown : operation.end))),
-  ];
-})();
-
-// `lane` maps each client to the x position and width of its column.
-const layout = { rows: [], rowOf: [], height: 0, x: new Map(), lane: new Map() };
+// `lane` maps each client to the x position and width of its column. `live` means that the run can
+// continue, so that messages in flight may still arrive.
+const layout = { rows: [], rowOf: [], height: 0, x: new Map(), lane: new Map(), live: false };
 
 function isShown(event) {
   const { kind, fields } = event;
   const message = messageOf(event);
   if (kind === "violation") return true;
   if (message) {
-    if (!filter.labels.has(message.label)) return false;
-    if (!filter.nodes.has(kind === "recv" ? message.to : message.from)) return false;
+    if (filter.hiddenLabels.has(message.label)) return false;
+    if (filter.hiddenNodes.has(kind === "recv" ? message.to : message.from)) return false;
   } else if (["cut", "join"].includes(kind)) {
-    if (!filter.nodes.has(fields.from) || !filter.nodes.has(fields.to)) return false;
-  } else if (fields.n !== undefined && kind !== "invoke" && !filter.nodes.has(fields.n)) {
+    if (filter.hiddenNodes.has(fields.from) || filter.hiddenNodes.has(fields.to)) return false;
+  } else if (fields.n !== undefined && kind !== "invoke" && filter.hiddenNodes.has(fields.n)) {
     return false;
   }
-  if (groupOf[kind] && !filter.groups.has(groupOf[kind])) return false;
+  if (groupOf[kind] && filter.hiddenGroups.has(groupOf[kind])) return false;
   if (groupOf[kind] === "faults")
     // The key filter does not apply to faults, because a fault affects every key.
     return (
@@ -75,55 +66,61 @@ function isShown(event) {
   return !filter.only || involved.has(event.op) || explaining.has(event.index);
 }
 
-// These events often explain a failure, so they are wrapped rather than truncated.
-const wraps = (event) =>
-  event.kind === "reply" || event.kind === "note" || [faulty, faultyHandler].includes(event.index);
 const wrappedLine = 16;
 const wrappedIndent = 11; // in characters; must match page.css
 
-function heightOf(event) {
-  if (!wraps(event)) return rowHeight;
+// Computes the height of a wrapped description, which is set in a monospaced font.
+function heightOf({ who, what }) {
   const columns = Math.floor((layout.descriptionWidth - 16) / 7.3) - wrappedIndent;
   let count = 1;
-  let used = Math.max(0, event.who.length - 8);
-  for (const word of event.what.split(" ")) {
+  let used = Math.max(0, who.length - 8);
+  for (const word of what.split(" ")) {
     if (used > 0 && used + word.length > columns) {
       count++;
       used = 0;
     }
     count += Math.max(0, Math.ceil(word.length / columns) - 1);
-    used += (word.length % columns) + 1;
+    used += ((word.length - 1) % columns) + 2;
   }
   return rowHeight + (count - 1) * wrappedLine;
 }
 
-function placeRows() {
+// Returns the rows. A row has either `events`, of which `event` is the first, or is a gap that
+// stands for `count` events that the filters hide.
+function groupRows() {
   const rows = [];
-  let y = headHeight;
-  let hidden = null;
-  const add = (row, height) => {
-    rows.push({ ...row, y, height, middle: y + Math.min(height, rowHeight) / 2 });
-    y += height;
-  };
-  const endGap = () => {
-    if (hidden) add(hidden, gapHeight);
-    hidden = null;
-  };
-  layout.rowOf = new Int32Array(events.length).fill(none);
+  const routine = filter.folded ? routineEvents() : new Set();
   for (const event of events) {
+    const last = rows.at(-1);
+    if (routine.has(event.index)) continue;
     if (!isShown(event)) {
-      hidden ??= { gap: true, first: event.index, count: 0 };
-      hidden.count++;
-      continue;
+      if (last?.gap) last.count++;
+      else rows.push({ gap: true, first: event.index, count: 1 });
+    } else if (filter.folded && last?.events && continuesRow(last.events, event)) {
+      last.events.push(event);
+    } else {
+      rows.push({ event, events: [event], first: event.index });
     }
-    endGap();
-    layout.rowOf[event.index] = rows.length;
-    add({ event }, heightOf(event));
   }
-  endGap();
-  layout.rows = rows;
+  return rows;
+}
+
+function placeRows() {
+  let y = headHeight;
+  layout.rows = groupRows();
+  layout.rowOf = new Int32Array(events.length).fill(none);
+  layout.rows.forEach((row, number) => {
+    for (const event of row.events ?? []) layout.rowOf[event.index] = number;
+    if (!row.gap) Object.assign(row, describeRow(row.events));
+    row.y = y;
+    row.height = row.gap ? gapHeight : heightOf(row);
+    row.middle = y + Math.min(row.height, rowHeight) / 2;
+    y += row.height;
+  });
   layout.height = y + 40;
 }
+
+const clamp = (low, value, high) => Math.max(low, Math.min(high, value));
 
 function laneMiddle(client) {
   const { x, width } = layout.lane.get(client);
@@ -131,7 +128,7 @@ function laneMiddle(client) {
 }
 
 // Positions the client columns. Clients with no visible operations get a narrow column.
-function placeLanes() {
+function placeLanes(available) {
   const busy = new Set(
     [...operations.values()]
       .filter(
@@ -139,7 +136,7 @@ function placeLanes() {
       )
       .map((operation) => operation.client),
   );
-  const wide = busy.size > 6 ? 64 : busy.size > 3 ? 84 : 104;
+  const wide = clamp(56, (available - 30 * (clients.length - busy.size)) / (busy.size || 1), 104);
   let x = gutterWidth;
   layout.lane = new Map();
   for (const client of clients) {
@@ -151,19 +148,19 @@ function placeLanes() {
 }
 
 function placeColumns(width) {
-  const shown = nodes.filter((node) => filter.nodes.has(node));
-  const lanesEnd = placeLanes();
-  const available = width * 0.64 - lanesEnd;
-  const nodeWidth = Math.max(84, Math.min(190, available / (shown.length + 0.6)));
+  const shown = nodes.filter((node) => !filter.hiddenNodes.has(node));
+  const minNodeWidth = 76;
+  const lanesEnd = placeLanes(width * 0.68 - gutterWidth - (shown.length + 1) * minNodeWidth);
   // Leave space for labels on the outer side of the first and last node.
-  const margin = Math.max(0.3 * nodeWidth, 140 - nodeWidth / 2);
+  const nodeWidth = clamp(minNodeWidth, (width * 0.6 - lanesEnd) / (shown.length + 1), 190);
+  const margin = nodeWidth / 2;
 
-  layout.maxLabelLength = Math.max(19, Math.floor((nodeWidth * 0.8 - 14) / 5.7)); // in characters
+  layout.maxLabelLength = Math.floor((nodeWidth - 12) / 6); // in characters
   layout.nodeWidth = nodeWidth;
   const left = lanesEnd + margin;
   layout.x = new Map(shown.map((node, i) => [node, left + (i + 0.5) * nodeWidth]));
   layout.pictureWidth = left + shown.length * nodeWidth + margin;
-  layout.descriptionWidth = Math.max(360, width - layout.pictureWidth - 4);
+  layout.descriptionWidth = Math.max(300, width - layout.pictureWidth - 4);
   layout.width = layout.pictureWidth + layout.descriptionWidth;
 }
 
@@ -179,17 +176,16 @@ function rowAt(y) {
   return low;
 }
 
-// Returns the y coordinate of an event or, if it is hidden, of the gap row that replaces it.
+// Returns the y coordinate of an event or, if it is hidden, of the row that stands for it.
 function yOf(index) {
   if (index >= events.length) return layout.height - 30;
   const row = layout.rowOf[index];
   if (row !== none) return layout.rows[row].middle;
   let low = 0;
   let high = layout.rows.length - 1;
-  const first = (i) => (layout.rows[i].gap ? layout.rows[i].first : layout.rows[i].event.index);
   while (low < high) {
     const middle = (low + high + 1) >> 1;
-    if (first(middle) <= index) low = middle;
+    if (layout.rows[middle].first <= index) low = middle;
     else high = middle - 1;
   }
   return layout.rows.length ? layout.rows[low].middle : headHeight;

@@ -1,6 +1,6 @@
 // legend.js: builds the legend, which explains the symbols in the diagram.
 
-function buildLegend() {
+function buildLegend(advice) {
   const mark = (kind) => {
     const drawing = svg("svg", { width: 24, height: 22, viewBox: "-12 -11 24 22" });
     drawing.append(svg("path", { d: shapes[kind][0], class: shapes[kind][1] }));
@@ -35,7 +35,7 @@ function buildLegend() {
           svg("circle", { class: "arrow k0", cx: 43, cy: 15, r: 3.5 }),
         ),
       ),
-      "a message still in flight when the run ended",
+      "a message still in flight",
     ],
     [html("div", { class: "bar put" }, 'put "b"'), "a client's put, from request to reply"],
     [html("div", { class: "bar get" }, "get"), "a client's get (rounded corners)"],
@@ -78,9 +78,9 @@ function buildLegend() {
     html(
       "p",
       {},
-      "Time runs from top to bottom. Each row is one event, with its time on the left. " +
-        "A box on a node's line is one handler call, from its trigger to its last effect. " +
-        "Hover over a node to see its store. Click an event to highlight its causes.",
+      "Time runs from top to bottom. Each row is one handler call with its effects. " +
+        "Unfold gives every event its own row, including boot events, syncs and idle timers. " +
+        advice,
     ),
     html(
       "dl",

@@ -1,32 +1,45 @@
 // model.js: parses the trace into events, messages, operations, and the intervals during which
 // nodes are down, paused, slow or partitioned.
 
-const traceText = JSON.parse(document.getElementById("trace-text").textContent);
-const links = JSON.parse(document.getElementById("trace-links").textContent);
-const lines = traceText.split("\n").filter((line) => line !== "");
-const run = JSON.parse(lines[0]);
 const none = -1;
 
-const events = links.events.map((link, index) => {
-  const [who, what, host, handler, op, key, causes] = link;
-  const fields = JSON.parse(lines[index + 1]);
-  return { index, fields, kind: fields.e, who, what, host, handler, op, key, causes };
-});
+// The loaded trace. The debugger loads a new one after each step.
+let run, links, events, nodes;
 
-const nodes = [
-  ...new Set([
-    ...(run.nodes ?? []),
-    ...events.flatMap(({ fields, kind }) =>
-      kind === "send"
-        ? [fields.n, fields.to]
-        : kind === "recv" || kind === "cut" || kind === "join"
-          ? [fields.n, fields.from, fields.to]
-          : [fields.n],
-    ),
-  ]),
-]
-  .filter((node) => node !== undefined)
-  .sort((a, b) => a - b);
+// `traceLinks` holds the descriptions and causes that the judge's html_page.cc computes.
+function loadTrace(text, traceLinks) {
+  links = traceLinks;
+  readEvents(text.split("\n").filter((line) => line !== ""));
+  findHandlers();
+  findMessages();
+  findOperations();
+  findViolations();
+  findIntervals();
+}
+
+function readEvents(lines) {
+  run = JSON.parse(lines[0]);
+  events = links.events.map((link, index) => {
+    const [who, what, host, handler, op, key, causes] = link;
+    const fields = JSON.parse(lines[index + 1]);
+    return { index, fields, kind: fields.e, who, what, host, handler, op, key, causes };
+  });
+
+  nodes = [
+    ...new Set([
+      ...(run.nodes ?? []),
+      ...events.flatMap(({ fields, kind }) =>
+        kind === "send"
+          ? [fields.n, fields.to]
+          : kind === "recv" || kind === "cut" || kind === "join"
+            ? [fields.n, fields.from, fields.to]
+            : [fields.n],
+      ),
+    ]),
+  ]
+    .filter((node) => node !== undefined)
+    .sort((a, b) => a - b);
+}
 
 function clientName(client) {
   return Number.isSafeInteger(client) && client >= 0 ? `client ${client}` : "test";
@@ -36,54 +49,71 @@ function timeText(microseconds) {
   return (microseconds / 1000).toFixed(links.decimals) + " ms";
 }
 
-// ---- Messages and their first and last events ----
+// ---- Handlers ----
 
-const messages = new Map();
-for (const event of events) {
-  const { fields, kind, index } = event;
-  if (kind === "send") {
-    messages.set(fields.m, {
-      number: fields.m,
-      from: fields.n,
-      to: fields.to,
-      label: fields.kind,
-      version: fields.version,
-      value: fields.value,
-      key: event.key,
-      op: event.op,
-      begin: index,
-      send: index,
-      end: none,
-      lost: null,
-      copy: false,
-    });
-  } else if (kind === "copy" && messages.has(fields.of)) {
-    messages.set(fields.m, {
-      ...messages.get(fields.of),
-      number: fields.m,
-      begin: index,
-      end: none,
-      lost: null,
-      copy: true,
-    });
-  } else if ((kind === "recv" || kind === "lose") && messages.has(fields.m)) {
-    const message = messages.get(fields.m);
-    message.end = index;
-    message.lost = kind === "lose" ? fields.why : null;
+// Maps the index of each event that triggered a handler to the handler's effects.
+let effects;
+
+function findHandlers() {
+  effects = new Map();
+  for (const event of events.filter(({ handler }) => handler !== none)) {
+    if (!effects.has(event.handler)) effects.set(event.handler, []);
+    effects.get(event.handler).push(event);
   }
 }
 
-// Message kinds in the order of message.def, followed by any unknown kinds. A kind's index
-// determines its colour, which keeps colours consistent across traces.
-const kindsInOrder = [
-  ...links.kinds,
-  ...[...new Set([...messages.values()].map((message) => message.label))]
-    .filter((label) => !links.kinds.includes(label))
-    .sort(),
-];
-const labels = kindsInOrder.filter((label) =>
-  [...messages.values()].some((message) => message.label === label),
-);
+// ---- Messages and their first and last events ----
+
+let messages, kindsInOrder, labels;
+
+function findMessages() {
+  messages = new Map();
+  for (const event of events) {
+    const { fields, kind, index } = event;
+    if (kind === "send") {
+      messages.set(fields.m, {
+        number: fields.m,
+        from: fields.n,
+        to: fields.to,
+        label: fields.kind,
+        version: fields.version,
+        value: fields.value,
+        key: event.key,
+        op: event.op,
+        begin: index,
+        send: index,
+        end: none,
+        lost: null,
+        copy: false,
+      });
+    } else if (kind === "copy" && messages.has(fields.of)) {
+      messages.set(fields.m, {
+        ...messages.get(fields.of),
+        number: fields.m,
+        begin: index,
+        end: none,
+        lost: null,
+        copy: true,
+      });
+    } else if ((kind === "recv" || kind === "lose") && messages.has(fields.m)) {
+      const message = messages.get(fields.m);
+      message.end = index;
+      message.lost = kind === "lose" ? fields.why : null;
+    }
+  }
+
+  // Message kinds in the order of message.def, followed by any unknown kinds. A kind's index
+  // determines its colour, which keeps colours consistent across traces.
+  kindsInOrder = [
+    ...links.kinds,
+    ...[...new Set([...messages.values()].map((message) => message.label))]
+      .filter((label) => !links.kinds.includes(label))
+      .sort(),
+  ];
+  labels = kindsInOrder.filter((label) =>
+    [...messages.values()].some((message) => message.label === label),
+  );
+}
 
 function messageOf(event) {
   return ["send", "recv", "lose", "copy"].includes(event.kind)
@@ -93,56 +123,77 @@ function messageOf(event) {
 
 // ---- Client operations, from request to reply ----
 
-const operations = new Map();
-for (const event of events) {
-  const { fields, kind, index } = event;
-  if (kind === "invoke" && !operations.has(fields.op)) {
-    operations.set(fields.op, {
-      number: fields.op,
-      client: String(fields.name ?? clientName(fields.client)),
-      node: fields.n,
-      do: fields.do,
-      key: fields.key,
-      value: fields.value,
-      invoke: index,
-      request: none,
-      reply: none,
-      end: none,
-      how: "open",
-      ...links.operations[fields.op],
-    });
+let operations, clients, onlyOneKey;
+
+function findOperations() {
+  operations = new Map();
+  for (const event of events) {
+    const { fields, kind, index } = event;
+    if (kind === "invoke" && !operations.has(fields.op)) {
+      operations.set(fields.op, {
+        number: fields.op,
+        client: String(fields.name ?? clientName(fields.client)),
+        node: fields.n,
+        do: fields.do,
+        key: fields.key,
+        value: fields.value,
+        invoke: index,
+        request: none,
+        reply: none,
+        end: none,
+        how: "open",
+        ...links.operations[fields.op],
+      });
+    }
+    const operation = operations.get(fields.op);
+    if (!operation) continue;
+    if (kind === "request" || kind === "reply") {
+      if (operation[kind] === none) operation[kind] = index;
+    } else if ((kind === "return" || kind === "abandon") && operation.end === none) {
+      operation.end = index;
+      operation.how = kind === "abandon" ? "unknown" : fields.code === 0 ? "ok" : "failed";
+    }
   }
-  const operation = operations.get(fields.op);
-  if (!operation) continue;
-  if (kind === "request" || kind === "reply") {
-    if (operation[kind] === none) operation[kind] = index;
-  } else if ((kind === "return" || kind === "abandon") && operation.end === none) {
-    operation.end = index;
-    operation.how = kind === "abandon" ? "unknown" : fields.code === 0 ? "ok" : "failed";
-  }
+  clients = [...new Set([...operations.values()].map((operation) => operation.client))].sort(
+    (a, b) => a.localeCompare(b, "en", { numeric: true }),
+  );
+  onlyOneKey = new Set([...operations.values()].map((operation) => operation.key)).size <= 1;
 }
-const clients = [...new Set([...operations.values()].map((operation) => operation.client))].sort(
-  (a, b) => a.localeCompare(b, "en", { numeric: true }),
-);
 
-const violations = events.filter((event) => event.kind === "violation");
-const involved = new Set(violations.flatMap((event) => event.fields.ops ?? []));
-// Puts that a get should have seen.
-const missing = new Set(
-  violations.map((event) => event.fields.missing).filter((op) => op !== undefined),
-);
+// ---- Violations ----
 
-// The first event that broke a rule, and its handler. Either may be `none`.
-const { faulty, handler: faultyHandler } = links.focus;
-// The events that explain the failure, which are shown even if they belong to other operations.
-const explaining = new Set([
-  faulty,
-  faultyHandler,
-  ...links.focus.causes,
-  ...events
-    .filter((event) => faultyHandler !== none && event.handler === faultyHandler)
-    .map((event) => event.index),
-]);
+let violations, involved, missing, faulty, faultyHandler, explaining, brokenSpan;
+
+function findViolations() {
+  violations = events.filter((event) => event.kind === "violation");
+  involved = new Set(violations.flatMap((event) => event.fields.ops ?? []));
+  // Puts that a get should have seen.
+  missing = new Set(
+    violations.map((event) => event.fields.missing).filter((op) => op !== undefined),
+  );
+
+  // The first event that broke a rule, and its handler. Either may be `none`.
+  faulty = links.focus.faulty;
+  faultyHandler = links.focus.handler;
+  // The events that explain the failure, which are shown even if they belong to other operations.
+  explaining = new Set([
+    faulty,
+    faultyHandler,
+    ...links.focus.causes,
+    ...events
+      .filter((event) => faultyHandler !== none && event.handler === faultyHandler)
+      .map((event) => event.index),
+  ]);
+
+  // The range of event indexes covered by the operations involved in violations. If an operation
+  // never finished, the range extends to the last violation.
+  const broken = [...involved].map((op) => operations.get(op)).filter(Boolean);
+  const shown = Math.max(...violations.map((event) => event.index));
+  brokenSpan = [
+    Math.min(...broken.map((operation) => operation.invoke)),
+    Math.max(...broken.map((operation) => (operation.end === none ? shown : operation.end))),
+  ];
+}
 
 function operationsOf(violation) {
   return [...new Set(violation.fields.ops ?? [])]
@@ -183,7 +234,7 @@ function suspectOf(violation) {
 
 // ---- Fault intervals: { kind, node, begin, end, text }, with event indexes as bounds ----
 
-const intervals = [];
+let intervals;
 
 function addIntervals(kind, begins, ends, text) {
   const open = new Map();
@@ -197,24 +248,29 @@ function addIntervals(kind, begins, ends, text) {
   }
   for (const interval of open.values()) intervals.push({ ...interval, end: events.length });
 }
-addIntervals(
-  "down",
-  (e) => e.kind === "crash",
-  (e) => e.kind === "open",
-  () => "down",
-);
-addIntervals(
-  "pause",
-  (e) => e.kind === "pause",
-  (e) => ["resume", "crash"].includes(e.kind),
-  () => "paused",
-);
-addIntervals(
-  "slow",
-  (e) => e.kind === "slow" && e.fields.factor > 1,
-  (e) => ["slow", "crash"].includes(e.kind),
-  (e) => `${e.fields.factor}× slow`,
-);
+
+function findIntervals() {
+  intervals = [];
+  addIntervals(
+    "down",
+    (e) => e.kind === "crash",
+    (e) => e.kind === "open",
+    () => "down",
+  );
+  addIntervals(
+    "pause",
+    (e) => e.kind === "pause",
+    (e) => ["resume", "crash"].includes(e.kind),
+    () => "paused",
+  );
+  addIntervals(
+    "slow",
+    (e) => e.kind === "slow" && e.fields.factor > 1,
+    (e) => ["slow", "crash"].includes(e.kind),
+    (e) => `${e.fields.factor}× slow`,
+  );
+  addCutIntervals();
+}
 
 // Returns the nodes that `cuts` separates from the largest connected group. If the cluster is still
 // connected, returns the nodes with at least one cut outgoing link.
@@ -246,7 +302,7 @@ function cutText(cuts, node) {
     .join("; ");
 }
 
-{
+function addCutIntervals() {
   const cuts = new Set();
   let open = [];
   events.forEach((event, index) => {

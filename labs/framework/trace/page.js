@@ -1,73 +1,6 @@
-// page.js: handles user interaction: scrolling, stepping, selecting, filtering and saving.
+// page.js: the page of a finished run. Handles user interaction: selecting, filtering and saving.
 
-const scroller = element("scroller");
-
-// ---- Rendering ----
-
-function redraw() {
-  const height = scroller.clientHeight;
-  drawWindow(scroller.scrollTop - height, scroller.scrollTop + 2 * height);
-  placeCurrent();
-}
-
-// Redraws only when the viewport approaches the edge of the drawn area.
-function onScroll() {
-  const { scrollTop, clientHeight } = scroller;
-  if (
-    (scrollTop < drawn.top + clientHeight / 3 && drawn.top > 0) ||
-    (scrollTop + (clientHeight * 4) / 3 > drawn.bottom && drawn.bottom < layout.height)
-  )
-    redraw();
-}
-
-function arrange(draw = true, width = scroller.clientWidth) {
-  placeColumns(width);
-  placeRows();
-  const stage = element("stage");
-  stage.style.width = `${layout.width}px`;
-  stage.style.height = `${layout.height}px`;
-  const name = (x, text, className) =>
-    html("span", { class: className, style: `left:${x}px` }, text);
-  element("heads").replaceChildren(
-    name(22, "ms", "left client"),
-    name(68, "#", "left client"),
-    ...clients.map((client) =>
-      name(
-        laneMiddle(client),
-        layout.lane.get(client).busy ? client : client.replace("client ", "c").replace("test", "t"),
-        "client",
-      ),
-    ),
-    ...[...layout.x].map(([node, x]) => name(x, `n${node}`, "node")),
-    name(layout.pictureWidth, "description", "left client"),
-  );
-  const count = layout.rows.filter((row) => row.event).length;
-  element("shown").textContent =
-    count === events.length ? `${count} events` : `${count} of ${events.length} events`;
-  document.body.classList.toggle("narrowed", filter.only);
-  if (draw) redraw();
-}
-
-function placeStrip(id, row) {
-  const strip = element(id);
-  strip.hidden = !row;
-  if (row) strip.style.cssText = `top:${row.y}px;height:${row.height}px;width:${layout.width}px`;
-}
-
-function placeCurrent() {
-  const row = layout.rows[layout.rowOf[chosen.index]];
-  placeStrip("current", row);
-  element("list").querySelector("[aria-current]")?.removeAttribute("aria-current");
-  element("list")
-    .querySelector(`[data-row="${chosen.index}"]`)
-    ?.setAttribute("aria-current", "true");
-}
-
-function scrollIntoView(row, where = 0.5) {
-  const view = scroller.clientHeight;
-  if (row.y < scroller.scrollTop + headHeight || row.y + row.height > scroller.scrollTop + view - 4)
-    scroller.scrollTop = Math.max(0, row.y - view * where);
-}
+const traceText = JSON.parse(element("trace-text").textContent);
 
 // ---- Selection ----
 
@@ -94,6 +27,7 @@ function chooseOperation(number) {
 // Jumps to a linked event without dimming the other events. Switches to the "All events" view if
 // the target is hidden.
 function goTo(index) {
+  if (filter.folded && routineEvents().has(index)) setFolded(false);
   if (!isVisible(index) && filter.only) showOnly(false);
   choose(index, false);
   if (!isVisible(index)) scroller.scrollTop = yOf(index) - scroller.clientHeight / 2;
@@ -154,9 +88,10 @@ function onMove(pointer) {
   const near = [...layout.x].find(([, at]) => Math.abs(at - x) < layout.nodeWidth * 0.4);
   tip.hidden = !near || row.gap;
   if (tip.hidden) return;
+  const last = row.events.at(-1);
   tip.replaceChildren(
-    html("b", {}, `n${near[0]} after #${row.event.fields.i}, ${timeText(row.event.fields.t)}`),
-    storeList(near[0], row.event.index),
+    html("b", {}, `n${near[0]} after #${last.fields.i}, ${timeText(last.fields.t)}`),
+    storeList(near[0], last.index),
   );
   tip.style.left = `${Math.min(pointer.clientX + 18, innerWidth - 440)}px`;
   tip.style.top = `${Math.min(pointer.clientY + 16, innerHeight - tip.offsetHeight - 8)}px`;
@@ -182,6 +117,7 @@ function onKey(key) {
     k: () => step(-1),
     f: () => showBroken(),
     a: () => involved.size > 0 && showOnly(!filter.only),
+    u: () => setFolded(!filter.folded),
     Escape: () => choose(none, false),
     "?": () => element("help").click(),
   };
@@ -192,13 +128,20 @@ function onKey(key) {
 
 // ---- Filters ----
 
+function applyFilters() {
+  arrange(false);
+  const count = events.filter(isShown).length;
+  element("shown").textContent =
+    count === events.length ? `${count} events` : `${count} of ${events.length} events`;
+  document.body.classList.toggle("narrowed", filter.only);
+}
+
 // Applies the filters, keeping the selected event (or else the middle one) in the centre of the
 // view.
 function refilter() {
   const middle = layout.rows[rowAt(scroller.scrollTop + scroller.clientHeight / 2)];
-  const anchor =
-    chosen.index !== none ? chosen.index : (middle?.event?.index ?? middle?.first ?? 0);
-  arrange(false);
+  const anchor = chosen.index !== none ? chosen.index : (middle?.first ?? 0);
+  applyFilters();
   scroller.scrollTop = yOf(anchor) - scroller.clientHeight / 2;
   redraw();
 }
@@ -211,12 +154,18 @@ function showOnly(only) {
   refilter();
 }
 
-function checkboxes(id, set, items, className = () => "") {
+function setFolded(folded) {
+  filter.folded = folded;
+  element("unfold").checked = !folded;
+  refilter();
+}
+
+function checkboxes(id, hidden, items, className = () => "") {
   for (const [value, text] of items) {
     const box = html("input", { type: "checkbox", checked: "" });
     box.addEventListener("change", () => {
-      if (box.checked) set.add(value);
-      else set.delete(value);
+      if (box.checked) hidden.delete(value);
+      else hidden.add(value);
       refilter();
     });
     element(id).append(html("label", {}, box, html("span", { style: className(value) }, text)));
@@ -240,126 +189,27 @@ function buildFilters() {
   });
   checkboxes(
     "nodes",
-    filter.nodes,
+    filter.hiddenNodes,
     nodes.map((node) => [node, `n${node}`]),
   );
   checkboxes(
     "kinds",
-    filter.labels,
+    filter.hiddenLabels,
     labels.map((label) => [label, label]),
     (label) => `color:var(--k${hue(label)})`,
   );
   checkboxes(
     "groups",
-    filter.groups,
-    [...filter.groups].map((group) => [group, group]),
+    filter.hiddenGroups,
+    [...new Set(Object.values(groupOf))].map((group) => [group, group]),
   );
+  element("unfold").addEventListener("change", () => setFolded(!filter.folded));
   element("view").hidden = involved.size === 0;
   element("only").checked = filter.only;
   element("all").checked = !filter.only;
   for (const id of ["only", "all"])
     element(id).addEventListener("change", () => showOnly(id === "only"));
   element("filters").addEventListener("submit", (submit) => submit.preventDefault());
-}
-
-// ---- Violations ----
-
-function link(text, index, className = "") {
-  const anchor = html(
-    "a",
-    { href: "#", class: `link ${className}`.trim(), "data-to": index },
-    text,
-  );
-  anchor.addEventListener("click", (click) => {
-    click.preventDefault();
-    goTo(index);
-  });
-  return anchor;
-}
-
-const eventLink = (index) => link(`#${events[index].fields.i}`, index);
-
-// Turns references to operations ("put 1", "op 1") and events ("#7", "event 7", "events 7 to 9")
-// in `text` into links.
-function linked(text) {
-  text = text.replaceAll(" -> ", " → "); // a line can break inside "->"
-  const indexOf = new Map(events.map((event) => [event.fields.i, event.index]));
-  const parts = text.split(
-    /("(?:[^"\\]|\\.)*"|\b(?:put|get|op) \d+\b|#\d+|\bevents? \d+(?: to \d+)?)/,
-  );
-  return parts.flatMap((part) => {
-    const [, what, number] = /^(put|get|op) (\d+)$/.exec(part) ?? [];
-    const operation = operations.get(Number(number));
-    if (operation && (what === "op" || what === operation.do))
-      return [link(part, operation.invoke)];
-    if (!/^(#\d|events? )/.test(part)) return [part];
-    return part.split(/(#?\d+)/).map((piece) => {
-      const index = indexOf.get(Number(/\d+/.exec(piece)?.[0]));
-      return index === undefined ? piece : eventLink(index);
-    });
-  });
-}
-
-// Formats the replies that the coordinator received, highlighting counts below the quorum.
-function answersOf(operation) {
-  return operation.answerPieces.map((piece) =>
-    isTooFew(operation, piece) ? html("b", { class: "few" }, piece.text) : piece.text,
-  );
-}
-
-function evidence(operation, suspect) {
-  const line = html(
-    "li",
-    { "data-evidence": operation.number },
-    html("span", { class: "sign" }, operation === suspect ? "✖" : ""),
-    link(`op ${operation.number}`, operation.invoke, "op"),
-    ` ${operation.words} → ${operation.outcome}, ${operation.client}, `,
-    eventLink(operation.invoke),
-    " to ",
-    operation.end === none ? "the end" : eventLink(operation.end),
-  );
-  if (missing.has(operation.number)) line.append(" ", html("b", { class: "few" }, "missing"));
-  if (operation.answers)
-    line.append(
-      `: when n${operation.node} replied (`,
-      eventLink(operation.reply),
-      "), it had received ",
-      ...answersOf(operation),
-    );
-  return line;
-}
-
-// Says which event broke the rule or, if that is unknown, when the violation was detected.
-function placeOf(violation) {
-  const event = events[faulty] ?? violation;
-  const inHandler = event !== violation && faultyHandler !== none && faultyHandler !== faulty;
-  return [
-    event === violation ? "detected at " : "at ",
-    eventLink(event.index),
-    `, ${timeText(event.fields.t)}`,
-    ...(inHandler ? [", in the handler of ", eventLink(faultyHandler)] : []),
-  ];
-}
-
-function brokenBox(event) {
-  const ops = operationsOf(event);
-  const suspect = suspectOf(event);
-  const show = html("button", { type: "button", class: "show" }, "Show it ", html("kbd", {}, "f"));
-  show.addEventListener("click", () => showBroken(event));
-  return html(
-    "div",
-    { class: "broken" },
-    html(
-      "div",
-      { class: "top" },
-      html("b", {}, "✖ Broken rule"),
-      html("span", {}, ...placeOf(event)),
-      show,
-    ),
-    html("ul", { class: "evidence" }, ...ops.map((operation) => evidence(operation, suspect))),
-    html("div", { class: "text" }, ...linked(event.fields.text)),
-    html("div", { class: "rule" }, "Rule: ", event.fields.rule),
-  );
 }
 
 // ---- Header, saving, printing ----
@@ -385,12 +235,6 @@ function save(name, text) {
   setTimeout(() => URL.revokeObjectURL(link.href), 10000);
 }
 
-function setTheme(dark) {
-  document.documentElement.dataset.theme = dark ? "dark" : "light";
-  element("theme").setAttribute("aria-pressed", dark);
-  element("theme").textContent = dark ? "Light" : "Dark";
-}
-
 // To limit the number of printed pages, a long trace is printed only around the selected event.
 const maxPrintHeight = 3000 * rowHeight;
 const paperWidth = 1430; // A4 landscape at the print zoom set in page.css
@@ -410,19 +254,15 @@ function afterPrint() {
 }
 
 function begin() {
+  loadTrace(traceText, JSON.parse(element("trace-links").textContent));
   const name = (run.test ?? "trace").replace(/[^\w.-]+/g, "-");
-  const prefersDark = matchMedia("(prefers-color-scheme: dark)");
-  setTheme(prefersDark.matches);
-  prefersDark.addEventListener("change", () => setTheme(prefersDark.matches));
+  followTheme();
   filter.only = involved.size > 0;
   buildHeader();
   buildFilters();
-  buildLegend();
+  buildLegend("Hover over a node to see its store. Click an event to highlight its causes.");
   element("save-shiviz").addEventListener("click", () => save(`${name}.shiviz.log`, shivizText()));
   element("save-trace").addEventListener("click", () => save(`${name}.jsonl`, traceText));
-  element("theme").addEventListener("click", () =>
-    setTheme(document.documentElement.dataset.theme !== "dark"),
-  );
   element("help").addEventListener("click", () => {
     const legend = element("legend");
     legend.hidden = !legend.hidden;
@@ -440,7 +280,7 @@ function begin() {
   addEventListener("resize", () => arrange());
   addEventListener("beforeprint", beforePrint);
   addEventListener("afterprint", afterPrint);
-  arrange(false);
+  applyFilters();
   if (violations.length > 0) showBroken();
   else choose(none, false);
   scroller.focus({ preventScroll: true });

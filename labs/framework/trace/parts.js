@@ -30,10 +30,14 @@ const dim = (index) => (highlight.events && !highlight.events.has(index) ? " dim
 
 // ---- Messages ----
 
+// A label omits what does not fit, since the description next to it is complete.
+const fitsBetweenNodes = (text) => text.length <= layout.maxLabelLength;
+
 function labelOf(message) {
   const value = message.value === undefined ? "" : ` "${message.value}"`;
   const version = message.version ?? (versionLabels.includes(message.label) ? "0.0" : "");
-  return short(`${message.label} ${version}${value}`.trimEnd(), layout.maxLabelLength);
+  const brief = `${message.label} ${version}`.trimEnd();
+  return [brief + value, brief].find(fitsBetweenNodes) ?? message.label;
 }
 
 function head(x, y, angle, className) {
@@ -72,6 +76,20 @@ function drawLoop(group, message, y1, y2) {
   );
 }
 
+// Draws a message that is waiting for delivery as a line to the end of the receiver's axis.
+function drawWaiting(group, message, y1) {
+  const [x1, x2] = [layout.x.get(message.from), layout.x.get(message.to)];
+  const y2 = layout.height - 10;
+  const bend = x1 === x2 ? x1 + 30 : (x1 + x2) / 2;
+  group.append(
+    svg("path", {
+      class: `arrow waiting k${hue(message.label)}`,
+      d: `M${x1},${y1} Q${bend},${(y1 + y2) / 2} ${x2},${y2}`,
+    }),
+    svg("circle", { class: `arrow k${hue(message.label)}`, cx: x2, cy: y2, r: 3.5 }),
+  );
+}
+
 function drawMessage(message) {
   const x1 = layout.x.get(message.from);
   const x2 = layout.x.get(message.to);
@@ -97,6 +115,12 @@ function drawMessage(message) {
     drawLoop(group, message, y1, y2);
     return group;
   }
+  if (layout.live && message.end === none) {
+    drawWaiting(group, message, y1);
+    return group;
+  }
+  // A folded row can hold several losses. They have no labels, so each ends near its receiver.
+  const sharesRow = layout.rows[layout.rowOf[message.end]]?.events.length > 1;
   const side = message.from < message.to ? 1 : -1;
   let from = [x1, y1];
   let to = [x2, y2];
@@ -106,7 +130,7 @@ function drawMessage(message) {
   if (message.lost !== null && x2 !== undefined) {
     // End a lost message's arrow near the sender's line, or near the receiver's line if the message
     // got that far. The arrow must never end on an unrelated node's line.
-    const far = message.lost === "down" || message.lost === "malformed";
+    const far = sharesRow || message.lost === "down" || message.lost === "malformed";
     to = [far ? x2 - side * 0.2 * layout.nodeWidth : x1 + side * 0.3 * layout.nodeWidth, y2];
     if (message.from === message.to) to = [x1 + 24, y2];
   }
@@ -118,7 +142,7 @@ function drawMessage(message) {
       to[0],
       to[1],
       message.lost,
-      `${message.lost} → n${message.to}`,
+      sharesRow ? "" : `${message.lost} → n${message.to}`,
       message.from > message.to ? -1 : 1,
     );
   } else if (message.end === none) {
@@ -215,15 +239,22 @@ function drawMark(event) {
   const text = markLabel(event);
   group.append(svg("path", { d: shape[0], class: shape[1], transform: `translate(${x},${y})` }));
   if (message && (kind === "send" || kind === "recv")) drawLabels(group, event);
-  if (text)
-    group.append(
-      svg(
-        "text",
-        { x: x + 12, y: y + 4, class: kind === "note" ? "note" : "" },
-        short(text, layout.maxLabelLength),
-      ),
-    );
+  if (text && fitsBetweenNodes(text))
+    group.append(svg("text", { x: x + 12, y: y + 4, class: kind === "note" ? "note" : "" }, text));
   return group;
+}
+
+// Draws the marker of a row. A folded handler is marked by its trigger, and by a disk if it writes.
+function drawRow(row) {
+  const { event } = row;
+  if (event.kind === "cut" || event.kind === "join") return row.events.map(drawCut);
+  if (event.kind === "violation") return [drawViolation(event)];
+  const mark = drawMark(row.events.find(({ kind }) => kind !== "invoke") ?? event);
+  if (row.events.slice(1).some(({ kind }) => kind === "put")) {
+    mark?.firstChild.setAttribute("d", shapes.put[0]);
+    mark?.firstChild.setAttribute("class", shapes.put[1]);
+  }
+  return [mark];
 }
 
 function drawCut(event) {
@@ -240,7 +271,8 @@ function drawCut(event) {
   );
   if (event.kind === "cut")
     group.append(svg("path", { class: "cross", d: `M${middle - 3},${y - 7} v14 m6,-14 v14` }));
-  else group.append(svg("text", { x: middle, y: y - 2, "text-anchor": "middle" }, "healed"));
+  else if (!filter.folded)
+    group.append(svg("text", { x: middle, y: y - 2, "text-anchor": "middle" }, "healed"));
   return group;
 }
 

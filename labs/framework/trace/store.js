@@ -1,5 +1,8 @@
 // store.js: reconstructs a node's store at any point in the run, and decodes stored values.
 
+const eventsOfNode = (node, last) =>
+  events.filter((event) => event.index <= last && event.fields.n === node);
+
 // Returns the store of `node` after event `index`, as a Map from each key to the fields of its put
 // event. A crash event specifies how many unsynced writes to roll back.
 function storeAt(node, index) {
@@ -10,8 +13,7 @@ function storeAt(node, index) {
     if (value === undefined) store.delete(key);
     else store.set(key, value);
   };
-  for (const event of eventsOfNode.get(node) ?? []) {
-    if (event.index > index) break;
+  for (const event of eventsOfNode(node, index)) {
     const { key, lost } = event.fields;
     if (event.kind === "put") change(key, event.fields);
     else if (event.kind === "delete") change(key, undefined);
@@ -28,13 +30,6 @@ function storeAt(node, index) {
   }
   return store;
 }
-
-const eventsOfNode = new Map();
-for (const event of events)
-  if (["put", "delete", "sync", "crash", "wipe"].includes(event.kind)) {
-    if (!eventsOfNode.has(event.fields.n)) eventsOfNode.set(event.fields.n, []);
-    eventsOfNode.get(event.fields.n).push(event);
-  }
 
 // Decodes a trace string, in which non-printable bytes are escaped as \xNN. Returns null if the
 // string was truncated.
@@ -179,17 +174,11 @@ const storedText = ({ value, holds }) => holds ?? valueText(value);
 // This reveals the version even when the program uses its own storage format.
 function lastSentAt(node, index) {
   const lastSent = new Map();
-  for (const event of versionSendsByNode.get(node) ?? []) {
-    if (event.index > index) break;
-    lastSent.set(event.fields.key, event);
+  for (const event of eventsOfNode(node, index)) {
+    if (event.kind === "send" && versionLabels.includes(event.fields.kind))
+      lastSent.set(event.fields.key, event);
   }
   return lastSent;
 }
 
 const versionLabels = ["version", "value", "stored"];
-const versionSendsByNode = new Map();
-for (const event of events)
-  if (event.kind === "send" && versionLabels.includes(event.fields.kind)) {
-    if (!versionSendsByNode.has(event.fields.n)) versionSendsByNode.set(event.fields.n, []);
-    versionSendsByNode.get(event.fields.n).push(event);
-  }

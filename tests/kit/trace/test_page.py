@@ -12,6 +12,7 @@ import pytest
 from selenium.webdriver import Chrome, Keys
 from selenium.webdriver.common.by import By
 
+from tests.kit.browser import clipped, set_viewport
 from tests.kit.trace.conftest import HERE, ROOT, MakePage, events_of, run_tool, sample
 
 STALE_GET = (HERE / "stale-get.jsonl").read_text(encoding="utf-8")
@@ -26,17 +27,21 @@ HOSTILE = (
 class Page:
     """A trace page loaded in the browser, with helpers for inspecting and using it."""
 
-    def __init__(self, browser: Chrome, path: Path, height: int = 1000) -> None:
+    def __init__(
+        self,
+        browser: Chrome,
+        path: Path,
+        height: int = 1000,
+        width: int = 1500,
+        folded: bool = False,
+    ) -> None:
         self.browser = browser
-        # Override the viewport size instead of resizing the window, because a resize
-        # might take effect only after the page has loaded.
-        browser.execute_cdp_cmd(
-            "Emulation.setDeviceMetricsOverride",
-            {"width": 1500, "height": height, "deviceScaleFactor": 1, "mobile": False},
-        )
+        set_viewport(browser, width, height)
         browser.get_log("browser")  # discard messages from earlier pages
         browser.get(path.as_uri())
         assert self.run("return innerHeight") == height
+        if not folded:
+            self.press("u")
 
     def run(self, script: str, *arguments: object) -> object:
         """Runs JavaScript in the page and returns its result."""
@@ -467,21 +472,62 @@ def test_the_raw_event_only_on_demand(small: Page) -> None:
     assert '"e":"' in small.text("#details")
 
 
-def test_reply_descriptions_are_not_truncated(
+@pytest.mark.parametrize("folded", [True, False])
+def test_descriptions_are_not_clipped(
+    chromium: Chrome, make_page: MakePage, folded: bool
+) -> None:
+    for trace in (STALE_GET, NO_WRITE_BACK, sample("--events=200")):
+        page = Page(chromium, make_page(trace), 2600, width=1280, folded=folded)
+        page.press("a")
+        assert page.count(".row") > 10
+        assert clipped(chromium, ".row") == []
+
+
+def test_folds_each_handler_into_one_row(chromium: Chrome, make_page: MakePage) -> None:
+    events = events_of(STALE_GET)
+    page = Page(chromium, make_page(STALE_GET), height=1900, folded=True)
+    assert "replies to client 0: ok" in page.text("[aria-current]")
+    page.view("all")
+    assert {events[i]["e"] for i in page.rows()} <= {
+        "invoke",
+        "recv",
+        "cut",
+        "violation",
+    }
+    assert page.text("[data-row='19']").endswith(
+        'sends store x 1.1 "b" to n1, n2 (lost), n3 (lost)'
+    )
+    assert page.count("[data-message]") == sum(
+        event["e"] in ("send", "copy") for event in events
+    )
+    assert page.console_is_clean()
+
+
+def test_folding_keeps_restarts_busy_timers_and_the_faulty_handler(
     chromium: Chrome, make_page: MakePage
 ) -> None:
-    for file in SAMPLES:
-        page = Page(chromium, make_page(file.read_text(encoding="utf-8")), height=2600)
-        page.view("all")
-        cut = page.run(
-            "return [...document.querySelectorAll('.row.reply')].filter("
-            "e => e.scrollHeight > e.clientHeight + 1 || e.scrollWidth > e.clientWidth)"
-            ".map(e => e.textContent)"
-        )
-        assert page.count(".row.reply") > 0
-        assert cut == []
-        titles = page.values("[data-row]", "title")
-        assert all(titles)
+    timer = {"timer": 1, "kind": 1, "arg": 0}
+    events_and_rows = [
+        ({"e": "open", "code": 0}, False),
+        ({"e": "fire", **timer}, False),
+        ({"e": "timer", "after_ms": 5, **timer}, False),
+        ({"e": "fire", **timer}, True),
+        ({"e": "note", "text": "retry"}, False),
+        ({"e": "crash", "lost": 0}, True),
+        ({"e": "open", "code": 0}, True),
+        ({"e": "fire", **timer}, True),
+        ({"e": "send", "to": 1, "m": 1, "kind": "stored"}, True),
+        ({"e": "sync"}, True),
+        ({"e": "violation", "rule": "r", "text": "t", "at": 8}, True),
+    ]
+    lines = [
+        json.dumps({"i": i, "t": 0, "n": 1, **event})
+        for i, (event, _) in enumerate(events_and_rows)
+    ]
+    path = make_page("\n".join(['{"trace":1,"nodes":[1]}', *lines]))
+    assert Page(chromium, path, folded=True).rows() == [
+        i for i, (_, has_row) in enumerate(events_and_rows) if has_row
+    ]
 
 
 def test_a_lost_message_ends_on_no_other_nodes_line(

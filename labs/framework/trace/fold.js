@@ -1,0 +1,126 @@
+// fold.js: folds a handler call and its effects into one row, omits routine events, and describes
+// the rows. The handler that broke a rule is never folded, because the order of its effects matters.
+
+const isEvidence = ({ index, handler }) =>
+  index === faulty || (faultyHandler !== none && [index, handler].includes(faultyHandler));
+
+const isBookkeeping = ({ kind }) => ["sync", "timer", "cancel"].includes(kind);
+
+// Returns the indexes of the events that the folded view omits: bookkeeping, timers that do nothing
+// else, and each node's first start, unless it sends or prints something.
+function routineEvents() {
+  const routine = events.filter(isBookkeeping);
+  const crashed = new Set();
+  for (const event of events) {
+    const { kind, fields, index } = event;
+    const own = effects.get(index) ?? [];
+    const isBoot = kind === "open" && fields.code === 0 && !crashed.has(fields.n);
+    if (kind === "crash") crashed.add(fields.n);
+    if (kind === "fire" && own.every(isBookkeeping)) routine.push(event);
+    if (isBoot && own.every((effect) => isBookkeeping(effect) || effect.kind === "put"))
+      routine.push(event, ...own);
+  }
+  return new Set(routine.filter((event) => !isEvidence(event)).map((event) => event.index));
+}
+
+// Returns whether `event` belongs in the same row as the events before it.
+function continuesRow(row, event) {
+  const { kind, handler, op } = event;
+  if (isEvidence(event) || isEvidence(row[0])) return false;
+  if (handler !== none) return row.some((other) => [other.index, other.handler].includes(handler));
+  if (kind === "request") return row[0].kind === "invoke" && row[0].op === op;
+  if (kind === "return") return row.some((other) => other.kind === "reply" && other.op === op);
+  if (kind === "cut" || kind === "join")
+    return row[0].kind === kind && row[0].fields.t === event.fields.t;
+  if (kind === "lose" || kind === "copy")
+    return row.some(
+      (other) => other.index === messageOf(event)?.send && other.fields.t === event.fields.t,
+    );
+  return false;
+}
+
+// ---- Descriptions ----
+
+// The fields of a send event that a brief description omits, or shows without their names.
+const envelopeFields = ["e", "i", "t", "n", "to", "m", "kind", "operation"];
+const unnamedFields = ["key", "version", "value", "versions"];
+
+// Describes a message's contents briefly, as in: x 3.1 "b"
+function contentsOf(message) {
+  const { fields } = events[message.send];
+  const text = (value) => (typeof value === "string" ? value : JSON.stringify(value));
+  return [
+    fields.key,
+    fields.version ?? (versionLabels.includes(message.label) && "0.0"),
+    fields.value !== undefined && `"${fields.value}"`,
+    fields.versions && text(fields.versions),
+    ...Object.entries(fields)
+      .filter(([name]) => !envelopeFields.includes(name) && !unnamedFields.includes(name))
+      .map(([name, value]) => `${name}=${text(value)}`),
+  ]
+    .filter(Boolean)
+    .join(" ");
+}
+
+const messageText = (message) => `${message.label} ${contentsOf(message)}`.trimEnd();
+
+// Describes an event in full, with stored values decoded as on the rest of the page.
+function descriptionOf({ kind, fields, what }) {
+  if (kind === "violation") return `✖ BROKEN: ${fields.rule}`;
+  if (kind === "put") return `local store: ${storeKeyText(fields.key)} = ${storedText(fields)}`;
+  return what;
+}
+
+// Describes an event as part of a folded row. Returns "" if the rest of the row implies the event.
+function clauseOf(event, row) {
+  const { kind, fields } = event;
+  const message = messageOf(event);
+  const operation = operations.get(fields.op);
+  if (["request", "return", "lose", "copy"].includes(kind) && event !== row[0]) return "";
+  if (kind === "recv" && message) return messageText(message) + (message.copy ? " (copy)" : "");
+  if (kind === "put") return `stores ${storeKeyText(fields.key)} = ${storedText(fields)}`;
+  if (kind === "delete") return `deletes ${storeKeyText(fields.key)}`;
+  if (kind === "invoke") return `${operation.words} at n${fields.n}`;
+  const isReceived = ["ok", "failed"].includes(operation?.how) && operation.reply === event.index;
+  if (kind === "reply" && isReceived) return `replies to ${operation.client}: ${operation.outcome}`;
+  return descriptionOf(event);
+}
+
+// Names a message's receiver, and what the network did to the message within this row.
+function receiverOf(message, row) {
+  const isLost = message.lost !== null && row.includes(events[message.end]);
+  const isCopied = row.some(({ kind, fields }) => kind === "copy" && fields.of === message.number);
+  const loss = message.lost === "loss" ? " (lost)" : ` (lost: ${message.lost})`;
+  return `n${message.to}${isLost ? loss : ""}${isCopied ? " (duplicated)" : ""}`;
+}
+
+// Describes a handler call. A broadcast is described once, with a list of its receivers.
+function handlerText(row) {
+  const clauses = [];
+  for (const event of row) {
+    const sent = event.kind === "send" && messageOf(event);
+    const text = sent ? `sends ${messageText(sent)} to ` : clauseOf(event, row);
+    if (text === "") continue;
+    if (!sent || clauses.at(-1)?.text !== text) clauses.push({ text, receivers: [] });
+    if (sent) clauses.at(-1).receivers.push(receiverOf(sent, row));
+  }
+  return clauses.map(({ text, receivers }) => text + receivers.join(", ")).join("; ");
+}
+
+function linkChangesText(row) {
+  const has = (from, to) => row.some(({ fields }) => fields.from === from && fields.to === to);
+  const names = row.flatMap(({ fields: { from, to } }) => {
+    if (!has(to, from)) return [`n${from}→n${to}`];
+    return from <= to ? [`n${from}↔n${to}`] : [];
+  });
+  return `${row[0].kind === "cut" ? "cuts" : "heals"} ${names.join(", ")}`;
+}
+
+// Returns the two columns of a row's description.
+function describeRow(row) {
+  const [event] = row;
+  const who = event.who.replace(" <- ", " ← ").replace(" -> ", " → ").replace(" -x ", " ⇸ ");
+  if (!filter.folded || isEvidence(event)) return { who, what: descriptionOf(event) };
+  if (["cut", "join"].includes(event.kind)) return { who: "network", what: linkChangesText(row) };
+  return { who: event.kind === "send" ? `n${event.fields.n}` : who, what: handlerText(row) };
+}
