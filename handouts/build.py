@@ -28,14 +28,9 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))  # when run as a script
 
-from handouts.tools import directives, package
-from handouts.tools.directives import (
-    HandoutError,
-    expand,
-    expand_common_guide,
-    expand_guide,
-    text_of,
-)
+from handouts.tools import directives, headers, package, reference, solutions
+from handouts.tools.directives import expand, expand_common_guide, expand_guide, text_of
+from handouts.tools.errors import HandoutError
 from labs.course import course_file, frozen, syllabus
 from labs.course.errors import UserError
 from labs.course.lab import Lab, find_lab, load_lab
@@ -78,7 +73,15 @@ def build_html(lab: Lab, out: Path, metadata: Sequence[str] = ()) -> Path:
     guide = build_common_guide(lab, out)
     page = to_html(expand(lab), out / f"{lab.id}.html", lab, metadata)
     check_links(lab, page, guide)
+    (out / reference.FOLDER).mkdir(exist_ok=True)
+    for name, data in reference_of(lab).files().items():
+        (out / name).write_bytes(data)
     return page
+
+
+def reference_of(lab: Lab | None) -> reference.Reference:
+    found = headers.find(lab.root, [lab]) if lab else headers.find(ROOT)
+    return reference.Reference(found)
 
 
 def build_common_guide(lab: Lab, out: Path) -> Path:
@@ -103,6 +106,7 @@ def to_html(
     `lab`. `metadata` has NAME=TEXT items for the template."""
     pandoc = tool("pandoc", "pandoc")
     page.parent.mkdir(parents=True, exist_ok=True)
+    markdown = solutions.moved_to_end(markdown)
     run(
         [
             pandoc,
@@ -124,6 +128,7 @@ def to_html(
         ],
         stdin=SVG_PATH.sub(lambda path: data_url(path[0], lab), markdown),
     )
+    page.write_text(reference_of(lab).link_handout(page.read_text("utf-8")), "utf-8")
     return page
 
 
@@ -171,16 +176,18 @@ def linked(text: str, page: str) -> set[str]:
     return set(re.findall(rf'href="{re.escape(page)}#([^"]+)"', text))
 
 
+def for_print(page: Path) -> str:
+    """Expands all collapsed text. Also removes the links to other pages, which would
+    become absolute paths on this machine."""
+    text = page.read_text(encoding="utf-8").replace("<details", "<details open")
+    return re.sub(r'(?s)<a\s+href="(?!#|\w+:)[^>]*>(.*?)</a>', r"\1", text)
+
+
 def build_pdf(lab: Lab, out: Path, metadata: Sequence[str] = ()) -> Path:
     weasyprint = tool("weasyprint", "weasyprint")
     page = build_html(lab, out, metadata)
     pdf = page.with_suffix(".pdf")
-    # Expand all collapsed sections for print. Also remove the links to the guide, which
-    # would become absolute paths on this machine.
-    text = page.read_text(encoding="utf-8").replace("<details", "<details open")
-    link = rf'<a\s+href="{GUIDE}[^"]*"[^>]*>(.*?)</a>'
-    text = re.sub(link, r"<em>\1</em>", text, flags=re.DOTALL)
-    run([weasyprint, "--quiet", "-", str(pdf)], stdin=text)
+    run([weasyprint, "--quiet", "-", str(pdf)], stdin=for_print(page))
     return pdf
 
 
@@ -251,6 +258,8 @@ def build(lab: Lab, options: argparse.Namespace, metadata: Sequence[str] = ()) -
     if options.what == "tarball":
         generated = {f"handouts/{path.name}": path.read_bytes() for path in (page, pdf)}
         generated[f"handouts/{GUIDE}"] = package_guide(lab, page)
+        for name, data in reference_of(lab).files().items():
+            generated[f"handouts/{name}"] = data
         generated |= package.reference_objects(lab, options.reference)
         for pair in options.compiled:
             machine, _, folder = pair.partition("=")

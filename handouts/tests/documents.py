@@ -173,6 +173,8 @@ def from_help(package: Package) -> Document:
 def documents(package: Package) -> list[Document]:
     found = [from_help(package)]
     for name in package.files:
+        if name.startswith("handouts/reference/"):
+            continue  # the headers are the same in every course
         if name.endswith(".md"):
             found.append(from_markdown(name, package.read(name)))
         elif name.startswith("handouts/") and name.endswith(".html"):

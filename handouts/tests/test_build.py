@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from handouts.tools import directives, package
+from handouts.tools import directives, package, reading
 from handouts.tools.directives import HandoutError
 from labs.course.lab import Lab, find_lab, load_lab
 
@@ -99,59 +99,39 @@ def members(path: Path) -> dict[str, bytes]:
         return found
 
 
-def test_the_contract_is_quoted_from_the_header(lab: Lab) -> None:
+def test_directives_are_expanded(lab: Lab) -> None:
     text = directives.expand(lab)
-    for line in HEADER.splitlines():
-        if line != "#endif":
-            assert line in text
+    assert "(../labs/include/dynamo/ring.h#placement)" in text
+    assert "ring_lookup" not in text
     assert "(5 points)" in text
-    assert "<summary>The contract: “Placement” in ring.h</summary>" in text
     assert "| `Ring.IsRound` | 2 |" in text
     assert "| hidden tests | 3 |" in text
 
 
-def test_a_table_names_the_functions_of_a_section(lab: Lab) -> None:
-    declared = """/* Opens a ring of 1 .. `most` nodes, stored in *ring. It is
- * empty.
- * DYN_ENOMEM. */
-int ring_open(struct ring **ring, size_t most);
-
-struct ring_rules {
-    int (*count)(const struct ring *ring);
-};
-
-void ring_close(struct ring *ring);
-
-/* Bytes [0, n): of a ring_size. */
-static inline size_t ring_size(void)
-{
-    return sizeof(int);
-}
-int ring_next(void);
-"""
-    assert directives.function_table(declared)[2:-1] == [
-        "| `ring_open` | Opens a ring of 1 .. `most` nodes, stored in `*ring` |",
-        "| `ring_close` |  |",
-        "| `ring_size` | Bytes \\[0, n): of a `ring_size` |",
-        "| `ring_next` |  |",
-    ]
+def test_reading_counts_folded_text_and_linked_sections(lab: Lab) -> None:
+    (lab.root / "labs/include/dynamo/other.h").write_text(HEADER)
+    text = "<details><summary>Hint</summary>\n\nRead [this]({}). `other.h` </details>"
+    found = reading.of_lab(lab, text.format("../labs/include/dynamo/other.h#placement"))
+    assert found.handout == 4
+    assert found.sections == {
+        ("ring.h", ""): 3,
+        ("ring.h", "positions"): 3,
+        ("ring.h", "placement"): 2,
+        ("other.h", "placement"): 2,
+    }
 
 
-def test_a_section_may_be_quoted_in_the_guide_instead(lab: Lab) -> None:
-    quoted = "<!-- contract: ring.h#Placement -->"
-    directives.text_of(lab).write_text(MARKDOWN.replace(quoted, ""), encoding="utf-8")
-    directives.guide_of(lab).write_text(quoted, encoding="utf-8")
-    assert "ring_lookup" not in directives.expand(lab)
-    assert "| `ring_lookup` |" in directives.expand_guide(lab)
+def test_the_hours_include_reading(lab: Lab) -> None:
+    words = "word " * 3 * reading.WORDS_PER_HOUR
+    directives.text_of(lab).write_text(f"<!-- hours --> {words}")
+    assert directives.expand(lab).startswith("about 3 hours")
 
 
 @pytest.mark.parametrize(
     ("old", "new", "message"),
     [
-        ("#Placement", "#Positions", "2 times"),
-        ("<!-- contract: ring.h#Placement -->", "", "0 times"),
         ("<!-- tests: A -->", "<!-- test: A -->", "unknown directive"),
-        ("<!-- tests: A -->", "<!-- contract: rong.h -->", "rong.h: No such"),
+        ("<!-- tests: A -->", "<!-- contract: rong.h -->", "no header .*rong.h"),
     ],
 )
 def test_invalid_directives_are_rejected(

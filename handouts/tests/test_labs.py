@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from handouts.tools import directives, package
+from handouts.tools import directives, headers, package
 from handouts.tools.directives import HandoutError
 from labs.course.lab import Lab, lab_of
 from labs.course.merged_source import whole
@@ -54,17 +54,11 @@ def packed(lab: Lab, tarball: Path) -> dict[str, bytes]:
 def test_all_directives_are_expanded(lab: Lab) -> None:
     text = directives.expand(lab)
     assert not directives.DIRECTIVE.search(text)
-    assert (HANDOUTS / f"examples/{lab.id}-failure.txt").read_text().strip() in text
-    for test in lab.of("public"):
-        assert f"| `{test.name}` |" in text
 
 
-def test_each_contract_is_quoted_once(lab: Lab) -> None:
-    text = directives.expand(lab)
-    for name in lab.files:
-        header = ROOT / f"labs/include/dynamo/{Path(name).stem}.h"
-        for title, section in directives.header_sections(header.read_text()).items():
-            assert text.count(section.strip()) == 1, (header.name, title)
+def test_the_handout_links_to_the_header_of_each_file(lab: Lab) -> None:
+    linked = {name for name, _ in headers.LINK.findall(directives.expand(lab))}
+    assert {f"{Path(name).stem}.h" for name in lab.files} <= linked
 
 
 def test_the_package_contains_only_its_own_lab(

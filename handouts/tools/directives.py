@@ -2,10 +2,7 @@
 
 A directive is an HTML comment that is replaced by text generated from another source:
 
-    <!-- contract: ring.h# -->           the header up to its first section, collapsed
-    <!-- contract: ring.h#Placement -->  one section: a table of its functions, followed
-                                         by its collapsed text
-    <!-- contract: err.h -->             the same for a whole header
+    <!-- contract: ring.h#Placement -->  a sentence with a link to a header or a section
     <!-- points -->                      the table of parts and points
     <!-- points: A -->                   the points for part A
     <!-- tests: A -->                    the table of part A's tests
@@ -17,7 +14,7 @@ A directive is an HTML comment that is replaced by text generated from another s
     <!-- failure-example: lab2 -->       the same for another lab
     <!-- story-example: lab2 -->         only the timeline from that file
     <!-- allowed-functions -->           a link to the list of allowed library functions
-    <!-- index -->                       the error codes and functions of all headers
+    <!-- index -->                       a link to the header reference
     <!-- files -->                       a sentence that lists the files to submit
     <!-- needs -->                       a paragraph on the files from earlier labs
     <!-- lab -->                         the lab's ID
@@ -57,30 +54,22 @@ handout links to a section of the guide as [the guide](guide.html#reading-a-fail
 
 from __future__ import annotations
 
-import html
 import re
 import subprocess
 import sys
-from collections.abc import Callable, Iterable
-from itertools import groupby
+from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 from string import ascii_uppercase
 
+from handouts.tools import headers, reading
+from handouts.tools.errors import HandoutError
 from labs.course import questions
-from labs.course.errors import UserError
 from labs.course.lab import SUITES, Lab, all_labs, load_lab
 from labs.course.starter import effort, has_provided_code
-from labs.course.syllabus import hours
 
 ROOT = Path(__file__).resolve().parents[2]
 DIRECTIVE = re.compile(r"<!--\s*([a-z][a-z-]*)(?::\s*(.*?))?\s*-->")
-ROBUSTNESS = "Robustness"  # the section of each header that the core track omits
 RESULT_LINE = re.compile(r"(?m)^(  (?:ok  |FAIL)  \w) +[\d.]+ p  ([\w.]+)")
-SECTION = re.compile(r"^/\* ---- (.*?)(?: \([^)]*\))? ----", re.MULTILINE)
-
-
-class HandoutError(UserError):
-    """An error in building a handout. The message has no trailing full stop."""
 
 
 def text_of(lab: Lab) -> Path:
@@ -92,135 +81,28 @@ def guide_of(lab: Lab) -> Path:
     return text_of(lab).with_name("guide.md")
 
 
-def fenced(text: str, language: str = "") -> str:
-    return f"```{language}\n{text.strip()}\n```"
-
-
 # ---- Directives ----
 
 
-def header_sections(text: str) -> dict[str, str]:
-    """Splits a header into sections by title. The text before the first section has the
-    empty title."""
-    marks = list(SECTION.finditer(text))
-    pieces = {"": text[: marks[0].start()] if marks else text}
-    for mark, following in zip(marks, [*marks[1:], None]):
-        end = following.start() if following else len(text)
-        pieces[mark.group(1)] = text[mark.start() : end]
-    return {name: re.sub(r"\n#endif\s*\Z", "\n", body) for name, body in pieces.items()}
-
-
-COMMENT = re.compile(r"/\*.*?\*/", re.DOTALL)
-FUNCTION = re.compile(
-    r"^(?!typedef\b|#)[a-z][\w \n]*?[ *](?P<name>\w+)\((?!\*)[^;{}]*(?:;|\n\{)",
-    re.MULTILINE,
-)
-SENTENCE = re.compile(r".*?[^. ]\.(?= [A-Z`*(]|$)|.+")
-CODE = re.compile(
-    r"`[^`]+`|(?:(?<!\S)\*)?\b(?:[a-zA-Z]\w*_\w+(?:\[[^]]*\]|\(\))?|[a-z]\w*\[[^]]*\])"
-    r"|(?<!\S)\*[a-z]\w*"
-)
-SUMMARY_MAX = 90  # longer summaries are truncated to their first clause
-
-
-def functions(text: str) -> dict[str, str]:
-    """Maps each function declared in `text` to the first sentence of its comment."""
-    found = {}
-    sentence = ""
-    end = 0  # the end of the previous declaration
-    for match in FUNCTION.finditer(COMMENT.sub(blank, text)):
-        between = text[end : match.start()]
-        comments = list(COMMENT.finditer(between))
-        if comments and not between[comments[-1].end() :].strip():
-            sentence = first_sentence(comments[-1][0])
-        elif between.strip():
-            sentence = ""
-        found[match["name"]] = sentence
-        end = match.end()
-    return found
-
-
-def blank(match: re.Match[str]) -> str:
-    return re.sub(r"\S", " ", match[0])
-
-
-def first_sentence(comment: str) -> str:
-    """Returns a comment's first sentence. A long sentence is cut at a colon or
-    semicolon."""
-    text = re.sub(r"^/\* ----.*$|^ ?/?\*+/? ?|\*/$", "", comment, flags=re.MULTILINE)
-    text = re.split(r"\n {4}", text)[0]  # drop an indented table
-    found = SENTENCE.match(" ".join(text.split()))
-    sentence = found[0] if found else ""
-    clause = re.match(r".{35,}?(?=[:;] )", sentence)
-    if (
-        len(sentence) > SUMMARY_MAX
-        and clause
-        and clause[0].count("(") == clause[0].count(")")
-    ):
-        sentence = clause[0]
-    return sentence.rstrip(".:")
-
-
-def to_markdown(text: str) -> str:
-    """Converts plain text to Markdown: formats C identifiers as code, and escapes
-    special characters."""
-    pieces = []
-    end = 0
-    for match in CODE.finditer(text):
-        pieces += [escaped(text[end : match.start()]), f"`{match[0].strip('`')}`"]
-        end = match.end()
-    return "".join([*pieces, escaped(text[end:])])
-
-
-def escaped(text: str) -> str:
-    return re.sub(r"([\\`*_{}\[\]<>|^~$#@])", r"\\\1", text)
-
-
-def collapsed(title: str, text: str) -> str:
-    """Wraps header text in a collapsed <details> element."""
-    shown = fenced(re.sub(r"\n#endif\s*\Z", "\n", text), "c")
-    summary = f"<summary>The contract: {html.escape(title)}</summary>"
-    return f'<details class="contract">{summary}\n\n{shown}\n\n</details>'
-
-
 def contract(lab: Lab, argument: str) -> str:
-    name, hash_sign, section = argument.partition("#")
-    path = lab.root / "labs/include/dynamo" / name
-    try:
-        text = path.read_text(encoding="utf-8")
-    except OSError as error:
-        raise HandoutError(f"cannot read {path}: {error.strerror}") from error
-    if lab.track == "core":
-        if section == ROBUSTNESS:
-            return ""
-        text = re.sub(rf"(?s)/\* ---- {ROBUSTNESS}.*?\*/\n+", "", text)
-    title = name
-    if hash_sign:
-        pieces = header_sections(text)
-        if section not in pieces:
-            raise HandoutError(f"{name} has no section {section!r}")
-        text = pieces[section]
-        title = f"“{section}” in {name}" if section else f"the beginning of {name}"
-    return "\n".join([*function_table(text), collapsed(title, text)])
-
-
-def function_table(text: str) -> list[str]:
-    """Returns the lines of a table of functions. Functions with the same comment share
-    a row."""
-    rows = [
-        f"| {', '.join(f'`{name}`' for name, _ in group)} | {to_markdown(sentence)} |"
-        for sentence, group in groupby(functions(text).items(), lambda item: item[1])
-    ]
-    return (
-        ["| function | description |", "|:----|:--------|", *rows, ""] if rows else []
-    )
+    name, _, title = argument.partition("#")
+    header = headers.find(lab.root).get(name)
+    if header is None:
+        raise HandoutError(f"there is no header labs/include/dynamo/{name}")
+    anchor = headers.anchor_of(title)
+    if lab.track == "core" and anchor == reading.FULL_TRACK_ONLY:
+        return ""
+    # An instructor's handout may name a section that the kit has since renamed.
+    if title and anchor in header.sections:
+        return f"Read [“{title}” in `{name}`](../{header.path}#{anchor})."
+    return f"Read [`{name}`](../{header.path})."
 
 
 def points(lab: Lab, part: str) -> str:
     if part:
         return f"{lab.points_of(part=part):g}"
     rows = [
-        "| part | topic | public tests | hidden tests | total points |",
+        "| part | topic | public points | hidden points | total points |",
         "|:-:|:--|--:|--:|--:|",
     ]
     for entry in lab.parts:
@@ -259,8 +141,17 @@ def size(lab: Lab, part: str) -> int:
     return lines[part] if part else sum(lines.values())
 
 
+def reading_of(lab: Lab) -> reading.Reading:
+    text = filter_for_course(lab, read(text_of(lab)))
+    # The hours depend on this count, so they cannot be expanded yet.
+    text = DIRECTIVE.sub(lambda each: "" if each[1] == "hours" else each[0], text)
+    return reading.of_lab(lab, replace_directives(lab, text_of(lab), text))
+
+
 def hours_of(lab: Lab, part: str) -> str:
-    return hours(size(lab, part))
+    """The reading is divided among the parts in proportion to their code."""
+    lines = size(lab, part)
+    return reading.hours(lines, reading_of(lab).total * lines // (size(lab, "") or 1))
 
 
 def lines_of(lab: Lab, part: str) -> str:
@@ -299,24 +190,8 @@ def allowed_functions(_: Lab, __: str) -> str:
     return "The guide [lists the functions](guide.html#allowed)."
 
 
-ERROR = re.compile(r"X\((DYN_E\w+), *(-\d+), *\"(.*?)\"\)")
-
-
-def index(lab: Lab, _: str) -> str:
-    """Returns a table of all error codes, and a table of every header's functions."""
-    headers = lab.root / "labs/include/dynamo"
-    rows = ["| header | purpose | functions |", "|:---|:------|:--------------|"]
-    codes = ["| error code | value | message |", "|:---|--:|:-----------|"]
-    for path in sorted(headers.glob("*.h")):
-        text = path.read_text(encoding="utf-8")
-        about = first_sentence(text[: text.find("*/") + 2]).partition(": ")[2]
-        names = ", ".join(f"`{name}`" for name in functions(text))
-        rows.append(f"| `{path.name}` | {to_markdown(about)} | {names} |")
-        codes += [
-            f"| `{name}` | {code} | {to_markdown(message)} |"
-            for name, code, message in ERROR.findall(text)
-        ]
-    return "\n".join([*codes, "", *rows])
+def index(_: Lab, __: str) -> str:
+    return "The [header reference](reference/index.html) lists all functions."
 
 
 def listed(names: Iterable[str]) -> str:
@@ -452,34 +327,6 @@ DIRECTIVES: dict[str, Callable[[Lab, str], str]] = {
 }
 
 
-def quoted_sections(markdown: str) -> dict[str, list[str]]:
-    """Maps each header to the titles of its sections that `markdown` quotes."""
-    found: dict[str, list[str]] = {}
-    for name, argument in DIRECTIVE.findall(markdown):
-        header, hash_sign, section = argument.partition("#")
-        if name == "contract" and hash_sign:
-            found.setdefault(header, []).append(section)
-    return found
-
-
-def check_headers_fully_quoted(lab: Lab, markdown: str, guide: str) -> None:
-    """Checks that every header that is quoted section by section is quoted in full.
-
-    The handout may quote a section at most once, and may omit a section only if the
-    guide quotes it.
-    """
-    common = quoted_sections(guide)
-    for header, sections in quoted_sections(markdown).items():
-        path = lab.root / "labs/include/dynamo" / header
-        for section in header_sections(path.read_text(encoding="utf-8")):
-            times = sections.count(section)
-            if times != 1 and (times or section not in common.get(header, [])):
-                raise HandoutError(
-                    f"{text_of(lab).name} quotes the section {section!r} of {header} "
-                    f"{times} times instead of once"
-                )
-
-
 # ---- Conditions ----
 
 # These patterns match only the innermost conditions. A marker on a line of its own is
@@ -591,13 +438,7 @@ def fill_file(lab: Lab, path: Path) -> str:
 
 def expand(lab: Lab) -> str:
     """Returns the handout's expanded Markdown."""
-    markdown = fill(lab, text_of(lab))
-    if lab.origin is None:
-        texts = (
-            path.read_text(encoding="utf-8") for path in (text_of(lab), guide_of(lab))
-        )
-        check_headers_fully_quoted(lab, *texts)
-    return markdown
+    return fill(lab, text_of(lab))
 
 
 def expand_guide(lab: Lab) -> str:
@@ -605,16 +446,19 @@ def expand_guide(lab: Lab) -> str:
     return fill(lab, guide_of(lab))
 
 
-def expand_common_guide(root: Path) -> str:
-    """Returns the Markdown of the guide that all handouts share when they are published
-    in one directory. Its commands use labN as a placeholder, and its examples come from
-    lab 1."""
-    labs = all_labs(root)
+def fill_common(labs: Sequence[Lab], path: Path) -> str:
+    """Expands a text for several labs at once. Its commands use labN as a placeholder,
+    and its examples come from the first lab."""
     names = {"common", "nodes", "written", "full", *ascii_uppercase}
     names |= {lab.id for lab in labs}
-    path = guide_of(labs[0])
     text = select(read(path), names).replace("<!-- lab -->", "labN")
     return replace_directives(labs[0], path, text)
+
+
+def expand_common_guide(root: Path, labs: Sequence[Lab] = ()) -> str:
+    """Returns the Markdown of the guide that `labs` share (by default, all labs)."""
+    labs = labs or all_labs(root)
+    return fill_common(labs, guide_of(labs[0]))
 
 
 def readme(lab: Lab) -> str:

@@ -21,7 +21,8 @@ from functools import cache
 from hashlib import sha256
 from pathlib import Path
 
-from handouts.tools.directives import HandoutError, fill_file, readme
+from handouts.tools.directives import fill_file, readme
+from handouts.tools.errors import HandoutError
 from labs.course import prebuilt_judges as compiled_judges
 from labs.course import questions
 from labs.course.lab import JUDGE_LIMITS, RENAMED, Lab, load_lab, read_toml, total

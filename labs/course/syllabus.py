@@ -1,11 +1,9 @@
 """Customizes a lab for a course by selecting a track and some or all of its parts.
 
-  python3 -m labs.course.syllabus effort
-      Prints the number of lines that students write and the estimated hours.
   python3 -m labs.course.syllabus starter --lab lab3 --out DIR
       Writes the starter files.
 
-Both commands accept a selection such as --track core --parts A,B,C.
+The command accepts a selection such as --track core --parts A,B,C.
 
 On the full track, students write all of a lab's files. On the core track, they write
 only the central algorithms, and the rest is provided (see starter.py). The code for
@@ -34,11 +32,7 @@ from labs.course.lab import (
     load_lab,
     parse_toml,
 )
-from labs.course.starter import effort, starter_of, to_write
-
-# Low and high estimates of how many lines of finished C code a student writes per hour,
-# including time for reading and testing.
-SLOW, QUICK = 40, 50
+from labs.course.starter import starter_of, to_write
 
 
 @dataclass(frozen=True)
@@ -141,16 +135,6 @@ def of_package(lab: Lab, folder: Path) -> Syllabus | None:
     return whole if whole.parts_of(lab) == parts else replace(whole, parts=parts)
 
 
-def hours(lines: int) -> str:
-    """Returns a human-readable estimate of the time needed to write `lines` lines."""
-    quick, slow = round(lines / QUICK), round(lines / SLOW)
-    if slow < 1:
-        return "half an hour"
-    if quick == slow or quick < 1:
-        return "about an hour" if slow == 1 else f"about {slow} hours"
-    return f"{quick} to {slow} hours"
-
-
 # ---- Writing lab.toml ----
 
 
@@ -190,23 +174,9 @@ def lab_toml(lab: Lab) -> str:
 # ---- Command line ----
 
 
-def table(labs: list[Lab]) -> str:
-    """Formats the lines and hours for each part and each lab, and the total."""
-    rows: list[tuple[str, int]] = []
-    total = 0
-    for lab in labs:
-        lines = effort(lab)
-        total += sum(lines.values())
-        rows.append((lab.label, sum(lines.values())))
-        rows += [(f"  {p.id}  {p.title}", lines[p.id]) for p in lab.parts]
-    rows.append(("All", total))
-    width = max(len(name) for name, _ in rows)
-    return "\n".join(f"{name:{width}}  {n:5} lines, {hours(n)}" for name, n in rows)
-
-
 def main(arguments: list[str]) -> int:
     parser = argparse.ArgumentParser(prog="python3 -m labs.course.syllabus")
-    parser.add_argument("what", choices=("effort", "starter"))
+    parser.add_argument("what", choices=("starter",))
     parser.add_argument("--lab", help="comma-separated lab IDs (default: all)")
     parser.add_argument("--track", help="core or full (default: full)")
     parser.add_argument(
@@ -219,9 +189,6 @@ def main(arguments: list[str]) -> int:
         names = given.lab.split(",") if given.lab else []
         labs = [load_lab(find_lab(name)) for name in names] or all_labs()
         labs = [chosen(lab, parse(given.track, given.parts)) for lab in labs]
-        if given.what == "effort":
-            print(table(labs))
-            return 0
         if given.out is None:
             raise UserError("specify the output folder with --out")
         given.out.mkdir(parents=True, exist_ok=True)

@@ -6,6 +6,7 @@ import re
 
 import pytest
 
+from handouts import effort
 from handouts.tools import directives
 from labs.course import course_file, starter, syllabus
 from labs.course.lab import ROOT, Lab, lab_of
@@ -50,21 +51,35 @@ def test_every_recommended_course_is_checked() -> None:
     assert course_file.recommended().keys() == ANNOUNCED_LINES.keys()
 
 
+def is_close(stated: str, labs: list[Lab]) -> bool:
+    """Allows an hour's difference, so that editing a handout rarely outdates a doc."""
+    old, new = (re.findall(r"\d+", text) for text in (stated, effort.hours_of(labs)))
+    return all(abs(int(old[end]) - int(new[end])) <= 1 for end in (0, -1))
+
+
 @each_course
 def test_effort_handouts_and_guide_agree(
     name: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    total = 0
     for lab_id, track, parts in selections(name):
         flags = [f"--lab={lab_id}", f"--track={track}", f"--parts={parts}"]
-        assert syllabus.main(["effort", *flags]) == 0
-        printed = re.search(r"(?m)^All +(\d+) lines, (.*)$", capsys.readouterr().out)
+        assert effort.main(flags) == 0
+        printed = re.search(r"(?m)^All +\d+ lines, (.*)$", capsys.readouterr().out)
         assert printed
-        total += int(printed[1])
-        handout = directives.expand(customized(lab_id, track, parts))
-        stated = re.search(r"Expect to spend\s+([^,]+),\s+including", handout)
-        assert stated and stated[1] == printed[2], lab_id
-    assert re.findall(r"\d+ to \d+ hours", section(name)) == [syllabus.hours(total)]
+        assert printed[1] in directives.expand(customized(lab_id, track, parts))
+    labs = [customized(*selection) for selection in selections(name)]
+    (stated,) = re.findall(r"\d+ to \d+ hours", section(name))
+    assert is_close(stated, labs), effort.hours_of(labs)
+
+
+def test_the_hours_in_the_readme_are_current() -> None:
+    readme = (ROOT / "README.md").read_text("utf-8")
+    rows = re.findall(r"(?m)^\| (\d) .*\| ([^|]+) \| ([^|]+) \|$", readme)
+    assert len(rows) >= 5
+    for number, *hours in rows:
+        for track, stated in zip(("core", "full"), hours):
+            labs = [customized(f"lab{number}", track)]
+            assert is_close(stated, labs), effort.hours_of(labs)
 
 
 @each_course

@@ -18,6 +18,7 @@ from pathlib import Path
 import pytest
 
 from handouts.tools import directives as handout
+from handouts.tools import reading
 from labs.course import course_file, starter, syllabus
 from labs.course.lab import Lab, all_labs, lab_of
 from tests.solutions.mutants import mutant, workbench
@@ -136,32 +137,7 @@ def test_the_core_track_fits_its_time_budget() -> None:
     assert max(sizes.values()) <= MAX_LINES_PER_LAB, sizes
     total = sum(sizes.values())
     assert total <= MAX_LINES, sizes
-    assert (
-        HOURS[0] <= total / syllabus.QUICK and total / syllabus.SLOW <= HOURS[1]
-    ), total
-
-
-def test_the_hours_in_the_readme_are_current() -> None:
-    rows = re.findall(
-        r"^\| (\d) .*\| ([^|]+) \| ([^|]+) \|$",
-        (ROOT / "README.md").read_text("utf-8"),
-        re.MULTILINE,
-    )
-    numbers = [number for number, *_ in rows]
-    assert numbers[:5] == ["1", "2", "3", "4", "5"]
-    assert rows == [
-        (
-            lab.id.removeprefix("lab"),
-            *(
-                syllabus.hours(sum(starter.effort(course(lab.id, track)).values()))
-                .removesuffix(" hours")
-                .removeprefix("about ")
-                for track in ("core", "full")
-            ),
-        )
-        for lab in LABS
-        if lab.id.removeprefix("lab") in numbers
-    ]
+    assert HOURS[0] <= total / reading.QUICK and total / reading.SLOW <= HOURS[1], total
 
 
 # ---- Parts ----

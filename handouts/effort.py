@@ -1,0 +1,95 @@
+"""Implements `make effort`: prints how much students write and read."""
+
+from __future__ import annotations
+
+import argparse
+import sys
+import tempfile
+from pathlib import Path
+
+from handouts import build
+from handouts.tools import directives, reading
+from labs.course import starter, syllabus
+from labs.course.errors import UserError
+from labs.course.lab import Lab, all_labs, lab_of
+
+
+def lines_of(labs: list[Lab]) -> int:
+    return sum(sum(starter.effort(lab).values()) for lab in labs)
+
+
+def hours_of(labs: list[Lab]) -> str:
+    words = sum(directives.reading_of(lab).total for lab in labs)
+    return reading.hours(lines_of(labs), words)
+
+
+def writing_table(labs: list[Lab]) -> str:
+    rows = []
+    for lab in labs:
+        lines = starter.effort(lab)
+        rows.append((lab.label, lines_of([lab]), hours_of([lab])))
+        for part in lab.parts:
+            hours = directives.hours_of(lab, part.id)
+            rows.append((f"  {part.id}  {part.title}", lines[part.id], hours))
+    rows.append(("All", lines_of(labs), hours_of(labs)))
+    width = max(len(row[0]) for row in rows)
+    return "\n".join(f"{name:{width}}  {n:5} lines, {time}" for name, n, time in rows)
+
+
+def pdf_pages(lab: Lab) -> int:
+    from weasyprint import HTML  # only --pages needs this package
+
+    with tempfile.TemporaryDirectory() as folder:
+        page = build.to_html(directives.expand(lab), Path(folder, "page.html"), lab)
+        return len(HTML(string=build.for_print(page)).render().pages)
+
+
+def reading_table(labs: list[Lab], with_pages: bool) -> str:
+    """A header's section counts only in the first row that requires it."""
+    guide = directives.expand_common_guide(labs[0].root, labs)
+    texts = {lab.id: directives.reading_of(lab) for lab in labs}
+    texts["guide"] = reading.Reading(
+        reading.words_in_markdown(guide), reading.required_sections(labs[0], guide), 0
+    )
+    rows = {}
+    seen: set[tuple[str, str]] = set()
+    for name, text in texts.items():
+        new = sum(words for key, words in text.sections.items() if key not in seen)
+        seen.update(text.sections)
+        counts = [text.handout, new, text.starters]
+        rows[name] = [*counts, sum(counts)]
+    rows["Total"] = [sum(column) for column in zip(*rows.values())]
+    titles = ["handout", "headers", "starters", "total"]
+    if with_pages:
+        titles.append("PDF pages")
+        for lab in labs:
+            rows[lab.id].append(pdf_pages(lab))
+    lines = ["Words to read" + "".join(f"{title:>11}" for title in titles)]
+    for name, counts in rows.items():
+        lines.append(f"{name:13}" + "".join(f"{count:11,}" for count in counts))
+    return "\n".join(lines)
+
+
+def main(arguments: list[str]) -> int:
+    parser = argparse.ArgumentParser(prog="python3 -m handouts.effort")
+    parser.add_argument("--lab", help="comma-separated lab IDs (default: all)")
+    parser.add_argument("--track", help="core or full (default: full)")
+    parser.add_argument("--parts", help="comma-separated parts, such as A,B")
+    parser.add_argument("--pages", action="store_true", help="count the PDFs' pages")
+    given = parser.parse_args(arguments)
+    try:
+        selection = syllabus.parse(given.track, given.parts)
+        whole = map(lab_of, given.lab.split(",")) if given.lab else all_labs()
+        labs = [syllabus.chosen(lab, selection) for lab in whole]
+        print(writing_table(labs), end="\n\n", flush=True)
+        print(reading_table(labs, given.pages))
+    except UserError as error:
+        print(f"effort: {error}.", file=sys.stderr)
+        return 1
+    if not given.pages:
+        print("\nThe hours include reading. PAGES=1 also counts the pages of the PDFs.")
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

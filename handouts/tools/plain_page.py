@@ -1,0 +1,33 @@
+"""Wraps generated HTML in a page that looks like the handouts."""
+
+from html import escape
+from pathlib import Path
+
+STYLE = Path(__file__).with_name("style.css")
+PAGE = """\
+<!DOCTYPE html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>{title}</title>
+<link rel="stylesheet" href="{stylesheet}">
+</head>
+<body class="plain">
+<header>
+<h1>{title}</h1>
+<p class="subtitle">{subtitle}</p>
+</header>
+<main>
+{body}
+</main>
+</body>
+</html>
+"""
+
+
+def render(title: str, subtitle: str, body: str, stylesheet: str = STYLE.name) -> str:
+    """`title` is plain text, and `subtitle` and `body` are HTML."""
+    return PAGE.format(
+        title=escape(title), subtitle=subtitle, body=body, stylesheet=stylesheet
+    )
