@@ -256,9 +256,9 @@ def test_a_link_into_the_solution_fails_the_build(lab: Lab, tmp_path: Path) -> N
 
 
 def test_a_file_on_neither_list_fails_the_build(lab: Lab, tmp_path: Path) -> None:
-    (tmp_path / "tests/lab1-ring/answers.cc").write_text("42", encoding="utf-8")
+    (tmp_path / "tests/lab1-ring/answers.txt").write_text("42", encoding="utf-8")
     with pytest.raises(
-        HandoutError, match="answers.cc is neither handed out nor withheld"
+        HandoutError, match="answers.txt is neither handed out nor withheld"
     ):
         package.write(lab, {}, tmp_path / "o")
 

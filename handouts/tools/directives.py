@@ -285,17 +285,14 @@ def commands(lab: Lab, _: str) -> str:
     command = ["awk"]
     for name, has in lists.items():
         command += ["-v", f"{name}={lab.id if has else ''}"]
-    command += [
-        "-f",
-        "labs/framework/scripts/help.awk",
-        "Makefile",
-        "labs/framework/make/cluster.mk",
-    ]
+    command += ["-f", "labs/framework/scripts/help.awk"]
+    # In reverse order, the targets of tests.mk come first.
+    command += sorted(map(str, lab.root.glob("labs/framework/make/*.mk")), reverse=True)
     command += map(str, lab.home.glob("*.mk"))
     help_text = subprocess.run(
         command, cwd=lab.root, capture_output=True, text=True, check=True
     ).stdout
-    targets = rf"\S+-{lab.id}|cluster|scenario|break-nodes"
+    targets = rf"\S+-{lab.id}|cluster|scenario|step|break-nodes"
     unwrapped = re.sub(r"\n {20,}", " ", help_text)
     # Omit each target's list of options.
     rows = re.findall(rf"(?m)^  make ({targets}) +(.*?)(?:: [A-Z]+=.*)?$", unwrapped)
