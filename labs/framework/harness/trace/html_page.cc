@@ -121,6 +121,13 @@ std::string PlaceholderValue(const std::string &placeholder, const Trace &trace,
 
 } // namespace
 
+std::string TracePageLinks(const std::string &jsonl)
+{
+    const Trace trace = ReadTrace(jsonl);
+
+    return LinksFor(trace, LinkTrace(trace)).dump();
+}
+
 std::string JsonForScript(const std::string &json_text)
 {
     std::string safe;

@@ -15,6 +15,10 @@ std::string TracePage(const std::string &jsonl,
                       const std::string &folder = "labs/framework/trace",
                       const std::string &to_root = "");
 
+// Returns the JSON that the page's scripts need in addition to the trace: the
+// descriptions, handlers and causes of its events.
+std::string TracePageLinks(const std::string &jsonl);
+
 // Escapes JSON for embedding in a <script> element, so that no string in it can
 // close the element or open a comment.
 std::string JsonForScript(const std::string &json);

@@ -3,6 +3,7 @@
 //
 //     trace-tool page [--template=labs/framework/trace] [--root=../] IN.jsonl OUT.html
 //     trace-tool narrative [--most=60] [--key=x] IN.jsonl OUT.txt
+//     trace-tool links IN.jsonl OUT.json
 //     trace-tool shiviz IN.jsonl OUT.log
 //     trace-tool replay [--event=143] IN.calls OUT.gdb
 //
@@ -90,9 +91,10 @@ Command Parse(const std::vector<std::string> &arguments)
     command.in = positional[1];
     command.out = positional[2];
     if (command.format != "page" && command.format != "narrative" &&
-        command.format != "shiviz" && command.format != "replay")
+        command.format != "shiviz" && command.format != "replay" &&
+        command.format != "links")
         throw Usage("unknown format '" + command.format +
-                    "'; choose page, narrative, shiviz or replay");
+                    "'; choose page, narrative, links, shiviz or replay");
     return command;
 }
 
@@ -136,6 +138,8 @@ std::string Convert(const Command &command)
             return TracePage(jsonl, command.folder, command.root);
         if (command.format == "narrative")
             return Narrative(jsonl, command.narrative);
+        if (command.format == "links")
+            return TracePageLinks(jsonl);
         return ShiViz(jsonl);
     } catch (const std::runtime_error &error) {
         throw std::runtime_error(command.in + ": " + error.what());
@@ -185,6 +189,7 @@ int Main(const std::vector<std::string> &arguments)
                "IN.jsonl OUT.html\n"
                "       trace-tool narrative [--most=EVENTS] [--key=KEY] "
                "IN.jsonl OUT.txt\n"
+               "       trace-tool links IN.jsonl OUT.json\n"
                "       trace-tool shiviz IN.jsonl OUT.log\n"
                "       trace-tool replay [--event=NUMBER] IN.calls OUT.gdb\n";
         return 2;
