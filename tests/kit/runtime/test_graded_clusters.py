@@ -82,3 +82,12 @@ def test_the_hosts_of_killed_nodes_do_not_pile_up(tmp_path):
     peak = peak_children(start(tmp_path, "lab3"))
     # These tests start 21 nodes, and each killed node leaves two orphan processes.
     assert 3 <= peak <= 25
+
+
+def test_a_full_temporary_folder_is_named(tmp_path):
+    mount = 'mount -t tmpfs -o size=64k none "${TMPDIR:-/tmp}" && exec "$@"'
+    small = ["unshare", "--map-root-user", "--mount", "sh", "-c", mount, "sh"]
+    if subprocess.run([*small, "true"], capture_output=True).returncode != 0:
+        pytest.skip("this machine does not allow mount namespaces")
+    assert start(tmp_path, "lab2", *small).wait() == 2
+    assert f"{tmp_path}/tmp, which is almost full" in (tmp_path / "results").read_text()

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "harness/base/violation.h"
+#include "harness/cluster/timeout_clock.h"
 
 #include <chrono>
 #include <functional>
@@ -21,10 +22,10 @@ inline void Await(const std::string &what,
                   const std::function<bool()> &condition,
                   std::chrono::milliseconds limit = kDefaultTimeout)
 {
-    const auto deadline = std::chrono::steady_clock::now() + limit;
+    const auto deadline = TimeoutClock::now() + limit;
 
     while (!condition()) {
-        if (std::chrono::steady_clock::now() > deadline)
+        if (TimeoutClock::now() > deadline)
             throw InfraError("timed out after " +
                              std::to_string(limit.count()) +
                              " ms while waiting until " + what);

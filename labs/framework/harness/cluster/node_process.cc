@@ -4,6 +4,7 @@
 #include "harness/base/violation.h"
 #include "harness/cluster/await.h"
 #include "harness/cluster/process_tree.h"
+#include "harness/cluster/workspace.h"
 
 #include <cerrno>
 #include <csignal>
@@ -328,6 +329,8 @@ std::string NodeProcess::DescribeExitAndLog()
         log.erase(0, log.size() - kLogTailBytes);
     if (!log.empty())
         text << "; output: " << log;
+    if (!log_.empty())
+        text << Workspace::LowSpaceAdvice();
     return text.str();
 }
 

@@ -556,7 +556,7 @@ std::optional<RespReply> RealCluster::Ask(node_id node,
         return std::nullopt;
     NodeProcess &process = state_->Process(node);
     std::unique_ptr<RespClient> &client = state_->At(node).client;
-    const auto deadline = std::chrono::steady_clock::now() + kDefaultTimeout;
+    const auto deadline = TimeoutClock::now() + kDefaultTimeout;
 
     if (!client)
         client = std::make_unique<RespClient>(process.ClientPort());
@@ -567,9 +567,12 @@ std::optional<RespReply> RealCluster::Ask(node_id node,
         if (poll(&descriptor, 1, 5) > 0) {
             if (auto reply = client->Poll())
                 return reply;
-        } else if (process.Failure() || ProcessState(process.Pid()) == 'T') {
+        } else if (process.Failure() ||
+                   (!Setup().stepped && ProcessState(process.Pid()) == 'T')) {
+            // With a stepped clock, keep waiting for a node that was suspended
+            // externally. Otherwise its peers would time out.
             break;
-        } else if (std::chrono::steady_clock::now() > deadline) {
+        } else if (TimeoutClock::now() > deadline) {
             client.reset();
             throw InfraError("node " + std::to_string(node) +
                              " has not replied to " + words[0] +

@@ -22,6 +22,7 @@ namespace
 {
 
 constexpr int kMaxAttempts = 100;
+constexpr uintmax_t kLowSpaceBytes = 16 << 20;
 
 // Locks the folder, and returns the descriptor that holds the lock. Returns -1
 // if the folder is already locked, no longer exists, or belongs to another
@@ -67,7 +68,25 @@ void Sweep()
 
 fs::path Workspace::Prefix()
 {
-    return fs::temp_directory_path() / "dynamo-cluster.";
+    std::error_code error;
+    const fs::path folder = fs::temp_directory_path(error);
+
+    if (error)
+        throw InfraError("cannot use the temporary folder: " + error.message() +
+                         "; set TMPDIR to an existing folder");
+    return folder / "dynamo-cluster.";
+}
+
+std::string Workspace::LowSpaceAdvice()
+{
+    const fs::path folder = Prefix().parent_path();
+    std::error_code error;
+
+    if (fs::space(folder, error).available >= kLowSpaceBytes || error)
+        return "";
+    return "\nThe nodes keep their files in " + folder.string() +
+           ", which is almost full. Free up 100 MB there, or set TMPDIR to "
+           "another folder.";
 }
 
 Workspace::Workspace()
@@ -80,7 +99,8 @@ Workspace::Workspace()
 
         if (mkdtemp(name.data()) == nullptr)
             throw InfraError("cannot create the folder " + name + ": " +
-                             std::strerror(errno));
+                             std::strerror(errno) +
+                             "; set TMPDIR to another folder");
         path_ = name;
         lock_ = Lock(path_);
     }

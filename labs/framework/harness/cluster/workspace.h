@@ -27,6 +27,9 @@ class Workspace
 
     // Returns the prefix that the paths of all workspaces share.
     static std::filesystem::path Prefix();
+    // Returns a line to append to an error message if the temporary folder is
+    // almost full, and an empty string otherwise.
+    static std::string LowSpaceAdvice();
 
   private:
     void StartCleaner();

@@ -397,7 +397,7 @@ class Chaos
     // retries do not find it either.
     void ReadUntilNothingIsMissing(size_t since)
     {
-        const auto start = std::chrono::steady_clock::now();
+        const auto start = TimeoutClock::now();
 
         while (true) {
             const CausalRules rules = {load_.NextPosition()};
@@ -405,7 +405,7 @@ class Chaos
             load_.ReadAll();
             result_.finding = NothingIsLost(Since(since), rules);
             if (Holds() || Stopped() ||
-                std::chrono::steady_clock::now() - start > kRereadTimeout)
+                TimeoutClock::now() - start > kRereadTimeout)
                 return;
             result_.rereads++;
         }
@@ -416,7 +416,7 @@ class Chaos
     // node uses too many resources, or the run is interrupted.
     bool AwaitConvergence()
     {
-        const auto start = std::chrono::steady_clock::now();
+        const auto start = TimeoutClock::now();
         ConvergenceStatus agreement;
         long ms = 0;
 
@@ -428,7 +428,7 @@ class Chaos
             agreement =
                 CheckConvergence(cluster_, administrator_.Members(), keys_);
             reached = agreement.Reached() ? reached + 1 : 0;
-            const auto elapsed = std::chrono::steady_clock::now() - start;
+            const auto elapsed = TimeoutClock::now() - start;
             ms = std::chrono::duration_cast<std::chrono::milliseconds>(elapsed)
                      .count();
             if (Stopped())
@@ -447,7 +447,8 @@ class Chaos
             }
         }
         convergence_text_ = Show(agreement, ms);
-        result_.max_convergence_ms = std::max(result_.max_convergence_ms, ms);
+        result_.max_convergence_ms =
+            std::max(result_.max_convergence_ms.value_or(0), ms);
         if (MeasuresResources())
             result_.finding = resources_.CheckIdle(cluster_);
         return Holds();
@@ -507,11 +508,11 @@ std::string ChaosResult::Show() const
          << " bursts of lost, duplicated and swapped messages; " << operations
          << " operations, of which " << succeeded << " succeeded and "
          << unknown << " got no reply";
-    if (!resource_table.empty())
+    if (max_convergence_ms)
         text << "; " << wipes << " disks lost, " << changes
              << " joins and leaves; after healing, the replicas always "
                 "converged within "
-             << max_convergence_ms << " ms";
+             << *max_convergence_ms << " ms";
     if (rereads > 0)
         text << "; read passes repeated because a node still suspected its "
                 "peers: "

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 
 namespace judge
@@ -38,7 +39,7 @@ struct ChaosResult {
     size_t operations = 0, succeeded = 0, unknown = 0;
     Finding finding; // the first violation, if any
     // Lab 4 only: the longest time that the replicas took to converge.
-    long max_convergence_ms = 0;
+    std::optional<long> max_convergence_ms;
     // The number of times that all keys were reread because a value was
     // missing.
     int rereads = 0;

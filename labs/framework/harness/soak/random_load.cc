@@ -47,14 +47,14 @@ void RandomLoad::Begin(size_t number)
     if (operation.is_put && client.last_get.count(operation.key) > 0)
         operation.context_of = client.last_get[operation.key];
     client.operation = connections_.Invoke(operation);
-    client.start_time = std::chrono::steady_clock::now();
+    client.start_time = TimeoutClock::now();
 }
 
 bool RandomLoad::Finish(Client *client)
 {
     if (client->operation < 0)
         return false;
-    if (std::chrono::steady_clock::now() - client->start_time > setup_.timeout)
+    if (TimeoutClock::now() - client->start_time > setup_.timeout)
         connections_.Abandon(client->operation);
     if (connections_.IsPending(client->operation))
         return false;
@@ -72,11 +72,10 @@ bool RandomLoad::Finish(Client *client)
 
 void RandomLoad::Run(size_t operations, std::chrono::milliseconds time_limit)
 {
-    const auto deadline = std::chrono::steady_clock::now() + time_limit;
+    const auto deadline = TimeoutClock::now() + time_limit;
     size_t finished = 0;
 
-    while (finished < operations &&
-           std::chrono::steady_clock::now() < deadline) {
+    while (finished < operations && TimeoutClock::now() < deadline) {
         for (size_t i = 0; i < clients_.size(); i++)
             if (clients_[i].operation < 0)
                 Begin(i);

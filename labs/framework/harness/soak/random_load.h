@@ -2,6 +2,7 @@
 #pragma once
 
 #include "harness/cluster/clients.h"
+#include "harness/cluster/timeout_clock.h"
 
 #include <chrono>
 #include <map>
@@ -58,7 +59,7 @@ class RandomLoad
   private:
     struct Client {
         int operation = -1; // ID of the operation in flight, or -1
-        std::chrono::steady_clock::time_point start_time;
+        TimeoutClock::time_point start_time;
         std::map<std::string, int> last_get; // operation ID by key
     };
 

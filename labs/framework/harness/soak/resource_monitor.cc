@@ -127,6 +127,8 @@ std::string ResourceMonitor::Show() const
 {
     std::ostringstream text;
 
+    if (records_.empty())
+        return "";
     text
         << "        descriptors       KiB of memory        KiB of disk         "
            " "
