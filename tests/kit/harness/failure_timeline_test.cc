@@ -516,6 +516,19 @@ TEST(FailureTimelineTest, CountsTheEventsOfTheFinalChecks)
         "test's final checks.");
 }
 
+TEST(FailureTimelineTest, AbridgesLongListsOfRecipients)
+{
+    std::vector<std::string> events;
+
+    for (int message = 0; message < 2000; message++)
+        events.push_back(R"("e":"send","n":1,"to":2,"kind":"store","m":)" +
+                         std::to_string(message));
+    const std::string run = BuildTimeline(TraceOf(events)).run;
+
+    EXPECT_LT(std::count(run.begin(), run.end(), '\n'), 15) << run;
+    EXPECT_NE(run.find("2000"), std::string::npos) << run;
+}
+
 TEST(FailureTimelineTest, FitsItsColumns)
 {
     for (const std::string &text :

@@ -15,6 +15,8 @@ namespace judge
 namespace
 {
 
+constexpr size_t kMaxRecipients = 12; // listed in one line
+
 bool Is(const TraceEvent &event, std::initializer_list<const char *> kinds)
 {
     return std::find(kinds.begin(), kinds.end(), event.kind) != kinds.end();
@@ -595,9 +597,13 @@ class LineBuilder
         } else {
             line.who = NodeName(*event.n) + " ->";
             line.child = "-> ";
-            for (const size_t send : sends)
-                line.after += (line.after.empty() ? " to " : ", ") +
-                              NodeName(*trace_.events[send].to) + LossOf(send);
+            for (size_t i = 0; i < std::min(sends.size(), kMaxRecipients); i++)
+                line.after += (i == 0 ? " to " : ", ") +
+                              NodeName(*trace_.events[sends[i]].to) +
+                              LossOf(sends[i]);
+            if (sends.size() > kMaxRecipients)
+                line.after +=
+                    ", ... (" + std::to_string(sends.size()) + " messages)";
         }
         AddOnce(std::move(line));
     }
