@@ -5,7 +5,7 @@ COPY labs/packages.txt /opt/labs/
 COPY labs/framework/scripts/install-packages.sh /opt/labs/framework/scripts/
 RUN apt-get update -qq \
  && sh /opt/labs/framework/scripts/install-packages.sh student debug figures \
- && apt-get install -y -qq --no-install-recommends ca-certificates git less sudo \
+ && apt-get install -y -qq --no-install-recommends ca-certificates git less redis-tools sudo \
  && rm -rf /var/lib/apt/lists/* /opt/labs \
  && useradd --create-home --shell /bin/bash student \
  && echo 'student ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/student
