@@ -7,12 +7,13 @@ import shutil
 import signal
 import socket
 import subprocess
+import termios
 from contextlib import closing, contextmanager
 from pathlib import Path
 
 import pytest
 
-from handouts.tests.sessions import Terminal, free_ports
+from handouts.tests.sessions import TIMEOUT_S, Terminal, free_ports
 from labs.course import marked, old_starters
 from labs.course.lab import lab_of, with_split
 from tests.kit.leftovers import check_nothing_is_left, processes_with, sockets_of
@@ -47,6 +48,17 @@ def cluster(folder, *options, port=None):
     command += [f"PORT={port or free_ports(3)}", f"DATA={folder / 'data'}", *options]
     with closing(Terminal(command, ROOT)) as terminal:
         yield terminal, terminal.read()
+
+
+def press(terminal, keys):
+    os.write(terminal.master, keys.encode())
+    return terminal.read()
+
+
+def redis_reply(port, command):
+    with socket.create_connection(("127.0.0.1", port), TIMEOUT_S) as client:
+        client.sendall(f"{command}\r\n".encode())
+        return client.recv(1000).decode().splitlines()[-1]
 
 
 def test_lines_can_be_edited_and_recalled_in_a_later_session(tmp_path):
@@ -180,3 +192,91 @@ def test_nothing_is_left_behind(tmp_path, ending):
         else:
             terminal.enter({"Ctrl-C": "\x03", "Ctrl-D": "\x04"}[ending])
         check_nothing_is_left(tmp_path / "tmp", sockets)
+
+
+def test_editing_keys_act_on_whole_characters(tmp_path):
+    left, backspace = "\x02", "\x7f"
+    port = free_ports(3)
+    with cluster(tmp_path, port=port) as (terminal, _):
+        terminal.enter(f"put x cr茶é{backspace}{left}è🍵")
+        assert redis_reply(port, "GET x") == "crè🍵茶"
+
+
+@pytest.mark.parametrize("simulated", [0, 1])
+def test_ctrl_c_cancels_a_line_or_a_command(tmp_path, simulated):
+    with cluster(tmp_path, f"SIMULATED={simulated}") as (terminal, _):
+        terminal.enter("put x a")
+        for keys in ["put x b", "wait 20000\n", "put x c"]:
+            assert press(terminal, keys + "\x03").endswith("^C\n")
+            assert terminal.enter("get x") == "a\n"
+        terminal.enter("quit")
+        assert terminal.process.wait() == 0
+
+
+@pytest.mark.parametrize("ending", ["fg", "kill"])
+def test_job_control(tmp_path, ending):
+    """Uses dash, which does not repair the terminal's mode after a job stops."""
+    port, tmp = free_ports(3), tmp_path / "tmp"
+    tmp.mkdir()
+    with closing(Terminal(["env", "PS1=\nsh\n> ", "dash", "-i"], ROOT)) as shell:
+        shell.read()
+        mode = termios.tcgetattr(shell.master)
+        options = f"NODES=3 PORT={port} DATA={tmp_path}/data"
+        press(shell, f"TMPDIR={tmp} make cluster {options}\n")
+        shell.enter("put x a")
+        assert press(shell, "get\x1a").endswith("sh\n")
+        assert termios.tcgetattr(shell.master) == mode
+        press(shell, "bg\n")
+        assert redis_reply(port, "GET x") == "a"
+        if ending == "fg":
+            os.write(shell.master, b"fg\n")
+            printed = shell.enter(" x")
+            while "x\n" not in printed:  # the redrawn prompt can end a read
+                printed += shell.read()
+            assert printed.endswith("get x\na\n")
+            shell.enter("quit")
+        else:
+            press(shell, "kill %1\n")
+        check_nothing_is_left(tmp, set())
+        assert termios.tcgetattr(shell.master) == mode
+
+
+@pytest.mark.parametrize("simulated", [0, 1])
+def test_reload_runs_edited_code_and_keeps_the_data(tmp_path, simulated):
+    correct = (SOLUTION / "ring.c").read_text()
+    buggy = correct.replace(POSITION, USE_AFTER_FREE + POSITION)
+    source = sources(f"reload's {simulated}", "lab1", {"ring.c": buggy})
+    file = ROOT / source / "ring.c"
+    with cluster(tmp_path, f"SRC={source}", f"SIMULATED={simulated}") as (terminal, _):
+        terminal.enter("put x a")
+        file.write_text(correct + "syntax error")
+        assert "changes to ring.c" in terminal.enter("get x")
+        assert "the build failed" in terminal.enter("reload")
+        terminal.enter("crash 2")
+        assert terminal.enter("restart 2") == ""
+        assert "in ring_position at ring.c" in terminal.enter("get boom at 2")
+        assert terminal.enter("page").startswith("file://")
+        file.write_text(correct)
+        assert "error" not in terminal.enter("reload")
+        assert terminal.enter("get boom at 2") == "nothing\n"
+        assert terminal.enter("get x") == "a\n"
+        terminal.enter("quit")
+
+
+@pytest.mark.parametrize("damaged", ["", "cluster.json", "cluster.name", "*/data.mdb"])
+def test_unusable_data_is_kept_until_reset(tmp_path, damaged):
+    """If no file is damaged, the data belongs to a larger cluster."""
+    with cluster(tmp_path) as (terminal, _):
+        terminal.enter("put x a")
+        terminal.enter("quit")
+    for file in (tmp_path / "data").glob(damaged) if damaged else []:
+        file.write_text("?" * 10000)
+    nodes = 3 if damaged else 2
+    with cluster(tmp_path, f"NODES={nodes}") as (terminal, banner):
+        assert f"reset to delete the data in {tmp_path}/data" in banner
+        for line in ["get x", "page", "reload"]:
+            assert "error: " in terminal.enter(line)
+        assert len(list(tmp_path.glob("data/*/data.mdb"))) == 3
+        terminal.enter("reset")
+        assert terminal.enter("get x") == "nothing\n"
+        assert len(list(tmp_path.glob("data/*/data.mdb"))) == nodes

@@ -34,10 +34,13 @@ cluster_needs = $(J)/dynamo-cluster $(cluster_hosts) $(cluster_node)
 launcher = $(announce) exec $(J)/dynamo-cluster --parent=make --lab=labs/$(folder_$(firstword $(labs)))/lab.toml \
     $(host_flags) $(cluster_node:%=--node=%) $(call flag,--program=,$(PROGRAM)) $(call flag,--nodes=,$(NODES))
 quorum_flags = $(call flag,--n=,$(N)) $(call flag,--r=,$(R)) $(call flag,--w=,$(W)) $(call flag,--first=,$(FIRST))
+# The prompt's `reload` appends the programs that it needs to this command.
+rebuild = MAKEFLAGS= $(MAKE) -s --no-print-directory B=$(B) SRC=$(call quoted,$(typed))
 
 .PHONY: cluster scenario break-nodes
-cluster: $$(cluster_needs) ## [store] run the store as real processes, with a prompt: NODES=5 PORT=7001 DATA=build/cluster; from lab 2 on N=3 R=2 W=2 PROGRAM=; in lab 4 FIRST=
-	@$(launcher) $(quorum_flags) $(call flag,--port=,$(PORT)) $(call flag,--data=,$(DATA))
+cluster: $$(cluster_needs) ## [store] run the store as real processes, with a prompt: NODES=5 PORT=7001 DATA=build/cluster SIMULATED=1; from lab 2 on N=3 R=2 W=2 PROGRAM=; in lab 4 FIRST=
+	@$(launcher) $(quorum_flags) $(call flag,--port=,$(PORT)) $(call flag,--data=,$(DATA)) \
+	    $(call flag,--simulated=,$(SIMULATED)) $(call flag,--seed=,$(SEED)) --source=$(SRC) --rebuild=$(call quoted,$(rebuild))
 scenario: $$(cluster_needs) ## [store] run a scenario in the simulator, or with REAL=1 on real processes: SCENARIO=file
 	@$(launcher) scenario $(quorum_flags) $(call flag,--scenario=,$(SCENARIO)) $(call flag,--real=,$(REAL)) $(call flag,--seed=,$(SEED)) $(call flag,--record=,$(RECORD)) --source=$(call quoted,$(shown_src)) --out=$(B)/scenarios
 break-nodes: $$(cluster_needs) ## [store] kill and disconnect real nodes at random under load, and check the replies: CYCLES=200 or MINUTES=60, NODES=3 SEED=1 PROGRAM=

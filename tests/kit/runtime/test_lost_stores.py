@@ -146,3 +146,22 @@ def test_two_makes_can_run_at_once():
     for _ in range(10):
         makes = [subprocess.Popen(command, cwd=ROOT) for _ in range(3)]
         assert [make.wait() for make in makes] == [0, 0, 0]
+
+
+def test_the_cluster_size_is_checked_without_the_settings_file(tmp_path):
+    Store(tmp_path, nodes=4).stop()
+    (tmp_path / "stores/cluster.json").unlink()
+    for nodes in (3, 5):
+        assert "NODES=4" in launch(tmp_path, f"--nodes={nodes}")
+    Store(tmp_path, nodes=4).stop()
+
+
+def test_the_launcher_exits_if_its_folder_is_moved(tmp_path):
+    store = Store(tmp_path, "--program=dynamo", FAST_RESTART, nodes=3)
+    try:
+        (tmp_path / "stores").rename(tmp_path / "moved")
+        assert store.process.wait(TIMEOUT_S) == 1
+    finally:
+        store.stop()
+    assert "moved or replaced" in store.output()
+    assert not (tmp_path / "stores").exists()

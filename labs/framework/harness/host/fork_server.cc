@@ -232,14 +232,19 @@ void ForkServer::Kill()
     ReapOrphans();
 }
 
+void ForkServer::KillServers()
+{
+    for (const auto &[key, server] : fork_servers)
+        if (server->judge_ == getpid())
+            server->Kill();
+}
+
 void ForkServer::KillAll()
 {
     const auto deadline = Clock::now() + kHostExitTimeout;
     pid_t exited = 0;
 
-    for (const auto &[key, server] : fork_servers)
-        if (server->judge_ == getpid())
-            server->Kill();
+    KillServers();
     // The kernel kills the hosts when their fork server exits, but it does so
     // asynchronously, so wait for them here.
     while (exited >= 0 && Clock::now() < deadline) {

@@ -53,6 +53,8 @@ class ForkServer
     // Kills the fork server and all its hosts.
     void Kill();
 
+    // Kills all fork servers, so that later hosts load the executable again.
+    static void KillServers();
     // Kills all fork servers, and waits up to 2 seconds for all children of the
     // judge to exit. Call this before the judge exits.
     static void KillAll();

@@ -14,9 +14,10 @@ namespace judge
 int Supervise(const LaunchOptions &options, const RealSetup &setup,
               DataFolder &folder);
 
-// Runs `make cluster` on a terminal, with an interactive prompt.
+// Runs `make cluster` with an interactive prompt. If `folder` is null, the
+// cluster is simulated.
 int RunPrompt(const LaunchOptions &options, const RealSetup &setup,
-              DataFolder &folder);
+              DataFolder *folder);
 
 // Runs `make scenario`. Returns 1 if an expectation or a node fails.
 int RunScenario(LaunchOptions options);

@@ -1,5 +1,6 @@
 #include "harness/launcher/data_folder.h"
 
+#include "harness/base/options.h"
 #include "harness/launcher/launch_options.h"
 
 extern "C" {
@@ -12,6 +13,7 @@ extern "C" {
 #include <random>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <tuple>
 #include <unistd.h>
 
 namespace judge
@@ -42,6 +44,33 @@ std::string OtherFolder()
                      OtherFolder());
 }
 
+void SyncFolder(const fs::path &path)
+{
+    const int folder = open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+    fsync(folder); // not every file system supports this
+    close(folder);
+}
+
+// Creates a folder and its missing ancestors, so that they survive a power
+// failure.
+void CreateFolderDurably(const fs::path &folder)
+{
+    fs::path path;
+
+    for (const fs::path &part : fs::absolute(folder)) {
+        std::error_code error;
+
+        path /= part;
+        if (fs::create_directory(path, error))
+            SyncFolder(path.parent_path());
+        if (error == std::errc::file_exists)
+            CannotUse(folder, std::strerror(ENOTDIR));
+        if (error)
+            CannotUse(folder, error.message());
+    }
+}
+
 // Replaces the file atomically and durably.
 void ReplaceFile(const fs::path &path, const std::string &text)
 {
@@ -58,10 +87,26 @@ void ReplaceFile(const fs::path &path, const std::string &text)
     close(file);
     if (!written)
         CannotUse(path, std::strerror(error));
-    const int folder =
-        open(path.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    fsync(folder); // not every file system supports this
-    close(folder);
+    SyncFolder(path.parent_path());
+}
+
+// Returns the nodes that have a store folder or a witness file in `data`.
+std::set<node_id> NodesIn(const fs::path &data)
+{
+    const std::string prefix = "node-";
+    std::set<node_id> nodes;
+
+    for (const auto &entry : fs::directory_iterator(data)) {
+        const fs::path &path = entry.path();
+        const std::string name =
+            path.extension() == ".witness" ? path.stem() : path.filename();
+
+        if (name.rfind(prefix, 0) != 0)
+            continue;
+        if (const auto number = ReadNumber(name.substr(prefix.size())))
+            nodes.insert(static_cast<node_id>(*number));
+    }
+    return nodes;
 }
 
 } // namespace
@@ -70,18 +115,26 @@ DataFolder::DataFolder(const RealSetup &setup)
     : setup_(setup), settings_file_(setup.data / "cluster.json")
 {
     Lock();
-    for (const auto &entry : fs::directory_iterator(setup_.data))
-        if (entry.path().filename().string().rfind("node-", 0) == 0 &&
-            fs::exists(entry.path() / "data.mdb"))
+}
+
+void DataFolder::Open()
+{
+    if (opened_)
+        return;
+    for (const node_id node : NodesIn(setup_.data))
+        if (fs::exists(StoreOf(node) / "data.mdb"))
             was_empty_ = false;
     // If there are no stores, the saved settings are ignored, so that any
     // cluster can use the folder.
-    if (!was_empty_ && fs::exists(settings_file_))
-        Load();
     if (was_empty_)
         RemoveWitnesses();
+    else if (fs::exists(settings_file_))
+        Load();
+    else
+        CheckWithoutSettings();
     LoadName();
     CheckNotALiveCopy();
+    opened_ = true;
 }
 
 DataFolder::~DataFolder()
@@ -93,17 +146,14 @@ DataFolder::~DataFolder()
             fs::remove_all(StoreOf(node), ignored);
             fs::remove(WitnessFile(setup_.data, node), ignored);
         }
-    fs::resize_file(setup_.data / "lock", 0, ignored);
+    if (opened_)
+        std::ignore = ftruncate(lock_, 0);
     close(lock_);
 }
 
 void DataFolder::Lock()
 {
-    std::error_code error;
-
-    fs::create_directories(setup_.data, error);
-    if (error)
-        CannotUse(setup_.data, error.message());
+    CreateFolderDurably(setup_.data);
     lock_ = open((setup_.data / "lock").c_str(), O_WRONLY | O_CREAT | O_CLOEXEC,
                  0644);
     if (lock_ >= 0 && flock(lock_, LOCK_EX | LOCK_NB) == 0)
@@ -113,6 +163,18 @@ void DataFolder::Lock()
                          setup_.data.string() + "; stop it, or use " +
                          OtherFolder());
     CannotUse(setup_.data, std::strerror(errno));
+}
+
+void DataFolder::CheckInPlace() const
+{
+    struct stat held = {}, named = {};
+
+    if (fstat(lock_, &held) != 0 ||
+        stat((setup_.data / "lock").c_str(), &named) != 0 ||
+        held.st_ino != named.st_ino || held.st_dev != named.st_dev)
+        throw UsageError(setup_.data.string() +
+                         " was deleted, moved or replaced while the cluster "
+                         "was running. Start the cluster again");
 }
 
 // A copy of a running cluster captures each node at a different time, so a node
@@ -144,7 +206,7 @@ void DataFolder::CheckNotALiveCopy()
 // The witnesses of an earlier cluster would make the nodes refuse new stores.
 void DataFolder::RemoveWitnesses()
 {
-    for (node_id node = 1; node <= setup_.nodes; node++)
+    for (const node_id node : NodesIn(setup_.data))
         fs::remove(WitnessFile(setup_.data, node));
 }
 
@@ -194,6 +256,25 @@ void DataFolder::Load()
     started_ = true;
 }
 
+// Without cluster.json, only the number of nodes can be verified.
+void DataFolder::CheckWithoutSettings() const
+{
+    const node_id nodes = *NodesIn(setup_.data).rbegin();
+
+    if (nodes != setup_.nodes)
+        throw UsageError(
+            settings_file_.string() +
+            " is missing, and the stores belong to a cluster with " +
+            FormatOption("nodes", std::to_string(nodes)) +
+            "; use the same options, or " + OtherFolder());
+    std::fprintf(stderr,
+                 "warning: %s is missing; assuming that the stores were "
+                 "created with %s %s\n",
+                 settings_file_.c_str(),
+                 FormatOption("program", setup_.program).c_str(),
+                 FormatOption("n", std::to_string(setup_.n)).c_str());
+}
+
 void DataFolder::Save() const
 {
     nlohmann::json settings = FixedSettings(setup_);
@@ -229,6 +310,7 @@ uint32_t DataFolder::PrepareStart(node_id node)
     const bool requested = wiped_.erase(node) > 0;
     const uint32_t disk = disks_.count(node) > 0 ? disks_[node] : 1;
 
+    CheckInPlace();
     if (HasStore(node))
         return disk;
     if (!started_) {
@@ -254,13 +336,15 @@ void DataFolder::AllowEmptyStart(node_id node)
 
 void DataFolder::Erase()
 {
-    for (node_id node = 1; node <= setup_.nodes; node++)
+    CheckInPlace();
+    for (const node_id node : NodesIn(setup_.data))
         fs::remove_all(StoreOf(node));
     fs::remove(settings_file_);
+    fs::remove(setup_.data / "cluster.name");
     RemoveWitnesses();
     disks_.clear();
     wiped_.clear();
-    started_ = false;
+    opened_ = started_ = false;
     was_empty_ = true;
 }
 

@@ -21,14 +21,20 @@ namespace judge
 class DataFolder
 {
   public:
-    // Locks setup.data, and checks that any existing stores were created with
-    // compatible settings.
+    // Creates setup.data if necessary, and locks it.
     explicit DataFolder(const RealSetup &setup);
     // If a new cluster failed to start, removes the stores that were created in
     // the attempt.
     ~DataFolder();
     DataFolder(const DataFolder &) = delete;
     DataFolder &operator=(const DataFolder &) = delete;
+
+    // Checks that any existing stores were created with compatible settings.
+    // This method must succeed before nodes start, and again after Erase.
+    void Open();
+
+    // Checks that the folder has not been deleted, moved or replaced.
+    void CheckInPlace() const;
 
     // Returns whether the folder contained no store when it was opened, or has
     // been erased since.
@@ -68,13 +74,14 @@ class DataFolder
     void RemoveWitnesses();
     void LoadName();
     void Load();
+    void CheckWithoutSettings() const;
     void Save() const;
 
     const RealSetup setup_;
     const std::filesystem::path settings_file_;
     int lock_ = -1;
     std::string name_;
-    bool was_empty_ = true, started_ = false;
+    bool was_empty_ = true, opened_ = false, started_ = false;
     std::map<node_id, uint32_t> disks_;
     std::set<node_id> wiped_, created_;
 };

@@ -42,6 +42,7 @@ When run on a terminal, it also opens an interactive prompt.
   --port PORT      Redis port of node 1; the other nodes use the following
                    ports (default: 7001)
   --data FOLDER    folder for the nodes' stores
+  --simulated 1    open the prompt on a simulated cluster, without Redis ports
   --again-after S  seconds to wait before restarting a node that has exited,
                    when not run on a terminal (default: 2)
 )";
@@ -155,12 +156,13 @@ LaunchOptions ParseLaunchOptions(int argc, char **argv)
     LaunchOptions options;
     int found, index = 0;
 
-    names.insert(names.end(), {"port", "data", "again-after", "scenario",
-                               "real", "seed", "cycles", "minutes", "trace"});
-    // The Makefile and the check-off sheets supply these options.
     names.insert(names.end(),
-                 {"node", "host", "lab", "root", "out", "wrap", "parent",
-                  "record", "source", "host-wrap", "symbolizer", "key"});
+                 {"port", "data", "again-after", "scenario", "real", "seed",
+                  "cycles", "minutes", "trace", "simulated"});
+    // The Makefile and the check-off sheets supply these options.
+    names.insert(names.end(), {"node", "host", "lab", "root", "out", "wrap",
+                               "parent", "record", "source", "host-wrap",
+                               "symbolizer", "key", "rebuild"});
     for (const std::string &name : names)
         known.push_back({name.c_str(), required_argument, nullptr, 0});
     known.push_back({"help", no_argument, nullptr, 'h'});

@@ -4,6 +4,7 @@
 #include "harness/host/host_pool.h"
 #include "harness/launcher/commands.h"
 #include "harness/launcher/console.h"
+#include "harness/launcher/keyboard.h"
 #include "harness/launcher/persistent_stage.h"
 
 #include <csignal>
@@ -45,32 +46,25 @@ uint32_t StoreSizeMb()
     return size_mb;
 }
 
-// Returns whether standard input is a terminal that we can read from. A
-// background job would be stopped if it read from the terminal.
-bool IsInteractive()
-{
-    const pid_t foreground = tcgetpgrp(STDIN_FILENO);
-
-    return isatty(STDIN_FILENO) && (foreground < 0 || foreground == getpgrp());
-}
-
 int StartCluster(const LaunchOptions &options)
 {
     RealSetup setup = ClusterOf(options);
-    const bool interactive = IsInteractive();
+    const bool interactive = isatty(STDIN_FILENO) && IsForegroundJob();
 
     setup.first_port = static_cast<uint16_t>(
         options.Number("port", 7001, 1, UINT16_MAX - setup.nodes));
     setup.data = options.Text("data", "build/cluster");
+    if (options.Number("simulated", 0, 0, 1) == 1)
+        return RunPrompt(options, setup, nullptr);
     setup.store_mb = StoreSizeMb();
     setup.proxied = setup.traced = interactive;
     setup.trace_mb = kSessionTraceMb;
-    if (interactive || setup.node.empty())
+    if (!interactive && setup.node.empty())
         UseHostOf(options, setup.program);
     DataFolder folder(setup);
 
     CheckPortsAreFree(setup);
-    return interactive ? RunPrompt(options, setup, folder)
+    return interactive ? RunPrompt(options, setup, &folder)
                        : Supervise(options, setup, folder);
 }
 

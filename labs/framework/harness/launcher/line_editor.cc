@@ -4,9 +4,11 @@
 
 #include <clocale>
 #include <cstdio>
+#include <cstdlib>
 #include <cwchar>
-#include <poll.h>
+#include <strings.h>
 #include <unistd.h>
+#include <vector>
 
 namespace judge
 {
@@ -15,6 +17,17 @@ namespace
 
 constexpr int kHistoryLines = 500;
 
+constexpr std::pair<const char *, const char *> kKeyBindings[] = {
+    {"^I", "complete"},
+    {"^R", "em-inc-search-prev"},
+    {"^W", "ed-delete-prev-word"},
+    {"\033[1~", "ed-move-to-beg"},      // Home
+    {"\033[3~", "ed-delete-next-char"}, // Delete
+    {"\033[4~", "ed-move-to-end"},      // End
+    {"\033[1;5C", "em-next-word"},      // Ctrl-Right
+    {"\033[1;5D", "ed-prev-word"},      // Ctrl-Left
+};
+
 char *PromptText(EditLine *)
 {
     static char text[] = "> ";
@@ -22,15 +35,33 @@ char *PromptText(EditLine *)
     return text;
 }
 
+// Input is UTF-8 even if LANG is not set, as in many containers.
+void UseUtf8Locale()
+{
+    for (const char *name : {"C.UTF-8", "en_US.UTF-8", ""})
+        if (std::setlocale(LC_CTYPE, name) != nullptr && MB_CUR_MAX > 1)
+            return;
+    Print("The prompt accepts only ASCII, because the locale C.UTF-8 is not "
+          "installed.\n");
+}
+
+LineEditor &OwnerOf(EditLine *editor)
+{
+    LineEditor *owner = nullptr;
+
+    el_get(editor, EL_CLIENTDATA, &owner);
+    return *owner;
+}
+
 } // namespace
 
-LineEditor::LineEditor(std::string history_file, std::function<void()> idle)
-    : history_file_(std::move(history_file)), idle_(std::move(idle))
+LineEditor::LineEditor(std::string history_file, Hooks hooks)
+    : history_file_(std::move(history_file)), hooks_(std::move(hooks)),
+      keyboard_(hooks_.on_suspend)
 {
     HistEvent event;
 
-    // A statically linked program cannot load locales, but C.UTF-8 is built in.
-    std::setlocale(LC_CTYPE, "C.UTF-8");
+    UseUtf8Locale();
     editor_ = el_init("dynamo-cluster", stdin, stdout, stderr);
     history_ = history_init();
     if (editor_ == nullptr || history_ == nullptr)
@@ -40,12 +71,13 @@ LineEditor::LineEditor(std::string history_file, std::function<void()> idle)
     history(history_, &event, H_LOAD, history_file_.c_str());
     el_set(editor_, EL_EDITOR, "emacs");
     el_set(editor_, EL_HIST, history, history_);
-    el_set(editor_, EL_BIND, "^R", "em-inc-search-prev", nullptr);
-    el_set(editor_, EL_BIND, "^W", "ed-delete-prev-word", nullptr);
-    el_set(editor_, EL_BIND, "\033[3~", "ed-delete-next-char", nullptr);
+    el_wset(editor_, EL_ADDFN, L"complete", L"Complete a word", OnTab);
+    for (const auto &[key, action] : kKeyBindings)
+        el_set(editor_, EL_BIND, key, action, nullptr);
     el_set(editor_, EL_PROMPT, PromptText);
     el_set(editor_, EL_CLIENTDATA, this);
-    el_set(editor_, EL_GETCFN, ReadCharacter);
+    el_set(editor_, EL_GETCFN, OnRead);
+    ConfigureTerminal();
 }
 
 LineEditor::~LineEditor()
@@ -53,35 +85,101 @@ LineEditor::~LineEditor()
     HistEvent event;
 
     history(history_, &event, H_SAVE, history_file_.c_str());
-    el_end(editor_);
+    // el_end resets the terminal, which would stop a background job.
+    if (IsForegroundJob())
+        el_end(editor_);
     history_end(history_);
 }
 
-// Replaces libedit's blocking read, so that the launcher can keep servicing the
-// cluster while the user types.
-int LineEditor::ReadCharacter(EditLine *editor, wchar_t *character)
+// Makes Ctrl-C and Ctrl-Z ordinary input, both while a line is edited (-d) and
+// while a command runs (-x). If the output is redirected, libedit leaves the
+// editing to the terminal, whose mode must then stay as it is.
+void LineEditor::ConfigureTerminal()
 {
-    LineEditor *self = nullptr;
+    int edits = 0;
+
+    el_get(editor_, EL_EDITMODE, &edits);
+    if (edits != 0 && isatty(STDOUT_FILENO))
+        for (const char *mode : {"-d", "-x"})
+            el_set(editor_, EL_SETTY, mode, "-icanon", "-echo",
+                   "intr=", "susp=", nullptr);
+    keyboard_.KeepCurrentMode();
+}
+
+// Waits for input while servicing the cluster. Returns nullopt to end the line.
+std::optional<char> LineEditor::ReadByte()
+{
+    while (StopSignal() == 0 && !discarded_) {
+        if (keyboard_.Poll())
+            el_set(editor_, EL_REFRESH);
+        const std::optional<char> byte =
+            IsForegroundJob() ? keyboard_.Take() : std::nullopt;
+
+        if (byte == kCtrlC) {
+            const LineInfoW *const line = el_wline(editor_);
+
+            discarded_ = line->lastchar != line->buffer;
+            break;
+        }
+        if (byte || keyboard_.IsClosed())
+            return byte;
+        hooks_.idle();
+    }
+    // libedit is about to set the terminal's mode. In the background, that
+    // would stop the job instead of letting it exit.
+    if (!IsForegroundJob())
+        close(STDIN_FILENO);
+    return std::nullopt;
+}
+
+// Replaces libedit's blocking read. Skips invalid UTF-8.
+int LineEditor::OnRead(EditLine *editor, wchar_t *character)
+{
     std::mbstate_t state = {};
 
-    el_get(editor, EL_CLIENTDATA, &self);
-    while (StopSignal() == 0) {
-        pollfd input = {STDIN_FILENO, POLLIN, 0};
-        char byte;
+    while (const std::optional<char> byte = OwnerOf(editor).ReadByte()) {
+        const bool is_continuation = (*byte & 0xc0) == 0x80;
 
-        if (poll(&input, 1, 0) <= 0) {
-            self->idle_();
-            continue;
-        }
-        if (read(STDIN_FILENO, &byte, 1) != 1)
-            break;
-        const size_t used = std::mbrtowc(character, &byte, 1, &state);
-        if (used <= 1)
-            return 1;
-        if (used == static_cast<size_t>(-1)) // skip invalid UTF-8
+        if (!is_continuation)
             state = {};
+        if (std::mbrtowc(character, &*byte, 1, &state) <= 1)
+            return 1;
     }
     return 0;
+}
+
+unsigned char LineEditor::OnTab(EditLine *editor, int)
+{
+    OwnerOf(editor).Complete();
+    return CC_REFRESH;
+}
+
+// Extends the word before the cursor as far as it is unambiguous, or else lists
+// the candidates.
+void LineEditor::Complete()
+{
+    const LineInfo *const line = el_line(editor_);
+    const std::string text(line->buffer, line->cursor);
+    const size_t start = text.rfind(' ') + 1; // 0 if there is no space
+    const std::string typed = text.substr(start);
+    std::vector<std::string> matches;
+    std::string list;
+
+    for (const std::string &word : hooks_.words(text.substr(0, start)))
+        if (strncasecmp(word.c_str(), typed.c_str(), typed.size()) == 0)
+            matches.push_back(word + " ");
+    // Without a match, a tab separates words, as it does in a pasted line.
+    std::string common = matches.empty() ? typed + " " : matches.front();
+
+    for (const std::string &match : matches) {
+        while (match.compare(0, common.size(), common) != 0)
+            common.pop_back();
+        list += match + " ";
+    }
+    if (common.size() > typed.size())
+        el_insertstr(editor_, common.substr(typed.size()).c_str());
+    else
+        PrintAbove(list + "\n");
 }
 
 std::optional<std::string> LineEditor::ReadLine()
@@ -89,9 +187,20 @@ std::optional<std::string> LineEditor::ReadLine()
     HistEvent event;
     int length = 0;
 
+    while (!IsForegroundJob() && StopSignal() == 0)
+        hooks_.idle();
+    if (StopSignal() != 0)
+        return std::nullopt;
+    keyboard_.Poll();
+    el_resize(editor_);
+    discarded_ = false;
     editing_ = true;
     const char *const text = el_gets(editor_, &length);
     editing_ = false;
+    if (discarded_) {
+        Print("^C\n");
+        return "";
+    }
     if (text == nullptr || StopSignal() != 0)
         return std::nullopt;
     std::string line = text;
@@ -101,10 +210,20 @@ std::optional<std::string> LineEditor::ReadLine()
     return line;
 }
 
+bool LineEditor::TakeInterrupt()
+{
+    if (editing_)
+        return false;
+    keyboard_.Poll();
+    return keyboard_.TakeInterrupt();
+}
+
 void LineEditor::PrintAbove(const std::string &lines)
 {
-    Print(editing_ ? "\n" + lines : lines);
-    if (editing_)
+    const bool redraw = editing_ && IsForegroundJob();
+
+    Print(redraw ? "\n" + lines : lines);
+    if (redraw)
         el_set(editor_, EL_REFRESH);
 }
 

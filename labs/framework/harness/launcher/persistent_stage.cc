@@ -5,6 +5,7 @@
 #include "harness/scenario/replicas.h"
 
 #include <arpa/inet.h>
+#include <csignal>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -13,8 +14,9 @@ namespace judge
 namespace
 {
 
-RealSetup SetupFor(const DataFolder &folder, RealSetup setup)
+RealSetup SetupFor(DataFolder &folder, RealSetup setup)
 {
+    folder.Open();
     setup.cluster = folder.ClusterName();
     setup.start = false;
     return setup;
@@ -63,10 +65,16 @@ PersistentStage::PersistentStage(const RealSetup &setup, DataFolder &folder,
             problems[node] = problem;
         if (!problems.empty() &&
             (folder.WasEmpty() || problems.size() == setup.nodes)) {
-            const std::string &first = problems.begin()->second;
+            std::string text = problems.begin()->second;
 
-            throw UsageError(
-                first.substr(0, first.find_last_not_of(".\n") + 1));
+            text.erase(text.find_last_not_of(".\n") + 1);
+            if (!folder.WasEmpty())
+                text +=
+                    ".\nNo node started with the data of an earlier run in " +
+                    setup.data.string() +
+                    ". To keep that data and start empty, use " +
+                    FormatOption("data", "another folder");
+            throw UsageError(text);
         }
     }
     folder.MarkStarted();
@@ -75,17 +83,21 @@ PersistentStage::PersistentStage(const RealSetup &setup, DataFolder &folder,
     Cluster().AwaitConnected();
 }
 
-PersistentStage::~PersistentStage()
+bool PersistentStage::Stop()
 {
+    bool clean = true;
+
     for (const node_id node : Nodes()) {
         try {
             if (Cluster().Ask(node, {"PING"}))
                 Cluster().Stop(node);
-        } catch (const InfraError &) {
-            // The cluster's destructor will kill the node. Acknowledged writes
-            // are durable either way.
+        } catch (const InfraError &error) {
+            // The cluster's destructor will kill the node.
+            Print(std::string("error: ") + error.what() + "\n");
+            clean = false;
         }
     }
+    return clean;
 }
 
 std::string PersistentStage::TryStart(node_id node)
@@ -115,6 +127,31 @@ void PersistentStage::Restart(node_id node)
         report_(node, problem);
     else
         Cluster().AwaitConnected();
+}
+
+bool PersistentStage::RestartAll()
+{
+    bool all_started = true;
+
+    for (const node_id node : Nodes())
+        if (IsUp(node))
+            Crash(node);
+    for (const node_id node : Nodes()) {
+        if (const std::string problem = TryStart(node); !problem.empty()) {
+            // The other nodes usually fail for the same reason as the first.
+            report_(node, all_started ? problem : "");
+            all_started = false;
+        }
+    }
+    Cluster().AwaitConnected();
+    return all_started;
+}
+
+void PersistentStage::SetSuspended(bool suspended)
+{
+    for (const node_id node : Nodes())
+        if (IsRunning(node))
+            kill(Cluster().Pid(node), suspended ? SIGSTOP : SIGCONT);
 }
 
 void PersistentStage::Wipe(node_id node)

@@ -23,11 +23,19 @@ class PersistentStage : public RealStage
     // to start, or if all nodes of an existing cluster fail to start.
     PersistentStage(const RealSetup &setup, DataFolder &folder,
                     Reporter report);
-    ~PersistentStage() override; // shuts the nodes down cleanly
+
+    // Shuts the nodes down. If one fails to do so cleanly, prints the error and
+    // returns false.
+    bool Stop();
 
     // If the node cannot start, reports the reason and leaves the node down.
     void Restart(node_id node) override;
     void Wipe(node_id node) override;
+    // Kills and restarts every node. Returns whether all of them started.
+    bool RestartAll();
+
+    // Suspends or continues the running nodes along with the launcher.
+    void SetSuspended(bool suspended);
 
   private:
     void OnFailure(node_id node, const NodeFailure &failure) override;

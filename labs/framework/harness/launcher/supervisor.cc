@@ -104,7 +104,10 @@ int Supervise(const LaunchOptions &options, const RealSetup &setup,
             }
         }
         stage.Advance(kWatchIntervalMs);
+        folder.CheckInPlace();
     }
+    if (!stage.Stop())
+        return 1;
     Print("\nStopped. The data has been kept.\n");
     return 0;
 }
