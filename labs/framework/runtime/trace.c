@@ -111,31 +111,14 @@ static void put_call(struct trace *trace, const struct call *call)
                  call->number);
 }
 
-/* ---- Message fields, generated from message.def ---- */
-
-#define MESSAGE_FIELD(number, type, name, text)                                \
-    static void put_field_##name(struct trace *trace,                          \
-                                 const struct message *message)                \
-    {                                                                          \
-        put_##type(trace, #name, message->name);                               \
-    }
-#include "dynamo/message.def"
-
 static void put_fields(struct trace *trace, const struct message *message)
 {
-    /* Kinds can share fields. NOLINTBEGIN(bugprone-branch-clone) */
-    switch (message->kind) {
-#define HAS(name) put_field_##name(trace, message);
-#define MAY(name)                                                              \
-    if (message->name != 0)                                                    \
-        put_field_##name(trace, message);
-#define MESSAGE_KIND(number, name, label, fields, text)                        \
-    case name:                                                                 \
-        fields break;
+    uint64_t sent = message_fields(message);
+
+#define MESSAGE_FIELD(number, type, name, text)                                \
+    if (sent >> (number)&1)                                                    \
+        put_##type(trace, #name, message->name);
 #include "dynamo/message.def"
-#undef HAS
-    }
-    /* NOLINTEND(bugprone-branch-clone) */
 }
 
 /* ---- Events ---- */

@@ -105,15 +105,26 @@ static char *node_write(char *at, node_id value)
     return mp_encode_uint(at, value);
 }
 
-/* Returns the bit set of the message's optional fields that are nonzero. */
-static uint64_t optional_fields_present(const struct message *message)
-{
-    const uint64_t may = optional[message->kind];
-    uint64_t present = 0;
+/* ---- Whether a value of each field type is nonzero ---- */
 
-    if ((may & BIT(FIELD_disk)) && message->disk != 0)
-        present |= BIT(FIELD_disk);
-    return present;
+#define IS_SET_uint(value) ((value) != 0)
+#define IS_SET_int IS_SET_uint
+#define IS_SET_node IS_SET_uint
+#define IS_SET_bytes(value) ((value).size != 0)
+#define IS_SET_set IS_SET_bytes
+#define IS_SET_version(value) ((value).counter != 0 || (value).writer != 0)
+
+uint64_t message_fields(const struct message *message)
+{
+    const struct kind *kind = find_kind((unsigned)message->kind);
+    uint64_t nonzero = 0;
+
+    if (kind == NULL)
+        return 0;
+#define MESSAGE_FIELD(number, type, name, text)                                \
+    nonzero |= IS_SET_##type(message->name) ? BIT(number) : 0;
+#include "dynamo/message.def"
+    return kind->has | (optional[message->kind] & nonzero);
 }
 
 static size_t encoded_size(const struct message *message, uint64_t has)
@@ -131,9 +142,7 @@ static size_t encoded_size(const struct message *message, uint64_t has)
 size_t message_encode(const struct message *message, uint8_t *buf,
                       size_t capacity)
 {
-    const struct kind *kind = find_kind((unsigned)message->kind);
-    uint64_t has =
-        kind != NULL ? kind->has | optional_fields_present(message) : 0;
+    uint64_t has = message_fields(message);
     size_t size = encoded_size(message, has);
     char *at = (char *)buf;
 

@@ -46,6 +46,10 @@ int reply_decode(struct reply *reply, struct slice *values, struct slice bytes);
  * none. It also stores them in `values`, unless that is NULL. */
 size_t reply_decode_excess(struct slice *values, struct slice bytes);
 
+/* Returns a bit set, by field number, of the fields that are sent: the required
+ * fields of the message's kind, and its optional fields that are nonzero. */
+uint64_t message_fields(const struct message *message);
+
 /* Returns the name of a message kind as a static string, such as "store", or
  * "?" for an unknown kind. */
 const char *message_label(enum message_kind kind);

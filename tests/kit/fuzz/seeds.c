@@ -47,20 +47,13 @@ static void write_messages(struct seeds *seeds)
 #include "dynamo/message.def"
     };
     const struct slice values[] = {value, key};
-    struct message message = {.operation = 300,
-                              .key = key,
-                              .value = value,
-                              .versions = value,
-                              .context = value,
-                              .code = DYN_EUNAVAILABLE,
-                              .owner = 70000,
-                              .range = value,
-                              .path = key,
-                              .hash = value,
-                              .tree = value,
-                              .view = value,
-                              .payload = value,
-                              .disk = 300};
+    const struct slice a_bytes = key, a_set = value;
+    const struct version a_version = {70000, 2};
+    const int a_uint = 300, a_int = DYN_EUNAVAILABLE, a_node = 70000;
+    struct message message = {
+#define MESSAGE_FIELD(number, type, name, text) .name = a_##type,
+#include "dynamo/message.def"
+    };
     struct request request = {.key = key,
                               .value = value,
                               .context = value,
@@ -69,7 +62,6 @@ static void write_messages(struct seeds *seeds)
     struct reply reply = {DYN_EUNAVAILABLE, NULL, 0, value};
     uint8_t buffer[256];
 
-    message.version = (struct version){70000, 2};
     for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
         message.kind = kinds[i];
         write_seed(seeds, buffer,

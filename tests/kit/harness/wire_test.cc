@@ -188,66 +188,43 @@ std::set<std::string> FieldsOf(message_kind kind)
 }
 
 // Returns a message with all fields of its kind set and the other fields
-// zeroed. The slices point to static data.
+// zeroed. Each field has a different value. The slices point to static data.
 message Example(message_kind kind)
 {
-    static const Bytes key = "cart:17", value("\0\xff value", 8);
-    const std::set<std::string> has = FieldsOf(kind);
+    static const Bytes data = Raw("\0\xff") + Bytes(64, 'x');
+    const auto a_bytes = [](size_t n) { return slice{Slice(data).data, n}; };
+    const auto a_set = a_bytes;
+    const auto a_uint = [](uint64_t n) { return 0x123456789a + n; };
+    const auto a_int = [](int n) { return -n; };
+    const auto a_node = [](node_id n) { return 4000000000u + n; };
+    const auto a_version = [&](node_id n) { return version{300, a_node(n)}; };
     message result = {};
 
     result.kind = kind;
-    if (has.count("operation"))
-        result.operation = 0x123456789a;
-    if (has.count("key"))
-        result.key = Slice(key);
-    if (has.count("version"))
-        result.version = {300, 4000000000};
-    if (has.count("value"))
-        result.value = Slice(value);
-    if (has.count("versions"))
-        result.versions = Slice(value);
-    if (has.count("context"))
-        result.context = Slice(key);
-    if (has.count("code"))
-        result.code = DYN_EUNAVAILABLE;
-    if (has.count("owner"))
-        result.owner = 4000000000;
-    if (has.count("range"))
-        result.range = Slice(key);
-    if (has.count("path"))
-        result.path = Slice(value);
-    if (has.count("hash"))
-        result.hash = Slice(key);
-    if (has.count("tree"))
-        result.tree = Slice(value);
-    if (has.count("disk"))
-        result.disk = 300;
-    if (has.count("view"))
-        result.view = Slice(key);
-    if (has.count("payload"))
-        result.payload = Slice(value);
+#define MESSAGE_FIELD(number, type, name, text)                                \
+    if (FieldsOf(kind).count(#name))                                           \
+        result.name = a_##type(number);
+#include "dynamo/message.def"
     return result;
+}
+
+template <class T>
+auto Comparable(T field)
+{
+    if constexpr (std::is_same_v<T, slice>)
+        return Text(field);
+    else if constexpr (std::is_same_v<T, version>)
+        return std::pair(field.counter, field.writer);
+    else
+        return field;
 }
 
 void ExpectSame(const message &a, const message &b)
 {
     EXPECT_EQ(a.kind, b.kind);
-    EXPECT_EQ(a.operation, b.operation);
-    EXPECT_EQ(Text(a.key), Text(b.key));
-    EXPECT_EQ(a.version.counter, b.version.counter);
-    EXPECT_EQ(a.version.writer, b.version.writer);
-    EXPECT_EQ(Text(a.value), Text(b.value));
-    EXPECT_EQ(Text(a.versions), Text(b.versions));
-    EXPECT_EQ(Text(a.context), Text(b.context));
-    EXPECT_EQ(a.code, b.code);
-    EXPECT_EQ(a.owner, b.owner);
-    EXPECT_EQ(Text(a.range), Text(b.range));
-    EXPECT_EQ(Text(a.path), Text(b.path));
-    EXPECT_EQ(Text(a.hash), Text(b.hash));
-    EXPECT_EQ(Text(a.tree), Text(b.tree));
-    EXPECT_EQ(a.disk, b.disk);
-    EXPECT_EQ(Text(a.view), Text(b.view));
-    EXPECT_EQ(Text(a.payload), Text(b.payload));
+#define MESSAGE_FIELD(number, type, name, text)                                \
+    EXPECT_EQ(Comparable(a.name), Comparable(b.name));
+#include "dynamo/message.def"
 }
 
 // ---- Messages ----

@@ -24,26 +24,10 @@ bool IsClientEvent(const std::string &kind)
 // field when the version is 0.0.
 bool HasVersion(const std::string &label)
 {
-    enum {
-        Has_operation = 0,
-        Has_key = 0,
-        Has_version = 1,
-        Has_value = 0,
-        Has_versions = 0,
-        Has_context = 0,
-        Has_code = 0,
-        Has_owner = 0,
-        Has_range = 0,
-        Has_path = 0,
-        Has_hash = 0,
-        Has_tree = 0,
-        Has_payload = 0,
-        Has_view = 0
-    };
-#define HAS(name) | Has_##name
+#define HAS(name) || std::string_view(#name) == "version"
 #define MESSAGE_KIND(number, name, text_label, fields, text)                   \
     if (label == text_label)                                                   \
-        return (0 fields) != 0;
+        return false fields;
 #include "dynamo/message.def"
 #undef HAS
     return false;

@@ -10,10 +10,9 @@ namespace judge
 {
 
 struct NodeReplay {
-    std::string host;  // the executable to run
-    std::string steps; // the script for `host --replay`
-    std::string
-        commands; // the gdb script, which uses labs/framework/scripts/replay.gdb
+    std::string host;     // the executable to run
+    std::string steps;    // the script for `host --replay`
+    std::string commands; // the gdb script, which uses replay.gdb
 };
 
 // Prepares a replay that stops in the handler of event number `event`, or by

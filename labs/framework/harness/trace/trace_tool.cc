@@ -1,7 +1,7 @@
 // trace_tool.cc: converts a trace to an HTML page, a text timeline or a ShiViz
 // log, and prepares the replay of a recorded run.
 //
-//     trace-tool page [--template=labs/framework/trace] [--root=../] IN.jsonl OUT.html
+//     trace-tool page [--template=DIR] [--root=../] IN.jsonl OUT.html
 //     trace-tool narrative [--most=60] [--key=x] IN.jsonl OUT.txt
 //     trace-tool links IN.jsonl OUT.json
 //     trace-tool shiviz IN.jsonl OUT.log

@@ -126,14 +126,15 @@ void LogEntry(TraceLog::Line *line, std::string_view key,
     }
 }
 
-void LogMessage(TraceLog::Line *line, slice bytes)
+namespace
 {
-    struct message m;
 
-    if (message_decode(&m, bytes) != DYN_OK) {
-        line->Whole("kind", "?");
-        return;
-    }
+// LogDecodedFields shows or omits the fields up to this number.
+// Any others are shown according to their type.
+constexpr int kLastDecodedField = 15;
+
+void LogDecodedFields(TraceLog::Line *line, const message &m)
+{
     line->Whole("kind", message_label(m.kind));
     line->Number("operation", m.operation);
     if (m.kind == MESSAGE_ASK_TREE || m.kind == MESSAGE_TREE) {
@@ -175,6 +176,36 @@ void LogMessage(TraceLog::Line *line, slice bytes)
         line->Number("owner", m.owner);
     if (m.disk != 0)
         line->Number("disk", m.disk);
+}
+
+template <class T>
+void LogField(TraceLog::Line *line, const char *name, T value)
+{
+    if constexpr (std::is_same_v<T, slice>)
+        line->Text(name, View(value));
+    else if constexpr (std::is_same_v<T, version>)
+        line->Version(name, value);
+    else if constexpr (std::is_signed_v<T>)
+        line->Signed(name, value);
+    else
+        line->Number(name, value);
+}
+
+} // namespace
+
+void LogMessage(TraceLog::Line *line, slice bytes)
+{
+    struct message m;
+
+    if (message_decode(&m, bytes) != DYN_OK) {
+        line->Whole("kind", "?");
+        return;
+    }
+    LogDecodedFields(line, m);
+#define MESSAGE_FIELD(number, type, name, text)                                \
+    if (number > kLastDecodedField && (message_fields(&m) >> number & 1))      \
+        LogField(line, #name, m.name);
+#include "dynamo/message.def"
 }
 
 } // namespace judge
