@@ -21,5 +21,5 @@ file_names           recognizes renamed copies of the lab's files
 split_files          handles source files that were split into several
 misnamed_helpers     finds helper files that must be renamed to be linked
 source_text          decodes and compares C source text
-unextended           detects a coordinator.c that was not extended for lab 4
+earlier_files        decides which of a student's files from earlier labs are used
 """

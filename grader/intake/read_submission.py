@@ -18,12 +18,12 @@ from grader.common.submission import Submission
 from grader.intake import (
     answers_file,
     class_zip,
+    earlier_files,
     editions,
     folder_reader,
     misnamed_helpers,
     split_files,
     submission_contents,
-    unextended,
 )
 from grader.intake.archives import archive_stem
 from grader.intake.folder_reader import FileRef, LoadedFile, Refusal, quoted
@@ -34,9 +34,6 @@ from grader.sandbox.slot import SlotConfig
 from labs.course.editions import FIRST
 from labs.course.lab import Lab
 from labs.course.starter import provided_files
-
-NOT_SUBMITTED = "it was not in the same folder as this lab's files"
-UNTOUCHED = "your copy is the unmodified starter"
 
 
 def read_submission(
@@ -138,7 +135,7 @@ def _from_choice(
             refusal=f"More than {lab.limits.split_files} files have names like "
             f"{min(choice.split)}. Submit only the files that your code needs."
         )
-    earlier, replaced = _earlier(choice, lab, reference)
+    earlier, replaced = earlier_files.submitted(choice, lab, reference)
     parts = {
         name: candidate(lab, name, loaded).text for name, loaded in choice.split.items()
     }
@@ -148,11 +145,11 @@ def _from_choice(
         if isinstance(text, Refusal)
     ]
     own |= {name: text for name, text in parts.items() if isinstance(text, bytes)}
-    added = split_files.reference_helpers(own | earlier)
-    coordinator = earlier.get(unextended.FILE)
-    if coordinator is not None and unextended.is_unextended(coordinator, own | added):
-        del earlier[unextended.FILE]
-        replaced[unextended.FILE] = unextended.REASON
+    written = {n: data for n, data in earlier.items() if not choice.needs[n].is_starter}
+    added = split_files.reference_helpers(own | written)
+    files = own | added | earlier
+    replaced |= earlier_files.replaced(earlier, files, choice, lab)
+    earlier = {name: data for name, data in earlier.items() if name not in replaced}
     provided = provided_files(lab)
     header_error = split_files.missing_header(own, {*parts, *added, *provided})
     if header_error is not None:
@@ -252,27 +249,3 @@ def _upload_ref(upload: Upload) -> FileRef:
     if upload.member is not None:
         return class_zip.open_zip(upload.path).file_ref(upload.member, (upload.name,))
     return FileRef((upload.name,), folder_reader.file_ref(upload.path).read)
-
-
-def _earlier(
-    choice: Choice, lab: Lab, reference: Mapping[str, str]
-) -> tuple[dict[str, bytes], dict[str, str]]:
-    """Returns the student's own files from earlier labs and, for each remaining file
-    from those labs, the reason for using the reference version. As with `make test`,
-    the student's files are used if they are in the same folder as this lab's files. A
-    problem with an earlier lab's file never causes the submission to be refused."""
-    earlier: dict[str, bytes] = {}
-    replaced: dict[str, str] = {}
-    for name in lab.needs:
-        found = choice.needs.get(name)
-        if name in reference:
-            replaced[name] = reference[name]
-        elif found is None:
-            replaced[name] = NOT_SUBMITTED
-        elif isinstance(found.text, Refusal):
-            replaced[name] = str(found.text)
-        elif found.is_starter:
-            replaced[name] = UNTOUCHED
-        else:
-            earlier[name] = found.text
-    return earlier, replaced

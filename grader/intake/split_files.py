@@ -1,7 +1,7 @@
 """Handles helper files that students split from a lab file, such as coordinator_*.c and
 coordinator_*.h.
 
-labs/framework/host/compile/build-host.sh looks for these files next to coordinator.c and links
+build-host.sh looks for these files next to coordinator.c and links
 only those that define a missing symbol. It is therefore safe to accept all of them,
 including leftover files.
 """

@@ -94,6 +94,7 @@ def grading_code(folder: Path) -> list[tuple[str, Path]]:
 def grader_version() -> str:
     """Returns the release number plus a hash of the code that can change a grade."""
     course = [f"labs/course/{name}" for name in _HASHED_COURSE_MODULES]
+    course.append("labs/framework/scripts/replaced-files.sh")
     files = grading_code(ROOT / "grader") + [(name, ROOT / name) for name in course]
     code = _hash_files(files)
     return f"{__version__}+{code[:12]}"

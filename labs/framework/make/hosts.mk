@@ -9,7 +9,7 @@ provided := $(if $(PROJECT),solution,labs/provided)
 # file in a student package.
 packed_reference := labs/reference/$(shell uname -m)
 reference_of = $(if $(PROJECT),solution/$1,$(packed_reference)/$(1:.c=.o))
-own_earlier = $(foreach f,$(needs_$1),$(if $(filter $f:%,$(replaced_$1)),,$(notdir $(wildcard $(SRC)/$f))))
+own_earlier = $(foreach f,$(needs_$1),$(if $(filter $f,$(replaced_$1)),,$(notdir $(wildcard $(SRC)/$f))))
 # If SRC lacks one of the added_files, the unmodified starter takes its place, so that
 # work that began in an earlier package can still be tested.
 absent_files := $(foreach f,$(added_files),$(if $(wildcard $(SRC)/$f),,$f))
@@ -17,17 +17,12 @@ $(B)/starter/%.c: $(if $(PROJECT),starter/%.c,labs/starter/%)
 	@mkdir -p $(@D) && cp $< $@
 sources = $(foreach f,$(files_$*),$(if $(filter $f,$(absent_files)),$(B)/starter,$(SRC))/$f) \
     $(foreach f,$(needs_$*),$(if $(filter $f,$(call own_earlier,$*)),$(SRC)/$f,$(call reference_of,$f)))
-# Grading replaces some of the student's versions too, and so does this build.
-# replaced_lab4 lists them as FILE:REASON.
-replaceable = $(strip $(foreach f,$(call own_earlier,$1),$(if $(wildcard $(call reference_of,$f)),$f)))
+# replaced-files.sh decides which of the student's versions are not used, as in grading.
+replaceable = $(strip $(foreach f,$(needs_$1),$(if $(wildcard $(call reference_of,$f)),$(notdir $(wildcard $(SRC)/$f)))))
+replacements = sh $(F)/scripts/replaced-files.sh $(SRC) $(source_kb_$1) '$(given_$1)' $(call replaceable,$1)
 $(foreach l,$(if $(filter solution,$(SRC)),,$(labs)),$(eval replaced_$l := $(if $(call replaceable,$l),$(shell \
-    sh $(F)/scripts/replaced-files.sh $(SRC) $(source_kb_$l) '$(given_$l)' $(call replaceable,$l)))))
-why_given := this course provides the file
-why_large = your copy is larger than $(source_kb_$*) KB
-why_header := your copy includes a header that is missing, or that only the core track provides
-why_starter := your copy is the unmodified starter
-why_unextended := your copy has not been extended for this lab (all functions of surroundings.h are missing or stubs)
-remark = echo 'The reference version of $(word 1,$1) from an earlier lab was used: $(why_$(word 2,$1)). This does not cost you any points.';
+    $(call replacements,$l) | cut -d: -f1))))
+as_remarks := sed 's/^/The reference version of /; s/:/ from an earlier lab was used:/; s/$$/. This does not cost you any points./'
 
 # build-host.sh lists the host's inputs in the files `sources` and `objects`. The latter
 # ends with the library's archive, so it must follow all other objects in a link command.
@@ -36,7 +31,7 @@ $(labs:%=$(H)/%/host): $(H)/%/host: $$(sources) $(H)/%/sums $(KIT)/stamp
 # Track the names and checksums of the source files. Timestamps are not enough, because
 # a file can be deleted, or be added or restored with an old timestamp.
 $(H)/%/sums: again
-	@$(if $(CHANGES),,$(foreach r,$(replaced_$*),$(call remark,$(subst :, ,$r))))
+	@$(if $(CHANGES),,$(if $(replaced_$*),$(call replacements,$*) | $(as_remarks)))
 	@$(if $(CHANGES),,$(foreach f,$(filter $(absent_files),$(files_$*)),echo $(call quoted,There is no $f in $(typed); its starter was used instead.);))
 	@mkdir -p $(@D); cksum $(sources) $(patsubst %.c,$(provided)/%_*.[ch],$(files_$*) $(needs_$*)) \
 	    $(patsubst $(packed_reference)/%.o,$(SRC)/%_*.[ch],$(sources:.c=_*.[ch])) >$@.$$$$ 2>/dev/null; \

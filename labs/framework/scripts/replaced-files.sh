@@ -1,11 +1,11 @@
 #!/bin/sh
-# replaced-files.sh: lists the student's files from earlier labs that grading would
-# replace with the reference version, even if they build.
+# replaced-files.sh: lists the student's files from earlier labs that are replaced with
+# the reference version, even if they build.
 #
 #     sh replaced-files.sh FOLDER SOURCE_KB "GIVEN..." FILE...
 #
-# Prints FILE:REASON for each such FILE. The Makefile has the text for each reason.
-# grader/intake/read_submission.py applies the same rules.
+# Prints "FILE: reason" for each such FILE. Both make and the grader run this script, in
+# a folder that is laid out like a package.
 set -u
 export LC_ALL=C
 folder=$1 source_kb=$2 given=$3
@@ -13,7 +13,8 @@ shift 3
 
 # Succeeds if none of the functions of surroundings.h is more than a stub. The library
 # defines them for a file that has a table of handlers and sends messages.
-# grader/intake/unextended.py uses the same patterns.
+# The ends of comments and strings are optional, so that unterminated ones do not take
+# quadratic time.
 is_unextended() {
     name='coordinator_(surround|rules|next|merge|drop)'
     stub='(\(void\)[A-Za-z0-9_]*;)*(return(NULL|0|DYN_[A-Z]*)?;)?\}'
@@ -21,7 +22,7 @@ is_unextended() {
     for each in "$folder/coordinator.c" "$folder"/coordinator_*.[ch]; do
         [ ! -f "$each" ] || { cat "$each" && echo; }
     done | tr '\0' ' ' |
-        sed -zE 's#//[^\n]*|/\*([^*]|\*+[^*/])*\*+/|"([^"\\\n]|\\.)*"|'"'([^'\\\\\n]|\\\\.)*'"'##g
+        sed -zE 's#//[^\n]*|/\*([^*]|\*+[^*/])*(\*+/)?|"([^"\\\n]|\\.)*"?|'"'([^'\\\\\n]|\\\\.)*'?"'##g
             s/[[:space:]]//g; s/'"$name"'\([^(){};]*\)\{'"$stub"'//g' |
         { ! grep -aqE "$name"'\([^(){};]*\)\{'"|$table.*$send|$send.*$table"; }
 }
@@ -36,14 +37,14 @@ lacks_header() {
 }
 
 for file; do
-    case " $given " in *" $file "*) echo "$file:given" && continue ;; esac
+    case " $given " in *" $file "*) echo "$file: this course provides the file" && continue ;; esac
     if [ "$(wc -c <"$folder/$file")" -gt $((source_kb * 1024)) ]; then
-        echo "$file:large"
+        echo "$file: your copy is larger than $source_kb KB"
     elif cmp -s "$folder/$file" "labs/starter/${file%.c}"; then
-        echo "$file:starter"
+        echo "$file: your copy is the unmodified starter"
     elif lacks_header "$file"; then
-        echo "$file:header"
+        echo "$file: your copy includes a header that is missing, or that only the core track provides"
     elif [ "$file" = coordinator.c ] && is_unextended; then
-        echo "$file:unextended"
+        echo "$file: your copy has not been extended for this lab (all functions of surroundings.h are missing or stubs)"
     fi
 done

@@ -14,7 +14,6 @@ from pathlib import Path
 import pytest
 
 from grader.common.submission import Submission
-from grader.intake import unextended
 from grader.intake.find_submissions import find_submissions
 from grader.intake.read_submission import read_submission
 from labs.course import marked, old_starters
@@ -227,6 +226,8 @@ COORDINATORS = {
     ),
     "library": (False, {"coordinator.c": "f() { pending_send (); }\n" + TABLE}),
     "library stubs": (True, {"coordinator.c": "/* pending_send() */\n" + TABLE}),
+    "open comments": (True, {"coordinator.c": LAB3 + "/* " * 50_000}),
+    "open strings": (True, {"coordinator.c": LAB3 + '"' + '\\"' * 70_000}),
     "extended": (False, {"coordinator.c": whole("coordinator.c")}),
 }
 
@@ -239,11 +240,10 @@ def test_an_unextended_coordinator_is_replaced(student: Student, kind: str) -> N
         shutil.copy(ROOT / "starter" / name, student.folder)
     submission = student.submit("lab4")
     assert ("coordinator.c" in submission.earlier) != replaced
-    assert submission.reference.get("coordinator.c") == (
-        unextended.REASON if replaced else None
-    )
+    reason = "has not been extended"
+    assert (reason in submission.reference.get("coordinator.c", "")) == replaced
     remark = make(f"SRC={student.folder}", f"{student.hosts}/lab4/sums").stdout
-    assert (unextended.REASON in remark) == replaced
+    assert (reason in remark) == replaced
     sums = (ROOT / student.hosts / "lab4/sums").read_text()
     assert (f"{student.folder}/coordinator.c" in sums) != replaced
     assert (" solution/coordinator.c" in sums) == replaced
