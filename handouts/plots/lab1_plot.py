@@ -56,7 +56,7 @@ def draw_figure8(points: list[Point], stem: Path) -> None:
     from matplotlib.lines import Line2D
     from matplotlib.ticker import PercentFormatter
 
-    figure, axes = pyplot.subplots(figsize=(8.4, 4.8), layout="constrained")
+    figure, axes = pyplot.subplots(figsize=(8.4, 4.8), constrained_layout=True)
     for strategy in STRATEGIES:
         series = [p for p in points if p.strategy == strategy]
         axes.plot(
@@ -118,14 +118,15 @@ def draw_figure6(windows: list[Window], stem: Path) -> None:
         1,
         2,
         figsize=(10, 4.4),
-        layout="constrained",
+        constrained_layout=True,
         sharey=True,
         gridspec_kw={"width_ratios": [3, 2]},
     )
     load_axes = day.twinx()
     one = [w for w in windows if w.strategy == 1]
     edges = [w.hour for w in one] + [24.0]
-    load_axes.stairs([w.load for w in one], edges, fill=True, color="#e4e4e4")
+    loads = [w.load for w in (*one, one[-1])]
+    load_axes.fill_between(edges, loads, step="post", color="#e4e4e4")
     load_axes.set_ylim(0, 1.02)
     load_axes.set_ylabel("load relative to peak (grey)")
     load_axes.yaxis.set_major_formatter(PercentFormatter(1, decimals=0))
@@ -135,10 +136,10 @@ def draw_figure6(windows: list[Window], stem: Path) -> None:
     day.patch.set_visible(False)
     for strategy in (1, 3):
         series = [w for w in windows if w.strategy == strategy]
-        day.stairs(
-            [w.mean for w in series],
+        day.step(
             edges,
-            baseline=None,
+            [w.mean for w in (*series, series[-1])],
+            where="post",
             color=COLOURS[strategy],
             linewidth=1.8,
             label=f"strategy {strategy}",

@@ -87,7 +87,7 @@ class Quorums:
         codes = [
             bool(row[operation])
             for row in self.raw["availability"]
-            if row["down"].bit_count() == down
+            if bin(row["down"]).count("1") == down
         ]
         return sum(codes) / len(codes)
 
@@ -95,7 +95,7 @@ class Quorums:
         """Returns the success rate if each node is up with probability `up`."""
         total = 0.0
         for row in self.raw["availability"]:
-            down = row["down"].bit_count()
+            down = bin(row["down"]).count("1")
             total += float(row[operation] * up ** (self.n - down) * (1 - up) ** down)
         return total
 

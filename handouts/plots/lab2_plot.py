@@ -53,7 +53,7 @@ def draw_freshness(data: Data, stem: Path) -> None:
     from matplotlib.ticker import PercentFormatter
 
     figure, (fresh, stale) = pyplot.subplots(
-        1, 2, figsize=(10.4, 4.6), layout="constrained"
+        1, 2, figsize=(10.4, 4.6), constrained_layout=True
     )
     for key in SHOWN:
         sizes = data.of(*key)
@@ -121,7 +121,7 @@ def draw_latency(data: Data, stem: Path) -> None:
     from matplotlib.ticker import FuncFormatter
 
     figure, both = pyplot.subplots(
-        1, 2, figsize=(10.4, 4.6), layout="constrained", sharey=True
+        1, 2, figsize=(10.4, 4.6), constrained_layout=True, sharey=True
     )
     shown = [(0.5, "#0072b2", "o"), (0.99, "#d55e00", "s")]
     orders = {
@@ -190,7 +190,7 @@ def draw_availability(data: Data, stem: Path) -> None:
         1,
         3,
         figsize=(10.4, 4.4),
-        layout="constrained",
+        constrained_layout=True,
         gridspec_kw={"width_ratios": [2, 2, 3]},
     )
     shades = LinearSegmentedColormap.from_list("", ["#ffd9c2", "#d3efe4"])

@@ -60,7 +60,7 @@ def draw_lost(data: Data, stem: Path) -> None:
     from matplotlib import pyplot
     from matplotlib.ticker import PercentFormatter
 
-    figure, axes = pyplot.subplots(figsize=(7.4, 4.4), layout="constrained")
+    figure, axes = pyplot.subplots(figsize=(7.4, 4.4), constrained_layout=True)
     for key, name in NAMES.items():
         runs = data.of(*key)
         if not runs:
@@ -96,7 +96,7 @@ def draw_siblings(data: Data, stem: Path) -> None:
     from matplotlib.ticker import PercentFormatter
 
     runs = data.of("dvv", True)
-    figure, axes = pyplot.subplots(figsize=(7.4, 4.4), layout="constrained")
+    figure, axes = pyplot.subplots(figsize=(7.4, 4.4), constrained_layout=True)
     below = [0.0] * len(runs)
     for index, shade in enumerate(SHADES):
         parts = [shares_of(run)[index] for run in runs]
@@ -123,7 +123,7 @@ def draw_siblings(data: Data, stem: Path) -> None:
 def draw_pauses(data: Data, stem: Path) -> None:
     from matplotlib import pyplot
 
-    figure, axes = pyplot.subplots(figsize=(7.4, 4.4), layout="constrained")
+    figure, axes = pyplot.subplots(figsize=(7.4, 4.4), constrained_layout=True)
     seen = [c for c in data.think_time_runs if c.found(2) > 0]
     axes.plot(
         [c.pause_ms / 1000 for c in seen],

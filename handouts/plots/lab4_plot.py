@@ -42,7 +42,7 @@ def bytes_text(number: float, _: object = None) -> str:
 def draw_repair(data: Data, stem: Path) -> None:
     from matplotlib import pyplot
 
-    figure, axes = pyplot.subplots(figsize=(7.4, 5.0), layout="constrained")
+    figure, axes = pyplot.subplots(figsize=(7.4, 5.0), constrained_layout=True)
     lines = data.repairs_by_size()
     for (keys, line), colour, marker in zip(lines.items(), RANGES, MARKERS):
         differ = [r.differ for r in line]
@@ -81,7 +81,7 @@ def draw_outage(data: Data, stem: Path) -> None:
     from matplotlib.ticker import PercentFormatter
 
     figure, (above, below) = pyplot.subplots(
-        2, 1, figsize=(7.4, 5.6), sharex=True, layout="constrained"
+        2, 1, figsize=(7.4, 5.6), sharex=True, constrained_layout=True
     )
     for axes in (above, below):
         for fault in data.faults:
@@ -136,7 +136,7 @@ def draw_scale(data: Data, stem: Path) -> None:
     from matplotlib import pyplot
 
     figure, (left, right) = pyplot.subplots(
-        1, 2, figsize=(7.4, 4.2), layout="constrained"
+        1, 2, figsize=(7.4, 4.2), constrained_layout=True
     )
     for kind, (colour, marker, name) in KINDS.items():
         recoveries = data.recoveries(kind)
@@ -178,7 +178,7 @@ def draw_gossip(data: Data, stem: Path) -> None:
     from matplotlib.ticker import PercentFormatter
 
     figure, (left, right) = pyplot.subplots(
-        1, 2, figsize=(7.4, 4.2), layout="constrained"
+        1, 2, figsize=(7.4, 4.2), constrained_layout=True
     )
     gossip_runs = data.gossip_runs()
     nodes = list(gossip_runs)

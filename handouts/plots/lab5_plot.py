@@ -83,7 +83,7 @@ def draw_stall(data: Data, stem: Path) -> None:
     from matplotlib import pyplot
 
     figure, (left, right) = pyplot.subplots(
-        1, 2, figsize=(10, 4.9), layout="constrained"
+        1, 2, figsize=(10, 4.9), constrained_layout=True
     )
     draw_dots(data, left)
     percentiles = data.percentiles
@@ -157,7 +157,7 @@ def draw_stores(data: Data, stem: Path) -> None:
     from matplotlib import pyplot
 
     figure, both = pyplot.subplots(
-        1, 2, figsize=(10, 4.4), sharey=True, layout="constrained"
+        1, 2, figsize=(10, 4.4), sharey=True, constrained_layout=True
     )
     for axes, store in zip(both, data.stores.values()):
         draw_store(store, axes)
@@ -203,7 +203,7 @@ def draw_hedges(data: Data, stem: Path) -> None:
     from matplotlib import pyplot
 
     figure, (left, right) = pyplot.subplots(
-        1, 2, figsize=(10, 4.9), layout="constrained"
+        1, 2, figsize=(10, 4.9), constrained_layout=True
     )
     hedges = data.hedges
     for tail in hedges.tails:
@@ -260,7 +260,7 @@ def draw_coordination(data: Data, stem: Path) -> None:
     from matplotlib import pyplot
 
     figure, both = pyplot.subplots(
-        1, 2, figsize=(10, 4.4), sharey=True, layout="constrained"
+        1, 2, figsize=(10, 4.4), sharey=True, constrained_layout=True
     )
     for axes, (name, comparison) in zip(both, data.ways.items()):
         draw_comparison(
@@ -277,7 +277,7 @@ def draw_writes(data: Data, stem: Path) -> None:
     from matplotlib import pyplot
 
     figure, (left, right) = pyplot.subplots(
-        1, 2, figsize=(10, 4.4), layout="constrained"
+        1, 2, figsize=(10, 4.4), constrained_layout=True
     )
     writes = data.writes
     draw_comparison(left, writes.percentiles, ("buffered", "unbuffered"))
@@ -301,7 +301,7 @@ def draw_repair(data: Data, stem: Path) -> None:
     from matplotlib import pyplot
 
     figure, (left, right) = pyplot.subplots(
-        1, 2, figsize=(10, 4.4), layout="constrained"
+        1, 2, figsize=(10, 4.4), constrained_layout=True
     )
     repair = data.repair
     period_s = repair.period_us / 1e6
@@ -332,7 +332,7 @@ def draw_pages(data: Data, stem: Path) -> None:
     from matplotlib import pyplot
 
     figure, (left, right) = pyplot.subplots(
-        1, 2, figsize=(10, 4.9), layout="constrained"
+        1, 2, figsize=(10, 4.9), constrained_layout=True
     )
     pages = data.pages
     calls = [p.calls for p in pages.curve]

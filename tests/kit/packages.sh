@@ -5,7 +5,7 @@
 #
 # With the starter files, the tests must report unimplemented functions. With the
 # reference solution, all tests must pass, and the `make cluster` prompt must print the
-# output shown in the handout.
+# output shown in the handout. Practice sheets and figures must build.
 set -eu
 cd "$(dirname "$0")/../.."
 solution=$PWD/solution
@@ -37,6 +37,8 @@ done
 # Install Python only at this point, because the tests above must work without it.
 command -v python3 >/dev/null || sh labs/framework/scripts/install-packages.sh figures
 for folder in "$work"/dynamo-*; do
-    python3 -B handouts/tests/sessions.py "$folder" || { echo "${folder##*/}: FAILED" && status=1; }
+    lab=${folder##*-}
+    python3 -B handouts/tests/sessions.py "$folder" && make -sC "$folder" "practice-$lab" "figures-$lab" ||
+        { echo "${folder##*/}: FAILED" && status=1; }
 done
 exit $status

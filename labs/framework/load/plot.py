@@ -167,7 +167,7 @@ def draw(runs: list[Run], out: Path) -> None:
         1,
         2 if timed else 1,
         figsize=(11.0 if timed else 6.4, 4.6),
-        layout="constrained",
+        constrained_layout=True,
         sharey=True,
         squeeze=False,
     )
