@@ -9,19 +9,13 @@ Each table is self-contained, so that it can be pasted at the end of the file.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from grader.common.errors import GraderError
-from grader.common.students import Student
 from grader.common.text import number, one_line
 from grader.grades.decision_files import Key, Line
 from grader.results.score import scaled
-from labs.course.syllabus import toml_value
-
-if TYPE_CHECKING:
-    from grader.grades.class_results import Row
 
 CHECKOFF, WRITTEN = "checkoff", "written"
 POINTS, OTHERS = "points", "everybody_else"  # the lines that do not name a student
@@ -121,32 +115,3 @@ def _table(name: str, lines: dict[Key, Line]) -> Table:
             )
         values[who] = scaled(value)  # rounded, so that the gradebook's columns add up
     return Table(Mark(name, scaled(points), default=values.pop(OTHERS, None)), values)
-
-
-def table_to_paste(
-    name: str, points: float, rows: Iterable[Row], index: int = 0
-) -> str:
-    """Formats a table for adjustments.toml, with a line for each student, or for each
-    team if it shares the mark. Existing marks and their maximum are kept. `index` is
-    the lab's position in each row's entries."""
-    lines: dict[str, str] = {}
-    teams: set[tuple[str, float | None]] = set()
-    for row in rows:
-        entry, who = row.entries[index], _identifier(row.student)
-        mark = next((m for m in entry.marks if m.table == name), Mark(name, points))
-        if mark.shared and entry.team and (entry.team, mark.value) in teams:
-            continue
-        teams.add((entry.team, mark.value))
-        points = mark.max
-        value = '""' if mark.value is None else f"{mark.value:g}"
-        comment = "" if who == row.name else f"  # {one_line(row.name)}"
-        lines[who] = f"{toml_value(who)} = {value}{comment}"
-    return "\n".join([f"[{name}]", f"{POINTS} = {points:g}", *lines.values(), ""])
-
-
-def _identifier(student: Student) -> str:
-    known = student.login or student.email or student.id or student.canvas
-    known = known or student.participant or student.file
-    return (
-        known.upper() if known in (POINTS, OTHERS) else known
-    )  # lookups ignore the case

@@ -14,6 +14,7 @@
 // check fails.
 #include "harness/runner/stress.h"
 #include "harness/base/options.h"
+#include "lab4-failure/final_reads_model.h"
 #include "lab4-failure/gossip_model.h"
 
 namespace

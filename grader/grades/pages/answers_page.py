@@ -16,6 +16,7 @@ from grader.common.errors import StoreError
 from grader.common.text import format_names, visible
 from grader.grades import marks
 from grader.grades.class_results import Entry, LabResults, Row
+from grader.grades.pages.marks_table import table_to_paste
 from grader.grades.pages.templating import render
 from grader.grades.stored_answers import answers_of, inert_name
 from grader.intake.answers_file import NOT_KEPT_HASH
@@ -160,7 +161,7 @@ def _section(
     unanswered = [each for each in rest if not (each.links or each.problems)]
     table = f"{marks.WRITTEN}.{number}"
     rows = [row for each in answered + attached + unanswered for row in each.rows]
-    to_paste = marks.table_to_paste(table, len(question.rubric), rows, index)
+    to_paste = table_to_paste(table, len(question.rubric), rows, index)
     return Section(question, answered, attached, unanswered, table, to_paste)
 
 

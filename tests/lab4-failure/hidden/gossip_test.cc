@@ -1,5 +1,6 @@
 // gossip_test.cc: hidden graded tests for gossip.
 #include "harness/world/owned_message.h"
+#include "lab4-failure/final_reads_model.h"
 #include "lab4-failure/gossip_model.h"
 
 #include "harness/base/bytes.h"
