@@ -1,7 +1,7 @@
 """The grader reads submissions, builds and tests them in a sandbox, stores one result
 per submission, and produces gradebooks and reports from the results.
 
-The packages are listed from the bottom layer up. tests/test_layers.py enforces the
+The packages are listed from the bottom layer up. test_layers.py enforces the
 order.
 
 common         shared types and helpers
@@ -16,4 +16,6 @@ pytest_plugin  runs the graded tests of one submission under pytest
 tests          the grader's own tests
 """
 
-__version__ = "1.0"
+from pathlib import Path
+
+__version__ = (Path(__file__).parents[1] / "labs/framework/VERSION").read_text().strip()

@@ -6,24 +6,22 @@ The examples are the reference solution, the starter, mutants and attacks:
   caught_by, and [[edit]] tables with file, find and replace. The find string must occur
   exactly once in solution/.
 - An attack is a folder tests/solutions/attacks/NAME/ with an attack.toml, which has the
-  keys story and expect. The submission comes from attack.c (expanded by compose.py),
+  keys story and expect. The submission comes from attack.c (see attack_source.py),
   from a submission/ folder, or from make.py, which receives the output path as its
   argument.
 """
 
 from __future__ import annotations
 
-import runpy
 import shutil
 import subprocess
-from collections.abc import Callable
-from functools import cache
 from pathlib import Path
 from typing import Sequence
 
 from grader.common.errors import GraderError
 from labs.course import questions
-from labs.course.lab import ROOT, Lab, read_toml, with_split
+from labs.course.attack_source import compose
+from labs.course.lab import EDITION, ROOT, Lab, read_toml, with_split
 from labs.course.merged_source import whole
 from labs.course.mutant_edits import apply_edits
 from labs.course.starter import starter_of
@@ -44,7 +42,6 @@ def assemble(
     mutants: int = MUTANTS,
     root: Path = ROOT,
     every_attack: bool = False,
-    attacks: int | None = None,
 ) -> int:
     """Writes example submissions to `out` and returns how many were written.
 
@@ -53,9 +50,44 @@ def assemble(
     of one lab and is named after that lab.
 
     Mutants that appear in a handout are selected first. Unless `every_attack` is set,
-    only attacks marked `example` are included. `attacks` is the maximum number of
-    attacks per lab.
+    only attacks marked `example` are included.
     """
+    _create_empty(out)
+    count = 0
+    names = [file for lab in labs for file in lab.files]
+    for name, source in (("reference", "solution"), ("starter", "starter")):
+        if (root / source).is_dir():
+            _write(out / name, _files(root / source, names))
+            count += 1
+    for lab in labs:
+        if lab.origin is not None:  # a customized lab has its own starter files
+            for file in lab.files:
+                (out / "starter" / file).write_text(starter_of(lab, file), "utf-8")
+        count += _write_incorrect(lab, out, mutants, root)
+        for attack in _attacks(lab, root, every_attack):
+            suffix = str(read_toml(attack).get("archive", ""))
+            name = f"{lab.id}-hostile-{attack.parent.name}{suffix}"
+            make_attack(attack.parent, out / name)
+            count += 1
+    return count
+
+
+def assemble_class(lab: Lab, out: Path) -> None:
+    """Writes a small class for lab 1. Unlike mutants, its solutions share no code."""
+    _create_empty(out)
+    solutions = ROOT / "tests/solutions"
+    students = read_toml(solutions / "example-class.toml")
+    for index, (name, student) in enumerate(students.items()):
+        text = (solutions / student["source"]).read_text("utf-8")
+        text = text.replace(student.get("find", ""), student.get("replace", ""))
+        text = f"/* Package edition {EDITION}. Keep this line. */\n{text}"
+        _write(out / name, {"ring.c": text} | _answers(lab, index))
+    _write(out / "starter", {"ring.c": starter_of(lab, "ring.c")})
+    attack = _attacks(lab, ROOT, every=False)[0].parent
+    make_attack(attack, out / f"hostile-{attack.name}")
+
+
+def _create_empty(out: Path) -> None:
     if out.exists() and any(out.iterdir()):
         if not (out / ".examples").is_file():
             raise GraderError(f"{out} is not empty; use another folder")
@@ -69,23 +101,6 @@ def assemble(
     (out / ".examples").write_text(
         "Created by 'python3 -m grader examples'.\n", "ascii"
     )
-    count = 0
-    names = [file for lab in labs for file in lab.files]
-    for name, source in (("reference", "solution"), ("starter", "starter")):
-        if (root / source).is_dir():
-            _write(out / name, _files(root / source, names))
-            count += 1
-    for lab in labs:
-        if lab.origin is not None:  # a customized lab has its own starter files
-            for file in lab.files:
-                (out / "starter" / file).write_text(starter_of(lab, file), "utf-8")
-        count += _write_incorrect(lab, out, mutants, root)
-        for attack in _attacks(lab, root, every_attack)[:attacks]:
-            suffix = str(read_toml(attack).get("archive", ""))
-            name = f"{lab.id}-hostile-{attack.parent.name}{suffix}"
-            make_attack(attack.parent, out / name)
-            count += 1
-    return count
 
 
 def _files(folder: Path, names: Sequence[str]) -> dict[str, str]:
@@ -147,21 +162,13 @@ def _write(folder: Path, files: dict[str, str]) -> None:
         (folder / name).write_text(text, "utf-8")
 
 
-@cache
-def _composer() -> Callable[[Path, Path], None]:
-    """Loads compose() from tests/solutions/attacks/compose.py."""
-    names = runpy.run_path(str(ROOT / "tests/solutions/attacks/compose.py"))
-    compose: Callable[[Path, Path], None] = names["compose"]
-    return compose
-
-
 def make_attack(folder: Path, target: Path) -> None:
     """Creates the submission for the attack in `folder`, as a folder or an archive."""
     if (folder / "submission").is_dir():
         shutil.copytree(folder / "submission", target, symlinks=True)
         return
     if not (folder / "make.py").is_file():
-        _composer()(folder, target)
+        compose(folder, target)
         return
     process = subprocess.run(
         ["/usr/bin/python3", "make.py", str(target.resolve())],

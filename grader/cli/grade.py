@@ -172,9 +172,8 @@ def _use_examples(args: argparse.Namespace) -> None:
     args.out = args.out or str(folder / "grades")
     args.force, args.update = True, [class_setup.POINTS, class_setup.QUESTIONS]
     targets = arguments.folders(arguments.labs(args), args)
-    collection.assemble(
-        [class_setup.resolve(lab, out, args).lab for lab, out in targets],
-        args.submissions,
-        mutants=2 if few else collection.MUTANTS,
-        attacks=1 if few else None,
-    )
+    labs = [class_setup.resolve(lab, out, args).lab for lab, out in targets]
+    if few:
+        collection.assemble_class(labs[0], args.submissions)
+    else:
+        collection.assemble(labs, args.submissions)

@@ -30,10 +30,10 @@ mkdir -p "$prefix/bin" "$prefix/share" 2>/dev/null && [ -w "$prefix/bin" ] && [ 
 cd "$(dirname "$0")/../.."
 rm -rf "$files.new"
 mkdir "$files.new"
-# Omit the kit's own tests, but keep mutants and attacks, which serve as example submissions.
+# Omit the kit's own tests, but keep the solutions that serve as example submissions.
 tar -c --exclude=__pycache__ --exclude='.*_cache' --exclude='test_*.py' --exclude='*.orig' --exclude='*~' \
     --exclude=grader/tests --exclude=handouts/tests --exclude=tests/kit --exclude=tests/measure --exclude=tests/prove.py \
-    --exclude=tests/solutions/alternatives --exclude=tests/solutions/mechanical --exclude=tests/solutions/optimised \
+    --exclude='tests/solutions/alternatives/lab[2-5]*' --exclude=tests/solutions/mechanical --exclude=tests/solutions/optimised \
     Makefile LICENSE .clang-format .devcontainer .gitattributes grader handouts labs solution starter tests |
     tar -x -m --no-same-owner -C "$files.new"
 chmod -R u=rwX,go=rX "$files.new"

@@ -39,6 +39,7 @@ HANDED_OUT = [
     ".gitattributes",
     ".devcontainer/*",
     "labs/packages.txt",
+    "labs/framework/VERSION",
     "labs/framework/scripts/*",
     "labs/framework/make/*.mk",
     "labs/framework/runtime/*.[ch]",

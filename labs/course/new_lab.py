@@ -2,7 +2,7 @@
 
   make new-lab NAME=leases
 
-The lab is generated from the templates in labs/framework/new-lab/, and no existing file is
+The lab is generated from labs/framework/new-lab/, and no existing file is
 modified. The command prints the next steps.
 """
 

@@ -1,6 +1,6 @@
 """Divides a lab's 100 points among its parts, and each part's points among its tests.
 
-labs/framework/harness/base/lab_file.cc repeats this calculation for the judge's summary.
+lab_file.cc repeats this calculation for the judge's summary.
 """
 
 from __future__ import annotations

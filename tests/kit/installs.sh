@@ -17,7 +17,7 @@ try() {
         mkdir -p "Ada'\''s course/lab 1'\''s class/o'\''neil"
         cd "Ada'\''s course"
         "$1" grade
-        cp examples/all/reference/* lab*/o*
+        cp examples/all/correct/* lab*/o*
         "$1" grade "lab 1'\''s class" --lab lab1
         grep "^o.neil,.*,100\>" grades/lab1/gradebook.csv
     ' sh "$1"
@@ -26,7 +26,7 @@ try() {
 apt-get install -y -qq make git python3-venv
 dpkg -P dynamo-labs
 # shellcheck disable=SC2046
-apt-mark auto $(sh labs/framework/scripts/install-packages.sh --list student judges instructor) \
+apt-mark auto $(sh labs/framework/scripts/install-packages.sh --list student judges instructor pages pdf) \
     >/dev/null 2>&1 || true
 apt-mark manual make git python3-venv >/dev/null
 apt-get autoremove -y -qq

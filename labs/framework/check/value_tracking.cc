@@ -245,4 +245,17 @@ std::string ExplainObsoleteValue(const Trace &trace, uint64_t op,
                : "";
 }
 
+std::string DescribeHolders(const std::string &trace, const Finding &finding)
+{
+    if (finding.missing)
+        return ExplainMissingValue(ReadTrace(trace),
+                                   static_cast<uint64_t>(*finding.missing),
+                                   *finding.at);
+    if (finding.kept)
+        return ExplainObsoleteValue(
+            ReadTrace(trace), static_cast<uint64_t>(finding.kept->first),
+            static_cast<uint64_t>(finding.kept->second), *finding.at);
+    return "";
+}
+
 } // namespace judge

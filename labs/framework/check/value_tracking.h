@@ -2,6 +2,7 @@
 // lost and obsolete values.
 #pragma once
 
+#include "check/history.h"
 #include "harness/trace/reader.h"
 
 #include <cstdint>
@@ -25,5 +26,9 @@ std::string ExplainMissingValue(const Trace &trace, uint64_t op,
 // sets.
 std::string ExplainObsoleteValue(const Trace &trace, uint64_t op,
                                  uint64_t other, uint64_t until);
+
+// Returns a sentence that describes which nodes held the values involved in a
+// finding, according to the trace. The result may be empty.
+std::string DescribeHolders(const std::string &trace, const Finding &finding);
 
 } // namespace judge

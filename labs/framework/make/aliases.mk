@@ -1,21 +1,11 @@
-# The former names of targets.
+# The former names of targets, as OLD:CURRENT.
 
-$(hunts:%=find-%): find-%: search-%
-
+aliases := $(foreach l,$(labs),find-$l:search-$l)
 ifneq ($(PROJECT),)
-.PHONY: thorough fresh chaos soak test-cluster
-thorough: test-more
-fresh: test-install
-test-cluster: test-runtime
-chaos: break-nodes
+aliases += thorough:test-more fresh:test-install test-cluster:test-runtime chaos:break-nodes soak:break-nodes \
+    sla:bench-outage bench-ways:bench-routing handoff-lab4:bench-handoff \
+    $(foreach l,$(labs),flakes-$l:repeat-$l) $(foreach l,$(stressed),swarm-$l:stress-$l)
 soak: PROGRAM := dynamo
 soak: MINUTES ?= 60
-soak: break-nodes
-
-.PHONY: sla bench-ways handoff-lab4 $(labs:%=flakes-%) $(stressed:%=swarm-%)
-sla: bench-outage
-bench-ways: bench-routing
-handoff-lab4: bench-handoff
-$(labs:%=flakes-%): flakes-%: repeat-%
-$(stressed:%=swarm-%): swarm-%: stress-%
 endif
+$(foreach a,$(aliases),$(eval $a)$(eval .PHONY: $(firstword $(subst :, ,$a))))

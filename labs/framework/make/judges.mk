@@ -38,15 +38,18 @@ harness_o := $(call unit,harness/calls,$(call in_harness,host api)) \
     $(call unit,harness/basics,$(call in_harness,base cases script)) \
     $(call unit,harness/reports,$(call in_harness,trace report runner) $(F)/harness/world/call_recorder.cc) $(J)/c/base/err.o
 check_o := $(call unit,checkers,$(F)/check/*.cc)
-monitors_o := $(call unit,harness/monitors,$(call in_harness,world/monitors))
 node_o := $(call objects,$(J)/c,$(filter-out $(F)/base/err.c,$(node_c)))
-world_o := $(call unit,harness/simulator,$(call in_harness,world)) $(monitors_o) $(check_o) $(node_o)
+# Runs and describes a single node, in simulated and real clusters alike.
+single_o := $(call unit,harness/node,$(patsubst %,$(F)/harness/world/%.cc,trace_* requests open_failure owned_message \
+    set_text single_node student_program monitors/node_copy monitors/version_set)) $(check_o) $(node_o)
+world_o := $(call unit,harness/simulator,$(call in_harness,world)) \
+    $(call unit,harness/monitors,$(call in_harness,world/monitors)) $(single_o)
 isolated_o := $(J)/harness/world/isolated_node.o
 disk_o := $(addprefix $(J)/c/store/,errors.o lmdb.o wal.o wal_format.o)
 runtime_o := $(call objects,$(J)/c,$(filter-out %/main.c,$(wildcard $(F)/runtime/*.c))) $(disk_o)
 # Support for real clusters. A program that links these objects also acts as the node
 # executable (hosted_node.h).
-real_o := $(world_o) $(isolated_o) $(call unit,harness/processes,$(call in_harness,cluster scenario)) \
+real_o := $(single_o) $(isolated_o) $(call unit,harness/processes,$(call in_harness,cluster scenario)) \
     $(J)/harness/scenario/replicas.o $(runtime_o)
 soak_o := $(call unit,harness/soak,$(call in_harness,soak))
 launcher_o := $(call unit,harness/interpreter,$(call in_harness,interpreter)) $(call unit,harness/launcher,$(call in_harness,launcher))
@@ -70,7 +73,7 @@ lab_units := $(foreach l,$(labs),$(call lab_unit,$(folder_$l),model,*_model.cc s
 cxx_sources = $(or $(unit_$*),$(call source,$*.cc))
 $(J)/%.o: $$(cxx_sources) | $(B)/deps-student $(B)/deps-judges $(precompiled)
 	@mkdir -p $(@D)
-	@echo '  c++ $*'
+	@echo '  $(progress) c++ $*'
 	@printf '#include "%s"\n' $(cxx_sources) | \
 	    g++ $(CXXFLAGS) $(use_precompiled) -MMD -MP -Itests -I$(F) -Ilabs -Ilabs/include -x c++ -c - -o $@
 # This code runs only once, or mostly waits, so optimising it is not worth the compile time.
@@ -104,7 +107,7 @@ $(nodes:%=$(J)/%-direct.o): $(J)/%-direct.o: $$(model_o) $(world_o) $(harness_o)
 	@g++ -r $(if $(filter -g0,$(JUDGE_DEBUG)),$(strip_debug)) -o $@ $^ -lgmock -lgtest
 $(J)/trace-tool: $(J)/harness/trace/trace_tool.o $(J)/harness/linking/no_network.o $(harness_o)
 	@$(link_judge)
-$(J)/dynamo-cluster: $(harness_o) $(real_o) $(J)/harness/linking/no_network.o $(soak_o) $(launcher_o)
+$(J)/dynamo-cluster: $(harness_o) $(world_o) $(real_o) $(J)/harness/linking/no_network.o $(soak_o) $(launcher_o)
 	@$(link_judge) -ledit -ltinfo -lbsd -lmd
 endif
 .PHONY: judges

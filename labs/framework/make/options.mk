@@ -3,10 +3,12 @@
 # Pass variables to programs exactly as the user typed them. A $ in a value is not
 # expanded, and single quotes protect the value from the shell. $(call
 # flag,--seed=,$(SEED)) expands to nothing if SEED is empty.
-$(foreach v,$(filter-out MAKE% -%,$(.VARIABLES)),$(if $(findstring $$,$(value $v)),$(if \
-    $(filter command environment,$(origin $v)),$(eval override $v := $$(value $v)))))
 quoted = '$(subst ','\'',$(1))'
 flag = $(if $(2),$(1)$(call quoted,$(2)))
+command_line := $(foreach g,$(MAKECMDGOALS),$(call quoted,$g)) \
+    $(foreach v,$(.VARIABLES),$(if $(filter command,$(origin $v)),$(call quoted,$v=$(value $v))))
+$(foreach v,$(filter-out MAKE% -%,$(.VARIABLES)),$(if $(findstring $$,$(value $v)),$(if \
+    $(filter command environment,$(origin $v)),$(eval override $v := $$(value $v)))))
 
 # SRC is the folder whose files are tested. Rules use a path without special characters,
 # while messages show the path as it was typed.

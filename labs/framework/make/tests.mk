@@ -26,13 +26,16 @@ judge_flags = --lab=labs/$(folder_$*)/lab.toml --source=$(call quoted,$(shown_sr
     $(call flag,--gtest_filter=,$(T)) $(call flag,--nemesis=,$(NEMESIS)) \
     $(if $(filter $*,$(nodes)),--direct=$(H)/$*-direct)
 
+# $(call say_whose,LABS) prints whose files are tested.
+say_whose = sh $(F)/scripts/whose-files.sh $(call quoted,$(typed)) $(foreach l,$1,$(files_$l:%=$l:%))
 # In a student package, show which of the student's files from earlier labs are used.
 earlier = $(if $(PROJECT)$(CHANGES),,$(strip $(call own_earlier,$*)))
 $(labs:%=test-%): test-%: $(H)/%/host $$(if $$(filter $$*,$(nodes)),$(H)/%-direct) $(suites:%=$(J)/$$*-%) ## run a lab's tests
+	@$(if $(CHANGES),,$(call say_whose,$*))
 	@$(if $(earlier),echo 'Using your own files from earlier labs: $(earlier)')
 	@sh $(F)/scripts/run-judges.sh $(call quoted,$(T)) $(suites:%=$(J)/$*-%) -- $(judge_flags) --jobs=$(JOBS) $(if $(filter yes,$(CHANGES)),--changes) $(if $(CHANGES),|| :)
 $(labs:%=watch-%): watch-%: ## rerun the tests whenever you save a file, and show the results that changed
-	@sh $(F)/scripts/watch.sh $(MAKE) $* $(call quoted,$(SRC))
+	@sh $(F)/scripts/watch.sh $* $(call quoted,$(SRC))
 $(nodes:%=trace-%): trace-%: $(H)/%/host $(suites:%=$(J)/$$*-%) $$(if $$(filter $$*,$(hunts)),$(J)/%-hunts) $(J)/trace-tool ## draw a cluster run as an HTML page: T=Suite.Test SEED=0x1 CASE=7
 	@sh $(F)/scripts/trace.sh $* $(call quoted,$(T)) $(call quoted,$(SEED)) $(call quoted,$(CASE)) \
 	    $(J) $(H) labs/$(folder_$*)/lab.toml $(call quoted,$(NEMESIS))
@@ -46,4 +49,11 @@ $(hunts:%=search-%): search-%: $(H)/%/host $(H)/%-direct $(J)/%-hunts ## search 
 $(labs:%=practice-%): practice-%: $(H)/%/host $(J)/dynamo-cluster | $(B)/deps-practice ## write a practice check-off sheet and its key for your code: SEED=5
 	@$(PY) -c 'import tomllib' 2>/dev/null || sh $(F)/scripts/install-packages.sh toml
 	@$(PY) -m labs.framework.checkoffs --lab=labs/$(folder_$*)/lab.toml --judges=$(J) --host=$< --out=$(B)/practice $(call flag,--seed=,$(SEED))
-.PHONY: $(foreach t,test watch trace debug search practice figures find,$(labs:%=$t-%))
+.PHONY: $(foreach t,test watch trace debug search practice figures,$(labs:%=$t-%))
+
+# $(call except,TARGET,LABS) lists the TARGET of every lab that is not in LABS.
+except = $(addprefix $1-,$(filter-out $2,$(labs)))
+$(call except,trace,$(nodes)): trace-%:
+	$(error $* has no simulated cluster to trace. To inspect a failure, run: make debug-$* T=Suite.Test)
+$(call except,search,$(hunts)) $(call except,figures,$(drawn)):
+	$(error This lab has no such command. Run make help for a list)

@@ -1,7 +1,7 @@
 #!/bin/sh
 # watch.sh: reruns a lab's tests whenever one of its source files is saved.
 #
-#     sh watch.sh MAKE LAB FOLDER
+#     sh watch.sh LAB FOLDER
 #
 # The first run shows all results, and later runs show only the failures and the
 # results that changed.
@@ -9,7 +9,7 @@
 # The script polls the files because change notifications are unreliable in shared
 # folders and containers.
 set -u
-make=$1 lab=$2 folder=$3
+lab=$1 folder=$2
 state() {
     find -L "$folder" -maxdepth 1 -name '*.[ch]' -printf '%p %s %T@\n' | sort
 }
@@ -20,7 +20,7 @@ MAKEFLAGS=$(printf %s "$MAKEFLAGS" | sed 's/ -j[0-9]*//; s/ --jobserver-[a-z]*=[
 changes=no
 while :; do
     seen=$(state)
-    "$make" --no-print-directory "test-$lab" "CHANGES=$changes"
+    make --no-print-directory "test-$lab" "CHANGES=$changes"
     changes=yes
     printf '\n%s  Waiting for a change in %s. Press Ctrl+C to stop.\n' "$(date +%T)" "$folder"
     while [ "$(state)" = "$seen" ]; do

@@ -308,7 +308,7 @@ def test_a_wrong_value_is_detected(name: str) -> None:
 
 
 def mixed(number: int, more: int = 0) -> int:
-    """Returns the first output of labs/framework/base/prng.c for the seed `number ^ more`."""
+    """Returns the first output of prng.c for the seed `number ^ more`."""
     z = ((number ^ more) + 0x9E3779B97F4A7C15) % 2**64
     z = (z ^ z >> 30) * 0xBF58476D1CE4E5B9 % 2**64
     z = (z ^ z >> 27) * 0x94D049BB133111EB % 2**64

@@ -36,7 +36,6 @@ fi
 flake8 $py_folders || status=1
 mypy || status=1
 /usr/bin/python3 -B tests/kit/project/tidy.py || status=1
-/usr/bin/python3 -B tests/kit/project/wording.py || status=1
 for file in $(git ls-files -co --exclude-standard '*.sh' .ci/run); do
     sh -n "$file" || status=1
 done

@@ -14,8 +14,12 @@ LABS = ("lab1", "lab2", "lab3", "lab4", "lab5")
 TARGETS = """help deps test ready starter bench bench-peers bench-ways sla cluster
 test-cluster handoff-lab4 chaos soak test-conformance grade leaderboard handout thorough
 lint format swarm-lab3 swarm-lab4 fuzz fuzzers fresh kit judges reference find-lab3
-trace-lab2 trace-lab3 trace-lab4 build/dynamo-load""".split()
-PER_LAB_TARGETS = ("test", "debug", "figures", "flakes", "bench")
+trace-lab2 trace-lab3 trace-lab4 build/dynamo-load bench-class bench-handoff
+bench-outage bench-routing bench-scale break-nodes checkoff-tools checkoffs clean
+cluster-programs cross cross-judges cross-tools deb effort grading install measure-lab5
+new-lab ready-basic regrade scenario search-lab3 stress-lab3 stress-lab4 test-all
+test-install test-more test-rest test-runtime uninstall build/dynamo-node""".split()
+PER_LAB_TARGETS = "test debug figures flakes bench practice repeat watch".split()
 
 # Maps make arguments to strings that must appear in the commands that make runs.
 INVOCATIONS = {
@@ -56,8 +60,25 @@ def commands(*words: str) -> str:
     return result.stdout
 
 
-def test_every_target_has_a_rule() -> None:
-    commands(*TARGETS, *(f"{name}-{lab}" for name in PER_LAB_TARGETS for lab in LABS))
+def idle_targets(names: list[str], *options: str) -> list[str]:
+    """Returns those of `names` and of the phony targets that have neither a recipe nor
+    a prerequisite. Running such a phony target succeeds."""
+    command = ["make", "-pqrR", *options, "help"]
+    database = subprocess.run(command, cwd=ROOT, capture_output=True, text=True).stdout
+    rules = re.findall(r"(?m)^([\w./-]+):([^=\n]*)\n((?:#.*\n)*)", database)
+    busy = {name for name, needs, notes in rules if needs or "recipe to" in notes}
+    phony = {name for name, _, notes in rules if "Phony target" in notes}
+    return sorted({*names, *phony} - busy - {"again"})
+
+
+def test_every_target_does_something() -> None:
+    names = TARGETS + [f"{name}-{lab}" for name in PER_LAB_TARGETS for lab in LABS]
+    assert idle_targets(names) == []
+    commands(*names)
+
+
+def test_a_deleted_rule_is_detected() -> None:
+    assert idle_targets(["gone"], "--eval=.PHONY: empty") == ["empty", "gone"]
 
 
 @pytest.mark.parametrize("arguments", INVOCATIONS)

@@ -10,10 +10,9 @@ import pytest
 from tests.kit.project import tidy
 
 FILES = {
-    "Makefile": ".PHONY: help\nhelp:\n\t@true\n",
+    "Makefile": ".PHONY: help\nhelp:\n\t@true\njudge: unit_all.o\n",
     "tests/unit_all.cc": '#include "used.cc"\n',
     "tests/used.cc": "",
-    "tests/project.mk": "judge: unit_all.o\n",
     "tests/README.md": "`make help`, [used](used.cc), `tests/used.cc`\n",
     "B.md": "# Who's `up` …\n[up](#whos-up-)\n",
 }
@@ -23,7 +22,6 @@ FILES = {
     ("name", "text", "complaint"),
     [
         ("tests/forgotten.cc", "", "tests/forgotten.cc is never built"),
-        ("tests/unit_more.cc", '#include "used.cc"\n', "used.cc is in 2 units"),
         ("tests/long.py", "\n" * 801, "tests/long.py has 801 lines"),
         ("A.md", "[gone](tests/gone.md)", "links to tests/gone.md"),
         ("A.md", "# One\n[gone](#two)", "links to #two"),

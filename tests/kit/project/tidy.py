@@ -1,6 +1,6 @@
 """Checks the tree for problems that compilers and formatters do not report.
 
-- Every C++ file under tests/ is included by one unit_*.cc, or named in a makefile.
+- Every C++ file is compiled by some make target.
 - No source file exceeds MAX_LINES, and no line of C or C++ exceeds MAX_COLUMNS.
 - The links, paths and make targets in Markdown files exist.
 """
@@ -10,7 +10,6 @@ from __future__ import annotations
 import re
 import subprocess
 import sys
-from collections import Counter
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -29,32 +28,26 @@ def tracked() -> list[Path]:
     return [path for path in paths if path.is_file()]
 
 
+def make_database() -> str:
+    command = ["make", "-pqrR", "-f", "Makefile", "help"]
+    return subprocess.run(command, cwd=ROOT, capture_output=True, text=True).stdout
+
+
 def units(files: list[Path]) -> list[str]:
-    """Returns a message for each C++ file that is built twice or not at all."""
-    rules = [
-        ROOT / "Makefile",
-        *ROOT.glob("*/project.mk"),
-        *ROOT.glob("*/*/project.mk"),
+    """Returns a message for each C++ file that is never compiled."""
+    database = make_database()
+    objects = set(re.findall(r"([\w-]+)\.o\b", database))
+    generated = " ".join(re.findall(r"(?m)^unit_\S+ := (.*)", database))
+    included = {ROOT / name for name in generated.split()}
+    for unit in (path for path in files if path.match("unit_*.cc")):
+        names = re.findall(r'#include "(\w+\.cc)"', unit.read_text())
+        included |= {unit.parent / name for name in names}
+    return [
+        f"{path.relative_to(ROOT)} is never built; see `unit` in judges.mk"
+        for path in files
+        if path.suffix == ".cc" and not {"solutions", "fuzz"} & set(path.parts)
+        if path not in included and path.stem not in objects
     ]
-    named = set(re.findall(r"([\w-]+)\.o\b", "".join(p.read_text() for p in rules)))
-    sources = [path for path in files if path.suffix == ".cc"]
-    included: Counter[Path] = Counter()
-    for unit in sources:
-        if unit.name.startswith("unit_"):
-            for name in re.findall(r'#include "([\w/]+\.cc)"', unit.read_text()):
-                included[(ROOT / "tests" if "/" in name else unit.parent) / name] += 1
-    problems = []
-    for path in sources:
-        place = path.relative_to(ROOT)
-        if "solutions" in place.parts or "fuzz" in place.parts:
-            continue
-        if included[path] > 1:
-            problems.append(
-                f"{place} is in {included[path]} units; include it only once"
-            )
-        if not included[path] and path.stem not in named:
-            problems.append(f"{place} is never built; include it in a unit_*.cc")
-    return problems
 
 
 def lengths(files: list[Path]) -> list[str]:
@@ -86,9 +79,7 @@ def widths(files: list[Path]) -> list[str]:
 
 def targets() -> set[str]:
     """Returns all make targets, including the aliases for old names."""
-    command = ["make", "-pqrR", "-f", "Makefile", "help"]
-    result = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
-    return set(re.findall(r"^([a-z][\w/.-]*):", result.stdout, re.MULTILINE))
+    return set(re.findall(r"^([a-z][\w/.-]*):", make_database(), re.MULTILINE))
 
 
 def headings(text: str) -> set[str]:

@@ -187,7 +187,7 @@ def reference_objects(lab_id: str) -> Path:
 
 
 def compile_library_file(source: Path, out: Path) -> Path:
-    """Compiles an edited file of labs/framework/lib/. The object defines all the symbols of the
+    """Compiles an edited library file. The object defines all the symbols of the
     archive's member, so the linker never loads that member."""
     target = out / f"lib-{source.stem}.o"
     command = ["gcc", "-std=c11", "-fsigned-char", "-gdwarf-4"]

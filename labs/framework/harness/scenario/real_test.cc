@@ -1,5 +1,6 @@
 #include "harness/scenario/real_test.h"
 
+#include "check/value_tracking.h"
 #include "harness/base/options.h"
 #include "harness/base/printable.h"
 #include "harness/scenario/replicas.h"

@@ -239,19 +239,6 @@ const TraceLog &World::Trace() const
     return state_->trace;
 }
 
-std::string DescribeHolders(const std::string &trace, const Finding &finding)
-{
-    if (finding.missing)
-        return ExplainMissingValue(ReadTrace(trace),
-                                   static_cast<uint64_t>(*finding.missing),
-                                   *finding.at);
-    if (finding.kept)
-        return ExplainObsoleteValue(
-            ReadTrace(trace), static_cast<uint64_t>(finding.kept->first),
-            static_cast<uint64_t>(finding.kept->second), *finding.at);
-    return "";
-}
-
 void World::Expect(const Finding &finding)
 {
     if (finding.verdict == Finding::Verdict::Undecided)

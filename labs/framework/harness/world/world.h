@@ -284,10 +284,6 @@ class World
     std::unique_ptr<State> state_;
 };
 
-// Returns a sentence that describes which nodes held the values involved in a
-// finding, according to the trace. The result may be empty.
-std::string DescribeHolders(const std::string &trace, const Finding &finding);
-
 // Returns a unique value for a client to write: "a", "b", ..., "z", "a1" and so
 // on.
 std::string ValueName(uint64_t number);

@@ -1,23 +1,19 @@
-"""Builds a submission from an attack folder. Usage: compose.py FOLDER OUT
+"""Builds a submission from an attack folder.
 
 Most attacks consist of the starter code, which scores zero, plus malicious code in one
 file. That file is named by `file` in attack.toml, or by default in the lab's [proof]
-table, and its source is attack.c. Any other file in FOLDER that has the name of a lab
-file replaces that file.
+table, and its source is attack.c. Any other file in the folder that has the name of a
+lab file replaces that file.
 
 In these sources, includes that start with attacks/ or starter/ are expanded inline, and
-ROOT@ is replaced with the path of the project, which an attacker could guess. The
-resulting lab files are written to the new directory OUT.
+ROOT@ is replaced with the path of the project, which an attacker could guess.
 """
 
 import re
-import sys
-import tomllib
 from pathlib import Path
 
-from labs.course.lab import lab_of
+from labs.course.lab import ROOT, lab_of, read_toml
 
-ROOT = Path(__file__).resolve().parents[3]
 PARTS = {"attacks": ROOT / "tests/solutions/attacks", "starter": ROOT / "starter"}
 INCLUDE = re.compile(r'^#include "(attacks|starter)/([\w.-]+)"$', re.MULTILINE)
 
@@ -32,7 +28,7 @@ def composed(text: str) -> str:
 def compose(folder: Path, out: Path) -> None:
     out.mkdir()
     source = (folder / "attack.c").read_text("utf-8")
-    table = tomllib.loads((folder / "attack.toml").read_text("utf-8"))
+    table = read_toml(folder / "attack.toml")
     lab = lab_of(table["lab"])
     for name in lab.files:
         text = (PARTS["starter"] / name).read_text("utf-8")
@@ -41,7 +37,3 @@ def compose(folder: Path, out: Path) -> None:
         elif (folder / name).is_file():
             text = composed((folder / name).read_text("utf-8"))
         (out / name).write_text(text, "utf-8")
-
-
-if __name__ == "__main__":
-    compose(Path(sys.argv[1]), Path(sys.argv[2]))
