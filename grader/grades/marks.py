@@ -9,6 +9,7 @@ Each table is self-contained, so that it can be pasted at the end of the file.
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from dataclasses import dataclass
 from typing import Any
 

@@ -16,7 +16,7 @@ import pytest
 
 ROOT = Path(__file__).resolve().parents[3]
 # Build outputs that are shared by all labs.
-BUILT = ["kit", "confine", "judge/harness", "judge/check", "judge/c"]
+BUILT = ["kit", "confine", "judge/harness", "judge/c"]
 PYTHON = ["/usr/bin/python3", "-m"]
 
 
