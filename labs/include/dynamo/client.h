@@ -48,8 +48,8 @@ void client_close(struct client *client);
 /* A node's view of the cluster: the members, and the replicas of each
  * partition. */
 struct client_view {
-    /* The logical timestamp of the latest join or leave. A higher stamp means a
-     * newer view. */
+    /* The number of joins and leaves in the view. Merging views only adds
+     * changes, so the client treats a higher stamp as a newer view. */
     uint64_t stamp;
     const node_id *nodes; /* the members, with no duplicates */
     size_t count;         /* r .. CLIENT_NODES_MAX */

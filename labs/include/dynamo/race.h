@@ -12,10 +12,8 @@
  * The caller provides the network and the clock, and reports events. After each
  * event, and whenever a time returned by race_next is reached, the caller calls
  * race_ask until no node is returned, and then calls race_next. Times are in
- * microseconds and never decrease.
- *
- * Ownership: the caller must close every client that it opens. Pointer
- * arguments are borrowed only for the duration of the call.
+ * microseconds and never decrease. Arguments are borrowed for the duration of
+ * the call.
  *
  * Errors: see err.h. A function that returns an error code returns DYN_OK,
  * DYN_ENOENT if its comment allows it, or DYN_ENOMEM, which ends the race. */
