@@ -28,6 +28,7 @@ from handouts.plots.lab5_measure_page import draw
 
 RATE_MIN, RATE_MAX = 100, 1000  # requests per second
 UTILIZATION = 0.3  # target load, as a fraction of one closed-loop client's throughput
+DEFAULT_SECONDS = 50
 OVERTIME_S = 20  # an experiment that overruns this long is considered hung
 STORE_FAILED = 3  # exit status of the program when the store fails; see measure.h
 Result = dict[str, Any]
@@ -54,7 +55,9 @@ class Experiment:
 
 EXPERIMENTS = [
     Experiment("closed", "closed loop", 0.12, 1, 0.5),
-    Experiment("open", "open loop", 0.12, 8, 0.5),
+    # The pause gives one request per connection a long service time. Even at RATE_MIN,
+    # these must be too few to reach the 99th percentile.
+    Experiment("open", "open loop", 0.12, 2, 0.5),
     Experiment("routing", "coordination", 0.38, 64, 0.06, 1.0),
     Experiment("hedging", "hedged reads", 0.38, 64, 0.06, 1.0, lag_ms=5),
 ]
@@ -206,7 +209,9 @@ def parse() -> argparse.Namespace:
         "--store", required=True, help="a description of whose code the nodes run"
     )
     parser.add_argument(
-        "--seconds", default="50", help="total running time of the experiments"
+        "--seconds",
+        default=str(DEFAULT_SECONDS),
+        help="total running time of the experiments",
     )
     parser.add_argument("launcher", nargs="+", help="dynamo-cluster and its options")
     options = parser.parse_args()

@@ -106,15 +106,21 @@ def pause_ms(result: Result) -> str:
     return f"{statistics.mean(lengths or [0]):.0f}"
 
 
-def overload_warning(result: Result, histogram: Result) -> str:
-    """Returns a warning if the tail is far longer than the injected pauses."""
-    tail = ms(histogram, "99th percentile")
-    if tail <= 3 * int(pause_ms(result)):
+def overload_warning(result: Result, limits: dict[str, float]) -> str:
+    """Returns a warning if a tail is longer than the injected pauses can explain.
+
+    `limits` maps the names of histograms to their highest plausible 99th percentile,
+    as a multiple of the length of a pause.
+    """
+    pause = int(pause_ms(result))
+    tails = {name: ms(result[name], "99th percentile") for name in limits}
+    excessive = [tail for name, tail in tails.items() if tail > limits[name] * pause]
+    if not excessive:
         return ""
     return verdict(
-        f"The 99th percentile of {tail:.0f} ms is much longer than the injected "
-        "pauses. The machine was probably overloaded. Close other programs and "
-        "rerun the benchmark.",
+        "The injected pauses do not explain the 99th percentile of "
+        f"{max(excessive):.0f} ms. The machine was probably overloaded, or the run "
+        "was too short. Close other programs and rerun the benchmark.",
         False,
     )
 
@@ -175,6 +181,7 @@ def omission(results: Result, out: Path) -> dict[str, str]:
         "omission": embed(figure, out / "omission", "Closed and open loop"),
         "omission_table": table(["", "requests", *LATENCY_HEAD], rows),
         "omission_verdict": load_verdict(opened),
+        "omission_warning": overload_warning(opened, {"latency": 3, "service": 0.5}),
         "omission_pause": pause_ms(opened),
         "omission_seconds": f"{opened['seconds']:.0f}",
     }
@@ -210,7 +217,7 @@ def routing(results: Result, out: Path) -> dict[str, str]:
     return {
         "routing": embed(figure, out / "routing", "Server- and client-driven requests"),
         "routing_table": table(head, rows),
-        "routing_warning": overload_warning(result, result["server_get"]),
+        "routing_warning": overload_warning(result, {"server_get": 3}),
         "routing_pause": pause_ms(result),
         "routing_count": f"{result['requests'] // 4:,}",
     }
@@ -244,7 +251,9 @@ def hedging(results: Result, out: Path) -> dict[str, str]:
     return {
         "hedging": embed(figure, out / "hedging", "Latency and staleness of reads"),
         "hedging_table": table(head, rows),
-        "hedging_warning": overload_warning(result, result["single"]),
+        "hedging_warning": overload_warning(
+            result, {"single": 3, "hedged": 1.5, "quorum": 3}
+        ),
         "hedging_rate": str(result["rate"]),
         "hedging_pause": pause_ms(result),
         "hedging_lag": str(result["lag_ms"]),

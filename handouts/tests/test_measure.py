@@ -13,6 +13,8 @@ from pathlib import Path
 
 import pytest
 
+from handouts.plots import lab5_measure
+from handouts.plots.lab5_measure_page import P99, overload_warning
 from handouts.tests.course_packages import ROOT, THOROUGH, solution, unpack
 from labs.course.lab import lab_of
 from labs.course.starter import starter_of
@@ -148,3 +150,19 @@ def test_an_interrupt_during_a_pause_leaves_nothing(package):
     output = process.communicate(timeout=60)[0]
     assert process.returncode != 0 and "Traceback" not in output, output
     assert_nothing_is_left(package)
+
+
+def test_the_pause_stays_out_of_the_service_time_p99_on_a_slow_machine():
+    (opened,) = [each for each in lab5_measure.EXPERIMENTS if each.name == "open"]
+    requests = lab5_measure.RATE_MIN * opened.share * lab5_measure.DEFAULT_SECONDS
+    assert opened.connections < 0.005 * requests
+
+
+@pytest.mark.parametrize("quorum_ms, warns", [(70, False), (400, True)])
+def test_an_overload_of_one_kind_of_read_is_reported(quorum_ms, warns):
+    result = {
+        "pauses": [(0, 60_000)],
+        "single": {"percentiles": [(P99, 50_000)]},
+        "quorum": {"percentiles": [(P99, 1000 * quorum_ms)]},
+    }
+    assert bool(overload_warning(result, {"single": 3, "quorum": 3})) == warns
