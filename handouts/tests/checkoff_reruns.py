@@ -41,6 +41,9 @@ class Functions:
         base = sorted(ROOT.glob("labs/framework/base/*.c"))
         command = ["gcc", "-shared", "-fPIC", "-w", f"-I{ROOT}/labs/include"]
         command += ["-o", library, *sources, *base, "-lcrypto", "-lm"]
+        # masking_program refers to the register's callbacks, which never run here.
+        for callback in ("on_request", "on_message", "on_timer", "close"):
+            command.append(f"-Wl,--defsym=register_{callback}=0")
         subprocess.run(command, check=True)
         # Lazy binding allows the library to omit the environment of a node.
         self.c = ctypes.CDLL(library, mode=1)
@@ -75,6 +78,30 @@ class Functions:
         shares = (c_double * 5)()
         self.c.ring_shares(self.ring(tokens), c_size_t(2), shares, c_size_t(5))
         return f"{round(64 * shares[node - 1])}/64"
+
+    def deciding_vote(self, needed, votes):
+        quorum, voters = pointer(), array(u32, range(1, 6))
+        self.c.quorum_open(byref(quorum), voters, c_size_t(5), c_size_t(needed))
+        for number, (node, yes) in enumerate(votes, 1):
+            self.c.quorum_vote(quorum, node, c_bool(yes))
+            if (decision := self.c.quorum_decision(quorum)) != 1:
+                name = "REACHED" if decision == 2 else "IMPOSSIBLE"
+                return f"QUORUM_{name}, after message {number}"
+
+    def vouched_value(self, replies):
+        Reply = struct(u32, struct(u64, u32), Slice)
+        structs = [Reply(n, (c, 1), (v.encode(), 1)) for n, c, v in replies]
+        arguments = array(Reply, structs), c_size_t(len(replies)), 1
+        chosen, counter = c_size_t(), u64()
+        self.c.masking_choose(*arguments, byref(chosen))
+        self.c.masking_counter(*arguments, byref(counter))
+        return f"value {replies[chosen.value][2]}; counter {counter.value}"
+
+    def time_until_fresh(self, r, delays):
+        outcome = struct(u64, u64, u32)()
+        flat = array(u32, [delay for replica in delays for delay in replica])
+        self.c.staleness_once(array(u32, [3, r, 1, 0]), flat, byref(outcome))
+        return f"put_us {outcome.f0}; fresh_after_us {outcome.f2}"
 
     def clock(self, entries):
         clock = self.open("vclock")

@@ -66,6 +66,7 @@ def rerun(lab, topic, prediction, solution, folder):
 @cache
 def functions(lab, folder):
     names = "ring.c vclock.c detector.c sloppy.c merkle.c histogram.c load.c hedge.c"
+    names += " quorum.c masking.c staleness.c"
     sources = [
         path
         for path in workbench.sources(lab, folder / "source")
@@ -241,7 +242,7 @@ def practice(lab_id, host, out, *arguments):
 def test_practice_writes_a_sheet_a_key_and_the_scenarios(tmp_path):
     done = practice("lab2", workbench.HOSTS / "lab2/host", tmp_path, "--seed=0x10")
     assert done.returncode == 0, done.stderr
-    names = ["-1.scenario", "-2.scenario", "-3.scenario", "-key.html", ".html"]
+    names = ["-1.scenario", "-key.html", ".html"]
     assert sorted(p.name for p in tmp_path.iterdir()) == [f"lab2-16{n}" for n in names]
     assert 'class="answer"' not in (tmp_path / "lab2-16.html").read_text()
     assert (tmp_path / "lab2-16-key.html").read_text().count('class="answer"') == 3

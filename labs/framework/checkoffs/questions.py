@@ -5,7 +5,15 @@ from __future__ import annotations
 import itertools
 from random import Random
 
-from labs.framework.checkoffs import lab1, lab2, lab3_clocks, lab3_store, lab4, lab5
+from labs.framework.checkoffs import (
+    lab1,
+    lab2,
+    lab2_functions,
+    lab3_clocks,
+    lab3_store,
+    lab4,
+    lab5,
+)
 from labs.framework.checkoffs.runner import Hang, NoAnswer, Runner
 from labs.framework.checkoffs.sheet import Prediction, Question, Topic
 from labs.course.errors import UserError
@@ -13,7 +21,7 @@ from labs.course.lab import Lab
 
 TOPICS = {
     "lab1": lab1.TOPICS,
-    "lab2": lab2.TOPICS,
+    "lab2": lab2.TOPICS + lab2_functions.TOPICS,
     "lab3": lab3_clocks.TOPICS + lab3_store.TOPICS,
     "lab4": lab4.TOPICS,
     "lab5": lab5.TOPICS,

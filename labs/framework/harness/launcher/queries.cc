@@ -35,6 +35,15 @@ int PrintOutcome(const std::function<json()> &query)
     return 0;
 }
 
+void ConvertByteStrings(json &value)
+{
+    if (value.is_object())
+        value = json::binary(value.at("bytes").get<std::vector<uint8_t>>());
+    else if (value.is_array())
+        for (json &element : value)
+            ConvertByteStrings(element);
+}
+
 json MakeCalls(const json &calls)
 {
     Session session(TheLab().limits);
@@ -44,10 +53,7 @@ json MakeCalls(const json &calls)
         const std::string function = call.at(0);
         json arguments(call.begin() + 1, call.end());
 
-        for (json &argument : arguments)
-            if (argument.is_object())
-                argument = json::binary(
-                    argument.at("bytes").get<std::vector<uint8_t>>());
+        ConvertByteStrings(arguments);
         replies.push_back(session.Call(function, function, arguments));
         if (session.EndsWithUnimplemented())
             throw Violation{ViolationKind::Expectation, "",
