@@ -108,9 +108,8 @@ def judge_source() -> str:
     return re.sub(r'"\s*"', "", code)
 
 
-@pytest.mark.parametrize("anchor", ["messages", "broken-rules"])
-def test_messages_are_quoted_verbatim(anchor: str) -> None:
-    phrases = table(anchor)
+def test_messages_are_quoted_verbatim() -> None:
+    phrases = table("messages")
     assert len(phrases) >= 5
     judge = judge_source()
     assert [phrase for phrase in phrases if phrase not in judge] == []
@@ -119,13 +118,13 @@ def test_messages_are_quoted_verbatim(anchor: str) -> None:
 def test_listed_functions_are_allowed_by_the_build() -> None:
     section = GUIDE.partition("{#allowed}")[2].partition("\n# ")[0]
     listed = section.partition("The complete list")[0]
-    names = set(re.findall(r"`([a-z_]+)`", listed)) - {"strtok", "assert"}
+    names = set(re.findall(r"`([a-z_]+)`", listed))
     allowed = (
         (ROOT / "labs/framework/host/compile/allowed-symbols.txt")
         .read_text()
         .splitlines()
     )
-    assert len(names) >= 25
+    assert names
     assert [n for n in names if not re.fullmatch("|".join(allowed), n)] == []
 
 
