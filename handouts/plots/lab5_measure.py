@@ -213,7 +213,7 @@ def parse() -> argparse.Namespace:
         default=str(DEFAULT_SECONDS),
         help="total running time of the experiments",
     )
-    parser.add_argument("launcher", nargs="+", help="dynamo-cluster and its options")
+    parser.add_argument("launcher", nargs="+", help="the launcher and its options")
     options = parser.parse_args()
     if not options.seconds.isdecimal() or not 1 <= int(options.seconds) <= 3600:
         raise FiguresError(
