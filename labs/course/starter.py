@@ -7,7 +7,7 @@
 
 In a file with several parts, headings such as /* ---- Part B: ... ---- */ divide the
 text into sections. If a course omits some of those parts, students get the core starter
-with the solution's sections for the omitted parts.
+followed by the solution's sections for the omitted parts.
 """
 
 from __future__ import annotations
@@ -27,6 +27,12 @@ PROVIDED = "labs/provided"  # the folder of the provided files in a package
 _HEADING = re.compile(r"(?m)^(?=/\* ---- Part (\w+)\b)")
 _PART = re.compile(r"\b[Pp]art ([A-Z])\b")
 _PREAMBLE = ""  # the key of the text before the first heading
+_END_OF_TASK = """
+
+/* Your work ends here. The rest of this file implements the parts that your
+ * course omits, and you do not need to read it. */
+
+"""
 
 
 def _sections(path: Path) -> dict[str, str]:
@@ -64,9 +70,12 @@ def starter_of(lab: Lab, name: str) -> str:
     if marked.is_marked(solution):
         return marked.starter_of(lab, solution)
     sections = _sections(_starter_path(lab, name))
-    for part in _omitted(lab, name):
-        sections[part] = _sections(solution)[part]
-    return "".join(sections.values())
+    omitted = sorted(_omitted(lab, name))
+    text = "".join(sections[part] for part in sections if part not in omitted)
+    if omitted:
+        text = text.rstrip() + _END_OF_TASK
+        text += "\n".join(_sections(solution)[part].rstrip() + "\n" for part in omitted)
+    return text
 
 
 def partly_solved(lab: Lab, name: str, parts: Collection[str]) -> str:

@@ -27,6 +27,11 @@ def test_the_full_track_provides_no_file_of_the_solution(lab):
     assert provided_files(lab) == {}
 
 
+def test_an_omitted_part_comes_after_all_stubs():
+    text = starter_of(chosen(all_labs()[0], Syllabus("core", ("A", "C"))), "ring.c")
+    assert text.rindex("DYN_ETODO") < text.index("---- Part B")
+
+
 def test_an_omitted_part_is_filled_in():
     lab = chosen(lab_of("lab3"), Syllabus("full", ("D",)))
     before, after = starter_of(lab, "vclock.c").split("/* ---- Part D")
