@@ -57,6 +57,7 @@ HANDED_OUT = [
     "labs/{slug}/*.[ch]",
     "labs/{slug}/*.mk",
     "labs/{slug}/measure/*.[ch]",
+    "labs/{slug}/warmup-*/*",
     "starter/{file}",
     "labs/framework/harness/*.h",
     "labs/framework/harness/{folder}/*",

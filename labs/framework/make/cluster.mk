@@ -3,6 +3,14 @@
 
 # The labs whose store can be built from SRC. In a student package, this is at most its own lab.
 cluster_labs := $(foreach l,$(real_nodes),$(if $(filter-out $(added_files) $(notdir $(wildcard $(files_$l:%=$(SRC)/%))),$(files_$l)),,$l))
+# Lab 2's warm-up runs on two nodes, in a separate host (labs/lab2-quorum/lab.mk).
+ifneq ($(filter warmup-lab2,$(MAKECMDGOALS)),)
+PROGRAM := ping
+endif
+ifeq ($(PROGRAM) $(filter lab2,$(labs)),ping lab2)
+cluster_labs := warmup
+NODES := 2
+endif
 cluster_hosts := $(cluster_labs:%=$(H)/%/host)
 host_flags := $(foreach l,$(cluster_labs),--host=$l=$(H)/$l/host)
 
@@ -29,7 +37,7 @@ endif
 
 # The reference solution runs in the optimised dynamo-node. Any other code runs in a host process
 # with the sanitizers enabled.
-cluster_node := $(if $(filter solution,$(SRC)),$(B)/dynamo-node)
+cluster_node := $(if $(filter warmup,$(cluster_labs)),,$(if $(filter solution,$(SRC)),$(B)/dynamo-node))
 cluster_needs = $(J)/dynamo-cluster $(cluster_hosts) $(cluster_node)
 launcher = $(announce) exec $(J)/dynamo-cluster --parent=make --lab=labs/$(folder_$(firstword $(labs)))/lab.toml \
     $(host_flags) $(cluster_node:%=--node=%) $(call flag,--program=,$(PROGRAM)) $(call flag,--nodes=,$(NODES))

@@ -26,7 +26,8 @@ struct KnownProgram {
 // The first program listed for a lab is that lab's default.
 constexpr KnownProgram kPrograms[] = {{"ring", "lab1"},    {"register", "lab2"},
                                       {"masking", "lab2"}, {"vclock", "lab3"},
-                                      {"dvv", "lab3"},     {"dynamo", "lab4"}};
+                                      {"dvv", "lab3"},     {"dynamo", "lab4"},
+                                      {"ping", "warmup"}};
 
 const char kHelp[] =
     R"(Runs a cluster on this machine that any Redis client can connect to.
@@ -200,7 +201,8 @@ std::string ProgramOf(const LaunchOptions &options,
     std::vector<std::string> available;
 
     for (const KnownProgram &program : kPrograms)
-        if (options.Has("node") || options.hosts.count(program.lab) > 0)
+        if (options.hosts.count(program.lab) > 0 ||
+            (options.Has("node") && program.lab != std::string("warmup")))
             available.push_back(program.name);
     if (available.empty())
         throw UsageError("there is no complete lab to run; check that SRC "
@@ -209,6 +211,9 @@ std::string ProgramOf(const LaunchOptions &options,
         return std::count(available.begin(), available.end(), name) > 0;
     };
 
+    if (wanted == "ping" && !has(wanted))
+        throw UsageError(
+            "to run lab 2's warm-up, add PROGRAM=ping to the make command");
     if (wanted.empty())
         return has(preferred)                            ? preferred
                : options.hosts.size() != 1 && has("dvv") ? "dvv"

@@ -1,0 +1,17 @@
+# Rules for lab 2's warm-up. It has a host of its own, which is built only for PROGRAM=ping,
+# so a broken ping.c cannot affect the graded tests.
+
+warmup := lab2-quorum/warmup-ping
+warmup_c := $(SRC)/warmup/ping.c
+
+# Given the lab NAME, build-host.sh links the objects in $(KIT)/obj/NAME-*.
+$(H)/warmup/host: $(KIT)/obj/$(warmup)/calls.o $(KIT)/stamp again
+	@[ -e $(warmup_c) ] || { mkdir -p $(dir $(warmup_c)) && cp labs/$(warmup)/ping.c $(warmup_c) && \
+	    echo $(call quoted,$(typed)/warmup/ping.c is new. Write your warm-up there.); }
+	@mkdir -p $(@D) && flock $(@D) sh $(KIT)/build-host.sh $(KIT) $(@D) $(warmup:-ping=) $(warmup_c)
+
+.PHONY: warmup-lab2 debug-warmup
+warmup-lab2: SCENARIO := labs/$(warmup)/ping.scenario
+warmup-lab2: scenario ## check the ungraded warm-up: a node that pings, times out and retries
+# A failed scenario prints this command.
+debug-warmup: debug-lab2
