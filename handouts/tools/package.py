@@ -57,7 +57,7 @@ HANDED_OUT = [
     "labs/{slug}/*.[ch]",
     "labs/{slug}/*.mk",
     "labs/{slug}/measure/*.[ch]",
-    "labs/{slug}/warmup-*/*",
+    "labs/{slug}/warmup-ping/*",
     "starter/{file}",
     "labs/framework/harness/*.h",
     "labs/framework/harness/{folder}/*",
