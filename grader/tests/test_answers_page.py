@@ -239,7 +239,7 @@ def test_some_example_submissions_have_answers(
 ) -> None:
     monkeypatch.undo()
     lab = lab_of("lab1")
-    examples.assemble([lab], tmp_path / "examples", attacks=0)
+    examples.assemble([lab], tmp_path / "examples")
     texts = [path.read_text() for path in tmp_path.glob("examples/*/answers.md")]
     counts = [len(questions.parse_answers(lab, text).by_question) for text in texts]
     assert sorted(counts) == [0, 3, 3]
