@@ -79,6 +79,7 @@ struct dynamo_node {
     /* A timer ID of 0 means that the timer is not armed. */
     timer_id probe_timer, handoff_timer, sync_timer;
     timer_id gossip_timer, rebalance_timer, read_timer, trees_timer;
+    uint64_t probe_due_ms; /* when probe_timer fires, if it is armed */
 };
 
 static struct dynamo_node *as_dynamo_node(struct node *state)
@@ -248,17 +249,32 @@ static int change_membership(struct dynamo_node *node, struct env *env,
 
 /* ---- Timers ---- */
 
+/* Arms the probe timer, or moves it earlier. The first probe of one node may be
+ * due before the next probe of another that has been down for a long time. */
+static void arm_probe_timer(struct dynamo_node *node, struct env *env)
+{
+    const uint64_t now_ms = env_now_ms(env);
+    uint64_t due_ms;
+
+    if (detector_next(node->detector, &due_ms) != DYN_OK)
+        return;
+    if (due_ms < now_ms)
+        due_ms = now_ms;
+    if (node->probe_timer != 0) {
+        if (node->probe_due_ms <= due_ms)
+            return;
+        env_cancel(env, node->probe_timer);
+    }
+    node->probe_timer = env_timer(env, due_ms - now_ms, TIMER_PROBE, 0);
+    node->probe_due_ms = due_ms;
+}
+
 /* Arms every idle timer that has work to do. Called after each event. */
 static void arm_timers(struct dynamo_node *node, struct env *env)
 {
     const struct config *const config = &node->config;
-    const uint64_t now_ms = env_now_ms(env);
-    uint64_t due_ms;
 
-    if (node->probe_timer == 0 &&
-        detector_next(node->detector, &due_ms) == DYN_OK)
-        node->probe_timer = env_timer(
-            env, due_ms > now_ms ? due_ms - now_ms : 0, TIMER_PROBE, 0);
+    arm_probe_timer(node, env);
     if (node->handoff_timer == 0 && node->handoff != NULL && handoff_any(env))
         node->handoff_timer =
             env_timer(env, config->handoff_ms, TIMER_HANDOFF, 0);
