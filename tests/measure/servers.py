@@ -105,11 +105,14 @@ class Cluster:
 
     def start(self, node: int, connect: bool = True) -> None:
         command = [*self.command, f"--id={node}"]
+        is_current = command[0] == str(NODE)  # other builds may lack some options
+        if is_current:
+            command.insert(1, "--cluster=default")
         if self.store is not None:
             folder = self.store / f"node-{node}"
             folder.mkdir(parents=True, exist_ok=True)
             command.append(f"--store=lmdb:{folder}")
-            if command[0] == str(NODE):  # other builds may lack this option
+            if is_current:
                 command.append(f"--witness={folder}.witness")
         self.processes[node] = subprocess.Popen(
             command,

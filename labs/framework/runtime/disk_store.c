@@ -17,6 +17,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 enum { WITNESS_SIZE = 4 * (16 + 1), FILE_MODE = 0600 };
@@ -159,7 +160,7 @@ static bool open_witness(struct disk_store *disk,
             reject(disk, "%s", store_error_message(errno)));
 }
 
-bool disk_store_update_witness(struct disk_store *disk)
+static bool update_witness(struct disk_store *disk)
 {
     const struct wal_checkpoint *const state = wal_state(disk->store);
     const struct witness witness = {.disk = state->owner.disk,
@@ -170,7 +171,84 @@ bool disk_store_update_witness(struct disk_store *disk)
     return disk->witness < 0 || write_witness(disk, &witness);
 }
 
+/* ---- The store's location ---- */
+
+static bool identify_file(struct disk_store *disk, struct store_file *file,
+                          const char *folder, const char *name)
+{
+    struct stat status;
+    char *path;
+
+    if (asprintf(&path, "%s/%s", folder, name) < 0)
+        return reject(disk, "%s", store_error_message(ENOMEM));
+    file->path = path;
+    if (stat(path, &status) != 0)
+        return reject(disk, "%s", store_error_message(errno));
+    file->device = status.st_dev;
+    file->inode = status.st_ino;
+    return true;
+}
+
+/* Writes to an open file succeed even after it has been deleted, but the next
+ * start would not find them. */
+static bool check_file(struct disk_store *disk, const struct store_file *file)
+{
+    struct stat status;
+    const bool exists = stat(file->path, &status) == 0;
+
+    if (!exists && errno != ENOENT)
+        return reject(disk, "%s", store_error_message(errno));
+    if (exists && status.st_dev == file->device && status.st_ino == file->inode)
+        return true;
+    return reject(disk,
+                  "%s was deleted, moved or replaced while the node was "
+                  "running; stop the cluster before you change its data folder",
+                  file->path);
+}
+
+bool disk_store_confirm_sync(struct disk_store *disk)
+{
+    return check_file(disk, &disk->data) && check_file(disk, &disk->log) &&
+           update_witness(disk);
+}
+
+/* Syncs every folder above a new store. Any of them may have just been created,
+ * and could vanish with the store in a power failure. Skips folders that cannot
+ * be opened, and file systems that cannot sync folders. */
+static bool sync_parents(struct disk_store *disk, const char *folder)
+{
+    char *const path = realpath(folder, NULL);
+    int error = 0;
+
+    if (path == NULL)
+        return true;
+    while (error == 0 && strcmp(path, "/") != 0) {
+        char *const slash = strrchr(path, '/');
+        int parent;
+
+        slash[slash == path ? 1 : 0] = '\0';
+        parent = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        if (parent < 0)
+            continue;
+        if (fsync(parent) != 0 && (errno == EIO || errno == ENOSPC))
+            error = errno;
+        close(parent);
+    }
+    free(path);
+    return error == 0 || reject(disk, "%s", store_error_message(error));
+}
+
 /* ---- Opening and closing ---- */
+
+static void release(struct disk_store *disk)
+{
+    disk->store->engine->close(disk->store);
+    disk->store = NULL;
+    if (disk->witness >= 0)
+        close(disk->witness);
+    free(disk->data.path);
+    free(disk->log.path);
+}
 
 static bool claim(struct disk_store *disk, const struct node_options *options)
 {
@@ -188,9 +266,11 @@ static bool claim(struct disk_store *disk, const struct node_options *options)
         (options->witness != NULL &&
          !open_witness(disk, options, owner.run_id)))
         return false;
+    if (state->store_id == 0 && !sync_parents(disk, options->store_folder))
+        return false;
     if (wal_start(disk->store, &owner, WAL_SIZE) != DYN_OK)
         return reject(disk, "%s", disk->store->why);
-    return disk_store_update_witness(disk);
+    return update_witness(disk);
 }
 
 bool disk_store_open(struct disk_store *disk,
@@ -200,23 +280,24 @@ bool disk_store_open(struct disk_store *disk,
     struct store *lmdb;
     const char *why;
 
-    disk->store = NULL;
-    disk->witness = -1;
+    *disk = (struct disk_store){.witness = -1};
     if (store_lmdb(&lmdb, folder, options->store_bytes, &why) != DYN_OK ||
         wal_recover(&disk->store, lmdb, folder, &why) != DYN_OK)
         return reject(disk, "%s", why);
-    if (claim(disk, options))
+    if (claim(disk, options) &&
+        identify_file(disk, &disk->data, folder, "data.mdb") &&
+        identify_file(disk, &disk->log, folder, WAL_FILE))
         return true;
-    disk_store_close(disk);
+    release(disk);
     return false;
 }
 
-void disk_store_close(struct disk_store *disk)
+bool disk_store_close(struct disk_store *disk)
 {
-    if (disk->store == NULL)
-        return;
-    disk->store->engine->close(disk->store);
-    disk->store = NULL;
-    if (disk->witness >= 0)
-        close(disk->witness);
+    const bool ok = wal_stop(disk->store) == DYN_OK
+                        ? check_file(disk, &disk->data)
+                        : reject(disk, "%s", disk->store->why);
+
+    release(disk);
+    return ok;
 }

@@ -12,11 +12,20 @@
 #include "store/wal.h"
 
 #include <stdbool.h>
+#include <sys/types.h>
+
+/* A file of the store, and its identity at the time when it was opened. */
+struct store_file {
+    char *path; /* owned */
+    dev_t device;
+    ino_t inode;
+};
 
 struct disk_store {
     struct store *store; /* NULL unless the store is open */
     int witness;         /* a file descriptor, or -1 if there is no witness */
-    char why[1024];      /* the reason for the last failure */
+    struct store_file data, log;
+    char why[1024]; /* the reason for the last failure */
 };
 
 /* Opens the store in options->store_folder, and records this node as its owner.
@@ -24,11 +33,13 @@ struct disk_store {
 bool disk_store_open(struct disk_store *disk,
                      const struct node_options *options);
 
-/* Updates the witness file. Call this after each sync, and before sending
- * anything that depends on it. Returns false on failure. */
-bool disk_store_update_witness(struct disk_store *disk);
+/* Checks that the store's files are still in place, and updates the witness
+ * file. Call this after each sync, and before sending anything that depends on
+ * it. Returns false on failure. */
+bool disk_store_confirm_sync(struct disk_store *disk);
 
-/* Does nothing unless the store is open. */
-void disk_store_close(struct disk_store *disk);
+/* Merges the log into the database, and closes the store, which must be open.
+ * Returns false if the merge failed or the store's files are gone. */
+bool disk_store_close(struct disk_store *disk);
 
 #endif

@@ -97,7 +97,7 @@ int node_main(int argc, char **argv, program_lookup *lookup)
     rv = runtime_open(&runtime, &options, lookup(options.program), &loop);
     if (rv == DYN_OK) {
         uv_run(&loop, UV_RUN_DEFAULT);
-        runtime_close(runtime);
+        rv = runtime_close(runtime);
     }
     uv_close((uv_handle_t *)&terminate, NULL);
     uv_close((uv_handle_t *)&interrupt, NULL);

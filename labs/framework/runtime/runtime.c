@@ -22,6 +22,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sysexits.h>
 
 /* ---- Control channel ---- */
@@ -205,6 +206,20 @@ static int open_trace(struct runtime *runtime)
     return rv;
 }
 
+static void warn_if_unnamed(const struct runtime *runtime)
+{
+    const struct node_options *options = runtime->options;
+
+    if (options->cluster == NULL && options->config.member_count > 1 &&
+        strcmp(runtime->cluster, CLUSTER_DEFAULT) == 0)
+        runtime_log_error(
+            runtime, "warning",
+            "without --cluster, this node accepts peers from any other unnamed "
+            "cluster, which would mix their data; start new clusters with "
+            "--cluster=NAME, or pass --cluster=" CLUSTER_DEFAULT
+            " to accept the risk");
+}
+
 int runtime_open(struct runtime **runtime, const struct node_options *options,
                  const struct program *program, uv_loop_t *loop)
 {
@@ -258,11 +273,12 @@ int runtime_open(struct runtime **runtime, const struct node_options *options,
         (rv = open_program(created)) != DYN_OK ||
         (rv = open_inbox(created)) != DYN_OK)
         goto end;
+    warn_if_unnamed(created);
     report_ports(created);
     *runtime = created;
 end:
     if (rv != DYN_OK)
-        runtime_close(created);
+        (void)runtime_close(created);
     return rv;
 }
 
@@ -280,10 +296,26 @@ static void free_runtime(uv_handle_t *handle)
     free(runtime);
 }
 
-void runtime_close(struct runtime *runtime)
+static int close_store(struct runtime *runtime)
 {
-    if (runtime == NULL)
-        return;
+    if (runtime->disk.store == NULL) {
+        if (runtime->store != NULL)
+            runtime->store->engine->close(runtime->store);
+        return DYN_OK;
+    }
+    if (disk_store_close(&runtime->disk))
+        return DYN_OK;
+    /* A node that failed to open has already reported the cause. */
+    if (runtime->node != NULL)
+        runtime_log_error(runtime, "cannot shut down cleanly",
+                          runtime->disk.why);
+    return DYN_EIO;
+}
+
+int runtime_close(struct runtime *runtime)
+{
+    int rv;
+
     if (runtime->node != NULL) {
         turn_commit(runtime);
         runtime->program->close(runtime->node);
@@ -295,13 +327,11 @@ void runtime_close(struct runtime *runtime)
     timers_close(runtime->timers);
     if (runtime->env != NULL)
         env_close(runtime->env);
-    if (runtime->disk.store != NULL)
-        disk_store_close(&runtime->disk);
-    else if (runtime->store != NULL)
-        runtime->store->engine->close(runtime->store);
+    rv = close_store(runtime);
     trace_close(runtime->trace);
     /* Close these handles last. Their callback frees the runtime, which the
      * handles above still point to. */
     uv_close((uv_handle_t *)&runtime->turn, free_runtime);
     uv_close((uv_handle_t *)&runtime->keep_awake, free_runtime);
+    return rv;
 }

@@ -424,9 +424,8 @@ static void sync_store(struct runtime *runtime)
     if (rv != DYN_OK)
         fail(runtime, "cannot sync the store", rv);
     if (runtime->disk.store != NULL &&
-        !disk_store_update_witness(&runtime->disk)) {
-        runtime_log_error(runtime, "cannot update the witness file",
-                          runtime->disk.why);
+        !disk_store_confirm_sync(&runtime->disk)) {
+        runtime_log_error(runtime, "cannot sync the store", runtime->disk.why);
         _Exit(EX_SOFTWARE);
     }
     runtime->counts.syncs++;

@@ -33,6 +33,7 @@
 enum {
     FILE_MODE = 0600,
     CHECKPOINT_PAGES = 1024, /* bounds the duration of a checkpoint */
+    FILL_SIZE = 1 << 20,     /* bytes per write when a new log is zeroed */
 };
 
 struct wal {
@@ -197,16 +198,13 @@ static bool set_direct_io(const struct wal *wal, bool direct)
            fcntl(wal->log, F_SETFL, wanted) == 0;
 }
 
-static int append_record(struct wal *wal)
+/* Writes the first `size` bytes of the record buffer to the log. Returns 0 or
+ * an errno value. */
+static int write_log(const struct wal *wal, size_t size, size_t offset)
 {
-    const size_t size =
-        wal_record_seal(wal->record, wal->record_size, wal->state.store_id,
-                        wal->state.sequence + 1);
-
     for (size_t done = 0; done < size;) {
-        const ssize_t written =
-            pwrite(wal->log, wal->record + done, size - done,
-                   (off_t)(wal->offset + done));
+        const ssize_t written = pwrite(wal->log, wal->record + done,
+                                       size - done, (off_t)(offset + done));
         const int error = errno;
 
         /* Direct I/O fails with EINVAL if the disk has larger sectors. */
@@ -214,8 +212,20 @@ static int append_record(struct wal *wal)
             done += (size_t)written;
         else if (error != EINTR &&
                  !(error == EINVAL && set_direct_io(wal, false)))
-            return fail(wal, error);
+            return error;
     }
+    return 0;
+}
+
+static int append_record(struct wal *wal)
+{
+    const size_t size =
+        wal_record_seal(wal->record, wal->record_size, wal->state.store_id,
+                        wal->state.sequence + 1);
+    const int error = write_log(wal, size, wal->offset);
+
+    if (error != 0)
+        return fail(wal, error);
     if (fdatasync(wal->log) != 0)
         return fail(wal, errno);
     wal->state.sequence++;
@@ -238,16 +248,28 @@ static int wal_sync(struct store *store)
                : checkpoint(wal);
 }
 
-/* If the final checkpoint fails, the log is kept for the next recovery. */
+int wal_stop(struct store *store)
+{
+    struct wal *wal = (struct wal *)store;
+    int rv;
+
+    if (!wal->started)
+        return DYN_OK;
+    wal->started = false;
+    if (wal->broken)
+        return DYN_EIO;
+    wal->state.log_size = 0;
+    rv = checkpoint(wal);
+    if (rv == DYN_OK)
+        (void)unlinkat(wal->folder, WAL_FILE, 0);
+    return rv;
+}
+
 static void wal_close(struct store *store)
 {
     struct wal *wal = (struct wal *)store;
 
-    if (wal->started && !wal->broken) {
-        wal->state.log_size = 0;
-        if (checkpoint(wal) == DYN_OK)
-            (void)unlinkat(wal->folder, WAL_FILE, 0);
-    }
+    (void)wal_stop(store);
     if (wal->log >= 0)
         close(wal->log);
     if (wal->folder >= 0)
@@ -349,6 +371,27 @@ const struct wal_checkpoint *wal_state(const struct store *store)
     return &((const struct wal *)store)->state;
 }
 
+/* Extends the log to `size` bytes with zeros. posix_fallocate would leave the
+ * blocks unwritten, and the first sync of each would also have to commit the
+ * file system's journal. Existing records are needed until the next checkpoint.
+ * Returns 0 or an errno value. */
+static int extend_log(struct wal *wal, size_t size)
+{
+    struct stat file;
+    int error = 0;
+
+    if (fstat(wal->log, &file) != 0)
+        return errno;
+    for (size_t at = (size_t)file.st_size; at < size && error == 0;
+         at += FILL_SIZE) {
+        const size_t count = size - at < FILL_SIZE ? size - at : FILL_SIZE;
+
+        memset(wal->record, 0, count);
+        error = write_log(wal, count, at);
+    }
+    return error;
+}
+
 /* Preallocates the log and makes its size and directory entry durable.
  * Returns 0 or an errno value. */
 static int prepare_log(struct wal *wal, uint32_t size)
@@ -360,7 +403,8 @@ static int prepare_log(struct wal *wal, uint32_t size)
                           FILE_MODE);
     if (wal->log < 0)
         return errno;
-    error = posix_fallocate(wal->log, 0, size);
+    (void)set_direct_io(wal, true); /* not all file systems support it */
+    error = extend_log(wal, size);
     if (error != 0)
         return error;
     if (fsync(wal->log) != 0)
@@ -384,7 +428,6 @@ int wal_start(struct store *store, const struct store_owner *owner,
             error = errno;
     if (error != 0)
         return fail(wal, error);
-    (void)set_direct_io(wal, true); /* not all file systems support it */
     state->owner = *owner;
     state->log_size = log_size;
     rv = checkpoint(wal);

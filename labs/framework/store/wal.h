@@ -5,8 +5,7 @@
  * committed only at checkpoints. wal_format.h describes the files.
  *
  * A store is opened in two steps, so that the caller can reject it before
- * anything is written: wal_recover, and then wal_start. Closing a store that
- * has been started commits all writes and deletes the log. */
+ * anything is written: wal_recover, and then wal_start. */
 #ifndef STORE_WAL_H
 #define STORE_WAL_H
 
@@ -34,5 +33,10 @@ const struct wal_checkpoint *wal_state(const struct store *store);
  * store->why has the reason. */
 int wal_start(struct store *store, const struct store_owner *owner,
               uint32_t log_size);
+
+/* Commits all writes and deletes the log. Afterwards, the store can only be
+ * closed. On failure, the log is kept for the next recovery, and store->why has
+ * the reason. Closing a store also stops it, but cannot report a failure. */
+int wal_stop(struct store *store);
 
 #endif

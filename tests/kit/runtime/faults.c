@@ -4,9 +4,12 @@
  *   map      the file system does not support shared mappings
  *   lock     the file system does not support locks
  *   full     the disk is full
+ *   /PATH    syncing this file or folder fails, once /PATH.broken exists
  *   accept   the first three calls to accept4 fail with ENOMEM */
 #define _GNU_SOURCE
 #include <errno.h>
+#include <limits.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
@@ -48,6 +51,27 @@ int posix_fallocate(int file, off_t start, off_t size)
     return is_enabled("full")
                ? ENOSPC
                : (int)syscall(SYS_fallocate, file, 0, start, size);
+}
+
+static int is_broken(int file)
+{
+    char link[64], path[PATH_MAX] = "", marker[PATH_MAX + 8];
+
+    snprintf(link, sizeof link, "/proc/self/fd/%d", file);
+    if (readlink(link, path, sizeof path - 1) < 0 || !is_enabled(path))
+        return 0;
+    snprintf(marker, sizeof marker, "%s.broken", path);
+    return access(marker, F_OK) == 0;
+}
+
+int fsync(int file)
+{
+    return is_broken(file) ? fail(EIO) : (int)syscall(SYS_fsync, file);
+}
+
+int fdatasync(int file)
+{
+    return is_broken(file) ? fail(EIO) : (int)syscall(SYS_fdatasync, file);
 }
 
 int accept4(int socket, struct sockaddr *from, socklen_t *size, int flags)

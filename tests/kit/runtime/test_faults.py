@@ -12,6 +12,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.kit.runtime.test_operations import single_node
+
 ROOT = Path(__file__).resolve().parents[3]
 NODE = [str(ROOT / "build/dynamo-node"), "--program=register", "--members=1", "--id=1"]
 
@@ -49,6 +51,34 @@ def test_a_folder_that_cannot_hold_a_store(
     assert done.returncode == 70
     assert done.stderr.count("\n") == 1
     assert done.stderr.endswith(fix + "\n")
+
+
+@pytest.mark.parametrize("parent", ["new", "new/data"])
+def test_a_new_store_syncs_its_parents(faults, tmp_path, parent):
+    (tmp_path / "new/data/node").mkdir(parents=True)
+    (tmp_path / f"{parent}.broken").touch()
+    done = subprocess.run(
+        [*NODE, f"--store=lmdb:{tmp_path}/new/data/node"],
+        env=environment(faults, str(tmp_path / parent)),
+        input="",
+        capture_output=True,
+        text=True,
+    )
+    assert done.returncode == 70
+    assert "check the disk" in done.stderr
+
+
+def test_a_failed_sync_at_shutdown_is_reported(faults, tmp_path):
+    store = f"--store=lmdb:{tmp_path}"
+    env = environment(faults, str(tmp_path / "data.mdb"))
+    with single_node(store, env=env) as (node, _, client):
+        client.set("key", "kept")
+        (tmp_path / "data.mdb.broken").touch()
+        node.terminate()
+        assert node.wait() == 70
+        assert "cannot shut down cleanly" in node.stderr.read()
+    with single_node(store) as (_, _, client):
+        assert client.get("key") == b"kept"
 
 
 def test_the_listener_recovers_from_enomem(faults: Path) -> None:

@@ -1,5 +1,6 @@
 """Tests that an operator's mistakes and a client's excesses lose no data."""
 
+import os
 import random
 import re
 import resource
@@ -99,7 +100,67 @@ def test_a_node_takes_its_cluster_from_its_store(tmp_path):
             assert client.info()["cluster"] == "ours"
 
 
+@pytest.mark.parametrize("flags", [[], ["--cluster=default"], ["--cluster=ours"]])
+def test_a_node_without_a_cluster_name_warns(flags):
+    with single_node("--members=1,2,3", *flags) as (node, _, _):
+        node.terminate()
+        assert ("--cluster=NAME" in node.stderr.read()) == (not flags)
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        "rm -r data",
+        "rm data/node/wal.log",
+        "rm data/node/data.mdb",
+        "mv data moved",
+        "mv data moved && cp -a moved data",
+    ],
+)
+def test_a_node_stops_when_its_store_disappears(change, tmp_path):
+    (tmp_path / "data/node").mkdir(parents=True)
+    with single_node(f"--store=lmdb:{tmp_path}/data/node") as (node, _, client):
+        client.set("key", "before")
+        subprocess.run(change, shell=True, cwd=tmp_path, check=True)
+        with pytest.raises(redis.ConnectionError):
+            client.set("key", "after")
+        assert node.wait() == 70
+        assert "deleted, moved or replaced" in node.stderr.read()
+
+
+def test_a_new_log_has_no_unwritten_blocks(tmp_path):
+    with single_node(f"--store=lmdb:{tmp_path}"), open(tmp_path / "wal.log") as log:
+        assert os.lseek(log.fileno(), 0, os.SEEK_HOLE) == 8 << 20
+
+
 # ---- Backups ----
+
+
+def test_the_documented_backup_and_restore_can_be_repeated(tmp_path):
+    manual = (ROOT / "labs/framework/runtime/operations.md").read_text()
+    backup, restore = re.findall(r"(?s)```sh\n(.*?)```", manual)[:2]
+    data = f"--data={tmp_path}/build/cluster"
+
+    def succeeds(command):
+        return subprocess.run(command, shell=True, cwd=tmp_path).returncode == 0
+
+    (tmp_path / "backup/node-1").mkdir(parents=True)
+    (tmp_path / "backup/node-1/wal.log").write_text("left over")
+    assert not succeeds(restore)
+    for value in ("old", "new"):
+        with running(tmp_path, data, nodes=1) as store:
+            redis.Redis(port=store.port).set("key", value)
+            assert not succeeds(backup) and not succeeds(restore)
+        assert succeeds(backup)
+    assert (tmp_path / "backup.~1~/node-1/wal.log").read_text() == "left over"
+    shutil.rmtree(tmp_path / "build")
+    assert not succeeds(backup)
+    for _ in range(2):
+        assert succeeds(restore)
+        with running(tmp_path, data, nodes=1) as store:
+            client = redis.Redis(port=store.port)
+            assert client.get("key") == b"new"
+            client.set("key", "discarded")
 
 
 @pytest.mark.parametrize("program", ["register", "dvv", "dynamo"])

@@ -151,8 +151,8 @@ std::vector<std::string> RealCluster::State::CommandLine(node_id node,
     argv.push_back(setup.on_disk ? "--store=lmdb:" + StoreFolder(node).string()
                                  : "--store=memory");
     argv.push_back(Option("store-mb", setup.store_mb));
-    if (!setup.cluster.empty())
-        argv.push_back("--cluster=" + setup.cluster);
+    argv.push_back("--cluster=" +
+                   (setup.cluster.empty() ? "default" : setup.cluster));
     if (!setup.data.empty())
         argv.push_back("--witness=" + WitnessFile(setup.data, node).string());
     if (setup.first_port != 0)
