@@ -15,6 +15,7 @@
  * - A client sends faster than it reads. We stop reading from the connection
  *   until its backlog is below the limits defined below. If all backlogs
  *   together exceed TOTAL_BYTES_MAX, we close the connection with the largest.
+ * - The node's budget is exhausted. Connections queue up, and take turns.
  * - A client disconnects. Its requests keep running, but their replies are
  *   discarded.
  * - The program never replies. Later responses on that connection stay queued,
@@ -30,9 +31,11 @@
 #include "runtime/pipeline.h"
 #include "runtime/redis_reply.h"
 #include "runtime/sets.h"
+#include "runtime/uploads.h"
 #include "runtime/write_out.h"
 
 #include <assert.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -47,6 +50,7 @@ enum {
     /* Maximum commands per connection that are waiting for the program's reply.
      * Each can hold one copy of its value per replica. */
     REQUESTS_MAX = 32,
+    LONG_WAIT_MS = 500,
     UNSENT_MAX = 4 << 20, /* unsent or expected bytes at which reading pauses */
     DONE_BYTES_MAX = 64 << 20,   /* bytes queued behind earlier responses */
     TOTAL_BYTES_MAX = 128 << 20, /* unsent bytes of all connections */
@@ -60,8 +64,8 @@ struct client {
     uint16_t port;
     struct redis_session session;
     struct command_reader *reader;
-    /* A command that is waiting for an earlier command on the same key, or
-     * NULL. */
+    /* A command that is waiting for an earlier command on the same key or
+     * for the budget, or NULL. */
     struct command *blocked;
     struct pipeline pipeline;
     uint64_t commands;
@@ -70,7 +74,11 @@ struct client {
     bool reading;          /* uv_read_start is in effect */
     bool has_input;        /* the reader may hold another command */
     bool quitting;         /* close once all output is written */
+    bool waiting;          /* queued for the budget */
+    uint64_t waiting_since_ms;
+    struct upload upload;
     struct client *prev, *next;
+    struct client *waiting_prev, *waiting_next;
 };
 
 struct clients {
@@ -83,10 +91,56 @@ struct clients {
     struct sets sets;
     struct client *list;
     size_t count;
+    struct client *waiting; /* the queue for the budget, oldest first */
+    struct uploads uploads;
     char read_buf[READ_SIZE]; /* shared by all connections */
 };
 
-static void process_commands(struct client *client);
+static void process_commands(struct client *client, size_t quantum);
+
+/* ---- The budget ---- */
+
+static uint64_t now_ms(const struct clients *clients)
+{
+    return uv_now(clients->setup.loop);
+}
+
+static bool has_budget(const struct clients *clients)
+{
+    return budget_available(clients->setup.budget);
+}
+
+static bool must_wait(const struct clients *clients,
+                      const struct command *command, bool has_turn)
+{
+    if (has_budget(clients) && (has_turn || clients->waiting == NULL))
+        return false;
+    return redis_is_get_or_put(command);
+}
+
+static void use_budget(struct clients *clients, uint64_t id,
+                       size_t command_size)
+{
+    budget_acquire(clients->setup.budget, id, now_ms(clients));
+    budget_observe(clients->setup.budget, command_size, now_ms(clients));
+}
+
+static void start_waiting(struct client *client)
+{
+    struct clients *clients = client->clients;
+
+    client->waiting = true;
+    client->waiting_since_ms = now_ms(clients);
+    DL_APPEND2(clients->waiting, client, waiting_prev, waiting_next);
+    clients->setup.counts->clients_waiting++;
+}
+
+static void stop_waiting(struct clients *clients, struct client *client)
+{
+    client->waiting = false;
+    DL_DELETE2(clients->waiting, client, waiting_prev, waiting_next);
+    clients->setup.counts->clients_waiting--;
+}
 
 /* ---- Connections ---- */
 
@@ -132,6 +186,9 @@ static void drop(struct client *client)
         sets_detach(response);
     }
     pipeline_close(&client->pipeline);
+    if (client->waiting)
+        stop_waiting(clients, client);
+    upload_end(&clients->uploads, &client->upload, now_ms(clients));
     assert(clients->count > 0);
     assert(clients->count == clients->setup.counts->clients_connected);
     DL_DELETE(clients->list, client);
@@ -147,7 +204,8 @@ static bool can_start_command(const struct client *client)
 {
     const struct pipeline *const pipeline = &client->pipeline;
 
-    return !client->quitting && pipeline->in_flight < IN_FLIGHT_MAX &&
+    return !client->quitting && !client->waiting &&
+           pipeline->in_flight < IN_FLIGHT_MAX &&
            pipeline->in_flight - pipeline->done_count < REQUESTS_MAX &&
            pipeline_expected_bytes(pipeline) + client->queue.size +
                    client->writing.size <
@@ -177,10 +235,9 @@ static void submit(struct clients *clients, struct pending_response *response,
 {
     struct call call = response->call;
 
-    assert(response->id == 0 && !response->done);
+    assert(response->id != 0 && !response->done);
     response->kind = request->kind;
     response->submitted_us = uv_hrtime() / NS_IN_US;
-    response->id = ++clients->next_id;
     HASH_ADD(hh, clients->pending, id, sizeof response->id, response);
     clients->setup.counts->requests++;
     if (response->form == RESPONSE_HELD || response->form == RESPONSE_STATUS)
@@ -236,6 +293,26 @@ static bool track_key(struct clients *clients,
             sets_add(&clients->sets, response, words[2]));
 }
 
+static void start_request(struct clients *clients,
+                          struct pending_response *response,
+                          const struct command *command,
+                          const struct request *request)
+{
+    if (!track_key(clients, response, command)) {
+        resp_error(&response->bytes, "ERR out of memory");
+        pipeline_finish(response);
+    } else if (response->form != RESPONSE_DEFERRED) {
+        response->id = ++clients->next_id;
+        if (redis_is_get_or_put(command))
+            use_budget(clients, response->id, response->command_size);
+        submit(clients, response, request);
+    } else if (response->set->budget_id == 0) {
+        /* Coalesced SETs count as one request. */
+        response->set->budget_id = ++clients->next_id;
+        use_budget(clients, response->set->budget_id, response->command_size);
+    }
+}
+
 static void run(struct client *client, const struct command *command)
 {
     struct buffer scratch = {0};
@@ -245,6 +322,8 @@ static void run(struct client *client, const struct command *command)
 
     for (size_t i = 0; i < command->count; i++)
         size += command->words[i].size;
+    upload_end(&client->clients->uploads, &client->upload,
+               now_ms(client->clients));
     response = new_response(client, size);
     if (response == NULL) {
         drop(client);
@@ -255,12 +334,7 @@ static void run(struct client *client, const struct command *command)
                           &client->session, &response->bytes, &scratch,
                           &request, &response->form)) {
     case REDIS_REQUEST:
-        if (!track_key(client->clients, response, command)) {
-            resp_error(&response->bytes, "ERR out of memory");
-            pipeline_finish(response);
-        } else if (response->form != RESPONSE_DEFERRED) {
-            submit(client->clients, response, &request);
-        }
+        start_request(client->clients, response, command, &request);
         break;
     case REDIS_QUIT:
         client->quitting = true;
@@ -313,7 +387,7 @@ static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *buf)
             drop(client);
         } else {
             client->has_input = true;
-            process_commands(client);
+            process_commands(client, 0);
         }
     }
 }
@@ -323,8 +397,9 @@ static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *buf)
  * is quitting keeps reading and discards the input. */
 static void set_reading(struct client *client)
 {
-    bool wanted =
-        (can_start_command(client) && !client->has_input) || client->quitting;
+    bool wanted = (can_start_command(client) && !client->has_input &&
+                   client->upload.state != UPLOAD_PAUSED) ||
+                  client->quitting;
 
     if (wanted == client->reading)
         return;
@@ -335,10 +410,14 @@ static void set_reading(struct client *client)
         drop(client);
 }
 
-static void process_commands(struct client *client)
+/* Starts as many commands as possible. The first `quantum` commands take
+ * precedence over those of waiting connections. */
+static void process_commands(struct client *client, size_t quantum)
 {
+    struct clients *clients = client->clients;
     struct command *command;
     const char *why;
+    size_t started = 0;
 
     while (is_open(client) && client->has_input && can_start_command(client)) {
         command = client->blocked;
@@ -349,9 +428,16 @@ static void process_commands(struct client *client)
             reject_malformed(client, why);
         } else if (command == NULL) {
             client->has_input = false;
+            if (command_reader_buffered(client->reader) >= READ_SIZE)
+                upload_begin(&clients->uploads, &client->upload,
+                             now_ms(clients));
         } else if (pipeline_blocks(&client->pipeline, command)) {
             client->blocked = command;
+        } else if (must_wait(clients, command, started < quantum)) {
+            client->blocked = command;
+            start_waiting(client);
         } else {
+            started++;
             run(client, command);
             command_reader_reuse(client->reader, command);
         }
@@ -360,15 +446,29 @@ static void process_commands(struct client *client)
         set_reading(client);
 }
 
+/* A client that has further commands returns to the end of the queue. */
+static void admit_waiting(struct clients *clients)
+{
+    while (clients->waiting != NULL && has_budget(clients)) {
+        struct client *client = clients->waiting;
+
+        stop_waiting(clients, client);
+        process_commands(client, budget_quantum(clients->setup.budget));
+    }
+}
+
 void clients_process(struct clients *clients, bool gets_only)
 {
     struct client *client, *next;
 
     DL_FOREACH_SAFE(clients->list, client, next)
     {
-        process_commands(client);
+        process_commands(client, 0);
     }
+    admit_waiting(clients);
     submit_sets(clients, gets_only);
+    if (clients->waiting == NULL)
+        budget_trim(clients->setup.budget);
 }
 
 bool clients_have_work(const struct clients *clients)
@@ -378,7 +478,31 @@ bool clients_have_work(const struct clients *clients)
     DL_FOREACH(clients->list, client)
     if (client->has_input && can_start_command(client))
         return true;
-    return clients->sets.ready != NULL;
+    return clients->sets.ready != NULL ||
+           (clients->waiting != NULL && has_budget(clients));
+}
+
+/* libuv reports a disconnect only on a connection that is being read. */
+static bool has_disconnected(const struct client *client)
+{
+    struct pollfd socket = {.events = POLLRDHUP};
+
+    return uv_fileno((const uv_handle_t *)&client->tcp, &socket.fd) == 0 &&
+           poll(&socket, 1, 0) > 0;
+}
+
+void clients_expire(struct clients *clients)
+{
+    struct client *client, *next;
+
+    DL_FOREACH_SAFE(clients->list, client, next)
+    {
+        if (!client->waiting)
+            upload_expire(&clients->uploads, &client->upload, now_ms(clients));
+        else if (now_ms(clients) - client->waiting_since_ms >= LONG_WAIT_MS &&
+                 has_disconnected(client))
+            drop(client);
+    }
 }
 
 /* ---- Responses ---- */
@@ -434,6 +558,8 @@ static void reply_to_set(struct clients *clients, struct set *set,
         response->form = RESPONSE_WRITTEN;
         complete_response(response, reply);
     }
+    budget_release(clients->setup.budget, set->budget_id,
+                   reply->code == DYN_OK);
     sets_finish(&clients->sets, set);
 }
 
@@ -443,6 +569,7 @@ bool clients_reply(struct clients *clients, request_id id,
     struct pending_response *response = remove_pending(clients, id);
     struct set *set = response == NULL ? sets_take(&clients->sets, id) : NULL;
 
+    budget_release(clients->setup.budget, id, reply->code == DYN_OK);
     if (response != NULL) {
         *call = response->call;
         count(clients, response->kind, response->submitted_us, reply);

@@ -3,11 +3,13 @@
  * Commands may be pipelined. Responses are sent in command order, even if the
  * program replies out of order. Each connection has a limit on commands in
  * flight and on unsent bytes. When it reaches either limit, the node stops
- * reading from it. */
+ * reading from it. Gets and puts also count against the node's budget
+ * (budget.h), which is shared among the connections in round-robin order. */
 #ifndef RUNTIME_CLIENTS_H
 #define RUNTIME_CLIENTS_H
 
 #include "dynamo/env.h"
+#include "runtime/budget.h"
 #include "runtime/counts.h"
 #include "runtime/redis.h"
 
@@ -40,6 +42,7 @@ struct clients_setup {
     uv_loop_t *loop;
     const struct node_info *info;
     struct counts *counts;
+    struct budget *budget;
     struct latency *gets, *puts; /* histograms that record request latency */
     clients_request_cb on_request;
     clients_message_cb on_message;
@@ -66,6 +69,10 @@ void clients_process(struct clients *clients, bool gets_only);
 
 /* Returns true if clients_process has work to do. */
 bool clients_have_work(const struct clients *clients);
+
+/* Expires stalled uploads, and drops clients that have disconnected during a
+ * long wait. Call this periodically. */
+void clients_expire(struct clients *clients);
 
 /* Closes the port and all connections. The caller must keep running the loop
  * until the handles are closed. */

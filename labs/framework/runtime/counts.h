@@ -14,6 +14,7 @@
     X(messages_sent, "messages queued for a peer")                             \
     X(messages_received, "messages passed to the program")                     \
     X(messages_dropped, "messages dropped: peer down or queue full")           \
+    X(messages_shed, "large retries and reads dropped to limit the load")      \
     X(messages_unknown, "messages ignored because of an unknown kind")         \
     X(frames_malformed, "peer connections closed on protocol errors")          \
     X(peers_refused, "connections meant for another cluster or node")          \
@@ -22,6 +23,7 @@
     X(syncs, "number of times the store was synced")                           \
     X(sync_us, "microseconds for which syncs blocked the event loop")          \
     X(turn_cpu_us_most, "longest CPU time of one event loop iteration")        \
+    X(clients_waiting, "clients currently waiting for the node's budget")      \
     X(peers_up, "peers currently connected")                                   \
     X(clients_connected, "clients currently connected")
 

@@ -11,6 +11,7 @@
  *   connection, discard the queue, and reconnect with exponential backoff.
  * - The peer is down, or reads so slowly that its queue is full. New messages
  *   are dropped and counted.
+ * - A large message repeats a recent one. It is dropped (see retry_filter.h).
  * - The peer's address changes. We discard the queue and reconnect immediately.
  *
  * Lost messages are never retransmitted here. Retries are up to the program. */
@@ -20,6 +21,7 @@
 #include "dynamo/err.h"
 #include "runtime/buffer.h"
 #include "runtime/frame.h"
+#include "runtime/retry_filter.h"
 #include "runtime/write_out.h"
 
 #include <assert.h>
@@ -49,6 +51,7 @@ struct connection {
     uv_write_t write;
     struct buffer writing; /* data of the write in progress */
     struct peer *peer;     /* NULL once the connection has been dropped */
+    struct retry_filter retries;
     char ignored[256]; /* read buffer; peers never send on this connection */
 };
 
@@ -253,8 +256,15 @@ int peers_address(struct peers *peers, node_id id,
     return DYN_OK;
 }
 
-bool peers_send(struct peers *peers, node_id to, uint64_t number,
-                struct slice message)
+bool peers_is_congested(struct peers *peers, node_id id)
+{
+    const struct peer *peer = find(peers, id);
+
+    return peer != NULL && peer->queue.size > QUEUE_MAX - FRAME_MESSAGE_MAX;
+}
+
+enum send_result peers_send(struct peers *peers, node_id to, uint64_t number,
+                            struct slice message)
 {
     struct peer *peer = find(peers, to);
     uint8_t header[FRAME_HEADER_SIZE];
@@ -267,14 +277,19 @@ bool peers_send(struct peers *peers, node_id to, uint64_t number,
         buf = buffer_reserve(&peer->queue, sizeof header + message.size);
     if (buf == NULL) {
         peers->counts->messages_dropped++;
-        return false;
+        return SEND_DROPPED;
+    }
+    if (!retry_filter_admit(&peer->connection->retries, message,
+                            uv_now(peers->loop))) {
+        peers->counts->messages_shed++;
+        return SEND_DUPLICATE;
     }
     memcpy(buf, header, sizeof header);
     if (message.size > 0)
         memcpy(buf + sizeof header, message.data, message.size);
     peer->queue.size += sizeof header + message.size;
     peers->counts->messages_sent++;
-    return true;
+    return SEND_QUEUED;
 }
 
 static void on_written(uv_write_t *write, int status)

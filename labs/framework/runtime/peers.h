@@ -30,11 +30,18 @@ struct peers *peers_open(uv_loop_t *loop, const char *cluster, node_id self,
 int peers_address(struct peers *peers, node_id peer,
                   const struct sockaddr_in *address);
 
-/* Queues a copy of a message for the next peers_flush. Returns false if the
- * message was dropped, for example because the peer is down or its queue is
- * full. */
-bool peers_send(struct peers *peers, node_id to, uint64_t number,
-                struct slice message);
+/* Returns true if a large message might not fit into the peer's queue. */
+bool peers_is_congested(struct peers *peers, node_id id);
+
+enum send_result {
+    SEND_QUEUED,
+    SEND_DROPPED,   /* the peer is down, or its queue is full */
+    SEND_DUPLICATE, /* dropped by retry_filter.h */
+};
+
+/* Queues a copy of a message for the next peers_flush. */
+enum send_result peers_send(struct peers *peers, node_id to, uint64_t number,
+                            struct slice message);
 
 /* Starts writing the queued messages on every connection that is ready. */
 void peers_flush(struct peers *peers);

@@ -263,6 +263,14 @@ static const struct {
 
 enum { COMMANDS = sizeof commands / sizeof commands[0] };
 
+bool redis_is_get_or_put(const struct command *command)
+{
+    return command_word_is(command, 0, "GET") ||
+           command_word_is(command, 0, "SET") ||
+           command_word_is(command, 0, "DYN.GET") ||
+           command_word_is(command, 0, "DYN.PUT");
+}
+
 static void reject_unknown(struct slice word, struct buffer *response)
 {
     char scratch[40];

@@ -55,6 +55,9 @@ struct redis_session {
     char name[256];  /* set by CLIENT SETNAME, truncated if too long */
 };
 
+/* Returns true if the command reads or writes a key through a quorum. */
+bool redis_is_get_or_put(const struct command *command);
+
 /* Executes or translates one command. Either writes the result to `response`,
  * or fills in *request and *form and returns REDIS_REQUEST. The request's
  * slices point into `command` and `scratch`. For RESPONSE_DEFERRED the request

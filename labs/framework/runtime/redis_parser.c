@@ -82,6 +82,12 @@ int command_reader_feed(struct command_reader *reader, struct slice bytes)
                                                               : DYN_ENOMEM;
 }
 
+size_t command_reader_buffered(const struct command_reader *reader)
+{
+    return reader->input.size - reader->consumed +
+           (reader->command != NULL ? reader->command->bytes.size : 0);
+}
+
 void command_reader_reuse(struct command_reader *reader,
                           struct command *command)
 {

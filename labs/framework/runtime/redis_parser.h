@@ -47,6 +47,9 @@ int command_reader_feed(struct command_reader *reader, struct slice bytes);
 int command_reader_next(struct command_reader *reader, struct command **command,
                         const char **why);
 
+/* Returns the number of buffered bytes that belong to future commands. */
+size_t command_reader_buffered(const struct command_reader *reader);
+
 /* Returns a command to the reader, which reuses its memory. */
 void command_reader_reuse(struct command_reader *reader,
                           struct command *command);

@@ -159,6 +159,7 @@ static int open_clients(struct runtime *runtime)
         .loop = runtime->loop,
         .info = &runtime->info,
         .counts = &runtime->counts,
+        .budget = &runtime->budget,
         .gets = &runtime->gets,
         .puts = &runtime->puts,
         .on_request = turn_request,
@@ -254,6 +255,7 @@ int runtime_open(struct runtime **runtime, const struct node_options *options,
                            .counts = &created->counts,
                            .gets = &created->gets,
                            .puts = &created->puts};
+    budget_init(&created->budget);
     turn_start(created);
     created->timers = timers_open(loop, options->clock_ms, turn_timer, created);
     created->peers = peers_open(loop, created->cluster, options->config.self,
@@ -333,5 +335,6 @@ int runtime_close(struct runtime *runtime)
      * handles above still point to. */
     uv_close((uv_handle_t *)&runtime->turn, free_runtime);
     uv_close((uv_handle_t *)&runtime->keep_awake, free_runtime);
+    uv_close((uv_handle_t *)&runtime->tick, free_runtime);
     return rv;
 }

@@ -20,8 +20,9 @@ struct set {
     bool has_context; /* the get has completed, and the put is next */
     bool expired;     /* timed out, so it no longer blocks its key */
     struct pending_response *responses; /* responses that wait for this SET */
-    struct call call; /* origin of the first coalesced command */
-    request_id id;    /* ID of the current request */
+    struct call call;   /* origin of the first coalesced command */
+    request_id id;      /* ID of the current request */
+    uint64_t budget_id; /* for budget.h; 0 until the caller sets it */
     /* Start time of the current request, or 0 until the get is submitted. */
     uint64_t submitted_ns;
     struct set *successor;   /* the next SET of this key, or NULL */

@@ -46,6 +46,7 @@ enum {
     NS_IN_US = 1000,
     US_IN_S = 1000000,
     CPU_SAMPLE_NS = 1000000,
+    TICK_MS = 100,
     LOOPBACK_ROUNDS = 4, /* maximum delivery rounds per event loop iteration */
     /* Messages longer than this may exceed a limit in message.h, so they are
      * validated before they are sent. An invalid message is dropped, because it
@@ -130,6 +131,23 @@ static void reply_to_client(struct runtime *runtime, struct slice bytes)
         clients_reply(runtime->clients, message.operation, &reply, &call);
 }
 
+static void observe_size(struct runtime *runtime, struct slice bytes)
+{
+    budget_observe(&runtime->budget, bytes.size, uv_now(runtime->loop));
+}
+
+static void send_to_peer(struct runtime *runtime, node_id to, uint64_t number,
+                         struct slice message)
+{
+    const enum send_result result =
+        peers_send(runtime->peers, to, number, message);
+
+    observe_size(runtime, message);
+    if (result != SEND_QUEUED)
+        trace_lose(runtime->trace, runtime->options->config.self, number,
+                   result == SEND_DUPLICATE ? "loss" : "down");
+}
+
 static void do_send(void *world, node_id to, struct slice message)
 {
     struct runtime *runtime = world;
@@ -152,9 +170,7 @@ static void do_send(void *world, node_id to, struct slice message)
     if (runtime->info.contexts)
         count_read_repair(runtime, message);
     if (to != runtime->options->config.self) {
-        if (!peers_send(runtime->peers, to, number, message))
-            trace_lose(runtime->trace, runtime->options->config.self, number,
-                       "down");
+        send_to_peer(runtime, to, number, message);
         return;
     }
     frame_write_header(header, number, message.size);
@@ -196,6 +212,7 @@ static void do_reply(void *world, request_id request, struct slice bytes)
     excess = accept_excess_values(&reply, bytes);
     if (clients_reply(runtime->clients, request, &reply, &call))
         trace_reply(runtime->trace, &call, request, &reply);
+    observe_size(runtime, bytes);
     free(excess);
 }
 
@@ -288,6 +305,11 @@ static bool usually_writes(enum message_kind kind)
            kind == MESSAGE_STAND_IN;
 }
 
+static bool requests_values(enum message_kind kind)
+{
+    return kind == MESSAGE_READ || kind == MESSAGE_ASK_VERSIONS;
+}
+
 static void defer(struct runtime *runtime, node_id from,
                   const struct frame *frame)
 {
@@ -307,12 +329,18 @@ int turn_frame(void *owner, node_id from, const struct frame *frame)
     struct message message;
     int rv = message_decode(&message, frame->message);
 
+    observe_size(runtime, frame->message);
     if (rv != DYN_OK) {
         trace_lose(runtime->trace, from, frame->number, "malformed");
         if (rv != DYN_EUNKNOWN)
             return rv;
         /* A newer node may send kinds that this version does not support. */
         runtime->counts.messages_unknown++;
+    } else if (requests_values(message.kind) &&
+               peers_is_congested(runtime->peers, from)) {
+        /* Do not build a reply that would probably be dropped. */
+        trace_lose(runtime->trace, from, frame->number, "loss");
+        runtime->counts.messages_shed++;
     } else if (runtime->reads_first && usually_writes(message.kind) &&
                from != runtime->options->config.self) {
         defer(runtime, from, frame);
@@ -519,12 +547,23 @@ static void on_turn(uv_prepare_t *turn)
         uv_idle_stop(&runtime->keep_awake);
 }
 
+static void on_tick(uv_timer_t *tick)
+{
+    struct runtime *runtime = tick->data;
+
+    budget_expire(&runtime->budget, uv_now(runtime->loop));
+    clients_expire(runtime->clients);
+}
+
 void turn_start(struct runtime *runtime)
 {
     uv_prepare_init(runtime->loop, &runtime->turn);
     uv_idle_init(runtime->loop, &runtime->keep_awake);
+    uv_timer_init(runtime->loop, &runtime->tick);
     runtime->turn.data = runtime;
     runtime->keep_awake.data = runtime;
-    runtime->handles = 2;
+    runtime->tick.data = runtime;
+    runtime->handles = 3;
+    uv_timer_start(&runtime->tick, on_tick, TICK_MS, TICK_MS);
     uv_prepare_start(&runtime->turn, on_turn);
 }

@@ -35,11 +35,13 @@ struct runtime {
     struct peers *peers;
     struct inbox *inbox;
     struct clients *clients;
+    struct budget budget;
     struct control *control;
     struct trace *trace;
     uv_prepare_t turn;
     uv_idle_t keep_awake; /* active while work is left for the next iteration */
-    size_t handles;       /* how many of the two handles above are open */
+    uv_timer_t tick;      /* expires stuck requests and uploads */
+    size_t handles;       /* how many of the handles above are open */
     struct buffer loopback; /* frames that this node sent to itself */
     /* An empty buffer that is swapped with `loopback` to reuse its memory. */
     struct buffer loopback_spare;
