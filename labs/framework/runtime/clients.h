@@ -10,6 +10,7 @@
 
 #include "dynamo/env.h"
 #include "runtime/budget.h"
+#include "runtime/call.h"
 #include "runtime/counts.h"
 #include "runtime/redis.h"
 
@@ -18,13 +19,6 @@
 #include <uv.h>
 
 struct clients;
-
-/* Identifies the origin of a request: the client's TCP port, and the command's
- * sequence number on that connection, starting at 1. */
-struct call {
-    uint16_t port;
-    uint64_t number;
-};
 
 /* Called for each client request. The arguments are valid only during the call.
  * The owner must eventually call clients_reply once for the request. */

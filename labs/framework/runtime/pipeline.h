@@ -3,8 +3,9 @@
 #ifndef RUNTIME_PIPELINE_H
 #define RUNTIME_PIPELINE_H
 
+#include "dynamo/env.h"
 #include "runtime/buffer.h"
-#include "runtime/clients.h"
+#include "runtime/call.h"
 #include "runtime/redis.h"
 
 #include <stdbool.h>

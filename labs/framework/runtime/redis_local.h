@@ -3,7 +3,8 @@
 #ifndef RUNTIME_REDIS_LOCAL_H
 #define RUNTIME_REDIS_LOCAL_H
 
-#include "runtime/redis.h"
+#include "runtime/redis_parser.h"
+#include "runtime/redis_state.h"
 
 void handle_ping(const struct command *command, struct buffer *response);
 void handle_info(const struct command *command, const struct node_info *info,

@@ -2,7 +2,8 @@
 #ifndef RUNTIME_REDIS_SESSION_H
 #define RUNTIME_REDIS_SESSION_H
 
-#include "runtime/redis.h"
+#include "runtime/redis_parser.h"
+#include "runtime/redis_state.h"
 
 void handle_hello(const struct command *command, struct redis_session *session,
                   struct buffer *response);

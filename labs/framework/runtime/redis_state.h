@@ -1,0 +1,39 @@
+/* redis_state.h: the state of a node and of a connection that Redis commands use. */
+#ifndef RUNTIME_REDIS_STATE_H
+#define RUNTIME_REDIS_STATE_H
+
+#include "dynamo/node.h"
+#include "runtime/buffer.h"
+#include "runtime/counts.h"
+#include "runtime/latency.h"
+
+#include <stdbool.h>
+
+/* Information about the node, for INFO and for capability checks. The pointers
+ * are not owned. */
+struct node_info {
+    node_id node;
+    const char *program;
+    bool contexts;   /* puts carry contexts */
+    bool membership; /* the program supports joins and leaves */
+    bool status;     /* the program replies to "status?" */
+    const char *cluster;
+    uint32_t disk;
+    uint16_t peer_port, client_port;
+    /* Appends the program's reply to "status?". Requires `status`. */
+    void (*read_status)(void *owner, struct buffer *status);
+    void *owner;
+    const uint64_t *hints; /* the number of stored hints; requires `status` */
+    const struct counts *counts;
+    const struct latency *gets, *puts;
+};
+
+/* Per-connection state. Initially every field except `number` is zero. */
+struct redis_session {
+    uint64_t number; /* CLIENT ID, unique within this process */
+    bool resp3;      /* the client selected RESP3 */
+    bool in_multi;   /* after MULTI; see redis_transaction.h */
+    char name[256];  /* set by CLIENT SETNAME, truncated if too long */
+};
+
+#endif
