@@ -85,12 +85,12 @@ def test_mistakes_do_not_end_the_session(tmp_path):
         terminal.enter("crash 2")
         for line, words in {
             "crahs 1": "expected a command, not 'crahs'",
-            "alice gte x": "A client's name must be followed by put or get",
-            "join 6": "nodes join and leave in lab 4",
+            "alice gte x": "did you mean 'get'",
+            "join 6": "'join' is for lab 4",
             "get x at 2": "node 2 is down",
             "expect a": "there has been none",
             "skew 1 by 5": "only in the simulator",
-            "save": "takes one file name",
+            "save": "expected a file name",
             f"save {precious}": "already exists",
             f"save {tmp_path}/missing/x": "missing/x.scenario: No such file",
         }.items():

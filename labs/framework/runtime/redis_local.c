@@ -91,6 +91,12 @@ void handle_info(const struct command *command, const struct node_info *info,
     buffer_print(&text, "%s:%" PRIu64 "\r\n", #name, info->counts->name);
     NODE_COUNTS(NODE_COUNT)
 #undef NODE_COUNT
+    if (info->next_timer_ms != NULL) {
+        uint64_t ms = info->next_timer_ms(info->owner);
+
+        if (ms != UINT64_MAX)
+            buffer_print(&text, "next_timer_ms:%" PRIu64 "\r\n", ms);
+    }
     buffer_add_text(&text, "\r\n# Latency\r\n");
     print_latency(&text, "get", info->gets);
     print_latency(&text, "put", info->puts);

@@ -22,6 +22,7 @@ struct node_info {
     uint16_t peer_port, client_port;
     /* Appends the program's reply to "status?". Requires `status`. */
     void (*read_status)(void *owner, struct buffer *status);
+    uint64_t (*next_timer_ms)(void *owner); /* see timers_next_ms; optional */
     void *owner;
     const uint64_t *hints; /* the number of stored hints; requires `status` */
     const struct counts *counts;

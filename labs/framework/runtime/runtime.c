@@ -41,6 +41,13 @@ static void on_clock(void *owner, uint64_t now_ms)
     timers_advance(runtime->timers, now_ms);
 }
 
+static uint64_t next_timer_ms(void *owner)
+{
+    struct runtime *runtime = owner;
+
+    return timers_next_ms(runtime->timers);
+}
+
 static void on_stop(void *owner)
 {
     struct runtime *runtime = owner;
@@ -250,6 +257,7 @@ int runtime_open(struct runtime **runtime, const struct node_options *options,
                            .cluster = created->cluster,
                            .disk = options->config.disk,
                            .read_status = turn_status,
+                           .next_timer_ms = next_timer_ms,
                            .owner = created,
                            .hints = &created->hints.count,
                            .counts = &created->counts,

@@ -146,6 +146,19 @@ void timers_advance(struct timers *timers, uint64_t now_ms)
         uv_timer_start(&timer->handle, fire, 0, 0);
 }
 
+uint64_t timers_next_ms(const struct timers *timers)
+{
+    uint64_t due_ns = UINT64_MAX;
+
+    if (timers->stepped_ms == 0 || timers->all == NULL)
+        return UINT64_MAX;
+    for (struct timer *timer = timers->all; timer != NULL;
+         timer = timer->hh.next)
+        if (timer->due_ns < due_ns)
+            due_ns = timer->due_ns;
+    return due_ns > now_ns(timers) ? (due_ns - now_ns(timers)) / NS_IN_MS : 0;
+}
+
 void timers_cancel(struct timers *timers, timer_id id)
 {
     struct timer *timer;

@@ -30,6 +30,10 @@ uint64_t timers_now_ms(const struct timers *timers);
  * `now_ms` is in the past. */
 void timers_advance(struct timers *timers, uint64_t now_ms);
 
+/* Returns the time until the next timer of a stepped clock expires. Returns
+ * UINT64_MAX if there is no such timer. */
+uint64_t timers_next_ms(const struct timers *timers);
+
 /* Starts a timer. Returns DYN_OK or DYN_ENOMEM. */
 int timers_set(struct timers *timers, timer_id timer, uint64_t after_ms,
                int kind, uint64_t arg);

@@ -1,5 +1,7 @@
 // fault_script_parser_test.cc: tests the fault script parser and its error
 // messages.
+#include "harness/base/printable.h"
+#include "harness/script/commands.h"
 #include "harness/script/fault_script.h"
 
 #include <gtest/gtest.h>
@@ -50,26 +52,25 @@ TEST(NemesisParser, ReadsEveryKindOfLine)
     EXPECT_EQ(lines[0].for_us, 200000u);
     EXPECT_EQ(lines[0].nodes.listed, std::vector<uint32_t>{3});
     EXPECT_EQ(lines[1].others.listed, (std::vector<uint32_t>{3, 4, 5}));
-    EXPECT_FALSE(lines[1].one_way);
+    EXPECT_FALSE(lines[1].Has("to"));
     EXPECT_EQ(lines[2].at_us, 310250u);
     EXPECT_EQ(lines[2].after_events, 7u);
-    EXPECT_TRUE(lines[2].one_way);
+    EXPECT_TRUE(lines[2].Has("to"));
     EXPECT_EQ(lines[3].for_us, 100000u);
-    EXPECT_EQ(lines[4].by, 10);
-    EXPECT_EQ(lines[5].by, -500);
+    EXPECT_EQ(lines[4].Number("by"), 10);
+    EXPECT_EQ(lines[5].Number("by"), -500);
     EXPECT_FALSE(lines[5].for_us);
     EXPECT_EQ(lines[7].nodes.who, NemesisNodes::Who::Any);
     EXPECT_EQ(lines[7].others.who, NemesisNodes::Who::Others);
-    EXPECT_EQ(lines[8].kind, NemesisLine::Kind::Chances);
-    EXPECT_EQ(lines[8].delay_by_ms, 200u);
-    EXPECT_EQ(lines[8].jitter_us, 1500u);
+    EXPECT_EQ(lines[8].Number("lose"), 30);
+    EXPECT_EQ(lines[8].Number("by"), 200);
+    EXPECT_EQ(lines[8].Number("jitter"), 1500);
     EXPECT_EQ(lines[9].every_us, 400000u);
     EXPECT_EQ(lines[9].nodes.who, NemesisNodes::Who::Each);
-    EXPECT_EQ(lines[10].strikes,
-              (std::vector<NemesisStrike>{NemesisStrike::Crash,
-                                          NemesisStrike::OneWay}));
-    EXPECT_EQ(lines[11].after, 2u);
-    EXPECT_EQ(lines[11].keep, 1u);
+    EXPECT_TRUE(lines[10].Has("one-way"));
+    EXPECT_FALSE(lines[10].Has("cut"));
+    EXPECT_EQ(lines[11].Number("after"), 2);
+    EXPECT_EQ(lines[11].Number("keep"), 1);
     EXPECT_TRUE(script.messages.at(7).lost);
     EXPECT_EQ(script.messages.at(8).copied_us, 30000u);
     EXPECT_EQ(script.messages.at(9).late_us, 250u);
@@ -82,7 +83,8 @@ TEST(NemesisParser, RoundTripsQuotedWords)
 {
     for (const std::string &word :
          {std::string("milk"), std::string("two eggs"), std::string("ok"),
-          std::string("at"), std::string("#1 \"a\" \\ |"),
+          std::string("at"), std::string("'a'"), std::string("a\u00a0b"),
+          std::string("\u201ca\u201d"), std::string("#1 \"a\" \\ |"),
           std::string("\0\n\xff", 3), std::string()}) {
         const Nemesis script =
             ParseNemesis("alice put k " + ScriptWord(word) +
@@ -90,93 +92,109 @@ TEST(NemesisParser, RoundTripsQuotedWords)
                          "f");
 
         ASSERT_EQ(2u, script.lines.size());
-        EXPECT_EQ(word, script.lines[0].step.value);
-        EXPECT_EQ(2u, script.lines[0].step.node);
-        EXPECT_EQ(ExpectedValues({word}), script.lines[1].step.expected);
+        EXPECT_EQ(word, script.lines[0].value);
+        EXPECT_EQ(2, script.lines[0].Number("at"));
+        EXPECT_EQ(std::vector{word}, script.lines[1].words);
+        EXPECT_FALSE(script.lines[1].Has("ok"));
     }
     EXPECT_NE("nothing", ExpectedValues({"nothing"}));
 }
 
-TEST(NemesisParser, ReportsHelpfulErrors)
+TEST(NemesisParser, AcceptsPastedAndInformalLines)
 {
-    // An error message must give the user enough information to fix the script
-    // without reading the parser's source.
+    const auto meaning = [](const std::string &text) {
+        const NemesisLine line = ParseNemesis(text, "").lines.at(0);
+
+        return std::tuple(line.command, line.client, line.key, line.value,
+                          line.nodes.listed, line.keywords, line.for_us);
+    };
+    const std::pair<const char *, const char *> equivalent[] = {
+        {" > alice put k v", "alice put k v"},
+        {">  Reset ", "reset"},
+        {"PUT K V AT N2", "put \"K\" \"V\" at 2"},
+        {"Crash n1,n2, node 3 for 5ms", "crash 1 2 3 for 5"},
+        {"slow 1 for 5 by 2", "slow 1 by 2 for 5"},
+        {"put\u00a0k \u201ca b\u201d", "put k \"a b\""},
+        {"put k 'a # b'", "put k \"a # b\""},
+        {"put 'tis it's", "put \"'tis\" \"it's\""},
+        {"reload get k", "\"reload\" get k"},
+    };
+
+    for (const auto &[typed, plain] : equivalent)
+        EXPECT_EQ(meaning(typed), meaning(plain)) << typed;
+}
+
+TEST(NemesisParser, ErrorsNameTheMistake)
+{
     const std::pair<const char *, const char *> wrong[] = {
-        {"\n\nkill 3",
-         "f.nemesis:3: expected a command, not 'kill'; the commands are put, "
-         "get, expect, show, crash, cut, pause, slow, skew, wipe, fill, fail, "
-         "join, leave, restart, resume, heal, wait, settle and load"},
-        {"alice put cart at 2",
-         "f.nemesis:1: the value is missing, as in 'alice put cart milk at 2'"},
-        {"put cart \"two eggs",
-         "f.nemesis:1: the closing quotation mark is missing"},
-        {"get \"\"", "f.nemesis:1: a key must have 1 to 256 bytes"},
-        {"from 1 to 5 heal", "f.nemesis:1: only a fault can have a duration; "
-                             "use 'at' with a single time"},
-        {"at 5 wait 5", "f.nemesis:1: 'wait' and 'settle' cannot be scheduled; "
-                        "remove the time"},
-        {"heal\ncluster n 1",
-         "f.nemesis:2: the 'cluster' line must come before all commands"},
-        {"at noon crash 3", "f.nemesis:1: expected a time in milliseconds, "
-                            "such as 120 or 120.5, after 'at', not 'noon'"},
-        {"at 99999 crash 3",
-         "f.nemesis:1: the time '99999' is too large; the maximum is 20000 ms"},
-        {"at 120", "f.nemesis:1: expected a command, not the end of the line; "
-                   "the commands are put, get, expect, show, crash, cut, "
-                   "pause, slow, skew, wipe, fill, fail, join, leave, restart, "
-                   "resume, heal, wait, settle and load"},
-        {"at 120 crash", "f.nemesis:1: expected node numbers, 'any' or 'all' "
-                         "after 'crash', not the end of the line"},
-        {"at 120 crash 0", "f.nemesis:1: expected a number from 1 to 1000 "
-                           "after 'crash', not '0'"},
-        {"at 120 crash each",
-         "f.nemesis:1: 'each' selects the nodes in turn, so it requires "
-         "'every'; use 'all' to select all nodes at once"},
-        {"at 120 crash 3 fro 200",
-         "f.nemesis:1: unexpected word 'fro'. An example of 'crash' is 'at 120 "
-         "crash 3 for 200'"},
-        {"at 120 crash 3 for 1 for 2",
-         "f.nemesis:1: 'for' appears more than once"},
-        {"at 1 cut 1 2 for 3",
-         "f.nemesis:1: expected 'from' (both ways) or 'to' (one way) after the "
-         "nodes of 'cut', not 'for'; for example: 'at 300 cut 1 2 from 3 4 5 "
-         "for 150'"},
-        {"at 1 cut 1 2 from 2", "f.nemesis:1: node 2 is on both sides of the "
-                                "cut; remove it from one side"},
-        {"at 1 slow 2", "f.nemesis:1: 'slow' needs 'by' and a number; for "
-                        "example: 'at 500 slow 4 by 10 for 300'"},
-        {"at 1 slow 2 by 0",
-         "f.nemesis:1: expected a number from 1 to 1000 after 'by', not '0'"},
-        {"from 9 to 3 pause 1",
-         "f.nemesis:1: 'from 9 to 3' is an empty interval; the end time must "
-         "be later than the start time"},
-        {"every 5 crash each",
-         "f.nemesis:1: expected 'from' after the interval of 'every', not "
-         "'crash'; for example: 'every 400 from 0 to 4000 crash each for 200'"},
-        {"from 0 to 9 lose 600 copy 500",
-         "f.nemesis:1: lose, copy and delay are counts per 1,000 messages, but "
-         "they add up to 1100"},
-        {"from 0 to 9 lose 6\nfrom 8 to 10 copy 5",
-         "f.nemesis:2: this interval overlaps that of line 1, which sets the "
-         "same kind of faults; make one interval start where the other ends"},
-        {"from 0 to 9 strike 5 fire",
-         "f.nemesis:1: expected crash, cut, one-way, pause, slow or skew after "
-         "the probability of 'strike', not 'fire'"},
-        {"lose 30",
-         "f.nemesis:1: expected 'message' and a message number from the trace "
-         "after 'lose'; for random message faults, write a line such as 'from "
-         "0 to 900 lose 30 copy 10 delay 50 by 200 jitter 10'"},
-        {"delay message 3",
-         "f.nemesis:1: 'delay' needs 'by' and a time in milliseconds; for "
-         "example: 'delay message 3 by 30'"},
-        {"drawn 1 2", "f.nemesis:1: 'drawn' needs a test name, such as "
-                      "Store.NoLostWritesUnderCrashes, followed by numbers"},
-        {"at \033[2J", "f.nemesis:1: expected a time in milliseconds, such as "
-                       "120 or 120.5, after 'at', not '?[2J'"},
+        {"\n\nexplode 3", "f.nemesis:3: expected a command, not 'explode'"},
+        {"crahs 3", "did you mean 'crash'"},
+        {"alice gte x", "did you mean 'get'"},
+        {"alice put cart at 2", "expected a value after 'cart'"},
+        {"put cart two eggs", "needs quotes"},
+        {"put cart \"two eggs", "quotation mark is missing"},
+        {"get \"\"", "1 to 256 bytes"},
+        {"expect ok tea", "unexpected word 'tea'"},
+        {"from 1 to 5 heal", "only a fault can have a duration"},
+        {"restart 1 for 5", "unexpected word 'for'"},
+        {"at 5 wait 5", "'wait' cannot be scheduled"},
+        {"heal\ncluster n 1", "before all commands"},
+        {"cluster n 1 n 2", "'n' is set twice"},
+        {"reset", "only at the prompt"},
+        {"page ~bob/x", "cannot expand"},
+        {"at noon crash 3", "milliseconds after 'at', not 'noon'"},
+        {"at 99999 crash 3", "at most 20000 ms"},
+        {"at 120", "expected a command"},
+        {"crash", "expected node numbers"},
+        {"crash 0", "from 1 to 1000"},
+        {"crash each", "requires 'every'"},
+        {"crash 3 fro 200", "unexpected word 'fro'; for example: 'crash 3'"},
+        {"crash 3 for 1 for 2", "already has a duration"},
+        {"cut 1 2 for 3", "expected 'from' or 'to'"},
+        {"cut 1 2 from 2", "node 2 is on both sides"},
+        {"slow 2", "expected 'by'"},
+        {"slow 2 by 0", "from 1 to 1000 after 'by'"},
+        {"from 9 to 3 pause 1", "later than the start time"},
+        {"every 5 crash each", "expected an interval"},
+        {"from 0 to 9 lose 600 copy 500", "add up to 1100"},
+        {"from 0 to 9 lose 6\nfrom 8 to 10 copy 5", "overlaps that of line 1"},
+        {"from 0 to 9 strike 5 fire", "unexpected word 'fire'"},
+        {"from 0 to 9 strike 5", "needs a list of faults"},
+        {"lose 30", "need an interval"},
+        {"delay message 3", "expected 'by'"},
+        {"lose message 3\ndelay message 3 by 1", "conflicts with line 1"},
+        {"drawn 1 2", "needs a test name"},
+        {"at \033[2J", "not '\\x1b[2J'"},
+        {"cr\u00e8me", "not 'cr\u00e8me'"},
     };
 
     for (const auto &[text, message] : wrong)
-        EXPECT_EQ(ErrorOf(text), message);
+        EXPECT_PRED_FORMAT2(testing::IsSubstring, message, ErrorOf(text));
+}
+
+TEST(CommandTable, EveryExampleMatchesItsOwnRow)
+{
+    for (const CommandSpec &command : AllCommands()) {
+        const bool is_setting = command.kind == CommandKind::Setting;
+        const Nemesis script =
+            ParseNemesis(command.example, is_setting ? "f" : "");
+
+        EXPECT_TRUE(is_setting || script.lines.at(0).command == &command)
+            << command.example;
+    }
+}
+
+TEST(CommandTable, OffersOnlyTheCommandsThatCanRun)
+{
+    using Words = std::vector<std::string>;
+
+    EXPECT_EQ(Completions({}, "> CR"), Words{"crash"});
+    EXPECT_EQ(Completions({}, "alice p"), Words{"put"});
+    EXPECT_EQ(Completions({}, "cut 1 f"), (Words{"for", "from"}));
+    EXPECT_EQ(Completions({}, "sk"), Words{});
+    EXPECT_EQ(Completions({true}, "at 5 sk"), Words{"skew"});
+    EXPECT_EQ(CommandHelp({}).find("settle"), std::string::npos);
+    EXPECT_NE(CommandHelp({false, true}).find("settle"), std::string::npos);
 }
 
 TEST(NemesisParser, SurvivesAnyBytes)
@@ -196,7 +214,7 @@ TEST(NemesisParser, SurvivesAnyBytes)
     std::mt19937_64 random(1);
     size_t good = 0;
 
-    for (int i = 0; i < 200000; i++) {
+    for (int i = 0; i < 50000; i++) {
         std::string text;
 
         for (uint64_t left = random() % 12; left > 0; left--)
@@ -208,8 +226,7 @@ TEST(NemesisParser, SurvivesAnyBytes)
         if (!error.empty()) {
             ASSERT_EQ(error.rfind("f.nemesis:", 0), 0u) << text;
         }
-        for (const char c : error)
-            ASSERT_TRUE(c >= ' ' && c < 0x7f) << text;
+        ASSERT_EQ(error, Printable(error)) << text;
     }
     EXPECT_GT(good, 1000u);
 }

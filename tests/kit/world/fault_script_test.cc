@@ -1,5 +1,6 @@
 // fault_script_test.cc: tests that the simulator executes fault scripts, and
 // that it records the faults of a run as a script.
+#include "harness/script/commands.h"
 #include "kit/world/toy_world.h"
 
 #include <algorithm>
@@ -134,11 +135,37 @@ TEST(Nemesis, RunsEveryVerbAtItsScheduledTime)
                          "open 2 at 51"}));
 }
 
-TEST(Nemesis, ImplementsEveryVerb)
+TEST(Nemesis, RunsTheExampleOfEveryFault)
 {
-    // Catches a verb that was added to the parser but not to the simulator.
-    for (const NemesisVerb &verb : NemesisVerbs())
-        EXPECT_NO_THROW(EventsOfScript(verb.example, 5)) << verb.example;
+    for (const CommandSpec &command : AllCommands())
+        if (command.kind == CommandKind::Fault) {
+            const std::string time = command.Has(kNeedsInterval) ? "" : "at 9 ";
+
+            EXPECT_NO_THROW(EventsOfScript(time + command.example, 5))
+                << command.example;
+        }
+}
+
+TEST(Nemesis, EndingOneFaultDoesNotEndAnother)
+{
+    EXPECT_EQ(EventsOfScript("at 10 cut 1 to 2 for 20\nat 30 cut 1 to 2 for 5"),
+              (EventList{"cut 1>2 at 10", "join 1>2 at 35"}));
+    EXPECT_EQ(EventsOfScript("at 10 crash 1 for 50\nat 20 crash 1 for 5"),
+              (EventList{"crash 1 at 10", "open 1 at 60"}));
+    EXPECT_EQ(EventsOfScript("at 10 pause 1 for 50\nat 20 heal\nat 30 pause 1"),
+              (EventList{"pause 1 at 10", "resume 1 at 20", "pause 1 at 30"}));
+    // The restart after a disk error must not end the later crash.
+    EXPECT_EQ(EventsOfScript("at 700 fail 2\nat 750 crash 2"),
+              (EventList{"fail 2 at 700", "crash 2 at 700"}));
+}
+
+TEST(Nemesis, ReplaysOverlappingCutsAsTheyWereRecorded)
+{
+    const std::string script =
+        "drawn A.B\nat 10 cut 1 to 2 for 20\nat 20 cut 1 to 2 for 50\n";
+
+    EXPECT_EQ(EventsOfScript(script).back(), "join 1>2 at 30");
+    EXPECT_EQ(EventsOfScript(script + "scripted").back(), "join 1>2 at 70");
 }
 
 TEST(Nemesis, RunsTheWholeScript)
@@ -298,7 +325,7 @@ TEST(Nemesis, RecordedScriptReproducesTheRun)
             all.begin() + static_cast<std::ptrdiff_t>(first.DrawnBeforeRun()));
         Trial again((nullptr), Choices(drawn));
         again.Trace("");
-        body(Script(first.TheFaults()), again);
+        body(Script("drawn A.B\n" + first.TheFaults()), again);
 
         fault_count += static_cast<size_t>(std::count(
             first.TheFaults().begin(), first.TheFaults().end(), '\n'));

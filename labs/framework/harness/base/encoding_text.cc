@@ -90,7 +90,7 @@ std::string EscapedPrefix(std::string_view bytes)
     return text.empty() ? "''" : text;
 }
 
-DecodedText ReadSiblings(std::string_view bytes,
+DecodedText ReadSiblings(std::string_view bytes, ValueFormat format,
                          std::vector<std::string> *values)
 {
     EncodingReader in(bytes);
@@ -103,13 +103,13 @@ DecodedText ReadSiblings(std::string_view bytes,
         if (!clock)
             return std::nullopt;
         values->emplace_back(value);
-        text +=
-            (text.empty() ? "" : " | ") + *clock + " " + EscapedPrefix(value);
+        text += (text.empty() ? "" : " | ") + *clock + " " + format(value);
     }
     return in.Finish(text);
 }
 
-DecodedText ReadDotted(std::string_view bytes, std::vector<std::string> *values)
+DecodedText ReadDotted(std::string_view bytes, ValueFormat format,
+                       std::vector<std::string> *values)
 {
     EncodingReader in(bytes);
     std::string text, unseen;
@@ -125,7 +125,7 @@ DecodedText ReadDotted(std::string_view bytes, std::vector<std::string> *values)
             "(" + ActorText(node) + ", " + std::to_string(counter) + ")";
 
         values->emplace_back(value);
-        text += (text.empty() ? "" : " | ") + dot + " " + EscapedPrefix(value);
+        text += (text.empty() ? "" : " | ") + dot + " " + format(value);
         if (counter > seen[node] && unseen.empty())
             unseen = ", which does not cover " + dot;
     }
@@ -152,10 +152,16 @@ DecodedText ContextText(std::string_view bytes)
 DecodedText VersionSetText(std::string_view bytes,
                            std::vector<std::string> *values)
 {
+    return FormatVersionSet(bytes, EscapedPrefix, values);
+}
+
+DecodedText FormatVersionSet(std::string_view bytes, ValueFormat format,
+                             std::vector<std::string> *values)
+{
     for (const auto read : {ReadSiblings, ReadDotted}) {
         std::vector<std::string> found;
 
-        if (const DecodedText text = read(bytes, &found)) {
+        if (const DecodedText text = read(bytes, format, &found)) {
             if (values != nullptr)
                 *values = found;
             return text;

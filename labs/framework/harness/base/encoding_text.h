@@ -28,6 +28,11 @@ DecodedText ContextText(std::string_view bytes);
 DecodedText VersionSetText(std::string_view bytes,
                            std::vector<std::string> *values = nullptr);
 
+// Like VersionSetText, but formats each value with `format`.
+using ValueFormat = std::string (*)(std::string_view value);
+DecodedText FormatVersionSet(std::string_view bytes, ValueFormat format,
+                             std::vector<std::string> *values = nullptr);
+
 // Formats a view (view.h), as in "[1 by 1: 1 joins, weight 1; 2 by 1: 1
 // leaves]". Only the last `max_changes` changes are listed.
 DecodedText ViewText(std::string_view bytes, size_t max_changes = 16);

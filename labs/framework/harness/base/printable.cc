@@ -60,6 +60,14 @@ std::string Printable(const std::string &text)
     return clean;
 }
 
+std::string Utf8Prefix(const std::string &text, size_t size)
+{
+    for (size_t back = 1; back <= 3 && back <= size; back++)
+        if (Utf8Length(text, size - back) > back)
+            return text.substr(0, size - back);
+    return text.substr(0, size);
+}
+
 std::string Tail(const std::string &text, int lines)
 {
     size_t at = text.size();

@@ -41,6 +41,11 @@ class RealClients
     // unknown.
     void Abandon(int op);
 
+    // Returns the hex-encoded context that a get returned, if any.
+    std::string HexContextOf(int op) const
+    {
+        return contexts_.count(op) > 0 ? contexts_.at(op) : "";
+    }
     const History &Operations() const
     {
         return history_;

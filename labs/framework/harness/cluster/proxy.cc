@@ -3,6 +3,7 @@
 #include "harness/base/violation.h"
 #include "harness/cluster/proxy_link.h"
 
+#include <algorithm>
 #include <functional>
 #include <future>
 #include <mutex>
@@ -57,6 +58,50 @@ struct Proxy::State {
         }
         for (const auto &task : batch)
             task();
+    }
+
+    bool DeliverNext(const std::set<node_id> &paused)
+    {
+        std::map<node_id, ProxyLink *> oldest; // by receiver
+
+        RankDueFrames(paused);
+        for (ProxyLink *link : links) {
+            if (link->Frames().empty() || link->Frames()[0].rank == 0 ||
+                !link->CanDeliver(paused))
+                continue;
+            ProxyLink *&best = oldest[link->Receiver()];
+
+            if (best == nullptr ||
+                link->Frames()[0].rank < best->Frames()[0].rank)
+                best = link;
+        }
+        for (const auto &[receiver, link] : oldest) {
+            context.causes[receiver] = link->Frames()[0].rank;
+            link->DeliverFirst();
+            link->Pump();
+        }
+        // Whatever the nodes send next is caused by a timer or a client.
+        if (oldest.empty())
+            for (const auto &target : context.targets)
+                context.causes[target.first] = ++context.last_rank;
+        return !oldest.empty();
+    }
+
+    // Numbers the due frames in the order in which the simulator would deliver
+    // them, which is independent of the order in which they reached the proxy.
+    void RankDueFrames(const std::set<node_id> &paused)
+    {
+        std::vector<ProxyLink::Frame *> due;
+
+        for (ProxyLink *link : links)
+            if (link->CanDeliver(paused))
+                for (ProxyLink::Frame &frame : link->Frames())
+                    if (frame.rank == 0 && frame.due_ms <= context.NowMs())
+                        due.push_back(&frame);
+        std::sort(due.begin(), due.end(),
+                  [](const auto *a, const auto *b) { return *a < *b; });
+        for (ProxyLink::Frame *frame : due)
+            frame->rank = ++context.last_rank;
     }
 
     void Close()
@@ -132,8 +177,11 @@ void Proxy::SetTargetPort(node_id to, uint16_t port)
 void Proxy::Cut(node_id from, node_id to)
 {
     state_->RunInLoop([=] {
-        state_->context.rules[{from, to}].cut = true;
-        state_->context.RecordEvent(ProxyEvent::Kind::Cut, from, to);
+        bool *cut = &state_->context.rules[{from, to}].cut;
+
+        if (!*cut)
+            state_->context.RecordEvent(ProxyEvent::Kind::Cut, from, to);
+        *cut = true;
     });
 }
 
@@ -169,6 +217,31 @@ void Proxy::SetClock(uint64_t now_ms)
         for (ProxyLink *link : std::set<ProxyLink *>(state_->links))
             link->Pump();
     });
+}
+
+void Proxy::EnableLockstep()
+{
+    state_->RunInLoop([this] { state_->context.lockstep = true; });
+}
+
+bool Proxy::DeliverNext(const std::set<node_id> &paused)
+{
+    bool delivered = false;
+
+    state_->RunInLoop([&] { delivered = state_->DeliverNext(paused); });
+    return delivered;
+}
+
+uint64_t Proxy::NextDueMs(const std::set<node_id> &paused)
+{
+    uint64_t next = UINT64_MAX;
+
+    state_->RunInLoop([&] {
+        for (ProxyLink *link : state_->links)
+            if (link->CanDeliver(paused) && !link->Frames().empty())
+                next = std::min(next, link->Frames()[0].due_ms);
+    });
+    return next;
 }
 
 std::set<std::pair<node_id, node_id>> Proxy::Connections()

@@ -51,6 +51,16 @@ class Proxy
     // call, delays are measured on that clock.
     void SetClock(uint64_t now_ms);
 
+    // Makes the network behave like the simulator's. A message takes at least
+    // 1 ms of the stepped clock, and then waits for DeliverNext. A cut drops
+    // only the messages that are sent while it lasts.
+    void EnableLockstep();
+    // Delivers the oldest due message to each node that is not paused. Returns
+    // false if there was none. The nodes must be idle.
+    bool DeliverNext(const std::set<node_id> &paused);
+    // Returns when DeliverNext will have a message, or UINT64_MAX.
+    uint64_t NextDueMs(const std::set<node_id> &paused);
+
     // Returns the links, as (from, to) pairs, whose connections are established
     // at both ends.
     std::set<std::pair<node_id, node_id>> Connections();

@@ -1,5 +1,6 @@
 #include "harness/cluster/proxy_link.h"
 
+#include <algorithm>
 #include <functional>
 #include <unistd.h>
 
@@ -173,7 +174,9 @@ void ProxyLink::HandleFrame(uint64_t number, std::string bytes)
         action = fault->second;
         rules.faults.erase(fault);
     }
-    if (action == FrameFault::Drop) {
+    if (context_->lockstep && rules.cut) {
+        DropFrame(ProxyEvent::Kind::LoseCut, number);
+    } else if (action == FrameFault::Drop) {
         DropFrame(ProxyEvent::Kind::LoseFault, number);
     } else if (action == FrameFault::Swap && !held_) {
         held_ = Frame{context_->NowMs() + kHeldMs, number, std::move(bytes)};
@@ -190,9 +193,16 @@ void ProxyLink::HandleFrame(uint64_t number, std::string bytes)
 
 void ProxyLink::Queue(uint64_t number, std::string bytes)
 {
-    queued_ += bytes.size();
-    queue_.push_back(
-        {context_->NowMs() + Rules().delay_ms, number, std::move(bytes)});
+    Frame frame{context_->NowMs() + Rules().delay_ms, number, std::move(bytes)};
+    auto position = queue_.end();
+
+    if (context_->lockstep) {
+        frame.due_ms = std::max(frame.due_ms, context_->NowMs() + 1);
+        frame.cause = context_->causes[*from_];
+        position = std::upper_bound(queue_.begin(), queue_.end(), frame);
+    }
+    queued_ += frame.bytes.size();
+    queue_.insert(position, std::move(frame));
 }
 
 void ProxyLink::ReleaseHeld()
@@ -283,6 +293,20 @@ void ProxyLink::Deliver(std::string bytes)
     }
 }
 
+void ProxyLink::DeliverFirst()
+{
+    Frame frame = std::move(queue_.front());
+
+    queue_.pop_front();
+    queued_ -= frame.bytes.size();
+    if (Rules().cut && !context_->lockstep) {
+        DropFrame(ProxyEvent::Kind::LoseCut, frame.number);
+        return;
+    }
+    Rules().counts.delivered++;
+    Deliver(std::move(frame.bytes));
+}
+
 void ProxyLink::Pump()
 {
     const uint64_t now = context_->NowMs();
@@ -293,20 +317,10 @@ void ProxyLink::Pump()
         return;
     if (held_ && (held_->due_ms <= now || source_ended_))
         ReleaseHeld();
-    while (connected_ && !closing_ && !queue_.empty() &&
+    while (!context_->lockstep && connected_ && !closing_ && !queue_.empty() &&
            queue_.front().due_ms <= now &&
-           uv_stream_get_write_queue_size(target) < kQueuedMax) {
-        Frame frame = std::move(queue_.front());
-
-        queue_.pop_front();
-        queued_ -= frame.bytes.size();
-        if (Rules().cut) {
-            DropFrame(ProxyEvent::Kind::LoseCut, frame.number);
-            continue;
-        }
-        Rules().counts.delivered++;
-        Deliver(std::move(frame.bytes));
-    }
+           uv_stream_get_write_queue_size(target) < kQueuedMax)
+        DeliverFirst();
     if (closing_)
         return;
     if (source_ended_ && queue_.empty() &&

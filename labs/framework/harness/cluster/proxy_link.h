@@ -9,7 +9,9 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <tuple>
 #include <uv.h>
 #include <vector>
 
@@ -33,6 +35,11 @@ struct ProxyContext {
     bool record = false;
     std::vector<ProxyEvent> events;
     std::optional<uint64_t> stepped_ms; // if set, overrides the loop's clock
+    bool lockstep = false;              // see Proxy::EnableLockstep
+    // In lockstep, all events of the nodes are ranked in one sequence. `causes`
+    // holds the rank of the event that each node is handling.
+    uint64_t last_rank = 0;
+    std::map<node_id, uint64_t> causes;
 
     uint64_t NowMs() const;
     void RecordEvent(ProxyEvent::Kind kind, node_id from, node_id to,
@@ -56,11 +63,36 @@ class ProxyLink
     std::optional<std::pair<node_id, node_id>> Established() const;
     void Pump(); // delivers the frames that are due
 
-  private:
     struct Frame {
         uint64_t due_ms, number;
         std::string bytes;
+        // The ranks of the event that sent the frame and, once the frame is
+        // due, of its delivery.
+        uint64_t cause = 0, rank = 0;
+
+        bool operator<(const Frame &other) const
+        {
+            return std::tie(due_ms, cause, number) <
+                   std::tie(other.due_ms, other.cause, other.number);
+        }
     };
+
+    // In lockstep, the proxy chooses which link delivers next.
+    node_id Receiver() const
+    {
+        return to_;
+    }
+    bool CanDeliver(const std::set<node_id> &paused) const
+    {
+        return connected_ && paused.count(to_) == 0;
+    }
+    std::deque<Frame> &Frames()
+    {
+        return queue_;
+    }
+    void DeliverFirst();
+
+  private:
     // Lets libuv callbacks find the link from a TCP handle.
     struct Endpoint {
         uv_tcp_t tcp;

@@ -459,6 +459,11 @@ void RealCluster::Fault(node_id from, node_id to, FrameFault fault, uint64_t k)
     state_->RequireProxy().Fault(from, to, fault, k);
 }
 
+Proxy &RealCluster::Network()
+{
+    return state_->RequireProxy();
+}
+
 LinkCounts RealCluster::Counts(node_id from, node_id to)
 {
     return state_->RequireProxy().Counts(from, to);

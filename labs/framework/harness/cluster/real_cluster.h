@@ -121,6 +121,7 @@ class RealCluster
     void Join(node_id from, node_id to);
     void Delay(node_id from, node_id to, uint32_t ms);
     void Fault(node_id from, node_id to, FrameFault fault, uint64_t k = 1);
+    Proxy &Network();
     LinkCounts Counts(node_id from, node_id to);
 
     // Removes all cuts and delays, and resumes or restarts every node.

@@ -1,10 +1,13 @@
-// interpreter.cc: scheduling, and the commands that are neither faults nor
-// operations.
+// interpreter.cc: checks, schedules and dispatches lines.
 #include "harness/interpreter/interpreter.h"
 
-#include "harness/interpreter/show.h"
-#include "harness/scenario/replicas.h"
-#include "harness/world/trace_log.h"
+#include "harness/base/printable.h"
+#include "harness/script/fault_interpreter.h"
+#include "harness/world/world.h"
+
+extern "C" {
+#include "runtime/programs.h"
+}
 
 #include <nlohmann/json.hpp>
 #include <sstream>
@@ -14,30 +17,70 @@ namespace judge
 namespace
 {
 
-constexpr uint64_t kUsPerMs = 1000;
-constexpr uint64_t kConvergeMs = 30'000; // timeout of `settle`
-constexpr uint64_t kConvergeStepMs = 100;
+// The time that passes after a put, get or fault. A message takes 1 ms.
+constexpr uint64_t kAfterCommandMs = 20;
+constexpr size_t kMaxPrintedBytes = 8000; // of the nodes' output, per line
 
-// Describes a node that suspects a peer or has not finished a membership
-// change. Returns an empty string if there is no such node.
-std::string UnsettledNode(Stage &stage)
+constexpr char kSimulatorAdvice[] =
+    " exists only in the simulator; run it in a scenario file without REAL=1";
+
+bool NeedsSimulator(const NemesisLine &line)
 {
-    for (const node_id node : stage.Nodes()) {
-        const std::string name = "node " + std::to_string(node);
+    return line.command->Has(kSimulatorOnly) || line.after_events > 0;
+}
 
-        if (const auto suspects = StatusList(stage, node, "suspects");
-            !suspects.empty())
-            return name + " still suspects " + NodeList(suspects);
-        if (!StatusList(stage, node, "rebalancing").empty())
-            return name + " is still applying a membership change";
-        if (StatusList(stage, node, "members") !=
-            StatusList(stage, 1, "members"))
-            return name + " and node 1 disagree about the members";
-    }
-    return "";
+CommandError ErrorAt(const Nemesis &script, size_t line,
+                     const std::string &text)
+{
+    return CommandError(script.file + ":" + std::to_string(line) + ": " + text);
+}
+
+uint64_t RoundUpToMs(uint64_t us)
+{
+    return (us + kMicrosPerMs - 1) / kMicrosPerMs;
 }
 
 } // namespace
+
+void CheckLine(const NemesisLine &line, const NodeSetup &setup, bool simulated)
+{
+    const CommandSpec &command = *line.command;
+    const std::string noun =
+        command.kind == CommandKind::Fault ? "this fault" : "this command";
+
+    if (command.Has(kLab4Only) && !program_is_dynamo(setup.program.c_str()))
+        throw CommandError(QuoteWord(command.names[0]) +
+                           " is for lab 4; this store has a fixed membership "
+                           "and no background repair");
+    if (line.highest_node > setup.members.size())
+        throw CommandError(
+            "there is no node " + std::to_string(line.highest_node) +
+            "; the nodes are 1 to " + std::to_string(setup.members.size()));
+    if (!simulated && NeedsSimulator(line))
+        throw CommandError(noun + kSimulatorAdvice);
+    if (command.Has(kNeedsGossip) && setup.gossip_ms == 0)
+        throw CommandError(
+            "this cluster has a fixed membership; start it with an option "
+            "such as FIRST=4, which sets the number of initial members");
+}
+
+void CheckScript(const Nemesis &script, const NodeSetup &setup, bool simulated)
+{
+    if (!script.drawn.empty())
+        throw CommandError(script.file +
+                           ": the 'drawn' line replays a test; remove it, or "
+                           "pass the file to that test with NEMESIS=");
+    if (!simulated && !script.messages.empty())
+        throw ErrorAt(script, script.messages.begin()->second.line,
+                      std::string("this fault") + kSimulatorAdvice);
+    for (const NemesisLine &line : script.lines) {
+        try {
+            CheckLine(line, setup, simulated);
+        } catch (const CommandError &error) {
+            throw ErrorAt(script, line.number, error.what());
+        }
+    }
+}
 
 Interpreter::Interpreter(Stage &stage, Hooks hooks, uint64_t seed)
     : stage_(stage), hooks_(std::move(hooks)), random_(seed)
@@ -51,62 +94,141 @@ void Interpreter::At(uint64_t time_us, std::function<void()> action)
 
 void Interpreter::Run(const NemesisLine &source_line)
 {
-    CheckLine(source_line, stage_.SetupOf(1), stage_.IsSimulated());
     const NemesisLine &line = lines_.emplace_back(source_line);
-    const uint64_t now_us = stage_.NowUs();
 
-    if (NeedsSimulator(line)) {
-        stage_.Follow(line);
-        // Schedule an empty action, so that Finish waits until the fault is
-        // over.
-        At(now_us + std::max(line.at_us, line.until_us) +
-               line.for_us.value_or(0),
-           [] {});
-        if (!line.scheduled)
-            stage_.Settle();
-    } else if (!line.scheduled) {
+    // If the operation is rejected, `expect` must not check an earlier one.
+    if (!line.scheduled && (line.Has("put") || line.Has("get")))
+        last_op_.reset();
+    CheckLine(line, stage_.SetupOf(1), stage_.IsSimulated());
+    printed_bytes_ = 0;
+    // This empty action makes Finish wait until the line's faults are over.
+    if (line.scheduled || line.for_us)
+        At(NowUs() + line.EndUs(), [] {});
+    if (line.scheduled)
+        Schedule(line);
+    else
         Execute(line, 0);
-    } else {
-        uint64_t round = 0, time_us = line.at_us;
+    ReportPrinted();
+}
 
-        do
-            At(now_us + time_us,
-               [this, &line, round = round++] { Execute(line, round); });
-        while (line.every_us > 0 && (time_us += line.every_us) < line.until_us);
+void Interpreter::RunScript(const Nemesis &script)
+{
+    size_t number = 0;
+
+    try {
+        ReportPrinted();
+        for (const NemesisLine &line : script.lines) {
+            number = line.number;
+            if (line.command->id != CommandId::Expect)
+                hooks_.print("> " + Printable(line.text) + "\n");
+            Run(line);
+        }
+        Finish();
+    } catch (const CommandError &error) {
+        throw ErrorAt(script, number, error.what());
+    } catch (const Violation &) {
+        ReportPrinted();
+        throw;
     }
+    for (const auto &[message, faults] : script.messages)
+        if (!stage_.Simulator()->HasFaultedMessage(message))
+            Fail(faults.line, "line " + std::to_string(faults.line) +
+                                  " had no effect, because no message " +
+                                  std::to_string(message) +
+                                  " travelled between two nodes");
+}
+
+void Interpreter::Schedule(const NemesisLine &line)
+{
+    // Only the simulator can start a fault between two particular events.
+    if (line.command->kind == CommandKind::Fault && NeedsSimulator(line)) {
+        stage_.Simulator()->Follow(line);
+        return;
+    }
+    for (uint64_t round = 0; round < line.Rounds(); round++)
+        At(NowUs() + line.at_us + round * line.every_us, [this, &line, round] {
+            try {
+                Execute(line, round);
+            } catch (const CommandError &error) {
+                Fail(line.number, Printable(line.text) + ": " + error.what());
+            }
+        });
 }
 
 void Interpreter::Execute(const NemesisLine &line, uint64_t round)
 {
-    if (line.kind == NemesisLine::Kind::Step)
-        Step(line);
-    else
-        Fault(line, round);
+    switch (line.command->id) {
+#define STEP(id, ...)                                                          \
+    case CommandId::id:                                                        \
+        return Run##id(line);
+#include "harness/script/commands.def"
+    default:
+        if (line.command->kind != CommandKind::Fault)
+            throw CommandError("this command works only at the prompt");
+        RunFault(line, round);
+    }
 }
 
-void Interpreter::Tick()
+void Interpreter::RunFault(const NemesisLine &line, uint64_t round)
 {
-    const uint64_t now_us = stage_.NowUs();
-    uint64_t ms = kTickMs;
+    FaultInterpreter &faults = stage_.ScriptedFaults();
+    std::string error;
+
+    faults.Apply(line, round, [this] {
+        return node_id(random_() % stage_.Nodes().size() + 1);
+    });
+    for (const auto &[cause, text] : faults.TakeProblems())
+        if (cause == &line)
+            error = text;
+        else
+            Fail(cause->number, Printable(cause->text) + ": " + text);
+    if (!error.empty())
+        throw CommandError(error);
+    if (!stage_.IsSimulated())
+        stage_.Settle(); // lets a resumed process catch up before time advances
+    if (!line.scheduled)
+        FinishCommand();
+}
+
+// ---- Time ----
+
+void Interpreter::Tick(uint64_t ms)
+{
+    const uint64_t now_us = NowUs();
 
     hooks_.on_tick();
     if (!schedule_.empty()) {
         const uint64_t due_us = std::max(now_us, schedule_.begin()->first);
 
-        ms = std::min(ms, (due_us - now_us + kUsPerMs - 1) / kUsPerMs);
+        ms = std::min(ms, RoundUpToMs(due_us - now_us));
     }
     stage_.Advance(static_cast<uint32_t>(ms));
-    while (!schedule_.empty() && schedule_.begin()->first <= stage_.NowUs()) {
-        try {
-            schedule_.extract(schedule_.begin()).mapped()();
-        } catch (const CommandError &error) {
-            hooks_.print(std::string("skipped a scheduled command: ") +
-                         error.what() + "\n");
-        }
-    }
+    while (!schedule_.empty() && schedule_.begin()->first <= NowUs())
+        schedule_.extract(schedule_.begin()).mapped()();
     if (load_)
         load_->Tick();
+    ReportPrinted();
+    ReportFaultProblems();
     ReportFinished();
+}
+
+void Interpreter::Wait(uint64_t us)
+{
+    const uint64_t until_us = NowUs() + us;
+
+    for (uint64_t now_us = NowUs(); now_us < until_us; now_us = NowUs())
+        Tick(std::min<uint64_t>(kTickMs, RoundUpToMs(until_us - now_us)));
+}
+
+void Interpreter::RunWait(const NemesisLine &line)
+{
+    Wait(line.Number("wait"));
+}
+
+void Interpreter::FinishCommand()
+{
+    Wait(kAfterCommandMs * kMicrosPerMs);
+    stage_.Settle(); // real nodes on a busy machine may need longer
 }
 
 void Interpreter::Finish()
@@ -114,87 +236,36 @@ void Interpreter::Finish()
     while (!schedule_.empty() || !unreported_.empty())
         Tick();
     SetLoad(0);
-    stage_.Settle();
+    FinishCommand();
+    stage_.ScriptedFaults().CheckTriggered();
+    ReportFaultProblems();
 }
 
-void Interpreter::Wait(uint64_t us)
-{
-    const uint64_t until_us = stage_.NowUs() + us;
+// ---- Output ----
 
-    while (stage_.NowUs() < until_us)
-        Tick();
+void Interpreter::Fail(size_t line_number, const std::string &text)
+{
+    failed_lines_.push_back(line_number);
+    hooks_.print("FAILED: " + text + "\n");
 }
 
-void Interpreter::Step(const NemesisLine &line)
+void Interpreter::ReportFaultProblems()
 {
-    const ScenarioStep &step = line.step;
+    for (const auto &[line, text] : stage_.ScriptedFaults().TakeProblems())
+        Fail(line->number, Printable(line->text) + ": " + text);
+}
 
-    switch (step.kind) {
-    case ScenarioStep::Kind::Put:
-    case ScenarioStep::Kind::Get:
-        StartOperation(line);
-        if (!line.scheduled)
-            AwaitLast();
-        break;
-    case ScenarioStep::Kind::Expect:
-        Expect(line);
-        break;
-    case ScenarioStep::Kind::ShowKey:
-        keys_.insert(step.key);
-        hooks_.print(ShowKey(stage_, step.key));
-        break;
-    case ScenarioStep::Kind::ShowNode:
-        hooks_.print(ShowNode(stage_, step.node, {keys_.begin(), keys_.end()}));
-        break;
-    case ScenarioStep::Kind::ShowCluster:
-        hooks_.print(ShowCluster(stage_, cuts_));
-        break;
-    case ScenarioStep::Kind::Wait:
-        Wait(step.wait_us);
-        break;
-    case ScenarioStep::Kind::Settle:
-        Converge();
-        break;
-    case ScenarioStep::Kind::Load:
-        if (!load_ && step.rate.value_or(0) == 0)
-            throw CommandError("no load is running; start one with 'load on'");
-        SetLoad(step.rate);
-        break;
+void Interpreter::ReportPrinted()
+{
+    std::istringstream lines(stage_.TakePrinted());
+
+    for (std::string line;
+         printed_bytes_ < kMaxPrintedBytes && std::getline(lines, line);) {
+        hooks_.print(line + "\n");
+        printed_bytes_ += line.size();
+        if (printed_bytes_ >= kMaxPrintedBytes)
+            hooks_.print("(the page has the rest of this command's output)\n");
     }
-}
-
-void Interpreter::Converge()
-{
-    std::string problem;
-
-    for (const node_id node : stage_.Nodes())
-        if (!stage_.IsRunning(node) || !cuts_.empty())
-            throw CommandError(
-                "replicas cannot converge during a fault; type 'heal' first");
-    for (uint64_t ms = 0; ms < kConvergeMs; ms += kConvergeStepMs) {
-        problem = UnsettledNode(stage_);
-        if (problem.empty())
-            problem = Divergence(stage_, {keys_.begin(), keys_.end()});
-        if (problem.empty()) {
-            hooks_.print("all hints are delivered, and the replicas agree\n");
-            return;
-        }
-        Wait(kConvergeStepMs * kUsPerMs);
-    }
-    failed_expectations_++;
-    hooks_.print("FAILED: after " + std::to_string(kConvergeMs / 1000) +
-                 " seconds, " + problem + "\n");
-}
-
-void Interpreter::SetLoad(std::optional<uint32_t> rate)
-{
-    if (load_)
-        hooks_.print(load_->Summary());
-    if (rate == 0u)
-        load_.reset();
-    else if (rate)
-        load_ = std::make_unique<BackgroundLoad>(
-            stage_, ClientNamed("load").number, *rate);
 }
 
 std::string Interpreter::Trace()

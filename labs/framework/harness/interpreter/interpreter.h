@@ -4,6 +4,7 @@
 
 #include "harness/interpreter/background_load.h"
 #include "harness/scenario/stage.h"
+#include "harness/script/commands.h"
 #include "harness/trace/violation_event.h"
 
 #include <deque>
@@ -25,6 +26,8 @@ struct CommandError : std::runtime_error {
 // Throws a CommandError if a cluster with this configuration can never run the
 // line.
 void CheckLine(const NemesisLine &line, const NodeSetup &setup, bool simulated);
+// Checks all lines of a file. The error message names the file and the line.
+void CheckScript(const Nemesis &script, const NodeSetup &setup, bool simulated);
 
 class Interpreter
 {
@@ -40,17 +43,30 @@ class Interpreter
     // Runs or schedules a line. Times in the line are relative to the current
     // time. Throws a CommandError if the line cannot run.
     void Run(const NemesisLine &line);
+    // Echoes and runs the lines of a file, and then calls Finish.
+    void RunScript(const Nemesis &script);
 
-    // Advances time by up to one tick, and runs the actions that are due.
-    void Tick();
+    // Advances time by up to `ms`, and runs the actions that are due.
+    void Tick(uint64_t ms = kTickMs);
     // Runs until nothing is scheduled and every operation has been reported.
     void Finish();
+    uint64_t NowUs() const
+    {
+        return stage_.NowUs();
+    }
 
+    const Operation &LastOperation() const;
     // Returns the outcome of the latest operation in the syntax of `expect`.
     std::string LastOutcome() const;
+    // Returns the numbers of the lines whose check failed, or that were
+    // accepted but then had no effect.
+    const std::vector<size_t> &FailedLines() const
+    {
+        return failed_lines_;
+    }
     size_t FailedExpectations() const
     {
-        return failed_expectations_;
+        return failed_lines_.size();
     }
 
     // Returns the stage's trace, with client names and the first failed
@@ -64,31 +80,32 @@ class Interpreter
         std::map<std::string, int> last_get; // operation ID by key
     };
 
+#define STEP(id, ...) void Run##id(const NemesisLine &line);
+#include "harness/script/commands.def"
+
     // Defined in interpreter.cc.
     void At(uint64_t time_us, std::function<void()> action);
+    void Schedule(const NemesisLine &line);
     void Execute(const NemesisLine &line, uint64_t round);
-    void Step(const NemesisLine &line);
+    void RunFault(const NemesisLine &line, uint64_t round);
     void Wait(uint64_t us);
-    void Converge();
-    void SetLoad(std::optional<uint32_t> rate);
+    // Waits for the messages that a put, get or fault has triggered.
+    void FinishCommand();
+    void Fail(size_t line_number, const std::string &text);
+    void ReportFaultProblems();
+    void ReportPrinted();
 
     // Defined in interpreter_clients.cc.
     Client &ClientNamed(const std::string &name);
-    node_id CoordinatorFor(const ScenarioStep &step);
-    void StartOperation(const NemesisLine &line);
-    void ReportFinished();
+    node_id CoordinatorFor(const NemesisLine &line);
+    void RunOperation(const NemesisLine &line);
+    bool IsFinished(int op) const;
     void AwaitLast();
+    void Report(int op, const NemesisLine &line);
+    void ReportFinished();
     std::string Describe(const Operation &operation);
-    void Expect(const NemesisLine &line);
-
-    // Defined in interpreter_faults.cc.
-    std::vector<node_id> Select(const NemesisNodes &nodes, uint64_t round,
-                                const std::vector<node_id> &first_side = {});
-    void Fault(const NemesisLine &line, uint64_t round);
-    void ApplyNodeFault(const NemesisLine &line, node_id node);
-    void SetCuts(const std::vector<node_id> &from,
-                 const std::vector<node_id> &to, bool one_way, bool cut);
-    void ChangeMembership(node_id who, bool joins);
+    std::string Expectation(const NemesisLine &line) const;
+    void SetLoad(uint32_t rate);
 
     Stage &stage_;
     const Hooks hooks_;
@@ -100,13 +117,10 @@ class Interpreter
     // Maps each operation whose result has not been printed yet to its line.
     std::map<int, const NemesisLine *> unreported_;
     std::optional<int> last_op_;
-    std::set<std::pair<node_id, node_id>> cuts_;
     std::unique_ptr<BackgroundLoad> load_;
-    size_t failed_expectations_ = 0;
+    std::vector<size_t> failed_lines_;
+    size_t printed_bytes_ = 0; // the nodes' output during the current line
     std::optional<ViolationEvent> first_failure_;
 };
-
-// Returns whether the line needs a feature that only the simulator has.
-bool NeedsSimulator(const NemesisLine &line);
 
 } // namespace judge

@@ -1,4 +1,6 @@
-// interpreter_clients.cc: named clients, their gets and puts, and `expect`.
+// interpreter_clients.cc: named clients, their gets and puts, `expect` and
+// `load`.
+#include "harness/base/printable.h"
 #include "harness/interpreter/interpreter.h"
 #include "harness/interpreter/show.h"
 #include "harness/report/stub_finder.h"
@@ -12,6 +14,17 @@ namespace
 
 // The amount by which a client's timeout exceeds the node's timeout.
 constexpr uint64_t kClientMarginMs = 1000;
+constexpr uint32_t kDefaultLoadRate = 20; // operations per second
+constexpr char kNoLoad[] = "no load is running; start one with 'load on'";
+
+std::string OutcomeOf(const Operation &operation)
+{
+    if (operation.returned == kNever)
+        return "unanswered";
+    if (operation.code != DYN_OK)
+        return operation.code == DYN_EUNAVAILABLE ? "unavailable" : "refused";
+    return operation.is_put ? "ok" : ExpectedValues(operation.values);
+}
 
 std::string DescribeValues(std::vector<std::string> values)
 {
@@ -21,7 +34,7 @@ std::string DescribeValues(std::vector<std::string> values)
     std::sort(values.begin(), values.end());
     for (const std::string &value : values)
         text += (text.empty() ? "" : " | ") +
-                ScriptWord(value.substr(0, kShownBytes)) +
+                ScriptWord(Utf8Prefix(value, kShownBytes)) +
                 (value.size() > kShownBytes
                      ? "... (" + Count(value.size(), "byte") + ")"
                      : "");
@@ -53,17 +66,18 @@ Interpreter::Client &Interpreter::ClientNamed(const std::string &name)
 
 // Chooses the coordinator for an operation. Without `at`, a client keeps using
 // its previous coordinator for as long as that node is running.
-node_id Interpreter::CoordinatorFor(const ScenarioStep &step)
+node_id Interpreter::CoordinatorFor(const NemesisLine &line)
 {
-    const node_id previous = ClientNamed(step.client).node;
-    const std::string named = std::to_string(step.node);
+    const node_id previous = ClientNamed(line.client).node;
+    const auto requested = node_id(line.Number("at"));
+    const std::string named = std::to_string(requested);
 
-    if (step.node != 0 && !stage_.IsUp(step.node))
+    if (requested != 0 && !stage_.IsUp(requested))
         throw CommandError("node " + named +
                            " is down; use another node, or 'restart " + named +
                            "'");
-    if (step.node != 0)
-        return step.node;
+    if (requested != 0)
+        return requested;
     if (previous != 0 && stage_.IsRunning(previous))
         return previous;
     for (const node_id node : stage_.Nodes())
@@ -72,50 +86,83 @@ node_id Interpreter::CoordinatorFor(const ScenarioStep &step)
     throw CommandError("no node is running; type 'heal'");
 }
 
-void Interpreter::StartOperation(const NemesisLine &line)
+void Interpreter::RunPut(const NemesisLine &line)
 {
-    const ScenarioStep &step = line.step;
-    Client &client = ClientNamed(step.client);
+    RunOperation(line);
+}
+
+void Interpreter::RunGet(const NemesisLine &line)
+{
+    RunOperation(line);
+}
+
+void Interpreter::RunOperation(const NemesisLine &line)
+{
+    Client &client = ClientNamed(line.client);
     Operation operation;
 
     operation.client = client.number;
-    operation.node = client.node = CoordinatorFor(step);
-    operation.is_put = step.kind == ScenarioStep::Kind::Put;
-    operation.key = step.key;
-    operation.value = step.value;
-    if (operation.is_put && client.last_get.count(step.key) > 0)
-        operation.context_of = client.last_get[step.key];
-    keys_.insert(step.key);
-    last_op_ = stage_.Invoke(operation);
-    unreported_[*last_op_] = &line;
+    operation.node = client.node = CoordinatorFor(line);
+    operation.is_put = line.Has("put");
+    operation.key = line.key;
+    operation.value = line.value;
+    if (operation.is_put && client.last_get.count(line.key) > 0)
+        operation.context_of = client.last_get[line.key];
+    keys_.insert(line.key);
+    const int op = stage_.Invoke(operation);
+
+    last_op_ = op;
+    if (line.scheduled) {
+        unreported_[op] = &line;
+        return;
+    }
+    try {
+        AwaitLast();
+        FinishCommand(); // lets the other replicas and read repair finish
+    } catch (...) {
+        unreported_[op] = &line; // the operation continues in the background
+        throw;
+    }
+    last_op_ = op; // a scheduled operation may have started meanwhile
+    Report(op, line);
 }
 
+bool Interpreter::IsFinished(int op) const
+{
+    const uint64_t timeout_us =
+        (stage_.SetupOf(1).give_up_ms + kClientMarginMs) * kMicrosPerMs;
+
+    return !stage_.IsPending(op) ||
+           NowUs() - stage_.Operations()[size_t(op)].invoked_us >= timeout_us;
+}
+
+// Waits for whole ticks, so that an operation takes the same time on all stages.
 void Interpreter::AwaitLast()
 {
-    while (unreported_.count(*last_op_) > 0)
-        Tick();
+    const int op = *last_op_;
+
+    do
+        Wait(kTickMs * kMicrosPerMs);
+    while (!IsFinished(op));
+}
+
+void Interpreter::Report(int op, const NemesisLine &line)
+{
+    const Operation operation = stage_.Operations()[size_t(op)];
+
+    if (Succeeded(operation) && !operation.is_put)
+        ClientNamed(line.client).last_get[operation.key] = op;
+    hooks_.print((line.scheduled ? Printable(line.text) + " -> " : "") +
+                 Describe(operation) + "\n");
 }
 
 void Interpreter::ReportFinished()
 {
-    const uint64_t timeout_us =
-        (stage_.SetupOf(1).give_up_ms + kClientMarginMs) * 1000;
-
-    for (const auto &[op, line] : std::map(unreported_)) {
-        if (stage_.IsPending(op) &&
-            stage_.NowUs() - stage_.Operations()[size_t(op)].invoked_us <
-                timeout_us)
-            continue;
-        unreported_.erase(op);
-        // Let the remaining replicas reply, and let read repair finish.
-        if (!line->scheduled)
-            stage_.Settle();
-        const Operation operation = stage_.Operations()[size_t(op)];
-        if (Succeeded(operation) && !operation.is_put)
-            ClientNamed(line->step.client).last_get[operation.key] = op;
-        hooks_.print((line->scheduled ? line->text + " -> " : "") +
-                     Describe(operation) + "\n");
-    }
+    for (const auto &[op, line] : std::map(unreported_))
+        if (IsFinished(op)) {
+            unreported_.erase(op);
+            Report(op, *line);
+        }
 }
 
 std::string Interpreter::Describe(const Operation &operation)
@@ -133,41 +180,90 @@ std::string Interpreter::Describe(const Operation &operation)
                             : DescribeValues(operation.values);
 }
 
-std::string Interpreter::LastOutcome() const
-{
-    const Operation &operation =
-        stage_.Operations().at(size_t(last_op_.value()));
+// ---- Expectations ----
 
-    if (operation.returned == kNever)
-        return "unanswered";
-    if (operation.code != DYN_OK)
-        return operation.code == DYN_EUNAVAILABLE ? "unavailable" : "refused";
-    return operation.is_put ? "ok" : ExpectedValues(operation.values);
+const Operation &Interpreter::LastOperation() const
+{
+    return stage_.Operations().at(size_t(last_op_.value()));
 }
 
-void Interpreter::Expect(const NemesisLine &line)
+std::string Interpreter::LastOutcome() const
+{
+    return OutcomeOf(LastOperation());
+}
+
+// An outcome in capitals, such as "OK", is a value if a client has put it.
+std::string Interpreter::Expectation(const NemesisLine &line) const
+{
+    const std::string &word = line.words[0];
+    const std::string outcome = FoldCase(word);
+    bool is_outcome = outcome != "expect" && line.Has(outcome);
+
+    if (is_outcome && word != outcome && !LastOperation().is_put)
+        for (const Operation &operation : stage_.Operations())
+            is_outcome = is_outcome && operation.value != word;
+    return is_outcome ? outcome : ExpectedValues(line.words);
+}
+
+void Interpreter::RunExpect(const NemesisLine &line)
 {
     if (!last_op_)
         throw CommandError(
             "'expect' checks the latest put or get, and there has been none");
-    AwaitLast();
-    const std::string &expected = line.step.expected;
+    const int op = *last_op_;
+    const std::string expected = Expectation(line);
 
-    if (expected == LastOutcome() ||
-        (expected == "ok" && Succeeded(stage_.Operations()[size_t(*last_op_)])))
+    if (unreported_.count(op) > 0)
+        AwaitLast();
+    const Operation &operation = stage_.Operations()[size_t(op)];
+    if (expected == OutcomeOf(operation) ||
+        (expected == "ok" && Succeeded(operation)))
         return;
-    const Operation &operation = stage_.Operations()[size_t(*last_op_)];
     const std::string text =
-        "expected " + expected + ", but got " + LastOutcome();
+        "expected " + expected + ", but got " + OutcomeOf(operation);
 
     if (!first_failure_) {
-        first_failure_ = ViolationEvent{
-            "the scenario's expectations hold", text, {*last_op_}};
+        first_failure_ =
+            ViolationEvent{"the scenario's expectations hold", text, {op}};
         if (stage_.IsSimulated() && operation.returned != kNever)
             first_failure_->at = operation.returned;
     }
-    failed_expectations_++;
-    hooks_.print("FAILED: " + text + "\n");
+    Fail(line.number, text);
+}
+
+// ---- Background load ----
+
+void Interpreter::SetLoad(uint32_t rate)
+{
+    if (load_)
+        hooks_.print(load_->Summary());
+    load_.reset();
+    if (rate > 0)
+        load_ = std::make_unique<BackgroundLoad>(
+            stage_, ClientNamed("load").number, rate);
+}
+
+void Interpreter::RunShowLoad(const NemesisLine &)
+{
+    if (!load_)
+        throw CommandError(kNoLoad);
+    hooks_.print(load_->Summary());
+}
+
+void Interpreter::RunStartLoad(const NemesisLine &line)
+{
+    const auto rate = uint32_t(line.Number("load"));
+
+    if (!load_ && rate == 0)
+        throw CommandError(kNoLoad);
+    SetLoad(rate);
+}
+
+void Interpreter::RunSwitchLoad(const NemesisLine &line)
+{
+    if (!load_ && line.Has("off"))
+        throw CommandError(kNoLoad);
+    SetLoad(line.Has("on") ? kDefaultLoadRate : 0);
 }
 
 } // namespace judge

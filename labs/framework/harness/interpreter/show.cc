@@ -2,6 +2,7 @@
 
 #include "harness/base/columns.h"
 #include "harness/scenario/replicas.h"
+#include "harness/script/fault_interpreter.h"
 
 extern "C" {
 #include "runtime/programs.h"
@@ -33,6 +34,38 @@ std::string NodeLabel(node_id node)
 std::string ListOrNobody(const std::vector<node_id> &nodes)
 {
     return nodes.empty() ? "nobody" : NodeList(nodes);
+}
+
+// Describes a node's state, membership and faults. A node is the first to learn
+// that it has joined or left, so its own view of the members is preferred.
+std::string FullStateOf(Stage &stage, node_id node)
+{
+    using Kind = ActiveFault::Kind;
+    const FaultInterpreter &faults = stage.ScriptedFaults();
+    const auto amount = [&](Kind kind) {
+        const ActiveFault *const fault = faults.Find(kind, node);
+
+        return fault != nullptr ? fault->line->Number("by") : 0;
+    };
+    std::string text = StateOf(stage, node);
+    std::vector<node_id> witnesses = stage.Nodes(), unreachable;
+
+    std::rotate(witnesses.begin(), witnesses.begin() + node - 1,
+                witnesses.end());
+    if (!Contains(MembersOf(stage, witnesses), node))
+        text = stage.IsRunning(node) ? "not a member" : text + ", not a member";
+    if (const int64_t ms = amount(Kind::Slow); ms > 1)
+        text += ", slow (messages take " + std::to_string(ms) + " ms)";
+    if (const int64_t ms = amount(Kind::Skewed); ms != 0)
+        text += ", clock skewed by " + std::to_string(ms) + " ms";
+    if (faults.Find(Kind::FullDisk, node) != nullptr)
+        text += ", disk full";
+    for (const auto &[from, to] : faults.CutLinks())
+        if (from == node)
+            unreachable.push_back(to);
+    if (!unreachable.empty())
+        text += ", cannot send to " + NodeList(unreachable);
+    return text;
 }
 
 } // namespace
@@ -72,7 +105,7 @@ std::string ShowNode(Stage &stage, node_id node,
     const NodeSetup setup = stage.SetupOf(node);
     const std::vector<KeyCopy> replicas = ReplicasAt(stage, node, keys);
     std::string copies,
-        text = NodeLabel(node) + " is " + StateOf(stage, node) + "\n";
+        text = NodeLabel(node) + " is " + FullStateOf(stage, node) + "\n";
 
     for (size_t i = 0; i < keys.size(); i++)
         if (!replicas[i].values.empty())
@@ -92,39 +125,36 @@ std::string ShowNode(Stage &stage, node_id node,
            "\n";
 }
 
-std::string ShowCluster(Stage &stage,
-                        const std::set<std::pair<node_id, node_id>> &cuts)
+std::string ShowCluster(Stage &stage)
 {
     std::string text;
 
-    for (const node_id node : stage.Nodes()) {
-        std::vector<node_id> unreachable;
-
-        for (const auto &[from, to] : cuts)
-            if (from == node)
-                unreachable.push_back(to);
-        text += Left(NodeLabel(node), 8) + " " + StateOf(stage, node) +
-                (unreachable.empty()
-                     ? ""
-                     : ", cannot send to " + NodeList(unreachable)) +
-                "\n";
-    }
+    for (const node_id node : stage.Nodes())
+        text +=
+            Left(NodeLabel(node), 8) + " " + FullStateOf(stage, node) + "\n";
     return text;
 }
 
 std::string ShowPutLocations(Stage &stage, const Operation &put)
 {
     std::vector<node_id> holders;
-    std::string hints;
+    std::string hints, other;
 
     for (const node_id node : stage.Nodes()) {
-        if (Contains(ReplicasAt(stage, node, {put.key})[0].values, put.value))
+        const KeyCopy copy = ReplicasAt(stage, node, {put.key})[0];
+
+        if (Contains(copy.values, put.value))
             holders.push_back(node);
+        else if (other.empty() && !copy.values.empty())
+            other = NodeLabel(node) + " holds " + copy.text;
         for (const StoredHint &hint : HintsAt(stage, node))
             if (hint.key == put.key && Contains(hint.replica.values, put.value))
                 hints += "; " + NodeLabel(node) + " holds a hint for " +
                          NodeLabel(hint.owner);
     }
+    if (holders.empty() && hints.empty())
+        return other.empty() ? "but no node holds the value"
+                             : "but superseded: " + other;
     return (holders.empty()       ? "stored on no owner"
             : holders.size() == 1 ? "stored on node " + NodeList(holders)
                                   : "stored on nodes " + NodeList(holders)) +

@@ -4,9 +4,7 @@
 
 #include "harness/scenario/stage.h"
 
-#include <set>
 #include <string>
-#include <utility>
 
 namespace judge
 {
@@ -19,10 +17,8 @@ std::string ShowKey(Stage &stage, const std::string &key);
 std::string ShowNode(Stage &stage, node_id node,
                      const std::vector<std::string> &keys);
 
-// Lists the state of each node and the links that are cut. `cuts` contains
-// (from, to) pairs.
-std::string ShowCluster(Stage &stage,
-                        const std::set<std::pair<node_id, node_id>> &cuts);
+// Lists each node's state and faults.
+std::string ShowCluster(Stage &stage);
 
 // Describes where a put's value is stored, such as "stored on nodes 2 3; node 5
 // holds a hint for node 4".

@@ -22,10 +22,6 @@ int RunPrompt(const LaunchOptions &options, const RealSetup &setup,
 // Runs `make scenario`. Returns 1 if an expectation or a node fails.
 int RunScenario(LaunchOptions options);
 
-// The time that a simulated scenario waits for messages in flight. A message
-// takes 1 ms.
-constexpr uint32_t kSimulatedSettleMs = 20;
-
 // Returns the simulated equivalent of a cluster, for running `script`.
 Setup SimulatedSetup(const RealSetup &real, const Nemesis &script);
 

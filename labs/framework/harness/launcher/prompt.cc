@@ -7,11 +7,10 @@
 #include "harness/launcher/line_editor.h"
 #include "harness/launcher/persistent_stage.h"
 #include "harness/launcher/running_code.h"
+#include "harness/launcher/saved_session.h"
 #include "harness/report/failure_files.h"
 #include "harness/scenario/replicas.h"
 #include "harness/scenario/simulated_stage.h"
-#include "harness/script/fault_script.h"
-#include "harness/script/line_reader.h"
 
 #include <algorithm>
 #include <poll.h>
@@ -21,49 +20,7 @@ namespace judge
 namespace
 {
 
-// A saved scenario has a `wait` wherever the user paused between commands. This
-// is the maximum duration of such a wait.
-constexpr uint64_t kSavedWaitMaxMs = 3000;
-
 const char kNotRunning[] = "the cluster is not running; type reload or reset";
-
-const char kPromptHelp[] = R"(Clients. Any word names a client.
-A client's put carries the context from its last get of that key.
-  alice put cart milk at 2   put through node 2; name and "at 2" are optional
-  alice get cart at 3        get through node 3
-  expect milk eggs           check the last result: values, ok, nothing or
-                             unavailable
-  load on | load off | load  start or stop background traffic, or show its
-                             statistics
-Inspect
-  show cart                  the key's preference list, and every copy of it
-  show node 3                the node's copies, hints and suspected peers
-  show                       which nodes are up, and which links are cut
-Faults. Append "for 500" to undo a fault after 500 ms.
-  crash 3 | restart 3        kill the process; restart it from its disk
-  pause 3 | resume 3         suspend the process; resume it
-  wipe 3                     restart the node with an empty disk
-  cut 1 2 from 3 4 5         partition the network
-  cut 1 to 2                 drop messages in one direction
-  slow 3 by 200              make the node's messages take 200 ms
-  heal                       clear all faults
-  wait 500                   wait for 500 ms
-)";
-
-const char kLab4Help[] =
-    "  settle                     wait until all hints are delivered and the\n"
-    "                             replicas agree\n"
-    "  join 5 | leave 2           add or remove a member, in a cluster that\n"
-    "                             was started with FIRST=4\n";
-
-const char kSessionHelp[] = R"(Session
-  save FILE                  save the commands so far, for make scenario
-  page                       render the session as a web page
-  reload                     rebuild your code, and restart the nodes
-  reset                      delete all data and restart the nodes
-  quit                       stop the nodes and keep their data (or press
-                             Ctrl-C or Ctrl-D)
-)";
 
 class Prompt
 {
@@ -79,7 +36,12 @@ class Prompt
                        if (real_)
                            real_->SetSuspended(suspended);
                    },
-                   [](const std::string &) { return std::set<std::string>(); }})
+                   [this](const std::string &text) {
+                       const auto words = Completions(Scope(), text);
+
+                       return std::set(words.begin(), words.end());
+                   }}),
+          saved_(setup)
     {
     }
 
@@ -116,6 +78,11 @@ class Prompt
         return folder_ == nullptr;
     }
 
+    CommandScope Scope() const
+    {
+        return {IsSimulated(), setup_.HasHints()};
+    }
+
     // ---- Starting and restarting ----
 
     void Start()
@@ -131,7 +98,7 @@ class Prompt
                 [this] { CheckForInterrupt(); }},
             seed_);
         stage_ = stage;
-        saved_.clear();
+        saved_ = SavedSession(setup_);
         PrintBanner();
     }
 
@@ -139,8 +106,7 @@ class Prompt
     {
         trial_.emplace(nullptr, Choices(seed_));
         trial_->Trace(",\"test\":\"make cluster\"");
-        simulated_.emplace(*trial_, SimulatedSetup(setup_, {}),
-                           kSimulatedSettleMs);
+        simulated_.emplace(*trial_, SimulatedSetup(setup_, {}));
         CheckCoordinator(*simulated_, 1);
         return &*simulated_;
     }
@@ -223,6 +189,8 @@ class Prompt
         if (!real_)
             DestroyCluster();
         code_.UseLatestBuild();
+        if (real_)
+            saved_.RecordRestart(*real_);
         if (IsSimulated())
             Replay();
         else if (!real_ && HasOldData())
@@ -242,7 +210,7 @@ class Prompt
         for (const NemesisLine &line : commands_) {
             Print("> " + Printable(line.text) + "\n");
             try {
-                RunLine(line);
+                saved_.Run(*interpreter_, line);
             } catch (const CommandError &error) {
                 Print(std::string("error: ") + error.what() + "\n");
             }
@@ -296,110 +264,52 @@ class Prompt
 
     void Handle(const std::string &text)
     {
-        const std::string no_file;
-        LineReader in(no_file, 0, text);
+        for (const NemesisLine &line : ParseNemesis(text, "").lines)
+            Dispatch(line);
+    }
 
-        if (in.Take("help") || in.Take("?"))
-            Print(std::string(kPromptHelp) +
-                  (setup_.HasHints() ? kLab4Help : "") + kSessionHelp);
-        else if (in.Take("save"))
-            Save(FileName(in, "save", ""));
-        else if (in.Take("page"))
-            WritePage(FileName(in, "page", setup_.data / "session"));
-        else if (in.Take("quit") || in.Take("exit"))
+    void Dispatch(const NemesisLine &line)
+    {
+        const std::string argument = line.words.empty() ? "" : line.words[0];
+
+        switch (line.command->id) {
+        case CommandId::Help:
+            return Print(CommandHelp(Scope(), argument));
+        case CommandId::Save:
+            return Print(saved_.Save(line));
+        case CommandId::Page:
+            return WritePage(argument);
+        case CommandId::Reload:
+            return Reload();
+        case CommandId::Reset:
+            return Reset();
+        case CommandId::Quit:
             quit_ = true;
-        else if (text == "reset")
-            Reset();
-        else if (text == "reload")
-            Reload();
-        else if (!in.Ended())
-            RunTyped(ParseNemesis(text, no_file));
+            return;
+        default:
+            return RunTyped(line);
+        }
     }
 
-    static std::string FileName(LineReader &in, const std::string &command,
-                                const std::string &fallback)
+    void RunTyped(const NemesisLine &line)
     {
-        const std::string name = in.Ended() ? fallback : in.Next();
-
-        if (name.empty() || !in.Ended())
-            throw CommandError("'" + command +
-                               "' takes one file name, as in '" + command +
-                               " mine'");
-        return name;
-    }
-
-    void RunTyped(const Nemesis &script)
-    {
-        if (script.lines.empty())
-            throw CommandError("this line only works in a scenario file");
         if (stage_ == nullptr)
             throw CommandError(kNotRunning);
-        commands_.push_back(script.lines.front());
+        commands_.push_back(line);
         try {
-            RunLine(commands_.back());
+            saved_.Run(*interpreter_, line);
         } catch (const CommandError &) {
             commands_.pop_back();
             throw;
         }
     }
 
-    void RunLine(const NemesisLine &line)
-    {
-        const uint64_t idle_ms = (stage_->NowUs() - idle_since_us_) / 1000;
-
-        interpreter_->Run(line);
-        SuggestShowNode(line.step);
-        // The time between commands matters only if there is background work or
-        // a scheduled command.
-        if ((setup_.HasHints() || has_scheduled_) && !saved_.empty() &&
-            idle_ms >= 100)
-            saved_ +=
-                "wait " +
-                std::to_string(std::min(idle_ms, kSavedWaitMaxMs) / 100 * 100) +
-                "\n";
-        saved_ += line.text + "\n";
-        if (line.kind == NemesisLine::Kind::Step && !line.scheduled &&
-            (line.step.kind == ScenarioStep::Kind::Put ||
-             line.step.kind == ScenarioStep::Kind::Get))
-            saved_ += "expect " + interpreter_->LastOutcome() + "\n";
-        has_scheduled_ = has_scheduled_ || line.scheduled || line.for_us;
-        idle_since_us_ = stage_->NowUs();
-    }
-
-    // "show 3" shows the key "3", but the user probably meant node 3.
-    void SuggestShowNode(const ScenarioStep &step)
-    {
-        if (step.kind != ScenarioStep::Kind::ShowKey)
-            return;
-        for (const node_id node : stage_->Nodes())
-            if (step.key == std::to_string(node))
-                Print("This is the key " + step.key +
-                      ". To see the node, type: show node " + step.key + "\n");
-    }
-
-    // Forcing the extension also prevents a mistake such as "save
-    // starter/ring.c" from overwriting the user's work.
-    void Save(std::string path)
-    {
-        if (std::filesystem::path(path).extension() != ".scenario")
-            path += ".scenario";
-        if (std::filesystem::exists(path) && path != last_saved_)
-            throw CommandError(path + " already exists; choose another name");
-        WriteFile(path, "# Saved at the prompt of make cluster.\n" +
-                            ClusterLine(setup_) + "\n" + saved_);
-        last_saved_ = path;
-        Print("Saved. Run it with: make scenario SCENARIO=" + ScriptWord(path) +
-              "\n");
-        if (HasOldData())
-            Print("A scenario starts with an empty store. This session did "
-                  "not, so its results "
-                  "may differ.\n");
-    }
-
     void WritePage(std::filesystem::path path)
     {
         if (!interpreter_)
             throw CommandError(kNotRunning);
+        if (path.empty())
+            path = setup_.data / "session";
         if (path.extension() == ".html")
             path.replace_extension();
         Print(WriteTracePage(interpreter_->Trace(), path, options_.Root()) +
@@ -423,10 +333,7 @@ class Prompt
     std::optional<PersistentStage> real_;
     Stage *stage_ = nullptr; // one of the two, or null if commands cannot run
     std::unique_ptr<Interpreter> interpreter_;
-    std::string saved_;      // the session so far, as a scenario
-    std::string last_saved_; // the most recently saved scenario file
-    uint64_t idle_since_us_ = 0;
-    bool has_scheduled_ = false;
+    SavedSession saved_;
 };
 
 } // namespace

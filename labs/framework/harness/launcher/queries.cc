@@ -80,16 +80,12 @@ json Simulate(const Setup &setup, const Nemesis &script, const std::string &key)
     Trial trial(nullptr, Choices(1));
 
     trial.Trace("");
-    SimulatedStage stage(trial, setup, kSimulatedSettleMs);
+    SimulatedStage stage(trial, setup);
     CheckCoordinator(stage, 1);
     Interpreter interpreter(stage, {[](auto &) {}, ThrowIfInterrupted}, 1);
     json nodes = json::array();
 
-    for (const NemesisLine &line : script.lines) {
-        CheckLine(line, NodeOf(setup, 1), true);
-        interpreter.Run(line);
-    }
-    interpreter.Finish();
+    interpreter.RunScript(script);
     for (const node_id node : stage.Nodes())
         nodes.push_back(DescribeNode(stage, node, key));
     return {{"owners", OwnersOf(stage, key)},

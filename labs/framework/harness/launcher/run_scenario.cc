@@ -1,11 +1,10 @@
 // run_scenario.cc: implements `make scenario`, which runs a scenario file in
 // the simulator or on real nodes.
-#include "harness/base/printable.h"
 #include "harness/interpreter/interpreter.h"
 #include "harness/launcher/commands.h"
 #include "harness/launcher/console.h"
 #include "harness/report/failure_files.h"
-#include "harness/scenario/real_stage.h"
+#include "harness/scenario/lockstep_stage.h"
 #include "harness/scenario/replicas.h"
 #include "harness/scenario/simulated_stage.h"
 #include "harness/world/call_recorder.h"
@@ -26,45 +25,6 @@ std::string ScenarioPath(const std::string &name)
                    std::filesystem::exists(extended, ignored)
                ? extended
                : name;
-}
-
-[[noreturn]] void RejectLine(const Nemesis &script, const NemesisLine &line,
-                             const CommandError &error)
-{
-    throw UsageError(script.file + ":" + std::to_string(line.number) + ": " +
-                     error.what());
-}
-
-void CheckScript(const Nemesis &script, const NodeSetup &setup, bool simulated)
-{
-    if (!simulated && !script.messages.empty())
-        throw UsageError(script.file +
-                         ": faults for individual messages exist only in the "
-                         "simulator; run the file without REAL=1");
-    for (const NemesisLine &line : script.lines) {
-        try {
-            CheckLine(line, setup, simulated);
-        } catch (const CommandError &error) {
-            RejectLine(script, line, error);
-        }
-    }
-}
-
-// Runs the script, and echoes each line before its result. A successful
-// `expect` prints nothing.
-void RunLines(Interpreter &interpreter, const Nemesis &script)
-{
-    for (const NemesisLine &line : script.lines) {
-        if (line.kind != NemesisLine::Kind::Step ||
-            line.step.kind != ScenarioStep::Kind::Expect)
-            Print("> " + Printable(line.text) + "\n");
-        try {
-            interpreter.Run(line);
-        } catch (const CommandError &error) {
-            RejectLine(script, line, error);
-        }
-    }
-    interpreter.Finish();
 }
 
 // Returns the command that replays the scenario in gdb. `options` must not
@@ -99,9 +59,11 @@ Setup SimulatedSetup(const RealSetup &real, const Nemesis &script)
 
 int RunScenario(LaunchOptions options)
 {
-    if (!options.Has("scenario"))
+    if (!options.Has("scenario")) {
+        Print(CommandHelp({true, true, true}) + "\n");
         throw UsageError(
             "specify a file, as in: make scenario SCENARIO=mine.scenario");
+    }
     const Nemesis script = ReadNemesis(ScenarioPath(options.Text("scenario")));
     const bool real = options.Text("real", "0") != "0";
     const uint64_t seed = options.Number("seed", 1, 0, UINT64_MAX);
@@ -137,10 +99,9 @@ int RunScenario(LaunchOptions options)
         recorder.emplace();
     try {
         if (real)
-            stage = std::make_unique<RealStage>(setup, head);
+            stage = std::make_unique<LockstepStage>(setup, head);
         else
-            stage = std::make_unique<SimulatedStage>(trial, simulated,
-                                                     kSimulatedSettleMs);
+            stage = std::make_unique<SimulatedStage>(trial, simulated);
     } catch (const Violation &violation) {
         save_calls(&violation);
         throw;
@@ -150,7 +111,7 @@ int RunScenario(LaunchOptions options)
     bool node_failed = false;
 
     try {
-        RunLines(interpreter, script);
+        interpreter.RunScript(script);
         save_calls(nullptr);
     } catch (const Violation &violation) {
         Print("FAILED " + DescribeFailure(violation));

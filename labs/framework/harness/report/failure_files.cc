@@ -40,6 +40,10 @@ std::string DrawnLines(const std::string &test, const Outcome &outcome)
             text += " " + std::to_string(outcome.taken[k]);
         text += "\n";
     }
+    const auto script = LoadedFaultScript();
+    if (script != nullptr && !script->ReplaysRandomFaults() &&
+        outcome.refusal.empty())
+        text += "scripted\n";
     return text;
 }
 

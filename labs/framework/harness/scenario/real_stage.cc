@@ -1,5 +1,6 @@
 #include "harness/scenario/real_stage.h"
 
+#include "harness/base/bytes.h"
 #include "harness/cluster/node_store.h"
 
 #include <algorithm>
@@ -55,6 +56,11 @@ bool RealStage::IsPending(int op) const
 const History &RealStage::Operations() const
 {
     return clients_.Operations();
+}
+
+std::string RealStage::ContextOf(int op) const
+{
+    return FromHexDigits(clients_.HexContextOf(op));
 }
 
 std::optional<int> RealStage::ChangeMembership(node_id node, node_id who,
@@ -148,14 +154,42 @@ void RealStage::Heal()
             Resume(node);
 }
 
-bool RealStage::IsSimulated() const
+uint32_t RealStage::NodeCount() const
 {
-    return false;
+    return cluster_.Setup().nodes;
 }
 
-void RealStage::Follow(const NemesisLine &)
+uint32_t RealStage::DiskOf(node_id node) const
 {
-    throw std::logic_error("this fault exists only in the simulator");
+    return cluster_.DiskOf(node);
+}
+
+void RealStage::ScheduleEnd(const ActiveFault &fault, uint64_t us)
+{
+    fault_ends_.emplace(NowUs() + us, fault.id);
+}
+
+std::optional<uint64_t> RealStage::NextFaultEndUs() const
+{
+    if (fault_ends_.empty())
+        return std::nullopt;
+    return fault_ends_.begin()->first;
+}
+
+void RealStage::EndDueFaults(uint64_t until_us)
+{
+    while (!fault_ends_.empty() && fault_ends_.begin()->first <= until_us)
+        faults_.End(fault_ends_.extract(fault_ends_.begin()).mapped());
+}
+
+FaultInterpreter &RealStage::ScriptedFaults()
+{
+    return faults_;
+}
+
+World *RealStage::Simulator()
+{
+    return nullptr;
 }
 
 // ---- Time ----
@@ -177,10 +211,12 @@ void RealStage::Advance(uint32_t ms)
 {
     if (!cluster_.Setup().stepped) {
         Collect(static_cast<int>(ms));
+        EndDueFaults(NowUs());
         return;
     }
     for (uint32_t passed = 0; passed < ms; passed += kTickMs) {
         cluster_.AdvanceClock(std::min(kTickMs, ms - passed));
+        EndDueFaults(NowUs());
         Settle();
     }
 }
@@ -213,6 +249,11 @@ std::string RealStage::StatusOf(node_id node)
 std::string RealStage::Trace()
 {
     return cluster_.Trace(trace_head_);
+}
+
+std::string RealStage::TakePrinted()
+{
+    return "";
 }
 
 } // namespace judge

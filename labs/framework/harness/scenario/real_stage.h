@@ -1,16 +1,18 @@
-// real_stage.h: implements Stage (stage.h) with real processes.
+// real_stage.h: implements Stage (stage.h) with real processes, and is the
+// fault interpreter's back end for them.
 #pragma once
 
 #include "harness/cluster/clients.h"
 #include "harness/cluster/real_cluster.h"
 #include "harness/scenario/stage.h"
+#include "harness/script/fault_interpreter.h"
 
 #include <map>
 
 namespace judge
 {
 
-class RealStage : public Stage
+class RealStage : public Stage, public FaultTarget
 {
   public:
     // `setup` must have `proxied` and `on_disk` set. `trace_head` is passed to
@@ -27,6 +29,7 @@ class RealStage : public Stage
                const std::string &context = "") override;
     bool IsPending(int op) const override;
     const History &Operations() const override;
+    std::string ContextOf(int op) const override;
     std::optional<int> ChangeMembership(node_id node, node_id who,
                                         bool joins) override;
     bool IsUp(node_id node) const override;
@@ -39,16 +42,23 @@ class RealStage : public Stage
     void SetCut(node_id from, node_id to, bool cut) override;
     void Slow(node_id node, uint32_t ms) override;
     void Heal() override;
-    bool IsSimulated() const override;
-    void Follow(const NemesisLine &line) override;
+    uint32_t NodeCount() const override;
+    uint32_t DiskOf(node_id node) const override;
+    void ScheduleEnd(const ActiveFault &fault, uint64_t us) override;
+    FaultInterpreter &ScriptedFaults() override;
+    World *Simulator() override;
     uint64_t NowUs() const override;
     void Advance(uint32_t ms) override;
     void Settle() override;
     Entries Stored(node_id node) override;
     std::string StatusOf(node_id node) override;
     std::string Trace() override;
+    std::string TakePrinted() override;
 
   protected:
+    std::optional<uint64_t> NextFaultEndUs() const;
+    void EndDueFaults(uint64_t until_us);
+
     // Called when a node has failed unexpectedly and is down. The default
     // implementation throws the failure.
     virtual void OnFailure(node_id node, const NodeFailure &failure);
@@ -60,6 +70,8 @@ class RealStage : public Stage
     RealClients clients_;
     const std::string trace_head_;
     std::map<node_id, uint32_t> delay_ms_;
+    FaultInterpreter faults_{*this};
+    std::multimap<uint64_t, uint64_t> fault_ends_; // fault IDs, by time
 };
 
 // Returns the configuration that a node of the cluster is opened with.

@@ -2,6 +2,8 @@
 
 #include "harness/api/placement_model.h"
 #include "harness/base/bytes.h"
+#include "harness/base/encoding_text.h"
+#include "harness/base/printable.h"
 #include "harness/world/set_text.h"
 #include "harness/world/single_node.h"
 
@@ -27,14 +29,28 @@ bool IsHint(const NodeSetup &setup, const std::string &store_key)
            static_cast<uint8_t>(store_key[0]) == HINT_PREFIX;
 }
 
+// Formats a value on one line, and shortens it if it is long.
+std::string ValueText(std::string_view value)
+{
+    constexpr size_t kShownBytes = 40;
+    std::string text;
+
+    for (const char c : Printable(Utf8Prefix(std::string(value), kShownBytes)))
+        text += c == '\n' ? "\\x0a" : std::string(1, c);
+    if (value.size() > kShownBytes)
+        text += "... (" + std::to_string(value.size()) + " bytes)";
+    return value.empty() ? "''" : text;
+}
+
 KeyCopy CopyFromSet(const std::string &set)
 {
     const std::vector<std::string> values = SetValues(set);
 
     // A replica may represent "no versions" either as an empty string or as an
     // empty set.
-    return values.empty() ? KeyCopy{}
-                          : KeyCopy{set, SetText(Slice(set)), values};
+    return values.empty()
+               ? KeyCopy{}
+               : KeyCopy{set, FormatVersionSet(set, ValueText).value(), values};
 }
 
 KeyCopy CopyFromRegister(const OwnedMessage &reply)
@@ -45,7 +61,7 @@ KeyCopy CopyFromRegister(const OwnedMessage &reply)
     if (reply.version.counter == 0)
         return {};
     return {version + " " + reply.value,
-            TraceBytes(reply.value) + " (version " + version + ")",
+            ValueText(reply.value) + " (version " + version + ")",
             {reply.value}};
 }
 
@@ -67,7 +83,7 @@ std::vector<KeyCopy> ReplicasIn(NodeSetup setup, Entries stored,
         for (const std::string &key : keys)
             if (const auto found = stored.find(key); found != stored.end())
                 replicas.push_back({"=" + found->second,
-                                    TraceBytes(found->second),
+                                    ValueText(found->second),
                                     {found->second}});
             else
                 replicas.emplace_back();
@@ -125,30 +141,39 @@ std::vector<node_id> StatusList(Stage &stage, node_id node,
     return nodes;
 }
 
-std::vector<node_id> OwnersOf(Stage &stage, const std::string &key)
+std::vector<node_id> MembersOf(Stage &stage, const std::vector<node_id> &live)
 {
     const NodeSetup setup = stage.SetupOf(1);
     std::vector<node_id> members;
 
     if (setup.gossip_ms > 0)
-        for (const node_id node : setup.members)
+        for (const node_id node : live.empty() ? setup.members : live)
             if (members.empty() && stage.IsRunning(node))
                 members = StatusList(stage, node, "members");
-    return Placement(setup.ring, members.empty() ? setup.members : members)
-        .Owners(key, setup.n);
+    return members.empty() ? setup.members : members;
 }
 
-std::string Divergence(Stage &stage, const std::vector<std::string> &keys)
+std::vector<node_id> OwnersOf(Stage &stage, const std::string &key)
 {
+    const NodeSetup setup = stage.SetupOf(1);
+
+    return Placement(setup.ring, MembersOf(stage)).Owners(key, setup.n);
+}
+
+std::string Divergence(Stage &stage, const std::vector<std::string> &keys,
+                       const std::vector<node_id> &live)
+{
+    const NodeSetup setup = stage.SetupOf(1);
+    const Placement placement(setup.ring, MembersOf(stage, live));
     std::map<node_id, std::vector<KeyCopy>> replicas;
 
-    for (const node_id node : stage.Nodes())
+    for (const node_id node : live.empty() ? setup.members : live)
         for (const StoredHint &hint : HintsAt(stage, node))
             return "node " + std::to_string(node) +
                    " still holds a hint with the key " + Quoted(hint.key) +
                    " for node " + std::to_string(hint.owner);
     for (size_t i = 0; i < keys.size(); i++) {
-        const std::vector<node_id> owners = OwnersOf(stage, keys[i]);
+        const std::vector<node_id> owners = placement.Owners(keys[i], setup.n);
 
         for (const node_id owner : owners) {
             if (replicas.count(owner) == 0)

@@ -39,14 +39,21 @@ std::vector<StoredHint> HintsAt(Stage &stage, node_id node);
 std::vector<node_id> StatusList(Stage &stage, node_id node,
                                 const std::string &name);
 
+// Returns the members according to the first running node, which is chosen from
+// `live` unless that list is empty.
+std::vector<node_id> MembersOf(Stage &stage,
+                               const std::vector<node_id> &live = {});
+
 // Returns the first N nodes of the key's preference list, as specified in
 // ring.h. If the membership can change, the view of the first running node is
 // used.
 std::vector<node_id> OwnersOf(Stage &stage, const std::string &key);
 
 // Describes an undelivered hint, or a key on which two owners disagree. Returns
-// an empty string if there is neither.
-std::string Divergence(Stage &stage, const std::vector<std::string> &keys);
+// an empty string if there is neither. If `live` is not empty, the hints and
+// views of all other nodes are ignored.
+std::string Divergence(Stage &stage, const std::vector<std::string> &keys,
+                       const std::vector<node_id> &live = {});
 
 // Throws a Violation if a running lab 4 node uses a coordinator.c that supports
 // only lab 3.

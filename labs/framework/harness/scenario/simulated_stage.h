@@ -2,7 +2,10 @@
 #pragma once
 
 #include "harness/scenario/stage.h"
+#include "harness/trace/printed_lines.h"
 #include "harness/world/world.h"
+
+#include <utility>
 
 namespace judge
 {
@@ -12,7 +15,7 @@ class SimulatedStage : public Stage
   public:
     // Settle advances virtual time by `settle_ms`. The trial must outlive the
     // stage.
-    SimulatedStage(Trial &t, const Setup &setup, uint32_t settle_ms)
+    SimulatedStage(Trial &t, const Setup &setup, uint32_t settle_ms = 0)
         : setup_(setup), settle_ms_(settle_ms), world_(t, setup)
     {
     }
@@ -36,11 +39,9 @@ class SimulatedStage : public Stage
     {
         return world_.Operations();
     }
-    std::optional<int> ChangeMembership(node_id node, node_id who,
-                                        bool joins) override
+    std::string ContextOf(int op) const override
     {
-        return joins ? world_.AdminJoin(node - 1, who)
-                     : world_.AdminLeave(node - 1, who);
+        return world_.ContextOf(op);
     }
     bool IsUp(node_id node) const override
     {
@@ -77,23 +78,13 @@ class SimulatedStage : public Stage
         else
             world_.Join(from - 1, to - 1);
     }
-    void Slow(node_id node, uint32_t ms) override
+    FaultInterpreter &ScriptedFaults() override
     {
-        // World::Slow takes a factor. A message normally takes 1 ms, so the
-        // factor equals the latency in milliseconds.
-        world_.Slow(node - 1, ms);
+        return world_.ScriptedFaults();
     }
-    void Heal() override
+    World *Simulator() override
     {
-        world_.Heal();
-    }
-    bool IsSimulated() const override
-    {
-        return true;
-    }
-    void Follow(const NemesisLine &line) override
-    {
-        world_.Follow(line);
+        return &world_;
     }
     uint64_t NowUs() const override
     {
@@ -119,6 +110,13 @@ class SimulatedStage : public Stage
     {
         return world_.Trace().Text();
     }
+    std::string TakePrinted() override
+    {
+        const std::string &trace = world_.Trace().Text();
+
+        return PrintedLines(
+            trace.substr(std::exchange(printed_, trace.size())));
+    }
 
     // Closes every node's program, and checks for leaks.
     void Close()
@@ -130,6 +128,7 @@ class SimulatedStage : public Stage
     const Setup setup_;
     const uint32_t settle_ms_;
     World world_;
+    size_t printed_ = 0; // the length of the trace at the last TakePrinted
 };
 
 } // namespace judge

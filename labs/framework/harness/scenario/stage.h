@@ -20,6 +20,9 @@ namespace judge
 // The time increment that a stage uses while it is waiting.
 constexpr uint32_t kTickMs = 10;
 
+class FaultInterpreter;
+class World;
+
 class Stage
 {
   public:
@@ -40,10 +43,8 @@ class Stage
     // crashed.
     virtual bool IsPending(int op) const = 0;
     virtual const History &Operations() const = 0;
-    // Asks the running node `node` to add or remove the member `who`. Returns
-    // the result code, or nullopt if the node does not reply.
-    virtual std::optional<int> ChangeMembership(node_id node, node_id who,
-                                                bool joins) = 0;
+    // Returns the context that a successful get returned.
+    virtual std::string ContextOf(int op) const = 0;
 
     // ---- Faults ----
 
@@ -57,16 +58,10 @@ class Stage
     virtual void Resume(node_id node) = 0;
     // Cuts or restores a link in one direction.
     virtual void SetCut(node_id from, node_id to, bool cut) = 0;
-    // Makes messages to and from the node take `ms` milliseconds. A value of 1
-    // restores the normal speed.
-    virtual void Slow(node_id node, uint32_t ms) = 0;
-    virtual void Heal() = 0; // clears all faults
+    // Returns the interpreter that runs fault commands on this stage.
+    virtual FaultInterpreter &ScriptedFaults() = 0;
 
-    // Some faults, such as clock skew, exist only in the simulator. Follow()
-    // schedules such a fault relative to the current time. `line` must outlive
-    // the stage.
-    virtual bool IsSimulated() const = 0;
-    virtual void Follow(const NemesisLine &line) = 0;
+    virtual World *Simulator() = 0; // null for real nodes
 
     // ---- Time ----
 
@@ -84,9 +79,16 @@ class Stage
     // Returns a running lab 4 node's reply to the "status?" query.
     virtual std::string StatusOf(node_id node) = 0;
     virtual std::string Trace() = 0;
+    // Returns the lines that the nodes have printed since the last call, unless
+    // the nodes print to the terminal directly.
+    virtual std::string TakePrinted() = 0;
 
     // ---- Helpers ----
 
+    bool IsSimulated()
+    {
+        return Simulator() != nullptr;
+    }
     std::vector<node_id> Nodes() const
     {
         return SetupOf(1).members;

@@ -10,9 +10,8 @@
 //      at 120 crash 3 for 200
 //      from 0 to 900 lose 30 copy 10 delay 50 by 200   # per 1,000 messages
 //
-// This module only parses scripts. The interpreter (scenario/interpreter.h) can
-// run any script. A graded test has its own clients, so it accepts only
-// scheduled faults (world/world_fault_scripts.cc).
+// This module only parses scripts; commands.def lists the commands. A graded
+// test has its own clients, so it accepts only scheduled faults.
 #pragma once
 
 #include "harness/script/script_types.h"
@@ -27,32 +26,6 @@
 namespace judge
 {
 
-// A command that injects or repairs a fault. tests/README.md describes how to
-// add a verb.
-struct NemesisVerb {
-    const char *name;
-    // If true, the verb takes two groups of nodes, as in "1 2 from 3" or "1 to
-    // 2 3". Otherwise it takes one group.
-    bool affects_links;
-    // The range of the `by` argument. Both are 0 if the verb does not take
-    // `by`.
-    int64_t by_min, by_max;
-    bool can_interrupt_handler; // the verb accepts `after` and `keep`
-    const char *example;
-    bool repairs = false; // the verb ends a fault, and does not accept `for`
-};
-const std::vector<NemesisVerb> &NemesisVerbs();
-
-// The faults that `strike` can inject (see Faults in world/world.h).
-enum class NemesisStrike { Crash, Cut, OneWay, Pause, Slow, Skew };
-
-struct NemesisNodes {
-    // Any picks a random node. Each picks the next node on every repetition of
-    // an `every` line.
-    enum class Who { Listed, All, Any, Each, Others } who = Who::Listed;
-    std::vector<uint32_t> listed; // node IDs, for Who::Listed
-};
-
 // Formats a key or value for a script, with quotes if it is a keyword or
 // contains special characters.
 std::string ScriptWord(const std::string &bytes);
@@ -60,46 +33,13 @@ std::string ScriptWord(const std::string &bytes);
 // in any order.
 std::string ExpectedValues(std::vector<std::string> values);
 
-struct NemesisLine {
-    enum class Kind { Act, Chances, Strikes, Step } kind = Kind::Act;
-    size_t number = 0;     // line number in the file
-    std::string text;      // source text of the line
-    bool scheduled = true; // the line starts with at, every or from
-    ScenarioStep step;
-    uint64_t at_us = 0;
-    // The number of simulator events with timestamp at_us that must run before
-    // this line.
-    uint64_t after_events = 0;
-    // every_us is the interval of a repeated action. until_us is the end time
-    // of a repeated action or of a period of random faults.
-    uint64_t every_us = 0, until_us = 0;
-
-    const NemesisVerb *verb = nullptr;
-    NemesisNodes nodes, others;
-    bool one_way = false;
-    // The duration of the fault. If not set, the fault lasts until the cluster
-    // is healed.
-    std::optional<uint64_t> for_us;
-    int64_t by = 0;
-    // The node crashes after its handlers have produced `after` more effects,
-    // or immediately if `after` is not set. `keep` is the number of unsynced
-    // writes that survive.
-    std::optional<uint64_t> after;
-    uint64_t keep = 0;
-
-    // Probabilities out of 1,000. `lose`, `copy` and `delay` apply to each
-    // message, and `strike` applies to each fault tick.
-    uint32_t lose = 0, copy = 0, delay = 0, strike = 0;
-    uint64_t delay_by_ms = 200, jitter_us = 0;
-    std::vector<NemesisStrike> strikes;
-};
-
 // The faults that apply to one specific message.
 struct MessageFaults {
     bool lost = false;
     // If set, a duplicate is delivered after this delay.
     std::optional<uint64_t> copied_us;
     uint64_t late_us = 0;
+    size_t line = 0; // the script line that names the message
 };
 
 struct Nemesis {
@@ -112,14 +52,18 @@ struct Nemesis {
     // For each test name, the random choices that the test made before its run
     // started. They replace the choices that the seed would produce.
     std::map<std::string, std::vector<uint64_t>> drawn;
+    bool scripted = false; // the file has a `scripted` line
+
+    // Returns whether the script records the random faults of a test.
+    bool ReplaysRandomFaults() const
+    {
+        return !drawn.empty() && !scripted;
+    }
 };
 
-// The maximum length of the fault phase in virtual time, with or without a
-// script.
-constexpr uint64_t kMaxFaultPhaseMs = 20 * 1000;
-
 // Both functions throw a NemesisError for an invalid script. The error message
-// starts with the file name and the line number, unless `file` is empty.
+// starts with the file name and the line number, unless `file` is empty, which
+// means that the text was typed at the prompt.
 Nemesis ParseNemesis(const std::string &text, const std::string &file);
 Nemesis ReadNemesis(const std::string &path);
 

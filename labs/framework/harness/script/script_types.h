@@ -1,14 +1,19 @@
-// script_types.h: the types that the script parser (fault_script.h) shares with
-// its tokenizer (line_reader.h).
+// script_types.h: a parsed line of a script, and the error for an invalid one.
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <stdexcept>
 #include <string>
+#include <vector>
 
 namespace judge
 {
+
+// The maximum length of the fault phase in virtual time, and the largest time
+// that a script can name.
+constexpr uint64_t kMaxFaultPhaseMs = 20 * 1000;
 
 // An invalid script. The message gives the file and line, describes the
 // problem, and suggests a fix.
@@ -16,28 +21,55 @@ struct NemesisError : std::runtime_error {
     using std::runtime_error::runtime_error;
 };
 
-// A command that is not a fault.
-struct ScenarioStep {
-    enum class Kind {
-        Put,
-        Get,
-        Expect,
-        ShowKey,
-        ShowNode,
-        ShowCluster,
-        Wait,
-        Settle,
-        Load
-    };
+struct NemesisNodes {
+    // Any picks a random node. Each picks the next node on every repetition of
+    // an `every` line.
+    enum class Who { Listed, All, Any, Each, Others } who = Who::Listed;
+    std::vector<uint32_t> listed; // node IDs, for Who::Listed
+};
 
-    Kind kind = Kind::Get;
+struct CommandSpec; // commands.h
+
+struct NemesisLine {
+    const CommandSpec *command = nullptr;
+    size_t number = 0; // line number in the file
+    std::string text;  // source text of the line
+
+    bool scheduled = false; // the line starts with at, every or from
+    uint64_t at_us = 0;
+    // The number of simulator events with timestamp at_us that must run before
+    // this line.
+    uint64_t after_events = 0;
+    uint64_t every_us = 0, until_us = 0; // the interval and end of `every`
+    std::optional<uint64_t> for_us;      // the duration of a fault
+
+    // The arguments, as described in syntax.h.
     std::string client, key, value;
-    uint32_t node = 0; // 0 if the command names no node
-    // For Expect: the output of ExpectedValues, or an outcome keyword.
-    std::string expected;
-    uint64_t wait_us = 0; // for Wait
-    // For Load: operations per second, or nullopt to only print statistics.
-    std::optional<uint32_t> rate;
+    NemesisNodes nodes, others;
+    std::vector<std::string> words;
+    // Maps each keyword in the line to the number that follows it, or to 0.
+    std::map<std::string, int64_t> keywords;
+    uint32_t highest_node = 0; // the highest node ID in any argument
+
+    bool Has(const std::string &keyword) const
+    {
+        return keywords.count(keyword) > 0;
+    }
+    int64_t Number(const std::string &keyword, int64_t fallback = 0) const
+    {
+        return Has(keyword) ? keywords.at(keyword) : fallback;
+    }
+    // Returns the time at which the line's last action runs
+    // or its last timed fault ends.
+    uint64_t EndUs() const
+    {
+        return at_us + (Rounds() - 1) * every_us + for_us.value_or(0);
+    }
+    // Returns how often the line runs.
+    uint64_t Rounds() const
+    {
+        return every_us == 0 ? 1 : (until_us - at_us + every_us - 1) / every_us;
+    }
 };
 
 } // namespace judge

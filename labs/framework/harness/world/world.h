@@ -179,6 +179,8 @@ struct AdminCommand {
     bool once = false;   // accept the first reply, even if it is an error
 };
 
+class FaultInterpreter;
+
 class World
 {
   public:
@@ -244,6 +246,9 @@ class World
     // Schedules one line of a fault script, with times relative to the current
     // time. `line` must outlive this object.
     void Follow(const NemesisLine &line);
+    FaultInterpreter &ScriptedFaults();
+    // Returns whether the script's fault for that message has been applied.
+    bool HasFaultedMessage(uint64_t number) const;
     bool IsUp(uint32_t node) const;
     bool IsPaused(uint32_t node) const;
     // Sends "status?" to a running lab 4 node and returns its reply. The
@@ -273,11 +278,6 @@ class World
     // operations involved.
     [[noreturn]] void Break(const std::string &rule, const std::string &text,
                             const std::vector<int> &ops = {});
-
-    // Returns the name of the fault in `line` if `limits` does not allow it, or
-    // NULL if the line is allowed.
-    static const char *UnsupportedFault(const NemesisLine &line,
-                                        const Faults &limits);
 
   private:
     struct State;

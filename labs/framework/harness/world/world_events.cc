@@ -26,14 +26,20 @@ void World::State::Handle(const Event &event)
         break;
     case EventKind::Restart:
         if (nodes[event.node].host == nullptr &&
-            nodes[event.node].incarnation == event.incarnation)
+            nodes[event.node].incarnation == event.incarnation &&
+            !ScriptPrevents(event.kind, event.node))
             Start(event.node);
         break;
     case EventKind::EndCut:
         RestoreLinks(event.id);
         break;
     case EventKind::Resume:
-        ResumeNow(event.node);
+        if (!ScriptPrevents(event.kind, event.node))
+            ResumeNow(event.node);
+        break;
+    case EventKind::EndFault:
+        if (!healing)
+            EndScriptedFault(event.id);
         break;
     case EventKind::FreeDisk:
         SetFull(event.node, false);

@@ -146,7 +146,8 @@ void World::State::RestoreLinks(uint64_t number)
 {
     assert(number < cuts.size());
     for (const auto &[from, to] : cuts[number].links)
-        SetCut(from, to, false);
+        if (!ScriptPrevents(EventKind::EndCut, from, to))
+            SetCut(from, to, false);
 }
 
 void World::State::SetCut(uint32_t from, uint32_t to, bool on)

@@ -11,7 +11,7 @@ namespace judge
 void World::State::BeginHealingPhase()
 {
     healing = true;
-    next_fault = schedule.size();
+    schedule.clear();
     Log("phase").Whole("name", "calm");
     Heal();
 }
@@ -91,7 +91,7 @@ void World::State::Run()
     // The fault phase is long enough for faults to start and end. Any
     // unfinished operations continue in the healing phase.
     const uint64_t until = now + kMaxFaultPhaseMs * kMs;
-    while ((unfinished > 0 || next_fault < schedule.size()) && Step(until))
+    while ((unfinished > 0 || !schedule.empty()) && Step(until))
         continue;
     BeginHealingPhase();
     Drain(

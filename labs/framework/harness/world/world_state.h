@@ -19,6 +19,7 @@ extern "C" {
 #include <deque>
 #include <optional>
 #include <queue>
+#include <set>
 #include <tuple>
 #include <unordered_map>
 
@@ -54,6 +55,7 @@ struct World::State final : MonitoredCluster {
         Resume,
         FreeDisk, // end the full-disk fault of `node`
         Command,  // send the administrator's command `id`
+        EndFault, // end the scripted fault `id`
     };
 
     struct Event {
@@ -146,15 +148,15 @@ struct World::State final : MonitoredCluster {
     // before starts.
     struct ScheduledFault {
         uint64_t time = 0, after_events = 0;
-        const NemesisLine *line = nullptr;
-        uint64_t round = 0; // iteration number, for an `every` line
-        bool ends = false;
-        std::vector<uint32_t> nodes = {};
+        const NemesisLine *line = nullptr; // null for the end of a fault
+        // The repetition of the line, or the ID of the fault that ends.
+        uint64_t number = 0;
 
         bool operator<(const ScheduledFault &other) const
         {
-            return std::tuple(time, after_events, !ends) <
-                   std::tuple(other.time, other.after_events, !other.ends);
+            return std::tuple(time, after_events, line != nullptr) <
+                   std::tuple(other.time, other.after_events,
+                              other.line != nullptr);
         }
     };
 
@@ -193,9 +195,7 @@ struct World::State final : MonitoredCluster {
     uint64_t last_moment = 0; // Trial::NextMoment of the last event
     uint32_t strikes = 0, losses = 0, crashes = 0, cut_offs = 0, wipes = 0;
     bool healing = false, ticking = false;
-    // The script's faults in order of time, and the index of the next one.
-    std::vector<ScheduledFault> schedule;
-    size_t next_fault = 0;
+    std::multiset<ScheduledFault> schedule; // the script's remaining faults
     // `steps` counts the events taken from the queue, excluding fault ticks.
     // steps_before is the value that `steps` had before the first event at time
     // steps_at.
@@ -541,24 +541,17 @@ struct World::State final : MonitoredCluster {
 
     // ---- Fault scripts (harness/script/fault_script.h) ----
 
-    // A script verb, with the functions that execute it and check whether a
-    // test allows it.
-    struct FaultVerb;
-    static const FaultVerb &VerbOf(const NemesisLine &line);
-    void ScriptCrash(const ScheduledFault &fault);
-    void ScriptCut(const ScheduledFault &fault);
-    void ScriptPause(const ScheduledFault &fault);
-    void ScriptSlow(const ScheduledFault &fault);
-    void ScriptSkew(const ScheduledFault &fault);
-    void ScriptWipe(const ScheduledFault &fault);
-    void ScriptFill(const ScheduledFault &fault);
-    void ScriptFail(const ScheduledFault &fault);
-    void ScriptJoin(const ScheduledFault &fault);
-    void ScriptLeave(const ScheduledFault &fault);
-    void ScriptCommand(const ScheduledFault &fault, bool joins);
-    void ScriptRestart(const ScheduledFault &fault);
-    void ScriptResume(const ScheduledFault &fault);
-    void ScriptHeal(const ScheduledFault &fault);
+    class ScriptTarget; // the back end of the fault interpreter
+    std::shared_ptr<ScriptTarget> script_target; // created on first use
+    bool runs_script = false;                    // Run is following a script
+    std::set<uint64_t> faulted_messages;         // see World::HasFaultedMessage
+
+    FaultInterpreter &ScriptedFaults();
+    void EndScriptedFault(uint64_t id);
+    bool ReplaysRandomFaults() const;
+    // Returns whether a scripted fault outlasts the outage that a Restart,
+    // Resume or EndCut event would end. `peer` is the receiver of a link.
+    bool ScriptPrevents(EventKind end, uint32_t node, uint32_t peer = 0);
 
     void ReadScript();
     // Appends every occurrence of `line` to `schedule`, with times relative to
@@ -569,10 +562,6 @@ struct World::State final : MonitoredCluster {
     // Applies the next scripted fault if it is due by `until` and no event
     // precedes it. Returns true if a fault was applied.
     bool ApplyDueFault(uint64_t until);
-    void ApplyScheduledFault(ScheduledFault *fault);
-    void EndLater(const ScheduledFault &fault);
-    std::vector<uint32_t> SelectNodes(const NemesisNodes &selector,
-                                      const ScheduledFault &fault);
     // Returns true if the armed crash occurs in the current handler, whose
     // number of effects is `effects`. If so, sets *count to the number of
     // effects that are applied before the crash.

@@ -249,8 +249,13 @@ class StoreMonitor : public Monitor
     void OnWipe(node_id node) override
     {
         state_.disks[node]++;
-        for (auto &[name, key] : state_.keys)
+        for (auto &[name, key] : state_.keys) {
             Reset(key, node);
+            // Before lab 4, actor IDs do not include the disk number, so a
+            // wiped node cannot avoid reusing the versions of existing keys.
+            if (!state_.lab4)
+                key.monitored = false;
+        }
     }
 
     void OnClockFault(node_id node) override
