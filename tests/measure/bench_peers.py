@@ -42,7 +42,7 @@ LOAD = ROOT / "build/dynamo-load"
 # percentile latency, both relative to redis-server.
 GOALS = {50: (0.5, 2.0), 8: (0.25, 6.0)}
 ALLOCATOR = "libjemalloc.so.2"  # installed as a dependency of redis-server
-DISK_GOAL = 0.35  # minimum throughput relative to the syncing redis-server
+DISK_GOAL = 0.5  # minimum throughput relative to the syncing redis-server
 REDIS, MEMORY = "redis-server", "3 nodes, memory"
 SYNCING, DISK = "redis, syncing", "3 nodes, disk"
 OLD_MEMORY, OLD_DISK = "baseline, memory", "baseline, disk"

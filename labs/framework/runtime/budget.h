@@ -6,8 +6,8 @@
  * must therefore wait outside the program.
  *
  * The size of a get is not known in advance, so the limit is a number of bytes
- * divided by the size of recent values. That estimate lags behind a sudden burst
- * of large gets, so the limit also opens gradually, like TCP's slow start. */
+ * divided by the size of recent values. That estimate lags behind a sudden
+ * burst, so the limit also opens gradually, like TCP's slow start. */
 #ifndef RUNTIME_BUDGET_H
 #define RUNTIME_BUDGET_H
 

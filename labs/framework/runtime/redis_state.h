@@ -1,4 +1,4 @@
-/* redis_state.h: the state of a node and of a connection that Redis commands use. */
+/* redis_state.h: the node and connection state that Redis commands use. */
 #ifndef RUNTIME_REDIS_STATE_H
 #define RUNTIME_REDIS_STATE_H
 

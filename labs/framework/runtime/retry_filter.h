@@ -14,7 +14,7 @@
 
 enum { RETRY_FILTER_ENTRIES = 256 };
 
-/* A ring buffer of recent large messages. A zero-initialized filter is empty. */
+/* A ring buffer of recent large messages. Initialize it with zeros. */
 struct retry_filter {
     struct {
         uint64_t fingerprint, until_ms;

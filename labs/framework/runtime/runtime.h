@@ -23,7 +23,7 @@ int runtime_open(struct runtime **runtime, const struct node_options *options,
 
 /* Shuts down cleanly: syncs the store, then closes the program and all
  * connections. The caller must keep running the loop until all handles are
- * closed. If the store cannot be saved, prints a message and returns DYN_EIO. */
+ * closed. If the store cannot be saved, logs why and returns DYN_EIO. */
 int runtime_close(struct runtime *runtime);
 
 #endif
