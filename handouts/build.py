@@ -4,11 +4,11 @@
   build.py html|pdf|all --lab lab1 --out build/handouts
   build.py tarball --lab lab1,lab2 --out build/handout --compiled x86_64=build
 
-`html` writes a self-contained lab1.html, and guide.html, the guide for all labs. `pdf`
-and `all` also convert the handout to lab1.pdf. `tarball` also writes each lab's student
-package, such as dynamo-lab1.tar.gz; tools/package.py defines its contents. Each package
-has its own guide, which lists only that lab's commands. Each --compiled option names an
-architecture and the directory in which `make handout` built its binaries.
+`html` writes lab1.html, and updates the rest of the course's website in the output
+folder. `pdf` and `all` also convert the handout to lab1.pdf. `tarball` also writes each
+lab's student package, such as dynamo-lab1.tar.gz; tools/package.py defines its
+contents. Each --compiled option names an architecture and the directory in which
+`make handout` built its binaries.
 
 On failure, the script prints an error and exits with status 1.
 """
@@ -24,16 +24,17 @@ import subprocess
 import sys
 import tempfile
 from collections.abc import Sequence
+from functools import cache
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))  # when run as a script
 
-from handouts.tools import directives, headers, package, reference, solutions
+from handouts.tools import directives, headers, package, reference, solutions, website
 from handouts.tools.directives import expand, expand_common_guide, expand_guide, text_of
 from handouts.tools.errors import HandoutError
 from labs.course import course_file, frozen, syllabus
 from labs.course.errors import UserError
-from labs.course.lab import Lab, find_lab, load_lab
+from labs.course.lab import Lab, all_labs, find_lab, load_lab
 
 HANDOUTS = Path(__file__).resolve().parent
 ROOT = HANDOUTS.parent
@@ -69,14 +70,7 @@ def run(argv: list[str], stdin: str | None = None) -> None:
 
 
 def build_html(lab: Lab, out: Path, metadata: Sequence[str] = ()) -> Path:
-    """Builds the handout and the guide that it links to. Returns the handout's path."""
-    guide = build_common_guide(lab, out)
-    page = to_html(expand(lab), out / f"{lab.id}.html", lab, metadata)
-    check_links(lab, page, guide)
-    (out / reference.FOLDER).mkdir(exist_ok=True)
-    for name, data in reference_of(lab).files().items():
-        (out / name).write_bytes(data)
-    return page
+    return to_html(expand(lab), out / f"{lab.id}.html", lab, metadata)
 
 
 def reference_of(lab: Lab | None) -> reference.Reference:
@@ -84,19 +78,39 @@ def reference_of(lab: Lab | None) -> reference.Reference:
     return reference.Reference(found)
 
 
-def build_common_guide(lab: Lab, out: Path) -> Path:
-    return to_html(expand_common_guide(lab.root), out / GUIDE)
+def build_website(built: Sequence[Lab], out: Path, folder: Path | None) -> None:
+    """Updates the pages that the released labs share. `folder` is the course folder."""
+    course = course_file.load(folder / course_file.NAME) if folder else None
+    released = website.released_labs(out, course)
+    guide = to_html(expand_common_guide(ROOT, released), out / GUIDE)
+    for lab in built:
+        check_links(lab, out / f"{lab.id}.html", guide)
+    website.write(out, released, course)
 
 
-def package_guide(lab: Lab, page: Path) -> bytes:
-    """Returns the HTML guide for the lab's package.
+@cache
+def documents_for_all_labs() -> dict[str, bytes]:
+    """Returns the documents that replace a lab's own in a folder with several labs."""
+    labs, scenarios = all_labs(), "tests/nemesis/README.md"
+    texts = {
+        "README.md": directives.fill_common(labs, HANDOUTS / "student-README.md"),
+        scenarios: directives.fill_common(labs, ROOT / scenarios),
+    }
+    with tempfile.TemporaryDirectory() as folder:
+        guide = to_html(expand_common_guide(ROOT), Path(folder, GUIDE))
+        texts[f"handouts/{GUIDE}"] = guide.read_text("utf-8")
+    return {f"labs/all-labs/{name}.in": text.encode() for name, text in texts.items()}
 
-    Also checks the links that point from the handout `page` into the guide.
-    """
+
+def package_documents(lab: Lab, page: Path) -> dict[str, bytes]:
+    """Returns the handout `page` and the pages that it links to, by packaged path."""
+    pages = {page.name: page.read_bytes(), **reference_of(lab).files()}
     with tempfile.TemporaryDirectory() as folder:
         guide = to_html(expand_guide(lab), Path(folder, GUIDE), lab)
         check_links(lab, page, guide)
-        return guide.read_bytes()
+        pages[GUIDE] = guide.read_bytes()
+    packaged = {f"handouts/{name}": data for name, data in pages.items()}
+    return packaged | documents_for_all_labs()
 
 
 def to_html(
@@ -234,7 +248,7 @@ def of_course(lab: Lab, folder: Path) -> tuple[Lab, list[str]]:
         raise HandoutError(f"{lab.id} is not frozen yet; run dynamo-labs handout")
     metadata = [f"course={course.title}"]
     if due := course.due.get(lab.id):
-        metadata.append(f"due={due:%A}, {due.day} {due:%B %Y, %H:%M %Z}".strip())
+        metadata.append(f"due={website.due_text(due)}")
     metadata += [f"policy={each}" for each in course.policy.split("\n\n") if each]
     return frozen.apply(lab, record), metadata
 
@@ -256,10 +270,8 @@ def build(lab: Lab, options: argparse.Namespace, metadata: Sequence[str] = ()) -
     page = pdf.with_suffix(".html")
     print(page, pdf, sep="\n")
     if options.what == "tarball":
-        generated = {f"handouts/{path.name}": path.read_bytes() for path in (page, pdf)}
-        generated[f"handouts/{GUIDE}"] = package_guide(lab, page)
-        for name, data in reference_of(lab).files().items():
-            generated[f"handouts/{name}"] = data
+        generated = package_documents(lab, page)
+        generated[f"handouts/{pdf.name}"] = pdf.read_bytes()
         generated |= package.reference_objects(lab, options.reference)
         for pair in options.compiled:
             machine, _, folder = pair.partition("=")
@@ -269,6 +281,7 @@ def build(lab: Lab, options: argparse.Namespace, metadata: Sequence[str] = ()) -
 
 def main(argv: list[str] | None = None) -> int:
     options = parse(argv)
+    built = []
     try:
         for lab_id in options.lab.split(","):
             lab = load_lab(find_lab(lab_id))
@@ -278,6 +291,8 @@ def main(argv: list[str] | None = None) -> int:
                 lab, metadata = without_course(lab, options), []
             print(lab.label + syllabus.describe_selection(lab), file=sys.stderr)
             build(lab, options, metadata)
+            built.append(lab)
+        build_website(built, options.out, options.course)
     except UserError as error:
         print(f"handouts: {error}.", file=sys.stderr)
         return 1

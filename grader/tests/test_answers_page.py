@@ -88,6 +88,16 @@ def test_answers_are_shown_by_question_next_to_the_key(course: Course) -> None:
     assert "reason a" not in (course.out / "students/bo.html").read_text()
 
 
+def test_the_overview_shows_the_median_of_the_reported_hours(course: Course) -> None:
+    prompt = questions.HOURS_PROMPT
+    for student, reply in {"ada": "4", "bo": "6.5", "cy": "90", "di": "ages"}.items():
+        path = submit(course, student)
+        path.write_text(path.read_text().replace(prompt, f"{prompt} {reply}"))
+    grade(course)
+    overview = text_of((course.out / "overview.html").read_text())
+    assert re.search(r"6.5 hours ?median time spent \(3 reported\)", overview)
+
+
 def test_a_pasted_block_reaches_the_gradebook_and_the_page(course: Course) -> None:
     submit(course, "ada")
     submit(course, "bo", "Bo one")

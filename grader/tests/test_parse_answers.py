@@ -176,3 +176,23 @@ def test_random_edits_lose_no_text() -> None:
         answers = parse_answers(LAB, "\n".join(lines))
         shown = " ".join([*answers.by_question.values(), answers.unassigned])
         assert [shown.count(word) for word in own] == [1] * len(own)
+
+
+@pytest.mark.parametrize(
+    "reply, hours, other_text",
+    [
+        ("", None, ""),
+        (" 12", 12, ""),
+        ("\r\n\r\nAbout 7,5 hours.", 7.5, ""),
+        (" ~10-12h (mostly part B)", 11, "(mostly part B)"),
+        (" 3 days", None, "3 days"),
+        (" 1e999", None, "1e999"),
+    ],
+)
+def test_hours_are_parsed(reply: str, hours: float | None, other_text: str) -> None:
+    prompt = questions.HOURS_PROMPT
+    answers = parse_answers(LAB, filled(THREE).replace(prompt, prompt + reply))
+    assert (answers.hours, answers.unassigned.strip()) == (hours, other_text)
+    assert list(answers.by_question.values()) == THREE
+    only_hours = blank_file(LAB).replace(prompt, prompt + reply)
+    assert is_blank(only_hours) == (not other_text)

@@ -47,7 +47,7 @@ class Package:
     def files(self) -> list[str]:
         """The paths in the archive, and the starter files that make creates."""
         packed = (self.home / "labs/packed").read_text("utf-8").splitlines()[:-1]
-        written = ["answers.md"] * ("labs/starter/answers.md.in" in packed)
+        written = ["answers.md"] * (f"labs/{self.lab.slug}/answers.md.in" in packed)
         return packed + [f"starter/{name}" for name in (*self.lab.files, *written)]
 
     @cached_property

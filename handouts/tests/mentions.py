@@ -81,6 +81,7 @@ def file_exists(package: Package, name: str) -> bool:
         any(fnmatchcase(f"/{path}", f"*/{name}") for path in package.files)
         or f"{stem}.c" in lab.files  # also matches files split off from that .c file
         or name.removeprefix("starter/") in lab.needs  # shipped in compiled form
+        or name.removeprefix("starter/") == f"answers-{lab.id}.md"  # with several labs
         # checked after running the command that creates it
         or name.startswith("build/")
         # written by a script

@@ -64,11 +64,12 @@ def test_for(package: Package, target: str) -> str:
 def commands(package: Package, documents: list[Document]) -> dict[Command, str]:
     """Maps each distinct command, with its placeholders filled in, to a document that
     mentions it. Commands that replay a saved session are omitted, because sessions.py
-    runs them."""
+    runs them. So is add-lab, which needs a second package (see test_unpacked.py)."""
     found = {
         command: document.name
         for document in documents
         for command in mentioned(document)
+        if command[0] != "add-lab"
         if not any(f"SCENARIO={name}" in command for name in saved_scenarios(document))
     }
     examples = dict(

@@ -40,6 +40,7 @@ def test_the_guide_is_in_the_package(
         packed.update(outputs)
 
     monkeypatch.setattr(build, "run", write_page)
+    monkeypatch.setattr(build, "documents_for_all_labs", dict)
     monkeypatch.setattr(build.package, "write", write)
     monkeypatch.setattr(build.package, "reference_objects", lambda *_: {})
     build.build(lab, build.parse(["tarball", f"--lab={lab.id}", f"--out={tmp_path}"]))

@@ -68,9 +68,7 @@ def test_the_package_contains_only_its_own_lab(
         return {Path(name).name for name in packed if name.startswith(folder + "/")}
 
     assert not under("starter")  # created by the first make run; see test_unpacked.py
-    assert under("labs/starter") == {"answers.md.in"} | {
-        Path(n).stem for n in lab.files
-    }
+    assert under("labs/starter") == {Path(n).stem for n in lab.files}
     assert under("labs/reference") == {Path(n).stem + ".o" for n in lab.needs}
     others = {lab_of(other).slug for other in LABS} - {lab.slug}
     assert not [n for n in packed if any(f"/{slug}/" in n for slug in others)]

@@ -120,6 +120,12 @@ def test_guide(browser: webdriver.Chrome, tmp_path: Path) -> None:
     assert page_problems(browser, page) == []
 
 
+def test_home_page_and_reference(browser: webdriver.Chrome, tmp_path: Path) -> None:
+    assert build.main(["html", "--lab=lab2", f"--out={tmp_path}"]) == 0
+    for name in ("index", "reference/index", "reference/register"):
+        assert page_problems(browser, tmp_path / f"{name}.html") == []
+
+
 def sample_values(page: str) -> dict[str, str]:
     """Returns a sample value for each placeholder in a figure page's template."""
     values = dict.fromkeys(Template(page).get_identifiers(), "12.5")

@@ -88,15 +88,72 @@ def test_a_newer_package_keeps_the_written_answers(
     assert answers.read_text() == text
 
 
-def test_make_points_out_the_answers_of_another_lab(
-    packed: Path, tmp_path: Path
-) -> None:
+def test_the_answers_of_another_lab_are_kept(packed: Path, tmp_path: Path) -> None:
     home = unpack(packed, tmp_path)
     answers = home / "starter/answers.md"
     answers.parent.mkdir()
     answers.write_text(text := questions.blank_file(lab_of("lab2")) + "My answer.")
-    assert "starter/answers.md is for lab2" in make(home, "help")
+    assert "starter/answers-lab1.md is new" in make(home, "help")
     assert answers.read_text() == text
+
+
+@pytest.fixture(scope="module")
+def second(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    return package.write(lab_of("lab2"), {}, tmp_path_factory.mktemp("it's second"))
+
+
+def contents(folder: Path) -> dict[str, bytes]:
+    files = filter(Path.is_file, folder.rglob("*"))
+    return {str(path.relative_to(folder)): path.read_bytes() for path in files}
+
+
+def test_adding_a_lab_keeps_all_work(
+    packed: Path, second: Path, tmp_path: Path
+) -> None:
+    home = unpack(packed, tmp_path)
+    make(home, "help")
+    for name in ("starter/ring.c", "starter/answers.md", "README.md"):
+        (home / name).write_text("mine")
+    work = contents(home / "starter")
+
+    assert "starter/answers-lab2.md is new" in make(
+        home, "add-lab", f"PACKAGE={second}"
+    )
+
+    assert contents(home / "starter").items() > work.items()
+    assert contents(home / "older-package") == {"README.md": b"mine"}
+    assert "current lab is lab2. LAB= selects one of: lab1 lab2" in make(home, "help")
+
+
+def test_a_lab_from_another_version_is_disabled_until_it_is_added_again(
+    packed: Path, second: Path, tmp_path: Path
+) -> None:
+    home = unpack(packed, tmp_path)
+    make(home, "help")
+    (home / "starter/ring.c").write_text("mine")
+    (home / "labs/lab1-ring/framework-version").write_text("older")
+
+    assert "lab1 are from another version" in make(home, "add-lab", f"PACKAGE={second}")
+    assert "labs/lab1-ring" not in make(home, "-n", "kit")
+
+    make(home, "add-lab", f"PACKAGE={packed}")
+    assert "one of: lab1 lab2" in make(home, "help")
+    assert (home / "starter/ring.c").read_text() == "mine"
+
+
+def test_a_bad_package_changes_nothing(
+    packed: Path, second: Path, tmp_path: Path
+) -> None:
+    home = unpack(packed, tmp_path)
+    make(home, "help")
+    before = contents(home)
+    (tmp_path / "truncated").write_bytes(second.read_bytes()[:100_000])
+    with tarfile.open(tmp_path / "whole-folder", "w") as tar:
+        tar.add(home, home.name)
+    for name in ("", "../missing", "../truncated", "../whole-folder"):
+        with pytest.raises(subprocess.CalledProcessError):
+            make(home, "add-lab", f"PACKAGE={name}")
+    assert contents(home) == before
 
 
 def test_the_practice_command_has_its_modules(packed: Path, tmp_path: Path) -> None:

@@ -15,7 +15,7 @@ A directive is an HTML comment that is replaced by text generated from another s
     <!-- story-example: lab2 -->         only the timeline from that file
     <!-- allowed-functions -->           a link to the list of allowed library functions
     <!-- index -->                       a link to the header reference
-    <!-- files -->                       a sentence that lists the files to submit
+    <!-- files -->                       a paragraph on what to submit, and how
     <!-- needs -->                       a paragraph on the files from earlier labs
     <!-- lab -->                         the lab's ID
     <!-- name -->                        the lab's number and title
@@ -201,19 +201,18 @@ def listed(names: Iterable[str]) -> str:
 
 
 def files(lab: Lab, _: str) -> str:
-    noun = "one file" if len(lab.files) == 1 else f"{len(lab.files)} files"
-    text = f"Submit {noun}: {listed(lab.files)}."
-    if earlier := earlier_files(lab):
-        text += (
-            f" You may also submit your own {listed(earlier)} from earlier labs. The "
-            "grader uses the reference solution for any that you omit."
-        )
+    text = (
+        f"Run `make handin LAB={lab.id}`, and submit the archive that it writes. It "
+        f"contains {listed(lab.files)}"
+    )
+    if earlier_files(lab):
+        text += ", along with any of your files from earlier labs that this lab uses"
     if questions.assigned(lab):
         text += (
-            " Also submit `answers.md`, with your answers to the [written "
-            "questions](guide.html#written)."
+            ". It also has your answers to the [written questions](guide.html#written) "
+            f"in `answers.md`, or in `answers-{lab.id}.md` if your folder has that file"
         )
-    return text
+    return f"{text}."
 
 
 def earlier_files(lab: Lab) -> list[str]:
@@ -227,9 +226,8 @@ def needs(lab: Lab, _: str) -> str:
         paragraphs.append(
             f"This lab also uses {listed(earlier)} from "
             f"{'an earlier lab' if one else 'earlier labs'}. "
-            "By default, the tests use the reference solution's code, so you do not "
-            "need to do anything. "
-            f"To use your own, copy {'it' if one else 'them'} into `starter/`."
+            "The tests use your own version of a file if it is in `starter/` and you "
+            "have worked on it. Otherwise they use the reference solution's."
         )
     if lab.given:
         paragraphs.append(

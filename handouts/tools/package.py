@@ -80,7 +80,7 @@ HANDED_OUT = [
 ]
 # The following files are generated rather than copied: README.md, compile_flags.txt,
 # the lab's lab.toml and renamed.toml, starter/answers.md, the handout and the guide,
-# labs/provided/, the binaries from compiled(), and the manifest labs/packed.
+# labs/provided/, the binaries from compiled(), the CI workflow, and manifests().
 
 # Files in the COVERED directories that are not copied.
 WITHHELD = [
@@ -123,6 +123,7 @@ COMPILE_FLAGS = """\
 -Ilabs/provided
 """
 
+WORKFLOW = Path(__file__).with_name("student-workflow.yml")
 ANSWERS = f"starter/{questions.FILE_NAME}"
 MTIME = 1767225600  # 2026-01-01; a fixed timestamp makes the archive reproducible
 
@@ -294,7 +295,7 @@ def check_no_passage(
         if name.endswith(".pdf") or data.startswith(ELF):
             continue
         text = data.decode("utf-8", "replace")
-        if name.endswith(".html"):
+        if name.endswith((".html", ".html.in")):
             text = html.unescape(re.sub(r"<[^>]*>", "", text))
         text = normalize(text)
         words = {"", *text.split(" ")}  # a cheap filter before the substring search
@@ -423,25 +424,45 @@ def objects_of(
     return found
 
 
-def packed_name(name: str) -> str:
+def packed_name(lab: Lab, name: str) -> str:
     """Returns a file's path inside the package.
 
     Starter files are stored under labs/, so that unpacking a newer package never
-    overwrites a student's work. labs/framework/scripts/after-unpack.sh copies the missing ones to
-    starter/. They have no .c or .md suffix, so they cannot be mistaken for submitted
-    files.
+    overwrites a student's work. after-unpack.sh copies the missing ones to starter/.
+    They have no .c or .md suffix, so they cannot be mistaken for submitted files.
     """
     if name == ANSWERS:
-        return f"labs/{name}.in"
+        return f"labs/{lab.slug}/{questions.FILE_NAME}.in"
     if name.startswith("starter/"):
         return f"labs/{name.removesuffix('.c')}"
     return name
 
 
-def manifest(content: dict[str, bytes]) -> bytes:
-    """Returns the manifest: every path, followed by a checksum of the whole package."""
-    sums = "".join(f"{n} {sha256(d).hexdigest()}\n" for n, d in sorted(content.items()))
-    return "\n".join([*sorted(content), sha256(sums.encode()).hexdigest(), ""]).encode()
+def checksums(content: dict[str, bytes]) -> bytes:
+    """Formats the checksums of files as sha256sum does."""
+    lines = (f"{sha256(content[n]).hexdigest()}  {n}\n" for n in sorted(content))
+    return "".join(lines).encode()
+
+
+def manifests(lab: Lab, content: dict[str, bytes]) -> dict[str, bytes]:
+    """Returns the files that describe a package to the scripts in a student's folder.
+
+    Labs can share a folder if they have the same framework-version. labs/packed belongs
+    to the package that was unpacked last, and has its paths and its overall checksum.
+    """
+    framework = {
+        name: data
+        for name, data in content.items()
+        if name.startswith(("labs/framework/", "labs/include/"))
+        and name.endswith((".c", ".cc", ".h", ".def"))
+    }
+    version, sums = sha256(checksums(framework)).hexdigest(), checksums(content)
+    found = {
+        f"labs/{lab.slug}/framework-version": f"{version}\n".encode(),
+        f"labs/{lab.slug}/checksums": sums,
+    }
+    lines = [*sorted(content | found), sha256(sums).hexdigest(), ""]
+    return found | {"labs/packed": "\n".join(lines).encode()}
 
 
 def write(lab: Lab, generated: dict[str, bytes], out: Path) -> Path:
@@ -456,6 +477,7 @@ def write(lab: Lab, generated: dict[str, bytes], out: Path) -> Path:
     if questions.assigned(lab):
         content[ANSWERS] = questions.blank_file(lab).encode()
     content["compile_flags.txt"] = COMPILE_FLAGS.encode()
+    content[".github/workflows/tests.yml"] = WORKFLOW.read_bytes()
     content["README.md"] = readme(lab).encode()
     content[f"labs/{lab.slug}/lab.toml"] = public_lab_toml(lab)
     content[f"labs/{lab.slug}/renamed.toml"] = public_renamed_toml(lab)
@@ -463,8 +485,8 @@ def write(lab: Lab, generated: dict[str, bytes], out: Path) -> Path:
     if any(name.startswith(compiled_judges.FOLDER) for name in generated):
         content[compiled_judges.SOURCES] = compiled_judges.sums_of_sources(content)
     check_nothing_leaks(lab, content)
-    content = {packed_name(name): data for name, data in content.items()}
-    content["labs/packed"] = manifest(content)
+    content = {packed_name(lab, name): data for name, data in content.items()}
+    content |= manifests(lab, content)
 
     packed = io.BytesIO()
     with tarfile.open(fileobj=packed, mode="w", format=tarfile.USTAR_FORMAT) as tar:

@@ -4,12 +4,14 @@ from html import escape
 from pathlib import Path
 
 STYLE = Path(__file__).with_name("style.css")
+GENERATOR = '<meta name="generator" content="dynamo-labs">'
 PAGE = """\
 <!DOCTYPE html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
+{generator}
 <title>{title}</title>
 <link rel="stylesheet" href="{stylesheet}">
 </head>
@@ -29,5 +31,13 @@ PAGE = """\
 def render(title: str, subtitle: str, body: str, stylesheet: str = STYLE.name) -> str:
     """`title` is plain text, and `subtitle` and `body` are HTML."""
     return PAGE.format(
-        title=escape(title), subtitle=subtitle, body=body, stylesheet=stylesheet
+        generator=GENERATOR,
+        title=escape(title),
+        subtitle=subtitle,
+        body=body,
+        stylesheet=stylesheet,
     )
+
+
+def is_generated(page: Path) -> bool:
+    return GENERATOR.encode() in page.read_bytes()

@@ -15,6 +15,7 @@ from functools import cache
 from hashlib import sha256
 from itertools import zip_longest
 from pathlib import Path
+from statistics import mean
 
 from labs.course.errors import UserError
 from labs.course.lab import Lab, Question
@@ -88,7 +89,7 @@ def assigned(lab: Lab) -> tuple[Question, ...]:
 
 # ---- The blank file ----
 
-# labs/framework/scripts/after-unpack.sh also relies on the format of this line.
+# labs/framework/scripts/student-files.sh also relies on the format of this line.
 TITLE = "# Written answers for {lab} <!-- {checksum} -->"
 FILE_TITLE = re.compile(
     r"[\s#*]*written answers for (lab\w+)[\s*]*(?:<!-- ([0-9a-f]{8}) -->\s*)?", re.I
@@ -98,12 +99,25 @@ Answer each question in a few sentences, in your own words, and submit this file
 your code. Allow about half an hour once your tests pass. Keep the headings, because the
 grader uses them to find your answers. Your instructor decides whether the answers count
 toward your grade."""
+# labs/framework/scripts/blank-answers.awk also relies on these two prompts.
 PROMPT = "**Answer:**"
+HOURS_PROMPT = "**Hours spent on this lab, including reading (not graded):**"
+HOURS_LABEL = re.compile(
+    r"[*_]{0,2}"
+    + r"\s+".join(map(re.escape, HOURS_PROMPT.strip("*").split()))
+    + r"[*_]{0,2}"
+)
+_NUMBER = r"([0-9]{1,3}(?:[.,][0-9]{1,2})?)"
+HOURS_VALUE = re.compile(
+    rf"\s*(?:(?:about|around|roughly|~) ?)?{_NUMBER}(?: ?(?:-|\u2013|to) ?{_NUMBER})?"
+    r"(?: ?(?:hours?|hrs?|h)\.?)?[ \t]*(?=[\r\n(]|[,;] |\Z)",
+    re.I,
+)
 
 
 def blank_file(lab: Lab) -> str:
     """Returns the answers.md that students start from."""
-    blocks = [INTRODUCTION]
+    blocks = [INTRODUCTION, HOURS_PROMPT]
     for number, question in enumerate(assigned(lab), 1):
         blocks += [f"## Question {number}: {question.title}", question.text]
         blocks.append(f"{PROMPT}\n\n")
@@ -118,16 +132,31 @@ def filled_file(lab: Lab, answers: Sequence[str]) -> str:
     return first + "".join(f"{PROMPT}\n{answer}{text}" for answer, text in pairs)
 
 
+def _split_hours(text: str) -> tuple[float | None, str]:
+    """Returns the reported hours, and the text without that question. A range counts as
+    its midpoint. A reply that is not a number of hours stays in the text."""
+    label = HOURS_LABEL.search(text)
+    if label is None:
+        return None, text
+    value = HOURS_VALUE.match(text, label.end())
+    rest = text[: label.start()] + text[(value or label).end() :]
+    if value is None:
+        return None, rest
+    return mean(float(each.replace(",", ".")) for each in value.groups() if each), rest
+
+
 def _checksum(body: str) -> str:
+    _, body = _split_hours(body)
     return sha256("".join(body.split()).encode(errors="replace")).hexdigest()[:8]
 
 
 def is_blank(text: str) -> bool:
     """Returns whether `text` is the untouched file of any package, apart from
-    whitespace. This works without the questions, which autograders do not have."""
+    whitespace and the hours. This works without the questions, which autograders do
+    not have."""
     first, *body = _lines(text.lstrip("\ufeff").strip())
     title = FILE_TITLE.fullmatch(first)
-    return title is not None and title[2] == _checksum("".join(body))
+    return title is not None and title[2] == _checksum("\n".join(body))
 
 
 def _lines(text: str) -> list[str]:
@@ -146,6 +175,7 @@ class Answers:
     by_question: dict[Question, str] = field(default_factory=dict)
     unassigned: str = ""  # all text that belongs to none of this lab's questions
     other_lab: str = ""  # the ID of the lab that the file is for, if it is another lab
+    hours: float | None = None  # the time that the student reports for the lab
 
 
 class Evidence(IntEnum):
@@ -350,13 +380,14 @@ def _sections(lines: list[str], markers: list[Marker]) -> list[tuple[Marker, str
 
 def parse_answers(lab: Lab, text: str) -> Answers:
     """Splits a student's answers.md by question. Accepts any text."""
-    lines = _lines(text)
+    hours, rest = _split_hours(text)
+    lines = _lines(rest)
     titles = [FILE_TITLE.fullmatch(line) for line in lines]
     named = {title[1].casefold() for title in titles if title}
     lines = [line for line, title in zip(lines, titles) if not title]
     other_lab = min(named) if named and lab.id not in named else ""
     if is_blank(text):  # even if its questions have been edited since
-        return Answers(other_lab=other_lab)
+        return Answers(other_lab=other_lab, hours=hours)
     markers = _markers(lab, lines, use_numbers=not other_lab)
 
     start = min((marker.index for marker in markers), default=len(lines))
@@ -372,4 +403,5 @@ def parse_answers(lab: Lab, text: str) -> Answers:
         {question: "\n\n".join(answers) for question, answers in found.items()},
         "\n\n".join(filter(None, unassigned)),
         "" if found else other_lab,
+        hours,
     )

@@ -9,6 +9,7 @@ from base64 import b64encode
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
+from statistics import median
 
 from markupsafe import Markup, escape
 
@@ -41,6 +42,11 @@ class AnswersLink:
 
     lab: Lab
     link: str  # the page's path, relative to the overview
+    hours: Sequence[float] = ()  # the time that each student or group reports
+
+    @property
+    def median_hours(self) -> float:
+        return median(self.hours)
 
 
 @dataclass
@@ -206,4 +212,6 @@ def write(
         paragraphs=_paragraphs,
     )
     write_shared(path, page.encode("utf-8"))
-    return [AnswersLink(lab_results.lab, os.path.relpath(path, out))]
+    files = (author.answers for author in authors)
+    hours = [each.hours for each in files if each.hours and not each.other_lab]
+    return [AnswersLink(lab_results.lab, os.path.relpath(path, out), hours)]

@@ -15,10 +15,11 @@ cluster_hosts := $(cluster_labs:%=$(H)/%/host)
 host_flags := $(foreach l,$(cluster_labs),--host=$l=$(H)/$l/host)
 
 # A lab without nodes uses the store of an earlier lab (`store` in lab.toml). Each file of that
-# store comes from SRC if it exists there, and otherwise from the reference solution.
+# store comes from SRC if the student has worked on it, and otherwise from the reference solution.
 store_lab := $(firstword $(foreach l,$(labs),$(store_$l)))
 store_files := $(sort $(foreach l,$(labs),$(store_files_$l)) $(files_$(store_lab)) $(needs_$(store_lab)))
-files_store := $(notdir $(wildcard $(store_files:%=$(SRC)/%)))
+is_starter = $(and $(wildcard labs/starter/$(1:.c=)),$(shell cmp -s $(SRC)/$1 labs/starter/$(1:.c=) && echo yes))
+files_store := $(strip $(foreach f,$(notdir $(wildcard $(store_files:%=$(SRC)/%))),$(if $(call is_starter,$f),,$f)))
 needs_store := $(filter-out $(files_store),$(store_files))
 store_host := $(H)/store/host
 $(store_host): $(H)/%/host: $$(sources) $(H)/%/sums $(KIT)/stamp

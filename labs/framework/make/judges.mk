@@ -4,7 +4,8 @@
 # long as the checksums of their sources match. File metadata is unreliable, because git
 # and unzip change timestamps and can drop the execute permission.
 compiled := $(wildcard labs/judges/$(shell uname -m))
-compiled := $(if $(compiled),$(shell sha256sum -c --status labs/judges/sources 2>/dev/null && echo $(compiled)))
+compiled := $(if $(compiled),$(shell { cat labs/judges/sources; grep -h ' tests/lab' labs/*/checksums; } 2>/dev/null | \
+    sha256sum -c --status 2>/dev/null && echo $(compiled)))
 J := $(B)/judge$(if $(compiled),-compiled)
 $(B)/deps-student: $(if $(PROJECT),$(if $(compiled),,$(B)/deps-judges))
 suites := public $(if $(PROJECT),hidden)

@@ -18,6 +18,9 @@ ifeq ($(filter install uninstall,$(MAKECMDGOALS)),)
 endif
 $(B)/labs.mk: $(wildcard labs/*/lab.toml) $(F)/scripts/lab-variables.awk
 	@mkdir -p $(@D) && awk -f $(F)/scripts/lab-variables.awk $(filter %.toml,$^) >$@.$$$$ && mv $@.$$$$ $@
+ifneq ($(wildcard labs/packed),)
+include $(F)/make/current-lab.mk
+endif
 
 # A lab's features are detected from its files. `nodes` lists the labs that run in the
 # simulated cluster, and `hunts` the labs with tests that search for a failing run.

@@ -1,6 +1,6 @@
 #!/bin/sh
 # after-unpack.sh: sets up a newly unpacked package, which may have overwritten an older
-# version.
+# version or the packages of other labs.
 #
 #     sh labs/framework/scripts/after-unpack.sh BUILD
 #
@@ -10,34 +10,61 @@
 set -u
 build=$1
 [ -f labs/packed ] || exit 0
+# shellcheck source=labs/framework/scripts/student-files.sh
+. "${0%/*}/student-files.sh"
+
+# All labs share the framework of the package that was unpacked last.
+disable_incompatible_labs() {
+    latest=$(grep '/framework-version$' labs/packed)
+    for toml in labs/*/lab.toml; do
+        home=${toml%/*}
+        cmp -s "$home/framework-version" "$latest" && continue
+        set_aside "$toml" "$home/checksums" "$home/lab.mk" "$home/answers.md.in" || exit
+        echo "The tests of $(lab_in "$home") are from another version of the course and were removed." \
+            "Your files in starter/ are unchanged. To test that lab again, download its" \
+            "package and run make add-lab PACKAGE=file."
+    done
+}
+
+# Otherwise make would compile the sources that are left over from an older package.
+set_aside_obsolete_sources() {
+    packaged_files labs/*/checksums >"$build/packaged-files"
+    find labs tests -type f \( -name '*.[ch]' -o -name '*.cc' \) | grep -vxFf "$build/packaged-files" |
+        while IFS= read -r file; do
+            [ -d older-package ] || echo 'Moved obsolete files from the old package to older-package/.'
+            set_aside "$file"
+        done
+}
+
+# create TEMPLATE FILE WORK
+create() {
+    if [ ! -e "$2" ] && [ ! -L "$2" ]; then
+        mkdir -p starter && cp "$1" "$2" && echo "$2 is new. Write your $3 there." || exit
+    fi
+}
+
+if ! cmp -s labs/packed "$build/packed"; then
+    # All files in a package have the same fixed timestamp, so make cannot detect
+    # changes. Delete the build outputs to force a rebuild.
+    mkdir -p "$build" || exit
+    find "$build" -mindepth 1 -maxdepth 1 ! -name grades -exec rm -rf {} +
+    disable_incompatible_labs
+    set_aside_obsolete_sources
+    # A .gitignore inside the build directory avoids overwriting the student's own.
+    echo '*' >"$build/.gitignore" && cp labs/packed "$build/packed"
+fi
 
 for file in labs/starter/*; do
-    case $file in
-    */answers.md.in) own=starter/answers.md work=answers ;;
-    *) own=starter/${file##*/}.c work=code ;;
-    esac
-    if [ ! -e "$own" ] && [ ! -L "$own" ]; then
-        mkdir -p starter && cp "$file" "$own" && echo "$own is new. Write your $work there." || exit
-    fi
+    case $file in *.in) ;; *) create "$file" "starter/${file##*/}.c" code ;; esac
 done
-# Copying starter/ from an earlier lab also brings that lab's questions.
-lab_of() { sed -n '1s/.*# Written answers for \(lab[0-9a-z]*\).*/\1/p' "$1" 2>/dev/null; }
-found=$(lab_of starter/answers.md) wanted=$(lab_of labs/starter/answers.md.in)
-if [ -n "$found" ] && [ -n "$wanted" ] && [ "$found" != "$wanted" ]; then
-    echo "starter/answers.md is for $found. Move it out of starter/ and run make again to get the questions for $wanted."
-fi
-cmp -s labs/packed "$build/packed" && exit
+for file in labs/lab*/answers.md.in; do
+    [ ! -f "$file" ] || create "$file" "$(answers_file starter "$(lab_in "$file")")" answers
+done
 
-# All files in a package have the same fixed timestamp, so make cannot detect changes.
-# Delete the build outputs to force a rebuild.
-[ ! -d "$build" ] || find "$build" -mindepth 1 -maxdepth 1 ! -name grades -exec rm -rf {} +
-# Move sources left over from the older package out of the way, or make would compile
-# them.
-find labs tests -type f \( -name '*.[ch]' -o -name '*.cc' \) | grep -vxFf labs/packed |
-    while IFS= read -r file; do
-        [ -d older-package ] || echo 'Moved obsolete files from the old package to older-package/.'
-        mkdir -p "older-package/${file%/*}" && mv "$file" "older-package/$file"
+# Replace the documents that describe only the last package's lab.
+if has_several_labs && [ -d labs/all-labs ]; then
+    find labs/all-labs -name '*.in' -printf '%P\n' | while read -r file; do
+        mv "labs/all-labs/$file" "${file%.in}"
     done
-# Put a .gitignore inside the build directory, which avoids overwriting the student's
-# own .gitignore.
-mkdir -p "$build" && echo '*' >"$build/.gitignore" && cp labs/packed "$build/packed"
+    rm -r labs/all-labs
+fi

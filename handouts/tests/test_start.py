@@ -1,0 +1,162 @@
+"""Follows a self-learner from `make start` to `make handin`."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tarfile
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from handouts import start
+from handouts.tests.course_packages import ROOT, Package, shortcuts
+from handouts.tests.links import dead_links
+from labs.course import questions
+from labs.course.lab import all_labs
+from labs.course.syllabus import Syllabus, chosen
+
+pytestmark = pytest.mark.xdist_group("start")
+LABS = {lab.id: chosen(lab, Syllabus("core")) for lab in all_labs()}
+
+
+def make(home: Path, *words: str, status: int = 0) -> str:
+    done = subprocess.run(
+        ["make", *words],
+        cwd=home,
+        env={"PATH": os.environ["PATH"]},
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+    )
+    assert done.returncode == status, done.stdout
+    return done.stdout
+
+
+@pytest.fixture(scope="module")
+def folder(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
+    path = tmp_path_factory.mktemp("start") / "my labs"
+    needs = {name for lab in LABS.values() for name in lab.needs}
+    make(ROOT, *(f"build/reference/{Path(name).stem}.o" for name in needs))
+    with shortcuts():
+        assert start.main([f"--folder={path}"]) == 0
+    objects = "build/kit/obj"  # reused to save time
+    shutil.copytree(ROOT / objects, path / objects, copy_function=shutil.copy)
+    yield path
+    shutil.rmtree(path)
+
+
+@pytest.fixture
+def home(folder: Path) -> Path:
+    """The folder with unmodified starters."""
+    shutil.rmtree(folder / "starter")
+    make(folder, "help", "LAB=lab1")
+    return folder
+
+
+def test_the_folder_has_all_labs_and_no_dead_link(home: Path) -> None:
+    files = {name for lab in LABS.values() for name in lab.files}
+    answers = {f"answers-{name}.md" for name in LABS if questions.assigned(LABS[name])}
+    assert {path.name for path in home.glob("starter/*")} == files | answers
+    assert not (home / "older-package").exists()
+    assert "make test-labN" in (home / "README.md").read_text("utf-8")
+    links = dead_links(home / "handouts")
+    assert [link for link in links if not link.startswith("plots/")] == []
+
+
+def test_a_folder_with_other_files_is_refused(tmp_path: Path) -> None:
+    (tmp_path / "Makefile").write_text("mine")
+    assert start.main([f"--folder={tmp_path}"]) == 1
+    assert [path.read_text() for path in tmp_path.iterdir()] == ["mine"]
+
+
+def test_commands_use_the_lab_that_was_last_named(home: Path) -> None:
+    def hosts(*words: str) -> list[str]:
+        return re.findall(r"--host=(lab\d)=", make(home, "-n", *words))
+
+    make(home, "-n", "test-lab2")
+    assert hosts("cluster") == ["lab2"]
+    assert hosts("cluster", "LAB=lab4") == ["lab4"]
+    assert hosts("scenario", "SCENARIO=tests/scenarios/lab3-x.scenario") == ["lab3"]
+    assert "built from the reference" in make(home, "-n", "cluster", "LAB=lab5")
+    assert "no lab 'lab0'" in make(home, "cluster", "LAB=lab0", status=2)
+
+
+def test_progress_tests_the_labs_that_were_started(home: Path) -> None:
+    Package(LABS["lab1"], home).install_solution()
+    (home / "starter/quorum.c").write_text("oops")
+    output = make(home, "progress")
+    assert re.search(r"lab1: all public tests pass\n  Part A .* (\S+) of \1 p", output)
+    assert re.search(r"lab2: not finished.*\n.*do not build.\nlab3: not start", output)
+    assert "current lab is lab1" in make(home, "help")
+
+    (home / "starter/ring.c").unlink()
+    assert "oops" in make(home, "progress", "CHECK=1", status=2)
+    (home / "starter/quorum.c").unlink()
+    make(home, "progress", "CHECK=1")
+
+
+def test_the_archive_gets_the_same_grade(home: Path, tmp_path: Path) -> None:
+    lab, starter = LABS["lab2"], home / "starter"
+    Package(LABS["lab1"], home).install_solution()
+    Package(lab, home).install_solution()
+    (starter / "masking.c").unlink()  # make restores the starter
+    (starter / "quorum.c").rename(starter / "quorum_votes.h")
+    (starter / "quorum.c").write_text('#include "quorum_votes.h"\n')
+    answers = questions.filled_file(lab, ["![plot](my%20plot.png)", "", "No."])
+    (starter / "answers-lab2.md").write_text(answers, "utf-8", newline="\r\n")
+    (starter / "my plot.png").write_bytes(b"\x89PNG")
+
+    assert re.findall(
+        r"Warning: (.*?) (?:is|has)", make(home, "handin", "LAB=lab2")
+    ) == [
+        "starter/masking.c",
+        "the question about your hours",
+        "question 2",
+    ]
+    archive = home / "build/handin-lab2.tar.gz"
+    with tarfile.open(archive) as tar:
+        names = {Path(entry.name).name for entry in tar if entry.isfile()}
+    assert names == {*lab.sources, "quorum_votes.h", "answers.md", "my plot.png"}
+
+    (tmp_path / "class/ada").mkdir(parents=True)
+    shutil.copy(archive, tmp_path / "class/ada")
+    shutil.copytree(starter, tmp_path / "class/bo")
+    command = [sys.executable, "-m", "grader", "grade", str(tmp_path / "class")]
+    command += ["--lab=lab2", "--track=core", "--seed=0x1", f"--out={tmp_path / 'out'}"]
+    subprocess.run(command, cwd=ROOT, check=True)
+    ada, bo = (json.loads(p.read_bytes()) for p in tmp_path.glob("out/results/*.json"))
+    assert passed(ada) == passed(bo)
+    assert ada["answers"] == bo["answers"] != ""
+    output = make(home, "test-lab2", "SEED=0x1", status=2)
+    at_home = set(re.findall(r"(?m)^  ok .* p  (\S+)", output))
+    public = {test.name for test in lab.of("public")}
+    assert set() < passed(ada) & public == at_home < public
+
+
+def passed(result: dict) -> set[str]:
+    return {test["name"] for test in result["tests"] if test["status"] == "passed"}
+
+
+def test_handin_fails_if_the_grader_could_not_build_the_files(home: Path) -> None:
+    """The folder has a provided header of a later lab, but lab 1's grader does not."""
+    with (home / "starter/ring.c").open("a") as file:
+        file.write('#include "histogram_fields.h"\n')
+    output = make(home, "handin", status=2)
+    assert "histogram_fields.h" in output and "do not build" in output
+
+
+def test_the_editor_settings_match_the_compile_flags(home: Path) -> None:
+    container = json.loads((home / ".devcontainer/devcontainer.json").read_bytes())
+    settings = container["customizations"]["vscode"]["settings"]
+    flags = [f"-std={settings['C_Cpp.default.cStandard']}"]
+    flags += settings["C_Cpp.default.compilerArgs"]
+    flags += [f"-D{name}" for name in settings["C_Cpp.default.defines"]]
+    for path in settings["C_Cpp.default.includePath"]:
+        flags.append(path.replace("${workspaceFolder}/", "-I"))
+    assert sorted(flags) == sorted((home / "compile_flags.txt").read_text().split())

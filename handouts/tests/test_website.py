@@ -1,0 +1,83 @@
+"""Tests the course website, as labs are released one at a time."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from handouts import build
+from handouts.tests.course_packages import shortcuts
+from handouts.tests.links import dead_links
+from labs.course import frozen
+from labs.course.lab import lab_of
+from labs.course.syllabus import Syllabus
+
+COURSE = """\
+name = "CS <244b>"
+policy = "Work <b>alone</b>."
+[lab1]
+due = 2030-09-30
+[lab3]
+due = 2030-11-05
+"""
+
+
+@pytest.fixture
+def site(tmp_path: Path) -> Path:
+    (tmp_path / "course.toml").write_text(COURSE)
+    for lab in ("lab1", "lab3"):
+        record = frozen.freeze(lab_of(lab), Syllabus("core"))
+        (tmp_path / "grades" / lab).mkdir(parents=True)
+        (tmp_path / f"grades/{lab}/frozen.toml").write_text(frozen.to_toml(record))
+    (tmp_path / "web site").mkdir()
+    return tmp_path / "web site"
+
+
+def release(site: Path, lab: str, what: str = "html") -> int:
+    flags = [f"--lab={lab}", f"--course={site.parent}", f"--out={site}"]
+    with shortcuts():
+        return build.main([what, *flags])
+
+
+def test_the_site_has_only_the_released_labs(site: Path) -> None:
+    assert release(site, "lab1", "tarball") == 0
+    first = {path: path.read_bytes() for path in site.rglob("*.*")}
+    home = (site / "index.html").read_text("utf-8")
+    for text in ("CS &lt;244b&gt;", "Work &lt;b&gt;alone", "30 September 2030"):
+        assert text in home
+    linked = {"lab1.html", "lab1.pdf", "dynamo-lab1.tar.gz", "guide.html", "reference"}
+    assert {path.name for path in site.iterdir()} == {"index.html", *linked}
+    assert all(f'href="{name}' in home for name in linked)
+    assert "lab3" not in home and not (site / "reference/dvv.html").exists()
+    assert dead_links(site) == []
+
+    assert release(site, "lab3") == 0
+    home = (site / "index.html").read_text("utf-8")
+    assert "30 September 2030" in home and "5 November 2030" in home
+    assert (site / "reference/dvv.html").exists()
+    assert dead_links(site) == []
+
+    (site / "lab3.html").unlink()
+    assert dead_links(site) == ["index.html: lab3.html"]
+    assert release(site, "lab1") == 0
+    assert {path: path.read_bytes() for path in site.rglob("*.*")} == first
+
+
+def test_the_instructors_home_page_is_kept(site: Path) -> None:
+    (site / "index.html").write_text("Mine")
+    assert release(site, "lab1") == 0
+    assert (site / "index.html").read_text() == "Mine"
+    assert "lab1.html" in (site / "labs.html").read_text("utf-8")
+
+
+def test_files_of_an_unassigned_lab_are_reported(site: Path, capsys) -> None:
+    (site / "lab2.pdf").touch()
+    assert release(site, "lab1") == 1
+    assert "delete lab2.pdf" in capsys.readouterr().err
+
+
+def test_a_handout_shows_its_author_and_date(tmp_path: Path) -> None:
+    text = "---\nauthor: Ada\ndate: 5 October 2031\n---\n"
+    page = build.to_html(text, tmp_path / "page.html").read_text("utf-8")
+    assert "<p>Ada</p>" in page and "<p>5 October 2031</p>" in page

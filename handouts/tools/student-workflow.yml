@@ -1,0 +1,12 @@
+# Runs the public tests of every lab that you have started, on each push to GitHub.
+name: Public tests
+on: [push, workflow_dispatch]
+permissions:
+  contents: read
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - run: make progress CHECK=1

@@ -1,0 +1,34 @@
+#!/bin/sh
+# add-lab.sh: unpacks a lab's package into the current folder.
+#
+#     sh add-lab.sh PACKAGE
+#
+# Packages have no starter/ folder. If the student has edited any other file that the
+# package replaces, that file is first moved to older-package/.
+set -u
+package=$1
+# shellcheck source=labs/framework/scripts/student-files.sh
+. "${0%/*}/student-files.sh"
+
+fail() { echo "$*" >&2; exit 1; }
+
+case $package in '~'/*) package=$HOME/${package#*/} ;; esac
+[ -n "$package" ] || fail 'Name the downloaded package: make add-lab PACKAGE=~/Downloads/dynamo-lab2.tar.gz'
+[ -f "$package" ] || fail "There is no file $package. Set PACKAGE to the .tar.gz file that you downloaded."
+
+mkdir -p build && new=$(mktemp -d build/package.XXXXXX) || exit
+trap 'rm -rf "$new"' EXIT
+tar --force-local -xf "$package" -C "$new" --strip-components=1 --no-same-owner ||
+    fail "Cannot unpack $package, so nothing was changed. Download it again."
+set -- "$new"/labs/*/checksums
+if [ $# != 1 ] || [ ! -f "$1" ] || [ -e "$new/starter" ]; then
+    fail "$package is not a lab's package, or is too old to share a folder. Unpack it in a folder of its own."
+fi
+
+unedited=$(cat "$1" labs/*/checksums older-package/labs/*/checksums 2>/dev/null | cut -d ' ' -f 1 | sort -u)
+packaged_files "$1" | xargs sha256sum 2>/dev/null | while read -r sum file; do
+    case $unedited in *"$sum"*) continue ;; esac
+    set_aside "$file" || exit
+    echo "Your version of $file was moved to older-package/."
+done || exit
+cp -R --remove-destination "$new"/. .

@@ -1,0 +1,46 @@
+# student-files.sh: functions for the scripts that manage a student's folder.
+# shellcheck shell=sh
+
+# Prints the ID of the lab in a path such as labs/lab2-quorum/lab.toml.
+lab_in() {
+    set -- "${1#labs/}"
+    echo "${1%%-*}"
+}
+
+has_several_labs() {
+    set -- labs/*/lab.toml
+    [ $# -gt 1 ]
+}
+
+# Prints the paths in the given checksums files.
+packaged_files() {
+    cut -d ' ' -f 3- "$@"
+}
+
+# Succeeds if the C file $1 is the unmodified starter.
+is_starter() {
+    cmp -s "$1" "labs/starter/$(basename "$1" .c)"
+}
+
+# Moves files to older-package/, without overwriting anything there.
+set_aside() {
+    for old in "$@"; do
+        [ -e "$old" ] || continue
+        mkdir -p "$(dirname "older-package/$old")" &&
+            mv --backup=numbered "$old" "older-package/$old" || return
+    done
+}
+
+# Prints the path of the written answers in folder $1 for lab $2. The name includes the
+# lab if the folder also has the answers of other labs.
+answers_file() {
+    owner=$(sed -n '1s/.*# Written answers for \(lab[0-9a-z]*\).*/\1/p' "$1/answers.md" 2>/dev/null)
+    if [ -z "$owner" ] && { [ -e "$1/answers.md" ] || ! has_several_labs; }; then
+        owner=$(lab_in labs/*/lab.toml) # the first lab
+    fi
+    if [ "$owner" = "$2" ] && [ ! -e "$1/answers-$2.md" ]; then
+        echo "$1/answers.md"
+    else
+        echo "$1/answers-$2.md"
+    fi
+}
