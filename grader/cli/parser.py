@@ -110,7 +110,7 @@ def parser() -> argparse.ArgumentParser:
     sub = add(
         "handout",
         handout,
-        "build the student packages",
+        "build the student packages and the website",
         "In a course, this also freezes each lab's points and written questions.",
     )
     sub.add_argument(

@@ -140,7 +140,7 @@ def test_the_archive_gets_the_same_grade(home: Path, tmp_path: Path) -> None:
 
 
 def passed(result: dict) -> set[str]:
-    return {test["name"] for test in result["tests"] if test["status"] == "passed"}
+    return {test["name"] for test in result["tests"] if test["verdict"] == "passed"}
 
 
 def test_handin_fails_if_the_grader_could_not_build_the_files(home: Path) -> None:

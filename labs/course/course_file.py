@@ -27,7 +27,7 @@ term = {term}
 policy = {policy}  # for example, your rules on collaboration and language models
 
 # One table for each lab that you assign.
-#   track  "core" (the lecture's topics) or "full" (students write everything)
+#   track  "core" (the central algorithms) or "full" (students write everything)
 #   parts  "all", or a list such as "A,B,D"
 #   due    optional; later submissions are listed as late, without a penalty
 """
