@@ -121,7 +121,8 @@ def init(args: argparse.Namespace) -> int:
     write_shared(course.path, course_file.to_toml(course).encode())
     print(f"Created {course.path}:")
     print(*(f"  {lab}  {each}" for lab, each in course.labs.items()), sep="\n")
-    quoted, handout = shlex.quote(str(folder)), f"{' '.join(COMMAND)} handout"
+    quoted = shlex.quote(str(folder))
+    handout = f"{' '.join(COMMAND)} handout --lab {min(course.labs)}"
     command = (
         f"cd {quoted} && {handout}" if INSTALLED else f"{handout} --course {quoted}"
     )

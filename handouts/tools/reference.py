@@ -19,6 +19,7 @@ BOILERPLATE = re.compile(
     r"(?m)^#ifndef (\w+)\n#define \1\n|^#include <.*\n|#endif\s*\Z"
 )
 LIST_ITEM = re.compile(r"(?m)^ *(-|\d+\.) +")
+EMPHASIS = re.compile(r"(?<!\S)\*([a-z][a-z\s-]*[a-z])\*(?!\w)")
 NAME = re.compile(r"[\w/]+\.(?:h|def)\b|\w+")
 ERROR_CODE = re.compile(r'X\((DYN_E\w+), *(-\d+), *"(.*?)"\)')
 # Matches inline code, and the elements in which it must not become a link.
@@ -105,7 +106,9 @@ class Reference:
         return NAME.sub(link, escape(text, quote=False))
 
     def _prose(self, text: str) -> str:
-        return re.sub(r"`([^`]+)`", r"<code>\1</code>", self._linked(text))
+        text = EMPHASIS.sub(r"<em>\1</em>", self._linked(text))
+        text = text.replace(".\nDYN_E", ".<br>\nDYN_E")  # one error code per line
+        return re.sub(r"`([^`]+)`", r"<code>\1</code>", text)
 
     def _paragraph(self, text: str) -> str:
         """Reflows prose and lists. Anything that is aligned keeps its layout."""
