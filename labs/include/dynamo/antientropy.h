@@ -2,8 +2,7 @@
  * missed, even for keys that no client reads (section 4.7). You implement these
  * functions in antientropy.c (lab 4, part E).
  *
- * Pointer arguments are borrowed only for the duration of the call, but the
- * pointers in the configuration stay valid until antientropy_close. */
+ * The pointers in the configuration stay valid until antientropy_close. */
 #ifndef DYNAMO_ANTIENTROPY_H
 #define DYNAMO_ANTIENTROPY_H
 
@@ -71,8 +70,9 @@ struct antientropy_config {
  * set, so that no reply counts towards a client's quorum.
  *
  * Write to the store only with coordinator_merge, which calls
- * antientropy_storing. To read the set of a key that you hold, merge zero bytes
- * into it. Do not set timers, because the coordinator would receive them. */
+ * antientropy_storing. To read a key's set, call coordinator_merge with zero
+ * bytes. If the node does not hold the key, that call succeeds and yields an
+ * empty set. Do not set timers, because the coordinator would receive them. */
 
 /* Creates a node's anti-entropy object for the keys that are already stored
  * (coordinator_next). The caller must close it. */

@@ -2,11 +2,7 @@
  * reconciliation (section 4.4). You implement these functions in cart.c (lab 3,
  * part F).
  *
- * A client merges the sibling carts that a get returns, modifies the result,
- * and puts it with the context from that get.
- *
- * The caller must close every cart that a function creates. Pointer arguments
- * are borrowed only for the duration of the call. */
+ * The caller must close every cart that a function creates. */
 #ifndef DYNAMO_CART_H
 #define DYNAMO_CART_H
 

@@ -1,9 +1,7 @@
 /* coordinator.h: Dynamo's get and put operations (sections 4.3 to 4.5). You
  * implement vclock_program in coordinator.c (lab 3, part C). It uses the
  * version sets of siblings.h. dvv_program (dvv.c) is the same program with the
- * sets of dvv.h.
- *
- *     get(key) -> (context, values)     put(key, context, value) */
+ * sets of dvv.h. */
 #ifndef DYNAMO_COORDINATOR_H
 #define DYNAMO_COORDINATOR_H
 
@@ -48,7 +46,8 @@
  * reordered, nodes crash at any point, and no two clocks agree. vclock_program
  * may assume that R + W > N, that no clock is truncated, that each put uses the
  * context of a fresh get, and that no two clients put the same key through the
- * same coordinator.
+ * same coordinator. It may also assume that a put whose outcome is unknown is
+ * never executed after the same client's next put.
  *
  * Latency. A slow or dead replica must not delay a request that the others can
  * serve. A node therefore contacts all N replicas at once, and proceeds as soon
@@ -115,7 +114,8 @@ enum { FORWARDS_KEPT = 64 };
  *
  * The coordinator accesses sets only through the rules below, so the same code
  * works for both programs. If you use lib/coordinator_node.h, your
- * coordinator.c does not need this section. */
+ * coordinator.c does not need this section. Otherwise it must define struct
+ * node, vclock_program and the coordinator_* functions. */
 
 /* The operations on one kind of version set. Sets are passed in encoded form,
  * and zero bytes represent an empty set. The caller must free every result. The

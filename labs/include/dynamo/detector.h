@@ -2,7 +2,7 @@
  * implement these functions in detector.c (lab 4, part A).
  *
  * Times come from this node's clock (env_now_ms), and never decrease from one
- * call to the next. Pointer arguments are borrowed only during the call. */
+ * call to the next. */
 #ifndef DYNAMO_DETECTOR_H
 #define DYNAMO_DETECTOR_H
 

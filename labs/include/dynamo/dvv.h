@@ -1,12 +1,5 @@
 /* dvv.h: dotted version vectors, which preserve concurrent writes made through
- * the same coordinator (Preguica, Almeida et al., 2010). This header uses the
- * compact form from 2014, in which a set of siblings has a single clock. You
- * implement these functions in dvv.c (lab 3, part E).
- *
- * With the Dynamo paper's clocks, a version has no identifier separate from its
- * history. <A3> stands for A's third write and all of A's earlier writes, even
- * if the writer has read only <A1>. Here, a dot identifies the version, and a
- * separate clock records the causal history.
+ * the same coordinator. You implement these functions in dvv.c (lab 3, part E).
  *
  * Ownership is the same as in siblings.h. */
 #ifndef DYNAMO_DVV_H

@@ -1,8 +1,7 @@
 /* gossip.h: the gossip protocol that spreads membership changes between nodes
  * (section 4.8.1). You implement these functions in gossip.c (lab 4, part F).
  *
- * Pointer arguments are borrowed only during the call. The pointers in the
- * configuration stay valid until gossip_close. */
+ * The pointers in the configuration stay valid until gossip_close. */
 #ifndef DYNAMO_GOSSIP_H
 #define DYNAMO_GOSSIP_H
 

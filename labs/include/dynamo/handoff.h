@@ -2,8 +2,7 @@
  * delivers them when those nodes recover (section 4.6). You implement these
  * functions in handoff.c (lab 4, part C).
  *
- * Pointer arguments are borrowed only during the call. The pointers in the
- * configuration stay valid until handoff_close. */
+ * The pointers in the configuration stay valid until handoff_close. */
 #ifndef DYNAMO_HANDOFF_H
 #define DYNAMO_HANDOFF_H
 

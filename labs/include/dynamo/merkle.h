@@ -1,10 +1,5 @@
-/* merkle.h: a Merkle tree (hash tree) over the keys of a range. It lets two
- * replicas find the keys on which they differ without exchanging all of their
- * keys (section 4.7). You implement these functions in merkle.c (lab 4,
- * part D).
- *
- * Pointer arguments are borrowed only for the duration of the call. Keys are
- * copied. */
+/* merkle.h: a Merkle tree (hash tree) over the keys of a range (section 4.7).
+ * You implement these functions in merkle.c (lab 4, part D). */
 #ifndef DYNAMO_MERKLE_H
 #define DYNAMO_MERKLE_H
 
@@ -71,12 +66,7 @@ struct merkle_node {
 int merkle_hash(struct merkle *tree, const struct merkle_node *node,
                 struct digest *hash);
 
-/* ---- Comparing ----
- *
- * Two replicas start at the root. One replica describes a subtree, and the
- * other compares the description with its own copy of that subtree. The
- * comparison yields either the subtrees to request next or the keys that
- * differ. */
+/* ---- Comparing ---- */
 
 /* Writes a description of a subtree. The description is a tag byte followed by
  * contents that depend on the tag:

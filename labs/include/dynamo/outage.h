@@ -28,11 +28,7 @@
  * reply that arrives exactly at the deadline still counts. A healthy node
  * replies to every message, after 10 to 30 ms.
  *
- * Ownership: the caller must close every policy that it opens. Pointer
- * arguments are borrowed only for the duration of the call.
- *
- * Errors: see err.h. A function that returns an error code returns DYN_OK, or
- * DYN_ENOMEM, which ends the run. */
+ * Any result other than DYN_OK ends the run. */
 #ifndef DYNAMO_OUTAGE_H
 #define DYNAMO_OUTAGE_H
 

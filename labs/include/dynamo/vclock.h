@@ -1,8 +1,7 @@
 /* vclock.h: vector clocks, which record the writes that a version descends from
  * (section 4.4). You implement these functions in vclock.c (lab 3).
  *
- * The caller must close every clock that a function creates. Pointer arguments
- * are borrowed only for the duration of the call. */
+ * The caller must close every clock that a function creates. */
 #ifndef DYNAMO_VCLOCK_H
 #define DYNAMO_VCLOCK_H
 
@@ -37,8 +36,9 @@ int vclock_copy(struct vclock **copy, const struct vclock *clock);
 /* Frees the clock. NULL is allowed. */
 void vclock_close(struct vclock *clock);
 
-/* Raises the node's counter to `counter`, which is higher than its current
- * counter, and sets the entry's timestamp. */
+/* Sets the node's counter and the entry's timestamp. The caller must pass a
+ * counter that is strictly higher than the current one. An equal or lower
+ * counter is an invalid argument, which only the full track tests. */
 int vclock_raise(struct vclock *clock, node_id node, uint64_t counter,
                  uint64_t time_ms);
 
@@ -90,10 +90,7 @@ int vclock_encode(const struct vclock *clock, uint8_t *bytes, size_t capacity,
 /* Creates a clock from the output of vclock_encode. */
 int vclock_decode(struct vclock **clock, const uint8_t *bytes, size_t length);
 
-/* ---- Truncation (part D) ----
- *
- * A clock gains an entry for every node that ever coordinates a write of its
- * key. Dynamo bounds its size by dropping the oldest entries. */
+/* ---- Truncation (part D) ---- */
 
 enum { VCLOCK_PAIRS_MAX = 10 };
 

@@ -2,14 +2,8 @@
  * nodes exchange (section 4.8.1). You implement these functions in view.c
  * (lab 4, part F).
  *
- * Administrators may submit conflicting commands to different nodes, and all
- * nodes must still converge on the same placement. A view is therefore a set of
- * changes, from which every node derives the members and the ring in the same
- * way.
- *
- * The caller must close every view and ring that these functions create.
- * Pointer arguments are borrowed only during the call. An array may be NULL if
- * its capacity or length is 0. */
+ * The caller must close every view and ring that these functions create. An
+ * array may be NULL if its capacity or length is 0. */
 #ifndef DYNAMO_VIEW_H
 #define DYNAMO_VIEW_H
 
