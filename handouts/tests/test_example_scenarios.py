@@ -14,6 +14,9 @@ import pytest
 ROOT = Path(__file__).resolve().parents[2]
 SCENARIOS = sorted(path.stem for path in ROOT.glob("tests/scenarios/*.scenario"))
 
+# On real nodes, the output of these depends on the speed of the machine.
+TIMING_DEPENDENT = {"lab3-late-put", "lab4-lost-hints"}
+
 each_scenario = pytest.mark.parametrize("name", SCENARIOS)
 
 
@@ -30,7 +33,7 @@ def run(name: str, out: Path, *options: str) -> tuple[int, str]:
     return done.returncode, re.sub(r"(?m)^(cluster|Page:) .*\n", "", done.stdout)
 
 
-@each_scenario
+@pytest.mark.parametrize("name", sorted(set(SCENARIOS) - TIMING_DEPENDENT))
 def test_simulated_and_real_nodes_agree(name: str, tmp_path: Path) -> None:
     outputs = []
     for real, world in enumerate(["isolated", "real"]):
@@ -53,16 +56,28 @@ def test_the_handout_mentions_the_scenario(name: str) -> None:
 
 
 @pytest.mark.parametrize(
-    "program, values", [("vclock", "y"), ("dvv", "2 siblings: x | y")]
+    "name, program, values",
+    [
+        ("lab3-lost-write", "vclock", "y"),
+        ("lab3-lost-write", "dvv", "2 siblings: x | y"),
+        ("lab3-late-put", "vclock", "old"),
+        ("lab3-late-put", "dvv", "2 siblings: new | old"),
+    ],
 )
 def test_only_plain_clocks_lose_the_write(
-    program: str, values: str, tmp_path: Path
+    name: str, program: str, values: str, tmp_path: Path
 ) -> None:
     """The scenario file cannot assert that the write is lost, because a correct
     solution may avoid the loss."""
-    status, output = run("lab3-lost-write", tmp_path, f"--program={program}")
+    status, output = run(name, tmp_path, f"--program={program}")
     assert status == 0
     assert output.endswith(f"\n{values}\n\nNo expectation failed.\n")
+
+
+def test_anti_entropy_restores_replicas_but_not_hints(tmp_path: Path) -> None:
+    status, output = run("lab4-lost-hints", tmp_path)
+    assert status == 0, output
+    assert "> get milk at 1\nnothing\n> get tea at 1\ngreen\n" in output
 
 
 def test_overlapping_quorums_reject_the_put_instead(tmp_path: Path) -> None:

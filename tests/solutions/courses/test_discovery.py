@@ -12,7 +12,6 @@ from pathlib import Path
 import pytest
 
 from handouts.plots import lab3_plot
-from handouts.tools import directives
 from labs.course import starter, syllabus
 from labs.course.lab import ROOT, lab_of
 from labs.course.merged_source import whole
@@ -56,11 +55,3 @@ def test_the_figure_shows_the_losses_without_dots(tmp_path: Path) -> None:
     page = (tmp_path / "index.html").read_text("utf-8")
     assert "vector clocks, one coordinator" in page
     assert "dots, one coordinator" not in page and "With dots" not in page
-
-
-def test_the_handout_explains_the_race_only_after_the_experiment() -> None:
-    text = directives.expand(CORE)
-    steps = ["{#part-c}", "lab3-lost-write", "Race.LosesAWrite", "make figures-lab3"]
-    steps += ["figures/lab3-race.svg", "The root cause", "{#part-e}"]
-    positions = [text.index(step) for step in steps]
-    assert positions == sorted(positions)

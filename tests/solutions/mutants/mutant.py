@@ -8,8 +8,7 @@ a file LAB/NAME.toml. The file has these keys:
     refused     replaces caught_by if the build must reject the mutant: a substring
                 of the expected error message
     random      optional: why the same seed may not reproduce the failure
-    handout     optional: "always" if the handout shows this mutant's failure report,
-                or "more" if it does but only `make test-more` checks the report
+    handout     optional: "always" if the handout shows this mutant's failure report
     explored    optional: why the bug is missed by the few cases used in grading; the
                 explorer then runs many cases in one process, as in `make test-LAB`
     slow        optional: true if the tests take seconds; `make test-all` then prefers

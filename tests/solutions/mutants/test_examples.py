@@ -16,10 +16,8 @@ import pytest
 from labs.course.lab import ROOT
 from tests.solutions.mutants import workbench
 from tests.solutions.mutants.mutant import NAMES, edited, load
-from tests.solutions.mutants.workbench import THOROUGH
 
-SHOWN = ("always", "more") if THOROUGH else ("always",)
-EXAMPLES = [name for name in NAMES if load(name).handout in SHOWN]
+EXAMPLES = [name for name in NAMES if load(name).handout]
 RERUN_COMMAND = re.compile(r"T=(\S+)(?: SEED=(\S+) CASE=(\d+))?\n")
 SHRINK_TIMEOUT_S = 60  # long enough to finish shrinking on any machine
 
