@@ -30,10 +30,15 @@ judge_flags = --lab=labs/$(folder_$*)/lab.toml --source=$(call quoted,$(shown_sr
 say_whose = sh $(F)/scripts/whose-files.sh $(call quoted,$(typed)) $(foreach l,$1,$(files_$l:%=$l:%))
 # In a student package, show which of the student's files from earlier labs are used.
 earlier = $(if $(PROJECT)$(CHANGES),,$(strip $(call own_earlier,$*)))
-$(labs:%=test-%): test-%: $(H)/%/host $$(if $$(filter $$*,$(nodes)),$(H)/%-direct) $(suites:%=$(J)/$$*-%) ## run a lab's tests
+# A full run also includes the scenarios that the student has saved.
+has_scenarios = $(if $(T)$(CHANGES),,$(and $(filter $*,$(real_nodes)),$(wildcard $(SRC)/scenarios/*.scenario)))
+then_scenarios = ; status=$$?; $(J)/dynamo-cluster test-scenarios --lab=labs/$(folder_$*)/lab.toml \
+    --host=$*=$< --source=$(call quoted,$(shown_src)) --scenario=$(SRC)/scenarios && exit $$status
+$(labs:%=test-%): test-%: $(H)/%/host $$(if $$(has_scenarios),$(J)/dynamo-cluster) $$(if $$(filter $$*,$(nodes)),$(H)/%-direct) $(suites:%=$(J)/$$*-%) ## run a lab's tests
 	@$(if $(CHANGES),,$(call say_whose,$*))
 	@$(if $(earlier),echo 'Using your own files from earlier labs: $(earlier)')
-	@sh $(F)/scripts/run-judges.sh $(call quoted,$(T)) $(suites:%=$(J)/$*-%) -- $(judge_flags) --jobs=$(JOBS) $(if $(filter yes,$(CHANGES)),--changes) $(if $(CHANGES),|| :)
+	@sh $(F)/scripts/run-judges.sh $(call quoted,$(T)) $(suites:%=$(J)/$*-%) -- $(judge_flags) --jobs=$(JOBS) $(if $(filter yes,$(CHANGES)),--changes) $(if $(CHANGES),|| :) \
+	    $(if $(has_scenarios),$(then_scenarios))
 $(labs:%=watch-%): watch-%: ## rerun the tests whenever you save a file, and show the results that changed
 	@sh $(F)/scripts/watch.sh $* $(call quoted,$(SRC))
 $(nodes:%=trace-%): trace-%: $(H)/%/host $(suites:%=$(J)/$$*-%) $$(if $$(filter $$*,$(hunts)),$(J)/%-hunts) $(J)/trace-tool ## draw a cluster run as an HTML page: T=Suite.Test SEED=0x1 CASE=7

@@ -97,7 +97,8 @@ void Interpreter::Run(const NemesisLine &source_line)
     const NemesisLine &line = lines_.emplace_back(source_line);
 
     // If the operation is rejected, `expect` must not check an earlier one.
-    if (!line.scheduled && (line.Has("put") || line.Has("get")))
+    if (!line.scheduled && (line.Has("put") || line.Has("get")) &&
+        (lenient_ || !IsHeld()))
         last_op_.reset();
     CheckLine(line, stage_.SetupOf(1), stage_.IsSimulated());
     printed_bytes_ = 0;
@@ -107,8 +108,11 @@ void Interpreter::Run(const NemesisLine &source_line)
     if (line.scheduled)
         Schedule(line);
     else
-        Execute(line, 0);
+        ExecuteOrSkip(line);
     ReportPrinted();
+    if (IsHeld())
+        ReportFinished();
+    ReportVerdict();
 }
 
 void Interpreter::RunScript(const Nemesis &script)
@@ -169,6 +173,19 @@ void Interpreter::Execute(const NemesisLine &line, uint64_t round)
     }
 }
 
+void Interpreter::ExecuteOrSkip(const NemesisLine &line)
+{
+    try {
+        Execute(line, 0);
+    } catch (const CommandError &error) {
+        if (!lenient_ || line.Has("expect") || line.Has("settle") ||
+            line.command->kind == CommandKind::Session)
+            throw;
+        skipped_steps_++;
+        hooks_.print(std::string("skipped: ") + error.what() + "\n");
+    }
+}
+
 void Interpreter::RunFault(const NemesisLine &line, uint64_t round)
 {
     FaultInterpreter &faults = stage_.ScriptedFaults();
@@ -180,7 +197,7 @@ void Interpreter::RunFault(const NemesisLine &line, uint64_t round)
     for (const auto &[cause, text] : faults.TakeProblems())
         if (cause == &line)
             error = text;
-        else
+        else if (!lenient_)
             Fail(cause->number, Printable(cause->text) + ": " + text);
     if (!error.empty())
         throw CommandError(error);
@@ -203,6 +220,19 @@ void Interpreter::Tick(uint64_t ms)
         ms = std::min(ms, RoundUpToMs(due_us - now_us));
     }
     stage_.Advance(static_cast<uint32_t>(ms));
+    RunDueActions();
+}
+
+uint64_t Interpreter::NextActionUs() const
+{
+    const uint64_t load_us = load_ ? NowUs() + kTickMs * kMicrosPerMs : kNever;
+
+    return std::min(load_us,
+                    schedule_.empty() ? kNever : schedule_.begin()->first);
+}
+
+void Interpreter::RunDueActions()
+{
     while (!schedule_.empty() && schedule_.begin()->first <= NowUs())
         schedule_.extract(schedule_.begin()).mapped()();
     if (load_)
@@ -227,24 +257,29 @@ void Interpreter::RunWait(const NemesisLine &line)
 
 void Interpreter::FinishCommand()
 {
+    if (IsHeld())
+        return;
     Wait(kAfterCommandMs * kMicrosPerMs);
     stage_.Settle(); // real nodes on a busy machine may need longer
 }
 
 void Interpreter::Finish()
 {
-    while (!schedule_.empty() || !unreported_.empty())
+    while (!schedule_.empty() || (!unreported_.empty() && !IsHeld()))
         Tick();
     SetLoad(0);
     FinishCommand();
     stage_.ScriptedFaults().CheckTriggered();
     ReportFaultProblems();
+    ReportVerdict();
 }
 
 // ---- Output ----
 
 void Interpreter::Fail(size_t line_number, const std::string &text)
 {
+    if (!first_failure_)
+        first_failure_ = {"the scenario's expectations hold", text};
     failed_lines_.push_back(line_number);
     hooks_.print("FAILED: " + text + "\n");
 }
@@ -252,7 +287,8 @@ void Interpreter::Fail(size_t line_number, const std::string &text)
 void Interpreter::ReportFaultProblems()
 {
     for (const auto &[line, text] : stage_.ScriptedFaults().TakeProblems())
-        Fail(line->number, Printable(line->text) + ": " + text);
+        if (!lenient_)
+            Fail(line->number, Printable(line->text) + ": " + text);
 }
 
 void Interpreter::ReportPrinted()

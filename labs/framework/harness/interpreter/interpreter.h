@@ -6,6 +6,7 @@
 #include "harness/scenario/stage.h"
 #include "harness/script/commands.h"
 #include "harness/trace/violation_event.h"
+#include "harness/world/step_control.h"
 
 #include <deque>
 #include <functional>
@@ -66,7 +67,30 @@ class Interpreter
     }
     size_t FailedExpectations() const
     {
-        return failed_lines_.size();
+        return failed_lines_.size() +
+               (reported_verdict_ == Finding::Verdict::Broken);
+    }
+    const std::optional<ViolationEvent> &FirstFailure() const
+    {
+        return first_failure_;
+    }
+    size_t SkippedSteps() const // after `lenient`
+    {
+        return skipped_steps_;
+    }
+
+    // Checks the clients' history against the lab's guarantees.
+    const Finding &HistoryVerdict();
+    // Sets whether a broken guarantee fails the run.
+    void SetChecking(bool checking)
+    {
+        checking_ = checking;
+    }
+
+    std::string ClientName(int number) const;
+    std::vector<std::string> Keys() const
+    {
+        return {keys_.begin(), keys_.end()};
     }
 
     // Returns the stage's trace, with client names and the first failed
@@ -78,6 +102,7 @@ class Interpreter
         int number = 0;
         node_id node = 0;                    // the last coordinator used
         std::map<std::string, int> last_get; // operation ID by key
+        std::optional<int> last_op = {};
     };
 
 #define STEP(id, ...) void Run##id(const NemesisLine &line);
@@ -87,7 +112,11 @@ class Interpreter
     void At(uint64_t time_us, std::function<void()> action);
     void Schedule(const NemesisLine &line);
     void Execute(const NemesisLine &line, uint64_t round);
+    void ExecuteOrSkip(const NemesisLine &line);
     void RunFault(const NemesisLine &line, uint64_t round);
+    // Returns the time at which RunDueActions must be called next, or kNever.
+    uint64_t NextActionUs() const;
+    void RunDueActions();
     void Wait(uint64_t us);
     // Waits for the messages that a put, get or fault has triggered.
     void FinishCommand();
@@ -99,6 +128,7 @@ class Interpreter
     Client &ClientNamed(const std::string &name);
     node_id CoordinatorFor(const NemesisLine &line);
     void RunOperation(const NemesisLine &line);
+    uint64_t ClientTimeoutUs() const;
     bool IsFinished(int op) const;
     void AwaitLast();
     void Report(int op, const NemesisLine &line);
@@ -106,6 +136,20 @@ class Interpreter
     std::string Describe(const Operation &operation);
     std::string Expectation(const NemesisLine &line) const;
     void SetLoad(uint32_t rate);
+
+    // Defined in interpreter_steps.cc.
+    StepControl Steps() const;
+    bool IsHeld() const;
+    std::vector<uint64_t> SelectMessages(const NemesisLine &line) const;
+    void FinishOperation(int op);
+    void RequireIdle(const Client &client);
+
+    // Defined in interpreter_guarantees.cc.
+    void UpdateVerdict(uint64_t converged_from);
+    void ReportVerdict();
+    // Returns whether a correct store has converged after one round of reads.
+    bool AwaitRepairs(const NemesisLine &line);
+    bool ReadEverywhere(const NemesisLine &line); // false if a get fails
 
     Stage &stage_;
     const Hooks hooks_;
@@ -121,6 +165,15 @@ class Interpreter
     std::vector<size_t> failed_lines_;
     size_t printed_bytes_ = 0; // the nodes' output during the current line
     std::optional<ViolationEvent> first_failure_;
+
+    bool lenient_ = false;
+    size_t skipped_steps_ = 0;
+    // If set, overrides the next put's Operation::context_of.
+    std::optional<std::optional<int>> next_context_;
+    std::optional<bool> checking_; // if unset, `hold` and `verify` turn it on
+    Finding verdict_;
+    Finding::Verdict reported_verdict_ = Finding::Verdict::Holds;
+    size_t checked_operations_ = 0;
 };
 
 } // namespace judge

@@ -6,6 +6,7 @@
 #include "harness/report/stub_finder.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace judge
 {
@@ -64,6 +65,14 @@ Interpreter::Client &Interpreter::ClientNamed(const std::string &name)
         .first->second;
 }
 
+std::string Interpreter::ClientName(int number) const
+{
+    for (const auto &[name, client] : clients_)
+        if (client.number == number && !name.empty())
+            return name;
+    return "you";
+}
+
 // Chooses the coordinator for an operation. Without `at`, a client keeps using
 // its previous coordinator for as long as that node is running.
 node_id Interpreter::CoordinatorFor(const NemesisLine &line)
@@ -101,6 +110,8 @@ void Interpreter::RunOperation(const NemesisLine &line)
     Client &client = ClientNamed(line.client);
     Operation operation;
 
+    if (IsHeld() && !line.scheduled)
+        RequireIdle(client);
     operation.client = client.number;
     operation.node = client.node = CoordinatorFor(line);
     operation.is_put = line.Has("put");
@@ -108,11 +119,19 @@ void Interpreter::RunOperation(const NemesisLine &line)
     operation.value = line.value;
     if (operation.is_put && client.last_get.count(line.key) > 0)
         operation.context_of = client.last_get[line.key];
+    if (operation.is_put && next_context_) {
+        const std::optional<int> get =
+            *std::exchange(next_context_, std::nullopt);
+
+        if (get && stage_.Operations()[size_t(*get)].key != line.key)
+            throw CommandError("'context' named a get of another key");
+        operation.context_of = get;
+    }
     keys_.insert(line.key);
     const int op = stage_.Invoke(operation);
 
-    last_op_ = op;
-    if (line.scheduled) {
+    last_op_ = client.last_op = op;
+    if (line.scheduled || IsHeld()) {
         unreported_[op] = &line;
         return;
     }
@@ -127,10 +146,14 @@ void Interpreter::RunOperation(const NemesisLine &line)
     Report(op, line);
 }
 
+uint64_t Interpreter::ClientTimeoutUs() const
+{
+    return (stage_.SetupOf(1).give_up_ms + kClientMarginMs) * kMicrosPerMs;
+}
+
 bool Interpreter::IsFinished(int op) const
 {
-    const uint64_t timeout_us =
-        (stage_.SetupOf(1).give_up_ms + kClientMarginMs) * kMicrosPerMs;
+    const uint64_t timeout_us = IsHeld() ? kNever : ClientTimeoutUs();
 
     return !stage_.IsPending(op) ||
            NowUs() - stage_.Operations()[size_t(op)].invoked_us >= timeout_us;
@@ -149,10 +172,11 @@ void Interpreter::AwaitLast()
 void Interpreter::Report(int op, const NemesisLine &line)
 {
     const Operation operation = stage_.Operations()[size_t(op)];
+    const bool is_late = line.scheduled || &line != &lines_.back();
 
     if (Succeeded(operation) && !operation.is_put)
         ClientNamed(line.client).last_get[operation.key] = op;
-    hooks_.print((line.scheduled ? Printable(line.text) + " -> " : "") +
+    hooks_.print((is_late ? Printable(line.text) + " -> " : "") +
                  Describe(operation) + "\n");
 }
 
@@ -176,6 +200,8 @@ std::string Interpreter::Describe(const Operation &operation)
                                                 : ": " + node + " is down");
     if (operation.code != DYN_OK)
         return DescribeError(operation.code);
+    if (operation.is_put && IsHeld())
+        return "OK";
     return operation.is_put ? "OK, " + ShowPutLocations(stage_, operation)
                             : DescribeValues(operation.values);
 }
@@ -213,7 +239,7 @@ void Interpreter::RunExpect(const NemesisLine &line)
     const int op = *last_op_;
     const std::string expected = Expectation(line);
 
-    if (unreported_.count(op) > 0)
+    if (unreported_.count(op) > 0 && !IsHeld())
         AwaitLast();
     const Operation &operation = stage_.Operations()[size_t(op)];
     if (expected == OutcomeOf(operation) ||

@@ -99,6 +99,9 @@ void Interpreter::RunSettle(const NemesisLine &line)
                    : problem;
     };
 
+    if (IsHeld())
+        throw CommandError("replicas cannot converge while the network is "
+                           "held; use 'release' or 'verify'");
     CheckCanSettle(stage_, live);
     for (uint64_t ms = 0; !find_problem().empty(); ms += kSettleStepMs) {
         if (ms >= kSettleTimeoutMs) {

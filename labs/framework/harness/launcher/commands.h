@@ -20,7 +20,14 @@ int RunPrompt(const LaunchOptions &options, const RealSetup &setup,
               DataFolder *folder);
 
 // Runs `make scenario`. Returns 1 if an expectation or a node fails.
-int RunScenario(LaunchOptions options);
+int RunScenario(const LaunchOptions &options);
+
+// Runs the engine of `make step` (session.md).
+int RunSession(const LaunchOptions &options);
+
+// Runs the scenarios in the folder given by --scenario, except those of labs
+// that have no --host. Returns 1 if one of them fails.
+int TestScenarios(const LaunchOptions &options);
 
 // Returns the simulated equivalent of a cluster, for running `script`.
 Setup SimulatedSetup(const RealSetup &real, const Nemesis &script);

@@ -151,8 +151,9 @@ std::filesystem::path LaunchOptions::Root() const
 LaunchOptions ParseLaunchOptions(int argc, char **argv)
 {
     std::vector<std::string> names = SettingNames();
-    const std::set<std::string> commands = {"scenario", "break-nodes",
-                                            "query-calls", "query-scenario"};
+    const std::set<std::string> commands = {"scenario",    "break-nodes",
+                                            "query-calls", "query-scenario",
+                                            "session",     "test-scenarios"};
     std::vector<option> known;
     LaunchOptions options;
     int found, index = 0;
@@ -163,7 +164,7 @@ LaunchOptions ParseLaunchOptions(int argc, char **argv)
     // The Makefile and the check-off sheets supply these options.
     names.insert(names.end(), {"node", "host", "lab", "root", "out", "wrap",
                                "parent", "record", "source", "host-wrap",
-                               "symbolizer", "key", "rebuild"});
+                               "symbolizer", "key", "rebuild", "monitors"});
     for (const std::string &name : names)
         known.push_back({name.c_str(), required_argument, nullptr, 0});
     known.push_back({"help", no_argument, nullptr, 'h'});
@@ -277,10 +278,10 @@ std::string ClusterLine(const RealSetup &setup)
 
 std::string LabOf(const std::string &program)
 {
-    return std::find_if(
-               std::begin(kPrograms), std::end(kPrograms),
-               [&](const KnownProgram &known) { return known.name == program; })
-        ->lab;
+    for (const KnownProgram &known : kPrograms)
+        if (known.name == program)
+            return known.lab;
+    return "";
 }
 
 void UseHostOf(const LaunchOptions &options, const std::string &program)

@@ -81,6 +81,10 @@ int Launch(int argc, char **argv)
             prctl(PR_SET_PDEATHSIG, SIGTERM);
         if (options.command == "scenario")
             return RunScenario(options);
+        if (options.command == "session")
+            return RunSession(options);
+        if (options.command == "test-scenarios")
+            return TestScenarios(options);
         if (options.command == "query-calls")
             return QueryCalls(options);
         if (options.command == "query-scenario")

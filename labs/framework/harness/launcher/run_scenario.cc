@@ -3,6 +3,7 @@
 #include "harness/interpreter/interpreter.h"
 #include "harness/launcher/commands.h"
 #include "harness/launcher/console.h"
+#include "harness/launcher/simulated_run.h"
 #include "harness/report/failure_files.h"
 #include "harness/scenario/lockstep_stage.h"
 #include "harness/scenario/replicas.h"
@@ -57,7 +58,7 @@ Setup SimulatedSetup(const RealSetup &real, const Nemesis &script)
     return setup;
 }
 
-int RunScenario(LaunchOptions options)
+int RunScenario(const LaunchOptions &options)
 {
     if (!options.Has("scenario")) {
         Print(CommandHelp({true, true, true}) + "\n");
@@ -66,16 +67,13 @@ int RunScenario(LaunchOptions options)
     }
     const Nemesis script = ReadNemesis(ScenarioPath(options.Text("scenario")));
     const bool real = options.Text("real", "0") != "0";
-    const uint64_t seed = options.Number("seed", 1, 0, UINT64_MAX);
     const std::string name = std::filesystem::path(script.file).stem();
     const std::string head = ",\"test\":" + JsonString(name);
-    const LaunchOptions given = options;
-
-    for (const auto &[setting, value] : script.cluster)
-        options.AddSetting(setting, value);
-    RealSetup setup = ClusterOf(options);
-    const Setup simulated = SimulatedSetup(setup, script);
-    Trial trial(nullptr, Choices(seed));
+    const ScenarioCluster cluster(options, script);
+    const uint64_t seed = cluster.seed;
+    RealSetup setup = cluster.real;
+    const Setup &simulated = cluster.simulated;
+    Trial trial(nullptr, cluster.choices);
     // With --record=PATH, the run is saved as PATH.calls and PATH.jsonl.
     std::optional<CallRecorder> recorder;
     const auto save_calls = [&](const Violation *violation) {
@@ -88,8 +86,7 @@ int RunScenario(LaunchOptions options)
 
     CheckScript(script, NodeOf(simulated, 1), !real);
     UseHostOf(options, setup.program);
-    Print(ClusterLine(setup) +
-          (real ? "   # real processes" : "   # simulated") +
+    Print(cluster.line + (real ? "   # real processes" : "   # simulated") +
           ", SEED=" + std::to_string(seed) + "\n");
     setup.traced = setup.stepped = true;
     setup.budget_mb = 128;
@@ -131,7 +128,7 @@ int RunScenario(LaunchOptions options)
     if (!node_failed && failed == 0)
         return 0;
     if (!real && !recorder)
-        Print("Debug: " + DebugCommand(given, LabOf(setup.program)) + "\n");
+        Print("Debug: " + DebugCommand(options, LabOf(setup.program)) + "\n");
     return 1;
 }
 

@@ -80,8 +80,8 @@ void FailureFiles::Remove(const char *extension) const
 
 void FailureFiles::RemoveAll() const
 {
-    for (const char *extension :
-         {".gdb", ".steps", ".calls", ".jsonl", ".html", ".nemesis"})
+    for (const char *extension : {".gdb", ".steps", ".calls", ".jsonl", ".html",
+                                  ".nemesis", ".scenario"})
         Remove(extension);
 }
 
@@ -174,6 +174,17 @@ void FailureFiles::SaveNodeCalls(const std::string &calls) const
         return;
     CreateParentDirectories(Path(".calls"));
     std::ofstream(Path(".calls")) << calls;
+}
+
+bool FailureFiles::SaveScenario(const std::string &scenario) const
+{
+    Remove(".scenario");
+    if (TheOptions().steps.empty() || scenario.empty())
+        return false;
+    CreateParentDirectories(Path(".scenario"));
+    std::ofstream file(Path(".scenario"));
+    file << "# A failing run of " << test_ << ".\n" << scenario;
+    return static_cast<bool>(file.flush());
 }
 
 } // namespace judge

@@ -3,6 +3,7 @@
 //
 //     Suite.Test.jsonl, .html   the trace of a cluster run, and its HTML page
 //     Suite.Test.nemesis        the injected faults, as a fault script
+//     Suite.Test.scenario       the run as single steps, for `make step`
 //     Suite.Test.steps, .gdb    the calls, for replaying in a host under gdb
 //     Suite.Test.calls          the calls to a cluster's nodes, likewise
 //
@@ -45,6 +46,9 @@ class FailureFiles
 
     // Saves the calls to a cluster's nodes (trace/recording.h), if any.
     void SaveNodeCalls(const std::string &calls) const;
+
+    // Saves a run as a scenario. Returns true if the file was written.
+    bool SaveScenario(const std::string &scenario) const;
 
   private:
     std::string test_;

@@ -446,12 +446,16 @@ std::string FailureReport::Commands(uint64_t number,
 {
     const std::string again = "  Again     " + Command("test", number) + "\n";
     const std::string debug = "  Debug     " + Command("debug", number) + "\n";
+    const std::string step =
+        files_.SaveScenario(outcome.steps)
+            ? "  Step      make step T=" + name_ + Source() + "\n"
+            : "";
 
     if (info_.real || !FailedInNode(outcome))
         return again + (files_.SaveCalls(*outcome.session) ? debug : "");
     // If there is no recording, the command runs the test again to create one.
     files_.SaveNodeCalls(outcome.calls);
-    return again + debug;
+    return again + step + debug;
 }
 
 // Returns the make command that reruns case `number`.

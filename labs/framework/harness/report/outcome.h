@@ -20,6 +20,7 @@ struct Outcome {
     std::shared_ptr<Session> session; // host session at the end of the run
     std::string trace;                // empty unless tracing was enabled
     std::string calls;   // the nodes' calls (trace/recording.h), if recorded
+    std::string steps;   // the run as a scenario, if recorded
     uint64_t events = 0; // number of simulated events
     bool hit = false;    // the run found what a search is looking for
     // For a test that injects random faults, `faults` lists them as a script

@@ -425,6 +425,7 @@ class Runner
         if (recorder)
             outcome.calls = recorder->Finish(
                 outcome.violation ? &*outcome.violation : nullptr);
+        outcome.steps = recorder ? recorder->Steps() : "";
         outcome.events = trial.Events();
         outcome.hit = trial.IsHit();
         outcome.measures = trial.Measures();

@@ -22,6 +22,7 @@ enum CommandFlag : unsigned {
     kLab4Only = 1 << 5,
     kNeedsGossip = 1 << 6,
     kUnlisted = 1 << 7, // help describes the command only if asked by name
+    kSingleStep = kBlocks | kSimulatorOnly,
 };
 
 struct CommandSpec {

@@ -220,6 +220,23 @@ bool FaultInterpreter::ApplyCut(const Action &action)
     return !links.empty();
 }
 
+bool FaultInterpreter::ApplyReconnect(const Action &action)
+{
+    const DirectedLinks cut = CutLinks();
+    bool applied = false;
+
+    for (const auto &[from, to] : LinksOf(action)) {
+        if (cut.count({from, to}) == 0)
+            continue;
+        for (ActiveFault &fault : active_)
+            fault.links.erase({from, to});
+        Record(WithNodes("reconnect", {from}) + WithNodes(" to", {to}));
+        target_.SetCut(from, to, false);
+        applied = true;
+    }
+    return applied;
+}
+
 bool FaultInterpreter::ApplySlow(const Action &action)
 {
     for (const uint32_t node : action.nodes)

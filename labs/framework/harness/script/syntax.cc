@@ -1,6 +1,7 @@
 #include "harness/script/syntax.h"
 
 #include "harness/base/contract.h"
+#include "harness/script/message_pattern.h"
 
 #include <algorithm>
 #include <cstdlib>
@@ -135,6 +136,8 @@ class SyntaxMatcher
             line_.words.push_back(Word("another word"));
         else if (name == "WORDS")
             MatchRest("more words");
+        else if (name == "MESSAGE")
+            MatchMessage();
         else if (name == "RESULT")
             MatchResult();
         else
@@ -168,6 +171,23 @@ class SyntaxMatcher
             }
         }
         MatchRest("values, ok, nothing, unavailable, refused or unanswered");
+    }
+
+    void MatchMessage()
+    {
+        const long position = std::strtol(in_.Peek().c_str(), nullptr, 10);
+
+        if (in_.Take("all"))
+            line_.keywords["all"] = 0;
+        else if (position > 0 && in_.Take(OrdinalWord(size_t(position))))
+            line_.keywords["nth"] = position;
+        if (in_.Ended() || in_.Is("from") || in_.Is("to") || in_.Is("key") ||
+            in_.Is("by"))
+            return;
+        for (const std::string &kind : KindWords())
+            if (in_.Take(kind))
+                return line_.words.push_back(kind);
+        in_.RejectNext("a kind of message, as listed by 'messages'");
     }
 
     std::string Key()
@@ -283,6 +303,9 @@ std::vector<std::string> AllKeywords(const Syntax &syntax)
             all.insert(all.end(), std::begin(kOutcomes), std::end(kOutcomes));
         if (element.argument == "NODES")
             all.insert(all.end(), {"all", "any"});
+        if (element.argument == "MESSAGE")
+            for (const std::string &kind : KindWords())
+                all.push_back(kind);
         if (element.argument == "OTHERS")
             all.push_back("others");
     }

@@ -13,6 +13,8 @@
 //     WORD, WORDS    one word, or all that remain   words
 //     FILE           a path, with ~ expanded        words
 //     RESULT         values, or one of kOutcomes    words, and Has(outcome)
+//     MESSAGE        "all" or "2nd", then a kind;   Has("all"), Number("nth"),
+//                    both are optional              words
 #pragma once
 
 #include "harness/script/line_reader.h"

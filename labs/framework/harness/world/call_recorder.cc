@@ -70,11 +70,24 @@ void CallRecorder::Record(const std::shared_ptr<Node> &node,
         if (frames.empty())
             recorder->traced_.push_back(node);
         event = node->trace->Next() - (frames.empty() ? 0 : 1);
-        if (std::string_view(handler) != "close")
+        if (std::string_view(handler) != "close") {
             recorder->active_trace_ = node->trace;
+            recorder->steps_.clear();
+        }
     }
     frames.push_back({event, calls, handler, {frame.begin(), frame.end()}});
     recorder->last_ = node;
+}
+
+bool CallRecorder::IsActive()
+{
+    return current_recorder != nullptr;
+}
+
+void CallRecorder::KeepSteps(const TraceLog &trace, const std::string &scenario)
+{
+    if (IsActive() && current_recorder->active_trace_ == &trace)
+        current_recorder->steps_ = scenario;
 }
 
 std::string CallRecorder::Finish(const Violation *violation) const

@@ -40,6 +40,15 @@ class CallRecorder
     static void Record(const std::shared_ptr<Node> &node, const char *handler,
                        uint64_t calls, const std::vector<uint8_t> &frame);
 
+    static bool IsActive();
+    // Keeps the scenario (step_recorder.h) of the cluster that logs to `trace`,
+    // if that cluster was active last.
+    static void KeepSteps(const TraceLog &trace, const std::string &scenario);
+    const std::string &Steps() const
+    {
+        return steps_;
+    }
+
     // Returns the contents of the .calls file for the cluster that was active
     // last, or an empty string if no node was opened. `violation` ended the
     // run, and is null if the run passed.
@@ -49,6 +58,7 @@ class CallRecorder
     std::vector<std::shared_ptr<Node>> traced_;
     std::shared_ptr<Node> last_; // the node that received the latest call
     const TraceLog *next_trace_ = nullptr, *active_trace_ = nullptr;
+    std::string steps_;
     size_t bytes_ = 0;
 };
 

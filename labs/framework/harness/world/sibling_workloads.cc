@@ -1,5 +1,7 @@
 #include "harness/world/sibling_workloads.h"
 
+#include "harness/world/step_recorder.h"
+
 #include <algorithm>
 #include <set>
 
@@ -207,6 +209,8 @@ static int GetAndCompare(Trial *guarded, World *world, uint32_t node,
                  (misses && found > 0)))
                 ops.insert(put.id);
         }
+        if (world->Recorder() != nullptr)
+            world->Recorder()->Expect(op, ExpectedValues(values));
         if (guarded != nullptr)
             guarded->Guards(misses ? Harm::LostWrite : Harm::Unsafe);
         world->Break(rule,

@@ -4,6 +4,7 @@
 #include "harness/base/violation.h"
 #include "harness/trace/event_text.h"
 #include "harness/trace/reader.h"
+#include "harness/world/step_recorder.h"
 
 #include <algorithm>
 #include <stdexcept>
@@ -24,6 +25,13 @@ std::string DescribeResult(const Operation &operation)
     if (operation.is_put)
         return DescribeOperation(operation) + " returned DYN_OK";
     return DescribeOperation(operation) + " returned " + Outcome(operation);
+}
+
+// Ends the recorded steps, if any, with the check that is about to fail.
+void RecordExpectation(World *world, int op, const std::string &outcome)
+{
+    if (world->Recorder() != nullptr)
+        world->Recorder()->Expect(op, outcome);
 }
 
 } // namespace
@@ -157,11 +165,16 @@ void ExpectReplyCode(World *world, int op, int code, const std::string &rule,
 {
     const Operation &operation = OperationOf(*world, op);
 
-    if (operation.returned == kNever || operation.code != code)
-        world->Break(rule,
-                     DescribeResult(operation) + "; expected " +
-                         CodeName(code) + (about.empty() ? "" : ". " + about),
-                     {op});
+    if (operation.returned != kNever && operation.code == code)
+        return;
+    RecordExpectation(world, op,
+                      code == DYN_OK             ? "ok"
+                      : code == DYN_EUNAVAILABLE ? "unavailable"
+                                                 : "refused");
+    world->Break(rule,
+                 DescribeResult(operation) + "; expected " + CodeName(code) +
+                     (about.empty() ? "" : ". " + about),
+                 {op});
 }
 
 void Await(World *world, int op, uint64_t ms)
@@ -206,16 +219,17 @@ void ExpectFound(World *world, int op, const std::optional<std::string> &value,
     expected.values.clear();
     if (value)
         expected.values.push_back(*value);
-    if (get.returned == kNever || get.code != DYN_OK ||
-        get.values != expected.values)
-        world->Break(rule,
-                     DescribeResult(get) + "; expected " + Outcome(expected) +
-                         (value && get.values.size() == 1
-                              ? " (" + std::to_string(get.values[0].size()) +
-                                    " bytes, expected " +
-                                    std::to_string(value->size()) + ")"
-                              : ""),
-                     {op});
+    if (Succeeded(get) && get.values == expected.values)
+        return;
+    RecordExpectation(world, op, ExpectedValues(expected.values));
+    world->Break(rule,
+                 DescribeResult(get) + "; expected " + Outcome(expected) +
+                     (value && get.values.size() == 1
+                          ? " (" + std::to_string(get.values[0].size()) +
+                                " bytes, expected " +
+                                std::to_string(value->size()) + ")"
+                          : ""),
+                 {op});
 }
 
 void ExpectPending(World *world, int op, const std::string &rule,
@@ -225,6 +239,7 @@ void ExpectPending(World *world, int op, const std::string &rule,
 
     if (OperationOf(*world, op).returned == kNever)
         return;
+    RecordExpectation(world, op, "unanswered");
     if (also)
         ops.push_back(*also);
     world->Break(rule,

@@ -24,6 +24,8 @@ World::World(Trial &t, const Setup &setup)
 
 World::~World()
 {
+    if (state_->recorder)
+        CallRecorder::KeepSteps(state_->trace, state_->recorder->Scenario());
     state_->t.KeepRun(state_->trace.Text(), state_->fault_log, state_->events,
                       state_->last_moment);
 }
@@ -147,6 +149,7 @@ void World::Resume(uint32_t node)
 
 void World::Wipe(uint32_t node)
 {
+    state_->recorder.reset(); // a scenario cannot leave a wiped node down
     state_->Wipe(node);
 }
 
@@ -239,6 +242,11 @@ const TraceLog &World::Trace() const
     return state_->trace;
 }
 
+StepRecorder *World::Recorder()
+{
+    return state_->recorder ? &*state_->recorder : nullptr;
+}
+
 void World::Expect(const Finding &finding)
 {
     if (finding.verdict == Finding::Verdict::Undecided)
@@ -260,6 +268,10 @@ void World::Expect(const Finding &finding)
 
             text += (where.empty() ? "" : ". ") + where;
         }
+        if (StepRecorder *const recorder = Recorder()) {
+            recorder->Fail(finding.rule, false);
+            recorder->ExpectGuarantees();
+        }
         state_->Mark(finding.rule, text, finding.operations, {},
                      finding.missing, finding.at);
         Violation violation = state_->t.ViolationOf(finding.rule, text);
@@ -271,6 +283,8 @@ void World::Expect(const Finding &finding)
 void World::Break(const std::string &rule, const std::string &text,
                   const std::vector<int> &ops)
 {
+    if (Recorder() != nullptr)
+        Recorder()->Fail(rule, false);
     state_->Fail(rule, text, ops);
 }
 

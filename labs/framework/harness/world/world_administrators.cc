@@ -27,6 +27,9 @@ std::optional<int> World::State::SendCommand(uint32_t node, node_id who,
 
     if (state.host == nullptr || state.paused)
         return std::nullopt;
+    RecordNodeStep(StepRecorder::Kind::Handler, "admin", node,
+                   " member " + std::to_string(who) + " weight " +
+                       std::to_string(weight));
     command = state.request_count++ * nodes.size() + node + 1;
     command_result.reset();
     Log("note", node)

@@ -106,6 +106,10 @@ int World::State::StartOperation(int client, uint32_t node, bool is_put,
     operation.context_of = carried.get;
     history.push_back(operation);
     contexts.push_back(carried.context);
+    if (!carried.get && !carried.context.empty())
+        recorder.reset(); // a scenario cannot forge a context
+    if (recorder)
+        recorder->Invoke([this](int other) { return Pending(other); });
     op_ids.push_back(
         client < 0 ? MixSeed(0, op)
                    : MixSeed(client + 1, clients[client].request_count++));
@@ -155,6 +159,7 @@ void World::State::DeliverRequest(uint32_t node, uint64_t request, int op,
     const int client = history[op].client;
     RecordNodeEvent(node, EventKind::Next, op_ids[op],
                     client < 0 ? state.depth : clients[client].depth + 1);
+    cause = op;
     events++;
     Guarded(node, [&] {
         effects = state.host->Request(ClockMs(node), request, Slice(bytes));

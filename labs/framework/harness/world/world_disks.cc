@@ -26,6 +26,7 @@ void World::State::Wipe(uint32_t node)
 
     if (state.host != nullptr)
         Die(node, 0);
+    RecordNodeStep(StepRecorder::Kind::Handler, "wipe", node);
     SetFull(node, false);
     state.stored.clear();
     state.disk++;
@@ -59,6 +60,7 @@ void World::State::SetFull(uint32_t node, bool full)
 void World::State::CrashOnDiskError(uint32_t node, const char *failure)
 {
     assert(nodes[node].full || nodes[node].sync_fails);
+    recorder.reset(); // disk errors are not recorded as steps
     nodes[node].sync_fails = false;
     Log("fail", node).Whole("what", failure);
     Die(node, 0);
@@ -170,6 +172,7 @@ void World::State::InjectWipe()
 void World::State::WipeUntil(uint32_t node, uint64_t restart)
 {
     RecordFault("wipe " + Ids({node}), restart);
+    recorder.reset(); // a scenario cannot leave a wiped node down
     Wipe(node);
     At(restart, EventKind::Restart, node, 0, nodes[node].incarnation);
 }

@@ -93,6 +93,8 @@ void World::State::Apply(uint32_t node, const Effects &effects)
         return;
     }
     state.effects_done += count;
+    if (recorder)
+        recorder->CountEffects(count);
     if (count == total)
         Notify(&Monitor::OnHandlerEnd, state.id);
     if (dies && state.host != nullptr) {
@@ -101,6 +103,8 @@ void World::State::Apply(uint32_t node, const Effects &effects)
         // passed.
         const uint64_t restart =
             state.restart_at >= now ? state.restart_at : now + 5 * kMs;
+        if (recorder)
+            recorder->CrashInHandler();
         RecordCrash(node, kept, restart);
         if (restart != kNever)
             At(restart, EventKind::Restart, node, 0, state.incarnation);

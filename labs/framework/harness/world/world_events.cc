@@ -50,21 +50,28 @@ void World::State::Handle(const Event &event)
     }
 }
 
+bool World::State::IsLiveTimer(const Event &event) const
+{
+    const Node &state = nodes[event.node];
+
+    return event.kind == EventKind::Fire && state.host != nullptr &&
+           state.incarnation == event.incarnation &&
+           state.timers.count(event.id) > 0;
+}
+
 void World::State::Fire(const Event &event)
 {
     Node &state = nodes[event.node];
-    const auto found = state.timers.find(event.id);
 
     assert(event.incarnation <= state.incarnation);
-    if (state.host == nullptr || state.incarnation != event.incarnation ||
-        found == state.timers.end())
+    if (!IsLiveTimer(event))
         return;
+    RecordNodeStep(StepRecorder::Kind::Routine, "fire", event.node, " now");
     if (state.paused) {
         state.parked.push_back(event);
         return;
     }
-    const SetTimer timer = found->second;
-    state.timers.erase(found);
+    const SetTimer timer = state.timers.extract(event.id).mapped();
     RecordNodeEvent(event.node, event.kind, event.id, state.depth + 1);
     Log("fire", event.node)
         .Number("timer", event.id)
@@ -80,7 +87,7 @@ void World::State::Fire(const Event &event)
     Apply(event.node, effects);
 }
 
-bool World::State::Step(uint64_t until)
+void World::State::CheckEventLimits()
 {
     assert(now >= moment); // simulated time never goes backwards
     assert(setup.order == Order::Chosen || ready.empty());
@@ -106,6 +113,11 @@ bool World::State::Step(uint64_t until)
              "the trace is too large: " + std::to_string(events) +
                  " handler calls produced " +
                  std::to_string(trace.CountedEvents()) + " events");
+}
+
+bool World::State::Step(uint64_t until)
+{
+    CheckEventLimits();
     if (setup.order == Order::Chosen && !ready.empty()) {
         StepChosen();
         return true;
@@ -116,6 +128,8 @@ bool World::State::Step(uint64_t until)
         return false;
     const Event event = queue.top();
     queue.pop();
+    if (HoldBack(event))
+        return true;
     AdvanceTo(event.time);
     if (event.kind != EventKind::FaultTick) {
         steps_before = steps_at == now ? steps_before : steps;
@@ -163,6 +177,7 @@ void World::State::StepChosen()
             in_flight[event.id].from != in_flight[event.id].to) {
             losses++;
             ready.erase(ready.begin() + static_cast<std::ptrdiff_t>(pick));
+            RecordMessageStep(StepRecorder::Kind::Action, "drop", event.id);
             Lose(event, "loss");
         }
         return;
@@ -210,6 +225,7 @@ void World::State::RecordNodeEvent(uint32_t node, EventKind kind,
     Node &state = nodes[node];
 
     last_moment = t.NextMoment();
+    cause = -1;
     state.history_hash = MixSeed(
         state.history_hash, MixSeed(static_cast<uint64_t>(kind), stable_id));
     state.depth = std::max(state.depth + 1, depth);

@@ -155,6 +155,8 @@ void World::State::SetCut(uint32_t from, uint32_t to, bool on)
     if (cut[from * nodes.size() + to] == on)
         return;
     cut[from * nodes.size() + to] = on;
+    if (recorder)
+        recorder->Link(ids[from], ids[to], on);
     Log(on ? "cut" : "join")
         .Number("from", nodes[from].id)
         .Number("to", nodes[to].id);
@@ -179,6 +181,7 @@ void World::State::PauseUntil(uint32_t node, uint64_t until)
 void World::State::PauseNow(uint32_t node)
 {
     nodes[node].paused = true;
+    RecordNodeStep(StepRecorder::Kind::Action, "pause", node);
     Log("pause", node);
     Notify(&Monitor::OnClockFault, nodes[node].id);
 }
@@ -191,6 +194,7 @@ void World::State::ResumeNow(uint32_t node)
     if (!state.paused)
         return;
     state.paused = false;
+    RecordNodeStep(StepRecorder::Kind::Handler, "resume", node);
     Log("resume", node);
     Notify(&Monitor::OnClockFault, nodes[node].id);
     parked.swap(state.parked);
@@ -220,6 +224,8 @@ void World::State::SlowBy(uint32_t node, uint32_t factor)
 {
     RecordFault("slow " + Ids({node}) + " by " + std::to_string(factor));
     nodes[node].slow = factor;
+    RecordNodeStep(StepRecorder::Kind::Action, "slow", node,
+                   " by " + std::to_string(factor));
     Log("slow", node).Number("factor", factor);
 }
 
@@ -236,6 +242,8 @@ void World::State::InjectSkew()
 void World::State::SkewBy(uint32_t node, int64_t ms)
 {
     nodes[node].skew_ms = ms;
+    RecordNodeStep(StepRecorder::Kind::Action, "skew", node,
+                   " by " + std::to_string(ms));
     Log("skew", node).Signed("ms", ms);
     Notify(&Monitor::OnClockFault, nodes[node].id);
 }

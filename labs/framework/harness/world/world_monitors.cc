@@ -41,6 +41,8 @@ void World::State::AdvanceTo(uint64_t time)
 {
     if (time <= now)
         return;
+    if (recorder)
+        recorder->AdvanceTo(time);
     Notify(&Monitor::OnTimeAdvance, time);
     now = time;
 }

@@ -38,12 +38,22 @@ void World::State::Send(node_id to, slice message)
     Transmit(current, *target, View(message), number);
 }
 
-void World::State::Transmit(uint32_t from, uint32_t to, std::string_view bytes,
-                            uint64_t number)
+void World::State::CheckNetworkLimit()
 {
+    // Describing a message takes time in proportion to the number in flight.
+    constexpr size_t kMaxRecordedInFlight = 2000;
+
+    if (in_flight.size() >= kMaxRecordedInFlight)
+        recorder.reset();
     if (in_flight.size() >= kMaxInFlight)
         Fail("nodes do not flood the network",
              std::to_string(kMaxInFlight) + " messages are in flight at once");
+}
+
+void World::State::Transmit(uint32_t from, uint32_t to, std::string_view bytes,
+                            uint64_t number)
+{
+    CheckNetworkLimit();
     // A message from a node to itself is lost only if the node crashes.
     if (from == to) {
         PutInFlight(from, to, bytes, number, now, nodes[from].incarnation);
@@ -61,19 +71,33 @@ void World::State::Transmit(uint32_t from, uint32_t to, std::string_view bytes,
     const MessageFaults faults =
         healing ? MessageFaults{} : FaultsOfMessage(number);
     if (faults.lost) {
+        if (recorder) {
+            // In a replay, the message is in flight until a step drops it.
+            in_flight[number] = {from, to,    std::string(bytes), number, 0,
+                                 0,    number};
+            RecordMessageStep(StepRecorder::Kind::Action, "drop", number);
+            in_flight.erase(number);
+        }
         Log("lose").Number("m", number).Whole("why", "loss");
         return;
     }
+    const uint64_t duplicate = faults.copied_us ? next_message++ : 0;
     if (faults.copied_us) {
-        const uint64_t duplicate = next_message++;
-
         Log("copy").Number("m", duplicate).Number("of", number);
         PutInFlight(from, to, bytes, duplicate,
                     now + base_latency + *faults.copied_us, 0);
+        in_flight.at(duplicate).original = number;
     }
     uint64_t latency = base_latency + faults.late_us;
     latency *= std::max(nodes[from].slow, nodes[to].slow);
     PutInFlight(from, to, bytes, number, now + latency, 0);
+    if (recorder && faults.copied_us) {
+        RecordMessageStep(StepRecorder::Kind::Action, "duplicate", number);
+        recorder->Postpone(DescriptionOf(duplicate),
+                           base_latency + *faults.copied_us);
+    }
+    if (recorder && base_latency + faults.late_us != kLatencyUs)
+        recorder->Postpone(DescriptionOf(number), latency);
 }
 
 MessageFaults World::State::FaultsOfMessage(uint64_t number)
@@ -120,9 +144,9 @@ void World::State::PutInFlight(uint32_t from, uint32_t to,
 {
     assert(from < nodes.size() && to < nodes.size());
     assert(number < next_message && in_flight.count(number) == 0);
-    in_flight.emplace(number, InFlight{from, to, std::string(bytes), number,
-                                       incarnation,
-                                       StableId(from, nodes[from].sent++)});
+    in_flight.emplace(
+        number, InFlight{from, to, std::string(bytes), number, incarnation,
+                         StableId(from, nodes[from].sent++), number, cause});
     if (setup.order == Order::Chosen)
         MakeReady(
             {now, 0, EventKind::Deliver, to, number, 0, nodes[from].depth + 1});
@@ -140,11 +164,17 @@ void World::State::Deliver(const Event &event)
     const InFlight &sent = found->second;
     assert(sent.number == event.id && sent.to == event.node);
     assert(sent.incarnation <= nodes[sent.from].incarnation);
+    // A replay schedules duplicates later, which can change the order of ties.
+    RecordMessageStep(sent.original == sent.number
+                          ? StepRecorder::Kind::Routine
+                          : StepRecorder::Kind::Handler,
+                      "deliver", event.id);
     if (state.lie != ByzantineMode::None) {
         const InFlight taken = std::move(found->second);
 
         in_flight.erase(found);
         RecordNodeEvent(event.node, event.kind, taken.stable_id, event.depth);
+        cause = taken.cause;
         HandleAsByzantine(event.node, taken);
         return;
     }
@@ -163,6 +193,7 @@ void World::State::Deliver(const Event &event)
     const InFlight taken = std::move(found->second);
     in_flight.erase(found);
     RecordNodeEvent(event.node, event.kind, taken.stable_id, event.depth);
+    cause = taken.cause;
     Effects effects;
     int decoded = DYN_OK;
     events++;

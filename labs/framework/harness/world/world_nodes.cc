@@ -50,8 +50,11 @@ void World::State::Start(uint32_t node)
     const NodeSetup opened = SetupOf(node);
     // Each incarnation of each node gets a different seed, even if all choices
     // are 0.
-    const uint64_t seed = MixSeed(t.Choose(1u << 30),
-                                  uint64_t{state.id} << 32 | state.incarnation);
+    const uint64_t choice = t.Choose(1u << 30);
+    const uint64_t seed =
+        MixSeed(choice, uint64_t{state.id} << 32 | state.incarnation);
+    if (recorder)
+        recorder->Start(state.id, state.incarnation, choice);
     CallRecorder::TraceNextNode(trace);
     Guarded(
         node,
@@ -88,6 +91,8 @@ void World::State::Mark(const std::string &rule, const std::string &text,
 {
     std::string list;
 
+    if (recorder)
+        recorder->Fail(rule, true);
     for (const int op : ops)
         list += (list.empty() ? "" : ",") + std::to_string(op);
     TraceLog::Line line = Log("violation");
@@ -108,6 +113,8 @@ void World::State::Die(uint32_t node, size_t unsynced_kept)
 
     assert(state.host != nullptr);
     assert(unsynced_kept <= state.undo.size());
+    if (recorder)
+        recorder->Crash(state.id, unsynced_kept);
     while (state.undo.size() > unsynced_kept) {
         const Undo &last = state.undo.back();
 

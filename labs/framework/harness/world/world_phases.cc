@@ -23,8 +23,10 @@ void World::State::Heal()
             SetCut(i, j, false);
     for (uint32_t i = 0; i < nodes.size(); i++) {
         nodes[i].crash_armed = false;
-        if (nodes[i].slow > 1)
+        if (nodes[i].slow > 1) {
+            RecordNodeStep(StepRecorder::Kind::Action, "slow", i, " by 1");
             Log("slow", i).Number("factor", 1);
+        }
         nodes[i].slow = 1;
         nodes[i].sync_fails = false;
         SetFull(i, false);
@@ -42,6 +44,8 @@ void World::State::Drain(uint64_t ms, const char *rule)
         continue;
     if (unfinished == 0)
         return;
+    if (recorder)
+        recorder->ExpectRecovery();
     for (const Operation &operation : history)
         if (operation.returned == kNever && Pending(operation.id))
             Fail(
@@ -159,11 +163,14 @@ void World::State::ReadAll()
     }
     for (size_t i = setup.final_reads_must_succeed ? before : afterwards;
          i < history.size(); i++)
-        if (history[i].code != DYN_OK)
+        if (history[i].code != DYN_OK) {
+            if (recorder)
+                recorder->ExpectRecovery();
             Fail("operations succeed once all faults have ended",
                  Describe(history[i]) + " returned " +
                      CodeName(history[i].code),
                  {history[i].id});
+        }
 }
 
 void World::State::Close()

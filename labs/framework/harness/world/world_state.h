@@ -8,7 +8,9 @@
 
 #include "harness/api/placement_model.h"
 #include "harness/base/violation.h"
+#include "harness/world/call_recorder.h"
 #include "harness/world/monitors/monitor_list.h"
+#include "harness/world/step_recorder.h"
 #include "harness/world/trace_message.h"
 #include "harness/world/world.h"
 
@@ -77,12 +79,27 @@ struct World::State final : MonitoredCluster {
         }
     };
 
+    struct EventQueue : std::priority_queue<Event> {
+        std::vector<Event> &Heap()
+        {
+            return c;
+        }
+    };
+
     struct InFlight {
         uint32_t from = 0, to = 0;
         std::string bytes;
         uint64_t number = 0;      // message number in the trace
         uint32_t incarnation = 0; // sender's incarnation; set if from == to
         uint64_t stable_id = 0;   // see StableId; for Order::Chosen
+        uint64_t original = 0;    // differs from `number` in a duplicate
+        int cause = -1; // the operation that led to this message, if known
+
+        bool IsOlderThan(const InFlight &other) const
+        {
+            return std::pair(original, number) <
+                   std::pair(other.original, other.number);
+        }
     };
 
     struct Undo {
@@ -165,7 +182,7 @@ struct World::State final : MonitoredCluster {
     std::vector<node_id> ids;
     std::vector<Node> nodes;
     std::vector<ClientState> clients;
-    std::priority_queue<Event> queue;
+    EventQueue queue;
     // Order::Chosen: the events that may run next, sorted.
     std::deque<Event> ready;
     std::unordered_map<uint64_t, InFlight> in_flight;
@@ -238,6 +255,8 @@ struct World::State final : MonitoredCluster {
             monitors = MonitorsFor(setup.program, *this);
         for (const auto &[node, ms] : setup.ahead_ms)
             SkewBy(node, ms);
+        if (CallRecorder::IsActive())
+            recorder.emplace(setup, history, trace);
         for (uint32_t i = 0; i < setup.nodes; i++)
             Start(i);
     }
@@ -404,6 +423,8 @@ struct World::State final : MonitoredCluster {
     // Applies an env_send effect of the current node.
     void Send(node_id to, slice message);
 
+    void CheckNetworkLimit();
+
     // Schedules the delivery of a message, which may be lost, duplicated or
     // delayed.
     void Transmit(uint32_t from, uint32_t to, std::string_view bytes,
@@ -462,12 +483,36 @@ struct World::State final : MonitoredCluster {
 
     void Handle(const Event &event);
 
+    // Returns true for a timer event, unless it was cancelled or its node has crashed.
+    bool IsLiveTimer(const Event &event) const;
     void Fire(const Event &event);
+
+    // Fails the test if the run seems to be in an infinite loop.
+    void CheckEventLimits();
 
     // Runs the next event. Returns false if no event is due by `until`.
     bool Step(uint64_t until);
 
     void StepChosen();
+
+    // ---- Single steps (step_control.h, step_recorder.h) ----
+
+    bool held = false;
+    std::vector<Event> overdue; // deliveries that became due while held
+    int cause = -1; // the operation that led to the current handler, if known
+    std::optional<StepRecorder> recorder;
+
+    // Moves a due event to `overdue` and returns true, if the event must wait.
+    bool HoldBack(const Event &event);
+    // Removes an event from `queue` or `overdue`.
+    std::optional<Event> Unschedule(EventKind kind, uint32_t node, uint64_t id);
+    // Returns the words that select a message in flight in a script.
+    std::string DescriptionOf(uint64_t number) const;
+    // If there is a recorder, these record "VERB DESCRIPTION" and "VERB NODE REST".
+    void RecordMessageStep(StepRecorder::Kind kind, const char *verb,
+                           uint64_t number);
+    void RecordNodeStep(StepRecorder::Kind kind, const char *verb,
+                        uint32_t node, const std::string &rest = "");
 
     // ---- Order::Chosen ----
     //

@@ -1,0 +1,33 @@
+// simulated_run.h: a scenario's simulated cluster, with its interpreter.
+#pragma once
+
+#include "harness/interpreter/interpreter.h"
+#include "harness/launcher/launch_options.h"
+#include "harness/scenario/simulated_stage.h"
+
+namespace judge
+{
+
+// The cluster that the command line and a scenario's `cluster` line describe.
+struct ScenarioCluster {
+    // Throws a UsageError or a NemesisError if a setting is invalid.
+    ScenarioCluster(LaunchOptions options, const Nemesis &script);
+
+    uint64_t seed;
+    Choices choices;
+    RealSetup real;
+    Setup simulated;
+    std::string line; // a `cluster` line that recreates the cluster
+};
+
+struct SimulatedRun {
+    // Starts the nodes, and throws a Violation if one of them fails.
+    SimulatedRun(const LaunchOptions &options, const ScenarioCluster &cluster,
+                 const std::function<void(const std::string &)> &print);
+
+    Trial trial;
+    SimulatedStage stage;
+    Interpreter interpreter;
+};
+
+} // namespace judge

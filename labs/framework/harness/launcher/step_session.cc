@@ -1,0 +1,162 @@
+// step_session.cc: answers each scenario line on standard input with one line
+// of JSON. session.md describes the protocol.
+#include "harness/launcher/commands.h"
+#include "harness/launcher/console.h"
+#include "harness/launcher/session_state.h"
+#include "harness/script/commands.h"
+
+#include <iostream>
+#include <utility>
+
+namespace judge
+{
+namespace
+{
+
+using nlohmann::json;
+
+class StepSession
+{
+  public:
+    explicit StepSession(const LaunchOptions &options) : options_(options)
+    {
+    }
+
+    json Answer(const std::string &input)
+    {
+        const bool brief = input.rfind('-', 0) == 0;
+        json reply = {{"error", nullptr},        {"skipped", false},
+                      {"events", json::array()}, {"pending", json::array()},
+                      {"cuts", json::array()},   {"now_us", 0},
+                      {"held", false},           {"history", nullptr}};
+
+        try {
+            reply["skipped"] = !Execute(input.substr(brief ? 1 : 0));
+        } catch (const Violation &violation) {
+            Stop(violation);
+        } catch (const InfraError &) {
+            throw;
+        } catch (const std::runtime_error &error) {
+            reply["error"] = error.what();
+        }
+        NoteFailedCheck();
+        if (!brief)
+            AddNodes(&reply);
+        if (state_)
+            state_->AddProgress(&reply);
+        reply["output"] = std::exchange(output_, "");
+        reply["cluster"] = cluster_line_;
+        reply["violation"] = violation_;
+        reply["stopped"] = stopped_;
+        return reply;
+    }
+
+  private:
+    // Returns false if the line was skipped.
+    bool Execute(const std::string &text)
+    {
+        LineReader words("", 1, text);
+        const bool restarts =
+            words.Take("cluster") && !words.Is("put") && !words.Is("get");
+        // Only a named script may contain settings.
+        const Nemesis script =
+            words.Ended() ? Nemesis()
+                          : ParseNemesis(text, restarts ? "session" : "");
+        const bool is_first = cluster_line_.empty() && !script.lines.empty();
+
+        if (restarts || is_first)
+            Start(script);
+        if (script.lines.empty())
+            return true;
+        if (stopped_)
+            throw UsageError("the run has stopped; go back to an earlier step");
+        const size_t skipped = run_->interpreter.SkippedSteps();
+        for (const NemesisLine &line : script.lines)
+            run_->interpreter.Run(line);
+        return run_->interpreter.SkippedSteps() == skipped;
+    }
+
+    void Start(const Nemesis &script)
+    {
+        const ScenarioCluster cluster(options_, script);
+
+        state_.reset();
+        run_.reset();
+        violation_ = nullptr;
+        code_failed_ = false;
+        stopped_ = true; // until the nodes have started
+        cluster_line_ = cluster.line;
+        run_.emplace(options_, cluster,
+                     [this](const std::string &text) { output_ += text; });
+        run_->interpreter.SetChecking(true);
+        state_.emplace(*run_);
+        stopped_ = false;
+    }
+
+    // A failure that stops the run replaces a failed check.
+    void Stop(const Violation &violation)
+    {
+        code_failed_ = violation.kind != ViolationKind::Expectation;
+        stopped_ = true;
+        violation_ = {
+            {"kind", code_failed_ ? KindName(violation.kind) : "rule"},
+            {"rule", violation.expected},
+            {"text", DescribeFailure(violation)}};
+    }
+
+    void NoteFailedCheck()
+    {
+        if (!run_ || !violation_.is_null() || !run_->interpreter.FirstFailure())
+            return;
+        const ViolationEvent &failure = *run_->interpreter.FirstFailure();
+        const bool in_history =
+            failure.rule == run_->interpreter.HistoryVerdict().rule;
+
+        StepControl(*run_->stage.Simulator()).Mark(failure);
+        violation_ = {{"kind", in_history ? "history" : "expect"},
+                      {"rule", failure.rule},
+                      {"text", failure.text}};
+    }
+
+    void AddNodes(json *reply)
+    {
+        (*reply)["nodes"] = json::array();
+        (*reply)["owners"] = json::object();
+        if (!state_)
+            return;
+        try {
+            state_->AddNodes(reply, !code_failed_);
+        } catch (const Violation &violation) {
+            // Looking at a run must not change it, so the run continues.
+            output_ +=
+                "cannot decode the stores: " + DescribeFailure(violation);
+            code_failed_ = true;
+            state_->AddNodes(reply, false);
+        }
+    }
+
+    const LaunchOptions &options_;
+    std::string cluster_line_, output_;
+    std::optional<SimulatedRun> run_;
+    std::optional<SessionState> state_;
+    json violation_;
+    bool stopped_ = false, code_failed_ = false;
+};
+
+} // namespace
+
+int RunSession(const LaunchOptions &options)
+{
+    StepSession session(options);
+    std::string line;
+
+    while (StopSignal() == 0 && std::getline(std::cin, line)) {
+        const json reply = session.Answer(line);
+
+        Print(reply.dump(-1, ' ', true, json::error_handler_t::replace) + "\n");
+    }
+    ThrowIfInterrupted();
+    return 0;
+}
+
+} // namespace judge
