@@ -242,6 +242,7 @@ def steps(jobs: int) -> list[Step]:
         pytest("alternatives", "tests/solutions/alternatives", jobs),
         pytest("courses", "tests/solutions/courses", jobs),
         pytest("trace", "tests/kit/trace", jobs),
+        pytest("step", "tests/kit/step", jobs),
         pytest("optimised", "tests/solutions/optimised", jobs),
         mechanical(jobs),
         *map(figures, filter(lambda lab: lab.has_figures, LABS)),

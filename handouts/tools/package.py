@@ -54,6 +54,7 @@ HANDED_OUT = [
     "labs/framework/env/*.[ch]",
     "labs/framework/store/*.[ch]",
     "labs/framework/trace/*",
+    "labs/framework/step/*",
     "labs/{slug}/*.[ch]",
     "labs/{slug}/*.mk",
     "labs/{slug}/measure/*.[ch]",

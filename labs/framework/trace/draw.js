@@ -87,7 +87,7 @@ function bandOf(interval) {
       class: `band ${interval.kind}` + (nodes.indexOf(interval.node) % 2 ? " lower" : ""),
       style: `left:${x - width / 2}px;width:${width}px;top:${top}px;height:${bottom - top}px`,
     },
-    html("span", {}, interval.text),
+    html("span", { hidden: bottom - top < 36 }, interval.text),
   );
 }
 

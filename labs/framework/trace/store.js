@@ -136,12 +136,24 @@ function setText(bytes) {
   return null;
 }
 
-// Formats a stored value for display. Version sets and MessagePack values are decoded, and other
-// values are shown as they appear in the trace.
+// Formats a record of lab 2: a counter, a writer and a value. Returns null if the bytes do not start
+// with a plausible version.
+function recordText(bytes) {
+  if (bytes.length < 12) return null;
+  const from = reader(bytes);
+  const [counter, writer] = [from.number(8), from.number(4)];
+  if (counter >= 2 ** 32 || !nodes.includes(Number(writer))) return null;
+  return `${counter}.${writer} ${textOf(bytes.slice(12))}`;
+}
+
+// Formats a stored value for display. Version sets, records and MessagePack values are decoded, and
+// other values are shown as they appear in the trace.
 function valueText(value) {
   const bytes = bytesOf(value);
   const set = bytes && setText(bytes);
   if (set) return set;
+  const record = bytes && ["register", "masking"].includes(run.program) && recordText(bytes);
+  if (record) return record;
   if (bytes && bytes.length > 0 && bytes[0] >= 0x80) {
     try {
       const at = { next: 0 };
@@ -152,15 +164,17 @@ function valueText(value) {
     }
   }
   const zeros = value.replace(/(?:\\x00){3,}/g, (run) => `\\x00*${run.length / 4}`);
-  return `"${zeros}"${bytes ? integerSuffix(bytes) : ""}`;
+  const integer = bytes && integerOf(bytes);
+  if (integer === null) return `"${zeros}"`;
+  return filter.folded ? String(integer) : `"${zeros}" (${integer})`;
 }
 
-// Returns the number that 4 or 8 bytes most likely encode, in parentheses, or an empty string. This
-// matches StoredInteger in the judge's event_text.cc.
-function integerSuffix(bytes) {
-  if (![4, 8].includes(bytes.length) || (bytes[0] !== 0 && bytes.at(-1) !== 0)) return "";
+// Returns the number that 4 or 8 bytes most likely encode, or null. This matches StoredInteger in
+// the judge's event_text.cc.
+function integerOf(bytes) {
+  if (![4, 8].includes(bytes.length) || (bytes[0] !== 0 && bytes.at(-1) !== 0)) return null;
   const [big, little] = [bytes, [...bytes].reverse()].map((b) => reader(b).number(b.length));
-  return ` (${big < little ? big : little})`;
+  return big < little ? big : little;
 }
 
 // Describes a key of a node's store, as in "the hint for n5 (key x)".

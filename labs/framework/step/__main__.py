@@ -1,0 +1,130 @@
+"""Serves the debugger and the generated pages. Run it with make step or make serve."""
+
+from __future__ import annotations
+
+import argparse
+import os
+import shlex
+import signal
+import sys
+import threading
+import webbrowser
+from contextlib import ExitStack, closing, suppress
+from pathlib import Path
+
+from labs.course.errors import UserError
+from labs.framework.step import scenario
+from labs.framework.step.debugger import Debugger
+from labs.framework.step.server import Server
+from labs.framework.step.simulator import Simulator
+
+DEFAULT_PORT = 8700
+
+
+def parse_arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description=__doc__)
+    add = parser.add_argument
+    add("--port", help=f"default: {DEFAULT_PORT}, or any free port if that is in use")
+    add("--simulator", type=shlex.split, help="its command; omit to serve only pages")
+    add("--settings", type=shlex.split, default=[], help="flags for the first cluster")
+    add("--cluster", default="cluster", help="the cluster line of a new run")
+    add("--build", type=shlex.split, help="the command that rebuilds the hosts")
+    add("--trace-tool", type=Path)
+    add("--source", type=Path, help="the folder of the student's files")
+    add("--failures", type=Path, help="the folder in which tests record failures")
+    add("--test", help="open the last failure of this test")
+    add("--scenario", type=Path, help="open this file")
+    return parser.parse_args()
+
+
+def failure_of(test: str, folder: Path) -> Path:
+    recorded = {path.stem: path for path in sorted(folder.glob("*.scenario"))}
+    if test in recorded:
+        return recorded[test]
+    raise UserError(
+        f"There is no failed cluster run of {test}. Run the test first. If it fails "
+        "without a simulated cluster, use the debug command in its report."
+        + "".join(f"\n  Available: make step T={name}" for name in recorded)
+    )
+
+
+def choose_start(options: argparse.Namespace) -> tuple[str, scenario.Scenario]:
+    """Returns the page's title and its first steps."""
+    if options.test and options.scenario:
+        raise UserError("Use either T= or SCENARIO=, not both.")
+    if options.test:
+        return options.test, scenario.read(failure_of(options.test, options.failures))
+    if options.scenario:
+        return options.scenario.name, scenario.read(options.scenario)
+    return "Be the network", scenario.parse(f"{options.cluster}\nhold")
+
+
+def create_debugger(options: argparse.Namespace) -> Debugger:
+    title, start = choose_start(options)
+    # Move make's settings into the cluster line, which the page can edit and save.
+    setup = start.steps[0].lines
+    with closing(Simulator(options.simulator + options.settings)) as simulator:
+        run, _ = simulator.run([setup[:1]])
+        setup[0] = run.state["cluster"] or setup[0]
+    return Debugger(
+        title=title,
+        start=start,
+        simulator=Simulator(options.simulator),
+        trace_tool=options.trace_tool,
+        save_folder=options.source / "scenarios",
+        build_command=options.build,
+    )
+
+
+def listen(port: str | None, debugger: Debugger | None) -> Server:
+    if port is None:
+        with suppress(OSError):
+            return Server(DEFAULT_PORT, Path.cwd(), debugger)
+    try:
+        return Server(int(port or 0), Path.cwd(), debugger)
+    except (ValueError, OverflowError) as error:
+        raise UserError(f"PORT must be a number up to 65535, not '{port}'.") from error
+    except OSError as error:
+        raise UserError(
+            f"Cannot listen on port {port}: {error.strerror}. Choose another PORT."
+        ) from error
+
+
+def open_browser(link: str) -> None:
+    """Without a desktop, Python would start a text browser in the terminal."""
+    has_browser = any(map(os.getenv, ("BROWSER", "DISPLAY", "WAYLAND_DISPLAY")))
+    if has_browser and sys.stdout.isatty():
+        threading.Thread(target=webbrowser.open, args=[link], daemon=True).start()
+
+
+def serve(options: argparse.Namespace) -> None:
+    debugger = create_debugger(options) if options.simulator else None
+    with ExitStack() as stack:
+        if debugger:
+            stack.callback(debugger.simulator.close)
+        server = stack.enter_context(listen(options.port, debugger))
+        print(f"Open {server.link}")
+        print(
+            f"From a container or over SSH, forward port {server.server_port} first. "
+            "Press Ctrl-C to stop.",
+            flush=True,
+        )
+        open_browser(server.link)
+        server.serve_forever()
+
+
+def main() -> int:
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        signal.signal(number, signal.default_int_handler)
+    try:
+        serve(parse_arguments())
+    except KeyboardInterrupt:
+        print()
+    except UserError as error:
+        print(error, file=sys.stderr)
+        return 1
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

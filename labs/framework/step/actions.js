@@ -1,0 +1,191 @@
+// actions.js: turns the user's choices into commands of the scenario language.
+
+// ---- Messages ----
+
+// The number of the message that Space delivers. It defaults to the oldest one.
+let selectedNumber = null;
+
+const waitingMessages = () => state.nodes.flatMap((node) => node.messages);
+
+function selectedMessage() {
+  const oldestFirst = waitingMessages().sort((a, b) => a.m - b.m);
+  return oldestFirst.find(({ m }) => m === selectedNumber) ?? oldestFirst[0];
+}
+
+function moveSelection(by) {
+  const all = waitingMessages();
+  selectMessage(all.at((all.indexOf(selectedMessage()) + by) % all.length));
+  document.querySelector(".message.selected")?.scrollIntoView({ block: "nearest" });
+}
+
+function actOnMessage(verb, message) {
+  if (!message) throw new Error("No such message is in flight. Start a put or a get, or wait.");
+  return act(`${verb} ${message.select}`);
+}
+
+// ---- Clients ----
+
+const quoted = (text) => `"${text.replace(/["\\]/g, "\\$&")}"`;
+
+// Returns the first suggestion that is not taken, or else a numbered name.
+function unusedName(suggestions, prefix, taken) {
+  const numbered = taken.map((_, i) => prefix + (i + 1));
+  return [...suggestions, ...numbered].find((name) => !taken.includes(name));
+}
+
+function askOperation(verb, node) {
+  const earlier = [...operations.values()];
+  const busy = state.pending.map(({ client }) => client);
+  const written = earlier.map(({ value }) => value);
+  showForm({
+    title: `Send a ${verb} to n${node.id}`,
+    fields: {
+      client: unusedName(["alice", "bob", "carol", "dave"], "client", busy),
+      key: earlier.at(-1)?.key ?? "x",
+      ...(verb === "put" && { value: unusedName([..."abcdefgh"], "v", written) }),
+    },
+    hint:
+      "Any name creates a client, which runs one operation at a time." +
+      (run.program === "register" ? "" : " A put carries the context of that client's last get."),
+    submit: "Send",
+    action: ({ client, key, value }) => {
+      const operands = verb === "put" ? [key, value] : [key];
+      return act(`${client} ${verb} ${operands.map(quoted).join(" ")} at ${node.id}`);
+    },
+  });
+}
+
+const pendingText = ({ op, client, node }) => `${client}: ${operations.get(op).words} at n${node}`;
+
+function askFinish() {
+  if (state.pending.length === 0) throw new Error("No operation is pending.");
+  if (state.pending.length === 1) return act(state.pending[0].finish);
+  showMenu(
+    "Finish which operation?",
+    state.pending.map((pending) => [pendingText(pending), () => act(pending.finish)]),
+  );
+}
+
+// ---- Nodes and links ----
+
+function askNode(title, action) {
+  showMenu(
+    title,
+    state.nodes.map((node) => [`n${node.id} (${node.state})`, () => action(node)]),
+  );
+}
+
+const powerVerb = (node) => ({ up: "Crash", down: "Restart", paused: "Resume" })[node.state];
+const togglePower = (node) => act(`${powerVerb(node).toLowerCase()} ${node.id}`);
+const fireTimer = (node) => act(`fire ${node.id}`);
+
+// Lists the choices in node order, so that a digit selects the link to that node.
+function askLink({ id }) {
+  const ids = state.nodes.map((node) => node.id);
+  const isCut = (other) => state.cuts.some((link) => link.includes(id) && link.includes(other));
+  const choice = (peer) => {
+    const peers = peer === id ? ids.filter((other) => other !== id) : [peer];
+    const verb = peers.every(isCut) ? "reconnect" : "cut";
+    const text = `${verb} n${id} ↔ ${peer === id ? "all other nodes" : `n${peer}`}`;
+    return [text, () => act(`${verb} ${id} from ${peers.join(" ")}`)];
+  };
+  showMenu(`Links of n${id}`, ids.map(choice));
+}
+
+const latestEvents = () => events.slice(state.results.at(-2)?.events ?? events.length);
+
+// Returns the effects between which a node could have crashed, if the last step ran on one node.
+function crashPoints() {
+  const latest = latestEvents();
+  const found = latest.filter(({ kind }) =>
+    ["put", "delete", "sync", "send", "reply"].includes(kind),
+  );
+  const isOneNode = found.every(({ fields }) => fields.n === found[0].fields.n);
+  return isOneNode && !latest.some(({ kind }) => ["crash", "open"].includes(kind)) ? found : [];
+}
+
+function askCrashPoint() {
+  const points = crashPoints();
+  if (points.length < 2) throw new Error("First run a handler that has several effects.");
+  const node = points[0].fields.n;
+  const { lines } = session.steps[session.position];
+  showMenu(
+    `Repeat the last step, but crash n${node} between…`,
+    points
+      .slice(1)
+      .map((next, i) => [
+        `${handlerText([points[i]])}  ✖  ${handlerText([next])}`,
+        () => addStep([`crash ${node} after ${i + 1}`, ...lines], session.position - 1),
+      ]),
+  );
+}
+
+// ---- The whole run ----
+
+function askCommand() {
+  showForm({
+    title: "Run a scenario command",
+    fields: { command: "" },
+    hint: "For example: show x · expect a · drop all to 3 · wait 2000 · cut 1 to 2 · wipe 2",
+    submit: "Run",
+    action: async ({ command }) => {
+      await addStep([command]);
+      notify(state.results.at(-1).output);
+    },
+  });
+}
+
+function askSettings() {
+  const pairs = [...session.steps[0].lines[0].matchAll(/ (\S+) (\S+)/g)];
+  showForm({
+    title: "Rerun the steps on another cluster",
+    fields: Object.fromEntries(pairs.map(([, name, value]) => [name, value])),
+    hint: "The program is register in lab 2, vclock or dvv in lab 3, and dynamo in lab 4.",
+    submit: "Rerun",
+    action: async (values) =>
+      notify(await rerun(`cluster ${Object.entries(values).flat().join(" ")}`)),
+  });
+}
+
+async function rebuild() {
+  notify("Building your code…");
+  const { output } = await request("build");
+  notify(`${await rerun()}\n${output}`);
+}
+
+async function saveAs(name, replace) {
+  const { path, saved } = await request("save", { name, replace, steps: session.steps });
+  if (saved) notify(`Saved ${path}. It runs with the lab's tests, and is not graded.`);
+  else showMenu(`${path} already exists`, [["Replace it", () => saveAs(name, true)]]);
+}
+
+function askSave() {
+  showForm({
+    title: "Save all steps of this branch as a test",
+    fields: { name: "my-run" },
+    hint: "The test fails as long as these steps break a guarantee.",
+    submit: "Save",
+    action: ({ name }) => saveAs(name, false),
+  });
+}
+
+function askStep() {
+  if (session.steps.length === 1) throw new Error("There are no steps yet.");
+  const choice = (step, number) => {
+    const label = number > 9 ? `${number}. ` : ""; // the others show their digit key
+    const remark = state.results[number]?.skipped ? " (skipped)" : "";
+    return [label + stepText(step) + remark, () => seek(number)];
+  };
+  showMenu("Go to a step", session.steps.map(choice).slice(1));
+  dialog.querySelectorAll(".menu button")[session.position - 1]?.focus();
+}
+
+function askBranch() {
+  if (session.branches.length === 0) throw new Error("To branch, go back and choose differently.");
+  const choice = (steps, number) => {
+    const fork = Math.min(commonSteps(steps, session.steps), steps.length - 1);
+    const text = `step ${fork} of ${steps.length - 1}: ${stepText(steps[fork])}`;
+    return [text, () => switchBranch(number)];
+  };
+  showMenu("Return to the branch with…", session.branches.map(choice));
+}

@@ -1,0 +1,134 @@
+// cards.js: shows the pending operations, and each node's store, timer and waiting messages.
+
+const softLine = (text) => html("p", { class: "soft" }, text);
+const durationText = (microseconds) => `${Number((microseconds / 1000).toFixed(1))} ms`;
+
+function clientsCard() {
+  const title = "Deliver this operation's messages until it returns. All others keep waiting.";
+  const pending = state.pending.map((operation) =>
+    html(
+      "div",
+      { class: `pending ${operation.do}` },
+      html("span", {}, pendingText(operation)),
+      button({ title }, () => act(operation.finish), "Finish"),
+    ),
+  );
+  const results = [...operations.values()]
+    .filter(({ end }) => end !== none)
+    .sort((a, b) => b.end - a.end)
+    .slice(0, 3)
+    .map(({ client, words, outcome }) =>
+      html("p", { class: "result" }, `${client}: ${words} → `, html("b", {}, outcome)),
+    );
+  return html(
+    "article",
+    { id: "clients" },
+    html("h2", {}, "Clients"),
+    ...(pending.length > 0 ? pending : [softLine("No pending operations")]),
+    ...(results.length > 0 ? [html("h3", {}, "Results, newest first"), ...results] : []),
+  );
+}
+
+// Marks the entries that the last step has written or removed.
+function storeLines(node) {
+  const before = (state.nodes_before.find(({ id }) => id === node.id) ?? node).store;
+  const name = ({ key, hint_for }) => (hint_for ? `${key} (hint for n${hint_for})` : key);
+  const text = (entry) => `${name(entry)} = ${entry.text}`;
+  const unchanged = new Set(before.map(text));
+  const names = new Set(node.store.map(name));
+  const lines = [
+    ...node.store.map((entry) => html(unchanged.has(text(entry)) ? "p" : "ins", {}, text(entry))),
+    ...before.filter((old) => !names.has(name(old))).map((old) => html("del", {}, text(old))),
+  ];
+  return lines.length > 0 ? lines : [softLine("Nothing stored")];
+}
+
+// Names the keys that the node is a replica of, unless every node is a replica of every key.
+function replicaLines(node) {
+  const owners = Object.entries(state.owners ?? {});
+  const keys = owners.filter(([, ids]) => ids.includes(node.id)).map(([key]) => key);
+  if (owners.every(([, ids]) => ids.length === state.nodes.length)) return [];
+  return [html("h3", {}, keys.length > 0 ? `Replica of ${keys.join(", ")}` : "Not a replica")];
+}
+
+function timerLine(node) {
+  if (!node.timer) return html("p", { class: "timer soft" }, "No timer");
+  const set = events.findLast(
+    ({ kind, fields }) =>
+      kind === "timer" && fields.n === node.id && fields.timer === node.timer.timer,
+  );
+  return html(
+    "p",
+    { class: "timer", title: set ? `#${set.fields.i} ${set.what}` : null },
+    `Timer in ${durationText(node.timer.in_us)}`,
+    button({ title: "Let time pass until this timer fires" }, () => fireTimer(node), "Fire"),
+  );
+}
+
+function messageItem(waiting, index) {
+  const message = messages.get(waiting.m);
+  // Probes and gossip have no key, and serve no operation.
+  const operation = events[message.send].fields.key !== undefined && operations.get(message.op);
+  const isLate = operation && operation.end !== none;
+  const purpose = operation ? ` · ${operation.do} by ${operation.client}` : "";
+  const control = (verb, attributes, ...children) =>
+    button({ class: verb, ...attributes }, () => actOnMessage(verb, waiting), ...children);
+  const fault = (verb, title, sign) => control(verb, { title, "aria-label": title }, sign);
+  const item = html(
+    "li",
+    { class: isLate ? "message late" : "message", "data-waiting": waiting.m },
+    control(
+      "deliver",
+      { title: `deliver ${waiting.select}` },
+      ...digitCap(index),
+      html("b", { style: `color:var(--k${hue(message.label)})` }, message.label),
+      ` ${contentsOf(message)} `,
+      html("small", {}, `from n${message.from}${purpose}${isLate ? " (ended)" : ""}`),
+    ),
+  );
+  if (waiting.droppable)
+    item.append(fault("duplicate", "Duplicate (d)", "+1"), fault("drop", "Drop (x)", "✕"));
+  item.addEventListener("pointermove", () => selectMessage(waiting));
+  item.addEventListener("focusin", () => selectMessage(waiting));
+  return item;
+}
+
+function nodeCard(node) {
+  const cuts = new Set(state.cuts.map(([from, to]) => `${from}>${to}`));
+  const faults = [
+    node.state !== "up" && node.state,
+    state.cuts.flat().includes(node.id) && cutText(cuts, node.id),
+  ];
+  const first = waitingMessages().indexOf(node.messages[0]);
+  return html(
+    "article",
+    { id: `node-${node.id}`, class: node.state },
+    html(
+      "div",
+      { class: "controls" },
+      html("h2", {}, `n${node.id}`),
+      button({ title: "Send a put to this node (p)" }, () => askOperation("put", node), "Put"),
+      button({ title: "Send a get to this node (g)" }, () => askOperation("get", node), "Get"),
+      button({ title: "Crash or restart (c)" }, () => togglePower(node), powerVerb(node)),
+      button({ title: "Cut or reconnect a link (l)" }, () => askLink(node), "Links"),
+    ),
+    ...faults.filter(Boolean).map((text) => html("p", { class: "fault" }, text)),
+    html("div", { class: "store" }, ...replicaLines(node), ...storeLines(node)),
+    timerLine(node),
+    html("h3", {}, `Incoming messages: ${node.messages.length}`),
+    html("ul", {}, ...node.messages.map((message, i) => messageItem(message, first + i))),
+  );
+}
+
+// Highlights a message in its card, and its arrow in the diagram.
+function selectMessage(message) {
+  selectedNumber = message?.m ?? null;
+  const selector = `[data-waiting="${selectedNumber}"], [data-message="${selectedNumber}"]`;
+  for (const item of document.querySelectorAll(".selected")) item.classList.remove("selected");
+  for (const item of document.querySelectorAll(selector)) item.classList.add("selected");
+}
+
+function renderCards() {
+  element("cards").classList.toggle("compact", !state.held);
+  element("cards").replaceChildren(clientsCard(), ...state.nodes.map(nodeCard));
+}

@@ -1,0 +1,93 @@
+"""Converts between scenario files and the debugger's steps."""
+
+from __future__ import annotations
+
+import textwrap
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from labs.course.errors import UserError
+
+MAX_FILE_BYTES = 1 << 20
+# These commands change nothing on the page, so they join the step before them.
+SILENT = ("expect", "show", "messages", "hold", "lenient")
+
+
+@dataclass
+class Step:
+    """Commands that run together. The first step of a run starts with a cluster line.
+    A later comment is a step of its own, so that a caption can ask for a prediction."""
+
+    lines: list[str] = field(default_factory=list)
+    caption: str = ""
+
+
+@dataclass
+class Scenario:
+    steps: list[Step]
+    position: int = 0  # the last step that has run when the page opens
+
+
+def parse(text: str) -> Scenario:
+    scenario = Scenario([Step(["cluster"])])
+    steps = scenario.steps
+    in_comment = at_start = True
+    for line in filter(None, map(str.strip, text.split("\n"))):
+        if line.startswith("#"):
+            if not in_comment:
+                steps.append(Step())
+            steps[-1].caption = f"{steps[-1].caption} {line[1:].strip()}".strip()
+            in_comment = True
+            continue
+        command = line.split()[0]
+        if command == "cluster" and at_start:
+            steps[0].lines = [line]
+        elif command == "breakpoint":
+            scenario.position = len(steps) - 1
+        elif command in SILENT:
+            steps[-1].lines.append(line)
+        else:
+            steps.append(Step([line]))
+        in_comment = at_start = False
+    return scenario
+
+
+def read(path: Path) -> Scenario:
+    try:
+        with path.open("rb") as file:
+            data = file.read(MAX_FILE_BYTES + 1)
+        if len(data) > MAX_FILE_BYTES:
+            raise UserError(f"{path} is larger than 1 MB. Use a shorter scenario.")
+        return parse(data.decode("utf-8-sig"))
+    except OSError as error:
+        raise UserError(f"Cannot read {path}: {error.strerror}.") from error
+    except UnicodeDecodeError as error:
+        raise UserError(f"{path} is not text. Save it as UTF-8.") from error
+
+
+def as_test(steps: list[Step]) -> str:
+    """Formats the steps as a scenario that still runs after the code has changed."""
+    setup = steps[0]
+    if "lenient" not in setup.lines:
+        setup = Step([*setup.lines, "lenient"], setup.caption)
+    lines = []
+    for step in (setup, *steps[1:]):
+        lines += [f"# {line}" for line in textwrap.wrap(step.caption, 86)]
+        lines += step.lines
+    return "\n".join(lines) + "\n"
+
+
+def from_json(items: object) -> list[Step]:
+    """Validates the steps in a request."""
+    if not isinstance(items, list) or not items or not all(map(is_step, items)):
+        raise UserError("Expected a list of steps, with one command in each line.")
+    return [Step(item["lines"], item.get("caption", "")) for item in items]
+
+
+def is_step(item: object) -> bool:
+    return (
+        isinstance(item, dict)
+        and isinstance(item.get("caption", ""), str)
+        and isinstance(item.get("lines"), list)
+        and all(isinstance(line, str) and "\n" not in line for line in item["lines"])
+    )

@@ -1,0 +1,83 @@
+// session.js: keeps the steps and their branches, and has the server run them.
+
+// A step is { lines, caption }, and step 0 creates the cluster. `position` is the last step that has
+// run. `branches` holds the lists of steps that the user has left by choosing differently.
+const session = { title: "", steps: [], position: 0, branches: [] };
+
+// The server's description of the run at `position`.
+let state = null;
+
+async function request(name, body = {}) {
+  const response = await fetch(name, { method: "POST", body: JSON.stringify(body) }).catch(() => {
+    throw new Error("The server has stopped. Run make step again, and open the new link.");
+  });
+  if (!response.ok) throw new Error(await response.text());
+  return response.json();
+}
+
+const stepText = ({ lines, caption }) => (caption ? `# ${caption}` : lines.join("; "));
+
+// Returns the number of steps that two lists have in common at their start.
+function commonSteps(a, b) {
+  const differs = a.findIndex((step, i) => !b[i] || stepText(step) !== stepText(b[i]));
+  return differs === none ? a.length : differs;
+}
+
+function adopt(steps, reply) {
+  state = reply;
+  session.steps = steps;
+  session.position = reply.results.length - 1;
+  render();
+  if (reply.output) notify(reply.output, true); // the stores could not be decoded
+}
+
+// Runs `steps` up to `position`, or as far as they go.
+async function seek(position, steps = session.steps) {
+  const wanted = clamp(0, position, steps.length - 1);
+  adopt(steps, await request("run", { steps: steps.slice(0, wanted + 1) }));
+  if (state.refusal) throw new Error(`Step ${session.position + 1} cannot run: ${state.refusal}`);
+}
+
+// Runs a new step after step `after`. Any later steps are kept as a branch.
+async function addStep(lines, after = session.position) {
+  if (state.stopped && after === session.position)
+    throw new Error("This run has stopped. Go back a step, or fix your code and rerun.");
+  const old = session.steps;
+  const steps = [...old.slice(0, after + 1), { lines }];
+  const reply = await request("run", { steps });
+  if (reply.refusal) throw new Error(reply.refusal);
+  const last = reply.results.at(-1);
+  if (last.skipped) throw new Error(last.output || "That step does not apply.");
+  if (commonSteps(steps, old) === steps.length) return adopt(old, reply);
+  if (old.length >= steps.length) session.branches.push(old);
+  adopt(steps, reply);
+}
+
+// Runs a command by hand. If a scenario has left the network running, holds it first.
+const act = (line) => addStep(state.held ? [line] : ["hold", line]);
+
+function switchBranch(number) {
+  const [steps] = session.branches.splice(number, 1, session.steps);
+  return seek(steps.length - 1, steps);
+}
+
+// Repeats the steps after the code or the cluster line has changed. Steps that do not apply to the
+// new run are skipped, as in a saved test. Returns a summary.
+async function rerun(clusterLine = session.steps[0].lines[0]) {
+  const [setup, ...rest] = session.steps;
+  const modes = setup.lines.slice(1).filter((line) => line !== "lenient");
+  await seek(session.position, [{ ...setup, lines: [clusterLine, ...modes, "lenient"] }, ...rest]);
+  const skipped = state.results.flatMap((result, number) => (result.skipped ? [number] : []));
+  const remark = skipped.length > 0 ? ` These steps did not apply: ${skipped.join(", ")}.` : "";
+  return `Reran up to step ${session.position}.${remark}`;
+}
+
+// The steps survive a reload. The path contains the secret, which identifies the server.
+async function openSession() {
+  const stored = JSON.parse(sessionStorage.getItem(location.pathname));
+  Object.assign(session, stored ?? (await request("open")));
+  addEventListener("pagehide", () =>
+    sessionStorage.setItem(location.pathname, JSON.stringify(session)),
+  );
+  await seek(session.position);
+}

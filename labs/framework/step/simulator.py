@@ -1,0 +1,114 @@
+"""Runs steps in `dynamo-cluster session`, which answers each line with one of JSON."""
+
+from __future__ import annotations
+
+import json
+import os
+import signal
+import subprocess
+from contextlib import suppress
+from dataclasses import dataclass, field
+from typing import Any
+
+from labs.course.errors import UserError
+
+Json = dict[str, Any]
+MAX_EVENTS = 100_000
+
+
+@dataclass
+class Run:
+    """The steps that the simulator has run, and their results."""
+
+    steps: list[list[str]] = field(default_factory=list)
+    results: list[Json] = field(default_factory=list)
+    trace: list[str] = field(default_factory=list)
+    state: Json = field(default_factory=dict)
+    nodes_before: list[Json] = field(default_factory=list)  # before the last step
+
+
+class Simulator:
+    """Runs are deterministic, so going back means replaying fewer steps."""
+
+    def __init__(self, command: list[str]) -> None:
+        self._command = command
+        self._process: subprocess.Popen[bytes] | None = None
+        self._run = Run()
+
+    def run(self, steps: list[list[str]]) -> tuple[Run, str | None]:
+        """Runs as many of the steps as possible. Also returns the reason why the next
+        step was refused, if it was. Raises UserError if the first one is refused."""
+        if steps[: len(self._run.steps)] != self._run.steps:
+            self._run = Run()
+        run = self._run
+        for number in range(len(run.steps), len(steps)):
+            if run.state.get("stopped"):
+                break
+            if number == len(steps) - 1 and number > 0:
+                self._describe_nodes()
+                run.nodes_before = run.state["nodes"]
+            try:
+                self._step(steps[number])
+            except UserError as error:
+                self._run = Run()  # a part of the step may have run
+                if number == 0:
+                    raise
+                return self.run(steps[:number])[0], str(error)
+        self._describe_nodes()
+        return run, None
+
+    def close(self) -> None:
+        """Stops the simulator and its hosts. The next run starts new ones."""
+        process, self._process = self._process, None
+        self._run = Run()
+        if process is None:
+            return
+        with suppress(ProcessLookupError, BrokenPipeError), process:
+            os.killpg(process.pid, signal.SIGKILL)
+
+    def _step(self, lines: list[str]) -> None:
+        run = self._run
+        output, skipped = "", False
+        for line in lines:
+            reply = self._send(f"-{line}")  # the dash omits the state of the nodes
+            if reply["error"]:
+                raise UserError(reply["error"])
+            if reply.get("head"):
+                if run.trace:
+                    raise UserError("Only the first command can be a cluster line.")
+                run.trace.append(json.dumps(reply.pop("head")))
+            run.trace += map(json.dumps, reply.pop("events"))
+            if len(run.trace) > MAX_EVENTS:
+                raise UserError(f"A run is limited to {MAX_EVENTS:,} events.")
+            output += reply["output"]
+            skipped |= reply["skipped"]
+            run.state = reply
+            if reply["stopped"]:
+                break
+        run.steps.append(lines)
+        run.results.append(
+            {"events": len(run.trace[1:]), "output": output, "skipped": skipped}
+        )
+
+    def _describe_nodes(self) -> None:
+        """Completes the state. This is too slow to do for each step of a replay."""
+        if not self._run.state.get("nodes"):
+            self._run.state = self._send("")
+
+    def _send(self, line: str) -> Json:
+        if self._process is None:
+            self._process = subprocess.Popen(
+                self._command,
+                stdin=subprocess.PIPE,
+                stdout=subprocess.PIPE,
+                start_new_session=True,
+            )
+        process = self._process
+        assert process.stdin and process.stdout
+        try:
+            process.stdin.write(line.encode(errors="replace") + b"\n")
+            process.stdin.flush()
+            return dict(json.loads(process.stdout.readline()))
+        except (OSError, ValueError) as error:
+            self.close()
+            raise UserError("The simulator exited. See the terminal.") from error

@@ -1,0 +1,105 @@
+// view.js: renders the state after a step: the verdict, the caption, the diagram and the timeline.
+
+// Marks an event that the explanation of a violation links to.
+function goTo(index) {
+  if (!isVisible(index)) toggleFolding();
+  chosen.index = index;
+  scroller.scrollTop = yOf(index) - scroller.clientHeight / 2;
+  redraw();
+}
+
+function showBroken(violation) {
+  goTo(faulty !== none ? faulty : (suspectOf(violation)?.invoke ?? violation.index));
+}
+
+function toggleFolding() {
+  filter.folded = !filter.folded;
+  renderDiagram();
+}
+
+// Explains why a surprising result may not count as a violation.
+function caveat() {
+  if (run.r + run.w <= run.n) return "With R + W ≤ N, stale reads are allowed.";
+  if (run.program === "vclock") return "This program may lose concurrent puts through one node.";
+  if (run.program === "dynamo") return "To check for lost writes, heal and verify.";
+  return "";
+}
+
+function verdictBox() {
+  const { violation, history } = state;
+  if (!violation && history?.verdict === "undecided")
+    return html("p", {}, "? This history is too complex to check.");
+  if (!violation)
+    return html("p", { class: "holds" }, `✔ No guarantee has been broken so far. ${caveat()}`);
+  if (["history", "rule"].includes(violation.kind) && violations.length > 0)
+    return brokenBox(violations[0]);
+  return html(
+    "div",
+    { class: "broken" },
+    html("b", {}, `✖ ${violation.rule}`),
+    html("pre", {}, violation.text.trim()),
+  );
+}
+
+function adviceText() {
+  if (state.stopped) return "Go back, or fix your code and rerun.";
+  if (session.position < session.steps.length - 1)
+    return "PageDown runs the next step. Other actions start a branch.";
+  if (waitingMessages().length > 0) return "Click a message to deliver it, or ✕ to drop it.";
+  if (state.pending.length > 0) return "Nothing is in flight. Fire a timer, or wait.";
+  return "Send a put or a get to a node.";
+}
+
+// Draws the end of the run, and highlights the rows of the last step.
+function renderDiagram() {
+  arrange(false);
+  scroller.scrollTop = layout.rows.length > 0 ? layout.height : 0;
+  redraw();
+  const first = latestEvents().find(({ index }) => isVisible(index));
+  const [top, bottom] = [layout.rows[layout.rowOf[first?.index]], layout.rows.at(-1)];
+  placeStrip("latest", top && { y: top.y, height: bottom.y + bottom.height - top.y });
+  selectMessage(selectedMessage());
+}
+
+function renderTimeline() {
+  const { steps, position, branches } = session;
+  const next = steps[position + 1];
+  element("timeline").max = steps.length - 1;
+  element("timeline").value = position;
+  element("back").disabled = position === 0;
+  element("forward").disabled = !next || state.stopped;
+  element("branches").hidden = branches.length === 0;
+  element("position").replaceChildren(
+    html("b", {}, `Step ${position} of ${steps.length - 1}`),
+    state.results.at(-1).skipped ? " (skipped)" : "",
+    ...(next && !next.caption ? [" · next: ", html("code", {}, next.lines[0])] : []),
+  );
+}
+
+// A caption stays until the next one, or until the user leaves the scenario. Steps that the user
+// adds have no caption field.
+function captionText() {
+  const steps = session.steps.slice(0, session.position + 1);
+  return steps.findLast(({ caption }) => caption !== "")?.caption ?? "";
+}
+
+function render() {
+  loadTrace(state.trace, state.links);
+  chosen.index = none;
+  selectedNumber = null;
+  document.title = element("title").textContent = session.title;
+  element("settings").textContent = run.program
+    ? `${run.program}, ${nodes.length} nodes, N=${run.n} R=${run.r} W=${run.w}`
+    : "Settings";
+  element("verdict").replaceChildren(verdictBox());
+  element("caption").textContent = captionText();
+  element("caption").hidden = captionText() === "";
+  element("welcome").hidden = session.steps.length > 1 || state.stopped;
+  element("clock").textContent =
+    `${state.stopped ? "Stopped" : "Paused"} at ${durationText(state.now_us)}`;
+  element("advice").textContent = adviceText();
+  element("interrupt").disabled = crashPoints().length < 2;
+  renderCards();
+  renderTimeline();
+  renderDiagram();
+}

@@ -1,0 +1,42 @@
+"""Unpacked student packages, and a browser."""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Callable, Iterator
+from functools import cache
+from pathlib import Path
+
+import pytest
+from selenium.webdriver import Chrome
+
+from handouts.tests.test_compiled import unpacked, with_common_objects
+from tests.kit.browser import headless_chromium
+
+Unpack = Callable[[str], Path]
+
+
+@pytest.fixture(scope="session")
+def package(tmp_path_factory: pytest.TempPathFactory) -> Unpack:
+    """Returns a function that provides a lab's package, with starter/ reset to the
+    reference solution. Tests share the build folder."""
+
+    @cache
+    def unpack(lab: str) -> Path:
+        home = with_common_objects(unpacked(lab, tmp_path_factory.mktemp(lab)))
+        shutil.copytree(home / "starter", home.parent / "solved")
+        return home
+
+    def reset(lab: str) -> Path:
+        home = unpack(lab)
+        shutil.rmtree(home / "starter")
+        shutil.copytree(home.parent / "solved", home / "starter")
+        return home
+
+    return reset
+
+
+@pytest.fixture(scope="session")
+def chromium() -> Iterator[Chrome]:
+    with headless_chromium() as browser:
+        yield browser

@@ -1,0 +1,86 @@
+"""Starts `make step`, and uses its page as a student does."""
+
+from __future__ import annotations
+
+import os
+import signal
+import subprocess
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+from selenium.webdriver import ActionChains, Chrome
+from selenium.webdriver.common.by import By
+from selenium.webdriver.support.wait import WebDriverWait
+
+from tests.kit.browser import set_viewport
+
+
+@contextmanager
+def serving(home: Path, *arguments: str) -> Iterator[str]:
+    """Runs make in `home`, yields the link that it prints, and then presses Ctrl-C."""
+    with subprocess.Popen(
+        ["make", *arguments, "PORT=0"],
+        cwd=home,
+        env={"PATH": os.environ["PATH"]},
+        stdout=subprocess.PIPE,
+        text=True,
+        start_new_session=True,
+    ) as process:
+        assert process.stdout
+        links = (line.split()[1] for line in process.stdout if line.startswith("Open "))
+        try:
+            link = next(links, None)
+            assert link, "make printed no link"
+            yield link
+        finally:
+            os.killpg(process.pid, signal.SIGINT)
+            process.wait(timeout=60)
+
+
+class Page:
+    """The debugger in a browser. Each action waits until the page shows its result."""
+
+    def __init__(self, browser: Chrome, link: str) -> None:
+        self.browser = browser
+        set_viewport(browser, 1280, 720)
+        browser.get(link)
+        self.wait()
+
+    def wait(self) -> None:
+        WebDriverWait(self.browser, 300, poll_frequency=0.02).until(
+            lambda browser: browser.find_elements(By.CSS_SELECTOR, "[aria-busy=false]")
+        )
+
+    def press(self, keys: str) -> None:
+        for key in keys:
+            self.type(key)
+
+    def type(self, text: str) -> None:
+        ActionChains(self.browser).send_keys(text).perform()
+        self.wait()
+
+    def command(self, line: str) -> None:
+        self.press(":")
+        self.type(f"{line}\n")
+        assert self.text("dialog[open] .error") == ""
+
+    def click(self, within: str, text: str) -> None:
+        """Clicks the first button below the selector `within` that contains `text`."""
+        buttons = self.browser.find_elements(By.CSS_SELECTOR, f"{within} button")
+        found = next((button for button in buttons if text in button.text), None)
+        assert found, f"no button '{text}' in: {self.text(within)}"
+        found.click()
+        self.wait()
+
+    def texts(self, selector: str) -> list[str]:
+        script = "return [...document.querySelectorAll(arguments[0])]"
+        script += ".map((e) => e.textContent)"
+        return list(self.browser.execute_script(script, selector))
+
+    def text(self, selector: str) -> str:
+        return "\n".join(self.texts(selector))
+
+    @property
+    def step(self) -> int:
+        return int(self.text("#position").split()[1])

@@ -1,0 +1,221 @@
+"""Uses the debugger of unpacked packages in a browser, by keyboard and by mouse."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+import pytest
+from selenium.webdriver import Chrome, Keys
+
+from handouts.tests.test_compiled import ROOT, make
+from tests.kit.browser import clipped, set_viewport
+from tests.kit.step.conftest import Unpack
+from tests.kit.step.driver import Page, serving
+from tests.solutions.mutants import mutant
+
+DEMOS = sorted(path.name for path in ROOT.glob("tests/scenarios/lab[234]-*.scenario"))
+
+
+@contextmanager
+def editing(home: Path, files: dict[str, str]) -> Iterator[None]:
+    """Replaces some of the student's files, and restores them on exit."""
+    originals = {name: (home / "starter" / name).read_text() for name in files}
+    for name, text in files.items():
+        (home / "starter" / name).write_text(text)
+    yield
+    for name, text in originals.items():
+        (home / "starter" / name).write_text(text)
+
+
+def in_message_handler(code: str) -> dict[str, str]:
+    source = (ROOT / "solution/register.c").read_text()
+    body = source.index("{", source.index("static void on_message(")) + 1
+    return {"register.c": f"#include <stdio.h>\n{source[:body]}{code}{source[body:]}"}
+
+
+@pytest.fixture
+def page(chromium: Chrome, package: Unpack) -> Iterator[Page]:
+    with serving(package("lab2"), "step") as link:
+        yield Page(chromium, link)
+
+
+def read_new_then_old_by_keyboard(page: Page) -> None:
+    page.press("p1\n" + " " * 5 + "2")  # only n1 stores the value
+    page.press("g1\nf2")
+    page.press("l11")
+    page.press("g3\nf2")
+
+
+def read_new_then_old_by_mouse(page: Page) -> None:
+    def send(node: str, operation: str) -> None:
+        page.click(node, operation)
+        page.click("#dialog", "Send")
+
+    send("#node-1", "Put")
+    page.click("#node-2", "version?")
+    for message in ("version?", "version x", "version x", "store x"):
+        page.click("#node-1", message)
+    send("#node-1", "Get")
+    page.click(".pending.get", "Finish")
+    page.click("#node-1", "Crash")
+    send("#node-3", "Get")
+    page.click(".pending.get", "Finish")
+
+
+@pytest.mark.parametrize("mouse", [False, True])
+def test_exposes_the_missing_write_back(
+    chromium: Chrome, package: Unpack, mouse: bool
+) -> None:
+    home = package("lab2")
+    with serving(home, "step", "MONITORS=0") as link:
+        page = Page(chromium, link)
+        with editing(home, mutant.edited(mutant.load("lab2-register-no-write-back"))):
+            page.click("header", "Rebuild")
+        (read_new_then_old_by_mouse if mouse else read_new_then_old_by_keyboard)(page)
+        assert page.texts(".result b")[:2] == ["nothing", '"a"']
+        assert page.text(".broken") and page.step <= 20
+        page.press("r")
+        assert page.texts(".result b")[:2] == ['"a"', '"a"']
+        assert page.text(".holds")
+
+
+def test_vector_clocks_lose_a_value_that_dots_keep(
+    chromium: Chrome, package: Unpack
+) -> None:
+    with serving(package("lab3"), "step", "PROGRAM=vclock") as link:
+        page = Page(chromium, link)
+        page.press("p1\np1\nf1fg2\nf")
+        assert page.texts(".result b") == ['"b"', "ok", "ok"]
+        page.click("header", "vclock")
+        page.type("dvv\n")
+        assert page.texts(".result b")[0] == '"a", "b" (2 siblings)'
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        "lab2-register-no-write-back",
+        "lab3-monitor-sends-before-storing",
+        "lab4-monitor-hinted-before-storing",
+    ],
+)
+def test_a_saved_failure_fails_until_the_bug_is_fixed(
+    chromium: Chrome, package: Unpack, name: str
+) -> None:
+    bug = mutant.load(name)
+    home, test = package(bug.lab.id), f"T={bug.caught_by[0]}"
+    replay = ("scenario", "SCENARIO=starter/scenarios/my-run.scenario")
+    with editing(home, mutant.edited(bug)):
+        assert make(home, f"test-{bug.lab.id}", test, "SEED=0x1")[0] != 0
+        with serving(home, "step", test) as link:
+            page = Page(chromium, link)
+            assert page.text(".holds")
+            page.press("s\n" + Keys.END)
+            assert page.text(".broken")
+        assert make(home, *replay)[0] != 0
+    status, output = make(home, *replay)
+    assert status == 0, output
+
+
+def test_keeps_branches_across_a_reload(page: Page) -> None:
+    page.press("p1\n" + Keys.DOWN + "d")
+    assert len(page.texts("#node-2 .message")) == 2
+    page.click("footer", "Back")
+    page.click("#node-2", "✕")
+    assert page.texts("#node-2 .message") == []
+    page.browser.refresh()
+    page.wait()
+    page.press("b1")
+    assert len(page.texts("#node-2 .message")) == 2
+
+
+def test_highlights_only_the_last_change(page: Page) -> None:
+    page.press("p1\n" + " " * 5)
+    page.click("#node-2", "store x")
+    assert page.texts("ins") == page.texts("#node-2 ins") != []
+    page.click("#node-3", "store x")
+    assert page.texts("ins") == page.texts("#node-3 ins") != []
+    page.press(Keys.LEFT)
+    assert page.texts("ins") == page.texts("#node-2 ins") != []
+
+
+def test_fires_timers_and_passes_time(page: Page) -> None:
+    page.press("p1\n")
+    page.click("#node-1", "Fire")
+    assert len(page.texts("#node-2 .message")) == 2
+    page.press("w")
+    assert page.texts(".pending")
+    page.press("n")
+    assert page.texts(".result b") == ["ok"]
+
+
+def test_crashes_a_node_between_two_effects(page: Page) -> None:
+    page.press("p1\n" + " " * 5)
+    page.click("#node-2", "store x")
+    page.press("i")
+    page.click("#dialog", "sends stored")
+    assert page.text("#node-2 .fault") == "down"
+    assert "stored" not in page.text("#node-1 .message")
+    page.press("c2")
+    assert "x = " in page.text("#node-2 .store")
+
+
+def test_a_refused_command_changes_nothing(page: Page) -> None:
+    page.press("p1\n:")
+    page.type("drop stored\n")
+    assert "version?" in page.text("#dialog .error")
+    page.press(Keys.ESCAPE + "f")
+    assert page.step == 2 and page.texts(".result b") == ["ok"]
+
+
+@pytest.mark.parametrize("code", ["*(volatile int *)8 = 1;", "for (;;) {}"])
+def test_survives_broken_code(page: Page, package: Unpack, code: str) -> None:
+    home = package("lab2")
+    page.press("p1\n")
+    with editing(home, in_message_handler("undeclared++;")):
+        page.press("r")
+        assert "undeclared" in page.text("#notice")
+    with editing(home, in_message_handler(code)):
+        page.press("r ")
+        assert page.text(".broken") and "Stopped" in page.text("#clock")
+        page.press(Keys.LEFT)
+        assert page.text(".holds")
+    page.press("rf")
+    assert page.texts(".result b") == ["ok"]
+
+
+def test_keys_values_and_output_stay_text(page: Page, package: Unpack) -> None:
+    markup = "<img src=x>"
+    with editing(package("lab2"), in_message_handler(f'puts("{markup}");')):
+        page.press("rp1")
+    page.type(f'\t{markup}\t{markup} "#\n')
+    assert markup in page.text(".message") and page.texts("img") == []
+    page.press("fh")
+    assert page.text("#node-1 .store").count(markup) == 2
+    assert f"prints: {markup}" in page.text(".row") and page.texts("img") == []
+
+
+@pytest.mark.parametrize("demo", DEMOS)
+def test_demos_fit_on_a_projector(
+    chromium: Chrome, package: Unpack, demo: str, tmp_path: Path
+) -> None:
+    """Also leaves screenshots in pytest's temporary folder."""
+    parts = "html, header, footer, #caption, #cards, .row, .message, .store, .controls"
+    home = package(demo.split("-")[0])
+    with serving(home, "step", f"SCENARIO=tests/scenarios/{demo}") as link:
+        page = Page(chromium, link)
+        captions = set()
+        while page.texts("#forward:enabled"):
+            captions.add(page.text("#caption"))
+            page.press(Keys.PAGE_DOWN)
+            assert page.text("#notice") == ""
+            assert clipped(chromium, parts) == []
+        assert len(captions) > 3 and "Paused" in page.text("#clock")
+        for width, height in ((1280, 720), (1920, 1080)):
+            set_viewport(chromium, width, height)
+            for theme in ("Dark", "Light"):
+                page.click("header", theme)
+                chromium.save_screenshot(str(tmp_path / f"{width}-{theme}.png"))
+                assert clipped(chromium, parts) == []
