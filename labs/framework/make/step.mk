@@ -3,17 +3,17 @@
 page_server = exec $(PY) -m labs.framework.step $(call flag,--port=,$(PORT))
 
 step_labs := $(filter $(nodes) warmup,$(cluster_labs))
+step_hosts := $(step_labs:%=$(H)/%/host)
 step_simulator = $(J)/dynamo-cluster --lab=labs/$(folder_$(firstword $(labs)))/lab.toml \
     $(foreach l,$(step_labs),--host=$l=$(H)/$l/host) session --source=$(call quoted,$(shown_src)) \
     $(call flag,--seed=,$(SEED)) $(call flag,--monitors=,$(MONITORS))
 step_settings = $(call flag,--program=,$(PROGRAM)) $(call flag,--nodes=,$(NODES)) $(quorum_flags)
 # Three nodes are the easiest to follow, but lab 4 needs fallback nodes.
 step_cluster = cluster $(if $(N)$(filter dynamo lab4,$(or $(PROGRAM),$(step_labs))),,nodes 3)
-step_build = env -u MAKEFLAGS -u MAKELEVEL make -s step-hosts SRC=$(call quoted,$(typed)) $(call flag,PROGRAM=,$(PROGRAM))
+step_build = env $(rebuild) $(step_hosts)
 
-.PHONY: step step-hosts serve
-step-hosts: $(step_labs:%=$(H)/%/host)
-step: step-hosts $(J)/dynamo-cluster $(J)/trace-tool | $(B)/deps-step ## [store] deliver and drop messages by hand, in a browser (labs 2 to 4): T=Suite.Test opens a failure, SCENARIO=file a scenario
+.PHONY: step serve
+step: $(step_hosts) $(J)/dynamo-cluster $(J)/trace-tool | $(B)/deps-step ## [store] deliver and drop messages by hand, in a browser (labs 2 to 4): T=Suite.Test opens a failure, SCENARIO=file a scenario
 	@$(if $(step_labs),,echo 'make step needs the files of lab 2, 3 or 4. To view traces and figures, run make serve.' >&2; exit 1)
 	@$(page_server) --simulator=$(call quoted,$(step_simulator)) --settings=$(call quoted,$(step_settings)) \
 	    --cluster='$(step_cluster)' --build=$(call quoted,$(step_build)) --trace-tool=$(J)/trace-tool \

@@ -36,6 +36,7 @@ function unusedName(suggestions, prefix, taken) {
 function askOperation(verb, node) {
   const earlier = [...operations.values()];
   const busy = state.pending.map(({ client }) => client);
+  const hasContexts = ["vclock", "dvv", "dynamo"].includes(run.program);
   const written = earlier.map(({ value }) => value);
   showForm({
     title: `Send a ${verb} to n${node.id}`,
@@ -46,7 +47,7 @@ function askOperation(verb, node) {
     },
     hint:
       "Any name creates a client, which runs one operation at a time." +
-      (run.program === "register" ? "" : " A put carries the context of that client's last get."),
+      (hasContexts ? " A put carries the context of that client's last get." : ""),
     submit: "Send",
     action: ({ client, key, value }) => {
       const operands = verb === "put" ? [key, value] : [key];

@@ -19,8 +19,8 @@ function toggleFolding() {
 
 // Explains why a surprising result may not count as a violation.
 function caveat() {
+  if (run.program === "ping") return "";
   if (run.r + run.w <= run.n) return "With R + W ≤ N, stale reads are allowed.";
-  if (run.program === "vclock") return "This program may lose concurrent puts through one node.";
   if (run.program === "dynamo") return "To check for lost writes, heal and verify.";
   return "";
 }

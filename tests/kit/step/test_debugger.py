@@ -59,7 +59,8 @@ def read_new_then_old_by_mouse(page: Page) -> None:
         page.click("#node-1", message)
     send("#node-1", "Get")
     page.click(".pending.get", "Finish")
-    page.click("#node-1", "Crash")
+    page.click("#node-1", "Links")
+    page.click("#dialog", "all other nodes")
     send("#node-3", "Get")
     page.click(".pending.get", "Finish")
 
@@ -88,6 +89,7 @@ def test_vector_clocks_lose_a_value_that_dots_keep(
         page = Page(chromium, link)
         page.press("p1\np1\nf1fg2\nf")
         assert page.texts(".result b") == ['"b"', "ok", "ok"]
+        assert page.text(".broken")
         page.click("header", "vclock")
         page.type("dvv\n")
         assert page.texts(".result b")[0] == '"a", "b" (2 siblings)'
@@ -117,6 +119,14 @@ def test_a_saved_failure_fails_until_the_bug_is_fixed(
         assert make(home, *replay)[0] != 0
     status, output = make(home, *replay)
     assert status == 0, output
+
+
+def test_steps_through_the_warm_up(chromium: Chrome, package: Unpack) -> None:
+    with serving(package("lab2"), "step", "PROGRAM=ping") as link:
+        page = Page(chromium, link)
+        page.press("g1\n  g1\nxr")
+        assert page.step == 5 and page.text("#notice.error, .broken") == ""
+        assert len(page.texts(".result")) == len(page.texts(".pending")) == 1
 
 
 def test_keeps_branches_across_a_reload(page: Page) -> None:
@@ -183,7 +193,7 @@ def test_survives_broken_code(page: Page, package: Unpack, code: str) -> None:
         page.press(Keys.LEFT)
         assert page.text(".holds")
     page.press("rf")
-    assert page.texts(".result b") == ["ok"]
+    assert page.texts(".result b") == ["ok"], page.text("#verdict, #notice")
 
 
 def test_keys_values_and_output_stay_text(page: Page, package: Unpack) -> None:
