@@ -96,10 +96,11 @@ function askLink({ id }) {
 const latestEvents = () => events.slice(state.results.at(-2)?.events ?? events.length);
 
 // Returns the effects between which a node could have crashed, if the last step ran on one node.
+// A sync is part of the send or reply that follows it.
 function crashPoints() {
   const latest = latestEvents();
   const found = latest.filter(({ kind }) =>
-    ["put", "delete", "sync", "send", "reply"].includes(kind),
+    ["put", "delete", "send", "reply", "timer", "cancel"].includes(kind),
   );
   const isOneNode = found.every(({ fields }) => fields.n === found[0].fields.n);
   return isOneNode && !latest.some(({ kind }) => ["crash", "open"].includes(kind)) ? found : [];
@@ -111,7 +112,7 @@ function askCrashPoint() {
   const node = points[0].fields.n;
   const { lines } = session.steps[session.position];
   showMenu(
-    `Repeat the last step, but crash n${node} between…`,
+    `Repeat the last step, but crash n${node} between two effects. Unsynced writes are lost.`,
     points
       .slice(1)
       .map((next, i) => [

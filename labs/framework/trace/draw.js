@@ -224,7 +224,7 @@ function drawList(rows, firstRow) {
       ),
     );
     if (fresh && i > 0)
-      items.push(
+      element("bands").append(
         html("div", { class: "tick", style: `top:${row.y}px;left:0;width:${layout.width}px` }),
       );
   });

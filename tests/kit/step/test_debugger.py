@@ -162,14 +162,12 @@ def test_fires_timers_and_passes_time(page: Page) -> None:
 
 
 def test_crashes_a_node_between_two_effects(page: Page) -> None:
-    page.press("p1\n" + " " * 5)
-    page.click("#node-2", "store x")
-    page.press("i")
-    page.click("#dialog", "sends stored")
-    assert page.text("#node-2 .fault") == "down"
-    assert "stored" not in page.text("#node-1 .message")
-    page.press("c2")
-    assert "x = " in page.text("#node-2 .store")
+    page.press("p1\ni")
+    page.click("#dialog", "to n2  ✖")
+    assert page.text("#node-1 .fault") == "down"
+    assert page.texts("#node-2 .message") and not page.texts("#node-3 .message")
+    page.press("c1")
+    assert page.texts(".fault") == []
 
 
 def test_a_refused_command_changes_nothing(page: Page) -> None:
