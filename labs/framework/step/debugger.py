@@ -23,6 +23,7 @@ class Debugger:
     trace_tool: Path
     save_folder: Path
     build_command: list[str]
+    _build_error: str = ""
     _lock: threading.Lock = field(default_factory=threading.Lock)
 
     def handle(self, name: str, request: Json) -> Json:
@@ -41,6 +42,8 @@ class Debugger:
         return {"title": self.title, **asdict(self.start)}
 
     def _run(self, request: Json) -> Json:
+        if self._build_error:  # a failed build deletes the host
+            raise UserError(self._build_error)
         steps = scenario.from_json(request.get("steps"))
         run, refusal = self.simulator.run([step.lines for step in steps])
         trace = "\n".join(run.trace or ['{"trace":1}']) + "\n"
@@ -74,7 +77,9 @@ class Debugger:
             errors="replace",
         )
         if result.returncode != 0:
-            raise UserError(f"Your code does not build:\n{result.stdout}")
+            self._build_error = f"Fix these errors, then rebuild:\n{result.stdout}"
+            raise UserError(self._build_error)
+        self._build_error = ""
         self.simulator.close()
         return {"output": result.stdout}
 

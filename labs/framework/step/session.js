@@ -1,8 +1,9 @@
 // session.js: keeps the steps and their branches, and has the server run them.
 
 // A step is { lines, caption }, and step 0 creates the cluster. `position` is the last step that has
-// run. `branches` holds the lists of steps that the user has left by choosing differently.
-const session = { title: "", steps: [], position: 0, branches: [] };
+// run. It is less than `wanted` if the run stopped early. `branches` holds the lists of steps that
+// the user has left by choosing differently.
+const session = { title: "", steps: [], position: 0, wanted: 0, branches: [] };
 
 // The server's description of the run at `position`.
 let state = null;
@@ -23,9 +24,10 @@ function commonSteps(a, b) {
   return differs === none ? a.length : differs;
 }
 
-function adopt(steps, reply) {
+function adopt(steps, reply, wanted = reply.results.length - 1) {
   state = reply;
   session.steps = steps;
+  session.wanted = wanted;
   session.position = reply.results.length - 1;
   render();
   if (reply.output) notify(reply.output, true); // the stores could not be decoded
@@ -34,7 +36,7 @@ function adopt(steps, reply) {
 // Runs `steps` up to `position`, or as far as they go.
 async function seek(position, steps = session.steps) {
   const wanted = clamp(0, position, steps.length - 1);
-  adopt(steps, await request("run", { steps: steps.slice(0, wanted + 1) }));
+  adopt(steps, await request("run", { steps: steps.slice(0, wanted + 1) }), wanted);
   if (state.refusal) throw new Error(`Step ${session.position + 1} cannot run: ${state.refusal}`);
 }
 
@@ -66,7 +68,7 @@ function switchBranch(number) {
 async function rerun(clusterLine = session.steps[0].lines[0]) {
   const [setup, ...rest] = session.steps;
   const modes = setup.lines.slice(1).filter((line) => line !== "lenient");
-  await seek(session.position, [{ ...setup, lines: [clusterLine, ...modes, "lenient"] }, ...rest]);
+  await seek(session.wanted, [{ ...setup, lines: [clusterLine, ...modes, "lenient"] }, ...rest]);
   const skipped = state.results.flatMap((result, number) => (result.skipped ? [number] : []));
   const remark = skipped.length > 0 ? ` These steps did not apply: ${skipped.join(", ")}.` : "";
   return `Reran up to step ${session.position}.${remark}`;

@@ -36,7 +36,7 @@ function verdictBox() {
   return html(
     "div",
     { class: "broken" },
-    html("b", {}, `✖ ${violation.rule}`),
+    html("b", {}, `✖ ${violation.rule || "Your code failed"}`),
     html("pre", {}, violation.text.trim()),
   );
 }

@@ -104,7 +104,7 @@ function rowElement(row, previous) {
         `row ${event.kind}` +
         (isCall ? " call" : "") +
         (event.handler !== none ? " effect" : "") +
-        (event.index === faulty ? " faulty" : "") +
+        (row.events.includes(events[faulty]) ? " faulty" : "") +
         dim(event.index) +
         (isCall && involved.has(event.op) ? " involved" : ""),
       role: "listitem",

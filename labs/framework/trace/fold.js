@@ -1,8 +1,12 @@
 // fold.js: folds a handler call and its effects into one row, omits routine events, and describes
-// the rows. The handler that broke a rule is never folded, because the order of its effects matters.
+// the rows.
 
-const isEvidence = ({ index, handler }) =>
-  index === faulty || (faultyHandler !== none && [index, handler].includes(faultyHandler));
+// The handler that broke a rule stays unfolded, because the order of its effects matters. A wrong
+// result is the exception: its cause is usually in an earlier handler.
+function isEvidence({ index, handler }) {
+  if (events[faulty]?.kind === "return") return false;
+  return index === faulty || (faultyHandler !== none && [index, handler].includes(faultyHandler));
+}
 
 const isBookkeeping = ({ kind }) => ["sync", "timer", "cancel"].includes(kind);
 

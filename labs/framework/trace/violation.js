@@ -16,6 +16,13 @@ function link(text, index, className = "") {
 
 const eventLink = (index) => link(`#${events[index].fields.i}`, index);
 
+// Checkers refer to clients by number, while the diagram shows their names.
+function withClientNames(text) {
+  return text.replace(/\bclient (\d+)/g, (numbered, number) => {
+    return events.find(({ fields }) => fields.client === Number(number))?.fields.name ?? numbered;
+  });
+}
+
 // Turns references to operations ("put 1", "op 1") and events ("#7", "event 7", "events 7 to 9")
 // in `text` into links.
 function linked(text) {
@@ -29,7 +36,8 @@ function linked(text) {
     const operation = operations.get(Number(number));
     if (operation && (what === "op" || what === operation.do))
       return [link(part, operation.invoke)];
-    if (!/^(#\d|events? )/.test(part)) return [part];
+    if (part.startsWith('"')) return [part];
+    if (!/^(#\d|events? )/.test(part)) return [withClientNames(part)];
     return part.split(/(#?\d+)/).map((piece) => {
       const index = indexOf.get(Number(/\d+/.exec(piece)?.[0]));
       return index === undefined ? piece : eventLink(index);

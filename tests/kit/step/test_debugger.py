@@ -181,17 +181,16 @@ def test_a_refused_command_changes_nothing(page: Page) -> None:
 @pytest.mark.parametrize("code", ["*(volatile int *)8 = 1;", "for (;;) {}"])
 def test_survives_broken_code(page: Page, package: Unpack, code: str) -> None:
     home = package("lab2")
-    page.press("p1\n")
+    page.press("p1\nfg2\nf")
     with editing(home, in_message_handler("undeclared++;")):
-        page.press("r")
+        page.press("r" + Keys.LEFT)
         assert "undeclared" in page.text("#notice")
-    with editing(home, in_message_handler(code)):
-        page.press("r ")
-        assert page.text(".broken") and "Stopped" in page.text("#clock")
-        page.press(Keys.LEFT)
-        assert page.text(".holds")
-    page.press("rf")
-    assert page.texts(".result b") == ["ok"], page.text("#verdict, #notice")
+    broken = in_message_handler(f"if (message->kind == MESSAGE_STORED) {code}")
+    with editing(home, broken):
+        page.press("r")
+        assert page.text(".broken") and page.step == 2
+    page.press("r")
+    assert page.texts(".result b") == ['"a"', "ok"]
 
 
 def test_keys_values_and_output_stay_text(page: Page, package: Unpack) -> None:
