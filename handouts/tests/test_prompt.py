@@ -154,6 +154,29 @@ def test_a_sanitizer_error_is_shown_and_the_other_nodes_keep_running(tmp_path):
         assert terminal.enter("put x a at 2").startswith("OK")
 
 
+@pytest.mark.parametrize("real", ["REAL=0", "REAL=1"])
+def test_printf_reaches_the_terminal_in_a_scenario(tmp_path, real):
+    statement = '    if (key.size == 5)\n        printf("five bytes\\n");\n'
+    text = (SOLUTION / "ring.c").read_text().replace(POSITION, statement + POSITION)
+    source = sources(
+        f"printf-{real[-1]}", "lab1", {"ring.c": "#include <stdio.h>\n" + text}
+    )
+    (tmp_path / "s.scenario").write_text("get apple at 2\n")
+    command = ["make", "-s", "scenario", f"SCENARIO={tmp_path}/s", f"SRC={source}"]
+    printed = subprocess.check_output([*command, real], cwd=ROOT, text=True)
+    assert "node 2 prints: five bytes\n" in printed.partition("> get")[2]
+
+
+def test_save_replaces_only_its_own_unchanged_file(tmp_path):
+    save = f"save {tmp_path}/mine"
+    with cluster(tmp_path) as (terminal, _):
+        terminal.enter(save)
+        assert "replacing" in terminal.enter(save)
+        (tmp_path / "mine.scenario").write_text("edited")
+        assert "already exists" in terminal.enter(save)
+        assert "replacing" in terminal.enter(f"{save} overwrite")
+
+
 def test_a_stub_is_reported(tmp_path):
     source = sources("stub", "lab1", {"ring.c": (ROOT / "starter/ring.c").read_text()})
     with cluster(tmp_path, f"SRC={source}") as (terminal, printed):

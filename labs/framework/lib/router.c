@@ -287,8 +287,9 @@ static void check_send(void *arg, struct env *env, node_id to,
 static bool accept_put(struct router *router, struct env *env, node_id from,
                        struct message *put)
 {
-    /* A put that was addressed to an earlier disk may have been executed. */
-    if (put->disk != own_disk(router)) {
+    /* A put that was addressed to an earlier disk may have been executed. In
+     * lab 3, messages carry no disk numbers. */
+    if (router->is_enabled && put->disk != own_disk(router)) {
         env_send(env, from,
                  &(struct message){.kind = MESSAGE_FORWARDED,
                                    .operation = put->operation,

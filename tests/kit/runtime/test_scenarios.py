@@ -215,3 +215,73 @@ def test_a_graded_test_points_to_make_scenario(tmp_path):
     assert done.returncode == 3
     assert ":2: a test accepts only faults with a time" in done.stderr
     assert f"make scenario SCENARIO={path}" in done.stderr
+
+
+@BOTH
+def test_the_end_of_a_fault_does_not_affect_others(tmp_path, real):
+    text = """crash 1 for 300
+        restart 1
+        crash 1
+        pause 2 for 300
+        pause 2
+        cut 3 to 1
+        cut 3 to 1 2 for 300
+        slow 3 by 7
+        slow 3 by 9 for 300
+        wait 500
+        show
+        """
+    output = run(tmp_path, REGISTER + text, real)[1]
+    assert (
+        "node 1   down\nnode 2   paused\n"
+        "node 3   up, slow (messages take 7 ms), cannot send to 1\n"
+    ) in output
+
+
+@pytest.mark.parametrize(
+    ("text", "words"),
+    [
+        ("lose message 52\nget x", "line 2 had no effect"),
+        ("restart 1", "node 1 is running"),
+        ("crash 1\nat 5 pause 1", "node 1 is down"),
+        ("crash 1\nat 5 get x at 1", "node 1 is down"),
+        ("cut all from others", "nothing to cut"),
+        ("crash 1 after 500\nput x a", "never occurred"),
+        ("fail 1\nheal", "never occurred"),
+        ("put x OK\nput x b\nget x\nexpect OK", "expected OK, but got b"),
+        ("put x a\nat 5 get x\nget y\nexpect a", "but got nothing"),
+    ],
+)
+def test_a_line_that_does_not_do_what_it_says_fails(tmp_path, text, words):
+    status, output = run(tmp_path, REGISTER + text)
+    assert status == 1 and words in output, output
+
+
+def test_faults_that_are_triggered_pass(tmp_path):
+    text = "lose message 2\nget x\ncrash 1 after 1\nfail 2\nget x\nput x a at 2"
+    status, output = run(tmp_path, REGISTER + text)
+    assert status == 0, output
+
+
+@pytest.mark.parametrize("program", ["register", "vclock", "dvv", "dynamo"])
+def test_a_wipe_does_not_accuse_correct_code(tmp_path, program):
+    puts = "".join(f"put x a at {n}\nput y b at {n}\n" for n in range(1, 6))
+    text = f"put x a at 1\nwipe all\n{puts}wipe 1 2\n{puts}expect ok"
+    status, output = run(tmp_path, text, False, f"--program={program}")
+    assert status == 0, output
+
+
+@pytest.mark.parametrize("fault", ["crash 1", "pause 1"])
+def test_settle_ignores_a_failed_node_that_has_left(tmp_path, fault):
+    start = f"cluster program dynamo first 5 gossip_ms 200\n{fault}\nput tea a\n"
+    assert "'leave 1'" in run(tmp_path, start + "settle")[1]
+    status, output = run(tmp_path, start + "leave 1\nsettle\nshow")
+    assert status == 0 and output.count("not a member") == 1, output
+
+
+@BOTH
+def test_show_prints_text_and_contexts(tmp_path, real):
+    text = f"cluster nodes 3\nput x a{'é' * 30} at 2\nget x\nshow N2\nshow client you"
+    output = run(tmp_path, text, real)[1]
+    assert f" a{'é' * 19}... (61 bytes) of <2:1>\n" in output
+    assert "x        context <2:1>\n" in output

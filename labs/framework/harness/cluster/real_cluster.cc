@@ -389,6 +389,10 @@ void RealCluster::RestartEmpty(node_id node)
 void RealCluster::Pause(node_id node)
 {
     state_->Process(node).Pause();
+    // The node polls its inputs in the order in which they became readable.
+    // This makes it update its clock before it handles a queued request.
+    if (state_->trace.lockstep)
+        state_->Process(node).SendClock(kClockStartMs + state_->stepped_ms);
     state_->At(node).paused = true;
     state_->RecordEvent({{"e", "pause"}, {"n", node}});
 }
@@ -516,6 +520,12 @@ uint64_t RealCluster::NowUs() const
 {
     return Setup().stepped ? state_->stepped_ms * 1000
                            : MonotonicUs() - state_->trace.start_us;
+}
+
+void RealCluster::EnableLockstep()
+{
+    state_->trace.lockstep = true;
+    state_->RequireProxy().EnableLockstep();
 }
 
 void RealCluster::AdvanceClock(uint32_t ms)

@@ -136,6 +136,7 @@ class RealCluster
     // clock.
     uint64_t NowUs() const;
     void AdvanceClock(uint32_t ms); // requires a stepped clock
+    void EnableLockstep();          // see Proxy::EnableLockstep
 
     // Waits until no deliverable message is in flight, for at most `rounds`
     // rounds. In each round, every running node handles its pending events.

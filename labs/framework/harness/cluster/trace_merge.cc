@@ -281,8 +281,10 @@ std::string MergeTraces(const TraceParts &parts)
             continue;
         const auto step = parts.steps_us.upper_bound(timed.time_us);
 
+        const uint64_t elapsed_us =
+            timed.time_us - std::min(timed.time_us, parts.start_us);
         const uint64_t time_us =
-            timed.time_us - std::min(timed.time_us, parts.start_us) +
+            (parts.lockstep ? 0 : elapsed_us) +
             (step == parts.steps_us.begin() ? 0 : std::prev(step)->second);
 
         for (const Json &event : timed.event.contains("call")

@@ -53,7 +53,14 @@ void CheckCanSettle(Stage &stage, const std::vector<node_id> &live)
             return !Lists(StatusList(stage, witness, "members"), node);
         };
 
-        if (Lists(live, node) ||
+        // The nodes' rings lag behind a recent `leave`.
+        const ActiveFault *const change =
+            stage.ScriptedFaults().Find(ActiveFault::Kind::Membership, node);
+        const bool is_leaving = change != nullptr &&
+                                change->line->Has("leave") &&
+                                !stage.IsRunning(node) && !live.empty();
+
+        if (Lists(live, node) || is_leaving ||
             std::any_of(live.begin(), live.end(), has_left))
             continue;
         if (stage.SetupOf(node).gossip_ms == 0 || stage.IsRunning(node))
@@ -75,6 +82,10 @@ std::string UnsettledNode(Stage &stage, const std::vector<node_id> &live)
                 return name + " still suspects " + std::to_string(suspect);
         if (!StatusList(stage, node, "rebalancing").empty())
             return name + " is still applying a membership change";
+        for (const node_id member : StatusList(stage, node, "members"))
+            if (!Lists(live, member))
+                return name + " still counts node " + std::to_string(member) +
+                       " as a member";
         if (StatusList(stage, node, "members") !=
             StatusList(stage, live[0], "members"))
             return name + " and node " + std::to_string(live[0]) +

@@ -52,7 +52,12 @@ std::string FullStateOf(Stage &stage, node_id node)
 
     std::rotate(witnesses.begin(), witnesses.begin() + node - 1,
                 witnesses.end());
-    if (!Contains(MembersOf(stage, witnesses), node))
+    const bool is_member = Contains(MembersOf(stage, witnesses), node);
+    const ActiveFault *const change = faults.Find(Kind::Membership, node);
+
+    if (change != nullptr && change->line->Has("leave") == is_member)
+        text += is_member ? ", leaving" : ", joining";
+    else if (!is_member)
         text = stage.IsRunning(node) ? "not a member" : text + ", not a member";
     if (const int64_t ms = amount(Kind::Slow); ms > 1)
         text += ", slow (messages take " + std::to_string(ms) + " ms)";

@@ -11,7 +11,7 @@ namespace judge
 LockstepStage::LockstepStage(const RealSetup &setup, std::string trace_head)
     : RealStage(setup, std::move(trace_head))
 {
-    Cluster().Network().EnableLockstep();
+    Cluster().EnableLockstep();
 }
 
 int LockstepStage::Invoke(const Operation &operation,
@@ -60,9 +60,11 @@ void LockstepStage::Advance(uint32_t ms)
     while (NowMs() < until) {
         const uint64_t next = std::clamp(NextEventMs(), NowMs() + 1, until);
 
-        // A fault ends before the other events of the same millisecond.
-        EndDueFaults(next * 1000);
+        // A fault ends before the other events of the same millisecond. A
+        // resumed node acts at once, so its clock must advance first.
+        EndDueFaults(next * 1000, ActiveFault::Kind::Paused);
         Cluster().AdvanceClock(static_cast<uint32_t>(next - NowMs()));
+        EndDueFaults(next * 1000);
         Settle();
     }
 }

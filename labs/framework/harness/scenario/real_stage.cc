@@ -166,7 +166,7 @@ uint32_t RealStage::DiskOf(node_id node) const
 
 void RealStage::ScheduleEnd(const ActiveFault &fault, uint64_t us)
 {
-    fault_ends_.emplace(NowUs() + us, fault.id);
+    fault_ends_.emplace(NowUs() + us, fault);
 }
 
 std::optional<uint64_t> RealStage::NextFaultEndUs() const
@@ -176,10 +176,16 @@ std::optional<uint64_t> RealStage::NextFaultEndUs() const
     return fault_ends_.begin()->first;
 }
 
-void RealStage::EndDueFaults(uint64_t until_us)
+void RealStage::EndDueFaults(uint64_t until_us,
+                             std::optional<ActiveFault::Kind> except)
 {
-    while (!fault_ends_.empty() && fault_ends_.begin()->first <= until_us)
-        faults_.End(fault_ends_.extract(fault_ends_.begin()).mapped());
+    for (auto next = fault_ends_.begin();
+         next != fault_ends_.end() && next->first <= until_us;) {
+        const auto due = next++;
+
+        if (due->second.kind != except)
+            faults_.End(fault_ends_.extract(due).mapped().id);
+    }
 }
 
 FaultInterpreter &RealStage::ScriptedFaults()

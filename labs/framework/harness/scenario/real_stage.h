@@ -57,7 +57,8 @@ class RealStage : public Stage, public FaultTarget
 
   protected:
     std::optional<uint64_t> NextFaultEndUs() const;
-    void EndDueFaults(uint64_t until_us);
+    void EndDueFaults(uint64_t until_us,
+                      std::optional<ActiveFault::Kind> except = {});
 
     // Called when a node has failed unexpectedly and is down. The default
     // implementation throws the failure.
@@ -71,7 +72,7 @@ class RealStage : public Stage, public FaultTarget
     const std::string trace_head_;
     std::map<node_id, uint32_t> delay_ms_;
     FaultInterpreter faults_{*this};
-    std::multimap<uint64_t, uint64_t> fault_ends_; // fault IDs, by time
+    std::multimap<uint64_t, ActiveFault> fault_ends_; // by time
 };
 
 // Returns the configuration that a node of the cluster is opened with.
