@@ -43,12 +43,12 @@ class Workload:
     keys: int
     reads: int  # 1 for gets, 0 for puts
     pipeline: int  # requests in flight per connection, in the open loop
-    saturating_connections: int  # for the closed loop
+    saturation: int  # total requests in flight, in the closed loop
 
 
 WORKLOADS = (
-    Workload("100 B gets", 100, 2000, 1, 32, 150),
-    Workload("100 B puts", 100, 10000, 0, 32, 150),
+    Workload("100 B gets", 100, 2000, 1, 32, 600),
+    Workload("100 B puts", 100, 10000, 0, 32, 600),
     Workload("1 MB gets", 10**6, 8, 1, 4, 12),
     Workload("1 MB puts", 10**6, 200, 0, 1, 6),
 )
@@ -79,6 +79,7 @@ def load(
     servers: Servers, workload: Workload, seconds: float, *flags: str
 ) -> Measurement:
     """Runs the workload in a closed loop, unless `flags` override that."""
+    connections = min(CONNECTIONS, workload.saturation)
     with tempfile.NamedTemporaryFile() as json_file:
         command = [
             str(LOAD),
@@ -86,7 +87,8 @@ def load(
             f"--size={workload.size}",
             f"--keys={workload.keys}",
             f"--reads={workload.reads}",
-            f"--connections={workload.saturating_connections}",
+            f"--connections={connections}",
+            f"--pipeline={workload.saturation // connections}",
             f"--seconds={seconds}",
             "--timeout=30",
             f"--json={json_file.name}",

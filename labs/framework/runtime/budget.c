@@ -12,7 +12,8 @@ enum {
     /* The age at which a request counts as stuck. While large values are being
      * transferred, it is more likely to be queued behind them. */
     STUCK_MS = 250,
-    STUCK_UNDER_LOAD_MS = 2000,
+    STUCK_UNDER_LOAD_MS = 4000,
+    QUIET_MS = 1000, /* time without large values after which load has ended */
 };
 
 void budget_init(struct budget *budget)
@@ -82,7 +83,7 @@ void budget_observe(struct budget *budget, size_t size, uint64_t now_ms)
 
 void budget_expire(struct budget *budget, uint64_t now_ms)
 {
-    const bool under_load = now_ms - budget->large_ms < STUCK_MS;
+    const bool under_load = now_ms - budget->large_ms < QUIET_MS;
     const uint64_t age_ms = under_load ? STUCK_UNDER_LOAD_MS : STUCK_MS;
 
     while (budget->count > 0 &&

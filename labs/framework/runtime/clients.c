@@ -50,6 +50,7 @@ enum {
     /* Maximum commands per connection that are waiting for the program's reply.
      * Each can hold one copy of its value per replica. */
     REQUESTS_MAX = 32,
+    PUT_WEIGHT = 3, /* the cost of writing a byte, relative to reading it */
     LONG_WAIT_MS = 500,
     UNSENT_MAX = 4 << 20, /* unsent or expected bytes at which reading pauses */
     DONE_BYTES_MAX = 64 << 20,   /* bytes queued behind earlier responses */
@@ -122,7 +123,8 @@ static void use_budget(struct clients *clients, uint64_t id,
                        size_t command_size)
 {
     budget_acquire(clients->setup.budget, id, now_ms(clients));
-    budget_observe(clients->setup.budget, command_size, now_ms(clients));
+    budget_observe(clients->setup.budget, PUT_WEIGHT * command_size,
+                   now_ms(clients));
 }
 
 static void start_waiting(struct client *client)

@@ -65,7 +65,7 @@ TEST_F(NodeBudget, ExpiresStuckRequestsLaterUnderLoad)
     budget_observe(&budget_, 1 << 20, 1400);
     budget_expire(&budget_, 1500);
     EXPECT_FALSE(budget_available(&budget_));
-    budget_expire(&budget_, 1700);
+    budget_expire(&budget_, 2400);
     EXPECT_TRUE(budget_available(&budget_));
 }
 
