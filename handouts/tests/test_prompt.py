@@ -217,6 +217,13 @@ def test_nothing_is_left_behind(tmp_path, ending):
         check_nothing_is_left(tmp_path / "tmp", sockets)
 
 
+def test_tab_completes_commands_and_lists_alternatives(tmp_path):
+    with cluster(tmp_path, "SIMULATED=1") as (terminal, _):
+        terminal.enter("> PUT\tx\ty")
+        assert terminal.enter("alice ge\tx") == "y\n"
+        assert {"reload", "reset"} <= set(press(terminal, "re\t\x03").split())
+
+
 def test_editing_keys_act_on_whole_characters(tmp_path):
     left, backspace = "\x02", "\x7f"
     port = free_ports(3)

@@ -43,8 +43,10 @@ cluster_needs = $(J)/dynamo-cluster $(cluster_hosts) $(cluster_node)
 launcher = $(announce) exec $(J)/dynamo-cluster --parent=make --lab=labs/$(folder_$(firstword $(labs)))/lab.toml \
     $(host_flags) $(cluster_node:%=--node=%) $(call flag,--program=,$(PROGRAM)) $(call flag,--nodes=,$(NODES))
 quorum_flags = $(call flag,--n=,$(N)) $(call flag,--r=,$(R)) $(call flag,--w=,$(W)) $(call flag,--first=,$(FIRST))
-# The prompt's `reload` appends the programs that it needs to this command.
-rebuild = MAKEFLAGS= $(MAKE) -s --no-print-directory B=$(B) SRC=$(call quoted,$(typed))
+# The prompt's `reload` appends the programs that it needs to this command. It names the lab,
+# because a command in another terminal may change the current one.
+rebuild = MAKEFLAGS= $(MAKE) -s --no-print-directory B=$(B) SRC=$(call quoted,$(typed)) \
+    $(if $(PROJECT),,LAB=$(lastword $(labs)) remember_lab=)
 
 .PHONY: cluster scenario break-nodes
 cluster: $$(cluster_needs) ## [store] run the store as real processes, with a prompt: NODES=5 PORT=7001 DATA=build/cluster SIMULATED=1; from lab 2 on N=3 R=2 W=2 PROGRAM=; in lab 4 FIRST=

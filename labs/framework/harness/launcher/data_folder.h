@@ -6,7 +6,7 @@
 //                       other than 1
 //      cluster.name     the cluster's randomly generated name
 //      node-1/ ...      the store of each node
-//      node-1.witness   each node's last write (labs/framework/runtime/disk_store.h)
+//      node-1.witness   each node's last write (runtime/disk_store.h)
 #pragma once
 
 #include "harness/cluster/real_cluster.h"
