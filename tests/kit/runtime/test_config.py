@@ -45,7 +45,7 @@ def program(tmp_path_factory: pytest.TempPathFactory) -> Path:
     sources += ["runtime/frame.c"]
     command = ["gcc", "-std=c11", "-o", str(folder / "program"), f"-I{folder}"]
     command += ["-Ilabs/include", "-Ilabs/framework", "-Ilabs", str(folder / "main.c")]
-    command += [f"labs/{source}" for source in sources]
+    command += [f"labs/framework/{source}" for source in sources]
     subprocess.run([*command, "-luv", "-lmsgpuck"], cwd=ROOT, check=True)
     return folder / "program"
 

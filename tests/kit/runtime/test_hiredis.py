@@ -53,7 +53,7 @@ def test_both_versions_compile(tmp_path: Path) -> None:
             [
                 "g++",
                 "-std=c++17",
-                "-Itests",
+                "-Ilabs/framework",
                 "labs/framework/harness/cluster/resp_client.cc",
             ],
         ):
