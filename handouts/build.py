@@ -194,6 +194,11 @@ def for_print(page: Path) -> str:
     """Expands all collapsed text. Also removes the links to other pages, which would
     become absolute paths on this machine."""
     text = page.read_text(encoding="utf-8").replace("<details", "<details open")
+    text = re.sub(  # WeasyPrint ignores the start attribute
+        r'<ol start="(\d+)"',
+        lambda start: f'<ol style="counter-reset: list-item {int(start[1]) - 1}"',
+        text,
+    )
     return re.sub(r'(?s)<a\s+href="(?!#|\w+:)[^>]*>(.*?)</a>', r"\1", text)
 
 
