@@ -178,6 +178,12 @@ def _choose(
 # ---- Attachments ----
 
 
+def _answered_lab(text: bytes | None) -> str:
+    """Returns the lab in the title of a filled-in answers.md, or an empty string."""
+    title = FILE_TITLE.match(text.decode()) if text else None
+    return title[1].casefold() if text and title and has_answers(text) else ""
+
+
 def _attachments(
     submission: Submission, uploads: Sequence[Sequence[LoadedFile]], lab: Lab
 ) -> Iterator[LoadedFile]:
@@ -186,6 +192,7 @@ def _attachments(
     answers = submission.answers or b""
     mentions = unquote(answers.decode())
     seen = {b"".join(t.split()) for t in (answers, *submission.all_files.values())}
+    is_answered = _answered_lab(answers) == lab.id
     replaced: set[Folder] = set()
     for upload in uploads:
         paths = set()
@@ -193,6 +200,8 @@ def _attachments(
             text = _text(loaded, lab)
             if loaded.parts in replaced or loaded.data == b"":
                 continue
+            if is_answered and _answered_lab(text) not in ("", lab.id):
+                continue  # a folder for the whole course has every lab's answers
             if text is None:
                 wanted = loaded.name in mentions and "handouts" not in loaded.folder
             elif has_answers(text):

@@ -24,6 +24,7 @@ from labs.course.questions import blank_file
 BLANK = blank_file(lab_of("lab1")).encode()
 FILLED = BLANK + "Café – because.\n".encode()
 OTHER = BLANK + b"\nLike this.\n"
+NEXT_LAB = blank_file(lab_of("lab2")).encode() + b"Like this.\n"
 PDF, PNG = b"%PDF-1.4\n\0", b"\x89PNG\r\n\x1a\n\0"
 HASH = Submission({"ring.c": GOOD}).hash
 
@@ -46,6 +47,7 @@ def stored(course: Course) -> str | None:
         ({"starter/answers.md": BLANK, "answers.md": FILLED}, ""),
         ({"starter/answers.md": FILLED, "lab2/answers.md": OTHER}, ""),
         ({"answers.md": FILLED, "answers-lab2.md": OTHER}, "Kept for the marker"),
+        ({"answers.md": FILLED, "answers-lab2.md": NEXT_LAB}, ""),
         ({"answers.md": FILLED, "answers_old.md": OTHER}, "Kept for the marker"),
         ({"starter/answers.md": b" \n", "answers.md": FILLED}, ""),
         ({"answer.md": FILLED}, "'answer.md' was used"),
