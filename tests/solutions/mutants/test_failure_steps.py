@@ -52,7 +52,7 @@ def build(lab: Lab, texts: dict[str, str], out: Path) -> dict[str, Path]:
     return {lab.id: out / "host"}
 
 
-def outline(trace: list[Reply]) -> list[tuple]:
+def outline(trace: list[Reply]) -> list[tuple[object, ...]]:
     """Omits message numbers and times, which a replay need not preserve."""
     kinds = "open", "recv", "fire", "send", "put", "crash", "return"
     fields = "e", "n", "from", "to", "kind", "key", "value", "versions", "values"
@@ -60,11 +60,13 @@ def outline(trace: list[Reply]) -> list[tuple]:
 
 
 @pytest.mark.parametrize("name, test", FAILURES.items())
-def test_the_steps_fail_until_the_bug_is_fixed(name, test, tmp_path):
+def test_the_steps_fail_until_the_bug_is_fixed(
+    name: str, test: str, tmp_path: Path
+) -> None:
     bug = mutant.load(name)
     hosts = build(bug.lab, mutant.edited(bug), tmp_path)
     report = subprocess.run(
-        [workbench.judge_of(bug.lab, "public"), f"--lab={bug.lab.path}"]
+        [str(workbench.judge_of(bug.lab, "public")), f"--lab={bug.lab.path}"]
         + [f"--host={tmp_path}/host", f"--steps={tmp_path}", f"--gtest_filter={test}"]
         + [f"--seed={workbench.SEED}", "--shrink-s=0"],
         cwd=ROOT,
@@ -89,7 +91,7 @@ def test_the_steps_fail_until_the_bug_is_fixed(name, test, tmp_path):
     assert fixed.returncode == 0 and test in fixed.stdout, fixed.stdout
 
 
-def test_the_history_alone_exposes_a_missing_write_back(tmp_path):
+def test_the_history_alone_exposes_a_missing_write_back(tmp_path: Path) -> None:
     bug = mutant.load("lab2-register-no-write-back")
     hosts = build(bug.lab, mutant.edited(bug), tmp_path)
     monitored = session(MISSING_WRITE_BACK, hosts=hosts)[-1]
@@ -102,7 +104,9 @@ def test_the_history_alone_exposes_a_missing_write_back(tmp_path):
 @pytest.mark.parametrize(
     "code, kind", [("*(volatile int *)0 = 1;", "sanitizer"), ("for (;;) {}", "hang")]
 )
-def test_a_session_outlives_the_students_code(code, kind, tmp_path):
+def test_a_session_outlives_the_students_code(
+    code: str, kind: str, tmp_path: Path
+) -> None:
     statement = "reply.kind = MESSAGE_STORED;"
     text = workbench.reference_text("register.c")
     assert statement in text

@@ -60,7 +60,8 @@ RealSetup ClusterOf(const LaunchOptions &options);
 // Returns a scenario `cluster` line that recreates this cluster.
 std::string ClusterLine(const RealSetup &setup);
 
-// Returns the lab that a program belongs to, such as "lab3", or an empty string if the program is unknown.
+// Returns the lab that a program belongs to, such as "lab3", or an empty string
+// if the program is unknown.
 std::string LabOf(const std::string &program);
 
 // Sets the judge's options (harness/base/options.h) to use the host program of

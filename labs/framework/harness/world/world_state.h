@@ -483,7 +483,8 @@ struct World::State final : MonitoredCluster {
 
     void Handle(const Event &event);
 
-    // Returns true for a timer event, unless it was cancelled or its node has crashed.
+    // Returns true for a timer event, unless it was cancelled or its node has
+    // crashed.
     bool IsLiveTimer(const Event &event) const;
     void Fire(const Event &event);
 
@@ -508,7 +509,7 @@ struct World::State final : MonitoredCluster {
     std::optional<Event> Unschedule(EventKind kind, uint32_t node, uint64_t id);
     // Returns the words that select a message in flight in a script.
     std::string DescriptionOf(uint64_t number) const;
-    // If there is a recorder, these record "VERB DESCRIPTION" and "VERB NODE REST".
+    // These record "VERB DESCRIPTION" and "VERB NODE REST", if recording.
     void RecordMessageStep(StepRecorder::Kind kind, const char *verb,
                            uint64_t number);
     void RecordNodeStep(StepRecorder::Kind kind, const char *verb,
