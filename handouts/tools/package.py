@@ -83,12 +83,14 @@ HANDED_OUT = [
 # the lab's lab.toml and renamed.toml, starter/answers.md, the handout and the guide,
 # labs/provided/, the binaries from compiled(), the CI workflow, and manifests().
 
-# Files in the COVERED directories that are not copied.
+# Files that are not copied, even if they match HANDED_OUT.
 WITHHELD = [
     "labs/project.mk",
     "labs/README.md",
     "labs/framework/lib/README.md",
     "labs/framework/harness/README.md",
+    "labs/framework/harness/launcher/session.md",
+    "labs/framework/step/README.md",
     "labs/{slug}/lab.toml",
     "labs/{slug}/renamed.toml",
     "labs/{slug}/edition*.toml",
@@ -176,9 +178,11 @@ def selected(lab: Lab) -> list[str]:
                 continue
             if is_hidden_in_old_layout(lab, path):
                 continue
+            if any(matches(name, pattern) for pattern in withheld):
+                continue
             if any(matches(name, pattern) for pattern in wanted):
                 found.append(name)
-            elif folder in covered and not any(matches(name, p) for p in withheld):
+            elif folder in covered:
                 raise HandoutError(
                     f"{name} is neither handed out nor withheld: add it to "
                     "HANDED_OUT or WITHHELD in handouts/tools/package.py"
