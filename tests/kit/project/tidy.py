@@ -78,8 +78,10 @@ def widths(files: list[Path]) -> list[str]:
 
 
 def targets() -> set[str]:
-    """Returns all make targets, including the aliases for old names."""
-    return set(re.findall(r"^([a-z][\w/.-]*):", make_database(), re.MULTILINE))
+    """Returns all make targets, including aliases and those of student packages."""
+    fragments = ROOT.glob("labs/framework/make/*.mk")
+    rules = [make_database(), *(path.read_text("utf-8") for path in fragments)]
+    return set(re.findall(r"^([a-z][\w/.-]*):", "\n".join(rules), re.MULTILINE))
 
 
 def headings(text: str) -> set[str]:
