@@ -39,7 +39,7 @@ THOROUGH = os.environ.get("THOROUGH") == "1"  # set by `make test-more`
 SEED = os.environ.get("SEED") or "0x1"
 MORE = (
     "mutants,mechanical,courses,alternatives,optimised,traces,figures,grader,"
-    "handouts,lint,soak"
+    "handouts,step,lint,soak"
 )
 # Maps former step names, which are still accepted, to the current names.
 FORMER_NAMES = {

@@ -29,6 +29,16 @@ function clientsCard() {
   );
 }
 
+// The simulator decodes a store with the student's code, which may be broken or unfinished. This
+// fallback lists the entries in the trace that are named after a client's key.
+function rawStoreLines(node) {
+  const keys = new Set([...operations.values()].map(({ key }) => key));
+  const lines = [...storeAt(node.id, events.length)]
+    .filter(([key]) => keys.has(key.slice(1)))
+    .map(([key, put]) => html("p", {}, `On disk: ${key} = ${storedText(put)}`));
+  return lines.length > 0 ? lines : [softLine("Nothing stored")];
+}
+
 // Marks the entries that the last step has written or removed.
 function storeLines(node) {
   const before = (state.nodes_before.find(({ id }) => id === node.id) ?? node).store;
@@ -40,7 +50,7 @@ function storeLines(node) {
     ...node.store.map((entry) => html(unchanged.has(text(entry)) ? "p" : "ins", {}, text(entry))),
     ...before.filter((old) => !names.has(name(old))).map((old) => html("del", {}, text(old))),
   ];
-  return lines.length > 0 ? lines : [softLine("Nothing stored")];
+  return lines.length > 0 ? lines : rawStoreLines(node);
 }
 
 // Names the keys that the node is a replica of, unless every node is a replica of every key.

@@ -72,7 +72,8 @@ const messageText = (message) => `${message.label} ${contentsOf(message)}`.trimE
 function descriptionOf({ kind, fields, what }) {
   if (kind === "violation") return `✖ BROKEN: ${fields.rule}`;
   if (kind === "put") return `local store: ${storeKeyText(fields.key)} = ${storedText(fields)}`;
-  return what;
+  const sent = kind === "send" && messages.get(fields.m);
+  return layout.live && sent.end === none ? `${messageText(sent)}  [in flight]` : what;
 }
 
 // Describes an event as part of a folded row. Returns "" if the rest of the row implies the event.

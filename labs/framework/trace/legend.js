@@ -24,9 +24,9 @@ function buildLegend(advice) {
     [
       line((d) => {
         d.append(svg("path", { class: "arrow k0", d: "M2,5 L22,10" }));
-        cross(d, 22, 10, "loss", "loss→n4");
+        cross(d, 22, 10, "loss");
       }),
-      "a lost message, with the reason and the receiver",
+      "a lost message, with the reason",
     ],
     [
       line((d) =>

@@ -14,8 +14,28 @@ from tests.kit.browser import clipped, set_viewport
 from tests.kit.step.conftest import Unpack
 from tests.kit.step.driver import Page, serving
 from tests.solutions.mutants import mutant
+from tests.solutions.mutants.workbench import SEED, THOROUGH
 
 DEMOS = sorted(path.name for path in ROOT.glob("tests/scenarios/lab[234]-*.scenario"))
+# Four mutants of the students' files in each lab, and a test that each one fails.
+FAILURES = {
+    "lab2-register-no-write-back": "Register.GetPerformsWriteBack",
+    "lab2-register-believes-itself": "Register.IsLinearizableUnderReordering",
+    "lab2-masking-program-f-suffice": "Masking.ToleratesOneByzantineNode",
+    "lab2-register-deletes-values-on-restart": (
+        "Register.IsLinearizableWhileNodesCrash"
+    ),
+    "lab3-coordinator-believes-itself": "Store.NoLostWritesUnderCrashes",
+    "lab3-coordinator-never-asks-again": "Store.RetransmitsLostMessages",
+    "lab3-coordinator-no-read-repair": "ReadRepair.UpdatesStaleReplicas",
+    "lab3-coordinator-put-acknowledged-before-it-is-stored": (
+        "Store.SurvivesACrashAfterEachEffect"
+    ),
+    "lab4-sloppy-knows-owners-only": "SloppyStore.StaysWritableWhileOwnersAreDown",
+    "lab4-handoff-never-looks": "SloppyStore.NoLostWritesUnderRandomFaults",
+    "lab4-handoff-drops-what-it-sends": "Handoff.RepairsOwnersWithoutReads",
+    "lab4-handoff-looks-once": "SloppyStore.NoLostWritesUnderRandomFaults",
+}
 
 
 @contextmanager
@@ -23,7 +43,7 @@ def editing(home: Path, files: dict[str, str]) -> Iterator[None]:
     """Replaces some of the student's files, and restores them on exit."""
     originals = {name: (home / "starter" / name).read_text() for name in files}
     for name, text in files.items():
-        (home / "starter" / name).write_text(text)
+        (home / "starter" / name).write_text(mutant.NO_ASSERTIONS + text)
     yield
     for name, text in originals.items():
         (home / "starter" / name).write_text(text)
@@ -95,22 +115,15 @@ def test_vector_clocks_lose_a_value_that_dots_keep(
         assert page.texts(".result b")[0] == '"a", "b" (2 siblings)'
 
 
-@pytest.mark.parametrize(
-    "name",
-    [
-        "lab2-register-no-write-back",
-        "lab3-monitor-sends-before-storing",
-        "lab4-monitor-hinted-before-storing",
-    ],
-)
+@pytest.mark.parametrize("name", FAILURES if THOROUGH else list(FAILURES)[::4])
 def test_a_saved_failure_fails_until_the_bug_is_fixed(
     chromium: Chrome, package: Unpack, name: str
 ) -> None:
     bug = mutant.load(name)
-    home, test = package(bug.lab.id), f"T={bug.caught_by[0]}"
+    home, test = package(bug.lab.id), f"T={FAILURES[name]}"
     replay = ("scenario", "SCENARIO=starter/scenarios/my-run.scenario")
     with editing(home, mutant.edited(bug)):
-        assert make(home, f"test-{bug.lab.id}", test, "SEED=0x1")[0] != 0
+        assert make(home, f"test-{bug.lab.id}", test, f"SEED={SEED}")[0] != 0
         with serving(home, "step", test) as link:
             page = Page(chromium, link)
             assert page.text(".holds")
@@ -149,6 +162,13 @@ def test_highlights_only_the_last_change(page: Page) -> None:
     assert page.texts("ins") == page.texts("#node-3 ins") != []
     page.press(Keys.LEFT)
     assert page.texts("ins") == page.texts("#node-2 ins") != []
+
+
+def test_shows_a_store_that_the_code_cannot_read(page: Page, package: Unpack) -> None:
+    unfinished = in_message_handler("if (message->kind == MESSAGE_READ) return;")
+    with editing(package("lab2"), unfinished):
+        page.press("rp1\nf")
+    assert "1.1" in page.text("#node-2 .store")
 
 
 def test_fires_timers_and_passes_time(page: Page) -> None:
