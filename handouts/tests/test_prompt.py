@@ -310,3 +310,22 @@ def test_unusable_data_is_kept_until_reset(tmp_path, damaged):
         terminal.enter("reset")
         assert terminal.enter("get x") == "nothing\n"
         assert len(list(tmp_path.glob("data/*/data.mdb"))) == nodes
+
+
+def test_a_failed_restart_is_attributed_to_its_node(tmp_path):
+    head, name, rest = (SOLUTION / "register.c").read_text().partition(" on_open(")
+    check = """{
+    struct slice k = {0}, v;
+    int entries = 0;
+    while (env_next(env, k, &k, &v) == DYN_OK)
+        entries++;
+    assert(node->config.self != 2 || entries < 2);"""
+    text = "#include <assert.h>\n" + head + name + rest.replace("{", check, 1)
+    source = sources("failed-restart", "lab2", {"register.c": text})
+    (tmp_path / "s.scenario").write_text(
+        "cluster program register nodes 3\nload 200\nwait 150\ncrash all\nrestart all\n"
+    )
+    command = ["make", "-s", "scenario", f"SCENARIO={tmp_path}/s", f"SRC={source}"]
+    subprocess.run([*command, "REAL=1", f"RECORD={tmp_path}/run"], cwd=ROOT)
+    events = map(json.loads, (tmp_path / "run.jsonl").read_text().splitlines())
+    assert [e["n"] for e in events if e.get("text") == "fails to restart"] == [2]

@@ -99,3 +99,10 @@ def test_results_that_cannot_be_repeated_become_comments(tmp_path: Path) -> None
     assert re.findall(r"(?m)^expect (\w+)", saved) == ["ok", "ok", "a"]
     for real in False, True:
         assert run(tmp_path, saved, real)[0] == 0, saved
+
+
+def test_single_steps_are_saved_as_they_were_typed(tmp_path: Path) -> None:
+    lines = ["hold", "put x a at 1", "finish", "expect ok"]
+    saved = save_session(tmp_path, lines, ["--simulated=1"])
+    assert saved.splitlines()[2:] == lines
+    assert run(tmp_path, saved)[0] == 0

@@ -133,6 +133,8 @@ void Interpreter::RunOperation(const NemesisLine &line)
     last_op_ = client.last_op = op;
     if (line.scheduled || IsHeld()) {
         unreported_[op] = &line;
+        if (!IsHeld())
+            stage_.Settle(); // a node's messages to itself take no time
         return;
     }
     try {
@@ -159,7 +161,7 @@ bool Interpreter::IsFinished(int op) const
            NowUs() - stage_.Operations()[size_t(op)].invoked_us >= timeout_us;
 }
 
-// Waits for whole ticks, so that an operation takes the same time on all stages.
+// Waits for whole ticks, so that the duration is the same on all stages.
 void Interpreter::AwaitLast()
 {
     const int op = *last_op_;

@@ -22,7 +22,7 @@ constexpr uint64_t kIdleLimitsMs[] = {30'000, 3000, 0};
 struct SavedScenario {
     std::string text;
     size_t unchecked = 0; // the lines and results that became comments
-    std::string failure;  // set if a node fails in the replay
+    std::string failure;  // set if a node or a guarantee fails
 };
 
 // Returns the start time of each entry in the replay, relative to the previous
@@ -82,6 +82,8 @@ class SessionReplay
             interpreter_->Finish();
             for (const size_t number : interpreter_->FailedLines())
                 failed_.insert(number);
+            if (failed_.empty() && interpreter_->FirstFailure())
+                scenario_.failure = interpreter_->FirstFailure()->text + "\n";
         });
         for (const size_t number : failed_)
             entries.at(number).omitted = true;
@@ -201,7 +203,10 @@ void SavedSession::Run(Interpreter &interpreter, const NemesisLine &line)
             entries_.push_back(entry);
         throw;
     }
-    if ((id == CommandId::Put || id == CommandId::Get) && !line.scheduled) {
+    // While the network is held, an operation only starts, and takes no time.
+    const bool awaited =
+        !line.scheduled && interpreter.NowUs() > entry.start_us;
+    if ((id == CommandId::Put || id == CommandId::Get) && awaited) {
         entry.outcome = interpreter.LastOutcome();
         entry.succeeded = Succeeded(interpreter.LastOperation());
     }

@@ -96,7 +96,15 @@ void RealStage::Crash(node_id node)
 
 void RealStage::Restart(node_id node)
 {
-    cluster_.Restart(node);
+    try {
+        cluster_.Restart(node);
+    } catch (const Violation &violation) {
+        // The process failed before it could write to its own trace.
+        cluster_.TraceEvent(nlohmann::ordered_json{
+            {"e", "note"}, {"n", node}, {"text", "fails to restart"}}
+                                .dump());
+        OnFailure(node, {violation});
+    }
     cluster_.AwaitConnected();
 }
 
