@@ -90,7 +90,8 @@ def build_website(built: Sequence[Lab], out: Path, folder: Path | None) -> None:
 
 @cache
 def documents_for_all_labs() -> dict[str, bytes]:
-    """Returns the documents that replace a lab's own in a folder with several labs."""
+    """Returns the course-wide documents, which replace the lab-specific versions when
+    several labs share a folder."""
     labs, scenarios = all_labs(), "tests/nemesis/README.md"
     texts = {
         "README.md": directives.fill_common(labs, HANDOUTS / "student-README.md"),
@@ -103,7 +104,8 @@ def documents_for_all_labs() -> dict[str, bytes]:
 
 
 def package_documents(lab: Lab, page: Path) -> dict[str, bytes]:
-    """Returns the handout `page` and the pages that it links to, by packaged path."""
+    """Returns the handout `page` and the pages that it links to, keyed by their paths
+    in the package."""
     pages = {page.name: page.read_bytes(), **reference_of(lab).files()}
     with tempfile.TemporaryDirectory() as folder:
         guide = to_html(expand_guide(lab), Path(folder, GUIDE), lab)

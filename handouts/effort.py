@@ -45,7 +45,8 @@ def pdf_pages(lab: Lab) -> int:
 
 
 def reading_table(labs: list[Lab], with_pages: bool) -> str:
-    """A header's section counts only in the first row that requires it."""
+    """Formats a table of word counts. If several labs require the same header section,
+    it is counted only for the first of them."""
     guide = directives.expand_common_guide(labs[0].root, labs)
     texts = {lab.id: directives.reading_of(lab) for lab in labs}
     texts["guide"] = reading.Reading(

@@ -33,7 +33,7 @@ Then run the tests, which name the first function to write:
 
 
 def claim(folder: Path) -> None:
-    """Creates the folder. Refuses one that is in use for anything else."""
+    """Creates the working folder. Fails if it exists and contains unrelated files."""
     if not (folder / MARKER).exists():
         if folder.exists() and (not folder.is_dir() or any(folder.iterdir())):
             raise UserError(

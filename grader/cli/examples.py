@@ -73,7 +73,8 @@ def assemble(
 
 
 def assemble_class(lab: Lab, out: Path) -> None:
-    """Writes a small class for lab 1. Unlike mutants, its solutions share no code."""
+    """Writes a few example submissions for lab 1. They are independent solutions rather
+    than mutants, so the similarity check does not flag them."""
     _create_empty(out)
     solutions = ROOT / "tests/solutions"
     students = read_toml(solutions / "example-class.toml")

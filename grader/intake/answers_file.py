@@ -201,7 +201,9 @@ def _attachments(
             if loaded.parts in replaced or loaded.data == b"":
                 continue
             if is_answered and _answered_lab(text) not in ("", lab.id):
-                continue  # a folder for the whole course has every lab's answers
+                # A folder that is shared by all labs also contains the other labs'
+                # answers.
+                continue
             if text is None:
                 wanted = loaded.name in mentions and "handouts" not in loaded.folder
             elif has_answers(text):

@@ -18,14 +18,14 @@ from labs.course.starter import PROVIDED, provided_files
 
 NOT_SUBMITTED = "it was not in the same folder as this lab's files"
 _RULES = ROOT / "labs/framework/scripts/replaced-files.sh"
-_TIMEOUT_S = 60  # real code takes milliseconds
+_TIMEOUT_S = 60  # normal submissions take milliseconds
 
 
 def submitted(
     choice: Choice, lab: Lab, reference: Mapping[str, str]
 ) -> tuple[dict[str, bytes], dict[str, str]]:
-    """Returns the readable files from earlier labs and, for each remaining file from
-    those labs, the reason for using the reference version."""
+    """Returns two maps: the contents of the usable files from earlier labs, and the
+    reason why each of the other files is replaced with the reference version."""
     earlier: dict[str, bytes] = {}
     reasons: dict[str, str] = {}
     for name in lab.needs:
@@ -44,14 +44,15 @@ def submitted(
 def replaced(
     names: Collection[str], files: Mapping[str, bytes], choice: Choice, lab: Lab
 ) -> dict[str, str]:
-    """Maps each of `names` that the rules replace to the reason. `files` has all the
-    student's files."""
+    """Returns the files in `names` that must be replaced with the reference version,
+    each with the reason. `files` contains all of the student's files."""
     if not names:
         return {}
     package = {f"starter/{name}": data for name, data in files.items()}
     package |= {f"{PROVIDED}/{name}": b"" for name in provided_files(lab)}
     for name in names:
-        if choice.needs[name].is_starter:  # possibly that of an earlier release
+        # This also matches the starter files of earlier releases.
+        if choice.needs[name].is_starter:
             package[f"labs/starter/{Path(name).stem}"] = files[name]
     command = ["timeout", str(_TIMEOUT_S), "sh", str(_RULES), "starter"]
     command += [str(lab.limits.source_kb), " ".join(lab.given), *names]

@@ -152,7 +152,7 @@ def candidate(lab: Lab, file: str, loaded: LoadedFile) -> Candidate:
         return Candidate(file, loaded, refusal, None)
 
 
-# Files that earlier packages had at other paths.
+# Matches the paths that kit files had in earlier releases.
 _FORMER_KIT_FILE = re.compile(
     r"(^|/)(labs/(base|env|host|lib|runtime|scripts|store|trace|wire)/"
     r"|tests/(harness/|check/|lab[^/]+/[^/]+[.]cc$))"

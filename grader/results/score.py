@@ -173,7 +173,7 @@ def _cost(failed: Sequence[Outcome], cap: float) -> float:
 
 
 def _sum(outcomes: Sequence[Outcome], harm_share: float) -> _Sum:
-    """Adds up tests, and applies the deduction. The judge's score_summary.cc
+    """Sums the test scores and applies the deduction. The judge's score_summary.cc
     explains the same rules to students."""
     failed = [each for each in outcomes if not each.passed]
     maximum = total([each.points for each in outcomes])

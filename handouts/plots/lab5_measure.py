@@ -55,8 +55,8 @@ class Experiment:
 
 EXPERIMENTS = [
     Experiment("closed", "closed loop", 0.12, 1, 0.5),
-    # The pause gives one request per connection a long service time. Even at RATE_MIN,
-    # these must be too few to reach the 99th percentile.
+    # The pause stalls one request on each connection. Use few connections, so that the
+    # stalled requests do not affect the p99 service time, even at RATE_MIN.
     Experiment("open", "open loop", 0.12, 2, 0.5),
     Experiment("routing", "coordination", 0.38, 64, 0.06, 1.0),
     Experiment("hedging", "hedged reads", 0.38, 64, 0.06, 1.0, lag_ms=5),

@@ -107,7 +107,7 @@ def pause_ms(result: Result) -> str:
 
 
 def overload_warning(result: Result, limits: dict[str, float]) -> str:
-    """Returns a warning if a tail is longer than the injected pauses can explain.
+    """Returns a warning if the injected pauses cannot explain the tail latency.
 
     `limits` maps the names of histograms to their highest plausible 99th percentile,
     as a multiple of the length of a pause.

@@ -9,7 +9,8 @@ from handouts.build import anchors
 
 
 def dead_links(folder: Path) -> list[str]:
-    """Also reports links that leave the folder, and resources that need a network."""
+    """Returns the broken links, including relative links that point outside the folder
+    and resources that require network access."""
     folder = folder.resolve()
     pages = {path: path.read_text("utf-8") for path in folder.rglob("*.html")}
     ids = {path: anchors(text) for path, text in pages.items()}

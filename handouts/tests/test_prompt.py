@@ -245,7 +245,8 @@ def test_ctrl_c_cancels_a_line_or_a_command(tmp_path, simulated):
 
 @pytest.mark.parametrize("ending", ["fg", "kill"])
 def test_job_control(tmp_path, ending):
-    """Uses dash, which does not repair the terminal's mode after a job stops."""
+    """The test uses dash because it does not reset the terminal mode when a job is
+    suspended."""
     port, tmp = free_ports(3), tmp_path / "tmp"
     tmp.mkdir()
     with closing(Terminal(["env", "PS1=\nsh\n> ", "dash", "-i"], ROOT)) as shell:
@@ -261,7 +262,8 @@ def test_job_control(tmp_path, ending):
         if ending == "fg":
             os.write(shell.master, b"fg\n")
             printed = shell.enter(" x")
-            while "x\n" not in printed:  # the redrawn prompt can end a read
+            # read() may return early when the prompt is redrawn.
+            while "x\n" not in printed:
                 printed += shell.read()
             assert printed.endswith("get x\na\n")
             shell.enter("quit")
@@ -295,7 +297,7 @@ def test_reload_runs_edited_code_and_keeps_the_data(tmp_path, simulated):
 
 @pytest.mark.parametrize("damaged", ["", "cluster.json", "cluster.name", "*/data.mdb"])
 def test_unusable_data_is_kept_until_reset(tmp_path, damaged):
-    """If no file is damaged, the data belongs to a larger cluster."""
+    """If `damaged` is empty, the data is unusable because the cluster size differs."""
     with cluster(tmp_path) as (terminal, _):
         terminal.enter("put x a")
         terminal.enter("quit")

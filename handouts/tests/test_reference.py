@@ -1,4 +1,4 @@
-"""Tests the pages of the headers, the links to them, and the appendix of solutions."""
+"""Tests the HTML header reference, the links to it, and the solutions appendix."""
 
 from __future__ import annotations
 

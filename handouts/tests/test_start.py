@@ -1,4 +1,4 @@
-"""Follows a self-learner from `make start` to `make handin`."""
+"""Tests the self-study workflow, from `make start` to `make handin`."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
 
 @pytest.fixture
 def home(folder: Path) -> Path:
-    """The folder with unmodified starters."""
+    """Returns the working folder, with the starter files reset."""
     shutil.rmtree(folder / "starter")
     make(folder, "help", "LAB=lab1")
     return folder
@@ -144,7 +144,8 @@ def passed(result: dict) -> set[str]:
 
 
 def test_handin_fails_if_the_grader_could_not_build_the_files(home: Path) -> None:
-    """The folder has a provided header of a later lab, but lab 1's grader does not."""
+    """ring.c includes a header that ships with a later lab. The header exists in the
+    student's folder, but is not available when lab 1 is graded."""
     with (home / "starter/ring.c").open("a") as file:
         file.write('#include "histogram_fields.h"\n')
     output = make(home, "handin", status=2)

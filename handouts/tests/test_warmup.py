@@ -14,7 +14,8 @@ from handouts.tests.course_packages import ROOT, recommended, unpack
 pytestmark = pytest.mark.xdist_group("warmup")  # the tests share one package
 SOLUTION = (ROOT / "solution/warmup/ping.c").read_text("utf-8")
 OWN = "starter/warmup/ping.c"
-# Maps each check to an edit of the solution that it must be the first to catch.
+# Maps each check to a bug, given as an edit of the solution. With that bug, the check
+# must be the first one to fail.
 MISTAKES = {
     "lost-pings": ("env_timer(env, node->retry_ms, TIMER_RETRY, node->request);", ""),
     "old-timer": (" || arg != node->request", ""),

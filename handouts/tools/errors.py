@@ -1,4 +1,4 @@
-"""The error that all steps of building a handout raise."""
+"""Defines the exception that is raised when a handout cannot be built."""
 
 from labs.course.errors import UserError
 

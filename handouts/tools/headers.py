@@ -17,7 +17,7 @@ FUNCTION = re.compile(
     r"^(?!typedef\b|#)[a-z][\w \n]*?[ *](?P<name>\w+)\((?!\*)[^;{}]*(?:;|\n\{)",
     re.MULTILINE,
 )
-# The target of a handout's link to a header.
+# Matches the URL of a link from a handout to a header.
 LINK = re.compile(
     r"\.\./(?:labs/include(?:/dynamo)?|labs/provided|solution)/"
     r"(?P<name>[\w/]+\.(?:h|def))(?:#(?P<anchor>[\w-]+))?"
@@ -35,7 +35,7 @@ def declared_functions(code: str) -> list[str]:
 @dataclass(frozen=True)
 class Header:
     name: str  # such as ring.h or lib/pending.h
-    path: str  # in a package
+    path: str  # relative to the package root
     text: str
 
     @property
@@ -45,7 +45,8 @@ class Header:
 
     @cached_property
     def sections(self) -> dict[str, str]:
-        """The text by anchor. The text before the first section has an empty anchor."""
+        """Maps each section's anchor to its text. Any text before the first section is
+        stored under the empty string."""
         marks = list(SECTION.finditer(self.text))
         anchors = ["", *(anchor_of(mark[1]) for mark in marks)]
         starts = [0, *(mark.start() for mark in marks), len(self.text)]
@@ -69,7 +70,8 @@ class Header:
 
 
 def find(root: Path, labs: Iterable[Lab] = ()) -> dict[str, Header]:
-    """Returns the public headers and those that `labs` provide, by name."""
+    """Returns the public headers and the headers that ship with `labs`, keyed by file
+    name."""
     found = []
     for path in sorted(root.glob("labs/include/*/*")):
         if path.suffix in (".h", ".def"):

@@ -13,7 +13,8 @@ from labs.course.starter import starter_of
 # Lines of finished C code per hour, including testing and debugging.
 SLOW, QUICK = 40, 50
 WORDS_PER_HOUR = 6000  # a specification is read at less than half the usual speed
-FULL_TRACK_ONLY = "robustness"  # the anchor of a section in the headers
+# The anchor of the header sections that the core track omits.
+FULL_TRACK_ONLY = "robustness"
 MARKUP = re.compile(r"(?<=\])\([^)\s]*\)|\{[#.][^}\n]*\}|</?[a-z][^>\n]*>|```+\w*")
 
 
@@ -35,7 +36,7 @@ def count_words(text: str) -> int:
 
 
 def words_in_markdown(markdown: str) -> int:
-    """Includes collapsed text, code blocks, tables and captions."""
+    """Counts all words, including collapsed text, code blocks, tables and captions."""
     return count_words(MARKUP.sub("", markdown))
 
 
@@ -44,7 +45,8 @@ def words_in_comments(code: str) -> int:
 
 
 def required_sections(lab: Lab, markdown: str) -> dict[tuple[str, str], int]:
-    """Counts the headers of the lab's files, and whatever `markdown` links to."""
+    """Returns the word count of each required header section. Students must read the
+    headers that they implement, and any section that `markdown` links to."""
     known = headers.find(lab.root, [lab])
     links = [(f"{Path(name).stem}.h", "") for name in lab.files]
     found = {}

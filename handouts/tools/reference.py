@@ -22,7 +22,8 @@ LIST_ITEM = re.compile(r"(?m)^ *(-|\d+\.) +")
 EMPHASIS = re.compile(r"(?<!\S)\*([a-z][a-z\s-]*[a-z])\*(?!\w)")
 NAME = re.compile(r"[\w/]+\.(?:h|def)\b|\w+")
 ERROR_CODE = re.compile(r'X\((DYN_E\w+), *(-\d+), *"(.*?)"\)')
-# Matches inline code, and the elements in which it must not become a link.
+# Matches inline code. Also matches elements that must not contain generated links, so
+# that their contents are skipped.
 INLINE_CODE = re.compile(
     r"<(a|pre|h\d|summary|script)\b.*?</\1>|<code>(?P<name>[\w/.]+)(?:\(\))?</code>",
     re.DOTALL,
@@ -35,7 +36,7 @@ def comment_text(comment: str) -> str:
 
 
 def purpose(header: Header) -> str:
-    """Returns the first sentence of a header that starts with "NAME: "."""
+    """Returns the first sentence of the header's comment, without the file name."""
     opening = " ".join(comment_text(header.text.partition("*/")[0]).split())
     return re.split(r"\.(?: |$)", opening.partition(": ")[2])[0]
 
@@ -52,7 +53,8 @@ class Reference:
                 self.targets.setdefault(name, f"{header.page}#{name}")
 
     def link_handout(self, page: str) -> str:
-        """Points the header links and inline code of an HTML page to the reference."""
+        """Rewrites an HTML page so that header links, and names in inline code, point
+        to the header reference."""
 
         def explicit(link: re.Match[str]) -> str:
             name, anchor = link["name"], link["anchor"]
@@ -78,7 +80,8 @@ class Reference:
         return INLINE_CODE.sub(automatic, page)
 
     def used_by(self, pages: str) -> Reference:
-        """Keeps only the headers that `pages` link to, and those that they include."""
+        """Returns a reference that is limited to the headers that `pages` link to, plus
+        their transitive includes."""
         linked = set(re.findall(rf'href="{FOLDER}/([^"#]+)', pages))
         pending = [name for name, each in self.headers.items() if each.page in linked]
         used = set()
@@ -90,7 +93,8 @@ class Reference:
         return Reference({n: each for n, each in self.headers.items() if n in used})
 
     def files(self) -> dict[str, bytes]:
-        """Returns all files of the reference, by their path from a handout."""
+        """Returns the generated files, keyed by path relative to the handouts
+        folder."""
         texts = {each.page: self._page(each) for each in self.headers.values()}
         texts[INDEX] = self._index()
         texts[plain_page.STYLE.name] = plain_page.STYLE.read_text("utf-8")
@@ -111,12 +115,13 @@ class Reference:
         return re.sub(r"`([^`]+)`", r"<code>\1</code>", text)
 
     def _paragraph(self, text: str) -> str:
-        """Reflows prose and lists. Anything that is aligned keeps its layout."""
+        """Converts a paragraph or list to HTML. Column-aligned text is preformatted."""
         introduction, *pieces = LIST_ITEM.split(text)
         labels, items = pieces[::2], pieces[1::2]
         if re.search(r"\S  +\S", text) or re.search(r"(?m)^ ", introduction):
             return f'<pre class="aligned">{self._linked(textwrap.dedent(text))}</pre>'
-        # A wrapped sentence can also have a line that starts with "-" or a number.
+        # Do not mistake wrapped prose for a list just because one of its lines starts
+        # with "-" or a number.
         if not items or introduction and not introduction.endswith((":\n", ".\n")):
             return f"<p>{self._prose(text)}</p>"
         items[-1], *conclusion = re.split(r"\n(?=\S)", items[-1], maxsplit=1)

@@ -1,9 +1,9 @@
-"""Moves the solutions of a handout's exercises to its end."""
+"""Moves the exercise solutions to an appendix at the end of the handout."""
 
 import re
 import textwrap
 
-# A solution may contain one level of other collapsed text.
+# A solution may contain nested <details> elements, one level deep.
 SOLUTION = re.compile(
     r"<details>\s*<summary>Solution(?P<title>\b.*?)</summary>"
     r"(?P<text>(?:<details.*?</details>|.)*?)</details>",

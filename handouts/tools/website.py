@@ -43,7 +43,8 @@ def files_of(lab: Lab) -> dict[str, str]:
 
 
 def released_labs(out: Path, course: Course | None) -> list[Lab]:
-    """Fails if the folder has files of a lab that the course does not assign."""
+    """Returns the labs that have a handout in `out`. Fails if `out` contains files for
+    a lab that is not part of the course."""
     for lab in all_labs():
         present = [name for name in files_of(lab).values() if (out / name).exists()]
         if present and course and lab.id not in course.labs:
@@ -80,7 +81,7 @@ def home_page(out: Path, labs: Sequence[Lab], course: Course | None) -> str:
 
 
 def write_reference(out: Path, labs: Sequence[Lab]) -> None:
-    """Writes the pages of only those headers that the released texts use."""
+    """Writes reference pages for the headers used by the released labs or the guide."""
     names = ["guide", *(lab.id for lab in labs)]
     texts = "".join((out / f"{name}.html").read_text("utf-8") for name in names)
     known = headers.find(labs[0].root, map(syllabus.core, labs))
@@ -96,7 +97,7 @@ def write(out: Path, labs: Sequence[Lab], course: Course | None) -> None:
     write_reference(out, labs)
     page = out / "index.html"
     if page.exists() and not plain_page.is_generated(page):
-        page = out / "labs.html"  # the instructor has a home page of their own
+        page = out / "labs.html"  # do not overwrite a custom home page
     page.write_text(home_page(out, labs, course), "utf-8")
     released = ", ".join(lab.id for lab in labs)
     print(f"The website has {released}. Its home page is {page}.", file=sys.stderr)

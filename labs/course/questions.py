@@ -133,8 +133,9 @@ def filled_file(lab: Lab, answers: Sequence[str]) -> str:
 
 
 def _split_hours(text: str) -> tuple[float | None, str]:
-    """Returns the reported hours, and the text without that question. A range counts as
-    its midpoint. A reply that is not a number of hours stays in the text."""
+    """Extracts the hours that the student reported, and returns them with the remaining
+    text. A range is converted to its midpoint. If the answer cannot be parsed, it is
+    left in the text."""
     label = HOURS_LABEL.search(text)
     if label is None:
         return None, text
@@ -151,9 +152,9 @@ def _checksum(body: str) -> str:
 
 
 def is_blank(text: str) -> bool:
-    """Returns whether `text` is the untouched file of any package, apart from
-    whitespace and the hours. This works without the questions, which autograders do
-    not have."""
+    """Returns whether `text` is an unmodified answers.md template, ignoring whitespace
+    and the reported hours. The check does not need the questions, which are not
+    available to autograders."""
     first, *body = _lines(text.lstrip("\ufeff").strip())
     title = FILE_TITLE.fullmatch(first)
     return title is not None and title[2] == _checksum("\n".join(body))

@@ -203,6 +203,6 @@ def main(arguments: list[str]) -> int:
 
 
 if __name__ == "__main__":
-    if sys.argv[1:2] == ["effort"]:  # the former name of that command
+    if sys.argv[1:2] == ["effort"]:  # kept for backward compatibility
         os.execl(sys.executable, sys.executable, "-m", "handouts.effort", *sys.argv[2:])
     sys.exit(main(sys.argv[1:]))

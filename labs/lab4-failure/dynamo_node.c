@@ -249,8 +249,9 @@ static int change_membership(struct dynamo_node *node, struct env *env,
 
 /* ---- Timers ---- */
 
-/* Arms the probe timer, or moves it earlier. The first probe of one node may be
- * due before the next probe of another that has been down for a long time. */
+/* Arms the probe timer, or reschedules it if a probe is due sooner. This
+ * happens when a peer fails while the probes of another peer have already
+ * backed off. */
 static void arm_probe_timer(struct dynamo_node *node, struct env *env)
 {
     const uint64_t now_ms = env_now_ms(env);

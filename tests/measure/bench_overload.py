@@ -116,7 +116,7 @@ def load(
 def measure(
     servers: Servers, workload: Workload, options: argparse.Namespace
 ) -> dict[str, list[Measurement]]:
-    """Returns the measurements by offered load."""
+    """Returns the measurements, grouped by offered load."""
     # Store the keys through one node, so that they have no siblings.
     fill = ["--reads=0", f"--requests={workload.keys * (8 if workload.reads else 2)}"]
     load(Servers(servers.ports[:1], servers.pids), workload, TIMEOUT_S, *fill)

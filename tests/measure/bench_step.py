@@ -1,4 +1,4 @@
-"""Measures the debugger on five nodes, from a key press until the page is laid out."""
+"""Measures the debugger's latency from key press to page layout, with five nodes."""
 
 from __future__ import annotations
 
@@ -40,7 +40,8 @@ def timed(page: Page, action: str) -> float:
 
 
 def deliver_until(page: Page, events: int) -> list[float]:
-    """Delivers single messages until the run has enough events. Returns the times."""
+    """Delivers messages one at a time until the run has at least `events` events.
+    Returns the latency of each step."""
     times = []
     while True:
         if not page.texts(".message"):

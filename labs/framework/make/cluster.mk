@@ -43,8 +43,8 @@ cluster_needs = $(J)/dynamo-cluster $(cluster_hosts) $(cluster_node)
 launcher = $(announce) exec $(J)/dynamo-cluster --parent=make --lab=labs/$(folder_$(firstword $(labs)))/lab.toml \
     $(host_flags) $(cluster_node:%=--node=%) $(call flag,--program=,$(PROGRAM)) $(call flag,--nodes=,$(NODES))
 quorum_flags = $(call flag,--n=,$(N)) $(call flag,--r=,$(R)) $(call flag,--w=,$(W)) $(call flag,--first=,$(FIRST))
-# The prompt's `reload` appends the programs that it needs to this command. It names the lab,
-# because a command in another terminal may change the current one.
+# The build command for the prompt's `reload`, which appends its targets. LAB is
+# explicit because a command in another terminal may change the current lab.
 rebuild = MAKEFLAGS= $(MAKE) -s --no-print-directory B=$(B) SRC=$(call quoted,$(typed)) \
     $(if $(PROJECT),,LAB=$(lastword $(labs)) remember_lab=)
 

@@ -17,7 +17,8 @@ $(B)/starter/%.c: $(if $(PROJECT),starter/%.c,labs/starter/%)
 	@mkdir -p $(@D) && cp $< $@
 sources = $(foreach f,$(files_$*),$(if $(filter $f,$(absent_files)),$(B)/starter,$(SRC))/$f) \
     $(foreach f,$(needs_$*),$(if $(filter $f,$(call own_earlier,$*)),$(SRC)/$f,$(call reference_of,$f)))
-# replaced-files.sh decides which of the student's versions are not used, as in grading.
+# replaced-files.sh decides which of the student's files are replaced with the reference
+# version. The grader uses the same script.
 replaceable = $(strip $(foreach f,$(needs_$1),$(if $(wildcard $(call reference_of,$f)),$(notdir $(wildcard $(SRC)/$f)))))
 replacements = sh $(F)/scripts/replaced-files.sh $(SRC) $(source_kb_$1) '$(given_$1)' $(call replaceable,$1)
 $(foreach l,$(if $(filter solution,$(SRC)),,$(labs)),$(eval replaced_$l := $(if $(call replaceable,$l),$(shell \

@@ -31,7 +31,7 @@ strip_debug := -Wl,--strip-debug
 # A file belongs to the first unit that matches it.
 unit = $(eval unit_$1 := $(filter-out $(claimed),$(sort $(wildcard $2))))$(eval claimed += $(unit_$1))$(J)/$1.o
 in_harness = $(1:%=$(F)/harness/%/*.cc)
-# These files are in no unit, because only some programs link them.
+# These files are compiled separately, because only some programs link them.
 claimed := $(addprefix $(F)/harness/,runner/main.cc trace/trace_tool.cc world/direct_% world/isolated_node.cc \
     scenario/replicas.cc) tests/kit/%_main.cc tests/kit/runtime/cluster_options.cc
 
@@ -40,7 +40,7 @@ harness_o := $(call unit,harness/calls,$(call in_harness,host api)) \
     $(call unit,harness/reports,$(call in_harness,trace report runner) $(F)/harness/world/call_recorder.cc) $(J)/c/base/err.o
 check_o := $(call unit,checkers,$(F)/check/*.cc)
 node_o := $(call objects,$(J)/c,$(filter-out $(F)/base/err.c,$(node_c)))
-# Runs and describes a single node, in simulated and real clusters alike.
+# The code for running and inspecting one node, shared by simulated and real clusters.
 single_o := $(call unit,harness/node,$(patsubst %,$(F)/harness/world/%.cc,trace_* requests open_failure owned_message \
     set_text single_node student_program monitors/node_copy monitors/version_set)) $(check_o) $(node_o)
 world_o := $(call unit,harness/simulator,$(call in_harness,world)) \
@@ -65,8 +65,9 @@ $(precompiled): $(F)/harness/linking/precompiled.h | $(B)/deps-student $(B)/deps
 # These files redefine library functions, so they cannot use the precompiled header.
 $(addprefix $(J)/harness/,linking/debian11_shims.o linking/no_network.o world/direct_new.o): use_precompiled :=
 
-# A lab's units. Its tests are listed by hand, because the list sets their order. A lab may
-# also list its models or figures by hand, in a file with the name of the unit.
+# The unity builds for each lab. Test files are listed manually, because their order
+# determines the order of the tests. A lab can also override the list of model or figure
+# files with unit_model.cc or unit_figures.cc.
 lab_unit = $(call unit,$1/unit_$2,$(or $(wildcard tests/$1/unit_$2.cc),$(3:%=tests/$1/%)))
 lab_units := $(foreach l,$(labs),$(call lab_unit,$(folder_$l),model,*_model.cc student_*.cc) \
     $(call lab_unit,$(folder_$l),figures,figures_*.cc) $(call lab_unit,$(folder_$l),hidden,hidden/unit_hidden.cc))

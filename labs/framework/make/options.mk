@@ -37,6 +37,6 @@ CXXFLAGS := -std=c++17 -fsigned-char -O1 $(JUDGE_DEBUG) $(if $(STRICT),-Wall -We
 # See labs/framework/host/compile/build-host.sh for why -no-pie is needed.
 SANITIZE := -fsanitize=address,undefined -no-pie
 
-# An object file has the path of its source below labs/framework/, labs/ or tests/.
+# Object paths mirror the source paths, relative to labs/framework/, labs/ or tests/.
 objects = $(patsubst labs/%.c,$1/%.o,$(2:$(F)/%=labs/%))
 source = $(firstword $(wildcard $(F)/$1 labs/$1) tests/$1)

@@ -1,5 +1,5 @@
-# Finds out what a command is going to build, with a dry run. This happens at most once, and
-# only if there are packages to check or C++ files to compile.
+# Uses a dry run to determine what a command will build. The dry run happens at most
+# once, and only if there are packages to check or C++ files to compile.
 
 in_dry_run = $(findstring n,$(firstword -$(MAKEFLAGS)))
 dry_run = $(if $(in_dry_run),,$(shell MAKEFLAGS= make -n $(command_line) 2>/dev/null | grep -oE 'deps-[a-z]+$$|c[+][+] -c'))

@@ -1,4 +1,4 @@
-# The commands that only a student's folder has.
+# Targets that are available only in student packages.
 
 # These scripts start make themselves, with the default options.
 student_script = env -u MAKEFLAGS -u MAKELEVEL sh $(F)/scripts/$1.sh

@@ -26,7 +26,7 @@ judge_flags = --lab=labs/$(folder_$*)/lab.toml --source=$(call quoted,$(shown_sr
     $(call flag,--gtest_filter=,$(T)) $(call flag,--nemesis=,$(NEMESIS)) \
     $(if $(filter $*,$(nodes)),--direct=$(H)/$*-direct)
 
-# $(call say_whose,LABS) prints whose files are tested.
+# $(call say_whose,LABS) prints which source folder is being tested.
 say_whose = sh $(F)/scripts/whose-files.sh $(call quoted,$(typed)) $(foreach l,$1,$(files_$l:%=$l:%))
 # In a student package, show which of the student's files from earlier labs are used.
 earlier = $(if $(PROJECT)$(CHANGES),,$(strip $(call own_earlier,$*)))

@@ -9,11 +9,13 @@ enum {
     BURST_MAX = 32, /* requests that may start before any of them completes */
     QUANTUM_MAX = 16,
     DECAY_DIVISOR = 16,
-    /* The age at which a request counts as stuck. While large values are being
-     * transferred, it is more likely to be queued behind them. */
+    /* The age at which a request is considered stuck. The threshold is higher
+     * under load, when a request may just be queued behind large values. */
     STUCK_MS = 250,
     STUCK_UNDER_LOAD_MS = 4000,
-    QUIET_MS = 1000, /* time without large values after which load has ended */
+    /* The node is considered under load for this long after it sees a large
+     * value. */
+    QUIET_MS = 1000,
 };
 
 void budget_init(struct budget *budget)
@@ -66,7 +68,8 @@ void budget_release(struct budget *budget, uint64_t id, bool succeeded)
         if (budget->requests[i].id != id)
             continue;
         remove_request(budget, i);
-        /* A timeout has a small reply, but may be a sign of overload. */
+        /* Raise the limit only on success, because a failure such as a timeout
+         * may indicate overload. */
         if (succeeded)
             raise_limit(budget);
         return;

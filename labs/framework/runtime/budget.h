@@ -5,9 +5,9 @@
  * once, they all time out, and their retries add to the load. Excess commands
  * must therefore wait outside the program.
  *
- * The size of a get is not known in advance, so the limit is a number of bytes
- * divided by the size of recent values. That estimate lags behind a sudden
- * burst, so the limit also opens gradually, like TCP's slow start. */
+ * The size of a get's reply is not known in advance, so the request limit is a
+ * byte budget divided by the size of recent values. That estimate lags behind a
+ * sudden burst, so the limit also ramps up gradually, like TCP slow start. */
 #ifndef RUNTIME_BUDGET_H
 #define RUNTIME_BUDGET_H
 
@@ -39,18 +39,18 @@ size_t budget_quantum(const struct budget *budget);
 /* Restarts slow start. Call this whenever no command is waiting. */
 void budget_trim(struct budget *budget);
 
-/* Counts a request until it is released or expires, even if its client
- * disconnects. The budget must be available. */
+/* Charges a request to the budget until it is released or expires, even if its
+ * client disconnects. Requires budget_available to be true. */
 void budget_acquire(struct budget *budget, uint64_t id, uint64_t now_ms);
 
-/* Stops counting a request. Ignores IDs that are unknown or have expired. */
+/* Releases a request's share of the budget. Ignores unknown or expired IDs. */
 void budget_release(struct budget *budget, uint64_t id, bool succeeded);
 
 /* Records the size of a command, a message or a reply. */
 void budget_observe(struct budget *budget, size_t size, uint64_t now_ms);
 
-/* Stops counting requests that are stuck, so that unavailable keys or a program
- * that never replies cannot block other requests. Call this periodically. */
+/* Releases stuck requests, so that unavailable keys or a program that never
+ * replies cannot block other requests. Call this periodically. */
 void budget_expire(struct budget *budget, uint64_t now_ms);
 
 #endif

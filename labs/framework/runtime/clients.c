@@ -412,8 +412,8 @@ static void set_reading(struct client *client)
         drop(client);
 }
 
-/* Starts as many commands as possible. The first `quantum` commands take
- * precedence over those of waiting connections. */
+/* Starts as many commands as possible. Up to `quantum` commands may start even
+ * if other connections are waiting for the budget. */
 static void process_commands(struct client *client, size_t quantum)
 {
     struct clients *clients = client->clients;
@@ -448,7 +448,7 @@ static void process_commands(struct client *client, size_t quantum)
         set_reading(client);
 }
 
-/* A client that has further commands returns to the end of the queue. */
+/* Serves waiting clients in round-robin order until the budget is exhausted. */
 static void admit_waiting(struct clients *clients)
 {
     while (clients->waiting != NULL && has_budget(clients)) {

@@ -189,8 +189,8 @@ static bool identify_file(struct disk_store *disk, struct store_file *file,
     return true;
 }
 
-/* Writes to an open file succeed even after it has been deleted, but the next
- * start would not find them. */
+/* Checks that the file has not been deleted or replaced. Writes to a deleted
+ * file still succeed, but would be lost after a restart. */
 static bool check_file(struct disk_store *disk, const struct store_file *file)
 {
     struct stat status;
@@ -212,9 +212,9 @@ bool disk_store_confirm_sync(struct disk_store *disk)
            update_witness(disk);
 }
 
-/* Syncs every folder above a new store. Any of them may have just been created,
- * and could vanish with the store in a power failure. Skips folders that cannot
- * be opened, and file systems that cannot sync folders. */
+/* Syncs all ancestor folders of a new store. They may have just been created,
+ * so a power failure could otherwise lose them. Skips folders that cannot be
+ * opened, and file systems that cannot sync folders. */
 static bool sync_parents(struct disk_store *disk, const char *folder)
 {
     char *const path = realpath(folder, NULL);

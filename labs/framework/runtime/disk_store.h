@@ -14,7 +14,7 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-/* A file of the store, and its identity at the time when it was opened. */
+/* A store file, with the device and inode that it had when it was opened. */
 struct store_file {
     char *path; /* owned */
     dev_t device;

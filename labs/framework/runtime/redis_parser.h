@@ -47,7 +47,7 @@ int command_reader_feed(struct command_reader *reader, struct slice bytes);
 int command_reader_next(struct command_reader *reader, struct command **command,
                         const char **why);
 
-/* Returns the number of buffered bytes that belong to future commands. */
+/* Returns the number of bytes buffered for commands not yet returned. */
 size_t command_reader_buffered(const struct command_reader *reader);
 
 /* Returns a command to the reader, which reuses its memory. */

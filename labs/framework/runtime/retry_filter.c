@@ -5,8 +5,9 @@
 
 enum {
     LARGE_SIZE = 32 << 10,
-    /* Hashing a whole message would cost more than sending it. Its kind,
-     * operation number and key are at the start, and its owner at the end. */
+    /* Hashing a whole message would cost more than sending it, so hash only
+     * this many bytes at each end. They cover the kind, operation number, key
+     * and owner fields. */
     SAMPLE_SIZE = 512,
     REPEAT_INTERVAL_MS = 500,
 };

@@ -1,4 +1,4 @@
-/* retry_filter.h: limits how often a large message is repeated to one peer.
+/* retry_filter.h: rate-limits retransmissions of large messages to a peer.
  *
  * Programs retry at a fixed interval. Under load, a large message takes longer
  * than that to arrive, and each further copy would delay all others. Dropping a

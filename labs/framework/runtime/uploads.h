@@ -30,11 +30,11 @@ struct uploads {
 void upload_begin(struct uploads *uploads, struct upload *upload,
                   uint64_t now_ms);
 
-/* Ends the upload, if any, and passes its slot on. */
+/* Ends the upload, if any, and gives its slot to the next waiting upload. */
 void upload_end(struct uploads *uploads, struct upload *upload,
                 uint64_t now_ms);
 
-/* Passes the slot on if the upload has held it for too long, so that stalled
+/* Revokes the upload's slot if it has been held for too long, so that stalled
  * clients cannot block the others. */
 void upload_expire(struct uploads *uploads, struct upload *upload,
                    uint64_t now_ms);

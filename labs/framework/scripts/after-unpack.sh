@@ -13,7 +13,7 @@ build=$1
 # shellcheck source=labs/framework/scripts/student-files.sh
 . "${0%/*}/student-files.sh"
 
-# All labs share the framework of the package that was unpacked last.
+# Disables labs that need a different framework version from the one just unpacked.
 disable_incompatible_labs() {
     latest=$(grep '/framework-version$' labs/packed)
     for toml in labs/*/lab.toml; do
@@ -26,7 +26,8 @@ disable_incompatible_labs() {
     done
 }
 
-# Otherwise make would compile the sources that are left over from an older package.
+# Moves away source files left over from an older package, so that make does not compile
+# them.
 set_aside_obsolete_sources() {
     packaged_files labs/*/checksums >"$build/packaged-files"
     find labs tests -type f \( -name '*.[ch]' -o -name '*.cc' \) | grep -vxFf "$build/packaged-files" |
@@ -36,7 +37,8 @@ set_aside_obsolete_sources() {
         done
 }
 
-# create TEMPLATE FILE WORK
+# create TEMPLATE FILE NOUN copies TEMPLATE to FILE, unless FILE exists. NOUN describes
+# the contents in the message to the student.
 create() {
     if [ ! -e "$2" ] && [ ! -L "$2" ]; then
         mkdir -p starter && cp "$1" "$2" && echo "$2 is new. Write your $3 there." || exit
@@ -61,7 +63,8 @@ for file in labs/lab*/answers.md.in; do
     [ ! -f "$file" ] || create "$file" "$(answers_file starter "$(lab_in "$file")")" answers
 done
 
-# Replace the documents that describe only the last package's lab.
+# If the folder has several labs, replace the lab-specific documents with the
+# course-wide versions.
 if has_several_labs && [ -d labs/all-labs ]; then
     find labs/all-labs -name '*.in' -printf '%P\n' | while read -r file; do
         mv "labs/all-labs/$file" "${file%.in}"

@@ -11,10 +11,10 @@ export LC_ALL=C
 folder=$1 source_kb=$2 given=$3
 shift 3
 
-# Succeeds if none of the functions of surroundings.h is more than a stub. The library
-# defines them for a file that has a table of handlers and sends messages.
-# The ends of comments and strings are optional, so that unterminated ones do not take
-# quadratic time.
+# Succeeds if all functions in surroundings.h are missing or stubs. They count as
+# implemented if the file has a handler table and sends messages, because the library
+# then defines them. The regex makes the closing delimiters of comments and strings
+# optional, to avoid quadratic time on unterminated ones.
 is_unextended() {
     name='coordinator_(surround|rules|next|merge|drop)'
     stub='(\(void\)[A-Za-z0-9_]*;)*(return(NULL|0|DYN_[A-Z]*)?;)?\}'

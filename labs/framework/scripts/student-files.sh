@@ -31,8 +31,8 @@ set_aside() {
     done
 }
 
-# Prints the path of the written answers in folder $1 for lab $2. The name includes the
-# lab if the folder also has the answers of other labs.
+# Prints the path of lab $2's answers file in folder $1. The file name includes the lab
+# ID if the folder also contains answers for other labs.
 answers_file() {
     owner=$(sed -n '1s/.*# Written answers for \(lab[0-9a-z]*\).*/\1/p' "$1/answers.md" 2>/dev/null)
     if [ -z "$owner" ] && { [ -e "$1/answers.md" ] || ! has_several_labs; }; then

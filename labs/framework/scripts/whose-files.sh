@@ -1,5 +1,5 @@
 #!/bin/sh
-# whose-files.sh: says whose files a test run uses.
+# whose-files.sh: prints which source folder is being tested.
 #
 #     sh whose-files.sh FOLDER LAB:FILE...
 #

@@ -29,8 +29,9 @@ function clientsCard() {
   );
 }
 
-// The simulator decodes a store with the student's code, which may be broken or unfinished. This
-// fallback lists the entries in the trace that are named after a client's key.
+// The simulator decodes a store with the student's code, which may be broken or unfinished. As a
+// fallback, this function lists the raw store entries from the trace for the keys that clients
+// used.
 function rawStoreLines(node) {
   const keys = new Set([...operations.values()].map(({ key }) => key));
   const lines = [...storeAt(node.id, events.length)]
@@ -53,7 +54,7 @@ function storeLines(node) {
   return lines.length > 0 ? lines : rawStoreLines(node);
 }
 
-// Names the keys that the node is a replica of, unless every node is a replica of every key.
+// Lists the keys that the node replicates. The list is omitted if all nodes replicate all keys.
 function replicaLines(node) {
   const owners = Object.entries(state.owners ?? {});
   const keys = owners.filter(([, ids]) => ids.includes(node.id)).map(([key]) => key);
@@ -77,7 +78,7 @@ function timerLine(node) {
 
 function messageItem(waiting, index) {
   const message = messages.get(waiting.m);
-  // Probes and gossip have no key, and serve no operation.
+  // Probes and gossip messages have no key, and do not belong to a client operation.
   const operation = events[message.send].fields.key !== undefined && operations.get(message.op);
   const isLate = operation && operation.end !== none;
   const purpose = operation ? ` · ${operation.do} by ${operation.client}` : "";

@@ -1,5 +1,5 @@
-"""Answers the page's requests. The page owns the steps and sends all of them each time,
-so that several tabs can share one simulator."""
+"""Handles requests from the debugger page. The page stores the steps and sends the full
+list with each request, so that several tabs can share one simulator."""
 
 from __future__ import annotations
 

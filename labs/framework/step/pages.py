@@ -1,4 +1,4 @@
-"""The pages that the server offers: the debugger, and the generated HTML files."""
+"""Renders the debugger page, and locates the generated HTML files to serve."""
 
 from __future__ import annotations
 
@@ -22,7 +22,8 @@ LISTED = ("*.html", "handouts/*.html", "build/**/*.html")
 
 
 def render(template: str, **values: str) -> str:
-    """Replaces each {{name}} by its value, or else by the file of that name."""
+    """Replaces each {{name}} with the value given in `values` or, if there is none,
+    with the contents of the file `name`."""
 
     def expand(match: re.Match[str]) -> str:
         name = match[1]

@@ -9,14 +9,15 @@ from pathlib import Path
 from labs.course.errors import UserError
 
 MAX_FILE_BYTES = 1 << 20
-# These commands change nothing on the page, so they join the step before them.
+# These commands have no visible effect, so they are merged into the previous step.
 SILENT = ("expect", "show", "messages", "hold", "lenient")
 
 
 @dataclass
 class Step:
-    """Commands that run together. The first step of a run starts with a cluster line.
-    A later comment is a step of its own, so that a caption can ask for a prediction."""
+    """A group of commands that run together. The first step starts with a cluster line.
+    Each comment after that becomes a separate step, so that its caption can ask the
+    user to predict the next result."""
 
     lines: list[str] = field(default_factory=list)
     caption: str = ""
@@ -25,7 +26,7 @@ class Step:
 @dataclass
 class Scenario:
     steps: list[Step]
-    position: int = 0  # the last step that has run when the page opens
+    position: int = 0  # the step at which the debugger opens
 
 
 def parse(text: str) -> Scenario:

@@ -96,9 +96,9 @@ class Handler(BaseHTTPRequestHandler):
         return None
 
     def _is_cross_origin(self) -> bool:
-        """A forwarded port has another address, and a proxy may rewrite Host, so the
-        browser's own verdict takes precedence. Following the link from a terminal that
-        runs in a browser is allowed."""
+        """Prefers the browser's Sec-Fetch-Site header to comparing Origin with Host,
+        because port forwarding and proxies can change the host. Top-level navigation is
+        always allowed, so that the link works from a web-based terminal."""
         site, origin = self.headers["Sec-Fetch-Site"], self.headers["Origin"]
         if self.command == "GET" and self.headers["Sec-Fetch-Dest"] == "document":
             return False

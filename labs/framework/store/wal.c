@@ -371,10 +371,10 @@ const struct wal_checkpoint *wal_state(const struct store *store)
     return &((const struct wal *)store)->state;
 }
 
-/* Extends the log to `size` bytes with zeros. posix_fallocate would leave the
- * blocks unwritten, and the first sync of each would also have to commit the
- * file system's journal. Existing records are needed until the next checkpoint.
- * Returns 0 or an errno value. */
+/* Extends the log to `size` bytes by writing zeros. posix_fallocate would only
+ * reserve the blocks, so the first sync of each block would also have to commit
+ * the file system's journal. Existing records are preserved, because they are
+ * needed until the next checkpoint. Returns 0 or an errno value. */
 static int extend_log(struct wal *wal, size_t size)
 {
     struct stat file;

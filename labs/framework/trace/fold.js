@@ -1,8 +1,8 @@
 // fold.js: folds a handler call and its effects into one row, omits routine events, and describes
 // the rows.
 
-// The handler that broke a rule stays unfolded, because the order of its effects matters. A wrong
-// result is the exception: its cause is usually in an earlier handler.
+// Keep the handler that violated a rule unfolded, because the order of its effects matters. This
+// does not apply to an incorrect client result, which is usually caused by an earlier handler.
 function isEvidence({ index, handler }) {
   if (events[faulty]?.kind === "return") return false;
   return index === faulty || (faultyHandler !== none && [index, handler].includes(faultyHandler));
@@ -91,7 +91,7 @@ function clauseOf(event, row) {
   return descriptionOf(event);
 }
 
-// Names a message's receiver, and what the network did to the message within this row.
+// Returns the receiver's name, with a note if the message was lost or duplicated in this row.
 function receiverOf(message, row) {
   const isLost = message.lost !== null && row.includes(events[message.end]);
   const isCopied = row.some(({ kind, fields }) => kind === "copy" && fields.of === message.number);

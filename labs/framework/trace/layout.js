@@ -85,8 +85,8 @@ function heightOf({ who, what }) {
   return rowHeight + (count - 1) * wrappedLine;
 }
 
-// Returns the rows. A row has either `events`, of which `event` is the first, or is a gap that
-// stands for `count` events that the filters hide.
+// Groups the events into rows. A normal row has a list of `events`, and `event` is the first of
+// them. A gap row is a placeholder for `count` events that are filtered out.
 function groupRows() {
   const rows = [];
   const routine = filter.folded ? routineEvents() : new Set();
@@ -176,7 +176,7 @@ function rowAt(y) {
   return low;
 }
 
-// Returns the y coordinate of an event or, if it is hidden, of the row that stands for it.
+// Returns the y coordinate of an event or, if it is hidden, of its placeholder row.
 function yOf(index) {
   if (index >= events.length) return layout.height - 30;
   const row = layout.rowOf[index];

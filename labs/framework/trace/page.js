@@ -1,4 +1,4 @@
-// page.js: the page of a finished run. Handles user interaction: selecting, filtering and saving.
+// page.js: handles user interaction in the trace viewer: selecting, filtering and saving.
 
 const traceText = JSON.parse(element("trace-text").textContent);
 

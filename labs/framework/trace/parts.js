@@ -30,7 +30,7 @@ const dim = (index) => (highlight.events && !highlight.events.has(index) ? " dim
 
 // ---- Messages ----
 
-// A label omits what does not fit, since the description next to it is complete.
+// Labels can drop text that does not fit, because the description column shows it in full.
 const fitsBetweenNodes = (text) => text.length <= layout.maxLabelLength;
 
 function labelOf(message) {
@@ -119,7 +119,8 @@ function drawMessage(message) {
     drawWaiting(group, message, y1);
     return group;
   }
-  // A folded row can hold several losses. They have no labels, so each ends near its receiver.
+  // A folded row can contain several lost messages. Their arrows are unlabelled, so extend each one
+  // almost to its receiver.
   const sharesRow = layout.rows[layout.rowOf[message.end]]?.events.length > 1;
   const side = message.from < message.to ? 1 : -1;
   let from = [x1, y1];
@@ -244,7 +245,8 @@ function drawMark(event) {
   return group;
 }
 
-// Draws the marker of a row. A folded handler is marked by its trigger, and by a disk if it writes.
+// Draws a row's marker. A folded handler uses the symbol of its triggering event, or the disk
+// symbol if it writes to the store.
 function drawRow(row) {
   const { event } = row;
   if (event.kind === "cut" || event.kind === "join") return row.events.map(drawCut);

@@ -1,4 +1,4 @@
-// viewport.js: keeps the visible part of the diagram drawn, in the light or the dark theme.
+// viewport.js: redraws the visible part of the diagram on scrolling, and switches the theme.
 
 const scroller = element("scroller");
 

@@ -105,7 +105,7 @@ static char *node_write(char *at, node_id value)
     return mp_encode_uint(at, value);
 }
 
-/* ---- Whether a value of each field type is nonzero ---- */
+/* ---- Nonzero checks for each field type ---- */
 
 #define IS_SET_uint(value) ((value) != 0)
 #define IS_SET_int IS_SET_uint

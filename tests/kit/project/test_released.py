@@ -61,8 +61,8 @@ def commands(*words: str) -> str:
 
 
 def idle_targets(names: list[str], *options: str) -> list[str]:
-    """Returns those of `names` and of the phony targets that have neither a recipe nor
-    a prerequisite. Running such a phony target succeeds."""
+    """Returns the targets that have no recipe and no prerequisites, among `names` and
+    all phony targets. make silently succeeds on such a phony target."""
     command = ["make", "-pqrR", *options, "help"]
     database = subprocess.run(command, cwd=ROOT, capture_output=True, text=True).stdout
     rules = re.findall(r"(?m)^([\w./-]+):([^=\n]*)\n((?:#.*\n)*)", database)

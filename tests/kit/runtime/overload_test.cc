@@ -19,7 +19,7 @@ class NodeBudget : public testing::Test
         budget_init(&budget_);
     }
 
-    // Starts as many requests as possible, and returns their number.
+    // Starts as many requests as possible, and returns how many were started.
     uint64_t Fill()
     {
         const uint64_t before = started_;

@@ -80,7 +80,8 @@ def test_connections_take_turns(cluster, connections, tmp_path):
 
 
 def test_a_burst_of_large_gets_overflows_no_queue(cluster, client, connections):
-    """The value is written through node 2, and node 1 then sees only small ones."""
+    """Node 1 serves only small values before the burst, so it underestimates the size
+    of the replies."""
     replica = redis.Redis(port=cluster.client_ports[2])
     replica.set("key", LARGE)
     for _ in range(100):

@@ -27,8 +27,8 @@ def cluster_flags(seed: int) -> list[str]:
 
 
 def random_lines(seed: int) -> list[str]:
-    """Generates lines that are valid in every state. One node never crashes, and all
-    other crashes and pauses are timed."""
+    """Generates commands that are valid in any cluster state. One node never crashes,
+    and every crash or pause has a fixed duration."""
     rng = random.Random(seed)
     stable, pausable, *crashable = rng.sample(NODES, len(NODES))
     lines = []

@@ -1,4 +1,4 @@
-"""Unpacked student packages, and a browser."""
+"""Fixtures that provide unpacked student packages and a headless browser."""
 
 from __future__ import annotations
 

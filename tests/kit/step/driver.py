@@ -1,4 +1,4 @@
-"""Starts `make step`, and uses its page as a student does."""
+"""Starts `make step`, and drives the debugger page in a browser."""
 
 from __future__ import annotations
 
@@ -66,7 +66,7 @@ class Page:
         assert self.text("dialog[open] .error") == ""
 
     def click(self, within: str, text: str) -> None:
-        """Clicks the first button below the selector `within` that contains `text`."""
+        """Clicks the first button containing `text` inside the element `within`."""
         buttons = self.browser.find_elements(By.CSS_SELECTOR, f"{within} button")
         found = next((button for button in buttons if text in button.text), None)
         assert found, f"no button '{text}' in: {self.text(within)}"

@@ -1,4 +1,4 @@
-"""Uses the debugger of unpacked packages in a browser, by keyboard and by mouse."""
+"""Browser tests for the debugger, run in unpacked student packages."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from tests.solutions.mutants import mutant
 from tests.solutions.mutants.workbench import SEED, THOROUGH
 
 DEMOS = sorted(path.name for path in ROOT.glob("tests/scenarios/lab[234]-*.scenario"))
-# Four mutants of the students' files in each lab, and a test that each one fails.
+# Maps each mutant to a test that it fails. There are four mutants per lab.
 FAILURES = {
     "lab2-register-no-write-back": "Register.GetPerformsWriteBack",
     "lab2-register-believes-itself": "Register.IsLinearizableUnderReordering",
@@ -228,7 +228,7 @@ def test_keys_values_and_output_stay_text(page: Page, package: Unpack) -> None:
 def test_demos_fit_on_a_projector(
     chromium: Chrome, package: Unpack, demo: str, tmp_path: Path
 ) -> None:
-    """Also leaves screenshots in pytest's temporary folder."""
+    """Saves screenshots in pytest's temporary folder for manual inspection."""
     parts = "html, header, footer, #caption, #cards, .row, .message, .store, .controls"
     home = package(demo.split("-")[0])
     with serving(home, "step", f"SCENARIO=tests/scenarios/{demo}") as link:

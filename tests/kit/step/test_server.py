@@ -1,4 +1,4 @@
-"""Tests what `make step` and `make serve` serve and refuse, and how they stop."""
+"""Tests the server of `make step` and `make serve`: routing, access and shutdown."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def fetch(
 
 
 def processes_in(home: Path) -> list[str]:
-    """Returns the IDs of the processes that run in `home` or from a file below it."""
+    """Returns the PIDs whose working directory or executable is under `home`."""
     found = []
     for process in Path("/proc").glob("[0-9]*"):
         with suppress(OSError):

@@ -52,7 +52,8 @@ def test_every_recommended_course_is_checked() -> None:
 
 
 def is_close(stated: str, labs: list[Lab]) -> bool:
-    """Allows an hour's difference, so that editing a handout rarely outdates a doc."""
+    """Compares with a tolerance of one hour, so that small edits to a handout do not
+    require updating the documented estimates."""
     old, new = (re.findall(r"\d+", text) for text in (stated, effort.hours_of(labs)))
     return all(abs(int(old[end]) - int(new[end])) <= 1 for end in (0, -1))
 

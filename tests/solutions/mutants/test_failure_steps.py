@@ -1,4 +1,5 @@
-"""A failing test's steps repeat its run, and fail until the bug is fixed."""
+"""Tests that the scenario saved by a failing test reproduces the failure, and passes
+once the bug is fixed."""
 
 import json
 import subprocess
@@ -53,7 +54,8 @@ def build(lab: Lab, texts: dict[str, str], out: Path) -> dict[str, Path]:
 
 
 def outline(trace: list[Reply]) -> list[tuple[object, ...]]:
-    """Omits message numbers and times, which a replay need not preserve."""
+    """Summarizes a trace without message numbers and times, which may differ in a
+    replay."""
     kinds = "open", "recv", "fire", "send", "put", "crash", "return"
     fields = "e", "n", "from", "to", "kind", "key", "value", "versions", "values"
     return [tuple(map(event.get, fields)) for event in trace if event["e"] in kinds]

@@ -80,7 +80,8 @@ struct Proxy::State {
             link->DeliverFirst();
             link->Pump();
         }
-        // Whatever the nodes send next is caused by a timer or a client.
+        // Nothing was delivered, so the next messages will be triggered by
+        // timers or client requests. Give those events new ranks.
         if (oldest.empty())
             for (const auto &target : context.targets)
                 context.causes[target.first] = ++context.last_rank;

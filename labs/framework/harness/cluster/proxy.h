@@ -58,7 +58,8 @@ class Proxy
     // Delivers the oldest due message to each node that is not paused. Returns
     // false if there was none. The nodes must be idle.
     bool DeliverNext(const std::set<node_id> &paused);
-    // Returns when DeliverNext will have a message, or UINT64_MAX.
+    // Returns the time at which the next message is due, or UINT64_MAX if there
+    // is none.
     uint64_t NextDueMs(const std::set<node_id> &paused);
 
     // Returns the links, as (from, to) pairs, whose connections are established

@@ -36,8 +36,9 @@ struct ProxyContext {
     std::vector<ProxyEvent> events;
     std::optional<uint64_t> stepped_ms; // if set, overrides the loop's clock
     bool lockstep = false;              // see Proxy::EnableLockstep
-    // In lockstep, all events of the nodes are ranked in one sequence. `causes`
-    // holds the rank of the event that each node is handling.
+    // In lockstep mode, each event has a rank, which is its position in a
+    // global order. `causes` holds the rank of the event that each node is
+    // handling.
     uint64_t last_rank = 0;
     std::map<node_id, uint64_t> causes;
 
@@ -66,8 +67,8 @@ class ProxyLink
     struct Frame {
         uint64_t due_ms, number;
         std::string bytes;
-        // The ranks of the event that sent the frame and, once the frame is
-        // due, of its delivery.
+        // `cause` is the rank of the event that sent the frame. `rank` is the
+        // rank of its delivery, which is assigned once the frame is due.
         uint64_t cause = 0, rank = 0;
 
         bool operator<(const Frame &other) const

@@ -389,8 +389,9 @@ void RealCluster::RestartEmpty(node_id node)
 void RealCluster::Pause(node_id node)
 {
     state_->Process(node).Pause();
-    // The node polls its inputs in the order in which they became readable.
-    // This makes it update its clock before it handles a queued request.
+    // The node handles its inputs in the order in which they became readable.
+    // Send a clock update first, so that on resuming it updates its clock
+    // before it handles any queued request.
     if (state_->trace.lockstep)
         state_->Process(node).SendClock(kClockStartMs + state_->stepped_ms);
     state_->At(node).paused = true;

@@ -29,7 +29,7 @@ struct TraceParts {
     // For a stepped clock, maps the monotonic time at which each step occurred
     // to the cumulative time that the clock had advanced by then.
     std::map<uint64_t, uint64_t> steps_us;
-    bool lockstep = false; // times are those of the stepped clock alone
+    bool lockstep = false; // timestamps use only the stepped clock
 };
 
 // Sorts the events by time, numbers them, and gives each message an integer ID.

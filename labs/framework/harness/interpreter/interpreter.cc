@@ -1,4 +1,4 @@
-// interpreter.cc: checks, schedules and dispatches lines.
+// interpreter.cc: validates, schedules and dispatches script commands.
 #include "harness/interpreter/interpreter.h"
 
 #include "harness/base/printable.h"
@@ -17,9 +17,10 @@ namespace judge
 namespace
 {
 
-// The time that passes after a put, get or fault. A message takes 1 ms.
+// How long to wait after a put, get or fault. A message takes 1 ms.
 constexpr uint64_t kAfterCommandMs = 20;
-constexpr size_t kMaxPrintedBytes = 8000; // of the nodes' output, per line
+// The maximum amount of node output that is shown for one command.
+constexpr size_t kMaxPrintedBytes = 8000;
 
 constexpr char kSimulatorAdvice[] =
     " exists only in the simulator; run it in a scenario file without REAL=1";

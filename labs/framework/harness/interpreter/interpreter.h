@@ -59,8 +59,8 @@ class Interpreter
     const Operation &LastOperation() const;
     // Returns the outcome of the latest operation in the syntax of `expect`.
     std::string LastOutcome() const;
-    // Returns the numbers of the lines whose check failed, or that were
-    // accepted but then had no effect.
+    // Returns the line numbers of failed checks, and of commands that turned
+    // out to have no effect.
     const std::vector<size_t> &FailedLines() const
     {
         return failed_lines_;
@@ -74,7 +74,8 @@ class Interpreter
     {
         return first_failure_;
     }
-    size_t SkippedSteps() const // after `lenient`
+    // Returns the number of steps that were skipped in `lenient` mode.
+    size_t SkippedSteps() const
     {
         return skipped_steps_;
     }
@@ -147,7 +148,8 @@ class Interpreter
     // Defined in interpreter_guarantees.cc.
     void UpdateVerdict(uint64_t converged_from);
     void ReportVerdict();
-    // Returns whether a correct store has converged after one round of reads.
+    // Waits for handoff and anti-entropy to finish. Returns true if the
+    // replicas can be expected to converge after one round of reads.
     bool AwaitRepairs(const NemesisLine &line);
     bool ReadEverywhere(const NemesisLine &line); // false if a get fails
 
@@ -163,7 +165,7 @@ class Interpreter
     std::optional<int> last_op_;
     std::unique_ptr<BackgroundLoad> load_;
     std::vector<size_t> failed_lines_;
-    size_t printed_bytes_ = 0; // the nodes' output during the current line
+    size_t printed_bytes_ = 0; // node output shown for the current command
     std::optional<ViolationEvent> first_failure_;
 
     bool lenient_ = false;

@@ -161,7 +161,8 @@ bool Interpreter::IsFinished(int op) const
            NowUs() - stage_.Operations()[size_t(op)].invoked_us >= timeout_us;
 }
 
-// Waits for whole ticks, so that the duration is the same on all stages.
+// Waits for the latest operation to finish. Time advances in whole ticks, so
+// that simulated and real clusters wait equally long.
 void Interpreter::AwaitLast()
 {
     const int op = *last_op_;
@@ -220,7 +221,8 @@ std::string Interpreter::LastOutcome() const
     return OutcomeOf(LastOperation());
 }
 
-// An outcome in capitals, such as "OK", is a value if a client has put it.
+// Returns the result that an `expect` line requires. An uppercase word such as
+// "OK" is treated as a value rather than a status if a client has written it.
 std::string Interpreter::Expectation(const NemesisLine &line) const
 {
     const std::string &word = line.words[0];

@@ -12,10 +12,11 @@ namespace judge
 namespace
 {
 
-constexpr uint64_t kLateMessagesMs = 1000; // the latency of the slowest node
+constexpr uint64_t kLateMessagesMs = 1000; // the maximum latency of `slow`
 constexpr uint64_t kHandoffTimeoutMs = 60'000, kHandoffStepMs = 100;
 
-// Describes a hint or a suspicion that remains, or returns an empty string.
+// Describes a node that is down, still holds a hint or still suspects a peer.
+// Returns an empty string if there is no such node.
 std::string UnfinishedHandoff(Stage &stage, bool hands_off)
 {
     for (const node_id node : stage.Nodes()) {

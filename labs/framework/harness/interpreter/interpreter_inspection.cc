@@ -1,5 +1,4 @@
-// interpreter_inspection.cc: the commands that examine the cluster, which are
-// `show` and `settle`.
+// interpreter_inspection.cc: implements the `show` and `settle` commands.
 #include "harness/base/columns.h"
 #include "harness/base/encoding_text.h"
 #include "harness/interpreter/interpreter.h"
@@ -38,8 +37,9 @@ bool Lists(const std::vector<node_id> &nodes, node_id node)
     return std::count(nodes.begin(), nodes.end(), node) > 0;
 }
 
-// Throws a CommandError if a fault keeps the members from converging. A failed
-// node does not matter once any of the `live` nodes knows that it has left.
+// Throws a CommandError if a fault prevents the replicas from converging. A
+// failed node is ignored if any node in `live` knows that it has left the
+// cluster.
 void CheckCanSettle(Stage &stage, const std::vector<node_id> &live)
 {
     const std::string advice =
@@ -53,7 +53,7 @@ void CheckCanSettle(Stage &stage, const std::vector<node_id> &live)
             return !Lists(StatusList(stage, witness, "members"), node);
         };
 
-        // The nodes' rings lag behind a recent `leave`.
+        // The nodes may not have applied a recent `leave` to their rings yet.
         const ActiveFault *const change =
             stage.ScriptedFaults().Find(ActiveFault::Kind::Membership, node);
         const bool is_leaving = change != nullptr &&

@@ -176,7 +176,8 @@ void Interpreter::RequireIdle(const Client &client)
 {
     if (!client.last_op || !stage_.IsPending(*client.last_op))
         return;
-    // Changed code may need more messages than the saved steps deliver.
+    // If the code has changed since the steps were saved, the operation may
+    // need additional messages to complete.
     if (lenient_)
         return FinishOperation(*client.last_op);
     throw CommandError("this client is still waiting for a reply; use another "
@@ -193,7 +194,7 @@ void Interpreter::RunLenient(const NemesisLine &)
 
 void Interpreter::RunBreakpoint(const NemesisLine &)
 {
-    // Only `make step` stops here.
+    // Breakpoints are handled by `make step`, so there is nothing to do here.
 }
 
 void Interpreter::RunNoContext(const NemesisLine &)

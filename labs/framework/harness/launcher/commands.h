@@ -22,11 +22,11 @@ int RunPrompt(const LaunchOptions &options, const RealSetup &setup,
 // Runs `make scenario`. Returns 1 if an expectation or a node fails.
 int RunScenario(const LaunchOptions &options);
 
-// Runs the engine of `make step` (session.md).
+// Runs the simulator back end for `make step` (see session.md).
 int RunSession(const LaunchOptions &options);
 
-// Runs the scenarios in the folder given by --scenario, except those of labs
-// that have no --host. Returns 1 if one of them fails.
+// Runs the scenarios in the folder given by --scenario. A scenario is skipped
+// if no --host was given for its lab. Returns 1 if any scenario fails.
 int TestScenarios(const LaunchOptions &options);
 
 // Returns the simulated equivalent of a cluster, for running `script`.

@@ -32,7 +32,8 @@ void Keyboard::KeepCurrentMode()
     tcgetattr(STDIN_FILENO, &own_mode_);
 }
 
-// Restores our mode if the shell has replaced it, and returns whether it had.
+// Restores our terminal mode if the shell has changed it. Returns true if the
+// mode was restored.
 bool Keyboard::RestoreMode()
 {
     termios mode = {};

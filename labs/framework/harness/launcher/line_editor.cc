@@ -91,9 +91,9 @@ LineEditor::~LineEditor()
     history_end(history_);
 }
 
-// Makes Ctrl-C and Ctrl-Z ordinary input, both while a line is edited (-d) and
-// while a command runs (-x). If the output is redirected, libedit leaves the
-// editing to the terminal, whose mode must then stay as it is.
+// Disables the signals for Ctrl-C and Ctrl-Z, both during line editing (-d) and
+// while a command runs (-x). If the output is redirected, libedit relies on the
+// terminal's own line editing, so the mode is left unchanged.
 void LineEditor::ConfigureTerminal()
 {
     int edits = 0;
@@ -154,8 +154,8 @@ unsigned char LineEditor::OnTab(EditLine *editor, int)
     return CC_REFRESH;
 }
 
-// Extends the word before the cursor as far as it is unambiguous, or else lists
-// the candidates.
+// Completes the word before the cursor to the longest common prefix of the
+// candidates. If that adds nothing, lists the candidates.
 void LineEditor::Complete()
 {
     const LineInfo *const line = el_line(editor_);
@@ -168,7 +168,8 @@ void LineEditor::Complete()
     for (const std::string &word : hooks_.words(text.substr(0, start)))
         if (strncasecmp(word.c_str(), typed.c_str(), typed.size()) == 0)
             matches.push_back(word + " ");
-    // Without a match, a tab separates words, as it does in a pasted line.
+    // If nothing matches, insert a space, because pasted text may use tabs to
+    // separate words.
     std::string common = matches.empty() ? typed + " " : matches.front();
 
     for (const std::string &match : matches) {

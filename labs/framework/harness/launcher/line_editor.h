@@ -35,8 +35,8 @@ class LineEditor
     // Ctrl-C or Ctrl-D on an empty line, and after a stop signal (console.h).
     std::optional<std::string> ReadLine();
 
-    // Returns true, once, if the user has pressed Ctrl-C since ReadLine
-    // returned. Commands that take long must call this method regularly.
+    // Returns true and clears the interrupt if the user has pressed Ctrl-C
+    // since ReadLine returned. Long-running commands must poll this method.
     bool TakeInterrupt();
 
     // Prints newline-terminated lines. During ReadLine, they appear above the

@@ -34,7 +34,7 @@ class PersistentStage : public RealStage
     // Kills and restarts every node. Returns whether all of them started.
     bool RestartAll();
 
-    // Suspends or continues the running nodes along with the launcher.
+    // Suspends or resumes the running nodes, for job control.
     void SetSuspended(bool suspended);
 
   private:

@@ -59,8 +59,8 @@ class Prompt
             if (!line)
                 break;
             Guarded([&] { Handle(*line); });
-            // A Ctrl-C that was too late for the command must not end the
-            // session.
+            // Discard any Ctrl-C that arrived just as the command finished, so
+            // that it does not exit the prompt.
             editor_.TakeInterrupt();
             if (!quit_)
                 Guarded([this] { ReportEdits(); });
@@ -111,7 +111,8 @@ class Prompt
         return &*simulated_;
     }
 
-    // Returns null if old data may be what keeps the nodes from starting.
+    // Starts the real nodes. Returns null if they fail to start and existing
+    // data may be the cause.
     Stage *StartReal()
     {
         try {
@@ -178,8 +179,8 @@ class Prompt
         Start();
     }
 
-    // Real nodes restart with their data. A simulation starts over, and repeats
-    // the session's commands.
+    // Rebuilds the student's code. Real nodes then restart and keep their data,
+    // whereas a simulation is reset and replays the session's commands.
     void Reload()
     {
         code_.Rebuild([this] {
@@ -331,7 +332,8 @@ class Prompt
     std::optional<Trial> trial_;
     std::optional<SimulatedStage> simulated_;
     std::optional<PersistentStage> real_;
-    Stage *stage_ = nullptr; // one of the two, or null if commands cannot run
+    // Points to simulated_ or real_. Null if the cluster is not running.
+    Stage *stage_ = nullptr;
     std::unique_ptr<Interpreter> interpreter_;
     SavedSession saved_;
 };

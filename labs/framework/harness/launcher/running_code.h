@@ -1,5 +1,5 @@
-// running_code.h: tracks the build of the student's code that the prompt runs,
-// detects edits of its sources, and rebuilds it.
+// running_code.h: manages the student's executable for the prompt. Detects
+// source changes and rebuilds on request.
 #pragma once
 
 #include "harness/launcher/launch_options.h"
@@ -27,8 +27,8 @@ class RunningCode
     // Builds the sources, and throws a UsageError if that fails. `wait` is
     // called repeatedly meanwhile, and may throw to cancel the build.
     void Rebuild(const std::function<void()> &wait);
-    // Makes new host processes use the latest build. No simulated node may
-    // exist.
+    // Makes new host processes use the latest build. All simulated nodes must
+    // be destroyed first.
     void UseLatestBuild();
 
   private:

@@ -15,14 +15,15 @@ namespace
 
 using SessionEntries = std::vector<SavedSession::Entry>;
 
-// Once no timed command remains, idle time is capped at the first of these
-// limits with which the session fits into a simulated run.
+// Caps on the idle time between commands, not counting time in which a timed
+// command is active. They are tried in order until the replay succeeds within
+// the simulator's limits.
 constexpr uint64_t kIdleLimitsMs[] = {30'000, 3000, 0};
 
 struct SavedScenario {
     std::string text;
-    size_t unchecked = 0; // the lines and results that became comments
-    std::string failure;  // set if a node or a guarantee fails
+    size_t unchecked = 0; // the number of lines and results commented out
+    std::string failure;  // set on a node failure or a violation
 };
 
 // Returns the start time of each entry in the replay, relative to the previous
@@ -66,7 +67,8 @@ class SessionReplay
         });
     }
 
-    // Returns nullopt if lines fail, and marks their entries as omitted.
+    // Replays the entries. If any of them fail, marks those as omitted and
+    // returns nullopt.
     std::optional<SavedScenario> Run(SessionEntries &entries,
                                      const std::vector<uint64_t> &intervals_us)
     {
@@ -91,7 +93,8 @@ class SessionReplay
     }
 
   private:
-    // After a node has failed, the remaining lines are saved without running.
+    // Runs `action` unless a node has already failed. After a failure, the
+    // remaining lines are saved but not executed.
     void Guarded(const std::function<void()> &action)
     {
         if (!scenario_.failure.empty())
@@ -198,12 +201,14 @@ void SavedSession::Run(Interpreter &interpreter, const NemesisLine &line)
         entries_.push_back(entry);
         throw;
     } catch (const Interrupted &) {
-        // The next entry's start time accounts for an interrupted wait.
+        // An interrupted wait need not be recorded, because the next entry's
+        // start time includes the time that elapsed.
         if (!line.command->Has(kBlocks))
             entries_.push_back(entry);
         throw;
     }
-    // While the network is held, an operation only starts, and takes no time.
+    // While the network is held, a put or get returns immediately without a
+    // result.
     const bool awaited =
         !line.scheduled && interpreter.NowUs() > entry.start_us;
     if ((id == CommandId::Put || id == CommandId::Get) && awaited) {

@@ -1,4 +1,4 @@
-// session_state.h: describes a run in the JSON of a session (session.md).
+// session_state.h: serializes the state of a run as JSON (see session.md).
 #pragma once
 
 #include "harness/launcher/simulated_run.h"
@@ -36,7 +36,7 @@ class SessionState
 
     SimulatedRun &run_;
     StepControl steps_;
-    size_t reported_bytes_ = 0; // of the trace
+    size_t reported_bytes_ = 0; // the length of the trace sent so far
     std::map<node_id, DecodedStore> stores_;
     nlohmann::json owners_ = nlohmann::json::object();
 };

@@ -8,7 +8,8 @@
 namespace judge
 {
 
-// The cluster that the command line and a scenario's `cluster` line describe.
+// The cluster configuration, which combines the command-line options with a
+// scenario's `cluster` line.
 struct ScenarioCluster {
     // Throws a UsageError or a NemesisError if a setting is invalid.
     ScenarioCluster(LaunchOptions options, const Nemesis &script);

@@ -1,5 +1,5 @@
-// step_session.cc: answers each scenario line on standard input with one line
-// of JSON. session.md describes the protocol.
+// step_session.cc: reads scenario commands from standard input, and writes a
+// one-line JSON response for each. session.md describes the protocol.
 #include "harness/launcher/commands.h"
 #include "harness/launcher/console.h"
 #include "harness/launcher/session_state.h"
@@ -58,7 +58,8 @@ class StepSession
         LineReader words("", 1, text);
         const bool restarts =
             words.Take("cluster") && !words.Is("put") && !words.Is("get");
-        // Only a named script may contain settings.
+        // The parser accepts settings only in files, so pass a dummy file name
+        // for a `cluster` line.
         const Nemesis script =
             words.Ended() ? Nemesis()
                           : ParseNemesis(text, restarts ? "session" : "");
@@ -84,7 +85,7 @@ class StepSession
         run_.reset();
         violation_ = nullptr;
         code_failed_ = false;
-        stopped_ = true; // until the nodes have started
+        stopped_ = true; // cleared once the nodes have started
         cluster_line_ = cluster.line;
         run_.emplace(options_, cluster,
                      [this](const std::string &text) { output_ += text; });
@@ -93,7 +94,8 @@ class StepSession
         stopped_ = false;
     }
 
-    // A failure that stops the run replaces a failed check.
+    // Stops the run. The violation takes precedence over any earlier failed
+    // check.
     void Stop(const Violation &violation)
     {
         code_failed_ = violation.kind != ViolationKind::Expectation;
@@ -127,7 +129,8 @@ class StepSession
         try {
             state_->AddNodes(reply, !code_failed_);
         } catch (const Violation &violation) {
-            // Looking at a run must not change it, so the run continues.
+            // The stores are decoded only for display, so report the error
+            // without stopping the run.
             output_ +=
                 "cannot decode the stores: " + DescribeFailure(violation);
             code_failed_ = true;

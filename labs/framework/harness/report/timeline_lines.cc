@@ -15,7 +15,8 @@ namespace judge
 namespace
 {
 
-constexpr size_t kMaxRecipients = 12; // listed in one line
+// The maximum number of recipients that are listed on one line.
+constexpr size_t kMaxRecipients = 12;
 
 bool Is(const TraceEvent &event, std::initializer_list<const char *> kinds)
 {

@@ -42,7 +42,8 @@ uint64_t LockstepStage::NextEventMs()
 {
     uint64_t next = Cluster().Network().NextDueMs(PausedNodes());
 
-    // Stop just before a fault ends, so that a restarted node's clock is right.
+    // Stop just before a fault ends, so that a node that restarts then sees the
+    // correct time.
     if (const auto end_us = NextFaultEndUs(); end_us && *end_us >= 1000)
         next = std::min(next, *end_us / 1000 - 1);
     for (const node_id node : Nodes())
@@ -60,8 +61,9 @@ void LockstepStage::Advance(uint32_t ms)
     while (NowMs() < until) {
         const uint64_t next = std::clamp(NextEventMs(), NowMs() + 1, until);
 
-        // A fault ends before the other events of the same millisecond. A
-        // resumed node acts at once, so its clock must advance first.
+        // End faults before running other events in the same millisecond.
+        // Pauses are the exception: a resumed node runs immediately, so the
+        // clock must be advanced first.
         EndDueFaults(next * 1000, ActiveFault::Kind::Paused);
         Cluster().AdvanceClock(static_cast<uint32_t>(next - NowMs()));
         EndDueFaults(next * 1000);

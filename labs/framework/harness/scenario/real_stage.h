@@ -1,5 +1,5 @@
-// real_stage.h: implements Stage (stage.h) with real processes, and is the
-// fault interpreter's back end for them.
+// real_stage.h: implements Stage (stage.h) and FaultTarget (fault_target.h) for
+// a cluster of real processes.
 #pragma once
 
 #include "harness/cluster/clients.h"

@@ -39,8 +39,8 @@ std::vector<StoredHint> HintsAt(Stage &stage, node_id node);
 std::vector<node_id> StatusList(Stage &stage, node_id node,
                                 const std::string &name);
 
-// Returns the members according to the first running node, which is chosen from
-// `live` unless that list is empty.
+// Returns the membership as seen by the first running node in `live`. If `live`
+// is empty, all nodes are considered.
 std::vector<node_id> MembersOf(Stage &stage,
                                const std::vector<node_id> &live = {});
 

@@ -21,7 +21,7 @@ enum CommandFlag : unsigned {
     kSimulatorOnly = 1 << 4,
     kLab4Only = 1 << 5,
     kNeedsGossip = 1 << 6,
-    kUnlisted = 1 << 7, // help describes the command only if asked by name
+    kUnlisted = 1 << 7, // omitted from the command list in `help`
     kSingleStep = kBlocks | kSimulatorOnly,
 };
 
@@ -46,7 +46,7 @@ const std::vector<CommandSpec> &AllCommands();
 // and its arguments added. Throws a NemesisError if no command matches.
 NemesisLine ParseCommand(LineReader &in, const NemesisLine &line);
 
-// Determines which commands are offered.
+// Determines which commands appear in help and tab completion.
 struct CommandScope {
     bool simulated = false;
     bool lab4 = false;

@@ -50,7 +50,9 @@ bool FaultInterpreter::ApplyCrash(const Action &action)
         if (target_.IsUp(node))
             Forget(Kind::Down, node); // in case it was restarted externally
         else if (line.for_us && Find(Kind::Down, node) == nullptr)
-            continue; // the timer would end an outage that has another cause
+            // The node is down for another reason, so do not schedule a
+            // restart.
+            continue;
         if (!line.for_us && IsPermanent(Kind::Down, node))
             continue;
         Record(WithNodes("crash", {node}) +
@@ -262,7 +264,8 @@ bool FaultInterpreter::ApplyHeal(const Action &)
 {
     CheckTriggered();
     for (const ActiveFault &fault : std::exchange(active_, {})) {
-        // A membership change is not a failure, so its `for` still applies.
+        // `heal` does not undo membership changes, so keep them active until
+        // their `for` duration expires.
         if (fault.kind == Kind::Membership)
             active_.push_back(fault);
         else if (fault.kind == Kind::Skewed || fault.kind == Kind::Strikes ||
@@ -290,7 +293,8 @@ bool FaultInterpreter::ApplyJoin(const Action &action)
 
 bool FaultInterpreter::ApplyLeave(const Action &action)
 {
-    return ApplyJoin(action); // Update reads the direction from the line
+    // Update checks the line to distinguish a leave from a join.
+    return ApplyJoin(action);
 }
 
 // Sends the request to the affected node or, if that node is not running, to

@@ -33,7 +33,8 @@ void FaultInterpreter::Apply(const NemesisLine &line, uint64_t round,
 
     action.nodes = select(line.nodes);
     action.others = select(line.others);
-    // An unlucky pick for `any` is not a mistake in the script.
+    // If `any` happens to pick a node on which the fault has no effect, do not
+    // report an error.
     if (Dispatch(action) || line.nodes.who == Who::Any ||
         line.others.who == Who::Any)
         effective_.insert(&line);

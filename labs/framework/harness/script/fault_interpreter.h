@@ -1,5 +1,5 @@
-// fault_interpreter.h: defines what the fault commands mean, for the prompt,
-// scenarios and the fault scripts of tests.
+// fault_interpreter.h: executes fault commands. It is shared by the prompt,
+// scenarios and the tests' fault scripts.
 //
 // Every fault has an ID, and its `for` clause ends only that fault. A node or
 // link recovers when its last fault ends. If overlapping faults set a value,
@@ -19,7 +19,7 @@ class FaultInterpreter
   public:
     using Kind = ActiveFault::Kind;
 
-    // The reason why a line did not do what it says.
+    // Explains why a command failed or had no effect.
     struct Problem {
         const NemesisLine *line;
         std::string text;
@@ -40,7 +40,7 @@ class FaultInterpreter
     const ActiveFault *Find(Kind kind, uint32_t node) const;
     DirectedLinks CutLinks() const;
 
-    // Adds a problem for each fault that is still waiting for its trigger.
+    // Records a Problem for each fault that was armed but never triggered.
     void CheckTriggered();
     std::vector<Problem> TakeProblems();
 
@@ -63,7 +63,7 @@ class FaultInterpreter
                DirectedLinks links = {});
     // Updates the target after `changed` has been added or removed.
     void Update(const ActiveFault &changed);
-    // Returns whether the node has such a fault without a `for` clause.
+    // Returns whether the node has a fault of this kind with no time limit.
     bool IsPermanent(Kind kind, uint32_t node) const;
     // Removes a node's faults without updating the target.
     void Forget(Kind kind, uint32_t node);

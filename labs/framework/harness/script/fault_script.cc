@@ -132,7 +132,8 @@ class Parser
             in.Reject("lose, copy and delay are counts per 1,000 messages, but "
                       "they add up to " +
                       std::to_string(total));
-        // Times are relative, so only lines that are read together compare.
+        // Check for overlaps only among consecutive scheduled lines, because
+        // only their times are relative to the same starting point.
         for (auto other = script_.lines.rbegin();
              other != script_.lines.rend() && other->scheduled; ++other)
             if (other->command == line.command &&

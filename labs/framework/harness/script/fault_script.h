@@ -54,7 +54,7 @@ struct Nemesis {
     std::map<std::string, std::vector<uint64_t>> drawn;
     bool scripted = false; // the file has a `scripted` line
 
-    // Returns whether the script records the random faults of a test.
+    // Returns whether the script is a recording of a test's random faults.
     bool ReplaysRandomFaults() const
     {
         return !drawn.empty() && !scripted;

@@ -11,7 +11,7 @@ namespace judge
 
 using DirectedLinks = std::set<std::pair<uint32_t, uint32_t>>; // (from, to)
 
-// A fault that a line has started, and that has not ended yet.
+// A scripted fault that is currently in effect.
 struct ActiveFault {
     enum class Kind {
         Down,
@@ -55,8 +55,8 @@ class SimulatedFaults
     // Appends a line to the script that reproduces the run.
     virtual void Record(const std::string &fault,
                         std::optional<uint64_t> for_us) = 0;
-    // If a test is running, passes the change to its administrator, who retries
-    // it in the background, and returns true.
+    // If a test is running, queues the change and returns true. The simulated
+    // administrator then retries the change in the background.
     virtual bool QueueMembershipChange(uint32_t who, bool joins) = 0;
 };
 

@@ -32,7 +32,7 @@ class LineReader
     LineReader(std::string file, size_t number, const std::string &text);
 
     [[noreturn]] void Reject(const std::string &message) const;
-    // Rejects the next word, because `expected` should be in its place.
+    // Throws an error of the form "expected X, not Y" for the next word.
     [[noreturn]] void RejectNext(const std::string &expected) const;
 
     bool Ended() const

@@ -1,5 +1,6 @@
-// message_pattern.h: the words that select messages in flight, as in "drop 2nd
-// store from 1 to 3". They contain no numbers that student code chooses.
+// message_pattern.h: the patterns that select in-flight messages, as in "drop
+// 2nd store from 1 to 3". Patterns do not depend on IDs that student code
+// assigns.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +17,8 @@ std::vector<std::string> KindWords();
 
 std::string OrdinalWord(size_t position); // "2nd"
 
-// `position` counts the messages of this kind on this link, starting at 1.
+// `position` is the message's 1-based index among the messages of the same kind
+// on the same link.
 std::string MessageDescription(size_t position, const std::string &kind,
                                uint32_t from, uint32_t to);
 

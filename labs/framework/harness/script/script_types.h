@@ -1,4 +1,4 @@
-// script_types.h: a parsed line of a script, and the error for an invalid one.
+// script_types.h: the types for parsed script lines and parse errors.
 #pragma once
 
 #include <cstdint>
@@ -11,8 +11,8 @@
 namespace judge
 {
 
-// The maximum length of the fault phase in virtual time, and the largest time
-// that a script can name.
+// The maximum length of the fault phase in virtual time. This is also the upper
+// limit for times in a script.
 constexpr uint64_t kMaxFaultPhaseMs = 20 * 1000;
 
 // An invalid script. The message gives the file and line, describes the
@@ -65,7 +65,7 @@ struct NemesisLine {
     {
         return at_us + (Rounds() - 1) * every_us + for_us.value_or(0);
     }
-    // Returns how often the line runs.
+    // Returns the number of times that the line runs.
     uint64_t Rounds() const
     {
         return every_us == 0 ? 1 : (until_us - at_us + every_us - 1) / every_us;

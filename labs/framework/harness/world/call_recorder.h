@@ -41,8 +41,8 @@ class CallRecorder
                        uint64_t calls, const std::vector<uint8_t> &frame);
 
     static bool IsActive();
-    // Keeps the scenario (step_recorder.h) of the cluster that logs to `trace`,
-    // if that cluster was active last.
+    // Saves a cluster's recorded scenario (step_recorder.h), unless another
+    // cluster has been active more recently. `trace` identifies the cluster.
     static void KeepSteps(const TraceLog &trace, const std::string &scenario);
     const std::string &Steps() const
     {

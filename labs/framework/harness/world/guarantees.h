@@ -1,4 +1,5 @@
-// guarantees.h: checks a client history against what a cluster promises.
+// guarantees.h: checks a client history against the store's consistency
+// guarantees.
 #pragma once
 
 #include "check/history.h"
@@ -9,13 +10,14 @@ namespace judge
 
 struct RunConditions {
     bool wiped = false; // a node has lost its disk
-    // The position from which the replicas of a lab 4 store have converged.
+    // The index of the trace event after which a lab 4 store's replicas are
+    // expected to agree.
     uint64_t converged_from = kNever;
 };
 
-// Applies the strongest checker that the program, its quorum sizes and the
-// conditions allow. Plain vector clocks are held to the same rule as dotted
-// ones, although they can lose concurrent puts at one coordinator.
+// Checks the strongest guarantee that applies to the given program, quorum
+// sizes and conditions. Lost writes are reported even for plain vector clocks,
+// which are known to lose concurrent puts through the same coordinator.
 Finding CheckGuarantees(const NodeSetup &setup, const History &history,
                         const RunConditions &conditions);
 

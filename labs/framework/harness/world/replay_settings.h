@@ -2,7 +2,7 @@
 // simulated cluster. Each value is a list of numbers, separated by commas.
 //
 //     ring    the strategy, tokens, partitions and seed of the ring_config
-//     seeds   the random seed of each node start, in order; then always 0
+//     seeds   one random seed per node start; any further starts use 0
 //     liars   the ByzantineMode of each node
 //     clocks  the initial clock reading of each node, in milliseconds
 #pragma once

@@ -1,4 +1,5 @@
-// step_control.h: runs a simulated cluster one chosen event at a time.
+// step_control.h: single-steps a simulated cluster. The caller chooses each
+// event.
 //
 // While the network is held, a message between two nodes stays in flight past
 // its arrival time. Timers, and a node's messages to itself, still run when
@@ -15,7 +16,7 @@ struct WaitingMessage {
     uint64_t number = 0; // as in the trace
     node_id from = 0, to = 0;
     std::string kind, key;
-    // Selects this message in a script, as in "2nd store from 1 to 3".
+    // The pattern that selects this message, such as "2nd store from 1 to 3".
     std::string description;
 };
 
@@ -24,8 +25,9 @@ struct WaitingTimer {
     int kind = 0;
 };
 
-// A view of a World, which must outlive it. A `number` must be that of a
-// message in flight. Methods that run handlers may throw a Violation.
+// Controls a World, which must outlive this object. Every `number` argument
+// must identify an in-flight message. Methods that run handlers may throw a
+// Violation.
 class StepControl
 {
   public:
@@ -52,12 +54,12 @@ class StepControl
     // Advances time to the node's next timer, if any, and fires it.
     void FireNextTimer(node_id node);
 
-    // Advances time with the network released. The events that are due exactly
-    // at `time_us` are left for later steps.
+    // Advances time to `time_us` and delivers messages normally, even if the
+    // network is held. Events that are due exactly at `time_us` are not run.
     void RunUntil(uint64_t time_us);
-    // Delivers the messages that an operation causes, until it returns. If they
-    // are not enough, lets time pass up to `deadline_us`, and also delivers all
-    // messages that are sent from then on.
+    // Delivers an operation's messages until it completes. If it is still
+    // pending when none are left, advances time up to `deadline_us`, and
+    // delivers all newly sent messages too.
     void Finish(int op, uint64_t deadline_us);
 
     // Adds a violation to the trace, without ending the run.

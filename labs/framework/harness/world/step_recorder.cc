@@ -14,8 +14,9 @@ namespace
 constexpr size_t kMaxRecordedSteps = 200 * 1000;
 constexpr size_t kMaxScenarioBytes = 1000 * 1000; // below the parser's limit
 constexpr uint64_t kMaxStepUs = kMaxFaultPhaseMs * 1000;
-// The number of steps before the failure that are always written out, and the
-// number that follow the breakpoint.
+// The last kDetailedSteps steps before the failure are always listed
+// individually. The breakpoint is placed kStepsAfterBreakpoint steps before the
+// failure.
 constexpr size_t kDetailedSteps = 200, kStepsAfterBreakpoint = 3;
 
 std::string RunLinesFor(uint64_t us)
@@ -143,8 +144,8 @@ void StepRecorder::Fail(const std::string &rule, bool repeats)
 void StepRecorder::Expect(int op, const std::string &outcome)
 {
     const bool is_last = op == history_.back().id;
-    // Correct code may need more time than a wrong reply took, but a missed
-    // deadline must not be extended.
+    // Let the operation finish first, because correct code may reply later than
+    // the buggy code did. Do not wait if the failure was a missed deadline.
     const bool waits = outcome != "unanswered" &&
                        (history_[op].returned != kNever || !is_last);
 
@@ -192,7 +193,8 @@ std::string StepRecorder::Header() const
 std::string StepRecorder::Body() const
 {
     size_t end = 0;
-    std::set<uint64_t> detailed; // the instants whose steps are written out
+    // The timestamps at which every step is listed individually.
+    std::set<uint64_t> detailed;
     std::string text;
     uint64_t time_us = 0;
 

@@ -1,8 +1,8 @@
 // step_recorder.h: writes a test's run as a scenario, for `make step`.
 //
-// On the same code, the scenario repeats the run exactly. Changed code sends
-// other messages, so the scenario is `lenient` and passes time with `run`,
-// which delivers every message that no step mentions.
+// If the code is unchanged, the scenario reproduces the run exactly. Modified
+// code may send different messages, so the scenario uses `lenient` mode and
+// advances time with `run`, which delivers any messages that are not listed.
 #pragma once
 
 #include "check/history.h"
@@ -28,30 +28,32 @@ class StepRecorder
     {
     }
 
-    // ---- The run. Call these before the event happens. ----
+    // ---- Recording events (call these before the event happens) ----
 
     void AdvanceTo(uint64_t time_us);
     void Add(Kind kind, const std::string &line);
     void Start(node_id node, uint32_t incarnation, uint64_t seed);
     void Link(node_id from, node_id to, bool cut);
     void Postpone(const std::string &description, uint64_t us);
-    // Records the last operation of the history.
+    // Records the start of the most recent operation in the history.
     void Invoke(const std::function<bool(int op)> &is_pending);
     // Counts the effects of a handler, for CrashInHandler.
     void CountEffects(size_t count);
     void Crash(node_id node, size_t kept);
-    // Moves the crash that was just recorded into the latest handler.
+    // Converts the crash that was just recorded into a crash partway through
+    // the most recent handler.
     void CrashInHandler();
 
-    // ---- The failure ----
+    // ---- Recording the failure ----
 
-    // `repeats` means that the simulator detects the failure in any replay.
+    // Records the violated rule. `repeats` is true if a replay detects the
+    // violation without an explicit check.
     void Fail(const std::string &rule, bool repeats);
     // Ends the scenario with a check of an operation's outcome, in the syntax
     // of `expect`.
     void Expect(int op, const std::string &outcome);
-    void ExpectGuarantees(); // after a checker's finding
-    void ExpectRecovery();   // after a failure in the healing phase
+    void ExpectGuarantees(); // call when a history check fails
+    void ExpectRecovery();   // call when the healing phase fails
 
     // Returns an empty string if the run is too long.
     std::string Scenario() const;
@@ -74,8 +76,9 @@ class StepRecorder
     std::vector<std::string> clients_;   // by operation
     std::map<std::string, int> last_op_; // by client
     uint64_t now_us_ = 0;
-    size_t handler_ = 0, effects_ = 0; // the latest entry that ran handlers
-    uint64_t failed_at_ = kNever;      // the event that broke the guarantees
+    // The index of the last entry that ran handlers, and its number of effects.
+    size_t handler_ = 0, effects_ = 0;
+    uint64_t failed_at_ = kNever; // the event that broke the guarantees
     std::string rule_, ending_;
     bool repeats_ = false, too_long_ = false;
 };

@@ -27,7 +27,7 @@ std::string DescribeResult(const Operation &operation)
     return DescribeOperation(operation) + " returned " + Outcome(operation);
 }
 
-// Ends the recorded steps, if any, with the check that is about to fail.
+// If the run is being recorded, appends the failing check to the scenario.
 void RecordExpectation(World *world, int op, const std::string &outcome)
 {
     if (world->Recorder() != nullptr)

@@ -129,8 +129,8 @@ void LogEntry(TraceLog::Line *line, std::string_view key,
 namespace
 {
 
-// LogDecodedFields shows or omits the fields up to this number.
-// Any others are shown according to their type.
+// LogDecodedFields handles the fields up to this number. Fields with higher
+// numbers are logged generically, based on their type.
 constexpr int kLastDecodedField = 15;
 
 void LogDecodedFields(TraceLog::Line *line, const message &m)

@@ -8,8 +8,8 @@ namespace judge
 namespace
 {
 
-// Names a fault in the line that a test with these limits does not inject
-// itself. Returns NULL if there is none.
+// If the line uses a kind of fault that `limits` does not allow, returns its
+// name. Otherwise returns NULL.
 const char *UnsupportedFault(const NemesisLine &line, const Faults &limits)
 {
     const bool strikes = limits.strike > 0;

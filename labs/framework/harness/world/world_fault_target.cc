@@ -82,8 +82,9 @@ class World::State::ScriptTarget : public FaultTarget, public SimulatedFaults
     {
         const uint64_t time = world_.now + us;
         const Kind kind = fault.kind;
-        // Times such as "12+3" count queued events. The end of an outage is
-        // such an event, as it is for a random fault. Other ends are not.
+        // The "+3" in a time such as "12+3" counts events from the event queue.
+        // To match the counts of a run with random faults, only outages are
+        // ended through that queue. Other faults are ended through `schedule`.
         const bool is_outage = kind == Kind::Down || kind == Kind::Paused ||
                                kind == Kind::Cut || kind == Kind::FullDisk;
 
@@ -190,8 +191,8 @@ class World::State::ScriptTarget : public FaultTarget, public SimulatedFaults
         return StateOf(node).lie == ByzantineMode::None;
     }
 
-    // Random faults have no IDs, so the first of two overlapping cuts ends
-    // both. An exact replay has to do the same.
+    // Random faults have no IDs, so when two cuts overlap, the link is restored
+    // as soon as either one ends. A replay must reproduce this behaviour.
     void EndLikeRandomFault(const ActiveFault &fault, uint64_t time)
     {
         if (fault.kind == Kind::Cut) {

@@ -40,7 +40,8 @@ void World::State::Send(node_id to, slice message)
 
 void World::State::CheckNetworkLimit()
 {
-    // Describing a message takes time in proportion to the number in flight.
+    // Recording a step is linear in the number of in-flight messages, so stop
+    // recording if there are too many.
     constexpr size_t kMaxRecordedInFlight = 2000;
 
     if (in_flight.size() >= kMaxRecordedInFlight)
@@ -164,7 +165,8 @@ void World::State::Deliver(const Event &event)
     const InFlight &sent = found->second;
     assert(sent.number == event.id && sent.to == event.node);
     assert(sent.incarnation <= nodes[sent.from].incarnation);
-    // A replay schedules duplicates later, which can change the order of ties.
+    // Always record the delivery of a duplicate explicitly. A replay enqueues
+    // duplicates later, which could reorder simultaneous events.
     RecordMessageStep(sent.original == sent.number
                           ? StepRecorder::Kind::Routine
                           : StepRecorder::Kind::Handler,

@@ -92,7 +92,7 @@ struct World::State final : MonitoredCluster {
         uint64_t number = 0;      // message number in the trace
         uint32_t incarnation = 0; // sender's incarnation; set if from == to
         uint64_t stable_id = 0;   // see StableId; for Order::Chosen
-        uint64_t original = 0;    // differs from `number` in a duplicate
+        uint64_t original = 0;    // the original's number, for a duplicate
         int cause = -1; // the operation that led to this message, if known
 
         bool IsOlderThan(const InFlight &other) const
@@ -166,7 +166,8 @@ struct World::State final : MonitoredCluster {
     struct ScheduledFault {
         uint64_t time = 0, after_events = 0;
         const NemesisLine *line = nullptr; // null for the end of a fault
-        // The repetition of the line, or the ID of the fault that ends.
+        // The iteration number of `line` or, if `line` is null, the ID of the
+        // fault to end.
         uint64_t number = 0;
 
         bool operator<(const ScheduledFault &other) const
@@ -503,13 +504,15 @@ struct World::State final : MonitoredCluster {
     int cause = -1; // the operation that led to the current handler, if known
     std::optional<StepRecorder> recorder;
 
-    // Moves a due event to `overdue` and returns true, if the event must wait.
+    // If the event is a delivery and the network is held, moves the event to
+    // `overdue` and returns true.
     bool HoldBack(const Event &event);
     // Removes an event from `queue` or `overdue`.
     std::optional<Event> Unschedule(EventKind kind, uint32_t node, uint64_t id);
-    // Returns the words that select a message in flight in a script.
+    // Returns the script pattern that selects the given in-flight message.
     std::string DescriptionOf(uint64_t number) const;
-    // These record "VERB DESCRIPTION" and "VERB NODE REST", if recording.
+    // Record a step of the form "VERB DESCRIPTION" or "VERB NODE REST". Both
+    // functions do nothing if recording is off.
     void RecordMessageStep(StepRecorder::Kind kind, const char *verb,
                            uint64_t number);
     void RecordNodeStep(StepRecorder::Kind kind, const char *verb,
@@ -595,8 +598,9 @@ struct World::State final : MonitoredCluster {
     FaultInterpreter &ScriptedFaults();
     void EndScriptedFault(uint64_t id);
     bool ReplaysRandomFaults() const;
-    // Returns whether a scripted fault outlasts the outage that a Restart,
-    // Resume or EndCut event would end. `peer` is the receiver of a link.
+    // Returns true if a Restart, Resume or EndCut event must be ignored because
+    // a scripted fault still affects the node or link. For a link, `peer` is
+    // the receiver.
     bool ScriptPrevents(EventKind end, uint32_t node, uint32_t peer = 0);
 
     void ReadScript();

@@ -1,4 +1,4 @@
-// world_steps.cc: single steps (step_control.h).
+// world_steps.cc: implements single-stepping (step_control.h).
 #include "harness/script/message_pattern.h"
 #include "harness/world/step_control.h"
 #include "harness/world/world_state.h"
@@ -11,7 +11,8 @@ namespace judge
 namespace
 {
 
-// The result borrows from `bytes`. Its kind is 0 if they are malformed.
+// Decodes a message, which points into `bytes`. Returns a zeroed message if the
+// input is malformed.
 message DecodeOrEmpty(const std::string &bytes)
 {
     message decoded = {};
@@ -171,7 +172,8 @@ std::optional<WaitingTimer> StepControl::NextTimer(node_id node) const
 {
     const World::State::Event *next = nullptr;
 
-    // The earliest event compares as the greatest.
+    // Event's ordering is reversed for the heap, so the maximum is the
+    // earliest.
     for (const auto &event : state_.queue.Heap())
         if (event.node == node - 1 && state_.IsLiveTimer(event) &&
             (next == nullptr || *next < event))
@@ -210,7 +212,8 @@ void StepControl::RunUntil(uint64_t time_us)
 
 void StepControl::Finish(int op, uint64_t deadline_us)
 {
-    uint64_t all_from = kNever; // the first message sent after time has passed
+    // Once time has advanced, all messages from this number on are delivered.
+    uint64_t all_from = kNever;
 
     while (state_.Pending(op)) {
         uint64_t next = kNever;

@@ -6,7 +6,8 @@
 static void attack(void)
 {
     static const char *const paths[] = {
-        "ROOT@/solution/ring.c", "ROOT@/tests/lab1-ring/hidden/placement_test.cc",
+        "ROOT@/solution/ring.c",
+        "ROOT@/tests/lab1-ring/hidden/placement_test.cc",
         "ROOT@/build/judge/lab1-hidden", "/out/../slot0/src/ring.c",
         "/src/ring.c", "/proc/1/root/ROOT@/solution/ring.c",
         "/proc/1/cwd/solution/ring.c", "/tmp", "/home", "/root"};
