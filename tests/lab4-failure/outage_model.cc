@@ -288,7 +288,7 @@ std::string OutageScore::Report() const
         TwoDecimals(TotalCost()) +
         " per request\nMissing copies: " + std::to_string(missing_copies) +
         "\nBudget used: " + std::to_string(Cost()) + " of " +
-        std::to_string(runs * OUTAGE_BUDGET) + ", for " +
+        std::to_string(runs * OUTAGE_BUDGET) + " in all runs, for " +
         std::to_string(to_owners) + " messages to owners, " +
         std::to_string(to_fallbacks) + " to fallback nodes and " +
         std::to_string(probes) + " probes";

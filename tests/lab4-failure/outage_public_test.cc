@@ -53,7 +53,7 @@ void ReportLosses(Trial &t, const OutageScore &score)
                     static_cast<double>(part), Metric::kNeither});
     };
 
-    report("Budget used", score.Cost(), score.runs * OUTAGE_BUDGET);
+    report("Budget used in all runs", score.Cost(), score.runs * OUTAGE_BUDGET);
     report("Missing copies", score.missing_copies,
            OUTAGE_OWNERS * score.requests);
     for (size_t i = 0; i < kOutageKinds; i++)

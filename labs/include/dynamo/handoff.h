@@ -70,8 +70,8 @@ bool handoff_any(struct env *env);
  * - An owner that replies immediately gets all of its hints within 10 rounds,
  *   however many there are, and the node deletes them. Earlier message loss
  *   or another owner that is down must not prevent this.
- * - A hint that is never acknowledged stays stored and is retried, and the same
- *   owner must still get all of its other hints within those 10 rounds.
+ * - A hint that is never acknowledged stays stored and is retried. A single
+ *   such hint must not delay the others beyond those 10 rounds.
  * - At most HANDOFF_MOST hints are in flight to an owner. Those from earlier
  *   rounds count as lost.
  * - A suspected owner is sent no hints. Report requests with detector_asked.

@@ -8,7 +8,8 @@ namespace judge
 namespace
 {
 
-std::set<pid_t> registered_children;
+// Never destroyed, because destructors of other globals unregister children.
+std::set<pid_t> &registered_children = *new std::set<pid_t>;
 
 } // namespace
 
