@@ -242,6 +242,7 @@ def steps(jobs: int) -> list[Step]:
         pytest("alternatives", "tests/solutions/alternatives", jobs),
         pytest("courses", "tests/solutions/courses", jobs),
         pytest("trace", "tests/kit/trace", jobs),
+        pytest("puzzles", "tests/solutions/puzzles", jobs),
         pytest("step", "tests/kit/step", jobs),
         pytest("optimised", "tests/solutions/optimised", jobs),
         mechanical(jobs),

@@ -23,7 +23,7 @@ from grader.grades import class_results, migrate_points, settings
 from grader.grades.settings import Settings
 from grader.results.reader import results_in
 from grader.results.result import write_shared
-from labs.course import editions, frozen, questions, syllabus
+from labs.course import editions, frozen, puzzles, questions, syllabus
 from labs.course.course_file import Course
 from labs.course.frozen import Frozen
 from labs.course.lab import EDITION, Lab
@@ -96,13 +96,19 @@ def _in_course(
             "or edit that file"
         )
     if old and not old.has_selection(listed, kit) and POINTS not in args.update:
-        command = "regrade" if _has_grades(course.results(kit.id)) else "handout"
         raise GraderError(
             f"{kit.id} was handed out with the {old.syllabus}, but {course.path} now "
-            f"has the {listed}; undo that edit, or confirm it with: "
-            f"{' '.join(COMMAND)} {command} --lab {kit.id} --update {POINTS}"
+            f"has the {listed}; {_how_to_confirm(course, kit)}"
         )
     return listed
+
+
+def _how_to_confirm(course: Course, kit: Lab) -> str:
+    command = "regrade" if _has_grades(course.results(kit.id)) else "handout"
+    return (
+        "undo that edit, or confirm it with: "
+        f"{' '.join(COMMAND)} {command} --lab {kit.id} --update {POINTS}"
+    )
 
 
 def _has_grades(out: Path) -> bool:
@@ -144,7 +150,7 @@ def _changes(old: Frozen, new: Frozen) -> list[str]:
             Syllabus(each.syllabus.track, each.parts) for each in (old, new)
         )
         found.append(f"changed from the {before} to the {after}.")
-    if (old.tests, old.harm_share) != (new.tests, new.harm_share):
+    if (old.checksum, old.puzzles) != (new.checksum, new.puzzles):
         found.append(
             f"the points were updated. The maximum was {number(old.points)} and is now "
             f"{number(new.points)}."
@@ -195,6 +201,25 @@ def _reselected(
     return new
 
 
+def _graded_puzzles(
+    kit: Lab, old: Frozen | None, args: argparse.Namespace
+) -> tuple[tuple[str, float], ...]:
+    """Returns the puzzles' names and points, which only a course can set."""
+    course = current_course()
+    if course is None:
+        return old.puzzles if old else ()
+    points = course.puzzle_points.get(kit.id, 0)
+    if old is None or POINTS in args.update:
+        return tuple((name, points) for name in puzzles.paths(kit) if points)
+    handed_out = [worth for _, worth in old.puzzles] or [0]
+    if points not in handed_out:
+        raise GraderError(
+            f"{kit.id} was handed out with puzzles = {number(handed_out[0])}, but "
+            f"{course.path} now has {number(points)}; {_how_to_confirm(course, kit)}"
+        )
+    return old.puzzles
+
+
 def _is_grading(args: argparse.Namespace) -> bool:
     return args.command in ("grade", "regrade")
 
@@ -235,6 +260,7 @@ def resolve(
         record = _updated(kit, old, [*args.update, *implied], edition)
         if (_is_grading(args) and not course) or record.edition != edition:
             notices += _unapplied_points(kit, record)
+    record = replace(record, puzzles=_graded_puzzles(kit, old, args))
     notices += _changes(old, record) if old else []
     lab = _class_lab(kit, record, stored)
     before = _class_lab(kit, old, stored) if old and old != record else lab

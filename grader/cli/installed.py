@@ -17,7 +17,7 @@ from typing import NoReturn, Sequence
 from grader.common.errors import GraderError
 from grader.common.options import Options
 from grader.common.paths import INSTALLED, current_course, reference_object
-from labs.course import prebuilt_judges
+from labs.course import prebuilt_judges, puzzles
 from labs.course.lab import ROOT, SUITES, Lab
 
 _INHERITED_VARIABLES = ("PATH", "HOME", "TMPDIR", "LANG", "LC_ALL")
@@ -65,7 +65,12 @@ def build(labs: Sequence[Lab], options: Options, target: str = "grading") -> Non
     given = [reference_object(options.reference, f) for lab in labs for f in lab.given]
     needed = INSTALLED or current_course() or not all(map(Path.exists, given))
     if needed and labs and options.judges == Options.judges:
-        _make(target, *_selection(labs))
+        _make(target, *_puzzle_tools(labs), *_selection(labs))
+
+
+def _puzzle_tools(labs: Sequence[Lab], build: str = "build") -> list[str]:
+    names = (name for lab in labs for name in puzzles.grading_tools(lab))
+    return [f"{build}/judge/{name}" for name in names]
 
 
 def _selection(labs: Sequence[Lab]) -> list[str]:
@@ -77,7 +82,8 @@ def _selection(labs: Sequence[Lab]) -> list[str]:
 def judges(labs: Sequence[Lab]) -> Path:
     """Builds the labs' judges and the sandbox launcher. Returns the build folder."""
     names = [name for lab in labs for name in prebuilt_judges.judges(lab, SUITES)]
-    _make("build/confine", *(f"build/judge/{name}" for name in names))
+    targets = [f"build/judge/{name}" for name in names]
+    _make("build/confine", *targets, *_puzzle_tools(labs))
     return ROOT / "build"
 
 
@@ -86,7 +92,8 @@ def cross_judges(labs: Sequence[Lab], machine: str) -> Path:
     print(f"Compiling the judges for {machine}.", file=sys.stderr)
     try:
         ids = ",".join(lab.id for lab in labs)
-        _make("cross-judges", f"MACHINE={machine}", f"LAB={ids}")
+        tools = " ".join(_puzzle_tools(labs, f"build/cross/{machine}"))
+        _make("cross-judges", f"MACHINE={machine}", f"LAB={ids}", f"TOOLS={tools}")
     except GraderError:
         raise GraderError(
             f"cannot compile the judges for {machine}; fix the errors above, or run "

@@ -30,11 +30,13 @@ class Submission:
     answers: bytes | None = None
     # Other files for the marker, such as answers.pdf or a plot, by name.
     attachments: dict[str, bytes] = field(default_factory=dict)
+    # The answers to the lab's puzzles, by file name.
+    puzzles: dict[str, bytes] = field(default_factory=dict)
 
     @property
     def all_files(self) -> dict[str, bytes]:
         """Every file that a regrade may need."""
-        return {**self.files, **self.earlier, **self.unused}
+        return {**self.files, **self.earlier, **self.unused, **self.puzzles}
 
     @property
     def hash(self) -> str:
@@ -42,7 +44,7 @@ class Submission:
         digest = hashlib.sha256()
         if self.refusal is not None:
             digest.update(b"refused\0" + self.refusal.encode("utf-8", "replace"))
-        for name, data in sorted({**self.files, **self.earlier}.items()):
+        for name, data in sorted((self.files | self.earlier | self.puzzles).items()):
             digest.update(f"{name}\0{len(data)}\0".encode())
             digest.update(data)
         return digest.hexdigest()

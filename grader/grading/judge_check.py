@@ -44,7 +44,7 @@ def check_judges(lab: Lab, judges: Path) -> tuple[list[str], list[str]]:
     problems: list[str] = []
     omitted: list[str] = []
     for suite in SUITES:
-        expected = [test.name for test in lab.of(suite) if not test.retired]
+        expected = [t.name for t in lab.of(suite) if not (t.retired or t.puzzle)]
         if not expected:
             continue
         actual = list_tests(judge_path(judges, lab, suite))

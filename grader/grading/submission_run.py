@@ -14,7 +14,7 @@ from typing import Callable, Sequence
 
 from grader.common.errors import GraderError
 from grader.common.paths import judge_path
-from grader.grading import machine_faults
+from grader.grading import machine_faults, puzzle_run
 from grader.grading.job import Job
 from grader.grading.judge_process import (
     Judge,
@@ -208,6 +208,9 @@ class SubmissionRun:
         if build.status == BuildStatus.INFRA_ERROR:
             # The test has not run, so do not record an external fault for it.
             return TestOutcome.infra_error(f"The build failed: {build.log}")
+        if test.puzzle and not test.retired and self.slot is not None:
+            self._stop_judges()
+            return puzzle_run.outcome(self.job, self.slot, self.private, test.puzzle)
         if build.status != BuildStatus.OK:
             return TestOutcome(Verdict.FAILED, Kind.BUILD, NOT_BUILT)
         if file := unwritten_parts(self.lab, self.needs).get(test.part):
@@ -288,7 +291,7 @@ class SubmissionRun:
             if test.suite == suite
             and test.name not in self.stored_tests
             and test.part not in unwritten
-            and not test.retired
+            and not (test.retired or test.puzzle)
         ]
 
     def _judge(self, test: Test, alone: bool) -> Judge:

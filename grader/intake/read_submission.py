@@ -22,6 +22,7 @@ from grader.intake import (
     editions,
     folder_reader,
     misnamed_helpers,
+    puzzle_answers,
     split_files,
     submission_contents,
 )
@@ -64,7 +65,8 @@ def read_submission(
         if submission.answers is None:
             submission = replace(submission, answers=other.answers)
         attachments = other.attachments | submission.attachments
-        submission = replace(submission, attachments=attachments)
+        puzzles = other.puzzles | submission.puzzles
+        submission = replace(submission, attachments=attachments, puzzles=puzzles)
     return submission
 
 
@@ -89,7 +91,9 @@ def _read(
     required = lab.for_earlier_package() if optional else lab
     submission = _from_choice(choice, required, reference, only_file)
     folders = {each.loaded.folder for each in choice.files.values()}
-    submission = answers_file.attach(submission, found, folders, lab)
+    submission = puzzle_answers.attach(submission, found, folders, lab)
+    written = [[f for f in each if not puzzle_answers.is_scenario(f)] for each in found]
+    submission = answers_file.attach(submission, written, folders, lab)
     edition = editions.edition_of(choice, lab) or 0
     return replace(submission, edition=edition, added_files_optional=optional)
 

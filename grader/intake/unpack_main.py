@@ -62,6 +62,7 @@ TEXTS = (b".md", b".markdown", b".txt", b".text")  # extensions of answers.md
 PICTURES = tuple(b".png .jpg .jpeg .gif .webp .svg .bmp .tif .tiff .heic .avif".split())
 OFFICE = tuple(b".docx .xlsx .pptx .odt .ods .odp .pages .epub".split())
 REPORTS = tuple(b".pdf .doc .rtf .html .htm .tex .typ .rst .org .ipynb .csv".split())
+SCENARIO = (b".scenario",)
 NOT_WRITTEN = (b".c", b".h", b".o", b".in", b".swp", b"~", b":zone.identifier")
 ARCHIVES = (
     *(b".zip", b".tar", b".tgz", b".tbz", b".tbz2", b".txz", b".tlz", b".tzst"),
@@ -108,9 +109,9 @@ def is_archive(name: bytes, start: bytes) -> bool:
 
 
 def is_answers(path: bytes) -> bool:
-    """Returns whether a file may be answers.md or a renamed copy of it."""
+    """Returns whether a file may be a copy of answers.md, or a puzzle's answer."""
     name = path.lower().rpartition(b"/")[2]
-    return b"answer" in name and name.endswith(TEXTS)
+    return name.endswith(SCENARIO) or (b"answer" in name and name.endswith(TEXTS))
 
 
 def is_written(path: bytes) -> bool:
@@ -121,7 +122,7 @@ def is_written(path: bytes) -> bool:
         return not name.endswith(ARCHIVES + NOT_WRITTEN)
     if b"build" in folders:
         return name.endswith(PICTURES)
-    return name.endswith(TEXTS + PICTURES + OFFICE + REPORTS)
+    return name.endswith(TEXTS + PICTURES + OFFICE + REPORTS + SCENARIO)
 
 
 def is_wanted(path: bytes) -> bool:

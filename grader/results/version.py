@@ -16,6 +16,7 @@ from grader.common.paths import judge_path, reference_object
 from grader.common.students import Student
 from grader.results.result import Result
 from grader.results.statuses import Status
+from labs.course import puzzles
 from labs.course.lab import EDITION, ROOT, SUITES, Lab
 from labs.course.starter import provided_files
 from labs.course.syllabus import lab_toml
@@ -50,6 +51,7 @@ _HASHED_COURSE_MODULES = (
     "lab.py",
     "marked.py",
     "merged_source.py",
+    "puzzles.py",
     "starter.py",
     "syllabus.py",
 )
@@ -95,6 +97,7 @@ def grader_version() -> str:
     """Returns the release number plus a hash of the code that can change a grade."""
     course = [f"labs/course/{name}" for name in _HASHED_COURSE_MODULES]
     course.append("labs/framework/scripts/replaced-files.sh")
+    course += [f"labs/framework/puzzles/{name}.py" for name in ("answer", "referee")]
     files = grading_code(ROOT / "grader") + [(name, ROOT / name) for name in course]
     code = _hash_files(files)
     return f"{__version__}+{code[:12]}"
@@ -119,6 +122,9 @@ def lab_version(lab: Lab, options: Options) -> str:
         for path in sorted(kit.rglob("*"))
         if path.is_file()
     ]
+    if tools := puzzles.grading_tools(lab):
+        files += [(name, options.judges / name) for name in tools]
+        files += puzzles.paths(lab).items()
     text = lab_toml(replace(lab, edition=EDITION))  # the number affects no verdict
     text += ascii(provided_files(lab))
     return hashlib.sha256((text + _hash_files(files)).encode()).hexdigest()

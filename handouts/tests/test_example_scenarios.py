@@ -15,7 +15,7 @@ ROOT = Path(__file__).resolve().parents[2]
 SCENARIOS = sorted(path.stem for path in ROOT.glob("tests/scenarios/*.scenario"))
 
 # On real nodes, the output of these depends on the speed of the machine.
-TIMING_DEPENDENT = {"lab3-late-put", "lab4-lost-hints"}
+TIMING_DEPENDENT = {"lab4-lost-hints"}
 
 each_scenario = pytest.mark.parametrize("name", SCENARIOS)
 
@@ -60,8 +60,8 @@ def test_the_handout_mentions_the_scenario(name: str) -> None:
     [
         ("lab3-lost-write", "vclock", "y"),
         ("lab3-lost-write", "dvv", "2 siblings: x | y"),
-        ("lab3-late-put", "vclock", "old"),
-        ("lab3-late-put", "dvv", "2 siblings: new | old"),
+        ("demos/lab3-late-put", "vclock", "old"),
+        ("demos/lab3-late-put", "dvv", "2 siblings: new | old"),
     ],
 )
 def test_only_plain_clocks_lose_the_write(

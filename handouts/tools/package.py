@@ -62,6 +62,8 @@ HANDED_OUT = [
     "labs/{slug}/*.mk",
     "labs/{slug}/measure/*.[ch]",
     "labs/{slug}/warmup-ping/*",
+    "labs/{slug}/puzzles/*.toml",
+    "labs/framework/puzzles/*.py",
     "starter/{file}",
     "labs/framework/harness/*.h",
     "labs/framework/harness/{folder}/*",
@@ -81,6 +83,7 @@ HANDED_OUT = [
     "labs/course/errors.py",
     "labs/course/lab.py",
     "labs/course/points.py",
+    "labs/course/puzzles.py",
 ]
 # The following files are generated rather than copied: README.md, compile_flags.txt,
 # the lab's lab.toml and renamed.toml, starter/answers.md, the handout and the guide,
@@ -106,6 +109,7 @@ COVERED = [
     "labs/include/lib",
     "labs/framework/lib",
     "labs/{slug}",
+    "labs/{slug}/puzzles",
     "labs/framework/wire",
     "labs/framework/env",
     "labs/framework/store",
@@ -200,8 +204,9 @@ def selected(lab: Lab) -> list[str]:
 
 
 def public_lab_toml(lab: Lab) -> bytes:
-    """Returns a lab.toml in which the hidden and retired tests are replaced by their
-    total points per part."""
+    """Returns a lab.toml in which the hidden tests, retired tests and puzzles are
+    replaced by their total points per part."""
+    listed = [test for test in lab.of("public") if not (test.retired or test.puzzle)]
     names = ("id", "slug", "title", "handout", "files", "needs", "given", "harm_share")
     top = {name: getattr(lab, name) for name in names}
     # With a track, the judge runs only the listed tests.
@@ -214,14 +219,14 @@ def public_lab_toml(lab: Lab) -> bytes:
     lines += ["", "[limits]", *toml_table(limits)]
     omitted = dict.fromkeys(("core", "after", "weight", "retired"))
     for part in lab.parts:
-        unlisted = [t for t in lab.of(part=part.id) if t.suite == "hidden" or t.retired]
+        unlisted = [test for test in lab.of(part=part.id) if test not in listed]
         hidden = {"hidden_points": total(test.points for test in unlisted)}
         lines += [
             "",
             "[[part]]",
             *toml_table(asdict(part) | omitted | hidden),
         ]
-    for test in (each for each in lab.of("public") if not each.retired):
+    for test in listed:
         table = asdict(test) | omitted | {"hint": test.hint or None}
         lines += ["", "[[test]]", *toml_table(table)]
     return ("\n".join(lines) + "\n").encode()

@@ -11,7 +11,7 @@ from datetime import datetime
 from difflib import get_close_matches
 from pathlib import Path
 
-from labs.course import typed_toml
+from labs.course import puzzles, typed_toml
 from labs.course.errors import UserError
 from labs.course.lab import ROOT, Lab, Reader, lab_of
 from labs.course.syllabus import Syllabus, chosen, parse, toml_value
@@ -27,9 +27,10 @@ term = {term}
 policy = {policy}  # for example, your rules on collaboration and language models
 
 # One table for each lab that you assign.
-#   track  "core" (the central algorithms) or "full" (students write everything)
-#   parts  "all", or a list such as "A,B,D"
-#   due    optional; later submissions are listed as late, without a penalty
+#   track    "core" (the central algorithms) or "full" (students write everything)
+#   parts    "all", or a list such as "A,B,D"
+#   due      optional; later submissions are listed as late, without a penalty
+#   puzzles  optional, in labs 2 to 4; the points for each of the lab's puzzles
 """
 _LAB = """
 [{lab}]
@@ -47,6 +48,7 @@ class Course:
     term: str = ""
     policy: str = ""
     due: dict[str, datetime] = field(default_factory=dict)  # by lab ID
+    puzzle_points: dict[str, float] = field(default_factory=dict)  # by lab ID
 
     @property
     def folder(self) -> Path:
@@ -88,17 +90,21 @@ def load(path: Path) -> Course:
     top = Reader(path, "the file", table)
     ids = sorted(p.parent.name.split("-")[0] for p in ROOT.glob("labs/*/lab.toml"))
     _check_keys(top, [*_TEXTS, *ids])
-    labs, due = {}, {}
+    labs, due, puzzle_points = {}, {}, {}
     for lab in (each for each in ids if each in table):
         reader = Reader(path, f"[{lab}]", table[lab])
-        _check_keys(reader, ("track", "parts", "due"))
+        _check_keys(reader, ("track", "parts", "due", "puzzles"))
         labs[lab] = _syllabus(reader)
         if "due" in table[lab]:
             due[lab] = typed_toml.due_date(f"{path}: in [{lab}],", table[lab]["due"])
+        if points := reader.other_points("puzzles", "for each puzzle"):
+            if not puzzles.paths(lab_of(lab)):
+                raise reader.error("has no puzzles; remove that line")
+            puzzle_points[lab] = points
     if not labs:
         raise top.error("lists no labs; add a table such as [lab1]")
     name, term, policy = (top.text(key, "").strip() for key in _TEXTS)
-    return Course(path, labs, name, term, policy, due)
+    return Course(path, labs, name, term, policy, due, puzzle_points)
 
 
 def recommended() -> dict[str, Course]:
@@ -112,4 +118,6 @@ def to_toml(course: Course) -> str:
     for lab, each in course.labs.items():
         parts = ",".join(each.parts) or "all"
         text += _LAB.format(lab=lab, track=each.track, parts=parts)
+        if lab in course.puzzle_points:
+            text += f"puzzles = {course.puzzle_points[lab]}\n"
     return text

@@ -14,7 +14,7 @@ from pathlib import Path
 from string import ascii_uppercase
 from typing import Any
 
-from labs.course import old_starters, questions
+from labs.course import old_starters, puzzles, questions
 from labs.course.errors import UserError
 from labs.course.lab import (
     EDITION,
@@ -47,6 +47,7 @@ class Frozen:
     questions: tuple[Question, ...] | None
     edition: int = EDITION
     edited: bool = False  # whether the instructor has changed the points in the file
+    puzzles: tuple[tuple[str, float], ...] = ()  # the graded ones, with their points
 
     @property
     def checksum(self) -> str:
@@ -55,7 +56,7 @@ class Frozen:
 
     @property
     def points(self) -> float:
-        return total(test.points for test in self.tests)
+        return total([*(t.points for t in self.tests), *dict(self.puzzles).values()])
 
     def has_selection(self, syllabus: Syllabus, lab: Lab) -> bool:
         """Returns whether `syllabus` selects the frozen track and parts of a lab."""
@@ -89,7 +90,7 @@ def apply(lab: Lab, frozen: Frozen) -> Lab:
         syllabus = replace(syllabus, parts=existing)
     selected = chosen(lab, syllabus)
     known = {part.id: part for part in selected.parts}
-    return replace(
+    customized = replace(
         selected.with_tests(_current_tests(lab, frozen)),
         parts=tuple(
             known.get(each, Part(each, "Retired", "")) for each in frozen.parts
@@ -100,6 +101,7 @@ def apply(lab: Lab, frozen: Frozen) -> Lab:
         edition=frozen.edition,
         given=old_starters.given(selected, frozen.edition) + selected.given,
     )
+    return puzzles.with_points(customized, frozen.puzzles)
 
 
 def _current_tests(lab: Lab, frozen: Frozen) -> list[Test]:
@@ -153,6 +155,8 @@ def to_toml(frozen: Frozen) -> str:
             if own := [t for t in tests if (t.part, t.suite) == (part, suite)]:
                 lines += ["", f"[points.{toml_value(part)}.{suite}]"]
                 lines += toml_table({toml_value(t.name): t.points for t in own})
+    if frozen.puzzles:
+        lines += ["", "[puzzles]", *toml_table(dict(frozen.puzzles))]
     for question in frozen.questions or ():
         table = vars(question) | {"parts": sorted(question.parts)}
         lines += ["", "[[question]]", *toml_table(table)]
@@ -196,6 +200,7 @@ def load(folder: Path) -> Frozen | None:
     if not tests or len({t.name for t in tests if t.part in parts}) != len(tests):
         raise top.error("must list each test once, under one of its parts")
     asked = tuple(_question(path, each) for each in table.get("question", []))
+    graded = Reader(path, "[puzzles]", table.get("puzzles", {}))
     found = Frozen(
         parse(top.text("track"), top.text("selection")),
         parts,
@@ -203,5 +208,6 @@ def load(folder: Path) -> Frozen | None:
         top.fraction("harm_share", 0),
         None if top.flag("questions_pending", False) else asked,
         top.count("edition", EDITION),
+        puzzles=tuple((name, graded.points(name)) for name in graded.table),
     )
     return replace(found, edited=table.get("original_checksum") != found.checksum)

@@ -10,6 +10,7 @@ from collections.abc import Iterable, Mapping
 from hashlib import sha256
 from pathlib import Path
 
+from labs.course import puzzles
 from labs.course.errors import UserError
 from labs.course.lab import Lab
 
@@ -33,9 +34,10 @@ def judges(lab: Lab, suites: Iterable[str]) -> list[str]:
 
 
 def tools(lab: Lab) -> list[str]:
-    """Returns the programs and objects that students need but grading does not."""
+    """Returns the programs and objects that students need besides the judges."""
     tests = lab.root / "tests" / lab.slug
     names = ["trace-tool", "dynamo-cluster"]
+    names += map(puzzles.store_object, puzzles.paths(lab))
     if (tests / "hunts_test.cc").is_file():
         names.append(f"{lab.id}-hunts")
     if lab.has_nodes:

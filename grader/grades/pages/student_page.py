@@ -53,8 +53,8 @@ def _lab_view(entry: Entry) -> LabView:
     ]
     shown.passed = sum(test.status == ShownStatus.PASSED for test in seen.tests)
     shown.built = result.build is None or result.build.status == BuildStatus.OK
-    if shown.built:
-        shown.causes = causes(seen.tests)
+    puzzles = {test.name for test in lab.tests if test.puzzle}  # these need no build
+    shown.causes = causes([t for t in seen.tests if shown.built or t.name in puzzles])
     if entry.newer is not None and entry.newer.status == Status.REFUSED:
         shown.refused = reason(entry.newer, lab)
     return shown

@@ -8,7 +8,8 @@ endif
 
 ifneq ($(word 2,$(labs)),)
 labs_in = $(filter $(subst -, ,$1),$(all_labs))
-named_lab := $(or $(call labs_in,$(MAKECMDGOALS)),$(call labs_in,$(LAB)),$(call labs_in,$(notdir $(SCENARIO))))
+named_lab := $(or $(call labs_in,$(MAKECMDGOALS)),$(call labs_in,$(LAB)),$(call labs_in,$(notdir $(SCENARIO))), \
+    $(call labs_in,$(subst /, ,$(wildcard labs/*/puzzles/$(PUZZLE).toml))))
 last_added := $(call labs_in,$(shell sed -n 's|^labs/\(.*\)/lab.toml$$|\1|p' labs/packed))
 labs := $(or $(named_lab),$(call labs_in,$(file <$(B)/current-lab)),$(last_added))
 

@@ -1,6 +1,7 @@
 # Serves the debugger and the generated pages to a browser.
 
-page_server = exec $(PY) -m labs.framework.step $(call flag,--port=,$(PORT))
+page_module := labs.framework.step
+page_server = exec $(PY) -m $(page_module) $(call flag,--port=,$(PORT))
 
 step_labs := $(filter $(nodes) warmup,$(cluster_labs))
 step_hosts := $(step_labs:%=$(H)/%/host)
@@ -11,6 +12,16 @@ step_settings = $(call flag,--program=,$(PROGRAM)) $(call flag,--nodes=,$(NODES)
 # Three nodes are the easiest to follow, but lab 4 needs fallback nodes.
 step_cluster = cluster $(if $(N)$(filter dynamo lab4,$(or $(PROGRAM),$(step_labs))),,nodes 3)
 step_build = env $(rebuild) $(step_hosts)
+
+# A puzzle needs none of the student's code.
+ifneq ($(filter $(puzzle_names),$(PUZZLE)),)
+puzzle_file := $(call puzzle_files,$(PUZZLE))
+page_module := labs.framework.puzzles.debugger --puzzle=$(puzzle_file)
+step_labs := $(firstword $(subst -, ,$(puzzle_file:labs/%=%)))
+step_hosts := $(B)/puzzles/$(PUZZLE)/host
+step_simulator = $(J)/dynamo-cluster --host=$(step_labs)=$(step_hosts)
+step: puzzle-tools
+endif
 
 .PHONY: step serve
 step: $(step_hosts) $(J)/dynamo-cluster $(J)/trace-tool | $(B)/deps-step ## [store] deliver and drop messages by hand, in a browser (labs 2 to 4): T=Suite.Test opens a failure, SCENARIO=file a scenario

@@ -48,6 +48,16 @@ add_answers() {
     done
 }
 
+add_puzzles() {
+    for puzzle in "labs/$lab"-*/puzzles/*.toml; do
+        [ -f "$puzzle" ] || continue
+        answer=$folder/puzzles/$(basename "$puzzle" .toml).scenario
+        add "$answer"
+        [ -f "$answer" ] || ! grep -qx 'anchor = "puzzles"' "labs/$lab"-*/lab.toml ||
+            echo "Warning: $answer is missing, and the puzzles are worth points. Run make puzzles."
+    done
+}
+
 # The grader has only the archive and this lab's provided files. The first build is
 # there so that compiler errors name the student's files rather than the copies.
 builds() {
@@ -61,6 +71,7 @@ rm -rf "$stage" "$archive"
 trap 'rm -rf "$stage"' EXIT
 mkdir -p "$stage/$lab" "$stage/provided" || exit
 add_code
+add_puzzles
 set -- "labs/$lab"-*/answers.md.in
 [ ! -f "$1" ] || add_answers
 tar -czf "$stage/archive" -C "$stage" "$lab" && mv "$stage/archive" "$archive" || exit

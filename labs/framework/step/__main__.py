@@ -9,6 +9,7 @@ import signal
 import sys
 import threading
 import webbrowser
+from collections.abc import Callable
 from contextlib import ExitStack, closing, suppress
 from pathlib import Path
 
@@ -19,6 +20,7 @@ from labs.framework.step.server import Server
 from labs.framework.step.simulator import Simulator
 
 DEFAULT_PORT = 8700
+CreateDebugger = Callable[[argparse.Namespace], Debugger]
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -34,6 +36,7 @@ def parse_arguments() -> argparse.Namespace:
     add("--failures", type=Path, help="the folder in which tests record failures")
     add("--test", help="open the last failure of this test")
     add("--scenario", type=Path, help="open this file")
+    add("--puzzle", type=Path, help="its definition, for ../puzzles/debugger.py")
     return parser.parse_args()
 
 
@@ -97,8 +100,8 @@ def open_browser(link: str) -> None:
         threading.Thread(target=webbrowser.open, args=[link], daemon=True).start()
 
 
-def serve(options: argparse.Namespace) -> None:
-    debugger = create_debugger(options) if options.simulator else None
+def serve(options: argparse.Namespace, create: CreateDebugger) -> None:
+    debugger = create(options) if options.simulator else None
     with ExitStack() as stack:
         if debugger:
             stack.callback(debugger.simulator.close)
@@ -113,11 +116,11 @@ def serve(options: argparse.Namespace) -> None:
         server.serve_forever()
 
 
-def main() -> int:
+def main(create: CreateDebugger = create_debugger) -> int:
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.default_int_handler)
     try:
-        serve(parse_arguments())
+        serve(parse_arguments(), create)
     except KeyboardInterrupt:
         print()
     except UserError as error:

@@ -128,7 +128,7 @@ function askCommand() {
   showForm({
     title: "Run a scenario command",
     fields: { command: "" },
-    hint: "For example: show x · expect a · drop all to 3 · wait 2000 · cut 1 to 2 · wipe 2",
+    hint: "For example: show x · expect a · drop all to 3 · wait 2000 · cut 1 to 2",
     submit: "Run",
     action: async ({ command }) => {
       await addStep([command]);
@@ -156,8 +156,9 @@ async function rebuild() {
 }
 
 async function saveAs(name, replace) {
-  const { path, saved } = await request("save", { name, replace, steps: session.steps });
-  if (saved) notify(`Saved ${path}. It runs with the lab's tests, and is not graded.`);
+  const { path, saved, remark } = await request("save", { name, replace, steps: session.steps });
+  const purpose = remark ?? "It runs with the lab's tests, and is not graded.";
+  if (saved) notify(`Saved ${path}. ${purpose}`);
   else showMenu(`${path} already exists`, [["Replace it", () => saveAs(name, true)]]);
 }
 

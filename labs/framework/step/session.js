@@ -81,5 +81,4 @@ async function openSession() {
   addEventListener("pagehide", () =>
     sessionStorage.setItem(location.pathname, JSON.stringify(session)),
   );
-  await seek(session.position);
 }

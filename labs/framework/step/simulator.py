@@ -16,6 +16,10 @@ Json = dict[str, Any]
 MAX_EVENTS = 100_000
 
 
+class SimulatorFailure(UserError):
+    """The simulator failed, rather than refusing a step."""
+
+
 @dataclass
 class Run:
     """The steps that the simulator has run, and their results."""
@@ -66,13 +70,18 @@ class Simulator:
         with suppress(ProcessLookupError, BrokenPipeError), process:
             os.killpg(process.pid, signal.SIGKILL)
 
+    def execute(self, line: str) -> Json:
+        """Runs one line without recording it. Raises UserError if it is refused."""
+        reply = self._send(f"-{line}")  # the dash omits the state of the nodes
+        if reply["error"]:
+            raise UserError(reply["error"])
+        return reply
+
     def _step(self, lines: list[str]) -> None:
         run = self._run
         output, skipped = "", False
         for line in lines:
-            reply = self._send(f"-{line}")  # the dash omits the state of the nodes
-            if reply["error"]:
-                raise UserError(reply["error"])
+            reply = self.execute(line)
             if reply.get("head"):
                 if run.trace:
                     raise UserError("Only the first command can be a cluster line.")
@@ -111,4 +120,4 @@ class Simulator:
             return dict(json.loads(process.stdout.readline()))
         except (OSError, ValueError) as error:
             self.close()
-            raise UserError("The simulator exited. See the terminal.") from error
+            raise SimulatorFailure("The simulator exited. See the terminal.") from error

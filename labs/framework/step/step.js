@@ -58,11 +58,8 @@ function onRowDoubleClick({ target }) {
   if (step !== none) perform(() => seek(step));
 }
 
-function begin() {
+function bindControls() {
   const capOf = (name) => keyCap(keyNames[name] ?? name);
-  layout.live = true;
-  followTheme();
-  buildLegend("Double-click a description to go back to its step.");
   for (const [name, [text]] of Object.entries(commands))
     element("keys").append(html("div", {}, html("dt", {}, capOf(name)), html("dd", {}, text)));
   for (const control of document.querySelectorAll("[data-key]")) {
@@ -70,6 +67,12 @@ function begin() {
     control.title = text;
     onPress(control, action).append(" ", capOf(control.dataset.key));
   }
+}
+
+function begin() {
+  layout.live = true;
+  followTheme();
+  buildLegend("Double-click a description to go back to its step.");
   element("timeline").addEventListener("change", ({ target: { valueAsNumber } }) =>
     perform(() => seek(valueAsNumber)),
   );
@@ -79,7 +82,12 @@ function begin() {
   addEventListener("keydown", onKey);
   scroller.addEventListener("scroll", onScroll, { passive: true });
   new ResizeObserver(() => state && renderDiagram()).observe(scroller);
-  perform(openSession);
+  perform(async () => {
+    await openSession();
+    if (session.puzzle) adaptCommandsToPuzzle();
+    bindControls();
+    await seek(session.position);
+  });
 }
 
 begin();

@@ -99,6 +99,7 @@ function render() {
     `${state.stopped ? "Stopped" : "Paused"} at ${durationText(state.now_us)}`;
   element("advice").textContent = adviceText();
   element("interrupt").disabled = crashPoints().length < 2;
+  if (session.puzzle) renderPuzzle();
   renderCards();
   renderTimeline();
   renderDiagram();

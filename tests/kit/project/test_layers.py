@@ -41,6 +41,7 @@ LAYERS = (
     (f"{H}/",),
     ("labs/course/", f"{F}/svg.py", f"{F}/make/"),
     (f"{F}/checkoffs/", f"{F}/step/"),
+    (f"{F}/puzzles/",),
     ("grader/__init__.py",),
     ("grader/common/",),
     ("grader/sandbox/", "grader/results/"),

@@ -8,7 +8,8 @@
 #   OUT   The folder for the objects and the executable OUT/host, created if necessary.
 #         OUT/sources and OUT/objects list the files that were compiled and linked.
 #         OUT/compiled/NAME.o.i is the text that was compiled for NAME.c.
-#   LAB   The lab whose calls the host supports: lab1, lab2, and so on.
+#   LAB   The lab whose calls the host supports: lab1, lab2, and so on. With `none`,
+#         FILE is a complete store, such as a puzzle's.
 #   FILE  A student's .c file, or a precompiled reference .o file, which is only linked.
 #
 # Students may split their code across files. A file named ring_*.c next to ring.c is
@@ -54,7 +55,9 @@ flags="$flags -fdata-sections -ffunction-sections" # object-rules.awk needs thes
 link="$sanitize -Wl,-z,relro -Wl,--build-id=none" # the build ID is never used
 PREPROCESSED_MB=8
 own=$(echo "$kit/obj/$lab"-*)
-if [ ! -d "$own" ]; then
+if [ "$lab" = none ]; then
+    own=
+elif [ ! -d "$own" ]; then
     echo "build-host.sh: the kit has no lab '$lab'; run make kit" >&2
     exit 3
 fi
@@ -367,7 +370,7 @@ command -v ld.gold >/dev/null && link="$link -fuse-ld=gold -Wl,--rosegment"
 # host from starting. Ubuntu randomises more address bits than Debian does.
 link="$link -static-libasan -static-libubsan -no-pie"
 # shellcheck disable=SC2086
-gcc $link -o "$out/host.part" "$kit"/obj/[!l]*/*.o "$own"/*.o $linked $ours "$archive" \
+gcc $link -o "$out/host.part" "$kit"/obj/[!l]*/*.o ${own:+"$own"/*.o} $linked $ours "$archive" \
     -l:libcrypto.a -l:libseccomp.a -lmsgpuck -lm || { cat "$out/unbuilt" 2>/dev/null; exit 1; } >&2
 # shellcheck disable=SC2086
 printf '%s\n' "$@" $used >"$out/sources"

@@ -1,0 +1,82 @@
+"""Replays an answer on a puzzle's store, and decides whether it solves the puzzle."""
+
+from __future__ import annotations
+
+from contextlib import closing
+from dataclasses import dataclass
+
+from labs.course.errors import UserError
+from labs.course.puzzles import Puzzle
+from labs.framework.puzzles.referee import MAX_BYTES, Referee, words_of
+from labs.framework.step.simulator import Json, Simulator, SimulatorFailure
+
+
+@dataclass(frozen=True)
+class Verdict:
+    solved: bool
+    reason: str
+
+
+class PuzzleSimulator(Simulator):
+    """A simulator that refuses the steps that a puzzle does not allow.
+
+    `launcher` is the dynamo-cluster command, with the flags that select the host.
+    """
+
+    def __init__(self, puzzle: Puzzle, launcher: list[str]) -> None:
+        # A monitor would stop the run at the flaw, before a client sees any harm.
+        flags = [f"--lab={puzzle.lab_file}", "--monitors=0"]
+        super().__init__([*launcher, *flags, "session"])
+        self._puzzle = puzzle
+        self._referee = Referee(puzzle)
+
+    def execute(self, line: str) -> Json:
+        if line == self._puzzle.cluster:
+            self._referee = Referee(self._puzzle)
+            return super().execute(line)
+        self._referee.check_command(line)
+        reply = super().execute(line)
+        self._referee.check_reply(reply)
+        return reply
+
+
+def check(puzzle: Puzzle, answer: bytes, launcher: list[str]) -> Verdict:
+    """Raises SimulatorFailure if the machine or the kit is at fault."""
+    if len(answer) > MAX_BYTES:
+        return Verdict(False, f"The file exceeds {MAX_BYTES >> 10} KB. Shorten it.")
+    try:
+        lines = answer.decode("utf-8-sig").split("\n")
+    except UnicodeDecodeError:
+        return Verdict(False, "The file is not text. Save it as UTF-8.")
+    with closing(PuzzleSimulator(puzzle, launcher)) as simulator:
+        try:
+            reply = simulator.execute(puzzle.cluster)
+        except UserError as error:
+            raise SimulatorFailure(f"The store did not start: {error}") from error
+        for number, line in enumerate(lines, 1):
+            if reply["stopped"] or reply["history"]["verdict"] == "broken":
+                break
+            if words_of(line) in ([], puzzle.cluster.split()):
+                continue
+            try:
+                reply = simulator.execute(line)
+            except SimulatorFailure:
+                raise
+            except UserError as error:
+                return Verdict(False, f"Line {number}: {error}")
+    return _verdict(puzzle, reply)
+
+
+def _verdict(puzzle: Puzzle, reply: Json) -> Verdict:
+    history = reply["history"]
+    if history and history["verdict"] == "broken":
+        return Verdict(True, history["text"])
+    if reply["stopped"]:
+        reason = f"The run stopped: {reply['violation']['text']}"
+        # No student code runs here, so a crash or a hang is not the student's fault.
+        if reply["violation"]["kind"] != "rule":
+            raise SimulatorFailure(reason)
+        return Verdict(False, reason)
+    if history["verdict"] == "undecided":
+        return Verdict(False, f"The history cannot be checked: {history['text']}")
+    return Verdict(False, f"No client saw a violation. {puzzle.goal}")

@@ -1,0 +1,54 @@
+"""Opens a puzzle in the debugger. Run it with make step PUZZLE=name."""
+
+from __future__ import annotations
+
+import argparse
+import sys
+
+from labs.course import puzzles
+from labs.course.errors import UserError
+from labs.framework.puzzles import answer
+from labs.framework.step import scenario
+from labs.framework.step.__main__ import main
+from labs.framework.step.debugger import Debugger
+from labs.framework.step.simulator import Json
+
+
+class PuzzleDebugger(Debugger):
+    """Starts from the saved answer, if there is one, and saves the steps there."""
+
+    def __init__(self, options: argparse.Namespace) -> None:
+        if options.test or options.scenario or options.settings:
+            raise UserError("A puzzle has fixed settings. Use PUZZLE= on its own.")
+        puzzle = self._puzzle = puzzles.load(options.puzzle)
+        self._launcher = options.simulator
+        path = options.source.expanduser() / "puzzles" / puzzle.answer_name
+        start = scenario.read(path) if path.exists() else scenario.parse("hold")
+        start.steps[0].lines[0] = puzzle.cluster
+        start.position = len(start.steps) - 1
+        super().__init__(
+            title=f"Puzzle: {puzzle.name}",
+            start=start,
+            simulator=answer.PuzzleSimulator(puzzle, self._launcher),
+            trace_tool=options.trace_tool,
+            save_folder=path.parent,
+            build_command=["true"],
+        )
+
+    def _open(self, request: Json) -> Json:
+        shown = ("name", "flaw", "goal", "hint")
+        puzzle = {field: getattr(self._puzzle, field) for field in shown}
+        return {**super()._open(request), "puzzle": puzzle}
+
+    def _save(self, request: Json) -> Json:
+        text = scenario.as_test(scenario.from_json(request.get("steps")))
+        data = text.encode(errors="replace")
+        verdict = answer.check(self._puzzle, data, self._launcher)
+        remark = f"These steps do not solve the puzzle. {verdict.reason}"
+        if verdict.solved:
+            remark = "These steps solve the puzzle. make puzzles lists the others."
+        return {**super()._save(request), "remark": remark}
+
+
+if __name__ == "__main__":
+    sys.exit(main(PuzzleDebugger))

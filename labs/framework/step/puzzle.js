@@ -1,0 +1,20 @@
+// puzzle.js: shows a puzzle's goal, and replaces the commands that concern the student's own code.
+
+function adaptCommandsToPuzzle() {
+  const { name, hint } = session.puzzle;
+  commands.r = ["Reveal a hint", () => notify(hint)];
+  commands.e = ["Show the cluster's settings", () => notify(`This puzzle uses: ${state.cluster}`)];
+  commands.s = ["Save the steps as your answer", () => saveAs(name, false)];
+  document.querySelector("[data-key=r]").textContent = "Reveal a hint";
+  document.querySelector("[data-key=s]").textContent = "Save answer";
+}
+
+function renderPuzzle() {
+  const { flaw, goal } = session.puzzle;
+  const parts =
+    state.history?.verdict === "broken"
+      ? [html("b", {}, "Solved!"), " A client saw the violation below. Save your answer."]
+      : [`${flaw} `, html("b", {}, goal)];
+  element("puzzle").replaceChildren(...parts);
+  element("puzzle").hidden = false;
+}
