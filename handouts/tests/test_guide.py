@@ -63,7 +63,7 @@ def test_a_broken_link_to_the_guide_fails_the_build(tmp_path: Path) -> None:
 def targets(lab: Lab) -> set[str]:
     """Returns the make targets of a lab's package."""
     listed = re.findall(r"^ +make (\S+)", directives.commands(lab, ""), re.MULTILINE)
-    return {*listed, "test", "help", "deps", "clean", "handin", "progress", "add-lab"}
+    return {*listed, *"test help deps clean handin progress add-lab serve".split()}
 
 
 def named(text: str) -> set[str]:
