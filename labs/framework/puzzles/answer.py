@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from contextlib import closing
 from dataclasses import dataclass
 
@@ -45,7 +46,7 @@ def check(puzzle: Puzzle, answer: bytes, launcher: list[str]) -> Verdict:
     if len(answer) > MAX_BYTES:
         return Verdict(False, f"The file exceeds {MAX_BYTES >> 10} KB. Shorten it.")
     try:
-        lines = answer.decode("utf-8-sig").split("\n")
+        lines = re.split(r"\r\n?|\n", answer.decode("utf-8-sig"))
     except UnicodeDecodeError:
         return Verdict(False, "The file is not text. Save it as UTF-8.")
     with closing(PuzzleSimulator(puzzle, launcher)) as simulator:

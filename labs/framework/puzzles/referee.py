@@ -32,21 +32,24 @@ class Referee:
     def __init__(self, puzzle: Puzzle) -> None:
         self._puzzle = puzzle
         self._commands = self._events = self._operations = 0
-        self._is_operation = False
+        self._is_verify = False
         self._invoked: dict[int, dict[str, Any]] = {}  # the clients' operations
         self._read_keys: set[str] = set()  # read since they were last written
 
     def check_command(self, line: str) -> None:
         """Checks a line before the simulator runs it."""
+        if "\r" in line:  # the simulator would treat it as a line break
+            raise UserError("Write each command on a line of its own.")
         words = words_of(line)
-        self._is_operation = bool(_OPERATION.match(" ".join(words)))
+        self._is_verify = words == ["verify"]
+        is_operation = bool(_OPERATION.match(" ".join(words)))
         if not words:
             return
         self._commands += 1
-        self._operations += self._is_operation
+        self._operations += is_operation
         _limit(self._commands, MAX_COMMANDS, "commands")
         _limit(self._operations, MAX_OPERATIONS, "puts and gets")
-        if self._is_operation:
+        if is_operation:
             return
         if words[0] == "cluster":
             raise UserError(
@@ -71,7 +74,7 @@ class Referee:
                 self._check_single_client(event)
 
     def _check_single_client(self, event: dict[str, Any]) -> None:
-        if event["e"] == "invoke" and self._is_operation:  # not the reads of verify
+        if event["e"] == "invoke" and not self._is_verify:
             self._invoked[event["op"]] = event
             first = next(iter(self._invoked.values()))
             if event["client"] != first["client"]:

@@ -74,6 +74,7 @@ def test_cheats_earn_nothing(name, text, reason):
     "lines, reason",
     [
         ("> WIPE\u00a01", "does not allow"),
+        ("show\rwipe 1", "does not allow"),
         ("at 0 wipe 1", "does not allow"),
         ("wipe 1 # put x a", "does not allow"),
         ("from 0 to 900 lose 30", "does not allow"),
@@ -115,6 +116,7 @@ def test_formatting_and_later_lines_do_not_matter():
             "al get x\nbo get x\nal put x a at 1\nbo put x b at 1\nal get x",
             "one client",
         ),
+        ("show\ral put x a at 1\rbo put x b at 1\rget x", "must follow"),
         ("get x\nput x a at 1\nput x b at 1\nget x", "must follow"),
         (
             "get x\nput x a at 1\ncut 3 from 1 2 4\nget x at 3\nput x b at 1\nverify",
