@@ -242,7 +242,7 @@ def test_the_end_of_a_fault_does_not_affect_others(tmp_path, real):
     ("text", "words"),
     [
         ("lose message 52\nget x", "line 2 had no effect"),
-        ("restart 1", "node 1 is running"),
+        ("pause 1\nrestart 1", "node 1 is paused"),
         ("crash 1\nat 5 pause 1", "node 1 is down"),
         ("crash 1\nat 5 get x at 1", "node 1 is down"),
         ("cut all from others", "nothing to cut"),
@@ -255,6 +255,11 @@ def test_the_end_of_a_fault_does_not_affect_others(tmp_path, real):
 def test_a_line_that_does_not_do_what_it_says_fails(tmp_path, text, words):
     status, output = run(tmp_path, REGISTER + text)
     assert status == 1 and words in output, output
+
+
+def test_a_redundant_fault_passes_with_a_notice(tmp_path):
+    status, output = run(tmp_path, REGISTER + "crash 2 for 100\nwait 200\nrestart 2")
+    assert status == 0 and "node 2 is running" in output, output
 
 
 def test_faults_that_are_triggered_pass(tmp_path):

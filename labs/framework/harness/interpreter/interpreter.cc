@@ -195,8 +195,10 @@ void Interpreter::RunFault(const NemesisLine &line, uint64_t round)
     faults.Apply(line, round, [this] {
         return node_id(random_() % stage_.Nodes().size() + 1);
     });
-    for (const auto &[cause, text] : faults.TakeProblems())
-        if (cause == &line)
+    for (const auto &[cause, text, is_redundant] : faults.TakeProblems())
+        if (is_redundant)
+            hooks_.print(text + "\n");
+        else if (cause == &line)
             error = text;
         else if (!lenient_)
             Fail(cause->number, Printable(cause->text) + ": " + text);
@@ -287,9 +289,10 @@ void Interpreter::Fail(size_t line_number, const std::string &text)
 
 void Interpreter::ReportFaultProblems()
 {
-    for (const auto &[line, text] : stage_.ScriptedFaults().TakeProblems())
+    for (const auto &problem : stage_.ScriptedFaults().TakeProblems())
         if (!lenient_)
-            Fail(line->number, Printable(line->text) + ": " + text);
+            Fail(problem.line->number,
+                 Printable(problem.line->text) + ": " + problem.text);
 }
 
 void Interpreter::ReportPrinted()

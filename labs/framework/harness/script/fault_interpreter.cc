@@ -39,7 +39,27 @@ void FaultInterpreter::Apply(const NemesisLine &line, uint64_t round,
         line.others.who == Who::Any)
         effective_.insert(&line);
     if (round + 1 == line.Rounds() && effective_.erase(&line) == 0)
-        problems_.push_back({&line, DescribeNoEffect(action)});
+        problems_.push_back(
+            {&line, DescribeNoEffect(action), IsRedundant(action)});
+}
+
+bool FaultInterpreter::IsRedundant(const Action &action) const
+{
+    const auto has_state = [&](uint32_t node) {
+        switch (action.line.command->id) {
+        case CommandId::Crash:
+            return !target_.IsUp(node);
+        case CommandId::Pause:
+            return target_.IsPaused(node);
+        case CommandId::Restart:
+        case CommandId::Resume:
+            return target_.IsUp(node) && !target_.IsPaused(node);
+        default:
+            return false;
+        }
+    };
+
+    return std::all_of(action.nodes.begin(), action.nodes.end(), has_state);
 }
 
 bool FaultInterpreter::Dispatch(const Action &action)

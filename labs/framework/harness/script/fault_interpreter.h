@@ -23,6 +23,7 @@ class FaultInterpreter
     struct Problem {
         const NemesisLine *line;
         std::string text;
+        bool is_redundant = false; // the nodes already had the requested state
     };
 
     explicit FaultInterpreter(FaultTarget &target) : target_(target)
@@ -55,6 +56,7 @@ class FaultInterpreter
 #define FAULT(id, ...) bool Apply##id(const Action &action);
 #include "harness/script/commands.def"
     bool Dispatch(const Action &action);
+    bool IsRedundant(const Action &action) const;
     static DirectedLinks LinksOf(const Action &action);
     void ChangeMembership(const NemesisLine &line, uint32_t who, bool joins);
 
