@@ -54,7 +54,8 @@ def replaced(
         # This also matches the starter files of earlier releases.
         if choice.needs[name].is_starter:
             package[f"labs/starter/{Path(name).stem}"] = files[name]
-    command = ["timeout", str(_TIMEOUT_S), "sh", str(_RULES), "starter"]
+    command = ["env", f"PROVIDED={PROVIDED}", "timeout", str(_TIMEOUT_S)]
+    command += ["sh", str(_RULES), "starter"]
     command += [str(lab.limits.source_kb), " ".join(lab.given), *names]
     with TemporaryDirectory() as folder:
         for path, data in package.items():

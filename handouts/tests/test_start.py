@@ -152,6 +152,25 @@ def test_handin_fails_if_the_grader_could_not_build_the_files(home: Path) -> Non
     assert "histogram_fields.h" in output and "do not build" in output
 
 
+def test_handin_loses_no_attachment(home: Path) -> None:
+    for name in ("s (1).png", "ref.png", "a/p.png", "b/p.png"):
+        (home / "starter" / name).parent.mkdir(exist_ok=True)
+        (home / "starter" / name).write_text(name)
+    with (home / "starter/answers-lab1.md").open("a", buffering=1) as file:
+        file.write("![](<s (1).png>) ![](a/p.png)\n[r]: ref.png\n")
+        make(home, "handin")
+        with tarfile.open(home / "build/handin-lab1.tar.gz") as archive:
+            assert sum(name.endswith(".png") for name in archive.getnames()) == 3
+        file.write("![](b/p.png)\n")
+        assert "Rename starter/b/p.png" in make(home, "handin", status=2)
+
+
+def test_handin_warns_about_an_unfinished_earlier_file(home: Path) -> None:
+    with (home / "starter/ring.c").open("a") as file:
+        file.write("/* started */\n")
+    assert "ring.c from an earlier lab still" in make(home, "handin", "LAB=lab2")
+
+
 def test_the_editor_settings_match_the_compile_flags(home: Path) -> None:
     container = json.loads((home / ".devcontainer/devcontainer.json").read_bytes())
     settings = container["customizations"]["vscode"]["settings"]

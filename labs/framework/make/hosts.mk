@@ -20,7 +20,7 @@ sources = $(foreach f,$(files_$*),$(if $(filter $f,$(absent_files)),$(B)/starter
 # replaced-files.sh decides which of the student's files are replaced with the reference
 # version. The grader uses the same script.
 replaceable = $(strip $(foreach f,$(needs_$1),$(if $(wildcard $(call reference_of,$f)),$(notdir $(wildcard $(SRC)/$f)))))
-replacements = sh $(F)/scripts/replaced-files.sh $(SRC) $(source_kb_$1) '$(given_$1)' $(call replaceable,$1)
+replacements = PROVIDED=$(provided) sh $(F)/scripts/replaced-files.sh $(SRC) $(source_kb_$1) '$(given_$1)' $(call replaceable,$1)
 $(foreach l,$(if $(filter solution,$(SRC)),,$(labs)),$(eval replaced_$l := $(if $(call replaceable,$l),$(shell \
     $(call replacements,$l) | cut -d: -f1))))
 as_remarks := sed 's/^/The reference version of /; s/:/ from an earlier lab was used:/; s/$$/. This does not cost you any points./'

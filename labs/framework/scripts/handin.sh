@@ -15,7 +15,13 @@ answers=$(answers_file "$folder" "$lab")
 
 add() {
     for path in "$@"; do
-        [ ! -f "$path" ] || cp -L -- "$path" "$stage/$lab/" || exit
+        [ -f "$path" ] || continue
+        copy=$stage/$lab/${path##*/}
+        if [ -e "$copy" ] && ! cmp -s -- "$path" "$copy"; then
+            echo "Two different files are named ${path##*/}. Rename $path." >&2
+            exit 1
+        fi
+        cp -L -- "$path" "$copy" || exit
     done
 }
 
@@ -26,11 +32,23 @@ add_code() {
         add "$folder/$name"
     done
     for name in $earlier; do
-        is_starter "$folder/$name" || add "$folder/$name"
+        [ -f "$folder/$name" ] && ! is_starter "$folder/$name" || continue
+        add "$folder/$name"
+        ! grep -q 'return DYN_ETODO' "$folder/$name" ||
+            echo "Warning: $folder/$name from an earlier lab still has stubs, which can fail this lab's" \
+                "tests. To be graded with the reference version, move it out of $folder/."
     done
     for name in $files $earlier; do
         add "$folder/${name%.c}"_*.[ch]
     done
+}
+
+# Prints the local files in links such as [a](b.png), [a](<b (1).png>), [a]: b.png and
+# src="b.png".
+linked_files() {
+    extension='\.[A-Za-z]{3,8}'
+    grep -aoP "\]\(<\K[^:>]+$extension(?=>)|(\]\(|\]: +|src=\")\K[^):\"<>]+?$extension(?=[)\s\"]|\$)" "$answers" |
+        sed 's/%20/ /g'
 }
 
 # Also adds answers.pdf and the like, and the files that the answers link to.
@@ -41,11 +59,10 @@ add_answers() {
     [ -f "$answers" ] || { echo "Warning: $answers is missing."; return; }
     cp -L "$answers" "$stage/$lab/answers.md" || exit
     awk -f "$scripts/blank-answers.awk" "$answers"
-    grep -aoE '(\]\(<?|src=")[^):">]+\.[A-Za-z]{3,8}[) ">]' "$answers" |
-        sed -E 's/^(\]\(<?|src=")//; s/.$//; s/%20/ /g' | while IFS= read -r link; do
-        add "$link" "$folder/$link"
+    linked_files | while IFS= read -r link; do
+        if [ -f "$folder/$link" ]; then add "$folder/$link"; else add "$link"; fi
         [ -f "$stage/$lab/${link##*/}" ] || echo "Warning: $answers links to $link, which does not exist."
-    done
+    done || exit
 }
 
 add_puzzles() {

@@ -5,7 +5,7 @@
 #     sh replaced-files.sh FOLDER SOURCE_KB "GIVEN..." FILE...
 #
 # Prints "FILE: reason" for each such FILE. Both make and the grader run this script, in
-# a folder that is laid out like a package.
+# a folder that is laid out like a package. PROVIDED names the folder of provided files.
 set -u
 export LC_ALL=C
 folder=$1 source_kb=$2 given=$3
@@ -29,10 +29,10 @@ is_unextended() {
 
 # Succeeds if the file $1 includes a header of its family that cannot be found.
 lacks_header() {
-    sed -n '/^ *# *if/q; s/^ *# *include *"\('"${1%.c}"'_[A-Za-z0-9_]*[.]h\)".*/\1/p' "$folder/$1" |
+    sed -zE 's#//[^\n]*|/\*([^*]|\*+[^*/])*(\*+/)?##g' "$folder/$1" |
+        sed -n '/^ *# *if/q; s/^ *# *include *"\('"${1%.c}"'_[A-Za-z0-9_]*[.]h\)".*/\1/p' |
         while read -r header; do
-            [ -f "$folder/$header" ] || [ -f "labs/provided/$header" ] ||
-                [ -f "solution/$header" ] || echo "$header"
+            [ -f "$folder/$header" ] || [ -f "$PROVIDED/$header" ] || echo "$header"
         done | grep -q .
 }
 

@@ -34,7 +34,7 @@ set_aside() {
 # Prints the path of lab $2's answers file in folder $1. The file name includes the lab
 # ID if the folder also contains answers for other labs.
 answers_file() {
-    owner=$(sed -n '1s/.*# Written answers for \(lab[0-9a-z]*\).*/\1/p' "$1/answers.md" 2>/dev/null)
+    owner=$(sed -n 's/.*# Written answers for \(lab[0-9a-z]*\).*/\1/p' "$1/answers.md" 2>/dev/null | head -n 1)
     if [ -z "$owner" ] && { [ -e "$1/answers.md" ] || ! has_several_labs; }; then
         owner=$(lab_in labs/*/lab.toml) # the first lab
     fi

@@ -228,6 +228,13 @@ COORDINATORS = {
     "library stubs": (True, {"coordinator.c": "/* pending_send() */\n" + TABLE}),
     "open comments": (True, {"coordinator.c": LAB3 + "/* " * 50_000}),
     "open strings": (True, {"coordinator.c": LAB3 + '"' + '\\"' * 70_000}),
+    "disabled include": (
+        False,
+        {
+            "coordinator.c": '/*\n#include "coordinator_old.h"\n*/'
+            + whole("coordinator.c")
+        },
+    ),
     "extended": (False, {"coordinator.c": whole("coordinator.c")}),
 }
 
