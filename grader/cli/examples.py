@@ -42,6 +42,7 @@ def assemble(
     mutants: int = MUTANTS,
     root: Path = ROOT,
     every_attack: bool = False,
+    attacks: int | None = None,
 ) -> int:
     """Writes example submissions to `out` and returns how many were written.
 
@@ -50,7 +51,8 @@ def assemble(
     of one lab and is named after that lab.
 
     Mutants that appear in a handout are selected first. Unless `every_attack` is set,
-    only attacks marked `example` are included.
+    only attacks marked `example` are included. `attacks` is the maximum number of
+    attacks per lab.
     """
     _create_empty(out)
     count = 0
@@ -64,7 +66,7 @@ def assemble(
             for file in lab.files:
                 (out / "starter" / file).write_text(starter_of(lab, file), "utf-8")
         count += _write_incorrect(lab, out, mutants, root)
-        for attack in _attacks(lab, root, every_attack):
+        for attack in _attacks(lab, root, every_attack)[:attacks]:
             suffix = str(read_toml(attack).get("archive", ""))
             name = f"{lab.id}-hostile-{attack.parent.name}{suffix}"
             make_attack(attack.parent, out / name)

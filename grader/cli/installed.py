@@ -108,7 +108,7 @@ def packages(labs: Sequence[Lab], out: Path, *variables: str) -> None:
 
 
 def cluster(options: Sequence[str]) -> NoReturn:
-    from labs.runtime import cluster as launcher
+    from labs.framework.runtime import cluster as launcher
 
     try:
         _make("cluster-programs")

@@ -560,7 +560,7 @@ def test_this_module_passes_for_an_unprivileged_user(folder: Path) -> None:
     shutil.copytree(
         HERE.parent, copy / "grader", ignore=shutil.ignore_patterns("__pycache__")
     )
-    shutil.copytree(ROOT / "labs/course", copy / "labs/course")
+    shutil.copytree(ROOT / "labs", copy / "labs")
     for path in (copy, *copy.rglob("*")):
         path.chmod(0o755 if path.is_dir() else 0o644)
     process = subprocess.run(

@@ -143,13 +143,14 @@ def size(lab: Lab, part: str) -> int:
 
 def reading_of(lab: Lab) -> reading.Reading:
     text = filter_for_course(lab, read(text_of(lab)))
-    # The hours depend on this count, so they cannot be expanded yet.
+    # Drop the `hours` directives, because expanding them requires this word count.
     text = DIRECTIVE.sub(lambda each: "" if each[1] == "hours" else each[0], text)
     return reading.of_lab(lab, replace_directives(lab, text_of(lab), text))
 
 
 def hours_of(lab: Lab, part: str) -> str:
-    """The reading is divided among the parts in proportion to their code."""
+    """Estimates the hours for a part. The lab's reading time is divided among the parts
+    in proportion to their lines of code."""
     lines = size(lab, part)
     return reading.hours(lines, reading_of(lab).total * lines // (size(lab, "") or 1))
 
@@ -284,7 +285,7 @@ def commands(lab: Lab, _: str) -> str:
     for name, has in lists.items():
         command += ["-v", f"{name}={lab.id if has else ''}"]
     command += ["-f", "labs/framework/scripts/help.awk"]
-    # In reverse order, the targets of tests.mk come first.
+    # Sort in reverse so that the targets in tests.mk are listed first.
     command += sorted(map(str, lab.root.glob("labs/framework/make/*.mk")), reverse=True)
     command += map(str, lab.home.glob("*.mk"))
     help_text = subprocess.run(
@@ -443,8 +444,8 @@ def expand_guide(lab: Lab) -> str:
 
 
 def fill_common(labs: Sequence[Lab], path: Path) -> str:
-    """Expands a text for several labs at once. Its commands use labN as a placeholder,
-    and its examples come from the first lab."""
+    """Expands a document that several labs share. Its commands use labN as a
+    placeholder, and its examples come from the first lab."""
     names = {"common", "nodes", "written", "full", *ascii_uppercase}
     names |= {lab.id for lab in labs}
     text = select(read(path), names).replace("<!-- lab -->", "labN")

@@ -91,6 +91,8 @@ HANDED_OUT = [
 
 # Files that are not copied, even if they match HANDED_OUT.
 WITHHELD = [
+    "labs/load",
+    "labs/runtime",
     "labs/project.mk",
     "labs/README.md",
     "labs/framework/lib/README.md",

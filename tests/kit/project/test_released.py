@@ -94,3 +94,18 @@ def test_the_grader_has_every_flag(command: str, capsys: pytest.CaptureFixture) 
     assert exit_info.value.code == 0
     known = set(re.findall(r"--([a-z-]+)", capsys.readouterr().out))
     assert set(FLAGS[command].split()) <= known
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        "labs/load/plot.py --help",
+        "labs/runtime/cluster.py --help",
+        "-m grader cluster --help",
+        "-m grader examples --lab=lab1 --attacks=1 FOLDER",
+        "-m labs.course.syllabus effort --help",
+    ],
+)
+def test_python_commands_run(command: str, tmp_path: Path) -> None:
+    words = [tmp_path if word == "FOLDER" else word for word in command.split()]
+    subprocess.run(["/usr/bin/python3", *words], cwd=ROOT, check=True)

@@ -112,10 +112,10 @@ void direct_heap_close(struct direct_heap *heap)
 
     if (heap == NULL)
         return;
-    while (heap->ring.after != &heap->ring) {
-        struct link *link = heap->ring.after;
+    for (struct link *next = heap->ring.after; next != &heap->ring;) {
+        struct link *link = next;
 
-        unlink_block(link);
+        next = link->after;
         free(link->start);
     }
     while ((chunk = heap->chunks) != NULL) {
