@@ -93,7 +93,9 @@ def cross_judges(labs: Sequence[Lab], machine: str) -> Path:
     try:
         ids = ",".join(lab.id for lab in labs)
         tools = " ".join(_puzzle_tools(labs, f"build/cross/{machine}"))
-        _make("cross-judges", f"MACHINE={machine}", f"LAB={ids}", f"TOOLS={tools}")
+        _make(
+            "cross-judges", f"MACHINE={machine}", f"LAB={ids}", f"PUZZLE_TOOLS={tools}"
+        )
     except GraderError:
         raise GraderError(
             f"cannot compile the judges for {machine}; fix the errors above, or run "

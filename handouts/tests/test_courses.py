@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 import tomllib
 from dataclasses import replace
-from functools import cache
 from pathlib import Path
 
 import pytest
@@ -34,19 +33,12 @@ def test_nothing_leaks(name: str) -> None:
     package.check_nothing_leaks(lab, content | package.starters(lab))
 
 
-@pytest.fixture(scope="module")
-def page_of(tmp_path_factory):
-    """Caches the HTML conversions, because several courses share the same guide."""
-    return cache(
-        lambda text: build.to_html(text, tmp_path_factory.mktemp("page") / "page.html")
-    )
-
-
 @pytest.mark.parametrize("name", CHOICES)
-def test_the_handout_has_the_parts_of_the_course(name: str, page_of) -> None:
+def test_the_handout_has_the_parts_of_the_course(name: str, tmp_path: Path) -> None:
     lab: Lab = CHOICES[name]
-    handout = page_of(directives.expand(lab))
-    build.check_links(lab, handout, page_of(directives.expand_guide(lab)))
+    handout = build.to_html(directives.expand(lab), tmp_path / "page.html", lab)
+    guide = build.to_html(directives.expand_guide(lab), tmp_path / "guide.html", lab)
+    build.check_links(lab, handout, guide)
     page = handout.read_text("utf-8")
     shown = re.findall(r'id="(part-\w)"', page)
     assert shown == [part.anchor for part in lab.parts]

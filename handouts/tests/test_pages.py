@@ -169,7 +169,7 @@ def grader_pages() -> dict[str, str]:
     """Renders the grader's overview, student reports and leaderboard, using data that
     makes every page element appear."""
     lab = LABS[-1]
-    message = (HANDOUTS / f"examples/{lab.id}-failure.txt").read_text(encoding="utf-8")
+    message = (HANDOUTS / "examples/lab1-failure.txt").read_text(encoding="utf-8")
     failed = graded(lab, {test.name: message for test in lab.tests[::3]}, kind="hang")
     refused = replace(graded(lab, name="Bo"), status="refused", note="no client.c")
     entries = [raced(lab, "Ada", 8.5, 7000, "a"), raced(lab, "A" * 60, 6.25, 7500, "b")]
