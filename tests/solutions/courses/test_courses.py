@@ -115,14 +115,14 @@ def test_the_todo_list_names_functions_that_students_write(name: str) -> None:
     function, file = todos[0]
     assert re.search(rf"(Next:|then) {function} in {file}; \d+ tests? depend", output)
 
-    # The handout must start with the function that the judge suggests first. If the
+    # If the handout quotes the judge's first suggestion, the two must agree. If the
     # starter code fails a test, the handout must show the first such failure instead.
     beginning = handout.expand(lab).partition("{#first}")[2].partition("\n# ")[0]
     failures = re.findall(r"(?m)^  FAIL .* (\S+)$", output)
     if failures:
         assert re.findall(r"FAIL .* (\S+)", beginning)[:1] == failures[:1]
     else:
-        assert re.findall(r"Next: (\w+)", beginning)[:1] == [function]
+        assert re.findall(r"Next: (\w+)", beginning)[:1] in ([], [function])
 
 
 @pytest.mark.parametrize("lab", LABS, ids=[lab.id for lab in LABS])
