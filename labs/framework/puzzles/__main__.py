@@ -27,7 +27,9 @@ def report(puzzle: puzzles.Puzzle, options: argparse.Namespace) -> bool:
     if not path.exists():
         print(f"to do     {puzzle.name}")
         show(f"{puzzle.flaw} {puzzle.goal}")
-        print(f"{command}\n{INDENT}Or write {path} for\n{INDENT}{puzzle.cluster}\n")
+        print(f"{command}  # opens a web page")
+        print(f"{INDENT}Without a browser, write {path}. Its first line is:")
+        print(f"{INDENT}{puzzle.cluster}\n")
         return True
     launcher = [
         f"{options.judges}/dynamo-cluster",
