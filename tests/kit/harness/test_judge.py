@@ -470,11 +470,11 @@ def test_results_are_appended_as_each_test_ends(
     results.write_text('{"earlier": 1}\n')
     command = [str(JUDGE), f"--host={looping}", f"--lab={lab}", "--quiet"]
     command += [f"--results={results}", f"--steps={tmp_path}/failures"]
-    command += [f"--gtest_filter=RingJoin.*:{LEAVE}"]
+    command += [f"--gtest_filter=RingPosition.*:{LEAVE}"]  # the endless loop runs last
     with subprocess.Popen(command) as judge:
         try:
             deadline = time.monotonic() + 60
-            while results.read_text().count("\n") < 3:
+            while results.read_text().count("\n") < 2:
                 assert time.monotonic() < deadline, results.read_text()
                 time.sleep(0.02)
             assert judge.poll() is None

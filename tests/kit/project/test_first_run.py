@@ -22,7 +22,7 @@ def run(folder, *command):
 @pytest.fixture
 def clone(tmp_path):
     ignored = shutil.ignore_patterns("build", ".git", "solutions", "__pycache__")
-    return shutil.copytree(ROOT, tmp_path / "clone", ignore=ignored)
+    return shutil.copytree(ROOT, tmp_path / "clone", symlinks=True, ignore=ignored)
 
 
 @pytest.mark.parametrize(

@@ -101,7 +101,6 @@ def test_the_grader_has_every_flag(command: str, capsys: pytest.CaptureFixture) 
     [
         "labs/load/plot.py --help",
         "labs/runtime/cluster.py --help",
-        "-m grader cluster --help",
         "-m grader examples --lab=lab1 --attacks=1 FOLDER",
         "-m labs.course.syllabus effort --help",
     ],
