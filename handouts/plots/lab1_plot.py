@@ -82,7 +82,8 @@ def draw_figure8(points: list[Point], stem: Path) -> None:
             label=NAMES[strategy],
         )
     axes.set_xscale("log", base=2)
-    axes.set_xticks(SIZES, [f"{size:,}" for size in SIZES])
+    axes.set_xticks(SIZES)
+    axes.set_xticklabels([f"{size:,}" for size in SIZES])
     axes.minorticks_off()
     axes.set_ylim(0.45, 1.0)
     axes.yaxis.set_major_formatter(PercentFormatter(1, decimals=0))

@@ -153,7 +153,8 @@ def draw_latency(data: Data, stem: Path) -> None:
                 )
         for edge in (2.5, 5.5):
             axes.axvline(edge, color="#bbbbbb", linewidth=1)
-        axes.set_xticks(range(9), [f"{s.r}, {s.w}" for s in order])
+        axes.set_xticks(range(9))
+        axes.set_xticklabels([f"{s.r}, {s.w}" for s in order])
         axes.set_xlim(-0.5, 8.5)
         axes.set_xlabel("R, W")
         axes.set_title(f"{operation} latency", fontsize=11)
@@ -204,7 +205,8 @@ def draw_availability(data: Data, stem: Path) -> None:
             for x, share in enumerate(row):
                 axes.text(x, y, f"{share:.0%}", ha="center", va="center", fontsize=9)
         axes.set_xticks(range(len(rows[0])))
-        axes.set_yticks(range(len(rows)), [f"{s.r}, {s.w}" for s in data.sizes])
+        axes.set_yticks(range(len(rows)))
+        axes.set_yticklabels([f"{s.r}, {s.w}" for s in data.sizes])
         axes.set_title(f"successful {operation}s", fontsize=11)
         axes.set_xlabel("replicas down")
         axes.grid(False)
@@ -233,7 +235,8 @@ def draw_availability(data: Data, stem: Path) -> None:
     failures.set_xscale("log")
     failures.set_yscale("log")
     ticks = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5]
-    failures.set_xticks(ticks, [f"{tick:.0%}" for tick in ticks])
+    failures.set_xticks(ticks)
+    failures.set_xticklabels([f"{tick:.0%}" for tick in ticks])
     failures.minorticks_off()
     failures.yaxis.set_major_formatter(percent)
     failures.set_ylim(8e-7, 1.3)

@@ -105,7 +105,8 @@ def draw_siblings(data: Data, stem: Path) -> None:
             range(len(runs)), parts, bottom=below, color=shade, width=0.7, label=name
         )
         below = [a + b for a, b in zip(below, parts)]
-    axes.set_xticks(range(len(runs)), [str(c.clients) for c in runs])
+    axes.set_xticks(range(len(runs)))
+    axes.set_xticklabels([str(c.clients) for c in runs])
     axes.set_xlabel("clients updating the same key through one coordinator")
     axes.set_ylabel("gets")
     axes.yaxis.set_major_formatter(PercentFormatter(1, decimals=0))

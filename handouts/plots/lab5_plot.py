@@ -72,7 +72,8 @@ def set_up_percentiles(axes: Any) -> None:
     axes.set_xscale("log")
     axes.set_xlim(0.5, 1e-4)
     ticks = [0.5, 0.1, 0.01, 0.001, 0.0001]
-    axes.set_xticks(ticks, [share_text(round(1e6 * (1 - t))) for t in ticks])
+    axes.set_xticks(ticks)
+    axes.set_xticklabels([share_text(round(1e6 * (1 - t))) for t in ticks])
     axes.minorticks_off()
     axes.set_xlabel("percentile")
     axes.set_yscale("log")
@@ -179,7 +180,8 @@ def draw_store(store: Store, axes: Any) -> None:
         axes.text(
             x, value / 1000 * 1.08, f"{value / 1000:.3g}", ha="center", fontsize=8
         )
-    axes.set_xticks(at, names)
+    axes.set_xticks(at)
+    axes.set_xticklabels(names)
     axes.tick_params(axis="x", labelsize=8, length=0)
     for label in axes.get_xticklabels()[nodes:]:
         label.set_rotation(35)
