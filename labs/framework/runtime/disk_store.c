@@ -18,6 +18,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
 enum { WITNESS_SIZE = 4 * (16 + 1), FILE_MODE = 0600 };
@@ -173,32 +174,42 @@ static bool update_witness(struct disk_store *disk)
 
 /* ---- The store's location ---- */
 
+/* Looks up the device and inode of file->path. Sets errno on failure.
+ *
+ * stat() would also read the timestamps. Recent Linux kernels then update them
+ * on the very next write, which would slow down every sync. */
+static bool look_up(struct store_file *file)
+{
+    struct statx status;
+
+    if (statx(AT_FDCWD, file->path, 0, STATX_INO, &status) != 0)
+        return false;
+    file->device = makedev(status.stx_dev_major, status.stx_dev_minor);
+    file->inode = status.stx_ino;
+    return true;
+}
+
 static bool identify_file(struct disk_store *disk, struct store_file *file,
                           const char *folder, const char *name)
 {
-    struct stat status;
     char *path;
 
     if (asprintf(&path, "%s/%s", folder, name) < 0)
         return reject(disk, "%s", store_error_message(ENOMEM));
     file->path = path;
-    if (stat(path, &status) != 0)
-        return reject(disk, "%s", store_error_message(errno));
-    file->device = status.st_dev;
-    file->inode = status.st_ino;
-    return true;
+    return look_up(file) || reject(disk, "%s", store_error_message(errno));
 }
 
 /* Checks that the file has not been deleted or replaced. Writes to a deleted
  * file still succeed, but would be lost after a restart. */
 static bool check_file(struct disk_store *disk, const struct store_file *file)
 {
-    struct stat status;
-    const bool exists = stat(file->path, &status) == 0;
+    struct store_file found = {.path = file->path};
+    const bool exists = look_up(&found);
 
     if (!exists && errno != ENOENT)
         return reject(disk, "%s", store_error_message(errno));
-    if (exists && status.st_dev == file->device && status.st_ino == file->inode)
+    if (exists && found.device == file->device && found.inode == file->inode)
         return true;
     return reject(disk,
                   "%s was deleted, moved or replaced while the node was "
