@@ -99,20 +99,21 @@ class Cluster:
         self.store = store
         self.command = [*command, f"--members={','.join(map(str, self.ids))}"]
         self.preload = preload
+        # Older builds lack some options.
+        self.usage = subprocess.check_output([command[0], "--help"], text=True)
         self.processes: dict[int, subprocess.Popen[str]] = {}
         self.peer_ports: dict[int, int] = {}
         self.client_ports: dict[int, int] = {}
 
     def start(self, node: int, connect: bool = True) -> None:
         command = [*self.command, f"--id={node}"]
-        is_current = command[0] == str(NODE)  # other builds may lack some options
-        if is_current:
+        if "--cluster=" in self.usage:
             command.insert(1, "--cluster=default")
         if self.store is not None:
             folder = self.store / f"node-{node}"
             folder.mkdir(parents=True, exist_ok=True)
             command.append(f"--store=lmdb:{folder}")
-            if is_current:
+            if "--witness=" in self.usage:
                 command.append(f"--witness={folder}.witness")
         self.processes[node] = subprocess.Popen(
             command,
