@@ -38,13 +38,14 @@ claimed := $(addprefix $(F)/harness/,runner/main.cc trace/trace_tool.cc world/di
 harness_o := $(call unit,harness/calls,$(call in_harness,host api)) \
     $(call unit,harness/basics,$(call in_harness,base cases script)) \
     $(call unit,harness/reports,$(call in_harness,trace report runner) $(F)/harness/world/call_recorder.cc) $(J)/c/base/err.o
-check_o := $(call unit,checkers,$(F)/check/*.cc)
 node_o := $(call objects,$(J)/c,$(filter-out $(F)/base/err.c,$(node_c)))
 # The code for running and inspecting one node, shared by simulated and real clusters.
 single_o := $(call unit,harness/node,$(patsubst %,$(F)/harness/world/%.cc,trace_* requests open_failure owned_message \
-    set_text single_node student_program monitors/node_copy monitors/version_set)) $(check_o) $(node_o)
+    set_text single_node student_program monitors/node_copy monitors/version_set) \
+    $(F)/check/history.cc $(F)/check/value_tracking.cc) $(node_o)
+check_o := $(call unit,checkers,$(F)/check/*.cc)
 world_o := $(call unit,harness/simulator,$(call in_harness,world)) \
-    $(call unit,harness/monitors,$(call in_harness,world/monitors)) $(single_o)
+    $(call unit,harness/monitors,$(call in_harness,world/monitors)) $(check_o) $(single_o)
 isolated_o := $(J)/harness/world/isolated_node.o
 disk_o := $(addprefix $(J)/c/store/,errors.o lmdb.o wal.o wal_format.o)
 runtime_o := $(call objects,$(J)/c,$(filter-out %/main.c,$(wildcard $(F)/runtime/*.c))) $(disk_o)
@@ -73,7 +74,8 @@ lab_units := $(foreach l,$(labs),$(call lab_unit,$(folder_$l),model,*_model.cc s
     $(call lab_unit,$(folder_$l),figures,figures_*.cc) $(call lab_unit,$(folder_$l),hidden,hidden/unit_hidden.cc))
 
 cxx_sources = $(or $(unit_$*),$(call source,$*.cc))
-$(J)/%.o: $$(cxx_sources) | $(B)/deps-student $(B)/deps-judges $(precompiled)
+# Objects depend on this file, because it assigns the sources to the units.
+$(J)/%.o: $$(cxx_sources) $(F)/make/judges.mk | $(B)/deps-student $(B)/deps-judges $(precompiled)
 	@mkdir -p $(@D)
 	@echo '  $(progress) c++ $*'
 	@printf '#include "%s"\n' $(cxx_sources) | \
