@@ -52,8 +52,13 @@ FORMER_NAMES = {
 GRADER_SYSTEM_TESTS = [
     f"grader/tests/test_{name}.py"
     for name in """attacks checkoffs course_folder decisions plugin provided_code
-        sandbox scheduler setup sharding similarity slurm stored_files term
-        two_terms""".split()
+        sandbox scheduler score_properties setup sharding similarity slurm
+        stored_files term two_terms""".split()
+]
+# `make test` grades the class of forty only from a Canvas download.
+OTHER_PLATFORMS = [
+    f"grader/tests/test_class.py::test_every_gradebook_cell_is_correct[{platform}]"
+    for platform in ("gradescope", "moodle")
 ]
 LOGS = ROOT / "build/prove"
 PYTHON = "/usr/bin/python3"
@@ -219,8 +224,11 @@ def steps(jobs: int) -> list[Step]:
     The quick steps come first, followed by the longest ones. The remaining short steps
     come last, to fill idle cores.
     """
-    system = " ".join(GRADER_SYSTEM_TESTS)
-    without_system = " ".join(f"--ignore={path}" for path in GRADER_SYSTEM_TESTS)
+    system = " ".join(GRADER_SYSTEM_TESTS + OTHER_PLATFORMS)
+    without_system = " ".join(
+        [f"--ignore={path}" for path in GRADER_SYSTEM_TESTS]
+        + [f"--deselect={test}" for test in OTHER_PLATFORMS]
+    )
     return [
         *map(reference, LABS),
         pytest("grader-basic", f"grader/tests {without_system}", jobs),
