@@ -11,18 +11,14 @@ from pathlib import Path
 import pytest
 
 from grader.cli import parser
+from labs.course.lab import all_labs
+from tests.kit.project.tidy import ROOT, tracked
 
-ROOT = Path(__file__).resolve().parents[3]
+# handouts/tests/test_mentions.py checks the handouts.
 PAGES = [
     path
-    for pattern in (
-        "*.md",
-        "grader/*.md",
-        "labs/*/*.md",
-        "tests/*.md",
-        "tests/*/*/*.md",
-    )
-    for path in sorted(ROOT.glob(pattern))
+    for path in tracked()
+    if path.suffix == ".md" and path.parent.name != "handouts"
 ]
 GRADER = re.compile(r"(?:python3 -m grader|dynamo-labs) ((?!cluster|handout)[a-z].*)")
 PROGRAM = re.compile(r"build/dynamo-(load|node) (.*)")
@@ -80,6 +76,7 @@ def test_documented_grader_options_exist(capsys: pytest.CaptureFixture[str]) -> 
 
 
 def test_documented_program_options_exist() -> None:
+    count = 0
     for page in PAGES:
         for command in commands(page):
             if found := PROGRAM.match(command):
@@ -87,6 +84,22 @@ def test_documented_program_options_exist() -> None:
                 text = "".join(path.read_text("utf-8") for path in sources)
                 for option in re.findall(r"--(?!help)([\w-]+)", found[2]):
                     assert re.search(rf'"(--)?{option}\b', text), command
+                    count += 1
+    assert count > 0
+
+
+def test_no_page_uses_part_of_a_former_test_name() -> None:
+    former = " ".join(name for lab in all_labs() for name in lab.renamed)
+    current = " ".join(test.name for lab in all_labs() for test in lab.tests)
+    current += (ROOT / "tests/lab3-vclock/hunts_test.cc").read_text("utf-8")
+    outdated = {
+        f"{page.relative_to(ROOT)}: {word}"
+        for page in PAGES
+        for command in commands(page)
+        for word in re.findall(r"\b[A-Z][a-z]+[A-Z]\w+", command)
+        if word in former and word not in current
+    }
+    assert not outdated
 
 
 def test_the_readme_shows_a_real_failure() -> None:
