@@ -286,7 +286,7 @@ def test_a_new_class_gets_the_points_of_its_package(
     edition: int, totals: list[int], tmp_path: Path
 ) -> None:
     found = []
-    for lab in all_labs():
+    for lab in all_labs()[: len(totals)]:
         text = f"/* Package edition {edition}. */ int work;".encode()
         write_files(tmp_path / lab.id, dict.fromkeys(lab.files, text))
         submission = read_submission(Source(person("ada"), tmp_path / lab.id), lab)

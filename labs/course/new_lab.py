@@ -15,7 +15,7 @@ import sys
 from pathlib import Path
 
 from labs.course.errors import UserError
-from labs.course.lab import all_labs
+from labs.course.lab import EDITION, all_labs
 
 ROOT = Path(__file__).resolve().parents[2]
 TEMPLATES = ROOT / "labs/framework/new-lab"
@@ -48,7 +48,11 @@ Next:
   3. List the tests and their points in labs/{lab}-{name}/lab.toml. Each graded test
      must catch at least one mutant in {mutants}/{lab}/.
   4. Write handouts/{lab}.md. Generate its sample failure report with:
-     ANEW=1 /usr/bin/python3 -m pytest {mutants}/test_examples.py -k {lab}"""
+     ANEW=1 /usr/bin/python3 -m pytest {mutants}/test_examples.py -k {lab}
+  5. Record the finished starter's hash, or make test will fail. This command prints
+     the line to add to grader/intake/released_starters.txt:
+     /usr/bin/python3 -m pytest grader/tests/test_earlier_packages.py -k is_listed
+  6. To assign the lab, add a table [{lab}] to your course.toml."""
 
 
 def create_lab(name: str) -> list[Path]:
@@ -60,6 +64,7 @@ def create_lab(name: str) -> list[Path]:
         "TITLE": name.capitalize(),
         "LAB": f"lab{number}",
         "NUMBER": str(number),
+        "EDITION": str(EDITION),
     }
 
     def expand(text: str) -> str:
