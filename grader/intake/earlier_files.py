@@ -1,11 +1,16 @@
 """Decides which of a student's files from earlier labs are used.
 
-The rules are in replaced-files.sh, which `make test` runs too. A problem with an
-earlier lab's file never causes the submission to be refused.
+The rules are in replaced-files.sh, which `make test` runs too. A file that breaks one
+is replaced with the reference version, and the submission is still graded.
+
+The script runs outside the sandbox, on a temporary copy of the student's files, which
+it only searches as text. Its arguments come from the lab. Students choose only the
+names of helper files, and split_files.py ensures that those are not paths.
 """
 
 from __future__ import annotations
 
+import errno
 import subprocess
 from collections.abc import Collection, Mapping
 from pathlib import Path
@@ -19,6 +24,7 @@ from labs.course.starter import PROVIDED, provided_files
 NOT_SUBMITTED = "it was not in the same folder as this lab's files"
 _RULES = ROOT / "labs/framework/scripts/replaced-files.sh"
 _TIMEOUT_S = 60  # normal submissions take milliseconds
+_TIMED_OUT = 124  # the exit status of timeout(1)
 
 
 def submitted(
@@ -45,7 +51,11 @@ def replaced(
     names: Collection[str], files: Mapping[str, bytes], choice: Choice, lab: Lab
 ) -> dict[str, str]:
     """Returns the files in `names` that must be replaced with the reference version,
-    each with the reason. `files` contains all of the student's files."""
+    each with the reason. `files` contains all of the student's files.
+
+    Raises OSError if the script fails or times out. The scheduler then reports this
+    submission as not graded, and continues with the others.
+    """
     if not names:
         return {}
     package = {f"starter/{name}": data for name, data in files.items()}
@@ -62,6 +72,12 @@ def replaced(
             Path(folder, path).parent.mkdir(parents=True, exist_ok=True)
             Path(folder, path).write_bytes(data)
         run = subprocess.run(command, cwd=folder, capture_output=True, text=True)
+    if run.returncode == _TIMED_OUT:
+        raise OSError(
+            errno.ETIMEDOUT,
+            "checking the files from earlier labs timed out; grade it again, or "
+            "replace those files using --with-reference",
+        )
     if run.returncode != 0:
-        raise OSError(f"{_RULES.name} failed: {run.stderr.strip() or 'timeout'}")
+        raise OSError(errno.EIO, f"{_RULES.name} failed: {run.stderr.strip()}")
     return dict(line.split(": ", 1) for line in run.stdout.splitlines())

@@ -8,6 +8,7 @@ including leftover files.
 
 from __future__ import annotations
 
+import os
 import re
 import unicodedata
 from collections.abc import Collection, Iterable, Mapping
@@ -24,6 +25,7 @@ _COPY = re.compile(
     r"( ?\(\d+\)|-\d+|-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}| - Copy)+$"
 )
 _LEGAL = re.compile(r"[A-Za-z0-9_.-]+")  # must match build-host.sh
+_NAME_MAX = 255  # in bytes
 
 
 def parent_file(name: str, files: Collection[str]) -> str | None:
@@ -42,6 +44,11 @@ def _original(name: str) -> str:
     return f"{_COPY.sub('', match[1])}.{match[2]}"
 
 
+def _is_file_name(name: str) -> bool:
+    """Normalization can lengthen a name, and can turn other characters into slashes."""
+    return not {"/", "\0"} & set(name) and len(os.fsencode(name)) <= _NAME_MAX
+
+
 def by_build_name(loaded_files: Iterable[LoadedFile]) -> dict[str, LoadedFile]:
     """Returns a folder's helper files, keyed by the names to use in the build."""
     loaded_files = list(loaded_files)
@@ -56,7 +63,7 @@ def by_build_name(loaded_files: Iterable[LoadedFile]) -> dict[str, LoadedFile]:
         if name.endswith(".c"):  # a header may be included under either name
             found = {key: each for key, each in found.items() if each not in copies}
         found[name] = copies[0]
-    return found
+    return {name: each for name, each in found.items() if _is_file_name(name)}
 
 
 @cache
