@@ -21,9 +21,9 @@ from typing import Sequence
 from grader.common.errors import GraderError
 from labs.course import questions
 from labs.course.attack_source import compose
-from labs.course.lab import EDITION, ROOT, Lab, read_toml, with_split
-from labs.course.merged_source import whole
-from labs.course.mutant_edits import apply_edits
+from labs.course.lab import ROOT, Lab, read_toml, with_split
+from labs.course.merged_source import EDITION_COMMENT, whole
+from labs.course.mutant_edits import apply_edit, apply_edits
 from labs.course.starter import starter_of
 
 MUTANTS = 8  # the default number of mutants per lab
@@ -79,12 +79,12 @@ def assemble_class(lab: Lab, out: Path) -> None:
     than mutants, so the similarity check does not flag them."""
     _create_empty(out)
     solutions = ROOT / "tests/solutions"
-    students = read_toml(solutions / "example-class.toml")
-    for index, (name, student) in enumerate(students.items()):
+    listing = solutions / "example-class.toml"
+    for index, (name, student) in enumerate(read_toml(listing).items()):
         text = (solutions / student["source"]).read_text("utf-8")
-        text = text.replace(student.get("find", ""), student.get("replace", ""))
-        text = f"/* Package edition {EDITION}. Keep this line. */\n{text}"
-        _write(out / name, {"ring.c": text} | _answers(lab, index))
+        if "find" in student:
+            text = apply_edit(f"{listing}: [{name}]", student, text, student["source"])
+        _write(out / name, {"ring.c": EDITION_COMMENT + text} | _answers(lab, index))
     _write(out / "starter", {"ring.c": starter_of(lab, "ring.c")})
     attack = _attacks(lab, ROOT, every=False)[0].parent
     make_attack(attack, out / f"hostile-{attack.name}")

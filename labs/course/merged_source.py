@@ -18,6 +18,7 @@ from labs.course.lab import EDITION, ROOT, with_split
 
 AnyPath = Union[Path, zipfile.Path]
 
+EDITION_COMMENT = f"/* Package edition {EDITION}. Keep this line. */\n"
 _INCLUDE = re.compile(r'^#include ["<](.*?)[">].*\n', re.MULTILINE)
 _PROTOTYPE = re.compile(r"^(?=[a-z][^(){};]*\()", re.MULTILINE)
 
@@ -46,7 +47,7 @@ def whole(file: str, root: Path = ROOT) -> str:
     names = [name for name in with_split(folder, [file]) if name.endswith(".c")]
     text = "\n".join((folder / name).read_text("utf-8") for name in names)
     text = inline_headers(text, folder, lambda each: _PROTOTYPE.sub("static ", each))
-    return f"{text}/* Package edition {EDITION}. Keep this line. */\n"
+    return text + EDITION_COMMENT
 
 
 if __name__ == "__main__":

@@ -15,6 +15,19 @@ def library_files(root: Path = ROOT) -> list[str]:
     return sorted(f"lib/{path.name}" for path in root.glob("labs/framework/lib/*.c"))
 
 
+def apply_edit(origin: str, edit: Mapping[str, object], text: str, place: str) -> str:
+    """Replaces the only occurrence of `find` in `text` with `replace`. For error
+    messages, `origin` names the edit and `place` names the source of `text`."""
+    find = str(edit["find"])
+    count = text.count(find)
+    if count != 1:
+        raise UserError(
+            f"{origin}: the 'find' string occurs {count} times in {place}, but must "
+            f"occur exactly once; update the edit:\n{find}"
+        )
+    return text.replace(find, str(edit.get("replace", "")))
+
+
 def apply_edits(
     origin: str, edits: Iterable[Mapping[str, object]], lab: Lab, root: Path = ROOT
 ) -> dict[str, str]:
@@ -38,11 +51,5 @@ def apply_edits(
             place = f"labs/framework/{file}"
             texts.setdefault(file, (root / place).read_text("utf-8"))
         text = texts[file] if file in texts else whole(file, root)
-        count = text.count(find)
-        if count != 1:
-            raise UserError(
-                f"{origin}: the 'find' string of edit {number} occurs {count} times in "
-                f"{place}, but must occur exactly once; update the edit:\n{find}"
-            )
-        texts[file] = text.replace(find, str(edit.get("replace", "")))
+        texts[file] = apply_edit(f"{origin}: edit {number}", edit, text, place)
     return texts
