@@ -91,8 +91,10 @@ def test_progress_tests_the_labs_that_were_started(home: Path) -> None:
     Package(LABS["lab1"], home).install_solution()
     (home / "starter/quorum.c").write_text("oops")
     output = make(home, "progress")
-    assert re.search(r"lab1: all public tests pass\n  Part A .* (\S+) of \1 p", output)
-    assert re.search(r"lab2: not finished.*\n.*do not build.\nlab3: not start", output)
+    assert re.search(r"lab1: .*\.{9} all .* pass\n  Part A .* (\S+) of \1 p", output)
+    assert re.search(r"lab2: .* not finished.*\n.*do not build.\n.* 0 of 3", output)
+    assert "lab3: not started" in output
+    assert not list(home.glob("build/hosts/**/failures/last-run"))
     assert "current lab is lab1" in make(home, "help")
 
     (home / "starter/ring.c").unlink()

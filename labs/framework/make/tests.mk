@@ -24,7 +24,7 @@ endif
 judge_flags = --lab=labs/$(folder_$*)/lab.toml --source=$(call quoted,$(shown_src)) --host=$(H)/$*/host --steps=$(H)/failures \
     $(call flag,--seed=,$(SEED)) $(call flag,--case=,$(CASE)) $(call flag,--peers=,$(PEERS)) \
     $(call flag,--gtest_filter=,$(T)) $(call flag,--nemesis=,$(NEMESIS)) \
-    $(if $(filter $*,$(nodes)),--direct=$(H)/$*-direct)
+    $(if $(filter $*,$(nodes)),--direct=$(H)/$*-direct) $(more_judge_flags)
 
 # $(call say_whose,LABS) prints which source folder is being tested.
 say_whose = sh $(F)/scripts/whose-files.sh $(call quoted,$(typed)) $(foreach l,$1,$(files_$l:%=$l:%))

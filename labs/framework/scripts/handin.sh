@@ -70,7 +70,7 @@ add_puzzles() {
         [ -f "$puzzle" ] || continue
         answer=$folder/puzzles/$(basename "$puzzle" .toml).scenario
         add "$answer"
-        [ -f "$answer" ] || ! grep -qx 'anchor = "puzzles"' "labs/$lab"-*/lab.toml ||
+        [ -f "$answer" ] || ! has_graded_puzzles "$lab" ||
             echo "Warning: $answer is missing, and the puzzles are worth points. Run make puzzles."
     done
 }

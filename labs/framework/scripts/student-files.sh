@@ -12,6 +12,10 @@ has_several_labs() {
     [ $# -gt 1 ]
 }
 
+has_graded_puzzles() {
+    grep -qx 'anchor = "puzzles"' "labs/$1"-*/lab.toml
+}
+
 # Prints the paths in the given checksums files.
 packaged_files() {
     cut -d ' ' -f 3- "$@"
