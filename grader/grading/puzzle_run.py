@@ -16,7 +16,7 @@ from labs.course import puzzles
 from labs.framework.puzzles import answer
 from labs.framework.step.simulator import SimulatorFailure
 
-# The referee's limits decide the verdict. This one only protects the machine.
+# The referee's limits decide the verdict. This timeout only protects the machine.
 WALL_MS = 300_000
 _OUT = Path("puzzle")
 
@@ -39,11 +39,12 @@ def _launcher(job: Job, slot: Slot, private: Path) -> list[str]:
 
 
 def outcome(job: Job, slot: Slot, private: Path, name: str) -> TestOutcome:
-    """Nothing else may be running in `slot`. The sandbox cannot read `private`."""
+    """Grades the puzzle `name`. `slot` must be idle, and `private` must be a folder
+    that the sandbox cannot read."""
     puzzle = puzzles.load(puzzles.paths(job.lab)[name])
     text = job.submission.puzzles.get(puzzle.answer_name)
     if text is None:
-        message = f"You submitted no {puzzle.answer_name}. Run: make step PUZZLE={name}"
+        message = f"No answer was submitted. To write one, run: make step PUZZLE={name}"
         return TestOutcome(Verdict.FAILED, Kind.EXPECTATION, message)
     try:
         store = job.options.judges / puzzles.store_object(name)

@@ -253,6 +253,8 @@ class Grading:
         stored = results.load(path)
         if stored is None or stored.status != Status.GRADED:
             return None
+        if stored.untouched and submission.puzzles:
+            return None  # puzzles can be solved before any code is written
         # If the stored grade is for this same starter, it needs no protection.
         return stored if stored.submission != submission.hash else None
 

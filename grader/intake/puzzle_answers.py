@@ -22,13 +22,13 @@ def is_scenario(loaded: LoadedFile) -> bool:
 
 
 def _puzzle_name(loaded: LoadedFile) -> str:
-    """Ignores the number that a platform or a browser appends to a file's name."""
+    """Returns the file's stem, without any number that a platform or browser added."""
     stem = loaded.name.lower().partition(ANSWER_SUFFIX)[0]
     return re.sub(r"(-\d+| ?\(\d+\))+$", "", stem).replace("_", "-")
 
 
 def _contents(loaded: LoadedFile) -> bytes:
-    """Returns enough of a file for the checker to accept or refuse it."""
+    """Returns a file's decoded contents, truncated to one byte over the size limit."""
     data = loaded.data
     assert isinstance(data, bytes)
     with suppress(Refusal):

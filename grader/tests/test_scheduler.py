@@ -218,6 +218,16 @@ def test_a_starter_submitted_with_another_lab_keeps_the_grade(course: Course) ->
     assert (tally.done, tally.skipped) == (1, 0)
 
 
+def test_a_starter_with_new_puzzle_answers_replaces_a_starter(course: Course) -> None:
+    (course.lab.home / "puzzles").mkdir()
+    (course.lab.home / "puzzles/easy.toml").touch()
+    folder = course.add_submission("ada", (ROOT / "starter/ring.c").read_text())
+    course.grade(skip_absent=True)
+    (folder / "easy.scenario").write_text("hold\n")
+    course.grade(skip_absent=True)
+    assert "easy.scenario" in course.result("ada").stored
+
+
 def test_the_summary_counts_submissions_that_need_attention(course: Course) -> None:
     course.add_submission("ada")
     (course.add_submission("bob") / "ring.c").rename(

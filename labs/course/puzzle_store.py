@@ -79,7 +79,8 @@ def compile_store(puzzle: Puzzle, out: Path) -> None:
 
 
 def _rename_local_symbols(source: Path, out: Path) -> None:
-    """Stripping keeps the symbols that relocations use, so this numbers them."""
+    """Renames local symbols to s0, s1, etc. Stripping alone would keep the names of
+    those that relocations refer to."""
     table = subprocess.check_output(["readelf", "-sW", str(source)], text=True)
     names = dict.fromkeys(
         row[-1]

@@ -18,6 +18,14 @@ from labs.course.lab import (
 
 PART = Part(PUZZLE_PART, "Puzzles", "puzzles")
 ANSWER_SUFFIX = ".scenario"
+# The anomalies that violate each guarantee, as labs/framework/check/ names them.
+GUARANTEES: dict[str, tuple[str, ...] | None] = {
+    "linearizability": None,  # any anomaly, since registers have no other guarantee
+    # The checker reports a stale read if a later get finds the missing value.
+    "durability": ("lost write", "stale read"),
+    # The second execution of a put can also bring back a value that was replaced.
+    "at-most-once execution": ("doubled write", "kept too long"),
+}
 
 
 @dataclass(frozen=True)
@@ -27,7 +35,8 @@ class Puzzle:
     level: int  # 1 is the easiest
     mutant: str  # empty if the flaw is in the reference design
     cluster: str  # a scenario's cluster line
-    single_client: bool  # allows only one client, which must get before each put
+    single_client: bool  # allows only one client, which must get between its puts
+    guarantee: str  # the key in GUARANTEES that an answer must violate
     flaw: str
     goal: str
     hint: str
@@ -43,6 +52,8 @@ class Puzzle:
 
 def load(path: Path) -> Puzzle:
     reader = Reader(path, "the file", read_toml(path))
+    if reader.text("guarantee") not in GUARANTEES:
+        raise reader.error(f"must set 'guarantee' to one of: {', '.join(GUARANTEES)}")
     return Puzzle(
         name=path.stem,
         lab_file=path.parents[1] / "lab.toml",
@@ -50,6 +61,7 @@ def load(path: Path) -> Puzzle:
         mutant=reader.text("mutant", ""),
         cluster=f"cluster {reader.text('cluster')}",
         single_client=reader.flag("single_client", False),
+        guarantee=reader.text("guarantee"),
         flaw=reader.text("flaw").replace("\n", " "),
         goal=reader.text("goal").replace("\n", " "),
         hint=reader.text("hint").replace("\n", " "),

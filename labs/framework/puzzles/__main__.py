@@ -21,14 +21,14 @@ def show(text: str) -> None:
 
 
 def report(puzzle: puzzles.Puzzle, options: argparse.Namespace) -> bool:
-    """Prints a puzzle's status. Returns False if it has a wrong answer."""
+    """Prints a puzzle's status. Returns False if its saved answer is wrong."""
     path = options.source.expanduser() / "puzzles" / puzzle.answer_name
     command = f"{INDENT}make step PUZZLE={puzzle.name}"
     if not path.exists():
         print(f"to do     {puzzle.name}")
         show(f"{puzzle.flaw} {puzzle.goal}")
         print(f"{command}  # opens a web page")
-        print(f"{INDENT}Without a browser, write {path}. Its first line is:")
+        print(f"{INDENT}Without a browser, write the steps in {path}, starting with:")
         print(f"{INDENT}{puzzle.cluster}\n")
         return True
     launcher = [

@@ -4,22 +4,15 @@ from __future__ import annotations
 
 import re
 from contextlib import closing
-from dataclasses import dataclass
 
 from labs.course.errors import UserError
 from labs.course.puzzles import Puzzle
-from labs.framework.puzzles.referee import MAX_BYTES, Referee, words_of
+from labs.framework.puzzles.referee import MAX_BYTES, Referee, Verdict, words_of
 from labs.framework.step.simulator import Json, Simulator, SimulatorFailure
 
 
-@dataclass(frozen=True)
-class Verdict:
-    solved: bool
-    reason: str
-
-
 class PuzzleSimulator(Simulator):
-    """A simulator that refuses the steps that a puzzle does not allow.
+    """A simulator that rejects any step that the puzzle does not allow.
 
     `launcher` is the dynamo-cluster command, with the flags that select the host.
     """
@@ -29,20 +22,23 @@ class PuzzleSimulator(Simulator):
         flags = [f"--lab={puzzle.lab_file}", "--monitors=0"]
         super().__init__([*launcher, *flags, "session"])
         self._puzzle = puzzle
-        self._referee = Referee(puzzle)
+        self.referee = Referee(puzzle)
 
     def execute(self, line: str) -> Json:
         if line == self._puzzle.cluster:
-            self._referee = Referee(self._puzzle)
+            self.referee = Referee(self._puzzle)
             return super().execute(line)
-        self._referee.check_command(line)
+        self.referee.check_command(line)
         reply = super().execute(line)
-        self._referee.check_reply(reply)
+        self.referee.check_reply(reply)
         return reply
 
 
 def check(puzzle: Puzzle, answer: bytes, launcher: list[str]) -> Verdict:
-    """Raises SimulatorFailure if the machine or the kit is at fault."""
+    """Replays an answer up to its first violation, and returns the verdict.
+
+    Raises SimulatorFailure if the machine or the kit is at fault.
+    """
     if len(answer) > MAX_BYTES:
         return Verdict(False, f"The file exceeds {MAX_BYTES >> 10} KB. Shorten it.")
     try:
@@ -65,19 +61,15 @@ def check(puzzle: Puzzle, answer: bytes, launcher: list[str]) -> Verdict:
                 raise
             except UserError as error:
                 return Verdict(False, f"Line {number}: {error}")
-    return _verdict(puzzle, reply)
+    return _verdict(simulator.referee, reply)
 
 
-def _verdict(puzzle: Puzzle, reply: Json) -> Verdict:
+def _verdict(referee: Referee, reply: Json) -> Verdict:
     history = reply["history"]
-    if history and history["verdict"] == "broken":
-        return Verdict(True, history["text"])
-    if reply["stopped"]:
+    if reply["stopped"] and not (history and history["verdict"] == "broken"):
         reason = f"The run stopped: {reply['violation']['text']}"
         # No student code runs here, so a crash or a hang is not the student's fault.
         if reply["violation"]["kind"] != "rule":
             raise SimulatorFailure(reason)
         return Verdict(False, reason)
-    if history["verdict"] == "undecided":
-        return Verdict(False, f"The history cannot be checked: {history['text']}")
-    return Verdict(False, f"No client saw a violation. {puzzle.goal}")
+    return referee.verdict(history)

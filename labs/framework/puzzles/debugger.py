@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import sys
+from dataclasses import asdict
 
 from labs.course import puzzles
 from labs.course.errors import UserError
@@ -15,7 +16,9 @@ from labs.framework.step.simulator import Json
 
 
 class PuzzleDebugger(Debugger):
-    """Starts from the saved answer, if there is one, and saves the steps there."""
+    """Loads the puzzle's answer file if it exists, and saves the steps to it."""
+
+    simulator: answer.PuzzleSimulator
 
     def __init__(self, options: argparse.Namespace) -> None:
         if options.test or options.scenario or options.settings:
@@ -40,13 +43,20 @@ class PuzzleDebugger(Debugger):
         puzzle = {field: getattr(self._puzzle, field) for field in shown}
         return {**super()._open(request), "puzzle": puzzle}
 
+    def _run(self, request: Json) -> Json:
+        state = super()._run(request)
+        history = state["history"]
+        if history and history["verdict"] != "holds":
+            state["puzzle"] = asdict(self.simulator.referee.verdict(history))
+        return state
+
     def _save(self, request: Json) -> Json:
         text = scenario.as_test(scenario.from_json(request.get("steps")))
         data = text.encode(errors="replace")
         verdict = answer.check(self._puzzle, data, self._launcher)
         remark = f"These steps do not solve the puzzle. {verdict.reason}"
         if verdict.solved:
-            remark = "These steps solve the puzzle. make puzzles lists the others."
+            remark = "These steps solve the puzzle. Run make puzzles to see the rest."
         return {**super()._save(request), "remark": remark}
 
 

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import re
-from typing import Any
+from dataclasses import dataclass
 
 from labs.course.errors import UserError
-from labs.course.puzzles import Puzzle
+from labs.course.puzzles import GUARANTEES, Puzzle
+from labs.framework.step.simulator import Json
 
 MAX_BYTES = 32 * 1024
 MAX_COMMANDS = 300
@@ -19,7 +20,13 @@ FAULTS = "crash restart pause resume cut reconnect slow heal".split()
 STEPS = """put get hold release deliver drop duplicate postpone finish fire wait run
     verify settle show messages expect lenient breakpoint""".split()
 ALLOWED = STEPS + FAULTS
-_OPERATION = re.compile(r"([\w.:-]+ )?(put|get) ")
+_OPERATION = re.compile(r'("[^"]*" |\S+ )?(put|get) ')  # the client's name is optional
+
+
+@dataclass(frozen=True)
+class Verdict:
+    solved: bool
+    reason: str
 
 
 def words_of(line: str) -> list[str]:
@@ -27,29 +34,26 @@ def words_of(line: str) -> list[str]:
 
 
 class Referee:
-    """Follows one run. Its methods raise UserError if the run breaks a rule."""
+    """Tracks one run. The check methods raise UserError if the run breaks a rule."""
 
     def __init__(self, puzzle: Puzzle) -> None:
         self._puzzle = puzzle
-        self._commands = self._events = self._operations = 0
-        self._is_verify = False
-        self._invoked: dict[int, dict[str, Any]] = {}  # the clients' operations
-        self._read_keys: set[str] = set()  # read since they were last written
+        self._commands = self._events = 0
+        self._invoked: dict[int, Json] = {}  # the clients' operations, by ID
+        # These are used only in single-client puzzles.
+        self._stale_keys: set[str] = set()  # the client's context predates its last put
+        self._abandoned: set[int] = set()  # returned after the next operation began
 
     def check_command(self, line: str) -> None:
         """Checks a line before the simulator runs it."""
         if "\r" in line:  # the simulator would treat it as a line break
-            raise UserError("Write each command on a line of its own.")
+            raise UserError("Write each command on a separate line.")
         words = words_of(line)
-        self._is_verify = words == ["verify"]
-        is_operation = bool(_OPERATION.match(" ".join(words)))
         if not words:
             return
         self._commands += 1
-        self._operations += is_operation
         _limit(self._commands, MAX_COMMANDS, "commands")
-        _limit(self._operations, MAX_OPERATIONS, "puts and gets")
-        if is_operation:
+        if _OPERATION.match(" ".join(words)):
             return
         if words[0] == "cluster":
             raise UserError(
@@ -62,35 +66,71 @@ class Referee:
                 f"{', '.join(ALLOWED)}."
             )
         if words[0] in FAULTS and "any" in words:
-            raise UserError("A puzzle allows no random faults. Name the node.")
+            raise UserError("Random faults are not allowed. Replace 'any' with a node.")
 
-    def check_reply(self, reply: dict[str, Any]) -> None:
+    def check_reply(self, reply: Json) -> None:
         """Checks the simulator's reply to the last line."""
+        for event in reply["events"]:
+            if event.get("client", -1) < 0:
+                continue  # also skips the gets that verify issues
+            if event["e"] == "invoke":
+                self._invoked[event["op"]] = event
+            if self._puzzle.single_client:
+                self._check_single_client(event)
         self._events += len(reply["events"])
         _limit(reply["now_us"] / 1e6, MAX_SECONDS, "seconds of simulated time")
         _limit(self._events, MAX_EVENTS, "events")
-        if self._puzzle.single_client:
-            for event in reply["events"]:
-                self._check_single_client(event)
+        _limit(len(self._invoked), MAX_OPERATIONS, "puts and gets")
 
-    def _check_single_client(self, event: dict[str, Any]) -> None:
-        if event["e"] == "invoke" and not self._is_verify:
-            self._invoked[event["op"]] = event
-            first = next(iter(self._invoked.values()))
-            if event["client"] != first["client"]:
+    def verdict(self, history: Json) -> Verdict:
+        """Decides whether the history checker's result solves the puzzle."""
+        puzzle, text = self._puzzle, history["text"]
+        if history["verdict"] == "holds":
+            return Verdict(False, f"No client saw a violation. {puzzle.goal}")
+        if history["verdict"] == "undecided":
+            return Verdict(False, f"The history cannot be checked: {text}")
+        anomalies = GUARANTEES[puzzle.guarantee]
+        if anomalies is not None and history["pattern"] not in anomalies:
+            return Verdict(
+                False,
+                f"The run's first violation must be of {puzzle.guarantee}, but it is "
+                f"of another guarantee: {text}",
+            )
+        # The checker lists the get first, and then the put that the get missed.
+        if self._abandoned.intersection(history["ops"][1:2]):
+            return Verdict(
+                False,
+                "The client did not wait for the lost put to be acknowledged. Finish "
+                "that put before you start the next operation.",
+            )
+        return Verdict(True, text)
+
+    def _check_single_client(self, event: Json) -> None:
+        first = next(iter(self._invoked.values()))
+        if event["client"] != first["client"]:
+            raise UserError(
+                f"This puzzle allows only one client. Use {first['name']!r} again."
+            )
+        if event["e"] == "invoke" and event["do"] == "put":
+            if event["key"] in self._stale_keys:
                 raise UserError(
-                    f"This puzzle allows only one client. Use {first['name']!r} again."
+                    "In this puzzle, a put must follow a successful get that began "
+                    "after the key's previous put. Send a get first, and finish it."
                 )
-            if event["do"] == "put" and event["key"] not in self._read_keys:
-                raise UserError(
-                    "In this puzzle, each put must follow a successful get of its key. "
-                    "Send a get first, and finish it."
-                )
-            self._read_keys.discard(event["key"])
-        elif event["e"] == "return" and event["op"] in self._invoked:
-            operation = self._invoked[event["op"]]
-            if operation["do"] == "get" and event["code"] == 0:
-                self._read_keys.add(operation["key"])
+            self._stale_keys.add(event["key"])
+        elif event["e"] == "return" and event["code"] == 0:
+            self._record_success(self._invoked[event["op"]])
+
+    def _record_success(self, operation: Json) -> None:
+        key = operation["key"]
+        later = [each for op, each in self._invoked.items() if op > operation["op"]]
+        if operation["do"] == "put":
+            if later:
+                self._abandoned.add(operation["op"])
+        elif any(each["do"] == "put" and each["key"] == key for each in later):
+            self._stale_keys.add(key)  # a late get overwrites the client's context
+        else:
+            self._stale_keys.discard(key)
 
 
 def _limit(used: float, maximum: int, unit: str) -> None:

@@ -11,10 +11,9 @@ function adaptCommandsToPuzzle() {
 
 function renderPuzzle() {
   const { flaw, goal } = session.puzzle;
-  const parts =
-    state.history?.verdict === "broken"
-      ? [html("b", {}, "Solved!"), " A client saw the violation below. Save your answer."]
-      : [`${flaw} `, html("b", {}, goal)];
+  const parts = state.puzzle?.solved
+    ? [html("b", {}, "Solved!"), " A client saw the violation below. Save your answer."]
+    : [`${flaw} `, html("b", {}, goal), ` ${state.puzzle?.reason ?? ""}`];
   element("puzzle").replaceChildren(...parts);
   element("puzzle").hidden = false;
 }

@@ -47,6 +47,7 @@ def test_a_package_checks_answers_but_contains_none(lab_id, tmp_path):
     (home / f"starter/puzzles/{names[0]}.scenario").write_bytes(b"\xff")
     status, output = make(home, "puzzles")
     assert status != 0 and "UTF-8" in output
+    assert f"{len(names) - 1} of {len(names)} solved" in make(home, "progress")[1]
     assert "no puzzle 'typo'" in make(home, "step", "PUZZLE=typo")[1]
 
 
@@ -95,7 +96,8 @@ def test_answers_earn_points_only_if_the_course_says_so(tmp_path):
     assert "--update points" in grader("regrade", "--course", course, status=2)
     grader("regrade", "--course", course, "--update=points")
     assert grade() == (2, 106)
-    assert "does not allow" in (course / "grades/lab2/students/ada.html").read_text()
+    page = (course / "grades/lab2/students/ada.html").read_text()
+    assert "does not allow" in page and "No tests were run" not in page
 
     # A resubmission that changes only an answer is graded again.
     shutil.copy(ANSWERS / "volatile-counter.scenario", home / "starter/puzzles")

@@ -80,7 +80,7 @@ def test_cheats_earn_nothing(name, text, reason):
         ("from 0 to 900 lose 30", "does not allow"),
         ("load on", "does not allow"),
         ("context none", "does not allow"),
-        ("crash any", "no random faults"),
+        ("crash any", "Random faults"),
         ("deliver store", "Line 1:"),
         ("wait 20000\n" * 4, "60 seconds"),
         pytest.param("messages\n" * 301, "300 commands", id="commands"),
@@ -116,11 +116,22 @@ def test_formatting_and_later_lines_do_not_matter():
             "al get x\nbo get x\nal put x a at 1\nbo put x b at 1\nal get x",
             "one client",
         ),
-        ("show\ral put x a at 1\rbo put x b at 1\rget x", "must follow"),
+        ("show\ral put x a at 1\rbo put x b at 1\rget x", "one client"),
         ("get x\nput x a at 1\nput x b at 1\nget x", "must follow"),
         (
             "get x\nput x a at 1\ncut 3 from 1 2 4\nget x at 3\nput x b at 1\nverify",
             "must follow",
+        ),
+        pytest.param(
+            "hold\nget x at 2\ndeliver all\npostpone all by 90\npause 2\nrelease\n"
+            "get x at 1\nput x a at 1\nresume 2\nput x b at 1\nget x",
+            "must follow",
+            id="a get overlaps the first put",
+        ),
+        pytest.param(
+            "pause 1\nget x at 2\nput x a at 1\nget x at 2\nput x b at 1\nverify",
+            "did not wait",
+            id="the puts overlap",
         ),
     ],
 )
@@ -129,6 +140,45 @@ def test_a_stale_context_does_not_solve_late_forward(text, reason):
     unrestricted = replace(PUZZLES[name], single_client=False)
     assert answer.check(unrestricted, text.encode(), flawed_store(name)).solved
     assert reason in check(name, text).reason
+
+
+@pytest.mark.parametrize(
+    "old, new",
+    [
+        ("alice get x at 3\nfinish alice\n", ""),  # there is nothing to read yet
+        ("alice put x new", "alice get x at 2\ncrash 2\nrestart 2\nalice put x new"),
+        ("deliver forward", "verify"),
+        ("alice", "o'brien"),
+        ("alice", '"Ada L"'),
+    ],
+)
+def test_variations_solve_late_forward(old, new):
+    text = model_answer("late-forward")
+    assert old in text
+    verdict = check("late-forward", text.replace(old, new))
+    assert verdict.solved, verdict.reason
+
+
+def test_a_replaced_value_that_returns_solves_no_deduplication():
+    steps = """deliver forward
+        bob get x at 1
+        finish bob
+        bob put x b at 1
+        finish bob
+        deliver forward"""
+    text = model_answer("no-deduplication")
+    verdict = check("no-deduplication", text.replace("deliver all forward", steps))
+    assert verdict.solved and '"b" replaces "a"' in verdict.reason
+
+
+@pytest.mark.parametrize(
+    "name, guarantee",
+    [("no-deduplication", "durability"), ("no-merge", "at-most-once execution")],
+)
+def test_a_violation_of_another_guarantee_earns_nothing(name, guarantee):
+    puzzle = replace(PUZZLES[name], guarantee=guarantee)
+    verdict = answer.check(puzzle, model_answer(name).encode(), flawed_store(name))
+    assert not verdict.solved and guarantee in verdict.reason
 
 
 def random_step(rng, number):
