@@ -2,6 +2,7 @@
 #include "harness/cluster/await.h"
 
 #include <gtest/gtest.h>
+#include <thread>
 
 namespace judge
 {
@@ -18,9 +19,11 @@ TEST(AwaitTest, TimesOut)
 TEST(AwaitTest, DoesNotCountASuspension)
 {
     int calls = 0;
+    // Await reads its clock once after the stall, and that reading advances by
+    // exactly one second, however slow the machine is.
     const auto stalls_once = [&] {
         if (++calls == 1)
-            poll(nullptr, 0, 1200);
+            std::this_thread::sleep_for(std::chrono::milliseconds(1200));
         return calls > 1;
     };
 
