@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import textwrap
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -11,6 +12,8 @@ from labs.course.errors import UserError
 MAX_FILE_BYTES = 1 << 20
 # These commands have no visible effect, so they are merged into the previous step.
 SILENT = ("expect", "show", "messages", "hold", "lenient")
+# These lines apply to the whole run, wherever they appear in the file.
+SETTINGS = ("lose message", "copy message", "delay message", "drawn", "scripted")
 
 
 @dataclass
@@ -29,27 +32,40 @@ class Scenario:
     position: int = 0  # the step at which the debugger opens
 
 
+def command_of(line: str) -> str:
+    first, second, *_ = [*line.partition("#")[0].lower().split(), "", ""]
+    if second in ("put", "get"):  # the first word names a client
+        return second
+    return f"{first} message" if second == "message" else first
+
+
 def parse(text: str) -> Scenario:
     scenario = Scenario([Step(["cluster"])])
     steps = scenario.steps
     in_comment = at_start = True
-    for line in filter(None, map(str.strip, text.split("\n"))):
+    settings = []
+    lines = (line.strip().lstrip("> \t") for line in re.split(r"[\r\n]", text))
+    for line in filter(None, lines):
         if line.startswith("#"):
             if not in_comment:
                 steps.append(Step())
             steps[-1].caption = f"{steps[-1].caption} {line[1:].strip()}".strip()
             in_comment = True
             continue
-        command = line.split()[0]
+        command = command_of(line)
         if command == "cluster" and at_start:
-            steps[0].lines = [line]
+            steps[0].lines[0] += line.partition("#")[0][len(command) :].rstrip()
+        elif command in SETTINGS:
+            settings.append(line)
         elif command == "breakpoint":
             scenario.position = len(steps) - 1
         elif command in SILENT:
             steps[-1].lines.append(line)
         else:
             steps.append(Step([line]))
-        in_comment = at_start = False
+        in_comment = False
+        at_start &= command in ("cluster", *SETTINGS)
+    steps[0].lines[1:1] = settings
     return scenario
 
 

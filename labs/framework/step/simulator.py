@@ -83,9 +83,9 @@ class Simulator:
         for line in lines:
             reply = self.execute(line)
             if reply.get("head"):
-                if run.trace:
-                    raise UserError("Only the first command can be a cluster line.")
-                run.trace.append(json.dumps(reply.pop("head")))
+                if run.steps:
+                    raise UserError("Settings must come before the first step.")
+                run.trace = [json.dumps(reply.pop("head"))]
             run.trace += map(json.dumps, reply.pop("events"))
             if len(run.trace) > MAX_EVENTS:
                 raise UserError(f"A run is limited to {MAX_EVENTS:,} events.")

@@ -58,6 +58,7 @@ def test_every_description_selects_its_own_message():
         ("alice get x", "finish alice"),
         ("context 0", "not a successful get"),
         ("cluster nodes 3 ring 1,0", "ring"),
+        ("lose message 9", "before all commands"),
         ("quit", "prompt"),
     ],
 )
@@ -117,6 +118,7 @@ def test_only_dots_keep_two_puts_through_one_coordinator(program, verdict):
     state = state_after(f"cluster program {program} nodes 3\n{TWO_PUTS}")
     assert state["history"]["verdict"] == verdict
     assert bool(state["violation"]) == (verdict == "broken")
+    assert ("by carol" in state["history"]["text"]) == (verdict == "broken")
     assert not state["stopped"]
 
 

@@ -131,12 +131,13 @@ void Interpreter::RunScript(const Nemesis &script)
         Finish();
     } catch (const CommandError &error) {
         throw ErrorAt(script, number, error.what());
-    } catch (const Violation &) {
+    } catch (Violation &violation) {
+        violation.seen = WithClientNames(violation.seen);
         ReportPrinted();
         throw;
     }
     for (const auto &[message, faults] : script.messages)
-        if (!stage_.Simulator()->HasFaultedMessage(message))
+        if (!lenient_ && !stage_.Simulator()->HasFaultedMessage(message))
             Fail(faults.line, "line " + std::to_string(faults.line) +
                                   " had no effect, because no message " +
                                   std::to_string(message) +

@@ -127,6 +127,8 @@ class Interpreter
 
     // Defined in interpreter_clients.cc.
     Client &ClientNamed(const std::string &name);
+    // Checkers and monitors know the clients only by number.
+    std::string WithClientNames(std::string text) const;
     node_id CoordinatorFor(const NemesisLine &line);
     void RunOperation(const NemesisLine &line);
     uint64_t ClientTimeoutUs() const;

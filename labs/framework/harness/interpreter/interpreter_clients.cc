@@ -73,6 +73,21 @@ std::string Interpreter::ClientName(int number) const
     return "you";
 }
 
+std::string Interpreter::WithClientNames(std::string text) const
+{
+    for (const auto &[name, client] : clients_) {
+        const std::string numbered =
+            " by client " + std::to_string(client.number) + " at n";
+        const std::string named =
+            " by " + TraceBytes(ClientName(client.number)) + " at n";
+
+        for (size_t at = text.find(numbered); at != text.npos;
+             at = text.find(numbered, at + named.size()))
+            text.replace(at, numbered.size(), named);
+    }
+    return text;
+}
+
 // Chooses the coordinator for an operation. Without `at`, a client keeps using
 // its previous coordinator for as long as that node is running.
 node_id Interpreter::CoordinatorFor(const NemesisLine &line)

@@ -49,6 +49,7 @@ void Interpreter::UpdateVerdict(uint64_t converged_from)
         conditions.wiped |= stage_.SetupOf(node).disk > 1;
     verdict_ =
         CheckGuarantees(stage_.SetupOf(1), stage_.Operations(), conditions);
+    verdict_.text = WithClientNames(verdict_.text);
 }
 
 const Finding &Interpreter::HistoryVerdict()
@@ -142,9 +143,9 @@ void Interpreter::RunVerify(const NemesisLine &line)
     for (int op = 0; op < int(stage_.Operations().size()); op++) {
         FinishOperation(op);
         if (stage_.IsPending(op))
-            Fail(line.number,
-                 DescribeOperation(stage_.Operations()[size_t(op)]) +
-                     " never got a reply");
+            Fail(line.number, WithClientNames(DescribeOperation(
+                                  stage_.Operations()[size_t(op)])) +
+                                  " never got a reply");
     }
     // The first round of reads triggers read repair.
     const bool converged = stage_.SetupOf(1).program == "dynamo" &&

@@ -1,5 +1,5 @@
 // break_nodes.cc: implements `make break-nodes`, which injects random faults
-// into real nodes under load (scenario/random_fault_run.h).
+// into real nodes under load (soak/random_fault_run.h).
 #include "harness/launcher/commands.h"
 #include "harness/launcher/console.h"
 #include "harness/report/failure_files.h"

@@ -15,6 +15,30 @@ namespace
 
 using nlohmann::json;
 
+enum class SessionLine { Cluster, Setting, Command };
+
+SessionLine ClassifyLine(const std::string &text)
+{
+    LineReader words("", 1, WithoutPrompt(text));
+    SessionLine kind = SessionLine::Command;
+
+    if (words.Take("cluster"))
+        kind = SessionLine::Cluster;
+    else if (words.Take("drawn") || words.Take("scripted"))
+        kind = SessionLine::Setting;
+    else if (words.Take("lose") || words.Take("copy") || words.Take("delay"))
+        kind = words.Is("message") ? SessionLine::Setting : kind;
+    // Any word can name a client.
+    return words.Is("put") || words.Is("get") ? SessionLine::Command : kind;
+}
+
+bool IsBareCluster(const std::string &text)
+{
+    LineReader words("", 1, text);
+
+    return words.Take("cluster") && words.Ended();
+}
+
 class StepSession
 {
   public:
@@ -55,20 +79,27 @@ class StepSession
     // Returns false if the line was skipped.
     bool Execute(const std::string &text)
     {
-        LineReader words("", 1, text);
-        const bool restarts =
-            words.Take("cluster") && !words.Is("put") && !words.Is("get");
-        // The parser accepts settings only in files, so pass a dummy file name
-        // for a `cluster` line.
-        const Nemesis script =
-            words.Ended() ? Nemesis()
-                          : ParseNemesis(text, restarts ? "session" : "");
-        const bool is_first = cluster_line_.empty() && !script.lines.empty();
+        const SessionLine kind = ClassifyLine(text);
 
-        if (restarts || is_first)
-            Start(script);
+        if (kind == SessionLine::Command)
+            return RunCommands(ParseNemesis(text, ""));
+        if (kind == SessionLine::Cluster)
+            Start(IsBareCluster(text) ? "" : text);
+        else if (!has_run_commands_) // nodes may send messages as they start
+            Start(settings_ + "\n" + text);
+        else
+            throw UsageError("this line must come before all commands; for a "
+                             "message in flight, use drop or duplicate");
+        return true;
+    }
+
+    bool RunCommands(const Nemesis &script)
+    {
         if (script.lines.empty())
             return true;
+        if (cluster_line_.empty())
+            Start("");
+        has_run_commands_ = true;
         if (stopped_)
             throw UsageError("the run has stopped; go back to an earlier step");
         const size_t skipped = run_->interpreter.SkippedSteps();
@@ -77,10 +108,15 @@ class StepSession
         return run_->interpreter.SkippedSteps() == skipped;
     }
 
-    void Start(const Nemesis &script)
+    void Start(const std::string &settings)
     {
+        // The parser accepts settings only in files, so pass a dummy file name.
+        const Nemesis script = ParseNemesis(settings, "settings");
         const ScenarioCluster cluster(options_, script);
 
+        CheckScript(script, NodeOf(cluster.simulated, 1), true);
+        settings_ = settings;
+        has_run_commands_ = false;
         state_.reset();
         run_.reset();
         violation_ = nullptr;
@@ -139,11 +175,11 @@ class StepSession
     }
 
     const LaunchOptions &options_;
-    std::string cluster_line_, output_;
+    std::string settings_, cluster_line_, output_;
     std::optional<SimulatedRun> run_;
     std::optional<SessionState> state_;
     json violation_;
-    bool stopped_ = false, code_failed_ = false;
+    bool stopped_ = false, code_failed_ = false, has_run_commands_ = false;
 };
 
 } // namespace
