@@ -14,6 +14,8 @@ chosen := $(shell sh $(F)/scripts/choose-tests.sh $(call quoted,$(PART)) $(call 
 $(if $(filter there,$(firstword $(chosen))),,$(error $(chosen)))
 override T := $(wordlist 2,99,$(chosen))
 endif
+endif
+ifneq ($(asked)$(and $(labs),$(filter step cluster scenario,$(MAKECMDGOALS))),)
 ifeq ($(wildcard $(PROJECT) $(J))$(compiled),)
 $(info Compiling the tests first, because they were modified or are not precompiled for this machine. This takes at least two minutes.)
 else ifeq ($(wildcard $(PROJECT) $(KIT)/stamp),)

@@ -12,6 +12,7 @@ import webbrowser
 from collections.abc import Callable
 from contextlib import ExitStack, closing, suppress
 from pathlib import Path
+from urllib.parse import quote
 
 from labs.course.errors import UserError
 from labs.framework.step import scenario
@@ -20,6 +21,10 @@ from labs.framework.step.server import Server
 from labs.framework.step.simulator import Simulator
 
 DEFAULT_PORT = 8700
+NO_STEPS = (
+    "has no steps to open, because the test calls your code directly, "
+    "uses real processes, or hung."
+)
 CreateDebugger = Callable[[argparse.Namespace], Debugger]
 
 
@@ -44,11 +49,21 @@ def failure_of(test: str, folder: Path) -> Path:
     recorded = {path.stem: path for path in sorted(folder.glob("*.scenario"))}
     if test in recorded:
         return recorded[test]
+    if any(path.stem == test for path in folder.glob("*")):
+        raise UserError(f"{test} {NO_STEPS} Use the Debug command in its report.")
     raise UserError(
-        f"There is no failed cluster run of {test}. Run the test first. If it fails "
-        "without a simulated cluster, use the debug command in its report."
+        f"There is no recorded failure of {test}. Run the test first."
         + "".join(f"\n  Available: make step T={name}" for name in recorded)
     )
+
+
+def trace_without_steps(options: argparse.Namespace) -> Path | None:
+    """Returns the trace page of a failure for which no scenario was recorded."""
+    if not options.test or options.scenario or options.puzzle:
+        return None
+    page: Path = options.failures / f"{options.test}.html"
+    has_steps = os.path.exists(page.with_suffix(".scenario"))
+    return page if os.path.exists(page) and not has_steps else None
 
 
 def choose_start(options: argparse.Namespace) -> tuple[str, scenario.Scenario]:
@@ -67,7 +82,7 @@ def create_debugger(options: argparse.Namespace) -> Debugger:
     # Move make's settings into the cluster line, which the page can edit and save.
     setup = start.steps[0].lines
     with closing(Simulator(options.simulator + options.settings)) as simulator:
-        run, _ = simulator.run([setup[:1]])
+        run, _ = simulator.run([setup])
         setup[0] = run.state["cluster"] or setup[0]
     return Debugger(
         title=title,
@@ -101,18 +116,23 @@ def open_browser(link: str) -> None:
 
 
 def serve(options: argparse.Namespace, create: CreateDebugger) -> None:
-    debugger = create(options) if options.simulator else None
+    trace = trace_without_steps(options)
+    debugger = create(options) if options.simulator and not trace else None
     with ExitStack() as stack:
         if debugger:
             stack.callback(debugger.simulator.close)
         server = stack.enter_context(listen(options.port, debugger))
-        print(f"Open {server.link}")
+        link = server.link
+        if trace:
+            print(f"{options.test} {NO_STEPS} The link shows its trace instead.")
+            link += quote(os.path.relpath(trace))
+        print(f"Open {link}")
         print(
             f"From a container or over SSH, forward port {server.server_port} first. "
             "Press Ctrl-C to stop.",
             flush=True,
         )
-        open_browser(server.link)
+        open_browser(link)
         server.serve_forever()
 
 

@@ -33,27 +33,27 @@ function unusedName(suggestions, prefix, taken) {
   return [...suggestions, ...numbered].find((name) => !taken.includes(name));
 }
 
-function askOperation(verb, node) {
+// The client, key and value of the next request. An empty field uses its placeholder.
+const requestFields = element("request").elements;
+
+function suggestRequest() {
+  const { client, key, value } = requestFields;
   const earlier = [...operations.values()];
-  const busy = state.pending.map(({ client }) => client);
-  const hasContexts = ["vclock", "dvv", "dynamo"].includes(run.program);
-  const written = earlier.map(({ value }) => value);
-  showForm({
-    title: `Send a ${verb} to n${node.id}`,
-    fields: {
-      client: unusedName(["alice", "bob", "carol", "dave"], "client", busy),
-      key: earlier.at(-1)?.key ?? "x",
-      ...(verb === "put" && { value: unusedName([..."abcdefgh"], "v", written) }),
-    },
-    hint:
-      "Any name creates a client, which runs one operation at a time." +
-      (hasContexts ? " A put carries the context of that client's last get." : ""),
-    submit: "Send",
-    action: ({ client, key, value }) => {
-      const operands = verb === "put" ? [key, value] : [key];
-      return act(`${client} ${verb} ${operands.map(quoted).join(" ")} at ${node.id}`);
-    },
-  });
+  const busy = state.pending.map((operation) => operation.client);
+  const written = earlier.map((operation) => operation.value);
+  client.placeholder = unusedName(["alice", "bob", "carol", "dave"], "client", busy);
+  key.placeholder = earlier.at(-1)?.key ?? "x";
+  value.placeholder = unusedName([..."abcdefgh"], "v", written);
+}
+
+async function sendRequest(verb, node) {
+  // A placeholder comes from the trace, so it already uses the scenario language's escapes.
+  const operand = ({ value, placeholder }) =>
+    value ? quoted(value) : `"${placeholder.replaceAll('"', '\\"')}"`;
+  const { client, key, value } = requestFields;
+  const operands = (verb === "put" ? [key, value] : [key]).map(operand).join(" ");
+  await act(`${client.value || client.placeholder} ${verb} ${operands} at ${node.id}`);
+  if (verb === "put") value.value = ""; // the checker identifies puts by their values
 }
 
 const pendingText = ({ op, client, node }) => `${client}: ${operations.get(op).words} at n${node}`;
@@ -80,17 +80,27 @@ const powerVerb = (node) => ({ up: "Crash", down: "Restart", paused: "Resume" })
 const togglePower = (node) => act(`${powerVerb(node).toLowerCase()} ${node.id}`);
 const fireTimer = (node) => act(`fire ${node.id}`);
 
-// Lists the choices in node order, so that a digit selects the link to that node.
-function askLink({ id }) {
-  const ids = state.nodes.map((node) => node.id);
-  const isCut = (other) => state.cuts.some((link) => link.includes(id) && link.includes(other));
-  const choice = (peer) => {
-    const peers = peer === id ? ids.filter((other) => other !== id) : [peer];
-    const verb = peers.every(isCut) ? "reconnect" : "cut";
-    const text = `${verb} n${id} ↔ ${peer === id ? "all other nodes" : `n${peer}`}`;
-    return [text, () => act(`${verb} ${id} from ${peers.join(" ")}`)];
+// Describes the link between two nodes or, if they are the same node, all of its links.
+function linkControl({ id }, peer) {
+  const peers = peer.id === id ? nodes.filter((other) => other !== id) : [peer.id];
+  const isCut = peers.every((other) =>
+    state.cuts.some((link) => link.includes(id) && link.includes(other)),
+  );
+  const verb = isCut ? "reconnect" : "cut";
+  return {
+    isCut,
+    text: `${verb} n${id} ↔ ${peer.id === id ? "all other nodes" : `n${peer.id}`}`,
+    toggle: () => act(`${verb} ${id} from ${peers.join(" ")}`),
   };
-  showMenu(`Links of n${id}`, ids.map(choice));
+}
+
+// Lists the choices in node order, so that a digit selects the link to that node.
+function askLink(node) {
+  const controls = state.nodes.map((peer) => linkControl(node, peer));
+  showMenu(
+    `Links of n${node.id}`,
+    controls.map(({ text, toggle }) => [text, toggle]),
+  );
 }
 
 const latestEvents = () => events.slice(state.results.at(-2)?.events ?? events.length);
@@ -158,8 +168,10 @@ async function rebuild() {
 async function saveAs(name, replace) {
   const { path, saved, remark } = await request("save", { name, replace, steps: session.steps });
   const purpose = remark ?? "It runs with the lab's tests, and is not graded.";
-  if (saved) notify(`Saved ${path}. ${purpose}`);
-  else showMenu(`${path} already exists`, [["Replace it", () => saveAs(name, true)]]);
+  if (!saved) return showMenu(`${path} already exists`, [["Replace it", () => saveAs(name, true)]]);
+  session.savedSteps = session.steps;
+  render();
+  notify(`Saved ${path}. ${purpose}`);
 }
 
 function askSave() {

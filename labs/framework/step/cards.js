@@ -3,7 +3,7 @@
 const softLine = (text) => html("p", { class: "soft" }, text);
 const durationText = (microseconds) => `${Number((microseconds / 1000).toFixed(1))} ms`;
 
-function clientsCard() {
+function operationLines() {
   const title = "Deliver this operation's messages until it returns. All others keep waiting.";
   const pending = state.pending.map((operation) =>
     html(
@@ -20,13 +20,10 @@ function clientsCard() {
     .map(({ client, words, outcome }) =>
       html("p", { class: "result" }, `${client}: ${words} → `, html("b", {}, outcome)),
     );
-  return html(
-    "article",
-    { id: "clients" },
-    html("h2", {}, "Clients"),
+  return [
     ...(pending.length > 0 ? pending : [softLine("No pending operations")]),
     ...(results.length > 0 ? [html("h3", {}, "Results, newest first"), ...results] : []),
-  );
+  ];
 }
 
 // The simulator decodes a store with the student's code, which may be broken or unfinished. As a
@@ -36,7 +33,7 @@ function rawStoreLines(node) {
   const keys = new Set([...operations.values()].map(({ key }) => key));
   const lines = [...storeAt(node.id, events.length)]
     .filter(([key]) => keys.has(key.slice(1)))
-    .map(([key, put]) => html("p", {}, `On disk: ${key} = ${storedText(put)}`));
+    .map(([key, put]) => html("p", {}, `On disk: ${storeKeyText(key)} = ${storedText(put)}`));
   return lines.length > 0 ? lines : [softLine("Nothing stored")];
 }
 
@@ -98,10 +95,20 @@ function messageItem(waiting, index) {
     ),
   );
   if (waiting.droppable)
-    item.append(fault("duplicate", "Duplicate (d)", "+1"), fault("drop", "Drop (x)", "✕"));
+    item.append(fault("duplicate", "Duplicate (d)", "copy"), fault("drop", "Drop (x)", "✕"));
   item.addEventListener("pointermove", () => selectMessage(waiting));
   item.addEventListener("focusin", () => selectMessage(waiting));
   return item;
+}
+
+function linkButtons(node) {
+  const peers = state.nodes.filter((peer) => peer !== node);
+  const buttons = [...peers, node].map((peer) => {
+    const { isCut, text, toggle } = linkControl(node, peer);
+    const attributes = { title: `${text} (l)`, "aria-pressed": String(isCut) };
+    return button(attributes, toggle, peer === node ? "all" : `n${peer.id}`);
+  });
+  return html("span", { class: "links", hidden: peers.length === 0 }, "Cut", ...buttons);
 }
 
 function nodeCard(node) {
@@ -118,10 +125,10 @@ function nodeCard(node) {
       "div",
       { class: "controls" },
       html("h2", {}, `n${node.id}`),
-      button({ title: "Send a put to this node (p)" }, () => askOperation("put", node), "Put"),
-      button({ title: "Send a get to this node (g)" }, () => askOperation("get", node), "Get"),
+      button({ title: "Send a put to this node (p)" }, () => sendRequest("put", node), "Put"),
+      button({ title: "Send a get to this node (g)" }, () => sendRequest("get", node), "Get"),
       button({ title: "Crash or restart (c)" }, () => togglePower(node), powerVerb(node)),
-      button({ title: "Cut or reconnect a link (l)" }, () => askLink(node), "Links"),
+      linkButtons(node),
     ),
     ...faults.filter(Boolean).map((text) => html("p", { class: "fault" }, text)),
     html("div", { class: "store" }, ...replicaLines(node), ...storeLines(node)),
@@ -141,5 +148,7 @@ function selectMessage(message) {
 
 function renderCards() {
   element("cards").classList.toggle("compact", !state.held);
-  element("cards").replaceChildren(clientsCard(), ...state.nodes.map(nodeCard));
+  element("operations").replaceChildren(...operationLines());
+  element("nodes").replaceChildren(...state.nodes.map(nodeCard));
+  suggestRequest();
 }

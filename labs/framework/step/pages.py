@@ -18,7 +18,8 @@ CONTENT_TYPES = {
     ".png": "image/png",
     ".svg": "image/svg+xml",
 }
-LISTED = ("*.html", "handouts/*.html", "build/**/*.html")
+HANDOUTS = ("*.html", "handouts/*.html")
+GENERATED = ("build/**/*.html",)
 
 
 def render(template: str, **values: str) -> str:
@@ -45,13 +46,29 @@ def find(root: Path, name: str) -> Path | None:
     return None
 
 
+def matching(root: Path, patterns: tuple[str, ...]) -> list[str]:
+    paths = (path for pattern in patterns for path in root.glob(pattern))
+    names = (str(path.relative_to(root)) for path in paths)
+    return sorted(name for name in names if find(root, name))
+
+
+def link(name: str) -> str:
+    return f'<a href="{quote(name, errors="replace")}">{html.escape(name)}</a>'
+
+
 def index(root: Path) -> str:
-    """Lists the generated pages, newest first."""
-    names = [str(p.relative_to(root)) for pattern in LISTED for p in root.glob(pattern)]
-    dated = [(p.stat().st_mtime, name) for name in names if (p := find(root, name))]
+    """Lists the generated pages, newest first, and then the handouts. Handouts have no
+    date, because all files in a package have the same fixed timestamp."""
+    names = matching(root, GENERATED)
+    dated = [((root / name).stat().st_mtime, name) for name in names]
     items = [
         f"<li><time>{time.strftime('%b %d, %H:%M', time.localtime(modified))}</time> "
-        f'<a href="{quote(name, errors="replace")}">{html.escape(name)}</a></li>'
+        f"{link(name)}</li>"
         for modified, name in sorted(dated, reverse=True)
     ]
-    return render("index.html", items="\n".join(items) or "<li>None yet.</li>")
+    handouts = [f"<li>{link(name)}</li>" for name in matching(root, HANDOUTS)]
+    return render(
+        "index.html",
+        items="\n".join(items) or "<li>No traces or figures yet.</li>",
+        handouts="\n".join(handouts),
+    )

@@ -11,8 +11,10 @@ function adaptCommandsToPuzzle() {
 
 function renderPuzzle() {
   const { flaw, goal } = session.puzzle;
+  const isSaved = commonSteps(session.steps, session.savedSteps) > session.position;
+  const advice = isSaved ? "Your answer is saved." : "Save your answer.";
   const parts = state.puzzle?.solved
-    ? [html("b", {}, "Solved!"), " A client saw the violation below. Save your answer."]
+    ? [html("b", {}, "Solved!"), ` A client saw the violation below. ${advice}`]
     : [`${flaw} `, html("b", {}, goal), ` ${state.puzzle?.reason ?? ""}`];
   element("puzzle").replaceChildren(...parts);
   element("puzzle").hidden = false;

@@ -2,8 +2,8 @@
 
 // A step is { lines, caption }, and step 0 creates the cluster. `position` is the last step that has
 // run. It is less than `wanted` if the run stopped early. `branches` holds the lists of steps that
-// the user has left by choosing differently.
-const session = { title: "", steps: [], position: 0, wanted: 0, branches: [] };
+// the user has left by choosing differently. `savedSteps` is the list last opened or saved.
+const session = { title: "", steps: [], position: 0, wanted: 0, branches: [], savedSteps: null };
 
 // The server's description of the run at `position`.
 let state = null;
@@ -78,6 +78,7 @@ async function rerun(clusterLine = session.steps[0].lines[0]) {
 async function openSession() {
   const stored = JSON.parse(sessionStorage.getItem(location.pathname));
   Object.assign(session, stored ?? (await request("open")));
+  session.savedSteps ??= session.steps;
   addEventListener("pagehide", () =>
     sessionStorage.setItem(location.pathname, JSON.stringify(session)),
   );

@@ -10,8 +10,9 @@ const commands = {
   d: ["Duplicate the selected message", onSelected("duplicate")],
   ArrowDown: ["Select the next message", () => moveSelection(1)],
   ArrowUp: ["Select the previous message", () => moveSelection(-1)],
-  p: ["Send a put", onNode("Send a put to…", (node) => askOperation("put", node))],
-  g: ["Send a get", onNode("Send a get to…", (node) => askOperation("get", node))],
+  p: ["Send a put", onNode("Send a put to…", (node) => sendRequest("put", node))],
+  g: ["Send a get", onNode("Send a get to…", (node) => sendRequest("get", node))],
+  k: ["Edit the next request's client, key and value", () => requestFields.client.select()],
   f: ["Finish an operation, delivering only its own messages", askFinish],
   t: ["Fire a node's next timer", onNode("Fire the next timer of…", fireTimer)],
   c: ["Crash or restart a node", onNode("Crash or restart…", togglePower)],
@@ -45,11 +46,20 @@ function actionOf(name) {
 function onKey(key) {
   if (key.ctrlKey || key.metaKey || key.altKey || element("manual").open) return;
   if (dialog.open) return dialog.querySelector(".menu") ? onMenuKey(key) : undefined;
+  if (key.target.matches("#request input"))
+    return ["Enter", "Escape"].includes(key.key) ? key.target.blur() : undefined;
   if (key.key === " " && key.target.matches("button:not(dialog *)")) return; // presses the button
   const action = actionOf(key.key);
   if (!action) return;
   key.preventDefault();
   if (!key.repeat || queue.length === 0) perform(action);
+}
+
+// After a click on a button, Space must neither press it again nor type into a field.
+function onMouseDown(down) {
+  if (!down.target.closest("button")) return;
+  down.preventDefault();
+  document.querySelector("#request :focus")?.blur();
 }
 
 function onRowDoubleClick({ target }) {
@@ -77,8 +87,7 @@ function begin() {
     perform(() => seek(valueAsNumber)),
   );
   element("list").addEventListener("dblclick", onRowDoubleClick);
-  // A clicked button must not take the focus, or Space would press it again.
-  addEventListener("mousedown", (down) => down.target.closest("button") && down.preventDefault());
+  addEventListener("mousedown", onMouseDown);
   addEventListener("keydown", onKey);
   scroller.addEventListener("scroll", onScroll, { passive: true });
   new ResizeObserver(() => state && renderDiagram()).observe(scroller);

@@ -28,7 +28,7 @@ function caveat() {
 function verdictBox() {
   const { violation, history } = state;
   if (!violation && history?.verdict === "undecided")
-    return html("p", {}, "? This history is too complex to check.");
+    return html("p", {}, `? This history cannot be checked: ${history.text}`);
   if (!violation)
     return html("p", { class: "holds" }, `✔ No guarantee has been broken so far. ${caveat()}`);
   if (["history", "rule"].includes(violation.kind) && violations.length > 0)
@@ -36,7 +36,7 @@ function verdictBox() {
   return html(
     "div",
     { class: "broken" },
-    html("b", {}, `✖ ${violation.rule || "Your code failed"}`),
+    html("b", {}, violation.rule ? violatedRuleText(violation.rule) : "✖ Your code failed"),
     html("pre", {}, violation.text.trim()),
   );
 }
@@ -95,6 +95,7 @@ function render() {
   element("caption").textContent = captionText();
   element("caption").hidden = captionText() === "";
   element("welcome").hidden = session.steps.length > 1 || state.stopped;
+  element("contexts").hidden = !usesCoordinator();
   element("clock").textContent =
     `${state.stopped ? "Stopped" : "Paused"} at ${durationText(state.now_us)}`;
   element("advice").textContent = adviceText();

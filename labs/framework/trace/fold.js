@@ -8,7 +8,8 @@ function isEvidence({ index, handler }) {
   return index === faulty || (faultyHandler !== none && [index, handler].includes(faultyHandler));
 }
 
-const isBookkeeping = ({ kind }) => ["sync", "timer", "cancel"].includes(kind);
+const isBookkeeping = ({ kind, fields }) =>
+  ["sync", "timer", "cancel"].includes(kind) || (kind === "put" && isOperationLimit(fields.key));
 
 // Returns the indexes of the events that the folded view omits: bookkeeping, timers that do nothing
 // else, and each node's first start, unless it sends or prints something.
@@ -24,7 +25,8 @@ function routineEvents() {
     if (isBoot && own.every((effect) => isBookkeeping(effect) || effect.kind === "put"))
       routine.push(event, ...own);
   }
-  return new Set(routine.filter((event) => !isEvidence(event)).map((event) => event.index));
+  const omitted = routine.filter((event) => !isEvidence(event) && !cited.has(event.fields.i));
+  return new Set(omitted.map((event) => event.index));
 }
 
 // Returns whether `event` belongs in the same row as the events before it.
@@ -68,9 +70,11 @@ function contentsOf(message) {
 
 const messageText = (message) => `${message.label} ${contentsOf(message)}`.trimEnd();
 
+const violatedRuleText = (rule) => `✖ This run violates the rule “${rule}”`;
+
 // Describes an event in full, with stored values decoded as on the rest of the page.
 function descriptionOf({ kind, fields, what }) {
-  if (kind === "violation") return `✖ BROKEN: ${fields.rule}`;
+  if (kind === "violation") return violatedRuleText(fields.rule);
   if (kind === "put") return `local store: ${storeKeyText(fields.key)} = ${storedText(fields)}`;
   const sent = kind === "send" && messages.get(fields.m);
   return layout.live && sent.end === none ? `${messageText(sent)}  [in flight]` : what;
@@ -121,11 +125,18 @@ function linkChangesText(row) {
   return `${row[0].kind === "cut" ? "cuts" : "heals"} ${names.join(", ")}`;
 }
 
+// A row is numbered after its first event, so list the others that an explanation refers to.
+function citationsOf(row) {
+  const others = row.slice(1).filter(({ fields }) => cited.has(fields.i));
+  return others.length > 0 ? ` (${others.map(({ fields }) => `#${fields.i}`).join(", ")})` : "";
+}
+
 // Returns the two columns of a row's description.
 function describeRow(row) {
   const [event] = row;
   const who = event.who.replace(" <- ", " ← ").replace(" -> ", " → ").replace(" -x ", " ⇸ ");
   if (!filter.folded || isEvidence(event)) return { who, what: descriptionOf(event) };
   if (["cut", "join"].includes(event.kind)) return { who: "network", what: linkChangesText(row) };
-  return { who: event.kind === "send" ? `n${event.fields.n}` : who, what: handlerText(row) };
+  const what = handlerText(row) + citationsOf(row);
+  return { who: event.kind === "send" ? `n${event.fields.n}` : who, what };
 }

@@ -69,8 +69,13 @@ function isShown(event) {
 const wrappedLine = 16;
 const wrappedIndent = 11; // in characters; must match page.css
 
+// A client's arrow is on the left of its node. If a message in that direction is lost in the same
+// row, its cross moves to the second line.
+const crossesClientArrow = (message, row) =>
+  message?.to < message?.from && row.some(({ kind }) => ["request", "reply"].includes(kind));
+
 // Computes the height of a wrapped description, which is set in a monospaced font.
-function heightOf({ who, what }) {
+function heightOf({ who, what, events: folded }) {
   const columns = Math.floor((layout.descriptionWidth - 16) / 7.3) - wrappedIndent;
   let count = 1;
   let used = Math.max(0, who.length - 8);
@@ -82,6 +87,8 @@ function heightOf({ who, what }) {
     count += Math.max(0, Math.ceil(word.length / columns) - 1);
     used += ((word.length - 1) % columns) + 2;
   }
+  const lost = folded.filter(({ kind }) => kind === "lose").map(messageOf);
+  if (lost.some((message) => crossesClientArrow(message, folded))) count = Math.max(count, 2);
   return rowHeight + (count - 1) * wrappedLine;
 }
 

@@ -4,7 +4,7 @@
 const none = -1;
 
 // The loaded trace. The debugger loads a new one after each step.
-let run, links, events, nodes;
+let run, links, events, nodes, clientKeys;
 
 // `traceLinks` holds the descriptions and causes that the judge's html_page.cc computes.
 function loadTrace(text, traceLinks) {
@@ -24,6 +24,9 @@ function readEvents(lines) {
     const fields = JSON.parse(lines[index + 1]);
     return { index, fields, kind: fields.e, who, what, host, handler, op, key, causes };
   });
+
+  const requests = events.filter(({ kind }) => ["invoke", "send"].includes(kind));
+  clientKeys = new Set(requests.map(({ fields }) => fields.key));
 
   nodes = [
     ...new Set([
@@ -164,6 +167,20 @@ function findOperations() {
 
 let violations, involved, missing, faulty, faultyHandler, explaining, brokenSpan;
 
+// The numbers of the events that the explanations of the violations refer to.
+let cited;
+
+const eventReference = /#\d+|\bevents? \d+(?: to \d+)?/g;
+
+function citedBy(violation) {
+  const references = violation.fields.text.match(eventReference) ?? [];
+  const indexes = operationsOf(violation).flatMap(({ reply, end }) => [reply, end]);
+  return [
+    ...references.flatMap((text) => text.match(/\d+/g).map(Number)),
+    ...[faulty, ...indexes].map((index) => events[index]?.fields.i),
+  ];
+}
+
 function findViolations() {
   violations = events.filter((event) => event.kind === "violation");
   involved = new Set(violations.flatMap((event) => event.fields.ops ?? []));
@@ -175,6 +192,7 @@ function findViolations() {
   // The first event that broke a rule, and its handler. Either may be `none`.
   faulty = links.focus.faulty;
   faultyHandler = links.focus.handler;
+  cited = new Set(violations.flatMap(citedBy));
   // The events that explain the failure, which are shown even if they belong to other operations.
   explaining = new Set([
     faulty,

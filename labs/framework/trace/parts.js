@@ -121,7 +121,8 @@ function drawMessage(message) {
   }
   // A folded row can contain several lost messages. Their arrows are unlabelled, so extend each one
   // almost to its receiver.
-  const sharesRow = layout.rows[layout.rowOf[message.end]]?.events.length > 1;
+  const endRow = layout.rows[layout.rowOf[message.end]];
+  const sharesRow = endRow?.events.length > 1;
   const side = message.from < message.to ? 1 : -1;
   let from = [x1, y1];
   let to = [x2, y2];
@@ -134,6 +135,7 @@ function drawMessage(message) {
     const far = sharesRow || message.lost === "down" || message.lost === "malformed";
     to = [far ? x2 - side * 0.2 * layout.nodeWidth : x1 + side * 0.3 * layout.nodeWidth, y2];
     if (message.from === message.to) to = [x1 + 24, y2];
+    if (sharesRow && crossesClientArrow(message, endRow.events)) to[1] += wrappedLine;
   }
   const copy = message.copy ? " copy" : "";
   group.append(svg("path", { class: `arrow ${color}${copy}`, d: `M${from} L${to}` }));

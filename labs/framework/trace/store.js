@@ -177,8 +177,23 @@ function integerOf(bytes) {
   return big < little ? big : little;
 }
 
-// Describes a key of a node's store, as in "the hint for n5 (key x)".
-const storeKeyText = (key) => (Object.hasOwn(links.storeKeys, key) ? links.storeKeys[key] : key);
+const usesCoordinator = () => ["vclock", "dvv", "dynamo"].includes(run.program);
+
+// The library reserves operation numbers in batches, and stores the end of the current batch.
+const isOperationLimit = (key) => key === (usesCoordinator() ? "n" : "noperations");
+
+// Describes a key of a node's store, as in "the hint for n5 (key x)". The library's keys are listed
+// in lib/register_node.h and lib/coordinator_node.h.
+function storeKeyText(key) {
+  const bytes = bytesOf(key);
+  if (key[0] === "k" && clientKeys.has(key.slice(1))) return key.slice(1);
+  if (isOperationLimit(key)) return "its operation number limit";
+  if (key === "ncounter") return "its counter";
+  if (key === "f") return "its storage format";
+  if (key.startsWith("o\\x00") && bytes?.length === 5)
+    return `the highest put number forwarded by n${reader(bytes.slice(1)).number(4)}`;
+  return Object.hasOwn(links.storeKeys, key) ? links.storeKeys[key] : key;
+}
 
 // Formats the value of a `put` event. Simulated clusters provide the decoded version set in
 // `holds`, which is available even if `value` was truncated.

@@ -28,9 +28,8 @@ function withClientNames(text) {
 function linked(text) {
   text = text.replaceAll(" -> ", " → "); // a line can break inside "->"
   const indexOf = new Map(events.map((event) => [event.fields.i, event.index]));
-  const parts = text.split(
-    /("(?:[^"\\]|\\.)*"|\b(?:put|get|op) \d+\b|#\d+|\bevents? \d+(?: to \d+)?)/,
-  );
+  const stringOrOperation = /"(?:[^"\\]|\\.)*"|\b(?:put|get|op) \d+\b/;
+  const parts = text.split(new RegExp(`(${stringOrOperation.source}|${eventReference.source})`));
   return parts.flatMap((part) => {
     const [, what, number] = /^(put|get|op) (\d+)$/.exec(part) ?? [];
     const operation = operations.get(Number(number));

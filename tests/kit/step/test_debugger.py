@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
 from selenium.webdriver import Chrome, Keys
+from selenium.webdriver.common.by import By
 
 from handouts.tests.test_compiled import ROOT, make
 from tests.kit.browser import clipped, set_viewport
@@ -62,26 +64,21 @@ def page(chromium: Chrome, package: Unpack) -> Iterator[Page]:
 
 
 def read_new_then_old_by_keyboard(page: Page) -> None:
-    page.press("p1\n" + " " * 5 + "2")  # only n1 stores the value
-    page.press("g1\nf2")
+    page.press("p1" + " " * 5 + "2")  # only n1 stores the value
+    page.press("g1f2")
     page.press("l11")
-    page.press("g3\nf2")
+    page.press("g3f2")
 
 
 def read_new_then_old_by_mouse(page: Page) -> None:
-    def send(node: str, operation: str) -> None:
-        page.click(node, operation)
-        page.click("#dialog", "Send")
-
-    send("#node-1", "Put")
+    page.click("#node-1", "Put")
     page.click("#node-2", "version?")
     for message in ("version?", "version x", "version x", "store x"):
         page.click("#node-1", message)
-    send("#node-1", "Get")
+    page.click("#node-1", "Get")
     page.click(".pending.get", "Finish")
-    page.click("#node-1", "Links")
-    page.click("#dialog", "all other nodes")
-    send("#node-3", "Get")
+    page.click("#node-1", "all")
+    page.click("#node-3", "Get")
     page.click(".pending.get", "Finish")
 
 
@@ -97,6 +94,11 @@ def test_exposes_the_missing_write_back(
         (read_new_then_old_by_mouse if mouse else read_new_then_old_by_keyboard)(page)
         assert page.texts(".result b")[:2] == ["nothing", '"a"']
         assert page.text(".broken") and page.step <= 20
+        set_viewport(chromium, 1280, 2000)  # only visible rows are drawn
+        page.press("uu")
+        cited = set(re.findall(r"#\d+", page.text(".broken")))
+        assert cited and cited <= set(re.findall(r"#\d+", page.text(".row, .gutter")))
+        assert not re.search(r"kx|ncounter|noperations|client 0", page.text("main"))
         page.press("r")
         assert page.texts(".result b")[:2] == ['"a"', '"a"']
         assert page.text(".holds")
@@ -107,7 +109,7 @@ def test_vector_clocks_lose_a_value_that_dots_keep(
 ) -> None:
     with serving(package("lab3"), "step", "PROGRAM=vclock") as link:
         page = Page(chromium, link)
-        page.press("p1\np1\nf1fg2\nf")
+        page.press("p1p1f1fg2f")
         assert page.texts(".result b") == ['"b"', "ok", "ok"]
         assert page.text(".broken")
         page.click("header", "vclock")
@@ -134,16 +136,64 @@ def test_a_saved_failure_fails_until_the_bug_is_fixed(
     assert status == 0, output
 
 
+def test_a_saved_scenario_runs_with_the_labs_tests(page: Page, package: Unpack) -> None:
+    """No graded test uses this key, so the scenario alone decides the exit status."""
+    home = package("lab2")
+    is_rare = 'slice_equal(message->key, (struct slice){(const uint8_t *)"rare", 4})'
+    with editing(home, in_message_handler(f"if ({is_rare}) *(volatile int *)8 = 1;")):
+        page.press("rk\trare\np1fs\n")
+        status, output = make(home, "test-lab2", f"SEED={SEED}", "CASE=1")
+        assert status != 0 and " 0 failed" in output, output
+        assert re.search(r"FAILED +starter/scenarios/my-run", output), output
+    status, output = make(home, "test-lab2", f"SEED={SEED}", "CASE=1")
+    assert status == 0 and re.search(r"ok +starter/scenarios/my-run", output), output
+
+
+def test_opens_a_scenario_with_settings(chromium: Chrome, package: Unpack) -> None:
+    home = package("lab2")
+    (home / "starter/mine.scenario").write_bytes(
+        b"lose message 1\r> Cluster nodes 3 # small\rcluster w 3\r"
+        b"show put x a at 3\rcopy message 2 by 5\rget x\rexpect a\r"
+    )
+    with serving(home, "step", "SCENARIO=starter/mine.scenario") as link:
+        page = Page(chromium, link)
+        page.press(Keys.END)
+        assert page.step == 2 and page.text("#notice, .broken") == ""
+        assert page.text("#settings").endswith("3 nodes, N=3 R=2 W=3")
+        page.press(Keys.LEFT)
+        assert "n1 (lost), n2 (duplicated)" in page.text(".row")
+        cross, request = (
+            chromium.find_element(By.CSS_SELECTOR, f"#picture {part}").rect
+            for part in (".cross", ".arrow.client")
+        )
+        assert cross["y"] > request["y"] + request["height"]
+
+
+def test_one_click_sends_a_request_or_toggles_a_link(page: Page) -> None:
+    page.press("kzoe\tcafé\tmilk")
+    page.click("#node-1", "Put")
+    page.press("f")
+    page.browser.refresh()  # the key is then suggested from the trace
+    page.wait()
+    page.click("#node-2", "Get")
+    page.press("f")
+    assert page.texts(".result b") == ['"milk"', "ok"] and "zoe" in page.text(".result")
+    page.click("#node-1", "n3")
+    assert page.texts(".links [aria-pressed=true]") == ["n3", "n1"]
+    page.click("#node-3", "n1")
+    assert page.texts(".links [aria-pressed=true], .fault") == []
+
+
 def test_steps_through_the_warm_up(chromium: Chrome, package: Unpack) -> None:
     with serving(package("lab2"), "step", "PROGRAM=ping") as link:
         page = Page(chromium, link)
-        page.press("g1\n  g1\nxr")
+        page.press("g1  g1xr")
         assert page.step == 5 and page.text("#notice.error, .broken") == ""
         assert len(page.texts(".result")) == len(page.texts(".pending")) == 1
 
 
 def test_keeps_branches_across_a_reload(page: Page) -> None:
-    page.press("p1\n" + Keys.DOWN + "d")
+    page.press("p1" + Keys.DOWN + "d")
     assert len(page.texts("#node-2 .message")) == 2
     page.click("footer", "Back")
     page.click("#node-2", "✕")
@@ -155,7 +205,7 @@ def test_keeps_branches_across_a_reload(page: Page) -> None:
 
 
 def test_highlights_only_the_last_change(page: Page) -> None:
-    page.press("p1\n" + " " * 5)
+    page.press("p1" + " " * 5)
     page.click("#node-2", "store x")
     assert page.texts("ins") == page.texts("#node-2 ins") != []
     page.click("#node-3", "store x")
@@ -167,12 +217,12 @@ def test_highlights_only_the_last_change(page: Page) -> None:
 def test_shows_a_store_that_the_code_cannot_read(page: Page, package: Unpack) -> None:
     unfinished = in_message_handler("if (message->kind == MESSAGE_READ) return;")
     with editing(package("lab2"), unfinished):
-        page.press("rp1\nf")
+        page.press("rp1f")
     assert "1.1" in page.text("#node-2 .store")
 
 
 def test_fires_timers_and_passes_time(page: Page) -> None:
-    page.press("p1\n")
+    page.press("p1")
     page.click("#node-1", "Fire")
     assert len(page.texts("#node-2 .message")) == 2
     page.press("w")
@@ -182,7 +232,7 @@ def test_fires_timers_and_passes_time(page: Page) -> None:
 
 
 def test_crashes_a_node_between_two_effects(page: Page) -> None:
-    page.press("p1\ni")
+    page.press("p1i")
     page.click("#dialog", "to n2  ✖")
     assert page.text("#node-1 .fault") == "down"
     assert page.texts("#node-2 .message") and not page.texts("#node-3 .message")
@@ -191,7 +241,7 @@ def test_crashes_a_node_between_two_effects(page: Page) -> None:
 
 
 def test_a_refused_command_changes_nothing(page: Page) -> None:
-    page.press("p1\n:")
+    page.press("p1:")
     page.type("drop stored\n")
     assert "version?" in page.text("#dialog .error")
     page.press(Keys.ESCAPE + "f")
@@ -201,7 +251,7 @@ def test_a_refused_command_changes_nothing(page: Page) -> None:
 @pytest.mark.parametrize("code", ["*(volatile int *)8 = 1;", "for (;;) {}"])
 def test_survives_broken_code(page: Page, package: Unpack, code: str) -> None:
     home = package("lab2")
-    page.press("p1\nfg2\nf")
+    page.press("p1fg2f")
     with editing(home, in_message_handler("undeclared++;")):
         page.press("r" + Keys.LEFT)
         assert "undeclared" in page.text("#notice")
@@ -216,8 +266,9 @@ def test_survives_broken_code(page: Page, package: Unpack, code: str) -> None:
 def test_keys_values_and_output_stay_text(page: Page, package: Unpack) -> None:
     markup = "<img src=x>"
     with editing(package("lab2"), in_message_handler(f'puts("{markup}");')):
-        page.press("rp1")
+        page.press("rk")
     page.type(f'\t{markup}\t{markup} "#\n')
+    page.press("p1")
     assert markup in page.text(".message") and page.texts("img") == []
     page.press("fh")
     assert page.text("#node-1 .store").count(markup) == 2

@@ -15,6 +15,8 @@ import pytest
 from handouts.tests.test_compiled import make
 from tests.kit.step.conftest import Unpack
 from tests.kit.step.driver import serving
+from tests.solutions.mutants import mutant
+from tests.solutions.mutants.workbench import SEED
 
 STEPS = [{"lines": ["cluster", "hold"]}, {"lines": ["put x a"]}]
 
@@ -45,6 +47,7 @@ def processes_in(home: Path) -> list[str]:
 def test_serves_pages_and_nothing_else(package: Unpack, lab: str) -> None:
     home = package(lab)
     (home / "build/a <b>.html").write_text("figure")
+    (home / "handout.html").write_text("handout")
     (home.parent / "outside.html").write_text("private")
     (home / "build/link.html").symlink_to(home.parent / "outside.html")
     with serving(home, "serve") as link:
@@ -52,6 +55,7 @@ def test_serves_pages_and_nothing_else(package: Unpack, lab: str) -> None:
         newest = re.findall(r'<a href="(.*?)"', listing)[0]
         assert fetch(link + newest) == (200, "figure")
         assert "<b>" not in listing
+        assert '<li><a href="handout.html">' in listing  # without a date
         for name in ("Makefile", "%2e%2e/outside.html", "build/link.html", "%00.html"):
             assert fetch(link + name)[0] == 404, name
 
@@ -78,6 +82,19 @@ def test_refuses_foreign_and_malformed_requests(package: Unpack) -> None:
         forwarded = {"Host": "localhost:9000", "Origin": "http://localhost:9000"}
         assert json.loads(fetch(link + "save", save, forwarded)[1])["saved"]
         assert not json.loads(fetch(link + "save", save)[1])["saved"]
+
+
+def test_a_failure_without_steps_shows_what_it_can(package: Unpack) -> None:
+    home = package("lab2")
+    node, function = "Replica.FollowsTheWireProtocol", "Quorum.CountsEachVoterOnce"
+    for bug in ("lab2-register-stores-whatever-comes", "lab2-votes-counted-twice"):
+        for name, text in mutant.edited(mutant.load(bug)).items():
+            (home / "starter" / name).write_text(mutant.NO_ASSERTIONS + text)
+    assert make(home, "test-lab2", f"T={node}:{function}", f"SEED={SEED}")[0] != 0
+    with serving(home, "step", f"T={node}") as link:
+        assert fetch(link)[1] == next(home.glob(f"build/**/{node}.html")).read_text()
+    status, output = make(home, "step", f"T={function}")
+    assert status != 0 and "Debug command" in output, output
 
 
 def test_ctrl_c_leaves_no_process(package: Unpack) -> None:

@@ -180,7 +180,7 @@ def test_marks_the_violation_and_its_operations(small: Page) -> None:
     assert "had been acknowledged before" in small.text(".broken")
     assert '"stored" from 1 node (W=2): n1 (1.1)' in small.text(".broken")
     assert "ended before" in small.text("svg .breach-text")
-    assert "BROKEN: Register.Reads" in small.text(".row.violation")
+    assert "Register.Reads" in small.text(".row.violation")
     assert small.console_is_clean()
 
 
@@ -591,7 +591,7 @@ def test_opens_at_a_put_that_is_missing(chromium: Chrome, make_page: MakePage) -
         ".broken .evidence"
     )
     # Stored values are shown as given in the trace's `holds` field.
-    assert "kx = <1:12> v12" in page.text("[data-row='50']")
+    assert ": x = <1:12> v12" in page.text("[data-row='50']")
     assert page.console_is_clean()
 
 

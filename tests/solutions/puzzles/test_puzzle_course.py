@@ -60,16 +60,17 @@ def solve_in_the_browser(home):
             page.type("wipe 1\n")
             assert "does not allow" in page.text("dialog .error")
             page = Page(browser, link)
-            page.press("p1\n" + " " * 7 + "s")
+            page.press("p1" + " " * 7 + "s")
             assert "do not solve" in page.text("#notice")
         with serving(home, "step", "PUZZLE=no-write-back") as link:
             page = Page(browser, link)
             assert page.step == 8
-            page.press("g1\nf2c1g2\nf")
+            page.press("g1f2c1g2f")
             assert "Solved" in page.text("#puzzle")
             page.click("header", "Save answer")
             page.click("dialog", "Replace")
             assert "steps solve" in page.text("#notice")
+            assert "is saved" in page.text("#puzzle")
 
 
 def test_answers_earn_points_only_if_the_course_says_so(tmp_path):
