@@ -103,18 +103,18 @@ def run_program(program: Path, arguments: list[str], test: str) -> str:
     return result.stdout.decode("utf-8", "replace")
 
 
-def skip_sections(text: str, figures: Collection[str]) -> str:
-    """Replaces each section that contains one of `figures` with a placeholder."""
-    head, *sections = text.split("<h2>")
-    for number, section in enumerate(sections):
-        if any(f"<figure>\n${figure}\n" in section for figure in figures):
-            title = section.partition("</h2>")[0]
-            sections[number] = (
-                f"{title}</h2>\n<p class='verdict off'>Skipped: the code for this "
-                "experiment does not work yet. See the terminal output for "
-                "details.</p>\n\n"
-            )
-    return "<h2>".join([head, *sections])
+def edit_section(template: str, name: str, edit: Callable[[str], str]) -> str:
+    """Applies `edit` to the section that has $name on a line of its own."""
+    parts = re.split(r"(?=<h2>|</main>)", template)
+    return "".join(edit(part) if f"\n${name}\n" in part else part for part in parts)
+
+
+def skipped(section: str) -> str:
+    return (
+        f"{section.partition('</h2>')[0]}</h2>\n<p class='verdict off'>Skipped: the "
+        "code for this experiment does not work yet. See the terminal output for "
+        "details.</p>\n\n"
+    )
 
 
 def template_of(lab: str) -> str:
@@ -144,17 +144,11 @@ def command_for(lab: str, tests: str) -> str:
     return f"<code>make test-{lab}{option}</code>"
 
 
-def write_page(
-    lab: str, out: Path, missing: Collection[str] = (), **values: object
-) -> Path:
-    """Fills in the lab's template, writes it to out/index.html and returns that path.
-
-    `missing` names the figures that could not be drawn.
-    """
-    template = Template(skip_sections(template_of(lab), missing))
+def write_page(template: str, out: Path, /, **values: object) -> Path:
+    """Fills in the template, writes it to out/index.html and returns that path."""
     style = (HERE / "page.css").read_text(encoding="utf-8")
     page = out / "index.html"
-    page.write_text(template.substitute(values, style=style), encoding="utf-8")
+    page.write_text(Template(template).substitute(values, style=style), "utf-8")
     return page
 
 
@@ -195,6 +189,24 @@ def write_trace_page(lab: str, program: Path, run: str, out: Path) -> Path:
 
 
 @dataclass(frozen=True)
+class Experiment(Generic[Numbers]):
+    """A section of the page: its plot, and the template values for its text."""
+
+    name: str  # for --only, the plot's files and the placeholder in the template
+    title: str
+    draw: Callable[[Numbers, Path], None] | None
+    values: Callable[[Numbers], dict[str, object]]
+
+    def render(self, numbers: Numbers, out: Path) -> dict[str, object]:
+        """Draws the plot, if there is one, and returns the template values."""
+        values = self.values(numbers)
+        if self.draw:
+            self.draw(numbers, out / self.name)
+            values[self.name] = inline_svg(out / f"{self.name}.svg", self.title)
+        return values
+
+
+@dataclass(frozen=True)
 class Figures(Generic[Numbers]):
     """The description of one lab's plotting script."""
 
@@ -204,11 +216,17 @@ class Figures(Generic[Numbers]):
     count_option: str  # the name of the option that sets the sample size
     count_help: str
     check_count: int
-    measure: Callable[[Path, int | None], Numbers]
+    # takes the program, the sample size and the names of the experiments to run
+    measure: Callable[[Path, int | None, Collection[str]], Numbers]
     # returns the problems that --check reports
     check: Callable[[Numbers], list[str]]
     success_message: str  # printed if --check finds no problems
-    draw: Callable[[Numbers, Path], Path]  # writes to a directory; returns the page
+    experiments: tuple[Experiment[Numbers], ...]
+    data_files: Callable[[Numbers], dict[str, str]]  # contents by file name
+    # returns the template values for the text outside the experiments' sections
+    page_values: Callable[[Numbers], dict[str, object]] = lambda _: {}
+    # returns the experiments that the student's code could not run
+    failed: Callable[[Numbers], Collection[str]] = lambda _: ()
     traces: tuple[tuple[str, str], ...] = ()  # NAME for --run=NAME, and a title
 
     def main(self, argv: list[str] | None = None) -> int:
@@ -216,17 +234,21 @@ class Figures(Generic[Numbers]):
         status."""
         options = self._parse(argv)
         count = options.count or (self.check_count if options.check else None)
+        # A single experiment has its own folder, so the full page is not overwritten.
+        out = options.out / options.only
         try:
-            if not options.check:
-                set_up_matplotlib()
-                options.out.mkdir(parents=True, exist_ok=True)
-                for run, title in self.traces:
-                    page = write_trace_page(self.lab, options.program, run, options.out)
-                    print(f"{title}: {page}")
-            numbers = self.measure(options.program, count)
+            names = self._select(options.only)
             if options.check:
-                return self._check(numbers)
-            print(f"Open {self.draw(numbers, options.out)} in a browser.")
+                return self._check(self.measure(options.program, count, names))
+            set_up_matplotlib()
+            out.mkdir(parents=True, exist_ok=True)
+            for run, title in () if options.only else self.traces:
+                page = write_trace_page(self.lab, options.program, run, out)
+                print(f"{title}: {page}")
+            numbers = self.measure(options.program, count, names)
+            print(f"Open {self._draw(numbers, names, out)} in a browser.")
+            if not options.only:
+                print(f"To rerun one experiment, add ONLY=name ({', '.join(names)}).")
         except FiguresError as error:
             print(f"figures: {error}.", file=sys.stderr)
             return 1
@@ -240,6 +262,28 @@ class Figures(Generic[Numbers]):
         except KeyboardInterrupt:
             return 130
         return 0
+
+    def _select(self, only: str) -> list[str]:
+        names = [experiment.name for experiment in self.experiments]
+        if only and only not in names:
+            raise FiguresError(
+                f"{self.lab} has no experiment {only!r}; set ONLY to one of "
+                f"{', '.join(names)}"
+            )
+        return [only] if only else names
+
+    def _draw(self, numbers: Numbers, names: Collection[str], out: Path) -> Path:
+        for file, text in self.data_files(numbers).items():
+            (out / file).write_text(text, encoding="utf-8")
+        template, values = template_of(self.lab), self.page_values(numbers)
+        for experiment in self.experiments:
+            if experiment.name not in names:
+                template = edit_section(template, experiment.name, lambda _: "")
+            elif experiment.name in self.failed(numbers):
+                template = edit_section(template, experiment.name, skipped)
+            else:
+                values |= experiment.render(numbers, out)
+        return write_page(template, out, **values)
 
     def _check(self, numbers: Numbers) -> int:
         found = self.check(numbers)
@@ -263,7 +307,9 @@ class Figures(Generic[Numbers]):
         parser.add_argument(
             f"--{self.count_option}", dest="count", type=int, help=self.count_help
         )
-        parser.add_argument(
+        mode = parser.add_mutually_exclusive_group()
+        mode.add_argument("--only", default="", help="run only this experiment")
+        mode.add_argument(
             "--check",
             action="store_true",
             help="check the results against the expected values instead of drawing",

@@ -11,10 +11,11 @@ from __future__ import annotations
 
 import html
 import sys
+from collections.abc import Collection
 from dataclasses import dataclass
 from pathlib import Path
 
-from handouts.plots.common import Figures, inline_svg, save, write_page
+from handouts.plots.common import Experiment, Figures, save
 from handouts.plots.lab1_data import (
     CHECK_TRIALS,
     PAPER,
@@ -250,51 +251,71 @@ def places_html(table: str) -> str:
     )
 
 
-def write_index(
-    points: list[Point], windows: list[Window], places: str, out: Path
-) -> Path:
-    low1, high1 = low_and_high(windows, 1)
-    low3, high3 = low_and_high(windows, 3)
-    return write_page(
-        "lab1",
-        out,
-        figure6=inline_svg(out / "figure6.svg", "Figure 6 from your ring"),
-        figure8=inline_svg(out / "figure8.svg", "Figure 8 from your ring"),
-        verdict=verdict(points),
-        table=efficiency_table(points),
-        places=places_html(places),
-        trials_low=min(p.trials for p in points),
-        trials_high=max(p.trials for p in points),
-        days=min(w.trials for w in windows),
-        low1=f"{low1:.0%}",
-        high1=f"{high1:.0%}",
-        low3=f"{low3:.0%}",
-        high3=f"{high3:.0%}",
-    )
-
-
 @dataclass(frozen=True)
 class Tables:
-    """The output of the measurement program, as CSV."""
+    """The output of the measurement program, as CSV. A table is empty if its
+    experiment was not selected."""
 
     figure8: str
     figure6: str
     places: str  # or a message that starts with WRONG or NOT_IMPLEMENTED
 
+    def files(self) -> dict[str, str]:
+        tables = {"figure8.csv": self.figure8, "figure6.csv": self.figure6}
+        return {name: table for name, table in tables.items() if table}
 
-def measure(program: Path, trials: int | None) -> Tables:
-    places = run_places(program)
-    return Tables(run(program, 8, trials), run(program, 6, trials), places)
+
+def measure(program: Path, trials: int | None, names: Collection[str]) -> Tables:
+    return Tables(
+        places=run_places(program) if "places" in names else "",
+        figure8=run(program, 8, trials) if "figure8" in names else "",
+        figure6=run(program, 6, trials) if "figure6" in names else "",
+    )
 
 
-def draw(tables: Tables, out: Path) -> Path:
-    points, windows = parse_points(tables.figure8), parse_windows(tables.figure6)
-    (out / "figure8.csv").write_text(tables.figure8, encoding="utf-8")
-    (out / "figure6.csv").write_text(tables.figure6, encoding="utf-8")
-    draw_figure8(points, out / "figure8")
-    draw_figure6(windows, out / "figure6")
-    return write_index(points, windows, tables.places, out)
+def figure8_values(tables: Tables) -> dict[str, object]:
+    points = parse_points(tables.figure8)
+    return {
+        "verdict": verdict(points),
+        "table": efficiency_table(points),
+        "trials_low": min(p.trials for p in points),
+        "trials_high": max(p.trials for p in points),
+    }
 
+
+def figure6_values(tables: Tables) -> dict[str, object]:
+    windows = parse_windows(tables.figure6)
+    low1, high1 = low_and_high(windows, 1)
+    low3, high3 = low_and_high(windows, 3)
+    return {
+        "days": min(w.trials for w in windows),
+        "low1": f"{low1:.0%}",
+        "high1": f"{high1:.0%}",
+        "low3": f"{low3:.0%}",
+        "high3": f"{high3:.0%}",
+    }
+
+
+EXPERIMENTS: tuple[Experiment[Tables], ...] = (
+    Experiment(
+        "figure8",
+        "Figure 8 from your ring",
+        lambda tables, stem: draw_figure8(parse_points(tables.figure8), stem),
+        figure8_values,
+    ),
+    Experiment(
+        "figure6",
+        "Figure 6 from your ring",
+        lambda tables, stem: draw_figure6(parse_windows(tables.figure6), stem),
+        figure6_values,
+    ),
+    Experiment(
+        "places",
+        "Losing a data centre",
+        None,
+        lambda tables: {"places": places_html(tables.places)},
+    ),
+)
 
 FIGURES: Figures[Tables] = Figures(
     lab="lab1",
@@ -309,7 +330,8 @@ FIGURES: Figures[Tables] = Figures(
         + check_places(t.places)
     ),
     success_message="Lab 1: the curves match Figures 6 and 8 of the paper.",
-    draw=draw,
+    experiments=EXPERIMENTS,
+    data_files=Tables.files,
 )
 
 if __name__ == "__main__":

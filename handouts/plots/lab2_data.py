@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import json
 import math
+from collections.abc import Collection
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -126,8 +127,11 @@ class Data:
         return [float(quantile) for quantile in self.raw["parts"]]
 
 
-def measure(program: Path, trials: int | None) -> Data:
+def measure(program: Path, trials: int | None, names: Collection[str]) -> Data:
     arguments = [] if trials is None else [f"--trials={trials}"]
+    arguments += [
+        f"--{name}=0" for name in ("freshness", "latency") if name not in names
+    ]
     return Data(json.loads(run_program(program, arguments, "test-lab2")))
 
 

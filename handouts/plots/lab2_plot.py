@@ -15,14 +15,7 @@ import json
 import sys
 from pathlib import Path
 
-from handouts.plots.common import (
-    Figures,
-    command_for,
-    inline_svg,
-    percent,
-    save,
-    write_page,
-)
+from handouts.plots.common import Experiment, Figures, command_for, percent, save
 from handouts.plots.lab2_data import (
     CHECK_TRIALS,
     PAPER_999_MS,
@@ -320,35 +313,31 @@ def verdict(data: Data) -> str:
     )
 
 
-def write_index(data: Data, out: Path) -> Path:
-    first = data.of(1, 1).fresh[0]
-    return write_page(
-        "lab2",
-        out,
-        freshness=inline_svg(out / "freshness.svg", "Freshness of gets"),
-        latency=inline_svg(out / "latency.svg", "Latency of puts and gets"),
-        availability=inline_svg(out / "availability.svg", "Availability"),
-        verdict=verdict(data),
-        summary=summary_table(data),
-        fresh_table=freshness_table(data),
-        times=times_table(data),
-        trials=f"{first.trials:,}",
-        timed=f"{data.sizes[0].raw['latency']['trials']:,}",
-        plays=f"{data.raw['plays']:,}",
-        samples=f"{data.raw['samples']:,}",
-        seed=data.raw["seed"],
-        once=f"{data.of(1, 1).curve[0][1]:.1%}",
-        wait=f"{data.of(1, 1).wait_999_ms:.1f}",
-    )
+def freshness_values(data: Data) -> dict[str, object]:
+    smallest = data.of(1, 1)
+    return {
+        "verdict": verdict(data),
+        "summary": summary_table(data),
+        "fresh_table": freshness_table(data),
+        "trials": f"{smallest.fresh[0].trials:,}",
+        "plays": f"{data.raw['plays']:,}",
+        "once": f"{smallest.curve[0][1]:.1%}",
+        "wait": f"{smallest.wait_999_ms:.1f}",
+    }
 
 
-def draw(data: Data, out: Path) -> Path:
-    (out / "figures.json").write_text(json.dumps(data.raw), encoding="utf-8")
-    draw_freshness(data, out / "freshness")
-    draw_latency(data, out / "latency")
-    draw_availability(data, out / "availability")
-    return write_index(data, out)
+def latency_values(data: Data) -> dict[str, object]:
+    return {
+        "times": times_table(data),
+        "timed": f"{data.sizes[0].raw['latency']['trials']:,}",
+    }
 
+
+EXPERIMENTS = (
+    Experiment("freshness", "Freshness of gets", draw_freshness, freshness_values),
+    Experiment("latency", "Latency of puts and gets", draw_latency, latency_values),
+    Experiment("availability", "Availability", draw_availability, lambda _: {}),
+)
 
 FIGURES = Figures(
     lab="lab2",
@@ -360,7 +349,12 @@ FIGURES = Figures(
     measure=measure,
     check=check,
     success_message="Lab 2: the register matches the predictions of staleness.c.",
-    draw=draw,
+    experiments=EXPERIMENTS,
+    data_files=lambda data: {"figures.json": json.dumps(data.raw)},
+    page_values=lambda data: {
+        "seed": data.raw["seed"],
+        "samples": f"{data.raw['samples']:,}",
+    },
     traces=(("stale-get", "A stale get"),),
 )
 

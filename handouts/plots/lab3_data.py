@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Collection
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -66,14 +67,18 @@ class Data:
     @property
     def has_dots(self) -> bool:
         """False if the runs with dots were skipped because dvv.c still has stubs."""
-        return bool(self.raw["pauses"])
+        return bool(self.raw["has_dots"])
 
     def of(self, program: str, one: bool) -> list[Run]:
         return [c for c in self.contention_runs if (c.program, c.one) == (program, one)]
 
 
-def measure(program: Path, rounds: int | None) -> Data:
+def measure(program: Path, rounds: int | None, names: Collection[str]) -> Data:
     arguments = [] if rounds is None else [f"--rounds={rounds}"]
+    if "lost" not in names and "siblings" not in names:
+        arguments.append("--crowds=0")
+    if "pauses" not in names:
+        arguments.append("--pauses=0")
     return Data(json.loads(run_program(program, arguments, "test-lab3")))
 
 

@@ -13,14 +13,7 @@ import json
 import sys
 from pathlib import Path
 
-from handouts.plots.common import (
-    Figures,
-    command_for,
-    inline_svg,
-    percent,
-    save,
-    write_page,
-)
+from handouts.plots.common import Experiment, Figures, command_for, percent, save
 from handouts.plots.lab3_data import (
     CHECK_ROUNDS,
     PAPER_ONE_VERSION,
@@ -200,37 +193,31 @@ def pauses_table(data: Data) -> str:
     )
 
 
-def write_index(data: Data, out: Path) -> Path:
+def lost_values(data: Data) -> dict[str, object]:
     run = data.of("vclock", True)[-1]
-    values = {
-        "lost": inline_svg(out / "lost.svg", "Lost puts by number of clients"),
+    return {
         "verdict": verdict(data),
         "puts": f"{run.puts:,}",
         "busy": f"{run.pause_ms:g}",
-        "seed": data.raw["seed"],
     }
-    if not data.has_dots:
-        return write_page("lab3", out, ("siblings", "pauses"), **values)
-    return write_page(
-        "lab3",
-        out,
-        siblings=inline_svg(out / "siblings.svg", "Versions returned per get"),
-        pauses=inline_svg(out / "pauses.svg", "Siblings by think time"),
-        crowds=contention_table(data),
-        pauses_table=pauses_table(data),
-        gets=f"{data.think_time_runs[0].gets:,}",
-        **values,
-    )
 
 
-def draw(data: Data, out: Path) -> Path:
-    (out / "figures.json").write_text(json.dumps(data.raw), encoding="utf-8")
-    draw_lost(data, out / "lost")
-    if data.has_dots:
-        draw_siblings(data, out / "siblings")
-        draw_pauses(data, out / "pauses")
-    return write_index(data, out)
+def sibling_values(data: Data) -> dict[str, object]:
+    return {"crowds": contention_table(data)}
 
+
+def pause_values(data: Data) -> dict[str, object]:
+    return {
+        "pauses_table": pauses_table(data),
+        "gets": f"{data.think_time_runs[0].gets:,}",
+    }
+
+
+EXPERIMENTS = (
+    Experiment("lost", "Lost puts by number of clients", draw_lost, lost_values),
+    Experiment("siblings", "Versions returned per get", draw_siblings, sibling_values),
+    Experiment("pauses", "Siblings by think time", draw_pauses, pause_values),
+)
 
 FIGURES = Figures(
     lab="lab3",
@@ -242,7 +229,10 @@ FIGURES = Figures(
     measure=measure,
     check=check,
     success_message="Lab 3: plain vector clocks lose puts, and dots do not.",
-    draw=draw,
+    experiments=EXPERIMENTS,
+    data_files=lambda data: {"figures.json": json.dumps(data.raw)},
+    page_values=lambda data: {"seed": data.raw["seed"]},
+    failed=lambda data: () if data.has_dots else ("siblings", "pauses"),
 )
 
 if __name__ == "__main__":

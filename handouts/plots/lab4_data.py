@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import json
 import math
+from collections.abc import Collection
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -155,10 +156,13 @@ class Data:
         return found
 
 
-def measure(program: Path, runs: int | None) -> Data:
+def measure(program: Path, runs: int | None, names: Collection[str]) -> Data:
     arguments = [] if runs is None else [f"--runs={runs}"]
     if runs == CHECK_RUNS:
         arguments.append(f"--nodes={CHECK_NODES}")
+    for name in ("outage", "repair", "scale", "gossip"):
+        if name not in names:
+            arguments.append(f"--{name}=0")
     return Data(json.loads(run_program(program, arguments, "test-lab4")))
 
 

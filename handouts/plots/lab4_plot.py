@@ -15,7 +15,7 @@ import math
 import sys
 from pathlib import Path
 
-from handouts.plots.common import Figures, command_for, inline_svg, save, write_page
+from handouts.plots.common import Experiment, Figures, command_for, save
 from handouts.plots.lab4_data import CHECK_RUNS, Data, check, measure
 
 # The colours are colour-blind safe.
@@ -295,37 +295,38 @@ def gossip_table(data: Data) -> str:
     )
 
 
-def write_index(data: Data, out: Path) -> Path:
+def outage_values(data: Data) -> dict[str, object]:
+    return {
+        "verdict": verdict(data),
+        "outage_table": outage_table(data),
+        "in_time": data.in_time_ms,
+        "runs": data.raw["runs"],
+    }
+
+
+def repair_values(data: Data) -> dict[str, object]:
+    return {"repair_table": repair_table(data)}
+
+
+def scale_values(data: Data) -> dict[str, object]:
     hints, trees = data.recoveries("hints"), data.recoveries("trees")
-    return write_page(
-        "lab4",
-        out,
-        repair=inline_svg(out / "repair.svg", "Bytes exchanged during repair"),
-        outage=inline_svg(out / "outage.svg", "Availability during outages"),
-        scale=inline_svg(out / "scale.svg", "Recovery cost by cluster size"),
-        lacks_gossip=lacks_gossip(data),
-        gossip=inline_svg(out / "gossip.svg", "Spread of a join by gossip"),
-        verdict=verdict(data),
-        repair_table=repair_table(data),
-        outage_table=outage_table(data),
-        scale_table=scale_table(data),
-        gossip_table=gossip_table(data),
-        in_time=data.in_time_ms,
-        runs=data.raw["runs"],
-        missed=next(iter(hints.values())).missed,
-        held=next(iter(trees.values())).missed,
-        seed=data.raw["seed"],
-    )
+    return {
+        "scale_table": scale_table(data),
+        "missed": next(iter(hints.values())).missed,
+        "held": next(iter(trees.values())).missed,
+    }
 
 
-def draw(data: Data, out: Path) -> Path:
-    (out / "figures.json").write_text(json.dumps(data.raw), encoding="utf-8")
-    draw_repair(data, out / "repair")
-    draw_outage(data, out / "outage")
-    draw_scale(data, out / "scale")
-    draw_gossip(data, out / "gossip")
-    return write_index(data, out)
+def gossip_values(data: Data) -> dict[str, object]:
+    return {"lacks_gossip": lacks_gossip(data), "gossip_table": gossip_table(data)}
 
+
+EXPERIMENTS = (
+    Experiment("outage", "Availability during outages", draw_outage, outage_values),
+    Experiment("repair", "Bytes exchanged during repair", draw_repair, repair_values),
+    Experiment("scale", "Recovery cost by cluster size", draw_scale, scale_values),
+    Experiment("gossip", "Spread of a join by gossip", draw_gossip, gossip_values),
+)
 
 FIGURES = Figures(
     lab="lab4",
@@ -338,7 +339,9 @@ FIGURES = Figures(
     check=check,
     success_message="Lab 4: repair cost depends on the number of differences, strict "
     "quorums return no stale data, and gossip takes O(log n) rounds.",
-    draw=draw,
+    experiments=EXPERIMENTS,
+    data_files=lambda data: {"figures.json": json.dumps(data.raw)},
+    page_values=lambda data: {"seed": data.raw["seed"]},
 )
 
 if __name__ == "__main__":

@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 import math
 import sys
+from collections.abc import Collection
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -285,13 +286,13 @@ class Data:
         return int(self.raw["error"]["compared"])
 
 
-def measure(program: Path, pages: int | None) -> Data:
+def measure(program: Path, pages: int | None, names: Collection[str]) -> Data:
     """Runs each experiment in its own process and merges the results, so that an
     unfinished part of the lab does not affect the other figures."""
     arguments = [] if pages is None else [f"--pages={pages}"]
     raw: dict[str, Any] = {}
     errors = []
-    for figure in FIGURES:
+    for figure in names:
         try:
             text = run_program(program, [f"--only={figure}", *arguments], "test-lab5")
         except ReportedFailure:

@@ -10,7 +10,15 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from handouts.plots.common import command_for, inline_svg, save, write_page
+from handouts.plots.common import (
+    command_for,
+    edit_section,
+    inline_svg,
+    save,
+    skipped,
+    template_of,
+    write_page,
+)
 
 Result = dict[str, Any]
 GREY, BLUE, ORANGE, GREEN = "#888888", "#0072b2", "#d55e00", "#009e73"
@@ -285,4 +293,7 @@ def draw(results: Result, out: Path) -> Path:
                 (out / name).with_suffix(suffix).unlink(missing_ok=True)
     reasons = dict.fromkeys(results["skipped"].values())
     values["skipped"] = "".join(verdict(html.escape(text), False) for text in reasons)
-    return write_page("lab5-measure", out, missing, **values)
+    template = template_of("lab5-measure")
+    for name in missing:
+        template = edit_section(template, name, skipped)
+    return write_page(template, out, **values)

@@ -13,19 +13,10 @@ from __future__ import annotations
 import html
 import json
 import sys
-from collections.abc import Callable
-from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from handouts.plots.common import (
-    Figures,
-    command_for,
-    inline_svg,
-    percent,
-    save,
-    write_page,
-)
+from handouts.plots.common import Experiment, Figures, command_for, percent, save
 from handouts.plots.lab5_data import (
     CHECK_PAGES,
     TABLE_PERCENTILES,
@@ -417,6 +408,8 @@ def load_verdict(data: Data) -> str:
 
 
 def histogram_verdict(data: Data) -> str:
+    if not data.compared:
+        return ""
     return verdict(
         check_histograms(data),
         f"All {data.compared:,} histogram percentiles in these experiments were "
@@ -571,7 +564,7 @@ def repair_values(data: Data) -> dict[str, object]:
     }
 
 
-def page_values(data: Data) -> dict[str, object]:
+def fanout_values(data: Data) -> dict[str, object]:
     return {
         "page_verdict": verdict(
             check_fanout(data),
@@ -585,42 +578,17 @@ def page_values(data: Data) -> dict[str, object]:
     }
 
 
-@dataclass(frozen=True)
-class Section:
-    """A section of the page: its figure, and the template values for its text."""
-
-    figure: str
-    title: str
-    draw: Callable[[Data, Path], None]
-    values: Callable[[Data], dict[str, object]]
-
-
-SECTIONS = (
-    Section("stall", "Coordinated omission", draw_stall, stall_values),
-    Section("stores", "Averaging percentiles", draw_stores, store_values),
-    Section(
+EXPERIMENTS = (
+    Experiment("stall", "Coordinated omission", draw_stall, stall_values),
+    Experiment("stores", "Averaging percentiles", draw_stores, store_values),
+    Experiment(
         "ways", "Client-driven coordination", draw_coordination, coordination_values
     ),
-    Section("hedges", "Hedged requests", draw_hedges, hedge_values),
-    Section("writes", "Write buffering", draw_writes, write_values),
-    Section("repair", "Admission control", draw_repair, repair_values),
-    Section("pages", "Fan-out", draw_pages, page_values),
+    Experiment("hedges", "Hedged requests", draw_hedges, hedge_values),
+    Experiment("writes", "Write buffering", draw_writes, write_values),
+    Experiment("repair", "Admission control", draw_repair, repair_values),
+    Experiment("pages", "Fan-out", draw_pages, fanout_values),
 )
-
-
-def draw(data: Data, out: Path) -> Path:
-    (out / "figures.json").write_text(json.dumps(data.raw), encoding="utf-8")
-    values: dict[str, object] = {
-        "seed": data.raw["seed"],
-        "histogram_verdict": histogram_verdict(data),
-    }
-    for section in SECTIONS:
-        if section.figure not in data.missing:
-            section.draw(data, out / section.figure)
-            picture = inline_svg(out / f"{section.figure}.svg", section.title)
-            values |= {section.figure: picture} | section.values(data)
-    return write_page("lab5", out, data.missing, **values)
-
 
 FIGURES = Figures(
     lab="lab5",
@@ -633,7 +601,13 @@ FIGURES = Figures(
     check=check,
     success_message="Lab 5: the load generator and the merged histograms match the "
     "exact values, and the fan-out predictions match the simulation.",
-    draw=draw,
+    experiments=EXPERIMENTS,
+    data_files=lambda data: {"figures.json": json.dumps(data.raw)},
+    page_values=lambda data: {
+        "seed": data.raw["seed"],
+        "histogram_verdict": histogram_verdict(data),
+    },
+    failed=lambda data: data.missing,
 )
 
 if __name__ == "__main__":

@@ -145,7 +145,7 @@ def test_figures(browser: webdriver.Chrome, tmp_path: Path, lab: Lab) -> None:
     text = common.template_of(lab.id)
     values = sample_values(text)
     del values["style"]
-    assert page_problems(browser, common.write_page(lab.id, tmp_path, **values)) == []
+    assert page_problems(browser, common.write_page(text, tmp_path, **values)) == []
 
 
 def test_trace_viewer(browser: webdriver.Chrome, tmp_path: Path) -> None:

@@ -43,6 +43,8 @@ const double kPercentiles[] = {0.5, 0.95, 0.99, 0.999};
 
 struct Arguments {
     uint64_t trials = 1000, seed = 1;
+    // A flag such as --freshness=0 skips that experiment.
+    uint64_t freshness = 1, latency = 1;
 };
 
 void Must(int code, const char *function)
@@ -191,9 +193,10 @@ json AllOf(const Arguments &arguments)
             of["predicted_availability"] = PredictedAvailability(sizes);
             direct_heap_enter(nullptr);
             direct_heap_close(heap);
-            if (r <= 2 && w <= 2)
+            if (arguments.freshness && r <= 2 && w <= 2)
                 of["freshness"] = Freshness(sizes, legs, arguments);
-            of["latency"] = Latency(sizes, legs, arguments);
+            if (arguments.latency)
+                of["latency"] = Latency(sizes, legs, arguments);
             of["availability"] = Availability(sizes);
             list.push_back(of);
         }
@@ -213,6 +216,8 @@ Arguments Parse(int argc, char **argv)
 
     ReadFlags(argc, argv,
               {{"trials", &arguments.trials, 10, 1000000},
+               {"freshness", &arguments.freshness, 0, 1},
+               {"latency", &arguments.latency, 0, 1},
                {"seed", &arguments.seed, 0, UINT64_MAX}},
               "--run=stale-get");
     return arguments;

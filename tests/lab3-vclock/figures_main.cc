@@ -34,6 +34,8 @@ constexpr uint64_t kLowLoadMultiplier = 5;
 
 struct Arguments {
     uint64_t rounds = 2000, seed = 1;
+    // A flag such as --crowds=0 skips that experiment.
+    uint64_t crowds = 1, pauses = 1;
 };
 
 json Numbers(const Crowd &crowd)
@@ -73,25 +75,35 @@ json AllOf(const Arguments &arguments)
 {
     json crowds = json::array(), pauses = json::array();
     uint64_t number = 0;
+    // Skipped runs also consume a seed, so the other results do not change.
+    const auto next_seed = [&] { return MixSeed(arguments.seed, number++); };
     const auto measure_crowds = [&](const char *program) {
         for (const bool one : {true, false})
-            for (const uint32_t clients : kCrowds)
-                crowds.push_back(
-                    Numbers({program, clients, one, kBusyMs,
-                             std::max<uint64_t>(1, arguments.rounds / clients),
-                             MixSeed(arguments.seed, number++)}));
+            for (const uint32_t clients : kCrowds) {
+                const uint64_t rounds =
+                    std::max<uint64_t>(1, arguments.rounds / clients);
+                const uint64_t seed = next_seed();
+
+                if (arguments.crowds)
+                    crowds.push_back(Numbers(
+                        {program, clients, one, kBusyMs, rounds, seed}));
+            }
     };
 
     measure_crowds("vclock");
-    if (HasDots()) {
+    const bool has_dots = HasDots();
+    if (has_dots)
         measure_crowds("dvv");
+    if (has_dots && arguments.pauses)
         for (const uint32_t pause_ms : kPausesMs)
-            pauses.push_back(Numbers({"dvv", 2, false, pause_ms,
-                                      arguments.rounds * kLowLoadMultiplier,
-                                      MixSeed(arguments.seed, number++)}));
-    }
+            pauses.push_back(
+                Numbers({"dvv", 2, false, pause_ms,
+                         arguments.rounds * kLowLoadMultiplier, next_seed()}));
     ClearProgress();
-    return {{"seed", arguments.seed}, {"crowds", crowds}, {"pauses", pauses}};
+    return {{"seed", arguments.seed},
+            {"has_dots", has_dots},
+            {"crowds", crowds},
+            {"pauses", pauses}};
 }
 
 Arguments Parse(int argc, char **argv)
@@ -100,6 +112,8 @@ Arguments Parse(int argc, char **argv)
 
     ReadFlags(argc, argv,
               {{"rounds", &arguments.rounds, 10, 1000000},
+               {"crowds", &arguments.crowds, 0, 1},
+               {"pauses", &arguments.pauses, 0, 1},
                {"seed", &arguments.seed, 0, UINT64_MAX}});
     return arguments;
 }

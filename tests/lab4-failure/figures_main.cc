@@ -39,6 +39,8 @@ struct Arguments {
     // With AddressSanitizer, building a thousand rings of a thousand members
     // would take minutes.
     uint64_t nodes = __asan_init != nullptr ? 300 : 1000;
+    // A flag such as --outage=0 skips that experiment.
+    uint64_t outage = 1, repair = 1, scale = 1, gossip = 1;
 };
 
 void Add(const std::vector<Repair> &repairs, json *list)
@@ -162,15 +164,20 @@ json GossipRuns(const Arguments &arguments)
 
 json AllOf(const Arguments &arguments)
 {
+    json results = {{"seed", arguments.seed}, {"runs", arguments.runs}};
+
     // Run the largest simulation first, so that the other simulations do not
     // affect its measured peak memory usage.
-    const json scales = Scales(arguments), gossip_runs = GossipRuns(arguments),
-               repairs = Repairs(arguments), outages = Outages(arguments);
-
+    if (arguments.scale)
+        results["scales"] = Scales(arguments);
+    if (arguments.gossip)
+        results["rumours"] = GossipRuns(arguments);
+    if (arguments.repair)
+        results["repairs"] = Repairs(arguments);
+    if (arguments.outage)
+        results["outages"] = Outages(arguments);
     ClearProgress();
-    return {{"seed", arguments.seed}, {"runs", arguments.runs},
-            {"repairs", repairs},     {"outages", outages},
-            {"scales", scales},       {"rumours", gossip_runs}};
+    return results;
 }
 
 Arguments Parse(int argc, char **argv)
@@ -179,6 +186,10 @@ Arguments Parse(int argc, char **argv)
 
     ReadFlags(argc, argv,
               {{"runs", &arguments.runs, 1, 100},
+               {"outage", &arguments.outage, 0, 1},
+               {"repair", &arguments.repair, 0, 1},
+               {"scale", &arguments.scale, 0, 1},
+               {"gossip", &arguments.gossip, 0, 1},
                {"seed", &arguments.seed, 0, UINT64_MAX},
                {"keys", &arguments.keys, 1000, 1000000},
                {"nodes", &arguments.nodes, 10, 1000}});

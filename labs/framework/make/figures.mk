@@ -21,5 +21,5 @@ $(functions:%=$(H)/%-figures): $(H)/%-figures: $$(wildcard labs/$$(folder_$$*)/f
 	@$(call plain,$(filter %.c,$^) $(wildcard $(F)/base/*.c)) -lcrypto -lm
 $(worlds:%=$(H)/%-figures): $(H)/%-figures: $(J)/%-direct.o $(J)/$$(folder_$$*)/unit_figures.o $(H)/%/host $$(plain_o) $(plain_library)
 	@$(call plain,$(program_c)) $(direct_libs)
-$(drawn:%=figures-%): figures-%: $(H)/%-figures $(J)/trace-tool | $(B)/deps-figures ## measure your code and plot the results
-	@$(PY) -m handouts.plots.$*_plot --program $< --out $(B)/figures/$*
+$(drawn:%=figures-%): figures-%: $(H)/%-figures $(J)/trace-tool | $(B)/deps-figures ## measure your code and plot the results; ONLY=name runs one experiment
+	@$(PY) -m handouts.plots.$*_plot --program $< --out $(B)/figures/$* $(call flag,--only=,$(ONLY))

@@ -1,0 +1,51 @@
+"""Tests `make figures-labN ONLY=name`, which runs a single experiment."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from handouts.plots import lab1_plot, lab2_plot, lab3_plot, lab4_plot, lab5_plot
+from handouts.plots.common import ROOT, Figures
+
+PROGRAMS = ROOT / "build/hosts/solution"
+# One experiment per lab, with the flags that make it finish quickly.
+EXPERIMENTS = [
+    (lab1_plot.FIGURES, "", "places"),
+    (lab2_plot.FIGURES, "--trials=10", "latency"),
+    (lab3_plot.FIGURES, "--rounds=20", "siblings"),
+    (lab4_plot.FIGURES, "--nodes=30", "gossip"),
+    (lab5_plot.FIGURES, "", "ways"),
+]
+
+
+@pytest.mark.parametrize("figures, flags, name", EXPERIMENTS)
+def test_an_experiment_gets_its_own_page(
+    figures: Figures[Any], flags: str, name: str, tmp_path: Path
+) -> None:
+    program = tmp_path / "figures"
+    program.write_text(f'#!/bin/sh\n"{PROGRAMS}/{figures.lab}-figures" "$@" {flags}\n')
+    program.chmod(0o755)
+    arguments = [f"--program={program}", f"--out={tmp_path}", f"--only={name}"]
+    assert figures.main(arguments) == 0
+    assert not (tmp_path / "index.html").exists()
+    page = (tmp_path / name / "index.html").read_text("utf-8")
+    assert page.count("<h2>") - page.count("<h2>Method") == 1
+    assert "Skipped" not in page and page.endswith("</html>\n")
+
+
+def test_skipping_an_experiment_does_not_change_the_others() -> None:
+    measure, program = lab3_plot.FIGURES.measure, PROGRAMS / "lab3-figures"
+    both = measure(program, 20, ["lost", "pauses"])
+    alone = measure(program, 20, ["pauses"])
+    assert both.contention_runs and not alone.contention_runs
+    assert alone.think_time_runs == both.think_time_runs != []
+
+
+def test_an_unknown_name_is_rejected(tmp_path: Path, capsys) -> None:
+    arguments = ["--program=unused", f"--out={tmp_path}", "--only=outages"]
+    assert lab4_plot.FIGURES.main(arguments) == 1
+    assert "outage, repair, scale, gossip" in capsys.readouterr().err
+    assert not any(tmp_path.iterdir())
