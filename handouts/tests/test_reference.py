@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import html
 import re
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -27,6 +28,14 @@ def test_a_page_has_every_word_and_anchor_of_its_header(name: str) -> None:
     source = reference.BOILERPLATE.sub("", header.text)
     assert re.findall(r"[A-Za-z<>&]+", shown) == re.findall(r"[A-Za-z<>&]+", source)
     assert build.anchors(body) == {*header.sections, *header.functions} - {""}
+
+
+def test_only_the_table_in_a_comment_is_preformatted() -> None:
+    comment = "/* Before:\n *     4   size\n *     16  hash\n * After. */"
+    header = replace(HEADERS["ring.h"], text=comment)
+    page = reference.Reference({"ring.h": header}).files()["reference/ring.html"]
+    table = '<pre class="aligned">4   size\n16  hash</pre>'
+    assert f"<p>Before:</p>\n{table}\n<p>After.</p>" in page.decode()
 
 
 def test_the_index_has_all_functions_and_error_codes() -> None:

@@ -115,11 +115,9 @@ def points(lab: Lab, part: str) -> str:
         f"| | total | {lab.points_of('public'):g} | {lab.points_of('hidden'):g} "
         f"| **{lab.points:g}** |"
     )
+    rows.append(f"\nThis lab is on the [{lab.track} track](guide.html#tracks).")
     if has_gaps(lab):
-        rows.append(
-            "\nSome letters are skipped because your course uses only these parts of "
-            "the lab. Your package is complete."
-        )
+        rows.append("Some letters are skipped because your course omits those parts.")
     return "\n".join(rows)
 
 

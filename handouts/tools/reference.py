@@ -13,12 +13,15 @@ from handouts.tools.headers import LINK, SECTION, Header, anchor_of, declared_fu
 
 FOLDER = "reference"
 INDEX = "index.html"
+FULL_TRACK_LINK = '<a href="../guide.html#tracks">full track</a>'
 
 TOP_LEVEL_COMMENT = re.compile(r"^(/\*.*?\*/)", re.DOTALL | re.MULTILINE)
 BOILERPLATE = re.compile(
     r"(?m)^#ifndef (\w+)\n#define \1\n|^#include <.*\n|#endif\s*\Z"
 )
 LIST_ITEM = re.compile(r"(?m)^ *(-|\d+\.) +")
+# Matches the last line of a sentence, and the indented table that follows it.
+TABLE = re.compile(r"(?m)^(\S.*[.:]\n)((?: {4}.*\n?)+)")
 EMPHASIS = re.compile(r"(?<!\S)\*([a-z][a-z\s-]*[a-z])\*(?!\w)")
 NAME = re.compile(r"[\w/]+\.(?:h|def)\b|\w+")
 ERROR_CODE = re.compile(r'X\((DYN_E\w+), *(-\d+), *"(.*?)"\)')
@@ -137,8 +140,10 @@ class Reference:
         text = comment_text(comment)
         if section := SECTION.match(comment):
             title, _, text = text.removeprefix("---- ").partition(" ----")
-            yield f'<h2 id="{anchor_of(section[1])}">{escape(title)}</h2>'
-        for paragraph in text.split("\n\n"):
+            heading = escape(title).replace("full track", FULL_TRACK_LINK)
+            yield f'<h2 id="{anchor_of(section[1])}">{heading}</h2>'
+        # An indented table is a paragraph of its own, so the prose around it can wrap.
+        for paragraph in TABLE.sub(r"\1\n\2\n", text).split("\n\n"):
             if paragraph.strip():
                 yield self._paragraph(paragraph.strip("\n"))
 
