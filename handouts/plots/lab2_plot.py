@@ -333,7 +333,7 @@ def latency_values(data: Data) -> dict[str, object]:
     }
 
 
-EXPERIMENTS = (
+EXPERIMENTS: tuple[Experiment[Data], ...] = (
     Experiment("freshness", "Freshness of gets", draw_freshness, freshness_values),
     Experiment("latency", "Latency of puts and gets", draw_latency, latency_values),
     Experiment("availability", "Availability", draw_availability, lambda _: {}),

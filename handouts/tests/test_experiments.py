@@ -44,7 +44,9 @@ def test_skipping_an_experiment_does_not_change_the_others() -> None:
     assert alone.think_time_runs == both.think_time_runs != []
 
 
-def test_an_unknown_name_is_rejected(tmp_path: Path, capsys) -> None:
+def test_an_unknown_name_is_rejected(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     arguments = ["--program=unused", f"--out={tmp_path}", "--only=outages"]
     assert lab4_plot.FIGURES.main(arguments) == 1
     assert "outage, repair, scale, gossip" in capsys.readouterr().err
