@@ -40,6 +40,13 @@ class FakeSlot(Slot):
         return [f"--host={self.host_file(out)}"]
 
 
+class NeverBusyBackend(Backend):
+    """The real backend, except that it ignores the load from other tests."""
+
+    def is_busy(self) -> bool:
+        return False
+
+
 @dataclass(frozen=True)
 class FakeBackend(Backend):
     busy: bool = False

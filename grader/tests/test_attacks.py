@@ -41,6 +41,7 @@ from grader.results.reader import everything
 from grader.results.result import Result
 from grader.sandbox.slot import Level, detect
 from grader.tests.conftest import is_traversable
+from grader.tests.fake_backend import NeverBusyBackend
 from labs.course.lab import ROOT, Lab, all_labs, load_lab, with_split
 from tests.kit.harness.bad_ring import remove_traps
 
@@ -310,6 +311,7 @@ def grade(
             total_s=40,
         ),
         jobs=os.cpu_count() or 1,
+        backend=NeverBusyBackend(),
     )
     scheduler.grade(plan, find_submissions(plan.submissions).sources)
     results = {r.student.name: r for r, _ in everything(grading / "out")}

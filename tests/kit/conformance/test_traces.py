@@ -34,6 +34,7 @@ NOT_ONLY_A_CLUSTER = {
     "DottedStore.EnforcesLimits",
     "Forward.DeduplicatesRetransmissions",
     "Forward.RelaysResultToClient",
+    "Store.NoLostWritesUnderClockSkew",
     "StoreLimits.RejectsOversizedSets",
 }
 
