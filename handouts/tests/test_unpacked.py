@@ -141,6 +141,20 @@ def test_a_lab_from_another_version_is_disabled_until_it_is_added_again(
     assert (home / "starter/ring.c").read_text() == "mine"
 
 
+def test_adding_a_lab_keeps_cluster_data_and_handin_archives(packed, second, tmp_path):
+    home = unpack(packed, tmp_path)
+    make(home, "help")
+    (home / "build/cluster").mkdir()
+    kept = ["cluster/cluster.json", "handin-lab1.tar.gz"]
+    files = [*kept, "stale.o"]
+    for name in files:
+        (home / "build" / name).touch()
+
+    make(home, "add-lab", f"PACKAGE={second}")
+
+    assert [name for name in files if (home / "build" / name).exists()] == kept
+
+
 def test_a_bad_package_changes_nothing(
     packed: Path, second: Path, tmp_path: Path
 ) -> None:

@@ -47,9 +47,10 @@ create() {
 
 if ! cmp -s labs/packed "$build/packed"; then
     # All files in a package have the same fixed timestamp, so make cannot detect
-    # changes. Delete the build outputs to force a rebuild.
+    # changes. Delete the build outputs to force a rebuild, but keep the student's data.
     mkdir -p "$build" || exit
-    find "$build" -mindepth 1 -maxdepth 1 ! -name grades -exec rm -rf {} +
+    find "$build" -mindepth 1 -maxdepth 1 ! -name grades ! -name 'cluster*' \
+        ! -name 'handin-*.tar.gz' -exec rm -rf {} +
     disable_incompatible_labs
     set_aside_obsolete_sources
     # A .gitignore inside the build directory avoids overwriting the student's own.
