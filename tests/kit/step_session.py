@@ -1,4 +1,4 @@
-"""Runs scenario lines in `dynamo-cluster session`, for the tests of single steps."""
+"""Runs scenario lines in `dynamo-cluster session` for the single-stepping tests."""
 
 import json
 import subprocess

@@ -18,7 +18,7 @@ class PuzzleSimulator(Simulator):
     """
 
     def __init__(self, puzzle: Puzzle, launcher: list[str]) -> None:
-        # A monitor would stop the run at the flaw, before a client sees any harm.
+        # A monitor would stop the run before the bug affects any client.
         flags = [f"--lab={puzzle.lab_file}", "--monitors=0"]
         super().__init__([*launcher, *flags, "session"])
         self._puzzle = puzzle

@@ -100,7 +100,7 @@ class Simulator:
         )
 
     def _describe_nodes(self) -> None:
-        """Completes the state. This is too slow to do for each step of a replay."""
+        """Fetches the nodes' state, which is too slow to do at every replayed step."""
         if not self._run.state.get("nodes"):
             self._run.state = self._send("")
 

@@ -83,8 +83,9 @@ class World::State::ScriptTarget : public FaultTarget, public SimulatedFaults
         const uint64_t time = world_.now + us;
         const Kind kind = fault.kind;
         // The "+3" in a time such as "12+3" counts events from the event queue.
-        // To match the counts of a run with random faults, only outages are
-        // ended through that queue. Other faults are ended through `schedule`.
+        // A run with random faults queues an end event only for outages, and a
+        // replay must have the same event counts. Other faults therefore end
+        // through `schedule`.
         const bool is_outage = kind == Kind::Down || kind == Kind::Paused ||
                                kind == Kind::Cut || kind == Kind::FullDisk;
 
