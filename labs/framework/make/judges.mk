@@ -88,9 +88,9 @@ $(J)/%/unit_public.o $(J)/%/unit_hidden.o $(J)/%/real_public_test.o $(J)/harness
 $(J)/harness/basics.o $(J)/harness/reports.o $(J)/%/unit_figures.o: CXXFLAGS += -Og
 # C sources, including the nodes that are built into the judges.
 $(J)/%.o: $$(call source,$$*.c) | $(B)/deps-student $(B)/deps-judges
-	@mkdir -p $(@D) && gcc $(CFLAGS) -O2 -MMD -MP -Ilabs/include -I$(F) -Ilabs -c $< -o $@
+	@mkdir -p $(@D) && gcc $(CFLAGS) -O2 $(JUDGE_DEBUG) -MMD -MP -Ilabs/include -I$(F) -Ilabs -c $< -o $@
 $(J)/c/%.o: $$(call source,$$*.c) | $(B)/deps-student $(B)/deps-judges
-	@mkdir -p $(@D) && gcc $(CFLAGS) -O2 -MMD -MP -Ilabs/include -I$(F) -Ilabs -c $< -o $@
+	@mkdir -p $(@D) && gcc $(CFLAGS) -O2 $(JUDGE_DEBUG) -MMD -MP -Ilabs/include -I$(F) -Ilabs -c $< -o $@
 
 # A judge consists of the lab's models, the simulator (if the lab has nodes), the
 # harness and one test suite. The linker keeps the first copy of each template

@@ -67,14 +67,15 @@ void NodeFailure::Throw() const
 void ReportFailureAndWait(const NodeFailure &failure)
 {
     const Violation &violation = failure.violation;
-    nlohmann::json report = {violation.kind, violation.expected,
-                             violation.seen, failure.fault,
-                             nullptr,        violation.site};
+    nlohmann::ordered_json report = {violation.kind, violation.expected,
+                                     violation.seen, failure.fault,
+                                     nullptr,        violation.site};
 
     if (const auto &where = violation.unimplemented)
         report[4] = {where->function, where->file, where->program};
     const std::string line =
-        report.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) +
+        report.dump(-1, ' ', false,
+                    nlohmann::ordered_json::error_handler_t::replace) +
         "\n";
     char ignored[256];
 
@@ -164,13 +165,13 @@ void NodeProcess::HangUp()
 
 void NodeProcess::HandleLine(const std::string &line)
 {
-    const auto report = nlohmann::json::parse(line, nullptr, false);
+    const auto report = nlohmann::ordered_json::parse(line, nullptr, false);
     unsigned id, peer, client;
 
     if (report.is_array() && report.size() == 6) {
         failure_ = {{report[0], report[1], report[2]}, report[3]};
         failure_->violation.site = report[5];
-        if (const nlohmann::json &where = report[4]; !where.is_null())
+        if (const auto &where = report[4]; !where.is_null())
             failure_->violation.unimplemented =
                 Unimplemented{where[0], where[1], where[2]};
         return;
