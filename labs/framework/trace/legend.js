@@ -55,6 +55,7 @@ function buildLegend(advice) {
     [mark("open"), "the node starts"],
     [mark("crash"), "the node crashes"],
     [mark("wipe"), "the node loses its disk"],
+    ["2.1", "a version in lab 2: counter 2, written through node 1"],
     [mark("request"), "a request arrives"],
     [mark("reply"), "the node replies"],
     [mark("recv"), "a message is received"],
