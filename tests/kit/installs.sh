@@ -26,11 +26,14 @@ try() {
 apt-get install -y -qq make git python3-venv
 dpkg -P dynamo-labs
 # shellcheck disable=SC2046
-apt-mark auto $(sh labs/framework/scripts/install-packages.sh --list student judges instructor pages pdf) \
+apt-mark auto $(sh labs/framework/scripts/install-packages.sh --list student judges instructor figures pages pdf) \
     >/dev/null 2>&1 || true
 apt-mark manual make git python3-venv >/dev/null
 apt-get autoremove -y -qq
-[ -z "$(command -v gcc)" ]
+if command -v gcc >/dev/null; then
+    echo "installs.sh: gcc is still installed; remove the packages that depend on it" >&2
+    exit 1
+fi
 make deb
 apt-get install -y -qq --no-install-recommends ./dynamo-labs_*.deb
 try /usr/bin/dynamo-labs
