@@ -67,6 +67,7 @@ void NodeFailure::Throw() const
 void ReportFailureAndWait(const NodeFailure &failure)
 {
     const Violation &violation = failure.violation;
+    // Instantiating nlohmann::json as well would slow down the build.
     nlohmann::ordered_json report = {violation.kind, violation.expected,
                                      violation.seen, failure.fault,
                                      nullptr,        violation.site};
