@@ -268,7 +268,8 @@ def test_job_control(tmp_path, ending):
             assert printed.endswith("get x\na\n")
             shell.enter("quit")
         else:
-            press(shell, "kill %1\n")
+            # Do not wait for a prompt, because the job's last message may follow it.
+            os.write(shell.master, b"kill %1\n")
         check_nothing_is_left(tmp, set())
         assert termios.tcgetattr(shell.master) == mode
 
