@@ -62,6 +62,10 @@ GRADED_PROPERTY(LoadEfficiency, DividesMeanByMaxLoad, 30,
     double sum = 0, max_load = 0;
 
     loads[0] += 1; // ensure that at least one load is nonzero
+    // The loads may be shares of the ring, which are less than 1.
+    if (t.Choose(2) == 1)
+        for (double &load : loads)
+            load /= 128;
     for (const double load : loads) {
         sum += load;
         max_load = std::max(max_load, load);
