@@ -7,6 +7,7 @@ A new command needs no special handling here if it follows two rules:
 - If it needs an argument, its line in `make help` must name it, as in SCENARIO=file.
   The placeholder is replaced with a value that some document assigns to the same
   variable, or else with a file in the package whose path contains the variable's name.
+  If the line has several placeholders, each is tried in a separate command.
 """
 
 from __future__ import annotations
@@ -39,6 +40,9 @@ CRASH = re.compile(r"Traceback \(most recent|No rule to make target|: not found"
 NOTHING_FOUND = re.compile(
     r"has not failed, so there is nothing|Seen +none of the \d+ runs"
 )
+# Represents a scenario that the student has written. The examples are unsuitable,
+# because their expectations fail if a command changes R or W.
+OWN_SCENARIO = "../own.scenario"
 TIMEOUT_S = 1200
 EXIT_TIMEOUT_S = 30
 
@@ -84,13 +88,12 @@ def commands(package: Package, documents: list[Document]) -> dict[Command, str]:
         for line in document.lines
         if document.name == "make help" and line.startswith("make ")
     }
-    # Skip help lines without a placeholder. They only list options, which may not apply
-    # to this lab.
-    usage = {
-        target: words
-        for target, words in usage.items()
-        if any(PLACEHOLDER.search(word.split("=", 1)[1]) for word in words)
-    }
+
+    def required_arguments(target: str) -> list[list[str]]:
+        """Returns the alternatives in a help line. Arguments without a placeholder are
+        only options, which may not apply to this lab."""
+        words = usage.get(target, [])
+        return [[w] for w in words if PLACEHOLDER.search(w.split("=", 1)[1])] or [[]]
 
     def concrete(target: str, word: str) -> str:
         variable, value = word.split("=", 1)
@@ -98,19 +101,24 @@ def commands(package: Package, documents: list[Document]) -> dict[Command, str]:
             return word
         if variable == "T":
             return f"T={test_for(package, target)}"
+        if variable == "SCENARIO":
+            return f"SCENARIO={OWN_SCENARIO}"
         files = [name for name in package.files if not name.endswith(".md")]
         fitting = [name for name in files if f".{variable.lower()}" in name]
         fitting += [name for name in files if f"/{variable.lower()}" in name]
         return f"{variable}={examples.get(variable) or [*fitting, value][0]}"
 
     return {
-        (target, *(concrete(target, w) for w in words or usage.get(target, []))): name
+        (target, *(concrete(target, w) for w in arguments)): name
         for (target, *words), name in found.items()
+        for arguments in ([words] if words else required_arguments(target))
     }
 
 
 def needs_a_failure(command: Command) -> bool:
     """Returns whether the command reads a file that only a failed test writes."""
+    if command[0] == "step" and any(word.startswith("T=") for word in command):
+        return True
     return any("=build/" in word and not word.startswith("DATA=") for word in command)
 
 

@@ -88,6 +88,10 @@ def test_make_accepts_every_command(package: Package) -> None:
 def prepare(package: Package) -> None:
     """Installs the solution, and reuses the host's object files to save time."""
     package.install_solution()
+    if package.lab.id == "lab2":
+        warmup = package.home / "starter/warmup"
+        shutil.copytree(ROOT / "solution/warmup", warmup, dirs_exist_ok=True)
+    (package.home / package_commands.OWN_SCENARIO).write_text("put x a\nget x\n")
     objects = ROOT / "build/kit/obj"
     others = [path.name for path in objects.glob("lab*")]
     others.remove(package.lab.slug)
@@ -132,6 +136,7 @@ def test_commands_run(package: Package) -> None:
             for command in commands_of(package)
             if (lab.id, command) not in already_run
             and not package_commands.needs_a_failure(command)
+            and (lab.has_nodes or command[0] != "step")  # as stated by make help
         ]
         already_run.update((lab.id, command) for command in commands)
     elif lab is COURSES[QUICK_COURSE]:
