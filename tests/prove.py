@@ -231,11 +231,12 @@ def steps(jobs: int) -> list[Step]:
     )
     return [
         *map(reference, LABS),
+        # This step mostly waits, so it starts early and overlaps with the next one.
+        gtest("runtime", ["build/judge/runtime-test", "--node=build/dynamo-node"], 0),
         pytest("grader-basic", f"grader/tests {without_system}", jobs),
         Step("points", [PYTHON, "-m", "grader", "check", "--strict"], by_status),
         gtest("harness", ["build/judge/harness-test"]),
         gtest("world", ["build/judge/world-test"]),
-        gtest("runtime", ["build/judge/runtime-test", "--node=build/dynamo-node"], 0),
         *map(conformance, filter(lambda lab: lab.has_nodes, LABS)),
         pytest("chaos", "tests/kit/runtime", jobs, cores=0),
         pytest("load", "tests/kit/load", jobs, cores=0),
