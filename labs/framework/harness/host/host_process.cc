@@ -206,6 +206,8 @@ void HostProcess::ReadOutputUntilExit(Clock::time_point deadline)
         if (fds[1].revents != 0)
             ReadOutput(&err_, &stderr_);
     }
+    // The host may have printed its report and exited since the last poll.
+    DrainOutput();
 }
 
 // Interrupts the current call, and returns the functions that it was in.
