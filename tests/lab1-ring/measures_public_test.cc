@@ -51,6 +51,11 @@ std::vector<double> ChooseLoads(Trial &t)
 
     for (double &load : loads)
         load = static_cast<double>(t.Choose(1000)) / 8;
+    loads[0] += 1; // ensure that at least one load is nonzero
+    // The loads may be shares of the ring, which are less than 1.
+    if (t.Choose(2) == 1)
+        for (double &load : loads)
+            load /= 128;
     return loads;
 }
 
@@ -58,14 +63,9 @@ GRADED_PROPERTY(LoadEfficiency, DividesMeanByMaxLoad, 30,
                 "Load-balancing efficiency is the mean load divided by the "
                 "maximum load (section 6.2).")
 {
-    std::vector<double> loads = ChooseLoads(t);
+    const std::vector<double> loads = ChooseLoads(t);
     double sum = 0, max_load = 0;
 
-    loads[0] += 1; // ensure that at least one load is nonzero
-    // The loads may be shares of the ring, which are less than 1.
-    if (t.Choose(2) == 1)
-        for (double &load : loads)
-            load /= 128;
     for (const double load : loads) {
         sum += load;
         max_load = std::max(max_load, load);
@@ -83,11 +83,10 @@ GRADED_PROPERTY(LoadImbalance, CountsNodesBeyondThreshold, 30,
                 "A node is out of balance if its load is above or below the "
                 "mean by at least threshold * mean (Figure 6).")
 {
-    std::vector<double> loads = ChooseLoads(t);
+    const std::vector<double> loads = ChooseLoads(t);
     double sum = 0;
     int out = 0;
 
-    loads[0] += 1;
     for (const double load : loads)
         sum += load;
     // Move the threshold away from any node's exact deviation, so that rounding
@@ -95,9 +94,11 @@ GRADED_PROPERTY(LoadImbalance, CountsNodesBeyondThreshold, 30,
     const double mean = sum / static_cast<double>(loads.size());
     const double thresholds[] = {0.15, 0.02, 0.7, 1.3};
     double threshold = thresholds[t.Choose(4)];
-    for (const double load : loads)
-        while (std::abs(std::abs(load - mean) - threshold * mean) < 1e-6)
-            threshold += 1e-4;
+    const auto is_borderline = [&](double load) {
+        return std::abs(std::abs(load - mean) / mean - threshold) < 1e-5;
+    };
+    while (std::any_of(loads.begin(), loads.end(), is_borderline))
+        threshold += 1e-4;
     for (const double load : loads)
         out += std::abs(load - mean) >= threshold * mean;
     const double expected = out / static_cast<double>(loads.size());
