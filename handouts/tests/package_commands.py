@@ -5,9 +5,10 @@ A new command needs no special handling here if it follows two rules:
 - If it runs until it is interrupted, it must print a line containing "Ctrl+C" once it
   is ready. The test then interrupts it, and expects it to exit.
 - If it needs an argument, its line in `make help` must name it, as in SCENARIO=file.
-  The placeholder is replaced with a value that some document assigns to the same
-  variable, or else with a file in the package whose path contains the variable's name.
-  If the line has several placeholders, each is tried in a separate command.
+  SCENARIO is set to OWN_SCENARIO, and T to one of the package's tests. Any other
+  placeholder is replaced with a value that some document assigns to the same variable,
+  or else with a file in the package whose path contains the variable's name. If the
+  line has several placeholders, each is tried in a separate command.
 """
 
 from __future__ import annotations

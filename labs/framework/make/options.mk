@@ -30,8 +30,8 @@ unexport UBSAN_OPTIONS
 STRICT := $(wildcard tests/kit)
 # Plain char is signed on x86 and unsigned on Arm, so force it to be signed.
 CFLAGS := -std=c11 -fsigned-char -g -O1 -Wall -Wextra -Wpedantic $(if $(STRICT),-Werror) -fno-omit-frame-pointer
-# Omitting debug information cuts the build time by a third. To debug a judge, dynamo-load, or the
-# runtime in dynamo-node, run make clean and then make JUDGE_DEBUG=-g.
+# Omitting debug information cuts a judge's build time by a third. To debug a judge, dynamo-load,
+# or the runtime in dynamo-node, run make clean and then make JUDGE_DEBUG=-g.
 JUDGE_DEBUG := -g0
 CXXFLAGS := -std=c++17 -fsigned-char -O1 $(JUDGE_DEBUG) $(if $(STRICT),-Wall -Wextra -Werror)
 # See labs/framework/host/compile/build-host.sh for why -no-pie is needed.
