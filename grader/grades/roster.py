@@ -79,8 +79,8 @@ class Roster:
     former: list[Student] = field(default_factory=list)  # only on earlier rosters
 
     def number(self, text: str) -> str:
-        # Moodle accepts a decimal point in every language. In English, it would
-        # truncate a number at the comma.
+        # Always write a decimal point for Moodle. It accepts one in every locale,
+        # whereas its English locale truncates a number at a decimal comma.
         comma = self.decimal_comma and self.platform != Platform.MOODLE
         return text.replace(".", ",") if comma else text
 

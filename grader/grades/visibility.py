@@ -123,7 +123,8 @@ def _shown_tests(entry: Entry, result: Result) -> list[ShownTest]:
             status, message = ShownStatus.WAIVED, WAIVER_MESSAGES[waiver]
         elif stored and stored.kind == Kind.UNWRITTEN and test.part in omitted:
             status, message = ShownStatus.WAIVED, NOT_IN_PACKAGE
-        # A hint is the instructor's own text, in which a suite's name is just a word.
+        # A hidden test shows the instructor's hint instead of its output. Redacting
+        # the hint would remove ordinary words that happen to be test suite names.
         if message and test.suite != "hidden":
             message = redact(cut(visible(message)))
         hidden = test.suite == "hidden"

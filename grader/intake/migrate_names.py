@@ -111,8 +111,8 @@ def _recovered_numbers(out: Path, sources: Sequence[Source]) -> dict[str, set[st
 
 
 def with_stored_names(out: Path, sources: Sequence[Source]) -> list[Source]:
-    """Returns the sources of a download. A Moodle student whose result is stored under
-    the student's name is given that file name again."""
+    """Returns `sources`, updated so that Moodle students who have already been graded
+    keep the names of their existing result files."""
     if not _numbers(sources):
         return list(sources)
     recovered = _recovered_numbers(out, sources)

@@ -211,9 +211,9 @@ static uint64_t counter_in(const struct node *coordinator, struct slice set,
     return counter;
 }
 
-/* Considers exactly the stored sets that a put is applied to. It is safe to
- * rely on the node's own set even if the ring changes later, because
- * rebalance.c turns that set into hints before it drops it. */
+/* Searches the version sets from which a put derives its counter: the node's
+ * own copy of the key, and its hints. A later ring change cannot lose the
+ * counter, because rebalance.c converts a copy to hints before deleting it. */
 uint64_t lab4_hooks_counter_elsewhere(void *context, struct env *env,
                                       node_id owner, struct slice key,
                                       node_id actor)

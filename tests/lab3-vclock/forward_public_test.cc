@@ -56,8 +56,8 @@ void ExpectWindowRespected(Trial &t, const std::string &program,
     forward(2);
     for (uint64_t i = 4; i < 4 + FORWARDS_KEPT - 1; i++)
         forward(i);
-    // FORWARDS_KEPT - 1 numbers are higher than put 2 and put 3, until put 3
-    // arrives.
+    // The window is now full, and put 2 is its lowest entry. Put 3 must still
+    // be accepted, and may evict put 2.
     for (const uint64_t i : {2, 3, 3, 2, 1, 1, 2, 3})
         forward(i);
     for (uint64_t i = 4 + FORWARDS_KEPT - 1; i <= kLast; i++)

@@ -266,8 +266,8 @@ GRADED_WORLD(AntiEntropy, DoesNotStarveKeys, 1, 0,
     const auto cold_keys = KeysOfFirstSubtrees("cold-", 40 * 16);
     Sets hot, cold;
 
-    // All 16 children of 40 parents differ. The cold keys in its first and last
-    // child make each parent too large to be a leaf.
+    // Build 40 subtrees in which all 16 children differ between the replicas.
+    // Each subtree also gets two cold keys, so it is too large to be a leaf.
     for (const auto &[index, key] : hot_keys) {
         hot[key] = "";
         if (index % 16 == 0 || index % 16 == 15)

@@ -87,7 +87,7 @@ struct clients {
     struct clients_setup setup;
     request_id next_id;
     uint64_t connections; /* total accepted, for CLIENT ID */
-    /* Responses that are waiting for a reply, by request ID. */
+    /* The response slots of in-flight requests, keyed by request ID. */
     struct pending_response *pending;
     struct sets sets;
     struct client *list;

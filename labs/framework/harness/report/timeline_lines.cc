@@ -673,9 +673,8 @@ class LineBuilder
     size_t end_ = 0;
     std::set<size_t> effects_;         // handlers with a visible effect
     std::map<size_t, size_t> replies_; // maps a recv to the send of its reply
-    // Send events that are replies, and send events that have already been
-    // shown.
-    std::set<size_t> is_reply_, shown_;
+    std::set<size_t> is_reply_;        // the send events of replies
+    std::set<size_t> shown_;           // the send events printed so far
     std::map<size_t, size_t> lost_in_; // maps a lost write to its crash
     // Events that are shown even if they belong to an unrelated operation.
     std::set<size_t> pinned_;
