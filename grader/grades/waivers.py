@@ -43,8 +43,8 @@ def add_arguments(parser: argparse.ArgumentParser, stored: bool = True) -> None:
 def requested(
     labs: Sequence[Lab], args: argparse.Namespace
 ) -> dict[str, Waiver | None]:
-    """Returns the waiver that the command line requests for each test that it names, or
-    None if the test is to be restored."""
+    """Maps each test named on the command line to its requested waiver. A value of None
+    removes the test's waiver."""
     known = [test.name for lab in labs for test in lab.tests]
     renamed = {old: new for lab in labs for old, new in lab.renamed.items()}
     found: dict[str, Waiver | None] = {}

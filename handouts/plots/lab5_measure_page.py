@@ -1,4 +1,4 @@
-"""Draws the page of `make measure-lab5` from the results of lab5_measure.py."""
+"""Renders the report for `make measure-lab5` from the results of lab5_measure.py."""
 
 from __future__ import annotations
 

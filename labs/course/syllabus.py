@@ -82,8 +82,8 @@ def chosen(lab: Lab, syllabus: Syllabus) -> Lab:
         if part.id in syllabus.parts_of(lab)
     ]
     if syllabus.parts:
-        # Earlier packages had every listed part that existed on the full track, and a
-        # package that consists of added parts cannot be an earlier one.
+        # With an explicit list of parts, a part counts as added only if it is new to
+        # the full track. If all listed parts are new, there was no earlier package.
         only_added = all("full" in part.added for part in parts)
         parts = [
             part

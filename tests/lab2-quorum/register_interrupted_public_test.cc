@@ -37,8 +37,8 @@ void ExpectCompletes(World *world, const Setup &setup, uint32_t node,
         "an operation completes if it can reach max(R, W) replicas");
 }
 
-// Lets a put stall after it has reached at most one other replica, and ends it
-// in the given way.
+// Starts a put and stalls it after it has reached at most one other replica.
+// `ending` selects what then happens to the stalled put.
 void InterruptPut(Trial &t, World *world, const Setup &setup, uint32_t node,
                   const std::string &value, Ending ending)
 {

@@ -358,8 +358,8 @@ GRADED_TEST(MaskingChoose, FailsWithoutEnoughMatchingReplies,
     t.Guards(Harm::Unsafe);
     CompareChoice(t, {{1, {1, 1}, {0, 'a'}}, {2, {1, 1}, {0, 'b'}}}, 1);
     t.Guards(Harm::None);
-    // The initial state of an unwritten key must be vouched for like any other
-    // pair.
+    // An unwritten key (zero timestamp, empty value) also needs f + 1 matching
+    // replies.
     CompareChoice(t, {{1, {0, 0}, Text("")}, {2, {0, 0}, Text("")}}, 1);
 }
 

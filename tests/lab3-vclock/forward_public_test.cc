@@ -472,7 +472,7 @@ void ExpectResultRelayed(Trial &t, const std::string &program, size_t index,
 
     if (code)
         observe(node.Tell(chosen, result));
-    // A node that starts over after an error may do so at its next retry.
+    // Wait for the retry timer, in case the node restarts the failed put then.
     observe(node.Wait(2 * setup.retry_ms));
     observe(node.Wait(setup.give_up_ms / 2));
     t.Guards(relayed == DYN_OK ? Harm::Unsafe : Harm::None);

@@ -50,7 +50,7 @@ void route_retarget(struct route *route, const struct target *targets);
 /* Returns the contact for a node, or NULL if it was never a target. */
 struct contact *route_contact(struct route *route, node_id node);
 
-/* Gives a contact an alias. Returns false if all peers are taken. */
+/* Assigns an unused peer ID as the contact's alias, or returns false. */
 bool route_bind(struct route *route, struct contact *contact);
 
 /* Sends the protocol's request for `peer` to the node behind that peer, if
