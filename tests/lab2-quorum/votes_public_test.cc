@@ -358,7 +358,7 @@ GRADED_TEST(MaskingChoose, FailsWithoutEnoughMatchingReplies,
     t.Guards(Harm::Unsafe);
     CompareChoice(t, {{1, {1, 1}, {0, 'a'}}, {2, {1, 1}, {0, 'b'}}}, 1);
     t.Guards(Harm::None);
-    // An unwritten key (zero timestamp, empty value) also needs f + 1 matching
+    // An unwritten key (version zero, empty value) also needs f + 1 matching
     // replies.
     CompareChoice(t, {{1, {0, 0}, Text("")}, {2, {0, 0}, Text("")}}, 1);
 }
