@@ -1,4 +1,4 @@
-"""Tests `make measure-lab5`, and the store that lab 5's package borrows from lab 3."""
+"""Tests `make measure-lab5`, and the store that lab 5's package borrows from lab 4."""
 
 from __future__ import annotations
 
@@ -24,6 +24,7 @@ pytestmark = pytest.mark.xdist_group("measure")  # the tests share one package
 LAB = chosen(lab_of("lab5"), parse("core", "A,B,D"))  # client.c is provided
 thorough = pytest.mark.skipif(not THOROUGH, reason="slow; run by make test-more")
 SCENARIO = "SCENARIO=tests/scenarios/lab5-paused-replica.scenario"
+LAB3_COORDINATOR = starter_of(lab_of("lab3"), "coordinator.c") + "/* edited */\n"
 
 
 @pytest.fixture(scope="module")
@@ -100,6 +101,51 @@ def test_the_store_falls_back_to_the_reference_solution(package):
     own.unlink()
     status, output = make(package, "scenario", SCENARIO)
     assert status == 0 and "built from the reference solution." in output, output
+
+
+def test_starters_and_a_lab3_coordinator_are_replaced(package):
+    """A folder from `make start` has the starters of all labs."""
+    for lab in (chosen(lab_of(name), parse("core", None)) for name in ("lab3", "lab4")):
+        for name in lab.files:
+            for path in (f"starter/{name}", f"labs/starter/{name[:-2]}"):
+                (package.home / path).write_text(starter_of(lab, name))
+    try:
+        status, output = make(package, "scenario", SCENARIO)
+        assert status == 0 and "lab 4's, built from the reference s" in output, output
+        (package.home / "starter/detector.c").write_text(solution("detector.c"))
+        (package.home / "starter/coordinator.c").write_text(LAB3_COORDINATOR)
+        status, output = make(package, "scenario", SCENARIO)
+        assert status == 0 and "your own detector.c and the ref" in output, output
+        assert "cluster program dynamo" in output
+        _, output = make(package, "scenario", SCENARIO, "PROGRAM=vclock")
+        assert "lab 3's, built from your own coordinator.c and" in output, output
+        assert "is not implemented" in output
+    finally:
+        for path in (package.home / "labs/starter").iterdir():
+            if f"labs/starter/{path.name}" not in package.files:
+                path.unlink()
+
+
+@pytest.mark.parametrize("program", ["vclock", "dvv"])
+def test_lab3_programs_still_run(package, program):
+    steps = "put k v\nget k\nexpect v\n"
+    (package.home / "plain.scenario").write_text(steps)
+    (package.home / "saved.scenario").write_text(f"cluster program {program}\n{steps}")
+    for words in (["SCENARIO=saved"], ["SCENARIO=plain", f"PROGRAM={program}"]):
+        status, output = make(package, "scenario", *words)
+        assert status == 0 and f"cluster program {program} " in output, output
+
+
+def test_the_debugger_opens_the_store(package):
+    process = start(package, "step", "PORT=0")
+    try:
+        assert process.stdout is not None
+        link = next(line for line in process.stdout if line.startswith("Open "))
+        assert "http://" in link
+    finally:
+        os.killpg(process.pid, signal.SIGINT)
+    process.communicate(timeout=60)
+    assert_nothing_is_left(package)
 
 
 def test_all_experiments_are_drawn(package):

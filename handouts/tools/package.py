@@ -26,7 +26,7 @@ from handouts.tools.errors import HandoutError
 from labs.course import prebuilt_judges as compiled_judges
 from labs.course import questions
 from labs.course.lab import JUDGE_LIMITS, RENAMED, Lab, load_lab, read_toml, total
-from labs.course.starter import PROVIDED, provided_files, starter_of
+from labs.course.starter import PROVIDED, provided_files, starter_of, stores_of
 from labs.course.syllabus import toml_table
 
 # Glob patterns, relative to the repository root. {slug} and {lab} are replaced by the
@@ -409,14 +409,14 @@ def compiled(lab: Lab, build: Path, machine: str) -> dict[str, bytes]:
 
 
 def borrowed_store(lab: Lab, reference: Path, machine: str) -> dict[str, bytes]:
-    """Returns the files needed to build another lab's store: that lab's provided
+    """Returns the files needed to build other labs' stores: those labs' provided
     sources, and reference objects in place of the files that students write."""
-    store = lab.store_lab
-    if store is None:
-        return {}
-    names = [f"labs/{store.slug}/{path.name}" for path in store.home.glob("*.[ch]")]
-    provided = {name: read(lab, name) for name in names if "/figures" not in name}
-    return provided | objects_of(store.sources, reference, machine)
+    found = {}
+    for store in stores_of(lab):
+        names = [f"labs/{store.slug}/{path.name}" for path in store.home.glob("*.[ch]")]
+        found |= {name: read(lab, name) for name in names if "/figures" not in name}
+        found |= objects_of(store.sources, reference, machine)
+    return found
 
 
 def reference_objects(

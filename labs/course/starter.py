@@ -20,7 +20,7 @@ from functools import cache
 from pathlib import Path
 
 from labs.course import marked
-from labs.course.lab import Lab, with_split
+from labs.course.lab import Lab, find_lab, load_lab, with_split
 
 PROVIDED = "labs/provided"  # the folder of the provided files in a package
 
@@ -93,6 +93,14 @@ def _provided_with(lab: Lab, name: str) -> list[str]:
     return split if any(f'#include "{each}"' in text for each in split) else []
 
 
+def stores_of(lab: Lab) -> list[Lab]:
+    """Returns the labs whose stores a lab without nodes can run: the one that `store`
+    names, and lab 3 (see labs/framework/make/cluster.mk)."""
+    if lab.store_lab is None:
+        return []
+    return [lab.store_lab, load_lab(find_lab("lab3", lab.root))]
+
+
 @cache
 def provided_files(lab: Lab) -> dict[str, bytes]:
     """Returns the provided files by name, including those that a student's files from
@@ -101,7 +109,7 @@ def provided_files(lab: Lab) -> dict[str, bytes]:
     if not solution.is_dir():  # an autograder has only the provided files
         paths = sorted((lab.root / PROVIDED / lab.id).glob("*.[ch]"))
         return {path.name: path.read_bytes() for path in paths}
-    store = lab.store_lab.sources if lab.store_lab else ()
+    store = [name for each in stores_of(lab) for name in each.sources]
     return {
         each: (solution / each).read_bytes()
         for name in (*lab.sources, *store)

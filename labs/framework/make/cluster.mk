@@ -14,14 +14,30 @@ endif
 cluster_hosts := $(cluster_labs:%=$(H)/%/host)
 host_flags := $(foreach l,$(cluster_labs),--host=$l=$(H)/$l/host)
 
-# A lab without nodes uses the store of an earlier lab (`store` in lab.toml). Each file of that
-# store comes from SRC if the student has worked on it, and otherwise from the reference solution.
+# A lab without nodes uses the store of an earlier lab (`store` in lab.toml).
 store_lab := $(firstword $(foreach l,$(labs),$(store_$l)))
 store_files := $(sort $(foreach l,$(labs),$(store_files_$l)) $(files_$(store_lab)) $(needs_$(store_lab)))
-is_starter = $(and $(wildcard labs/starter/$(1:.c=)),$(shell cmp -s $(SRC)/$1 labs/starter/$(1:.c=) && echo yes))
-files_store := $(strip $(foreach f,$(notdir $(wildcard $(store_files:%=$(SRC)/%))),$(if $(call is_starter,$f),,$f)))
+store_dir := store
+# Such a lab also runs lab 3's programs, if PROGRAM or the scenario's `cluster` line names one.
+store_program := $(if $(store_lab),$(or $(PROGRAM),$(if $(SCENARIO)$(T),$(shell \
+    sed -nE 's/^\s*cluster\s([^\#]*\s)?program\s+"?(\w+).*/\2/Ip' $(if $(SCENARIO),$(call quoted,$(SCENARIO)) \
+    $(call quoted,$(SCENARIO).scenario),$(call quoted,$(H)/failures/$(T).scenario)) 2>/dev/null | head -n 1))))
+ifneq ($(filter vclock dvv,$(store_program)),)
+store_lab := lab3
+store_files := cart.c coordinator.c dvv.c quorum.c ring.c siblings.c vclock.c
+store_dir := store-lab3
+endif
+# files_store are the files that come from SRC, and needs_store those that come from the
+# reference solution.
+store_candidates := $(notdir $(wildcard $(store_files:%=$(SRC)/%)))
+files_store := $(filter-out $(if $(filter-out solution,$(SRC)),$(if $(store_candidates),$(shell \
+    FOR_LAB=$(store_lab) PROVIDED=$(provided) sh $(F)/scripts/replaced-files.sh $(SRC) $(source_kb_$(firstword $(labs))) \
+    '$(given_$(store_lab))' $(store_candidates) | cut -d: -f1))),$(store_candidates))
 needs_store := $(filter-out $(files_store),$(store_files))
-store_host := $(H)/store/host
+files_$(store_dir) := $(files_store)
+needs_$(store_dir) := $(needs_store)
+replaced_$(store_dir) := $(needs_store)
+store_host := $(H)/$(store_dir)/host
 $(store_host): $(H)/%/host: $$(sources) $(H)/%/sums $(KIT)/stamp
 	@PROVIDED=$(provided) flock $(@D) sh $(KIT)/build-host.sh $(KIT) $(@D) $(store_lab) $(sources)
 own_store := $(if $(filter solution,$(SRC)),,$(files_store))
@@ -30,6 +46,7 @@ store_origin := The store is $(store_lab:lab%=lab %)'s, built from $(if $(own_st
 announce :=
 ifeq ($(PROJECT)$(cluster_labs),)
 ifneq ($(store_lab),)
+borrows_store := yes
 cluster_hosts := $(store_host)
 host_flags := --host=$(store_lab)=$(store_host)
 announce := echo $(call quoted,$(store_origin));
@@ -46,7 +63,7 @@ quorum_flags = $(call flag,--n=,$(N)) $(call flag,--r=,$(R)) $(call flag,--w=,$(
 # The build command for the prompt's `reload`, which appends its targets. LAB is
 # explicit because a command in another terminal may change the current lab.
 rebuild = MAKEFLAGS= $(MAKE) -s --no-print-directory B=$(B) SRC=$(call quoted,$(typed)) \
-    $(if $(PROJECT),,LAB=$(lastword $(labs)) remember_lab=)
+    $(if $(PROJECT),,LAB=$(lastword $(labs)) remember_lab= $(call flag,PROGRAM=,$(store_program)))
 
 .PHONY: cluster scenario break-nodes
 cluster: $$(cluster_needs) ## [store] run the store as real processes, with a prompt: NODES=5 PORT=7001 DATA=build/cluster SIMULATED=1; from lab 2 on N=3 R=2 W=2 PROGRAM=; in lab 4 FIRST=

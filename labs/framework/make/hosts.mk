@@ -32,7 +32,7 @@ $(labs:%=$(H)/%/host): $(H)/%/host: $$(sources) $(H)/%/sums $(KIT)/stamp
 # Track the names and checksums of the source files. Timestamps are not enough, because
 # a file can be deleted, or be added or restored with an old timestamp.
 $(H)/%/sums: again
-	@$(if $(CHANGES),,$(if $(replaced_$*),$(call replacements,$*) | $(as_remarks)))
+	@$(if $(CHANGES),,$(if $(and $(filter $*,$(labs)),$(replaced_$*)),$(call replacements,$*) | $(as_remarks)))
 	@$(if $(CHANGES),,$(foreach f,$(filter $(absent_files),$(files_$*)),echo $(call quoted,There is no $f in $(typed); its starter was used instead.);))
 	@mkdir -p $(@D); cksum $(sources) $(patsubst %.c,$(provided)/%_*.[ch],$(files_$*) $(needs_$*)) \
 	    $(patsubst $(packed_reference)/%.o,$(SRC)/%_*.[ch],$(sources:.c=_*.[ch])) >$@.$$$$ 2>/dev/null; \

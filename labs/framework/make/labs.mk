@@ -7,7 +7,7 @@
 #   needs_lab2 := ring.c                 the required files from earlier labs
 #   given_lab2 :=                        those of them that the course always provides
 #   source_kb_lab2 := 256                limits on the files, with split_files_lab2
-#   store_lab5 := lab3                   for a lab without nodes, the store that it runs
+#   store_lab5 := lab4                   for a lab without nodes, the store that it runs
 #   added_files += outage.c              files that earlier packages did not ask for
 labs :=
 added_files :=

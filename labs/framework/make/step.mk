@@ -3,10 +3,10 @@
 page_module := labs.framework.step
 page_server = exec $(PY) -m $(page_module) $(call flag,--port=,$(PORT))
 
-step_labs := $(filter $(nodes) warmup,$(cluster_labs))
-step_hosts := $(step_labs:%=$(H)/%/host)
+step_labs := $(if $(borrows_store),$(store_lab),$(filter $(nodes) warmup,$(cluster_labs)))
+step_hosts := $(if $(borrows_store),$(store_host),$(step_labs:%=$(H)/%/host))
 step_simulator = $(J)/dynamo-cluster --lab=labs/$(folder_$(firstword $(labs)))/lab.toml \
-    $(foreach l,$(step_labs),--host=$l=$(H)/$l/host) session --source=$(call quoted,$(shown_src)) \
+    $(join $(step_labs:%=--host=%=),$(step_hosts)) session --source=$(call quoted,$(shown_src)) \
     $(call flag,--seed=,$(SEED)) $(call flag,--monitors=,$(MONITORS))
 step_settings = $(call flag,--program=,$(PROGRAM)) $(call flag,--nodes=,$(NODES)) $(quorum_flags)
 # Three nodes are the easiest to follow, but lab 4 needs fallback nodes.
@@ -24,9 +24,9 @@ step: puzzle-tools
 endif
 
 .PHONY: step serve
-step: $(step_hosts) $(J)/dynamo-cluster $(J)/trace-tool | $(B)/deps-step ## [store] deliver and drop messages by hand, in a browser (labs 2 to 4): T=Suite.Test opens a failure, SCENARIO=file a scenario
+step: $(step_hosts) $(J)/dynamo-cluster $(J)/trace-tool | $(B)/deps-step ## [store] deliver and drop messages by hand, in a browser (from lab 2 on): T=Suite.Test opens a failure, SCENARIO=file a scenario
 	@$(if $(step_labs),,echo 'make step needs the files of lab 2, 3 or 4. To view traces and figures, run make serve.' >&2; exit 1)
-	@$(page_server) --simulator=$(call quoted,$(step_simulator)) --settings=$(call quoted,$(step_settings)) \
+	@$(if $(puzzle_file),,$(announce)) $(page_server) --simulator=$(call quoted,$(step_simulator)) --settings=$(call quoted,$(step_settings)) \
 	    --cluster='$(step_cluster)' --build=$(call quoted,$(step_build)) --trace-tool=$(J)/trace-tool \
 	    --source=$(call quoted,$(typed)) --failures=$(H)/failures $(call flag,--test=,$(T)) $(call flag,--scenario=,$(SCENARIO))
 serve: | $(B)/deps-step ## serve traces, figures and handouts over HTTP, if file:// links do not open: PORT=8700

@@ -6,6 +6,7 @@
 #
 # Prints "FILE: reason" for each such FILE. Both make and the grader run this script, in
 # a folder that is laid out like a package. PROVIDED names the folder of provided files.
+# FOR_LAB=lab3 accepts a coordinator.c that was not extended for lab 4.
 set -u
 export LC_ALL=C
 folder=$1 source_kb=$2 given=$3
@@ -44,7 +45,7 @@ for file; do
         echo "$file: your copy is the unmodified starter"
     elif lacks_header "$file"; then
         echo "$file: your copy includes a header that is missing, or that only the core track provides"
-    elif [ "$file" = coordinator.c ] && is_unextended; then
+    elif [ "$file" = coordinator.c ] && [ "${FOR_LAB:-}" != lab3 ] && is_unextended; then
         echo "$file: your copy has not been extended for this lab (all functions of surroundings.h are missing or stubs)"
     fi
 done
