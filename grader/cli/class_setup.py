@@ -26,7 +26,7 @@ from grader.results.result import write_shared
 from labs.course import editions, frozen, puzzles, questions, syllabus
 from labs.course.course_file import Course
 from labs.course.frozen import Frozen
-from labs.course.lab import EDITION, Lab
+from labs.course.lab import EDITION, FIRST_SAVED_EDITION, Lab, as_of
 from labs.course.syllabus import Syllabus
 
 POINTS, QUESTIONS = "points", "questions"  # the values of --update
@@ -90,7 +90,8 @@ def _in_course(
         raise GraderError(f"{course.path} has no [{kit.id}]; add it to assign this lab")
     listed = course.labs[kit.id]
     typed = requested(args, listed)
-    if (typed.track, typed.parts_of(kit)) != (listed.track, listed.parts_of(kit)):
+    lab = as_of(kit, old.edition) if old and POINTS not in args.update else kit
+    if (typed.track, typed.parts_of(lab)) != (listed.track, listed.parts_of(lab)):
         raise GraderError(
             f"{course.path} sets {kit.id} to the {listed}; omit --track and --parts, "
             "or edit that file"
@@ -245,18 +246,23 @@ def resolve(
         edition = EDITION
     elif is_new and count_editions and not course:
         edition = most_common_edition(count_editions(syllabus.chosen(kit, selection)))
+    elif is_new and count_editions and as_of(kit, EDITION - 1) is not kit:
+        # The course did not hand out this lab, so it may have the previous package.
+        votes = count_editions(syllabus.chosen(kit, selection))
+        edition = max(most_common_edition(votes), EDITION - 1)
     if edition == editions.FIRST and stored.earlier_packages is not None:
         edition = _edition_after_first(syllabus.chosen(kit, selection), count_editions)
     if is_new or old is None:
         record = editions.freeze(kit, selection, edition)
-        notices += [EARLIER_EDITION] if edition != EDITION else []
+        notices += [EARLIER_EDITION] if record.edition != EDITION else []
     elif not old.has_selection(selection, kit):
         new = editions.freeze(kit, selection, edition)
         record = _reselected(kit, out, old, new, args)
     else:
         follows_kit = regrades_everybody and not (course or old.edited)
         upgrades = _is_grading(args) and args.earlier_packages and old.edition < edition
-        implied = [POINTS] if upgrades or follows_kit and edition == EDITION else []
+        is_current = edition >= FIRST_SAVED_EDITION and as_of(kit, edition) is kit
+        implied = [POINTS] if upgrades or follows_kit and is_current else []
         record = _updated(kit, old, [*args.update, *implied], edition)
         if (_is_grading(args) and not course) or record.edition != edition:
             notices += _unapplied_points(kit, record)

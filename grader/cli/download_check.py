@@ -20,7 +20,7 @@ from grader.results import file_store
 from grader.results.reader import grades_in
 from grader.sandbox.slot import SlotConfig
 from labs.course import course_file, editions
-from labs.course.lab import EDITION, ROOT, Lab, all_labs, lab_of, load_lab
+from labs.course.lab import EDITION, ROOT, Lab, all_labs, as_of, lab_of, load_lab
 from labs.course.syllabus import Syllabus, chosen
 
 SAMPLE = 25  # this many submissions represent a download
@@ -143,10 +143,20 @@ def _is_stored(contents: Contents, setup: Setup) -> bool:
 
 def _other_selections(setup: Setup) -> dict[Syllabus, Lab]:
     """Returns the lab's other versions in the recommended courses."""
-    lab = lab_of(setup.lab.id)
+    kit = lab_of(setup.lab.id)
+    lab = as_of(kit, setup.lab.edition)
+    known = {part.id for part in lab.parts}
+    optional = {part.id for part in kit.parts if part.optional}
+
+    def in_edition(each: Syllabus) -> Syllabus:
+        """The courses had the optional parts until newer parts replaced them."""
+        parts = set(each.parts)
+        older = parts if parts <= known else (parts | optional) & known
+        return Syllabus(each.track, tuple(sorted(older)))
+
     selections = (c.labs.get(lab.id) for c in course_file.recommended().values())
     return {
         each: chosen(lab, each)
-        for each in selections
-        if each is not None and not setup.record.has_selection(each, lab)
+        for each in map(in_edition, filter(None, selections))
+        if not setup.record.has_selection(each, lab)
     }

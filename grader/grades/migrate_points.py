@@ -19,7 +19,7 @@ from grader.results.statuses import Status
 from labs.course import editions, frozen
 from labs.course.errors import UserError
 from labs.course.frozen import Frozen
-from labs.course.lab import EDITION, Lab, Test, load_lab, read_toml
+from labs.course.lab import EDITION, Lab, Test, as_of, load_lab, read_toml
 from labs.course.syllabus import Syllabus
 
 
@@ -42,7 +42,9 @@ def load(lab: Lab, out: Path) -> tuple[Frozen | None, Settings]:
     parts = tuple(sorted({test.part for test in tests}))
     # The releases that had edition 1 did not store the submitted files.
     edition = second if newest.stored else editions.FIRST
-    record = frozen.freeze(lab, syllabus or _lost_selection(lab, tests, parts))
+    record = frozen.freeze(
+        as_of(lab, edition), syllabus or _lost_selection(lab, tests, parts)
+    )
     record = replace(record, parts=parts, tests=tests, edition=edition)
     hidden = [test.name for test in newest.tests if test.suite == "hidden"]
     stored.hidden_order = stored.hidden_order or hidden

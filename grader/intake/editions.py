@@ -13,7 +13,7 @@ from functools import cache
 
 from grader.intake.select_files import Candidate, Choice, candidate
 from grader.intake.split_files import parent_file
-from labs.course.editions import FIRST, latest_like
+from labs.course.editions import FIRST, latest_like, new_files
 from labs.course.lab import EDITION, ROOT, Lab
 
 _EDITION = re.compile(rb"Package\s+edition\s+(\d)")
@@ -45,9 +45,21 @@ def _number(file: Candidate) -> int:
     return edition_in(file.text) if isinstance(file.text, bytes) else FIRST
 
 
+def _has_comment(file: Candidate) -> bool:
+    return isinstance(file.text, bytes) and _EDITION.search(file.text) is not None
+
+
 def edition_of(choice: Choice, lab: Lab) -> int | None:
     """Returns the edition whose points fit the files, or None if there are no files."""
-    numbers = [_number(file) for file in _older_files(choice, lab)]
+    files = list(_older_files(choice, lab))
+    new = new_files(lab)
+    # Updating a folder adds the starters of new files, so only work in them counts.
+    submitted = [choice.files.get(name) or choice.needs.get(name) for name in new]
+    if any(file and not file.is_starter for file in submitted):
+        return EDITION
+    numbers = [_number(file) for file in files]
+    if new and not any(map(_has_comment, files)):  # copies of an older reference
+        numbers = [min(number, EDITION - 1) for number in numbers]
     return latest_like(lab, max(numbers)) if numbers else None
 
 

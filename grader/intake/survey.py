@@ -110,7 +110,10 @@ class Contents:
         evidence = int(set(other.files) == texts.keys() != set(lab.files))
         for name in texts.keys() & set(other.files):
             own = _lines(texts[name].decode(errors="replace"))
-            is_old = editions.edition_in(texts[name]) <= old_starters.LAST_EDITION
+            edition = editions.edition_in(texts[name])
+            if edition == 3 and old_starters.third_core_starter(name):
+                continue  # students wrote this file's functions on both tracks
+            is_old = edition <= old_starters.LAST_EDITION
             ours, theirs = (_starter_lines(each, name, is_old) for each in (lab, other))
             reference = _reference_lines(lab, name, is_old)
             # A copy of the reference has every track's provided code, and the rest too.

@@ -22,10 +22,10 @@ from grader.tests.fake_backend import FakeBackend
 from grader.tests.test_platforms import write_files
 from labs.course import editions, frozen, starter
 from labs.course.errors import UserError
-from labs.course.lab import ROOT, TRACKS, Lab, all_labs, load_lab
+from labs.course.lab import ROOT, TRACKS, Lab, all_labs, as_of, load_lab
 from labs.course.syllabus import Syllabus, chosen
 
-EDITION = "/* Package edition 3. Keep this line. */\n"
+EDITION = "/* Package edition 4. Keep this line. */\n"
 SOLUTION = "/* @solution {} */\nint f(void);\n/* @starter\n// yours\n@end */\n"
 EVERY_TRACK = 'added = ["core", "full"]\nadded_files = ["extra.c"]\n'
 CORE_ONLY = 'added = ["core"]\nadded_files = ["extra.c"]\n'
@@ -280,7 +280,7 @@ def test_invalid_keys_are_rejected(course: Course) -> None:
 
 @pytest.mark.parametrize(
     "edition, totals",
-    [(2, [100, 100, 100, 163, 129]), (3, [100, 100, 100, 100, 100])],
+    [(2, [100, 100, 100, 163, 129]), (3, [100] * 5), (4, [100] * 5)],
 )
 def test_a_new_class_gets_the_points_of_its_package(
     edition: int, totals: list[int], tmp_path: Path
@@ -288,8 +288,10 @@ def test_a_new_class_gets_the_points_of_its_package(
     found = []
     for lab in all_labs()[: len(totals)]:
         text = f"/* Package edition {edition}. */ int work;".encode()
-        write_files(tmp_path / lab.id, dict.fromkeys(lab.files, text))
-        submission = read_submission(Source(person("ada"), tmp_path / lab.id), lab)
+        files = as_of(lab, edition).files
+        write_files(tmp_path / lab.id, dict.fromkeys(files, text))
+        source = Source(person("ada"), tmp_path / lab.id)
+        submission = read_submission(source, lab)
         record = editions.freeze(lab, Syllabus(), submission.edition)
         found.append(frozen.apply(lab, record).points)
     assert found == totals
@@ -336,7 +338,7 @@ def test_new_starters_next_to_earlier_work(
     starters = {name: starter.starter_of(lab, name) for name in lab.files}
     source, lab = Source(person("ada"), tmp_path), replace(lab, earlier_packages=True)
     write_files(tmp_path, {f"{folder}/{n}": t.encode() for n, t in starters.items()})
-    assert read_submission(source, lab).edition == 3
+    assert read_submission(source, lab).edition == 4
     older = {
         n: starters[n].replace(EDITION, "") for n in lab.for_earlier_package().files
     }

@@ -228,9 +228,11 @@ def needs(lab: Lab, _: str) -> str:
             "The tests use your own version of a file if it is in `starter/` and you "
             "have worked on it. Otherwise they use the reference solution's."
         )
-    if lab.given:
+    optional = (part for part in load_lab(lab.path).parts if part.optional)
+    unused = {name for part in optional for name in part.added_files}
+    if given := [name for name in lab.given if name not in unused]:
         paragraphs.append(
-            f"This course provides {listed(lab.given)} in compiled form, in "
+            f"This course provides {listed(given)} in compiled form, in "
             "`labs/reference/`. Do not copy your own versions into `starter/`."
         )
     return "\n\n".join(paragraphs)

@@ -25,7 +25,7 @@ from handouts.tools.directives import fill_file, readme
 from handouts.tools.errors import HandoutError
 from labs.course import prebuilt_judges as compiled_judges
 from labs.course import questions
-from labs.course.lab import JUDGE_LIMITS, RENAMED, Lab, load_lab, read_toml, total
+from labs.course.lab import JUDGE_LIMITS, RENAMED, Lab, Test, load_lab, read_toml, total
 from labs.course.starter import PROVIDED, provided_files, starter_of, stores_of
 from labs.course.syllabus import toml_table
 
@@ -205,12 +205,20 @@ def selected(lab: Lab) -> list[str]:
 # ---- The public lab.toml ----
 
 
+def optional_tests(lab: Lab) -> list[Test]:
+    """Returns the public tests of the optional parts that the course omits. Students
+    can still run them by name or with PART=."""
+    kit = load_lab(lab.path)
+    omitted = {p.id for p in kit.parts if p.optional} - {p.id for p in lab.parts}
+    return [test for test in kit.of("public") if test.part in omitted]
+
+
 def public_lab_toml(lab: Lab) -> bytes:
     """Returns a lab.toml in which the hidden tests, retired tests and puzzles are
     replaced by their total points per part."""
     listed = [test for test in lab.of("public") if not (test.retired or test.puzzle)]
     names = ("id", "slug", "title", "handout", "files", "needs", "given", "harm_share")
-    top = {name: getattr(lab, name) for name in names}
+    top = {name: getattr(lab, name) for name in (*names, "edition")}
     # With a track, the judge runs only the listed tests.
     if lab.origin is not None or load_lab(lab.path).by_name.keys() - lab.by_name.keys():
         top["track"] = lab.track
@@ -219,7 +227,7 @@ def public_lab_toml(lab: Lab) -> bytes:
     lines = ["# This lab's parts, tests and points.", "", *toml_table(top)]
     limits = {name: getattr(lab.limits, name) for name in JUDGE_LIMITS}
     lines += ["", "[limits]", *toml_table(limits)]
-    omitted = dict.fromkeys(("core", "after", "weight", "retired"))
+    omitted = dict.fromkeys(("core", "after", "weight", "retired", "optional"))
     for part in lab.parts:
         unlisted = [test for test in lab.of(part=part.id) if test not in listed]
         hidden = {"hidden_points": total(test.points for test in unlisted)}
@@ -231,14 +239,18 @@ def public_lab_toml(lab: Lab) -> bytes:
     for test in listed:
         table = asdict(test) | omitted | {"hint": test.hint or None}
         lines += ["", "[[test]]", *toml_table(table)]
+    for test in optional_tests(lab):
+        table = {"name": test.name, "part": test.part}
+        lines += ["", "[[ungraded]]", *toml_table(table)]
     return ("\n".join(lines) + "\n").encode()
 
 
 def public_renamed_toml(lab: Lab) -> bytes:
     """Returns the entries of renamed.toml for the public and the deleted tests."""
     lines = ["# The former names of tests, which still work in T= and fault scripts."]
+    public = {test.name for test in (*lab.of("public"), *optional_tests(lab))}
     for old, new in lab.renamed.items():
-        if lab.suites.get(lab.current_name(old)) == "public":
+        if lab.current_name(old) in public:
             lines.append(f'"{old}" = "{new}"')
     table = read_toml(lab.home / RENAMED) if (lab.home / RENAMED).is_file() else {}
     lines += [f'"{old}" = false' for old in table if table[old] is False]

@@ -1,7 +1,8 @@
 """The parts and points of earlier editions of the student packages.
 
-If a lab's points changed after edition N, its folder lists the old points in
-editionN.toml. The first edition also lacked the parts that lab.toml marks as `added`.
+If a lab's parts or points changed after edition N, its folder has a file editionN.toml.
+For editions 1 and 2, it lists the points of each test. For later editions, it is a copy
+of lab.toml. The first edition also lacked the parts that lab.toml marks as `added`.
 """
 
 from __future__ import annotations
@@ -12,7 +13,7 @@ from pathlib import Path
 
 from labs.course import frozen
 from labs.course.frozen import Frozen
-from labs.course.lab import EDITION, Lab, Test, read_toml
+from labs.course.lab import EDITION, Lab, Test, as_of, read_toml, saved_copy
 from labs.course.syllabus import Syllabus, chosen
 
 FIRST, SECOND = 1, 2
@@ -36,7 +37,13 @@ def latest_like(lab: Lab, edition: int) -> int:
     """Returns the latest edition with the same parts and points as `edition`."""
     if edition <= FIRST and lab.added_parts:
         return FIRST
-    return next((n for n in range(edition, EDITION) if tests_of(lab, n)), EDITION)
+    earlier = range(edition, EDITION)
+    return next((n for n in earlier if tests_of(lab, n) or saved_copy(lab, n)), EDITION)
+
+
+def new_files(lab: Lab) -> set[str]:
+    """Returns the files that only the current edition asks for."""
+    return set(lab.files) - set(as_of(lab, EDITION - 1).files)
 
 
 def first_points(lab: Lab) -> dict[str, float]:
@@ -49,7 +56,13 @@ def _tests_since(lab: Lab, edition: int) -> tuple[Test, ...]:
 
 
 def freeze(lab: Lab, syllabus: Syllabus, edition: int) -> Frozen:
-    """Returns an edition's parts and points for a selection."""
+    """Returns an edition's parts and points for a selection. A selection that lists a
+    later part can only have been handed out in the current edition."""
+    old = as_of(lab, edition)
+    if old is lab or set(syllabus.parts) <= {part.id for part in old.parts}:
+        lab = old
+    else:
+        edition = EDITION
     current, selected = frozen.freeze(lab, syllabus), chosen(lab, syllabus)
     lacking = selected.added_parts if edition == FIRST else ()
     parts = tuple(part.id for part in selected.parts if part not in lacking)

@@ -24,6 +24,7 @@ from labs.course.lab import (
     Question,
     Reader,
     Test,
+    as_of,
     read_toml,
     total,
 )
@@ -60,7 +61,7 @@ class Frozen:
 
     def has_selection(self, syllabus: Syllabus, lab: Lab) -> bool:
         """Returns whether `syllabus` selects the frozen track and parts of a lab."""
-        selected = syllabus.track, syllabus.parts_of(lab)
+        selected = syllabus.track, syllabus.parts_of(as_of(lab, self.edition))
         frozen = self.syllabus.track, self.parts
         return syllabus == self.syllabus or selected == frozen
 
@@ -86,9 +87,11 @@ def apply(lab: Lab, frozen: Frozen) -> Lab:
     syllabus = frozen.syllabus
     existing = tuple(part.id for part in lab.parts if part.id in frozen.parts)
     # Omitting a part requires a reference solution that can take its place.
-    if syllabus.parts_of(lab) != existing and (lab.root / "solution").is_dir():
+    if not (lab.root / "solution").is_dir():
+        existing = ()
+    elif syllabus.parts:
         syllabus = replace(syllabus, parts=existing)
-    selected = chosen(lab, syllabus)
+    selected = chosen(lab, syllabus, existing)
     known = {part.id: part for part in selected.parts}
     customized = replace(
         selected.with_tests(_current_tests(lab, frozen)),

@@ -1,7 +1,8 @@
 """The starters of editions 1 and 2, which had the provided code inside them.
 
 The grader needs them to tell that code from a student's own. edition2.zip holds the
-marked solution from which they were generated.
+marked solution from which they were generated. edition3.zip holds the core starters
+that edition 4 replaced.
 """
 
 from __future__ import annotations
@@ -18,10 +19,19 @@ LAST_EDITION = 2
 
 
 @cache
-def solution() -> zipfile.Path:
+def _archive(name: str) -> zipfile.Path:
     # Read into memory, because forked workers would share an open file's offset.
-    data = Path(__file__).with_name("edition2.zip").read_bytes()
-    return zipfile.Path(io.BytesIO(data))
+    return zipfile.Path(io.BytesIO(Path(__file__).with_name(name).read_bytes()))
+
+
+def solution() -> zipfile.Path:
+    return _archive("edition2.zip")
+
+
+def third_core_starter(name: str) -> str:
+    """Returns a core starter of edition 3, or "" if it has not changed since."""
+    path = _archive("edition3.zip") / name
+    return path.read_bytes().decode() if path.exists() else ""
 
 
 @cache

@@ -25,10 +25,12 @@ from typing import Any
 
 from labs.course.errors import UserError
 from labs.course.lab import (
+    FIRST_SAVED_EDITION,
     TRACKS,
     Lab,
     Limits,
     all_labs,
+    as_of,
     find_lab,
     load_lab,
     parse_toml,
@@ -39,12 +41,7 @@ from labs.course.starter import starter_of, to_write
 @dataclass(frozen=True)
 class Syllabus:
     track: str = "full"
-    parts: tuple[str, ...] = ()  # empty means all parts
-
-    @property
-    def whole(self) -> bool:
-        """Whether this selects the full track with all parts."""
-        return self == Syllabus()
+    parts: tuple[str, ...] = ()  # empty means all parts except the optional ones
 
     def __str__(self) -> str:
         plural = "s" if self.parts[1:] else ""
@@ -53,8 +50,8 @@ class Syllabus:
 
     def parts_of(self, lab: Lab) -> tuple[str, ...]:
         """Returns the IDs of the selected parts of an original lab."""
-        on_track = (part.id for part in lab.parts if part.core or self.track == "full")
-        return self.parts or tuple(on_track)
+        on_track = (part for part in lab.parts if part.core or self.track == "full")
+        return self.parts or tuple(part.id for part in on_track if not part.optional)
 
 
 def parse(track: str | None, parts: str | None) -> Syllabus:
@@ -65,21 +62,23 @@ def parse(track: str | None, parts: str | None) -> Syllabus:
     return Syllabus(track or "full", () if "ALL" in names else tuple(sorted(names)))
 
 
-def chosen(lab: Lab, syllabus: Syllabus) -> Lab:
-    """Returns the lab restricted to the track and parts of a syllabus."""
-    if syllabus.whole:
+def chosen(lab: Lab, syllabus: Syllabus, handed_out: tuple[str, ...] = ()) -> Lab:
+    """Returns the lab restricted to the track and parts of a syllabus. `handed_out`
+    overrides the parts, for a class that got them from an earlier release."""
+    selected = handed_out or syllabus.parts_of(lab)
+    known = tuple(part.id for part in lab.parts)
+    if syllabus == Syllabus() and selected == known:
         return lab
     core = syllabus.track == "core"
-    known = [part.id for part in lab.parts]
     for name in syllabus.parts:
         if name not in known:
             raise UserError(
                 f"{lab.id} has no part {name!r}; its parts are {', '.join(known)}"
             )
     parts = [
-        replace(part, core=True, after=())
+        replace(part, core=True, after=(), optional=False)
         for part in lab.parts
-        if part.id in syllabus.parts_of(lab)
+        if part.id in selected
     ]
     if syllabus.parts:
         # With an explicit list of parts, a part counts as added only if it is new to
@@ -133,7 +132,9 @@ def of_package(lab: Lab, folder: Path) -> Syllabus | None:
     except (OSError, EOFError, KeyError, ValueError, tarfile.TarError):
         return None
     whole = Syllabus(table.get("track", "full"))
-    return whole if whole.parts_of(lab) == parts else replace(whole, parts=parts)
+    # Packages have recorded their edition since edition 4.
+    packaged = as_of(lab, table.get("edition", FIRST_SAVED_EDITION))
+    return whole if whole.parts_of(packaged) == parts else replace(whole, parts=parts)
 
 
 # ---- Writing lab.toml ----

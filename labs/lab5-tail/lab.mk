@@ -1,6 +1,15 @@
 # Rules for `make measure-lab5`. The Makefile includes this file in both the repository
 # and the lab 5 student package.
 
+# In a course without part H, the host contains the reference's race.c. When the race's
+# tests are selected, it contains the student's race.c instead.
+ifneq ($(and $(filter lab5,$(labs)),$(filter race.c,$(given_lab5)),$(filter Race.%,$(subst :, ,$(T)))),)
+$(if $(wildcard $(SRC)/race.c),,$(error Part H is not assigned in your course. To try it anyway, implement labs/include/dynamo/race.h in $(SRC)/race.c))
+files_lab5 += race.c
+needs_lab5 := $(filter-out race.c,$(needs_lab5))
+replaced_lab5 := $(filter-out race.c,$(replaced_lab5))
+endif
+
 measure_c := $(wildcard labs/lab5-tail/measure/*.c)
 measure_h := $(wildcard labs/lab5-tail/measure/*.h) labs/lab5-tail/histogram_stubs.h
 

@@ -3,52 +3,15 @@
  * This is part D.
  *
  * The interface is specified in dynamo/hedge.h. */
-/* Package edition 3. Keep this line. */
+/* Package edition 4. Keep this line. */
 #include "dynamo/hedge.h"
+
+#include "hedge_state.h"
 
 #include "dynamo/err.h"
 
 #include <assert.h>
 #include <stdbool.h>
-#include <stdlib.h>
-
-/* The state of a read's request to one replica. */
-struct attempt {
-    uint32_t replica;
-    bool sent, answered;
-};
-
-/* A read in progress. */
-struct read {
-    uint64_t number, start_us;
-    uint64_t due_us; /* earliest time for the second request */
-    struct attempt first, second;
-    bool has_second;
-    bool answered; /* true once either replica has replied */
-    struct read *next;
-};
-
-struct hedge {
-    struct hedge_config config;
-    uint64_t next; /* number of the next read */
-    uint32_t credit;
-    struct read *reads; /* reads in progress, newest first */
-    bool has_coordinator;
-    uint32_t coordinator; /* valid only if has_coordinator is set */
-    /* The results of hedge_latency and hedge_first. */
-    struct histogram *latency, *first;
-};
-
-int hedge_open(struct hedge **hedge, const struct hedge_config *config)
-{
-    (void)hedge, (void)config;
-    return DYN_ETODO;
-}
-
-void hedge_close(struct hedge *hedge)
-{
-    (void)hedge;
-}
 
 int hedge_begin(struct hedge *hedge, uint64_t now_us, const uint32_t *replicas,
                 size_t count, uint64_t *read)
@@ -81,24 +44,4 @@ int hedge_give_up(struct hedge *hedge, uint64_t read, uint64_t now_us)
 {
     (void)hedge, (void)read, (void)now_us;
     return DYN_ETODO;
-}
-
-/* ---- Statistics ---- */
-
-int hedge_coordinator(const struct hedge *hedge, uint32_t *replica)
-{
-    (void)hedge, (void)replica;
-    return DYN_ETODO;
-}
-
-const struct histogram *hedge_latency(const struct hedge *hedge)
-{
-    (void)hedge;
-    return NULL;
-}
-
-const struct histogram *hedge_first(const struct hedge *hedge)
-{
-    (void)hedge;
-    return NULL;
 }

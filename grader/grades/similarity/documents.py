@@ -130,6 +130,8 @@ def starter(lab: Lab) -> Document:
         # Old packages may turn up in any class, and in earlier terms.
         if old := old_starters.starter_of(lab, name):
             files[f"edition2-{name}"] = old.encode()
+        if old := old_starters.third_core_starter(name):
+            files[f"edition3-{name}"] = old.encode()
     library = {
         path.name: path.read_bytes() for path in ROOT.glob("labs/framework/lib/*.c")
     }

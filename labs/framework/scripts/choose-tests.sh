@@ -5,7 +5,8 @@
 #
 # Prints "there FILTER" for the tests that match both, or an error message if there are
 # none. The filter lists them by name, because a pattern could also match tests that the
-# course omits.
+# course omits. A test in an [[ungraded]] table matches only if PART is given or TESTS
+# names its suite.
 set -u
 part=$1 tests=$2
 shift 2
@@ -16,14 +17,17 @@ regex() {
 
 parts=$(awk -F'"' '/^part/ { print $2 }' "$@" | sort -u)
 if [ -n "$part" ] && ! echo "$parts" | grep -qixF -e "$part"; then
+    parts=$(awk -F'"' '/^\[/ { table = $0 } /^part/ && table != "[[ungraded]]" { print $2 }' "$@" | sort -u)
     echo "There is no part '$part'. Choose one of: $(echo "$parts" | paste -s -d ' ')"
     exit
 fi
 # The patterns after a minus sign exclude tests.
 included=${tests%%-*}
 excluded=${tests#"$included"}
-found=$(awk -F'"' -v part="$part" -v included="$(regex "${included:-*}")" -v excluded="$(regex "${excluded#-}")" '
+found=$(awk -F'"' -v part="$part" -v named=":$included" -v included="$(regex "${included:-*}")" -v excluded="$(regex "${excluded#-}")" '
+    /^\[/ { table = $0 }
     /^name/ { name = $2 }
+    table == "[[ungraded]]" && part == "" && !index(named, ":" substr(name, 1, index(name, "."))) { next }
     /^part/ && (part == "" || toupper($2) == toupper(part)) && name ~ included && name !~ excluded {
         printf "%s%s", colon, name
         colon = ":"

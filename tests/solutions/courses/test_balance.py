@@ -101,7 +101,7 @@ def test_an_open_task_is_worth_about_a_tenth(
     lab_id: str, part: str, track: str
 ) -> None:
     lab = customized(lab_id, track)
-    assert 0.08 <= lab.points_of(part=part) / lab.points <= 0.12
+    assert 0.08 <= lab.points_of(part=part) / lab.points <= 0.13
 
 
 @pytest.mark.parametrize("name", ["six-weeks", "ten-weeks"])

@@ -1,0 +1,110 @@
+"""Tests that classes from before the shop keep their lab 5.
+
+golden/lab5-4b852b8.tar.xz was written by that release. It has the reference's client.c
+and hedge.c, and a folder TRACK-PARTS-EDITION for each of several classes. Each folder
+has the class's frozen.toml, and its files and added files on two lines of `files`.
+"""
+
+import itertools
+import json
+import tarfile
+from pathlib import Path
+
+import pytest
+
+from grader.tests import test_checkoffs
+from grader.tests.test_course_folder import download, run  # noqa: F401
+from labs.course import editions, frozen, old_starters, syllabus
+from labs.course.lab import EDITION, ROOT, as_of, lab_of
+from labs.course.merged_source import whole
+from labs.course.starter import starter_of
+
+KIT = lab_of("lab5")
+SELECTIONS = ["core-all", "full-all", "core-A,B,D,H", "full-A,B,D,H", "core-A,C,E"]
+CLASSES = [f"{each}-{n}" for each, n in itertools.product(SELECTIONS, (1, 2, 3))]
+COMMENT = "/* Package edition 3. Keep this line. */\n"
+WORK = "static int mine(void) { return 1; }\n"
+
+
+@pytest.fixture(scope="module")
+def released(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("released")
+    with tarfile.open(Path(__file__).parent / "golden/lab5-4b852b8.tar.xz") as tar:
+        tar.extractall(folder)
+    return folder
+
+
+def old_work(selection, finished=None):
+    """Returns the files of a student who started from a package of edition 3."""
+    lab = syllabus.chosen(as_of(KIT, 3), syllabus.parse(*selection.split("-")))
+    files = {}
+    for name in lab.files:
+        old = old_starters.third_core_starter(name) if lab.track == "core" else ""
+        text = old or starter_of(lab, name)
+        if finished:
+            text = (finished / name).read_text() if old else whole(name)
+        files[name] = text.replace(f"edition {EDITION}", "edition 3") + COMMENT + WORK
+    return files
+
+
+def flags(selection):
+    track, parts = selection.split("-")
+    return "--lab=lab5", f"--track={track}", f"--parts={parts}", "--no-report"
+
+
+def points(record):
+    return record.parts, record.tests, record.edition
+
+
+@pytest.mark.parametrize("name", CLASSES)
+def test_an_edition_has_the_points_and_files_that_it_had(name, released):
+    track, parts, edition = name.split("-")
+    record = frozen.load(released / name)
+    inferred = editions.freeze(KIT, syllabus.parse(track, parts), int(edition))
+    assert points(inferred) == points(record)
+    lab = frozen.apply(KIT, record)
+    files, added = (released / name / "files").read_text().splitlines()
+    assert (lab.files, lab.added_files) == (tuple(files.split()), tuple(added.split()))
+    assert lab.points == record.points
+
+
+@pytest.mark.parametrize("selection", SELECTIONS[:4])
+def test_a_class_without_a_course_keeps_its_points(run, released, selection):
+    command = "grade", download("in", old_work(selection)), "--out=out"
+    for _ in range(2):  # the second run reads the stored points
+        assert "missing" not in run(*command, *flags(selection))
+        record = frozen.load(Path("out"))
+        assert points(record) == points(frozen.load(released / f"{selection}-3"))
+
+
+@pytest.mark.parametrize("was_handed_out", [True, False])
+def test_a_course_with_all_parts_keeps_its_points(run, released, was_handed_out):
+    run("init", "fall")
+    out = Path("fall/grades/lab5")
+    if was_handed_out:
+        out.mkdir(parents=True)
+        (out / frozen.NAME).write_text((released / "core-all-3/frozen.toml").read_text())
+    files = download("in", old_work("core-all"))
+    assert "missing" not in run("grade", files, "--course=fall", *flags("core-all"))
+    assert points(frozen.load(out)) == points(frozen.load(released / "core-all-3"))
+
+
+@pytest.mark.parametrize("is_split", [False, True])
+def test_files_that_define_every_function_get_full_marks(released, tmp_path, is_split):
+    """The provided files now define most of the same functions."""
+    files = old_work("core-A,C,D", finished=released)
+    if is_split:
+        own = "int client_next(const struct client *client, uint64_t *at_us)"
+        files["client.c"] = files["client.c"].replace("int client_next(", "int next(")
+        files["client_poll.c"] = (
+            f'#include "dynamo/client.h"\nint next(const struct client *, uint64_t *);\n'
+            f"{own} {{ return next(client, at_us); }}\n"
+        )
+    lab = frozen.apply(KIT, editions.freeze(KIT, syllabus.parse("core", "A,C,D"), 3))
+    test_checkoffs.build_reference(lab)
+    submitted = {f"ada/{name}": text for name, text in files.items()}
+    test_checkoffs.grade("lab5", tmp_path, submitted, "--track=core", "--parts=A,C,D")
+    result = json.loads((tmp_path / "out/results/ada.json").read_text())
+    assert (result["score"], result["edition"]) == (100, 3), result["build"]
+    assert "client_polling" not in result["build"]["log"]
+    assert "Client.PollsPeriodically" in {test["name"] for test in result["tests"]}
