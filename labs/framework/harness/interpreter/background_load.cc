@@ -1,5 +1,7 @@
 #include "harness/interpreter/background_load.h"
 
+#include "harness/script/line_reader.h"
+
 #include <algorithm>
 #include <utility>
 
@@ -65,18 +67,49 @@ void BackgroundLoad::Tick()
             StartNext(up[started_ % up.size()]);
 }
 
+std::vector<BackgroundLoad::Sample> BackgroundLoad::SortedSamples() const
+{
+    std::vector<Sample> samples;
+
+    for (const uint64_t us : latencies_us_)
+        samples.emplace_back(us, false);
+    std::sort(samples.begin(), samples.end());
+    const uint64_t median_us =
+        samples.empty() ? 0 : samples[samples.size() / 2].first;
+
+    // Ignoring the requests in flight would reward a store that never replies.
+    // Those that have only just started say nothing about the tail.
+    for (const int op : pending_) {
+        const uint64_t age_us =
+            stage_.NowUs() - stage_.Operations()[size_t(op)].invoked_us;
+
+        if (age_us > median_us && age_us >= kTickMs * kMicrosPerMs)
+            samples.emplace_back(age_us, true);
+    }
+    std::sort(samples.begin(), samples.end());
+    samples.insert(samples.end(), failed_ + unanswered_, {kNever, false});
+    return samples;
+}
+
 std::string BackgroundLoad::Summary() const
 {
-    std::vector<uint64_t> sorted = latencies_us_;
-    std::string text = "load: " + std::to_string(sorted.size()) +
+    const std::vector<Sample> samples = SortedSamples();
+    const auto percentile = [&](uint64_t per_thousand) {
+        const auto [us, in_flight] =
+            samples[(samples.size() * per_thousand + 999) / 1000 - 1];
+
+        return us == kNever ? "missed"
+                            : (in_flight ? "over " : "") +
+                                  NemesisMs(us / 100 * 100) + " ms";
+    };
+    std::string text = "load: " + std::to_string(latencies_us_.size()) +
                        " succeeded, " + std::to_string(failed_) + " failed, " +
                        std::to_string(unanswered_) + " unanswered, " +
                        std::to_string(pending_.size()) + " in flight";
 
-    std::sort(sorted.begin(), sorted.end());
-    if (!sorted.empty())
-        text += "; median " + NemesisMs(sorted[sorted.size() / 2] / 100 * 100) +
-                " ms, slowest " + NemesisMs(sorted.back() / 100 * 100) + " ms";
+    if (!samples.empty())
+        text += "; median " + percentile(500) + ", p99 " + percentile(990) +
+                ", p99.9 " + percentile(999) + ", slowest " + percentile(1000);
     return text + "\n";
 }
 

@@ -23,11 +23,17 @@ class BackgroundLoad
     // Starts the operations that are due, and counts those that have finished.
     void Tick();
 
-    // Returns a one-line summary of the counts and latencies so far.
+    // Returns a one-line summary of the counts and latencies so far. A failed
+    // or unanswered operation is a miss, which is slower than any success.
     std::string Summary() const;
 
   private:
+    // A latency in microseconds, or kNever for a miss, and whether the
+    // operation is still in flight.
+    using Sample = std::pair<uint64_t, bool>;
+
     void StartNext(node_id node);
+    std::vector<Sample> SortedSamples() const;
 
     Stage &stage_;
     const int client_;
