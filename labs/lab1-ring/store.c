@@ -6,6 +6,7 @@
 #include "store.h"
 
 #include "dynamo/err.h"
+#include "dynamo/setup.h"
 
 #include <stdlib.h>
 
@@ -55,8 +56,7 @@ static int node_open(struct node **node, const struct config *config,
     opened->give_up_ms = config->give_up_ms;
     rv = check(env, "ring_open", ring_open(&opened->ring, &config->ring));
     for (size_t i = 0; i < config->member_count && rv == DYN_OK; i++)
-        rv = check(env, "ring_join",
-                   ring_join(opened->ring, config->members[i], 1));
+        rv = check(env, "ring_join", setup_join(opened->ring, config, i));
     /* Detect an unimplemented ring_lookup now, rather than on the first
      * request. */
     if (rv == DYN_OK)

@@ -320,7 +320,8 @@ static int copy_config(struct config *copy, const struct config *config)
 
     if (config->sloppy > 1 || config->handoff_ms == 0 ||
         config->retry_ms > DETECTOR_MS_MAX / PROBE_INTERVAL_MAX ||
-        seed_count > count || seed_count < config->n)
+        seed_count > count || seed_count < config->n ||
+        (config->gossip_ms > 0 && config->weights != NULL))
         return DYN_EINVAL;
     members = lab4_alloc_node_list(config);
     if (members == NULL)
@@ -515,6 +516,7 @@ static void send_status(struct dynamo_node *node, struct env *env, node_id to,
     const struct node_status status = {
         .config = &node->config,
         .detector = node->detector,
+        .ring = node->placement.ring,
         .members = node->nodes,
         .member_count = count < capacity ? count : capacity,
         .announcing = node->previous_rings.view_pending,

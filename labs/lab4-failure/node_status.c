@@ -1,9 +1,11 @@
 #include "node_status.h"
 
+#include "dynamo/err.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 
-enum { STATUS_SIZE_MAX = 4096 };
+enum { STATUS_SIZE_MAX = 4096, STATUS_PARTITIONS_MAX = 1024 };
 
 struct text {
     char data[STATUS_SIZE_MAX];
@@ -26,6 +28,19 @@ static void add_number(struct text *text, uint64_t number)
 
     snprintf(word, sizeof word, " %" PRIu64, number);
     add_word(text, word);
+}
+
+static void add_partitions(struct text *text, const struct node_status *status)
+{
+    const uint32_t count = status->config->ring.partitions;
+    node_id owner = 0;
+
+    if (count > STATUS_PARTITIONS_MAX)
+        return;
+    add_word(text, "\npartitions:");
+    for (uint32_t i = 0; i < count; i++)
+        if (ring_owner(status->ring, i, &owner) == DYN_OK)
+            add_number(text, owner);
 }
 
 void lab4_status_send(const struct node_status *status, struct env *env,
@@ -60,6 +75,8 @@ void lab4_status_send(const struct node_status *status, struct env *env,
         add_word(&text, "disabled");
     else
         add_word(&text, status->rebuilding_trees ? "rebuilding" : "ready");
+    if (config->ring.strategy == RING_PARTITIONS && config->gossip_ms > 0)
+        add_partitions(&text, status);
     add_word(&text, "\n");
     env_send(
         env, to,

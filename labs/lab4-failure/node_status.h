@@ -8,6 +8,7 @@
  *     transition: none    or "announcing" or "scanning", while rebalancing
  *     keys_scanned: 512   the progress of the current or last scan
  *     trees: ready        or "rebuilding" or "disabled"
+ *     partitions: 2 1 3   their owners; only for strategy 3 with gossip
  */
 #ifndef LAB4_NODE_STATUS_H
 #define LAB4_NODE_STATUS_H
@@ -22,6 +23,7 @@
 struct node_status {
     const struct config *config;
     const struct detector *detector;
+    const struct ring *ring;
     const node_id *members; /* members of the current ring */
     size_t member_count;
     bool announcing; /* waiting until the other nodes have the latest view */

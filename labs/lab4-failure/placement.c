@@ -1,6 +1,7 @@
 #include "placement.h"
 
 #include "dynamo/err.h"
+#include "dynamo/setup.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -33,7 +34,7 @@ int lab4_placement_build_seed_ring(const struct placement *placement,
     int rv = ring_open(&result, &config->ring);
 
     for (size_t i = 0; rv == DYN_OK && i < config->first; i++)
-        rv = ring_join(result, config->members[i], 1);
+        rv = setup_join(result, config, i);
     if (rv == DYN_OK)
         *ring = result;
     else

@@ -1,5 +1,6 @@
 /* calls_node.c: see calls_node.h. */
 #include "calls_node.h"
+#include "dynamo/setup.h"
 #include "env/effects_codec.h"
 #include "env/find_program.h"
 #include "exact_copies.h"
@@ -10,12 +11,19 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* The hosts of the warm-up and of some puzzles have no ring. */
+#pragma weak ring_open
+#pragma weak ring_close
+#pragma weak ring_join
+#pragma weak ring_owner
+
 /* The node that this process hosts. `program` is NULL if no node is open. */
 static struct {
     const struct program *program;
     struct node *node; /* owned by the program */
     struct env *env;
     struct store *store;
+    uint32_t *weights;
 } hosted;
 
 /* ---- Arguments ---- */
@@ -49,6 +57,34 @@ static node_id *read_members(struct reader *in, size_t *count)
     for (size_t i = 0; i < *count; i++)
         members[i] = read_uint32(in);
     return members;
+}
+
+/* Reads an empty list, for which it returns NULL, or one weight per member. The
+ * caller must free the result. */
+static uint32_t *read_weights(struct reader *in, size_t member_count)
+{
+    const size_t count = read_array(in);
+    uint32_t *weights;
+
+    if (count == 0)
+        return NULL;
+    if (count != member_count)
+        host_fail("malformed call: wrong number of weights");
+    weights = alloc_marked(count * sizeof *weights);
+    for (size_t i = 0; i < count; i++)
+        weights[i] = read_uint32(in);
+    return weights;
+}
+
+static struct ring_config read_ring(struct reader *in)
+{
+    struct ring_config ring;
+
+    ring.strategy = (enum ring_strategy)read_uint32(in);
+    ring.tokens = read_uint32(in);
+    ring.partitions = read_uint32(in);
+    ring.seed = read_uint(in);
+    return ring;
 }
 
 /* Loads the store with the data that survived the node's previous process. */
@@ -101,6 +137,7 @@ static void close_hosted(void)
     env_close(hosted.env);
     if (hosted.store != NULL)
         hosted.store->engine->close(hosted.store);
+    free(hosted.weights);
     memset(&hosted, 0, sizeof hosted);
 }
 
@@ -122,8 +159,9 @@ static int open_program(const struct program *program, struct config config)
     return code;
 }
 
-/* node_open(program, self, [member, ...], strategy, tokens, partitions, seed,
- *     each value in config.def, disk, now_ms, random_seed, [key, value, ...])
+/* node_open(program, self, [member, ...], [weight, ...], strategy, tokens,
+ *     partitions, seed, each value in config.def, disk, now_ms, random_seed,
+ *     [key, value, ...])
  *     -> [code, 1 if a node was created or else 0, error, effects] */
 static void call_open(struct reader *in, struct writer *out)
 {
@@ -136,10 +174,8 @@ static void call_open(struct reader *in, struct writer *out)
     if (hosted.program != NULL)
         host_fail("malformed call: a node is already open");
     config.members = members;
-    config.ring.strategy = (enum ring_strategy)read_uint32(in);
-    config.ring.tokens = read_uint32(in);
-    config.ring.partitions = read_uint32(in);
-    config.ring.seed = read_uint(in);
+    config.weights = hosted.weights = read_weights(in, config.member_count);
+    config.ring = read_ring(in);
 #define CONFIG_VALUE(name, min, max, default_value, text)                      \
     config.name = read_uint32(in);
 #include "dynamo/config.def"
@@ -161,6 +197,36 @@ static void call_open(struct reader *in, struct writer *out)
     write_effects(out);
     if (hosted.program == NULL)
         close_hosted();
+    free(members);
+}
+
+/* node_partitions([member, ...], [weight, ...], strategy, tokens, partitions,
+ *     seed) -> [code, [the owner of each partition, ...]] */
+static void call_partitions(struct reader *in, struct writer *out)
+{
+    struct config config = {0};
+    node_id *members = read_members(in, &config.member_count), *owners;
+    uint32_t *weights = read_weights(in, config.member_count), count;
+    struct ring *ring = NULL;
+    int code;
+
+    config.members = members;
+    config.weights = weights;
+    config.ring = read_ring(in);
+    count = config.ring.partitions;
+    owners = alloc_marked(count * sizeof *owners);
+    code = ring_owner != NULL ? setup_ring(&ring, &config) : DYN_EINVAL;
+    for (uint32_t i = 0; i < count && code == DYN_OK; i++)
+        code = ring_owner(ring, i, &owners[i]);
+    if (ring != NULL)
+        ring_close(ring);
+    write_array(out, 2);
+    write_int(out, code);
+    write_array(out, code == DYN_OK ? count : 0);
+    for (uint32_t i = 0; i < count && code == DYN_OK; i++)
+        write_uint(out, owners[i]);
+    free(owners);
+    free(weights);
     free(members);
 }
 
@@ -243,13 +309,14 @@ static void call_discard(struct reader *in, struct writer *out)
 }
 
 enum {
-    NODE_OPEN_ARGUMENTS = 11
+    NODE_OPEN_ARGUMENTS = 12
 #define CONFIG_VALUE(name, min, max, default_value, text) +1
 #include "dynamo/config.def"
 };
 
 const struct call event_calls[] = {
     {"node_open", NODE_OPEN_ARGUMENTS, call_open},
+    {"node_partitions", 6, call_partitions},
     {"node_request", 3, call_request},
     {"node_message", 3, call_message},
     {"node_timer", 4, call_timer},

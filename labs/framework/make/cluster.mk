@@ -59,17 +59,18 @@ cluster_node := $(if $(filter warmup,$(cluster_labs)),,$(if $(filter solution,$(
 cluster_needs = $(J)/dynamo-cluster $(cluster_hosts) $(cluster_node)
 launcher = $(announce) exec $(J)/dynamo-cluster --parent=make --lab=labs/$(folder_$(firstword $(labs)))/lab.toml \
     $(host_flags) $(cluster_node:%=--node=%) $(call flag,--program=,$(PROGRAM)) $(call flag,--nodes=,$(NODES))
-quorum_flags = $(call flag,--n=,$(N)) $(call flag,--r=,$(R)) $(call flag,--w=,$(W)) $(call flag,--first=,$(FIRST))
+quorum_flags = $(call flag,--n=,$(N)) $(call flag,--r=,$(R)) $(call flag,--w=,$(W)) $(call flag,--f=,$(BYZANTINE)) $(call flag,--first=,$(FIRST)) \
+    $(call flag,--strategy=,$(STRATEGY)) $(call flag,--tokens=,$(TOKENS)) $(call flag,--partitions=,$(PARTITIONS)) $(call flag,--weights=,$(WEIGHTS))
 # The build command for the prompt's `reload`, which appends its targets. LAB is
 # explicit because a command in another terminal may change the current lab.
 rebuild = MAKEFLAGS= $(MAKE) -s --no-print-directory B=$(B) SRC=$(call quoted,$(typed)) \
     $(if $(PROJECT),,LAB=$(lastword $(labs)) remember_lab= $(call flag,PROGRAM=,$(store_program)))
 
 .PHONY: cluster scenario break-nodes
-cluster: $$(cluster_needs) ## [store] run the store as real processes, with a prompt: NODES=5 PORT=7001 DATA=build/cluster SIMULATED=1; from lab 2 on N=3 R=2 W=2 PROGRAM=; in lab 4 FIRST=
-	@$(launcher) $(quorum_flags) $(call flag,--port=,$(PORT)) $(call flag,--data=,$(DATA)) \
+cluster: $$(cluster_needs) ## [store] run the store as real processes, with a prompt: NODES=5 PORT=7001 DATA=build/cluster SIMULATED=1 STRATEGY=1 WEIGHTS=2,1,1,1,1; from lab 2 on N=3 R=2 W=2 PROGRAM=; in lab 4 FIRST=
+	@$(launcher) $(quorum_flags) $(call flag,--events=,$(EVENTS)) $(call flag,--port=,$(PORT)) $(call flag,--data=,$(DATA)) \
 	    $(call flag,--simulated=,$(SIMULATED)) $(call flag,--seed=,$(SEED)) --source=$(SRC) --rebuild=$(call quoted,$(rebuild))
 scenario: $$(cluster_needs) ## [store] run a scenario in the simulator, or with REAL=1 on real processes: SCENARIO=file
-	@$(launcher) scenario $(quorum_flags) $(call flag,--scenario=,$(SCENARIO)) $(call flag,--real=,$(REAL)) $(call flag,--seed=,$(SEED)) $(call flag,--record=,$(RECORD)) --source=$(call quoted,$(shown_src)) --out=$(B)/scenarios
+	@$(launcher) scenario $(quorum_flags) $(call flag,--events=,$(EVENTS)) $(call flag,--scenario=,$(SCENARIO)) $(call flag,--real=,$(REAL)) $(call flag,--seed=,$(SEED)) $(call flag,--record=,$(RECORD)) $(if $(borrows_store),--debug-lab=$(firstword $(labs))) --source=$(call quoted,$(shown_src)) --out=$(B)/scenarios
 break-nodes: $$(cluster_needs) ## [store] kill and disconnect real nodes at random under load, and check the replies: CYCLES=200 or MINUTES=60, NODES=3 SEED=1 PROGRAM=
 	@$(launcher) break-nodes $(call flag,--cycles=,$(CYCLES)) $(call flag,--minutes=,$(MINUTES)) $(call flag,--seed=,$(SEED))

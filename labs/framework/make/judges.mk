@@ -41,7 +41,7 @@ harness_o := $(call unit,harness/calls,$(call in_harness,host api)) \
 node_o := $(call objects,$(J)/c,$(filter-out $(F)/base/err.c,$(node_c)))
 # The code for running and inspecting one node, shared by simulated and real clusters.
 single_o := $(call unit,harness/node,$(patsubst %,$(F)/harness/world/%.cc,trace_* requests open_failure owned_message \
-    set_text single_node student_program monitors/node_copy monitors/version_set) \
+    set_text single_node student_program student_placement monitors/node_copy monitors/version_set) \
     $(F)/check/history.cc $(F)/check/value_tracking.cc) $(node_o)
 check_o := $(call unit,checkers,$(F)/check/*.cc)
 world_o := $(call unit,harness/simulator,$(call in_harness,world)) \

@@ -27,6 +27,7 @@ enum key {
     KEY_TOKENS,
     KEY_PARTITIONS,
     KEY_RING_SEED,
+    KEY_WEIGHTS,
     KEY_STORE,
     KEY_STORE_MB,
     KEY_PORT,
@@ -82,6 +83,9 @@ static const struct argp_option other_options[] = {
      "number of partitions, for strategies 2 and 3 (default: 64)", CLUSTER},
     {"ring-seed", KEY_RING_SEED, "N", 0,
      "seed for the placement of tokens (default: 0)", CLUSTER},
+    {"weights", KEY_WEIGHTS, "2,1,1", 0,
+     "weight of each member, in ascending order of ID (default: all 1)",
+     CLUSTER},
     {0, 0, 0, 0, "Cluster options for --program=dynamo only:", CLUSTER_LAB4},
     {0, 0, 0, 0, "Node options:", NODE},
     {"id", KEY_ID, "N", 0, "ID of this node; must be listed in --members",
@@ -132,6 +136,7 @@ static const char description[] =
 struct parse_state {
     struct node_options *options;
     bool has_id;
+    size_t weight_count;
     struct value {
         char name[OPTION_NAME_MAX]; /* option name, such as gossip-ms */
         bool given;
@@ -170,6 +175,26 @@ static void read_members(struct argp_state *state, struct node_options *options,
                        options->members[i]);
     options->config.members = options->members;
     options->config.member_count = count;
+}
+
+/* Returns the number of weights. */
+static size_t read_weights(struct argp_state *state,
+                           struct node_options *options, const char *text)
+{
+    size_t count = 0;
+    char *copy = strdup(text), *rest = copy, *word;
+
+    if (copy == NULL)
+        argp_failure(state, EX_OSERR, 0, "out of memory");
+    while ((word = strsep(&rest, ",")) != NULL) {
+        if (count == MEMBERS_MAX)
+            argp_error(state, "--weights needs one number per member");
+        options->weights[count++] =
+            (uint32_t)number_option(state, "weights", word, 1, RING_WEIGHT_MAX);
+    }
+    free(copy);
+    options->config.weights = options->weights;
+    return count;
 }
 
 static void read_store(struct argp_state *state, struct node_options *options,
@@ -269,6 +294,11 @@ static void check(struct argp_state *state, struct parse_state *parse_state)
         parse_state->options->store_folder == NULL)
         argp_error(state, "--witness requires --store=lmdb:FOLDER");
     check_values(state, parse_state);
+    if (config->weights != NULL &&
+        parse_state->weight_count != config->member_count)
+        argp_error(state, "--weights needs one number per member");
+    if (config->weights != NULL && config->gossip_ms > 0)
+        argp_error(state, "--weights cannot be combined with --gossip-ms");
 }
 
 static error_t read_value(int key, const char *text, struct argp_state *state)
@@ -316,6 +346,10 @@ static error_t read_cluster(int key, char *text, struct argp_state *state)
     case KEY_PARTITIONS:
         config->ring.partitions = (uint32_t)number_option(
             state, "partitions", text, 1, RING_PARTITIONS_MAX);
+        return 0;
+    case KEY_WEIGHTS:
+        parse_state->weight_count =
+            read_weights(state, parse_state->options, text);
         return 0;
     case KEY_RING_SEED:
         config->ring.seed =

@@ -13,6 +13,7 @@ struct node_options {
     const char *program;
     struct config config; /* config.members points to `members` */
     node_id members[MEMBERS_MAX];
+    uint32_t weights[MEMBERS_MAX];
     const char *store_folder; /* NULL for an in-memory store */
     size_t store_bytes;
     const char *cluster;        /* the cluster's name, or NULL if not given */

@@ -25,8 +25,7 @@ struct config {
     /* All nodes, including `self`, in ascending order. */
     const node_id *members;
     size_t member_count;
-    /* The argument for ring_open. All members join with weight 1, in the order
-     * of `members`. */
+    /* The argument for ring_open. The nodes join in the order of `members`. */
     struct ring_config ring;
     /* The uint32_t fields n, r, w, f, retry_ms and give_up_ms, plus the
      * settings introduced in lab 4. See config.def for their meanings and
@@ -37,6 +36,9 @@ struct config {
      * store. If the node restarts without its store, its new disk number is
      * higher than all of its previous disk numbers. */
     uint32_t disk;
+    /* The weight of each member, or NULL if all weights are 1, as they are in
+     * the tests. The array is valid until close. */
+    const uint32_t *weights;
 };
 
 struct program {

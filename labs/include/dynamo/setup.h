@@ -39,6 +39,17 @@ static inline bool setup_is_legal(const struct config *config)
     return legal && self;
 }
 
+/* Adds config->members[i] to the ring, with its weight. */
+static inline int setup_join(struct ring *ring, const struct config *config,
+                             size_t i)
+{
+    const uint32_t weight = config->weights != NULL ? config->weights[i] : 1;
+
+    return setup_in_range(weight, 1, RING_WEIGHT_MAX)
+               ? ring_join(ring, config->members[i], weight)
+               : DYN_EINVAL;
+}
+
 /* Creates a ring that contains all members. The caller must close it.
  * DYN_EINVAL: no ring can be built from this configuration.
  * DYN_ENOMEM: out of memory. */
@@ -48,7 +59,7 @@ static inline int setup_ring(struct ring **ring, const struct config *config)
     int rv = ring_open(&made, &config->ring);
 
     for (size_t i = 0; i < config->member_count && rv == DYN_OK; i++)
-        rv = ring_join(made, config->members[i], 1);
+        rv = setup_join(made, config, i);
     if (rv == DYN_OK)
         *ring = made;
     else

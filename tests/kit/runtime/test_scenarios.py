@@ -1,6 +1,7 @@
 """Tests the commands of scenario files, both in the simulator and on real nodes."""
 
 import json
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -290,3 +291,71 @@ def test_show_prints_text_and_contexts(tmp_path, real):
     output = run(tmp_path, text, real)[1]
     assert f" a{'é' * 19}... (61 bytes) of <2:1>\n" in output
     assert "x        context <2:1>\n" in output
+
+
+MASKING = "cluster program masking nodes 5 n 5 r 4 w 4 f 1\n"
+
+
+@pytest.mark.parametrize("lie", ["", "forge", "equivocate", "replay", "silent"])
+def test_masking_quorums_tolerate_a_lying_node(tmp_path, lie):
+    text = (
+        f"put x a\nlie 2 {lie}\nput x b\nput x c\nget x at 2\nexpect c\nshow\nshow x\n"
+    )
+    status, output = run(tmp_path, MASKING + text + "verify\n")
+    assert status == 0 and "node 2   up, lying\n" in output, output
+    assert "node 2   a (version" in output  # it has discarded the later writes
+    sent = [each for each in events(tmp_path, "send") if each["n"] == 2]
+    forged = any("forged" in each.get("value", "") for each in sent)
+    assert forged == (lie not in ("replay", "silent"))
+
+
+def test_a_lying_node_fools_the_plain_register(tmp_path):
+    text = "put x a\nlie 1 forge for 100\nget x\nexpect forged\nwait 100\nget y\n"
+    status, output = run(tmp_path, REGISTER + text + "expect nothing\n")
+    assert status == 0, output
+    status, output = run(tmp_path, REGISTER + text + "verify\n")
+    assert status == 1 and "FAILED" in output and "forged" in output, output
+
+
+def test_heal_ends_a_lie(tmp_path):
+    text = "lie all silent\nput x a\nexpect unavailable\nheal\nput x b\nexpect ok\n"
+    assert run(tmp_path, REGISTER + text)[0] == 0
+
+
+def test_lie_is_refused_where_it_cannot_work(tmp_path):
+    status, output = run(tmp_path, REGISTER + "lie 1\n", True)
+    assert status == 1 and "SIMULATED=1" in output, output
+    status, output = run(tmp_path, "cluster program dvv\nlie 1\n")
+    assert status == 1 and "'lie' is for lab 2" in output, output
+
+
+@pytest.mark.parametrize(
+    ("fault", "latencies"),
+    [
+        ("", "median [24] ms, p99 4 ms, p99.9 4 ms, slowest 4 ms"),
+        (
+            "cut 3 from others",
+            "median [24] ms, p99 missed, p99.9 missed, slowest missed",
+        ),
+        ("crash all", "median missed, p99 missed, p99.9 missed, slowest missed"),
+        ("pause 3", r"median [24] ms, p99 over 9\d\d ms, p99.9 over \d+ ms, .*"),
+        ("at 500 pause 3 for 60", r"median [24] ms, p99 4 ms, p99.9 [3-6]\d ms, .*"),
+    ],
+)
+def test_load_counts_failed_and_stuck_requests(tmp_path, fault, latencies):
+    wait = 4000 if fault.startswith("at") else 1000
+    output = run(tmp_path, f"{REGISTER}{fault}\nload 100\nwait {wait}\nload off\n")[1]
+    assert re.search(rf"in flight; {latencies}\n", output), output
+
+
+def test_only_a_failing_run_gets_an_unlimited_page(tmp_path):
+    text = REGISTER + "put x a\n" * 9 + "put x finale\n"
+    status, output = run(tmp_path, text, False, "--events=100")
+    total = len((tmp_path / "s.jsonl").read_text().splitlines()) - 1
+    assert status == 0 and f"add EVENTS={total} to" in output, output
+    assert "finale" not in (tmp_path / "s.html").read_text()
+    for ending, limit in (("", total), ("expect refused\n", 100)):
+        assert (
+            "EVENTS" not in run(tmp_path, text + ending, False, f"--events={limit}")[1]
+        )
+        assert "finale" in (tmp_path / "s.html").read_text()

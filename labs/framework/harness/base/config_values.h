@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <vector>
 
 namespace judge
 {
@@ -12,6 +13,8 @@ namespace judge
 struct ConfigValues {
 #define CONFIG_VALUE(name, min, max, initial, help) uint32_t name = initial;
 #include "dynamo/config.def"
+    // The weight of each node, in order of ID. Empty if all weights are 1.
+    std::vector<uint32_t> weights;
 };
 
 } // namespace judge

@@ -67,6 +67,9 @@ class HostedProgram
         setup_.members.assign(config.members,
                               config.members + config.member_count);
         setup_.ring = config.ring;
+        if (config.weights != nullptr)
+            setup_.weights.assign(config.weights,
+                                  config.weights + config.member_count);
         setup_.disk = config.disk;
 #define CONFIG_VALUE(name, least, most, usual, text) setup_.name = config.name;
 #include "dynamo/config.def"

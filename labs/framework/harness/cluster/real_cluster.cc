@@ -125,20 +125,28 @@ struct RealCluster::State {
     void RecordEvent(const nlohmann::ordered_json &event);
 };
 
+std::string CommaSeparated(const std::vector<uint32_t> &numbers)
+{
+    std::string text;
+
+    for (const uint32_t number : numbers)
+        text += (text.empty() ? "" : ",") + std::to_string(number);
+    return text;
+}
+
 std::vector<std::string> RealCluster::State::CommandLine(node_id node,
                                                          int start)
 {
     std::vector<std::string> argv = setup.wrap;
-    std::string members;
 
-    for (const node_id member : nodes)
-        members += (members.empty() ? "" : ",") + std::to_string(member);
     if (setup.node.empty())
         argv = HostedNodeCommand(setup.budget_mb);
     else
         argv.push_back(setup.node);
     argv.push_back("--program=" + setup.program);
-    argv.push_back("--members=" + members);
+    argv.push_back("--members=" + CommaSeparated(nodes));
+    if (!setup.weights.empty())
+        argv.push_back("--weights=" + CommaSeparated(setup.weights));
     argv.push_back(Option("id", node));
 #define CONFIG_VALUE(name, least, most, usual, text)                           \
     argv.push_back(Option(#name, setup.name));

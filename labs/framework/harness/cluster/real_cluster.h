@@ -70,6 +70,9 @@ struct RealSetup : ConfigValues {
     }
 };
 
+// Formats a list of members or weights as an option's value, such as "2,1,1".
+std::string CommaSeparated(const std::vector<uint32_t> &numbers);
+
 // Methods that start a node throw a Violation if the node's program fails, and
 // an InfraError if the machine is at fault.
 class RealCluster

@@ -23,7 +23,8 @@ constexpr uint64_t kAfterCommandMs = 20;
 constexpr size_t kMaxPrintedBytes = 8000;
 
 constexpr char kSimulatorAdvice[] =
-    " exists only in the simulator; run it in a scenario file without REAL=1";
+    " exists only in the simulator; start the prompt with SIMULATED=1, or run "
+    "the scenario without REAL=1";
 
 bool NeedsSimulator(const NemesisLine &line)
 {
@@ -53,6 +54,9 @@ void CheckLine(const NemesisLine &line, const NodeSetup &setup, bool simulated)
         throw CommandError(QuoteWord(command.names[0]) +
                            " is for lab 4; this store has a fixed membership "
                            "and no background repair");
+    if (command.Has(kLab2Only) && !HasByzantineNodes(setup.program))
+        throw CommandError(QuoteWord(command.names[0]) +
+                           " is for lab 2's programs, register and masking");
     if (line.highest_node > setup.members.size())
         throw CommandError(
             "there is no node " + std::to_string(line.highest_node) +
@@ -318,6 +322,12 @@ std::string Interpreter::Trace()
     for (const auto &[name, client] : clients_)
         names[client.number] = name.empty() ? "you" : TraceBytes(name);
     for (std::string line; std::getline(lines, line);) {
+        // Parsing every line would take longer than the run itself.
+        if (line.find("\"client\":") == line.npos &&
+            line.find("\\u") == line.npos) {
+            trace.append(line).push_back('\n');
+            continue;
+        }
         auto event = nlohmann::ordered_json::parse(line);
 
         if (const auto name = names.find(event.value("client", -1));

@@ -63,6 +63,8 @@ std::string FullStateOf(Stage &stage, node_id node)
         text += ", slow (messages take " + std::to_string(ms) + " ms)";
     if (const int64_t ms = amount(Kind::Skewed); ms != 0)
         text += ", clock skewed by " + std::to_string(ms) + " ms";
+    if (faults.Find(Kind::Byzantine, node) != nullptr)
+        text += ", lying";
     if (faults.Find(Kind::FullDisk, node) != nullptr)
         text += ", disk full";
     for (const auto &[from, to] : faults.CutLinks())

@@ -1,6 +1,7 @@
 #include "harness/launcher/console.h"
 
 #include "harness/base/printable.h"
+#include "harness/launcher/launch_options.h"
 #include "harness/report/failure_files.h"
 #include "harness/report/stub_finder.h"
 #include "harness/trace/html_page.h"
@@ -41,15 +42,32 @@ std::string DescribeFailure(const Violation &violation)
 }
 
 std::string WriteTracePage(const std::string &trace, const std::string &path,
-                           const std::string &root)
+                           const std::string &root, uint64_t max_events)
 {
     const std::filesystem::path page =
         std::filesystem::absolute(path + ".html").lexically_normal();
 
     std::filesystem::create_directories(page.parent_path());
     WriteFile(path + ".jsonl", trace);
-    WriteFile(page, TracePage(trace, root + "/labs/framework/trace"));
-    return "file://" + page.string();
+    uint64_t events = 0;
+    size_t end = 0; // the end of the last event on the page
+
+    for (size_t at = trace.find('\n');
+         at != trace.npos && (at = trace.find('\n', at + 1)) != trace.npos;)
+        if (++events == max_events)
+            end = at + 1;
+    const std::string folder = root + "/labs/framework/trace";
+
+    // Quotes inside JSON strings are escaped, so only a field can match.
+    if (events <= max_events ||
+        trace.find("\"e\":\"violation\"") != trace.npos) {
+        WriteFile(page, TracePage(trace, folder));
+        return "file://" + page.string();
+    }
+    WriteFile(page, TracePage(trace.substr(0, end), folder));
+    return "file://" + page.string() + "\nThe page shows only the first " +
+           Count(max_events, "event") + ". To see all of them, add " +
+           FormatOption("events", std::to_string(events)) + " to the command.";
 }
 
 void CatchStopSignals()

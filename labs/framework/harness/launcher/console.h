@@ -15,9 +15,11 @@ void Print(const std::string &text);
 // stub caused the failure, the text names the function to implement next.
 std::string DescribeFailure(const Violation &violation);
 
-// Writes PATH.html and PATH.jsonl for a trace. Returns the page's URL.
+// Writes PATH.html and PATH.jsonl for a trace. Unless the trace contains a
+// violation, the page has only its first `max_events` events. Returns the
+// page's URL, followed by a notice if events were omitted.
 std::string WriteTracePage(const std::string &trace, const std::string &path,
-                           const std::string &root);
+                           const std::string &root, uint64_t max_events);
 
 // Installs handlers for SIGINT, SIGTERM and SIGHUP that only set a flag, so
 // that the nodes can be shut down cleanly.

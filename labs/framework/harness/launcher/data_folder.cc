@@ -2,6 +2,7 @@
 
 #include "harness/base/options.h"
 #include "harness/launcher/launch_options.h"
+#include "harness/script/line_reader.h"
 
 extern "C" {
 #include "runtime/frame.h"
@@ -30,6 +31,8 @@ nlohmann::json FixedSettings(const RealSetup &setup)
 
     if (setup.first > 0)
         settings["first"] = setup.first;
+    for (const auto &[name, value] : RingSettings(setup))
+        settings[name] = value;
     return settings;
 }
 
@@ -232,6 +235,7 @@ void DataFolder::LoadName()
 void DataFolder::Load()
 {
     std::string options;
+    std::vector<std::string> defaults;
     nlohmann::json found;
 
     try {
@@ -245,6 +249,13 @@ void DataFolder::Load()
                   FormatOption("program", found.at("program"));
         if (found.contains("first"))
             options += " " + FormatOption("first", found["first"].dump());
+        for (const char *name : {"strategy", "tokens", "partitions", "weights"})
+            if (found.contains(name))
+                options += " " + FormatOption(name, found[name]);
+            else if (FixedSettings(setup_).contains(name))
+                defaults.push_back(FormatOption(name));
+        if (!defaults.empty())
+            options += " and the default " + Listed(defaults);
     } catch (const nlohmann::json::exception &) {
         throw UsageError(settings_file_.string() +
                          " is damaged; restore it, or use " + OtherFolder());

@@ -10,7 +10,9 @@
 #include <cstdio>
 #include <cstdlib>
 #include <getopt.h>
+#include <numeric>
 #include <set>
+#include <sstream>
 
 namespace judge
 {
@@ -18,6 +20,9 @@ namespace
 {
 
 constexpr uint32_t kMaxClusterNodes = 99, kGossipMs = 1000;
+constexpr uint32_t kPageEvents = 50'000; // about 12 MB of HTML
+// The maximum number of partitions that a node lists in its status (node_status.c).
+constexpr uint32_t kMaxListedPartitions = 1024;
 
 struct KnownProgram {
     const char *name, *lab;
@@ -38,12 +43,19 @@ When run on a terminal, it also opens an interactive prompt.
   -n COUNT         replicas per key (default: 3, or all nodes if fewer)
   -r COUNT         replies that a get waits for (default: majority of replicas)
   -w COUNT         replies that a put waits for (default: majority of replicas)
+  -f COUNT         Byzantine replicas to tolerate (masking only; default: 0)
   --first COUNT    number of initial members; lets nodes join and leave
                    (dynamo only)
+  --strategy 1|2|3 partitioning strategy (default: 1)
+  --tokens T       virtual nodes per node, for strategies 1 and 2 (default: 8)
+  --partitions Q   number of partitions, for strategies 2 and 3 (default: 64)
+  --weights LIST   the weight of each node, such as 2,1,1,1,1 (default: all 1)
   --port PORT      Redis port of node 1; the other nodes use the following
                    ports (default: 7001)
   --data FOLDER    folder for the nodes' stores
   --simulated 1    open the prompt on a simulated cluster, without Redis ports
+  --events COUNT   maximum number of events on the page of a session without
+                   failures (default: 50000)
   --again-after S  seconds to wait before restarting a node that has exited,
                    when not run on a terminal (default: 2)
 )";
@@ -52,7 +64,8 @@ When run on a terminal, it also opens an interactive prompt.
 // set.
 std::vector<std::string> SettingNames()
 {
-    std::vector<std::string> names = {"program", "nodes"};
+    std::vector<std::string> names = {"program", "nodes",      "strategy",
+                                      "tokens",  "partitions", "weights"};
 
 #define CONFIG_VALUE(name, least, most, usual, text) names.push_back(#name);
 #include "dynamo/config.def"
@@ -91,6 +104,81 @@ uint32_t ConfigValue(const LaunchOptions &options, std::string name,
         options.Number(name, std::min(fallback, max), min, max));
 }
 
+// Returns an empty list if all weights are 1.
+std::vector<uint32_t> WeightsOf(const LaunchOptions &options, uint32_t nodes)
+{
+    std::istringstream list(options.Text("weights") + ",");
+    std::vector<uint32_t> weights;
+    bool valid = true;
+
+    if (!options.Has("weights"))
+        return {};
+    for (std::string word; std::getline(list, word, ',');) {
+        const uint64_t weight = ReadNumber(word).value_or(0);
+
+        valid = valid && weight >= 1 && weight <= RING_WEIGHT_MAX;
+        weights.push_back(uint32_t(weight));
+    }
+    if (!valid || weights.size() != nodes)
+        throw UsageError(
+            FormatOption("weights") + " must list a number from 1 to " +
+            std::to_string(RING_WEIGHT_MAX) + " for each of the " +
+            std::to_string(nodes) + " nodes, separated by commas, not " +
+            QuoteWord(options.Text("weights")));
+    if (weights == std::vector<uint32_t>(nodes, 1))
+        return {};
+    return weights;
+}
+
+// Sets the ring and the weights. All other settings must already be set.
+void ConfigureRing(const LaunchOptions &options, RealSetup *setup)
+{
+    ring_config &ring = setup->ring;
+    const bool gossips = setup->HasHints() && setup->gossip_ms > 0;
+
+    for (const char *name : {"strategy", "tokens", "partitions", "weights"})
+        if (options.Has(name) && setup->program == "ping")
+            throw UsageError("the warm-up has no ring; omit " +
+                             FormatOption(name));
+    ring.strategy = ring_strategy(options.Number("strategy", 1, 1, 3));
+    const bool has_tokens = ring.strategy != RING_PARTITIONS;
+
+    if (options.Has("tokens") && !has_tokens)
+        throw UsageError("strategy 3 has no tokens; omit " +
+                         FormatOption("tokens"));
+    if (options.Has("partitions") && ring.strategy == RING_TOKENS)
+        throw UsageError("strategy 1 has no partitions; add " +
+                         FormatOption("strategy", "2") + " or " +
+                         FormatOption("strategy", "3"));
+    ring.tokens =
+        ConfigValue(options, "tokens", ring.tokens, 1, RING_TOKENS_MAX);
+    ring.partitions = ConfigValue(options, "partitions", ring.partitions, 1,
+                                  gossips && !has_tokens ? kMaxListedPartitions
+                                                         : RING_TOKENS_MAX);
+    setup->weights = WeightsOf(options, setup->nodes);
+    if (!setup->weights.empty() && setup->gossip_ms > 0)
+        throw UsageError(
+            FormatOption("weights") +
+            " requires a fixed membership, because gossip gives "
+            "the initial members weight 1; omit it or " +
+            (options.Has("first") ? FormatOption("first") : "gossip_ms"));
+    std::vector<uint32_t> weights = setup->weights;
+
+    weights.resize(setup->nodes, 1);
+    const uint64_t total = std::accumulate(weights.begin(), weights.end(), 0u);
+    const uint64_t min = *std::min_element(weights.begin(), weights.end());
+
+    if (has_tokens && total * ring.tokens > RING_TOKENS_MAX)
+        throw UsageError("the ring would have more than " +
+                         std::to_string(RING_TOKENS_MAX) + " tokens; reduce " +
+                         FormatOption("tokens") + " or " +
+                         FormatOption("weights"));
+    if (!has_tokens && ring.partitions * min < total)
+        throw UsageError("every node needs a partition, so " +
+                         FormatOption("partitions") + " must be at least " +
+                         std::to_string((total + min - 1) / min));
+}
+
 } // namespace
 
 std::string FormatOption(const std::string &name, const std::string &value)
@@ -99,6 +187,8 @@ std::string FormatOption(const std::string &name, const std::string &value)
 
     if (IsInstalled())
         option = (name.size() == 1 ? "-" : "--") + name;
+    else if (name == "f")
+        option = "BYZANTINE"; // the Makefile uses F for a folder
     else
         for (char &c : option)
             c = static_cast<char>(std::toupper(c));
@@ -139,13 +229,21 @@ void LaunchOptions::AddSetting(std::string name, const std::string &value)
         throw UsageError(
             QuoteWord(name) +
             " is not a setting; the 'cluster' line accepts program, nodes, "
-            "and the settings in labs/include/dynamo/config.def");
+            "strategy, tokens, partitions, weights, and the settings in "
+            "labs/include/dynamo/config.def");
     values.emplace(name, value);
 }
 
 std::filesystem::path LaunchOptions::Root() const
 {
     return Text("root", ".");
+}
+
+uint64_t LaunchOptions::PageEvents() const
+{
+    // A recorded run is replayed in gdb, by the event numbers on its page.
+    return Number("events", Has("record") ? UINT32_MAX : kPageEvents, 1,
+                  UINT32_MAX);
 }
 
 LaunchOptions ParseLaunchOptions(int argc, char **argv)
@@ -160,18 +258,19 @@ LaunchOptions ParseLaunchOptions(int argc, char **argv)
 
     names.insert(names.end(),
                  {"port", "data", "again-after", "scenario", "real", "seed",
-                  "cycles", "minutes", "trace", "simulated"});
+                  "cycles", "minutes", "trace", "simulated", "events"});
     // The Makefile and the check-off sheets supply these options.
-    names.insert(names.end(), {"node", "host", "lab", "root", "out", "wrap",
-                               "parent", "record", "source", "host-wrap",
-                               "symbolizer", "key", "rebuild", "monitors"});
+    names.insert(names.end(),
+                 {"node", "host", "lab", "root", "out", "wrap", "parent",
+                  "record", "source", "host-wrap", "symbolizer", "key",
+                  "rebuild", "monitors", "debug-lab"});
     for (const std::string &name : names)
         known.push_back({name.c_str(), required_argument, nullptr, 0});
     known.push_back({"help", no_argument, nullptr, 'h'});
     known.push_back({});
     opterr = 0;
-    while ((found = getopt_long(argc, argv, "hn:r:w:", known.data(), &index)) !=
-           -1) {
+    while ((found = getopt_long(argc, argv, "hn:r:w:f:", known.data(),
+                                &index)) != -1) {
         if (found == 'h') {
             std::printf("usage: %s [OPTION]...\n\n%s",
                         IsInstalled() ? "dynamo-labs cluster" : argv[0], kHelp);
@@ -259,7 +358,25 @@ RealSetup ClusterOf(const LaunchOptions &options)
                          FormatOption("n") + " (" + std::to_string(n) +
                          ") and " + FormatOption("nodes") + " (" +
                          std::to_string(member_count) + ")");
+    ConfigureRing(options, &setup);
     return setup;
+}
+
+std::vector<std::pair<std::string, std::string>>
+RingSettings(const RealSetup &setup)
+{
+    const ring_config &ring = setup.ring, defaults = RealSetup().ring;
+    std::vector<std::pair<std::string, std::string>> settings;
+
+    if (ring.strategy != defaults.strategy)
+        settings.emplace_back("strategy", std::to_string(ring.strategy));
+    if (ring.tokens != defaults.tokens)
+        settings.emplace_back("tokens", std::to_string(ring.tokens));
+    if (ring.partitions != defaults.partitions)
+        settings.emplace_back("partitions", std::to_string(ring.partitions));
+    if (!setup.weights.empty())
+        settings.emplace_back("weights", CommaSeparated(setup.weights));
+    return settings;
 }
 
 std::string ClusterLine(const RealSetup &setup)
@@ -273,6 +390,8 @@ std::string ClusterLine(const RealSetup &setup)
     if (setup.name != defaults.name || always.count(#name) > 0)                \
         line += " " #name " " + std::to_string(setup.name);
 #include "dynamo/config.def"
+    for (const auto &[name, value] : RingSettings(setup))
+        line += " " + name + " " + value;
     return line;
 }
 

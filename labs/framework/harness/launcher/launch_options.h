@@ -42,6 +42,8 @@ struct LaunchOptions {
 
     // Returns the root folder of the project or package.
     std::filesystem::path Root() const;
+    // Returns the maximum number of events on the page of a run that passes.
+    uint64_t PageEvents() const;
 };
 
 // Parses the command line, and throws a UsageError if it is invalid. For
@@ -56,6 +58,11 @@ std::string ProgramOf(const LaunchOptions &options,
 // Returns the cluster setup that the options describe. Throws a UsageError if
 // they are invalid.
 RealSetup ClusterOf(const LaunchOptions &options);
+
+// Returns the names and values of the ring's settings that differ from their
+// defaults.
+std::vector<std::pair<std::string, std::string>>
+RingSettings(const RealSetup &setup);
 
 // Returns a scenario `cluster` line that recreates this cluster.
 std::string ClusterLine(const RealSetup &setup);

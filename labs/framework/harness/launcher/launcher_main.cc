@@ -6,6 +6,7 @@
 #include "harness/launcher/console.h"
 #include "harness/launcher/keyboard.h"
 #include "harness/launcher/persistent_stage.h"
+#include "harness/scenario/replicas.h"
 
 #include <csignal>
 #include <cstdio>
@@ -59,8 +60,10 @@ int StartCluster(const LaunchOptions &options)
     setup.store_mb = StoreSizeMb();
     setup.proxied = setup.traced = interactive;
     setup.trace_mb = kSessionTraceMb;
-    if (!interactive && setup.node.empty())
+    if (!interactive && setup.node.empty()) {
         UseHostOf(options, setup.program);
+        CheckWeights(NodeOf(SimulatedSetup(setup, {}), 1));
+    }
     DataFolder folder(setup);
 
     CheckPortsAreFree(setup);

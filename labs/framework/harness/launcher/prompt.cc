@@ -80,13 +80,15 @@ class Prompt
 
     CommandScope Scope() const
     {
-        return {IsSimulated(), setup_.HasHints()};
+        return {IsSimulated(), setup_.HasHints(), false,
+                HasByzantineNodes(setup_.program)};
     }
 
     // ---- Starting and restarting ----
 
     void Start()
     {
+        CheckWeights(NodeOf(SimulatedSetup(setup_, {}), 1));
         Stage *const stage = IsSimulated() ? StartSimulated() : StartReal();
 
         if (stage == nullptr)
@@ -190,8 +192,10 @@ class Prompt
         if (!real_)
             DestroyCluster();
         code_.UseLatestBuild();
-        if (real_)
+        if (real_) {
+            CheckWeights(real_->SetupOf(1));
             saved_.RecordRestart(*real_);
+        }
         if (IsSimulated())
             Replay();
         else if (!real_ && HasOldData())
@@ -313,7 +317,8 @@ class Prompt
             path = setup_.data / "session";
         if (path.extension() == ".html")
             path.replace_extension();
-        Print(WriteTracePage(interpreter_->Trace(), path, options_.Root()) +
+        Print(WriteTracePage(interpreter_->Trace(), path, options_.Root(),
+                             options_.PageEvents()) +
               "\n");
         if (real_ && real_->Cluster().IsTraceTruncated())
             Print("The session is too long, so the page omits the later events "

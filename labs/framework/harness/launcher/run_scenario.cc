@@ -33,10 +33,11 @@ std::string ScenarioPath(const std::string &name)
 std::string DebugCommand(const LaunchOptions &options, const std::string &lab)
 {
     const std::string source = options.Text("source", "starter");
-    std::string command = "make debug-" + lab;
+    std::string command = "make debug-" + options.Text("debug-lab", lab);
 
     for (const char *name :
-         {"scenario", "program", "nodes", "n", "r", "w", "first", "seed"})
+         {"scenario", "program", "nodes", "n", "r", "w", "f", "first",
+          "strategy", "tokens", "partitions", "weights", "seed"})
         if (options.Has(name))
             command += " " + FormatOption(name, options.Text(name));
     return command + (source == "starter" ? "" : " SRC=" + source);
@@ -61,7 +62,7 @@ Setup SimulatedSetup(const RealSetup &real, const Nemesis &script)
 int RunScenario(const LaunchOptions &options)
 {
     if (!options.Has("scenario")) {
-        Print(CommandHelp({true, true, true}) + "\n");
+        Print(CommandHelp({true, true, true, true}) + "\n");
         throw UsageError(
             "specify a file, as in: make scenario SCENARIO=mine.scenario");
     }
@@ -70,7 +71,7 @@ int RunScenario(const LaunchOptions &options)
     const std::string name = std::filesystem::path(script.file).stem();
     const std::string head = ",\"test\":" + JsonString(name);
     const ScenarioCluster cluster(options, script);
-    const uint64_t seed = cluster.seed;
+    const uint64_t seed = cluster.seed, page_events = options.PageEvents();
     RealSetup setup = cluster.real;
     const Setup &simulated = cluster.simulated;
     Trial trial(nullptr, cluster.choices);
@@ -86,6 +87,7 @@ int RunScenario(const LaunchOptions &options)
 
     CheckScript(script, NodeOf(simulated, 1), !real);
     UseHostOf(options, setup.program);
+    CheckWeights(NodeOf(simulated, 1));
     Print(cluster.line + (real ? "   # real processes" : "   # simulated") +
           ", SEED=" + std::to_string(seed) + "\n");
     setup.traced = setup.stepped = true;
@@ -123,7 +125,7 @@ int RunScenario(const LaunchOptions &options)
           WriteTracePage(
               interpreter.Trace(),
               options.Text("record", options.Text("out", ".") + "/" + name),
-              options.Root()) +
+              options.Root(), page_events) +
           "\n");
     if (!node_failed && failed == 0)
         return 0;

@@ -22,6 +22,7 @@ Trial PrepareTrial(const LaunchOptions &options, const ScenarioCluster &cluster)
         StopAllProcesses();
         UseHostOf(options, cluster.real.program);
     }
+    CheckWeights(NodeOf(cluster.simulated, 1));
     trial.Trace("");
     trial.SetMonitored(options.Number("monitors", 1, 0, 1) == 1);
     return trial;
@@ -45,6 +46,10 @@ ScenarioCluster::ScenarioCluster(LaunchOptions options, const Nemesis &script)
             throw UsageError("the setting '" + name +
                              "' exists only in the "
                              "simulator; run the file without REAL=1");
+        if (name == "ring" && !RingSettings(real).empty())
+            throw UsageError("this file replays a test on the test's own ring; "
+                             "omit " +
+                             FormatOption(RingSettings(real)[0].first));
         ApplyReplaySetting(name, value, &simulated, &choices);
         line += " " + name + " " + value;
     }

@@ -1,11 +1,11 @@
 #include "harness/scenario/replicas.h"
 
-#include "harness/api/placement_model.h"
 #include "harness/base/bytes.h"
 #include "harness/base/encoding_text.h"
 #include "harness/base/printable.h"
 #include "harness/world/set_text.h"
 #include "harness/world/single_node.h"
+#include "harness/world/student_placement.h"
 
 extern "C" {
 #include "dynamo/handoff.h"
@@ -69,6 +69,25 @@ std::string Describe(node_id node, const KeyCopy &replica)
 {
     return "node " + std::to_string(node) + " holds " +
            (replica.values.empty() ? "nothing" : replica.text);
+}
+
+// If the membership can change, uses the ring of the first running node in
+// `live`, or of any running node if `live` is empty.
+Placement CurrentPlacement(Stage &stage, const std::vector<node_id> &live)
+{
+    NodeSetup setup = stage.SetupOf(1);
+
+    if (setup.gossip_ms == 0 || !program_is_dynamo(setup.program.c_str()))
+        return PlacementOf(setup);
+    // Under strategy 3, the owners depend on the order of joins and leaves.
+    if (setup.ring.strategy == RING_PARTITIONS)
+        for (const node_id node : live.empty() ? setup.members : live)
+            if (stage.IsRunning(node))
+                if (const auto owners = StatusList(stage, node, "partitions");
+                    owners.size() == setup.ring.partitions)
+                    return Placement::OfPartitions(owners);
+    setup.members = MembersOf(stage, live);
+    return PlacementOf(setup);
 }
 
 } // namespace
@@ -155,16 +174,14 @@ std::vector<node_id> MembersOf(Stage &stage, const std::vector<node_id> &live)
 
 std::vector<node_id> OwnersOf(Stage &stage, const std::string &key)
 {
-    const NodeSetup setup = stage.SetupOf(1);
-
-    return Placement(setup.ring, MembersOf(stage)).Owners(key, setup.n);
+    return CurrentPlacement(stage, {}).Owners(key, stage.SetupOf(1).n);
 }
 
 std::string Divergence(Stage &stage, const std::vector<std::string> &keys,
                        const std::vector<node_id> &live)
 {
     const NodeSetup setup = stage.SetupOf(1);
-    const Placement placement(setup.ring, MembersOf(stage, live));
+    const Placement placement = CurrentPlacement(stage, live);
     std::map<node_id, std::vector<KeyCopy>> replicas;
 
     for (const node_id node : live.empty() ? setup.members : live)
@@ -200,6 +217,20 @@ void CheckCoordinator(Stage &stage, node_id node)
             "coordinator_rules returns NULL. Extend the file as described in "
             "surroundings.h, or remove it to use the reference "
             "implementation."};
+}
+
+void CheckWeights(NodeSetup setup)
+{
+    if (setup.weights.empty())
+        return;
+    // Only a program that reads the weights can reject this one.
+    setup.weights[0] = 0;
+    if (CodeOfOpen(setup) == DYN_OK)
+        throw Violation{ViolationKind::Expectation, "",
+                        "your " + setup.program +
+                            " program ignores the nodes' weights. Build its "
+                            "ring with setup_ring (setup.h), or start the "
+                            "cluster without weights."};
 }
 
 std::string NodeList(const std::vector<node_id> &nodes)

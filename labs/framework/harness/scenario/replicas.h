@@ -59,6 +59,9 @@ std::string Divergence(Stage &stage, const std::vector<std::string> &keys,
 // only lab 3.
 void CheckCoordinator(Stage &stage, node_id node);
 
+// Throws a Violation if the cluster has weights that the program ignores.
+void CheckWeights(NodeSetup setup);
+
 // Formats a list of nodes, such as "2 3 4".
 std::string NodeList(const std::vector<node_id> &nodes);
 

@@ -28,6 +28,7 @@ bool IsOffered(const CommandSpec &command, const CommandScope &scope)
     return !command.Has(kUnlisted) &&
            (scope.simulated || !command.Has(kSimulatorOnly)) &&
            (scope.lab4 || !command.Has(kLab4Only)) &&
+           (scope.lab2 || !command.Has(kLab2Only)) &&
            command.kind !=
                (scope.in_file ? CommandKind::Session : CommandKind::Setting);
 }

@@ -22,6 +22,7 @@ enum CommandFlag : unsigned {
     kLab4Only = 1 << 5,
     kNeedsGossip = 1 << 6,
     kUnlisted = 1 << 7, // omitted from the command list in `help`
+    kLab2Only = 1 << 8,
     kSingleStep = kBlocks | kSimulatorOnly,
 };
 
@@ -51,7 +52,14 @@ struct CommandScope {
     bool simulated = false;
     bool lab4 = false;
     bool in_file = false;
+    bool lab2 = false;
 };
+
+// Returns whether Byzantine nodes can imitate the program's protocol.
+inline bool HasByzantineNodes(const std::string &program)
+{
+    return program == "register" || program == "masking";
+}
 
 // Lists all commands or, if `topic` is set, the forms of that command. Throws a
 // NemesisError if there is no such command.

@@ -135,6 +135,13 @@ bool FaultInterpreter::ApplySkew(const Action &action)
     return true;
 }
 
+bool FaultInterpreter::ApplyLie(const Action &action)
+{
+    for (const uint32_t node : action.nodes)
+        Begin(Kind::Byzantine, action.line, node);
+    return true;
+}
+
 // ---- Disks ----
 
 bool FaultInterpreter::ApplyWipe(const Action &action)
@@ -269,7 +276,8 @@ bool FaultInterpreter::ApplyHeal(const Action &)
         if (fault.kind == Kind::Membership)
             active_.push_back(fault);
         else if (fault.kind == Kind::Skewed || fault.kind == Kind::Strikes ||
-                 fault.kind == Kind::RandomMessageFaults)
+                 fault.kind == Kind::RandomMessageFaults ||
+                 fault.kind == Kind::Byzantine)
             Update(fault); // the target's Heal does not cover these
     }
     Record("heal");

@@ -160,6 +160,9 @@ void FaultInterpreter::Update(const ActiveFault &changed)
         if (!active || newest->id == changed.id)
             simulator->SetFailingSync(node, active);
         break;
+    case Kind::Byzantine:
+        simulator->SetLie(node, line);
+        break;
     case Kind::RandomMessageFaults:
         simulator->SetRandomMessageFaults(line);
         break;

@@ -23,6 +23,7 @@ struct ActiveFault {
         Skewed,
         FullDisk,
         FailingSync,
+        Byzantine,
         RandomMessageFaults,
         Strikes,
     };
@@ -46,6 +47,8 @@ class SimulatedFaults
     virtual void Skew(uint32_t node, int64_t ms) = 0;
     virtual void SetFullDisk(uint32_t node, bool full) = 0;
     virtual void SetFailingSync(uint32_t node, bool fails) = 0;
+    // A null `line` makes the node honest again.
+    virtual void SetLie(uint32_t node, const NemesisLine *line) = 0;
     // Returns whether the fault is still waiting for an effect or a sync.
     virtual bool IsArmed(const ActiveFault &fault) const = 0;
     // A null `line` turns these random faults off.

@@ -62,6 +62,7 @@ class SyntaxMatcher
                 MatchDuration();
             }
         }
+        MatchDuration(); // the syntax may end with a keyword
     }
 
   private:

@@ -74,6 +74,8 @@ class DirectNode : public NodeHost
         config.members = setup.members.data();
         config.member_count = setup.members.size();
         config.ring = setup.ring;
+        weights_ = setup.weights;
+        config.weights = weights_.empty() ? nullptr : weights_.data();
 #define CONFIG_VALUE(name, least, most, usual, text) config.name = setup.name;
 #include "dynamo/config.def"
         config.disk = setup.disk;
@@ -145,6 +147,7 @@ class DirectNode : public NodeHost
 
     direct_heap *heap_;
     const struct program *program_ = nullptr;
+    std::vector<uint32_t> weights_;
     node *node_ = nullptr;
     env *env_ = nullptr;
     store *store_ = nullptr;

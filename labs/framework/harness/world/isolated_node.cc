@@ -206,7 +206,7 @@ class NodeReplyReader
 
 // The number of elements in a "node_open" call, including the name
 // (labs/framework/host/calls_node.c).
-constexpr uint32_t kOpenElements = 12
+constexpr uint32_t kOpenElements = 13
 #define CONFIG_VALUE(name, least, most, usual, text) +1
 #include "dynamo/config.def"
     ;
@@ -256,6 +256,9 @@ class IsolatedNode : public NodeHost
         frame.Array(uint32_t(setup.members.size()));
         for (const node_id member : setup.members)
             frame.Uint(member);
+        frame.Array(uint32_t(setup.weights.size()));
+        for (const uint32_t weight : setup.weights)
+            frame.Uint(weight);
         frame.Uint(setup.ring.strategy);
         frame.Uint(setup.ring.tokens);
         frame.Uint(setup.ring.partitions);

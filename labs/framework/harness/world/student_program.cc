@@ -48,9 +48,13 @@ int StudentProgram::Open()
         store.push_back(Binary(key));
         store.push_back(Binary(value));
     }
-    json arguments = {setup_.program,     setup_.self,
-                      setup_.members,     uint32_t(setup_.ring.strategy),
-                      setup_.ring.tokens, setup_.ring.partitions,
+    json arguments = {setup_.program,
+                      setup_.self,
+                      setup_.members,
+                      setup_.weights,
+                      uint32_t(setup_.ring.strategy),
+                      setup_.ring.tokens,
+                      setup_.ring.partitions,
                       setup_.ring.seed};
 #define CONFIG_VALUE(name, least, most, usual, text)                           \
     arguments.push_back(setup_.name);

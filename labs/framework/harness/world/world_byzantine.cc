@@ -8,16 +8,46 @@
 namespace judge
 {
 
+void World::State::SetReplicaLie(uint32_t node, ByzantineMode mode)
+{
+    const bool is_honest = mode == ByzantineMode::None;
+
+    if (nodes[node].replica_lie == mode)
+        return;
+    nodes[node].replica_lie = mode;
+    nodes[node].first_versions.clear();
+    Log("note", node).Whole("text", is_honest ? "stops lying" : "starts lying");
+    // The monitors would blame the node's program for the false replies.
+    monitors.clear();
+}
+
+bool World::State::IsHandledAsByzantine(const InFlight &sent) const
+{
+    const Node &state = nodes[sent.to];
+    struct message message;
+
+    if (state.lie != ByzantineMode::None)
+        return true;
+    return state.replica_lie != ByzantineMode::None && state.host != nullptr &&
+           !state.paused &&
+           message_decode(&message, Slice(sent.bytes)) == DYN_OK &&
+           (message.kind == MESSAGE_ASK_VERSION ||
+            message.kind == MESSAGE_READ || message.kind == MESSAGE_STORE);
+}
+
 // A Byzantine node replies with well-formed messages, as a compromised node
 // would.
 void World::State::HandleAsByzantine(uint32_t node, const InFlight &sent)
 {
     Node &state = nodes[node];
+    const bool has_program = state.lie == ByzantineMode::None;
+    const ByzantineMode lie = has_program ? state.replica_lie : state.lie;
+    Entries &first_versions = has_program ? state.first_versions : state.stored;
     struct message incoming, response = {};
     version version = {0, 0};
     std::string value;
 
-    assert(state.lie != ByzantineMode::None && state.host == nullptr);
+    assert(lie != ByzantineMode::None);
     events++;
     Log("recv", node)
         .Number("from", nodes[sent.from].id)
@@ -26,15 +56,15 @@ void World::State::HandleAsByzantine(uint32_t node, const InFlight &sent)
         return;
     const std::string key(View(incoming.key));
     // Remember the first version of each key, for ByzantineMode::Replay.
-    const auto old = state.stored.find(key);
-    if (incoming.kind == MESSAGE_STORE && old == state.stored.end()) {
+    const auto old = first_versions.find(key);
+    if (incoming.kind == MESSAGE_STORE && old == first_versions.end()) {
         std::string first(12, '\0');
 
         std::memcpy(first.data(), &incoming.version.counter, 8);
         std::memcpy(first.data() + 8, &incoming.version.writer, 4);
-        state.stored[key] = first + std::string(View(incoming.value));
+        first_versions[key] = first + std::string(View(incoming.value));
     }
-    switch (state.lie) {
+    switch (lie) {
     case ByzantineMode::None:
     case ByzantineMode::Silent:
         return;
@@ -42,7 +72,8 @@ void World::State::HandleAsByzantine(uint32_t node, const InFlight &sent)
         // All forging nodes collude to return the same version and value.
         const auto first =
             std::find_if(nodes.begin(), nodes.end(), [](const Node &n) {
-                return n.lie == ByzantineMode::Forge;
+                return n.lie == ByzantineMode::Forge ||
+                       n.replica_lie == ByzantineMode::Forge;
             });
 
         version = {1000 + incoming.operation % 3 * (UINT64_MAX - 1002),
@@ -56,7 +87,7 @@ void World::State::HandleAsByzantine(uint32_t node, const InFlight &sent)
         value = "forged for " + std::to_string(nodes[sent.from].id);
         break;
     case ByzantineMode::Replay:
-        if (old != state.stored.end()) {
+        if (old != first_versions.end()) {
             std::memcpy(&version.counter, old->second.data(), 8);
             std::memcpy(&version.writer, old->second.data() + 8, 4);
             value = old->second.substr(12);

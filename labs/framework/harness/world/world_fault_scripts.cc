@@ -28,6 +28,7 @@ const char *UnsupportedFault(const NemesisLine &line, const Faults &limits)
         {"wiped disks", line.Has("wipe"), limits.wipes > 0},
         {"full disks", line.Has("fill"), limits.full_disks},
         {"failing disks", line.Has("fail"), limits.write_errors},
+        {"the 'lie' command", line.Has("lie"), false},
         {"joins and leaves", line.Has("join") || line.Has("leave"),
          limits.joins},
         {"lost messages", line.Number("lose") > 0, limits.loss > 0},

@@ -132,6 +132,15 @@ class World::State::ScriptTarget : public FaultTarget, public SimulatedFaults
     {
         StateOf(node).sync_fails = fails && IsHonest(node);
     }
+    void SetLie(node_id node, const NemesisLine *line) override
+    {
+        world_.SetReplicaLie(
+            node - 1, line == nullptr           ? ByzantineMode::None
+                      : line->Has("equivocate") ? ByzantineMode::Equivocate
+                      : line->Has("replay")     ? ByzantineMode::Replay
+                      : line->Has("silent")     ? ByzantineMode::Silent
+                                                : ByzantineMode::Forge);
+    }
     bool IsArmed(const ActiveFault &fault) const override
     {
         if (fault.kind == Kind::ArmedCrash)

@@ -1,4 +1,5 @@
 // world_monitors.cc: the view of the cluster that protocol monitors get.
+#include "harness/world/student_placement.h"
 #include "harness/world/world_state.h"
 
 namespace judge
@@ -21,7 +22,7 @@ const std::vector<node_id> &World::State::OwnersOf(std::string_view key)
     if (found != owners.end())
         return found->second;
     if (!placement)
-        placement.emplace(setup.ring, ids);
+        placement = PlacementOf(SetupOf(0));
     const std::string owned_key(key);
     return owners[owned_key] = placement->Owners(owned_key, setup.n);
 }

@@ -171,7 +171,7 @@ void World::State::Deliver(const Event &event)
                           ? StepRecorder::Kind::Routine
                           : StepRecorder::Kind::Handler,
                       "deliver", event.id);
-    if (state.lie != ByzantineMode::None) {
+    if (IsHandledAsByzantine(sent)) {
         const InFlight taken = std::move(found->second);
 
         in_flight.erase(found);

@@ -1,6 +1,7 @@
 // world_phases.cc: the fault phase and the healing phase of a run, and the
 // final reads.
 #include "harness/api/placement_model.h"
+#include "harness/world/student_placement.h"
 #include "harness/world/world_state.h"
 
 #include <set>
@@ -128,7 +129,7 @@ uint64_t World::State::EndState() const
 
 uint32_t World::State::HonestReplica(const std::string &key) const
 {
-    for (const node_id owner : Placement(setup.ring, ids).Owners(key, setup.n))
+    for (const node_id owner : PlacementOf(SetupOf(0)).Owners(key, setup.n))
         if (nodes[owner - 1].lie == ByzantineMode::None)
             return owner - 1;
     return 0;

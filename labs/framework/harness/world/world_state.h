@@ -117,6 +117,10 @@ struct World::State final : MonitoredCluster {
         node_id id = 0;
         std::unique_ptr<NodeHost> host; // null while the node is down
         ByzantineMode lie = ByzantineMode::None;
+        // Set by the `lie` command. Unlike with `lie`, the program keeps
+        // running, and only the requests to its replica are intercepted.
+        ByzantineMode replica_lie = ByzantineMode::None;
+        Entries first_versions; // for a replica_lie of ByzantineMode::Replay
         uint32_t incarnation = 0, disk = 1;
         Entries stored; // includes unsynced writes
         // The undo log of the unsynced writes, oldest first.
@@ -635,6 +639,8 @@ struct World::State final : MonitoredCluster {
     // ---- Byzantine nodes ----
 
     void HandleAsByzantine(uint32_t node, const InFlight &sent);
+    bool IsHandledAsByzantine(const InFlight &sent) const;
+    void SetReplicaLie(uint32_t node, ByzantineMode mode);
 
     // ---- Phases of a run ----
 

@@ -37,6 +37,8 @@ uint64_t ProbeFingerprint(const NodeSetup &setup, const Entries &store,
              setup.ring.strategy, setup.ring.tokens, setup.ring.partitions,
              setup.ring.seed})
         sum = MixSeed(sum, number);
+    for (const uint32_t weight : setup.weights)
+        sum = MixSeed(sum, weight);
     for (const auto &[key, value] : store)
         sum = MixSeed(sum, MixSeed(hash(key), hash(value)));
     return sum;
