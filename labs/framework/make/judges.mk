@@ -55,7 +55,7 @@ real_o := $(single_o) $(isolated_o) $(call unit,harness/processes,$(call in_harn
     $(J)/harness/scenario/replicas.o $(runtime_o)
 soak_o := $(call unit,harness/soak,$(call in_harness,soak))
 launcher_o := $(call unit,harness/interpreter,$(call in_harness,interpreter)) $(call unit,harness/launcher,$(call in_harness,launcher))
-direct_o := $(addprefix $(J)/harness/world/,direct_node.o direct_heap.o) $(J)/c/host/md5_count.o $(J)/c/host/libc_extras.o $(J)/harness/linking/debian11_shims.o
+direct_o := $(addprefix $(J)/harness/world/,direct_mode.o direct_node.o direct_heap.o) $(J)/c/host/md5_count.o $(J)/c/host/libc_extras.o $(J)/harness/linking/debian11_shims.o
 
 # Library headers are precompiled both with and without optimisation. g++ uses the
 # variant that matches its options, and falls back to the plain header.

@@ -13,24 +13,6 @@ extern "C" {
 
 extern "C" {
 extern const struct program *const lab_programs[];
-
-// Sanitizer options. This process only needs to detect errors, because the
-// error report is produced by rerunning the case in a host process
-// (labs/framework/host/main.c).
-const char *__asan_default_options();
-const char *__ubsan_default_options();
-
-const char *__asan_default_options()
-{
-    return "symbolize=0:detect_leaks=0:exitcode=99:malloc_context_size=0:"
-           "quarantine_size_mb=1:thread_local_quarantine_size_kb=64:"
-           "allocator_may_return_null=1:detect_stack_use_after_return=0";
-}
-
-const char *__ubsan_default_options()
-{
-    return "symbolize=0:halt_on_error=1:exitcode=99";
-}
 }
 
 namespace judge
@@ -155,22 +137,9 @@ class DirectNode : public NodeHost
 
 } // namespace
 
-std::unique_ptr<NodeHost> MakeNode()
+std::unique_ptr<NodeHost> MakeDirectNode()
 {
     return std::make_unique<DirectNode>();
-}
-
-void ReuseCrashedHosts()
-{
-}
-
-void EndNodes()
-{
-}
-
-const char *NodeKind()
-{
-    return "direct";
 }
 
 } // namespace judge

@@ -459,11 +459,23 @@ bool DiscardNode(HostProcess *host)
     return true;
 }
 
+std::unique_ptr<NodeHost> (*node_factory)() = MakeIsolatedNode;
+
 } // namespace
+
+std::unique_ptr<NodeHost> MakeIsolatedNode()
+{
+    return std::make_unique<IsolatedNode>();
+}
+
+void SetNodeFactory(std::unique_ptr<NodeHost> (*factory)())
+{
+    node_factory = factory;
+}
 
 std::unique_ptr<NodeHost> MakeNode()
 {
-    return std::make_unique<IsolatedNode>();
+    return node_factory();
 }
 
 void ReuseCrashedHosts()

@@ -1,10 +1,10 @@
 // node_host.h: the interface between the simulator and one node's program.
 //
 // The simulator delivers an event and gets back the effects that the handler
-// recorded (env.h). There are two implementations, and each executable links
-// one of them. An isolated node runs in its own host process, whose output is
-// untrusted. A direct node runs in the current process, which must then be a
-// child of the judge that holds no secrets.
+// recorded (env.h). There are two implementations. An isolated node runs in its
+// own host process, whose output is untrusted. A direct node runs in the current
+// process. If it runs student code, that process must hold no secrets and
+// produce no grades.
 #pragma once
 
 #include "harness/base/config_values.h"
@@ -142,6 +142,12 @@ inline void NodeHost::Messages(uint64_t now_ms, node_id from,
 
 // Creates a node, which the caller must then open.
 std::unique_ptr<NodeHost> MakeNode();
+
+// Create a node of a specific kind. An executable with isolated nodes can also
+// link a store that it trusts, and have MakeNode call MakeDirectNode instead.
+std::unique_ptr<NodeHost> MakeIsolatedNode();
+std::unique_ptr<NodeHost> MakeDirectNode();
+void SetNodeFactory(std::unique_ptr<NodeHost> (*factory)());
 
 // Makes the processes of crashed nodes available to new nodes. Call this only
 // between runs.

@@ -69,6 +69,10 @@ struct Setup : ConfigValues {
     // equally likely values in microseconds. Other kinds of message take 1 ms.
     std::map<message_kind, std::vector<uint32_t>> latencies_us;
     Order order = Order::Timed;
+    // How long each handler and each sync occupies a node, multiplied by the
+    // factor of a `slow` fault. Events for a busy node wait in its queue.
+    // Requires Order::Timed.
+    uint32_t handler_us = 0, sync_us = 0;
     // The maximum numbers of message losses, crashes and temporary node
     // isolations in a run with Order::Chosen.
     uint32_t max_losses = 0, max_crashes = 0, max_cuts = 0;
@@ -114,6 +118,9 @@ struct Setup : ConfigValues {
     // that is sent, with the indexes of the sender and the receiver.
     std::function<void(uint32_t from, uint32_t to, std::string_view bytes)>
         on_send = {};
+    // An optional callback for each operation that gets a reply or is
+    // abandoned. `at_us` is the time at which the reply leaves the node.
+    std::function<void(int op, uint64_t at_us)> on_finish = {};
 };
 
 // Returns the configuration of node `self`. Node IDs start at 1.

@@ -109,6 +109,14 @@ void World::Quiet(uint64_t ms)
     state_->AdvanceTo(until);
 }
 
+bool World::RunNext(uint64_t until_us)
+{
+    if (state_->Step(until_us))
+        return true;
+    state_->AdvanceTo(until_us);
+    return false;
+}
+
 void World::Cut(uint32_t from, uint32_t to)
 {
     state_->SetCut(from, to, true);
@@ -240,6 +248,11 @@ uint64_t World::Digest() const
 const TraceLog &World::Trace() const
 {
     return state_->trace;
+}
+
+void World::SetTracing(bool on)
+{
+    state_->trace.Record(on);
 }
 
 StepRecorder *World::Recorder()

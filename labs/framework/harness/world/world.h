@@ -67,6 +67,12 @@ struct AdminCommand {
     bool once = false;   // accept the first reply, even if it is an error
 };
 
+// The load on a node whose handlers take time (Setup::handler_us).
+struct NodeLoad {
+    uint64_t work_us = 0; // the total time of its handlers and syncs so far
+    size_t queued = 0;    // the number of events in its queue
+};
+
 class FaultInterpreter;
 class StepRecorder;
 
@@ -109,6 +115,9 @@ class World
     bool IsPending(int op) const;
     // Advances virtual time by `ms`, running all events that are due.
     void Quiet(uint64_t ms);
+    // Runs the next event that is due by `until_us`. If there is none, advances
+    // virtual time to `until_us` and returns false.
+    bool RunNext(uint64_t until_us);
     uint64_t NowUs() const;
     // These send a node an administrator's command to add or remove the node
     // `who`. They return the reply's code, or nullopt if the node is down, is
@@ -158,7 +167,10 @@ class World
     uint64_t Events() const; // number of handler calls so far
     uint64_t Writes() const; // number of writes to all stores
     uint64_t Digest() const; // hash of all effects, in order
+    NodeLoad LoadOf(uint32_t node) const;
     const TraceLog &Trace() const;
+    // Suspends or resumes tracing, so that a long run can be traced in parts.
+    void SetTracing(bool on);
     // Returns null unless the run is being recorded for `make step`.
     StepRecorder *Recorder();
 

@@ -13,6 +13,8 @@ void World::State::Finished(int op)
 
     assert(unfinished > 0);
     unfinished--;
+    if (setup.on_finish)
+        setup.on_finish(op, EffectTime(history[op].node - 1));
     if (client < 0 || static_cast<size_t>(client) >= clients.size())
         return;
     clients[client].pending = -1;
@@ -155,6 +157,11 @@ void World::State::DeliverRequest(uint32_t node, uint64_t request, int op,
 
     assert(state.requests.count(request) == 1 &&
            state.requests.at(request) == op);
+    if (WaitForProcessor({now, 0, EventKind::Next, node, request, 0})) {
+        if (state.requests.count(request) == 1) // not refused
+            waiting_requests.emplace(request, bytes);
+        return;
+    }
     Log("request", node).Number("op", op).Number("request", request);
     const int client = history[op].client;
     RecordNodeEvent(node, EventKind::Next, op_ids[op],
@@ -166,6 +173,17 @@ void World::State::DeliverRequest(uint32_t node, uint64_t request, int op,
     });
     Notify(&Monitor::OnRequest, history[op], contexts[op]);
     Apply(node, effects);
+}
+
+void World::State::DeliverWaitingRequest(const Event &event)
+{
+    const Node &state = nodes[event.node];
+    const auto request = state.requests.find(event.id);
+    const auto waiting = waiting_requests.extract(event.id);
+
+    assert(!waiting.empty());
+    if (request != state.requests.end() && state.host != nullptr)
+        DeliverRequest(event.node, event.id, request->second, waiting.mapped());
 }
 
 } // namespace judge

@@ -69,6 +69,8 @@ void World::State::Apply(uint32_t node, const Effects &effects)
     bool dies = false;
 
     assert(state.host != nullptr && state.lie == ByzantineMode::None);
+    LogQueueDelay(node);
+    Occupy(node, setup.handler_us);
     LogPrinted(node);
     CheckMemoryLimit(EffectsFootprint(effects));
     // If a write fails because the disk is full, none of the handler's effects
@@ -116,6 +118,7 @@ int World::State::Sync()
     if (nodes[current].sync_fails)
         return DYN_EIO;
     nodes[current].undo.clear();
+    Occupy(current, setup.sync_us);
     Log("sync", current);
     return DYN_OK;
 }

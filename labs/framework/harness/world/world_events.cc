@@ -47,6 +47,9 @@ void World::State::Handle(const Event &event)
     case EventKind::Command:
         RunCommand(event.id);
         break;
+    case EventKind::Serve:
+        Serve(event.node);
+        break;
     }
 }
 
@@ -71,6 +74,8 @@ void World::State::Fire(const Event &event)
         state.parked.push_back(event);
         return;
     }
+    if (WaitForProcessor(event))
+        return;
     const SetTimer timer = state.timers.extract(event.id).mapped();
     RecordNodeEvent(event.node, event.kind, event.id, state.depth + 1);
     Log("fire", event.node)

@@ -198,18 +198,12 @@ void World::State::ResumeNow(uint32_t node)
     Log("resume", node);
     Notify(&Monitor::OnClockFault, nodes[node].id);
     parked.swap(state.parked);
+    ScheduleServe(node);
     for (const Event &event : parked) {
-        if (event.kind == EventKind::Next) {
-            const auto request = state.requests.find(event.id);
-            const auto bytes = waiting_requests.find(event.id);
-
-            assert(bytes != waiting_requests.end());
-            if (request != state.requests.end() && state.host != nullptr)
-                DeliverRequest(node, event.id, request->second, bytes->second);
-            waiting_requests.erase(event.id);
-        } else {
+        if (event.kind == EventKind::Next)
+            DeliverWaitingRequest(event);
+        else
             At(now, event.kind, event.node, event.id, event.incarnation);
-        }
     }
 }
 

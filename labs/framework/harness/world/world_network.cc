@@ -54,10 +54,12 @@ void World::State::CheckNetworkLimit()
 void World::State::Transmit(uint32_t from, uint32_t to, std::string_view bytes,
                             uint64_t number)
 {
+    const uint64_t departs = EffectTime(from);
+
     CheckNetworkLimit();
     // A message from a node to itself is lost only if the node crashes.
     if (from == to) {
-        PutInFlight(from, to, bytes, number, now, nodes[from].incarnation);
+        PutInFlight(from, to, bytes, number, departs, nodes[from].incarnation);
         return;
     }
     if (cut[from * nodes.size() + to]) {
@@ -86,12 +88,12 @@ void World::State::Transmit(uint32_t from, uint32_t to, std::string_view bytes,
     if (faults.copied_us) {
         Log("copy").Number("m", duplicate).Number("of", number);
         PutInFlight(from, to, bytes, duplicate,
-                    now + base_latency + *faults.copied_us, 0);
+                    departs + base_latency + *faults.copied_us, 0);
         in_flight.at(duplicate).original = number;
     }
     uint64_t latency = base_latency + faults.late_us;
     latency *= std::max(nodes[from].slow, nodes[to].slow);
-    PutInFlight(from, to, bytes, number, now + latency, 0);
+    PutInFlight(from, to, bytes, number, departs + latency, 0);
     if (recorder && faults.copied_us) {
         RecordMessageStep(StepRecorder::Kind::Action, "duplicate", number);
         recorder->Postpone(DescriptionOf(duplicate),
@@ -189,6 +191,8 @@ void World::State::Deliver(const Event &event)
         state.parked.push_back(event);
         return;
     }
+    if (WaitForProcessor(event))
+        return;
     Log("recv", event.node)
         .Number("from", nodes[sent.from].id)
         .Number("m", event.id);

@@ -136,6 +136,7 @@ void World::State::Die(uint32_t node, size_t unsynced_kept)
     for (const Event &event : state.parked)
         Lose(event, "down");
     state.parked.clear();
+    ResetProcessor(node);
     Log("crash", node).Number("lost", lost);
     Notify(&Monitor::OnCrash, state.id);
     for (const auto &[request, op] : state.requests)

@@ -58,6 +58,7 @@ struct World::State final : MonitoredCluster {
         FreeDisk, // end the full-disk fault of `node`
         Command,  // send the administrator's command `id`
         EndFault, // end the scripted fault `id`
+        Serve,    // handle the first event in the queue of `node`
     };
 
     struct Event {
@@ -113,6 +114,20 @@ struct World::State final : MonitoredCluster {
         uint64_t arg = 0;
     };
 
+    struct QueuedEvent {
+        Event event;
+        uint64_t since; // the time at which it entered the queue
+    };
+
+    // A node's processor, which handles one event at a time.
+    struct Processor {
+        uint64_t busy_until = 0, work_us = 0;
+        std::deque<QueuedEvent> queue;
+        bool is_scheduled = false; // a Serve event is pending
+        // Set while Serve passes on an event, which must not be queued again.
+        std::optional<uint64_t> serving_since;
+    };
+
     struct Node {
         node_id id = 0;
         std::unique_ptr<NodeHost> host; // null while the node is down
@@ -128,6 +143,7 @@ struct World::State final : MonitoredCluster {
         bool unsynced = false;
         bool paused = false;
         std::vector<Event> parked; // events queued during a pause
+        Processor processor;
         uint32_t slow = 1;
         int64_t skew_ms = 0;
         uint64_t clock_ms = 0; // never goes backwards
@@ -260,7 +276,8 @@ struct World::State final : MonitoredCluster {
             monitors = MonitorsFor(setup.program, *this);
         for (const auto &[node, ms] : setup.ahead_ms)
             SkewBy(node, ms);
-        if (CallRecorder::IsActive())
+        // A scenario cannot express handlers that take time.
+        if (CallRecorder::IsActive() && setup.handler_us == 0)
             recorder.emplace(setup, history, trace);
         for (uint32_t i = 0; i < setup.nodes; i++)
             Start(i);
@@ -392,6 +409,24 @@ struct World::State final : MonitoredCluster {
     // Returns true if no put depends on the node's disk (see Setup::held).
     bool IsSafeToWipe(uint32_t node) const;
 
+    // ---- Processing time (Setup::handler_us) ----
+
+    // If the event's node is busy, queues the event and returns true. A full
+    // queue drops messages from other nodes and refuses requests.
+    bool WaitForProcessor(const Event &event);
+    void ScheduleServe(uint32_t node);
+    void Serve(uint32_t node);
+    // Occupies a node for the duration of a handler or a sync.
+    void Occupy(uint32_t node, uint64_t us);
+    // Adds a note to the trace if the current event was queued for long.
+    void LogQueueDelay(uint32_t node);
+    void ResetProcessor(uint32_t node);
+    // Returns the time at which the effect that is being applied takes place.
+    uint64_t EffectTime(uint32_t node) const
+    {
+        return std::max(now, nodes[node].processor.busy_until);
+    }
+
     // ---- Handler effects ----
 
     static State *Self(void *world)
@@ -473,6 +508,8 @@ struct World::State final : MonitoredCluster {
 
     void DeliverRequest(uint32_t node, uint64_t request, int op,
                         const std::string &bytes);
+    // Delivers a request from waiting_requests, unless its node has crashed.
+    void DeliverWaitingRequest(const Event &event);
 
     // ---- Administrators ----
 
