@@ -83,7 +83,9 @@ def test_a_course_with_all_parts_keeps_its_points(run, released, was_handed_out)
     out = Path("fall/grades/lab5")
     if was_handed_out:
         out.mkdir(parents=True)
-        (out / frozen.NAME).write_text((released / "core-all-3/frozen.toml").read_text())
+        (out / frozen.NAME).write_text(
+            (released / "core-all-3/frozen.toml").read_text()
+        )
     files = download("in", old_work("core-all"))
     assert "missing" not in run("grade", files, "--course=fall", *flags("core-all"))
     assert points(frozen.load(out)) == points(frozen.load(released / "core-all-3"))

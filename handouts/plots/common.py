@@ -68,12 +68,16 @@ def percent(share: float, _: object) -> str:
 
 def inline_svg(path: Path, title: str) -> str:
     """Returns an SVG file as markup that can be embedded in an HTML page."""
-    text = path.read_text(encoding="utf-8")
+    return embedded_svg(path.read_text(encoding="utf-8"), path.stem, title)
+
+
+def embedded_svg(text: str, name: str, title: str) -> str:
+    """Like inline_svg, for the text of a file. `name` must be unique in the page."""
     svg = text[text.index("<svg") :]
     # IDs are unique only within one file, so prefix them to avoid collisions in the
     # page.
     for mark in ('id="', "url(#", 'href="#'):
-        svg = svg.replace(mark, mark + path.stem + "-")
+        svg = svg.replace(mark, mark + name + "-")
     return svg.replace("<svg", f'<svg role="img" aria-label="{html.escape(title)}"', 1)
 
 

@@ -42,6 +42,9 @@ def tools(lab: Lab) -> list[str]:
         names.append(f"{lab.id}-hunts")
     if lab.has_nodes:
         names += ["harness/runner/main.o", f"{lab.id}-direct.o"]
+    if (lab.home / "shop.mk").is_file() and lab.store_lab is not None:
+        names.append(f"{lab.id}-shop.o")
+        names += [f"reference/{Path(name).stem}.o" for name in lab.store_lab.sources]
     if any(tests.glob("*figures*.cc")):
         names.append(f"{lab.slug}/unit_figures.o")
     return names

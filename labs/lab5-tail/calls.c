@@ -15,8 +15,9 @@ extern const struct call histogram_calls[], fanout_calls[], load_calls[],
     hedge_calls[], admission_calls[], client_calls[], buffer_calls[],
     race_calls[];
 
-/* Lab 5 has no node programs. */
-const struct program *const lab_programs[] = {NULL};
+extern const struct program lab5_shop_program;
+
+const struct program *const lab_programs[] = {&lab5_shop_program, NULL};
 
 const struct call *const lab_calls[] = {
     histogram_calls, fanout_calls, load_calls, hedge_calls, admission_calls,

@@ -26,3 +26,5 @@ measure-lab5: $(H)/lab5-measure $(J)/dynamo-cluster $(store_host) | $(B)/deps-fi
 	    --store=$(call quoted,$(store_origin)) $(call flag,--seconds=,$(SECONDS)) -- \
 	    $(J)/dynamo-cluster --lab=labs/lab5-tail/lab.toml --host=$(store_lab)=$(store_host) \
 	    $(call flag,--program=,$(PROGRAM))
+
+include labs/lab5-tail/shop.mk

@@ -1,6 +1,5 @@
-// real_public_test.cc: runs the student's load.c, client.c and hedge.c against
-// real node processes, some of which are paused with SIGSTOP. The nodes run a
-// built-in program, so these tests do not depend on earlier labs.
+// real_public_test.cc: runs the student's code against real node processes,
+// some of which are paused or killed. The nodes run programs that are built into the judge, so these tests do not depend on earlier labs.
 //
 // The requests, replies and pauses are real, but the student's code sees a
 // stepped clock, which advances by one tick after every running node has
@@ -9,6 +8,7 @@
 #include "harness/api/graded_test.h"
 #include "harness/cluster/hosted_node.h"
 #include "harness/cluster/real_cluster.h"
+#include "harness/shop/play_day.h"
 #include "lab5-tail/student_client.h"
 #include "lab5-tail/student_hedge.h"
 #include "lab5-tail/student_load.h"
@@ -306,6 +306,28 @@ GRADED_REAL(RealHedge, BypassesAPausedReplicaWithinItsBudget,
     nodes.cluster.Resume(1);
     collect();
     expect_complete(kReads, "after node 1 is resumed");
+}
+
+// Catches shops that lose one of two concurrent changes. The shop runs on the
+// reference store, whose nodes are partitioned and killed. A shop could keep
+// all items by accepting none, so most changes must also succeed.
+GRADED_REAL(RealShop, LosesNoItems,
+            "On real processes, the shop accepts changes during a partition "
+            "and a crash, and loses no acknowledged item.")
+{
+    const DayRecord record = PlayDay(
+        *PlanSalesDay("changes", t.Choose(UINT32_MAX)), StoreMode::Stepped);
+    const ItemFindings &items = record.items;
+    const size_t changes = record.replies.size();
+
+    t.Expect(20 * (items.added + items.removed) >= 19 * changes,
+             "at least 95 % of the changes succeed, however long they take",
+             std::to_string(items.added + items.removed) + " of " +
+                 std::to_string(changes) +
+                 " succeeded. Repeat a failed get or put on another node");
+    t.Guards(Harm::LostWrite);
+    t.Expect(items.lost.requests.empty(), "no acknowledged item is lost",
+             items.lost.example);
 }
 
 } // namespace

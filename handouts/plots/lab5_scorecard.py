@@ -1,0 +1,256 @@
+"""Draws the page of `make shop` from scorecard.json and previous.json in a folder.
+
+The page is self-contained. It embeds the trace viewer once for each slow request.
+"""
+
+from __future__ import annotations
+
+import argparse
+import json
+import subprocess
+import sys
+from collections.abc import Callable
+from html import escape
+from pathlib import Path
+from string import Template
+from typing import Any
+
+from handouts.plots.common import HERE, FiguresError, set_up_matplotlib
+from handouts.plots.lab5_scorecard_plots import Scorecard, percentiles_svg, timeline_svg
+
+FORMAT = 1
+
+
+def milliseconds(ms: float | None) -> str:
+    return "failed" if ms is None else f"{ms:,.1f} ms"
+
+
+def seconds(ms: float) -> str:
+    return f"{ms / 1000:.1f} s"
+
+
+def convergence(card: Scorecard) -> str:
+    figures = card["figures"]
+    if figures["collapsed_ms"] is not None:
+        return f"collapsed at {seconds(figures['collapsed_ms'])}"
+    ms = figures["convergence_ms"]
+    return "more than 20 s" if ms is None else seconds(ms)
+
+
+def cost(card: Scorecard) -> str:
+    ms = card["figures"]["cost_ms"]
+    return "not measured" if ms is None else f"{ms:.2f} ms"
+
+
+def traffic(card: Scorecard) -> str:
+    total = card["figures"]["message_bytes"]
+    return "not measured" if total is None else f"{total / 1e6:.1f} MB"
+
+
+def quorums(card: Scorecard) -> str:
+    return "N={n} R={r} W={w}".format(**card["settings"])
+
+
+def timers(card: Scorecard) -> str:
+    return "{retry_ms}, {give_up_ms}, {handoff_ms}, {sync_ms}".format(
+        **card["settings"]
+    )
+
+
+def figure(name: str, show: Callable[[Any], str]) -> Callable[[Scorecard], str]:
+    return lambda card: show(card["figures"][name])
+
+
+# The rows of the comparison, below those of the goal.
+FIGURES: dict[str, Callable[[Scorecard], str]] = {
+    "Median latency": figure("median_ms", milliseconds),
+    "99th percentile": figure("p99_ms", milliseconds),
+    "99.9th percentile": figure("p999_ms", milliseconds),
+    "Cost: the nodes' time per request": cost,
+    "Calls per request": figure("calls_per_request", "{:.2f}".format),
+    "Messages between nodes per request": figure(
+        "messages_per_request", "{:.1f}".format
+    ),
+    "Traffic between nodes": traffic,
+    "Gets with siblings": figure("sibling_share", "{:.1%}".format),
+    "Time to converge after closing": convergence,
+    "Replicas and quorums": quorums,
+    "Sloppy quorums": lambda card: "on" if card["settings"]["sloppy"] else "off",
+    "retry_ms, give_up_ms, handoff_ms, sync_ms": timers,
+}
+
+
+def describe_run(card: Scorecard) -> str:
+    where = "on real processes" if card["real"] else "simulated"
+    return f"the {card['day']} day with seed {int(card['seed'], 16)}, {where}"
+
+
+def tile(value: str, label: str, is_bad: bool = False) -> str:
+    kind = "tile off" if is_bad else "tile"
+    return f'<div class="{kind}"><b>{escape(value)}</b>{escape(label)}</div>'
+
+
+def tiles(card: Scorecard) -> str:
+    goal, p999_ms = card["goal"], card["figures"]["p999_ms"]
+    missed, lost, stale = goal["missed"], goal["lost"], goal["stale"]
+    on_time = 1 - missed["count"] / missed["out_of"]
+    return "".join(
+        [
+            tile(
+                f"{on_time:.2%}",
+                f"answered within {card['deadline_ms']} ms",
+                missed["count"] > missed["limit"],
+            ),
+            tile(
+                milliseconds(p999_ms),
+                "99.9th percentile",
+                p999_ms is None or p999_ms > card["deadline_ms"],
+            ),
+            tile(f"{lost['count']:,}", "items lost", lost["count"] > 0),
+            tile(f"{stale['count']:,}", "stale pages", stale["count"] > stale["limit"]),
+            tile(cost(card), "cost per request"),
+        ]
+    )
+
+
+def advice(card: Scorecard) -> str:
+    items = [
+        f"<b>{cause['count']:,} missed, starting at {seconds(cause['first_ms'])}:</b> "
+        f"the request {escape(cause['what'])}. {escape(cause['advice'])}"
+        for cause in card["causes"]
+    ]
+    items += [
+        f"<b>{escape(rule['title'])}: {rule['count']:,}.</b> "
+        + escape(rule["explanation"])
+        for rule in card["goal"].values()
+        if rule["explanation"] and rule["count"] > rule["limit"]
+    ]
+    if not items:
+        return ""
+    rows = "".join(f"<li>{item}</li>" for item in items)
+    return f"<h2>What went wrong</h2>\n<ul>{rows}</ul>"
+
+
+def comparison(card: Scorecard, previous: Scorecard | None) -> str:
+    cards = [card, previous] if previous else [card]
+    titles = ["", "Limit", "This run", "Previous run"][: 2 + len(cards)]
+    rows = []
+    for name, rule in card["goal"].items():
+        cells = [f"<th>{escape(rule['title'])}</th><td>{rule['limit']:,}</td>"]
+        for each in (run["goal"][name] for run in cards):
+            kind = ' class="far"' if each["count"] > each["limit"] else ""
+            cells.append(f"<td{kind}>{each['count']:,} of {each['out_of']:,}</td>")
+        rows.append("".join(cells))
+    for title, show in FIGURES.items():
+        values = "".join(f"<td>{escape(show(each))}</td>" for each in cards)
+        rows.append(f"<th>{escape(title)}</th><td></td>{values}")
+    head = "".join(f"<th>{title}</th>" for title in titles)
+    body = "\n".join(f"<tr>{row}</tr>" for row in rows)
+    table = f"<table><thead><tr>{head}</tr></thead><tbody>\n{body}\n</tbody></table>"
+    if previous and describe_run(previous) != describe_run(card):
+        table += f"<p class=note>The previous run was {describe_run(previous)}.</p>"
+    return table
+
+
+def call_bar(call: dict[str, Any], due_ms: float, span_ms: float) -> str:
+    """Draws a call as a bar on the time axis of its request."""
+    sent_ms = call["sent_ms"] - due_ms
+    done_ms = None if call["done_ms"] is None else call["done_ms"] - due_ms
+    left = min(max(sent_ms, 0) / span_ms, 1)
+    right = 1 if done_ms is None else min(done_ms / span_ms, 1)
+    result = "no result"
+    if done_ms is not None:
+        result = f"{'succeeded' if call['ok'] else 'failed'} at {done_ms:,.0f} ms"
+    return (
+        f"<div class=call><span>{call['do']} {escape(call['key'])} at node "
+        f"{call['node']}</span><span class=track><i class={'ok' if call['ok'] else 'off'}"
+        f' style="left:{left:.1%};width:{max(right - left, 0):.1%}"></i></span>'
+        f"<span>sent at {sent_ms:,.0f} ms, {result}</span></div>"
+    )
+
+
+def viewer(trace: str, trace_tool: Path) -> str:
+    """Returns a frame that shows a trace once its request is expanded."""
+    result = subprocess.run(
+        [trace_tool, "page", "-", "-"],
+        input=trace,
+        stdout=subprocess.PIPE,
+        encoding="utf-8",
+        check=False,
+    )
+    if result.returncode != 0:
+        raise FiguresError("cannot draw the trace of a slow request")
+    return f'<iframe title="Trace viewer" data-page="{escape(result.stdout)}"></iframe>'
+
+
+def slow_request(request: dict[str, Any], card: Scorecard, trace_tool: Path) -> str:
+    waited_ms = request["waited_ms"]
+    waited = "no reply" if waited_ms is None else milliseconds(waited_ms)
+    if waited_ms is not None and not request["ok"]:
+        waited += ", failed"
+    span_ms = waited_ms or card["deadline_ms"]
+    bars = (call_bar(call, request["due_ms"], span_ms) for call in request["calls"])
+    return (
+        f"<details><summary><b>{waited}</b> at {seconds(request['due_ms'])}: "
+        f"{escape(request['request'])}<span class=note> – it "
+        f"{escape(request['cause'])}</span></summary>{''.join(bars)}"
+        f"{viewer(request['trace'], trace_tool) if 'trace' in request else ''}</details>"
+    )
+
+
+def render(card: Scorecard, previous: Scorecard | None, trace_tool: Path) -> str:
+    template = Template((HERE / "lab5-scorecard-page.html").read_text("utf-8"))
+    requests = len(card["timeline"]["due_ms"])
+    return template.substitute(
+        style=(HERE / "page.css").read_text("utf-8"),
+        verdict="meets the goal" if card["meets_goal"] else "misses the goal",
+        verdict_class="met" if card["meets_goal"] else "unmet",
+        run=escape(
+            f"{requests:,} requests on {describe_run(card)}, with {quorums(card)}"
+        ),
+        store=escape(card["store"]),
+        tiles=tiles(card),
+        timeline=timeline_svg(card),
+        advice=advice(card),
+        percentiles=percentiles_svg(card, previous),
+        comparison=comparison(card, previous),
+        slowest_note="Only simulated runs have traces."
+        if card["real"]
+        else "The trace shows the store's work on those calls, for up to a second.",
+        slowest="\n".join(slow_request(r, card, trace_tool) for r in card["slowest"]),
+    )
+
+
+def load(path: Path) -> Scorecard | None:
+    """Returns None if the file is missing, damaged or in another format."""
+    try:
+        card = json.loads(path.read_bytes())
+    except (OSError, ValueError):
+        return None
+    return card if isinstance(card, dict) and card.get("scorecard") == FORMAT else None
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__.partition("\n")[0])
+    parser.add_argument("--trace-tool", type=Path, required=True)
+    parser.add_argument("folder", type=Path)
+    options = parser.parse_args()
+    page = options.folder / "scorecard.html"
+    try:
+        card = load(options.folder / "scorecard.json")
+        if card is None:
+            raise FiguresError(f"{options.folder} has no scorecard; run make shop")
+        set_up_matplotlib()
+        previous = load(options.folder / "previous.json")
+        page.write_text(render(card, previous, options.trace_tool), "utf-8")
+    except (FiguresError, OSError) as error:
+        print(f"shop: {error}.", file=sys.stderr)
+        return 1
+    except KeyboardInterrupt:
+        return 130
+    print(f"\nScorecard: {page.resolve().as_uri()}")
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

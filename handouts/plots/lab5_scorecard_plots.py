@@ -1,0 +1,163 @@
+"""The plots of the shop's scorecard, as SVG that can be embedded in a page."""
+
+from __future__ import annotations
+
+import io
+import math
+from collections.abc import Sequence
+from typing import Any
+
+from handouts.plots.common import embedded_svg
+
+Scorecard = dict[str, Any]
+
+BLUE, ORANGE, GREY, INK = "#0072b2", "#d55e00", "#8a8a8a", "#222222"
+FAULT_COLOURS = {
+    "crash": "#f6c9b8",
+    "pause": "#fbe7a8",
+    "slow": "#e3d3f0",
+    "partition": "#c4dff2",
+    "join": "#c9ebd9",
+}
+BIN_MS = 250
+FASTEST_MS = 2
+
+
+def _figure(height: float) -> Any:
+    # pyplot and automatic layout would double the time that the page takes.
+    from matplotlib.figure import Figure
+
+    return Figure(figsize=(9.6, height))
+
+
+def _svg(figure: Any, name: str, title: str) -> str:
+    text = io.StringIO()
+    figure.savefig(text, format="svg", metadata={"Date": None})
+    return embedded_svg(text.getvalue(), name, title)
+
+
+def _failed_level(cards: Sequence[Scorecard]) -> float:
+    """Returns the height at which failed requests are drawn, above all others."""
+    latencies = (ms for card in cards for ms in card["timeline"]["latency_ms"] if ms)
+    return float(2 * max(1000, max(latencies, default=0)))
+
+
+def _latency_axis(axes: Any, card: Scorecard, failed_ms: float) -> None:
+    ticks = [ms for ms in (3, 10, 30, 100, 300, 1000, 3000) if ms <= failed_ms / 2]
+    axes.set_yscale("log")
+    axes.minorticks_off()
+    axes.set_yticks([*ticks, failed_ms])
+    axes.set_yticklabels([*(f"{ms:,} ms" for ms in ticks), "failed"])
+    axes.set_ylim(FASTEST_MS, 1.4 * failed_ms)
+    axes.axhline(card["deadline_ms"], color=INK, linewidth=1, linestyle="--")
+
+
+def _shade_faults(panels: Sequence[Any], faults: Sequence[dict[str, Any]]) -> None:
+    for number, fault in enumerate(faults):
+        begin, end = fault["begin_ms"] / 1000, fault["end_ms"] / 1000
+        for axes in panels:
+            axes.axvspan(
+                begin, end, color=FAULT_COLOURS[fault["kind"]], linewidth=0, zorder=0
+            )
+        panels[0].text(
+            (begin + end) / 2,
+            1.02 + 0.06 * (number % 2),
+            f"{fault['kind']} {'+'.join(map(str, fault['nodes']))}",
+            transform=panels[0].get_xaxis_transform(),
+            horizontalalignment="center",
+            fontsize=8,
+        )
+
+
+def _draw_latency(axes: Any, card: Scorecard) -> None:
+    timeline, failed_ms = card["timeline"], _failed_level([card])
+    bins: dict[int, list[float]] = {}
+    missed = []
+    for due_ms, latency_ms in zip(timeline["due_ms"], timeline["latency_ms"]):
+        shown_ms = failed_ms if latency_ms is None else max(latency_ms, FASTEST_MS)
+        bins.setdefault(int(due_ms // BIN_MS), []).append(shown_ms)
+        if shown_ms > card["deadline_ms"]:
+            missed.append((due_ms / 1000, shown_ms))
+    times = [(number + 0.5) * BIN_MS / 1000 for number in bins]
+    medians = [sorted(each)[len(each) // 2] for each in bins.values()]
+    slowest = [max(each) for each in bins.values()]
+    axes.fill_between(times, medians, slowest, color=BLUE, alpha=0.18, linewidth=0)
+    axes.plot(times, slowest, color=BLUE, linewidth=0.7, label="slowest")
+    axes.plot(times, medians, color=BLUE, linewidth=1.8, label="median")
+    missed = missed[:: 1 + len(missed) // 1500]  # more points would only overlap
+    axes.plot(
+        [time for time, _ in missed],
+        [ms for _, ms in missed],
+        ".",
+        color=ORANGE,
+        markersize=4,
+        label="missed",
+    )
+    stale = sorted({round(timeline["due_ms"][i] / 1000, 1) for i in timeline["stale"]})
+    axes.plot(stale, [1.15 * FASTEST_MS] * len(stale), "|", color=INK, label="stale")
+    _latency_axis(axes, card, failed_ms)
+    axes.tick_params(labelbottom=False)
+
+
+def _draw_load(axes: Any, card: Scorecard) -> None:
+    timeline = card["timeline"]
+    rates = [0] * round(timeline["closing_ms"] / 1000)
+    for due_ms in timeline["due_ms"]:
+        rates[int(due_ms // 1000)] += 1
+    middles = [second + 0.5 for second in range(len(rates))]
+    axes.bar(middles, rates, width=0.8, color=GREY, label="requests per second")
+    axes.set_xlabel("seconds since the shop opened")
+    if busy := timeline["utilisation"]:
+        twin = axes.twinx()
+        twin.plot(middles[: len(busy)], busy, color=ORANGE, label="nodes busy")
+        twin.set_yticks([0, 0.5, 1])
+        twin.set_yticklabels(["0%", "50%", "100%"])
+        twin.set_ylim(0, 1.05)
+        twin.grid(False)
+
+
+def timeline_svg(card: Scorecard) -> str:
+    figure = _figure(5.2)
+    latency = figure.add_axes([0.085, 0.36, 0.86, 0.55])
+    load = figure.add_axes([0.085, 0.15, 0.86, 0.17], sharex=latency)
+    _draw_latency(latency, card)
+    _draw_load(load, card)
+    _shade_faults([latency, load], card["timeline"]["faults"])
+    load.set_xlim(0, card["timeline"]["closing_ms"] / 1000)
+    figure.legend(loc="lower center", ncol=6)
+    return _svg(figure, "timeline", "Latency and load over the day, with the faults")
+
+
+def _percentile_curve(
+    card: Scorecard, failed_ms: float
+) -> tuple[list[float], list[float]]:
+    """Returns points whose x is the number of nines, as in 3 for 99.9 %."""
+    latencies = sorted(
+        failed_ms if ms is None else max(ms, FASTEST_MS)
+        for ms in card["timeline"]["latency_ms"]
+    )
+    count = len(latencies)
+    nines = [step / 200 * math.log10(count) for step in range(201)]
+    ranks = (math.ceil(count * (1 - 10**-x) - 1e-6) for x in nines)
+    return nines, [latencies[max(rank, 1) - 1] for rank in ranks]
+
+
+def percentiles_svg(card: Scorecard, previous: Scorecard | None) -> str:
+    figure = _figure(3.2)
+    axes = figure.add_axes([0.085, 0.15, 0.86, 0.81])
+    failed_ms = _failed_level([card, previous] if previous else [card])
+    if previous:
+        axes.plot(
+            *_percentile_curve(previous, failed_ms), color=GREY, label="previous run"
+        )
+    axes.plot(
+        *_percentile_curve(card, failed_ms), color=BLUE, linewidth=2, label="this run"
+    )
+    axes.plot([3], [card["deadline_ms"]], "o", color=INK, label="the goal")
+    _latency_axis(axes, card, failed_ms)
+    axes.set_xticks([math.log10(2), 1, 2, 3, 4])
+    axes.set_xticklabels(["median", "90%", "99%", "99.9%", "99.99%"])
+    axes.set_xlim(0, 4.05)
+    axes.set_xlabel("percentile")
+    axes.legend(loc="lower right", ncol=3)
+    return _svg(figure, "percentiles", "Latency by percentile")

@@ -1,0 +1,73 @@
+// item_checker.h: checks what the shop tells its customers against the rules
+// on items and pages in dynamo/shop.h. The checker does not interpret stored
+// values, so a shop may keep extra entries, such as tombstones, in its carts.
+#pragma once
+
+#include "harness/shop/day_record.h"
+
+#include <map>
+#include <set>
+
+namespace judge
+{
+
+// Report the events in the order in which they happen.
+class ItemChecker
+{
+  public:
+    explicit ItemChecker(const SalesDay &day);
+
+    // A shop instance has received the result of a successful call, which wrote
+    // or read these values.
+    void OnStored(const StoreCall &call,
+                  const std::vector<std::string> &values);
+    // The shop has replied DYN_OK to a change, or to a page.
+    void OnChange(size_t request, uint64_t now_us);
+    void OnPage(size_t request, uint64_t now_us,
+                const std::vector<std::string> &carts);
+
+    // Reports a key's contents after the day, as a new shop instance shows it.
+    void OnFinalCart(uint32_t key, const std::string &cart);
+    // Returns the keys that have not been shown yet, or lacked an item.
+    std::vector<uint32_t> UnconfirmedKeys() const;
+
+    // `has_final_carts` is false if the day was cut short, in which case the
+    // contents of the store are not judged.
+    ItemFindings Findings(bool has_final_carts) const;
+
+  private:
+    struct Item {
+        size_t add;                    // the index of its request
+        std::optional<size_t> removal; // likewise
+        // The times of the acknowledgements.
+        uint64_t added_us = kNever, removed_us = kNever;
+        bool is_stored = false;
+        // Whether it appeared in any final cart, and in the latest one.
+        bool is_confirmed = false, is_in_final_cart = false;
+    };
+    using Items = std::map<std::string, Item>; // by name
+
+    uint64_t DueUs(size_t request) const;
+    // Returns whether the item must be in its cart throughout this period.
+    bool MustBePresent(const Item &item, uint64_t from_us,
+                       uint64_t to_us) const;
+    std::string DescribeItem(const Item &item) const;
+    // These return a description of the problem, or an empty string.
+    std::string FindInvented(size_t request, uint32_t key, uint64_t now_us,
+                             const std::set<std::string> &shown) const;
+    std::string FindMissing(size_t request, uint32_t key, uint64_t now_us,
+                            const std::set<std::string> &shown) const;
+
+    const SalesDay &day_;
+    std::vector<Items> items_; // by key
+    // The names of the items that no call has written or read yet, by key.
+    std::vector<std::set<std::string>> unstored_;
+    std::set<std::pair<uint32_t, uint32_t>> read_; // (instance, key)
+    std::set<uint32_t> audited_;                   // keys
+    ItemFindings findings_;
+};
+
+// Formats a time of the day, as in "12.345 s".
+std::string DayTime(uint64_t us);
+
+} // namespace judge

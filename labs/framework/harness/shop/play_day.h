@@ -1,0 +1,24 @@
+// play_day.h: plays a sales day against the shop and the store.
+#pragma once
+
+#include "harness/shop/day_record.h"
+
+#include <functional>
+
+namespace judge
+{
+
+// Plays the day, waits for the store to converge, and then has a new shop
+// instance show every key. `progress` is called once per second of the day.
+// Throws a Violation if the shop or the store crashes or breaks a rule.
+DayRecord PlayDay(const SalesDay &day, StoreMode mode,
+                  const std::function<void(uint64_t now_us)> &progress = {});
+
+struct Period {
+    uint64_t begin_us, end_us;
+};
+
+// Replays a simulated day, and returns the store's trace for these periods.
+std::string TraceOfDay(const SalesDay &day, const std::vector<Period> &periods);
+
+} // namespace judge

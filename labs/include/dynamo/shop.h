@@ -1,0 +1,155 @@
+/* shop.h: the cart service in front of the store (Figure 1 of the paper). You
+ * implement the handlers in shop.c (lab 5, part I).
+ *
+ * Customers send requests to the shop, and the shop makes *calls* (gets and
+ * puts) to the nodes of lab 4's store. A load balancer spreads the requests
+ * over SHOP_INSTANCES processes, which run your code and share nothing but the
+ * store. Like a node, a shop performs no I/O. From env.h, it may use the clock,
+ * timers, random numbers and notes. Arguments are borrowed until the handler
+ * returns. */
+#ifndef DYNAMO_SHOP_H
+#define DYNAMO_SHOP_H
+
+#include "dynamo/cart.h"
+#include "dynamo/client.h"
+#include "dynamo/env.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+/* ---- The goal ----
+ *
+ * On a day of 10,000 requests:
+ * - At most 10 requests are *missed*, which means that they fail or take longer
+ *   than SHOP_DEADLINE_MS.
+ * - No item is *lost*. An acknowledged item stays in its cart until a customer
+ *   removes it. Acknowledge an item only after a successful call has written or
+ *   read a value that contains its name.
+ * - At most 150 pages, or 2 %, are *stale*. A stale page lacks an item that was
+ *   acknowledged before the page was requested.
+ * - No page is *invented*. A page shows only items that were added to the key,
+ *   and only keys that this instance has read at least once.
+ * - At most a quarter of the removed items are *resurrected*, which means that
+ *   they are back in their carts at the end of the day.
+ *
+ * Shops that meet the goal are ranked by their *cost*: the time that the nodes
+ * spend working, per request. A node handles one event at a time. Each call,
+ * message and timer takes it 0.3 ms, and each sync of its disk takes 1 ms. The
+ * network between the nodes drops 1 % of the messages. */
+
+enum {
+    SHOP_DEADLINE_MS = 300,
+    SHOP_INSTANCES = 3,
+    SHOP_NODES = 7,        /* with the IDs 1 .. SHOP_NODES */
+    SHOP_PARTITIONS = 620, /* one for each key */
+    SHOP_KEYS_MAX = 3,     /* per page */
+    SHOP_NAME_MAX = 24,    /* bytes, including the terminating zero */
+};
+
+/* ---- The store's settings ---- */
+
+/* See config.def for the meanings and the defaults. */
+struct shop_settings {
+    uint32_t n;          /* 1 .. 5 */
+    uint32_t r, w;       /* 1 .. n */
+    uint32_t sloppy;     /* 0 or 1 */
+    uint32_t retry_ms;   /* 5 .. 1000; a node is suspected after two of these */
+    uint32_t give_up_ms; /* 50 .. 2000 */
+    uint32_t handoff_ms; /* 50 .. 2000 */
+    uint32_t sync_ms;    /* 0, or 200 .. 20000 */
+};
+
+/* Chooses the store's settings. *settings initially holds the defaults. */
+void shop_configure(struct shop_settings *settings);
+
+/* ---- Handlers ---- */
+
+struct shop; /* defined by your implementation */
+
+/* Creates an instance. `view` stays valid until shop_close, and is updated in
+ * place shortly after a node joins. You may pass it to client_learn. */
+int shop_open(struct shop **shop, const struct client_view *view,
+              struct env *env);
+
+/* Frees the instance, including any requests in progress. */
+void shop_close(struct shop *shop);
+
+/* The key of a cart or another list of items. Every key starts out empty. */
+struct shop_key {
+    char name[SHOP_NAME_MAX];
+    uint32_t partition; /* less than SHOP_PARTITIONS */
+};
+
+enum shop_action { SHOP_VIEW = 1, SHOP_ADD = 2, SHOP_REMOVE = 3 };
+
+/* A customer's request. It contains no pointers, so you can copy it. */
+struct shop_request {
+    request_id id; /* unique, and less than 2^32 */
+    enum shop_action action;
+    /* A page has two or three distinct keys. A change has one. */
+    struct shop_key keys[SHOP_KEYS_MAX];
+    size_t key_count;
+    /* The item to add or remove. No item is added twice, and counts are
+     * ignored, so repeating a change is harmless. */
+    char item[SHOP_NAME_MAX];
+};
+
+/* Handles a request. Reply with shop_show or shop_reply, either now or from a
+ * later handler. Only the first reply counts. */
+void shop_on_request(struct shop *shop, struct env *env,
+                     const struct shop_request *request);
+
+/* The result of a call. Every call gets exactly one result, but a paused node
+ * replies only after it resumes. */
+struct shop_result {
+    /* These fields identify the call. */
+    uint64_t tag;
+    node_id node;
+    const char *key;
+    bool is_put;
+    uint64_t sent_ms;
+    /* DYN_OK, or DYN_EUNAVAILABLE if the node is down, is overloaded or could
+     * not reach a quorum. A put that fails may still take effect. */
+    int code;
+    /* What a successful get found: the siblings, for cart_reconcile, and the
+     * context for a put that replaces them. */
+    const struct slice *values;
+    size_t count;
+    struct slice context;
+};
+
+/* Handles the result of a call. */
+void shop_on_result(struct shop *shop, struct env *env,
+                    const struct shop_result *result);
+
+/* Handles a timer that was set with env_timer. */
+void shop_on_timer(struct shop *shop, struct env *env, int kind, uint64_t arg);
+
+/* ---- Provided functions ---- */
+
+/* Returns the view->n replicas of a key, in preference list order. */
+const node_id *shop_replicas(const struct client_view *view,
+                             const struct shop_key *key);
+
+/* Returns the request's item, for cart_add and cart_remove. */
+struct slice shop_item(const struct shop_request *request);
+
+/* Asks a node to coordinate a get. `tag` is any number of your choice. Any node
+ * can coordinate any call. The shop can reach every node that is up, even
+ * during a network partition. */
+void shop_get(struct env *env, node_id node, const struct shop_key *key,
+              uint64_t tag);
+
+/* Asks a node to coordinate a put of an encoded cart. */
+void shop_put(struct env *env, node_id node, const struct shop_key *key,
+              const struct cart *cart, struct slice context, uint64_t tag);
+
+/* Replies to SHOP_VIEW with one cart for each key of the request, in order. */
+void shop_show(struct env *env, request_id request, struct cart *const *carts,
+               size_t count);
+
+/* Acknowledges a change with DYN_OK, or fails any request with an error. */
+void shop_reply(struct env *env, request_id request, int code);
+
+#endif

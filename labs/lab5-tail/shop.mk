@@ -1,0 +1,55 @@
+# Rules for `make shop`, and for the store that the shop's tests run on.
+#
+# A day has too many events to run each node in a host, so the store is linked into
+# the simulator: the reference's into the judge, and the student's into lab5-shop.
+# shop.c always runs in a host.
+
+shop_store_files := $(sort $(store_files_lab5) $(files_lab4) $(needs_lab4))
+shop_node_c := $(filter-out labs/lab4-failure/calls%,$(filter labs/lab4-failure/%,$(lab_c)))
+
+# The reference store without sanitizers, one object per file.
+ifneq ($(PROJECT),)
+reference_store := $(shop_store_files:%.c=$(J)/reference/%.o)
+$(reference_store): $(J)/reference/%.o: solution/%.c $$(wildcard solution/%_*.[ch]) \
+    $(wildcard labs/include/*/*) | $(B)/deps-student $(B)/deps-step
+	@mkdir -p $(@D) && $(PY) -m labs.course.merged_source $*.c >$@.c
+	@gcc $(filter-out -g,$(CFLAGS)) -O2 -DNDEBUG -fno-ident -Ilabs/include -x c -c - -o $@ <$@.c && rm $@.c
+	@objcopy --strip-unneeded $@
+else
+reference_store := $(wildcard labs/judges/$(shell uname -m)/reference/*.o)
+endif
+
+ifeq ($(compiled),)
+shop_o := $(call unit,harness/shop,$(call in_harness,shop)) $(world_o) $(real_o) \
+    $(addprefix $(J)/harness/world/,direct_node.o direct_heap.o)
+$(J)/lab5-public: $(shop_o) $(if $(reference_store),$(reference_store) $(call objects,$(J)/c,$(shop_node_c)) $(plain_library))
+# Everything in lab5-shop except the store. Students need none of these libraries.
+$(J)/lab5-shop.o: $(shop_o) $(harness_o) $(call unit,harness/shop_program,$(call in_harness,shop_program)) \
+    $(J)/harness/linking/debian11_shims.o
+	@g++ -r $(if $(filter -g0,$(JUDGE_DEBUG)),$(strip_debug)) -o $@ $^ $(real_libs) -lgmock -lgtest
+$(J)/harness/shop_program.o: CXXFLAGS += -Og
+endif
+
+ifneq ($(filter-out own reference,$(STORE)),)
+ifneq ($(filter shop,$(MAKECMDGOALS)),)
+$(error STORE must be own or reference, not '$(STORE)')
+endif
+endif
+shop_own := $(if $(filter reference,$(STORE)),,$(own_store))
+shop_program := $(H)/lab5-shop$(if $(shop_own),-own)
+shop_reference := $(filter-out $(addprefix %/,$(shop_own:.c=.o)),$(reference_store))
+# Lists the student's files and their split files, as build-host.sh preprocessed them.
+shop_own_texts = sed -nE 's,^.*/(($(subst $() ,|,$(shop_own:.c=)))(_[^/]*)?)[.]c$$,$(dir $(store_host))compiled/\1.o.i,p' \
+    $(dir $(store_host))sources
+$(shop_program): $(J)/lab5-shop.o $(shop_reference) $(shop_node_c) $(plain_library) $(if $(shop_own),$(store_host))
+	@mkdir -p $(@D) && own=$$(sh $(F)/scripts/compile-unsanitized.sh $(H)/plain $(plain_flags) -- $(shop_node_c) \
+	    $(if $(shop_own),$$($(shop_own_texts)))) && \
+	    gcc -Wl,--gc-sections,--strip-debug -o $@ $(filter %.o,$^) $$own $(plain_library) $(direct_libs) -ldl
+
+.PHONY: shop
+shop: $(H)/lab5/host $(shop_program) $(J)/trace-tool | $(B)/deps-figures ## [store] play a sales day against your shop and store, and draw the scorecard (lab 5): SEED=2 DAY=crashes STORE=reference REAL=1
+	@echo $(call quoted,$(shop_origin))
+	@$(shop_program) --shop=$< --lab=labs/lab5-tail/lab.toml --out=$(B)/shop --store=$(call quoted,$(shop_origin)) \
+	    $(if $(shop_own),--store-host=$(store_host)) $(call flag,--day=,$(DAY)) $(call flag,--seed=,$(SEED)) $(call flag,--real=,$(REAL))
+	@$(PY) -m handouts.plots.lab5_scorecard --trace-tool=$(J)/trace-tool $(B)/shop
+shop_origin := $(if $(shop_own),$(store_origin),The store is the reference solution of lab 4.)
