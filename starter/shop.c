@@ -4,7 +4,7 @@
  * The interface is specified in dynamo/shop.h. This service works while every
  * node is healthy: it sends each get and put to one random node, and waits.
  * Run `make shop`, read the scorecard, and improve the service. */
-/* Package edition 3. Keep this line. */
+/* Package edition 4. Keep this line. */
 #include "dynamo/shop.h"
 
 #include "dynamo/err.h"
@@ -12,25 +12,25 @@
 
 #include <stdlib.h>
 
-enum step { READING, WRITING, FINISHED };
+enum stage { STAGE_GET, STAGE_PUT, STAGE_DONE };
 
 /* The progress of a request on one of its keys. */
-struct part {
-    enum step step;
+struct task {
+    enum stage stage;
     struct cart *cart;    /* NULL until the get has succeeded */
     struct slice context; /* a copy of that get's context */
 };
 
 /* A request in progress. */
-struct job {
+struct order {
     struct shop_request request;
-    struct part parts[SHOP_KEYS_MAX];
-    struct job *next;
+    struct task tasks[SHOP_KEYS_MAX];
+    struct order *next;
 };
 
 struct shop {
     const struct client_view *view;
-    struct job *jobs;
+    struct order *orders;
 };
 
 void shop_configure(struct shop_settings *settings)
@@ -50,131 +50,133 @@ int shop_open(struct shop **shop, const struct client_view *view,
     return DYN_OK;
 }
 
-/* A tag names a job and one of its parts. It also suits a timer's `arg`. */
-static uint64_t make_tag(const struct job *job, size_t index)
+/* A tag names an order and one of its tasks. It also suits a timer's `arg`. */
+static uint64_t tag_of(const struct order *order, size_t index)
 {
-    return job->request.id * SHOP_KEYS_MAX + index;
+    return order->request.id * SHOP_KEYS_MAX + index;
 }
 
-/* Returns NULL if the job has already ended. */
-static struct job *find_job(const struct shop *shop, uint64_t tag)
+/* Returns NULL if the order has already ended. */
+static struct order *order_of(const struct shop *shop, uint64_t tag)
 {
-    struct job *job = shop->jobs;
+    struct order *order = shop->orders;
 
-    while (job != NULL && job->request.id != tag / SHOP_KEYS_MAX)
-        job = job->next;
-    return job;
+    while (order != NULL && order->request.id != tag / SHOP_KEYS_MAX)
+        order = order->next;
+    return order;
 }
 
-static void free_job(struct shop *shop, struct job *job)
+static void discard_order(struct shop *shop, struct order *order)
 {
-    struct job **link = &shop->jobs;
+    struct order **link = &shop->orders;
 
-    while (*link != job)
+    while (*link != order)
         link = &(*link)->next;
-    *link = job->next;
+    *link = order->next;
     for (size_t i = 0; i < SHOP_KEYS_MAX; i++) {
-        cart_close(job->parts[i].cart);
-        slice_free(&job->parts[i].context);
+        cart_close(order->tasks[i].cart);
+        slice_free(&order->tasks[i].context);
     }
-    free(job);
+    free(order);
 }
 
 void shop_close(struct shop *shop)
 {
-    while (shop->jobs != NULL)
-        free_job(shop, shop->jobs);
+    while (shop->orders != NULL)
+        discard_order(shop, shop->orders);
     free(shop);
 }
 
-/* Sends the get or the put that a part needs next. */
-static void send_call(struct shop *shop, struct env *env, struct job *job,
+/* Sends the get or the put that a task needs next. */
+static void send_call(struct shop *shop, struct env *env, struct order *order,
                       size_t index)
 {
-    const struct part *const part = &job->parts[index];
-    const struct shop_key *const key = &job->request.keys[index];
+    const struct task *const task = &order->tasks[index];
+    const struct shop_key *const key = &order->request.keys[index];
     const node_id node = shop->view->nodes[env_random(env, shop->view->count)];
 
-    if (part->step == READING)
-        shop_get(env, node, key, make_tag(job, index));
+    if (task->stage == STAGE_GET)
+        shop_get(env, node, key, tag_of(order, index));
     else
-        shop_put(env, node, key, part->cart, part->context,
-                 make_tag(job, index));
+        shop_put(env, node, key, task->cart, task->context,
+                 tag_of(order, index));
 }
 
-/* Replies and frees the job, if all of its parts have finished. */
-static void try_to_finish(struct shop *shop, struct env *env, struct job *job)
+/* Replies and frees the order, if all of its tasks have finished. */
+static void reply_if_complete(struct shop *shop, struct env *env,
+                              struct order *order)
 {
     struct cart *carts[SHOP_KEYS_MAX];
 
-    for (size_t i = 0; i < job->request.key_count; i++) {
-        if (job->parts[i].step != FINISHED)
+    for (size_t i = 0; i < order->request.key_count; i++) {
+        if (order->tasks[i].stage != STAGE_DONE)
             return;
-        carts[i] = job->parts[i].cart;
+        carts[i] = order->tasks[i].cart;
     }
-    if (job->request.action == SHOP_VIEW)
-        shop_show(env, job->request.id, carts, job->request.key_count);
+    if (order->request.action == SHOP_VIEW)
+        shop_show(env, order->request.id, carts, order->request.key_count);
     else
-        shop_reply(env, job->request.id, DYN_OK);
-    free_job(shop, job);
+        shop_reply(env, order->request.id, DYN_OK);
+    discard_order(shop, order);
 }
 
-/* Advances a part after a successful call. */
-static int advance(struct part *part, const struct shop_request *request,
+/* Advances a task after a successful call. */
+static int advance(struct task *task, const struct shop_request *request,
                    const struct shop_result *result)
 {
     int rv = DYN_OK;
 
-    if (part->step == READING)
-        rv = cart_reconcile(&part->cart, result->values, result->count);
-    if (rv != DYN_OK || part->step == WRITING || request->action == SHOP_VIEW) {
-        part->step = FINISHED;
+    if (task->stage == STAGE_GET)
+        rv = cart_reconcile(&task->cart, result->values, result->count);
+    if (rv != DYN_OK || task->stage == STAGE_PUT ||
+        request->action == SHOP_VIEW) {
+        task->stage = STAGE_DONE;
         return rv;
     }
     if (request->action == SHOP_ADD)
-        rv = cart_add(part->cart, shop_item(request), 1);
+        rv = cart_add(task->cart, shop_item(request), 1);
     else
-        (void)cart_remove(part->cart, shop_item(request));
-    part->step = WRITING;
-    return rv == DYN_OK ? slice_assign(&part->context, result->context) : rv;
+        (void)cart_remove(task->cart, shop_item(request));
+    task->stage = STAGE_PUT;
+    return rv == DYN_OK ? slice_assign(&task->context, result->context) : rv;
 }
 
 void shop_on_request(struct shop *shop, struct env *env,
                      const struct shop_request *request)
 {
-    struct job *const job = calloc(1, sizeof *job);
+    struct order *const order = calloc(1, sizeof *order);
 
-    if (job == NULL) {
+    if (order == NULL) {
         shop_reply(env, request->id, DYN_ENOMEM);
         return;
     }
-    job->request = *request;
-    job->next = shop->jobs;
-    shop->jobs = job;
+    order->request = *request;
+    order->next = shop->orders;
+    shop->orders = order;
     for (size_t i = 0; i < request->key_count; i++)
-        send_call(shop, env, job, i);
+        send_call(shop, env, order, i);
 }
 
 void shop_on_result(struct shop *shop, struct env *env,
                     const struct shop_result *result)
 {
-    struct job *const job = find_job(shop, result->tag);
+    struct order *const order = order_of(shop, result->tag);
     const size_t index = result->tag % SHOP_KEYS_MAX;
     int rv = result->code;
 
-    /* Once you repeat calls, a result may be for a step that is over. */
-    if (job == NULL ||
-        job->parts[index].step != (result->is_put ? WRITING : READING))
+    /* Once you repeat calls, a result may be for a stage that is over. */
+    if (order == NULL ||
+        order->tasks[index].stage != (result->is_put ? STAGE_PUT : STAGE_GET))
         return;
     if (rv == DYN_OK)
-        rv = advance(&job->parts[index], &job->request, result);
+        rv = advance(&order->tasks[index], &order->request, result);
     if (rv != DYN_OK) {
-        shop_reply(env, job->request.id, rv);
-        free_job(shop, job);
-    } else if (job->parts[index].step == WRITING) {
-        send_call(shop, env, job, index);
+        shop_reply(env, order->request.id, rv);
+        discard_order(shop, order);
+    } else if (order->tasks[index].stage == STAGE_PUT) {
+        send_call(shop, env, order, index);
     } else {
-        try_to_finish(shop, env, job);
+        reply_if_complete(shop, env, order);
     }
 }
 

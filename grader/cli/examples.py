@@ -139,10 +139,17 @@ def _edits_library(mutant: Path) -> bool:
     return any(str(edit.get("file")).startswith("lib/") for edit in edits)
 
 
+def _is_in_optional_part(mutant: Path, lab: Lab) -> bool:
+    """Such a mutant would get full marks, unless the course lists that part."""
+    optional = {t.name for p in lab.parts if p.optional for t in lab.of(part=p.id)}
+    return not optional.isdisjoint(read_toml(mutant).get("caught_by", [])[:1])
+
+
 def _write_incorrect(lab: Lab, out: Path, mutants: int, root: Path) -> int:
     count = 0
     found = sorted((root / "tests/solutions/mutants" / lab.id).glob("*.toml"))
     found = [path for path in found if not _edits_library(path)]
+    found = [path for path in found if not _is_in_optional_part(path, lab)]
     first = [path for path in found if "handout" in read_toml(path)]
     rest = [path for path in found if path not in first]
     step = max(1, len(rest) // mutants) if mutants else 1

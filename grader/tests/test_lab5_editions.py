@@ -8,14 +8,16 @@ has the class's frozen.toml, and its files and added files on two lines of `file
 import itertools
 import json
 import tarfile
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
 from grader.tests import test_checkoffs
 from grader.tests.test_course_folder import download, run  # noqa: F401
+from grader.tests.test_platforms import write_files
 from labs.course import editions, frozen, old_starters, syllabus
-from labs.course.lab import EDITION, ROOT, as_of, lab_of
+from labs.course.lab import EDITION, as_of, lab_of
 from labs.course.merged_source import whole
 from labs.course.starter import starter_of
 
@@ -110,3 +112,57 @@ def test_files_that_define_every_function_get_full_marks(released, tmp_path, is_
     assert (result["score"], result["edition"]) == (100, 3), result["build"]
     assert "client_polling" not in result["build"]["log"]
     assert "Client.PollsPeriodically" in {test["name"] for test in result["tests"]}
+
+
+def new_work(selection):
+    lab = syllabus.chosen(KIT, syllabus.parse(*selection.split("-")))
+    return {name: starter_of(lab, name) + WORK for name in lab.files}
+
+
+@pytest.mark.parametrize(
+    "selection, parts",
+    [("core-all", "ABCDGI"), ("full-all", "ABCDEFGI"), ("core-A,D,H", "ADH")],
+)
+def test_a_new_class_gets_the_race_only_on_request(run, selection, parts):
+    files = download("in", new_work(selection))
+    assert "missing" not in run("grade", files, "--out=out", *flags(selection))
+    record = frozen.load(Path("out"))
+    assert (record.parts, record.edition) == (tuple(parts), EDITION)
+
+
+@pytest.mark.parametrize("added, edition", [("", 3), (WORK, EDITION)])
+def test_an_updated_folder_counts_as_new_once_it_has_a_shop(run, added, edition):
+    files = old_work("core-all") | {"shop.c": starter_of(KIT, "shop.c") + added}
+    run("grade", download("in", files), "--out=out", *flags("core-all"))
+    assert frozen.load(Path("out")).edition == edition
+
+
+def test_a_student_cannot_choose_the_race(run):
+    download("in", new_work("core-all"))
+    old = {f"eve/{name}": text.encode() for name, text in old_work("core-all").items()}
+    write_files(Path("in"), old)
+    run("grade", "in", "--out=out", *flags("core-all"))
+    result = json.loads(Path("out/results/eve.json").read_text())
+    assert result["status"] == "refused" and "shop.c is missing" in result["note"]
+
+
+def test_a_class_can_switch_to_the_shop(run):
+    command = "--out=out", *flags("core-all")
+    run("grade", download("old", old_work("core-all")), *command)
+    run("regrade", download("new", new_work("core-all")), *command, "--update=points")
+    assert frozen.load(Path("out")).parts == tuple("ABCDGI")
+
+
+@pytest.mark.parametrize(
+    "source, edition, part", [("edition3.toml", 3, "H"), ("lab.toml", EDITION, "I")]
+)
+def test_an_instructors_copy_of_lab_toml_builds(tmp_path, source, edition, part):
+    copy = tmp_path / "labs/own/lab.toml"
+    write_files(copy.parent, {copy.name: (KIT.home / source).read_bytes()})
+    lab = syllabus.chosen(as_of(KIT, edition), syllabus.Syllabus())
+    test_checkoffs.build_reference(replace(KIT, needs=KIT.sources))
+    files = {f"ada/{name}": whole(name) for name in lab.files}
+    test_checkoffs.grade(str(copy), tmp_path, files, "--", "-k", "Fanout")
+    result = json.loads((tmp_path / "out/results/ada.json").read_text())
+    assert {test["verdict"] for test in result["tests"]} == {"passed"}
+    assert frozen.load(tmp_path / "out").parts == (*"ABCDEFG", part)

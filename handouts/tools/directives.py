@@ -90,7 +90,7 @@ def contract(lab: Lab, argument: str) -> str:
     if header is None:
         raise HandoutError(f"there is no header labs/include/dynamo/{name}")
     anchor = headers.anchor_of(title)
-    if lab.track == "core" and anchor == reading.FULL_TRACK_ONLY:
+    if lab.track == "core" and anchor in reading.FULL_TRACK_ONLY:
         return ""
     # An instructor's handout may name a section that the kit has since renamed.
     if title and anchor in header.sections:

@@ -13,8 +13,8 @@ from labs.course.starter import starter_of
 # Lines of finished C code per hour, including testing and debugging.
 SLOW, QUICK = 40, 50
 WORDS_PER_HOUR = 6000  # a specification is read at less than half the usual speed
-# The anchor of the header sections that the core track omits.
-FULL_TRACK_ONLY = "robustness"
+# The anchors of the header sections that core students do not have to read.
+FULL_TRACK_ONLY = ("robustness", "polling")
 MARKUP = re.compile(r"(?<=\])\([^)\s]*\)|\{[#.][^}\n]*\}|</?[a-z][^>\n]*>|```+\w*")
 
 
@@ -54,7 +54,7 @@ def required_sections(lab: Lab, markdown: str) -> dict[tuple[str, str], int]:
         if name not in known:
             continue
         for anchor, text in known[name].sections.items():
-            if lab.track == "core" and anchor == FULL_TRACK_ONLY:
+            if lab.track == "core" and anchor in FULL_TRACK_ONLY:
                 continue
             if not target or anchor == known[name].functions.get(target, target):
                 found[name, anchor] = words_in_comments(text)

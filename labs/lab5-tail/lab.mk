@@ -3,11 +3,14 @@
 
 # In a course without part H, the host contains the reference's race.c. When the race's
 # tests are selected, it contains the student's race.c instead.
-ifneq ($(and $(filter lab5,$(labs)),$(filter race.c,$(given_lab5)),$(filter Race.%,$(subst :, ,$(T)))),)
+ifneq ($(and $(filter lab5,$(labs)),$(filter race.c,$(given_lab5))),)
+as_remarks := sed '/^race[.]c:/d' | $(as_remarks)
+ifneq ($(filter Race.%,$(subst :, ,$(T))),)
 $(if $(wildcard $(SRC)/race.c),,$(error Part H is not assigned in your course. To try it anyway, implement labs/include/dynamo/race.h in $(SRC)/race.c))
 files_lab5 += race.c
 needs_lab5 := $(filter-out race.c,$(needs_lab5))
 replaced_lab5 := $(filter-out race.c,$(replaced_lab5))
+endif
 endif
 
 measure_c := $(wildcard labs/lab5-tail/measure/*.c)

@@ -62,6 +62,20 @@ struct client_view {
     const node_id *replicas;
 };
 
+/* Reports a view received from a node, which answers the last poll. The client
+ * keeps the newest view that it has received. */
+int client_learn(struct client *client, const struct client_view *view);
+
+/* Marks a member as missing, because it is unreachable or does not hold the
+ * requested key. The node stays missing until it replies to a get in progress.
+ * A late reply or a newer view may also clear the mark.
+ *
+ * If the node is not a member or is already missing, the call has no effect,
+ * and may return DYN_ENOENT or DYN_EEXIST. */
+int client_missing(struct client *client, node_id node);
+
+/* ---- Polling (provided on the core track) ---- */
+
 /* Chooses a node to poll for its view, and treats the poll as sent.
  *
  * The first poll is due immediately. The next one is due poll_us after the last
@@ -79,18 +93,6 @@ int client_ask(struct client *client, uint64_t now_us, uint64_t random,
 /* Finds when client_ask will next return a node, if nothing else happens. A
  * time in the past, such as 0, means immediately. */
 int client_next(const struct client *client, uint64_t *at_us);
-
-/* Reports a view received from a node, which answers the last poll. The client
- * keeps the newest view that it has received. */
-int client_learn(struct client *client, const struct client_view *view);
-
-/* Marks a member as missing, because it is unreachable or does not hold the
- * requested key. The node stays missing until it replies to a get in progress.
- * A late reply or a newer view may also clear the mark.
- *
- * If the node is not a member or is already missing, the call has no effect,
- * and may return DYN_ENOENT or DYN_EEXIST. */
-int client_missing(struct client *client, node_id node);
 
 /* ---- Requests ---- */
 

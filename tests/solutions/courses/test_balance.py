@@ -22,7 +22,7 @@ ANNOUNCED_LINES = {
 }
 MAX_GROWTH = 0.10
 WRITTEN_SHARE = 0.02  # the share of the growth that is reserved for written answers
-OPEN_TASKS = {("lab4", "H"), ("lab5", "H")}
+OPEN_TASKS = {("lab4", "H"), ("lab5", "I")}
 
 each_course = pytest.mark.parametrize("name", ANNOUNCED_LINES)
 each_track = pytest.mark.parametrize("track", syllabus.TRACKS)
@@ -96,12 +96,18 @@ def test_a_course_has_an_open_task(name: str) -> None:
 
 
 @each_track
-@pytest.mark.parametrize("lab_id, part", sorted(OPEN_TASKS))
-def test_an_open_task_is_worth_about_a_tenth(
-    lab_id: str, part: str, track: str
-) -> None:
-    lab = customized(lab_id, track)
-    assert 0.08 <= lab.points_of(part=part) / lab.points <= 0.13
+def test_the_outage_task_is_worth_about_a_tenth(track: str) -> None:
+    assert 8 <= customized("lab4", track).points_of(part="H") <= 12
+
+
+@pytest.mark.parametrize("track, points", [("core", 25), ("full", 18)])
+def test_the_points_of_the_shop(track: str, points: int) -> None:
+    assert customized("lab5", track).points_of(part="I") == pytest.approx(points, abs=1)
+
+
+@each_course
+def test_the_shop_replaces_the_race(name: str) -> None:
+    assert ("lab5", "I") in parts_of(name) and ("lab5", "H") not in parts_of(name)
 
 
 @pytest.mark.parametrize("name", ["six-weeks", "ten-weeks"])
