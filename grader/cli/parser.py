@@ -168,6 +168,7 @@ def parser() -> argparse.ArgumentParser:
         action="store_true",
         help="grade the download even if it looks like another lab or track",
     )
+    _add_update(sub)
     declare(sub.add_argument, "seed", "again", "park_after", *MACHINE)
     _add_no_report(sub)
 

@@ -149,7 +149,7 @@ def test_a_student_cannot_choose_the_race(run):
 def test_a_class_can_switch_to_the_shop(run):
     command = "--out=out", *flags("core-all")
     run("grade", download("old", old_work("core-all")), *command)
-    run("regrade", download("new", new_work("core-all")), *command, "--update=points")
+    run("grade", download("new", new_work("core-all")), *command, "--update=points")
     assert frozen.load(Path("out")).parts == tuple("ABCDGI")
 
 
