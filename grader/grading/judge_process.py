@@ -24,7 +24,8 @@ from grader.results.statuses import Fault, Kind, Verdict
 from grader.sandbox.process import NO_ENVIRONMENT
 from labs.course.lab import Limits
 
-_POLL_S = 0.004
+# The judge does not wait for the grader, so polling more often would only slow it down.
+_POLL_S = 0.02
 # Signals that indicate that the judge was killed externally.
 _EXTERNAL_SIGNALS = (signal.SIGKILL, signal.SIGTERM, signal.SIGINT, signal.SIGHUP)
 _ENVIRONMENT = {"PATH": "/usr/bin:/bin", "LANG": "C.UTF-8", "LC_ALL": "C.UTF-8"}

@@ -19,7 +19,7 @@ from grader.results.statuses import Kind, Verdict
 
 # Marks a parked submission, both in session.shouldstop and in the result's note.
 PARKED = "parked"
-SAVE_INTERVAL_S = 0.1  # at most this much work is lost if the process is killed
+SAVE_INTERVAL_S = 0.5  # at most this much work is lost if the process is killed
 
 
 @dataclass(frozen=True)

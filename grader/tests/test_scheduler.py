@@ -275,7 +275,7 @@ def test_a_full_disk_loses_nothing(course: Course) -> None:
     course.grade()
     stored = (course.out / "results/ada.json").read_bytes()
     # The slow test outlasts SAVE_INTERVAL_S, so an unfinished attempt is written first.
-    script = f"Ring.Opens fail {'x' * 3_500}\n{HIDDEN[0]} slow 0.3"
+    script = f"Ring.Opens fail {'x' * 3_500}\n{HIDDEN[0]} slow 0.7"
     course.add_submission("ada", script)
     process = subprocess.run(
         ["prlimit", "--fsize=4200", *_grade_command(course)],
