@@ -3,6 +3,7 @@
 #include "handles.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 DEFINE_HANDLES(static, outage)
 DEFINE_OPEN_CALL(outage)
@@ -26,14 +27,28 @@ static struct chosen new_chosen(void)
                            SIZE_MAX};
 }
 
-/* Writes [count, [node, ...]] and frees the array. */
+/* Returns the number of nodes that the reply lists. */
+static size_t listed(struct chosen chosen)
+{
+    return chosen.count <= OUTAGE_NODES ? chosen.count : 0;
+}
+
+/* Writes the count and then each node, and frees the array. */
 static void answer_chosen(struct writer *out, struct chosen chosen)
 {
-    write_array(out, 2);
     write_uint(out, chosen.count);
-    write_nodes(out, chosen.nodes,
-                chosen.count <= OUTAGE_NODES ? chosen.count : 0);
+    for (size_t i = 0; i < listed(chosen); i++)
+        write_uint(out, chosen.nodes[i]);
     free(chosen.nodes);
+}
+
+/* Reads a byte string of 32-bit words. The caller must free the result. */
+static uint32_t *read_packed(struct reader *in, size_t *count)
+{
+    const struct slice bytes = read_bytes(in);
+
+    *count = bytes.size / sizeof(uint32_t);
+    return memcpy(alloc_marked(bytes.size), bytes.data, bytes.size);
 }
 
 /* Decodes begun_ms, followed by node, sends, sent_ms and replied for each entry
@@ -49,17 +64,18 @@ static struct outage_request request_from(const uint32_t *words)
 }
 
 /* outage_tick(outage, now, [node, sent, ...], [request word, ...])
- *     -> [heard code, send code, probe code, [chosen, ...]]
+ *     -> [heard code, send code, probe code, count, node, ..., count, ...]
  *
- * Makes all calls of one tick, and stops at the first error. The reply has one
- * `chosen` for each request, and then one for the probes. */
+ * Makes all calls of one tick, and stops at the first error. The two lists of
+ * arguments are packed into byte strings. The reply lists the chosen nodes for
+ * each request, and then those for the probes. */
 static void call_outage_tick(struct reader *in, struct writer *out)
 {
     struct outage *outage = read_outage(in);
     const uint64_t now_ms = read_uint(in);
-    size_t reply_words, request_words, calls = 0;
-    uint32_t *replies = read_words(in, &reply_words);
-    uint32_t *requests = read_words(in, &request_words);
+    size_t reply_words, request_words, calls = 0, elements = 3;
+    uint32_t *replies = read_packed(in, &reply_words);
+    uint32_t *requests = read_packed(in, &request_words);
     struct chosen chosen[REQUESTS_MAX + 1];
     int heard = DYN_OK, send = DYN_OK, probe = DYN_OK;
 
@@ -85,11 +101,12 @@ static void call_outage_tick(struct reader *in, struct writer *out)
     }
     free(replies);
     free(requests);
-    write_array(out, 4);
+    for (size_t i = 0; i < calls; i++)
+        elements += 1 + listed(chosen[i]);
+    write_array(out, (uint32_t)elements);
     write_int(out, heard);
     write_int(out, send);
     write_int(out, probe);
-    write_array(out, (uint32_t)calls);
     for (size_t i = 0; i < calls; i++)
         answer_chosen(out, chosen[i]);
 }

@@ -19,6 +19,11 @@ std::string Text(const Digest &digest)
     return {digest.begin(), digest.end()};
 }
 
+void Append(std::string *bytes, const Digest &digest)
+{
+    bytes->append(reinterpret_cast<const char *>(digest.data()), digest.size());
+}
+
 unsigned Nibble(const Digest &position, uint32_t depth)
 {
     const unsigned byte = position[depth / 2];
@@ -32,6 +37,16 @@ void SetNibble(Digest *position, uint32_t depth, unsigned nibble)
 
     byte = static_cast<unsigned char>(depth % 2 == 0 ? nibble * 16 + byte % 16
                                                      : byte / 16 * 16 + nibble);
+}
+
+// Sets every hex digit from `depth` onwards.
+void FillNibbles(Digest *position, uint32_t depth, unsigned nibble)
+{
+    if (depth >= MERKLE_DEPTH_MAX)
+        return;
+    if (depth % 2 == 1)
+        SetNibble(position, depth++, nibble);
+    std::fill(position->begin() + depth / 2, position->end(), nibble * 0x11);
 }
 
 bool IsBelow(const Digest &position, const MerkleNode &node)
@@ -65,8 +80,7 @@ MerkleNode NodeOfKey(const std::string &key, uint32_t depth)
 {
     MerkleNode node{depth, Md5(key)};
 
-    for (uint32_t i = depth; i < MERKLE_DEPTH_MAX; i++)
-        SetNibble(&node.path, i, 0);
+    FillNibbles(&node.path, depth, 0);
     return node;
 }
 
@@ -104,8 +118,17 @@ void MerkleModel::Put(const std::string &key, const std::string &stored)
 
 void MerkleModel::PutMany(uint64_t first, uint64_t count, uint64_t edition)
 {
+    std::vector<std::pair<Digest, uint64_t>> numbers; // by position
+
+    // Inserting the keys in order is several times faster in a large map.
     for (uint64_t i = first; i < first + count; i++)
-        Put(ManyKey(i), ManyStored(i, edition));
+        numbers.emplace_back(Md5(ManyKey(i)), i);
+    std::sort(numbers.begin(), numbers.end(), [](const auto &a, const auto &b) {
+        return ByPosition()(a.first, b.first);
+    });
+    known_.clear();
+    for (const auto &[position, i] : numbers)
+        keys_[position] = {ManyKey(i), Md5(ManyStored(i, edition))};
 }
 
 int MerkleModel::Remove(const std::string &key)
@@ -119,8 +142,7 @@ MerkleModel::Below(const MerkleNode &node) const
 {
     Digest last = node.path;
 
-    for (uint32_t i = node.depth; i < MERKLE_DEPTH_MAX; i++)
-        SetNibble(&last, i, 15);
+    FillNibbles(&last, node.depth, 15);
     return {keys_.lower_bound(node.path), keys_.upper_bound(last)};
 }
 
@@ -146,15 +168,17 @@ Digest MerkleModel::Hash(const MerkleNode &node) const
     if (from == to)
         return {};
     if (!many) {
-        for (auto at = from; at != to; ++at)
-            bytes += Text(at->first) + Text(at->second.stored);
+        for (auto at = from; at != to; ++at) {
+            Append(&bytes, at->first);
+            Append(&bytes, at->second.stored);
+        }
         return Md5(bytes);
     }
     const auto known = known_.find({node.depth, node.path});
     if (known != known_.end())
         return known->second;
     for (const MerkleNode &child : ChildrenOf(node))
-        bytes += Text(Hash(child));
+        Append(&bytes, Hash(child));
     return known_[{node.depth, node.path}] = Md5(bytes);
 }
 

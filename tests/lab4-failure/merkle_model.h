@@ -34,7 +34,18 @@ class MerkleModel
         std::string key;
         Digest stored;
     };
-    using Keys = std::map<Digest, Key>; // indexed by position
+    // The same order as std::less, without a call to memcmp.
+    struct ByPosition {
+        bool operator()(const Digest &a, const Digest &b) const
+        {
+            size_t i = 0;
+
+            while (i + 1 < a.size() && a[i] == b[i])
+                i++;
+            return a[i] < b[i];
+        }
+    };
+    using Keys = std::map<Digest, Key, ByPosition>;
     Keys keys_;
     // Cached hashes of inner nodes. Every update clears the cache.
     mutable std::map<std::pair<uint32_t, Digest>, Digest> known_;

@@ -39,11 +39,19 @@ std::string ShowMessages(const OutageTick &tick, const OutageMessages &messages)
     return text.empty() ? "no messages" : text.substr(2);
 }
 
+// Packs numbers into one byte string. A tick has hundreds of them, which would
+// be slow to encode as separate JSON values.
+json Packed(const std::vector<uint32_t> &words)
+{
+    const auto *bytes = reinterpret_cast<const uint8_t *>(words.data());
+
+    return json::binary({bytes, bytes + words.size() * sizeof(uint32_t)});
+}
+
 // Returns the arguments of the host call outage_tick.
 json TickArguments(int handle, const OutageTick &tick)
 {
-    json::array_t replies, requests;
-    json arguments = json::array({handle, tick.now_ms});
+    std::vector<uint32_t> replies, requests;
 
     for (const OutageTick::Reply &reply : tick.replies) {
         replies.emplace_back(reply.node);
@@ -59,9 +67,8 @@ json TickArguments(int handle, const OutageTick &tick)
             requests.emplace_back(uint32_t{replica.replied});
         }
     }
-    arguments.push_back(std::move(replies));
-    arguments.push_back(std::move(requests));
-    return arguments;
+    return json::array(
+        {handle, tick.now_ms, Packed(replies), Packed(requests)});
 }
 
 } // namespace
@@ -82,12 +89,10 @@ OutageMessages StudentOutage::Tick(const OutageTick &tick)
     ExpectOk(AnswerCode(answer, 0), "outage_heard");
     ExpectOk(AnswerCode(answer, 1), "outage_send");
     ExpectOk(AnswerCode(answer, 2), "outage_probe");
-    const json &chosen = AnswerArray(answer, 3);
+    size_t at = 3;
     for (size_t i = 0; i < tick.requests.size(); i++)
-        messages.sends.push_back(
-            ReadChosen(AnswerArray(chosen, i), "outage_send"));
-    messages.probes =
-        ReadChosen(AnswerArray(chosen, tick.requests.size()), "outage_probe");
+        messages.sends.push_back(ReadChosen(answer, &at, "outage_send"));
+    messages.probes = ReadChosen(answer, &at, "outage_probe");
     t_->Host().Answered(ShowMessages(tick, messages));
     return messages;
 }
@@ -103,21 +108,24 @@ void StudentOutage::ExpectOk(int code, const char *function)
     t_->ExpectCode(DYN_OK, code, function);
 }
 
-std::vector<node_id> StudentOutage::ReadChosen(const json &chosen,
-                                               const std::string &function)
+std::vector<node_id> StudentOutage::ReadChosen(const json &answer, size_t *at,
+                                               const char *function)
 {
-    const uint64_t count = AnswerUint(chosen, 0);
-    const std::vector<node_id> nodes = AnswerNodes(chosen, 1);
+    const uint64_t count = AnswerUint(answer, (*at)++);
+    std::vector<node_id> nodes;
     const auto fail = [&](const std::string &rule, const std::string &seen) {
         t_->Host().Answered("invalid output");
         t_->Fail(function + rule, seen);
     };
 
-    if (count > OUTAGE_NODES || count != nodes.size())
+    if (count > OUTAGE_NODES)
         fail(" sets *count to a number from 0 to " +
                  std::to_string(OUTAGE_NODES),
              count == SIZE_MAX ? "*count was not set"
                                : "*count is " + std::to_string(count));
+    nodes.resize(count);
+    for (node_id &node : nodes)
+        node = static_cast<node_id>(AnswerUint(answer, (*at)++));
     for (const node_id node : nodes)
         if (node >= OUTAGE_NODES)
             fail(" chooses node IDs from 0 to " +

@@ -20,8 +20,9 @@ class StudentOutage : public StudentObject
 
   private:
     void ExpectOk(int code, const char *function);
-    std::vector<node_id> ReadChosen(const nlohmann::json &chosen,
-                                    const std::string &function);
+    // Reads the count and the nodes at index *at of `answer`, and advances *at.
+    std::vector<node_id> ReadChosen(const nlohmann::json &answer, size_t *at,
+                                    const char *function);
 };
 
 } // namespace judge

@@ -147,22 +147,28 @@ int ViewModel::Add(Change change)
     return DYN_OK;
 }
 
+bool ViewModel::IsMember(node_id node) const
+{
+    bool member = false;
+
+    for (const Change &change : changes_)
+        if (change.node == node)
+            member = change.kind == VIEW_JOIN;
+    return member;
+}
+
 int ViewModel::Join(node_id by, node_id node, uint32_t weight)
 {
-    const std::vector<node_id> members = Members();
-
     if (weight == 0 || weight > RING_WEIGHT_MAX)
         return DYN_EINVAL;
-    if (std::count(members.begin(), members.end(), node) != 0)
+    if (IsMember(node))
         return DYN_EEXIST;
     return Add({0, by, node, VIEW_JOIN, weight});
 }
 
 int ViewModel::Leave(node_id by, node_id node)
 {
-    const std::vector<node_id> members = Members();
-
-    if (std::count(members.begin(), members.end(), node) == 0)
+    if (!IsMember(node))
         return DYN_ENOENT;
     return Add({0, by, node, VIEW_LEAVE, 0});
 }

@@ -35,6 +35,7 @@ class ViewModel
     std::set<Change> changes_;
 
     int Add(Change change);
+    bool IsMember(node_id node) const;
 };
 
 // Encodes a list of changes as given, without validating or sorting it.
