@@ -27,6 +27,14 @@ bool is_still_marked(const void *block, size_t size)
            (*byte == MARK && memcmp(byte, byte + 1, size - 1) == 0);
 }
 
+/* heap_options(fill byte, 1 to record allocation stacks or else 0) */
+static void call_options(struct reader *in, struct writer *out)
+{
+    heap_set_fill((uint8_t)read_uint(in));
+    heap_record_stacks(read_uint(in) != 0);
+    write_array(out, 0);
+}
+
 /* heap_fail_at(n): makes the nth allocation from now fail. */
 static void call_fail_at(struct reader *in, struct writer *out)
 {
@@ -89,11 +97,8 @@ static void call_md5_count(struct reader *in, struct writer *out)
 }
 
 const struct call heap_calls[] = {
-    {"heap_fail_at", 1, call_fail_at},
-    {"heap_count", 0, call_count},
-    {"heap_held", 0, call_held},
-    {"heap_refused", 0, call_refused},
-    {"heap_bytes", 0, call_bytes},
-    {"md5_count", 0, call_md5_count},
-    {NULL, 0, NULL},
+    {"heap_options", 2, call_options}, {"heap_fail_at", 1, call_fail_at},
+    {"heap_count", 0, call_count},     {"heap_held", 0, call_held},
+    {"heap_refused", 0, call_refused}, {"heap_bytes", 0, call_bytes},
+    {"md5_count", 0, call_md5_count},  {NULL, 0, NULL},
 };

@@ -1,5 +1,6 @@
-/* heap.c: see heap.h. Live blocks are kept in a uthash table that is keyed by
- * address and preserves allocation order. */
+/* heap.c: see heap.h. The newest blocks are kept in a short array, because
+ * most blocks are freed soon. Older blocks move to a uthash table that is keyed
+ * by address. Both preserve allocation order. */
 #define _POSIX_C_SOURCE 200809L
 #include "heap.h"
 
@@ -7,11 +8,20 @@
 
 #include <errno.h>
 #include <sanitizer/asan_interface.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+/* The keys are addresses, so one multiplication replaces uthash's general hash
+ * function (Fibonacci hashing). */
+#define HASH_FUNCTION(key, size, hash)                                         \
+    ((hash) = (unsigned)((uintptr_t)(*(key)) * 0x9e3779b97f4a7c15u >> 32))
 #include <uthash.h>
+
+/* Keep the bucket chains short, because each entry in a chain costs a cache
+ * miss. */
+#undef HASH_BKT_CAPACITY_THRESH
+#define HASH_BKT_CAPACITY_THRESH 4U
 
 struct entry {
     struct heap_block block;
@@ -23,10 +33,21 @@ struct entry {
  * limit, so that tiny blocks cannot occupy several times the limit. */
 enum { BLOCK_COST = 192 };
 
+enum {
+    RECENT_MAX = 32,
+    SLAB_ENTRIES = 128 /* allocated together, to keep them close in memory */
+};
+
 static struct {
+    /* A freed block has a NULL address. The last block is always live. */
+    struct heap_block recent[RECENT_MAX];
+    size_t recent_count;
+    size_t blocks; /* live blocks in `recent` and `entries` */
     struct entry *entries;
     struct entry *unused; /* free list, linked through hh.next */
-    size_t held, limit;   /* bytes */
+    struct entry *slab;
+    size_t slab_left;   /* entries of `slab` that have never been used */
+    size_t held, limit; /* bytes */
     uint64_t count, fail_at;
     struct heap_block refused;
     void *padding; /* the last padding block (see heap_configure) */
@@ -61,6 +82,25 @@ NO_ASAN void heap_configure(size_t limit_bytes, uint8_t fill)
             for (int i = 0; i < 3; i++)
                 heap.padding = malloc(size);
     heap.fill = fill;
+}
+
+NO_ASAN void heap_set_fill(uint8_t fill)
+{
+    heap.fill = fill;
+}
+
+/* Changes the option malloc_context_size after startup. The sanitizer has no
+ * public function for this, so the host also works if the symbol is missing. */
+extern void
+set_stack_depth(uint32_t frames) __asm__("_ZN6__asan20SetMallocContextSizeEj")
+    __attribute__((weak));
+
+void heap_record_stacks(bool on)
+{
+    /* The full depth matches the options in main.c. One frame needs no
+     * unwinding, and with none, the sanitizer could not print its reports. */
+    if (set_stack_depth != NULL)
+        set_stack_depth(on ? 12 : 1);
 }
 
 NO_ASAN void heap_fail_at(uint64_t nth)
@@ -111,12 +151,15 @@ NO_ASAN size_t heap_held(struct heap_block *blocks, size_t capacity)
     for (struct entry *e = heap.entries; e != NULL && i < capacity;
          e = e->hh.next)
         blocks[i++] = attribute_to_caller(e->block);
-    return HASH_COUNT(heap.entries);
+    for (size_t r = 0; r < heap.recent_count && i < capacity; r++)
+        if (heap.recent[r].address != NULL)
+            blocks[i++] = attribute_to_caller(heap.recent[r]);
+    return heap.blocks;
 }
 
 NO_ASAN size_t heap_bytes(void)
 {
-    return heap.held - HASH_COUNT(heap.entries) * BLOCK_COST;
+    return heap.held - heap.blocks * BLOCK_COST;
 }
 
 NO_ASAN struct heap_block heap_refused(void)
@@ -154,52 +197,89 @@ NO_ASAN static struct entry *new_entry(void)
 {
     struct entry *e = heap.unused;
 
-    if (e == NULL)
-        return malloc(sizeof *e);
-    heap.unused = e->hh.next;
-    return e;
+    if (e != NULL) {
+        heap.unused = e->hh.next;
+        return e;
+    }
+    if (heap.slab_left == 0) {
+        heap.slab = malloc(SLAB_ENTRIES * sizeof *heap.slab);
+        if (heap.slab == NULL)
+            return NULL;
+        heap.slab_left = SLAB_ENTRIES;
+    }
+    return &heap.slab[--heap.slab_left];
+}
+
+/* Moves the recent blocks to the table. Returns false if out of memory. */
+NO_ASAN static bool flush_recent(void)
+{
+    for (size_t i = 0; i < heap.recent_count; i++) {
+        struct entry *e;
+
+        if (heap.recent[i].address == NULL)
+            continue;
+        e = new_entry();
+        if (e == NULL)
+            return false;
+        e->block = heap.recent[i];
+        heap.recent[i].address = NULL;
+        HASH_ADD_PTR(heap.entries, block.address, e);
+    }
+    heap.recent_count = 0;
+    return true;
 }
 
 NO_ASAN static void *track(void *address, size_t size, uint64_t site)
 {
-    struct entry *e = address == NULL ? NULL : new_entry();
-
-    if (e == NULL) {
+    if (address == NULL ||
+        (heap.recent_count == RECENT_MAX && !flush_recent())) {
         free(address);
         record_failure(size, site);
         return NULL;
     }
-    e->block = (struct heap_block){address, size, site};
-    HASH_ADD_PTR(heap.entries, block.address, e);
+    heap.recent[heap.recent_count++] = (struct heap_block){address, size, site};
     heap.held += size + BLOCK_COST;
+    heap.blocks++;
     return address;
 }
 
-NO_ASAN static struct entry *find(void *address)
+/* Returns the live block at `address`, or NULL. The result is valid until the
+ * next allocation. */
+NO_ASAN static struct heap_block *find(void *address)
 {
     struct entry *e;
 
+    for (size_t i = heap.recent_count; i > 0; i--)
+        if (heap.recent[i - 1].address == address)
+            return &heap.recent[i - 1];
     HASH_FIND_PTR(heap.entries, &address, e);
-    return e;
+    return e == NULL ? NULL : &e->block;
 }
 
-NO_ASAN static void untrack(struct entry *e)
+NO_ASAN static void untrack(struct heap_block *block)
 {
-    heap.held -= e->block.size + BLOCK_COST;
-    HASH_DEL(heap.entries, e);
-    e->hh.next = heap.unused;
-    heap.unused = e;
+    heap.held -= block->size + BLOCK_COST;
+    heap.blocks--;
+    if ((uintptr_t)block - (uintptr_t)heap.recent < sizeof heap.recent) {
+        block->address = NULL;
+        while (heap.recent_count > 0 &&
+               heap.recent[heap.recent_count - 1].address == NULL)
+            heap.recent_count--;
+    } else {
+        struct entry *const e = (struct entry *)block;
+
+        HASH_DEL(heap.entries, e);
+        e->hh.next = heap.unused;
+        heap.unused = e;
+    }
 }
 
 NO_ASAN void heap_reset(void)
 {
-    for (struct entry *e = heap.entries, *next; e != NULL; e = next) {
-        void *const address = e->block.address;
-
-        next = e->hh.next;
-        untrack(e);
-        free(address);
-    }
+    while (heap.recent_count > 0)
+        host_free(heap.recent[heap.recent_count - 1].address);
+    while (heap.entries != NULL)
+        host_free(heap.entries->block.address);
     heap.refused = (struct heap_block){NULL, 0, 0};
 }
 
@@ -262,27 +342,27 @@ void *host_calloc(size_t count, size_t size)
 /* Implements realloc. The block always moves, so that any stale pointer to the
  * old block is detected. An unknown block is passed to the sanitizer's realloc,
  * which reports the error. */
-static void *reallocate(void *old, size_t size, uint64_t site)
+NO_ASAN static void *reallocate(void *old, size_t size, uint64_t site)
 {
-    struct entry *e;
+    const struct heap_block *block;
+    size_t kept;
     void *address;
 
     if (old == NULL)
         return heap_allocate(0, size, site);
-    e = find(old);
-    if (e == NULL)
+    block = find(old);
+    if (block == NULL)
         return realloc(old, size);
     if (size == 0) {
-        untrack(e);
-        free(old);
+        host_free(old);
         return NULL;
     }
+    kept = block->size < size ? block->size : size;
     address = heap_allocate(0, size, site);
     if (address == NULL)
         return NULL;
-    memcpy(address, old, e->block.size < size ? e->block.size : size);
-    untrack(e);
-    free(old);
+    memcpy(address, old, kept);
+    host_free(old);
     return address;
 }
 
@@ -323,9 +403,9 @@ char *host_strndup(const char *text, size_t size)
 
 void host_free(void *address)
 {
-    struct entry *e = address == NULL ? NULL : find(address);
+    struct heap_block *block = address == NULL ? NULL : find(address);
 
-    if (e != NULL)
-        untrack(e);
+    if (block != NULL)
+        untrack(block);
     free(address);
 }

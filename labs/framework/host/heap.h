@@ -10,6 +10,7 @@
 #ifndef HOST_HEAP_H
 #define HOST_HEAP_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -20,6 +21,13 @@
  * two runs with different fill bytes give different results, the code either
  * reads uninitialised memory or depends on addresses. */
 void heap_configure(size_t limit_bytes, uint8_t fill);
+
+/* Changes the fill byte. */
+void heap_set_fill(uint8_t fill);
+
+/* Sets whether AddressSanitizer records the call stack of each malloc and free,
+ * as it does initially. It detects the same errors either way. */
+void heap_record_stacks(bool on);
 
 /* The address of the call instruction in the caller. Hosts are not
  * position-independent, so the address can be looked up in the executable. */

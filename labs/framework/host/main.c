@@ -37,7 +37,7 @@ enum { CONTROL = 3, FRAME_MAX = 64 << 20 };
  *
  * Three limits are deliberately low. The quarantine for freed memory holds 1
  * MB, the fake stack that detects use after return holds 64 KB per frame size,
- * and 8 stack frames are recorded per malloc or free. With higher limits, a
+ * and 12 stack frames are recorded per malloc or free. With higher limits, a
  * host would keep touching new memory, and the cache misses and page faults
  * would slow down every call. */
 const char *__asan_default_options(void);

@@ -3,6 +3,7 @@
 #include "harness/base/options.h"
 #include "harness/base/printable.h"
 #include "harness/base/regex.h"
+#include "harness/host/allocation_stacks.h"
 #include "harness/host/rule_advice.h"
 #include "host/markers.h"
 
@@ -218,7 +219,7 @@ Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
             // region"
             std::string where = line.substr(line.find("located"));
             seen += "  " + Printable(where.substr(0, where.find(" ["))) + "\n";
-        } else if (!freed &&
+        } else if (!freed && record_allocation_stacks &&
                    line.find("freed by thread") != std::string::npos) {
             freed = true;
             const std::string frames =

@@ -12,6 +12,7 @@
 #include <csignal>
 #include <cstring>
 #include <fcntl.h>
+#include <msgpuck.h>
 #include <optional>
 #include <poll.h>
 #include <unistd.h>
@@ -307,6 +308,7 @@ bool HostProcess::Receive(std::vector<uint8_t> *in)
              "the host sent a malformed reply: its length field is " +
                  std::to_string(size) +
                  ". Only the host may write to descriptor 4.");
+    in->reserve(sizeof size + size);
     if (in->size() > sizeof size + size)
         Kill(ViolationKind::Channel,
              "the host sent extra data after its reply. Only the host may "
@@ -376,13 +378,26 @@ void HostProcess::Pump(const std::vector<uint8_t> &out,
 
 std::vector<uint8_t> HostProcess::Exchange(const std::vector<uint8_t> &frame)
 {
-    std::vector<uint8_t> out(4), in;
+    std::vector<uint8_t> out(4 + frame.size()), in;
     const uint32_t size = static_cast<uint32_t>(frame.size());
 
     std::memcpy(out.data(), &size, 4);
-    out.insert(out.end(), frame.begin(), frame.end());
+    std::copy(frame.begin(), frame.end(), out.begin() + 4);
     Pump(out, &in);
     return in;
+}
+
+void HostProcess::ConfigureHeap(unsigned fill, bool records_stacks)
+{
+    if (fill == limits_.fill && records_stacks == records_stacks_)
+        return;
+    char frame[32];
+    const size_t size = mp_format(frame, sizeof frame, "[[%s%u%u]]",
+                                  "heap_options", fill, records_stacks ? 1 : 0);
+
+    (void)Exchange({frame, frame + size});
+    limits_.fill = fill;
+    records_stacks_ = records_stacks;
 }
 
 } // namespace judge

@@ -33,6 +33,10 @@ class HostProcess
     // server.
     std::vector<uint8_t> Exchange(const std::vector<uint8_t> &frame);
 
+    // Sets the byte that fills new heap blocks, and whether the host records
+    // allocation stacks. Throws like Exchange.
+    void ConfigureHeap(unsigned fill, bool records_stacks);
+
     // Returns false if the fork server, and therefore the host, has died.
     bool Lives() const
     {
@@ -59,6 +63,7 @@ class HostProcess
     [[noreturn]] void ThrowExitDiagnosis();
 
     HostLimits limits_;
+    bool records_stacks_ = true;
     std::shared_ptr<ForkServer> server_;
     size_t index_ = 0; // this host's index in the fork server
     int calls_ = -1, replies_ = -1, out_ = -1, err_ = -1; // pipes

@@ -2,9 +2,11 @@
 
 #include "harness/base/contract.h"
 #include "harness/base/violation.h"
+#include "harness/host/allocation_stacks.h"
 
 #include <algorithm>
 #include <cstring>
+#include <msgpuck.h>
 #include <nlohmann/json.hpp>
 
 namespace judge
@@ -103,10 +105,44 @@ json Parse(const std::vector<uint8_t> &bytes, size_t replies)
                     "write to descriptor 4.\n"};
 }
 
-std::vector<uint8_t> Encode(const json &calls)
+// A frame of calls. Arguments are encoded directly into the frame, because
+// copying and destroying JSON values costs more than most calls.
+class CallFrame
 {
-    return json::to_msgpack(calls);
-}
+  public:
+    explicit CallFrame(size_t calls) : calls_(calls)
+    {
+        AddArray(calls);
+    }
+    CallFrame &Add(const std::string &function, const json &arguments)
+    {
+        AddArray(1 + arguments.size());
+        json::to_msgpack(function, bytes_);
+        for (const json &argument : arguments)
+            json::to_msgpack(argument, bytes_);
+        return *this;
+    }
+    size_t Calls() const
+    {
+        return calls_;
+    }
+    const std::vector<uint8_t> &Bytes() const
+    {
+        return bytes_;
+    }
+
+  private:
+    void AddArray(size_t elements)
+    {
+        char head[5];
+
+        bytes_.insert(bytes_.end(), head,
+                      mp_encode_array(head, static_cast<uint32_t>(elements)));
+    }
+
+    const size_t calls_;
+    std::vector<uint8_t> bytes_;
+};
 
 // Error codes are the only negative integers at the top level of a reply.
 bool HasTodoCode(const json &reply)
@@ -136,11 +172,11 @@ struct Session::State {
     std::string last_unimplemented;
     bool ends_with_unimplemented = false;
 
-    void Exchange(const json &calls, bool record)
+    void Exchange(const CallFrame &calls, bool record)
     {
-        last_batch = calls.size();
-        const std::vector<uint8_t> frame = Encode(calls);
+        const std::vector<uint8_t> &frame = calls.Bytes();
 
+        last_batch = calls.Calls();
         if (record) {
             const uint32_t size = static_cast<uint32_t>(frame.size());
             uint8_t head[4];
@@ -148,16 +184,17 @@ struct Session::State {
             std::memcpy(head, &size, 4);
             script.insert(script.end(), head, head + 4);
             script.insert(script.end(), frame.begin(), frame.end());
-            script_calls += calls.size();
+            script_calls += calls.Calls();
         }
         if (process == nullptr)
             process = std::make_unique<HostProcess>(limits);
-        replies = Parse(process->Exchange(frame), calls.size());
+        process->ConfigureHeap(limits.fill, record_allocation_stacks);
+        replies = Parse(process->Exchange(frame), calls.Calls());
     }
 
     // Sends the calls of the most recent steps, which all use the same
     // function.
-    void ExchangeSteps(const json &calls)
+    void ExchangeSteps(const CallFrame &calls)
     {
         Exchange(calls, true);
         ends_with_unimplemented =
@@ -174,22 +211,13 @@ Session::Session(const HostLimits &limits)
 
 Session::~Session() = default;
 
-static json MakeCall(const std::string &function, const json &arguments)
-{
-    json call = json::array({function});
-
-    for (const json &argument : arguments)
-        call.push_back(argument);
-    return call;
-}
-
 const json &Session::Call(const std::string &text, const std::string &function,
                           const json &arguments,
                           const std::string &first_called)
 {
     state_->steps.push_back(
         {text, "", first_called.empty() ? function : first_called});
-    state_->ExchangeSteps(json::array({MakeCall(function, arguments)}));
+    state_->ExchangeSteps(CallFrame(1).Add(function, arguments));
     return state_->replies[0];
 }
 
@@ -197,7 +225,7 @@ std::vector<json> Session::CallAll(const std::vector<std::string> &texts,
                                    const std::string &function,
                                    const std::vector<json> &arguments)
 {
-    json calls = json::array();
+    CallFrame calls(arguments.size());
 
     if (arguments.empty())
         return {};
@@ -212,7 +240,7 @@ std::vector<json> Session::CallAll(const std::vector<std::string> &texts,
     }
     for (size_t i = 0; i < arguments.size(); i++) {
         state_->steps.push_back({texts[i], "", function});
-        calls.push_back(MakeCall(function, arguments[i]));
+        calls.Add(function, arguments[i]);
     }
     state_->ExchangeSteps(calls);
     return state_->replies.get<std::vector<json>>();
@@ -241,7 +269,7 @@ void Session::DropLastSteps(size_t back)
 
 json Session::Quiet(const std::string &function, const json &arguments)
 {
-    state_->Exchange(json::array({MakeCall(function, arguments)}),
+    state_->Exchange(CallFrame(1).Add(function, arguments),
                      function == "heap_fail_at");
     return state_->replies[0];
 }

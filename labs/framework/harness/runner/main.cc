@@ -14,6 +14,7 @@
 #include <cstdio>
 #include <exception>
 #include <gtest/gtest.h>
+#include <malloc.h>
 #include <string>
 #include <sys/prctl.h>
 
@@ -71,6 +72,10 @@ int main(int argc, char **argv)
     testing::InitGoogleTest(&argc, argv);
     judge::ParseOptions(&argc, argv);
     std::signal(SIGPIPE, SIG_IGN);
+    // Keep large freed blocks for reuse. Otherwise each large message would be
+    // copied into new pages, at the cost of a page fault per page.
+    mallopt(M_MMAP_THRESHOLD, 32 << 20);
+    mallopt(M_TRIM_THRESHOLD, 64 << 20);
     // Adopt the processes that are orphaned when a sandbox is killed, so that
     // the judge can reap them.
     prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0);

@@ -8,6 +8,7 @@
 #include "harness/base/printable.h"
 #include "harness/cases/case_sequence.h"
 #include "harness/cases/shrink.h"
+#include "harness/host/allocation_stacks.h"
 #include "harness/host/crash_diagnosis.h"
 #include "harness/host/host_pool.h"
 #include "harness/report/failure_files.h"
@@ -77,6 +78,8 @@ class Runner
 
         verdict.test = name_;
         verdict.seed = seed_;
+        // The failure of a real cluster is reported without being reproduced.
+        record_allocation_stacks = info_.real || !TheOptions().trace.empty();
         try {
             // If the fault script contains recorded choices for this test, run
             // only the case that those choices define.
@@ -191,8 +194,20 @@ class Runner
 
     void RunCase(uint64_t number, Choices choices, Verdict *verdict)
     {
-        Outcome outcome = Attempt(std::move(choices), HostChoice::Reuse);
+        // Tracing a test's first case saves CheckDeterminism one of its runs.
+        // The enumerator's runs do not qualify, because it may prune them.
+        const bool keeps_trace =
+            info_.explored > 0 && info_.turns == 0 && !first_trace_;
+        const bool was_tracing = tracing_;
 
+        if (keeps_trace) {
+            trace_head_ = report_.TraceHead(number);
+            tracing_ = true;
+        }
+        Outcome outcome = Attempt(std::move(choices), HostChoice::Reuse);
+        tracing_ = was_tracing;
+        if (keeps_trace)
+            first_trace_ = outcome.trace;
         if (!TheOptions().trace.empty())
             SaveRequestedTrace(outcome);
         verdict->events += outcome.events;
@@ -208,7 +223,7 @@ class Runner
     // that are about something else. Returns whether this test is one of them.
     bool PassesWithoutMonitors()
     {
-        monitored_ = tracing_ = recording_ = false;
+        monitored_ = tracing_ = recording_ = record_allocation_stacks = false;
         for (Cases cases = LocalCases(); cases.Next();)
             if (Attempt(cases.TheChoices(), HostChoice::Reuse).violation)
                 return false;
@@ -288,15 +303,13 @@ class Runner
         return std::nullopt;
     }
 
-    // Runs case `i` in new hosts that fill allocated memory with another byte.
+    // Runs case `i` in other hosts, which fill allocated memory with another byte.
     Outcome AttemptWithOtherMemory(uint64_t i)
     {
         const unsigned fill = NodeHostFill();
 
-        StopIdleHosts();
         SetNodeHostFill(fill ^ 0xff);
         Outcome outcome = Attempt(ChoicesForCase(i), HostChoice::Reuse);
-        StopIdleHosts();
         SetNodeHostFill(fill);
         return outcome;
     }
@@ -308,12 +321,13 @@ class Runner
     {
         trace_head_ = report_.TraceHead(i);
         tracing_ = true;
-        const Outcome first = Attempt(ChoicesForCase(i), HostChoice::Reuse);
+        if (!first_trace_)
+            first_trace_ = Attempt(ChoicesForCase(i), HostChoice::Reuse).trace;
         Outcome second = AttemptWithOtherMemory(i);
         tracing_ = !TheOptions().trace.empty();
-        if (first.trace == second.trace)
+        if (*first_trace_ == second.trace)
             return;
-        const auto before = ComparableLines(first.trace),
+        const auto before = ComparableLines(*first_trace_),
                    after = ComparableLines(second.trace);
         size_t at = 0;
         while (at < before.size() && at < after.size() &&
@@ -527,7 +541,7 @@ class Runner
         const std::vector<uint64_t> choices =
             shrinks ? ShrinkChoices(failure, shrink_steps) : failure.taken;
 
-        tracing_ = true;
+        tracing_ = record_allocation_stacks = true;
         recording_ = RecordsFailures();
         Outcome again = Attempt(Choices(choices), HostChoice::Fresh);
         if (!again.violation && shrinks) {
@@ -593,6 +607,7 @@ class Runner
     bool stepwise_ = false, tracing_ = false, recording_ = false;
     bool monitored_ = true, stopped_by_monitor_ = false;
     std::string trace_head_;
+    std::optional<std::string> first_trace_; // the trace of the first case
     int explorer_shrink_steps_ =
         0; // shrinking steps already made by the explorer
 };

@@ -3,6 +3,7 @@
 #include "harness/base/lab_file.h"
 #include "harness/base/options.h"
 #include "harness/base/violation.h"
+#include "harness/host/allocation_stacks.h"
 #include "harness/host/host_pool.h"
 #include "harness/host/host_process.h"
 #include "harness/world/call_recorder.h"
@@ -42,20 +43,19 @@ struct ForkServerId {
 };
 
 // The idle hosts of each fork server. Starting a process takes longer than most
-// runs, so hosts that shut down cleanly are reused, and a few are started in
-// advance.
+// runs, so hosts that shut down cleanly are reused. The most recently used host
+// is taken first, because its memory is still in the CPU's caches.
 using Hosts = std::deque<std::unique_ptr<HostProcess>>;
 std::map<ForkServerId, Hosts> idle_hosts;
 // The hosts whose nodes crashed during the current run. They are not reused
 // before the next run, so a restarted node never sees its former memory.
 std::map<ForkServerId, Hosts> crashed_hosts;
-constexpr size_t kSpares = 2, kMaxIdle = 6, kMaxCrashed = 4; // per fork server
+constexpr size_t kMaxIdle = 10, kMaxCrashed = 8; // per fork server
 
 std::unique_ptr<HostProcess> StartHost(const ForkServerId &server)
 {
     HostLimits limits = TheLab().limits;
 
-    limits.fill = NodeHostFill();
     limits.place = server.number;
     if (server.is_peer)
         limits.program = TheOptions().peers;
@@ -78,12 +78,13 @@ std::unique_ptr<HostProcess> TakeHost(const ForkServerId &server)
     return host;
 }
 
-void PrepareHosts(const ForkServerId &server)
+// The determinism check repeats a run with another fill byte. Each node then
+// moves to the next fork server, so that all of its addresses change too.
+uint32_t ServerNumberOf(node_id node)
 {
-    Hosts &hosts = idle_hosts[server];
+    const bool moved = NodeHostFill() != TheLab().limits.fill;
 
-    while (hosts.size() < kSpares)
-        hosts.push_back(StartHost(server));
+    return (node + moved) % kMaxForkServers;
 }
 
 // Encodes a batch of calls to a host.
@@ -100,44 +101,50 @@ class Frame
     }
     void Array(uint32_t elements)
     {
-        at_ = mp_encode_array(Reserve(8), elements) - bytes_.data();
+        Advance(mp_encode_array(Reserve(8), elements));
     }
     void Uint(uint64_t value)
     {
-        at_ = mp_encode_uint(Reserve(9), value) - bytes_.data();
+        Advance(mp_encode_uint(Reserve(9), value));
     }
     void Int(int64_t value)
     {
-        at_ = (value < 0 ? mp_encode_int(Reserve(9), value)
-                         : mp_encode_uint(Reserve(9), uint64_t(value))) -
-              bytes_.data();
+        Advance(value < 0 ? mp_encode_int(Reserve(9), value)
+                          : mp_encode_uint(Reserve(9), uint64_t(value)));
     }
     void String(std::string_view text)
     {
-        at_ = mp_encode_str(Reserve(text.size() + 8), text.data(),
-                            uint32_t(text.size())) -
-              bytes_.data();
+        Advance(mp_encode_str(Reserve(text.size() + 8), text.data(),
+                              uint32_t(text.size())));
     }
     void Bytes(slice bytes)
     {
-        at_ = mp_encode_bin(Reserve(bytes.size + 8),
-                            reinterpret_cast<const char *>(bytes.data),
-                            uint32_t(bytes.size)) -
-              bytes_.data();
+        Advance(mp_encode_bin(Reserve(bytes.size + 8),
+                              reinterpret_cast<const char *>(bytes.data),
+                              uint32_t(bytes.size)));
     }
     std::vector<uint8_t> Take()
     {
-        return {bytes_.begin(), bytes_.begin() + at_};
+        bytes_.resize(size_t(at_));
+        return std::move(bytes_);
     }
 
   private:
     char *Reserve(size_t size)
     {
         if (bytes_.size() < size_t(at_) + size)
-            bytes_.resize((size_t(at_) + size) * 2);
-        return bytes_.data() + at_;
+            bytes_.resize(size_t(at_) + size);
+        return Begin() + at_;
     }
-    std::vector<char> bytes_ = std::vector<char>(256);
+    void Advance(const char *end)
+    {
+        at_ = end - Begin();
+    }
+    char *Begin()
+    {
+        return reinterpret_cast<char *>(bytes_.data());
+    }
+    std::vector<uint8_t> bytes_ = std::vector<uint8_t>(256);
     std::ptrdiff_t at_ = 0;
     const uint32_t calls_;
 };
@@ -219,13 +226,10 @@ class IsolatedNode : public NodeHost
         effect_list_free(&effects_);
         if (closed_ && idle_hosts[server_].size() < kMaxIdle) {
             host_->ForgetPrinted();
-            idle_hosts[server_].push_back(std::move(host_));
+            idle_hosts[server_].push_front(std::move(host_));
         } else if (responsive_ && !closed_ && !server_.is_peer &&
                    crashed_hosts[server_].size() < kMaxCrashed) {
             crashed_hosts[server_].push_back(std::move(host_));
-        } else {
-            host_.reset();
-            PrepareHosts(server_);
         }
     }
 
@@ -243,8 +247,9 @@ class IsolatedNode : public NodeHost
         Frame frame(1);
 
         server_ = {setup.is_peer && !TheOptions().peers.empty(),
-                   setup.self % kMaxForkServers};
+                   ServerNumberOf(setup.self)};
         host_ = TakeHost(server_);
+        host_->ConfigureHeap(NodeHostFill(), record_allocation_stacks);
         recording_ = CallRecorder::StartNode(
             setup.self,
             server_.is_peer ? TheOptions().peers : TheOptions().host,

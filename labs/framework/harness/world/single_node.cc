@@ -26,6 +26,7 @@ SingleNode::SingleNode(Trial &t, const NodeSetup &setup, Entries stored)
         BeginTrace(&trace_,
                    t.TraceHead() + ",\"tested\":" + std::to_string(setup_.self),
                    setup_, setup_.members);
+    t.AtEnd(ReuseCrashedHosts);
     Open();
 }
 
