@@ -423,7 +423,7 @@ def compiled(lab: Lab, build: Path, machine: str) -> dict[str, bytes]:
 def borrowed_store(lab: Lab, reference: Path, machine: str) -> dict[str, bytes]:
     """Returns the files needed to build other labs' stores: those labs' provided
     sources, and reference objects in place of the files that students write."""
-    found = {}
+    found: dict[str, bytes] = {}
     for store in stores_of(lab):
         names = [f"labs/{store.slug}/{path.name}" for path in store.home.glob("*.[ch]")]
         found |= {name: read(lab, name) for name in names if "/figures" not in name}

@@ -49,7 +49,7 @@ ifneq ($(store_lab),)
 borrows_store := yes
 cluster_hosts := $(store_host)
 host_flags := --host=$(store_lab)=$(store_host)
-announce := echo $(call quoted,$(store_origin));
+announce := echo $(call quoted,$(store_origin)$(if $(own_store), Rename an unfinished file to use the reference's instead.));
 endif
 endif
 

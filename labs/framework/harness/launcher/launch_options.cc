@@ -21,7 +21,7 @@ namespace
 
 constexpr uint32_t kMaxClusterNodes = 99, kGossipMs = 1000;
 constexpr uint32_t kPageEvents = 50'000; // about 12 MB of HTML
-// The maximum number of partitions that a node lists in its status (node_status.c).
+// The maximum number of partitions in a node's status (node_status.c).
 constexpr uint32_t kMaxListedPartitions = 1024;
 
 struct KnownProgram {
