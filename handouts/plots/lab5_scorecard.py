@@ -98,7 +98,7 @@ def tiles(card: Scorecard) -> str:
         [
             tile(
                 f"{on_time:.2%}",
-                f"answered within {card['deadline_ms']} ms",
+                f"within {card['deadline_ms']} ms",
                 missed["count"] > missed["limit"],
             ),
             tile(
@@ -216,7 +216,7 @@ def render(card: Scorecard, previous: Scorecard | None, trace_tool: Path) -> str
         comparison=comparison(card, previous),
         slowest_note="Only simulated runs have traces."
         if card["real"]
-        else "The trace shows the store's work on those calls, for up to a second.",
+        else "The trace shows the store's work on those calls.",
         slowest="\n".join(slow_request(r, card, trace_tool) for r in card["slowest"]),
     )
 

@@ -208,6 +208,7 @@ DayTrace::DayTrace(const std::string &trace)
 
     std::getline(in, line);
     header_ = Json::parse(line);
+    header_["world"] = "direct";
     while (std::getline(in, line))
         lines_.emplace_back(*NumberIn(line, "t"), line);
 }

@@ -17,7 +17,7 @@ using Json = nlohmann::ordered_json;
 
 constexpr size_t kSlowestRequests = 10;
 // A trace shows at most this much of a request, and this many of its calls.
-constexpr uint64_t kMaxTracedUs = 1000 * kUsPerMs;
+constexpr uint64_t kMaxTracedUs = 2500 * kUsPerMs;
 constexpr size_t kMaxTracedCalls = 12;
 
 Json Milliseconds(std::optional<uint64_t> us)
