@@ -38,7 +38,7 @@ THOROUGH = os.environ.get("THOROUGH") == "1"  # set by `make test-more`
 # seeds, run `make test SEED=0x2` or `make repeat-lab1`.
 SEED = os.environ.get("SEED") or "0x1"
 MORE = (
-    "mutants,mechanical,courses,alternatives,optimised,traces,figures,grader,"
+    "mutants,mechanical,courses,alternatives,optimised,shops,traces,figures,grader,"
     "handouts,step,lint,soak"
 )
 # Maps former step names, which are still accepted, to the current names.
@@ -253,6 +253,7 @@ def steps(jobs: int) -> list[Step]:
         pytest("trace", "tests/kit/trace", jobs),
         pytest("puzzles", "tests/solutions/puzzles", jobs),
         pytest("step", "tests/kit/step", jobs),
+        pytest("shops", "tests/solutions/shops", jobs),
         pytest("optimised", "tests/solutions/optimised", jobs),
         mechanical(jobs),
         *map(figures, filter(lambda lab: lab.has_figures, LABS)),

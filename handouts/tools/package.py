@@ -98,6 +98,7 @@ WITHHELD = [
     "labs/framework/lib/README.md",
     "labs/framework/harness/README.md",
     "labs/framework/harness/launcher/session.md",
+    "labs/framework/harness/shop/README.md",
     "labs/framework/step/README.md",
     "labs/{slug}/lab.toml",
     "labs/{slug}/renamed.toml",

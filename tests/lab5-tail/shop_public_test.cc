@@ -38,9 +38,13 @@ void ReportRanking(Trial &t, const Scorecard &card)
         command += " SEED=" + std::to_string(record.day.seed);
     if (!record.items.lost.requests.empty())
         t.Guards(Harm::LostWrite);
-    t.Fail("the shop meets the goal in shop.h",
-           "this result. For its scorecard, run " + command + "\n\n" +
-               SummaryOf(record, card));
+    Violation violation = t.ViolationOf(
+        "the shop meets the goal on the day " + Quoted(record.day.name),
+        "the result below. For its scorecard, run\n" + command + "\n\n" +
+            SummaryOf(record, card));
+
+    violation.is_summary = true;
+    throw violation;
 }
 
 // Returns the scorecard of the first day that meets the goal.

@@ -3,8 +3,9 @@
 aliases := $(foreach l,$(labs),find-$l:search-$l)
 ifneq ($(PROJECT),)
 aliases += thorough:test-more fresh:test-install test-cluster:test-runtime chaos:break-nodes soak:break-nodes \
-    sla:bench-outage bench-ways:bench-routing handoff-lab4:bench-handoff \
+    sla:shop bench-outage:shop bench-ways:bench-routing handoff-lab4:bench-handoff \
     $(foreach l,$(labs),flakes-$l:repeat-$l) $(foreach l,$(stressed),swarm-$l:stress-$l)
+sla bench-outage: REAL := 1
 soak: PROGRAM := dynamo
 soak: MINUTES ?= 60
 endif

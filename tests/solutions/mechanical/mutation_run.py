@@ -53,8 +53,9 @@ LATER_LAB = {"coordinator.c": "lab4"}
 # Optional functions, which are worth no points and which no graded test calls.
 OPTIONAL = {"ring_list_across_places", "in_place"}
 # Files in which any strategy that reaches a target is correct, so that most small
-# changes are legal. alternatives/test_outage_margins.py checks the targets instead.
-FREE_DESIGN = {"outage.c"}
+# changes are legal. alternatives/test_outage_margins.py checks the targets instead,
+# and shops/ does the same for the shop.
+FREE_DESIGN = {"outage.c", "shop.c"}
 NEAR = 4  # number of tests to try first because they caught nearby mutants
 
 

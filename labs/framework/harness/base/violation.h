@@ -57,6 +57,9 @@ struct Violation {
     Harm harm = Harm::None;
     // The rule of the monitor that stopped the run, if one did.
     std::string rule = {};
+    // Set if the violation sums up a long run. No single call is at fault, so
+    // the run is neither repeated for the report nor offered for debugging.
+    bool is_summary = false;
 };
 
 // The party responsible for a test that did not pass.

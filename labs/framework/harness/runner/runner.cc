@@ -499,7 +499,7 @@ class Runner
         trace_head_ = report_.TraceHead(number);
         const bool is_endless =
             kind == ViolationKind::Hang || kind == ViolationKind::Flood;
-        if (!is_endless && !info_.real)
+        if (!is_endless && !info_.real && !shown.violation->is_summary)
             shown = ShrinkAndConfirm(number, std::move(shown), &shrink_steps);
         tracing_ = true;
         // Reproducing a hang takes seconds, so only the first one is recorded.

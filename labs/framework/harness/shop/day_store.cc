@@ -47,6 +47,7 @@ class SimulatedDayStore : public DayStore
         setup.sync_us = 1000;
         setup.faults.loss = 10;
         setup.faults.jitter_us = 500;
+        setup.uses_peers = false; // that host contains the shop
         setup.event_limit = 4 * 1000 * 1000;
         setup.on_send = [this](uint32_t from, uint32_t to,
                                std::string_view bytes) {

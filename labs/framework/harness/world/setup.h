@@ -114,6 +114,8 @@ struct Setup : ConfigValues {
     // exceeds this limit, or if the number at a single instant exceeds 1/20 of
     // the limit. Graded runs have a few thousand events.
     uint64_t event_limit = 400 * 1000;
+    // Whether every second node runs in the host of --peers, if there is one.
+    bool uses_peers = true;
     // An optional callback for measurements. It is called for every message
     // that is sent, with the indexes of the sender and the receiver.
     std::function<void(uint32_t from, uint32_t to, std::string_view bytes)>

@@ -14,7 +14,7 @@ NodeSetup World::State::SetupOf(uint32_t node) const
 {
     NodeSetup opened = NodeOf(setup, nodes[node].id);
 
-    opened.is_peer = node % 2 == 1;
+    opened.is_peer = setup.uses_peers && node % 2 == 1;
     opened.disk = nodes[node].disk;
     return opened;
 }
