@@ -276,10 +276,12 @@ NO_ASAN static void untrack(struct heap_block *block)
 
 NO_ASAN void heap_reset(void)
 {
-    while (heap.recent_count > 0)
-        host_free(heap.recent[heap.recent_count - 1].address);
-    while (heap.entries != NULL)
-        host_free(heap.entries->block.address);
+    for (struct entry *e = heap.entries, *next; e != NULL; e = next) {
+        next = e->hh.next;
+        host_free(e->block.address);
+    }
+    for (size_t i = heap.recent_count; i > 0; i--)
+        host_free(heap.recent[i - 1].address);
     heap.refused = (struct heap_block){NULL, 0, 0};
 }
 
