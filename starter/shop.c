@@ -91,7 +91,7 @@ void shop_close(struct shop *shop)
 static void send_call(struct shop *shop, struct env *env, struct order *order,
                       size_t index)
 {
-    const struct task *const task = &order->tasks[index];
+    struct task *const task = &order->tasks[index];
     const struct shop_key *const key = &order->request.keys[index];
     const node_id node = shop->view->nodes[env_random(env, shop->view->count)];
 

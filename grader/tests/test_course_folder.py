@@ -141,7 +141,7 @@ def test_a_download_for_another_lab_is_not_graded(run, fall):
         ("lab2", "core", "A,B", []),
         ("lab3", "full", "A,D", []),
         ("lab4", "core", "", []),
-        ("lab5", "core", "A,B,D,H", ["--track=core"]),
+        ("lab5", "core", "A,B,D,I", ["--track=core"]),
     ],
 )
 def test_a_download_from_another_track_is_not_graded(run, lab, track, parts, words):

@@ -13,8 +13,8 @@ from pathlib import Path
 
 import pytest
 
-from grader.tests import test_checkoffs
-from grader.tests.test_course_folder import download, run  # noqa: F401
+from grader.tests import test_checkoffs, test_course_folder
+from grader.tests.test_course_folder import download
 from grader.tests.test_platforms import write_files
 from labs.course import editions, frozen, old_starters, syllabus
 from labs.course.lab import EDITION, as_of, lab_of
@@ -26,6 +26,7 @@ SELECTIONS = ["core-all", "full-all", "core-A,B,D,H", "full-A,B,D,H", "core-A,C,
 CLASSES = [f"{each}-{n}" for each, n in itertools.product(SELECTIONS, (1, 2, 3))]
 COMMENT = "/* Package edition 3. Keep this line. */\n"
 WORK = "static int mine(void) { return 1; }\n"
+run = test_course_folder.run  # a fixture
 
 
 @pytest.fixture(scope="module")
@@ -54,6 +55,12 @@ def flags(selection):
     return "--lab=lab5", f"--track={track}", f"--parts={parts}", "--no-report"
 
 
+def stored(folder):
+    record = frozen.load(Path(folder))
+    assert record is not None
+    return record
+
+
 def points(record):
     return record.parts, record.tests, record.edition
 
@@ -61,7 +68,7 @@ def points(record):
 @pytest.mark.parametrize("name", CLASSES)
 def test_an_edition_has_the_points_and_files_that_it_had(name, released):
     track, parts, edition = name.split("-")
-    record = frozen.load(released / name)
+    record = stored(released / name)
     inferred = editions.freeze(KIT, syllabus.parse(track, parts), int(edition))
     assert points(inferred) == points(record)
     lab = frozen.apply(KIT, record)
@@ -75,8 +82,8 @@ def test_a_class_without_a_course_keeps_its_points(run, released, selection):
     command = "grade", download("in", old_work(selection)), "--out=out"
     for _ in range(2):  # the second run reads the stored points
         assert "missing" not in run(*command, *flags(selection))
-        record = frozen.load(Path("out"))
-        assert points(record) == points(frozen.load(released / f"{selection}-3"))
+        record = stored("out")
+        assert points(record) == points(stored(released / f"{selection}-3"))
 
 
 @pytest.mark.parametrize("was_handed_out", [True, False])
@@ -90,7 +97,13 @@ def test_a_course_with_all_parts_keeps_its_points(run, released, was_handed_out)
         )
     files = download("in", old_work("core-all"))
     assert "missing" not in run("grade", files, "--course=fall", *flags("core-all"))
-    assert points(frozen.load(out)) == points(frozen.load(released / "core-all-3"))
+    assert points(stored(out)) == points(stored(released / "core-all-3"))
+
+
+def test_the_former_six_week_course_is_still_recognized(run):
+    files = download("in", old_work("core-A,B,D,H"))
+    output = run("grade", files, "--out=out", *flags("core-all"), status=2)
+    assert "look more like the core track, parts A, B, D, H" in output
 
 
 @pytest.mark.parametrize("is_split", [False, True])
@@ -101,7 +114,8 @@ def test_files_that_define_every_function_get_full_marks(released, tmp_path, is_
         own = "int client_next(const struct client *client, uint64_t *at_us)"
         files["client.c"] = files["client.c"].replace("int client_next(", "int next(")
         files["client_poll.c"] = (
-            f'#include "dynamo/client.h"\nint next(const struct client *, uint64_t *);\n'
+            '#include "dynamo/client.h"\n'
+            "int next(const struct client *, uint64_t *);\n"
             f"{own} {{ return next(client, at_us); }}\n"
         )
     lab = frozen.apply(KIT, editions.freeze(KIT, syllabus.parse("core", "A,C,D"), 3))
@@ -126,7 +140,7 @@ def new_work(selection):
 def test_a_new_class_gets_the_race_only_on_request(run, selection, parts):
     files = download("in", new_work(selection))
     assert "missing" not in run("grade", files, "--out=out", *flags(selection))
-    record = frozen.load(Path("out"))
+    record = stored("out")
     assert (record.parts, record.edition) == (tuple(parts), EDITION)
 
 
@@ -134,7 +148,7 @@ def test_a_new_class_gets_the_race_only_on_request(run, selection, parts):
 def test_an_updated_folder_counts_as_new_once_it_has_a_shop(run, added, edition):
     files = old_work("core-all") | {"shop.c": starter_of(KIT, "shop.c") + added}
     run("grade", download("in", files), "--out=out", *flags("core-all"))
-    assert frozen.load(Path("out")).edition == edition
+    assert stored("out").edition == edition
 
 
 def test_a_student_cannot_choose_the_race(run):
@@ -150,7 +164,7 @@ def test_a_class_can_switch_to_the_shop(run):
     command = "--out=out", *flags("core-all")
     run("grade", download("old", old_work("core-all")), *command)
     run("grade", download("new", new_work("core-all")), *command, "--update=points")
-    assert frozen.load(Path("out")).parts == tuple("ABCDGI")
+    assert stored("out").parts == tuple("ABCDGI")
 
 
 @pytest.mark.parametrize(
@@ -165,4 +179,4 @@ def test_an_instructors_copy_of_lab_toml_builds(tmp_path, source, edition, part)
     test_checkoffs.grade(str(copy), tmp_path, files, "--", "-k", "Fanout")
     result = json.loads((tmp_path / "out/results/ada.json").read_text())
     assert {test["verdict"] for test in result["tests"]} == {"passed"}
-    assert frozen.load(tmp_path / "out").parts == (*"ABCDEFG", part)
+    assert stored(tmp_path / "out").parts == (*"ABCDEFG", part)

@@ -291,7 +291,7 @@ def commands(lab: Lab, _: str) -> str:
     help_text = subprocess.run(
         command, cwd=lab.root, capture_output=True, text=True, check=True
     ).stdout
-    targets = rf"\S+-{lab.id}|cluster|scenario|step|break-nodes"
+    targets = rf"\S+-{lab.id}|cluster|scenario|step|break-nodes|shop"
     targets += "|puzzles" if (lab.home / "puzzles").is_dir() else ""
     unwrapped = re.sub(r"\n {20,}", " ", help_text)
     # Omit each target's list of options.

@@ -62,6 +62,11 @@ def build_host(lab: Lab, texts: dict[str, str], name: str) -> Path:
     return source.parent
 
 
+def is_shop_test(name: str) -> bool:
+    """The shop's starter has no stubs, so its tests fail and report no todo."""
+    return name.startswith(("Shop.", "RealShop."))
+
+
 EVERY_CHOICE = CHOICES | {f"{lab.id}-full": lab for lab in LABS}
 
 
@@ -84,7 +89,8 @@ def test_the_starter_scores_zero(name: str) -> None:
     ]
     assert not crashed, crashed[0].message
     lines = map(json.loads, (out / "results.jsonl").read_text().splitlines())
-    assert [line["test"] for line in lines if "unimplemented" not in line] == []
+    failed = [line["test"] for line in lines if "unimplemented" not in line]
+    assert [test for test in failed if not is_shop_test(test)] == []
 
 
 # The complete lab 2 has two programs, whose callbacks have the same names.
@@ -98,7 +104,7 @@ def test_the_todo_list_names_functions_that_students_write(name: str) -> None:
     lab = STARTERS[name]
     given = {file: starter.starter_of(lab, file) for file in lab.files}
     out = build_host(lab, given, name)
-    tests = ":".join(test.name for test in lab.of("public"))
+    tests = ":".join(t.name for t in lab.of("public") if not is_shop_test(t.name))
     command = [str(workbench.judge_of(lab, "public")), f"--host={out}/host"]
     command += [f"--lab={lab_of(lab.id).path}", f"--gtest_filter={tests}", "--seed=1"]
     output = subprocess.run(
