@@ -166,10 +166,10 @@ def test_unfinished_files_are_reported(package):
         (package.home / "starter" / name).write_text(starter_of(LAB, name))
     status, output = make(package, "measure-lab5", "SECONDS=1")
     assert (
-        status == 0 and "skipped: hedge_open is not implemented yet." in output
+        status == 0 and "skipped: hedge_begin is not implemented yet." in output
     ), output
     page = package.read("build/measure/lab5/index.html")
-    assert page.count("<svg") == 2 and "hedge_open is not implemented yet." in page
+    assert page.count("<svg") == 2 and "hedge_begin is not implemented yet." in page
     assert "of an independent record" not in page  # the starter load.c is buggy
 
 
