@@ -1,9 +1,9 @@
 """Checks that packages built on this machine link on Debian 11, the oldest supported
 system.
 
-The judges are statically linked, but the explorers are linked on the student's machine.
-Their objects may use only symbols that Debian 11's libraries export, or that
-labs/framework/harness/linking/debian11_shims.cc defines.
+The judges are statically linked, but the explorers and the program of `make shop` are
+linked on the student's machine. Their objects may use only symbols that Debian 11's
+libraries export, or that labs/framework/harness/linking/debian11_shims.cc defines.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ def too_new() -> set[str]:
 def test_explorers_need_nothing_that_debian_11_lacks() -> None:
     lacking = too_new()
     assert "stat" in lacking and "malloc" not in lacking
-    for lab in filter(lambda lab: lab.has_nodes, all_labs()):
+    for lab in filter(lambda lab: lab.has_nodes or lab.store, all_labs()):
         objects = [name for name in prebuilt_judges.tools(lab) if name.endswith(".o")]
         listed = output("nm", *(ROOT / "build/judge" / name for name in objects))
         defined = set(re.findall(r"(?m)^[0-9a-f]+ [A-Z] (\w+)$", listed))

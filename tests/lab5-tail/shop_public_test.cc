@@ -25,8 +25,8 @@ void ReportRanking(Trial &t, const Scorecard &card)
     t.Measured(
         {"Cost", "ms", std::round(100 * card.cost_ms) / 100, Metric::kLeast});
     if (p999_us != kNever)
-        t.Measured({"99.9th percentile", "ms", double(p999_us / 100) / 10,
-                    Metric::kNeither});
+        t.Measured({"99.9th percentile", "ms",
+                    std::round(double(p999_us) / 100) / 10, Metric::kNeither});
 }
 
 [[noreturn]] void FailDay(Trial &t, const DayRecord &record,
@@ -95,6 +95,15 @@ GRADED_RACE(Shop, MeetsTheGoalDuringAnOutage,
             "and with two nodes down at once.")
 {
     ExpectGoal(t, "outage");
+}
+
+// Catches shops that acknowledge a change when time runs out, that mishandle
+// late results or many siblings, or whose retries prevent the recovery.
+GRADED_RACE(Shop, RecoversFromABlackout,
+            "The shop loses no item while all nodes pause for two seconds, and "
+            "meets its deadline again soon afterwards.")
+{
+    ExpectGoal(t, "blackout");
 }
 
 // Also catches shops that overload the store at the peak.

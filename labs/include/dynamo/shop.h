@@ -24,12 +24,14 @@
  * - At most 10 requests are *missed*, which means that they fail or take longer
  *   than SHOP_DEADLINE_MS.
  * - No item is *lost*. An acknowledged item stays in its cart until a customer
- *   removes it. Acknowledge an item only after a successful call has written or
- *   read a value that contains its name.
- * - At most 150 pages, or 2 %, are *stale*. A stale page lacks an item that was
+ *   removes it. Acknowledge a change only after a successful call has written
+ *   or found it. You may store extra entries, such as tombstones.
+ * - At most 150 pages are *stale*. A stale page lacks an item that was
  *   acknowledged before the page was requested.
- * - No page is *invented*. A page shows only items that were added to the key,
- *   and only keys that this instance has read at least once.
+ * - At most 10 pages are *outdated*. Such a page misses an acknowledged change
+ *   that all of this instance's recent results for the key have shown.
+ * - No page is *invented*. An invented page shows an item that nobody added to
+ *   the key, or a key for which this instance has never had a successful get.
  * - At most a quarter of the removed items are *resurrected*, which means that
  *   they are back in their carts at the end of the day.
  *
@@ -41,7 +43,7 @@
 enum {
     SHOP_DEADLINE_MS = 300,
     SHOP_INSTANCES = 3,
-    SHOP_NODES = 7,        /* with the IDs 1 .. SHOP_NODES */
+    SHOP_NODES = 7,        /* IDs start at 1; the last joins later */
     SHOP_PARTITIONS = 620, /* one for each key */
     SHOP_KEYS_MAX = 3,     /* per page */
     SHOP_NAME_MAX = 24,    /* bytes, including the terminating zero */
@@ -90,7 +92,7 @@ struct shop_request {
     /* A page has two or three distinct keys. A change has one. */
     struct shop_key keys[SHOP_KEYS_MAX];
     size_t key_count;
-    /* The item to add or remove. No item is added twice, and counts are
+    /* The item to add or remove. Its name starts with a letter. No item is added twice, and counts are
      * ignored, so repeating a change is harmless. */
     char item[SHOP_NAME_MAX];
 };

@@ -96,7 +96,8 @@ def test_the_page_is_self_contained_and_compares_two_runs(starter, reference, tm
     assert "meets the goal" in page and "&lt;b&gt;mine" in page
     assert f'<td>0 of 1,500</td><td class="far">{missed} of 1,500</td>' in page
     assert page.count("<iframe") == 10
-    assert not re.search(r"<(script|img|link)[^>]* (src|href)=", html.unescape(page))
+    text = html.unescape(page)
+    assert not re.search(r"<(script|img|link)[^>]* (src|href)=.(?!data:)", text)
 
 
 def test_a_damaged_previous_run_is_ignored(reference, tmp_path):

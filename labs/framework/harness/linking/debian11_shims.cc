@@ -12,12 +12,51 @@
 
 // ---- For tests compiled on Debian 12 or later ----
 
-// <sys/stat.h> is not included, because it declares stat as non-throwing, which
-// would prevent this weak definition.
-extern "C" __attribute__((weak)) int stat(const char *path, struct stat *status)
+// <sys/stat.h> is not included, because it declares these functions as
+// non-throwing, which would prevent the weak definitions.
+extern "C" {
+
+__attribute__((weak)) int fstatat(int folder, const char *path, void *status,
+                                  int flags)
 {
-    return static_cast<int>(syscall(SYS_newfstatat, AT_FDCWD, path, status, 0));
+    return static_cast<int>(
+        syscall(SYS_newfstatat, folder, path, status, flags));
 }
+
+__attribute__((weak)) int stat(const char *path, void *status)
+{
+    return fstatat(AT_FDCWD, path, status, 0);
+}
+
+__attribute__((weak)) int lstat64(const char *path, void *status)
+{
+    return fstatat(AT_FDCWD, path, status, AT_SYMLINK_NOFOLLOW);
+}
+
+__attribute__((weak)) int fstat(int fd, void *status)
+{
+    return static_cast<int>(syscall(SYS_fstat, fd, status));
+}
+
+__attribute__((weak, alias("stat"))) int stat64(const char *, void *);
+__attribute__((weak, alias("fstat"))) int fstat64(int, void *);
+
+// Callers then print a signal's number instead of its name.
+__attribute__((weak)) const char *sigabbrev_np(int) noexcept
+{
+    return nullptr;
+}
+
+// std::exception_ptr::_M_release. This version leaks the exception, which occurs
+// only when a real cluster has failed.
+void release_exception(void *) __asm__(
+    "_ZNSt15__exception_ptr13exception_ptr10_M_releaseEv");
+
+__attribute__((weak, visibility("hidden"))) void release_exception(void *)
+{
+}
+
+} // extern "C"
 
 // Reporting the process as multithreaded (0) is always safe, although slightly
 // slower.

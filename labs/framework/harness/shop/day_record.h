@@ -32,9 +32,9 @@ struct Offences {
 };
 
 struct ItemFindings {
-    Offences stale, invented;                 // pages
-    Offences lost;                            // adds
-    Offences resurrected;                     // removals
+    Offences stale, outdated, invented; // pages
+    Offences lost;                      // adds, and removals that were skipped
+    Offences resurrected;               // removals
     size_t pages = 0, added = 0, removed = 0; // successful requests
 };
 
@@ -71,7 +71,8 @@ struct DayRecord {
     }
     bool IsMissed(size_t request) const
     {
-        return LatencyUs(request) > SHOP_DEADLINE_MS * kUsPerMs;
+        return LatencyUs(request) > SHOP_DEADLINE_MS * kUsPerMs &&
+               !day.IsExcused(day.requests[request]);
     }
 };
 

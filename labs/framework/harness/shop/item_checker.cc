@@ -40,17 +40,15 @@ std::string DayTime(uint64_t us)
 }
 
 ItemChecker::ItemChecker(const SalesDay &day)
-    : day_(day), items_(SHOP_PARTITIONS), unstored_(SHOP_PARTITIONS)
+    : day_(day), evidence_(day), items_(SHOP_PARTITIONS)
 {
     for (size_t i = 0; i < day.requests.size(); i++) {
         const CustomerRequest &request = day.requests[i];
 
-        if (request.action == SHOP_ADD) {
+        if (request.action == SHOP_ADD)
             items_[request.keys[0]][request.item].add = i;
-            unstored_[request.keys[0]].insert(request.item);
-        } else if (request.action == SHOP_REMOVE) {
+        else if (request.action == SHOP_REMOVE)
             items_[request.keys[0]].at(request.item).removal = i;
-        }
     }
 }
 
@@ -73,21 +71,20 @@ std::string ItemChecker::DescribeItem(const Item &item) const
     return add.item + " in " + ShopKeyName(add.keys[0]);
 }
 
-void ItemChecker::OnStored(const StoreCall &call,
-                           const std::vector<std::string> &values)
+std::string ItemChecker::DescribeForeignItem(const std::string &name,
+                                             uint32_t key) const
 {
-    std::set<std::string> &unstored = unstored_[call.key];
+    const std::vector<size_t> items = day_.ItemsIn(name);
+    const std::string shown =
+        "showed " + Quoted(name) + " in " + ShopKeyName(key);
 
-    if (!call.is_put)
-        read_.emplace(call.instance, call.key);
-    for (const std::string &value : values)
-        for (auto name = unstored.begin(); name != unstored.end();) {
-            Item &item = items_[call.key].at(*name);
-
-            item.is_stored = DueUs(item.add) <= call.done_us &&
-                             value.find(*name) != std::string::npos;
-            name = item.is_stored ? unstored.erase(name) : std::next(name);
-        }
+    if (items.empty() || day_.requests[items[0]].item != name)
+        return shown + ", although nobody had added such an item. Show only "
+                       "the customers' items";
+    return shown + ", although that item belongs to " +
+           ShopKeyName(day_.requests[items[0]].keys[0]) +
+           ". Check that each result is matched with its key, and that the "
+           "carts are in the order of the request's keys";
 }
 
 void ItemChecker::OnChange(size_t request, uint64_t now_us)
@@ -96,69 +93,82 @@ void ItemChecker::OnChange(size_t request, uint64_t now_us)
     Item &item = items_[change.keys[0]].at(change.item);
 
     if (change.action == SHOP_REMOVE) {
+        const CallEvidence::Recent recent =
+            evidence_.RecentCalls(change, change.keys[0], item.add);
+
         findings_.removed++;
         item.removed_us = now_us;
+        item.is_removal_skipped =
+            !recent.has_put && recent.mentions == recent.calls;
         return;
     }
     findings_.added++;
-    if (item.is_stored)
+    if (evidence_.IsStored(item.add))
         item.added_us = now_us;
     else
-        AddOffence(&findings_.lost, request,
-                   DescribeItem(item) + " was acknowledged at " +
-                       DayTime(now_us) +
-                       ", before any successful call had written it");
+        AddOffence(
+            &findings_.lost, request,
+            DescribeItem(item) + " was acknowledged at " + DayTime(now_us) +
+                ", before any successful call had written it. Acknowledge "
+                "a change only after its put has succeeded");
 }
 
-std::string ItemChecker::FindInvented(size_t request, uint32_t key,
-                                      uint64_t now_us,
-                                      const std::set<std::string> &shown) const
+void ItemChecker::CheckCart(const CustomerRequest &page, uint32_t key,
+                            uint64_t now_us, const std::string &cart,
+                            PageProblems *problems) const
 {
-    if (read_.count({day_.requests[request].instance, key}) == 0)
-        return "showed " + ShopKeyName(key) +
-               ", which that instance had never read";
+    const std::set<std::string> shown = ItemNames(cart);
+
+    if (!evidence_.HasRead(page.instance, key))
+        problems->invented = "showed " + ShopKeyName(key) +
+                             ", which that instance had never read. If a key "
+                             "cannot be read, fail the request";
     for (const std::string &name : shown) {
         const auto item = items_[key].find(name);
 
         if (item == items_[key].end() || DueUs(item->second.add) > now_us)
-            return "showed " + Quoted(name) + ", which nobody had added to " +
-                   ShopKeyName(key);
+            problems->invented = DescribeForeignItem(name, key);
+        else if (item->second.removed_us < page.due_us &&
+                 evidence_.RecentCalls(page, key, item->second.add).mentions ==
+                     0)
+            problems->outdated = "showed " + DescribeItem(item->second) +
+                                 ", which was removed at " +
+                                 DayTime(item->second.removed_us) +
+                                 " and had not come back in any recent call";
     }
-    return "";
-}
+    for (const auto &[name, item] : items_[key]) {
+        if (!MustBePresent(item, page.due_us, now_us) || shown.count(name) > 0)
+            continue;
+        const CallEvidence::Recent recent =
+            evidence_.RecentCalls(page, key, item.add);
 
-std::string ItemChecker::FindMissing(size_t request, uint32_t key,
-                                     uint64_t now_us,
-                                     const std::set<std::string> &shown) const
-{
-    for (const auto &[name, item] : items_[key])
-        if (MustBePresent(item, DueUs(request), now_us) &&
-            shown.count(name) == 0)
-            return "lacked " + DescribeItem(item) +
-                   ", which was acknowledged at " + DayTime(item.added_us);
-    return "";
+        problems->stale = "lacked " + DescribeItem(item) +
+                          ", which was acknowledged at " +
+                          DayTime(item.added_us);
+        if (recent.calls > 0 && recent.mentions == recent.calls)
+            problems->outdated = "lacked " + DescribeItem(item) +
+                                 ", although every recent call had found it";
+    }
 }
 
 void ItemChecker::OnPage(size_t request, uint64_t now_us,
                          const std::vector<std::string> &carts)
 {
-    const std::vector<uint32_t> &keys = day_.requests[request].keys;
-    const std::string page = "the page requested at " + DayTime(DueUs(request));
-    std::string invented, missing;
+    const CustomerRequest &page = day_.requests[request];
+    PageProblems problems;
+    const auto report = [&](Offences *offences, const std::string &problem) {
+        if (!problem.empty())
+            AddOffence(offences, request,
+                       "the page requested at " + DayTime(page.due_us) + " " +
+                           problem);
+    };
 
     findings_.pages++;
-    for (size_t i = 0; i < keys.size(); i++) {
-        const std::set<std::string> shown = ItemNames(carts.at(i));
-
-        if (invented.empty())
-            invented = FindInvented(request, keys[i], now_us, shown);
-        if (missing.empty())
-            missing = FindMissing(request, keys[i], now_us, shown);
-    }
-    if (!invented.empty())
-        AddOffence(&findings_.invented, request, page + " " + invented);
-    if (!missing.empty())
-        AddOffence(&findings_.stale, request, page + " " + missing);
+    for (size_t i = 0; i < page.keys.size(); i++)
+        CheckCart(page, page.keys[i], now_us, carts.at(i), &problems);
+    report(&findings_.stale, problems.stale);
+    report(&findings_.outdated, problems.outdated);
+    report(&findings_.invented, problems.invented);
 }
 
 void ItemChecker::OnFinalCart(uint32_t key, const std::string &cart)
@@ -188,28 +198,44 @@ std::vector<uint32_t> ItemChecker::UnconfirmedKeys() const
     return keys;
 }
 
+void ItemChecker::CheckFinalItem(uint32_t key, const Item &item,
+                                 ItemFindings *findings) const
+{
+    if (MustBePresent(item, kNever, day_.closing_us) && !item.is_confirmed)
+        AddOffence(
+            &findings->lost, item.add,
+            DescribeItem(item) + " was acknowledged at " +
+                DayTime(item.added_us) +
+                (audited_.count(key) > 0
+                     ? ", but was gone after the day. Merge all siblings, "
+                       "and put each cart with the context of the same "
+                       "get that it came from"
+                     : ", but a new shop instance failed to show that key "
+                       "after the day, on a healthy store"));
+    // A removal that overlaps its add may legally take effect first.
+    if (item.removed_us == kNever || !item.is_in_final_cart ||
+        item.added_us >= DueUs(*item.removal))
+        return;
+    const std::string removal = "the removal of " + DescribeItem(item) +
+                                " was acknowledged at " +
+                                DayTime(item.removed_us);
+
+    if (item.is_removal_skipped)
+        AddOffence(&findings->lost, *item.removal,
+                   removal +
+                       " without a successful put, and never took effect");
+    else
+        AddOffence(&findings->resurrected, *item.removal,
+                   removal + ", but the item was back after the day");
+}
+
 ItemFindings ItemChecker::Findings(bool has_final_carts) const
 {
     ItemFindings findings = findings_;
 
     for (uint32_t key = 0; key < SHOP_PARTITIONS && has_final_carts; key++)
-        for (const auto &[name, item] : items_[key]) {
-            if (MustBePresent(item, kNever, day_.closing_us) &&
-                !item.is_confirmed)
-                AddOffence(&findings.lost, item.add,
-                           DescribeItem(item) + " was acknowledged at " +
-                               DayTime(item.added_us) + ", but a new shop " +
-                               (audited_.count(key) > 0
-                                    ? "instance did not show it after the day"
-                                    : "instance failed to show that key"));
-            // A removal that overlaps its add may legally take effect first.
-            if (item.removed_us != kNever && item.is_in_final_cart &&
-                item.added_us < DueUs(*item.removal))
-                AddOffence(&findings.resurrected, *item.removal,
-                           DescribeItem(item) + " was removed at " +
-                               DayTime(item.removed_us) +
-                               ", but was back after the day");
-        }
+        for (const auto &[name, item] : items_[key])
+            CheckFinalItem(key, item, &findings);
     return findings;
 }
 

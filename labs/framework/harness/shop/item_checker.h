@@ -1,12 +1,8 @@
-// item_checker.h: checks what the shop tells its customers against the rules
-// on items and pages in dynamo/shop.h. The checker does not interpret stored
-// values, so a shop may keep extra entries, such as tombstones, in its carts.
+// item_checker.h: checks the shop's replies against the rules on items and
+// pages in dynamo/shop.h.
 #pragma once
 
-#include "harness/shop/day_record.h"
-
-#include <map>
-#include <set>
+#include "harness/shop/call_evidence.h"
 
 namespace judge
 {
@@ -17,10 +13,11 @@ class ItemChecker
   public:
     explicit ItemChecker(const SalesDay &day);
 
-    // A shop instance has received the result of a successful call, which wrote
-    // or read these values.
-    void OnStored(const StoreCall &call,
-                  const std::vector<std::string> &values);
+    // See CallEvidence::Add.
+    void OnStored(const StoreCall &call, const std::vector<std::string> &values)
+    {
+        evidence_.Add(call, values);
+    }
     // The shop has replied DYN_OK to a change, or to a page.
     void OnChange(size_t request, uint64_t now_us);
     void OnPage(size_t request, uint64_t now_us,
@@ -41,29 +38,35 @@ class ItemChecker
         std::optional<size_t> removal; // likewise
         // The times of the acknowledgements.
         uint64_t added_us = kNever, removed_us = kNever;
-        bool is_stored = false;
+        // Set if the removal was acknowledged although the item was stored, and
+        // without a put.
+        bool is_removal_skipped = false;
         // Whether it appeared in any final cart, and in the latest one.
         bool is_confirmed = false, is_in_final_cart = false;
     };
     using Items = std::map<std::string, Item>; // by name
+
+    // Descriptions of a page's first problem of each kind, or empty strings.
+    struct PageProblems {
+        std::string stale, outdated, invented;
+    };
 
     uint64_t DueUs(size_t request) const;
     // Returns whether the item must be in its cart throughout this period.
     bool MustBePresent(const Item &item, uint64_t from_us,
                        uint64_t to_us) const;
     std::string DescribeItem(const Item &item) const;
-    // These return a description of the problem, or an empty string.
-    std::string FindInvented(size_t request, uint32_t key, uint64_t now_us,
-                             const std::set<std::string> &shown) const;
-    std::string FindMissing(size_t request, uint32_t key, uint64_t now_us,
-                            const std::set<std::string> &shown) const;
+    std::string DescribeForeignItem(const std::string &name,
+                                    uint32_t key) const;
+    void CheckCart(const CustomerRequest &page, uint32_t key, uint64_t now_us,
+                   const std::string &cart, PageProblems *problems) const;
+    void CheckFinalItem(uint32_t key, const Item &item,
+                        ItemFindings *findings) const;
 
     const SalesDay &day_;
-    std::vector<Items> items_; // by key
-    // The names of the items that no call has written or read yet, by key.
-    std::vector<std::set<std::string>> unstored_;
-    std::set<std::pair<uint32_t, uint32_t>> read_; // (instance, key)
-    std::set<uint32_t> audited_;                   // keys
+    CallEvidence evidence_;
+    std::vector<Items> items_;   // by key
+    std::set<uint32_t> audited_; // keys
     ItemFindings findings_;
 };
 

@@ -9,12 +9,14 @@ namespace
 
 constexpr MissCause kNodeDown = {
     "down", "was sent to a node that was down",
-    "A call to a crashed node fails at once. Repeat a failed get or put on "
-    "another node; changes are idempotent."};
+    "A call to a crashed node fails at once. Repeat a failed get or put on a "
+    "node that it has not tried yet. Two nodes can be down at once, and any "
+    "node can coordinate a call."};
 constexpr MissCause kNodePaused = {
     "paused", "waited for a paused node",
-    "A paused node neither replies nor fails. Set a timer with each call, and "
-    "hedge on another node if it fires first. Hedge puts too."};
+    "A paused node neither replies nor fails. Set a timer with each get and "
+    "put, and hedge on another node if it fires first. Start with about 80 ms, "
+    "because hedging sooner can overload the store."};
 constexpr MissCause kNodeSlow = {
     "slow", "waited in the queue of a slow node",
     "Hedge on another node, and prefer nodes that have few of your calls in "
@@ -76,7 +78,7 @@ const MissCause &CauseOfCall(const SalesDay &day, const StoreCall &call,
         if (is_target && fault.kind == DayFault::Kind::Crash)
             return kNodeDown;
         if (is_target && fault.kind == DayFault::Kind::Pause)
-            return kNodePaused;
+            return call.queued >= kOverloadedQueue ? kOverload : kNodePaused;
         if (fault.kind == DayFault::Kind::Slow)
             return is_target ? kNodeSlow : kReplicaTrouble;
         cause = fault.nodes.size() > 1 ? &kNoQuorum : &kReplicaTrouble;

@@ -17,7 +17,7 @@ constexpr uint64_t kUsPerSecond = 1000 * kUsPerMs;
 constexpr uint64_t kDrainUs = 3 * kUsPerSecond;
 // The day is cut short if this many requests are unanswered at once, or if the
 // shop has made this many calls for each request of the whole day.
-constexpr size_t kCollapseUnanswered = 1000, kCollapseCallsPerRequest = 12;
+constexpr size_t kCollapseUnanswered = 500, kCollapseCallsPerRequest = 12;
 
 class DayPlayer
 {

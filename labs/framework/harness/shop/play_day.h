@@ -14,10 +14,6 @@ namespace judge
 DayRecord PlayDay(const SalesDay &day, StoreMode mode,
                   const std::function<void(uint64_t now_us)> &progress = {});
 
-struct Period {
-    uint64_t begin_us, end_us;
-};
-
 // Replays a simulated day, and returns the store's trace for these periods.
 std::string TraceOfDay(const SalesDay &day, const std::vector<Period> &periods);
 

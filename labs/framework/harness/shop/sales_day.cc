@@ -5,6 +5,7 @@
 #include "harness/cases/choices.h"
 
 #include <algorithm>
+#include <charconv>
 #include <deque>
 #include <numeric>
 
@@ -21,7 +22,10 @@ static_assert(2 * kCustomers + kGiftLists == SHOP_PARTITIONS);
 
 constexpr uint64_t kPeriodUs = 2000 * kUsPerMs; // stands for one hour
 constexpr uint64_t kRushRequests = 80, kRushUs = 20 * kUsPerMs;
+constexpr uint64_t kRecoveryUs = 5000 * kUsPerMs; // after all nodes have paused
 constexpr size_t kMaxItemsPerKey = 6;
+// An item's name ends with a hyphen and this number plus its request's index.
+constexpr size_t kFirstItemNumber = 10000, kItemDigits = 5;
 // An item is removed no sooner than this after it was added.
 constexpr uint64_t kMinItemAgeUs = 500 * kUsPerMs;
 
@@ -31,6 +35,15 @@ struct FaultPlan {
     uint32_t begin_ms, length_ms, nodes = 1;
 };
 
+// The mix of requests, in percent.
+struct Mix {
+    uint32_t changes = 20; // the rest are pages
+    // The changes after which another shop instance changes the same key at the
+    // same time.
+    uint32_t repeats = 5;
+    bool removals = true;
+};
+
 struct DayPlan {
     std::string name;
     uint32_t requests;
@@ -38,7 +51,7 @@ struct DayPlan {
     std::vector<FaultPlan> faults;
     // Flash sales, at each of which kRushRequests arrive almost at once.
     std::vector<uint32_t> rushes_ms = {};
-    bool only_changes = false; // otherwise, most requests are for pages
+    Mix mix = {};
 };
 
 const std::vector<DayPlan> &DayPlans()
@@ -77,12 +90,19 @@ const std::vector<DayPlan> &DayPlans()
          {1, 1, 1, 1},
          {{FaultKind::Partition, 1500, 2000, 2},
           {FaultKind::Crash, 5500, 2500, 2}}},
+        {"blackout",
+         600,
+         {1, 1, 1, 1, 1, 1},
+         {{FaultKind::Pause, 1000, 2000, kJoiningNode - 1},
+          {FaultKind::Crash, 9000, 3000}},
+         {},
+         {15, 65, false}},
         {"changes",
          150,
          {1},
          {{FaultKind::Partition, 0, 400, 2}, {FaultKind::Crash, 800, 1200}},
          {},
-         true},
+         {100, 25, true}},
     };
 
     return plans;
@@ -123,14 +143,14 @@ WeightedPicker Skewed(uint32_t count)
 class RequestGenerator
 {
   public:
-    RequestGenerator(Choices &random, std::vector<CustomerRequest> *requests)
-        : random_(random), requests_(*requests)
+    RequestGenerator(const Mix &mix, Choices &random,
+                     std::vector<CustomerRequest> *requests)
+        : mix_(mix), random_(random), requests_(*requests)
     {
     }
 
-    // Appends a request that is due at `due_us`. Some changes repeat the
-    // key and the time of the previous change, on another shop instance.
-    void Append(uint64_t due_us, bool only_changes)
+    // Appends a request that is due at `due_us`. A repeat is due with its predecessor instead.
+    void Append(uint64_t due_us)
     {
         CustomerRequest request;
 
@@ -142,7 +162,7 @@ class RequestGenerator
             request.due_us = previous.due_us;
             request.instance = (previous.instance + 1) % SHOP_INSTANCES;
             MakeChange(previous.keys[0], &request);
-        } else if (only_changes || random_.Choose(5) == 0) {
+        } else if (random_.Choose(100) < mix_.changes) {
             const std::vector<uint32_t> keys = KeysOfPage();
 
             MakeChange(keys[random_.Choose(2) * random_.Choose(keys.size())],
@@ -150,8 +170,8 @@ class RequestGenerator
         } else {
             request.keys = KeysOfPage();
         }
-        repeat_ = request.action != SHOP_VIEW &&
-                  random_.Choose(only_changes ? 4 : 20) == 0;
+        repeat_ =
+            request.action != SHOP_VIEW && random_.Choose(100) < mix_.repeats;
         requests_.push_back(std::move(request));
     }
 
@@ -178,7 +198,7 @@ class RequestGenerator
         std::deque<AddedItem> &items = items_[key];
 
         request->keys = {key};
-        if (random_.Choose(kMaxItemsPerKey) < items.size() &&
+        if (mix_.removals && random_.Choose(kMaxItemsPerKey) < items.size() &&
             items.front().due_us + kMinItemAgeUs <= request->due_us) {
             request->action = SHOP_REMOVE;
             request->item = items.front().name;
@@ -190,10 +210,11 @@ class RequestGenerator
         request->action = SHOP_ADD;
         request->item = kGoods[random_.Choose(std::size(kGoods))] +
                         std::to_string(100 + random_.Choose(900)) + "-" +
-                        std::to_string(10000 + requests_.size());
+                        std::to_string(kFirstItemNumber + requests_.size());
         items.push_back({request->item, request->due_us});
     }
 
+    const Mix mix_;
     Choices &random_;
     std::vector<CustomerRequest> &requests_;
     const WeightedPicker customers_ = Skewed(kCustomers),
@@ -230,11 +251,20 @@ SalesDay DrawDay(const DayPlan &plan, uint64_t seed)
     Choices random(MixSeed(seed, plan.requests + plan.faults.size()));
     SalesDay day = {plan.name, seed, plan.load.size() * kPeriodUs, {}, {}};
     const WeightedPicker periods(plan.load);
-    RequestGenerator generator(random, &day.requests);
+    RequestGenerator generator(plan.mix, random, &day.requests);
     std::vector<uint64_t> times;
 
     for (const FaultPlan &fault : plan.faults)
         day.faults.push_back(DrawFault(fault, day.closing_us, random));
+    for (const DayFault &fault : day.faults) {
+        if (fault.nodes.size() < kJoiningNode - 1)
+            continue;
+        day.excused = {fault.begin_us - SHOP_DEADLINE_MS * kUsPerMs,
+                       fault.end_us + kRecoveryUs};
+        // A blackout catches some of these changes between their get and put.
+        for (uint32_t i = 0; i < kRushRequests / 2; i++)
+            times.push_back(fault.begin_us - random.Choose(kRushUs));
+    }
     for (const uint32_t rush_ms : plan.rushes_ms)
         for (uint32_t i = 0; i < kRushRequests; i++)
             times.push_back(rush_ms * kUsPerMs + random.Choose(kRushUs));
@@ -245,7 +275,7 @@ SalesDay DrawDay(const DayPlan &plan, uint64_t seed)
     }
     std::sort(times.begin(), times.end());
     for (const uint64_t due_us : times)
-        generator.Append(due_us, plan.only_changes);
+        generator.Append(due_us);
     return day;
 }
 
@@ -272,6 +302,29 @@ std::string DayFault::Command() const
     if (kind == Kind::Slow)
         command += " by " + std::to_string(kSlowFactor);
     return command + " for " + std::to_string((end_us - begin_us) / kUsPerMs);
+}
+
+std::vector<size_t> SalesDay::ItemsIn(std::string_view text) const
+{
+    std::vector<size_t> items;
+
+    for (size_t hyphen = text.find('-'); hyphen != text.npos;
+         hyphen = text.find('-', hyphen + 1)) {
+        const size_t end = std::min(hyphen + 1 + kItemDigits, text.size());
+        size_t number = 0;
+
+        std::from_chars(text.data() + hyphen + 1, text.data() + end, number);
+        const size_t index = number - kFirstItemNumber;
+
+        if (index >= requests.size() || requests[index].action != SHOP_ADD)
+            continue;
+        const std::string &name = requests[index].item;
+
+        if (end >= name.size() &&
+            text.substr(end - name.size(), name.size()) == name)
+            items.push_back(index);
+    }
+    return items;
 }
 
 std::string ShopKeyName(uint32_t key)

@@ -10,12 +10,17 @@ extern "C" {
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace judge
 {
 
 constexpr uint64_t kUsPerMs = 1000;
+
+struct Period {
+    uint64_t begin_us, end_us;
+};
 
 struct CustomerRequest {
     uint64_t due_us = 0;
@@ -47,6 +52,18 @@ struct SalesDay {
     uint64_t closing_us = 0; // all requests and faults end by this time
     std::vector<CustomerRequest> requests; // sorted by time
     std::vector<DayFault> faults;          // sorted by start time
+    // A period in which no shop could meet the deadline, because every node is
+    // paused or recovering from that.
+    std::optional<Period> excused = {};
+
+    bool IsExcused(const CustomerRequest &request) const
+    {
+        return excused && request.due_us >= excused->begin_us &&
+               request.due_us <= excused->end_us;
+    }
+    // Finds the names of items in any text, and returns the indexes of the
+    // requests that add them.
+    std::vector<size_t> ItemsIn(std::string_view text) const;
 };
 
 // The last node joins during the day. The others are members from the start.

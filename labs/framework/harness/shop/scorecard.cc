@@ -13,24 +13,19 @@ namespace
 
 // The limits of dynamo/shop.h. A short day has the same limits as the full day,
 // so that it is never harder to pass.
-constexpr size_t kMaxMissed = 10, kMaxStale = 150;
+constexpr size_t kMaxMissed = 10, kMaxStale = 150, kMaxOutdated = 10;
 // A short day has too few removals for a limit that is only a share of them.
 constexpr size_t kMinResurrectedLimit = 30;
 
-const char kLostAdvice[] =
-    "Acknowledge a change only after its put has succeeded. Merge all siblings "
-    "with cart_reconcile, and put each cart with the context of the same get "
-    "that it came from.";
 const char kStaleAdvice[] =
     "A page can be stale if it comes from a cache, if it ignores a sibling, if "
     "R + W <= N, or if a sloppy quorum has read from fallback nodes.";
-const char kInventedAdvice[] =
-    "Show only carts that a get has returned. If a key cannot be read, fail "
-    "the request.";
+const char kOutdatedAdvice[] =
+    "Build each page from the latest results for its keys, and merge all of "
+    "their siblings.";
 const char kResurrectedAdvice[] =
     "Merging siblings brings back an item that only one of them has removed. "
-    "This becomes common if puts carry no context or an outdated one, or if a "
-    "removal is acknowledged without a put.";
+    "This becomes common if puts carry no context or an outdated one.";
 
 GoalRow RowOf(const char *name, const char *title, const Offences &offences,
               size_t limit, size_t out_of, const char *advice)
@@ -122,11 +117,12 @@ Scorecard::Scorecard(const DayRecord &record) : causes(CountCauses(record))
     }
     goal = {
         {"missed", "Missed requests", missed, kMaxMissed, requests, ""},
-        RowOf("lost", "Lost items", items.lost, 0, items.added, kLostAdvice),
+        RowOf("lost", "Lost items", items.lost, 0, items.added, ""),
         RowOf("stale", "Stale pages", items.stale, kMaxStale, items.pages,
               kStaleAdvice),
-        RowOf("invented", "Invented pages", items.invented, 0, items.pages,
-              kInventedAdvice),
+        RowOf("outdated", "Outdated pages", items.outdated, kMaxOutdated,
+              items.pages, kOutdatedAdvice),
+        RowOf("invented", "Invented pages", items.invented, 0, items.pages, ""),
         RowOf("resurrected", "Resurrected items", items.resurrected,
               std::max(kMinResurrectedLimit, items.removed / 4), items.removed,
               kResurrectedAdvice)};
@@ -194,9 +190,13 @@ std::string SummaryOf(const DayRecord &record, const Scorecard &card)
                                    16) +
                                 (row.IsMet() ? "ok" : "TOO MANY") + " (limit " +
                                 std::to_string(row.limit) + ")");
+    if (const auto &excused = record.day.excused)
+        text += line("Not counted as missed",
+                     "requests from " + DayTime(excused->begin_us) + " to " +
+                         DayTime(excused->end_us));
     text += line("Latency",
-                 "median " + LatencyText(card.PercentileUs(500000)) + ", 99% " +
-                     LatencyText(card.PercentileUs(990000)) + ", 99.9% " +
+                 "median " + LatencyText(card.PercentileUs(500000)) + ", p99 " +
+                     LatencyText(card.PercentileUs(990000)) + ", p99.9 " +
                      LatencyText(card.PercentileUs(999000)));
     if (record.mode == StoreMode::Simulated)
         text += line("Cost", Decimal(card.cost_ms, 2) +
@@ -212,7 +212,8 @@ std::string SummaryOf(const DayRecord &record, const Scorecard &card)
     else
         text += line("Time to converge",
                      record.convergence_us
-                         ? DayTime(*record.convergence_us)
+                         ? DayTime(*record.convergence_us) +
+                               " from closing until all replicas agree"
                          : "more than " + DayTime(kMaxConvergenceUs));
     text += card.MeetsGoal() ? "\nThe shop meets the goal.\n"
                              : "\nThe shop misses the goal:\n";

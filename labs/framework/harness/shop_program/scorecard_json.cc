@@ -41,6 +41,7 @@ uint64_t WaitedUs(const DayRecord &record, size_t request)
                : replied_us - record.day.requests[request].due_us;
 }
 
+// A missed request ranks above all others, even if it failed quickly.
 std::vector<size_t> SlowestRequests(const DayRecord &record)
 {
     std::vector<size_t> requests;
@@ -50,7 +51,8 @@ std::vector<size_t> SlowestRequests(const DayRecord &record)
             record.collapsed_us.value_or(kNever))
             requests.push_back(i);
     std::stable_sort(requests.begin(), requests.end(), [&](size_t a, size_t b) {
-        return WaitedUs(record, a) > WaitedUs(record, b);
+        return std::pair(record.IsMissed(a), WaitedUs(record, a)) >
+               std::pair(record.IsMissed(b), WaitedUs(record, b));
     });
     requests.resize(std::min(requests.size(), kSlowestRequests));
     return requests;
