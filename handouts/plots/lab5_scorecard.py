@@ -161,10 +161,11 @@ def call_bar(call: dict[str, Any], due_ms: float, span_ms: float) -> str:
     result = "no result"
     if done_ms is not None:
         result = f"{'succeeded' if call['ok'] else 'failed'} at {done_ms:,.0f} ms"
+    style = f"left:{left:.1%};width:{max(right - left, 0):.1%}"
+    bar = f'<i class={"ok" if call["ok"] else "off"} style="{style}"></i>'
     return (
         f"<div class=call><span>{call['do']} {escape(call['key'])} at node "
-        f"{call['node']}</span><span class=track><i class={'ok' if call['ok'] else 'off'}"
-        f' style="left:{left:.1%};width:{max(right - left, 0):.1%}"></i></span>'
+        f"{call['node']}</span><span class=track>{bar}</span>"
         f"<span>sent at {sent_ms:,.0f} ms, {result}</span></div>"
     )
 
@@ -190,11 +191,12 @@ def slow_request(request: dict[str, Any], card: Scorecard, trace_tool: Path) -> 
         waited += ", failed"
     span_ms = waited_ms or card["deadline_ms"]
     bars = (call_bar(call, request["due_ms"], span_ms) for call in request["calls"])
+    frame = viewer(request["trace"], trace_tool) if "trace" in request else ""
     return (
         f"<details><summary><b>{waited}</b> at {seconds(request['due_ms'])}: "
         f"{escape(request['request'])}<span class=note> – it "
         f"{escape(request['cause'])}</span></summary>{''.join(bars)}"
-        f"{viewer(request['trace'], trace_tool) if 'trace' in request else ''}</details>"
+        f"{frame}</details>"
     )
 
 

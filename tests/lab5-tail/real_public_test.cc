@@ -1,5 +1,6 @@
 // real_public_test.cc: runs the student's code against real node processes,
-// some of which are paused or killed. The nodes run programs that are built into the judge, so these tests do not depend on earlier labs.
+// some of which are paused or killed. The nodes run programs that are built
+// into the judge, so these tests do not depend on earlier labs.
 //
 // The requests, replies and pauses are real, but the student's code sees a
 // stepped clock, which advances by one tick after every running node has

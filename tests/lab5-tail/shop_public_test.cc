@@ -13,9 +13,9 @@ namespace
 
 // ---- Part I ----
 
-// Whether a store collapses can depend on the seed. So that a shop that passes at
-// home does not lose points to bad luck, it must meet the goal on every day at
-// home, but on only one of the secret days in grading.
+// Whether a store collapses can depend on the seed. So that a shop that passes
+// at home does not lose points to bad luck, it must meet the goal on every day
+// at home, but on only one of the secret days in grading.
 constexpr uint64_t kDaysAtHome = 2, kDaysInGrading = 3;
 
 void ReportRanking(Trial &t, const Scorecard &card)

@@ -25,7 +25,8 @@
  *   than SHOP_DEADLINE_MS.
  * - No item is *lost*. An acknowledged item stays in its cart until a customer
  *   removes it. Acknowledge a change only after a successful call has written
- *   or found it. You may store extra entries, such as tombstones.
+ *   or found it. Store items under their own names. You may add other entries,
+ *   such as tombstones.
  * - At most 150 pages are *stale*. A stale page lacks an item that was
  *   acknowledged before the page was requested.
  * - At most 10 pages are *outdated*. Such a page misses an acknowledged change
@@ -92,8 +93,8 @@ struct shop_request {
     /* A page has two or three distinct keys. A change has one. */
     struct shop_key keys[SHOP_KEYS_MAX];
     size_t key_count;
-    /* The item to add or remove. Its name starts with a letter. No item is added twice, and counts are
-     * ignored, so repeating a change is harmless. */
+    /* The item to add or remove. Its name starts with a letter. No item is
+     * added twice, and counts are ignored, so repeating a change is safe. */
     char item[SHOP_NAME_MAX];
 };
 

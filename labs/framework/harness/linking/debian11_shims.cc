@@ -47,8 +47,8 @@ __attribute__((weak)) const char *sigabbrev_np(int) noexcept
     return nullptr;
 }
 
-// std::exception_ptr::_M_release. This version leaks the exception, which occurs
-// only when a real cluster has failed.
+// std::exception_ptr::_M_release. This version leaks the exception, which
+// occurs only when a real cluster has failed.
 void release_exception(void *) __asm__(
     "_ZNSt15__exception_ptr13exception_ptr10_M_releaseEv");
 

@@ -303,7 +303,8 @@ class Runner
         return std::nullopt;
     }
 
-    // Runs case `i` in other hosts, which fill allocated memory with another byte.
+    // Runs case `i` in other hosts, which fill allocated memory with another
+    // byte.
     Outcome AttemptWithOtherMemory(uint64_t i)
     {
         const unsigned fill = NodeHostFill();

@@ -6,8 +6,8 @@
 // `make shop` links the student's store, and produces no grades.
 #include "harness/world/node_host.h"
 
-// A package has no store for an architecture that it was not built for. Only the
-// shop's tests fail in that case.
+// A package has no store for an architecture that it was not built for. Only
+// the shop's tests fail in that case.
 extern "C" [[gnu::weak]] const program *const lab_programs[] = {nullptr};
 
 namespace judge

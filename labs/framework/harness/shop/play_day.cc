@@ -1,5 +1,6 @@
 #include "harness/shop/play_day.h"
 
+#include "harness/base/bytes.h"
 #include "harness/scenario/replicas.h"
 #include "harness/script/fault_interpreter.h"
 #include "harness/shop/item_checker.h"
@@ -19,6 +20,14 @@ constexpr uint64_t kDrainUs = 3 * kUsPerSecond;
 // shop has made this many calls for each request of the whole day.
 constexpr size_t kCollapseUnanswered = 500, kCollapseCallsPerRequest = 12;
 
+// Derives a seed for env_random, from which a shop cannot recover the day's seed.
+uint64_t InstanceSeed(const SalesDay &day, uint64_t number)
+{
+    const Digest digest = Md5(BigEndian(day.seed, 8) + BigEndian(number, 8));
+
+    return FromBigEndian(std::string(digest.begin(), digest.begin() + 8));
+}
+
 class DayPlayer
 {
   public:
@@ -29,7 +38,7 @@ class DayPlayer
 
         ReuseCrashedHosts();
         for (uint32_t i = 0; i < SHOP_INSTANCES; i++)
-            instances.emplace_back(MixSeed(day.seed, i));
+            instances.emplace_back(InstanceSeed(day, i));
         record_.day = day;
         record_.mode = mode;
         record_.settings = instances[0].Settings();
@@ -202,7 +211,7 @@ class DayPlayer
                                      reply.carts[i]);
         };
 
-        instances.emplace_back(MixSeed(day_.seed, due_us));
+        instances.emplace_back(InstanceSeed(day_, due_us));
         Storefront front(*store_, std::move(instances), members_,
                          {on_reply, [](const StoreCall &, const auto &) {}});
 

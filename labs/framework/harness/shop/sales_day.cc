@@ -149,7 +149,8 @@ class RequestGenerator
     {
     }
 
-    // Appends a request that is due at `due_us`. A repeat is due with its predecessor instead.
+    // Appends a request that is due at `due_us`. A repeat is due with its
+    // predecessor instead.
     void Append(uint64_t due_us)
     {
         CustomerRequest request;

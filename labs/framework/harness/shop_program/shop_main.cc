@@ -4,7 +4,8 @@
 //               [--real=1] [--traces=0] [--store=TEXT] [--store-host=HOST]
 //
 // Prints a summary, and writes scorecard.json, shop.log and store.log to the
-// folder. The exit status is 0 if the day was played, whether or not the goal is met.
+// folder. The exit status is 0 if the day was played, whether or not the goal
+// is met.
 //
 // The linked store has no sanitizers. If it crashes or hangs, the program
 // restarts itself and runs the store in --store-host, which reports the cause.

@@ -2,9 +2,9 @@
 //
 // The simulator delivers an event and gets back the effects that the handler
 // recorded (env.h). There are two implementations. An isolated node runs in its
-// own host process, whose output is untrusted. A direct node runs in the current
-// process. If it runs student code, that process must hold no secrets and
-// produce no grades.
+// own host process, whose output is untrusted. A direct node runs in the
+// current process. If it runs student code, that process must hold no secrets
+// and produce no grades.
 #pragma once
 
 #include "harness/base/config_values.h"

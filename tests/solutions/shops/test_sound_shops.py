@@ -1,0 +1,26 @@
+"""The shops in sound/ were written from the handout alone, and must get full marks."""
+
+import shutil
+from pathlib import Path
+
+import pytest
+
+from tests.solutions.mutants import workbench
+from tests.solutions.mutants.workbench import THOROUGH
+from tests.solutions.shops.designs import FOLDER, LAB, ROOT
+
+SOUND = sorted(Path(__file__).with_name("sound").glob("*.c"))
+# These two store and cache carts differently from the reference.
+QUICK = [path for path in SOUND if path.stem in ("tombstones", "lowest-cost")]
+
+
+@pytest.mark.parametrize("path", SOUND if THOROUGH else QUICK, ids=lambda p: p.stem)
+def test_sound_shop_passes(path):
+    out = ROOT / FOLDER / f"sound-{path.stem}"
+    (out / "source").mkdir(parents=True, exist_ok=True)
+    shutil.copy(path, out / "source/shop.c")
+    assert workbench.build(LAB, out / "source", out) == (0, "")
+    tests = [test.name for test in LAB.of(part="I")]
+    results = workbench.judge(LAB, out, tests)
+    assert sorted(results) == sorted(tests)
+    assert [r.message for r in results.values() if r.verdict != "passed"] == []
