@@ -247,7 +247,7 @@ def resolve(
     elif is_new and count_editions and not course:
         edition = most_common_edition(count_editions(syllabus.chosen(kit, selection)))
     elif is_new and count_editions and as_of(kit, EDITION - 1) is not kit:
-        # The course did not hand out this lab, so it may have the previous package.
+        # Without a record of a handout, students may have the previous edition.
         votes = count_editions(syllabus.chosen(kit, selection))
         edition = max(most_common_edition(votes), EDITION - 1)
     if edition == editions.FIRST and stored.earlier_packages is not None:

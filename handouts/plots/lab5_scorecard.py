@@ -61,7 +61,7 @@ def figure(name: str, show: Callable[[Any], str]) -> Callable[[Scorecard], str]:
     return lambda card: show(card["figures"][name])
 
 
-# The rows of the comparison, below those of the goal.
+# The comparison table's rows, shown below the rows of the goal.
 FIGURES: dict[str, Callable[[Scorecard], str]] = {
     "Median latency": figure("median_ms", milliseconds),
     "99th percentile": figure("p99_ms", milliseconds),
@@ -108,7 +108,7 @@ def tiles(card: Scorecard) -> str:
             ),
             tile(f"{lost['count']:,}", "items lost", lost["count"] > 0),
             tile(f"{stale['count']:,}", "stale pages", stale["count"] > stale["limit"]),
-            tile(cost(card), "cost per request"),
+            tile("–" if card["real"] else cost(card), "cost per request"),
         ]
     )
 

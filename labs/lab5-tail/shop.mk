@@ -1,7 +1,7 @@
 # Rules for `make shop`, and for the store that the shop's tests run on.
 #
 # A day has too many events to run each node in a host, so the store is linked into
-# the simulator: the reference's into the judge, and the student's into lab5-shop.
+# the simulator. The judge links the reference store, and lab5-shop the student's.
 # shop.c always runs in a host.
 
 shop_store_files := $(sort $(store_files_lab5) $(files_lab4) $(needs_lab4))

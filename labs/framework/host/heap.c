@@ -97,8 +97,8 @@ set_stack_depth(uint32_t frames) __asm__("_ZN6__asan20SetMallocContextSizeEj")
 
 void heap_record_stacks(bool on)
 {
-    /* The full depth matches the options in main.c. One frame needs no
-     * unwinding, and with none, the sanitizer could not print its reports. */
+    /* The full depth matches the options in main.c. A depth of 1 avoids
+     * unwinding, whereas 0 would keep the sanitizer from printing reports. */
     if (set_stack_depth != NULL)
         set_stack_depth(on ? 12 : 1);
 }

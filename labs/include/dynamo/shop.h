@@ -29,16 +29,16 @@
  *   such as tombstones.
  * - At most 150 pages are *stale*. A stale page lacks an item that was
  *   acknowledged before the page was requested.
- * - At most 10 pages are *outdated*. Such a page misses an acknowledged change
- *   that all of this instance's recent results for the key have shown.
+ * - At most 10 pages are *outdated*. An outdated page omits an acknowledged
+ *   change that appeared in all of this instance's recent results for the key.
  * - No page is *invented*. An invented page shows an item that nobody added to
  *   the key, or a key for which this instance has never had a successful get.
  * - At most a quarter of the removed items are *resurrected*, which means that
  *   they are back in their carts at the end of the day.
  *
  * Shops that meet the goal are ranked by their *cost*: the time that the nodes
- * spend working, per request. A node handles one event at a time. Each call,
- * message and timer takes it 0.3 ms, and each sync of its disk takes 1 ms. The
+ * spend working, per request. A node handles one event at a time. Handling a
+ * call, message or timer takes 0.3 ms, and a disk sync takes 1 ms. The
  * network between the nodes drops 1 % of the messages. */
 
 enum {

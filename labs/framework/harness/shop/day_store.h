@@ -20,7 +20,7 @@ enum class StoreMode {
 // The store's totals since the start of the day.
 struct StoreTraffic {
     uint64_t messages = 0; // between different nodes
-    // The bytes in those messages, and the time that all nodes have worked.
+    // The total size of those messages, and the total busy time of all nodes.
     // Only the simulator measures these.
     uint64_t bytes = 0, work_us = 0;
 };

@@ -9,8 +9,8 @@ namespace
 
 constexpr MissCause kNodeDown = {
     "down", "was sent to a node that was down",
-    "A call to a crashed node fails at once. Repeat a failed get or put on a "
-    "node that it has not tried yet. Two nodes can be down at once, and any "
+    "A call to a crashed node fails at once. Retry a failed get or put on a "
+    "node that you have not tried yet. Two nodes can be down at once, and any "
     "node can coordinate a call."};
 constexpr MissCause kNodePaused = {
     "paused", "waited for a paused node",
@@ -23,13 +23,15 @@ constexpr MissCause kNodeSlow = {
     "flight."};
 constexpr MissCause kOverload = {
     "overload", "waited in the queues of an overloaded store",
-    "Every call costs work on all N replicas. Send each call to one replica of "
-    "its key, hedge later, limit the number of retries, and check that N is "
+    "Every call creates work for all N replicas. Send each call to one of its "
+    "key's replicas, wait longer before hedging, limit the number of retries, "
+    "and check that N is "
     "not too high or retry_ms too low."};
 constexpr MissCause kReplicaTrouble = {
-    "replica", "waited for a healthy node that needed a faulty replica",
+    "replica", "waited for a healthy node that was blocked on a faulty replica",
     "A node that is not a replica forwards a put, and then depends on that one "
-    "replica. Send calls to shop_replicas, and hedge. If R or W equals N, "
+    "replica. Send calls to the nodes that shop_replicas returns, and hedge. "
+    "If R or W equals N, "
     "every call waits for the slowest replica."};
 constexpr MissCause kNoQuorum = {
     "quorum", "waited for a node that could not reach a quorum",
@@ -41,7 +43,7 @@ constexpr MissCause kShopIdle = {
     "Check that every result and timer leads to another call or to a reply, "
     "and that backoff delays add up to less than the deadline."};
 constexpr MissCause kGaveUp = {
-    "gave-up", "was failed by the shop before its deadline",
+    "gave-up", "got an error from the shop before its deadline",
     "An error counts as a miss, however early it comes. Keep trying until the "
     "deadline."};
 constexpr MissCause kCollapse = {
@@ -117,7 +119,7 @@ std::vector<StoreCall> MissAnalysis::CallsOf(size_t index) const
                 (call.is_put && request.action == SHOP_VIEW))
                 continue;
             calls.push_back(call);
-            // A result that triggered the reply identifies the key for certain.
+            // If a result triggered the reply, the request waited for its key.
             waited_us = std::max(
                 waited_us, call.done_us == end_us
                                ? kNever

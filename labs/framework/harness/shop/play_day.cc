@@ -20,7 +20,8 @@ constexpr uint64_t kDrainUs = 3 * kUsPerSecond;
 // shop has made this many calls for each request of the whole day.
 constexpr size_t kCollapseUnanswered = 500, kCollapseCallsPerRequest = 12;
 
-// Derives a seed for env_random, from which a shop cannot recover the day's seed.
+// Derives a seed for env_random, from which a shop cannot recover the day's
+// seed.
 uint64_t InstanceSeed(const SalesDay &day, uint64_t number)
 {
     const Digest digest = Md5(BigEndian(day.seed, 8) + BigEndian(number, 8));

@@ -24,7 +24,7 @@ constexpr uint64_t kPeriodUs = 2000 * kUsPerMs; // stands for one hour
 constexpr uint64_t kRushRequests = 80, kRushUs = 20 * kUsPerMs;
 constexpr uint64_t kRecoveryUs = 5000 * kUsPerMs; // after all nodes have paused
 constexpr size_t kMaxItemsPerKey = 6;
-// An item's name ends with a hyphen and this number plus its request's index.
+// Item names end in "-N", where N is kFirstItemNumber + the request's index.
 constexpr size_t kFirstItemNumber = 10000, kItemDigits = 5;
 // An item is removed no sooner than this after it was added.
 constexpr uint64_t kMinItemAgeUs = 500 * kUsPerMs;

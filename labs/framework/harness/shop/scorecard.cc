@@ -14,7 +14,7 @@ namespace
 // The limits of dynamo/shop.h. A short day has the same limits as the full day,
 // so that it is never harder to pass.
 constexpr size_t kMaxMissed = 10, kMaxStale = 150, kMaxOutdated = 10;
-// A short day has too few removals for a limit that is only a share of them.
+// A short day has too few removals for a purely relative limit.
 constexpr size_t kMinResurrectedLimit = 30;
 
 const char kStaleAdvice[] =
@@ -208,7 +208,8 @@ std::string SummaryOf(const DayRecord &record, const Scorecard &card)
     text +=
         line("Gets with siblings", Decimal(100 * card.sibling_share, 1) + "%");
     if (record.collapsed_us)
-        text += line("Collapsed at", DayTime(*record.collapsed_us));
+        text += line("Collapsed at", DayTime(*record.collapsed_us) +
+                                         "; the final carts were not checked");
     else
         text += line("Time to converge",
                      record.convergence_us

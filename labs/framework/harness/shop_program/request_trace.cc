@@ -126,7 +126,7 @@ class CallFollower
         return messages_.count(*NumberIn(line, "m")) > 0;
     }
 
-    // Keeps an event. Operations are renumbered from 0, and each gets its own
+    // Appends an event. Operations are renumbered from 0, and each gets its own
     // client, because the shop's calls overlap.
     void Keep(const std::string &line)
     {

@@ -114,7 +114,7 @@ struct Setup : ConfigValues {
     // exceeds this limit, or if the number at a single instant exceeds 1/20 of
     // the limit. Graded runs have a few thousand events.
     uint64_t event_limit = 400 * 1000;
-    // Whether every second node runs in the host of --peers, if there is one.
+    // Whether every second node runs in the --peers host, if one is given.
     bool uses_peers = true;
     // An optional callback for measurements. It is called for every message
     // that is sent, with the indexes of the sender and the receiver.

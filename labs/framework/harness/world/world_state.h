@@ -132,8 +132,8 @@ struct World::State final : MonitoredCluster {
         node_id id = 0;
         std::unique_ptr<NodeHost> host; // null while the node is down
         ByzantineMode lie = ByzantineMode::None;
-        // Set by the `lie` command. Unlike with `lie`, the program keeps
-        // running, and only the requests to its replica are intercepted.
+        // Set by the command "lie". In contrast to the field above, the program
+        // keeps running, and only the requests to its replica are intercepted.
         ByzantineMode replica_lie = ByzantineMode::None;
         Entries first_versions; // for a replica_lie of ByzantineMode::Replay
         uint32_t incarnation = 0, disk = 1;
