@@ -50,6 +50,6 @@ $(shop_program): $(J)/lab5-shop.o $(shop_reference) $(shop_node_c) $(plain_libra
 shop: $(H)/lab5/host $(shop_program) $(J)/trace-tool | $(B)/deps-figures ## [store] play a sales day against your shop and store, and draw the scorecard (lab 5): SEED=2 DAY=crashes STORE=reference REAL=1
 	@echo $(call quoted,$(shop_origin))
 	@$(shop_program) --shop=$< --lab=labs/lab5-tail/lab.toml --out=$(B)/shop --store=$(call quoted,$(shop_origin)) \
-	    $(if $(shop_own),--store-host=$(store_host)) $(call flag,--day=,$(DAY)) $(call flag,--seed=,$(SEED)) $(call flag,--real=,$(REAL))
+	    $(if $(shop_own),--store-host=$(store_host)) $(call flag,--day=,$(DAY)) $(call flag,--seed=,$(SEED)) $(call flag,--real=,$(REAL)) $(shop_flags)
 	@$(PY) -m handouts.plots.lab5_scorecard --trace-tool=$(J)/trace-tool $(B)/shop
 shop_origin := $(if $(shop_own),$(store_origin),The store is the reference solution of lab 4.)

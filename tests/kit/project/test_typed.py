@@ -33,6 +33,7 @@ OPTIONS = [
     ("debug-lab2", "CASE", "{}"),
     ("break-nodes", "PROGRAM", "--program={}"),
     ("fuzz", "FUZZ", "--only={}"),
+    ("bench-outage", "DOWN", "--down={}"),
     ("shop", "DAY", "--day={}"),
 ]
 

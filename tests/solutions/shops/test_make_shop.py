@@ -115,8 +115,10 @@ def test_printed_lines_go_to_the_log(tmp_path):
 
 
 def test_a_day_on_real_processes_loses_nothing(reference, tmp_path):
-    done = run(reference, tmp_path, "--day=changes", "--real=1")
+    options = "--day=restart --real=1 --seconds=4 --down=1 --rate=140"
+    done = run(reference, tmp_path, *options.split())
     assert done.returncode == 0, done.stderr
+    assert card_in(tmp_path)["goal"]["missed"]["out_of"] == 240
     lost = card_in(tmp_path)["goal"]["lost"]
     assert lost["count"] == 0 and lost["out_of"] > 0
     assert "on real processes" in draw(tmp_path)

@@ -352,4 +352,14 @@ std::optional<SalesDay> PlanSalesDay(const std::string &name, uint64_t seed)
     return std::nullopt;
 }
 
+SalesDay PlanRestartDay(uint32_t seconds, uint32_t down_s, uint32_t requests,
+                        uint64_t seed)
+{
+    const std::vector<uint32_t> load((seconds + 1) / 2, 1);
+    const FaultPlan crash = {FaultKind::Crash, seconds * 1000 / 3,
+                             down_s * 1000};
+
+    return DrawDay({"restart", requests, load, {crash}}, seed);
+}
+
 } // namespace judge

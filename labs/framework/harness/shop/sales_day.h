@@ -77,5 +77,9 @@ std::string ShopKeyName(uint32_t key);
 std::vector<std::string> SalesDayNames();
 // Returns nullopt if there is no such day.
 std::optional<SalesDay> PlanSalesDay(const std::string &name, uint64_t seed);
+// Returns the day "restart", which has a constant load. One node crashes a
+// third of the way through, and restarts after `down_s` seconds.
+SalesDay PlanRestartDay(uint32_t seconds, uint32_t down_s, uint32_t requests,
+                        uint64_t seed);
 
 } // namespace judge

@@ -2,6 +2,7 @@
 //
 //     lab5-shop --shop=HOST --lab=FILE --out=FOLDER [--day=NAME] [--seed=N]
 //               [--real=1] [--traces=0] [--store=TEXT] [--store-host=HOST]
+//               [--seconds=N --down=N --rate=N]
 //
 // Prints a summary, and writes scorecard.json, shop.log and store.log to the
 // folder. The exit status is 0 if the day was played, whether or not the goal
@@ -41,10 +42,12 @@ FILE *const console = stdout, *const errors = stderr;
 
 ShopOptions ParseShopOptions(int argc, char **argv)
 {
-    ShopOptions options = {{"shop", ""},     {"lab", ""},   {"out", ""},
-                           {"day", "full"},  {"seed", "1"}, {"real", "0"},
-                           {"traces", "1"},  {"store", ""}, {"store-host", ""},
-                           {"isolated", "0"}};
+    ShopOptions options = {
+        {"shop", ""},      {"lab", ""},       {"out", ""},
+        {"day", "full"},   {"seed", "1"},     {"real", "0"},
+        {"traces", "1"},   {"store", ""},     {"store-host", ""},
+        {"isolated", "0"}, {"seconds", "60"}, {"down", "15"},
+        {"rate", "1000"}};
 
     for (int i = 1; i < argc; i++) {
         const std::string argument = argv[i];
@@ -62,6 +65,32 @@ ShopOptions ParseShopOptions(int argc, char **argv)
     return options;
 }
 
+uint32_t NumberOf(const ShopOptions &options, const std::string &name,
+                  const std::string &variable, uint64_t min, uint64_t max)
+{
+    const uint64_t number = ReadNumber(options.at(name)).value_or(0);
+
+    if (number < min || number > max)
+        throw std::runtime_error(
+            variable + " must be between " + std::to_string(min) + " and " +
+            std::to_string(max) + ", not " + Quoted(options.at(name)));
+    return static_cast<uint32_t>(number);
+}
+
+// The day of `make bench-outage`. RATE counts calls, and a typical request
+// makes 7/3 of them.
+SalesDay RestartDayOf(const ShopOptions &options, uint64_t seed)
+{
+    constexpr uint32_t kMaxCalls = 150 * 1000;
+    const uint32_t seconds = NumberOf(options, "seconds", "SECONDS", 3, 600);
+    const uint32_t down_s = NumberOf(options, "down", "DOWN", 1,
+                                     std::min(20u, 2 * seconds / 3 - 1));
+    const uint32_t rate =
+        NumberOf(options, "rate", "RATE", 1, kMaxCalls / seconds);
+
+    return PlanRestartDay(seconds, down_s, seconds * rate * 3 / 7, seed);
+}
+
 SalesDay DayOf(const ShopOptions &options)
 {
     const std::optional<uint64_t> seed = ReadNumber(options.at("seed"));
@@ -70,6 +99,8 @@ SalesDay DayOf(const ShopOptions &options)
         throw std::runtime_error(
             "SEED must be a number such as 42 or 0x2a, not " +
             Quoted(options.at("seed")));
+    if (options.at("day") == "restart")
+        return RestartDayOf(options, *seed);
     const std::optional<SalesDay> day = PlanSalesDay(options.at("day"), *seed);
 
     if (!day)
