@@ -6,6 +6,7 @@
 
 #include "markers.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <sanitizer/asan_interface.h>
 #include <stdio.h>
@@ -268,6 +269,7 @@ NO_ASAN static void untrack(struct heap_block *block)
     } else {
         struct entry *const e = (struct entry *)block;
 
+        assert(heap.entries != NULL);
         HASH_DEL(heap.entries, e);
         e->hh.next = heap.unused;
         heap.unused = e;
