@@ -245,12 +245,14 @@ def main() -> int:
         set_up_matplotlib()
         previous = load(options.folder / "previous.json")
         page.write_text(render(card, previous, options.trace_tool), "utf-8")
+        print(f"\nScorecard: {page.resolve().as_uri()}", flush=True)
+    except BrokenPipeError:  # as in `make shop | head`
+        sys.stdout = sys.stderr  # so that the unwritten text is not flushed at exit
     except (FiguresError, OSError) as error:
         print(f"shop: {error}.", file=sys.stderr)
         return 1
     except KeyboardInterrupt:
         return 130
-    print(f"\nScorecard: {page.resolve().as_uri()}")
     return 0
 
 
