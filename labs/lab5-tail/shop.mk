@@ -12,9 +12,9 @@ ifneq ($(PROJECT),)
 reference_store := $(shop_store_files:%.c=$(J)/reference/%.o)
 $(reference_store): $(J)/reference/%.o: solution/%.c $$(wildcard solution/%_*.[ch]) \
     $(wildcard labs/include/*/*) | $(B)/deps-student $(B)/deps-step
-	@mkdir -p $(@D) && $(PY) -m labs.course.merged_source $*.c >$@.c
-	@gcc $(filter-out -g,$(CFLAGS)) -O2 -DNDEBUG -fno-ident -Ilabs/include -x c -c - -o $@ <$@.c && rm $@.c
-	@objcopy --strip-unneeded $@
+	@mkdir -p $(@D) && $(PY) -m labs.course.merged_source $*.c >$@.$$$$.c && \
+	    gcc $(filter-out -g,$(CFLAGS)) -O2 -DNDEBUG -fno-ident -Ilabs/include -x c -c - -o $@.$$$$ <$@.$$$$.c && \
+	    rm $@.$$$$.c && objcopy --strip-unneeded $@.$$$$ && mv $@.$$$$ $@
 else
 reference_store := $(wildcard labs/judges/$(shell uname -m)/reference/*.o)
 endif
