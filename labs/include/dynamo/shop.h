@@ -115,8 +115,8 @@ struct shop_result {
     /* DYN_OK, or DYN_EUNAVAILABLE if the node is down, is overloaded or could
      * not reach a quorum. A put that fails may still take effect. */
     int code;
-    /* What a successful get found: the siblings, for cart_reconcile, and the
-     * context for a put that replaces them. */
+    /* The siblings and the context that a successful get returned. Pass the
+     * siblings to cart_reconcile, and the context to the next put. */
     const struct slice *values;
     size_t count;
     struct slice context;

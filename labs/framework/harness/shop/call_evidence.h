@@ -29,9 +29,9 @@ class CallEvidence
         return stored_.count(item) > 0;
     }
 
-    // What the calls of a request's instance say about one key. They include
-    // those that finished in the second before the request, and the one before
-    // those, so that a cache is covered.
+    // A summary of one instance's recent calls for a key. It covers the calls
+    // that finished at most a second before the request, or later, plus the
+    // last call before those, which a cache may still hold.
     struct Recent {
         size_t calls = 0;
         size_t mentions = 0;  // the calls that mention the item

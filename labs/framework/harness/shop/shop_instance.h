@@ -9,7 +9,7 @@
 namespace judge
 {
 
-// What one handler of the shop did, after validation.
+// The validated effects of one shop handler.
 struct ShopActions {
     struct Call {
         node_id node;
