@@ -200,6 +200,7 @@ def test_hidden_tests_are_reduced_to_their_points(lab: Lab, tmp_path: Path) -> N
             "id": "A",
             "title": 'Tokens "and" more',
             "anchor": "part-a",
+            "name": "A",
             "hidden_points": 3,
         }
     ]

@@ -20,6 +20,14 @@ def apportion(total: int, weights: Mapping[str, float]) -> dict[str, int]:
     return {name: end - start for name, start, end in zip(weights, [0, *ends], ends)}
 
 
+def rounded(points: Mapping[str, float]) -> dict[str, int]:
+    """Rounds points to whole numbers that add up to their rounded total. Points that
+    are already whole do not change."""
+    sums = accumulate(round(100 * each) for each in points.values())
+    ends = [(hundredths + 50) // 100 for hundredths in sums]
+    return {name: end - start for name, start, end in zip(points, [0, *ends], ends)}
+
+
 def divide(
     parts: Mapping[str, float], tests: Mapping[str, Mapping[str, float]]
 ) -> dict[str, float]:

@@ -16,7 +16,7 @@ from labs.course.lab import (
     read_toml,
 )
 
-PART = Part(PUZZLE_PART, "Puzzles", "puzzles")
+PART = Part(PUZZLE_PART, "Puzzles", "puzzles", name="puzzles")
 ANSWER_SUFFIX = ".scenario"
 # The anomalies that violate each guarantee, as labs/framework/check/ names them.
 GUARANTEES: dict[str, tuple[str, ...] | None] = {

@@ -3,7 +3,7 @@
   python3 -m labs.course.syllabus starter --lab lab3 --out DIR
       Writes the starter files.
 
-The command accepts a selection such as --track core --parts A,B,C.
+The command accepts a selection such as --track core --parts clocks,siblings.
 
 On the full track, students write all of a lab's files. On the core track, they write
 only the central algorithms, and the rest is provided (see starter.py). The code for
@@ -54,11 +54,14 @@ class Syllabus:
         return self.parts or tuple(part.id for part in on_track if not part.optional)
 
 
-def parse(track: str | None, parts: str | None) -> Syllabus:
-    """Parses the values of --track and --parts."""
+def parse(track: str | None, parts: str | None, lab: Lab | None = None) -> Syllabus:
+    """Parses the values of --track and --parts. The names of `lab`'s parts are
+    converted to IDs, so that both spellings select and store the same thing."""
     if track and track not in TRACKS:
         raise UserError(f"there is no track {track!r}; use core or full")
     names = {name.strip().upper() for name in (parts or "").split(",")} - {""}
+    ids = {part.name.upper(): part.id for part in lab.parts} if lab else {}
+    names = {ids.get(name, name) for name in names}
     return Syllabus(track or "full", () if "ALL" in names else tuple(sorted(names)))
 
 
@@ -72,9 +75,11 @@ def chosen(lab: Lab, syllabus: Syllabus, handed_out: tuple[str, ...] = ()) -> La
     core = syllabus.track == "core"
     for name in syllabus.parts:
         if name not in known:
-            raise UserError(
-                f"{lab.id} has no part {name!r}; its parts are {', '.join(known)}"
+            typed = name.lower() if name[1:] else name
+            choices = ", ".join(
+                p.id if p.name == p.id else f"{p.name} ({p.id})" for p in lab.parts
             )
+            raise UserError(f"{lab.id} has no part {typed!r}; its parts are {choices}")
     parts = [
         replace(part, core=True, after=(), optional=False)
         for part in lab.parts
@@ -183,14 +188,14 @@ def main(arguments: list[str]) -> int:
     parser.add_argument("--track", help="core or full (default: full)")
     parser.add_argument(
         "--parts",
-        help="comma-separated parts, such as A,B (default: all parts of the track)",
+        help="comma-separated parts, by name or letter (default: all of the track)",
     )
     parser.add_argument("--out", type=Path, help="the output folder for starter files")
     given = parser.parse_args(arguments)
     try:
         names = given.lab.split(",") if given.lab else []
         labs = [load_lab(find_lab(name)) for name in names] or all_labs()
-        labs = [chosen(lab, parse(given.track, given.parts)) for lab in labs]
+        labs = [chosen(lab, parse(given.track, given.parts, lab)) for lab in labs]
         if given.out is None:
             raise UserError("specify the output folder with --out")
         given.out.mkdir(parents=True, exist_ok=True)

@@ -67,6 +67,23 @@ void DividePoints(double points, const std::vector<GradedTest *> &tests)
         tests[i]->points = hundredths[i] / 100;
 }
 
+// Rounds the parts' points exactly as labs/course/points.py does.
+void RoundPoints(LabFile *lab)
+{
+    long hundredths = 0, assigned = 0;
+
+    for (Part &part : lab->parts) {
+        double points = part.hidden_points;
+
+        for (const auto &[name, test] : lab->tests)
+            if (test.part == part.id)
+                points += test.points;
+        hundredths += std::lrint(100 * points);
+        part.whole_points = (hundredths + 50) / 100 - assigned;
+        assigned += part.whole_points;
+    }
+}
+
 toml::table ParseToml(const std::string &path)
 {
     try {
@@ -116,6 +133,7 @@ LabFile LoadLab(const std::string &path)
     lab.title = RequiredString(root, "title", path);
     lab.handout = RequiredString(root, "handout", path);
     lab.is_subset = root.contains("track");
+    lab.self_study = root["self_study"].value_or(false);
     if (root.contains("harm_share"))
         lab.harm_share = root["harm_share"].value_or(-1.0);
     if (!(lab.harm_share >= 0 && lab.harm_share <= 1))
@@ -144,10 +162,11 @@ LabFile LoadLab(const std::string &path)
     if (const toml::array *parts = root["part"].as_array())
         for (const toml::node &node : *parts) {
             const toml::table &part = *node.as_table();
+            const std::string id = RequiredString(part, "id", path);
 
-            lab.parts.push_back({RequiredString(part, "id", path),
-                                 RequiredString(part, "title", path),
+            lab.parts.push_back({id, RequiredString(part, "title", path),
                                  RequiredString(part, "anchor", path),
+                                 part["name"].value_or(id),
                                  part["hidden_points"].value_or(0.0)});
             if (weighted)
                 part_points.push_back(Amount(
@@ -188,6 +207,7 @@ LabFile LoadLab(const std::string &path)
     part_points = Apportion(100, part_points);
     for (size_t i = 0; i < part_points.size(); i++)
         DividePoints(part_points[i], tests_by_part[i]);
+    RoundPoints(&lab);
     return lab;
 }
 

@@ -14,9 +14,11 @@ namespace judge
 
 struct Part {
     std::string id, title, anchor;
+    std::string name; // the word that students see; defaults to the ID
     // Total points for hidden tests, which student packages do not list
     // individually.
     double hidden_points = 0;
+    long whole_points = 0; // of all its tests, as the handout shows them
 };
 
 struct GradedTest {
@@ -36,6 +38,8 @@ struct LabFile {
     std::map<std::string, std::string> renamed;
     // True if a course has selected only some of the lab's tests.
     bool is_subset = false;
+    // True in a folder from `make start`, whose output never mentions grading.
+    bool self_study = false;
     // Failures with a Harm together cost at least this fraction of the points.
     double harm_share = 0.1;
 };
