@@ -1,4 +1,4 @@
-/* register.c: the versioned register from the lecture, replicated on N nodes.
+/* register.c: a versioned register, replicated on N nodes.
  * This is part B.
  *
  * dynamo/register.h specifies its guarantees. lib/register_node.h describes

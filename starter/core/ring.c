@@ -119,7 +119,7 @@ int ring_successors(const struct ring *ring, struct position position,
     return DYN_ETODO;
 }
 
-/* This function is optional and is worth no points. */
+/* This function is optional, and no test calls it. */
 int ring_list_across_places(const struct ring *ring, struct position position,
                             size_t n, const uint32_t *places, size_t count,
                             node_id *list)

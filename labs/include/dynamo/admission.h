@@ -1,5 +1,5 @@
 /* admission.h: an admission controller that limits a node's background work
- * (section 6.5). You implement these functions in admission.c (lab 5, part F).
+ * (section 6.5). You implement these functions in admission.c (lab 5).
  *
  * The controller divides time into periods, and decides how many slices of
  * background work may start in each period. It uses additive increase and

@@ -1,6 +1,6 @@
 /* antientropy.h: anti-entropy, which lets replicas recover versions that they
  * missed, even for keys that no client reads (section 4.7). You implement these
- * functions in antientropy.c (lab 4, part E).
+ * functions in antientropy.c (lab 4).
  *
  * The pointers in the configuration stay valid until antientropy_close. */
 #ifndef DYNAMO_ANTIENTROPY_H
@@ -98,7 +98,7 @@ bool antientropy_take(struct antientropy *antientropy, struct env *env,
 
 /* ---- Suggested design ----
  *
- * This design is not graded. Nodes that use its messages can share a cluster.
+ * This design is optional. Nodes that use its messages can share a cluster.
  *
  * Keep one Merkle tree per range, with each key's encoded set as the value. In
  * each round, pick the next peer that is not suspected, and compare the ranges

@@ -1,6 +1,6 @@
 /* buffer.h: a node's write buffer, which holds objects in memory until they are
  * written to disk (section 6.1). You implement these functions in buffer.c
- * (lab 5, part E).
+ * (lab 5).
  *
  * The caller manages the clients and the disk, which writes one object at a
  * time. Keys and values are arbitrary bytes. They may be empty, with a NULL

@@ -1,6 +1,6 @@
 /* client.h: client-driven coordination, in which a client finds a key's
  * replicas and coordinates its own gets (section 6.4). You implement these
- * functions in client.c (lab 5, part C).
+ * functions in client.c (lab 5).
  *
  * The caller provides the network, the clock and the random numbers. It sends
  * requests to the nodes that these functions select, and reports the results.

@@ -1,5 +1,5 @@
 /* coordinator.h: Dynamo's get and put operations (sections 4.3 to 4.5). You
- * implement vclock_program in coordinator.c (lab 3, part C). It uses the
+ * implement vclock_program in coordinator.c (lab 3). It uses the
  * version sets of siblings.h. dvv_program (dvv.c) is the same program with the
  * sets of dvv.h. */
 #ifndef DYNAMO_COORDINATOR_H
@@ -51,7 +51,8 @@
  *
  * Latency. A slow or dead replica must not delay a request that the others can
  * serve. A node therefore contacts all N replicas at once, and proceeds as soon
- * as it has enough replies.
+ * as it has enough replies. The exception is a forwarded put, which waits for
+ * the one replica that it was forwarded to.
  *
  * Liveness. If the nodes that a request needs are reachable from T ms after it
  * arrived, it succeeds within 3 * T + 4 * retry_ms of its arrival, plus message

@@ -1,5 +1,5 @@
 /* detector.h: a local, timeout-based failure detector (section 4.8.3). You
- * implement these functions in detector.c (lab 4, part A).
+ * implement these functions in detector.c (lab 4).
  *
  * Times come from this node's clock (env_now_ms), and never decrease from one
  * call to the next. */
@@ -61,7 +61,7 @@ bool detector_suspects(const struct detector *detector, node_id node,
  * - Long outages are cheap. In any period of length T during one outage, a node
  *   gets at most 50 + 4 * T / probe_most_ms probes.
  *
- * Suggested design (not graded): send the first probe probe_ms after the
+ * Suggested design (optional): send the first probe probe_ms after the
  * suspicion began, and then double the interval up to probe_most_ms. */
 
 /* Stores the nodes that are due for a probe in nodes[0 .. *count - 1], and

@@ -1,5 +1,5 @@
 /* dvv.h: dotted version vectors, which preserve concurrent writes made through
- * the same coordinator. You implement these functions in dvv.c (lab 3, part E).
+ * the same coordinator. You implement these functions in dvv.c (lab 3).
  *
  * Ownership is the same as in siblings.h. */
 #ifndef DYNAMO_DVV_H

@@ -1,5 +1,5 @@
 /* fanout.h: the effect of tail latency on a page that fans out to many services
- * (section 2.2). You implement these functions in fanout.c (lab 5, part G).
+ * (section 2.2). You implement these functions in fanout.c (lab 5).
  *
  * A page makes `calls` parallel calls (1 .. FANOUT_CALLS_MAX), and is ready
  * when the slowest one returns. Call latencies are independent, and follow the

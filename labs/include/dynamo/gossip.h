@@ -1,5 +1,5 @@
 /* gossip.h: the gossip protocol that spreads membership changes between nodes
- * (section 4.8.1). You implement these functions in gossip.c (lab 4, part F).
+ * (section 4.8.1). You implement these functions in gossip.c (lab 4).
  *
  * The pointers in the configuration stay valid until gossip_close. */
 #ifndef DYNAMO_GOSSIP_H
@@ -62,7 +62,7 @@ int gossip_leave(struct gossip *gossip, struct env *env, node_id node);
  * not changed for 100 rounds, a node sends "view" only as a reply, and sends at
  * most three messages per round on average, not counting replies.
  *
- * Suggested design (not graded): in each round, send "view?" to one node that
+ * Suggested design (optional): in each round, send "view?" to one node that
  * you choose with env_random. */
 
 /* Starts a round. Called every gossip_ms. */

@@ -1,6 +1,6 @@
 /* handoff.h: hinted handoff, which stores writes for unreachable nodes and
  * delivers them when those nodes recover (section 4.6). You implement these
- * functions in handoff.c (lab 4, part C).
+ * functions in handoff.c (lab 4).
  *
  * The pointers in the configuration stay valid until handoff_close. */
 #ifndef DYNAMO_HANDOFF_H
@@ -76,7 +76,7 @@ bool handoff_any(struct env *env);
  *   rounds count as lost.
  * - A suspected owner is sent no hints. Report requests with detector_asked.
  *
- * Suggested design (not graded): derive the number from the MD5 of the set, so
+ * Suggested design (optional): derive the number from the MD5 of the set, so
  * that a reply identifies the set that it acknowledges. Scan the hints in store
  * order, and send the next hint whenever one is acknowledged. */
 

@@ -1,6 +1,6 @@
 /* hedge.h: hedged requests, in which a read queries a second replica when the
  * first is slow (Dean and Barroso, The Tail at Scale, 2013). You implement
- * these functions in hedge.c (lab 5, part D).
+ * these functions in hedge.c (lab 5).
  *
  * The hedging delay is the per_million percentile of hedge_first, or first_us
  * while there are fewer than HEDGE_LEARNED samples. A read may use the delay

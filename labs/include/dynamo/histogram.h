@@ -1,5 +1,5 @@
 /* histogram.h: a compact latency histogram with percentile queries (section 6).
- * You implement these functions in histogram.c (lab 5, part A).
+ * You implement these functions in histogram.c (lab 5).
  *
  * A histogram counts latencies in buckets, so its size does not grow with the
  * number of requests. Latencies are in microseconds. Latencies and counts are

@@ -1,5 +1,5 @@
 /* load.h: an open-loop load generator. The starter file load.c implements these
- * functions but contains bugs, which you must find and fix (lab 5, part B).
+ * functions but contains bugs, which you must find and fix (lab 5).
  *
  * Real clients do not wait for each other. To avoid coordinated omission, each
  * request has a due time that is independent of the other requests, and its

@@ -1,6 +1,6 @@
 /* masking.h: masking quorums, which keep a register working with up to f
  * Byzantine replicas (Malkhi and Reiter, 1998). You implement these functions
- * and masking_program in masking.c (lab 2, part C).
+ * and masking_program in masking.c (lab 2).
  *
  * A Byzantine node (a liar) may send any reply at any time, or no reply at all.
  * Several Byzantine nodes may collude. However, they cannot impersonate other

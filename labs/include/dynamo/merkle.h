@@ -1,5 +1,5 @@
 /* merkle.h: a Merkle tree (hash tree) over the keys of a range (section 4.7).
- * You implement these functions in merkle.c (lab 4, part D). */
+ * You implement these functions in merkle.c (lab 4). */
 #ifndef DYNAMO_MERKLE_H
 #define DYNAMO_MERKLE_H
 

@@ -1,6 +1,6 @@
 /* outage.h: a coordinator policy of your own design, which decides where to
  * send each put while nodes fail (sections 4.6 and 4.8.3). You implement these
- * functions in outage.c (lab 4, part H).
+ * functions in outage.c (lab 4).
  *
  * The caller simulates a coordinator and a cluster, which goes through a series
  * of outages. A request succeeds if OUTAGE_QUORUM distinct nodes reply to it

@@ -1,4 +1,4 @@
-/* ping.h: lab 2's ungraded warm-up, in which two nodes ping each other.
+/* ping.h: lab 2's warm-up, in which two nodes ping each other.
  *
  * A node replies to every "ping" with a "pong" that echoes its `operation`.
  *

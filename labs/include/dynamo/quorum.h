@@ -1,5 +1,5 @@
 /* quorum.h: vote counting, and the guarantees that follow from quorum sizes.
- * You implement these functions in quorum.c (lab 2, part A).
+ * You implement these functions in quorum.c (lab 2).
  *
  * Pointer arguments are borrowed only for the duration of the call. */
 #ifndef DYNAMO_QUORUM_H

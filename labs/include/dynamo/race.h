@@ -1,5 +1,5 @@
 /* race.h: a client of your own design that decides which replicas to query, and
- * when. You implement these functions in race.c (lab 5, part H).
+ * when. You implement these functions in race.c (lab 5).
  *
  * Each node of the store handles its requests one at a time. Nodes occasionally
  * pause for about a tenth of a second, and one node is slow. A get completes

@@ -1,6 +1,6 @@
-/* register.h: the versioned register from the lecture, which stores one value
+/* register.h: a versioned register, which stores one value
  * per key on N replicas. The register is a program (program.h). You implement
- * it in register.c (lab 2, part B), either as handlers for lib/register_node.h
+ * it in register.c (lab 2), either as handlers for lib/register_node.h
  * or by defining register_program yourself.
  *
  * The node that receives a client's request coordinates it, whether or not that

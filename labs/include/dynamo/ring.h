@@ -10,7 +10,7 @@
  *
  * Errors: see err.h. A failed call may overwrite its output arrays.
  *
- * Speed is not graded, but the tests use rings with thousands of tokens. A
+ * Speed is not tested, but the tests use rings with thousands of tokens. A
  * lookup may take time linear in the number of tokens, but not quadratic. */
 #ifndef DYNAMO_RING_H
 #define DYNAMO_RING_H
@@ -127,8 +127,8 @@ int ring_successors(const struct ring *ring, struct position position,
 
 /* ---- Multiple data centres (section 4.6) ----
  *
- * This function is optional. It is worth no points, and no graded test calls
- * it. `make figures-lab1` checks it and plots its benefit. */
+ * This function is optional, and no test calls it. `make figures-lab1` checks
+ * it and plots its benefit. */
 
 /* Chooses n replicas for a key, spread across locations such as data centres.
  * places[i] is the location of the i-th member in ascending order of ID, and

@@ -1,5 +1,5 @@
 /* shop.h: the cart service in front of the store (Figure 1 of the paper). You
- * implement the handlers in shop.c (lab 5, part I).
+ * implement the handlers in shop.c (lab 5).
  *
  * Customers send requests to the shop, and the shop makes *calls* (gets and
  * puts) to the nodes of lab 4's store. A load balancer spreads the requests

@@ -1,5 +1,5 @@
 /* siblings.h: the set of concurrent versions that a replica holds for one key
- * (section 4.4). You implement these functions in siblings.c (lab 3, part B).
+ * (section 4.4). You implement these functions in siblings.c (lab 3).
  *
  * The caller must close every set and context that a function creates. A set
  * keeps its own copies of clocks and values. The data pointer of an empty value

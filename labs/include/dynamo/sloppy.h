@@ -1,6 +1,6 @@
 /* sloppy.h: sloppy quorums, which place a key's replicas on other nodes while
  * its owners are unreachable (section 4.6). You implement this function in
- * sloppy.c (lab 4, part B). */
+ * sloppy.c (lab 4). */
 #ifndef DYNAMO_SLOPPY_H
 #define DYNAMO_SLOPPY_H
 

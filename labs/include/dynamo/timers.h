@@ -5,13 +5,13 @@
 #define DYNAMO_TIMERS_H
 
 enum {
-    TIMER_PROBE = 1000, /* part A: probe suspected nodes */
-    TIMER_HANDOFF,      /* part C: send hints to their owners */
-    TIMER_SYNC,         /* part E: compare Merkle trees with another replica */
-    TIMER_GOSSIP,       /* part F: exchange views with another node */
-    TIMER_MOVE,         /* part F: hand off keys whose owners have changed */
-    TIMER_READ,         /* part F: retry reads of keys that are being moved */
-    TIMER_TREES         /* part E: continue rebuilding the Merkle trees */
+    TIMER_PROBE = 1000, /* probe suspected nodes */
+    TIMER_HANDOFF,      /* send hints to their owners */
+    TIMER_SYNC,         /* compare Merkle trees with another replica */
+    TIMER_GOSSIP,       /* exchange views with another node */
+    TIMER_MOVE,         /* hand off keys whose owners have changed */
+    TIMER_READ,         /* retry reads of keys that are being moved */
+    TIMER_TREES         /* continue rebuilding the Merkle trees */
 };
 
 #endif

@@ -90,7 +90,7 @@ int vclock_encode(const struct vclock *clock, uint8_t *bytes, size_t capacity,
 /* Creates a clock from the output of vclock_encode. */
 int vclock_decode(struct vclock **clock, const uint8_t *bytes, size_t length);
 
-/* ---- Truncation (part D) ---- */
+/* ---- Truncation ---- */
 
 enum { VCLOCK_PAIRS_MAX = 10 };
 

@@ -1,6 +1,6 @@
 /* view.h: cluster membership, represented as a history of joins and leaves that
  * nodes exchange (section 4.8.1). You implement these functions in view.c
- * (lab 4, part F).
+ * (lab 4).
  *
  * The caller must close every view and ring that these functions create. An
  * array may be NULL if its capacity or length is 0. */

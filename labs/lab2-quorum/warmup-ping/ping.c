@@ -1,4 +1,4 @@
-/* ping.c: lab 2's warm-up, as specified in dynamo/ping.h. It is not graded. */
+/* ping.c: lab 2's warm-up, as specified in dynamo/ping.h. */
 #include "dynamo/ping.h"
 
 #include "dynamo/err.h"
