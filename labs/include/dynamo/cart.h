@@ -1,5 +1,6 @@
 /* cart.h: a shopping cart built on get and put, as an example of semantic
- * reconciliation (section 4.4). You implement these functions in cart.c (lab 3).
+ * reconciliation (section 4.4). You implement these functions in cart.c
+ * (lab 3).
  *
  * The caller must close every cart that a function creates. */
 #ifndef DYNAMO_CART_H

@@ -1,5 +1,6 @@
 /* staleness.h: a model of the staleness, latency and availability that result
- * from given quorum sizes. You implement these functions in staleness.c (lab 2).
+ * from given quorum sizes. You implement these functions in staleness.c
+ * (lab 2).
  *
  * In the quorum sizes, n is 1 .. STALENESS_NODES_MAX, r and w are 1 .. n, and f
  * is ignored. All times are in microseconds (us). Pointer arguments are
