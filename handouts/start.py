@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import argparse
 import os
-import platform
 import shlex
 import subprocess
 import sys
 import tempfile
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 from handouts import build
@@ -19,13 +21,17 @@ from labs.course.lab import ROOT, Lab, all_labs
 
 SCRIPTS = ROOT / "labs/framework/scripts"
 MARKER = ".self-study"
+WHILE_WAITING = """
+While the first lab compiles, open the course in a browser, and read the first handout:
+
+    {home_page}
+"""
 NEXT_STEPS = """
-Your folder is ready, and your files are in its starter/ folder. Open the first handout
-in a browser:
+Your folder is ready, and your files are in its starter/ folder. The first handout is:
 
     {handout}
 
-Then run the tests, which name the first function to write:
+Run the tests, which name the first function to write:
 
     cd {folder}
     make test-{lab}
@@ -44,44 +50,68 @@ def claim(folder: Path) -> None:
         (folder / MARKER).write_text("make start may update this folder.\n", "utf-8")
 
 
-def add(lab: Lab, folder: Path) -> None:
-    with tempfile.TemporaryDirectory() as scratch:
-        page = build.build_html(lab, Path(scratch))
-        generated = build.package_documents(lab, page)
-        generated |= package.compiled(lab, ROOT / "build", platform.machine())
-        archive = package.write(lab, generated, Path(scratch))
-        subprocess.run(["sh", SCRIPTS / "add-lab.sh", archive], cwd=folder, check=True)
+def write_package(lab: Lab, out: Path) -> Path:
+    page = build.build_html(lab, out)
+    return package.write(lab, build.package_documents(lab, page), out)
 
 
-def fill(folder: Path) -> None:
-    labs = [syllabus.chosen(lab, syllabus.Syllabus("core")) for lab in all_labs()]
+def remove_unedited_starters(folder: Path) -> None:
+    """Makes way for the current starters. An outdated one would otherwise count as the
+    student's work, and later labs would use its stubs."""
+    templates = [*folder.glob("labs/starter/*"), *folder.glob("labs/*/answers.md.in")]
+    texts = {path.read_bytes() for path in templates}
+    for path in [*folder.glob("starter/*.c"), *folder.glob("starter/answers-*.md")]:
+        if path.is_file() and not path.is_symlink() and path.read_bytes() in texts:
+            path.unlink()
+
+
+def fill(folder: Path, labs: list[Lab]) -> None:
     print(f"Writing {len(labs)} labs to {folder}.", flush=True)
-    for lab in reversed(labs):  # the last lab to be added becomes the current one
-        add(lab, folder)
-    # Force a rebuild, even if an update has not changed the first lab's package.
-    (folder / "build/packed").unlink(missing_ok=True)
-    set_up = ["sh", str(SCRIPTS / "after-unpack.sh"), "build"]
-    subprocess.run(set_up, cwd=folder, check=True, stdout=subprocess.DEVNULL)
-    first = labs[0].id
-    handout = (folder / f"handouts/{first}.html").resolve().as_uri()
-    print(
-        NEXT_STEPS.format(handout=handout, folder=shlex.quote(str(folder)), lab=first)
-    )
+    with tempfile.TemporaryDirectory() as scratch:
+        with ThreadPoolExecutor(min(len(labs), len(os.sched_getaffinity(0)))) as pool:
+            archives = list(pool.map(partial(write_package, out=Path(scratch)), labs))
+        remove_unedited_starters(folder)
+        for each in reversed(archives):  # the last lab to be added is the current one
+            subprocess.run(["sh", SCRIPTS / "add-lab.sh", each], cwd=folder, check=True)
+    set_up = ["sh", str(SCRIPTS / "after-unpack.sh"), "build", "--quiet"]
+    subprocess.run(set_up, cwd=folder, check=True)
+
+
+def page_url(folder: Path, name: str) -> str:
+    return (folder / f"handouts/{name}.html").resolve().as_uri()
+
+
+def compile_tests(folder: Path, lab: str) -> None:
+    """Builds all that `make test-LAB` needs, except for the student's files."""
+    print(WHILE_WAITING.format(home_page=page_url(folder, "index")), flush=True)
+    command = ["make", "-s", f"prepare-{lab}", "remember_lab="]
+    if subprocess.run(command, cwd=folder, check=False).returncode != 0:
+        raise UserError(
+            "the tests did not compile; fix the error above, and run make start again"
+        )
 
 
 def main(arguments: list[str]) -> int:
     parser = argparse.ArgumentParser(prog="python3 -m handouts.start")
     parser.add_argument("--folder", default="my-labs")
-    parser.add_argument("--claim", action="store_true", help="only create the folder")
+    parser.add_argument("--compile", action="store_true", help="compile the first lab")
     given = parser.parse_args(arguments)
     folder = Path(os.path.expanduser(given.folder))
     try:
         claim(folder)
-        if not given.claim:
-            fill(folder)
+        core = syllabus.Syllabus("core")
+        labs = [replace(syllabus.chosen(x, core), self_study=True) for x in all_labs()]
+        fill(folder, labs)
+        if given.compile:
+            compile_tests(folder, labs[0].id)
+    except KeyboardInterrupt:
+        print("\nRun make start again to continue.", file=sys.stderr)
+        return 130
     except (UserError, OSError, subprocess.CalledProcessError) as error:
         print(f"start: {str(error).rstrip('.')}.", file=sys.stderr)
         return 1
+    first, path = labs[0].id, shlex.quote(str(folder))
+    print(NEXT_STEPS.format(handout=page_url(folder, first), folder=path, lab=first))
     return 0
 
 

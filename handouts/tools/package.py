@@ -15,7 +15,7 @@ import platform
 import re
 import tarfile
 from collections.abc import Callable
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from fnmatch import fnmatchcase
 from functools import cache
 from hashlib import sha256
@@ -24,8 +24,9 @@ from pathlib import Path
 from handouts.tools.directives import fill_file, readme
 from handouts.tools.errors import HandoutError
 from labs.course import prebuilt_judges as compiled_judges
-from labs.course import questions
+from labs.course import puzzles, questions
 from labs.course.lab import JUDGE_LIMITS, RENAMED, Lab, Test, load_lab, read_toml, total
+from labs.course.merged_source import SELF_STUDY_FOLDER
 from labs.course.starter import PROVIDED, provided_files, starter_of, stores_of
 from labs.course.syllabus import toml_table
 
@@ -89,6 +90,15 @@ HANDED_OUT = [
 # the lab's lab.toml and renamed.toml, starter/answers.md, the handout and the guide,
 # labs/provided/, the binaries from compiled(), the CI workflow, and manifests().
 
+# A self-study folder has no binaries, and gets these sources instead, along with
+# reference_sources().
+SELF_STUDY = [
+    "tests/{slug}/hidden/*",
+    "labs/course/merged_source.py",
+    "labs/course/mutant_edits.py",
+    "labs/course/puzzle_store.py",
+]
+
 # Files that are not copied, even if they match HANDED_OUT.
 WITHHELD = [
     "labs/load",
@@ -136,6 +146,15 @@ COMPILE_FLAGS = """\
 -Ilabs/provided
 """
 
+GITIGNORE = """\
+# A clone needs everything in this folder, even if another rule ignores *.o or lib/.
+!*
+__pycache__/
+.DS_Store
+*.swp
+*~
+"""
+
 WORKFLOW = Path(__file__).with_name("student-workflow.yml")
 ANSWERS = f"starter/{questions.FILE_NAME}"
 MTIME = 1767225600  # 2026-01-01; a fixed timestamp makes the archive reproducible
@@ -165,15 +184,15 @@ def is_temporary(name: str) -> bool:
 
 
 def is_hidden_in_old_layout(lab: Lab, path: Path) -> bool:
-    """Hidden tests are in tests/LAB/hidden/, which is never copied. Labs that earlier
-    releases generated keep them next to the public tests."""
+    """Hidden tests are in tests/LAB/hidden/, which a class never gets. Labs that
+    earlier releases generated keep them next to the public tests."""
     return path.parent == lab.root / "tests" / lab.slug and "hidden" in path.name
 
 
 def selected(lab: Lab) -> list[str]:
     """Returns the paths of the files to copy, in a fixed order. Fails if a file in a
     covered directory is on neither list."""
-    wanted = patterns(lab, HANDED_OUT)
+    wanted = patterns(lab, HANDED_OUT + (SELF_STUDY if lab.self_study else []))
     withheld = patterns(lab, WITHHELD)
     folders = {str(Path(pattern).parent) for pattern in wanted}
     covered = patterns(lab, COVERED)
@@ -186,7 +205,7 @@ def selected(lab: Lab) -> list[str]:
             name = path.relative_to(lab.root).as_posix()
             if path.is_dir() and not path.is_symlink() or is_temporary(path.name):
                 continue
-            if is_hidden_in_old_layout(lab, path):
+            if is_hidden_in_old_layout(lab, path) and not lab.self_study:
                 continue
             if any(matches(name, pattern) for pattern in withheld):
                 continue
@@ -206,20 +225,26 @@ def selected(lab: Lab) -> list[str]:
 # ---- The public lab.toml ----
 
 
+def visible_tests(lab: Lab) -> list[Test]:
+    return lab.of(None if lab.self_study else "public")
+
+
 def optional_tests(lab: Lab) -> list[Test]:
-    """Returns the public tests of the optional parts that the course omits. Students
+    """Returns the visible tests of the optional parts that the course omits. Students
     can still run them by name or with PART=."""
-    kit = load_lab(lab.path)
+    kit = replace(load_lab(lab.path), self_study=lab.self_study)
     omitted = {p.id for p in kit.parts if p.optional} - {p.id for p in lab.parts}
-    return [test for test in kit.of("public") if test.part in omitted]
+    return [test for test in visible_tests(kit) if test.part in omitted]
 
 
 def public_lab_toml(lab: Lab) -> bytes:
     """Returns a lab.toml in which the hidden tests, retired tests and puzzles are
-    replaced by their total points per part."""
-    listed = [test for test in lab.of("public") if not (test.retired or test.puzzle)]
+    replaced by their total points per part. For self-study, it lists hidden tests."""
+    listed = [test for test in visible_tests(lab) if not (test.retired or test.puzzle)]
     names = ("id", "slug", "title", "handout", "files", "needs", "given", "harm_share")
     top = {name: getattr(lab, name) for name in (*names, "edition")}
+    if lab.self_study:
+        top["self_study"] = True
     # With a track, the judge runs only the listed tests.
     if lab.origin is not None or load_lab(lab.path).by_name.keys() - lab.by_name.keys():
         top["track"] = lab.track
@@ -242,6 +267,7 @@ def public_lab_toml(lab: Lab) -> bytes:
         lines += ["", "[[test]]", *toml_table(table)]
     for test in optional_tests(lab):
         table = {"name": test.name, "part": test.part}
+        table["part_name"] = load_lab(lab.path).part_name(test.part)
         lines += ["", "[[ungraded]]", *toml_table(table)]
     return ("\n".join(lines) + "\n").encode()
 
@@ -249,7 +275,7 @@ def public_lab_toml(lab: Lab) -> bytes:
 def public_renamed_toml(lab: Lab) -> bytes:
     """Returns the entries of renamed.toml for the public and the deleted tests."""
     lines = ["# The former names of tests, which still work in T= and fault scripts."]
-    public = {test.name for test in (*lab.of("public"), *optional_tests(lab))}
+    public = {test.name for test in (*visible_tests(lab), *optional_tests(lab))}
     for old, new in lab.renamed.items():
         if lab.current_name(old) in public:
             lines.append(f'"{old}" = "{new}"')
@@ -452,6 +478,20 @@ def objects_of(
     return found
 
 
+def reference_sources(lab: Lab) -> dict[str, bytes]:
+    """Returns the reference solution and the flaws of the lab's puzzles, by path."""
+    solution = lab.root / "solution"
+    found = {
+        f"{SELF_STUDY_FOLDER}/{path.relative_to(solution)}": path.read_bytes()
+        for path in solution.rglob("*.[ch]")
+    }
+    for puzzle in map(puzzles.load, puzzles.paths(lab).values()):
+        if puzzle.mutant:
+            name = f"tests/solutions/mutants/{lab.id}/{puzzle.mutant}.toml"
+            found[name] = read(lab, name)
+    return found
+
+
 def packed_name(lab: Lab, name: str) -> str:
     """Returns a file's path inside the package.
 
@@ -505,6 +545,7 @@ def write(lab: Lab, generated: dict[str, bytes], out: Path) -> Path:
     if questions.assigned(lab):
         content[ANSWERS] = questions.blank_file(lab).encode()
     content["compile_flags.txt"] = COMPILE_FLAGS.encode()
+    content["labs/.gitignore"] = GITIGNORE.encode()
     content[".github/workflows/tests.yml"] = WORKFLOW.read_bytes()
     content["README.md"] = readme(lab).encode()
     content[f"labs/{lab.slug}/lab.toml"] = public_lab_toml(lab)
@@ -512,7 +553,10 @@ def write(lab: Lab, generated: dict[str, bytes], out: Path) -> Path:
     content.update(generated)
     if any(name.startswith(compiled_judges.FOLDER) for name in generated):
         content[compiled_judges.SOURCES] = compiled_judges.sums_of_sources(content)
-    check_nothing_leaks(lab, content)
+    if lab.self_study:
+        content |= reference_sources(lab)
+    else:
+        check_nothing_leaks(lab, content)
     content = {packed_name(lab, name): data for name, data in content.items()}
     content |= manifests(lab, content)
 

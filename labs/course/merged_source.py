@@ -18,6 +18,7 @@ from labs.course.lab import EDITION, ROOT, with_split
 
 AnyPath = Union[Path, zipfile.Path]
 
+SELF_STUDY_FOLDER = "labs/solution"  # where `make start` puts the reference solution
 EDITION_COMMENT = f"/* Package edition {EDITION}. Keep this line. */\n"
 _INCLUDE = re.compile(r'^#include ["<](.*?)[">].*\n', re.MULTILINE)
 _PROTOTYPE = re.compile(r"^(?=[a-z][^(){};]*\()", re.MULTILINE)
@@ -43,7 +44,9 @@ def inline_headers(text: str, folder: AnyPath, adapt: Callable[[str], str]) -> s
 def whole(file: str, root: Path = ROOT) -> str:
     """Returns the text of solution/FILE merged with the files that were split from it.
     Functions declared in their shared header become static, like ordinary helpers."""
-    folder = root / "solution"
+    folder = root / (
+        SELF_STUDY_FOLDER if (root / ".self-study").exists() else "solution"
+    )
     names = [name for name in with_split(folder, [file]) if name.endswith(".c")]
     text = "\n".join((folder / name).read_text("utf-8") for name in names)
     text = inline_headers(text, folder, lambda each: _PROTOTYPE.sub("static ", each))

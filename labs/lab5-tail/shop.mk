@@ -8,13 +8,8 @@ shop_store_files := $(sort $(store_files_lab5) $(files_lab4) $(needs_lab4))
 shop_node_c := $(filter-out labs/lab4-failure/calls%,$(filter labs/lab4-failure/%,$(lab_c)))
 
 # The reference store without sanitizers, one object per file.
-ifneq ($(PROJECT),)
+ifneq ($(solution),)
 reference_store := $(shop_store_files:%.c=$(J)/reference/%.o)
-$(reference_store): $(J)/reference/%.o: solution/%.c $$(wildcard solution/%_*.[ch]) \
-    $(wildcard labs/include/*/*) | $(B)/deps-student $(B)/deps-step
-	@mkdir -p $(@D) && $(PY) -m labs.course.merged_source $*.c >$@.$$$$.c && \
-	    gcc $(filter-out -g,$(CFLAGS)) -O2 -DNDEBUG -fno-ident -Ilabs/include -x c -c - -o $@.$$$$ <$@.$$$$.c && \
-	    rm $@.$$$$.c && objcopy --strip-unneeded $@.$$$$ && mv $@.$$$$ $@
 else
 reference_store := $(wildcard labs/judges/$(shell uname -m)/reference/*.o)
 endif
@@ -26,7 +21,7 @@ $(J)/lab5-public: $(shop_o) $(if $(reference_store),$(reference_store) $(call ob
 # Everything in lab5-shop except the store. Students need none of these libraries.
 $(J)/lab5-shop.o: $(shop_o) $(harness_o) $(call unit,harness/shop_program,$(call in_harness,shop_program)) \
     $(J)/harness/linking/debian11_shims.o
-	@g++ -r $(if $(filter -g0,$(JUDGE_DEBUG)),$(strip_debug)) -o $@ $^ $(real_libs) -lgmock -lgtest
+	@g++ -r $(if $(filter -g0,$(JUDGE_DEBUG)),$(strip_debug)) -o $@ $^ $(call with_archive,$(real_libs) $(test_libs))
 $(J)/harness/shop_program.o: CXXFLAGS += -Og
 endif
 
@@ -44,7 +39,8 @@ shop_own_texts = sed -nE 's,^.*/(($(subst $() ,|,$(shop_own:.c=)))(_[^/]*)?)[.]c
 $(shop_program): $(J)/lab5-shop.o $(shop_reference) $(shop_node_c) $(plain_library) $(if $(shop_own),$(store_host))
 	@mkdir -p $(@D) && own=$$(sh $(F)/scripts/compile-unsanitized.sh $(H)/plain $(plain_flags) -- $(shop_node_c) \
 	    $(if $(shop_own),$$($(shop_own_texts)))) && \
-	    gcc -Wl,--gc-sections,--strip-debug -o $@ $(filter %.o,$^) $$own $(plain_library) $(direct_libs) -ldl
+	    gcc -Wl,--gc-sections,--strip-debug -o $@ $(filter %.o,$^) $$own $(plain_library) $(direct_libs) \
+	    $(call without_archive,$(real_libs)) -ldl
 
 .PHONY: shop
 shop: $(H)/lab5/host $(shop_program) $(J)/trace-tool | $(B)/deps-figures ## [store] play a sales day against your shop and store, and draw the scorecard (lab 5): SEED=2 DAY=crashes STORE=reference REAL=1

@@ -4,7 +4,7 @@
 # The labs whose store can be built from SRC. In a student package, this is at most its own lab.
 cluster_labs := $(foreach l,$(real_nodes),$(if $(filter-out $(added_files) $(notdir $(wildcard $(files_$l:%=$(SRC)/%))),$(files_$l)),,$l))
 # Lab 2's warm-up runs on two nodes, in a separate host (labs/lab2-quorum/lab.mk).
-ifneq ($(filter warmup-lab2,$(MAKECMDGOALS)),)
+ifneq ($(filter warmup-lab2,$(MAKECMDGOALS))$(filter ping,$(call program_in,$(SCENARIO))),)
 PROGRAM := ping
 endif
 ifeq ($(PROGRAM) $(filter lab2,$(labs)),ping lab2)
@@ -19,9 +19,7 @@ store_lab := $(firstword $(foreach l,$(labs),$(store_$l)))
 store_files := $(sort $(foreach l,$(labs),$(store_files_$l)) $(files_$(store_lab)) $(needs_$(store_lab)))
 store_dir := store
 # Such a lab also runs lab 3's programs, if PROGRAM or the scenario's `cluster` line names one.
-store_program := $(if $(store_lab),$(or $(PROGRAM),$(if $(SCENARIO)$(T),$(shell \
-    sed -nE 's/^\s*cluster\s([^\#]*\s)?program\s+"?(\w+).*/\2/Ip' $(if $(SCENARIO),$(call quoted,$(SCENARIO)) \
-    $(call quoted,$(SCENARIO).scenario),$(call quoted,$(H)/failures/$(T).scenario)) 2>/dev/null | head -n 1))))
+store_program := $(if $(store_lab),$(or $(PROGRAM),$(call program_in,$(or $(SCENARIO),$(if $(T),$(H)/failures/$(T))))))
 ifneq ($(filter vclock dvv,$(store_program)),)
 store_lab := lab3
 store_files := cart.c coordinator.c dvv.c quorum.c ring.c siblings.c vclock.c
@@ -38,7 +36,7 @@ files_$(store_dir) := $(files_store)
 needs_$(store_dir) := $(needs_store)
 replaced_$(store_dir) := $(needs_store)
 store_host := $(H)/$(store_dir)/host
-$(store_host): $(H)/%/host: $$(sources) $(H)/%/sums $(KIT)/stamp
+$(store_host): $(H)/%/host: $$(sources) $(H)/%/sums $(KIT)/stamp $(call lab_objects,$(store_lab))
 	@PROVIDED=$(provided) flock $(@D) sh $(KIT)/build-host.sh $(KIT) $(@D) $(store_lab) $(sources)
 own_store := $(if $(filter solution,$(SRC)),,$(files_store))
 store_origin := The store is $(store_lab:lab%=lab %)'s, built from $(if $(own_store),your own $(own_store)$(if \

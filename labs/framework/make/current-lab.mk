@@ -7,16 +7,30 @@ $(error This folder has no lab '$(LAB)'. Set LAB to one of: $(labs))
 endif
 
 ifneq ($(word 2,$(labs)),)
-labs_in = $(filter $(subst -, ,$1),$(all_labs))
-named_lab := $(or $(call labs_in,$(MAKECMDGOALS)),$(call labs_in,$(LAB)),$(call labs_in,$(notdir $(SCENARIO))), \
-    $(call labs_in,$(subst /, ,$(wildcard labs/*/puzzles/$(PUZZLE).toml))))
-last_added := $(call labs_in,$(shell sed -n 's|^labs/\(.*\)/lab.toml$$|\1|p' labs/packed))
-labs := $(or $(named_lab),$(call labs_in,$(file <$(B)/current-lab)),$(last_added))
+labs_in = $(filter $(subst -, ,$(subst /, ,$1)),$(all_labs))
+last_added = $(call labs_in,$(shell grep '^labs/.*/lab.toml$$' labs/packed))
+current_lab := $(or $(call labs_in,$(file <$(B)/current-lab)),$(last_added))
+prefer_current = $(or $(filter $(current_lab),$1),$(firstword $1))
+
+# Some targets, such as shop, are defined in a lab's own makefiles.
+lab_of_target = $(call labs_in,$(foreach g,$(MAKECMDGOALS),$(shell grep -ls $(call quoted,^$g:) labs/lab*/*.mk)))
+lab_of_puzzle = $(call labs_in,$(wildcard labs/*/puzzles/$(PUZZLE).toml))
+lab_of_test = $(if $(PART)$(T),$(call prefer_current,$(shell \
+    sh $(F)/scripts/labs-with-test.sh $(call quoted,$(PART)) $(call quoted,$(T)))))
+# Lab 5 runs the stores of labs 3 and 4 (see cluster.mk).
+program_labs := ring:lab1 ping:lab2 register:lab2 masking:lab2 vclock:lab3-lab5 dvv:lab3-lab5 \
+    dynamo:lab4-lab5 failure:lab4-lab5
+lab_of_program = $(call prefer_current,$(call labs_in,$(subst :, ,$(filter $(firstword $1):%,$(program_labs)))))
+
+named_lab := $(or $(call labs_in,$(MAKECMDGOALS)),$(lab_of_target),$(call labs_in,$(LAB)),$(lab_of_puzzle), \
+    $(lab_of_test),$(call lab_of_program,$(PROGRAM)),$(call labs_in,$(notdir $(SCENARIO))), \
+    $(call lab_of_program,$(call program_in,$(SCENARIO))))
+labs := $(or $(named_lab),$(current_lab))
 
 remember_lab := yes
 ifneq ($(named_lab),)
 $(if $(remember_lab),$(file >$(B)/current-lab,$(lastword $(labs))))
-else ifeq ($(filter progress add-lab clean deps serve,$(MAKECMDGOALS)),)
+else ifeq ($(filter progress add-lab clean deps serve export,$(MAKECMDGOALS)),)
 $(info The current lab is $(labs). LAB= selects one of: $(all_labs).)
 endif
 endif

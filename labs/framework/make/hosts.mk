@@ -7,7 +7,7 @@ provided := $(if $(PROJECT),solution,labs/provided)
 # For a file from an earlier lab, use the student's version if it is in SRC. Otherwise
 # use the reference solution, which is source code in the full repository and an object
 # file in a student package.
-packed_reference := labs/reference/$(shell uname -m)
+packed_reference := $(if $(self_study),$(REFERENCE),labs/reference/$(shell uname -m))
 reference_of = $(if $(PROJECT),solution/$1,$(packed_reference)/$(1:.c=.o))
 own_earlier = $(foreach f,$(needs_$1),$(if $(filter $f,$(replaced_$1)),,$(notdir $(wildcard $(SRC)/$f))))
 # If SRC lacks one of the added_files, the unmodified starter takes its place, so that
@@ -19,15 +19,15 @@ sources = $(foreach f,$(files_$*),$(if $(filter $f,$(absent_files)),$(B)/starter
     $(foreach f,$(needs_$*),$(if $(filter $f,$(call own_earlier,$*)),$(SRC)/$f,$(call reference_of,$f)))
 # replaced-files.sh decides which of the student's files are replaced with the reference
 # version. The grader uses the same script.
-replaceable = $(strip $(foreach f,$(needs_$1),$(if $(wildcard $(call reference_of,$f)),$(notdir $(wildcard $(SRC)/$f)))))
+replaceable = $(strip $(foreach f,$(needs_$1),$(if $(self_study)$(wildcard $(call reference_of,$f)),$(notdir $(wildcard $(SRC)/$f)))))
 replacements = PROVIDED=$(provided) sh $(F)/scripts/replaced-files.sh $(SRC) $(source_kb_$1) '$(given_$1)' $(call replaceable,$1)
 $(foreach l,$(if $(filter solution,$(SRC)),,$(labs)),$(eval replaced_$l := $(if $(call replaceable,$l),$(shell \
     $(call replacements,$l) | cut -d: -f1))))
-as_remarks := sed 's/^/The reference version of /; s/:/ from an earlier lab was used:/; s/$$/. This does not cost you any points./'
+as_remarks := sed 's/^/The reference version of /; s/:/ from an earlier lab was used:/; s/$$/.$(if $(self_study),, This does not cost you any points.)/'
 
 # build-host.sh lists the host's inputs in the files `sources` and `objects`. The latter
 # ends with the library's archive, so it must follow all other objects in a link command.
-$(labs:%=$(H)/%/host): $(H)/%/host: $$(sources) $(H)/%/sums $(KIT)/stamp
+$(labs:%=$(H)/%/host): $(H)/%/host: $$(sources) $(H)/%/sums $(KIT)/stamp $$(call lab_objects,$$*)
 	@PROVIDED=$(provided) SOURCE_KB=$(source_kb_$*) SPLIT_FILES=$(split_files_$*) flock $(@D) sh $(KIT)/build-host.sh $(KIT) $(@D) $* $(sources)
 # Track the names and checksums of the source files. Timestamps are not enough, because
 # a file can be deleted, or be added or restored with an old timestamp.

@@ -3,24 +3,33 @@
 # A student package includes precompiled judges for some architectures. They are used as
 # long as the checksums of their sources match. File metadata is unreliable, because git
 # and unzip change timestamps and can drop the execute permission.
-compiled := $(wildcard labs/judges/$(shell uname -m))
-compiled := $(if $(compiled),$(shell { cat labs/judges/sources; grep -h ' tests/lab' labs/*/checksums; } 2>/dev/null | \
-    sha256sum -c --status 2>/dev/null && echo $(compiled)))
+# Edits to labs/include are ignored here (see edited-kit-files.sh).
+packed_judges := $(if $(self_study),,$(wildcard labs/judges/$(shell uname -m)))
+modified := $(if $(packed_judges),$(sort $(shell { cat labs/judges/sources; grep -h ' tests/lab' labs/*/checksums; } 2>/dev/null | \
+    grep -v ' labs/include/' | sha256sum -c --quiet 2>/dev/null | cut -d: -f1)))
+compiled := $(if $(modified),,$(packed_judges))
 J := $(B)/judge$(if $(compiled),-compiled)
 $(B)/deps-student: $(if $(PROJECT),$(if $(compiled),,$(B)/deps-judges))
 suites := public $(if $(PROJECT),hidden)
 judges := $(foreach s,$(suites),$(labs:%=$(J)/%-$s))
 # Libraries for explorers. Naming libstdc++.so.6 lets gcc link it even if the C++
 # compiler is not installed.
-direct_libs := -lcrypto -lmsgpuck -lpthread -lrt -l:libstdc++.so.6 -lm
+direct_libs = $(call without_archive,$(test_libs)) -lcrypto -lmsgpuck -lpthread -lrt -l:libstdc++.so.6 -lm
 
 ifneq ($(compiled),)
 $(J)/%: $(compiled)/% again
 	@cmp -s $< $@ || { mkdir -p $(@D) && cp $< $@.$$$$ && chmod 755 $@.$$$$ && mv $@.$$$$ $@; }
 else
-judge_libs := -lgmock -lgtest -lcrypto -lmsgpuck -lpthread
-# Judges are linked statically, so that they run on any Linux distribution.
-link_judge = g++ -static $(if $(filter -g0,$(JUDGE_DEBUG)),-s) -o $@ $^ $(real_libs) $(judge_libs)
+test_libs := -lgmock -lgtest
+judge_libs := $(test_libs) -lcrypto -lmsgpuck -lpthread
+editor_libs := -ledit -ltinfo -lbsd -lmd
+judge_headers := $(originals:%=%/)labs/include
+# These divide -l options by whether the system has a static version of the library.
+with_archive = $(foreach l,$1,$(if $(findstring /,$(shell gcc -print-file-name=$(l:-l%=lib%.a))),$l))
+without_archive = $(filter-out $(call with_archive,$1),$1)
+# If possible, judges are linked statically, so that they run on any Linux distribution.
+shared_only = $(call without_archive,$(real_libs) $(judge_libs) $(editor_libs) -lstdc++ -lc)
+link_judge = g++ $(if $(shared_only),,-static) $(if $(filter -g0,$(JUDGE_DEBUG)),-s) -o $@ $^ $(real_libs) $(judge_libs)
 # On Debian 12, the static libuv library is named libuv_a.a.
 real_libs = $(if $(wildcard /usr/lib/*/libuv_a.a),-luv_a,-luv) -llmdb -lhiredis
 strip_debug := -Wl,--strip-debug
@@ -57,11 +66,23 @@ soak_o := $(call unit,harness/soak,$(call in_harness,soak))
 launcher_o := $(call unit,harness/interpreter,$(call in_harness,interpreter)) $(call unit,harness/launcher,$(call in_harness,launcher))
 direct_o := $(addprefix $(J)/harness/world/,direct_mode.o direct_node.o direct_heap.o) $(J)/c/host/md5_count.o $(J)/c/host/libc_extras.o $(J)/harness/linking/debian11_shims.o
 
+# Tells a student why the tests are being compiled. Only the first expansion has an effect.
+explain = $(eval explain :=)$(if $(originals),echo $(call quoted,Compiling the tests $(reason)))
+ifneq ($(self_study),)
+reason := and tools for this command. This happens only once, and can take a few minutes.
+else ifneq ($(modified),)
+reason := first, because they were modified: $(wordlist 1,5,$(modified)). This takes at least two minutes. \
+    To restore them, run make add-lab PACKAGE=file.
+else
+reason := first, because they are not precompiled for this machine. This takes at least two minutes.
+endif
+
 # Library headers are precompiled both with and without optimisation. g++ uses the
 # variant that matches its options, and falls back to the plain header.
 precompiled := $(addprefix $(J)/harness/linking/precompiled.h.gch/,O1 O0)
 use_precompiled := -I$(J) -include harness/linking/precompiled.h
 $(precompiled): $(F)/harness/linking/precompiled.h | $(B)/deps-student $(B)/deps-judges
+	@$(explain)
 	@mkdir -p $(@D) && g++ $(CXXFLAGS) -$(@F) -x c++-header $< -o $@
 # These files redefine library functions, so they cannot use the precompiled header.
 $(addprefix $(J)/harness/,linking/debian11_shims.o linking/no_network.o world/direct_new.o): use_precompiled :=
@@ -77,9 +98,10 @@ cxx_sources = $(or $(unit_$*),$(call source,$*.cc))
 # Objects depend on this file, because it assigns the sources to the units.
 $(J)/%.o: $$(cxx_sources) $(F)/make/judges.mk | $(B)/deps-student $(B)/deps-judges $(precompiled)
 	@mkdir -p $(@D)
+	@$(explain)
 	@echo '  $(progress) c++ $*'
 	@printf '#include "%s"\n' $(cxx_sources) | \
-	    g++ $(CXXFLAGS) $(use_precompiled) -MMD -MP -Itests -I$(F) -Ilabs -Ilabs/include -x c++ -c - -o $@
+	    g++ $(CXXFLAGS) $(use_precompiled) -MMD -MP -Itests -I$(F) -Ilabs -I$(judge_headers) -x c++ -c - -o $@
 # This code runs only once, or mostly waits, so optimising it is not worth the compile time.
 $(J)/%/unit_public.o $(J)/%/unit_hidden.o $(J)/%/real_public_test.o $(J)/harness/processes.o \
     $(J)/harness/scenario/replicas.o $(soak_o) $(launcher_o): CXXFLAGS += -O0
@@ -88,17 +110,19 @@ $(J)/%/unit_public.o $(J)/%/unit_hidden.o $(J)/%/real_public_test.o $(J)/harness
 $(J)/harness/basics.o $(J)/harness/reports.o $(J)/%/unit_figures.o: CXXFLAGS += -Og
 # C sources, including the nodes that are built into the judges.
 $(J)/%.o: $$(call source,$$*.c) | $(B)/deps-student $(B)/deps-judges
-	@mkdir -p $(@D) && gcc $(CFLAGS) -O2 $(JUDGE_DEBUG) -MMD -MP -Ilabs/include -I$(F) -Ilabs -c $< -o $@
+	@mkdir -p $(@D) && gcc $(CFLAGS) -O2 $(JUDGE_DEBUG) -MMD -MP -I$(judge_headers) -I$(F) -Ilabs -c $< -o $@
 $(J)/c/%.o: $$(call source,$$*.c) | $(B)/deps-student $(B)/deps-judges
-	@mkdir -p $(@D) && gcc $(CFLAGS) -O2 $(JUDGE_DEBUG) -MMD -MP -Ilabs/include -I$(F) -Ilabs -c $< -o $@
+	@mkdir -p $(@D) && gcc $(CFLAGS) -O2 $(JUDGE_DEBUG) -MMD -MP -I$(judge_headers) -I$(F) -Ilabs -c $< -o $@
 
 # A judge consists of the lab's models, the simulator (if the lab has nodes), the
 # harness and one test suite. The linker keeps the first copy of each template
-# instantiation, so the optimised objects are listed first.
+# instantiation, so the optimised objects are listed first. In a self-study folder, the
+# public judge has both suites.
 model_o = $(J)/$(folder_$*)/unit_model.o
 judge_parts = $(model_o) $(if $(filter $*,$(nodes)),$(world_o) $(isolated_o)) $(J)/harness/runner/main.o $(J)/harness/linking/no_network.o $(harness_o)
 $(labs:%=$(J)/%-public): $(J)/%-public: $$(judge_parts) $(J)/$$(folder_$$*)/unit_public.o \
-    $$(if $$(filter $$*,$(real)),$(real_o) $(J)/$$(folder_$$*)/real_public_test.o)
+    $$(if $$(filter $$*,$(real)),$(real_o) $(J)/$$(folder_$$*)/real_public_test.o) \
+    $(if $(self_study),$(J)/$$(folder_$$*)/unit_hidden.o)
 $(labs:%=$(J)/%-hidden): $(J)/%-hidden: $$(judge_parts) $(J)/$$(folder_$$*)/unit_hidden.o
 $(hunts:%=$(J)/%-hunts): $(J)/%-hunts: $$(judge_parts) $(J)/$$(folder_$$*)/hunts_test.o
 $(judges) $(hunts:%=$(J)/%-hunts):
@@ -108,11 +132,11 @@ $(judges) $(hunts:%=$(J)/%-hunts):
 # it with a student's nodes produces an explorer.
 $(nodes:%=$(J)/%-direct.o): $(J)/%-direct.o: $$(model_o) $(world_o) $(harness_o) $(direct_o) \
     $(J)/harness/world/direct_new.o $(J)/$$(folder_$$*)/unit_public.o $$(if $$(filter $$*,$(hunts)),$(J)/$$(folder_$$*)/hunts_test.o)
-	@g++ -r $(if $(filter -g0,$(JUDGE_DEBUG)),$(strip_debug)) -o $@ $^ -lgmock -lgtest
+	@g++ -r $(if $(filter -g0,$(JUDGE_DEBUG)),$(strip_debug)) -o $@ $^ $(call with_archive,$(test_libs))
 $(J)/trace-tool: $(J)/harness/trace/trace_tool.o $(J)/harness/linking/no_network.o $(harness_o)
 	@$(link_judge)
 $(J)/dynamo-cluster: $(harness_o) $(world_o) $(real_o) $(J)/harness/linking/no_network.o $(soak_o) $(launcher_o)
-	@$(link_judge) -ledit -ltinfo -lbsd -lmd
+	@$(link_judge) $(if $(shared_only),-ledit,$(editor_libs))
 endif
 .PHONY: judges
 judges: $(judges)

@@ -4,14 +4,17 @@ KIT := $(B)/kit
 node_c := $(wildcard $(F)/base/*.c $(F)/wire/*.c $(F)/env/*.c) $(F)/store/memory.c
 lab_c := $(filter-out $(wildcard labs/lab*/figures*),$(wildcard labs/lab*/*.c))
 lib_c := $(sort $(wildcard $(F)/lib/*.c))
-kit_c := $(wildcard $(F)/host/*.c) $(node_c) $(lab_c) $(lib_c)
+kit_c := $(wildcard $(F)/host/*.c) $(node_c) $(lib_c)
+# In a student's folder, a lab's own objects are built when one of its hosts needs them.
+lab_objects = $(call objects,$(KIT)/obj,$(filter labs/$1-%,$(lab_c)))
+kit_o := $(call objects,$(KIT)/obj,$(kit_c) $(lab_c))
 kit_files := $(patsubst labs/include/%,$(KIT)/include/%,$(wildcard labs/include/*/*)) \
     $(patsubst $(F)/host/compile/%,$(KIT)/%,$(wildcard $(F)/host/compile/*))
 
 .PHONY: kit
-kit: $(KIT)/stamp
-$(KIT)/stamp: $(call objects,$(KIT)/obj,$(kit_c)) $(kit_files) $(F)/scripts/archive-library.sh
-	@rm -f $(filter-out $^,$(wildcard $(KIT)/obj/*/*.o)) # remove objects of deleted sources
+kit: $(KIT)/stamp $(kit_o)
+$(KIT)/stamp: $(call objects,$(KIT)/obj,$(kit_c) $(if $(originals),,$(lab_c))) $(kit_files) $(F)/scripts/archive-library.sh
+	@rm -f $(filter-out $(kit_o),$(wildcard $(KIT)/obj/*/*.o)) # remove objects of deleted sources
 	@sh $(F)/scripts/archive-library.sh $(KIT)/lib $(call objects,$(KIT)/obj,$(lib_c))
 	@touch $@
 $(KIT)/include/%: labs/include/%

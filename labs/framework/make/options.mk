@@ -37,6 +37,10 @@ CXXFLAGS := -std=c++17 -fsigned-char -O1 $(JUDGE_DEBUG) $(if $(STRICT),-Wall -We
 # See labs/framework/host/compile/build-host.sh for why -no-pie is needed.
 SANITIZE := -fsanitize=address,undefined -no-pie
 
+# $(call program_in,FILE) is the program that a scenario's `cluster` line names, if any.
+program_in = $(if $1,$(shell for file in $(call quoted,$1) $(call quoted,$1.scenario); do [ ! -f "$$file" ] || \
+    sed -nE 's/^\s*cluster\s([^\#]*\s)?program\s+"?(\w+).*/\2/Ip' <"$$file"; done | head -n 1))
+
 # Object paths mirror the source paths, relative to labs/framework/, labs/ or tests/.
 objects = $(patsubst labs/%.c,$1/%.o,$(2:$(F)/%=labs/%))
 source = $(firstword $(wildcard $(F)/$1 labs/$1) tests/$1)

@@ -9,11 +9,11 @@ ifneq ($(and $(labs),$(filter step puzzles,$(MAKECMDGOALS)),$(filter-out $(puzzl
 $(error There is no puzzle '$(PUZZLE)'. Run make puzzles for a list)
 endif
 
-ifneq ($(PROJECT),)
+ifneq ($(solution),)
 store_folder := $(J)/puzzles
 mutant_of = $(wildcard tests/solutions/mutants/*/$(shell sed -n 's/^mutant = "\(.*\)"/\1/p' $(call puzzle_files,$1)).toml)
 $(store_folder)/%.o: $$(call puzzle_files,$$*) $$(call mutant_of,$$*) labs/course/puzzle_store.py $(kit_files) \
-    $(wildcard solution/*.[ch] $(F)/lib/*.[ch] labs/lab*/*.[ch]) | $(B)/deps-student $(B)/deps-step
+    $(wildcard $(solution)/*.[ch] $(F)/lib/*.[ch] labs/lab*/*.[ch]) | $(B)/deps-student $(B)/deps-step
 	@mkdir -p $(@D) && $(PY) -m labs.course.puzzle_store $< $@
 else
 store_folder := labs/judges/$(shell uname -m)/puzzles

@@ -23,9 +23,12 @@ step_simulator = $(J)/dynamo-cluster --host=$(step_labs)=$(step_hosts)
 step: puzzle-tools
 endif
 
+no_step := $(if $(filter-out $(labs) lab1,$(all_labs)),$(labs) has no messages to step through. Name a later lab as in: \
+    make step LAB=$(firstword $(filter-out $(labs) lab1,$(all_labs))).,make step needs the files of lab 2, 3 or 4.)
+
 .PHONY: step serve
 step: $(step_hosts) $(J)/dynamo-cluster $(J)/trace-tool | $(B)/deps-step ## [store] deliver and drop messages by hand, in a browser (from lab 2 on): T=Suite.Test opens a failure, SCENARIO=file a scenario
-	@$(if $(step_labs),,echo 'make step needs the files of lab 2, 3 or 4. To view traces and figures, run make serve.' >&2; exit 1)
+	@$(if $(step_labs),,echo '$(no_step) To view traces and figures, run make serve.' >&2; exit 1)
 	@$(if $(puzzle_file),,$(announce)) $(page_server) --simulator=$(call quoted,$(step_simulator)) --settings=$(call quoted,$(step_settings)) \
 	    --cluster='$(step_cluster)' --build=$(call quoted,$(step_build)) --trace-tool=$(J)/trace-tool \
 	    --source=$(call quoted,$(typed)) --failures=$(H)/failures $(call flag,--test=,$(T)) $(call flag,--scenario=,$(SCENARIO))

@@ -4,7 +4,8 @@
 #     sh add-lab.sh PACKAGE
 #
 # Packages have no starter/ folder. If the student has edited any other file that the
-# package replaces, that file is first moved to older-package/.
+# package replaces, that file is first moved to older-package/. Unedited files that no
+# package has any more are deleted.
 set -u
 package=$1
 # shellcheck source=labs/framework/scripts/student-files.sh
@@ -24,11 +25,23 @@ set -- "$new"/labs/*/checksums
 if [ $# != 1 ] || [ ! -f "$1" ] || [ -e "$new/starter" ]; then
     fail "$package is not a lab's package, or is too old to share a folder. Unpack it in a folder of its own."
 fi
+if [ -e .self-study ] && [ ! -d "$new/labs/solution" ]; then
+    fail "This folder already has all labs, and make start updates it. Unpack $package in a folder of its own."
+fi
 
+before=$(cat labs/*/checksums 2>/dev/null)
 unedited=$(cat "$1" labs/*/checksums older-package/labs/*/checksums 2>/dev/null | cut -d ' ' -f 1 | sort -u)
 packaged_files "$1" | xargs sha256sum 2>/dev/null | while read -r sum file; do
     case $unedited in *"$sum"*) continue ;; esac
     set_aside "$file" || exit
     echo "Your version of $file was moved to older-package/."
 done || exit
-cp -R --remove-destination "$new"/. .
+cp -R --remove-destination "$new"/. . || exit
+
+packaged_files labs/*/checksums >"$new/current"
+echo "$before" | packaged_files | grep -vxFf "$new/current" | sort -u | xargs -r sha256sum 2>/dev/null |
+    while read -r sum file; do
+        case $unedited in *"$sum"*) ;; *) continue ;; esac
+        rm "$file" && rmdir -p "$(dirname "$file")" 2>/dev/null
+    done
+exit 0

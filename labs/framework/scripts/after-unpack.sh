@@ -2,13 +2,13 @@
 # after-unpack.sh: sets up a newly unpacked package, which may have overwritten an older
 # version or the packages of other labs.
 #
-#     sh labs/framework/scripts/after-unpack.sh BUILD
+#     sh labs/framework/scripts/after-unpack.sh BUILD [--quiet]
 #
 # A package ships its starter files in labs/starter so that unpacking never overwrites
 # the student's work in starter/. This script copies only the files that starter/ lacks.
-# It does nothing in the full repository.
+# With --quiet, it does not list them. It does nothing in the full repository.
 set -u
-build=$1
+build=$1 quiet=${2:-}
 [ -f labs/packed ] || exit 0
 # shellcheck source=labs/framework/scripts/student-files.sh
 . "${0%/*}/student-files.sh"
@@ -26,35 +26,45 @@ disable_incompatible_labs() {
     done
 }
 
-# Moves away source files left over from an older package, so that make does not compile
-# them.
+# Moves away the sources in the kit's folders that belong to no current package, so that
+# make does not compile them. Names each one that may contain the student's work.
 set_aside_obsolete_sources() {
     packaged_files labs/*/checksums >"$build/packaged-files"
-    find labs tests -type f \( -name '*.[ch]' -o -name '*.cc' \) | grep -vxFf "$build/packaged-files" |
+    find labs tests/lab*/ -type f \( -name '*.[ch]' -o -name '*.cc' \) | grep -vxFf "$build/packaged-files" |
         while IFS= read -r file; do
-            [ -d older-package ] || echo 'Moved obsolete files from the old package to older-package/.'
+            case $earlier in
+            *"$(sha256sum "$file")"*) echo 'Moved obsolete files from the old package to older-package/.' ;;
+            *) echo "$file is not part of this package, and was moved to older-package/." ;;
+            esac
             set_aside "$file"
-        done
+        done | sort -u
+}
+
+# Identifies the contents of all packages in the folder.
+installed() {
+    cat labs/packed labs/*/checksums
 }
 
 # create TEMPLATE FILE NOUN copies TEMPLATE to FILE, unless FILE exists. NOUN describes
 # the contents in the message to the student.
 create() {
     if [ ! -e "$2" ] && [ ! -L "$2" ]; then
-        mkdir -p starter && cp "$1" "$2" && echo "$2 is new. Write your $3 there." || exit
+        mkdir -p starter && cp "$1" "$2" || exit
+        [ -n "$quiet" ] || echo "$2 is new. Write your $3 there."
     fi
 }
 
-if ! cmp -s labs/packed "$build/packed"; then
+if ! installed | cmp -s - "$build/packed"; then
+    earlier=$(cat "$build/packed" labs/*/checksums 2>/dev/null)
     # All files in a package have the same fixed timestamp, so make cannot detect
     # changes. Delete the build outputs to force a rebuild, but keep the student's data.
     mkdir -p "$build" || exit
     find "$build" -mindepth 1 -maxdepth 1 ! -name grades ! -name 'cluster*' \
-        ! -name 'handin-*.tar.gz' -exec rm -rf {} +
+        ! -name 'handin-*.tar.gz' ! -name figures ! -name measure ! -name shop -exec rm -rf {} +
     disable_incompatible_labs
     set_aside_obsolete_sources
     # A .gitignore inside the build directory avoids overwriting the student's own.
-    echo '*' >"$build/.gitignore" && cp labs/packed "$build/packed"
+    echo '*' >"$build/.gitignore" && installed >"$build/packed"
 fi
 
 for file in labs/starter/*; do
@@ -63,6 +73,8 @@ done
 for file in labs/lab*/answers.md.in; do
     [ ! -f "$file" ] || create "$file" "$(answers_file starter "$(lab_in "$file")")" answers
 done
+[ -e starter/Makefile ] || printf '%s\n' '# Lets you run make in this folder too.' \
+    'include ../labs/framework/make/starter.mk' >starter/Makefile
 
 # If the folder has several labs, replace the lab-specific documents with the
 # course-wide versions.

@@ -368,10 +368,15 @@ command -v ld.gold >/dev/null && link="$link -fuse-ld=gold -Wl,--rosegment"
 # of a host's startup time. Use a fixed load address, because a randomised one can
 # collide with the memory that gcc 12's AddressSanitizer reserves, which prevents the
 # host from starting. Ubuntu randomises more address bits than Debian does.
-link="$link -static-libasan -static-libubsan -no-pie"
+link="$link -no-pie"
+# Some distributions have only shared libraries.
+has_archive() { [ -f "$(gcc -print-file-name="lib$1.a")" ]; }
+has_archive asan && has_archive ubsan && link="$link -static-libasan -static-libubsan"
+libraries='-lcrypto -lseccomp'
+has_archive crypto && has_archive seccomp && libraries='-l:libcrypto.a -l:libseccomp.a'
 # shellcheck disable=SC2086
 gcc $link -o "$out/host.part" "$kit"/obj/[!l]*/*.o ${own:+"$own"/*.o} $linked $ours "$archive" \
-    -l:libcrypto.a -l:libseccomp.a -lmsgpuck -lm || { cat "$out/unbuilt" 2>/dev/null; exit 1; } >&2
+    $libraries -lmsgpuck -lm || { cat "$out/unbuilt" 2>/dev/null; exit 1; } >&2
 # shellcheck disable=SC2086
 printf '%s\n' "$@" $used >"$out/sources"
 # shellcheck disable=SC2086
