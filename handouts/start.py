@@ -17,6 +17,7 @@ from handouts import build
 from handouts.tools import package
 from labs.course import syllabus
 from labs.course.errors import UserError
+from labs.course.file_url import file_url
 from labs.course.lab import ROOT, Lab, all_labs
 
 SCRIPTS = ROOT / "labs/framework/scripts"
@@ -78,7 +79,7 @@ def fill(folder: Path, labs: list[Lab]) -> None:
 
 
 def page_url(folder: Path, name: str) -> str:
-    return (folder / f"handouts/{name}.html").resolve().as_uri()
+    return file_url(folder / f"handouts/{name}.html")
 
 
 def compile_tests(folder: Path, lab: str) -> None:

@@ -47,10 +47,8 @@ log=$folder/apt/log
 apt update >"$log" 2>&1 || true
 (cd "$folder/apt/archives" && apt download libgtest-dev libgmock-dev libssl-dev libmsgpuck-dev \
     libuv1-dev liblmdb-dev libhiredis-dev libedit-dev \
-    libncurses-dev libbsd-dev libmd-dev) >>"$log" 2>&1 || {
-    cat "$log" >&2
-    fail "apt could not download the libraries (see its output above)"
-}
+    libncurses-dev libbsd-dev libmd-dev) >>"$log" 2>&1 ||
+    fail "apt could not download the $debian libraries (see $log). Ubuntu's default sources lack them; Debian's have them"
 for package in "$folder"/apt/archives/*.deb; do
     dpkg -x "$package" "$folder/root"
 done

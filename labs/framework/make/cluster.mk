@@ -20,6 +20,11 @@ store_files := $(sort $(foreach l,$(labs),$(store_files_$l)) $(files_$(store_lab
 store_dir := store
 # Such a lab also runs lab 3's programs, if PROGRAM or the scenario's `cluster` line names one.
 store_program := $(if $(store_lab),$(or $(PROGRAM),$(call program_in,$(or $(SCENARIO),$(if $(T),$(H)/failures/$(T))))))
+# Lab 5 ran vclock by default in earlier releases, so a data folder of vclock selects that program.
+ifneq ($(and $(store_lab),$(filter cluster,$(MAKECMDGOALS)),$(if $(PROJECT)$(store_program)$(filter 1,$(SIMULATED)),,yes)),)
+store_program := $(shell grep -sow vclock -- $(call quoted,$(or $(DATA),build/cluster)/cluster.json))
+$(if $(store_program),$(info The data folder belongs to lab 3's store. To run lab 4's, set DATA to another folder.))
+endif
 ifneq ($(filter vclock dvv,$(store_program)),)
 store_lab := lab3
 store_files := cart.c coordinator.c dvv.c quorum.c ring.c siblings.c vclock.c
@@ -57,8 +62,8 @@ cluster_node := $(if $(filter warmup,$(cluster_labs)),,$(if $(filter solution,$(
 cluster_needs = $(J)/dynamo-cluster $(cluster_hosts) $(cluster_node)
 launcher = $(announce) exec $(J)/dynamo-cluster --parent=make --lab=labs/$(folder_$(firstword $(labs)))/lab.toml \
     $(host_flags) $(cluster_node:%=--node=%) $(call flag,--program=,$(PROGRAM)) $(call flag,--nodes=,$(NODES))
-quorum_flags = $(call flag,--n=,$(N)) $(call flag,--r=,$(R)) $(call flag,--w=,$(W)) $(call flag,--f=,$(BYZANTINE)) $(call flag,--first=,$(FIRST)) \
-    $(call flag,--strategy=,$(STRATEGY)) $(call flag,--tokens=,$(TOKENS)) $(call flag,--partitions=,$(PARTITIONS)) $(call flag,--weights=,$(WEIGHTS))
+quorum_flags = $(call flag,--n=,$(N)) $(call flag,--r=,$(R)) $(call flag,--w=,$(W)) $(call flag,--f=,$(BYZANTINE)) $(call flag,--first=,$(FIRST)) $(ring_flags)
+ring_flags = $(call flag,--strategy=,$(STRATEGY)) $(call flag,--tokens=,$(TOKENS)) $(call flag,--partitions=,$(PARTITIONS)) $(call flag,--weights=,$(WEIGHTS))
 # The build command for the prompt's `reload`, which appends its targets. LAB is
 # explicit because a command in another terminal may change the current lab.
 rebuild = MAKEFLAGS= $(MAKE) -s --no-print-directory B=$(B) SRC=$(call quoted,$(typed)) \
@@ -71,4 +76,4 @@ cluster: $$(cluster_needs) ## [store] run the store as real processes, with a pr
 scenario: $$(cluster_needs) ## [store] run a scenario in the simulator, or with REAL=1 on real processes: SCENARIO=file
 	@$(launcher) scenario $(quorum_flags) $(call flag,--events=,$(EVENTS)) $(call flag,--scenario=,$(SCENARIO)) $(call flag,--real=,$(REAL)) $(call flag,--seed=,$(SEED)) $(call flag,--record=,$(RECORD)) $(if $(borrows_store),--debug-lab=$(firstword $(labs))) --source=$(call quoted,$(shown_src)) --out=$(B)/scenarios
 break-nodes: $$(cluster_needs) ## [store] kill and disconnect real nodes at random under load, and check the replies: CYCLES=200 or MINUTES=60, NODES=3 SEED=1 PROGRAM=
-	@$(launcher) break-nodes $(call flag,--cycles=,$(CYCLES)) $(call flag,--minutes=,$(MINUTES)) $(call flag,--seed=,$(SEED))
+	@$(launcher) break-nodes $(ring_flags) $(call flag,--cycles=,$(CYCLES)) $(call flag,--minutes=,$(MINUTES)) $(call flag,--seed=,$(SEED))

@@ -14,8 +14,10 @@ package=$1
 fail() { echo "$*" >&2; exit 1; }
 
 case $package in '~'/*) package=$HOME/${package#*/} ;; esac
-[ -n "$package" ] || fail 'Name the downloaded package: make add-lab PACKAGE=~/Downloads/dynamo-lab2.tar.gz'
-[ -f "$package" ] || fail "There is no file $package. Set PACKAGE to the .tar.gz file that you downloaded."
+downloads=${WSL_DISTRO_NAME:+/mnt/c/Users/NAME}
+example="make add-lab PACKAGE=${downloads:-~}/Downloads/dynamo-lab2.tar.gz"
+[ -n "$package" ] || fail "Name the downloaded package: $example"
+[ -f "$package" ] || fail "There is no file $package. Name the downloaded package, as in: $example"
 
 mkdir -p build && new=$(mktemp -d build/package.XXXXXX) || exit
 trap 'rm -rf "$new"' EXIT

@@ -32,19 +32,56 @@ if [ "$mode" = list ]; then
     echo "$wanted"
     exit
 fi
+use_container='open the folder in a container, as described in README.md'
+
+has_header() {
+    compiler=gcc
+    [ "$1" = c ] || compiler=g++
+    ! command -v $compiler || echo "#include <$2>" | $compiler -x "$1" -M -
+}
+
+# Succeeds if this system has the equivalent of the Debian package $1. Packages that no
+# build needs are not checked.
+has_equivalent() {
+    case $1 in
+    gcc | g++ | make | pandoc) command -v "$1" ;;
+    binutils) command -v objcopy ;;
+    python3) [ -x /usr/bin/python3 ] ;;
+    libc6-dev) has_header c gnu/libc-version.h ;;
+    libssl-dev) has_header c openssl/md5.h ;;
+    libmsgpuck-dev) has_header c msgpuck.h ;;
+    uthash-dev) has_header c uthash.h ;;
+    libseccomp-dev) has_header c seccomp.h ;;
+    liblmdb-dev) has_header c lmdb.h ;;
+    libuv1-dev) has_header c uv.h ;;
+    libhiredis-dev) has_header c hiredis/hiredis.h ;;
+    libedit-dev) has_header c histedit.h ;;
+    libgtest-dev) has_header c++ gtest/gtest.h ;;
+    libgmock-dev) has_header c++ gmock/gmock.h ;;
+    nlohmann-json3-dev) has_header c++ nlohmann/json_fwd.hpp ;;
+    libtomlplusplus-dev) has_header c++ toml++/toml.h ;;
+    *) unchecked="$unchecked $1" ;;
+    esac >/dev/null 2>&1
+}
+
 if ! command -v dpkg-query >/dev/null; then
-    missing=
-    for tool in gcc g++ make binutils; do
-        case " $(echo $wanted) " in *" $tool "*) ;; *) continue ;; esac
-        [ "$tool" != binutils ] || tool=objcopy
-        command -v "$tool" >/dev/null || missing="$missing $tool"
+    missing='' unchecked=''
+    for package in $wanted; do
+        has_equivalent "$package" || missing="$missing $package"
     done
-    [ "$mode$missing" != check ] || exit 0
-    echo "Packages can only be installed automatically on Debian. Install the" \
-        "equivalents of these Debian packages:" $wanted >&2
-    [ -z "$missing" ] && exit 0
-    echo "Missing programs:$missing" >&2
-    exit 1
+    # Some distributions package the sanitizers separately from gcc.
+    if command -v gcc >/dev/null && ! echo 'int main(void) { return 0; }' |
+        gcc -fsanitize=address,undefined -x c - -o /dev/null 2>/dev/null; then
+        missing="$missing libasan libubsan"
+    fi
+    if [ -n "$missing" ]; then
+        echo "This system lacks the equivalents of these Debian packages:$missing." \
+            "Install them, or $use_container." >&2
+        exit 1
+    fi
+    [ "$mode" = check ] || [ -z "$unchecked" ] ||
+        echo "This command also needs the equivalents of these Debian packages:$unchecked." >&2
+    exit 0
 fi
 
 # make -j may run this script twice in parallel, so serialize the runs with a lock. If
@@ -58,6 +95,19 @@ for package in $wanted; do
 done
 [ -z "$missing" ] && exit 0
 
+# Exits if apt's package lists have been downloaded, but lack a missing package.
+require_available() {
+    apt-cache madison make 2>/dev/null | grep -q . || return 0
+    unavailable=
+    for package in $missing; do
+        apt-cache madison "$package" | grep -q . || unavailable="$unavailable $package"
+    done
+    [ -n "$unavailable" ] || return 0
+    echo "This command needs Debian 12, Ubuntu 24.04 or later: apt cannot find$unavailable." \
+        "Update your system and its package lists, or $use_container." >&2
+    exit 1
+}
+
 sudo=sudo
 [ "$(id -u)" -ne 0 ] || sudo=
 may_install() {
@@ -65,6 +115,7 @@ may_install() {
     [ -z "$sudo" ] || { command -v sudo && { true </dev/tty || sudo -n true; }; }
 }
 if ! (may_install) >/dev/null 2>&1; then
+    [ "$mode" = check ] || require_available
     echo "These Debian packages are missing:$missing. Install them with:" \
         "${sudo:+sudo }apt-get install$missing" >&2
     exit 1
@@ -81,7 +132,7 @@ install() {
 log=$(mktemp)
 trap 'rm -f "$log"' EXIT
 if ! install; then
-    $sudo apt-get update -qq >>"$log" 2>&1
+    $sudo apt-get update -qq >>"$log" 2>&1 && require_available
     if ! install; then
         cat "$log" >&2
         echo "apt-get could not install:$missing (see its output above)." >&2

@@ -1,9 +1,10 @@
-"""Tests the self-study workflow, from `make start` to `make handin`."""
+"""Tests a student's folder that holds a class's packages of all labs."""
 
 from __future__ import annotations
 
 import json
 import os
+import platform
 import re
 import shutil
 import subprocess
@@ -14,14 +15,15 @@ from pathlib import Path
 
 import pytest
 
-from handouts import start
+from handouts import build
 from handouts.tests.course_packages import ROOT, Package, shortcuts
 from handouts.tests.links import dead_links
+from handouts.tools import package
 from labs.course import questions
 from labs.course.lab import all_labs
 from labs.course.syllabus import Syllabus, chosen
 
-pytestmark = pytest.mark.xdist_group("start")
+pytestmark = pytest.mark.xdist_group("class-folder")
 LABS = {lab.id: chosen(lab, Syllabus("core")) for lab in all_labs()}
 
 
@@ -40,11 +42,19 @@ def make(home: Path, *words: str, status: int = 0) -> str:
 
 @pytest.fixture(scope="module")
 def folder(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
-    path = tmp_path_factory.mktemp("start") / "my labs"
+    path = tmp_path_factory.mktemp("class") / "my labs"
     needs = {name for lab in LABS.values() for name in lab.needs}
     make(ROOT, *(f"build/reference/{Path(name).stem}.o" for name in needs))
-    with shortcuts():
-        assert start.main([f"--folder={path}"]) == 0
+    path.mkdir()
+    for lab in reversed(LABS.values()):
+        with shortcuts():
+            files = build.package_documents(lab, build.build_html(lab, path.parent))
+            files |= package.compiled(lab, ROOT / "build", platform.machine())
+            archive = package.write(lab, files, path.parent)
+        script = ROOT / "labs/framework/scripts/add-lab.sh"
+        subprocess.run(["sh", script, archive], cwd=path, check=True)
+        archive.unlink()
+    make(path, "help")
     objects = "build/kit/obj"  # reused to save time
     shutil.copytree(ROOT / objects, path / objects, copy_function=shutil.copy)
     yield path
@@ -60,19 +70,13 @@ def home(folder: Path) -> Path:
 
 
 def test_the_folder_has_all_labs_and_no_dead_link(home: Path) -> None:
-    files = {name for lab in LABS.values() for name in lab.files}
+    files = {name for lab in LABS.values() for name in lab.files} | {"Makefile"}
     answers = {f"answers-{name}.md" for name in LABS if questions.assigned(LABS[name])}
     assert {path.name for path in home.glob("starter/*")} == files | answers
     assert not (home / "older-package").exists()
     assert "make test-labN" in (home / "README.md").read_text("utf-8")
     links = dead_links(home / "handouts")
     assert [link for link in links if not link.startswith("plots/")] == []
-
-
-def test_a_folder_with_other_files_is_refused(tmp_path: Path) -> None:
-    (tmp_path / "Makefile").write_text("mine")
-    assert start.main([f"--folder={tmp_path}"]) == 1
-    assert [path.read_text() for path in tmp_path.iterdir()] == ["mine"]
 
 
 def test_commands_use_the_lab_that_was_last_named(home: Path) -> None:
