@@ -24,12 +24,23 @@ import subprocess
 import sys
 import tempfile
 from collections.abc import Sequence
+from dataclasses import replace
 from functools import cache
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))  # when run as a script
 
-from handouts.tools import directives, headers, package, reference, solutions, website
+from handouts.tools import (
+    directives,
+    headers,
+    home_page,
+    model_answers,
+    navigation,
+    package,
+    reference,
+    solutions,
+    website,
+)
 from handouts.tools.directives import expand, expand_common_guide, expand_guide, text_of
 from handouts.tools.errors import HandoutError
 from labs.course import course_file, frozen, syllabus
@@ -85,34 +96,71 @@ def build_website(built: Sequence[Lab], out: Path, folder: Path | None) -> None:
     guide = to_html(expand_common_guide(ROOT, released), out / GUIDE)
     for lab in built:
         check_links(lab, out / f"{lab.id}.html", guide)
-    website.write(out, released, course)
+    website.write(out, released, built, course)
 
 
 @cache
-def documents_for_all_labs() -> dict[str, bytes]:
+def self_study_labs() -> list[Lab]:
+    core = syllabus.Syllabus("core")
+    return [replace(syllabus.chosen(lab, core), self_study=True) for lab in all_labs()]
+
+
+@cache
+def common_guide(self_study: bool) -> str:
+    """Returns the HTML of the guide for a folder with several labs."""
+    text = expand_common_guide(ROOT, self_study_labs() if self_study else ())
+    with tempfile.TemporaryDirectory() as folder:
+        page = to_html(text, Path(folder, GUIDE)).read_text("utf-8")
+    return navigation.with_links(page, home_page.NAME) if self_study else page
+
+
+def documents_for_all_labs(self_study: bool) -> dict[str, bytes]:
     """Returns the course-wide documents, which replace the lab-specific versions when
     several labs share a folder."""
-    labs, scenarios = all_labs(), "tests/nemesis/README.md"
+    labs = self_study_labs() if self_study else all_labs()
+    scenarios = "tests/nemesis/README.md"
     texts = {
         "README.md": directives.fill_common(labs, HANDOUTS / "student-README.md"),
         scenarios: directives.fill_common(labs, ROOT / scenarios),
+        f"handouts/{GUIDE}": common_guide(self_study),
     }
-    with tempfile.TemporaryDirectory() as folder:
-        guide = to_html(expand_common_guide(ROOT), Path(folder, GUIDE))
-        texts[f"handouts/{GUIDE}"] = guide.read_text("utf-8")
     return {f"labs/all-labs/{name}.in": text.encode() for name, text in texts.items()}
+
+
+@cache
+def self_study_home() -> str:
+    labs = self_study_labs()
+    files = [name for lab in labs for name in home_page.files_of(lab).values()]
+    return home_page.render(labs, files, None)
+
+
+def self_study_pages(lab: Lab, handout: Path) -> dict[str, str]:
+    """Returns a lab's pages for a self-study folder, which always has all labs."""
+    next_lab = navigation.lab_after(lab, self_study_labs())
+    pages = {home_page.NAME: self_study_home(), GUIDE: common_guide(True)}
+    with tempfile.TemporaryDirectory() as folder:
+        answers = Path(folder, f"{lab.id}-answers.html")
+        for page in (handout, to_html(model_answers.markdown(lab), answers, lab)):
+            text = page.read_text("utf-8")
+            pages[page.name] = navigation.with_links(text, home_page.NAME, next_lab)
+    return pages
+
+
+def class_pages(lab: Lab, handout: Path) -> dict[str, str]:
+    with tempfile.TemporaryDirectory() as folder:
+        guide = to_html(expand_guide(lab), Path(folder, GUIDE), lab)
+        check_links(lab, handout, guide)
+        return {page.name: page.read_text("utf-8") for page in (handout, guide)}
 
 
 def package_documents(lab: Lab, page: Path) -> dict[str, bytes]:
     """Returns the handout `page` and the pages that it links to, keyed by their paths
     in the package."""
-    pages = {page.name: page.read_bytes(), **reference_of(lab).files()}
-    with tempfile.TemporaryDirectory() as folder:
-        guide = to_html(expand_guide(lab), Path(folder, GUIDE), lab)
-        check_links(lab, page, guide)
-        pages[GUIDE] = guide.read_bytes()
+    texts = self_study_pages(lab, page) if lab.self_study else class_pages(lab, page)
+    pages = {name: text.encode() for name, text in texts.items()}
+    pages |= reference_of(lab).files()
     packaged = {f"handouts/{name}": data for name, data in pages.items()}
-    return packaged | documents_for_all_labs()
+    return packaged | documents_for_all_labs(self_study=lab.self_study)
 
 
 def to_html(
@@ -227,7 +275,7 @@ def parse(argv: list[str] | None) -> argparse.Namespace:
     )
     parser.add_argument("--track", help="core or full (default: full)")
     parser.add_argument(
-        "--parts", help="comma-separated parts, such as A,B (default: all)"
+        "--parts", help="comma-separated parts, by name or letter (default: all)"
     )
     parser.add_argument(
         "--reference",
@@ -255,14 +303,14 @@ def of_course(lab: Lab, folder: Path) -> tuple[Lab, list[str]]:
         raise HandoutError(f"{lab.id} is not frozen yet; run dynamo-labs handout")
     metadata = [f"course={course.title}"]
     if due := course.due.get(lab.id):
-        metadata.append(f"due={website.due_text(due)}")
+        metadata.append(f"due={home_page.due_text(due)}")
     metadata += [f"policy={each}" for each in course.policy.split("\n\n") if each]
     return frozen.apply(lab, record), metadata
 
 
 def without_course(lab: Lab, options: argparse.Namespace) -> Lab:
     """Applies --track and --parts, and warns if they differ from the last package's."""
-    new = syllabus.parse(options.track, options.parts)
+    new = syllabus.parse(options.track, options.parts, lab)
     old = syllabus.of_package(lab, options.out)
     if old and (old.track, old.parts_of(lab)) != (new.track, new.parts_of(lab)):
         print(f"Warning: replacing {lab.id}'s files for the {old}.", file=sys.stderr)

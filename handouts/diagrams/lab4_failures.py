@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from dataclasses import dataclass, replace
 
 from labs.framework import svg
@@ -28,6 +27,7 @@ class File:
     y: float
     width: float = 120
     height: float = 42
+    part: str = ""  # the ID of the part in which students write this file
 
     def point(self, right: float, down: float) -> Point:
         """Returns the point at the given fractions of the box's width and height."""
@@ -40,13 +40,11 @@ class File:
         evaluates. The box for the full course comes last, so that it is on top in
         viewers that ignore the conditions.
         """
-        part = re.match(r"part ([A-Z])", self.caption)
-        if part is None:
+        if not self.part:
             return self.box()
-        condition, caption = part[1], self.caption.replace(part[0], "provided")
         return [
-            f"<!-- if: not {condition} -->",
-            *replace(self, caption=caption, colours=PROVIDED).box(),
+            f"<!-- if: not {self.part} -->",
+            *replace(self, colours=PROVIDED).box(),
             "<!-- else -->",
             *self.box(),
             "<!-- end -->",
@@ -66,17 +64,17 @@ class File:
 
 def call_graph() -> str:
     node = File("dynamo_node.c", "the node", PROVIDED, 6, 30, 122, 258)
-    gossip = File("gossip.c", "part F", STUDENT, 150, 30)
-    view = File("view.c", "part F", STUDENT, 322, 30, 132)
-    antientropy = File("antientropy.c", "part E", STUDENT, 150, 102)
-    merkle = File("merkle.c", "part D", STUDENT, 322, 102, 132)
+    gossip = File("gossip.c", "membership", STUDENT, 150, 30, part="F")
+    view = File("view.c", "membership", STUDENT, 322, 30, 132, part="F")
+    antientropy = File("antientropy.c", "anti-entropy", STUDENT, 150, 102, part="E")
+    merkle = File("merkle.c", "Merkle trees", STUDENT, 322, 102, 132, part="D")
     coordinator = File("coordinator.c", "get and put", EARLIER_LAB, 150, 174)
     hooks = File("replica_hooks.c", "surroundings.h", PROVIDED, 322, 174, 132)
-    handoff = File("handoff.c", "part C", STUDENT, 150, 246)
-    sloppy = File("sloppy.c", "part B", STUDENT, 322, 246, 132)
+    handoff = File("handoff.c", "hinted handoff", STUDENT, 150, 246, part="C")
+    sloppy = File("sloppy.c", "sloppy quorums", STUDENT, 322, 246, 132, part="B")
     # These two files have too many callers to show with arrows.
-    callers = "part A: called by the node, handoff.c and antientropy.c"
-    detector = File("detector.c", callers, STUDENT, 6, 318, 448)
+    callers = "called by the node, handoff.c and antientropy.c"
+    detector = File("detector.c", callers, STUDENT, 6, 318, 448, part="A")
     callers = "called by every file that looks up the owners of a key"
     ring = File("ring.c", callers, EARLIER_LAB, 6, 374, 448)
 

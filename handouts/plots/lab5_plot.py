@@ -537,7 +537,7 @@ def write_values(data: Data) -> dict[str, object]:
     return {
         "write_verdict": verdict(
             check_buffering(data),
-            "<code>buffer.c</code> reduces the 99.9th percentile of puts by a "
+            "Write buffering reduces the 99.9th percentile of puts by a "
             f"factor of {without_buffer / with_buffer:.0f}.",
             "Buffer*",
         ),
@@ -551,7 +551,7 @@ def repair_values(data: Data) -> dict[str, object]:
     return {
         "repair_verdict": verdict(
             check_admission(data),
-            "With <code>admission.c</code>, the repair finishes in "
+            "With admission control, the repair finishes in "
             f"{(repair.admitted.done_us - repair.from_us) / 1e6:.1f} s. For "
             f"{repair.kept(repair.admitted):.0%} of that time, the 99th percentile "
             "stays within 1.5 times the SLA.",

@@ -21,7 +21,7 @@ from handouts.tests.documents import Document, from_html, from_markdown
 from labs.course.lab import all_labs
 from labs.course.starter import starter_of
 
-PARTS = re.compile(r"\b[Pp]arts? ([A-Z](?:(?:, | and | or | to )[A-Z])*)\b|PART=(\w)\b")
+PARTS = re.compile(r"\b[Pp]arts? ([A-Z])\b|PART=(\w+)")
 TEST = re.compile(r"(?<![\w./])[A-Z][a-z]\w+\.(?:[A-Z][a-z]\w*\*?|\*)")
 FILE = re.compile(
     r"(?<![\w./*$…-])(?:\.?[\w*-]+/)*[\w*][\w*.-]*"
@@ -52,13 +52,11 @@ def sentences(package: Package, document: Document) -> Iterator[str]:
 
 
 def parts(package: Package, document: Document) -> Iterator[str]:
-    present = {part.id for part in package.lab.parts}
+    """Parts must be in the package, and go by their names instead of their letters."""
+    present = {part.name for part in package.lab.parts} | {"name"}  # as in make help
     for sentence in sentences(package, document):
         for match in PARTS.finditer(sentence):
-            named = set(re.findall(r"[A-Z]", match[1] or match[2]))
-            for first, last in re.findall(r"([A-Z]) to ([A-Z])", match[0]):
-                named |= set(map(chr, range(ord(first), ord(last))))
-            if named - present:
+            if (match[1] or match[2]) not in present:
                 yield f"mentions '{match[0]}' in: {sentence[:120]}"
 
 

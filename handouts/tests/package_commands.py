@@ -124,10 +124,12 @@ def needs_a_failure(command: Command) -> bool:
 
 
 def adapted(command: Command, scratch: str) -> Command:
-    """Gives a cluster free ports and an empty data directory, and shortens break-nodes.
-    The appended assignments override any earlier ones."""
+    """Gives a cluster free ports, gives clusters and exports an empty directory, and
+    shortens break-nodes. The appended assignments override any earlier ones."""
     if command[0] == "cluster":
         return (*command, f"PORT={free_ports(10)}", f"DATA={scratch}")
+    if command[0] == "export":
+        return (*command, f"DIR={scratch}")
     if command[0] == "break-nodes":
         return (*command, "CYCLES=3", "MINUTES=")
     return command

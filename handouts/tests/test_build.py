@@ -104,8 +104,7 @@ def test_directives_are_expanded(lab: Lab) -> None:
     assert "(../labs/include/dynamo/ring.h#placement)" in text
     assert "ring_lookup" not in text
     assert "(5 points)" in text
-    assert "| `Ring.IsRound` | 2 |" in text
-    assert "| hidden tests | 3 |" in text
+    assert "- `Ring.IsRound`" in text and "KeepsItsSecret" not in text
 
 
 def test_reading_counts_folded_text_and_linked_sections(lab: Lab) -> None:

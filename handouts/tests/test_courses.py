@@ -43,6 +43,9 @@ def test_the_handout_has_the_parts_of_the_course(name: str, tmp_path: Path) -> N
     shown = re.findall(r'id="(part-\w)"', page)
     assert shown == [part.anchor for part in lab.parts]
     assert "<!-- if" not in page and "<!-- end" not in page
+    text = directives.expand(lab)
+    assert not re.findall(r"\b[Pp]arts? [A-Z]\b|PART=[A-Z]|\d\.\d+ p(?:oints)?\b", text)
+    assert sum(map(int, re.findall(r"(?m)^# .*\((\d+) points?\)", text))) == 100
 
 
 def test_a_rebuilt_handout_shows_the_course_and_its_frozen_lab(tmp_path: Path) -> None:

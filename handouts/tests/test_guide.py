@@ -40,7 +40,7 @@ def test_the_guide_is_in_the_package(
         packed.update(outputs)
 
     monkeypatch.setattr(build, "run", write_page)
-    monkeypatch.setattr(build, "documents_for_all_labs", dict)
+    monkeypatch.setattr(build, "documents_for_all_labs", lambda **_: {})
     monkeypatch.setattr(build.package, "write", write)
     monkeypatch.setattr(build.package, "reference_objects", lambda *_: {})
     build.build(lab, build.parse(["tarball", f"--lab={lab.id}", f"--out={tmp_path}"]))
@@ -63,7 +63,10 @@ def test_a_broken_link_to_the_guide_fails_the_build(tmp_path: Path) -> None:
 def targets(lab: Lab) -> set[str]:
     """Returns the make targets of a lab's package."""
     listed = re.findall(r"^ +make (\S+)", directives.commands(lab, ""), re.MULTILINE)
-    return {*listed, *"test help deps clean handin progress add-lab serve".split()}
+    return {
+        *listed,
+        *"test help deps clean handin progress add-lab serve export".split(),
+    }
 
 
 def named(text: str) -> set[str]:

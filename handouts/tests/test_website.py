@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import tarfile
 from pathlib import Path
 
 import pytest
@@ -49,8 +50,18 @@ def test_the_site_has_only_the_released_labs(site: Path) -> None:
     linked = {"lab1.html", "lab1.pdf", "dynamo-lab1.tar.gz", "guide.html", "reference"}
     assert {path.name for path in site.iterdir()} == {"index.html", *linked}
     assert all(f'href="{name}' in home for name in linked)
-    assert "lab3" not in home and not (site / "reference/dvv.html").exists()
+    assert 'href="lab3' not in home and not (site / "reference/dvv.html").exists()
     assert dead_links(site) == []
+
+    for text in ("which write is newer?", "5 November 2030", "Not released yet"):
+        assert text in home
+    assert "The debugger" in home and "The scorecard" not in home
+    handout = " ".join((site / "lab1.html").read_text("utf-8").split())
+    assert handout.partition("Expect to spend ")[2].partition(",")[0] + "<br>" in home
+    assert 'href="index.html"' in handout
+    with tarfile.open(site / "dynamo-lab1.tar.gz") as package:
+        file = package.extractfile("dynamo-lab1/handouts/lab1.html")
+        assert file and b'href="index.html"' not in file.read()
 
     assert release(site, "lab3") == 0
     home = (site / "index.html").read_text("utf-8")
@@ -59,7 +70,7 @@ def test_the_site_has_only_the_released_labs(site: Path) -> None:
     assert dead_links(site) == []
 
     (site / "lab3.html").unlink()
-    assert dead_links(site) == ["index.html: lab3.html"]
+    assert set(dead_links(site)) == {"index.html: lab3.html", "lab1.html: lab3.html"}
     assert release(site, "lab1") == 0
     assert {path: path.read_bytes() for path in site.rglob("*.*")} == first
 
@@ -69,6 +80,7 @@ def test_the_instructors_home_page_is_kept(site: Path) -> None:
     assert release(site, "lab1") == 0
     assert (site / "index.html").read_text() == "Mine"
     assert "lab1.html" in (site / "labs.html").read_text("utf-8")
+    assert 'href="labs.html"' in (site / "lab1.html").read_text("utf-8")
 
 
 def test_files_of_an_unassigned_lab_are_reported(site: Path, capsys) -> None:

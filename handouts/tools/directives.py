@@ -4,8 +4,11 @@ A directive is an HTML comment that is replaced by text generated from another s
 
     <!-- contract: ring.h#Placement -->  a sentence with a link to a header or a section
     <!-- points -->                      the table of parts and points
-    <!-- points: A -->                   the points for part A
-    <!-- tests: A -->                    the table of part A's tests
+    <!-- points: A -->                   the points for part A, as a whole number
+    <!-- worth: A -->                    the same for a heading, as in "(20 points)"
+    <!-- source: lecture -->             a sentence that names a part's source
+    <!-- paper -->                       a link to the Dynamo paper
+    <!-- tests: A -->                    the list of part A's public tests
     <!-- hours: A -->                    the estimated hours for part A
     <!-- hours -->                       the estimated hours for the lab
     <!-- lines: A -->                    the size of part A in the reference solution
@@ -15,13 +18,13 @@ A directive is an HTML comment that is replaced by text generated from another s
     <!-- story-example: lab2 -->         only the timeline from that file
     <!-- allowed-functions -->           a link to the list of allowed library functions
     <!-- index -->                       a link to the header reference
-    <!-- files -->                       a paragraph on what to submit, and how
+    <!-- files -->                       a paragraph on what to submit or compare
     <!-- needs -->                       a paragraph on the files from earlier labs
     <!-- lab -->                         the lab's ID
     <!-- name -->                        the lab's number and title
     <!-- own-files -->                   the names of the files to submit
     <!-- commands -->                    the lab's make targets
-    <!-- first-part -->                  the letter of the course's first part
+    <!-- first-part -->                  the name of the course's first part
     <!-- first-test -->                  the name of the first public test
     <!-- first-pass -->                  the judge's output when that test passes
     <!-- first-file -->                  the first file to submit, without the .c
@@ -45,6 +48,8 @@ in decreasing order of precedence:
     lab1, ...      the package is for this lab
     nodes          the lab runs on simulated clusters
     written        the lab has written questions
+    shop           students write the shop
+    self           the text is for a self-study folder
     common         the text is the guide that all labs share, outside any package
 
 The guide (guide.md), a package's README (student-README.md), its other Markdown files
@@ -64,12 +69,12 @@ from string import ascii_uppercase
 from handouts.tools import headers, reading
 from handouts.tools.errors import HandoutError
 from labs.course import questions
-from labs.course.lab import SUITES, Lab, all_labs, load_lab
+from labs.course.lab import Lab, all_labs, load_lab
 from labs.course.starter import effort, has_provided_code
 
 ROOT = Path(__file__).resolve().parents[2]
 DIRECTIVE = re.compile(r"<!--\s*([a-z][a-z-]*)(?::\s*(.*?))?\s*-->")
-RESULT_LINE = re.compile(r"(?m)^(  (?:ok  |FAIL)  \w) +[\d.]+ p  ([\w.]+)")
+PAPER = "https://www.allthingsdistributed.com/files/amazon-dynamo-sosp2007.pdf"
 
 
 def text_of(lab: Lab) -> Path:
@@ -100,38 +105,41 @@ def contract(lab: Lab, argument: str) -> str:
 
 def points(lab: Lab, part: str) -> str:
     if part:
-        return f"{lab.points_of(part=part):g}"
-    rows = [
-        "| part | topic | public points | hidden points | total points |",
-        "|:-:|:--|--:|--:|--:|",
+        return str(lab.whole_points.get(part, 0))
+    unit, counts = "points", lab.whole_points
+    if lab.self_study:
+        unit, counts = "tests", {p.id: len(lab.of(part=p.id)) for p in lab.parts}
+    rows = [f"| part | topic | {unit} |", "|:--|:--|--:|"]
+    rows += [
+        f"| {each.name} | [{each.title}](#{each.anchor}) | {counts[each.id]} |"
+        for each in lab.parts
     ]
-    for entry in lab.parts:
-        public, hidden = (lab.points_of(suite, entry.id) for suite in SUITES)
-        rows.append(
-            f"| {entry.id} | [{entry.title}](#{entry.anchor}) "
-            f"| {public:g} | {hidden:g} | **{public + hidden:g}** |"
-        )
-    rows.append(
-        f"| | total | {lab.points_of('public'):g} | {lab.points_of('hidden'):g} "
-        f"| **{lab.points:g}** |"
-    )
-    rows.append(f"\nThis lab is on the [{lab.track} track](guide.html#tracks).")
-    if has_gaps(lab):
-        rows.append("Some letters are skipped because your course omits those parts.")
+    rows.append(f"| | total | **{sum(counts.values())}** |")
+    if not lab.self_study:
+        rows.append(f"\nThis lab is on the [{lab.track} track](guide.html#tracks).")
+        rows.append("Both public and [hidden tests](guide.html#hand-in) earn points.")
     return "\n".join(rows)
 
 
-def has_gaps(lab: Lab) -> bool:
-    """Returns whether the course omits a part that precedes an included part."""
-    every = load_lab(lab.origin).parts if lab.origin else lab.parts
-    return any(own.id != part.id for own, part in zip(lab.parts, every))
+def worth(lab: Lab, part: str) -> str:
+    if lab.self_study:
+        return ""
+    count = lab.whole_points.get(part)
+    if count is None:
+        return "(not graded)"
+    return "(1 point)" if count == 1 else f"({count} points)"
+
+
+def source(lab: Lab, name: str) -> str:
+    return "" if lab.self_study else f"*Source: {name}.*"
+
+
+def paper(_: Lab, __: str) -> str:
+    return f"[the Dynamo paper]({PAPER})"
 
 
 def tests(lab: Lab, part: str) -> str:
-    rows = ["| test | points |", "|:--|--:|"]
-    rows += [f"| `{test.name}` | {test.points:g} |" for test in lab.of("public", part)]
-    rows.append(f"| hidden tests | {lab.points_of('hidden', part):g} |")
-    return "\n".join(rows)
+    return "\n".join(f"- `{test.name}`" for test in lab.of("public", part))
 
 
 def size(lab: Lab, part: str) -> int:
@@ -200,6 +208,12 @@ def listed(names: Iterable[str]) -> str:
 
 
 def files(lab: Lab, _: str) -> str:
+    if lab.self_study:
+        return (
+            "Once your tests pass, [compare your work](guide.html#compare) with the "
+            "reference solution in `labs/solution/`, and with the "
+            f"[model answers]({lab.id}-answers.html)."
+        )
     text = (
         f"Run `make handin LAB={lab.id}`, and submit the archive that it writes. It "
         f"contains {listed(lab.files)}"
@@ -251,7 +265,7 @@ def own_files(lab: Lab, _: str) -> str:
 
 
 def first_part(lab: Lab, _: str) -> str:
-    return lab.parts[0].id
+    return lab.parts[0].name
 
 
 def first_test(lab: Lab, _: str) -> str:
@@ -260,7 +274,7 @@ def first_test(lab: Lab, _: str) -> str:
 
 def first_pass(lab: Lab, _: str) -> str:
     test = lab.of("public")[0]
-    return f"ok    {test.part} {test.points:5g} p  {test.name}"
+    return f"ok    {lab.part_name(test.part)}  {test.name}"
 
 
 def first_file(lab: Lab, _: str) -> str:
@@ -302,6 +316,9 @@ def commands(lab: Lab, _: str) -> str:
 DIRECTIVES: dict[str, Callable[[Lab, str], str]] = {
     "contract": contract,
     "points": points,
+    "worth": worth,
+    "source": source,
+    "paper": paper,
     "tests": tests,
     "hours": hours_of,
     "lines": lines_of,
@@ -337,7 +354,9 @@ INLINE = re.compile(
     rf"<!-- if: ([\w ]+) -->{BODY}(?:<!-- else -->{BODY})?<!-- end -->", re.DOTALL
 )
 CONDITIONAL = re.compile(f"{BLOCK.pattern}|{INLINE.pattern}", re.DOTALL | re.M)
-CONDITION_NAME = re.compile(r"[A-Z]\w*|lab\d+|core|full|provided|nodes|written|common")
+CONDITION_NAME = re.compile(
+    r"[A-Z]\w*|lab\d+|core|full|provided|nodes|written|shop|self|common"
+)
 PART = re.compile(r"^# .*?\{#([\w-]+)\}$.*?(?=^# .*\{#[\w-]+\}$|\Z)", re.DOTALL | re.M)
 
 
@@ -348,6 +367,10 @@ def true_names(lab: Lab) -> set[str]:
         names.add("nodes")
     if questions.assigned(lab):
         names.add("written")
+    if "shop.c" in lab.files:
+        names.add("shop")
+    if lab.self_study:
+        names.add("self")
     if lab.origin is not None and has_provided_code(lab):
         names.add("provided")
     return names
@@ -415,12 +438,7 @@ def replace_directives(lab: Lab, path: Path, text: str) -> str:
             raise HandoutError(f"{path.name}: unknown directive {match.group(0)}")
         return handler(lab, match.group(2) or "")
 
-    def with_points(match: re.Match[str]) -> str:
-        """Shows the course's own points in a line of sample output."""
-        test = lab.by_name.get(match[2])
-        return f"{match[1]}  {test.points:4g} p  {test.name}" if test else match[0]
-
-    return RESULT_LINE.sub(with_points, DIRECTIVE.sub(replace, text))
+    return DIRECTIVE.sub(replace, text)
 
 
 def fill(lab: Lab, path: Path) -> str:
@@ -448,6 +466,8 @@ def fill_common(labs: Sequence[Lab], path: Path) -> str:
     placeholder, and its examples come from the first lab."""
     names = {"common", "nodes", "written", "full", *ascii_uppercase}
     names |= {lab.id for lab in labs}
+    if labs[0].self_study:
+        names.add("self")
     text = select(read(path), names).replace("<!-- lab -->", "labN")
     return replace_directives(labs[0], path, text)
 

@@ -15,7 +15,7 @@ PAGE = """\
 <title>{title}</title>
 <link rel="stylesheet" href="{stylesheet}">
 </head>
-<body class="plain">
+<body class="{layout}">
 <header>
 <h1>{title}</h1>
 <p class="subtitle">{subtitle}</p>
@@ -28,14 +28,22 @@ PAGE = """\
 """
 
 
-def render(title: str, subtitle: str, body: str, stylesheet: str = STYLE.name) -> str:
-    """`title` is plain text, and `subtitle` and `body` are HTML."""
+def render(
+    title: str,
+    subtitle: str,
+    body: str,
+    stylesheet: str = STYLE.name,
+    layout: str = "plain",
+) -> str:
+    """`title` is plain text, and `subtitle` and `body` are HTML. `layout` has the
+    page's CSS classes."""
     return PAGE.format(
         generator=GENERATOR,
         title=escape(title),
         subtitle=subtitle,
         body=body,
         stylesheet=stylesheet,
+        layout=layout,
     )
 
 

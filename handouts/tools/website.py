@@ -1,4 +1,4 @@
-"""Writes the home page and the header reference of a course's website.
+"""Writes the home page, the navigation and the header reference of a course's website.
 
 The site is the output folder of the handouts. A lab is released once its handout is in
 that folder.
@@ -8,45 +8,21 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Sequence
-from datetime import datetime
-from html import escape
 from pathlib import Path
 
-from handouts.tools import headers, plain_page, reference
+from handouts.tools import headers, home_page, navigation, plain_page, reference
 from handouts.tools.errors import HandoutError
-from labs.course import syllabus
+from labs.course import frozen, syllabus
 from labs.course.course_file import Course
 from labs.course.lab import Lab, all_labs
-
-GETTING_STARTED = """\
-<h2>Getting started</h2>
-<p>You need Linux, WSL 2 or a development container. Download the first package, and
-unpack it into the folder that you will use for the whole course:</p>
-<pre><code>mkdir dynamo
-cd dynamo
-tar xf ~/Downloads/dynamo-{lab}.tar.gz --strip-components=1
-make test-{lab}</code></pre>
-<p>Add each later package with <code>make add-lab PACKAGE=file</code>.
-<code>make handin</code> writes the archive to submit.</p>"""
-
-
-def due_text(due: datetime) -> str:
-    return f"{due:%A}, {due.day} {due:%B %Y, %H:%M %Z}".strip()
-
-
-def files_of(lab: Lab) -> dict[str, str]:
-    return {
-        "Handout": f"{lab.id}.html",
-        "PDF": f"{lab.id}.pdf",
-        "Package": f"dynamo-{lab.id}.tar.gz",
-    }
 
 
 def released_labs(out: Path, course: Course | None) -> list[Lab]:
     """Returns the labs that have a handout in `out`. Fails if `out` contains files for
     a lab that is not part of the course."""
     for lab in all_labs():
-        present = [name for name in files_of(lab).values() if (out / name).exists()]
+        names = home_page.files_of(lab).values()
+        present = [name for name in names if (out / name).exists()]
         if present and course and lab.id not in course.labs:
             raise HandoutError(
                 f"{course.path} has no [{lab.id}], but the website in {out} does; "
@@ -55,29 +31,22 @@ def released_labs(out: Path, course: Course | None) -> list[Lab]:
     return [lab for lab in all_labs() if (out / f"{lab.id}.html").is_file()]
 
 
-def home_page(out: Path, labs: Sequence[Lab], course: Course | None) -> str:
-    blocks = ["<h2>Labs</h2>"]
-    for lab in labs:
-        links = [
-            f'<a href="{name}">{label}</a>'
-            for label, name in files_of(lab).items()
-            if (out / name).is_file()
-        ]
-        due = course.due.get(lab.id) if course else None
-        deadline = f"Due {due_text(due)}<br>" if due else ""
-        blocks.append(f"<h3>{escape(lab.label)}</h3>")
-        blocks.append(f"<p>{deadline}{' · '.join(links)}</p>")
-    blocks.append(GETTING_STARTED.format(lab=labs[0].id))
-    if course and course.policy:
-        blocks.append("<h2>Course policy</h2>")
-        blocks += [f"<p>{escape(each)}</p>" for each in course.policy.split("\n\n")]
-    return plain_page.render(
-        course.title if course and course.title else "Dynamo labs",
-        '<a href="guide.html">Guide</a> · '
-        f'<a href="{reference.FOLDER}/{reference.INDEX}">Header reference</a>',
-        "\n".join(blocks),
-        f"{reference.FOLDER}/{plain_page.STYLE.name}",
-    )
+def as_assigned(lab: Lab, out: Path, course: Course | None) -> Lab:
+    """Returns a lab with the parts that students got, or are going to get."""
+    if course is None:
+        selection = syllabus.of_package(lab, out) or syllabus.Syllabus()
+        return syllabus.chosen(lab, selection)
+    if record := frozen.load(course.results(lab.id)):
+        return frozen.apply(lab, record)
+    return syllabus.chosen(lab, course.labs[lab.id])
+
+
+def write_navigation(out: Path, labs: Sequence[Lab], home: str) -> None:
+    following = {lab.id: navigation.lab_after(lab, labs) for lab in labs}
+    for name in ("guide", *following):
+        page = out / f"{name}.html"
+        text = navigation.with_links(page.read_text("utf-8"), home, following.get(name))
+        page.write_text(text, "utf-8")
 
 
 def write_reference(out: Path, labs: Sequence[Lab]) -> None:
@@ -93,11 +62,19 @@ def write_reference(out: Path, labs: Sequence[Lab]) -> None:
         (out / name).write_bytes(data)
 
 
-def write(out: Path, labs: Sequence[Lab], course: Course | None) -> None:
+def write(
+    out: Path, labs: Sequence[Lab], built: Sequence[Lab], course: Course | None
+) -> None:
+    """`labs` are the released labs, of which this run has just rebuilt `built`."""
     write_reference(out, labs)
-    page = out / "index.html"
+    page = out / home_page.NAME
     if page.exists() and not plain_page.is_generated(page):
         page = out / "labs.html"  # do not overwrite a custom home page
-    page.write_text(home_page(out, labs, course), "utf-8")
+    planned = [lab for lab in all_labs() if lab.id in course.labs] if course else labs
+    rebuilt = {lab.id: lab for lab in built}
+    shown = [rebuilt.get(lab.id) or as_assigned(lab, out, course) for lab in planned]
+    files = {path.name for path in out.iterdir()}
+    page.write_text(home_page.render(shown, files, course), "utf-8")
+    write_navigation(out, labs, page.name)
     released = ", ".join(lab.id for lab in labs)
     print(f"The website has {released}. Its home page is {page}.", file=sys.stderr)

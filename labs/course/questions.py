@@ -99,6 +99,9 @@ Answer each question in a few sentences, in your own words, and submit this file
 your code. Allow about half an hour once your tests pass. Keep the headings, because the
 grader uses them to find your answers. Your instructor decides whether the answers count
 toward your grade."""
+SELF_STUDY_INTRODUCTION = """\
+Once your tests pass, answer each question in a few sentences. Then compare your answers
+with the model answers in `handouts/{lab}-answers.html`."""
 # labs/framework/scripts/blank-answers.awk also relies on these two prompts.
 PROMPT = "**Answer:**"
 HOURS_PROMPT = "**Hours spent on this lab, including reading (not graded):**"
@@ -118,6 +121,8 @@ HOURS_VALUE = re.compile(
 def blank_file(lab: Lab) -> str:
     """Returns the answers.md that students start from."""
     blocks = [INTRODUCTION, HOURS_PROMPT]
+    if lab.self_study:
+        blocks = [SELF_STUDY_INTRODUCTION.format(lab=lab.id)]
     for number, question in enumerate(assigned(lab), 1):
         blocks += [f"## Question {number}: {question.title}", question.text]
         blocks.append(f"{PROMPT}\n\n")

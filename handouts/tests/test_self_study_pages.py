@@ -1,0 +1,81 @@
+"""Tests the documents of a self-study folder."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+
+from handouts import build
+from handouts.tests.course_packages import shortcuts
+from handouts.tests.documents import from_html, from_markdown
+from handouts.tests.links import dead_links
+from handouts.tools import directives
+from labs.course import questions
+
+pytestmark = pytest.mark.xdist_group("self-study-pages")
+
+LABS = build.self_study_labs()
+CLASS_WORDS = re.compile(
+    r"\b(points\b(?! (to|into|out)\b)|penalt|(hidden|public) (test|seq|work)|upload"
+    r"|(un)?grad(e|ing)|check-?off|instructor|student|classmate|leaderboard|lecture"
+    r"|hand-?in\b|submit\b|submission|full marks|rubric)",
+    re.IGNORECASE,
+)
+READERS = {".html": from_html, ".md": from_markdown}
+
+
+@pytest.fixture(scope="module")
+def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Writes the documents of all labs to the paths that they have after unpacking."""
+    home = tmp_path_factory.mktemp("self-study")
+    for lab in reversed(LABS):
+        with shortcuts():
+            page = build.build_html(lab, home / "handouts")
+            files = build.package_documents(lab, page)
+        files[f"starter/answers-{lab.id}.md"] = questions.blank_file(lab).encode()
+        for name, data in files.items():
+            path = home / name.removeprefix("labs/all-labs/").removesuffix(".in")
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_bytes(data)
+    return home
+
+
+def test_no_document_assumes_a_class(folder: Path) -> None:
+    texts = {path: path.read_text("utf-8") for path in folder.rglob("*.*")}
+    for lab in LABS:
+        for path in build.HANDOUTS.glob(f"plots/{lab.id}*.html"):
+            texts[path] = directives.fill_file(lab, path)
+    found = [
+        f"{path.name}: {word[0]!r} in: {paragraph}"
+        for path, text in texts.items()
+        if path.suffix in READERS
+        for paragraph in READERS[path.suffix](path.name, text).paragraphs
+        if (word := CLASS_WORDS.search(paragraph))
+    ]
+    assert not found, "\n".join(found)
+
+
+def test_the_pages_link_to_each_other(folder: Path) -> None:
+    assert dead_links(folder / "handouts") == []
+    home = (folder / "handouts/index.html").read_text("utf-8")
+    assert home.count("<img") == 2
+    for number, lab in enumerate(LABS):
+        page = (folder / f"handouts/{lab.id}.html").read_text("utf-8")
+        assert f'href="{lab.id}.html"' in home
+        for target in ("index.html", f"{lab.id}-answers.html", directives.PAPER):
+            assert f'href="{target}"' in page
+        following = [each.id for each in LABS[number + 1 :]]
+        assert re.findall(r'href="(\w+).html" rel="next"', page) == following[:1]
+
+
+def test_each_question_and_figure_exercise_has_an_answer(folder: Path) -> None:
+    for lab in LABS:
+        page = (folder / f"handouts/{lab.id}-answers.html").read_text("utf-8")
+        text = " ".join(from_html("", page).paragraphs)
+        assert text.count("Model answer.") == len(questions.assigned(lab))
+        assert "Exam questions" not in text
+        plots = directives.fill_file(lab, build.HANDOUTS / f"plots/{lab.id}-page.html")
+        exercises = re.findall(r"Exercise&nbsp;(\d+\.\d+)", plots)
+        assert sorted(re.findall(r"<strong>(\d+\.\d+)\s", page)) == sorted(exercises)

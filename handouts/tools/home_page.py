@@ -1,0 +1,107 @@
+"""Renders the home page of a course's website or of a self-study folder."""
+
+from __future__ import annotations
+
+import base64
+import re
+from collections.abc import Collection, Sequence
+from datetime import datetime
+from html import escape
+from pathlib import Path
+from string import Template
+
+from handouts.tools import directives, plain_page, reference
+from labs.course.course_file import Course
+from labs.course.lab import Lab
+
+NAME = "index.html"
+TEMPLATE = Path(__file__).with_name("home.html")
+FIGURES = Path(__file__).resolve().parents[1] / "figures"
+CARD = """\
+<article class="lab" id="{id}">
+<div>
+<h3>{title}</h3>
+<p class="question">{question}</p>
+<p class="note">{topics}</p>
+</div>
+<p class="facts">{facts}</p>
+</article>"""
+
+
+def due_text(due: datetime) -> str:
+    return f"{due:%A}, {due.day} {due:%B %Y, %H:%M %Z}".strip()
+
+
+def files_of(lab: Lab) -> dict[str, str]:
+    """Returns the files that the home page may link to, by label."""
+    if lab.self_study:
+        return {"Handout": f"{lab.id}.html", "Model answers": f"{lab.id}-answers.html"}
+    return {
+        "Handout": f"{lab.id}.html",
+        "PDF": f"{lab.id}.pdf",
+        "Package": f"dynamo-{lab.id}.tar.gz",
+    }
+
+
+def question_of(lab: Lab) -> str:
+    """Returns the subtitle of the lab's handout."""
+    text = directives.read(directives.text_of(lab))
+    found = re.search(r"""(?m)^subtitle: *(["']?)(.*)\1 *$""", text)
+    return found[2] if found else ""
+
+
+def card(lab: Lab, files: Collection[str], due: datetime | None) -> str:
+    links = [
+        f'<a href="{name}">{label}</a>'
+        for label, name in files_of(lab).items()
+        if name in files
+    ]
+    title = escape(lab.label)
+    if f"{lab.id}.html" in files:
+        title = f'<a href="{lab.id}.html">{title}</a>'
+    facts = [f"<strong>Due {due_text(due)}</strong>"] if due else []
+    facts.append(directives.hours_of(lab, "").capitalize())
+    facts.append(" · ".join(links) or "<em>Not released yet</em>")
+    return CARD.format(
+        id=lab.id,
+        title=title,
+        question=escape(question_of(lab)),
+        topics=escape(" · ".join(part.title for part in lab.parts)),
+        facts="<br>".join(facts),
+    )
+
+
+def picture(name: str) -> str:
+    encoded = base64.b64encode((FIGURES / name).read_bytes()).decode()
+    return f"data:image/png;base64,{encoded}"
+
+
+def policy(course: Course | None) -> str:
+    if course is None or not course.policy:
+        return ""
+    paragraphs = (f"<p>{escape(each)}</p>" for each in course.policy.split("\n\n"))
+    return "\n".join(['<h2 id="policy">Course policy</h2>', *paragraphs])
+
+
+def render(labs: Sequence[Lab], files: Collection[str], course: Course | None) -> str:
+    """Describes all `labs`, but links only to `files`, which must include a handout."""
+    first = next(lab for lab in labs if f"{lab.id}.html" in files)
+    due = course.due if course else {}
+    names = {name for lab in labs for name in directives.true_names(lab)}
+    body = Template(directives.select(directives.read(TEMPLATE), names)).substitute(
+        paper=directives.PAPER,
+        first=first.id,
+        first_label=escape(first.label),
+        debugger=picture("step-page.png"),
+        scorecard=picture("shop-page.png"),
+        labs="\n".join(card(lab, files, due.get(lab.id)) for lab in labs),
+        policy=policy(course),
+    )
+    return plain_page.render(
+        course.title if course and course.title else "Dynamo labs",
+        '<a href="#labs">Labs</a> · <a href="guide.html">Guide</a> · '
+        f'<a href="{reference.FOLDER}/{reference.INDEX}">Header reference</a>',
+        body,
+        f"{reference.FOLDER}/{plain_page.STYLE.name}",
+        layout="plain home",
+    )
