@@ -85,8 +85,10 @@ def build_html(lab: Lab, out: Path, metadata: Sequence[str] = ()) -> Path:
 
 
 def reference_of(lab: Lab | None) -> reference.Reference:
-    found = headers.find(lab.root, [lab]) if lab else headers.find(ROOT)
-    return reference.Reference(found)
+    if lab is None:
+        return reference.Reference(headers.find(ROOT))
+    labs = self_study_labs() if lab.self_study else [lab]
+    return reference.Reference(headers.find(lab.root, labs))
 
 
 def build_website(built: Sequence[Lab], out: Path, folder: Path | None) -> None:

@@ -246,8 +246,8 @@ def needs(lab: Lab, _: str) -> str:
     unused = {name for part in optional for name in part.added_files}
     if given := [name for name in lab.given if name not in unused]:
         paragraphs.append(
-            f"This course provides {listed(given)} in compiled form, in "
-            "`labs/reference/`. Do not copy your own versions into `starter/`."
+            f"This course provides {listed(given)}. Do not copy your own versions into "
+            "`starter/`."
         )
     return "\n\n".join(paragraphs)
 

@@ -35,7 +35,7 @@ def as_assigned(lab: Lab, out: Path, course: Course | None) -> Lab:
     """Returns a lab with the parts that students got, or are going to get."""
     if course is None:
         selection = syllabus.of_package(lab, out) or syllabus.Syllabus()
-        return syllabus.chosen(lab, selection)
+        return syllabus.chosen(lab, syllabus.Syllabus(selection.track), selection.parts)
     if record := frozen.load(course.results(lab.id)):
         return frozen.apply(lab, record)
     return syllabus.chosen(lab, course.labs[lab.id])
