@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import os
 import platform
+import re
 import shutil
 import subprocess
 import tarfile
@@ -71,6 +72,14 @@ def test_a_student_needs_no_cpp_compiler(tmp_path: Path) -> None:
     assert (status, CALLED in output) == (0, False), output
     assert f"{len(lab_of('lab1').of('public'))} passed, 0 failed" in output
 
+    # An edited header gets a warning instead, with a command that restores it.
+    with (home / "labs/include/dynamo/ring.h").open("a") as header:
+        header.write("#define MINE 1\n")
+    output = make(home, "-n", "test")[1]
+    assert output.count("ring.h was edited") == 1 and "g++" not in output
+    subprocess.run(re.findall(r": (cp .*)", output)[0].split(), cwd=home, check=True)
+    assert "Warning" not in make(home, "help")[1]
+
     # Modifying a test must trigger a rebuild of the judge.
     model = next((home / "tests/lab1-ring").glob("*_model.h"))
     model.write_text(model.read_text() + "// mine\n")
@@ -103,6 +112,20 @@ def test_the_explorer_links_without_a_cpp_compiler(tmp_path: Path) -> None:
     assert (home / "build/hosts/starter/lab2-direct").exists()
 
 
+def test_shared_libraries_replace_missing_static_ones(tmp_path: Path) -> None:
+    home = with_common_objects(unpacked("lab1", tmp_path))
+    (tmp_path / "bin/gcc").write_text(
+        '#!/bin/sh\ncase "$*" in -print-file-name=*.a) exec echo "${1#*=}" ;;\n'
+        f'*-l:*.a* | *-static*) exit 1 ;; esac\nexec {shutil.which("gcc")} "$@"\n'
+    )
+    (tmp_path / "bin/gcc").chmod(0o755)
+    status, output = make(home, "test", "PART=A")
+    assert status == 0, output
+    shutil.rmtree(home / "labs/judges")
+    plan = make(home, "-n", "test")[1]
+    assert "-lgtest" in plan and "-static" not in plan
+
+
 def test_other_architectures_compile_the_judge(tmp_path: Path) -> None:
     home = with_common_objects(unpacked("lab1", tmp_path, "sparc64"))
     status, output = make(home, "test")
@@ -131,6 +154,7 @@ def test_other_operating_systems_are_pointed_to_the_container(tmp_path: Path) ->
 def test_a_missing_cross_compiler_is_reported(tmp_path: Path) -> None:
     """Without root or sudo, the script cannot install the compiler."""
     tools = {"dpkg-query": "exit 1", "id": "echo 1000", "sudo": "exit 1"}
+    tools["apt-cache"] = "echo available"
     for tool, text in tools.items():
         (tmp_path / tool).write_text(f"#!/bin/sh\n{text}\n")
         (tmp_path / tool).chmod(0o755)

@@ -6,7 +6,7 @@ import shutil
 import pytest
 
 from handouts.tests.course_packages import ROOT, unpack
-from handouts.tests.test_start import make
+from handouts.tests.test_class_folder import make
 from labs.course.lab import lab_of
 from labs.course.syllabus import Syllabus, chosen
 

@@ -53,14 +53,15 @@ def test_a_newer_package_keeps_student_work_and_rebuilds(
         "labs/lab1-ring/gone.c",
         "labs/framework/harness/gone.cc",
     )
-    kept = ("starter/ring.c", "starter/ring_walk.c", "tests/nemesis/my own.nemesis")
+    kept = ("starter/ring.c", "tests/my_test.c", "tests/nemesis/my own.nemesis")
     grade, product = home / "build/grades/mine", home / "build/kit/stamp"
     for path in (*(home / name for name in gone + kept), grade, product):
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text("work in progress")
     unpack(packed, tmp_path)
 
-    assert "older-package/" in make(home, "help")
+    output = make(home, "help")
+    assert "older-package/" in output and all(name in output for name in gone)
     assert not product.exists() and grade.exists()
     assert [(home / name).read_text() for name in kept] == ["work in progress"] * 3
     for name in gone:
@@ -179,14 +180,17 @@ def test_the_practice_command_has_its_modules(packed: Path, tmp_path: Path) -> N
     assert subprocess.check_output(command, cwd=unpack(packed, tmp_path)) == b"lab1\n"
 
 
-def test_git_ignores_build_products(packed: Path, tmp_path: Path) -> None:
+def test_git_ignores_only_build_products(packed: Path, tmp_path: Path) -> None:
     home = unpack(packed, tmp_path)
     make(home, "help")
+    (home / ".gitignore").write_text("*.o\nlib/\n")
+    (home / "labs/ring.o").touch()
     subprocess.run(["git", "init", "-q"], cwd=home, check=True)
     untracked = ["git", "ls-files", "--others", "--exclude-standard"]
     files = subprocess.check_output(untracked, cwd=home, text=True).split()
     assert (home / "build/labs.mk").exists() and "starter/ring.c" in files
     assert not [name for name in files if name.startswith("build/")]
+    assert {"labs/ring.o", "labs/framework/lib/router.c"} <= set(files)
 
 
 def test_part_letters_are_case_insensitive(packed: Path, tmp_path: Path) -> None:

@@ -36,6 +36,33 @@ def test_a_command_installs_only_its_own_packages_in_one_step(clone, goal, neede
     assert not packages & {"pandoc", "weasyprint", "python3-matplotlib", "munge"}
 
 
+def install_with(folder, tools):
+    """Runs the installer with a PATH of a few utilities and the given scripts."""
+    for name in ("awk", "dirname", "env", "grep", "mktemp", "rm", "sh"):
+        (folder / name).symlink_to(shutil.which(name))
+    for name, text in tools.items():
+        (folder / name).write_text(f"#!/bin/sh\n{text}\n")
+        (folder / name).chmod(0o755)
+    script = ROOT / "labs/framework/scripts/install-packages.sh"
+    command = ["sh", script, "judges"]
+    done = subprocess.run(command, env={"PATH": folder}, capture_output=True, text=True)
+    assert done.returncode == 1
+    (message,) = done.stderr.splitlines()
+    return message
+
+
+@pytest.mark.parametrize("user", [0, 1000])
+def test_an_old_debian_gets_one_message(tmp_path, user):
+    tools = {"dpkg-query": "", "id": f"echo {user}", "apt-get": '[ "$1" = update ]'}
+    message = install_with(tmp_path, tools | {"apt-cache": 'echo "$2" | grep -v toml'})
+    assert "needs Debian 12" in message and "find libtomlplusplus-dev." in message
+
+
+def test_another_distribution_is_told_what_it_lacks(tmp_path):
+    message = install_with(tmp_path, {"gcc": "grep -v lmdb", "g++": ""})
+    assert "packages: liblmdb-dev." in message
+
+
 def test_grading_lab_1_does_not_compile_the_simulator(clone):
     plan = run(clone, "make", "-n", "grade")
     assert "harness/processes.o" in plan
