@@ -207,4 +207,4 @@ def test_part_letters_are_case_insensitive(packed: Path, tmp_path: Path) -> None
         return subprocess.check_output(words, cwd=home, text=True)
 
     assert chosen("b") == chosen("B") and "Strategy3." in chosen("b")
-    assert chosen("Z") == "There is no part 'Z'. Choose one of: A B C\n"
+    assert "no part 'Z'. Choose one of: tokens partitions metrics" in chosen("Z")

@@ -23,7 +23,7 @@ step_simulator = $(J)/dynamo-cluster --host=$(step_labs)=$(step_hosts)
 step: puzzle-tools
 endif
 
-no_step := $(if $(filter-out $(labs) lab1,$(all_labs)),$(labs) has no messages to step through. Name a later lab as in: \
+no_step := $(if $(filter-out $(labs) lab1,$(all_labs)),$(labs) has no messages to step through. Name a later lab. For example: \
     make step LAB=$(firstword $(filter-out $(labs) lab1,$(all_labs))).,make step needs the files of lab 2, 3 or 4.)
 
 .PHONY: step serve

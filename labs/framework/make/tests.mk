@@ -17,7 +17,7 @@ endif
 endif
 ifneq ($(asked)$(and $(labs),$(filter step cluster scenario,$(MAKECMDGOALS))),)
 ifeq ($(wildcard $(PROJECT) $(KIT)/stamp),)
-$(info The first build takes $(if $(compiled),up to a minute,a few minutes).)
+$(if $(compiled),$(info The first build takes up to a minute.))
 endif
 endif
 
@@ -54,8 +54,8 @@ $(hunts:%=search-%): search-%: $(H)/%/host $(H)/%-direct $(J)/%-hunts ## search 
 $(labs:%=practice-%): practice-%: $(H)/%/host $(J)/dynamo-cluster | $(B)/deps-practice ## write a practice check-off sheet and its key for your code: SEED=5
 	@$(PY) -c 'import tomllib' 2>/dev/null || sh $(F)/scripts/install-packages.sh toml
 	@$(PY) -m labs.framework.checkoffs --lab=labs/$(folder_$*)/lab.toml --judges=$(J) --host=$< --out=$(B)/practice $(call flag,--seed=,$(SEED))
-# For make start. The small C files come last, to keep all cores busy until the end.
-$(labs:%=prepare-%): prepare-%: $(J)/%-public $(KIT)/stamp $$(call lab_objects,$$*)
+# For make start. The largest units come first, to keep all cores busy until the end.
+$(labs:%=prepare-%): prepare-%: $(harness_o) $(single_o) $(J)/%-public $(KIT)/stamp $$(call lab_objects,$$*)
 .PHONY: $(foreach t,prepare test watch trace debug search practice figures,$(labs:%=$t-%))
 
 # $(call except,TARGET,LABS) lists the TARGET of every lab that is not in LABS.

@@ -45,7 +45,8 @@ def install_with(folder, tools):
         (folder / name).chmod(0o755)
     script = ROOT / "labs/framework/scripts/install-packages.sh"
     command = ["sh", script, "judges"]
-    done = subprocess.run(command, env={"PATH": folder}, capture_output=True, text=True)
+    path = {"PATH": str(folder)}
+    done = subprocess.run(command, env=path, capture_output=True, text=True)
     assert done.returncode == 1
     (message,) = done.stderr.splitlines()
     return message
