@@ -38,7 +38,7 @@ def make(home: Path, *words: str) -> str:
 def test_the_first_make_creates_the_starter_files(packed: Path, tmp_path: Path) -> None:
     home = unpack(packed, tmp_path)
     assert "starter/ring.c is new" in make(home, "help")
-    starter = (ROOT / "starter/ring.c").read_bytes()
+    starter = package.starters(lab_of("lab1"))["starter/ring.c"]
     assert (home / "starter/ring.c").read_bytes() == starter
     assert "starter/ring.c is new" not in make(home, "help")
 

@@ -331,7 +331,7 @@ def solution_lines(lab: Lab) -> dict[str, str]:
 def starters(lab: Lab) -> dict[str, bytes]:
     """Returns the starters and the provided files for the lab's selection, by path."""
     found = {f"{PROVIDED}/{name}": data for name, data in provided_files(lab).items()}
-    for name in lab.files if lab.origin else ():
+    for name in lab.files:
         found[f"starter/{name}"] = starter_of(lab, name).encode()
     return found
 

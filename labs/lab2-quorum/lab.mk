@@ -12,6 +12,6 @@ $(H)/warmup/host: $(KIT)/obj/$(warmup)/calls.o $(KIT)/stamp again
 
 .PHONY: warmup-lab2 debug-warmup
 warmup-lab2: SCENARIO := labs/$(warmup)/ping.scenario
-warmup-lab2: scenario ## check the ungraded warm-up: a node that pings, times out and retries
+warmup-lab2: scenario ## check the optional warm-up: a node that pings, times out and retries
 # A failed scenario prints this command.
 debug-warmup: debug-lab2

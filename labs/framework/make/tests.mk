@@ -51,7 +51,7 @@ $(labs:%=debug-%): debug-%: $(H)/%/host $(J)/trace-tool | $(B)/deps-debug ## rep
 # searches are never listed.
 $(hunts:%=search-%): search-%: $(H)/%/host $(H)/%-direct $(J)/%-hunts ## search for a run in which vector clocks lose a write: T=Race.LosesAWrite
 	@sh $(F)/scripts/run-judges.sh $(call quoted,$(T)) $(J)/$*-hunts -- $(judge_flags) $(if $(filter-out *,$(T)),,'--gtest_filter=*.*')
-$(labs:%=practice-%): practice-%: $(H)/%/host $(J)/dynamo-cluster | $(B)/deps-practice ## write a practice check-off sheet and its key for your code: SEED=5
+$(labs:%=practice-%): practice-%: $(H)/%/host $(J)/dynamo-cluster | $(B)/deps-practice ## write practice questions about your code, and their key: SEED=5
 	@$(PY) -c 'import tomllib' 2>/dev/null || sh $(F)/scripts/install-packages.sh toml
 	@$(PY) -m labs.framework.checkoffs --lab=labs/$(folder_$*)/lab.toml --judges=$(J) --host=$< --out=$(B)/practice $(call flag,--seed=,$(SEED))
 # For make start. The largest units come first, to keep all cores busy until the end.
