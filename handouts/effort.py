@@ -75,13 +75,15 @@ def main(arguments: list[str]) -> int:
     parser = argparse.ArgumentParser(prog="python3 -m handouts.effort")
     parser.add_argument("--lab", help="comma-separated lab IDs (default: all)")
     parser.add_argument("--track", help="core or full (default: full)")
-    parser.add_argument("--parts", help="comma-separated parts, such as A,B")
+    parser.add_argument("--parts", help="comma-separated parts, by name or letter")
     parser.add_argument("--pages", action="store_true", help="count the PDFs' pages")
     given = parser.parse_args(arguments)
     try:
-        selection = syllabus.parse(given.track, given.parts)
         whole = map(lab_of, given.lab.split(",")) if given.lab else all_labs()
-        labs = [syllabus.chosen(lab, selection) for lab in whole]
+        labs = [
+            syllabus.chosen(lab, syllabus.parse(given.track, given.parts, lab))
+            for lab in whole
+        ]
         print(writing_table(labs), end="\n\n", flush=True)
         print(reading_table(labs, given.pages))
     except UserError as error:

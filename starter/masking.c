@@ -3,7 +3,7 @@
  * This is part C.
  *
  * The interface is specified in dynamo/masking.h. The parts that are shared
- * with the register of part B are specified in dynamo/register.h. */
+ * with register.c are specified in dynamo/register.h. */
 /* Package edition 4. Keep this line. */
 #include "dynamo/masking.h"
 
@@ -54,7 +54,7 @@ static int node_open(struct node **node, const struct config *config,
     return DYN_ETODO;
 }
 
-/* The remaining callbacks come from the register of part B. They can be reused
+/* The remaining callbacks come from register.c. They can be reused
  * as long as register.c makes all its decisions through the rules passed to
  * register_open. */
 const struct program masking_program = {

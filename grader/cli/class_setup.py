@@ -71,9 +71,9 @@ def stored_lab(kit: Lab, out: Path) -> Lab:
     return _class_lab(kit, record, stored) if record else kit
 
 
-def requested(args: argparse.Namespace, current: Syllabus) -> Syllabus:
+def requested(kit: Lab, args: argparse.Namespace, current: Syllabus) -> Syllabus:
     """Applies --track and --parts. Repeating the track keeps the parts."""
-    typed = syllabus.parse(args.track or current.track, args.parts)
+    typed = syllabus.parse(args.track or current.track, args.parts, kit)
     return typed if args.parts or typed.track != current.track else current
 
 
@@ -89,7 +89,7 @@ def _in_course(
     if kit.id not in course.labs:
         raise GraderError(f"{course.path} has no [{kit.id}]; add it to assign this lab")
     listed = course.labs[kit.id]
-    typed = requested(args, listed)
+    typed = requested(kit, args, listed)
     lab = as_of(kit, old.edition) if old and POINTS not in args.update else kit
     if (typed.track, typed.parts_of(lab)) != (listed.track, listed.parts_of(lab)):
         raise GraderError(
@@ -169,10 +169,10 @@ def _selection(
     if course and out.resolve() == course.results(kit.id).resolve():
         return _in_course(course, kit, old, args)
     if old:
-        return requested(args, old.syllabus)
+        return requested(kit, args, old.syllabus)
     if course:
-        return requested(args, course.labs.get(kit.id, Syllabus()))
-    return requested(args, Syllabus() if args.out else packaged(kit))
+        return requested(kit, args, course.labs.get(kit.id, Syllabus()))
+    return requested(kit, args, Syllabus() if args.out else packaged(kit))
 
 
 def most_common_edition(votes: Counter[int], default: int = EDITION) -> int:

@@ -229,7 +229,8 @@ def _for_earlier_package(outcomes: Sequence[Outcome], scheme: Scheme) -> list[_W
     for size in range(1, len(added) + 1):
         for parts in combinations(added, size):
             rest = _sum([o for o in outcomes if o.part not in parts], lab.harm_share)
-            names = f"part{'s' if parts[1:] else ''} {' and '.join(parts)}"
+            names = " and ".join(map(lab.part_name, parts))
+            names = f"part{'s' if parts[1:] else ''} {names}"
             ways.append((rest, parts, f"{start} {names} did not count"))
     reweighted = [
         o._replace(points=scheme.earlier_points.get(lab.current_name(o.name), o.points))

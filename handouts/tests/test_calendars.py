@@ -34,7 +34,7 @@ def parse(line: str) -> Row:
         [int(week) for week in re.findall(r"\d+", weeks)],
         [f"lab{number}" for number in re.findall(r"\d", demos)],
         {
-            f"lab{number}": re.findall("[A-Z]", parts)
+            f"lab{number}": re.findall("[a-z]+", parts)
             for number, parts in re.findall(r"lab (\d)([^;]*)", due)
         },
         re.findall("`(.*?)`", commands),
@@ -50,7 +50,7 @@ def calendar(course: str) -> list[Row]:
 def parts_of(course: str) -> dict[str, list[str]]:
     (name,) = re.findall(r"--course (\S+)", sections("courses.md", "##")[course])
     labs = course_file.recommended()[name].chosen_labs()
-    return {lab.id: [part.id for part in lab.parts] for lab in labs}
+    return {lab.id: [part.name for part in lab.parts] for lab in labs}
 
 
 def test_every_course_has_a_calendar() -> None:

@@ -95,7 +95,7 @@ def test_progress_tests_the_labs_that_were_started(home: Path) -> None:
     Package(LABS["lab1"], home).install_solution()
     (home / "starter/quorum.c").write_text("oops")
     output = make(home, "progress")
-    assert re.search(r"lab1: .*\.{9} all .* pass\n  Part A .* (\S+) of \1 p", output)
+    assert re.search(r"lab1: .*\.{9} all .* pass\n  Part tokens +(\d+) of \1 ", output)
     assert re.search(r"lab2: .* not finished.*\n.*do not build.\n.* 0 of 3", output)
     assert "lab3: not started" in output
     assert not list(home.glob("build/hosts/**/failures/last-run"))
@@ -140,7 +140,7 @@ def test_the_archive_gets_the_same_grade(home: Path, tmp_path: Path) -> None:
     assert passed(ada) == passed(bo)
     assert ada["answers"] == bo["answers"] != ""
     output = make(home, "test-lab2", "SEED=0x1", status=2)
-    at_home = set(re.findall(r"(?m)^  ok .* p  (\S+)", output))
+    at_home = set(re.findall(r"(?m)^  ok +\w+ +(\S+)", output))
     public = {test.name for test in lab.of("public")}
     assert set() < passed(ada) & public == at_home < public
 

@@ -28,7 +28,7 @@ policy = {policy}  # for example, your rules on collaboration and language model
 
 # One table for each lab that you assign.
 #   track    "core" (the central algorithms) or "full" (students write everything)
-#   parts    "all", or a list such as "A,B,D"
+#   parts    "all", or a list of names or letters, such as "voting,register"
 #   due      optional; later submissions are listed as late, without a penalty
 #   puzzles  optional, in labs 2 to 4; the points for each of the lab's puzzles
 """
@@ -74,13 +74,13 @@ def _check_keys(reader: Reader, known: Collection[str]) -> None:
             raise reader.error(f"has the unknown key {key!r}; use {', '.join(choices)}")
 
 
-def _syllabus(reader: Reader) -> Syllabus:
+def _syllabus(reader: Reader, lab: str) -> Syllabus:
     parts = reader.table.get("parts")
     if isinstance(parts, list):
         reader.table["parts"] = ",".join(map(str, parts))
     track, parts = reader.text("track", "core"), reader.text("parts", "all")
     try:
-        return parse(track.strip().lower() or "core", parts)
+        return parse(track.strip().lower() or "core", parts, lab_of(lab))
     except UserError as error:
         raise reader.error(f"is invalid: {error}") from None
 
@@ -94,7 +94,7 @@ def load(path: Path) -> Course:
     for lab in (each for each in ids if each in table):
         reader = Reader(path, f"[{lab}]", table[lab])
         _check_keys(reader, ("track", "parts", "due", "puzzles"))
-        labs[lab] = _syllabus(reader)
+        labs[lab] = _syllabus(reader, lab)
         if "due" in table[lab]:
             due[lab] = typed_toml.due_date(f"{path}: in [{lab}],", table[lab]["due"])
         if points := reader.other_points("puzzles", "for each puzzle"):
@@ -116,7 +116,7 @@ def to_toml(course: Course) -> str:
     """Returns the text of a new course.toml, which has no due dates yet."""
     text = _TOP.format(**{key: toml_value(getattr(course, key)) for key in _TEXTS})
     for lab, each in course.labs.items():
-        parts = ",".join(each.parts) or "all"
+        parts = ",".join(map(lab_of(lab).part_name, each.parts)) or "all"
         text += _LAB.format(lab=lab, track=each.track, parts=parts)
         if lab in course.puzzle_points:
             text += f"puzzles = {course.puzzle_points[lab]}\n"

@@ -7,7 +7,8 @@
 
 In a file with several parts, headings such as /* ---- Part B: ... ---- */ divide the
 text into sections. If a course omits some of those parts, students get the core starter
-followed by the solution's sections for the omitted parts.
+followed by the solution's sections for the omitted parts. In either case, the
+parts' names replace their letters.
 """
 
 from __future__ import annotations
@@ -64,6 +65,22 @@ def _first_part(lab: Lab, name: str) -> str:
     return found[1] if found else lab.parts[0].id
 
 
+@cache
+def _part_names(path: Path) -> dict[str, str]:
+    return {part.id: part.name for part in load_lab(path).parts if part.name != part.id}
+
+
+def _with_part_names(lab: Lab, text: str) -> str:
+    """Replaces phrases such as "part C" with "the handoff part"."""
+    names = _part_names(lab.origin or lab.path)
+
+    def phrase(match: re.Match[str]) -> str:
+        article = "The" if match[0].startswith("P") else "the"
+        return f"{article} {names[match[1]]} part" if match[1] in names else match[0]
+
+    return _PART.sub(phrase, text)
+
+
 def starter_of(lab: Lab, name: str) -> str:
     """Returns the starter text for one of the lab's files."""
     solution = lab.root / "solution" / name
@@ -75,7 +92,7 @@ def starter_of(lab: Lab, name: str) -> str:
     if omitted:
         text = text.rstrip() + _END_OF_TASK
         text += "\n".join(_sections(solution)[part].rstrip() + "\n" for part in omitted)
-    return text
+    return _with_part_names(lab, text)
 
 
 def partly_solved(lab: Lab, name: str, parts: Collection[str]) -> str:
@@ -121,7 +138,8 @@ def provided_files(lab: Lab) -> dict[str, bytes]:
 def has_provided_code(lab: Lab) -> bool:
     """Whether students get code that they would write in the whole lab."""
     return any(
-        starter_of(lab, name) != (lab.root / "starter" / name).read_text("utf-8")
+        starter_of(lab, name)
+        != _with_part_names(lab, (lab.root / "starter" / name).read_text("utf-8"))
         for name in lab.files
     )
 

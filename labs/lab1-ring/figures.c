@@ -94,7 +94,7 @@ static void fail(const char *function, const char *part, const char *problem)
 {
     progress("%40s\r", "");
     (void)fprintf(stderr,
-                  "figures: %s %s. Finish part %s of the lab before you plot "
+                  "figures: %s %s. Finish the %s part before you plot "
                   "its figures (make test-lab1 shows what is missing).\n",
                   function, problem, part);
     exit(1);
@@ -115,7 +115,7 @@ static void check(int rv, const char *function, const char *part)
 
 static const char *part_of(enum ring_strategy strategy)
 {
-    return strategy == RING_TOKENS ? "A" : "B";
+    return strategy == RING_TOKENS ? "tokens" : "partitions";
 }
 
 /* Builds a ring that has NODES members and the given number of metadata
@@ -142,7 +142,7 @@ static struct ring *build_ring(enum ring_strategy strategy, uint32_t metadata,
     if (ring_members(ring, NULL, 0) != NODES)
         fail("ring_members", part, "did not return 30 after 30 joins");
     if (ring_metadata(ring) != metadata)
-        fail("ring_metadata", "C",
+        fail("ring_metadata", "metrics",
              "did not count one entry per token (strategies 1 and 2) "
              "or per partition (strategy 3)");
     return ring;
@@ -158,16 +158,17 @@ static double efficiency(enum ring_strategy strategy, uint32_t metadata,
     double sum = 0;
     double result;
 
-    check(ring_shares(ring, REPLICAS, shares, NODES), "ring_shares", "C");
+    check(ring_shares(ring, REPLICAS, shares, NODES), "ring_shares", "metrics");
     for (size_t i = 0; i < NODES; i++)
         sum += shares[i];
     if (!(fabs(sum - REPLICAS) < 1e-6))
-        fail("ring_shares", "C", "returned shares that do not add up to n");
+        fail("ring_shares", "metrics",
+             "returned shares that do not add up to n");
     result = load_efficiency(shares, NODES);
     /* With equal loads, rounding can push the result slightly above 1. The
      * tests allow the same tolerance. */
     if (!(result > 0 && result <= 1 + 1e-9))
-        fail("load_efficiency", "C", "returned a value outside (0, 1]");
+        fail("load_efficiency", "metrics", "returned a value outside (0, 1]");
     ring_close(ring);
     return result < 1 ? result : 1;
 }

@@ -12,6 +12,9 @@ $(H)/warmup/host: $(KIT)/obj/$(warmup)/calls.o $(KIT)/stamp again
 
 .PHONY: warmup-lab2 debug-warmup
 warmup-lab2: SCENARIO := labs/$(warmup)/ping.scenario
-warmup-lab2: scenario ## check the optional warm-up: a node that pings, times out and retries
+warmup-lab2: $$(cluster_needs) ## check the optional warm-up: a node that pings, times out and retries
+	@($(launcher) scenario $(call flag,--scenario=,$(SCENARIO)) $(call flag,--events=,$(EVENTS)) $(call flag,--real=,$(REAL)) \
+	    $(call flag,--seed=,$(SEED)) $(call flag,--record=,$(RECORD)) --source=$(call quoted,$(shown_src)) --out=$(B)/scenarios); \
+	    $(call next_step,warmup,lab2)
 # A failed scenario prints this command.
 debug-warmup: debug-lab2

@@ -115,9 +115,9 @@ def _page(
     return "<article>\n" + "\n".join(filter(None, parts)) + "\n</article>"
 
 
-def sheet_page(sheet: Sheet) -> str:
+def sheet_page(sheet: Sheet, title: str = "Check-off") -> str:
     remark = "" if sheet.notice else INSTRUCTIONS
-    return _page(sheet, "Check-off", remark, _ask, _ask_code)
+    return _page(sheet, title, remark, _ask, _ask_code)
 
 
 def key_page(sheet: Sheet) -> str:
@@ -134,7 +134,7 @@ def with_notice(page: str, notice: str) -> str:
 
 def document(kind: str, subject: str, pages: Iterable[str]) -> str:
     """Combines rendered pages. `kind` is "sheets" or "keys"."""
-    title = "Answer key" if kind == "keys" else "Check-off"
+    title = "Answer key" if kind == "keys" else "Questions"
     return "\n".join(
         [
             '<!DOCTYPE html>\n<html lang="en">\n<meta charset="utf-8">',
@@ -149,7 +149,8 @@ def document(kind: str, subject: str, pages: Iterable[str]) -> str:
 
 
 def render_sheets(sheets: Sequence[Sheet]) -> str:
-    return document("sheets", sheets[0].lab, map(sheet_page, sheets))
+    pages = (sheet_page(sheet, "Questions") for sheet in sheets)
+    return document("sheets", sheets[0].lab, pages)
 
 
 def render_keys(sheets: Sequence[Sheet]) -> str:

@@ -32,4 +32,4 @@ listed_puzzles := $(or $(filter $(puzzle_names),$(PUZZLE)),$(call puzzles_of,$(l
 answered_puzzles := $(basename $(notdir $(wildcard $(listed_puzzles:%=$(SRC)/puzzles/%.scenario))))
 puzzles: puzzle-tools $(answered_puzzles:%=$(B)/puzzles/%/host) ## [store] list the puzzles (labs 2 to 4), and check your answers
 	@$(PY) -m labs.framework.puzzles --judges=$(J) --hosts=$(B)/puzzles --source=$(call quoted,$(typed)) \
-	    $(call puzzle_files,$(listed_puzzles))
+	    $(call puzzle_files,$(listed_puzzles)); $(call next_step,puzzles,$(lastword $(labs)))

@@ -37,8 +37,9 @@ then_scenarios = ; status=$$?; $(J)/dynamo-cluster test-scenarios --lab=labs/$(f
 $(labs:%=test-%): test-%: $(H)/%/host $$(if $$(has_scenarios),$(J)/dynamo-cluster) $$(if $$(filter $$*,$(nodes)),$(H)/%-direct) $(suites:%=$(J)/$$*-%) ## run a lab's tests
 	@$(if $(CHANGES),,$(call say_whose,$*))
 	@$(if $(earlier),echo 'Using your own files from earlier labs: $(earlier)')
-	@sh $(F)/scripts/run-judges.sh $(call quoted,$(T)) $(suites:%=$(J)/$*-%) -- $(judge_flags) --jobs=$(JOBS) $(if $(filter yes,$(CHANGES)),--changes) $(if $(CHANGES),|| :) \
-	    $(if $(has_scenarios),$(then_scenarios))
+	@(sh $(F)/scripts/run-judges.sh $(call quoted,$(T)) $(suites:%=$(J)/$*-%) -- $(judge_flags) --jobs=$(JOBS) $(if $(filter yes,$(CHANGES)),--changes) \
+	    $(if $(has_scenarios),$(then_scenarios))); \
+	    $(call next_step,$(if $(CASE),case,$(if $(T),selection,test)),$*) $(if $(CHANGES),|| :)
 $(labs:%=watch-%): watch-%: ## rerun the tests whenever you save a file, and show the results that changed
 	@sh $(F)/scripts/watch.sh $* $(call quoted,$(SRC))
 $(nodes:%=trace-%): trace-%: $(H)/%/host $(suites:%=$(J)/$$*-%) $$(if $$(filter $$*,$(hunts)),$(J)/%-hunts) $(J)/trace-tool ## draw a cluster run as an HTML page: T=Suite.Test SEED=0x1 CASE=7
@@ -53,7 +54,8 @@ $(hunts:%=search-%): search-%: $(H)/%/host $(H)/%-direct $(J)/%-hunts ## search 
 	@sh $(F)/scripts/run-judges.sh $(call quoted,$(T)) $(J)/$*-hunts -- $(judge_flags) $(if $(filter-out *,$(T)),,'--gtest_filter=*.*')
 $(labs:%=practice-%): practice-%: $(H)/%/host $(J)/dynamo-cluster | $(B)/deps-practice ## write practice questions about your code, and their key: SEED=5
 	@$(PY) -c 'import tomllib' 2>/dev/null || sh $(F)/scripts/install-packages.sh toml
-	@$(PY) -m labs.framework.checkoffs --lab=labs/$(folder_$*)/lab.toml --judges=$(J) --host=$< --out=$(B)/practice $(call flag,--seed=,$(SEED))
+	@$(PY) -m labs.framework.checkoffs --lab=labs/$(folder_$*)/lab.toml --judges=$(J) --host=$< --out=$(B)/practice $(call flag,--seed=,$(SEED)); \
+	    $(call next_step,other,$*)
 # For make start. The largest units come first, to keep all cores busy until the end.
 $(labs:%=prepare-%): prepare-%: $(harness_o) $(single_o) $(J)/%-public $(KIT)/stamp $$(call lab_objects,$$*)
 .PHONY: $(foreach t,prepare test watch trace debug search practice figures,$(labs:%=$t-%))

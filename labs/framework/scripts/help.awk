@@ -21,6 +21,7 @@ BEGIN {
     title["check"] = "Check the kit"
     title["change"] = "Change and install the kit"
     title["measure"] = "Measure"
+    self_study = (getline unused_line <".self-study") >= 0
     if (!all)
         groups = 3
 }
@@ -28,10 +29,13 @@ BEGIN {
 # The full repository defines its own `test` target, so skip the one from the student
 # package.
 project && FILENAME == "Makefile" && /^test:/ { next }
+self_study && /^(handin|add-lab):/ { next }
 {
     target = $0
     text = $0
     sub(/.*## /, "", text)
+    if (!project)
+        sub(/, except grades$/, "", text)
     of = "lab"
     if (text ~ /^\[[a-z]+\] /) {
         of = substr(text, 2, index(text, "]") - 2)
@@ -90,7 +94,7 @@ function wrapped(line, text,    count, word, i, made) {
 function options() {
     print ""
     print "  T=Suite.Test SEED=0x1 CASE=7   run a single test, with the given seed and case"
-    print "  PART=A                         run the tests of one part"
+    print "  PART=name                      run the tests of one part"
     print "  SRC=folder                     test the files in this folder (currently " \
         ENVIRON["SHOWN"] ")"
     print "  JOBS=1                         limit the number of cores used"

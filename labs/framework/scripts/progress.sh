@@ -1,6 +1,6 @@
 #!/bin/sh
-# progress.sh: shows the points on the public tests of every lab that the student has
-# started, and the number of puzzles solved.
+# progress.sh: shows how many tests pass in every lab that the student has started, the
+# number of puzzles solved, and the next step.
 #
 #     sh progress.sh FOLDER CHECK LAB...
 #
@@ -12,41 +12,39 @@ shift 2
 # shellcheck source=labs/framework/scripts/student-files.sh
 . "${0%/*}/student-files.sh"
 
-is_started() {
-    for name in $(packaged_files "labs/$1"-*/checksums | sed -n 's|^labs/starter/||p'); do
-        [ ! -f "$folder/$name.c" ] || is_starter "$folder/$name.c" || return 0
-    done
-    return 1
-}
-
 # Nobody reads the failure reports without CHECK, so do not spend time on shrinking.
 # The separate folder preserves the failures that the student is debugging.
 flags='--shrink-s=0 --steps=build/progress-failures'
 [ -z "$check" ] || flags=
 
-# Runs the lab's tests, and prints a dot as each one finishes.
+# Runs the lab's tests, and prints a dot for each test and each compiled unit.
 run_tests() {
     {
         make -s "test-$lab" SRC="$folder" T= PART= remember_lab= more_judge_flags="$flags" 2>&1
         echo $? >"$log.status"
     } | tee "$log" | while IFS= read -r line; do
-        case $line in '  '????'  '?'  '*' p  '*) printf . ;; esac
+        case $line in '  ok  '* | '  FAIL  '* | '  ['*/*'] '*) printf . ;; esac
     done
     [ "$(cat "$log.status")" = 0 ]
 }
 
+without_next() {
+    awk '/^Next: / { skip = 1; next } !/^      / { skip = 0 } !skip'
+}
+
 show_tests() {
-    if ! is_started "$lab"; then
+    if ! is_started "$lab" "$folder"; then
         echo "$lab: not started; read handouts/$lab.html"
         return
     fi
     printf '%s: building and testing' "$lab"
+    [ -n "$unfinished" ] || next_lab=$lab
     if run_tests; then
-        echo ' all public tests pass'
+        [ -e .self-study ] && echo ' all tests pass' || echo ' all public tests pass'
     else
         echo " not finished; make test-$lab shows why"
-        failed=yes
-        [ -z "$check" ] || { cat "$log" && return; }
+        failed=yes unfinished=yes
+        [ -z "$check" ] || { without_next <"$log" && return; }
     fi
     grep -a '^  Part ' "$log" || echo '  The files do not build.'
 }
@@ -55,9 +53,9 @@ show_puzzles() {
     set -- "labs/$lab"-*/puzzles/*.toml
     [ -f "$1" ] || return
     output='' note=' (not graded)' advice=''
-    ! has_graded_puzzles "$lab" || note=
+    if [ -e .self-study ] || has_graded_puzzles "$lab"; then note=; fi
     if [ -d "$folder/puzzles" ] &&
-        ! output=$(make -s puzzles LAB="$lab" SRC="$folder" PUZZLE= remember_lab= 2>&1); then
+        ! output=$(make -s puzzles LAB="$lab" SRC="$folder" PUZZLE= next_step=exit remember_lab= 2>&1); then
         advice="; make puzzles LAB=$lab shows what failed"
         if [ -n "$check" ] && has_graded_puzzles "$lab"; then
             failed=yes
@@ -67,10 +65,12 @@ show_puzzles() {
     echo "  Puzzles: $(printf '%s\n' "$output" | grep -c '^solved ') of $# solved$note$advice"
 }
 
-failed=
+# The next step is in the first lab that fails, or else follows the last one that passes.
+failed='' unfinished='' next_lab=$1
 for lab; do
     log=build/progress-$lab.log
     show_tests
     show_puzzles
 done
+make -s next-step LAB="$next_lab" SRC="$folder" unfinished="$unfinished" remember_lab=
 [ -z "$check" ] || [ -z "$failed" ]

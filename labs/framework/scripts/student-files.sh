@@ -21,9 +21,23 @@ packaged_files() {
     cut -d ' ' -f 3- "$@"
 }
 
-# Succeeds if the C file $1 is the unmodified starter.
+# Prints a C file without block comments and whitespace.
+bare_code() {
+    LC_ALL=C sed -zE 's#/\*([^*]|\*+[^*/])*(\*+/)?##g; s/[[:space:]]+//g' "$1"
+}
+
+# Succeeds if the C file $1 is the unmodified starter. Comments vary by release.
 is_starter() {
-    cmp -s "$1" "labs/starter/$(basename "$1" .c)"
+    set -- "$1" "labs/starter/$(basename "$1" .c)"
+    cmp -s "$1" "$2" || { [ -f "$1" ] && [ -f "$2" ] && [ "$(bare_code "$1")" = "$(bare_code "$2")" ]; }
+}
+
+# Succeeds if folder $2 has work on one of lab $1's files.
+is_started() {
+    for name in $(packaged_files "labs/$1"-*/checksums | sed -n 's|^labs/starter/||p'); do
+        [ ! -f "$2/$name.c" ] || is_starter "$2/$name.c" || return 0
+    done
+    return 1
 }
 
 # Moves files to older-package/, without overwriting anything there.

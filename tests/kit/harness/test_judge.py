@@ -177,11 +177,21 @@ def test_the_summary_lists_only_the_selected_parts(
     )
     assert run.status == 1, run.stdout + run.stderr
     end = run.stdout.splitlines()[-4:]
-    assert end[0].startswith("  Part A  ")
-    assert re.search(r" 0 of [\d.]+ points$", end[0])
-    assert end[1].strip() == ("Hidden tests are worth 11 more points.")
+    counts = r"0 of \d+ tests pass, \d+ not run"
+    assert re.fullmatch(rf"  Part tokens +{counts}  \(worth 51 points\)", end[0])
+    assert end[1].strip() == "Some of these points come from hidden tests."
     assert end[2] == "0 passed, 0 failed, 1 not written yet"
     assert end[3] == "Next: ring_join_at in ring.c; 1 test depends on it"
+
+
+def test_self_study_output_does_not_mention_grading(
+    starter: Path, tmp_path: Path, results: Path
+) -> None:
+    lab = tmp_path / "lab.toml"
+    lab.write_text("self_study = true\n" + LAB.read_text())
+    output = bad_ring.judge(starter, "*", lab=lab, results=results).stdout
+    assert output.count("\n  Part ") == 3
+    assert not re.search(r"(?i)\bpoints?\b|hidden|grad", output)
 
 
 # ---- The todo list and the "Next:" line ----

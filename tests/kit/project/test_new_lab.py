@@ -70,7 +70,7 @@ def run(project: Path, *command: str | Path, status: int = 0) -> str:
 def test_new_lab_can_be_tested(project: Path) -> None:
     assert run(project, "make", "test-lab6").count("1 passed, 0 failed") == 2
     starter = run(project, "make", "test-lab6", "SRC=starter", status=2)
-    assert starter.count("0 of 50 points") == 2
+    assert starter.count("0 of  1 tests pass  (worth 100 points)") == 2
     run(project, *PYTHON, "grader", "check", "--strict", "--lab", "lab6")
 
 

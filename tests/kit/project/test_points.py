@@ -13,6 +13,7 @@ import pytest
 from grader.results.score import Outcome, Scheme, breakdown
 from handouts.tools.package import public_lab_toml
 from labs.course.lab import MAX_ROBUSTNESS_SHARE, ROOT, Lab, all_labs, lab_of
+from labs.course.puzzles import with_points
 from labs.course.starter import effort
 from labs.course.syllabus import TRACKS, Syllabus, chosen
 from tests.solutions.mutants import workbench
@@ -99,11 +100,21 @@ def summary(lab: Lab, host: Path, *flags: str) -> str:
     return " ".join(process.stdout.split())
 
 
-def test_the_judge_and_the_grader_divide_points_alike() -> None:
+@pytest.mark.parametrize("factor", [None, 1, 0.375])
+def test_the_judge_and_the_handout_show_the_same_whole_points(
+    factor: float | None, tmp_path: Path
+) -> None:
     lab = lab_of("lab1")
-    printed = summary(lab, workbench.HOSTS / "lab1/host", f"--lab={lab.path}")
-    shown = {name: float(p) for p, name in re.findall(r"([\d.]+) p (\S+)", printed)}
-    assert shown == {test.name: test.points for test in lab.of("public")}
+    path = lab.path
+    if factor:  # a package, whose instructor may have edited the points
+        lab = lab.with_tests(replace(t, points=t.points * factor) for t in lab.tests)
+        lab = with_points(lab, [("puzzle", 2.5)])
+        path = tmp_path / "lab.toml"
+        path.write_bytes(public_lab_toml(lab))
+    printed = summary(lab, workbench.HOSTS / "lab1/host", f"--lab={path}")
+    shown = {n: int(p) for n, p in re.findall(r"Part (\w+) .*?worth (\d+) p", printed)}
+    assert shown == {part.name: lab.whole_points[part.id] for part in lab.parts}
+    assert abs(sum(shown.values()) - lab.points) <= 0.5
 
 
 def build(name: str, folder: Path) -> Lab:

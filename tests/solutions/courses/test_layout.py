@@ -29,12 +29,12 @@ def test_the_full_track_provides_no_file_of_the_solution(lab):
 
 def test_an_omitted_part_comes_after_all_stubs():
     text = starter_of(chosen(all_labs()[0], Syllabus("core", ("A", "C"))), "ring.c")
-    assert text.rindex("DYN_ETODO") < text.index("---- Part B")
+    assert text.rindex("DYN_ETODO") < text.index("---- The partitions part")
 
 
 def test_an_omitted_part_is_filled_in():
     lab = chosen(lab_of("lab3"), Syllabus("full", ("D",)))
-    before, after = starter_of(lab, "vclock.c").split("/* ---- Part D")
+    before, after = starter_of(lab, "vclock.c").split("/* ---- The truncation part")
     assert "DYN_ETODO" not in before and "DYN_ETODO" in after
     assert {name.split("_")[0] for name in provided_files(lab)} == {"vclock"}
 

@@ -1,5 +1,6 @@
 #include "harness/report/failure_files.h"
 
+#include "harness/base/file_url.h"
 #include "harness/base/options.h"
 #include "harness/script/fault_script.h"
 #include "harness/trace/html_page.h"
@@ -102,7 +103,7 @@ std::string FailureFiles::SaveTrace(const std::string &trace) const
     char *resolved = realpath(page.c_str(), nullptr);
     const std::string path = resolved != nullptr ? resolved : page;
     std::free(resolved);
-    return "  Picture   file://" + path + "\n";
+    return "  Picture   " + FileUrl(path) + "\n";
 }
 
 bool FailureFiles::SaveFaults(const Outcome &outcome, const std::string &origin,

@@ -172,7 +172,32 @@ Place FirstStubCalledBy(const Place &function)
     return stub != nullptr ? stub->place : function;
 }
 
+// Returns a file's text after its opening comments, which vary by release.
+std::string TextFromFirstInclude(const std::string &path)
+{
+    std::ifstream file(path);
+    std::string text;
+
+    for (std::string line; std::getline(file, line);)
+        if (!text.empty() || line.rfind("#include", 0) == 0)
+            text += line + "\n";
+    return text;
+}
+
 } // namespace
+
+std::optional<Place> FindUnmodifiedStarter(std::string suite)
+{
+    for (char &letter : suite)
+        letter = char(std::tolower(static_cast<unsigned char>(letter)));
+    const std::string starter = TextFromFirstInclude("labs/starter/" + suite);
+    std::ifstream sources = NextToHost("sources");
+
+    for (std::string path; !starter.empty() && std::getline(sources, path);)
+        if (TextFromFirstInclude(path) == starter)
+            return Place{"", suite + ".c"};
+    return std::nullopt;
+}
 
 Place FindStubFor(const Unimplemented &where)
 {

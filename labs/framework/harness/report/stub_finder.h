@@ -8,6 +8,7 @@
 
 #include "harness/base/violation.h"
 
+#include <optional>
 #include <string>
 
 namespace judge
@@ -21,5 +22,10 @@ struct Place {
 // first stub reachable from `where`, or else the function that `where` names.
 // If `where` is empty, returns the first stub in the lab's files.
 Place FindStubFor(const Unimplemented &where);
+
+// The starter of a task such as the shop has no stubs: it works, but misses the
+// goal. Returns the file that `suite` is named after, with no function, if that
+// file is still the starter.
+std::optional<Place> FindUnmodifiedStarter(std::string suite);
 
 } // namespace judge

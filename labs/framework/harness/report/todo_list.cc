@@ -1,9 +1,14 @@
 #include "harness/report/todo_list.h"
 
+#include "harness/base/options.h"
+
 #include <algorithm>
 
 namespace judge
 {
+
+// Takes the place of a function's name; see FindUnmodifiedStarter.
+constexpr char kImproveStarter[] = "improve the starter";
 
 void TodoList::Add(const Verdict &verdict, const GradedTest &test, bool shown)
 {
@@ -15,9 +20,10 @@ void TodoList::Add(const Verdict &verdict, const GradedTest &test, bool shown)
         }
         return;
     }
-    const Place next = verdict.unimplemented->function.empty()
-                           ? Place{verdict.test, ""}
-                           : *verdict.unimplemented;
+    Place next = *verdict.unimplemented;
+
+    if (next.function.empty())
+        next.function = next.file.empty() ? verdict.test : kImproveStarter;
     Function &function = functions_[next.function + " " + next.file];
 
     if (function.tests++ == 0)
@@ -71,12 +77,19 @@ std::string TodoList::Next() const
                                     : "      " + failure_->again + "\n");
     const Function first = InOrder().front();
     const bool fails = failure_ && failure_place_ < first.place;
+    const std::string &source = TheOptions().source;
+    std::string command;
 
+    // Such a task has a make target of the same name, which shows its results.
+    if (first.name == kImproveStarter)
+        command = "      make " + first.file.substr(0, first.file.find('.')) +
+                  (source == "starter" ? "" : " SRC=" + source) + "\n";
     return "Next: " + (fails ? failure + "      then " : "") + first.name +
            (first.file.empty() ? "" : " in " + first.file) + "; " +
            std::to_string(first.tests) +
            (first.tests == 1 ? " test depends on it\n"
-                             : " tests depend on it\n");
+                             : " tests depend on it\n") +
+           command;
 }
 
 } // namespace judge

@@ -73,7 +73,7 @@ bool PrintLine(const Verdict &v, const GradedTest &test)
     std::printf("  %s%-4s%s  ", Colour() ? colour : "", mark,
                 Colour() ? "\033[0m" : "");
     if (!v.search)
-        std::printf("%s  %4g p  ", test.part.c_str(), test.points);
+        std::printf("%s  ", PartColumn(test.part).c_str());
     const std::string earlier = EarlierFailureLike(v);
     if (earlier.empty())
         std::printf("%s\n", v.test.c_str());

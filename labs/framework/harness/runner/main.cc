@@ -26,7 +26,8 @@ namespace judge
 } // namespace judge
 
 // Returns a suffix for the title line if this executable contains the hidden
-// tests, which are linked separately from the public tests.
+// tests, which are linked separately from the public tests, except in
+// self-study.
 static const char *TitleSuffix()
 {
     const testing::TestSuite *suite =
@@ -37,7 +38,8 @@ static const char *TitleSuffix()
                           : tests.find(std::string(suite->name()) + "." +
                                        suite->GetTestInfo(0)->name());
 
-    return test != tests.end() && test->second.suite == "hidden"
+    return !judge::TheLab().self_study && test != tests.end() &&
+                   test->second.suite == "hidden"
                ? ", hidden tests"
                : "";
 }

@@ -222,8 +222,8 @@ class Printer
             PrintFirst();
         if (printed_ < plan.size() && !TheOptions().quiet)
             std::printf("\n  The run stopped early because a call did not "
-                        "return. It skipped %zu of %zu tests, which\n"
-                        "  the points below omit. To run them anyway, select "
+                        "return. It skipped %zu of %zu tests.\n"
+                        "  To run them anyway, select "
                         "them with PART= or T=.\n",
                         plan.size() - printed_, plan.size());
     }

@@ -76,8 +76,9 @@ reject_header() {
         advice="where your headers must be named ${stem}_*.h and be in the same folder as"
         advice="$advice $stem.c; copy it to $better and include that file"
     fi
-    printf '%s: %s would be missing in grading, %s\n' \
-        "$(find_include "$1" || echo "${file##*/}")" "$1" "$advice" >&2
+    [ -e .self-study ] && place='an export' || place=grading
+    printf '%s: %s would be missing in %s, %s\n' \
+        "$(find_include "$1" || echo "${file##*/}")" "$1" "$place" "$advice" >&2
     print_rules_hint "$file"
 }
 

@@ -1,0 +1,127 @@
+"""Follows the `Next:` line through a student's folder, without building anything."""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from handouts.tools import package
+from labs.course.lab import ROOT, Lab, all_labs, lab_of
+from labs.course.syllabus import Syllabus, chosen
+
+LABS = [chosen(lab, Syllabus("core")) for lab in all_labs()]
+EXPORT = "export DIR=~/my-dynamo"
+
+
+class Folder:
+    """Has the labs' real lab.toml files, and placeholders for their other files."""
+
+    def __init__(self, home: Path, labs: list[Lab]) -> None:
+        self.home = home
+        self.output = ""
+        for lab in labs:
+            for name in package.selected(lab):
+                if lab.slug in name:
+                    self.write(name)
+            toml = package.public_lab_toml(lab).decode()
+            self.write(f"labs/{lab.slug}/lab.toml", toml)
+            self.write(f"labs/{lab.slug}/checksums", f"0  labs/starter/{lab.id}\n")
+            self.write(f"labs/starter/{lab.id}", "/* new comment */ int stub;")
+            self.write(f"starter/{lab.id}.c", "/* old\n * comment */\nint stub;")
+
+    def write(self, name: str, text: str = "") -> None:
+        (self.home / name).parent.mkdir(parents=True, exist_ok=True)
+        (self.home / name).write_text(text)
+
+    def after(self, step: str, lab: str, status: int = 0) -> list[str]:
+        """Returns the make commands that are suggested after a step."""
+        script = ROOT / "labs/framework/scripts/next-step.sh"
+        run = subprocess.run(
+            ["sh", script, step, lab, str(status), "build", "starter", "starter"],
+            cwd=self.home,
+            env=os.environ | {"HOME": str(self.home)},
+            capture_output=True,
+            text=True,
+        )
+        assert (run.returncode, run.stderr) == (status, "")
+        assert run.stdout.count("Next: ") == bool(run.stdout)
+        self.output += run.stdout
+        return re.findall(r"(?m)^ +make (.*)", run.stdout)
+
+    def follow(self, lab: str) -> str:
+        """Returns the targets that lead to the export, if each of them succeeds."""
+        step, targets = "progress", list[str]()
+        while (command := self.after(step, lab)[-1]) != EXPORT and len(targets) < 40:
+            targets.append(command.split()[0])
+            step = targets[-1].split("-")[0]
+            lab = [*re.findall(r"lab\d", command), lab][0]
+        return " ".join(targets)
+
+
+@pytest.fixture
+def folder(tmp_path: Path) -> Folder:
+    (tmp_path / ".self-study").touch()
+    return Folder(tmp_path, LABS)
+
+
+def test_a_self_learner_reaches_the_export(folder: Folder) -> None:
+    folder.write("handouts/lab5-answers.html")
+    assert folder.follow("lab1") == (
+        "test-lab1 figures-lab1 warmup-lab2 test-lab2 figures-lab2 puzzles "
+        "test-lab3 figures-lab3 puzzles test-lab4 figures-lab4 puzzles "
+        "test-lab5 figures-lab5 measure-lab5 shop"
+    )
+    assert folder.output.count("labs/solution/") == len(LABS)
+    assert "lab5-answers.html" in folder.output
+    assert not re.search("points|submit|course|grad", folder.output)
+    folder.write("my-dynamo/README.md")
+    assert folder.after("progress", "lab5") == [f"{EXPORT}-2"]
+
+
+def test_a_class_gets_only_the_steps_that_it_has(tmp_path: Path) -> None:
+    without_shop = chosen(lab_of("lab5"), Syllabus("core", ("A",)))
+    folder = Folder(tmp_path, [LABS[0], without_shop])
+    assert folder.follow("lab1") == (
+        "test-lab1 figures-lab1 handin test-lab5 figures-lab5 measure-lab5 handin"
+    )
+    assert "solution" not in folder.output
+
+
+@pytest.mark.parametrize(
+    ("passed", "commands"),
+    [
+        ("A", ["test-lab1 PART=partitions"]),
+        ("BC", ["test-lab1 PART=tokens"]),
+        ("ABC", ["test-lab1", "figures-lab1"]),
+    ],
+)
+def test_a_passing_part_leads_to_the_first_unfinished_one(
+    folder: Folder, passed: str, commands: list[str]
+) -> None:
+    folder.write("starter/lab1.c", "int work;")
+    lines = [f"{t.name} passed 1\n" for t in LABS[0].tests if t.part in passed]
+    folder.write("build/failures/last-run", "".join(lines))
+    assert folder.after("selection", "lab1") == commands
+
+
+def test_a_failure_leads_back_to_the_tests(folder: Folder) -> None:
+    folder.after("test", "lab1")
+    assert folder.after("selection", "lab1", 1) == []  # the judge names the test
+    assert folder.after("figures", "lab1") == ["test-lab1"]
+    assert folder.after("test", "lab1") == ["figures-lab1"]
+    assert folder.after("warmup", "lab2", 1) == ["warmup-lab2"]
+
+
+def test_puzzles_are_suggested_by_level_and_can_be_skipped(folder: Folder) -> None:
+    for name, level in ("a", 3), ("b", 2), ("c", 1):
+        folder.write(f"labs/lab2-quorum/puzzles/{name}.toml", f"level = {level}\n")
+    folder.write("starter/puzzles/c.scenario")
+    folder.after("test", "lab2")
+    folder.after("figures", "lab2")
+    rest = ["puzzles LAB=lab2", "test-lab3"]
+    assert folder.after("puzzles", "lab2") == ["step PUZZLE=b", *rest]
+    assert folder.after("puzzles", "lab2", 1) == rest

@@ -1,0 +1,169 @@
+#!/bin/sh
+# next-step.sh: prints the `Next:` line that leads a student through the course.
+#
+#     sh next-step.sh STEP LAB STATUS HOSTS FOLDER SHOWN_FOLDER
+#
+# STEP has just ended with STATUS, which is also this script's exit status. It is one of
+# the steps in steps_of, or "selection" (PART= or T=), "case" (CASE=), "progress" or
+# "other". Finished steps are recorded in HOSTS. If a test fails, the judge prints the
+# line, because it knows which function or test to work on.
+set -u
+ended=$1 current=$2 status=$3 hosts=$4 folder=$5 shown=$6
+scripts=${0%/*} finished=$hosts/finished
+# shellcheck source=labs/framework/scripts/student-files.sh
+. "$scripts/student-files.sh"
+
+exists() { [ -e "$1" ]; }
+tests_of() { awk -f "$scripts/list-tests.awk" "labs/$1"-*/lab.toml | grep ' test$'; }
+
+# Prints the steps of lab $1 that this folder has, in order.
+steps_of() {
+    ! exists "labs/$1"-*/warmup-* || echo warmup
+    echo test
+    if exists "labs/$1"-*/figures.c || exists "tests/$1"-*/*figures*.cc; then echo figures; fi
+    ! exists "labs/$1"-*/measure || echo measure
+    ! tests_of "$1" | grep -q '^Shop[.]' || echo shop
+    ! exists "labs/$1"-*/puzzles/*.toml || echo puzzles
+    [ -e .self-study ] || echo handin
+}
+
+# is_finished LAB STEP
+is_finished() {
+    marker=$finished/$1-$2
+    case $2 in
+    warmup) [ -e "$marker" ] || [ -e "$finished/$1-test" ] || is_started "$1" "$folder" ;;
+    handin) [ "$1-$2" = "$current-$ended" ] ||
+        { [ -e "$marker" ] && [ -z "$(find -L "$folder" -type f -newer "$marker")" ]; } ;;
+    *) [ -e "$marker" ] ;;
+    esac
+}
+
+# Prints the first part of lab $1 with a test that has never run, or last failed.
+unfinished_part() {
+    tests_of "$1" | awk -v file="$hosts/failures/last-run" '
+        BEGIN { while ((getline <file) > 0) result[$1] = $2 }
+        result[$1] != "passed" && !found++ { print $3 }'
+}
+
+# Prints the easiest puzzle of the current lab that has no saved answer.
+unanswered_puzzle() {
+    grep -sH '^level' "labs/$current"-*/puzzles/*.toml | sort -t= -k2n | sed 's|.*/||; s/[.]toml:.*//' |
+        while read -r name; do
+            [ -e "$folder/puzzles/$name.scenario" ] || { echo "$name" && break; }
+        done
+}
+
+# suggest TEXT [MAKE_ARGUMENTS...] prints a suggestion, and one command per line.
+lead=Next:
+suggest() {
+    printf '%s %s\n' "$lead" "$1"
+    lead='      then'
+    shift
+    [ "$folder" = starter ] && source= || source=" SRC=$shown"
+    for arguments; do
+        printf '      make %s%s\n' "$arguments" "$source"
+    done
+}
+
+suggest_tests() {
+    part=$(unfinished_part "$1")
+    if ! is_started "$1" "$folder"; then
+        suggest "read handouts/$1.html, and start the lab" "test-$1"
+    elif [ "$1" != "$current" ] || [ "$ended" = progress ]; then
+        suggest "continue with $1" "test-$1"
+    elif [ -n "$part" ]; then
+        case $part in [[:upper:]]*) title="part $part" ;; *) title="the $part part" ;; esac
+        suggest "continue with $title in handouts/$1.html" "test-$1 PART=$part"
+    else
+        # Some of the recorded results may be older than the last edit.
+        suggest "check that all parts still pass together" "test-$1"
+        return
+    fi
+    exit "$status"
+}
+
+# suggest_step LAB STEP exits, unless the following step should be suggested too.
+suggest_step() {
+    case $2 in
+    test) suggest_tests "$1" && return ;;
+    warmup) suggest "read handouts/$1.html, and start with its warm-up" "warmup-$1" ;;
+    figures) suggest "run the experiments, which plot how your code behaves" "figures-$1" ;;
+    measure) suggest "measure a real cluster" "measure-$1" ;;
+    shop) suggest "run a sales day on your shop and store, and read the scorecard" shop ;;
+    puzzles) suggest "try the puzzles, in which you break a flawed store" "puzzles LAB=$1" ;;
+    handin)
+        ! exists "labs/$1"-*/answers.md.in || suggest "answer the questions in $(answers_file "$folder" "$1")"
+        suggest "create the archive to submit" "handin LAB=$1"
+        ;;
+    esac
+    exit "$status"
+}
+
+suggest_comparison() {
+    suggest "compare your code with the reference in labs/solution/"
+    [ ! -e "handouts/$current-answers.html" ] ||
+        suggest "answer the handout's questions; the model answers are in handouts/$current-answers.html"
+}
+
+suggest_export() {
+    if [ ! -e .self-study ] && ! exists labs/*/shop.mk; then
+        suggest "add your course's next lab to this folder, as handouts/guide.html describes"
+        lead='      or'
+    fi
+    target=my-dynamo number=1
+    while [ -e "${HOME:-}/$target" ]; do
+        number=$((number + 1))
+        target=my-dynamo-$number
+    done
+    suggest "export your store as a standalone repository" "export DIR=~/$target"
+}
+
+# An experiment counts only once the lab passes. It then counts even if it fails, so that
+# a machine that cannot run it does not block the remaining steps.
+record() {
+    mkdir -p "$finished"
+    case $ended:$status in
+    test:0 | warmup:0 | handin:0) touch "$finished/$current-$ended" ;;
+    selection:0 | case:0 | progress:0 | warmup:*) ;;
+    test:* | selection:* | case:* | progress:*) rm -f "$finished/$current-test" ;;
+    *) ! is_finished "$current" test || touch "$finished/$current-$ended" ;;
+    esac
+}
+
+# Suggests the work that remains in the step that just ended. Exits if it must come first.
+suggest_rest_of_step() {
+    case $ended:$status in
+    test:0 | selection:0 | warmup:0) ;;
+    test:* | selection:* | case:*)
+        if [ "$ended" = test ] && exists "$folder"/scenarios/*.scenario && [ -z "$(unfinished_part "$current")" ]; then
+            suggest "fix the failure above, and run the tests and your scenarios again" "test-$current"
+        fi
+        exit "$status"
+        ;;
+    warmup:*)
+        suggest "finish the warm-up in $shown/warmup/, and test it again" "warmup-$current"
+        exit "$status"
+        ;;
+    puzzles:0)
+        puzzle=$(unanswered_puzzle)
+        [ -z "$puzzle" ] || suggest "solve a puzzle, and check your answer" "step PUZZLE=$puzzle" "puzzles LAB=$current"
+        ;;
+    puzzles:*) suggest "correct the answer that failed, and check it again" "puzzles LAB=$current" ;;
+    esac
+    [ "$lead" = Next: ] || has_graded_puzzles "$current" || lead='      or skip the puzzles, and'
+}
+
+record
+suggest_rest_of_step
+reached=
+for toml in labs/*/lab.toml; do
+    lab=$(lab_in "$toml")
+    [ "$lab" != "$current" ] || reached=yes
+    [ -n "$reached" ] || continue
+    for step in $(steps_of "$lab"); do
+        is_finished "$lab" "$step" || suggest_step "$lab" "$step"
+    done
+    if [ "$lab" = "$current" ] && [ -e .self-study ]; then suggest_comparison; fi
+done
+suggest_export
+exit "$status"

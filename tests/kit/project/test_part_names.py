@@ -1,0 +1,63 @@
+"""Checks that a part's name works wherever its letter does."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from labs.course import course_file
+from labs.course.errors import UserError
+from labs.course.lab import ROOT, TRACKS, all_labs, lab_of, load_lab
+from labs.course.starter import starter_of
+from labs.course.syllabus import Syllabus, chosen, parse
+
+LAB = lab_of("lab4")
+
+
+def choose(part: str, path: Path = LAB.path) -> str:
+    script = ROOT / "labs/framework/scripts/choose-tests.sh"
+    return subprocess.check_output(["sh", script, part, "", path], text=True)
+
+
+def test_names_are_unique_across_the_course() -> None:
+    names = [part.name for lab in all_labs() for part in lab.parts]
+    assert len(set(names)) == len(names)
+
+
+def test_a_name_selects_the_same_tests_as_its_letter() -> None:
+    tests = ":".join(test.name for test in LAB.of(part="C"))
+    assert choose("handoff") == choose("Handoff") == choose("c") == f"there {tests}\n"
+    assert "Choose one of: detector sloppy handoff" in choose("hand")
+
+
+def test_a_selection_is_stored_as_letters(tmp_path: Path) -> None:
+    path = tmp_path / "course.toml"
+    path.write_text('[lab4]\nparts = "Merkle, a, detector"\n')
+    assert course_file.load(path).labs == {"lab4": Syllabus("core", ("A", "D"))}
+    with pytest.raises(UserError, match=r"no part 'tokens'.* handoff \(C\)"):
+        chosen(LAB, parse("core", "tokens", LAB))
+
+
+def test_names_are_optional(tmp_path: Path) -> None:
+    path = tmp_path / "lab.toml"
+    path.write_text(re.sub(r'(?m)^name = "\w+"\n', "", LAB.path.read_text()))
+    assert load_lab(path).part_name("C") == "C"
+    assert choose("C", path) == choose("C")
+
+
+@pytest.mark.parametrize("name", ["two words", "all", "b", "detector"])
+def test_an_ambiguous_name_is_rejected(name: str, tmp_path: Path) -> None:
+    path = tmp_path / "lab.toml"
+    path.write_text(LAB.path.read_text().replace('"handoff"', f'"{name}"'))
+    with pytest.raises(UserError, match="number 3 .*name"):
+        load_lab(path)
+
+
+def test_starters_and_headers_have_no_letters() -> None:
+    labs = [chosen(lab, Syllabus(track)) for lab in all_labs() for track in TRACKS]
+    texts = [starter_of(lab, name) for lab in labs for name in lab.files]
+    texts += [path.read_text() for path in ROOT.glob("labs/include/*/*.h")]
+    assert not re.findall(r"\b[Pp]arts?[\s*]+[A-I]\b", "\n".join(texts))
