@@ -70,6 +70,11 @@ const char *store_error_message(int error)
     case STORE_LOG_FOREIGN:
         return "the store is damaged: data.mdb is empty, or it and wal.log "
                "belong to different stores; " HOW_TO_RECOVER;
+    case STORE_LOG_LEFTOVER:
+        return "the store's wal.log is from a later run than its data.mdb, as "
+               "happens when a backup is copied over an existing folder; to "
+               "restore the backup, move the whole data folder away and copy "
+               "the backup again";
     case STORE_FORMAT_UNKNOWN:
         return "the store's data.mdb is damaged, or was written by a newer "
                "release; upgrade, or restore the folder";
@@ -95,6 +100,7 @@ int store_error_code(int error)
     case STORE_LOG_MISSING:
     case STORE_LOG_DAMAGED:
     case STORE_LOG_FOREIGN:
+    case STORE_LOG_LEFTOVER:
     case STORE_FORMAT_UNKNOWN:
         return DYN_ECORRUPT;
     default:

@@ -9,6 +9,7 @@ enum {
     STORE_LOG_DAMAGED = -2,
     STORE_LOG_FOREIGN = -3,
     STORE_FORMAT_UNKNOWN = -4,
+    STORE_LOG_LEFTOVER = -5,
 };
 
 /* Returns a static message that describes the error and how to fix it. */

@@ -9,8 +9,8 @@
  * Failure modes:
  * - The process or the machine crashes. The underlying store reverts to the
  *   last checkpoint, and wal_recover replays the log up to a torn record.
- * - The log is missing, belongs to another store, or is damaged before its last
- *   record. wal_recover fails and changes nothing.
+ * - The log is missing, belongs to another store or a later run, or is damaged
+ *   before its last record. wal_recover fails and changes nothing.
  * - A write or a sync fails. Every later call returns DYN_EIO. A failed
  *   fdatasync is never retried, because the kernel may have dropped the data.
  * - The disk is full. The log is preallocated, so only a checkpoint can fail,
@@ -429,6 +429,7 @@ int wal_start(struct store *store, const struct store_owner *owner,
     if (error != 0)
         return fail(wal, error);
     state->owner = *owner;
+    state->sequence += (uint32_t)owner->run_id; /* see wal_format.h */
     state->log_size = log_size;
     rv = checkpoint(wal);
     wal->started = rv == DYN_OK;

@@ -186,7 +186,8 @@ int wal_replay(struct slice log, struct wal_checkpoint *checkpoint,
     struct record record;
     size_t at = 0;
 
-    while (read_newer_record(log, at, checkpoint, &record) &&
+    while (checkpoint->log_size > 0 &&
+           read_newer_record(log, at, checkpoint, &record) &&
            record.sequence == checkpoint->sequence + 1) {
         const int error = apply_writes(record.writes, apply, context);
 
@@ -207,6 +208,7 @@ int wal_check_rest(struct slice log, const struct wal_checkpoint *checkpoint)
         return STORE_LOG_FOREIGN;
     for (size_t at = 0; at < log.size; at += WAL_ALIGNMENT)
         if (read_newer_record(log, at, checkpoint, &record))
-            return STORE_LOG_DAMAGED;
+            return checkpoint->log_size > 0 ? STORE_LOG_DAMAGED
+                                            : STORE_LOG_LEFTOVER;
     return 0;
 }

@@ -12,7 +12,9 @@
  *             delete), the key and the value
  *
  * After a checkpoint, the log restarts at offset 0 and overwrites the old
- * records. Their lower sequence numbers identify them as obsolete.
+ * records. Their lower sequence numbers identify them as obsolete. Each start
+ * skips a random number of sequence numbers, so that the log of one run never
+ * continues a checkpoint of another run.
  *
  * The checkpoint itself is an entry of the underlying store, so it is committed
  * atomically with the data. A store without that entry is either new or in
@@ -80,7 +82,8 @@ typedef bool wal_apply(void *context, struct slice key,
 
 /* Applies the records of `log` that follow the checkpoint, in order, and
  * advances checkpoint->sequence past each of them. Stops at the first invalid
- * record, which a crash may have torn.
+ * record, which a crash may have torn. Nothing follows the checkpoint of a
+ * clean shutdown.
  * Returns 0, STORE_LOG_DAMAGED if a valid record is malformed, or ECANCELED if
  * `apply` failed. */
 int wal_replay(struct slice log, struct wal_checkpoint *checkpoint,
@@ -89,7 +92,8 @@ int wal_replay(struct slice log, struct wal_checkpoint *checkpoint,
 /* Checks that wal_replay, which has advanced `checkpoint`, missed nothing. A
  * record is written only after its predecessor is durable, so any newer record
  * proves that committed writes are missing. Returns STORE_LOG_DAMAGED in that
- * case, STORE_LOG_FOREIGN if the log belongs to another store, and otherwise
+ * case, or STORE_LOG_LEFTOVER if the checkpoint is from a clean shutdown.
+ * Returns STORE_LOG_FOREIGN if the log belongs to another store, and otherwise
  * 0. */
 int wal_check_rest(struct slice log, const struct wal_checkpoint *checkpoint);
 

@@ -184,6 +184,23 @@ def test_an_old_copy_of_one_node_is_refused(program, tmp_path):
         assert redis.Redis(port=store.port).get("key") == b"new"
 
 
+@pytest.mark.parametrize("clean", [True, False])
+def test_a_log_from_a_later_run_is_refused(clean, tmp_path):
+    flags = ["--program=dvv", "--members=1", "--id=1", f"--store=lmdb:{tmp_path}"]
+    with single_node(*flags) as (node, _, _):
+        if clean:
+            node.terminate()
+            assert node.wait() == 0
+        backup = (tmp_path / "data.mdb").read_bytes()
+    with single_node(*flags) as (_, _, client):
+        client.set("key", "mistake")
+    (tmp_path / "data.mdb").write_bytes(backup)
+    done = subprocess.run([NODE, *flags], input="", capture_output=True, text=True)
+    assert done.returncode == 70
+    assert ("from a later run" if clean else "writes are missing") in done.stderr
+    assert (tmp_path / "data.mdb").read_bytes() == backup
+
+
 def test_a_replaced_disk_cannot_return(tmp_path):
     folder = tmp_path / "stores/node-1"
     with running(tmp_path, "--program=dynamo"):
