@@ -22,20 +22,25 @@
  *   because there is no timeout at this level.
  * - Memory runs out. The command fails, or the connection is closed.
  * - More than CLIENTS_MAX clients connect. The excess clients get an error and
- *   are disconnected. */
+ *   are disconnected.
+ * - A client does not send the node's password. Its commands are rejected, and
+ *   it is disconnected after GUEST_BYTES_MAX bytes or by guests.h. */
 #define _GNU_SOURCE
 #include "runtime/clients.h"
 
 #include "dynamo/err.h"
+#include "runtime/guests.h"
+#include "runtime/keepalive.h"
 #include "runtime/listener.h"
+#include "runtime/log.h"
 #include "runtime/pipeline.h"
 #include "runtime/redis_reply.h"
+#include "runtime/redis_session.h"
 #include "runtime/sets.h"
 #include "runtime/uploads.h"
 #include "runtime/write_out.h"
 
 #include <assert.h>
-#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -45,8 +50,9 @@
 enum {
     NS_IN_US = 1000,
     READ_SIZE = 64 << 10,
-    CLIENTS_MAX = 1024,
-    IN_FLIGHT_MAX = 128, /* maximum commands in flight per connection */
+    CLIENTS_MAX = 1024,     /* guests are counted separately */
+    GUEST_BYTES_MAX = 2048, /* input before a successful AUTH */
+    IN_FLIGHT_MAX = 128,    /* maximum commands in flight per connection */
     /* Maximum commands per connection that are waiting for the program's reply.
      * Each can hold one copy of its value per replica. */
     REQUESTS_MAX = 32,
@@ -64,6 +70,8 @@ struct client {
     struct clients *clients;
     uint16_t port;
     struct redis_session session;
+    struct guest guest;
+    size_t guest_bytes; /* received while unauthenticated */
     struct command_reader *reader;
     /* A command that is waiting for an earlier command on the same key or
      * for the budget, or NULL. */
@@ -94,6 +102,8 @@ struct clients {
     size_t count;
     struct client *waiting; /* the queue for the budget, oldest first */
     struct uploads uploads;
+    struct guests guests;
+    struct log_limit wrong_passwords;
     char read_buf[READ_SIZE]; /* shared by all connections */
 };
 
@@ -176,8 +186,9 @@ static bool is_open(const struct client *client)
     return !uv_is_closing((const uv_handle_t *)&client->tcp);
 }
 
-static void drop(struct client *client)
+static void drop(void *connection)
 {
+    struct client *client = connection;
     struct clients *clients = client->clients;
     struct pending_response *response = client->pipeline.responses;
 
@@ -188,6 +199,7 @@ static void drop(struct client *client)
         sets_detach(response);
     }
     pipeline_close(&client->pipeline);
+    guests_remove(&clients->guests, &client->guest);
     if (client->waiting)
         stop_waiting(clients, client);
     upload_end(&clients->uploads, &client->upload, now_ms(clients));
@@ -197,6 +209,48 @@ static void drop(struct client *client)
     clients->count--;
     clients->setup.counts->clients_connected--;
     uv_close((uv_handle_t *)&client->tcp, free_client);
+}
+
+static bool is_guest(const struct client *client)
+{
+    return client->guest.connection != NULL;
+}
+
+/* Counts a connection as a guest or as a client. This is called when it opens,
+ * and whenever AUTH, HELLO or RESET changes whether it is authenticated. */
+static void admit(struct client *client)
+{
+    struct clients *clients = client->clients;
+
+    client->guest_bytes = 0;
+    if (session_needs_auth(&client->session, clients->setup.info)) {
+        guests_add(&clients->guests, &client->guest, client, now_ms(clients));
+        return;
+    }
+    guests_remove(&clients->guests, &client->guest);
+    if (clients->count - clients->guests.count > CLIENTS_MAX) {
+        resp_error(
+            &client->queue,
+            "ERR too many clients; close some connections and try again");
+        client->quitting = true;
+    }
+}
+
+static void update_authentication(struct client *client)
+{
+    struct clients *clients = client->clients;
+    const struct node_info *info = clients->setup.info;
+
+    if (client->session.wrong_password) {
+        client->session.wrong_password = false;
+        clients->setup.counts->passwords_refused++;
+        if (log_is_due(&clients->wrong_passwords, now_ms(clients)))
+            log_line(info->node, "refused a client at %s: wrong password",
+                     client->guest.host);
+    }
+    if (is_open(client) &&
+        is_guest(client) != session_needs_auth(&client->session, info))
+        admit(client);
 }
 
 /* ---- Commands ---- */
@@ -347,11 +401,13 @@ static void run(struct client *client, const struct command *command)
         break;
     }
     buffer_free(&scratch);
+    update_authentication(client);
 }
 
 /* Handles a protocol error. Queues an error after the outstanding responses,
  * and closes the connection once they are all sent. */
-static void reject_malformed(struct client *client, const char *why)
+static void reject_malformed(struct client *client, const char *prefix,
+                             const char *why)
 {
     struct pending_response *response = new_response(client, 0);
 
@@ -360,7 +416,7 @@ static void reject_malformed(struct client *client, const char *why)
         drop(client);
         return;
     }
-    buffer_print(&response->bytes, "-ERR %s\r\n", why);
+    buffer_print(&response->bytes, "-%s %s\r\n", prefix, why);
     pipeline_finish(response);
     client->quitting = true;
 }
@@ -370,10 +426,12 @@ static void reject_malformed(struct client *client, const char *why)
 /* Reads are processed one at a time, so all clients can share one buffer. */
 static void on_alloc(uv_handle_t *handle, size_t wanted, uv_buf_t *buf)
 {
-    struct clients *clients = ((struct client *)handle)->clients;
+    struct client *client = (struct client *)handle;
 
     (void)wanted;
-    *buf = uv_buf_init(clients->read_buf, READ_SIZE);
+    *buf = uv_buf_init(client->clients->read_buf, READ_SIZE);
+    if (is_guest(client) && !client->quitting)
+        buf->len = GUEST_BYTES_MAX - client->guest_bytes;
 }
 
 static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *buf)
@@ -385,6 +443,8 @@ static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *buf)
     } else if (size > 0 && !client->quitting) {
         struct slice bytes = {(const uint8_t *)buf->base, (size_t)size};
 
+        if (is_guest(client))
+            client->guest_bytes += bytes.size;
         if (command_reader_feed(client->reader, bytes) != DYN_OK) {
             drop(client);
         } else {
@@ -427,15 +487,18 @@ static void process_commands(struct client *client, size_t quantum)
         if (command == NULL &&
             command_reader_next(client->reader, &command, &why) != DYN_OK) {
             client->has_input = false;
-            reject_malformed(client, why);
+            reject_malformed(client, "ERR", why);
         } else if (command == NULL) {
             client->has_input = false;
-            if (command_reader_buffered(client->reader) >= READ_SIZE)
+            if (client->guest_bytes == GUEST_BYTES_MAX)
+                reject_malformed(client, NOAUTH_ERROR, "Send AUTH first.");
+            else if (command_reader_buffered(client->reader) >= READ_SIZE)
                 upload_begin(&clients->uploads, &client->upload,
                              now_ms(clients));
         } else if (pipeline_blocks(&client->pipeline, command)) {
             client->blocked = command;
-        } else if (must_wait(clients, command, started < quantum)) {
+        } else if (!is_guest(client) &&
+                   must_wait(clients, command, started < quantum)) {
             client->blocked = command;
             start_waiting(client);
         } else {
@@ -484,25 +547,17 @@ bool clients_have_work(const struct clients *clients)
            (clients->waiting != NULL && has_budget(clients));
 }
 
-/* libuv reports a disconnect only on a connection that is being read. */
-static bool has_disconnected(const struct client *client)
-{
-    struct pollfd socket = {.events = POLLRDHUP};
-
-    return uv_fileno((const uv_handle_t *)&client->tcp, &socket.fd) == 0 &&
-           poll(&socket, 1, 0) > 0;
-}
-
 void clients_expire(struct clients *clients)
 {
     struct client *client, *next;
 
+    guests_expire(&clients->guests, now_ms(clients));
     DL_FOREACH_SAFE(clients->list, client, next)
     {
         if (!client->waiting)
             upload_expire(&clients->uploads, &client->upload, now_ms(clients));
         else if (now_ms(clients) - client->waiting_since_ms >= LONG_WAIT_MS &&
-                 has_disconnected(client))
+                 keepalive_is_closed(&client->tcp))
             drop(client);
     }
 }
@@ -659,23 +714,6 @@ void clients_flush(struct clients *clients)
 
 /* ---- Accepting connections ---- */
 
-static uint16_t port_of(const uv_tcp_t *tcp)
-{
-    struct sockaddr_in address = {0};
-    int size = sizeof address;
-
-    uv_tcp_getpeername(tcp, (struct sockaddr *)&address, &size);
-    return ntohs(address.sin_port);
-}
-
-static void reject_connection(struct client *client)
-{
-    buffer_add_text(&client->queue,
-                    "-ERR too many clients; close some connections and try "
-                    "again\r\n");
-    client->quitting = true;
-}
-
 static void on_connection(void *owner, int socket)
 {
     struct clients *clients = owner;
@@ -701,10 +739,11 @@ static void on_connection(void *owner, int socket)
         return;
     }
     uv_tcp_nodelay(&client->tcp, 1);
-    client->port = port_of(&client->tcp);
+    if (clients->setup.info->secret != NULL)
+        keepalive_start(&client->tcp, CLIENT_TIMEOUT_MS);
+    client->port = address_of_remote(socket, client->guest.host);
     client->session.number = ++clients->connections;
-    if (clients->count > CLIENTS_MAX)
-        reject_connection(client);
+    admit(client);
     set_reading(client);
 }
 
@@ -723,6 +762,7 @@ int clients_open(struct clients **clients, const struct clients_setup *setup,
 {
     struct clients *created = calloc(1, sizeof *created);
     const struct listener_setup listener = {.loop = setup->loop,
+                                            .host = setup->host,
                                             .connected = on_connection,
                                             .closed = free_clients,
                                             .owner = created};
@@ -732,6 +772,7 @@ int clients_open(struct clients **clients, const struct clients_setup *setup,
         return UV_ENOMEM;
     created->setup = *setup;
     sets_open(&created->sets);
+    guests_init(&created->guests, CLIENTS_MAX, drop);
     /* Initialize the counter from the clock, so that a restarted node does not
      * reuse request IDs that its program may have sent to other nodes. */
     created->next_id = uv_hrtime();

@@ -34,6 +34,7 @@ typedef void (*clients_message_cb)(void *owner, const struct message *message);
 /* The objects that these pointers refer to must outlive the client port. */
 struct clients_setup {
     uv_loop_t *loop;
+    const char *host; /* the address to listen on */
     const struct node_info *info;
     struct counts *counts;
     struct budget *budget;
@@ -65,7 +66,7 @@ void clients_process(struct clients *clients, bool gets_only);
 bool clients_have_work(const struct clients *clients);
 
 /* Expires stalled uploads, and drops clients that have disconnected during a
- * long wait. Call this periodically. */
+ * long wait or have not authenticated in time. Call this periodically. */
 void clients_expire(struct clients *clients);
 
 /* Closes the port and all connections. The caller must keep running the loop

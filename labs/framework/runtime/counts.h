@@ -17,7 +17,8 @@
     X(messages_shed, "large retries and reads dropped to limit the load")      \
     X(messages_unknown, "messages ignored because of an unknown kind")         \
     X(frames_malformed, "peer connections closed on protocol errors")          \
-    X(peers_refused, "connections meant for another cluster or node")          \
+    X(peers_refused, "peer connections that were refused")                     \
+    X(passwords_refused, "wrong passwords received from clients")              \
     X(commands_malformed, "client connections closed on protocol errors")      \
     X(clients_evicted, "clients disconnected for buffering too much data")     \
     X(syncs, "number of times the store was synced")                           \

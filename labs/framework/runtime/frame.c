@@ -33,21 +33,25 @@ bool cluster_name_is_valid(const char *name)
     return length > 0 && length <= CLUSTER_NAME_MAX && name[length] == '\0';
 }
 
-static const char *version_of(size_t greeting_size)
+static const char *version_of(size_t greeting_size, bool handshake)
 {
+    if (handshake)
+        return "dynamo 3";
     return greeting_size == RECEIVER_AT ? "dynamo 1" : "dynamo 2";
 }
 
 size_t greeting_write(uint8_t buf[GREETING_SIZE_MAX],
                       const struct greeting *greeting)
 {
-    const size_t size = strcmp(greeting->cluster, CLUSTER_DEFAULT) == 0
-                            ? RECEIVER_AT
-                            : GREETING_SIZE_MAX;
+    const size_t size =
+        !greeting->handshake && strcmp(greeting->cluster, CLUSTER_DEFAULT) == 0
+            ? RECEIVER_AT
+            : GREETING_SIZE_MAX;
 
     memset(buf, 0, GREETING_SIZE_MAX);
     put_number(buf, size - LENGTH_SIZE, LENGTH_SIZE);
-    memcpy(buf + VERSION_AT, version_of(size), VERSION_SIZE);
+    memcpy(buf + VERSION_AT, version_of(size, greeting->handshake),
+           VERSION_SIZE);
     put_number(buf + SENDER_AT, greeting->sender, sizeof(node_id));
     put_number(buf + RECEIVER_AT, greeting->receiver, sizeof(node_id));
     memcpy(buf + CLUSTER_AT, greeting->cluster, strlen(greeting->cluster));
@@ -73,7 +77,10 @@ int greeting_read(struct slice bytes, struct greeting *greeting, size_t *used)
         return DYN_ECORRUPT;
     if (bytes.size < size)
         return DYN_OK;
-    if (memcmp(bytes.data + VERSION_AT, version_of(size), VERSION_SIZE) != 0)
+    greeting->handshake =
+        size == GREETING_SIZE_MAX && bytes.data[SENDER_AT - 1] == '3';
+    if (memcmp(bytes.data + VERSION_AT, version_of(size, greeting->handshake),
+               VERSION_SIZE) != 0)
         return DYN_ECORRUPT;
     greeting->sender =
         (node_id)number_at(bytes.data + SENDER_AT, sizeof(node_id));

@@ -12,6 +12,9 @@
  * The default cluster uses "dynamo 1" instead, which omits the last two fields.
  * Nodes of earlier releases understand only that version.
  *
+ * Standalone nodes send "dynamo 3", which has the same fields as "dynamo 2", and
+ * then authenticate each other (handshake.h).
+ *
  * The greeting is followed by frames:
  *
  *   4 bytes   length of the rest of the frame
@@ -45,6 +48,7 @@ struct greeting {
     node_id sender;
     node_id receiver; /* not transmitted in the default cluster */
     char cluster[CLUSTER_NAME_MAX + 1];
+    bool handshake; /* a handshake follows */
 };
 
 bool cluster_name_is_valid(const char *name);

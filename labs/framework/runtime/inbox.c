@@ -3,11 +3,14 @@
 
 #include "dynamo/err.h"
 #include "runtime/buffer.h"
+#include "runtime/guests.h"
+#include "runtime/handshake.h"
+#include "runtime/keepalive.h"
 #include "runtime/listener.h"
+#include "runtime/log.h"
 
 #include <assert.h>
 #include <stdbool.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -17,16 +20,20 @@ enum {
     /* libuv reads a connection up to 32 times per event loop iteration, so this
      * also limits how long a burst from one peer can delay everything else. */
     READ_SIZE = 8 << 10,
-    /* Limit on incoming connections. Each peer needs one, but a few stale
+    /* Limit on accepted connections. Each peer needs one, but a few stale
      * connections may linger after reconnects. */
     SENDERS_MAX = 128,
-    LOG_INTERVAL_MS = 10000,
+    GUESTS_MAX = 128, /* limit on all other connections */
 };
+
+enum sender_state { SENDER_GREETING, SENDER_HANDSHAKE, SENDER_ACCEPTED };
 
 struct sender {
     uv_tcp_t tcp; /* must be first: the handle is cast to the sender */
     struct inbox *inbox;
-    bool greeted;
+    enum sender_state state;
+    struct guest guest;
+    struct handshake handshake;
     node_id id;
     struct buffer bytes;
     struct sender *prev, *next;
@@ -37,7 +44,8 @@ struct inbox {
     struct inbox_setup setup;
     struct sender *senders; /* oldest first */
     size_t count;
-    uint64_t next_log_ms; /* earliest time to log another refused peer */
+    struct guests guests; /* the senders that are not accepted yet */
+    struct log_limit refusals;
 };
 
 static void free_sender(uv_handle_t *handle)
@@ -48,12 +56,14 @@ static void free_sender(uv_handle_t *handle)
     free(sender);
 }
 
-static void drop(struct sender *sender)
+static void drop(void *connection)
 {
+    struct sender *sender = connection;
     struct inbox *inbox = sender->inbox;
 
     assert(inbox->count > 0);
     assert(!uv_is_closing((uv_handle_t *)&sender->tcp));
+    guests_remove(&inbox->guests, &sender->guest);
     DL_DELETE(inbox->senders, sender);
     inbox->count--;
     uv_close((uv_handle_t *)&sender->tcp, free_sender);
@@ -77,41 +87,107 @@ static bool check_address(struct inbox *inbox, const struct greeting *greeting)
         strcmp(greeting->cluster, setup->cluster) == 0)
         return true;
     setup->counts->peers_refused++;
-    if (uv_now(setup->loop) < inbox->next_log_ms)
-        return false;
-    inbox->next_log_ms = uv_now(setup->loop) + LOG_INTERVAL_MS;
-    fprintf(stderr,
-            "dynamo-node %u: refused a peer: node %u of cluster %s tried to "
-            "reach node %u, but this is node %u of cluster %s; correct that "
-            "peer's addresses or its --cluster\n",
-            setup->self, greeting->sender, greeting->cluster,
-            greeting->receiver, setup->self, setup->cluster);
+    if (log_is_due(&inbox->refusals, uv_now(setup->loop)))
+        log_line(setup->self,
+                 "refused a peer: node %u of cluster %s tried to reach node "
+                 "%u, but this is node %u of cluster %s; correct that peer's "
+                 "addresses or its --cluster",
+                 greeting->sender, greeting->cluster, greeting->receiver,
+                 setup->self, setup->cluster);
     return false;
 }
 
-/* Processes the greeting and all complete frames at the start of `bytes`.
- * Stores the number of bytes consumed in *used. */
+static int refuse(const struct sender *sender, const char *why)
+{
+    struct inbox *inbox = sender->inbox;
+
+    inbox->setup.counts->peers_refused++;
+    if (log_is_due(&inbox->refusals, uv_now(inbox->setup.loop)))
+        log_line(inbox->setup.self, "refused a peer at %s: %s",
+                 sender->guest.host, why);
+    return DYN_ECORRUPT;
+}
+
+/* At the limit, the oldest accepted connection is closed. */
+static void accept_sender(struct sender *sender)
+{
+    struct inbox *inbox = sender->inbox;
+
+    if (inbox->count - inbox->guests.count == SENDERS_MAX) {
+        struct sender *oldest = inbox->senders;
+
+        while (oldest->state != SENDER_ACCEPTED)
+            oldest = oldest->next;
+        drop(oldest);
+    }
+    guests_remove(&inbox->guests, &sender->guest);
+    sender->state = SENDER_ACCEPTED;
+}
+
+static int read_greeting(struct sender *sender, struct slice bytes,
+                         size_t *used)
+{
+    const struct inbox_setup *setup = &sender->inbox->setup;
+    struct greeting greeting = {.receiver = setup->self};
+    const int rv = greeting_read(bytes, &greeting, used);
+
+    if (rv != DYN_OK || *used == 0)
+        return rv;
+    sender->id = greeting.sender;
+    if (greeting.handshake) {
+        if (setup->folder == NULL)
+            return refuse(sender,
+                          "it uses a cluster file, but this node does not");
+        if (!handshake_start(&sender->handshake, setup->folder,
+                             (uv_stream_t *)&sender->tcp, HANDSHAKE_RECEIVER,
+                             &greeting))
+            return refuse(sender, sender->handshake.why);
+        sender->state = SENDER_HANDSHAKE;
+        return DYN_OK;
+    }
+    if (setup->folder != NULL && setup->folder->options->file.secret.size > 0)
+        return refuse(sender, "it has no secret; start it with the same "
+                              "cluster file and secret file as this node");
+    if (!check_address(sender->inbox, &greeting) ||
+        !is_other_member(setup, greeting.sender))
+        return DYN_ECORRUPT;
+    accept_sender(sender);
+    return DYN_OK;
+}
+
+static int read_handshake(struct sender *sender, struct slice bytes)
+{
+    const enum handshake_result result =
+        handshake_feed(&sender->handshake, bytes);
+
+    if (result == HANDSHAKE_FAILED)
+        return refuse(sender, sender->handshake.why);
+    if (result == HANDSHAKE_DONE) {
+        keepalive_start(&sender->tcp, PEER_TIMEOUT_MS);
+        accept_sender(sender);
+    }
+    return DYN_OK;
+}
+
+/* Processes the greeting, the handshake and all complete frames at the start of
+ * `bytes`. Stores the number of bytes consumed in *used. */
 static int consume(struct sender *sender, struct slice bytes, size_t *used)
 {
     const struct inbox_setup *setup = &sender->inbox->setup;
     struct frame frame;
     size_t size;
-    int rv;
+    int rv = DYN_OK;
 
     *used = 0;
-    if (!sender->greeted) {
-        struct greeting greeting = {.receiver = setup->self};
-
-        rv = greeting_read(bytes, &greeting, &size);
-        if (rv != DYN_OK || size == 0)
-            return rv;
-        if (!check_address(sender->inbox, &greeting) ||
-            !is_other_member(setup, greeting.sender))
-            return DYN_ECORRUPT;
-        sender->id = greeting.sender;
-        sender->greeted = true;
-        *used = size;
+    if (sender->state == SENDER_GREETING)
+        rv = read_greeting(sender, bytes, used);
+    if (sender->state == SENDER_HANDSHAKE) {
+        rv = read_handshake(
+            sender, (struct slice){bytes.data + *used, bytes.size - *used});
+        *used = bytes.size;
     }
+    if (sender->state != SENDER_ACCEPTED)
+        return rv;
     for (;;) {
         struct slice rest = {bytes.data + *used, bytes.size - *used};
 
@@ -158,23 +234,11 @@ static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *buf)
     buffer_consume(&sender->bytes, used);
 }
 
-/* At the connection limit, closes the oldest connection that has not sent a
- * greeting, so that idle connections cannot lock out peers. If all have sent
- * one, closes the oldest connection. */
-static void evict_if_full(struct inbox *inbox)
+void inbox_expire(struct inbox *inbox)
 {
-    struct sender *sender;
-
-    if (inbox->count < SENDERS_MAX)
-        return;
-    DL_FOREACH(inbox->senders, sender)
-    {
-        if (!sender->greeted) {
-            drop(sender);
-            return;
-        }
-    }
-    drop(inbox->senders);
+    /* In a test, a fault may delay the greeting for any length of time. */
+    if (inbox->setup.folder != NULL)
+        guests_expire(&inbox->guests, uv_now(inbox->setup.loop));
 }
 
 static void on_connection(void *owner, int socket)
@@ -186,8 +250,9 @@ static void on_connection(void *owner, int socket)
         close(socket);
         return;
     }
-    evict_if_full(inbox);
-    assert(inbox->count < SENDERS_MAX);
+    address_of_remote(socket, sender->guest.host);
+    guests_add(&inbox->guests, &sender->guest, sender,
+               uv_now(inbox->setup.loop));
     sender->inbox = inbox;
     uv_tcp_init(inbox->setup.loop, &sender->tcp);
     DL_APPEND(inbox->senders, sender);
@@ -211,6 +276,7 @@ int inbox_open(struct inbox **inbox, const struct inbox_setup *setup,
 {
     struct inbox *created = calloc(1, sizeof *created);
     const struct listener_setup listener = {.loop = setup->loop,
+                                            .host = setup->host,
                                             .connected = on_connection,
                                             .closed = free_inbox,
                                             .owner = created};
@@ -219,6 +285,7 @@ int inbox_open(struct inbox **inbox, const struct inbox_setup *setup,
     if (created == NULL)
         return UV_ENOMEM;
     created->setup = *setup;
+    guests_init(&created->guests, GUESTS_MAX, drop);
     rv = listener_open(&created->listener, &listener, port);
     if (rv != 0) {
         free(created);

@@ -5,6 +5,7 @@
 #include "dynamo/node.h"
 #include "runtime/counts.h"
 #include "runtime/frame.h"
+#include "runtime/node_folder.h"
 
 #include <stddef.h>
 #include <stdint.h>
@@ -22,6 +23,8 @@ typedef int (*inbox_received)(void *owner, node_id from,
  * objects that these pointers refer to must outlive the inbox. */
 struct inbox_setup {
     uv_loop_t *loop;
+    const char *host;           /* the address to listen on */
+    struct node_folder *folder; /* NULL unless the node is standalone */
     const char *cluster;
     node_id self;
     const node_id *members;
@@ -35,6 +38,9 @@ struct inbox_setup {
  * there. Returns 0 or a libuv error. */
 int inbox_open(struct inbox **inbox, const struct inbox_setup *setup,
                uint16_t *port);
+
+/* Closes connections whose handshake has timed out. Call this periodically. */
+void inbox_expire(struct inbox *inbox);
 
 /* Closes the port and all connections. The caller must keep running the loop
  * until the handles are closed. */

@@ -6,9 +6,12 @@
 #define _GNU_SOURCE
 #include "runtime/listener.h"
 
+#include "runtime/address.h"
+
 #include <errno.h>
 #include <netinet/in.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -58,28 +61,31 @@ static void on_ready(uv_poll_t *poll, int status, int events)
 }
 
 /* Creates the listening socket. Returns 0 or an errno value. */
-static int open_socket(int *opened, uint16_t *port)
+static int open_socket(int *opened, const char *host, uint16_t *port)
 {
-    const int yes = 1;
-    struct sockaddr_in address = {.sin_family = AF_INET,
-                                  .sin_port = htons(*port),
-                                  .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    const int yes = 1, no = 0;
+    union address address;
     socklen_t size = sizeof address;
-    const int fd =
-        socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    int error = 0;
+    int fd, error;
 
+    if (!address_parse(&address, host, *port))
+        return EINVAL;
+    fd = socket(address.any.sa_family,
+                SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    if (fd < 0 && errno == EAFNOSUPPORT && strcmp(host, ADDRESS_ANY) == 0)
+        return open_socket(opened, "0.0.0.0", port); /* IPv6 is disabled */
     if (fd < 0)
         return errno;
+    if (address.any.sa_family == AF_INET6)
+        (void)setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &no, sizeof no);
     if (setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) != 0 ||
-        bind(fd, (const struct sockaddr *)&address, size) != 0 ||
-        listen(fd, BACKLOG) != 0 ||
-        getsockname(fd, (struct sockaddr *)&address, &size) != 0) {
+        bind(fd, &address.any, size) != 0 || listen(fd, BACKLOG) != 0 ||
+        getsockname(fd, &address.any, &size) != 0) {
         error = errno;
         close(fd);
         return error;
     }
-    *port = ntohs(address.sin_port);
+    *port = address_port(&address);
     *opened = fd;
     return 0;
 }
@@ -91,7 +97,9 @@ int listener_open(struct listener **listener,
     int rv = ENOMEM;
 
     if (created != NULL)
-        rv = open_socket(&created->socket, port);
+        rv = open_socket(&created->socket,
+                         setup->host != NULL ? setup->host : ADDRESS_LOOPBACK,
+                         port);
     if (rv != 0) {
         free(created);
         return uv_translate_sys_error(rv);

@@ -1,4 +1,4 @@
-/* listener.h: a TCP listener on the loopback interface. */
+/* listener.h: a TCP listener. */
 #ifndef RUNTIME_LISTENER_H
 #define RUNTIME_LISTENER_H
 
@@ -9,6 +9,7 @@ struct listener;
 
 struct listener_setup {
     uv_loop_t *loop;
+    const char *host; /* a numeric address, or NULL for 127.0.0.1 */
     /* Called for each new connection. The callee takes ownership of the socket,
      * which is suitable for uv_tcp_open. */
     void (*connected)(void *owner, int socket);
@@ -17,7 +18,7 @@ struct listener_setup {
     void *owner;
 };
 
-/* Starts listening on 127.0.0.1 at `*port`. If *port is 0, picks a free port
+/* Starts listening on `*port`. If *port is 0, picks a free port
  * and stores it there. New connections wait in the backlog while memory or file
  * descriptors are exhausted. Returns 0 or a libuv error. */
 int listener_open(struct listener **listener,

@@ -3,6 +3,8 @@
 #include "runtime/node_main.h"
 
 #include "dynamo/err.h"
+#include "runtime/address.h"
+#include "runtime/log.h"
 #include "runtime/options.h"
 #include "runtime/runtime.h"
 #include "runtime/turn.h"
@@ -10,6 +12,7 @@
 
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
@@ -62,20 +65,54 @@ static void report_damage_on_crash(node_id self)
     signal(SIGABRT, on_crash);
 }
 
+static bool has_host_names(const struct cluster_file *file)
+{
+    union address address;
+
+    for (size_t i = 0; i < file->node_count; i++)
+        if (!address_parse(&address, file->nodes[i].host, 0))
+            return true;
+    return false;
+}
+
+/* Prepares a node that has no parent. Returns false on failure. */
+static bool prepare_standalone(struct node_options *options,
+                               struct node_folder *folder,
+                               program_lookup *lookup)
+{
+    char threads[32];
+
+    if (lookup(options->program) == NULL)
+        cluster_file_fail(
+            &options->file, 0,
+            "this node has no program '%.80s'; see --help for the programs",
+            options->program);
+    /* libuv runs name lookups on at most half of its threads. One slow lookup
+     * must not delay those of other peers. */
+    snprintf(threads, sizeof threads, "%zu", 2 * options->file.node_count);
+    setenv("UV_THREADPOOL_SIZE", threads, 0);
+    setvbuf(stdout, NULL, _IOLBF, 0); /* the program's output may go to a log */
+    return node_folder_open(folder, options);
+}
+
 int node_main(int argc, char **argv, program_lookup *lookup)
 {
-    struct node_options options;
+    static struct node_options options;
+    static struct node_folder folder;
     uv_signal_t terminate, interrupt;
     struct rlimit files;
     uv_loop_t loop;
     int rv;
 
-    /* Exit when the parent does, even if this process is stopped and cannot
-     * read the control channel. */
-    prctl(PR_SET_PDEATHSIG, SIGKILL);
     signal(SIGPIPE, SIG_IGN);
     signal(SIGXFSZ, SIG_IGN); /* report EFBIG instead */
     options_read(&options, argc, argv);
+    /* A node with a parent exits when the parent does, even if this process is
+     * stopped and cannot read the control channel. */
+    if (options.name == NULL)
+        prctl(PR_SET_PDEATHSIG, SIGKILL);
+    else if (!prepare_standalone(&options, &folder, lookup))
+        return EX_SOFTWARE;
     if (options.store_folder != NULL)
         report_damage_on_crash(options.config.self);
     /* Raise the file descriptor limit so that clients do not use up the
@@ -94,10 +131,20 @@ int node_main(int argc, char **argv, program_lookup *lookup)
     uv_signal_init(&loop, &interrupt);
     uv_signal_start(&terminate, on_signal, SIGTERM);
     uv_signal_start(&interrupt, on_signal, SIGINT);
-    rv = runtime_open(&runtime, &options, lookup(options.program), &loop);
+    rv = runtime_open(&runtime, &options, options.name != NULL ? &folder : NULL,
+                      lookup(options.program), &loop);
     if (rv == DYN_OK) {
         uv_run(&loop, UV_RUN_DEFAULT);
         rv = runtime_close(runtime);
+        if (rv == DYN_OK && options.name != NULL)
+            log_line(options.config.self, "%s has shut down cleanly",
+                     options.name);
+    }
+    /* A running name lookup cannot be cancelled, and both the loop and exit()
+     * would wait for it. The store is already closed. */
+    if (options.name != NULL && has_host_names(&options.file)) {
+        fflush(NULL);
+        _exit(rv == DYN_OK ? EX_OK : EX_SOFTWARE);
     }
     uv_close((uv_handle_t *)&terminate, NULL);
     uv_close((uv_handle_t *)&interrupt, NULL);

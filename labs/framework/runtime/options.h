@@ -3,11 +3,16 @@
 #define RUNTIME_OPTIONS_H
 
 #include "dynamo/program.h"
+#include "runtime/cluster_file.h"
 
 #include <stddef.h>
 #include <stdint.h>
 
-enum { MEMBERS_MAX = 1024 };
+enum {
+    MEMBERS_MAX = 1024,
+    PATH_SIZE = 4096,
+    DATA_PATH_SIZE = PATH_SIZE - 32, /* leaves space for a file name */
+};
 
 struct node_options {
     const char *program;
@@ -25,10 +30,17 @@ struct node_options {
     uint64_t clock_ms;
     uint64_t random_seed; /* 0 selects a random seed */
     int control_fd;       /* -1 selects stdin and stdout */
+    const char *listen;   /* the numeric address of both ports */
+    /* The name of a standalone node, or NULL if the node has a parent. The
+     * remaining fields apply only to standalone nodes. */
+    const char *name;
+    struct cluster_file file;
+    char data[DATA_PATH_SIZE]; /* see node_folder.h */
 };
 
-/* Parses the command line into `options`, whose strings point into argv. If the
- * command line is invalid, prints an error and exits with status 64. */
+/* Parses the command line, and the cluster file that it names, into `options`.
+ * Strings may point into argv. If the input is invalid, prints an error and
+ * exits with status 64. */
 void options_read(struct node_options *options, int argc, char **argv);
 
 #endif

@@ -6,9 +6,15 @@
  * writes the queue after the store has been synced. Replies arrive on a
  * separate connection (see inbox.c).
  *
+ * A standalone node takes the address from the cluster file, and stays in
+ * PEER_CONNECTING until the handshake is complete. For a host name, it tries
+ * each address in turn, and then resolves the name again.
+ *
  * Failure modes:
  * - Connecting, reading or writing fails, or the peer sends data. We close the
  *   connection, discard the queue, and reconnect with exponential backoff.
+ * - The peer of a standalone node is silent for PEER_TIMEOUT_MS, or fails the
+ *   handshake. We log the reason, and reconnect in the same way.
  * - The peer is down, or reads so slowly that its queue is full. New messages
  *   are dropped and counted.
  * - A large message repeats a recent one. It is dropped (see retry_filter.h).
@@ -19,8 +25,12 @@
 #include "runtime/peers.h"
 
 #include "dynamo/err.h"
+#include "runtime/address.h"
 #include "runtime/buffer.h"
 #include "runtime/frame.h"
+#include "runtime/handshake.h"
+#include "runtime/keepalive.h"
+#include "runtime/log.h"
 #include "runtime/retry_filter.h"
 #include "runtime/write_out.h"
 
@@ -34,11 +44,12 @@ enum {
     QUEUE_MAX = 16 << 20, /* bytes per peer; exceeds the largest frame */
     BACKOFF_FIRST_MS = 5,
     BACKOFF_MAX_MS = 320,
-    STABLE_MS = 1000, /* uptime after which the backoff is reset */
+    LOOKUP_BACKOFF_MAX_MS = 1280, /* limits the load on the name server */
+    STABLE_MS = 1000,             /* uptime after which the backoff is reset */
 };
 
 enum peer_state {
-    PEER_DOWN,       /* no address yet, or waiting to reconnect */
+    PEER_DOWN, /* resolving, without an address, or waiting to reconnect */
     PEER_CONNECTING, /* messages are queued until the connection is up */
     PEER_UP,
 };
@@ -52,17 +63,25 @@ struct connection {
     struct buffer writing; /* data of the write in progress */
     struct peer *peer;     /* NULL once the connection has been dropped */
     struct retry_filter retries;
-    char ignored[256]; /* read buffer; peers never send on this connection */
+    struct handshake handshake;
+    char input[256]; /* read buffer; peers send only during the handshake */
 };
 
 struct peer {
     struct peers *peers;
     node_id id;
-    struct sockaddr_in address;
+    union address address;
+    const struct cluster_node *node; /* NULL unless this node is standalone */
+    bool has_host_name;
+    uv_getaddrinfo_t *lookup; /* the lookup in progress, or NULL */
+    /* The result of the last lookup, and its first untried entry. */
+    struct addrinfo *addresses, *next_address;
+    bool outage_logged;
+    struct log_limit refusals;
     enum peer_state state;
     struct connection *connection; /* NULL in PEER_DOWN */
     struct buffer queue;           /* complete frames, in order */
-    uv_timer_t retry;
+    uv_timer_t timer; /* for the next attempt, or the timeout of this one */
     uint64_t backoff_ms, up_since_ms;
 };
 
@@ -70,12 +89,13 @@ struct peers {
     uv_loop_t *loop;
     const char *cluster;
     node_id self;
+    struct node_folder *folder; /* NULL unless this node is standalone */
     struct counts *counts;
     size_t count, open_timers;
     struct peer list[]; /* all members except this node */
 };
 
-static void connect_to(struct peer *peer);
+static void start_attempt(struct peer *peer);
 
 /* ---- Connections ---- */
 
@@ -108,7 +128,7 @@ static void drop_connection(struct peer *peer)
 
 static void retry(uv_timer_t *timer)
 {
-    connect_to(timer->data);
+    start_attempt(timer->data);
 }
 
 /* Drops a connection that has failed, and schedules a reconnect with
@@ -119,9 +139,56 @@ static void reconnect_later(struct peer *peer)
         uv_now(peer->peers->loop) - peer->up_since_ms >= STABLE_MS)
         peer->backoff_ms = BACKOFF_FIRST_MS;
     drop_connection(peer);
-    uv_timer_start(&peer->retry, retry, peer->backoff_ms, 0);
-    if (peer->backoff_ms < BACKOFF_MAX_MS)
+    if (peer->next_address != NULL) {
+        uv_timer_start(&peer->timer, retry, BACKOFF_FIRST_MS, 0);
+        return;
+    }
+    uv_timer_start(&peer->timer, retry, peer->backoff_ms, 0);
+    if (peer->backoff_ms <
+        (peer->has_host_name ? LOOKUP_BACKOFF_MAX_MS : BACKOFF_MAX_MS))
         peer->backoff_ms *= 2;
+}
+
+/* Handles a libuv error. A standalone node logs it once per outage. */
+static void fail(struct peer *peer, int error)
+{
+    const struct cluster_node *node = peer->node;
+
+    if (node != NULL && !peer->outage_logged && peer->next_address == NULL) {
+        log_line(peer->peers->self, "%s %s (%s, port %u): %s; retrying",
+                 peer->state == PEER_UP ? "lost the connection to"
+                                        : "cannot reach",
+                 node->name, node->host, node->peer_port,
+                 error == UV_EOF ? "closed by the peer" : uv_strerror(error));
+        peer->outage_logged = true;
+    }
+    reconnect_later(peer);
+}
+
+static void fail_handshake(struct peer *peer)
+{
+    if (log_is_due(&peer->refusals, uv_now(peer->peers->loop)))
+        log_line(peer->peers->self, "cannot connect to %s (%s, port %u): %s",
+                 peer->node->name, peer->node->host, peer->node->peer_port,
+                 peer->connection->handshake.why);
+    reconnect_later(peer);
+}
+
+static void on_timeout(uv_timer_t *timer)
+{
+    fail(timer->data, UV_ETIMEDOUT);
+}
+
+static void mark_up(struct peer *peer)
+{
+    uv_timer_stop(&peer->timer);
+    peer->state = PEER_UP;
+    peer->up_since_ms = uv_now(peer->peers->loop);
+    peer->peers->counts->peers_up++;
+    peer->next_address = NULL;
+    peer->outage_logged = false;
+    if (peer->node != NULL)
+        log_line(peer->peers->self, "connected to %s", peer->node->name);
 }
 
 static void on_alloc(uv_handle_t *handle, size_t wanted, uv_buf_t *buf)
@@ -129,21 +196,56 @@ static void on_alloc(uv_handle_t *handle, size_t wanted, uv_buf_t *buf)
     struct connection *connection = (struct connection *)handle;
 
     (void)wanted;
-    *buf = uv_buf_init(connection->ignored, sizeof connection->ignored);
+    *buf = uv_buf_init(connection->input, sizeof connection->input);
 }
 
-/* Peers never send on this connection. We read only to detect promptly that it
- * has been closed. */
+/* After the handshake, we read only to detect promptly that the connection has
+ * been closed. */
 static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *buf)
 {
-    struct peer *peer = ((struct connection *)stream)->peer;
+    struct connection *connection = (struct connection *)stream;
+    struct peer *peer = connection->peer;
 
-    (void)buf;
     if (size == 0 || peer == NULL)
         return;
-    if (size > 0)
+    if (size < 0) {
+        fail(peer, (int)size);
+    } else if (peer->state == PEER_UP) {
         peer->peers->counts->frames_malformed++;
-    reconnect_later(peer);
+        fail(peer, UV_EPROTO);
+    } else {
+        const struct slice bytes = {(uint8_t *)buf->base, (size_t)size};
+        const enum handshake_result result =
+            handshake_feed(&connection->handshake, bytes);
+
+        if (result == HANDSHAKE_DONE)
+            mark_up(peer);
+        else if (result == HANDSHAKE_FAILED)
+            fail_handshake(peer);
+    }
+}
+
+static struct greeting greeting_for(const struct peer *peer)
+{
+    struct greeting greeting = {.sender = peer->peers->self,
+                                .receiver = peer->id,
+                                .handshake = peer->node != NULL};
+
+    snprintf(greeting.cluster, sizeof greeting.cluster, "%s",
+             peer->peers->cluster);
+    return greeting;
+}
+
+static void start_handshake(struct peer *peer)
+{
+    struct connection *connection = peer->connection;
+    const struct greeting greeting = greeting_for(peer);
+
+    keepalive_start(&connection->tcp, PEER_TIMEOUT_MS);
+    if (!handshake_start(&connection->handshake, peer->peers->folder,
+                         (uv_stream_t *)&connection->tcp, HANDSHAKE_SENDER,
+                         &greeting))
+        fail_handshake(peer);
 }
 
 static void on_connect(uv_connect_t *request, int status)
@@ -154,27 +256,26 @@ static void on_connect(uv_connect_t *request, int status)
     if (peer == NULL)
         return;
     assert(peer->state == PEER_CONNECTING && peer->connection == connection);
+    if (status == 0)
+        status = uv_is_writable(request->handle)
+                     ? uv_read_start(request->handle, on_alloc, on_read)
+                     : UV_ENOTCONN;
     if (status != 0) {
-        reconnect_later(peer);
+        fail(peer, status);
         return;
     }
-    peer->state = PEER_UP;
-    peer->up_since_ms = uv_now(peer->peers->loop);
-    peer->peers->counts->peers_up++;
     uv_tcp_nodelay(&connection->tcp, 1);
-    if (!uv_is_writable((uv_stream_t *)&connection->tcp) ||
-        uv_read_start((uv_stream_t *)&connection->tcp, on_alloc, on_read) != 0)
-        reconnect_later(peer);
+    if (peer->node != NULL)
+        start_handshake(peer);
+    else
+        mark_up(peer);
 }
 
 static bool queue_greeting(struct peer *peer)
 {
-    struct greeting greeting = {.sender = peer->peers->self,
-                                .receiver = peer->id};
+    const struct greeting greeting = greeting_for(peer);
     uint8_t bytes[GREETING_SIZE_MAX];
 
-    snprintf(greeting.cluster, sizeof greeting.cluster, "%s",
-             peer->peers->cluster);
     return buffer_add(&peer->queue, bytes, greeting_write(bytes, &greeting));
 }
 
@@ -193,13 +294,79 @@ static void connect_to(struct peer *peer)
     connection->peer = peer;
     uv_tcp_init(peer->peers->loop, &connection->tcp);
     peer->connection = connection;
-    rv = queue_greeting(peer) ? 0 : UV_ENOMEM;
+    if (peer->node != NULL)
+        rv = uv_timer_start(&peer->timer, on_timeout, PEER_TIMEOUT_MS, 0);
+    else
+        rv = queue_greeting(peer) ? 0 : UV_ENOMEM;
     if (rv == 0)
-        rv =
-            uv_tcp_connect(&connection->connect, &connection->tcp,
-                           (const struct sockaddr *)&peer->address, on_connect);
+        rv = uv_tcp_connect(&connection->connect, &connection->tcp,
+                            &peer->address.any, on_connect);
     if (rv != 0)
-        reconnect_later(peer);
+        fail(peer, rv);
+}
+
+/* ---- Host names ---- */
+
+static void on_resolved(uv_getaddrinfo_t *lookup, int status,
+                        struct addrinfo *addresses)
+{
+    struct peer *peer = lookup->data; /* NULL after peers_close */
+
+    free(lookup);
+    if (peer == NULL) {
+        uv_freeaddrinfo(addresses);
+        return;
+    }
+    peer->lookup = NULL;
+    /* If the name server is down, the previous addresses may still work. */
+    if (status == 0) {
+        uv_freeaddrinfo(peer->addresses);
+        peer->addresses = addresses;
+    }
+    peer->next_address = peer->addresses;
+    if (peer->next_address != NULL)
+        start_attempt(peer);
+    else
+        fail(peer, status);
+}
+
+/* The lookup runs in libuv's thread pool, so it does not block the loop. */
+static void resolve(struct peer *peer)
+{
+    const struct addrinfo hints = {.ai_socktype = SOCK_STREAM,
+                                   .ai_flags = AI_NUMERICSERV};
+    uv_getaddrinfo_t *lookup = malloc(sizeof *lookup);
+    char port[sizeof "65535"];
+    int rv = UV_ENOMEM;
+
+    snprintf(port, sizeof port, "%u", peer->node->peer_port);
+    if (lookup != NULL) {
+        lookup->data = peer;
+        rv = uv_getaddrinfo(peer->peers->loop, lookup, on_resolved,
+                            peer->node->host, port, &hints);
+    }
+    if (rv == 0) {
+        peer->lookup = lookup;
+    } else {
+        free(lookup);
+        fail(peer, rv);
+    }
+}
+
+static void start_attempt(struct peer *peer)
+{
+    const struct addrinfo *next = peer->next_address;
+
+    if (!peer->has_host_name) {
+        connect_to(peer);
+    } else if (next == NULL) {
+        resolve(peer);
+    } else {
+        assert(next->ai_addrlen <= sizeof peer->address);
+        memcpy(&peer->address, next->ai_addr, next->ai_addrlen);
+        peer->next_address = next->ai_next;
+        connect_to(peer);
+    }
 }
 
 /* ---- Peers ---- */
@@ -233,8 +400,8 @@ struct peers *peers_open(uv_loop_t *loop, const char *cluster, node_id self,
         peer->peers = peers;
         peer->id = members[i];
         peer->backoff_ms = BACKOFF_FIRST_MS;
-        uv_timer_init(loop, &peer->retry);
-        peer->retry.data = peer;
+        uv_timer_init(loop, &peer->timer);
+        peer->timer.data = peer;
         peers->count++;
     }
     peers->open_timers = peers->count;
@@ -248,12 +415,25 @@ int peers_address(struct peers *peers, node_id id,
 
     if (peer == NULL)
         return DYN_ENOENT;
-    peer->address = *address;
+    peer->address.v4 = *address;
     peer->backoff_ms = BACKOFF_FIRST_MS;
-    uv_timer_stop(&peer->retry);
+    uv_timer_stop(&peer->timer);
     drop_connection(peer);
     connect_to(peer);
     return DYN_OK;
+}
+
+void peers_connect_all(struct peers *peers, struct node_folder *folder)
+{
+    peers->folder = folder;
+    for (size_t i = 0; i < peers->count; i++) {
+        struct peer *peer = &peers->list[i];
+
+        peer->node = &folder->options->file.nodes[peer->id - 1];
+        peer->has_host_name = !address_parse(&peer->address, peer->node->host,
+                                             peer->node->peer_port);
+        start_attempt(peer);
+    }
 }
 
 bool peers_is_congested(struct peers *peers, node_id id)
@@ -300,23 +480,25 @@ static void on_written(uv_write_t *write, int status)
     if (connection->writing.capacity > 1 << 20)
         buffer_free(&connection->writing);
     if (status != 0 && connection->peer != NULL)
-        reconnect_later(connection->peer);
+        fail(connection->peer, status);
 }
 
 /* Writes the peer's queue, unless a write is already in progress. */
 static void flush(struct peer *peer)
 {
     struct connection *connection = peer->connection;
+    int rv;
 
     assert((peer->state == PEER_DOWN) == (connection == NULL));
     assert(peer->queue.size <= QUEUE_MAX);
     if (peer->state != PEER_UP || peer->queue.size == 0 ||
         connection->writing.size > 0)
         return;
-    if (write_out(&peer->queue, &connection->writing,
-                  (uv_stream_t *)&connection->tcp, &connection->write,
-                  on_written) != 0)
-        reconnect_later(peer);
+    rv = write_out(&peer->queue, &connection->writing,
+                   (uv_stream_t *)&connection->tcp, &connection->write,
+                   on_written);
+    if (rv != 0)
+        fail(peer, rv);
 }
 
 void peers_flush(struct peers *peers)
@@ -338,8 +520,13 @@ void peers_close(struct peers *peers)
     if (peers == NULL)
         return;
     for (size_t i = 0; i < peers->count; i++) {
-        drop_connection(&peers->list[i]);
-        uv_close((uv_handle_t *)&peers->list[i].retry, timer_closed);
+        struct peer *peer = &peers->list[i];
+
+        drop_connection(peer);
+        if (peer->lookup != NULL)
+            peer->lookup->data = NULL;
+        uv_freeaddrinfo(peer->addresses);
+        uv_close((uv_handle_t *)&peer->timer, timer_closed);
     }
     if (peers->open_timers == 0)
         free(peers);

@@ -9,6 +9,7 @@
 #include "dynamo/node.h"
 #include "dynamo/slice.h"
 #include "runtime/counts.h"
+#include "runtime/node_folder.h"
 
 #include <netinet/in.h>
 #include <stdbool.h>
@@ -29,6 +30,10 @@ struct peers *peers_open(uv_loop_t *loop, const char *cluster, node_id self,
  * peer. */
 int peers_address(struct peers *peers, node_id peer,
                   const struct sockaddr_in *address);
+
+/* Connects a standalone node to the other nodes of its cluster file. `folder`
+ * must stay valid until the loop has finished. */
+void peers_connect_all(struct peers *peers, struct node_folder *folder);
 
 /* Returns true if a large message might not fit into the peer's queue. */
 bool peers_is_congested(struct peers *peers, node_id id);

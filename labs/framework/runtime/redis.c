@@ -339,10 +339,10 @@ static enum redis_outcome run(enum word word, const struct command *command,
         handle_client(command, session, response);
         break;
     case WORD_HELLO:
-        handle_hello(command, session, response);
+        handle_hello(command, info, session, response);
         break;
     case WORD_AUTH:
-        handle_auth(command, response);
+        handle_auth(command, info, session, response);
         break;
     case WORD_UNWATCH:
         resp_ok(response);
@@ -374,7 +374,8 @@ redis_command(const struct command *command, const struct node_info *info,
               struct buffer *scratch, struct request *request,
               enum response_form *form)
 {
-    if (transaction_reject(&session->in_multi, command, response))
+    if (session_reject(command, info, session, response) ||
+        transaction_reject(&session->in_multi, command, response))
         return REDIS_HANDLED;
     for (size_t i = 0; i < COMMANDS; i++) {
         if (!command_word_is(command, 0, commands[i].name))

@@ -6,24 +6,59 @@
 
 /* ---- Authentication ---- */
 
-/* Accepts the user "default" with any password, like a Redis server that has no
- * authentication configured. */
-static bool check_user(const struct command *command, size_t user,
-                       struct buffer *response)
+bool session_needs_auth(const struct redis_session *session,
+                        const struct node_info *info)
 {
-    if (command_word_is(command, user, "default"))
+    return info->secret != NULL && !session->authenticated;
+}
+
+bool session_reject(const struct command *command, const struct node_info *info,
+                    const struct redis_session *session,
+                    struct buffer *response)
+{
+    if (!session_needs_auth(session, info) ||
+        command_word_is(command, 0, "AUTH") ||
+        command_word_is(command, 0, "HELLO") ||
+        command_word_is(command, 0, "QUIT"))
+        return false;
+    resp_error(response, NOAUTH_ERROR);
+    return true;
+}
+
+/* The only user is "default". A node without a secret accepts any password for
+ * it, like a Redis server that has no authentication configured. */
+static bool authenticate(bool is_default_user, struct slice password,
+                         const struct node_info *info,
+                         struct redis_session *session, struct buffer *response)
+{
+    if (info->secret == NULL) {
+        if (!is_default_user)
+            resp_error(response, "WRONGPASS this server has no user accounts; "
+                                 "connect without a user name or password");
+        return is_default_user;
+    }
+    if (is_default_user && secret_check_password(info->secret, password)) {
+        session->authenticated = true;
         return true;
-    resp_error(response, "WRONGPASS this server has no user accounts; connect "
-                         "without a user name or password");
+    }
+    session->wrong_password = true;
+    resp_error(response,
+               "WRONGPASS invalid username-password pair; the password is the "
+               "output of dynamo-node --cluster FILE --print-password");
     return false;
 }
 
-void handle_auth(const struct command *command, struct buffer *response)
+void handle_auth(const struct command *command, const struct node_info *info,
+                 struct redis_session *session, struct buffer *response)
 {
-    if (command->count == 2)
+    const bool has_user = command->count == 3;
+
+    if (!has_user && info->secret == NULL)
         resp_error(response,
                    "ERR this server has no password; connect without one");
-    else if (check_user(command, 1, response))
+    else if (authenticate(!has_user || command_word_is(command, 1, "default"),
+                          command->words[command->count - 1], info, session,
+                          response))
         resp_ok(response);
 }
 
@@ -69,13 +104,16 @@ void handle_client(const struct command *command, struct redis_session *session,
 /* Parses HELLO's options, "AUTH user password" and "SETNAME name", starting at
  * word `at`. Writes an error and returns false if they are invalid. */
 static bool parse_hello_options(const struct command *command, size_t at,
+                                const struct node_info *info,
+                                struct redis_session *session,
                                 struct slice *name, struct buffer *response)
 {
     while (at < command->count) {
         const size_t left = command->count - at - 1;
 
         if (command_word_is(command, at, "AUTH") && left >= 2) {
-            if (!check_user(command, at + 1, response))
+            if (!authenticate(command_word_is(command, at + 1, "default"),
+                              command->words[at + 2], info, session, response))
                 return false;
             at += 3;
         } else if (command_word_is(command, at, "SETNAME") && left >= 1) {
@@ -91,8 +129,8 @@ static bool parse_hello_options(const struct command *command, size_t at,
     return true;
 }
 
-void handle_hello(const struct command *command, struct redis_session *session,
-                  struct buffer *response)
+void handle_hello(const struct command *command, const struct node_info *info,
+                  struct redis_session *session, struct buffer *response)
 {
     const bool resp3 = command_word_is(command, 1, "3");
     struct slice name = {0};
@@ -102,8 +140,12 @@ void handle_hello(const struct command *command, struct redis_session *session,
                    "NOPROTO only protocol versions 2 and 3 are supported");
         return;
     }
-    if (!parse_hello_options(command, 2, &name, response))
+    if (!parse_hello_options(command, 2, info, session, &name, response))
         return;
+    if (session_needs_auth(session, info)) {
+        resp_error(response, NOAUTH_ERROR);
+        return;
+    }
     if (command->count > 1)
         session->resp3 = resp3;
     if (name.data != NULL)

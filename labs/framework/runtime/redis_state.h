@@ -6,6 +6,7 @@
 #include "runtime/buffer.h"
 #include "runtime/counts.h"
 #include "runtime/latency.h"
+#include "runtime/secret.h"
 
 #include <stdbool.h>
 
@@ -18,6 +19,7 @@ struct node_info {
     bool membership; /* the program supports joins and leaves */
     bool status;     /* the program replies to "status?" */
     const char *cluster;
+    const struct secret *secret; /* NULL if clients need no password */
     uint32_t disk;
     uint16_t peer_port, client_port;
     /* Appends the program's reply to "status?". Requires `status`. */
@@ -31,10 +33,12 @@ struct node_info {
 
 /* Per-connection state. Initially every field except `number` is zero. */
 struct redis_session {
-    uint64_t number; /* CLIENT ID, unique within this process */
-    bool resp3;      /* the client selected RESP3 */
-    bool in_multi;   /* after MULTI; see redis_transaction.h */
-    char name[256];  /* set by CLIENT SETNAME, truncated if too long */
+    uint64_t number;     /* CLIENT ID, unique within this process */
+    bool authenticated;  /* the client has sent the correct password */
+    bool wrong_password; /* set by a failed AUTH, until it has been logged */
+    bool resp3;          /* the client selected RESP3 */
+    bool in_multi;       /* after MULTI; see redis_transaction.h */
+    char name[256];      /* set by CLIENT SETNAME, truncated if too long */
 };
 
 #endif

@@ -6,6 +6,9 @@
  * or the process receives SIGTERM or SIGINT. runtime_close commits one last
  * time and closes everything.
  *
+ * A standalone node has no parent and no control channel. It takes the addresses
+ * of its peers from the cluster file.
+ *
  * Failure modes:
  * - A component fails to open. We log the reason and close the components that
  *   are already open, and the process exits with status 70.
@@ -16,6 +19,8 @@
 #include "runtime/runtime.h"
 
 #include "dynamo/err.h"
+#include "runtime/address.h"
+#include "runtime/log.h"
 #include "runtime/programs.h"
 #include "runtime/turn.h"
 
@@ -138,11 +143,32 @@ static int open_program(struct runtime *runtime)
     return DYN_OK;
 }
 
+/* Logs a libuv error from opening a port, and converts it to a DYN_ code. */
+static int check_listening(const struct runtime *runtime, const char *users,
+                           uint16_t port, int error)
+{
+    const struct node_options *options = runtime->options;
+    const char *fix = "";
+
+    if (error == 0)
+        return DYN_OK;
+    if (error == UV_EADDRNOTAVAIL)
+        fix = "; check --name, or pass --listen=0.0.0.0 if this machine is "
+              "behind NAT";
+    else if (error == UV_EADDRINUSE)
+        fix = "; stop the process that uses it, or choose another port";
+    log_line(options->config.self, "cannot listen for %s: %s (%s, port %u)%s",
+             users, uv_strerror(error), options->listen, port, fix);
+    return DYN_EIO;
+}
+
 static int open_inbox(struct runtime *runtime)
 {
     const struct config *config = &runtime->options->config;
     const struct inbox_setup setup = {
         .loop = runtime->loop,
+        .host = runtime->options->listen,
+        .folder = runtime->folder,
         .cluster = runtime->cluster,
         .self = config->self,
         .members = config->members,
@@ -155,15 +181,14 @@ static int open_inbox(struct runtime *runtime)
 
     runtime->info.peer_port = runtime->options->port;
     rv = inbox_open(&runtime->inbox, &setup, &runtime->info.peer_port);
-    if (rv != 0)
-        runtime_log_error(runtime, "cannot listen for peers", uv_strerror(rv));
-    return rv == 0 ? DYN_OK : DYN_EIO;
+    return check_listening(runtime, "peers", runtime->info.peer_port, rv);
 }
 
 static int open_clients(struct runtime *runtime)
 {
     const struct clients_setup setup = {
         .loop = runtime->loop,
+        .host = runtime->options->listen,
         .info = &runtime->info,
         .counts = &runtime->counts,
         .budget = &runtime->budget,
@@ -177,10 +202,7 @@ static int open_clients(struct runtime *runtime)
 
     runtime->info.client_port = runtime->options->client_port;
     rv = clients_open(&runtime->clients, &setup, &runtime->info.client_port);
-    if (rv != 0)
-        runtime_log_error(runtime, "cannot listen for clients",
-                          uv_strerror(rv));
-    return rv == 0 ? DYN_OK : DYN_EIO;
+    return check_listening(runtime, "clients", runtime->info.client_port, rv);
 }
 
 static int open_control(struct runtime *runtime)
@@ -228,8 +250,27 @@ static void warn_if_unnamed(const struct runtime *runtime)
             " to accept the risk");
 }
 
+static int start_standalone(struct runtime *runtime)
+{
+    const struct node_options *options = runtime->options;
+    const struct disk_id disk = {options->config.disk,
+                                 wal_state(runtime->store)->store_id};
+
+    if (!node_folder_save_settings(runtime->folder) ||
+        !node_folder_save_disk(runtime->folder, options->config.self, disk))
+        return DYN_EIO;
+    log_line(options->config.self,
+             "%s is ready on %s: client port %u, peer port %u", options->name,
+             strcmp(options->listen, ADDRESS_ANY) == 0 ? "all addresses"
+                                                       : options->listen,
+             options->client_port, options->port);
+    peers_connect_all(runtime->peers, runtime->folder);
+    return DYN_OK;
+}
+
 int runtime_open(struct runtime **runtime, const struct node_options *options,
-                 const struct program *program, uv_loop_t *loop)
+                 struct node_folder *folder, const struct program *program,
+                 uv_loop_t *loop)
 {
     struct runtime *created = calloc(1, sizeof *created);
     int rv = DYN_ENOMEM;
@@ -238,6 +279,7 @@ int runtime_open(struct runtime **runtime, const struct node_options *options,
         return rv;
     created->loop = loop;
     created->options = options;
+    created->folder = folder;
     created->program = program;
     /* An in-memory store never waits for a sync, and tests that use the stepped
      * clock expect events to be handled in order of arrival. */
@@ -263,6 +305,8 @@ int runtime_open(struct runtime **runtime, const struct node_options *options,
                            .counts = &created->counts,
                            .gets = &created->gets,
                            .puts = &created->puts};
+    if (options->file.secret.size > 0)
+        created->info.secret = &options->file.secret;
     budget_init(&created->budget);
     turn_start(created);
     created->timers = timers_open(loop, options->clock_ms, turn_timer, created);
@@ -278,13 +322,16 @@ int runtime_open(struct runtime **runtime, const struct node_options *options,
         goto end;
     /* The program may print, reply and send as soon as it opens, so the control
      * channel and the client port must be opened first. */
-    if ((rv = open_control(created)) != DYN_OK ||
+    if ((folder == NULL && (rv = open_control(created)) != DYN_OK) ||
         (rv = open_clients(created)) != DYN_OK ||
         (rv = open_program(created)) != DYN_OK ||
         (rv = open_inbox(created)) != DYN_OK)
         goto end;
     warn_if_unnamed(created);
-    report_ports(created);
+    if (folder == NULL)
+        report_ports(created);
+    else if ((rv = start_standalone(created)) != DYN_OK)
+        goto end;
     *runtime = created;
 end:
     if (rv != DYN_OK)

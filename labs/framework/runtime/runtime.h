@@ -8,6 +8,7 @@
 #ifndef RUNTIME_RUNTIME_H
 #define RUNTIME_RUNTIME_H
 
+#include "runtime/node_folder.h"
 #include "runtime/options.h"
 
 #include <uv.h>
@@ -17,9 +18,11 @@ struct runtime;
 /* Opens the store and the program, starts listening, and reports the ports to
  * the parent. `options` must stay valid until runtime_close. Pass NULL for
  * `program` if --program is unknown. On failure, prints a message to stderr and
- * returns an error code. */
+ * returns an error code.
+ * `folder` is NULL unless the node is standalone. */
 int runtime_open(struct runtime **runtime, const struct node_options *options,
-                 const struct program *program, uv_loop_t *loop);
+                 struct node_folder *folder, const struct program *program,
+                 uv_loop_t *loop);
 
 /* Shuts down cleanly: syncs the store, then closes the program and all
  * connections. The caller must keep running the loop until all handles are

@@ -30,6 +30,7 @@
 
 #include "dynamo/err.h"
 #include "runtime/frame.h"
+#include "runtime/log.h"
 #include "store/memory.h"
 #include "wire/wire.h"
 
@@ -61,8 +62,7 @@ static const node_id CLIENT_SENDER = UINT32_MAX;
 void runtime_log_error(const struct runtime *runtime, const char *what,
                        const char *why)
 {
-    fprintf(stderr, "dynamo-node %" PRIu32 ": %s: %s\n",
-            runtime->options->config.self, what, why);
+    log_line(runtime->options->config.self, "%s: %s", what, why);
 }
 
 const char *runtime_error_text(const struct runtime *runtime, int code)
@@ -553,6 +553,7 @@ static void on_tick(uv_timer_t *tick)
 
     budget_expire(&runtime->budget, uv_now(runtime->loop));
     clients_expire(runtime->clients);
+    inbox_expire(runtime->inbox);
 }
 
 void turn_start(struct runtime *runtime)

@@ -24,6 +24,7 @@ enum { READS_TRACKED = 4096 };
 struct runtime {
     uv_loop_t *loop;
     const struct node_options *options;
+    struct node_folder *folder; /* NULL unless the node is standalone */
     const struct program *program;
     char cluster[CLUSTER_NAME_MAX + 1];
     struct store *store;       /* disk.store, or an in-memory store */

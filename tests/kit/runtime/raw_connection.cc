@@ -178,7 +178,7 @@ bool PortIsOpen(uint16_t port)
 
 std::string GreetingBytes(node_id sender)
 {
-    const greeting greeting = {sender, 0, CLUSTER_DEFAULT};
+    const greeting greeting = {sender, 0, CLUSTER_DEFAULT, false};
     uint8_t buffer[GREETING_SIZE_MAX];
 
     return {reinterpret_cast<char *>(buffer),

@@ -4,6 +4,7 @@
 #include <cerrno>
 #include <grp.h>
 #include <netdb.h>
+#include <openssl/hmac.h>
 #include <pwd.h>
 
 extern "C" int getaddrinfo(const char *, const char *, const addrinfo *,
@@ -14,6 +15,20 @@ extern "C" int getaddrinfo(const char *, const char *, const addrinfo *,
 
 extern "C" void freeaddrinfo(addrinfo *)
 {
+}
+
+// Only standalone nodes authenticate their peers, and a judge never runs one.
+// The real functions would link several megabytes of libcrypto into it.
+extern "C" const EVP_MD *EVP_sha256()
+{
+    return nullptr;
+}
+
+extern "C" unsigned char *HMAC(const EVP_MD *, const void *, int,
+                               const unsigned char *, size_t, unsigned char *,
+                               unsigned int *)
+{
+    return nullptr;
 }
 
 extern "C" int getpwuid_r(uid_t, passwd *, char *, size_t, passwd **result)

@@ -1,0 +1,44 @@
+/* node_folder.h: the data folder of a standalone node.
+ *
+ *   store/    the database and its log
+ *   witness   the position of the last write (disk_store.h)
+ *   settings  the settings that must never change (settings.h)
+ *   disks     the latest known disk of every node, including this one
+ *
+ * A node that has lost its whole folder cannot tell that it ever had one. It
+ * would reuse version numbers, and its writes would be discarded as duplicates.
+ * Its peers therefore remember its disk, and check it in the handshake.
+ *
+ * On failure, these functions log the reason and return false. */
+#ifndef RUNTIME_NODE_FOLDER_H
+#define RUNTIME_NODE_FOLDER_H
+
+#include "runtime/options.h"
+
+#include <stdbool.h>
+
+struct disk_id {
+    uint32_t number; /* see program.h; 0 if the disk is unknown */
+    uint64_t store_id;
+};
+
+struct node_folder {
+    const struct node_options *options;
+    bool has_settings;
+    struct disk_id disks[CLUSTER_NODES_MAX + 1]; /* indexed by node ID */
+    char store[PATH_SIZE], witness[PATH_SIZE];
+};
+
+/* Creates the folder if necessary, and checks its settings. Sets the store, the
+ * witness and the default disk number in `options`. */
+bool node_folder_open(struct node_folder *folder, struct node_options *options);
+
+/* Makes the settings permanent. Call this once the program has accepted them,
+ * so that invalid settings can still be corrected. */
+bool node_folder_save_settings(const struct node_folder *folder);
+
+/* Durably records the disk of a node. */
+bool node_folder_save_disk(struct node_folder *folder, node_id node,
+                           struct disk_id disk);
+
+#endif
