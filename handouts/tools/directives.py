@@ -63,6 +63,7 @@ import re
 import subprocess
 import sys
 from collections.abc import Callable, Iterable, Sequence
+from functools import cache
 from pathlib import Path
 from string import ascii_uppercase
 
@@ -147,6 +148,7 @@ def size(lab: Lab, part: str) -> int:
     return lines[part] if part else sum(lines.values())
 
 
+@cache  # every part's hours depend on it
 def reading_of(lab: Lab) -> reading.Reading:
     text = filter_for_course(lab, read(text_of(lab)))
     # Drop the `hours` directives, because expanding them requires this word count.
