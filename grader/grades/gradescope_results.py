@@ -42,7 +42,7 @@ def results_json(row: Row) -> dict[str, Any]:
         if paragraphs:
             output.append(heading + "\n\n".join(paragraphs))
         prefix = f"{entry.lab.id.removeprefix('lab')}." if several else ""
-        tests += [_test(test, prefix) for test in student_view.tests]
+        tests += [_test(entry, test, prefix) for test in student_view.tests]
         tests += _other_items(entry, suffix)
     table: dict[str, Any] = {
         "score": row.score,
@@ -115,14 +115,14 @@ def _extra(row: Row) -> Any:
     return each[0] if len(row.entries) == 1 else {"labs": each}
 
 
-def _test(test: ShownTest, prefix: str) -> dict[str, Any]:
+def _test(entry: Entry, test: ShownTest, prefix: str) -> dict[str, Any]:
     table: dict[str, Any] = {
         "name": test.name,
         "number": prefix + test.number,
         "score": test.points,
         "max_score": test.max,
         "visibility": "visible",
-        "tags": [f"part {test.part}", "hidden" if test.hidden else "public"],
+        "tags": [f"part {entry.lab.part_name(test.part)}", "hidden" if test.hidden else "public"],
     }
     if test.status != ShownStatus.NOT_RUN:
         table["status"] = "failed" if test.status == ShownStatus.FAILED else "passed"
