@@ -122,7 +122,10 @@ def _test(entry: Entry, test: ShownTest, prefix: str) -> dict[str, Any]:
         "score": test.points,
         "max_score": test.max,
         "visibility": "visible",
-        "tags": [f"part {entry.lab.part_name(test.part)}", "hidden" if test.hidden else "public"],
+        "tags": [
+            f"part {entry.lab.part_name(test.part)}",
+            "hidden" if test.hidden else "public",
+        ],
     }
     if test.status != ShownStatus.NOT_RUN:
         table["status"] = "failed" if test.status == ShownStatus.FAILED else "passed"

@@ -24,7 +24,7 @@ pytestmark = pytest.mark.xdist_group("measure")  # the tests share one package
 LAB = chosen(lab_of("lab5"), parse("core", "A,B,D"))  # client.c is provided
 thorough = pytest.mark.skipif(not THOROUGH, reason="slow; run by make test-more")
 SCENARIO = "SCENARIO=tests/scenarios/lab5-paused-replica.scenario"
-LAB3_COORDINATOR = starter_of(lab_of("lab3"), "coordinator.c") + "/* edited */\n"
+LAB3_COORDINATOR = starter_of(lab_of("lab3"), "coordinator.c") + "struct edited;\n"
 
 
 @pytest.fixture(scope="module")

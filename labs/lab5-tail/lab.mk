@@ -6,7 +6,7 @@
 ifneq ($(and $(filter lab5,$(labs)),$(filter race.c,$(given_lab5))),)
 as_remarks := sed '/^race[.]c:/d' | $(as_remarks)
 ifneq ($(filter Race.%,$(subst :, ,$(T))),)
-$(if $(wildcard $(SRC)/race.c),,$(error Part H is not assigned in your course. To try it anyway, implement labs/include/dynamo/race.h in $(SRC)/race.c))
+$(if $(wildcard $(SRC)/race.c),,$(error The race part is not assigned. To try it anyway, implement labs/include/dynamo/race.h in $(SRC)/race.c))
 files_lab5 += race.c
 needs_lab5 := $(filter-out race.c,$(needs_lab5))
 replaced_lab5 := $(filter-out race.c,$(replaced_lab5))
@@ -29,5 +29,6 @@ measure-lab5: $(H)/lab5-measure $(J)/dynamo-cluster $(store_host) | $(B)/deps-fi
 	    --store=$(call quoted,$(store_origin)) $(call flag,--seconds=,$(SECONDS)) -- \
 	    $(J)/dynamo-cluster --lab=labs/lab5-tail/lab.toml --host=$(store_lab)=$(store_host) \
 	    $(call flag,--program=,$(PROGRAM))
+	@$(call next_step,measure,lab5)
 
 include labs/lab5-tail/shop.mk

@@ -53,7 +53,7 @@ void Must(int code, const char *function)
         StopFigures(std::string(function) +
                     " was called with valid arguments but returned " +
                     CodeName(code) +
-                    ". Run make test-lab2 PART=D for details.");
+                    ". Run make test-lab2 PART=staleness for details.");
 }
 
 void Progress(const char *what, const quorum_sizes &sizes)

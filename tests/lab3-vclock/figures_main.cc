@@ -65,7 +65,7 @@ bool HasDots()
             throw;
         ClearProgress();
         std::fprintf(stderr, "figures: skipping the experiments with dots, "
-                             "because part E is not implemented yet.\n");
+                             "because dvv.c is not implemented yet.\n");
         return false;
     }
     return true;

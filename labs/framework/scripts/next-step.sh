@@ -118,8 +118,8 @@ suggest_export() {
     suggest "export your store as a standalone repository" "export DIR=~/$target"
 }
 
-# An experiment counts only once the lab passes. It then counts even if it fails, so that
-# a machine that cannot run it does not block the remaining steps.
+# An experiment counts only once the lab passes. Its status is ignored, so that it does
+# not block the remaining steps.
 record() {
     mkdir -p "$finished"
     case $ended:$status in
