@@ -72,18 +72,18 @@ def _shade_faults(panels: Sequence[Any], faults: Sequence[dict[str, Any]]) -> No
 def _draw_latency(axes: Any, card: Scorecard) -> None:
     timeline, failed_ms = card["timeline"], _failed_level([card])
     bins: dict[int, list[float]] = {}
-    missed = []
+    points = []
     for due_ms, latency_ms in zip(timeline["due_ms"], timeline["latency_ms"]):
         shown_ms = failed_ms if latency_ms is None else max(latency_ms, FASTEST_MS)
         bins.setdefault(int(due_ms // BIN_MS), []).append(shown_ms)
-        if shown_ms > card["deadline_ms"]:
-            missed.append((due_ms / 1000, shown_ms))
+        points.append((due_ms / 1000, shown_ms))
     times = [(number + 0.5) * BIN_MS / 1000 for number in bins]
     medians = [sorted(each)[len(each) // 2] for each in bins.values()]
     slowest = [max(each) for each in bins.values()]
     axes.fill_between(times, medians, slowest, color=BLUE, alpha=0.18, linewidth=0)
     axes.plot(times, slowest, color=BLUE, linewidth=0.7, label="slowest")
     axes.plot(times, medians, color=BLUE, linewidth=1.8, label="median")
+    missed = [points[i] for i in timeline["missed"]]
     missed = missed[:: 1 + len(missed) // 1500]  # more points would only overlap
     axes.plot(
         [time for time, _ in missed],

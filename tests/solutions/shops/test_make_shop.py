@@ -124,6 +124,24 @@ def test_a_day_on_real_processes_loses_nothing(reference, tmp_path):
     assert "on real processes" in draw(tmp_path)
 
 
+def test_a_node_can_stay_down_for_longer_than_in_a_script(reference, tmp_path):
+    options = "--day=restart --seconds=60 --down=30.5 --rate=17.5 --traces=0"
+    done = run(reference, tmp_path, *options.split())
+    assert done.returncode == 0, done.stderr
+    card = card_in(tmp_path)
+    (crash,) = card["timeline"]["faults"]
+    assert crash["end_ms"] - crash["begin_ms"] == 30_500
+    assert card["figures"]["convergence_ms"] is not None
+
+
+def test_excused_requests_are_not_marked_as_missed(starter, tmp_path):
+    run(starter, tmp_path, "--day=blackout", "--traces=0")
+    card = card_in(tmp_path)
+    late = [ms for ms in card["timeline"]["latency_ms"] if ms is None or ms > 300]
+    assert len(late) > len(card["timeline"]["missed"]) > 0
+    assert len(card["timeline"]["missed"]) == card["goal"]["missed"]["count"]
+
+
 @pytest.mark.parametrize(
     "option, message",
     [

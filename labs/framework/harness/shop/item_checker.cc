@@ -31,14 +31,6 @@ void AddOffence(Offences *offences, size_t request, const std::string &text)
 
 } // namespace
 
-std::string DayTime(uint64_t us)
-{
-    const uint64_t ms = us / kUsPerMs;
-
-    return std::to_string(ms / 1000) + "." +
-           std::to_string(1000 + ms % 1000).substr(1) + " s";
-}
-
 ItemChecker::ItemChecker(const SalesDay &day)
     : day_(day), evidence_(day), items_(SHOP_PARTITIONS)
 {

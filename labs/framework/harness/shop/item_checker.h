@@ -70,7 +70,4 @@ class ItemChecker
     ItemFindings findings_;
 };
 
-// Formats a time of the day, as in "12.345 s".
-std::string DayTime(uint64_t us);
-
 } // namespace judge

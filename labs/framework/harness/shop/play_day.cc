@@ -46,7 +46,8 @@ class DayPlayer
         record_.replies.resize(day.requests.size());
         store_ = DayStore::Open(mode, record_.settings, day.seed, traced);
         CheckCoordinator(store_->TheStage(), 1);
-        front_.emplace(*store_, std::move(instances), members_, DayObservers());
+        front_.emplace(*store_, std::move(instances), members_,
+                       day.requests.size(), DayObservers());
         for (const DayFault &fault : day.faults)
             ScheduleFault(fault);
         for (size_t i = 0; i < day.requests.size(); i++)
@@ -119,9 +120,12 @@ class DayPlayer
 
     void ScheduleFault(const DayFault &fault)
     {
-        const NemesisLine &line =
+        NemesisLine &line =
             lines_.emplace_back(ParseNemesis(fault.Command(), "").lines.at(0));
 
+        // A day's fault may last longer than the parser allows in a script.
+        if (fault.kind != DayFault::Kind::Join)
+            line.for_us = fault.end_us - fault.begin_us;
         front_->At(fault.begin_us, [this, &line] {
             FaultInterpreter &faults = store_->TheStage().ScriptedFaults();
 
@@ -213,7 +217,7 @@ class DayPlayer
         };
 
         instances.emplace_back(InstanceSeed(day_, due_us));
-        Storefront front(*store_, std::move(instances), members_,
+        Storefront front(*store_, std::move(instances), members_, pages.size(),
                          {on_reply, [](const StoreCall &, const auto &) {}});
 
         for (size_t i = 0; i < pages.size(); i++)

@@ -24,10 +24,19 @@ constexpr uint64_t kPeriodUs = 2000 * kUsPerMs; // stands for one hour
 constexpr uint64_t kRushRequests = 80, kRushUs = 20 * kUsPerMs;
 constexpr uint64_t kRecoveryUs = 5000 * kUsPerMs; // after all nodes have paused
 constexpr size_t kMaxItemsPerKey = 6;
-// Item names end in "-N", where N is kFirstItemNumber + the request's index.
-constexpr size_t kFirstItemNumber = 10000, kItemDigits = 5;
 // An item is removed no sooner than this after it was added.
 constexpr uint64_t kMinItemAgeUs = 500 * kUsPerMs;
+
+// Item names end in "-N", where N is this number plus the request's index. All
+// of a day's numbers have the same length, so no name is a prefix of another.
+size_t FirstItemNumber(size_t requests)
+{
+    size_t first = 10000;
+
+    while (first + requests > 10 * first)
+        first *= 10;
+    return first;
+}
 
 // A fault whose nodes, and exact start time, depend on the seed.
 struct FaultPlan {
@@ -58,7 +67,7 @@ const std::vector<DayPlan> &DayPlans()
 {
     static const std::vector<DayPlan> plans = {
         {"full",
-         10000,
+         kFullDayRequests,
          {2, 2, 2, 2, 2, 2, 3, 3,  4,  4, 4, 5,
           5, 4, 4, 4, 5, 6, 9, 14, 14, 7, 3, 2},
          {{FaultKind::Pause, 3000, 600},
@@ -143,9 +152,10 @@ WeightedPicker Skewed(uint32_t count)
 class RequestGenerator
 {
   public:
-    RequestGenerator(const Mix &mix, Choices &random,
+    RequestGenerator(const DayPlan &plan, Choices &random,
                      std::vector<CustomerRequest> *requests)
-        : mix_(mix), random_(random), requests_(*requests)
+        : mix_(plan.mix), first_item_(FirstItemNumber(plan.requests)),
+          random_(random), requests_(*requests)
     {
     }
 
@@ -206,16 +216,16 @@ class RequestGenerator
             items.pop_front();
             return;
         }
-        // The names are random, so that a shop cannot guess them. They have
-        // equally many digits, so that no name is a part of another.
+        // The names are random, so that a shop cannot guess them.
         request->action = SHOP_ADD;
         request->item = kGoods[random_.Choose(std::size(kGoods))] +
                         std::to_string(100 + random_.Choose(900)) + "-" +
-                        std::to_string(kFirstItemNumber + requests_.size());
+                        std::to_string(first_item_ + requests_.size());
         items.push_back({request->item, request->due_us});
     }
 
     const Mix mix_;
+    const size_t first_item_;
     Choices &random_;
     std::vector<CustomerRequest> &requests_;
     const WeightedPicker customers_ = Skewed(kCustomers),
@@ -252,7 +262,7 @@ SalesDay DrawDay(const DayPlan &plan, uint64_t seed)
     Choices random(MixSeed(seed, plan.requests + plan.faults.size()));
     SalesDay day = {plan.name, seed, plan.load.size() * kPeriodUs, {}, {}};
     const WeightedPicker periods(plan.load);
-    RequestGenerator generator(plan.mix, random, &day.requests);
+    RequestGenerator generator(plan, random, &day.requests);
     std::vector<uint64_t> times;
 
     for (const FaultPlan &fault : plan.faults)
@@ -282,6 +292,14 @@ SalesDay DrawDay(const DayPlan &plan, uint64_t seed)
 
 } // namespace
 
+std::string DayTime(uint64_t us)
+{
+    const uint64_t ms = us / kUsPerMs;
+
+    return std::to_string(ms / 1000) + "." +
+           std::to_string(1000 + ms % 1000).substr(1) + " s";
+}
+
 const char *DayFault::Name() const
 {
     constexpr const char *kNames[] = {"crash", "pause", "slow", "partition",
@@ -296,26 +314,26 @@ std::string DayFault::Command() const
 
     for (const node_id node : nodes)
         command += " " + std::to_string(node);
-    if (kind == Kind::Join)
-        return command;
     if (kind == Kind::Partition)
         command += " from others";
     if (kind == Kind::Slow)
         command += " by " + std::to_string(kSlowFactor);
-    return command + " for " + std::to_string((end_us - begin_us) / kUsPerMs);
+    return command;
 }
 
 std::vector<size_t> SalesDay::ItemsIn(std::string_view text) const
 {
+    const size_t first = FirstItemNumber(requests.size());
+    const size_t digits = std::to_string(first).size();
     std::vector<size_t> items;
 
     for (size_t hyphen = text.find('-'); hyphen != text.npos;
          hyphen = text.find('-', hyphen + 1)) {
-        const size_t end = std::min(hyphen + 1 + kItemDigits, text.size());
+        const size_t end = std::min(hyphen + 1 + digits, text.size());
         size_t number = 0;
 
         std::from_chars(text.data() + hyphen + 1, text.data() + end, number);
-        const size_t index = number - kFirstItemNumber;
+        const size_t index = number - first;
 
         if (index >= requests.size() || requests[index].action != SHOP_ADD)
             continue;
@@ -352,12 +370,11 @@ std::optional<SalesDay> PlanSalesDay(const std::string &name, uint64_t seed)
     return std::nullopt;
 }
 
-SalesDay PlanRestartDay(uint32_t seconds, uint32_t down_s, uint32_t requests,
+SalesDay PlanRestartDay(uint32_t seconds, uint32_t down_ms, uint32_t requests,
                         uint64_t seed)
 {
     const std::vector<uint32_t> load((seconds + 1) / 2, 1);
-    const FaultPlan crash = {FaultKind::Crash, seconds * 1000 / 3,
-                             down_s * 1000};
+    const FaultPlan crash = {FaultKind::Crash, seconds * 1000 / 3, down_ms};
 
     return DrawDay({"restart", requests, load, {crash}}, seed);
 }

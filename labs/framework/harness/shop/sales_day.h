@@ -18,6 +18,9 @@ namespace judge
 
 constexpr uint64_t kUsPerMs = 1000;
 
+// Formats a time of the day, as in "12.345 s".
+std::string DayTime(uint64_t us);
+
 struct Period {
     uint64_t begin_us, end_us;
 };
@@ -38,7 +41,7 @@ struct DayFault {
     std::vector<node_id> nodes; // for a partition, its smaller side
 
     const char *Name() const; // such as "crash"
-    // Returns the fault in the language of fault scripts, without a start time.
+    // Returns the fault in the language of fault scripts, without its times.
     std::string Command() const;
     bool Overlaps(uint64_t from_us, uint64_t to_us) const
     {
@@ -69,6 +72,7 @@ struct SalesDay {
 // The last node joins during the day. The others are members from the start.
 constexpr node_id kJoiningNode = SHOP_NODES;
 constexpr uint32_t kSlowFactor = 8;
+constexpr uint32_t kFullDayRequests = 10000;
 
 // Returns the name of key 0 .. SHOP_PARTITIONS - 1, such as "cart:17".
 std::string ShopKeyName(uint32_t key);
@@ -78,8 +82,8 @@ std::vector<std::string> SalesDayNames();
 // Returns nullopt if there is no such day.
 std::optional<SalesDay> PlanSalesDay(const std::string &name, uint64_t seed);
 // Returns the day "restart", which has a constant load. One node crashes a
-// third of the way through, and restarts after `down_s` seconds.
-SalesDay PlanRestartDay(uint32_t seconds, uint32_t down_s, uint32_t requests,
+// third of the way through, and restarts after `down_ms`.
+SalesDay PlanRestartDay(uint32_t seconds, uint32_t down_ms, uint32_t requests,
                         uint64_t seed);
 
 } // namespace judge

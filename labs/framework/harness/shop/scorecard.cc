@@ -1,7 +1,5 @@
 #include "harness/shop/scorecard.h"
 
-#include "harness/shop/item_checker.h"
-
 #include <algorithm>
 #include <cstdio>
 #include <sstream>

@@ -1,7 +1,5 @@
 #include "harness/shop/storefront.h"
 
-#include "harness/shop/item_checker.h"
-
 #include <algorithm>
 
 namespace judge
@@ -18,9 +16,10 @@ constexpr uint64_t kMaxShopTimerMs = 3600 * 1000; // longer timers never fire
 } // namespace
 
 Storefront::Storefront(DayStore &store, std::vector<ShopInstance> instances,
-                       uint32_t members, Observers observers)
+                       uint32_t members, size_t requests, Observers observers)
     : store_(store), instances_(std::move(instances)),
-      observers_(std::move(observers))
+      observers_(std::move(observers)),
+      full_days_(std::max<size_t>(1, requests / kFullDayRequests))
 {
     AnnounceMembers(members);
 }
@@ -102,9 +101,10 @@ void Storefront::CheckEventLimits()
         instant_us_ = store_.NowUs();
         events_before_instant_ = events_;
     }
-    if (++events_ > kMaxShopEvents ||
+    if (++events_ > full_days_ * kMaxShopEvents ||
         events_ - events_before_instant_ > kMaxShopEventsAtOnce ||
-        calls_.size() > kMaxShopCalls || agenda_.size() > kMaxShopEvents)
+        calls_.size() > full_days_ * kMaxShopCalls ||
+        agenda_.size() > full_days_ * kMaxShopEvents)
         throw Violation{ViolationKind::Expectation,
                         "the shop does a bounded amount of work",
                         "it was stopped after " + std::to_string(events_) +

@@ -1,7 +1,6 @@
 #include "harness/shop_program/scorecard_json.h"
 
 #include "harness/base/bytes.h"
-#include "harness/shop/item_checker.h"
 #include "harness/shop_program/request_trace.h"
 
 #include <algorithm>
@@ -132,6 +131,7 @@ Json TimelineJson(const DayRecord &record)
                      {"faults", Json::array()},
                      {"utilisation", Json::array()},
                      {"stale", record.items.stale.requests},
+                     {"missed", Json::array()},
                      {"due_ms", Json::array()},
                      {"latency_ms", Json::array()}};
 
@@ -148,6 +148,8 @@ Json TimelineJson(const DayRecord &record)
         timeline["due_ms"].push_back(
             Milliseconds(record.day.requests[i].due_us));
         timeline["latency_ms"].push_back(Milliseconds(record.LatencyUs(i)));
+        if (record.IsMissed(i))
+            timeline["missed"].push_back(i);
     }
     return timeline;
 }

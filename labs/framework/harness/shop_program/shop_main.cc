@@ -16,12 +16,12 @@
 #include "harness/cluster/hosted_node.h"
 #include "harness/host/host_pool.h"
 #include "harness/runner/cpu_affinity.h"
-#include "harness/shop/item_checker.h"
 #include "harness/shop/play_day.h"
 #include "harness/shop_program/scorecard_json.h"
 
 #include <csignal>
 #include <cstdio>
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -65,30 +65,35 @@ ShopOptions ParseShopOptions(int argc, char **argv)
     return options;
 }
 
-uint32_t NumberOf(const ShopOptions &options, const std::string &name,
-                  const std::string &variable, uint64_t min, uint64_t max)
+double NumberOf(const ShopOptions &options, const std::string &name,
+                const std::string &variable, uint32_t min, uint32_t max)
 {
-    const uint64_t number = ReadNumber(options.at(name)).value_or(0);
+    const std::string &text = options.at(name);
+    char *end = nullptr;
+    const double number = std::strtod(text.c_str(), &end);
 
-    if (number < min || number > max)
-        throw std::runtime_error(
-            variable + " must be between " + std::to_string(min) + " and " +
-            std::to_string(max) + ", not " + Quoted(options.at(name)));
-    return static_cast<uint32_t>(number);
+    if (text.empty() || *end != '\0' || !(number >= min && number <= max))
+        throw std::runtime_error(variable + " must be between " +
+                                 std::to_string(min) + " and " +
+                                 std::to_string(max) + ", not " + Quoted(text));
+    return number;
 }
 
 // The day of `make bench-outage`. RATE counts calls, and a typical request
 // makes 7/3 of them.
 SalesDay RestartDayOf(const ShopOptions &options, uint64_t seed)
 {
-    constexpr uint32_t kMaxCalls = 150 * 1000;
-    const uint32_t seconds = NumberOf(options, "seconds", "SECONDS", 3, 600);
-    const uint32_t down_s = NumberOf(options, "down", "DOWN", 1,
-                                     std::min(20u, 2 * seconds / 3 - 1));
-    const uint32_t rate =
+    constexpr uint32_t kMaxSeconds = 24 * 3600;
+    constexpr uint32_t kMaxCalls = 10 * 1000 * 1000; // all are kept in memory
+    const auto seconds =
+        uint32_t(NumberOf(options, "seconds", "SECONDS", 3, kMaxSeconds));
+    const double down_s =
+        NumberOf(options, "down", "DOWN", 0, 2 * seconds / 3 - 1);
+    const double rate =
         NumberOf(options, "rate", "RATE", 1, kMaxCalls / seconds);
 
-    return PlanRestartDay(seconds, down_s, seconds * rate * 3 / 7, seed);
+    return PlanRestartDay(seconds, uint32_t(1000 * down_s),
+                          uint32_t(seconds * rate * 3 / 7), seed);
 }
 
 SalesDay DayOf(const ShopOptions &options)
