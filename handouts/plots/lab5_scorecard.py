@@ -1,6 +1,7 @@
 """Draws the page of `make shop` from scorecard.json and previous.json in a folder.
 
 The page is self-contained. It embeds the trace viewer once for each slow request.
+scorecard.md and scorecard.svg summarise it for the README of `make export`.
 """
 
 from __future__ import annotations
@@ -17,6 +18,7 @@ from typing import Any
 
 from handouts.plots.common import HERE, FiguresError, set_up_matplotlib
 from handouts.plots.lab5_scorecard_plots import Scorecard, percentiles_svg, timeline_svg
+from labs.course.file_url import file_url
 
 FORMAT = 1
 
@@ -200,7 +202,9 @@ def slow_request(request: dict[str, Any], card: Scorecard, trace_tool: Path) -> 
     )
 
 
-def render(card: Scorecard, previous: Scorecard | None, trace_tool: Path) -> str:
+def render(
+    card: Scorecard, previous: Scorecard | None, trace_tool: Path, timeline: str
+) -> str:
     template = Template((HERE / "lab5-scorecard-page.html").read_text("utf-8"))
     requests = len(card["timeline"]["due_ms"])
     return template.substitute(
@@ -212,7 +216,7 @@ def render(card: Scorecard, previous: Scorecard | None, trace_tool: Path) -> str
         ),
         store=escape(card["store"]),
         tiles=tiles(card),
-        timeline=timeline_svg(card),
+        timeline=timeline,
         advice=advice(card),
         percentiles=percentiles_svg(card, previous),
         comparison=comparison(card, previous),
@@ -221,6 +225,22 @@ def render(card: Scorecard, previous: Scorecard | None, trace_tool: Path) -> str
         else "The trace shows the store's work on those calls.",
         slowest="\n".join(slow_request(r, card, trace_tool) for r in card["slowest"]),
     )
+
+
+def markdown(card: Scorecard) -> str:
+    rows = {
+        rule["title"]: "{count:,} of {out_of:,} (limit: {limit:,})".format(**rule)
+        for rule in card["goal"].values()
+    }
+    rows |= {title: show(card) for title, show in FIGURES.items()}
+    return (
+        "The course's final benchmark runs a shopping cart service on the store, "
+        f"through a day of load and failures. This run ({describe_run(card)}) "
+        f"**{'meets' if card['meets_goal'] else 'misses'} the goal**. "
+        f"{card['store'].replace('your own', 'my')}\n\n"
+        "![Latency and load over the day, with the faults](scorecard.svg)\n\n"
+        "| Measure | Result |\n|---|---|\n"
+    ) + "".join(f"| {title} | {value} |\n" for title, value in rows.items())
 
 
 def load(path: Path) -> Scorecard | None:
@@ -244,8 +264,11 @@ def main() -> int:
             raise FiguresError(f"{options.folder} has no scorecard; run make shop")
         set_up_matplotlib()
         previous = load(options.folder / "previous.json")
-        page.write_text(render(card, previous, options.trace_tool), "utf-8")
-        print(f"\nScorecard: {page.resolve().as_uri()}", flush=True)
+        timeline = timeline_svg(card)
+        page.write_text(render(card, previous, options.trace_tool, timeline), "utf-8")
+        page.with_suffix(".svg").write_text(timeline, "utf-8")
+        page.with_suffix(".md").write_text(markdown(card), "utf-8")
+        print(f"\nScorecard: {file_url(page)}", flush=True)
     except BrokenPipeError:  # as in `make shop | head`
         sys.stdout = sys.stderr  # so that the unwritten text is not flushed at exit
     except (FiguresError, OSError) as error:

@@ -40,7 +40,7 @@ LAYERS = (
     (f"{H}/launcher/",),
     (f"{H}/",),
     ("labs/course/", f"{F}/svg.py", f"{F}/make/"),
-    (f"{F}/checkoffs/", f"{F}/step/"),
+    (f"{F}/checkoffs/", f"{F}/step/", f"{F}/export/"),
     (f"{F}/puzzles/",),
     ("grader/__init__.py",),
     ("grader/common/",),

@@ -1,0 +1,73 @@
+"""Writes a student's store to a standalone repository. Run it with make export."""
+
+from __future__ import annotations
+
+import argparse
+import os
+import shlex
+import sys
+from pathlib import Path
+
+from labs.course.errors import UserError
+from labs.framework.export import repository
+from labs.framework.export.modules import collect
+from labs.framework.export.stores import Workspace, choose
+
+NEXT_STEPS = """
+Your store is ready. Install the packages that its README.md names, and run:
+
+    cd {folder}
+    make
+    make cluster
+"""
+
+
+def export(work: Workspace, destination: str, program: str | None) -> None:
+    if not destination:
+        raise UserError("name a new folder, as in: make export DIR=../my-dynamo")
+    folder = Path(os.path.realpath(os.path.expanduser(destination)))
+    repository.check_destination(work, folder)
+    choice = choose(work, program)
+    if not any(map(work.is_started, (*work.assigned, *choice.store.modules))):
+        raise UserError(f"{work.source}/ has none of your code yet; finish a lab first")
+    print(f"Exporting the program {choice.store.program}.", flush=True)
+    for module, problem in choice.problems.items():
+        if work.is_started(module):
+            print(f"The node uses the reference version of {module}.c: {problem}.")
+    repository.write(folder, repository.contents(work, choice, collect(work, choice)))
+    print(NEXT_STEPS.format(folder=shlex.quote(str(folder))))
+    if not work.solution.is_dir():
+        print(
+            "It contains your solutions, so ask your instructor before publishing it."
+        )
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    add = parser.add_argument
+    add("--folder", default="", help="the destination")
+    add("--source", type=Path, required=True, help="the folder of the student's files")
+    add("--build", type=Path, required=True)
+    add("--program", help="default: the latest one that is finished")
+    add("assigned", type=Path, nargs="*", help="the files that the labs ask for")
+    options = parser.parse_args()
+    assigned = frozenset(path.stem for path in options.assigned)
+    try:
+        work = Workspace(options.source, options.build, assigned)
+        export(work, options.folder, options.program)
+    except UserError as error:
+        print(f"export: {error}.", file=sys.stderr)
+        return 1
+    except OSError as error:
+        path = error.filename or options.folder
+        print(
+            f"export: {path}: {error.strerror}. Nothing was exported.", file=sys.stderr
+        )
+        return 1
+    except KeyboardInterrupt:
+        return 130
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

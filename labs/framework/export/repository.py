@@ -1,0 +1,84 @@
+"""Collects the files of an export, and writes them without overwriting anything."""
+
+from __future__ import annotations
+
+import re
+import textwrap
+from contextlib import ExitStack
+from pathlib import Path
+
+from labs.course.errors import UserError
+from labs.framework.export import build_rules, readme
+from labs.framework.export.modules import Modules
+from labs.framework.export.stores import FRAMEWORK, Choice, Store, Workspace
+
+PACKAGES = (
+    "gcc libc6-dev make libuv1-dev liblmdb-dev libssl-dev libmsgpuck-dev uthash-dev "
+    "redis-tools"
+)
+KIT_FOLDERS = ("base", "env", "lib", "runtime", "store", "wire")
+TEMPLATE_PATHS = {"gitignore": ".gitignore", "main.c": "kit/main.c"}
+
+
+def _kit(store: Store) -> dict[str, bytes]:
+    paths = {
+        f"kit/{folder}/{path.name}": path
+        for folder in KIT_FOLDERS
+        for path in (FRAMEWORK / folder).glob("*.[ch]")
+    }
+    del paths["kit/runtime/main.c"]  # it links the programs of all labs
+    paths |= {f"kit/node/{path.name}": path for path in store.node_files}
+    for path in Path("labs/include").glob("*/*"):
+        if path.suffix in (".h", ".def"):
+            paths[f"kit/{path.relative_to('labs')}"] = path
+    return {name: path.read_bytes() for name, path in paths.items()}
+
+
+def contents(work: Workspace, choice: Choice, modules: Modules) -> dict[str, bytes]:
+    store = choice.store
+    scorecard, files = readme.scorecard(work)
+    values = {
+        "PROGRAM": store.program,
+        "SYMBOL": store.symbol,
+        "REPLICAS": "1" if store.program == "ring" else "3",
+        "SUMMARY": textwrap.fill(store.summary, 100),
+        "PACKAGES": PACKAGES + " libbsd-dev" * build_rules.needs_libbsd(modules),
+        "SCORECARD": scorecard,
+        "AUTHORS": readme.authors(work, choice, modules),
+    }
+    for path in FRAMEWORK.glob("export/template/*.in"):
+        text = re.sub("@([A-Z]+)@", lambda m: values[m[1]], path.read_text("utf-8"))
+        files[TEMPLATE_PATHS.get(path.stem, path.stem)] = text.encode()
+    kit = _kit(store) | {"kit/main.c": files["kit/main.c"]}
+    files["LICENSE"] = Path("LICENSE").read_bytes()
+    return files | kit | modules.files | build_rules.build_files(modules, kit)
+
+
+def check_destination(work: Workspace, folder: Path) -> None:
+    for reserved in (work.build, Path("labs"), Path("tests")):
+        if folder.resolve().is_relative_to(reserved.resolve()):
+            raise UserError(
+                f"make may move or delete the files in {reserved}/; choose another DIR"
+            )
+    if folder.exists() and (
+        not folder.is_dir() or any(path.name != ".git" for path in folder.iterdir())
+    ):
+        raise UserError(
+            f"{folder} already exists, and an export never overwrites files; set DIR "
+            "to a new or empty folder"
+        )
+
+
+def write(folder: Path, files: dict[str, bytes]) -> None:
+    """If writing fails, removes what was created, so that the command can be rerun."""
+    with ExitStack() as undo:
+        for name, data in files.items():
+            path = folder / name
+            for parent in reversed(path.parents):
+                if not parent.is_dir():
+                    parent.mkdir()
+                    undo.callback(parent.rmdir)
+            with path.open("xb") as file:
+                undo.callback(path.unlink)
+                file.write(data)
+        undo.pop_all()
