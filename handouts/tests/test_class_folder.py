@@ -173,7 +173,7 @@ def test_handin_loses_no_attachment(home: Path) -> None:
 
 def test_handin_warns_about_an_unfinished_earlier_file(home: Path) -> None:
     with (home / "starter/ring.c").open("a") as file:
-        file.write("/* started */\n")
+        file.write("enum { STARTED };\n")
     assert "ring.c from an earlier lab still" in make(home, "handin", "LAB=lab2")
 
 

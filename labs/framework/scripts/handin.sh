@@ -1,11 +1,12 @@
 #!/bin/sh
 # handin.sh: writes the archive that a student submits, and checks its contents.
 #
-#     sh handin.sh LAB FOLDER "FILE..." "EARLIER..."
+#     sh handin.sh LAB FOLDER "FILE..." "EARLIER..." HOST
 #
 # FILE names the lab's own files, and EARLIER those that it uses from earlier labs.
+# HOST is the folder in which make builds the lab's host.
 set -u
-lab=$1 folder=$2 files=$3 earlier=$4
+lab=$1 folder=$2 files=$3 earlier=$4 host=$5
 scripts=${0%/*}
 # shellcheck source=labs/framework/scripts/student-files.sh
 . "$scripts/student-files.sh"
@@ -27,19 +28,30 @@ add() {
 
 add_code() {
     for name in $files; do
-        [ -f "$folder/$name" ] || { echo "$folder/$name is missing. The grader needs it, even if it is unfinished." >&2; exit 1; }
+        [ -f "$folder/$name" ] || { echo "$folder/$name is missing. The archive needs it, even if it is unfinished." >&2; exit 1; }
         ! is_starter "$folder/$name" || echo "Warning: $folder/$name is the unmodified starter."
         add "$folder/$name"
     done
     for name in $earlier; do
         [ -f "$folder/$name" ] && ! is_starter "$folder/$name" || continue
         add "$folder/$name"
-        ! grep -q 'return DYN_ETODO' "$folder/$name" ||
-            echo "Warning: $folder/$name from an earlier lab still has stubs, which can fail this lab's" \
-                "tests. To be graded with the reference version, move it out of $folder/."
     done
     for name in $files $earlier; do
         add "$folder/${name%.c}"_*.[ch]
+    done
+}
+
+# Checks the files from earlier labs that the host was built with.
+warn_about_stubs() {
+    sources=$(cat "$host/sources")
+    for name in $earlier; do
+        echo "$sources" | grep -qxF "$folder/$name" || continue
+        # shellcheck disable=SC2086
+        stubs=$(PROVIDED=labs/provided sh "$scripts/used-stubs.sh" "$folder/$name" $sources \
+            "labs/$lab"-*/*.c labs/framework/lib/*.c | paste -sd ' ')
+        [ -z "$stubs" ] ||
+            echo "Warning: $folder/$name from an earlier lab still has stubs, which can fail this lab's" \
+                "tests: $stubs. To use the reference version instead, move the file out of $folder/."
     done
 }
 
@@ -70,15 +82,23 @@ add_puzzles() {
         [ -f "$puzzle" ] || continue
         answer=$folder/puzzles/$(basename "$puzzle" .toml).scenario
         add "$answer"
-        [ -f "$answer" ] || ! has_graded_puzzles "$lab" ||
+        [ -f "$answer" ] || [ -e .self-study ] || ! has_graded_puzzles "$lab" ||
             echo "Warning: $answer is missing, and the puzzles are worth points. Run make puzzles."
     done
 }
 
-# The grader has only the archive and this lab's provided files. The first build is
+# The grader has only the archive and this lab's original package. The first build is
 # there so that compiler errors name the student's files rather than the copies.
 builds() {
     make -s handin-host LAB="$lab" SRC="$folder" || return
+    warn_about_stubs
+    if ! sh "$scripts/original-kit.sh" "$lab" "$stage/kit"; then
+        echo "$archive was written, but could not be checked." >&2
+        exit 1
+    elif [ -d "$stage/kit" ]; then
+        cp -R "$stage/$lab" "$stage/kit/starter" && make -s -C "$stage/kit" handin-host SRC=starter >/dev/null
+        return
+    fi
     packaged_files "labs/$lab"-*/checksums | grep '^labs/provided/' | xargs -r cp -t "$stage/provided"
     make -s handin-host LAB="$lab" SRC="$stage/$lab" provided="$stage/provided" >"$stage/log" 2>&1 ||
         { cat "$stage/log" >&2; return 1; }
@@ -96,5 +116,6 @@ if ! builds; then
     echo "$archive was written, but its files do not build. Fix the errors above, and run make handin again." >&2
     exit 1
 fi
-echo "Upload $archive. Its files build:"
+[ -e .self-study ] && verb=Wrote || verb=Upload
+echo "$verb $archive. Its files build:"
 ls -m "$stage/$lab" | sed 's/^/  /'

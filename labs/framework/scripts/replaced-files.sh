@@ -37,11 +37,18 @@ lacks_header() {
         done | grep -q .
 }
 
+# Hashes a file without its block comments and whitespace, because the comments of
+# starters vary by release.
+code_sum() {
+    sed -zE 's#/\*([^*]|\*+[^*/])*(\*+/)?##g; s/[[:space:]]+//g' "$1" | sha256sum
+}
+
 for file; do
+    starter=labs/starter/${file%.c}
     case " $given " in *" $file "*) echo "$file: this course provides the file" && continue ;; esac
     if [ "$(wc -c <"$folder/$file")" -gt $((source_kb * 1024)) ]; then
         echo "$file: your copy is larger than $source_kb KB"
-    elif cmp -s "$folder/$file" "labs/starter/${file%.c}"; then
+    elif [ -f "$starter" ] && [ "$(code_sum "$folder/$file")" = "$(code_sum "$starter")" ]; then
         echo "$file: your copy is the unmodified starter"
     elif lacks_header "$file"; then
         echo "$file: your copy includes a header that is missing, or that only the core track provides"

@@ -1,0 +1,69 @@
+"""Tests that `make handin` judges a student's files as the grader will."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from handouts.tests.bare_folders import append, bare_folder, solve
+from handouts.tests.course_packages import ROOT
+from handouts.tests.test_class_folder import make
+
+STUB = "int f(int x) { (void)x; return DYN_ETODO; }\n"
+
+
+def test_changes_to_the_kit_are_not_available_to_the_archive(tmp_path: Path) -> None:
+    home = bare_folder(tmp_path / "my labs", "lab1", self_study=True)
+    append(home / "labs/include/dynamo/ring.h", "#define EDITED 1")
+    append(home / "labs/provided/ring_support.h", "#define PROVIDED 1")
+    append(home / "labs/include/lib/added.h", "#define ADDED 1")
+    output = make(home, "handin")
+    assert "Wrote build/handin-lab1.tar.gz. Its files build" in output
+    assert "checked without them" in output and "  labs/include/lib/added.h" in output
+
+    append(home / "starter/ring.c", "enum { A = EDITED, B = PROVIDED };")
+    output = make(home, "handin", status=2)
+    assert "'EDITED' undeclared" in output and "'PROVIDED' undeclared" in output
+
+    shutil.rmtree(home / "build/original")
+    assert "could not be checked" in make(home, "handin", status=2)
+    assert (home / "build/handin-lab1.tar.gz").exists()
+
+
+def test_an_optional_stub_causes_no_warning(tmp_path: Path) -> None:
+    home = bare_folder(tmp_path / "labs", "lab1", "lab2")
+    ring, name = home / "starter/ring.c", "ring_list_across_places"
+    stub = ring.read_text().partition(f"int {name}")[2].partition("\n}")[0]
+    solve(home, "lab1")
+    ring.write_text(ring.read_text().replace(name, "unused") + f"int {name}{stub}}}\n")
+    assert "DYN_ETODO" in stub and "stubs" not in make(home, "handin", "LAB=lab2")
+
+
+@pytest.mark.parametrize(
+    "code, split, caller, is_listed",
+    [
+        (STUB, "", "f(1);", True),
+        (STUB, "", "g(1);", False),
+        ("int g(void) { return f(1); }", STUB, "", True),
+        (f"static {STUB}", "", "f(1);", False),
+        (f"static {STUB} const struct t table = {{.open = f}};", "", "", True),
+        (f"/* {STUB} */\n#if 0\n{STUB}#endif", "", "f(1);", False),
+        ("int f(int x) { return x; }", STUB, "f(1);", False),
+        ("int f(int x) { return x; return DYN_ETODO; }", "", "f(1);", False),
+    ],
+)
+def test_only_stubs_in_use_are_listed(
+    tmp_path: Path, code: str, split: str, caller: str, is_listed: bool
+) -> None:
+    for name, text in {"ring.c": code, "ring_old.c": split, "user.c": caller}.items():
+        append(tmp_path / name, text)
+    output = subprocess.check_output(
+        ["sh", ROOT / "labs/framework/scripts/used-stubs.sh", "ring.c", "user.c"],
+        cwd=tmp_path,
+        env=os.environ | {"PROVIDED": "."},
+    )
+    assert output == b"f\n" * is_listed
