@@ -12,6 +12,7 @@ from grader.common.text import counted, format_names, one_line
 from grader.grades import class_results
 from grader.grades.roster import TEST_STUDENT
 from grader.results.folders import out_folder
+from labs.course.file_url import file_url
 
 
 def checkoffs(args: argparse.Namespace) -> int:
@@ -50,7 +51,7 @@ def checkoffs(args: argparse.Namespace) -> int:
             "keys are kept; match them by the number in the top right corner."
         )
     for label, path in zip(cycle(("Sheets", "Keys")), paths):
-        print(f"{label}: {path.as_uri()}")
+        print(f"{label}: {file_url(path)}")
     failed = [each for _, each in drawn if each.error]
     for each in failed:
         print(

@@ -24,6 +24,7 @@ from grader.grading import reference_files, scheduler
 from grader.grading.judge_check import check_judges
 from grader.results.score import Scheme
 from labs.course.course_file import Course
+from labs.course.file_url import file_url
 from labs.course.lab import Lab
 from labs.course.syllabus import describe_selection
 
@@ -62,7 +63,7 @@ def similar(args: argparse.Namespace) -> int:
         for pair in found[0].to_review:
             names_of_pair = one_line(f"{pair.one.name} / {pair.other.name}")
             print(f"{round(100 * pair.share):4} %  {names_of_pair}")
-        page = (each.folder / similar_page.NAME).resolve().as_uri()
+        page = file_url(each.folder / similar_page.NAME)
         print(f"{counted(len(found[0].to_review), 'pair')} to review: {page}")
     write_pages(course_results, out, stale_warnings(args, course_results))
     return 0

@@ -20,6 +20,7 @@ from grader.grades.freshness import (
     recorded,
 )
 from grader.results.result import write_atomically
+from labs.course.file_url import file_url
 from labs.course.lab import Lab
 
 
@@ -158,5 +159,5 @@ def finish_grading(
         return
     overview = write_pages(course_results, out, warnings)
     print(f"Gradebook: {relative(out / GRADEBOOK)}")
-    print(f"Overview: {overview.resolve().as_uri()}")
+    print(f"Overview: {file_url(overview)}")
     print(*attention.instructions(course_results, out), sep="\n")

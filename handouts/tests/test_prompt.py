@@ -61,6 +61,14 @@ def redis_reply(port, command):
         return client.recv(1000).decode().splitlines()[-1]
 
 
+def test_line_editing_resumes_after_the_shell_changes_the_terminal_mode(tmp_path):
+    with cluster(tmp_path, "SIMULATED=1") as (terminal, _):
+        mode = termios.tcgetattr(terminal.master)
+        mode[3] |= termios.ICANON | termios.ECHO
+        termios.tcsetattr(terminal.master, termios.TCSANOW, mode)
+        assert "nothing" in terminal.enter("get tea")  # waits for raw mode
+
+
 def test_lines_can_be_edited_and_recalled_in_a_later_session(tmp_path):
     previous, start_of_line, backspace = "\x10", "\x01", "\x7f"
     with cluster(tmp_path) as (terminal, _):

@@ -16,6 +16,7 @@ from labs.framework.checkoffs.questions import draw
 from labs.framework.checkoffs.runner import NoAnswer, Runner
 from labs.framework.checkoffs.sheet import Sheet
 from labs.course.errors import UserError
+from labs.course.file_url import file_url
 from labs.course.lab import Lab, load_lab
 
 
@@ -46,7 +47,7 @@ def write_practice(lab: Lab, seed: int, runner: Runner, out: Path) -> None:
     ):
         path = Path(f"{stem}{suffix}.html")
         path.write_text(render([sheet]), "utf-8")
-        print(f"{label + ':':6} {path.as_uri()}")
+        print(f"{label + ':':6} {file_url(path)}")
     for number, question in enumerate(questions, 1):
         if question.prediction.scenario:
             path = out / f"{stem.name}-{number}.scenario"

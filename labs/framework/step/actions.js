@@ -167,7 +167,7 @@ async function rebuild() {
 
 async function saveAs(name, replace) {
   const { path, saved, remark } = await request("save", { name, replace, steps: session.steps });
-  const purpose = remark ?? "It runs with the lab's tests, and is not graded.";
+  const purpose = remark ?? "It runs with the lab's tests.";
   if (!saved) return showMenu(`${path} already exists`, [["Replace it", () => saveAs(name, true)]]);
   session.savedSteps = session.steps;
   render();

@@ -21,6 +21,10 @@ from labs.framework.step import pages
 from labs.framework.step.debugger import Debugger
 
 MAX_REQUEST_BYTES = 4 << 20
+CROSS_ORIGIN = (
+    "Requests from other sites are refused. If this is your editor's preview, "
+    "open the link in a browser instead."
+)
 HEADERS = {
     "Cache-Control": "no-store",
     "Referrer-Policy": "same-origin",
@@ -90,7 +94,7 @@ class Handler(BaseHTTPRequestHandler):
         if not secrets.compare_digest(path[: len(prefix)].encode(), prefix.encode()):
             self._reply(HTTPStatus.FORBIDDEN, "Open the full link that make printed.")
         elif self._is_cross_origin():
-            self._reply(HTTPStatus.FORBIDDEN, "Requests from other sites are refused.")
+            self._reply(HTTPStatus.FORBIDDEN, CROSS_ORIGIN)
         else:
             return unquote(path.removeprefix(prefix))
         return None

@@ -74,6 +74,8 @@ def test_refuses_foreign_and_malformed_requests(package: Unpack) -> None:
             {"Sec-Fetch-Site": "cross-site", "Sec-Fetch-Dest": "document"},
         ):
             assert fetch(link + "save", save, headers)[0] == 403, headers
+        framed = {"Sec-Fetch-Site": "cross-site", "Sec-Fetch-Dest": "iframe"}
+        assert "open the link in a browser" in fetch(link, None, framed)[1]
         for body in ([], {}, save | {"name": "../x"}, {"steps": [{"lines": ["a\nb"]}]}):
             assert fetch(link + "save", body)[0] == 400, body
         assert "too large" in fetch(link + "run", {}, {"Content-Length": "9999999"})[1]

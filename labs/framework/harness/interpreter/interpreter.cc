@@ -102,9 +102,12 @@ void Interpreter::Run(const NemesisLine &source_line)
     const NemesisLine &line = lines_.emplace_back(source_line);
 
     // If the operation is rejected, `expect` must not check an earlier one.
-    if (!line.scheduled && (line.Has("put") || line.Has("get")) &&
-        (lenient_ || !IsHeld()))
-        last_op_.reset();
+    if (line.command->Has(kTakesClient)) {
+        last_op_line_ = &line;
+        op_of_last_line_.reset();
+        if (!line.scheduled && (lenient_ || !IsHeld()))
+            last_op_.reset();
+    }
     CheckLine(line, stage_.SetupOf(1), stage_.IsSimulated());
     printed_bytes_ = 0;
     // This empty action makes Finish wait until the line's faults are over.

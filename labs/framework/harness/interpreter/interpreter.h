@@ -137,6 +137,7 @@ class Interpreter
     void Report(int op, const NemesisLine &line);
     void ReportFinished();
     std::string Describe(const Operation &operation);
+    int OperationToCheck(const NemesisLine &line);
     std::string Expectation(const NemesisLine &line) const;
     void SetLoad(uint32_t rate);
 
@@ -165,6 +166,9 @@ class Interpreter
     // Maps each operation whose result has not been printed yet to its line.
     std::map<int, const NemesisLine *> unreported_;
     std::optional<int> last_op_;
+    // The last line with a put or get, and its latest operation once it starts.
+    const NemesisLine *last_op_line_ = nullptr;
+    std::optional<int> op_of_last_line_;
     std::unique_ptr<BackgroundLoad> load_;
     std::vector<size_t> failed_lines_;
     size_t printed_bytes_ = 0; // node output shown for the current command

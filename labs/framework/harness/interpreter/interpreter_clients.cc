@@ -146,6 +146,8 @@ void Interpreter::RunOperation(const NemesisLine &line)
     const int op = stage_.Invoke(operation);
 
     last_op_ = client.last_op = op;
+    if (&line == last_op_line_)
+        op_of_last_line_ = op;
     if (line.scheduled || IsHeld()) {
         unreported_[op] = &line;
         if (!IsHeld())
@@ -250,16 +252,37 @@ std::string Interpreter::Expectation(const NemesisLine &line) const
     return is_outcome ? outcome : ExpectedValues(line.words);
 }
 
-void Interpreter::RunExpect(const NemesisLine &line)
+// Returns the latest operation. A reader assumes that this is the put or get
+// above the `expect` line, so an earlier one must not silently take its place.
+int Interpreter::OperationToCheck(const NemesisLine &line)
 {
+    if (!line.scheduled && last_op_line_ != nullptr && !op_of_last_line_ &&
+        (last_op_ || last_op_line_->scheduled))
+        throw CommandError(
+            "'" + Printable(last_op_line_->text) +
+            "' has not started, so 'expect' cannot check it" +
+            (last_op_line_->scheduled ? "; add a 'wait' before 'expect'" : ""));
     if (!last_op_)
         throw CommandError(
             "'expect' checks the latest put or get, and there has been none");
-    const int op = *last_op_;
+    if (!line.scheduled && !IsHeld() && last_op_ != op_of_last_line_)
+        hooks_.print(
+            std::string(
+                "'expect' checks the most recent operation, which is the ") +
+            (LastOperation().is_put ? "put" : "get") + " of " +
+            ScriptWord(LastOperation().key) + " on an earlier line\n");
+    return *last_op_;
+}
+
+void Interpreter::RunExpect(const NemesisLine &line)
+{
+    const int op = OperationToCheck(line);
     const std::string expected = Expectation(line);
 
     if (unreported_.count(op) > 0 && !IsHeld())
         AwaitLast();
+    if (!line.scheduled)
+        last_op_ = op; // a scheduled operation may have started meanwhile
     const Operation &operation = stage_.Operations()[size_t(op)];
     if (expected == OutcomeOf(operation) ||
         (expected == "ok" && Succeeded(operation)))

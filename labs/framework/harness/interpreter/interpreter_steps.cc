@@ -169,6 +169,8 @@ void Interpreter::RunFinish(const NemesisLine &line)
             "there is nothing to finish; name a client that has started a "
             "put or get");
     last_op_ = op;
+    if (!line.words.empty())
+        op_of_last_line_ = op; // the user chose what `expect` checks
     FinishOperation(*op);
 }
 

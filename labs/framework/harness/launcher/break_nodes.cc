@@ -67,7 +67,26 @@ RealSetup ChaosCluster(const LaunchOptions &options)
         options.Number("nodes", setup.nodes, std::max(2u, setup.n), 99));
     setup.first = std::min(setup.first, setup.nodes);
     setup.traced = options.Has("trace");
+    // Gossip ignores initial weights. The convergence check cannot predict the
+    // owners under strategy 3, because each implementation chooses its own.
+    if (setup.HasHints() &&
+        (options.Has("weights") ||
+         options.Number("strategy", 1, 1, 3) == RING_PARTITIONS))
+        throw UsageError(
+            "lab 4's nodes join and leave during this run, which supports "
+            "neither weights nor strategy 3; omit " +
+            FormatOption(options.Has("weights") ? "weights" : "strategy"));
+    ConfigureRing(options, &setup);
     return setup;
+}
+
+std::string RingOptions(const RealSetup &setup)
+{
+    std::string text;
+
+    for (const auto &[name, value] : RingSettings(setup))
+        text += " " + FormatOption(name, value);
+    return text;
 }
 
 int Report(const ChaosResult &result, const std::string &trace_file)
@@ -109,7 +128,8 @@ int BreakNodes(const LaunchOptions &options)
           " SEED=" + std::to_string(setup.seed) +
           (minutes != 0 ? " MINUTES=" + std::to_string(minutes)
                         : " CYCLES=" + std::to_string(setup.cycles)) +
-          " NODES=" + std::to_string(setup.cluster.nodes) + "\n");
+          " NODES=" + std::to_string(setup.cluster.nodes) +
+          RingOptions(setup.cluster) + "\n");
     if (minutes != 0)
         RunFor(&setup, minutes);
     try {

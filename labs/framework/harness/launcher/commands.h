@@ -10,12 +10,13 @@ namespace judge
 {
 
 // Runs `make cluster` without a terminal. Restarts any node that exits, until a
-// stop signal arrives.
-int Supervise(const LaunchOptions &options, const RealSetup &setup,
-              DataFolder &folder);
+// stop signal arrives. If commands arrive on standard input, stops the nodes and
+// returns nullopt, because the prompt needs nodes that run behind its proxy.
+std::optional<int> Supervise(const LaunchOptions &options,
+                             const RealSetup &setup, DataFolder &folder);
 
 // Runs `make cluster` with an interactive prompt. If `folder` is null, the
-// cluster is simulated.
+// cluster is simulated. Returns 1 if a piped command fails.
 int RunPrompt(const LaunchOptions &options, const RealSetup &setup,
               DataFolder *folder);
 

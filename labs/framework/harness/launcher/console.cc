@@ -1,5 +1,6 @@
 #include "harness/launcher/console.h"
 
+#include "harness/base/file_url.h"
 #include "harness/base/printable.h"
 #include "harness/launcher/launch_options.h"
 #include "harness/report/failure_files.h"
@@ -62,10 +63,10 @@ std::string WriteTracePage(const std::string &trace, const std::string &path,
     if (events <= max_events ||
         trace.find("\"e\":\"violation\"") != trace.npos) {
         WriteFile(page, TracePage(trace, folder));
-        return "file://" + page.string();
+        return FileUrl(page);
     }
     WriteFile(page, TracePage(trace.substr(0, end), folder));
-    return "file://" + page.string() + "\nThe page shows only the first " +
+    return FileUrl(page) + "\nThe page shows only the first " +
            Count(max_events, "event") + ". To see all of them, add " +
            FormatOption("events", std::to_string(events)) + " to the command.";
 }

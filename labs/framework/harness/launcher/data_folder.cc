@@ -249,7 +249,7 @@ void DataFolder::Load()
                   FormatOption("program", found.at("program"));
         if (found.contains("first"))
             options += " " + FormatOption("first", found["first"].dump());
-        for (const char *name : {"strategy", "tokens", "partitions", "weights"})
+        for (const char *name : kRingSettings)
             if (found.contains(name))
                 options += " " + FormatOption(name, found[name]);
             else if (FixedSettings(setup_).contains(name))

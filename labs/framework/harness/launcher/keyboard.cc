@@ -3,6 +3,7 @@
 #include <cerrno>
 #include <csignal>
 #include <poll.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 namespace judge
@@ -11,6 +12,7 @@ namespace
 {
 
 constexpr char kCtrlZ = '\x1a';
+constexpr size_t kMaxQueuedBytes = 65536; // a pipe may never run dry
 
 } // namespace
 
@@ -19,6 +21,14 @@ bool IsForegroundJob()
     const pid_t foreground = tcgetpgrp(STDIN_FILENO);
 
     return foreground < 0 || foreground == getpgrp();
+}
+
+bool HasPipedInput()
+{
+    int bytes = 0;
+
+    return !isatty(STDIN_FILENO) &&
+           ioctl(STDIN_FILENO, FIONREAD, &bytes) == 0 && bytes > 0;
 }
 
 Keyboard::Keyboard(std::function<void(bool)> on_suspend)
@@ -39,7 +49,8 @@ bool Keyboard::RestoreMode()
     termios mode = {};
 
     return IsForegroundJob() && tcgetattr(STDIN_FILENO, &mode) == 0 &&
-           mode.c_cc[VINTR] != own_mode_.c_cc[VINTR] &&
+           (mode.c_cc[VINTR] != own_mode_.c_cc[VINTR] ||
+            ((mode.c_lflag ^ own_mode_.c_lflag) & (ICANON | ECHO)) != 0) &&
            tcsetattr(STDIN_FILENO, TCSANOW, &own_mode_) == 0;
 }
 
@@ -59,7 +70,8 @@ bool Keyboard::Poll()
     pollfd input = {STDIN_FILENO, POLLIN, 0};
     char byte;
 
-    while (!closed_ && IsForegroundJob() && poll(&input, 1, 0) > 0) {
+    while (!closed_ && queue_.size() < kMaxQueuedBytes && IsForegroundJob() &&
+           poll(&input, 1, 0) > 0) {
         const ssize_t size = read(STDIN_FILENO, &byte, 1);
 
         if (size != 1)

@@ -18,6 +18,9 @@ constexpr char kCtrlC = '\x03';
 // Returns false in a background job, which must not use the terminal.
 bool IsForegroundJob();
 
+// Returns whether standard input is a pipe or a file that has unread data.
+bool HasPipedInput();
+
 class Keyboard
 {
   public:

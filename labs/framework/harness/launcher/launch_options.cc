@@ -36,7 +36,8 @@ constexpr KnownProgram kPrograms[] = {{"ring", "lab1"},    {"register", "lab2"},
 
 const char kHelp[] =
     R"(Runs a cluster on this machine that any Redis client can connect to.
-When run on a terminal, it also opens an interactive prompt.
+When run on a terminal, it also opens an interactive prompt. If commands are
+piped in, it runs them and exits.
 
   --nodes COUNT    number of nodes (default: 5)
   --program NAME   ring, register, masking, vclock, dvv or dynamo
@@ -64,9 +65,10 @@ When run on a terminal, it also opens an interactive prompt.
 // set.
 std::vector<std::string> SettingNames()
 {
-    std::vector<std::string> names = {"program", "nodes",      "strategy",
-                                      "tokens",  "partitions", "weights"};
+    std::vector<std::string> names = {"program", "nodes"};
 
+    names.insert(names.end(), std::begin(kRingSettings),
+                 std::end(kRingSettings));
 #define CONFIG_VALUE(name, least, most, usual, text) names.push_back(#name);
 #include "dynamo/config.def"
     for (std::string &name : names)
@@ -130,13 +132,14 @@ std::vector<uint32_t> WeightsOf(const LaunchOptions &options, uint32_t nodes)
     return weights;
 }
 
-// Sets the ring and the weights. All other settings must already be set.
+} // namespace
+
 void ConfigureRing(const LaunchOptions &options, RealSetup *setup)
 {
     ring_config &ring = setup->ring;
     const bool gossips = setup->HasHints() && setup->gossip_ms > 0;
 
-    for (const char *name : {"strategy", "tokens", "partitions", "weights"})
+    for (const char *name : kRingSettings)
         if (options.Has(name) && setup->program == "ping")
             throw UsageError("the warm-up has no ring; omit " +
                              FormatOption(name));
@@ -178,8 +181,6 @@ void ConfigureRing(const LaunchOptions &options, RealSetup *setup)
                          FormatOption("partitions") + " must be at least " +
                          std::to_string((total + min - 1) / min));
 }
-
-} // namespace
 
 std::string FormatOption(const std::string &name, const std::string &value)
 {

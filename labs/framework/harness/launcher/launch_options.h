@@ -18,6 +18,9 @@ struct UsageError : std::runtime_error {
     using std::runtime_error::runtime_error;
 };
 
+inline constexpr const char *kRingSettings[] = {"strategy", "tokens",
+                                                "partitions", "weights"};
+
 struct LaunchOptions {
     std::string command = "start"; // or another mode from commands.h
     // Option values by option name, such as "nodes" and "give-up-ms".
@@ -58,6 +61,9 @@ std::string ProgramOf(const LaunchOptions &options,
 // Returns the cluster setup that the options describe. Throws a UsageError if
 // they are invalid.
 RealSetup ClusterOf(const LaunchOptions &options);
+
+// Sets the ring and the weights. All other settings must already be set.
+void ConfigureRing(const LaunchOptions &options, RealSetup *setup);
 
 // Returns the names and values of the ring's settings that differ from their
 // defaults.

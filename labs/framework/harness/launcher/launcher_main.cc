@@ -50,7 +50,8 @@ uint32_t StoreSizeMb()
 int StartCluster(const LaunchOptions &options)
 {
     RealSetup setup = ClusterOf(options);
-    const bool interactive = isatty(STDIN_FILENO) && IsForegroundJob();
+    const bool interactive =
+        (isatty(STDIN_FILENO) && IsForegroundJob()) || HasPipedInput();
 
     setup.first_port = static_cast<uint16_t>(
         options.Number("port", 7001, 1, UINT16_MAX - setup.nodes));
@@ -58,7 +59,6 @@ int StartCluster(const LaunchOptions &options)
     if (options.Number("simulated", 0, 0, 1) == 1)
         return RunPrompt(options, setup, nullptr);
     setup.store_mb = StoreSizeMb();
-    setup.proxied = setup.traced = interactive;
     setup.trace_mb = kSessionTraceMb;
     if (!interactive && setup.node.empty()) {
         UseHostOf(options, setup.program);
@@ -67,8 +67,11 @@ int StartCluster(const LaunchOptions &options)
     DataFolder folder(setup);
 
     CheckPortsAreFree(setup);
-    return interactive ? RunPrompt(options, setup, &folder)
-                       : Supervise(options, setup, folder);
+    if (!interactive)
+        if (const auto status = Supervise(options, setup, folder))
+            return *status;
+    setup.proxied = setup.traced = true;
+    return RunPrompt(options, setup, &folder);
 }
 
 int Launch(int argc, char **argv)

@@ -221,7 +221,7 @@ bool LineEditor::TakeInterrupt()
 
 void LineEditor::PrintAbove(const std::string &lines)
 {
-    const bool redraw = editing_ && IsForegroundJob();
+    const bool redraw = editing_ && isatty(STDIN_FILENO) && IsForegroundJob();
 
     Print(redraw ? "\n" + lines : lines);
     if (redraw)

@@ -14,6 +14,7 @@
 
 #include <algorithm>
 #include <poll.h>
+#include <unistd.h>
 
 namespace judge
 {
@@ -52,12 +53,14 @@ class Prompt
         while (!quit_) {
             const std::optional<std::string> line = editor_.ReadLine();
 
-            if (!line)
+            if (!line && !piped_)
                 Print("\n");
             if (!IsSimulated())
                 folder_->CheckInPlace();
             if (!line)
                 break;
+            if (piped_ && !line->empty())
+                Print("> " + Printable(*line) + "\n");
             Guarded([&] { Handle(*line); });
             // Discard any Ctrl-C that arrived just as the command finished, so
             // that it does not exit the prompt.
@@ -65,17 +68,25 @@ class Prompt
             if (!quit_)
                 Guarded([this] { ReportEdits(); });
         }
+        if (piped_ && !quit_ && stage_ != nullptr)
+            Guarded([this] { interpreter_->Finish(); });
         if (real_ && !real_->Stop())
             return 1;
         if (!IsSimulated())
             Print("Stopped. The data stays in " + setup_.data.string() + ".\n");
-        return 0;
+        return piped_ && HasFailed() ? 1 : 0;
     }
 
   private:
     bool IsSimulated() const
     {
         return folder_ == nullptr;
+    }
+
+    bool HasFailed() const
+    {
+        return failed_ ||
+               (interpreter_ && interpreter_->FailedExpectations() > 0);
     }
 
     CommandScope Scope() const
@@ -166,6 +177,7 @@ class Prompt
 
     void DestroyCluster()
     {
+        failed_ = HasFailed();
         stage_ = nullptr;
         interpreter_.reset();
         real_.reset();
@@ -256,6 +268,7 @@ class Prompt
             if (StopSignal() == 0)
                 Print("^C\n");
         } catch (const Violation &violation) {
+            failed_ = true;
             editor_.PrintAbove(DescribeFailure(violation));
             if (IsSimulated()) {
                 stage_ = nullptr;
@@ -263,6 +276,7 @@ class Prompt
                       "reload, or type reset.\n");
             }
         } catch (const std::runtime_error &error) {
+            failed_ = true;
             editor_.PrintAbove(std::string("error: ") + error.what() + "\n");
         }
     }
@@ -332,7 +346,8 @@ class Prompt
     const uint64_t seed_;
     RunningCode code_;
     LineEditor editor_;
-    bool quit_ = false;
+    const bool piped_ = !isatty(STDIN_FILENO);
+    bool quit_ = false, failed_ = false;
     std::vector<NemesisLine> commands_; // since the last reset
     std::optional<Trial> trial_;
     std::optional<SimulatedStage> simulated_;

@@ -34,10 +34,13 @@ std::string DebugCommand(const LaunchOptions &options, const std::string &lab)
 {
     const std::string source = options.Text("source", "starter");
     std::string command = "make debug-" + options.Text("debug-lab", lab);
+    std::vector<std::string> names = {"scenario", "program", "nodes", "n",
+                                      "r",        "w",       "f",     "first"};
 
-    for (const char *name :
-         {"scenario", "program", "nodes", "n", "r", "w", "f", "first",
-          "strategy", "tokens", "partitions", "weights", "seed"})
+    names.insert(names.end(), std::begin(kRingSettings),
+                 std::end(kRingSettings));
+    names.push_back("seed");
+    for (const std::string &name : names)
         if (options.Has(name))
             command += " " + FormatOption(name, options.Text(name));
     return command + (source == "starter" ? "" : " SRC=" + source);

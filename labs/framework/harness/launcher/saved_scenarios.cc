@@ -71,7 +71,7 @@ std::string DescribeScenarioResult(const LaunchOptions &options,
 int TestScenarios(const LaunchOptions &options)
 {
     std::set<std::string> paths;
-    std::string heading = "\nYour scenarios (not graded):\n";
+    std::string heading = "\nYour own scenarios:\n";
     int status = 0;
 
     for (const auto &entry :

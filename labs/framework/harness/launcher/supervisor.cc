@@ -1,6 +1,7 @@
 // supervisor.cc: runs `make cluster` when there is no terminal.
 #include "harness/launcher/commands.h"
 #include "harness/launcher/console.h"
+#include "harness/launcher/keyboard.h"
 #include "harness/launcher/persistent_stage.h"
 
 #include <algorithm>
@@ -62,8 +63,8 @@ uint64_t RestartDelayUs(const LaunchOptions &options)
 
 } // namespace
 
-int Supervise(const LaunchOptions &options, const RealSetup &setup,
-              DataFolder &folder)
+std::optional<int> Supervise(const LaunchOptions &options,
+                             const RealSetup &setup, DataFolder &folder)
 {
     struct Outage {
         uint64_t delay_us = 0;
@@ -83,7 +84,7 @@ int Supervise(const LaunchOptions &options, const RealSetup &setup,
         });
 
     Print(Banner(stage.Cluster()));
-    while (StopSignal() == 0) {
+    while (StopSignal() == 0 && !HasPipedInput()) {
         for (const node_id node : stage.Nodes()) {
             if (stage.IsUp(node))
                 continue;
@@ -108,6 +109,10 @@ int Supervise(const LaunchOptions &options, const RealSetup &setup,
     }
     if (!stage.Stop())
         return 1;
+    if (StopSignal() == 0) {
+        Print("Restarting the nodes to run the commands on standard input.\n");
+        return std::nullopt;
+    }
     Print("\nStopped. The data has been kept.\n");
     return 0;
 }

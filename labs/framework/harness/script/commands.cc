@@ -50,6 +50,25 @@ bool IsTypoOf(std::string a, std::string b)
            (a.size() == 2 && b == std::string{a[1], a[0]});
 }
 
+// Words that other tools use for our commands.
+constexpr std::pair<const char *, const char *> kSynonyms[] = {
+    {"kill", "crash"},      {"stop", "crash"},     {"down", "crash"},
+    {"start", "restart"},   {"up", "restart"},     {"reboot", "restart"},
+    {"recover", "restart"}, {"suspend", "pause"},  {"freeze", "pause"},
+    {"unpause", "resume"},  {"partition", "cut"},  {"split", "cut"},
+    {"isolate", "cut"},     {"disconnect", "cut"}, {"connect", "reconnect"},
+    {"set", "put"},         {"write", "put"},      {"read", "get"},
+    {"sleep", "wait"},      {"status", "show"},    {"info", "show"}};
+
+// Returns whether someone who typed `word` probably meant the command `name`.
+bool IsMistakeFor(const std::string &word, const std::string &name)
+{
+    for (const auto &[synonym, meaning] : kSynonyms)
+        if (word == synonym)
+            return name == meaning;
+    return IsTypoOf(word, name);
+}
+
 [[noreturn]] void RejectUnknownCommand(const LineReader &in)
 {
     if (in.Ended())
@@ -57,7 +76,7 @@ bool IsTypoOf(std::string a, std::string b)
     for (const size_t ahead : {0, 1})
         for (const CommandSpec &command : AllCommands())
             if ((ahead == 0 || command.Has(kTakesClient)) &&
-                IsTypoOf(FoldCase(in.Peek(ahead)), command.names[0]))
+                IsMistakeFor(FoldCase(in.Peek(ahead)), command.names[0]))
                 in.Reject("expected a command, not " +
                           QuoteWord(in.Peek(ahead)) + "; did you mean '" +
                           command.names[0] + "'?");
