@@ -17,7 +17,8 @@ def bare_folder(home: Path, *labs: str, self_study: bool = False) -> Path:
     home.mkdir()
     reference = ROOT / "build/reference"
     for name in labs:
-        lab, objects = replace(LABS[name], self_study=self_study), {}
+        lab = replace(LABS[name], self_study=self_study)
+        objects: dict[str, bytes] = {}
         if self_study:
             (home / ".self-study").touch()
         else:

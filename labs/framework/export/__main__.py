@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 import os
 import shlex
+import signal
 import sys
 from pathlib import Path
 
@@ -50,6 +51,7 @@ def main() -> int:
     add("--build", type=Path, required=True)
     add("--program", help="default: the latest one that is finished")
     add("assigned", type=Path, nargs="*", help="the files that the labs ask for")
+    signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # as in `make export | head`
     options = parser.parse_args()
     assigned = frozenset(path.stem for path in options.assigned)
     try:

@@ -69,7 +69,7 @@ def scorecard(work: Workspace) -> tuple[str, dict[str, bytes]]:
     """Returns the section about the last run of make shop, and its picture."""
     summary, picture = (work.build / f"shop/scorecard.{end}" for end in ("md", "svg"))
     if not (summary.is_file() and picture.is_file()):
-        if "shop" in work.assigned:
+        if work.is_started("shop"):
             print("The README has no scorecard, because make shop has not been run.")
         return "", {}
     text = f"## Scorecard\n\n{summary.read_text('utf-8')}\n"

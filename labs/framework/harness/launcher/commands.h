@@ -10,8 +10,8 @@ namespace judge
 {
 
 // Runs `make cluster` without a terminal. Restarts any node that exits, until a
-// stop signal arrives. If commands arrive on standard input, stops the nodes and
-// returns nullopt, because the prompt needs nodes that run behind its proxy.
+// stop signal arrives. If commands arrive on standard input, stops the nodes
+// and returns nullopt, because the prompt needs nodes behind its proxy.
 std::optional<int> Supervise(const LaunchOptions &options,
                              const RealSetup &setup, DataFolder &folder);
 
