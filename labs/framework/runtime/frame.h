@@ -12,8 +12,8 @@
  * The default cluster uses "dynamo 1" instead, which omits the last two fields.
  * Nodes of earlier releases understand only that version.
  *
- * Standalone nodes send "dynamo 3", which has the same fields as "dynamo 2", and
- * then authenticate each other (handshake.h).
+ * Standalone nodes send "dynamo 3", which has the same fields as "dynamo 2",
+ * and then authenticate each other (handshake.h).
  *
  * The greeting is followed by frames:
  *

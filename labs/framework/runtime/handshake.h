@@ -11,9 +11,9 @@
  * A proof ends with an HMAC-SHA256, keyed with the secret, of the signer's role
  * ('S' or 'R'), the greeting, the other side's nonce and the rest of the proof.
  * The nonce prevents replay, the role prevents reflection, and the greeting
- * binds the proof to this pair of nodes. The receiver signs nothing until it has
- * verified the sender, so connecting to a node does not help to guess the secret
- * offline. The frames that follow are neither encrypted nor signed.
+ * binds the proof to this pair of nodes. The receiver signs nothing until it
+ * has verified the sender, so connecting to a node does not help to guess the
+ * secret offline. The frames that follow are neither encrypted nor signed.
  *
  * A cluster without a secret uses an empty key, so that its nodes still compare
  * their settings and disks. */

@@ -6,8 +6,8 @@
  * or the process receives SIGTERM or SIGINT. runtime_close commits one last
  * time and closes everything.
  *
- * A standalone node has no parent and no control channel. It takes the addresses
- * of its peers from the cluster file.
+ * A standalone node has no parent and no control channel. It takes the
+ * addresses of its peers from the cluster file.
  *
  * Failure modes:
  * - A component fails to open. We log the reason and close the components that

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import os
 import select
 import shutil
+import signal
 import socket
 import subprocess
 from collections.abc import Iterator
@@ -123,6 +125,15 @@ def test_both_nodes_report_a_different_setting(
     a.wait_for_log(f"it has '{theirs}', but this node has '{ours}'")
     b.wait_for_log(f"it has '{ours}', but this node has '{theirs}'")
     assert "connected to" not in a.log() + b.log()
+
+
+def test_a_node_outlives_its_parent(cluster: Cluster) -> None:
+    script = """sh -c 'echo $$ >&2; exec "$0" "$@"' "$0" "$@" & wait"""
+    parent = cluster.start("a", command=["sh", "-c", script, NODE])
+    pid = int(parent.log().split()[0])
+    cluster.stack.callback(os.kill, pid, signal.SIGKILL)
+    parent.kill()
+    assert cluster.client("a").ping()
 
 
 def test_only_settings_that_move_keys_are_permanent(cluster: Cluster) -> None:

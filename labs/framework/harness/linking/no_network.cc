@@ -1,6 +1,7 @@
 // no_network.cc: stubs out the C library's name lookups, which do not work in a
 // statically linked program. GoogleTest, libuv, hiredis and libedit reference
-// these functions, but the judge never needs their results.
+// these functions, but the judge never needs their results. The same goes for
+// the HMAC with which nodes on different machines authenticate each other.
 #include <cerrno>
 #include <grp.h>
 #include <netdb.h>
