@@ -186,16 +186,16 @@ std::string TextFromFirstInclude(const std::string &path)
 
 } // namespace
 
-std::optional<Place> FindUnmodifiedStarter(std::string suite)
+std::optional<Place> FindStarterShop(const std::string &suite)
 {
-    for (char &letter : suite)
-        letter = char(std::tolower(static_cast<unsigned char>(letter)));
-    const std::string starter = TextFromFirstInclude("labs/starter/" + suite);
+    if (suite != "Shop" && suite != "RealShop")
+        return std::nullopt;
+    const std::string starter = TextFromFirstInclude("labs/starter/shop");
     std::ifstream sources = NextToHost("sources");
 
     for (std::string path; !starter.empty() && std::getline(sources, path);)
         if (TextFromFirstInclude(path) == starter)
-            return Place{"", suite + ".c"};
+            return Place{"", "shop.c"};
     return std::nullopt;
 }
 

@@ -23,9 +23,8 @@ struct Place {
 // If `where` is empty, returns the first stub in the lab's files.
 Place FindStubFor(const Unimplemented &where);
 
-// The starter of a task such as the shop has no stubs: it works, but misses the
-// goal. Returns the file that `suite` is named after, with no function, if that
-// file is still the starter.
-std::optional<Place> FindUnmodifiedStarter(std::string suite);
+// The starter shop has no stubs: it works, but misses the goal. Returns shop.c,
+// with no function, if `suite` tests the shop and that file is unmodified.
+std::optional<Place> FindStarterShop(const std::string &suite);
 
 } // namespace judge

@@ -7,7 +7,7 @@
 namespace judge
 {
 
-// Takes the place of a function's name; see FindUnmodifiedStarter.
+// Takes the place of a function's name; see FindStarterShop.
 constexpr char kImproveStarter[] = "improve the starter";
 
 void TodoList::Add(const Verdict &verdict, const GradedTest &test, bool shown)
@@ -80,9 +80,8 @@ std::string TodoList::Next() const
     const std::string &source = TheOptions().source;
     std::string command;
 
-    // Such a task has a make target of the same name, which shows its results.
     if (first.name == kImproveStarter)
-        command = "      make " + first.file.substr(0, first.file.find('.')) +
+        command = "      make shop" +
                   (source == "starter" ? "" : " SRC=" + source) + "\n";
     return "Next: " + (fails ? failure + "      then " : "") + first.name +
            (first.file.empty() ? "" : " in " + first.file) + "; " +

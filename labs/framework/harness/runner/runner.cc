@@ -484,8 +484,8 @@ class Runner
         verdict->unimplemented.reset();
         if (violation.unimplemented)
             verdict->unimplemented = FindStubFor(*violation.unimplemented);
-        else if (violation.is_summary && !TheOptions().quiet)
-            verdict->unimplemented = FindUnmodifiedStarter(info_.suite);
+        else if (!TheOptions().quiet)
+            verdict->unimplemented = FindStarterShop(info_.suite);
     }
 
     // Shrinks a failure, reproduces it in a fresh host, and builds its report.
