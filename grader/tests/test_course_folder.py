@@ -81,8 +81,8 @@ def test_init_refuses_unsafe_folders(run, fall):
     [
         ('track = "core"', 'trak = "core"', "[lab1] has the unknown key 'trak'"),
         ('track = "core"', 'track = "short"', "use core or full"),
-        ('= "A,C"', '= "A,Z"', "lab1 has no part 'Z'"),
-        ('= "A,C"', "= A,C", "double quotes"),
+        ('= "tokens,metrics"', '= "A,Z"', "lab1 has no part 'Z'"),
+        ('= "tokens,metrics"', "= A,C", "double quotes"),
         ("[lab2]", "[lab9]", "unknown key 'lab9'"),
         ("# due = 2030-09-30 23:59:00", 'due = "Monday"', "without quotes"),
     ],
@@ -99,7 +99,7 @@ def test_the_selection_changes_only_on_request(run, fall):
     record = frozen.load(fall / "grades/lab1")
     run("report", "--track=core")
     assert "omit --track" in run("report", "--track=full", status=2)
-    edit(fall / "course.toml", '= "A,C"', '= "all"')
+    edit(fall / "course.toml", '= "tokens,metrics"', '= "all"')
     assert "regrade --lab lab1 --update points" in run("collect", status=2)
     assert frozen.load(fall / "grades/lab1") == record
     assert "is now 100" in run("regrade", "--lab=lab1", "--update=points")
