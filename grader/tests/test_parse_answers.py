@@ -196,3 +196,10 @@ def test_hours_are_parsed(reply: str, hours: float | None, other_text: str) -> N
     assert list(answers.by_question.values()) == THREE
     only_hours = blank_file(LAB).replace(prompt, prompt + reply)
     assert is_blank(only_hours) == (not other_text)
+
+
+def test_a_question_that_names_a_part_by_its_letter_is_recognized() -> None:
+    lab = lab_of("lab4")
+    text = filled(THREE, lab).replace("PART=outages", "PART=H")
+    assert "PART=H" in text
+    assert list(parse_answers(lab, text).by_question.values()) == THREE

@@ -222,6 +222,7 @@ RULE = re.compile(r"\s*(?:[-=_*]{3,}\s*)?")  # a blank line, a rule or an underl
 def words(text: str) -> str:
     """Reduces text to lowercase words, so that comparisons ignore line breaks, markup
     and punctuation."""
+    text = re.sub(r"PART=\w+", "PART", text)  # older packages have letters, not names
     return " ".join(re.findall(r"[^\W_]+", text.casefold()))
 
 
