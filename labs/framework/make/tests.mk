@@ -56,8 +56,8 @@ $(labs:%=practice-%): practice-%: $(H)/%/host $(J)/dynamo-cluster | $(B)/deps-pr
 	@$(PY) -c 'import tomllib' 2>/dev/null || sh $(F)/scripts/install-packages.sh toml
 	@$(PY) -m labs.framework.checkoffs --lab=labs/$(folder_$*)/lab.toml --judges=$(J) --host=$< --out=$(B)/practice $(call flag,--seed=,$(SEED)); \
 	    $(call next_step,other,$*)
-# For make start. The largest units come first, to keep all cores busy until the end.
-$(labs:%=prepare-%): prepare-%: $(harness_o) $(single_o) $(J)/%-public $(KIT)/stamp $$(call lab_objects,$$*)
+# For make start, which must succeed even if the student's files do not build.
+$(labs:%=prepare-%): prepare-%: $(J)/%-public $(KIT)/stamp $$(call lab_objects,$$*)
 .PHONY: $(foreach t,prepare test watch trace debug search practice figures,$(labs:%=$t-%))
 
 # $(call except,TARGET,LABS) lists the TARGET of every lab that is not in LABS.
