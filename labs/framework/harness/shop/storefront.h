@@ -24,7 +24,8 @@ class Storefront
             on_stored;
     };
 
-    // Opens the instances, with a view of the nodes 1 .. `members`. The limits on the shop's work depend on the expected number of `requests`.
+    // Opens the instances, with a view of the nodes 1 .. `members`. The limits
+    // on the shop's work depend on the expected number of `requests`.
     Storefront(DayStore &store, std::vector<ShopInstance> instances,
                uint32_t members, size_t requests, Observers observers);
 
