@@ -65,6 +65,7 @@ def test_the_same_seed_gives_the_same_bytes(reference, tmp_path):
     read = [(out / "scorecard.json").read_bytes() for out in (first, second, other)]
     assert read[0] == read[1] != read[2]
     assert draw(first) == draw(second)
+    assert "the goal**" in (first / "scorecard.md").read_text("utf-8")
 
 
 def test_each_slow_request_has_a_trace_of_only_its_calls(starter, tmp_path):
