@@ -1,0 +1,175 @@
+"""Tests the self-study folder that `make start` creates."""
+
+from __future__ import annotations
+
+import re
+import shutil
+import subprocess
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from handouts import start
+from handouts.tests.course_packages import ROOT, Package, shortcuts
+from handouts.tests.links import dead_links
+from handouts.tests.test_class_folder import LABS, make
+from handouts.tools import package
+from labs.course import puzzles
+
+pytestmark = pytest.mark.xdist_group("start")
+
+
+def git(folder: Path, *words: str | Path) -> str:
+    identity = ["-c", "user.name=a", "-c", "user.email=a@example.org"]
+    return subprocess.check_output(["git", *identity, *words], cwd=folder, text=True)
+
+
+def units_to_compile(home: Path, *words: str) -> list[str]:
+    return re.findall(r"\] c\+\+ (\S+)'", make(home, "-n", *words))
+
+
+def reuse_objects(home: Path, *words: str) -> None:
+    """Copies the C++ objects that a command needs from the repository's build, after
+    checking that the folder has all of their sources."""
+    for unit in units_to_compile(home, *words):
+        built = Path(f"build/judge/{unit}.o")
+        inputs = (ROOT / built).with_suffix(".d").read_text()
+        names = re.findall(r" ((?:labs|tests)/\S+)", inputs)
+        assert names and [name for name in names if not (home / name).exists()] == []
+        (home / built).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy(ROOT / built, home / built)
+
+
+@pytest.fixture(scope="module")
+def clone(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
+    """A git clone of a folder that no longer exists."""
+    original = tmp_path_factory.mktemp("start") / "original"
+    path = original.with_name("my labs")
+    with shortcuts():
+        assert start.main([f"--folder={original}"]) == 0
+    git(original, "init")
+    git(original, "add", "-A")
+    git(original, "commit", "-m", "Start")
+    git(original, "clone", ".", path)
+    shutil.rmtree(original)
+    make(path, "help")
+    for name in ("build/kit/obj", "build/judge/c"):
+        shutil.copytree(ROOT / name, path / name, copy_function=shutil.copy)
+    yield path
+    shutil.rmtree(path)
+
+
+@pytest.fixture
+def home(clone: Path) -> Path:
+    git(clone, "reset", "--hard")
+    git(clone, "clean", "-fd")
+    make(clone, "help", "LAB=lab1")
+    return clone
+
+
+def test_the_folder_is_small_and_has_no_dead_link(home: Path) -> None:
+    files = git(home, "ls-files").splitlines()
+    assert sum((home / name).stat().st_size for name in files) < 10_000_000
+    assert git(home, "status", "--porcelain") == ""
+    assert not (home / "older-package").exists()
+    links = dead_links(home / "handouts")
+    assert [link for link in links if not link.startswith("plots/")] == []
+
+
+def test_a_folder_with_other_files_is_refused(tmp_path: Path) -> None:
+    (tmp_path / "Makefile").write_text("mine")
+    assert start.main([f"--folder={tmp_path}"]) == 1
+    assert [path.read_text() for path in tmp_path.iterdir()] == ["mine"]
+
+
+def test_lab_1_compiles_nothing_of_later_labs(home: Path, tmp_path: Path) -> None:
+    plan = make(home, "-n", "prepare-lab1", "test-lab1", f"B={tmp_path}")
+    outputs = " ".join(re.findall(r" -o \S*?/(?:judge|kit)/(\S+)", plan))
+    assert "lab1-ring/unit_hidden.o" in outputs
+    assert not re.search("lab[2-5]|simulator|launcher", outputs)
+
+
+def test_the_hidden_tests_run_too(home: Path) -> None:
+    lab = LABS["lab1"]
+    reuse_objects(home, "test-lab1")
+    Package(lab, home).install_solution()
+    output = make(home / "starter", "test-lab1", "SEED=0x1")
+    assert lab.of("hidden") and f"{len(lab.tests)} passed, 0 failed" in output
+
+
+def test_the_folder_has_the_sources_of_every_command(home: Path) -> None:
+    for name in LABS:
+        reuse_objects(home, f"test-{name}", f"figures-{name}", "cluster", "step")
+    reuse_objects(home, "shop", "measure-lab5")
+    store = puzzles.store_object(min(puzzles.paths(LABS["lab2"])))
+    make(home, "build/hosts/starter/lab2/host", f"build/judge/{store}")
+
+
+@pytest.mark.parametrize(
+    ("current", "command", "expected"),
+    [
+        ("lab5", "step T=SloppyStore.NoLostWritesUnderRandomFaults", "lab4"),
+        ("lab5", "step T=Race.LosesAWrite", "lab3"),
+        ("lab1", "step PROGRAM=ping", "lab2"),
+        ("lab1", "debug-warmup", "lab2"),
+        ("lab4", "cluster PROGRAM=dvv", "lab3"),
+        ("lab5", "cluster PROGRAM=dvv", "lab5"),
+        ("lab1", "scenario SCENARIO=mine.scenario", "lab3"),
+        ("lab1", "test PART=handoff", "lab4"),
+        ("lab3", "test PART=A", "lab3"),
+        ("lab3", "test T=*e*", "lab3"),
+        ("lab1", "shop", "lab5"),
+    ],
+)
+def test_a_command_finds_its_lab(
+    home: Path, current: str, command: str, expected: str
+) -> None:
+    (home / "build/current-lab").write_text(current)
+    (home / "starter/mine.scenario").write_text("cluster nodes 3 program vclock\n")
+    plan = make(home / "starter", "-n", *command.split())
+    assert (home / "build/current-lab").read_text().strip() == expected
+    assert "To view traces" not in plan
+
+
+def test_judges_are_compiled_with_the_original_headers(home: Path) -> None:
+    header = "labs/include/dynamo/ring.h"
+    (home / header).write_text("#error edited\n")
+    assert f"{header} was edited" in make(home, "build/judge/lab1-ring/store.o")
+
+
+def test_a_folder_of_binary_packages_is_updated(tmp_path: Path) -> None:
+    """Earlier releases filled the folder with a class's packages."""
+    lab, home = LABS["lab1"], tmp_path / "old"
+    home.mkdir()
+    old = {"labs/judges/x86_64/lab1-public": package.ELF, "starter/ring.c": b"outdated"}
+    add = [
+        "sh",
+        str(start.SCRIPTS / "add-lab.sh"),
+        str(package.write(lab, old, tmp_path)),
+    ]
+    subprocess.run(add, cwd=home, check=True)
+    make(home, "help")
+    (home / start.MARKER).touch()
+    work = [
+        "starter/answers.md",
+        "starter/quorum.c",
+        "tests/a.c",
+        "build/figures/a.svg",
+    ]
+    for name in (*work, "README.md"):
+        (home / name).parent.mkdir(exist_ok=True)
+        (home / name).write_text("mine")
+
+    with shortcuts():
+        start.fill(home, [replace(lab, self_study=True)])
+        (home / "build/product").touch()
+        start.fill(home, [replace(lab, self_study=True)])
+
+    assert {(home / name).read_text() for name in work} == {"mine"}
+    assert [path.read_text() for path in home.glob("older-package/*")] == ["mine"]
+    assert "ring_open" in (home / "starter/ring.c").read_text()
+    assert not (home / "labs/judges").exists()
+    assert (home / "build/product").exists()  # the second update changed nothing
+    assert "folder of its own" in make(home, "add-lab", f"PACKAGE={add[2]}", status=2)
