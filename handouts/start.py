@@ -9,16 +9,14 @@ import subprocess
 import sys
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
 from handouts import build
 from handouts.tools import package
-from labs.course import syllabus
 from labs.course.errors import UserError
 from labs.course.file_url import file_url
-from labs.course.lab import ROOT, Lab, all_labs
+from labs.course.lab import ROOT, Lab
 
 SCRIPTS = ROOT / "labs/framework/scripts"
 MARKER = ".self-study"
@@ -100,8 +98,7 @@ def main(arguments: list[str]) -> int:
     folder = Path(os.path.expanduser(given.folder))
     try:
         claim(folder)
-        core = syllabus.Syllabus("core")
-        labs = [replace(syllabus.chosen(x, core), self_study=True) for x in all_labs()]
+        labs = build.self_study_labs()
         fill(folder, labs)
         if given.compile:
             compile_tests(folder, labs[0].id)
