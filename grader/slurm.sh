@@ -1,7 +1,7 @@
 #!/bin/sh
 #SBATCH --job-name=grade
 #SBATCH --cpus-per-task=2
-#SBATCH --mem=4G
+#SBATCH --mem=12G
 #SBATCH --requeue
 # slurm.sh: grades a class as a Slurm array job, with one shard per task.
 #

@@ -52,8 +52,8 @@ FORMER_NAMES = {
 GRADER_SYSTEM_TESTS = [
     f"grader/tests/test_{name}.py"
     for name in """attacks checkoffs course_folder decisions plugin provided_code
-        sandbox scheduler score_properties setup sharding similarity slurm
-        stored_files term two_terms""".split()
+        random_terms sandbox scheduler score_properties setup sharding similarity slips
+        slurm stored_files term two_terms""".split()
 ]
 # `make test` grades the class of forty only from a Canvas download.
 OTHER_PLATFORMS = [

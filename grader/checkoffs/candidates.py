@@ -15,7 +15,7 @@ from dataclasses import dataclass, replace
 from functools import cache
 
 from grader.checkoffs.statements import Function, Statement, Tokens, functions, lines_of
-from grader.intake.editions import edition_in
+from grader.intake.editions import assumed_edition
 from grader.intake.split_files import parent_file
 from labs.course import old_starters
 from labs.course.lab import Lab
@@ -82,7 +82,8 @@ def ranked(lab: Lab, files: Mapping[str, bytes], seed: int) -> list[Candidate]:
         parent = lab_file(lab, name)
         if parent is None or not name.endswith(".c") or name in provided_files(lab):
             continue
-        is_old = edition_in(files.get(parent, source)) <= old_starters.LAST_EDITION
+        edition = assumed_edition(files.get(parent, source), lab)
+        is_old = edition <= old_starters.LAST_EDITION
         provided = _provided(lab, parent, is_old)
         for function, statement in _own_statements(source, provided):
             score = _score(function, statement)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import sys
 from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
@@ -15,6 +16,7 @@ from grader.common.paths import current_course
 from grader.common.students import Platform, Student
 from grader.grades import (
     class_results,
+    lowered,
     roster,
     roster_check,
     stale_marks,
@@ -102,6 +104,13 @@ def remember(
             )
     if given is not None and not args.same_class:
         roster_check.check(given, [(each.lab, each.out) for each in setups], submitters)
+    elif submitters and not args.same_class:
+        for setup in setups:
+            roster_check.check_download(setup.lab, setup.out, submitters)
+    if args.same_class and given is None and args.command != "grade":
+        raise GraderError("--same-class requires --roster")
+    if args.new_teams and (given is None or len(setups) > 1):
+        raise GraderError("--new-teams requires --roster, and one lab named with --lab")
     changes = waivers.requested([setup.lab for setup in setups], args)
     for setup in setups:
         if named := sorted(changes.keys() & setup.lab.by_name.keys()):
@@ -112,11 +121,13 @@ def remember(
                 for name in named
             ]
     for setup in setups:
-        # Marks must be recorded before anything that they depend on changes.
-        if setup.notices or args.command == "grade" or args.add:
+        # Record the grades and marks before anything that they depend on changes.
+        grades = args.command in ("grade", "regrade")
+        if setup.notices or grades or args.add or args.new_teams:
+            lowered.ensure_snapshot(setup.stored_lab, setup.out)
             stale_marks.record_folder(setup.stored_lab, setup.out)
         if given is not None:
-            stored_roster.save(setup.lab, setup.out, given)
+            stored_roster.save(setup.lab, setup.out, given, args.new_teams)
         setup.save()
 
 
@@ -135,7 +146,7 @@ def stored(args: argparse.Namespace) -> tuple[Path, Sequence[LabResults]]:
 def read(
     args: argparse.Namespace, targets: Sequence[tuple[Lab, Path]]
 ) -> Sequence[LabResults]:
-    """Reads the results of the class's labs, and records the basis of new marks."""
+    """Reads the results, records the basis of new marks, and reports lowered grades."""
     found = class_results.CourseResults(
         class_results.read_lab(lab, out, args.zero_refused) for lab, out in targets
     )
@@ -143,6 +154,8 @@ def read(
     for index, lab_results in enumerate(found):
         entries = [(row, row.entries[index]) for row in found.everybody]
         stale_marks.record(lab_results, entries, {r.student.file for r in confirmed})
+        for line in lowered.update(lab_results, entries):
+            print(line, file=sys.stderr)
     return found
 
 

@@ -14,6 +14,7 @@ import sys
 from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass, replace
+from hashlib import sha256
 from pathlib import Path
 
 from grader.common.errors import GraderError
@@ -48,10 +49,19 @@ class Setup:
     settings: Settings
     notices: list[str]
 
+    def back_up(self) -> None:
+        data = (self.out / frozen.NAME).read_bytes()
+        copy = self.out / f"frozen-{sha256(data).hexdigest()[:8]}.toml.bak"
+        write_shared(copy, data)
+        self.notices.append(f"the previous {frozen.NAME} was saved as {copy}.")
+
     def save(self) -> None:
         if self.out.exists() and not os.access(self.out, os.W_OK) and not self.notices:
             return  # an archived class can still be read
-        if self.record != frozen.load(self.out):  # keep the instructor's comments
+        old = frozen.load(self.out)
+        if self.record != old:  # keep the instructor's comments
+            if old and (old.edited or current_course()):
+                self.back_up()
             write_shared(self.out / frozen.NAME, frozen.to_toml(self.record).encode())
         order = list(self.lab.numbered_tests)
         settings.save(self.out, replace(self.settings, hidden_order=order))
@@ -162,6 +172,24 @@ def _changes(old: Frozen, new: Frozen) -> list[str]:
     return found
 
 
+def _lost_edits(kit: Lab, old: Frozen, new: Frozen) -> list[str]:
+    """Lists the instructor's values in frozen.toml that `new` does not have."""
+
+    def values(record: Frozen) -> dict[str, float]:
+        points = {kit.current_name(test.name): test.points for test in record.tests}
+        return {"harm_share": record.harm_share, **dict(sorted(points.items()))}
+
+    if not old.edited or new.edited:
+        return []
+    original, now = values(editions.freeze(kit, old.syllabus, old.edition)), values(new)
+    return [
+        f"your edit {name} = {value:g} was replaced. To keep it, repeat it in "
+        f"{frozen.NAME} and regrade."
+        for name, value in values(old).items()
+        if value not in (original.get(name), now.get(name))
+    ]
+
+
 def _selection(
     kit: Lab, out: Path, old: Frozen | None, args: argparse.Namespace
 ) -> Syllabus:
@@ -239,17 +267,15 @@ def resolve(
         stored.earlier_packages = args.earlier_packages == "yes"
         notices.append(f"--earlier-packages={args.earlier_packages} is now stored.")
     course, selection = current_course(), _selection(kit, out, old, args)
+    if course:
+        count_editions = None  # a course's edition never depends on students' files
     # Without a course, a class counts as new until it has a grade.
-    is_new = old is None or bool(count_editions and not (course or _has_grades(out)))
+    is_new = old is None or bool(count_editions and not _has_grades(out))
     edition = old.edition if old else EDITION
     if POINTS in args.update:
         edition = EDITION
-    elif is_new and count_editions and not course:
+    elif is_new and count_editions:
         edition = most_common_edition(count_editions(syllabus.chosen(kit, selection)))
-    elif is_new and count_editions and as_of(kit, EDITION - 1) is not kit:
-        # Without a record of a handout, students may have the previous edition.
-        votes = count_editions(syllabus.chosen(kit, selection))
-        edition = max(most_common_edition(votes), EDITION - 1)
     if edition == editions.FIRST and stored.earlier_packages is not None:
         edition = _edition_after_first(syllabus.chosen(kit, selection), count_editions)
     if is_new or old is None:
@@ -267,7 +293,7 @@ def resolve(
         if (_is_grading(args) and not course) or record.edition != edition:
             notices += _unapplied_points(kit, record)
     record = replace(record, puzzles=_graded_puzzles(kit, old, args))
-    notices += _changes(old, record) if old else []
+    notices += _changes(old, record) + _lost_edits(kit, old, record) if old else []
     lab = _class_lab(kit, record, stored)
     before = _class_lab(kit, old, stored) if old and old != record else lab
     return Setup(lab, before, out, record, stored, notices)

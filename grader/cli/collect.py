@@ -19,6 +19,7 @@ from grader.grades import (
     gradebook,
     import_file,
     merge,
+    outdated,
     roster,
     roster_check,
     stored_roster,
@@ -31,13 +32,16 @@ from labs.course.lab import Lab
 
 def collect(args: argparse.Namespace) -> int:
     args.export = roster.read(Path(args.roster)) if args.roster else None
-    if not args.roster and (args.overwrite or args.no_scale):
-        raise GraderError("--overwrite and --no-scale require --roster")
+    if not args.roster and (args.overwrite or args.no_scale or args.keep_scores):
+        raise GraderError("--keep-scores, --overwrite and --no-scale require --roster")
+    if args.keep_scores and args.overwrite:
+        raise GraderError("--keep-scores contradicts --overwrite; remove one of them")
     if args.add:
         _merge(args)
     if args.export and args.export.platform == Platform.MOODLE and not args.lab:
         _select_lab(args)
     out, course_results = arguments.stored(args)
+    outdated.require_current_points(course_results)
     if args.column:
         arguments.one_lab(course_results, "--column")
     warnings = output.stale_warnings(args, course_results)

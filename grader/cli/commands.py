@@ -5,8 +5,10 @@ from __future__ import annotations
 import argparse
 import os
 import platform
+import re
 import sys
 from dataclasses import replace
+from datetime import datetime
 from pathlib import Path
 from typing import Sequence
 
@@ -17,15 +19,15 @@ from grader.cli.output import relative, stale_warnings, write, write_pages
 from grader.common.errors import GraderError
 from grader.common.paths import current_course, products
 from grader.common.text import counted, format_names, number, one_line
-from grader.grades import class_results, settings, waivers
+from grader.grades import adjustments, class_results, outdated, settings, waivers
 from grader.grades.class_results import LabResults
 from grader.grades.gradebook import to_csv
 from grader.grading import reference_files, scheduler
 from grader.grading.judge_check import check_judges
 from grader.results.score import Scheme
-from labs.course.course_file import Course
+from labs.course.course_file import Course, due_text
 from labs.course.file_url import file_url
-from labs.course.lab import Lab
+from labs.course.lab import Lab, lab_of
 from labs.course.syllabus import describe_selection
 
 
@@ -129,6 +131,7 @@ def export(args: argparse.Namespace) -> int:
     if args.format == "similarity":
         _export_for_similarity(course_results, target)
         return 0
+    outdated.require_current_points(course_results)
     if args.format == "csv":
         target = target or out / "gradebook.csv"
         data = to_csv(course_results).encode("utf-8")
@@ -164,6 +167,8 @@ def export(args: argparse.Namespace) -> int:
 def diff(args: argparse.Namespace) -> int:
     from grader.grades import diff as differences
 
+    if args.track or args.parts:
+        raise GraderError("diff compares stored results; omit --track and --parts")
     if args.folders[2:]:
         raise GraderError(
             "diff takes one results folder (to compare previous and current grades) or "
@@ -249,7 +254,7 @@ def gradescope_run(args: argparse.Namespace) -> int:
         scheme = Scheme(lab, waivers.updated(lab, {}, changes))
         entries.append(class_results.Entry(scheme, shown))
     gradescope_results.write_results(
-        class_results.Row(source.student, tuple(entries)), folder
+        class_results.Row(source.student, tuple(entries)), folder, args.hidden_scores
     )
     return 0
 
@@ -259,6 +264,8 @@ def _hand_out(args: argparse.Namespace, course: Course) -> list[Setup]:
     labs = arguments.labs(args)
     setups = [class_setup.resolve(lab, course.results(lab.id), args) for lab in labs]
     arguments.remember(args, setups)
+    for setup in setups:
+        adjustments.create(setup.out)
     return setups
 
 
@@ -284,6 +291,8 @@ def package_gradescope(args: argparse.Namespace) -> int:
             "or add --earlier-packages=yes or --earlier-packages=no"
         )
     flags = [f"--earlier-packages={'yes' if a else 'no'}" for a in answers - {None}]
+    if args.hidden_scores != "visible":
+        flags.append(f"--hidden-scores={args.hidden_scores}")
     changes = waivers.requested(labs, args)
     for lab, setup in zip(labs, setups):
         flags += waivers.flags(waivers.updated(lab, setup.settings.waivers, changes))
@@ -300,11 +309,28 @@ def package_gradescope(args: argparse.Namespace) -> int:
     return 0
 
 
+def _shows_other_date(page: Path, due: datetime | None) -> bool:
+    """Returns whether a handout has been released with another due date."""
+    if not page.is_file():
+        return False
+    text = " ".join(page.read_text("utf-8", "replace").split())
+    shown = re.search(r"<p><strong>Due (\w+, \d.*?)</strong></p>", text)
+    return (shown[1] if shown else "") != (due_text(due) if due else "")
+
+
 def handout(args: argparse.Namespace) -> int:
     out = Path(args.out) if args.out else products() / "handout"
     if course := current_course():
         labs = [setup.lab for setup in _hand_out(args, course)]
+        for lab_id in sorted(course.labs.keys() - {lab.id for lab in labs}):
+            if _shows_other_date(out / f"{lab_id}.html", course.due.get(lab_id)):
+                print(f"{lab_id} has a new due date, so it is rebuilt too.", flush=True)
+                labs.append(
+                    class_setup.stored_lab(lab_of(lab_id), course.results(lab_id))
+                )
         installed.packages(labs, out, f"COURSE={course.folder}")
+    elif args.update:
+        raise GraderError("without a course, handout freezes nothing; omit --update")
     else:
         selection = f"TRACK={args.track or ''}", f"PARTS={args.parts or ''}"
         installed.packages(arguments.labs(args), out, *selection)

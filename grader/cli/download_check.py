@@ -128,7 +128,8 @@ class Download:
 
     def check(self, setups: Sequence[Setup]) -> None:
         for setup in setups:
-            self.check_edition(setup)
+            if not current_course():
+                self.check_edition(setup)
             if setup.lab.home.parent == ROOT / "labs":  # skip labs outside the kit
                 if len(setups) == 1:
                     self.check_lab(setup)

@@ -30,6 +30,8 @@ EXAMPLE = "lab1"  # the lab whose examples are graded if no folder is given
 
 
 def grade(args: argparse.Namespace) -> int:
+    if args.resume_shards and not args.share:
+        raise GraderError("--resume-shards requires --share")
     if not args.submissions:
         _use_examples(args)
     options = arguments.options(args)

@@ -17,7 +17,6 @@ from grader.results.result import write_shared
 from labs.course import course_file, frozen
 from labs.course.course_file import Course
 from labs.course.lab import ROOT, Lab, all_labs
-from labs.course.syllabus import Syllabus
 
 GITIGNORE = """\
 # The report, collect and checkoffs commands regenerate these files.
@@ -61,8 +60,40 @@ def _graded_labs(folder: Path) -> dict[Lab, Path]:
     return class_results.with_results(all_labs(), folder.resolve())
 
 
-def _adopt(lab: Lab, source: Path, target: Path) -> Syllabus | None:
-    """Copies a lab's results folder into a course, and returns its selection."""
+def _save_settings(stored: settings.Settings, source: Path, target: Path) -> None:
+    """Saves the settings of `source` in `target`, and adapts their relative paths."""
+    terms = [os.path.relpath(source / each, target) for each in stored.earlier_terms]
+    settings.save(target, replace(stored, earlier_terms=terms))
+
+
+def _course_of(adopted: dict[Lab, Path]) -> Course | None:
+    """Returns the course whose grades these folders hold, if there is one."""
+    for lab, path in adopted.items():
+        folder = enclosing_course(path)
+        if folder and path == folder / "grades" / lab.id:
+            return course_file.load(folder / course_file.NAME)
+    return None
+
+
+def _copy_course(old: Course, new: Course) -> None:
+    """Copies everything except the git repository. course.toml comes last, so that an
+    interrupted copy is not mistaken for a course."""
+    names = {path.name for path in old.folder.iterdir()} - {".git"}
+    if taken := sorted(name for name in names if (new.folder / name).exists()):
+        raise GraderError(f"{new.folder} already has {taken[0]}; choose a new folder")
+    ignore = shutil.ignore_patterns(".git", course_file.NAME)
+    shutil.copytree(
+        old.folder, new.folder, symlinks=True, ignore=ignore, dirs_exist_ok=True
+    )
+    for lab in old.labs:
+        if (stored := settings.load(old.results(lab))).earlier_terms:
+            _save_settings(stored, old.results(lab), new.results(lab))
+    shutil.copy(old.path, new.path)
+    print(f"Copied the whole course from {old.folder} to {new.folder}.")
+
+
+def _adopt(lab: Lab, source: Path, target: Path) -> frozen.Frozen | None:
+    """Copies a lab's results folder into a course, and returns its frozen record."""
     from grader.checkoffs.folder import back_up_legacy_pages  # not in the autograder
 
     record, stored = migrate_points.load(lab, source)
@@ -72,12 +103,11 @@ def _adopt(lab: Lab, source: Path, target: Path) -> Syllabus | None:
         shutil.copytree(source, partial, dirs_exist_ok=True)
         partial.rename(target)
     back_up_legacy_pages(target)  # git ignores the originals
-    terms = [os.path.relpath(source / each, target) for each in stored.earlier_terms]
-    settings.save(target, replace(stored, earlier_terms=terms))
+    _save_settings(stored, source, target)
     if record is not None:
         write_shared(target / frozen.NAME, frozen.to_toml(record).encode())
     print(f"Adopted the results in {source}.")
-    return record.syllabus if record else None
+    return record
 
 
 def _add_lines(path: Path, text: str) -> None:
@@ -97,7 +127,13 @@ def init(args: argparse.Namespace) -> int:
             f"{existing} already holds a course; edit its {course_file.NAME}, or "
             "choose a folder outside it for a new term"
         )
-    course = replace(_template(args.template), path=folder / course_file.NAME, term="")
+    if os.environ.get("CODESPACES") and folder.is_relative_to(Path.home()):
+        raise GraderError(
+            f"rebuilding this codespace would delete {folder}; choose a folder such as "
+            f"/workspaces/{folder.name}"
+        )
+    template = _template(args.template or course_file.DEFAULT)
+    course = replace(template, path=folder / course_file.NAME, term="")
     source = Path(args.adopt).expanduser() if args.adopt else default
     adopted = _graded_labs(source) if args.adopt is not None else {}
     if args.adopt is not None and not adopted:
@@ -107,17 +143,27 @@ def init(args: argparse.Namespace) -> int:
             f"{folder} already has results; choose another folder for a new term, or "
             f"keep them with --adopt {shlex.quote(str(folder / 'grades'))}"
         )
-    labs = dict(course.labs)
+    if old := _course_of(adopted):
+        if args.template and template.labs != old.labs:
+            raise GraderError(f"--adopt copies the labs of {old.path}; omit --course")
+        _copy_course(old, course)
+        return 0
+    labs, puzzle_points = dict(course.labs), dict(course.puzzle_points)
     for lab, path in adopted.items():
-        selection = _adopt(lab, path, course.results(lab.id))
-        if selection is not None:
-            labs[lab.id] = selection
-    course = replace(course, labs=dict(sorted(labs.items())))
+        if record := _adopt(lab, path, course.results(lab.id)):
+            labs[lab.id] = record.syllabus
+            puzzle_points.pop(lab.id, None)
+            puzzle_points.update((lab.id, points) for _, points in record.puzzles)
+    course = replace(
+        course, labs=dict(sorted(labs.items())), puzzle_points=puzzle_points
+    )
     _add_lines(folder / ".gitignore", GITIGNORE)
     _add_lines(folder / ".gitattributes", GITATTRIBUTES)
     # Every copy of the course derives the same check-off sheets from this secret.
     if not (secret := folder / "grades/.checkoff-secret").exists():
-        write_shared(secret, secrets.token_hex(32).encode())
+        known = [path.with_name(secret.name) for path in adopted.values()]
+        kept = next((path.read_bytes() for path in known if path.is_file()), b"")
+        write_shared(secret, kept or secrets.token_hex(32).encode())
     write_shared(course.path, course_file.to_toml(course).encode())
     print(f"Created {course.path}:")
     print(*(f"  {lab}  {each}" for lab, each in course.labs.items()), sep="\n")
@@ -126,5 +172,5 @@ def init(args: argparse.Namespace) -> int:
     command = (
         f"cd {quoted} && {handout}" if INSTALLED else f"{handout} --course {quoted}"
     )
-    print(f"Fill in the name, the term and the due dates. Then run: {command}")
+    print(f"Fill in the name, term, time zone and due dates. Then run: {command}")
     return 0

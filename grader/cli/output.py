@@ -9,7 +9,14 @@ from pathlib import Path
 
 from grader.cli import arguments
 from grader.common.errors import GraderError, StoreError
-from grader.grades import adjustments, attention, class_results, gradebook, outdated
+from grader.grades import (
+    adjustments,
+    attention,
+    class_results,
+    gradebook,
+    outdated,
+    stray_files,
+)
 from grader.grades.class_results import CourseResults, LabResults
 from grader.grades.freshness import (
     FEEDBACK_ZIP,
@@ -45,12 +52,14 @@ def relative(path: Path) -> str:
 def stale_warnings(
     args: argparse.Namespace, course_results: Sequence[LabResults]
 ) -> list[str]:
-    """Returns warnings about missing shards, outdated grades and outdated keys."""
+    """Returns warnings about missing shards, unused input and outdated results."""
     options = arguments.options(args)
     found = [outdated.find(lab_results, options) for lab_results in course_results]
     warnings = attention.shard_warnings(course_results) + [
         outdated.warning(old, old.lab_results.folder) for old in found if old.results
     ]
+    warnings += attention.deadline_warnings(course_results)
+    warnings += stray_files.warnings([each.folder for each in course_results])
     if any((each.folder / "checkoffs").is_dir() for each in course_results):
         from grader.checkoffs import records  # not in the autograder
 

@@ -56,6 +56,7 @@ def parser() -> argparse.ArgumentParser:
     # Code that all commands share reads these options, although only some accept them.
     top.set_defaults(add=[], update=[], confirm_marks=[], zero_refused=False)
     top.set_defaults(out=None, roster=None, export=None, earlier_packages=None)
+    top.set_defaults(new_teams=False, same_class=False)
 
     def add(
         name: str, function: object, text: str, details: str = "", out: bool = False
@@ -93,17 +94,16 @@ def parser() -> argparse.ArgumentParser:
     sub.add_argument(
         "--course",
         dest="template",
-        default=course_file.DEFAULT,
         metavar="NAME",
-        help=f"{names}, or an earlier term's course folder (default: %(default)s, the "
-        "core track of all labs)",
+        help=f"{names}, or an earlier term's course folder (default: "
+        f"{course_file.DEFAULT}, the core track of all labs)",
     )
     sub.add_argument(
         "--adopt",
         nargs="?",
         const="",
         metavar="RESULTS",
-        help="copy results that were graded without a course (default: "
+        help="copy a course, or results that were graded without one (default: "
         f"{'grades' if INSTALLED else 'build/grades'})",
     )
 
@@ -136,7 +136,7 @@ def parser() -> argparse.ArgumentParser:
         default=argparse.SUPPRESS,
         metavar="SUBMISSIONS",
         help="a download from a course platform (folder or .zip), a folder "
-        "of GitHub Classroom repositories, or a folder that contains a "
+        "of git repositories, or a folder that contains a "
         "subfolder, an archive or source files for each student (default: a few "
         "example submissions)",
     )
@@ -433,6 +433,7 @@ def parser() -> argparse.ArgumentParser:
     )
     waivers.add_arguments(sub, stored=False)
     _add_earlier_packages(sub, stored=False)
+    _add_hidden_scores(sub)
     declare(sub.add_argument, "seed", *MACHINE)
 
     sub = add(
@@ -447,6 +448,7 @@ def parser() -> argparse.ArgumentParser:
     _add_course(sub)
     waivers.add_arguments(sub, stored=False)
     _add_earlier_packages(sub, stored=False)
+    _add_hidden_scores(sub)
     declare(sub.add_argument, "seed")
 
     if INSTALLED:
@@ -488,7 +490,13 @@ def _add_class_options(sub: argparse.ArgumentParser) -> None:
     sub.add_argument(
         "--same-class",
         action="store_true",
-        help="accept a roster that seems to be from another term or assignment",
+        help="accept a roster or download that seems to be from another term or "
+        "assignment",
+    )
+    sub.add_argument(
+        "--new-teams",
+        action="store_true",
+        help="apply the roster's teams to a lab that was graded with other teams",
     )
     sub.add_argument(
         "--confirm-marks",
@@ -510,6 +518,15 @@ def _add_earlier_packages(sub: argparse.ArgumentParser, stored: bool = True) -> 
         help="with yes, newer parts and points count only in favour of students whose "
         "files come from an earlier package; with no, they count for everybody"
         + ("; later commands remember this" if stored else ""),
+    )
+
+
+def _add_hidden_scores(sub: argparse.ArgumentParser) -> None:
+    sub.add_argument(
+        "--hidden-scores",
+        choices=("visible", "after_due_date", "after_published"),
+        default="visible",
+        help="when students see their scores on hidden tests (default: %(default)s)",
     )
 
 

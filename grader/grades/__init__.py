@@ -9,6 +9,8 @@ adjustments         reads the instructor's overrides, bonuses and comments
 marks               reads the marks for written work and check-offs
 decision_files      combines the files of several markers
 stale_marks         finds marks whose basis has changed
+stray_files         finds files of marks that have the wrong name or place
+lowered             reports grades that have fallen since the previous command
 waivers             drops a test or passes it for everybody
 settings            stores waivers and the numbers of hidden tests with the results
 migrate_points      recovers the points of a class that an earlier release graded

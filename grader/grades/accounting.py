@@ -26,7 +26,7 @@ def without_score(row: Row, entry: Entry, roster: Roster) -> Reason:
     if entry.unmarked:
         return Reason(
             "not marked",
-            "Add the marks to the lab's adjustments.toml. Write 0 for missing work.",
+            "Add the marks to the lab's marks folder. Write 0 for missing work.",
             ", ".join(mark.title for mark in entry.unmarked),
         )
     waiting = entry.has_marks or entry.adjustment.bonus

@@ -4,7 +4,7 @@ adjustments.toml once and never modifies it."""
 from __future__ import annotations
 
 from dataclasses import dataclass, field, replace
-from datetime import datetime
+from datetime import datetime, timezone, tzinfo
 from difflib import get_close_matches
 from pathlib import Path
 from typing import Any
@@ -16,6 +16,7 @@ from grader.grades import decision_files, marks
 from grader.grades.decision_files import NAME, Key, Line
 from grader.results.result import write_shared
 from grader.results.score import Breakdown
+from labs.course.course_file import in_zone
 from labs.course.typed_toml import due_date
 
 TEMPLATE = """\
@@ -31,6 +32,7 @@ TEMPLATE = """\
 # bonus = 5                 # is added to the score; may be negative
 # excused = true            # the lab does not count for this student
 # due = 2030-10-07          # an extension of the deadline
+# withhold = true           # omits the student's report from feedback.zip
 # comment = "Shown on the student's report."
 # submission = "asmith"     # grade jdoe on this submission, such as a partner's
 #
@@ -50,6 +52,7 @@ _KEYS: dict[str, tuple[tuple[type, ...], str]] = {
     "score": ((int, float), _POINTS),
     "bonus": ((int, float), _POINTS),
     "excused": ((bool,), "true or false, without quotes"),
+    "withhold": ((bool,), "true or false, without quotes"),
     "comment": ((str,), "text in quotes"),
     "submission": ((str, int), "the name of a submission or of a student, in quotes"),
 }
@@ -65,6 +68,11 @@ class Adjustment:
     comment: str = ""
     submission: str = ""
     due: datetime | None = None  # an extension
+    withhold: bool = False  # omit the student's report from feedback.zip
+
+    @property
+    def is_only_extension(self) -> bool:
+        return bool(self.due) and replace(self, due=None, comment="") == Adjustment()
 
     def notes(self, score: Breakdown) -> list[str]:
         """Returns sentences that explain the adjustment to the student."""
@@ -97,22 +105,28 @@ class Adjustments:
     sources: dict[str, Path] = field(default_factory=dict)
     # Whether to skip the students who cannot be identified, instead of stopping.
     skip_unknown: bool = False
+    zone: tzinfo | None = None  # the course's, or else that of the class's deadline
 
-    def is_late(self, own: Adjustment, submitted: str, flagged: bool) -> bool:
-        """Returns whether a submission is late. `flagged` is the platform's opinion,
-        which does not know about extensions. `submitted` is in ISO 8601, and is in this
-        machine's time zone unless it has an offset."""
-        due = own.due or self.due
-        if due is None or (flagged and own.due is None):
+    def is_late(self, own: Adjustment, submitted: str, flagged: bool) -> bool | None:
+        """Returns whether a submission is late, or None if that is unknown. `submitted`
+        is in ISO 8601, or empty. `flagged` is the platform's opinion, which does not
+        know about extensions. A deadline includes its last minute."""
+        dates = [each for each in (own.due, self.due) if each]
+        if not dates or (flagged and own.due is None):
             return flagged
+        zone = self.zone or dates[0].tzinfo or timezone.utc
+        due = max(in_zone(each, zone) for each in dates)
         try:
-            return datetime.fromisoformat(submitted).astimezone() > due.astimezone()
+            time = in_zone(datetime.fromisoformat(submitted), zone)
+            return time.replace(second=0, microsecond=0) > due
         except (ValueError, OverflowError):
-            return flagged
+            return None if flagged else False
 
 
 def create(out: Path) -> None:
-    """Writes the template unless the file exists."""
+    """Writes the template unless the file exists. A course also gets marks/."""
+    if current_course() and not (out / decision_files.FOLDER).exists():
+        write_shared(out / decision_files.FOLDER / ".gitkeep", b"")
     if not (out / NAME).exists():
         write_shared(out / NAME, TEMPLATE.encode())
 
@@ -154,6 +168,7 @@ def _class_due(out: Path, line: Line | None) -> datetime | None:
     course, lab = current_course(), out.resolve().name
     if course is None or course.results(lab).resolve() != out.resolve():
         return typed
+    typed = typed and in_zone(typed, course.zone)
     if line and course.due.get(lab, typed) != typed:
         raise GraderError(
             f"{course.path} has another due date than {line.path}; delete the due line "
@@ -172,4 +187,6 @@ def load(out: Path) -> Adjustments:
     for key, line in lines.items():
         section = students.get(key[0], Adjustment())
         students[key[0]] = replace(section, **{key[-1]: _value(key, line)})
-    return Adjustments(out / NAME, students, due, tables, sources)
+    course = current_course()
+    zone = (course.zone if course else None) or (due.tzinfo if due else None)
+    return Adjustments(out / NAME, students, due, tables, sources, zone=zone)

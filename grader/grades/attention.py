@@ -7,12 +7,13 @@ import shlex
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
+from datetime import datetime
 from pathlib import Path
 
-from grader.common.paths import COMMAND
+from grader.common.paths import COMMAND, current_course
 from grader.common.students import Platform
 from grader.common.text import MAX_NAMES, Advice, format_names, number
-from grader.grades import class_results, stale_marks
+from grader.grades import class_results, decision_files, stale_marks
 from grader.grades.class_results import Entry, LabResults, Row
 from grader.grades.directory import describe
 from grader.grades.freshness import FEEDBACK_ZIP, IMPORT_FILE
@@ -23,6 +24,8 @@ from grader.intake.migrate_names import is_anonymous
 from grader.results import shard_log
 from labs.course import editions
 from labs.course.lab import Lab
+
+NEW_TEAMS = "In another team on the latest roster"
 
 
 @dataclass(frozen=True)
@@ -46,8 +49,11 @@ class Finding:
         return f"{self.title}: {format_names(names, limit)}. {self.advice}".strip()
 
 
-def submitted_at(entry: Entry) -> str:
-    return entry.result.receipt.time.replace("T", " ") if entry.result else ""
+def _lateness(entry: Entry) -> str:
+    time = entry.result.receipt.time.replace("T", " ") if entry.result else ""
+    due = entry.adjustment.due
+    extension = f"extension until {due:%Y-%m-%d %H:%M}" if due else ""
+    return "; ".join(filter(None, (time, extension)))
 
 
 def _score(entry: Entry) -> str:
@@ -176,7 +182,23 @@ def _lab_findings(
     )
     yield Finding(
         "Submitted late",
-        [(row, submitted_at(entry)) for row, entry, _ in submitted if entry.late],
+        [(row, _lateness(entry)) for row, entry, _ in submitted if entry.late],
+    )
+    yield Finding(
+        "Used an extension",
+        [(row, _lateness(entry)) for row, entry, _ in submitted if entry.late is None],
+        "The download has no submission times, so check them on your platform.",
+    )
+    yield Finding(
+        NEW_TEAMS,
+        [
+            (row, f"{roster.students[line].group or 'no team'}, now {new or 'no team'}")
+            for row, entry in entries
+            for line in entry.lines
+            if roster and (new := roster.new_teams.get(line)) is not None
+        ],
+        "This lab keeps the teams with which it was graded. If those were wrong, add "
+        f"--lab {lab_results.lab.id} --new-teams to a command with --roster.",
     )
     yield Finding(
         "Submitted under several names",
@@ -184,12 +206,13 @@ def _lab_findings(
         "The latest submission counts. If the submission times are unknown, the "
         "highest-scoring one counts.",
     )
-    yield _edition_finding(lab_results.lab, entries)
+    if lab_results.lab.earlier_packages or not current_course():
+        yield _edition_finding(lab_results.lab, entries)
     yield Finding(
         "Changed since you marked or scored it",
-        stale_marks.find(lab_results, entries),
-        "These values still count. Check each one, and either change it or add "
-        "--confirm-marks STUDENT to the report or collect command.",
+        [(each.row, each.text) for each in stale_marks.find(lab_results, entries)],
+        "Mark the new work, or keep these values by adding --confirm-marks STUDENT to "
+        "the report or collect command.",
         needs_action=True,
     )
     yield Finding(
@@ -219,6 +242,7 @@ def _mark_findings(
     lab_results: LabResults, entries: list[tuple[Row, Entry]]
 ) -> Iterator[Finding]:
     file = lab_results.adjustments.path
+    marks = file.with_name(decision_files.FOLDER)
     for blank in lab_results.marks:
         yield Finding(
             f"{blank.title} not marked",
@@ -229,7 +253,7 @@ def _mark_findings(
                 if blank in entry.unmarked and (entry.lines or not lab_results.roster)
             ],
             f"They have no total, and are not exported, until they have a line under "
-            f"[{blank.table}] in {file}. Write 0 for missing work.",
+            f"[{blank.table}] in {marks}/. Write 0 for missing work.",
             needs_action=True,
         )
     yield Finding(
@@ -262,6 +286,7 @@ def findings(
                     for row, detail in each.students
                     if not (accounted and row.entries[index].lines)
                     or row.entries[index].score is not None
+                    or each.title == NEW_TEAMS
                 ]
                 found.append(
                     replace(each, title=each.title + suffix, students=students)
@@ -277,6 +302,31 @@ def shard_warnings(course_results: Sequence[LabResults]) -> list[str]:
         for each in course_results
         if (missing := shard_log.unfinished(each.folder))
     ]
+
+
+def deadline_warnings(course_results: Sequence[LabResults]) -> Iterator[str]:
+    """Warns about extensions for unknown students, and about a missing time zone."""
+    rows = class_results.everybody(course_results)
+    for index, each in enumerate(course_results):
+        typed = each.adjustments
+        extensions = {who: own for who, own in typed.students.items() if own.due}
+        applied = {id(row.entries[index].adjustment) for row in rows}
+        if unknown := [
+            who for who, own in extensions.items() if id(own) not in applied
+        ]:
+            yield (
+                f"these students have an extension for {each.lab.id}, but have not "
+                f"submitted and are on no roster: {format_names(unknown)}. Check the "
+                "spelling, or add a current --roster"
+            )
+        dates = filter(None, (typed.due, *(own.due for own in extensions.values())))
+        times = filter(None, (result.receipt.time for result in each.results))
+        lacks_zone = not typed.zone and any(not due.tzinfo for due in dates)
+        if lacks_zone and any(datetime.fromisoformat(time).tzinfo for time in times):
+            yield (
+                f"the due date of {each.lab.id} was taken to be in UTC; set timezone "
+                "in course.toml, or add an offset such as -07:00 to the due date"
+            )
 
 
 def platform_of(course_results: Sequence[LabResults]) -> Platform:

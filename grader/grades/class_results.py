@@ -5,29 +5,31 @@ from __future__ import annotations
 
 from collections import Counter
 from dataclasses import dataclass, field, replace
-from datetime import datetime
 from functools import cached_property
 from pathlib import Path
 from typing import Any, Callable, Optional, Sequence
 
-from grader.common.errors import GraderError
+from grader.common.errors import GraderError, StoreError
 from grader.common.paths import current_course, enclosing_course, products
-from grader.common.students import Receipt, Student, safe_name
+from grader.common.students import Student, safe_name
 from grader.common.text import format_names
 from grader.grades import adjustments as adjustments_file
 from grader.grades import matching, settings, stored_roster, waivers
 from grader.grades.adjustments import Adjustment, Adjustments
 from grader.grades.directory import Directory, describe
 from grader.grades.identity import first_last
-from grader.grades.marks import Mark
+from grader.grades.marks import WRITTEN, Mark
 from grader.grades.matching import Person
 from grader.grades.roster import Roster
+from grader.grades.stored_answers import answer_code, answers_of
 from grader.grades.waivers import Waivers
 from grader.intake.migrate_names import superseded
+from grader.results import attempts
 from grader.results.reader import everything, results_in, with_tests
 from grader.results.result import Measure, Result
 from grader.results.score import Breakdown, Decisions, Outcome, Scheme, breakdown
 from grader.results.statuses import Status
+from labs.course import questions
 from labs.course.lab import ROOT, Lab, Test, total
 
 # A student's result, paired with any newer attempt that has no grade.
@@ -52,6 +54,19 @@ class LabResults:
     @cached_property
     def scheme(self) -> Scheme:
         return Scheme(self.lab, self.waivers)
+
+    @cached_property
+    def with_other_points(self) -> set[str]:
+        """The file names of the grades that await a regrade with the current points."""
+        points = {test.name: round(test.points, 6) for test in self.lab.tests}
+        grades = [r for r in self.results if r.stored and r.status == Status.GRADED]
+        versions = {
+            version
+            for version, each in {r.lab_version: r for r in grades}.items()
+            if {self.lab.current_name(o.name): o.points for o in each.outcomes}
+            != points
+        }
+        return {r.student.file for r in grades if r.lab_version in versions}
 
     @property
     def marks(self) -> tuple[Mark, ...]:
@@ -83,7 +98,7 @@ class Entry:
     others: tuple[Result, ...] = ()
     adjustment: Adjustment = Adjustment()
     lines: tuple[int, ...] = ()  # the student's rows in the lab's roster
-    late: bool = False
+    late: bool | None = False  # None if an extension cannot be checked
     # Equal for students who submitted together, and different for all others.
     team: str = ""
     marks: tuple[Mark, ...] = ()  # one for each table of marks that has points
@@ -96,6 +111,13 @@ class Entry:
     @property
     def lab(self) -> Lab:
         return self.scheme.lab
+
+    @property
+    def written_work(self) -> Result | None:
+        """The submission whose answers are marked. A newer attempt comes first even
+        without a grade, because a student may upload nothing but answers.md."""
+        known = (self.newer, self.result, *reversed(self.others))
+        return next((r for r in known if r and (r.answers or r.attachments)), None)
 
     @property
     def decisions(self) -> Decisions:
@@ -324,6 +346,13 @@ def read_lab(lab: Lab, out: Path, zero_refused: bool = False) -> LabResults:
     return with_decisions(lab, out, pairs)
 
 
+def read_leniently(lab: Lab, out: Path) -> CourseResults:
+    """Reads one lab, and skips the decisions about students who are not known yet."""
+    found = read_lab(lab, out)
+    typed = replace(found.adjustments, skip_unknown=True)
+    return CourseResults([replace(found, adjustments=typed)])
+
+
 def with_decisions(lab: Lab, out: Path, pairs: list[Pair]) -> LabResults:
     """Combines results with the roster and the decisions that are stored in `out`."""
     return LabResults(
@@ -340,25 +369,19 @@ def _zero(result: Result) -> Result:
     return replace(result, zero=True) if result.status == Status.REFUSED else result
 
 
-def _order(receipt: Receipt) -> float:
-    """Returns a number that is larger for later submissions to the same platform, or 0
-    if the order is unknown."""
-    if receipt.time:
-        return datetime.fromisoformat(receipt.time).timestamp()
-    return int(receipt.upload or 0)
-
-
 def _ranked(pairs: list[Pair], scheme: Scheme) -> list[Pair]:
     """Sorts a student's results so that the one that counts comes last. That is the
     latest attempt if the order is known, and otherwise the best one."""
     if len(pairs) < 2:
         return pairs
     receipts = [result.receipt for result, _ in pairs]
-    known = all(_order(r) and r.platform == receipts[0].platform for r in receipts)
+    known = all(
+        attempts.order(r) and r.platform == receipts[0].platform for r in receipts
+    )
 
     def rank(pair: Pair) -> tuple[bool, float, float, str]:
         result = pair[0]
-        order = _order(result.receipt) if known else 0
+        order = attempts.order(result.receipt) if known else 0
         return result.counts, order, Entry(scheme, result).score or 0, result.graded_at
 
     return sorted(pairs, key=rank)
@@ -371,18 +394,57 @@ def _entry(lab_results: LabResults, person: Person, index: int) -> Entry:
     lines = tuple(person.lines.get(index, ()))
     adjustment = person.adjustments.get(index, Adjustment())
     pairs = [lab_results.pairs[i] for i in person.submissions.get(index, ())]
-    marks = tuple(
-        replace(mark, value=person.marks.get((index, mark.table)))
-        for mark in lab_results.marks
-    )
     if not pairs:
-        return Entry(scheme, None, adjustment=adjustment, lines=lines, marks=marks)
+        entry = Entry(scheme, None, adjustment=adjustment, lines=lines)
+        return _with_marks(entry, lab_results, person, index)
     *rest, (result, newer) = _ranked(pairs, scheme)
     others = tuple(other for other, _ in rest)
     flagged = result.receipt.late or bool(roster and roster.late.intersection(lines))
-    late = lab_results.adjustments.is_late(adjustment, result.receipt.time, flagged)
+    time = result.receipt.time
+    if adjustment.due and roster and lines:
+        time = time or roster.times.get(lines[0], "")
+    late = lab_results.adjustments.is_late(adjustment, time, flagged)
     group = matching.team_of(result.student, roster, lines)
-    return Entry(scheme, result, newer, others, adjustment, lines, late, group, marks)
+    entry = Entry(scheme, result, newer, others, adjustment, lines, late, group)
+    return _with_marks(entry, lab_results, person, index)
+
+
+def _answer_codes(entry: Entry, out: Path) -> dict[str, str]:
+    """Returns the code of the student's current answer for each table of marks."""
+    source = entry.written_work
+    try:
+        text = answers_of(out, source) if source else None
+    except StoreError:  # answers.html reports this
+        text = None
+    answers = questions.parse_answers(entry.lab, text or "")
+    return {
+        f"{WRITTEN}.{number}": answer_code(question, answers, source)
+        for number, question in enumerate(questions.assigned(entry.lab), 1)
+    }
+
+
+def _with_marks(
+    entry: Entry, lab_results: LabResults, person: Person, index: int
+) -> Entry:
+    """Adds the student's own marks. A line for the current answer, or one without a
+    code, takes priority over the lines for other answers."""
+    marks = []
+    codes: dict[str, str] = {}
+    for mark in lab_results.marks:
+        given = person.marks.get((index, mark.table), {})
+        if any(given) and not codes:
+            codes = _answer_codes(entry, lab_results.folder)
+        current = [code for code in (codes.get(mark.table, ""), "") if code in given]
+        if len({given[code] for code in current}) > 1:
+            raise GraderError(
+                f"{lab_results.folder}: [{mark.table}] has two lines for "
+                f"{describe(person.student)}; remove one"
+            )
+        if given:
+            code = current[0] if current else list(given)[-1]
+            mark = replace(mark, value=given[code], answer=code, stale=not current)
+        marks.append(mark)
+    return replace(entry, marks=tuple(marks)) if marks else entry
 
 
 def _with_teams(entries: list[Entry]) -> list[Entry]:
@@ -400,18 +462,20 @@ def _with_teams(entries: list[Entry]) -> list[Entry]:
 def _with_shared_marks(entries: list[Entry]) -> list[Entry]:
     """Gives a student without a mark for written work the best mark in the team. The
     remaining students who have a score get the table's default, if it has one."""
-    best: dict[tuple[str, str], float] = {}
+    best: dict[tuple[str, str], Mark] = {}
     for entry in entries:
         for mark in entry.marks:
             if entry.team and mark.shared and mark.value is not None:
                 key = entry.team, mark.table
-                best[key] = max(mark.value, best.get(key, 0))
+                rivals = mark, best.get(key, mark)
+                best[key] = max(rivals, key=lambda m: (not m.stale, m.value))
 
     def filled(mark: Mark, entry: Entry) -> Mark:
+        shared = best.get((entry.team, mark.table))
         if mark.value is not None:
-            return mark
+            return shared if mark.stale and shared and not shared.stale else mark
         default = mark.default if entry.code_score is not None else None
-        return replace(mark, value=best.get((entry.team, mark.table), default))
+        return shared or replace(mark, value=default)
 
     return [
         replace(e, marks=tuple(filled(m, e) for m in e.marks)) if e.marks else e

@@ -29,6 +29,8 @@ def _state(entry: Entry) -> str:
         for result in filter(None, (entry.result, entry.newer))
     ]
     marks, notes = [mark.value for mark in entry.marks], entry.adjustment_notes
+    notes += ["withheld"] * entry.adjustment.withhold + ["late"] * bool(entry.late)
+    notes += [mark.answer for mark in entry.marks if mark.answer]
     if not (work or notes or entry.has_marks):
         return ""
     return repr((entry.lines, work, entry.code_score, entry.max, marks, notes))

@@ -12,9 +12,10 @@ from grader.results.result import write_atomically
 from labs.course.lab import total
 
 
-def results_json(row: Row) -> dict[str, Any]:
+def results_json(row: Row, hidden: str = "visible") -> dict[str, Any]:
     """Returns the student-visible results in Gradescope's format. A student who did not
-    submit any lab gets 0 points and an explanation."""
+    submit any lab gets 0 points and an explanation. `hidden` is the visibility of
+    everything that depends on the hidden tests."""
     if not row.counts and not all(result.complete for result in row.results):
         raise GraderError(
             f"{one_line(row.student.name)} has no complete grade; rerun grading "
@@ -33,7 +34,8 @@ def results_json(row: Row) -> dict[str, Any]:
             continue
         student_view = view(entry)
         paragraphs = [student_view.note] if student_view.note else []
-        paragraphs += map(visible, entry.breakdown.reasons)
+        if hidden == "visible":
+            paragraphs += map(visible, entry.breakdown.reasons)
         paragraphs += map(visible, entry.adjustment_notes)
         paragraphs += [f"{n.message}\n{n.log}".strip() for n in student_view.needs]
         paragraphs += (
@@ -44,6 +46,9 @@ def results_json(row: Row) -> dict[str, Any]:
         prefix = f"{entry.lab.id.removeprefix('lab')}." if several else ""
         tests += [_test(entry, test, prefix) for test in student_view.tests]
         tests += _other_items(entry, suffix)
+    for test in tests:
+        if "public" not in test.get("tags", ()):
+            test["visibility"] = hidden
     table: dict[str, Any] = {
         "score": row.score,
         "execution_time": round(row.spent_ms / 1000),
@@ -112,7 +117,7 @@ def _extra(row: Row) -> Any:
         }
         for result in row.results
     ]
-    return each[0] if len(row.entries) == 1 else {"labs": each}
+    return each[0] if each and len(row.entries) == 1 else {"labs": each}
 
 
 def _test(entry: Entry, test: ShownTest, prefix: str) -> dict[str, Any]:
@@ -139,7 +144,7 @@ def dump(table: dict[str, Any]) -> bytes:
     return (json.dumps(table, indent=1) + "\n").encode("ascii")
 
 
-def write_results(row: Row, folder: Path) -> None:
+def write_results(row: Row, folder: Path, hidden: str = "visible") -> None:
     target = folder / "results"
     target.mkdir(parents=True, exist_ok=True)
-    write_atomically(target / "results.json", dump(results_json(row)))
+    write_atomically(target / "results.json", dump(results_json(row, hidden)))

@@ -333,8 +333,7 @@ class _Matcher:
     def differ(self, one: Group, other: Group, step: Step) -> bool:
         """Returns whether two groups have conflicting IDs. Two platforms may use
         different kinds of university ID. A mismatch between university IDs therefore
-        counts only if other students have already been matched by university ID, and it
-        never overrides a reliable step."""
+        counts only if other students have already been matched by university ID."""
         if _participants_differ(one, other):
             return True
         if step.name == "name" and _logins_differ(one, other):
@@ -342,8 +341,10 @@ class _Matcher:
         listed = all(group[0].list_index < self.rosters for group in (one, other))
         if listed and not step.reliable and _provably_different(one, other):
             return True  # namesakes on the rosters of different labs
+        # On rosters, the ID also outranks a login, which may have been reassigned.
+        outranked = not step.reliable or listed and step.name in ("login", "email")
         kinds = ["canvas"] if step.name != "canvas" else []
-        kinds += ["id"] if not step.reliable and "id" in self.matched_kinds else []
+        kinds += ["id"] if outranked and "id" in self.matched_kinds else []
         return any(_differ(_students(one), _students(other), kind) for kind in kinds)
 
     def can_merge(self, one: Group, other: Group, step: Step) -> bool:

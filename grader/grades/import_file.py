@@ -17,11 +17,19 @@ from decimal import ROUND_HALF_UP, Decimal
 from grader.common.errors import GraderError
 from grader.common.students import Platform
 from grader.common.text import FORMULA_STARTS, format_names, number
-from grader.grades import class_results, roster_formats
+from grader.grades import class_results, roster_formats, stale_marks
 from grader.grades.accounting import Reason, without_score
 from grader.grades.class_results import Entry, LabResults, Row
 from grader.grades.directory import Directory
-from grader.grades.roster import FIRST, GROUP, LAST, NAME, PARTICIPANT, Roster
+from grader.grades.roster import (
+    FIRST,
+    GROUP,
+    LAST,
+    NAME,
+    PARTICIPANT,
+    SUBMITTED,
+    Roster,
+)
 from grader.grades.roster_formats import (
     MOODLE_GRADE,
     MOODLE_MAX,
@@ -34,6 +42,10 @@ from grader.results.score import scaled
 from labs.course.lab import Lab
 
 EVERYBODY = "all"  # the value of --overwrite that selects every student
+OUTDATED_MARK = Reason(
+    "not exported because of an outdated mark",
+    "Mark the new answers, or add --confirm-marks STUDENT.",
+)
 
 
 @dataclass(frozen=True)
@@ -135,6 +147,18 @@ class _Writer:
             return value(roster.rows[roster.points][index])
         return roster_formats.maximum_in_title(roster.header[index])
 
+    def cannot_scale(self, title: str) -> None:
+        problem = (
+            f"the roster has no maximum (points possible) for the column {title!r}, so "
+            "the scores cannot be scaled"
+        )
+        if self.roster.platform or self.roster.points is not None:
+            raise GraderError(
+                f"{problem}; use an unmodified export, or add --no-scale to write the "
+                "lab's own points"
+            )
+        self.filled.notes.append(f"Note: {problem}.")  # a hand-made list has none
+
     def mention(self, warning: str, name: str) -> None:
         self.listed.setdefault(warning, []).append(name)
 
@@ -215,8 +239,11 @@ class _Writer:
         written: WrittenCells,
     ) -> None:
         lab, points = lab_results.lab, lab_results.points
+        width = len(self.roster.header)
         index = self.column(lab, points)
         maximum = self.maximum(index)
+        if not maximum and self.choices.scale and len(self.roster.header) == width:
+            self.cannot_scale(self.roster.header[index])
         if maximum and number(maximum) != number(points):
             self.filled.notes.append(
                 f"{lab.label} is worth {number(points)} points, and its column is "
@@ -227,10 +254,18 @@ class _Writer:
         assert stored is not None
         # The stored copy has the same students, but lacks the export's other rows.
         exported = dict(zip(stored.students, self.roster.students))
+        stale = {
+            each.row.student.file: each.text
+            for each in stale_marks.find(lab_results, entries)
+            if each.blocks_export
+        }
         for row, entry in entries:
             new = self.new_value(entry, row.name, maximum) if entry.lines else ""
             for line in entry.lines:
-                if new:
+                reason: Reason | None
+                if entry.score is not None and row.student.file in stale:
+                    reason = OUTDATED_MARK._replace(detail=stale[row.student.file])
+                elif new:
                     reason = self.write(exported[line], index, new, row.name, written)
                 else:
                     cell = self.roster.rows[exported[line]][index]
@@ -245,7 +280,8 @@ class _Writer:
         """Removes the unchanged rows and the comments. Moodle exports rounded grades
         and plain text, and would store them in place of the originals."""
         roster, lines = self.roster, sorted(self.filled.changed)
-        names = [i for title, i in roster.columns.items() if title != PARTICIPANT]
+        omitted = PARTICIPANT, SUBMITTED
+        names = [i for title, i in roster.columns.items() if title not in omitted]
         titles = [MOODLE_GRADE, MOODLE_MAX, MOODLE_MODIFIED]
         if any(roster.cell(line, MOODLE_MODIFIED) != "-" for line in lines):
             self.filled.notes.append(

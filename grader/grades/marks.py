@@ -1,16 +1,19 @@
-"""Marks for written work and check-offs, from the tables in adjustments.toml.
+"""Marks for written work and check-offs, from the tables in the markers' files.
 
     [written.1]
     points = 2
     "jdoe" = 1.5
+    "asmith, answer 3fa9c1" = 2
 
-Each table is self-contained, so that it can be pasted at the end of the file.
+Each table is self-contained, so that it can be pasted at the end of a file. The lines
+from answers.html include a code that identifies the answer which the marker saw.
 """
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from grader.common.errors import GraderError
@@ -36,6 +39,8 @@ class Mark:
     max: float
     value: float | None = None  # None if the student is not marked yet
     default: float | None = None  # the value for students without a line
+    answer: str = field(default="", compare=False)  # the code in the marker's line
+    stale: bool = field(default=False, compare=False)  # that answer has been replaced
 
     @property
     def title(self) -> str:
@@ -58,7 +63,17 @@ class Table:
     """The marks of a class for one written question or for the check-off."""
 
     blank: Mark
-    values: dict[str, float]  # by the identifier that the instructor typed
+    values: dict[str, float]  # by the key in the marker's line
+
+
+def join_key(who: str, answer: str) -> str:
+    return f"{who}, answer {answer}" if answer else who
+
+
+def split_key(key: str) -> tuple[str, str]:
+    """Returns the student and the answer's code, which is "" if the key has none."""
+    found = re.fullmatch(r"(.+?),\s*answer\s+([0-9a-f]{6})\s*", key, re.IGNORECASE)
+    return (found[1], found[2].lower()) if found else (key, "")
 
 
 def take_tables(

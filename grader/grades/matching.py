@@ -24,7 +24,8 @@ from grader.common.text import format_names
 from grader.grades import identity
 from grader.grades.adjustments import Adjustment, Adjustments
 from grader.grades.directory import Directory, describe
-from grader.grades.identity import flatten_name, normalize_text
+from grader.grades.identity import first_last, flatten_name, normalize_text
+from grader.grades.marks import split_key
 from grader.grades.roster import GROUP, Roster
 
 MIN_SEARCH_LENGTH = 3  # shorter identifiers would match by accident
@@ -48,7 +49,8 @@ class Person:
     lines: dict[int, list[int]] = field(default_factory=dict)  # rows of the roster
     submissions: dict[int, list[int]] = field(default_factory=dict)  # indexes
     adjustments: dict[int, Adjustment] = field(default_factory=dict)
-    marks: dict[tuple[int, str], float] = field(default_factory=dict)  # and by table
+    # Also keyed by table, and then by the code of the marked answer, which may be "".
+    marks: dict[tuple[int, str], dict[str, float]] = field(default_factory=dict)
     # The students that this one may be identical to.
     candidates: list[Person] = field(default_factory=list)
 
@@ -125,6 +127,33 @@ def _scoped(student: Student, index: int) -> Student:
     return replace(student, participant=f"{index}:{student.participant}", file=file)
 
 
+class _Renames:
+    """Updates submissions that were made under a former login, address or name."""
+
+    def __init__(self, roster: Roster | None) -> None:
+        self.owners: dict[str, list[Student]] = {}
+        self.current: set[str] = set()
+        if roster is None:
+            return
+        for line, s in roster.students.items():
+            own = {s.login, s.email, s.id, first_last(s.name)}
+            self.current |= own
+            for alias in set(map(first_last, roster.aliases.get(line, ()))) - own:
+                self.owners.setdefault(alias, []).append(s)
+
+    def applied(self, student: Student) -> Student:
+        if not self.owners or _is_searchable(student):  # step 2 knows the aliases
+            return student
+        for kind in ("login", "email", "name"):
+            old = first_last(getattr(student, kind))
+            owners = self.owners.get(old, [])
+            if len(owners) == 1 and old not in self.current:
+                student = replace(student, **{kind: getattr(owners[0], kind)})
+            elif owners and kind != "name":  # it has belonged to several students
+                student = replace(student, **{kind: ""})
+        return student
+
+
 def _join(assignments: Sequence[Assignment]) -> list[Person]:
     # Each list of records is described by its assignment and the records' positions.
     lists: list[tuple[int, dict[int, Student]]] = [
@@ -140,12 +169,12 @@ def _join(assignments: Sequence[Assignment]) -> list[Person]:
     ]
     rosters, teams = len(lists), []
     for index, each in enumerate(assignments):
-        groups, individuals = Groups(each.roster), {}
+        groups, renames, individuals = Groups(each.roster), _Renames(each.roster), {}
         for position, student in enumerate(each.submitters):
             if groups.is_team(student):
                 teams.append(Person([student], submissions={index: [position]}))
             else:
-                individuals[position] = student
+                individuals[position] = renames.applied(student)
         lists.append((index, individuals))
     joined = identity.join(
         [[_scoped(s, index) for s in records.values()] for index, records in lists],
@@ -312,41 +341,60 @@ def _only(found: list[Person], where: str, advice: str) -> Person:
     return found[0]
 
 
+def _directory(people: list[Person], index: int, roster: Roster | None) -> Directory:
+    """Returns a directory that also has the students' former identifiers and names."""
+    aliases = roster.aliases if roster else {}
+
+    def former(person: Person) -> list[Student]:
+        known = {v for s in person.records for v in (s.login, s.id, s.email, s.name)}
+        own = (a for line in person.lines.get(index, ()) for a in aliases.get(line, ()))
+        return [Student(a, "", email=a) for a in own if a not in known]
+
+    return Directory([[*person.records, *former(person)] for person in people])
+
+
+def _suggestion(who: str, directory: Directory, roster: Roster | None) -> str:
+    return f"({directory.suggestion(who)})" + ("" if roster else ", or add --roster")
+
+
 def _apply_marks(people: list[Person], index: int, assignment: Assignment) -> None:
     typed = assignment.adjustments
-    directory = Directory([person.records for person in people])
+    directory = _directory(people, index, assignment.roster)
     for table in assignment.adjustments.tables:
         name = table.blank.table
-        for who, value in table.values.items():
+        for key, value in table.values.items():
+            who, answer = split_key(key)
             found = [people[i] for i in directory.find(who)]
             if typed.skip_unknown and len(found) != 1:
                 continue
-            path = typed.sources.get(who, typed.path)
-            advice = "" if found else directory.suggestion(who)
+            path = typed.sources.get(key, typed.path)
+            advice = "" if found else _suggestion(who, directory, assignment.roster)
             where = f'{path}: in [{name}], "{who}"'
-            person = _only(found, where, f"correct or remove that line ({advice})")
-            if person.marks.get((index, name), value) != value:
+            person = _only(found, where, f"correct or remove that line {advice}")
+            given = person.marks.setdefault((index, name), {})
+            if given.setdefault(answer, value) != value:
                 raise GraderError(
                     f"{path}: [{name}] has two lines for {describe(person.student)}; "
                     "remove one"
                 )
-            person.marks[index, name] = value
 
 
 def _apply_adjustments(
     people: list[Person], index: int, assignment: Assignment
 ) -> None:
     typed = assignment.adjustments
-    directory = Directory([person.records for person in people])
+    directory = _directory(people, index, assignment.roster)
     sections: dict[Person, str] = {}
     for who, adjustment in assignment.adjustments.students.items():
         found = [people[i] for i in directory.find(who)]
         if typed.skip_unknown and len(found) != 1:
             continue
+        if not found and adjustment.is_only_extension:
+            continue  # the student has probably not submitted yet
         path = typed.sources.get(who, typed.path)
-        advice = "" if found else directory.suggestion(who)
+        advice = "" if found else _suggestion(who, directory, assignment.roster)
         where = f'{path}: ["{who}"]'
-        person = _only(found, where, f"correct or remove that section ({advice})")
+        person = _only(found, where, f"correct or remove that section {advice}")
         if index in person.adjustments:
             raise GraderError(
                 f"{path} has two sections for {describe(person.student)}; merge them"

@@ -7,7 +7,7 @@ from grader.common.errors import GraderError
 from grader.common.text import counted, format_names
 from grader.grades import decision_files, stale_marks
 from grader.grades.marks import POINTS
-from grader.results import file_store, shard_log
+from grader.results import attempts, file_store, shard_log
 from grader.results.folders import out_folder
 from grader.results.reader import grades_in
 from grader.results.result import HISTORY_MAX, Attempt, Result, load, next_path
@@ -19,13 +19,19 @@ def _in_order(path: Path) -> list[Result]:
     return [result for result in found if result is not None]
 
 
+def _is_newer(theirs: Result, ours: Result) -> bool:
+    """The later attempt wins, even if it was graded first."""
+    older, newer = attempts.is_older(theirs, ours), attempts.is_older(ours, theirs)
+    return newer if older != newer else theirs.graded_at > ours.graded_at
+
+
 def _add(path: Path, theirs: Path) -> bool:
     """Copies a student's newer results from `theirs`. Returns whether it
     copied any."""
     changed = False
     for result in _in_order(theirs):
         ours = _in_order(path)
-        if any(result.graded_at <= one.graded_at for one in ours):
+        if not all(_is_newer(result, one) for one in ours):
             continue
         their_out, our_out = theirs.parents[1], path.parents[1]
         if file_store.has_files(their_out, result):

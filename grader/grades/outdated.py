@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import shlex
 from collections import Counter
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -139,3 +140,15 @@ def warning(old: Outdated, out_dir: Path) -> Advice:
         + "; ".join(fixes),
         [regrade_command, grade_command],
     )
+
+
+def require_current_points(course_results: Sequence[LabResults]) -> None:
+    """Stops an export of scores that are neither the old grades nor the new ones."""
+    for each in course_results:
+        if each.with_other_points:
+            flags = class_results.flags([each.lab], each.folder)
+            raise GraderError(
+                f"the grades for {each.lab.label} are out of date, because its points "
+                "have changed, so nothing was exported; first run: "
+                + shlex.join([*COMMAND, "regrade", *flags])
+            )

@@ -26,11 +26,12 @@ from grader.common.students import Platform, Student
 from grader.common.text import FORMULA_STARTS, one_line
 from grader.grades.identity import normalize_text
 from grader.grades.roster_formats import detect_platform, resembles_worksheet
+from grader.intake.name_patterns import iso_time
 
 NAME, LAST, FIRST = "Student", "LastName", "FirstName"
 CANVAS, SIS, LOGIN, SECTION = "ID", "SIS User ID", "SIS Login ID", "Section"
 EMAIL, GROUP, GITHUB, PARTICIPANT = "Email", "Group", "GitHub", "Identifier"
-STATUS, LATE = "Status", "Late submission"
+STATUS, LATE, SUBMITTED = "Status", "Late submission", "Last modified (submission)"
 # Alternative column titles used by other platforms and in hand-made rosters.
 _ALIASES = {
     NAME: ("name", "full name", "student name"),
@@ -46,6 +47,7 @@ _ALIASES = {
     PARTICIPANT: (),
     STATUS: (),
     LATE: (),
+    SUBMITTED: (),
 }
 _KNOWN = {normalize_text(n): to for to, more in _ALIASES.items() for n in (to, *more)}
 # At least one of these columns is required.
@@ -53,7 +55,7 @@ _IDENTIFYING = {NAME, LAST, CANVAS, SIS, LOGIN, EMAIL, GITHUB, PARTICIPANT}
 # Canvas recognizes these columns only in exactly this spelling.
 _CANVAS_COLUMNS = {NAME, LAST, FIRST, CANVAS, SIS, LOGIN, SECTION}
 # Rosters may have several of these columns. Only the first one is used.
-_REPEATABLE = {GROUP, GITHUB, PARTICIPANT, STATUS, LATE}
+_REPEATABLE = {GROUP, GITHUB, PARTICIPANT, STATUS, LATE, SUBMITTED}
 TEST_STUDENT = "Student, Test"  # Canvas adds this row for its Student View
 HEADER_SEARCH_ROWS = 30  # the number of rows to search for the header
 DELIMITERS = ",;\t"
@@ -74,7 +76,10 @@ class Roster:
     platform: Platform = Platform.UNKNOWN
     columns: dict[str, int] = field(default_factory=dict)  # the recognized columns
     late: set[int] = field(default_factory=set)  # rows that the platform marks as late
-    # Further identifiers to search for in the names of submissions, by row index.
+    times: dict[int, str] = field(default_factory=dict)  # of submission, in ISO 8601
+    # The rows whose team in the file was not applied, each with that team's name.
+    new_teams: dict[int, str] = field(default_factory=dict)
+    # GitHub logins, and former identifiers and names, by row index.
     aliases: dict[int, list[str]] = field(default_factory=dict)
     former: list[Student] = field(default_factory=list)  # only on earlier rosters
 
@@ -324,6 +329,8 @@ def _find_students(roster: Roster) -> None:
             status = f"{fields.get(STATUS, '')} {fields.get(LATE, '')}"
             if re.search(r"\blate\b", status, re.IGNORECASE):
                 roster.late.add(i)
+            if time := fields.get(SUBMITTED):  # "Monday, 7 October 2030, 1:00 AM"
+                roster.times[i] = iso_time(re.sub(r"^\w+day, |,", "", time).upper())
     if mangled:
         roster.warnings.append(
             f"a spreadsheet converted {mangled} of the IDs in the roster to scientific "

@@ -145,6 +145,22 @@ def _other_class(given: Roster, lab: Lab, out: Path) -> str:
     return suspicious and _other_students(given, _submitters(out, None))
 
 
+def check_download(lab: Lab, out: Path, submitters: Sequence[Student]) -> None:
+    """Raises GraderError for a download from another term, which would replace the
+    grades of the students who repeat the course."""
+    known = [student for student, _ in stored_roster.seen(out)]
+    if not _kinds(submitters) & _kinds(known):
+        return
+    identifiers = set().union(*map(_identifiers, known))
+    new = sum(identifiers.isdisjoint(_identifiers(each)) for each in submitters)
+    if 0 < len(submitters) - new < min(new, len(known) / 2):
+        raise GraderError(
+            f"the download seems to be from another term: {new} of its "
+            f"{len(submitters)} students are not on the roster of {lab.id}. If it is "
+            "the right download, add a current --roster, or --same-class"
+        )
+
+
 def check(
     given: Roster,
     targets: Sequence[tuple[Lab, Path]],

@@ -1,7 +1,9 @@
 """Finds marks and typed scores whose basis has changed since they were given.
 
-When the grader first sees a mark or a score, it records what the student had submitted
-at that time. The record has one line for each, so that git can merge two copies.
+A line from answers.html names the answer that it judges. For any other mark or score,
+the grader records what the student had submitted when it first saw that line. It also
+records confirmations. Each batch of records gets a new file, so that two copies of a
+course never conflict.
 """
 
 from __future__ import annotations
@@ -9,7 +11,6 @@ from __future__ import annotations
 import os
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import replace
 from hashlib import sha256
 from pathlib import Path
 from typing import NamedTuple
@@ -18,11 +19,13 @@ from grader.common.errors import GraderError, StoreError
 from grader.common.text import number
 from grader.grades import adjustments, class_results, json_lines, marks
 from grader.grades.class_results import Entry, LabResults, Row
-from grader.results import file_store
+from grader.results import attempts, file_store
 from labs.course import questions
 from labs.course.lab import Lab
 
-NAME = "marked.jsonl"
+FOLDER, LEGACY_NAME = ".marked", "marked.jsonl"
+UNKNOWN = "unknown"  # the work of a mark that may be for any of several answers
+NEW_ANSWER, OTHER_CODE = "new answer", "new answer or question"
 SCORE = "score"  # stands in for the name of a table of marks
 
 
@@ -36,6 +39,22 @@ class Record(NamedTuple):
     wording: str = ""  # the hash of the question's text
 
 
+class Stale(NamedTuple):
+    row: Row
+    table: str
+    value: float
+    change: str
+
+    @property
+    def text(self) -> str:
+        return f"{self.table} = {self.value:g}; {self.change}"
+
+    @property
+    def blocks_export(self) -> bool:
+        """Whether the mark is known to be for an answer that no longer counts."""
+        return self.change in (NEW_ANSWER, OTHER_CODE)
+
+
 def _identifiers(row: Row) -> list[str]:
     """Returns all of a student's identifiers, since a new roster can add some."""
     s = row.student
@@ -46,8 +65,7 @@ def _current(row: Row, entry: Entry) -> Iterator[Record]:
     who, code = _identifiers(row)[0], entry.result.submission if entry.result else ""
     if (score := entry.adjustment.score) is not None:
         yield Record(who, SCORE, score, code, "", number(score and entry.lab.points))
-    attempts = filter(None, (entry.newer, entry.result, *reversed(entry.others)))
-    written = next((r for r in attempts if r.answers or r.attachments), None)
+    written = entry.written_work
     answers = written.answers if written else ""
     attachments = " ".join(sorted(written.attachments.values())) if written else ""
     for mark in entry.marks:
@@ -67,32 +85,45 @@ def _question(lab: Lab, table: str) -> tuple[str, str]:
 
 
 def load(out: Path) -> set[Record]:
-    try:
-        return {Record(*each) for each in json_lines.read(out / NAME)}
-    except (ValueError, TypeError):
-        raise GraderError(
-            f"{out / NAME} is damaged; restore it, or delete it to accept all marks"
-        ) from None
+    found: set[Record] = set()
+    for path in (out / LEGACY_NAME, *(out / FOLDER).glob("[!.]*.jsonl")):
+        try:
+            found.update(Record(*each) for each in json_lines.read(path))
+        except (ValueError, TypeError):
+            raise GraderError(
+                f"{path} is damaged; restore it, or delete it to accept its marks"
+            ) from None
+    return found
 
 
 def add(out: Path, records: Collection[Record]) -> None:
-    if records:
-        json_lines.write(out / NAME, sorted({*load(out), *records}))
+    if records and (new := sorted(set(records) - load(out))):
+        name = sha256(ascii(new).encode()).hexdigest()[:12]
+        json_lines.write(out / FOLDER / f"{name}.jsonl", new)
 
 
 def _with_history(
     lab_results: LabResults, entries: Sequence[tuple[Row, Entry]]
-) -> Iterator[tuple[Row, Record, list[Record]]]:
-    """Yields each current mark or score with the earlier records of the same value."""
+) -> Iterator[tuple[Row, Entry, Record, list[Record]]]:
+    """Yields each mark or score with the student's earlier records for its table. Skips
+    the marks whose lines name the current answer."""
     if not (lab_results.marks or lab_results.adjustments.students):
         return
-    known: dict[tuple[str, str, float], list[Record]] = {}
+    known: dict[tuple[str, str], list[Record]] = {}
     for each in sorted(load(lab_results.folder)):
-        known.setdefault((each.student, each.table, each.value), []).append(each)
+        known.setdefault((each.student, each.table), []).append(each)
+    aliases = lab_results.roster.aliases if lab_results.roster else {}
     for row, entry in entries:
+        current = {mark.table for mark in entry.marks if mark.answer and not mark.stale}
+        names = _identifiers(row) + [a for i in entry.lines for a in aliases.get(i, ())]
         for now in _current(row, entry):
-            keys = ((who, now.table, now.value) for who in _identifiers(row))
-            yield row, now, [each for key in keys for each in known.get(key, [])]
+            if now.table not in current:
+                old = [r for who in names for r in known.get((who, now.table), [])]
+                yield row, entry, now, old
+
+
+def _names_other_answer(entry: Entry, table: str) -> bool:
+    return any(mark.stale and mark.table == table for mark in entry.marks)
 
 
 def record(
@@ -100,21 +131,30 @@ def record(
     entries: Sequence[tuple[Row, Entry]],
     confirmed: Collection[str] = (),
 ) -> None:
-    """Records the basis of new marks and scores, and of all those that belong to the
-    students whose file names are in `confirmed`."""
-    found = _with_history(lab_results, entries)
-    new = [now for row, now, old in found if not old or row.student.file in confirmed]
+    """Records the basis of new marks and scores that do not state it, and of all those
+    that belong to the students whose file names are in `confirmed`."""
+    teams = {entry.team for row, entry in entries if row.student.file in confirmed}
+    new = []
+    for row, entry, now, old in _with_history(lab_results, entries):
+        work = entry.written_work if now.table.startswith(marks.WRITTEN) else None
+        if row.student.file in confirmed or work and entry.team in teams:
+            new.append(now)
+        elif _names_other_answer(entry, now.table):
+            continue
+        elif not old and work and attempts.has_several_answers(work):
+            new.append(now._replace(work=UNKNOWN))
+        elif all(each.value != now.value for each in old):
+            new.append(now)
     if confirmed or os.access(lab_results.folder, os.W_OK):
         add(lab_results.folder, new)
 
 
 def record_folder(lab: Lab, out: Path) -> None:
     """Like record(), but skips the marks of students who are not known yet."""
-    typed = replace(adjustments.load(out), skip_unknown=True)
+    typed = adjustments.load(out)
     if (typed.tables or typed.students) and (out / "results").is_dir():
-        lab_results = replace(class_results.read_lab(lab, out), adjustments=typed)
-        rows = class_results.everybody([lab_results])
-        record(lab_results, [(row, row.entries[0]) for row in rows])
+        found = class_results.read_leniently(lab, out)
+        record(found[0], [(row, row.entries[0]) for row in found.everybody])
 
 
 def _answer(lab_results: LabResults, basis: Record) -> object:
@@ -137,19 +177,23 @@ def _change(lab_results: LabResults, old: Record, now: Record) -> str:
         return "the question was reworded"
     if now.table in (SCORE, marks.CHECKOFF):
         return "new code" if old.work != now.work else ""
+    if old.work == UNKNOWN:
+        return "resubmitted, and the line does not say which answer was marked"
     same = old.work == now.work or _answer(lab_results, old) == _answer(
         lab_results, now
     )
-    return "" if same and old.attachments == now.attachments else "new answer"
+    return "" if same and old.attachments == now.attachments else NEW_ANSWER
 
 
-def find(
-    lab_results: LabResults, entries: Sequence[tuple[Row, Entry]]
-) -> list[tuple[Row, str]]:
-    """Returns the students with an outdated mark or score, each with the reason."""
+def find(lab_results: LabResults, entries: Sequence[tuple[Row, Entry]]) -> list[Stale]:
+    """Returns the outdated marks and scores."""
     found = []
-    for row, now, earlier in _with_history(lab_results, entries):
-        changes = [_change(lab_results, old, now) for old in earlier]
+    for row, entry, now, earlier in _with_history(lab_results, entries):
+        changes = [
+            _change(lab_results, r, now) for r in earlier if r.value == now.value
+        ]
+        changes += [OTHER_CODE] if _names_other_answer(entry, now.table) else []
         if changes and all(changes):
-            found.append((row, f"{now.table} = {now.value:g}; {changes[-1]}"))
+            change = NEW_ANSWER if NEW_ANSWER in changes else changes[-1]
+            found.append(Stale(row, now.table, now.value, change))
     return found

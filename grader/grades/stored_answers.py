@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import re
+from hashlib import sha256
 from pathlib import Path
 
 from grader.results import file_store
 from grader.results.result import Result
+from labs.course.lab import Question
+from labs.course.questions import Answers
 
 # Formats that browsers never treat as web pages. Each has a pattern for its first bytes
 # and its extensions, of which the first is the default.
@@ -33,6 +36,15 @@ def answers_of(folder: Path, result: Result) -> str | None:
         return None
     text = file_store.load(folder, result.answers).decode("utf-8", "replace")
     return text.replace("\r\n", "\n")
+
+
+def answer_code(question: Question, answers: Answers, source: Result | None) -> str:
+    """Returns a short hash of everything that a marker reads for one question.
+    `answers` is the parsed file of `source`. Markers' files contain these codes, so the
+    calculation must not change."""
+    texts = [question.text, answers.by_question.get(question, ""), answers.unassigned]
+    texts += sorted(source.attachments.values()) if source else []
+    return sha256(ascii([text.split() for text in texts]).encode()).hexdigest()[:6]
 
 
 def inert_name(name: str, data: bytes) -> str:

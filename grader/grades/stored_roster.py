@@ -3,6 +3,9 @@
 A new roster replaces the old one, but may lack columns that the old one had, such as
 GitHub logins or groups. A second file therefore lists every student seen so far.
 The copy omits the grades, so it rarely changes, and git can union-merge all the files.
+
+The second file also records the lab's teams. They are frozen once a team's submission
+has been graded, because a later roster shows the teams of a later lab.
 """
 
 from __future__ import annotations
@@ -14,7 +17,9 @@ from grader.common.errors import GraderError
 from grader.common.students import Student
 from grader.grades import identity, json_lines
 from grader.grades import roster as rosters
+from grader.grades.matching import Groups
 from grader.grades.roster import GROUP, Roster
+from grader.results.reader import results_in
 from grader.results.result import read_json, write_shared
 from labs.course.lab import Lab
 
@@ -52,7 +57,7 @@ def seen(out: Path, groups: bool = True) -> Seen:
 
 
 def _completed(roster: Roster, lab: Lab, out: Path) -> Roster:
-    """Adds the aliases, groups and former students that earlier rosters had."""
+    """Adds the aliases and former students of earlier rosters, and the lab's teams."""
     distinct: dict[object, Path] = {}  # usually all labs have the same students
     for folder in (out, *other_labs(lab, out)):
         path = folder / SEEN
@@ -65,25 +70,56 @@ def _completed(roster: Roster, lab: Lab, out: Path) -> Roster:
     people = identity.join([current, *([s for s, _ in each] for each in lists)], 1)
     uncertain = {group for pair in people.uncertain for group in pair}
     students, aliases, former = dict(roster.students), dict(roster.aliases), []
+    teams, new_teams = {student.group for student, _ in lists[0]} - {""}, {}
     for group in people.groups:
+        team = next((m.student.group for m in group if m.list_index == 1), "")
         earlier = [lists[m.list_index - 1][m.index] for m in group if m.list_index]
         if group[0].list_index and group not in uncertain:
             former.append(earlier[0][0])
-        for line in (lines[m.index] for m in group if not m.list_index and earlier):
+        for line in (lines[m.index] for m in group if not m.list_index):
+            student = students[line]
             known = {alias for _, each in earlier for alias in each}
             known |= {v for s, _ in earlier for v in (s.login, s.id, s.email) if v}
+            known |= {s.name for s, _ in earlier} - {student.name, ""}
             aliases[line] = sorted({*aliases[line], *known})
-            if GROUP not in roster.columns:
-                students[line] = replace(students[line], group=earlier[0][0].group)
-    return replace(roster, students=students, aliases=aliases, former=former)
+            joins = student.group in teams and (earlier or group not in uncertain)
+            if student.group != team and (team or joins):
+                students[line] = replace(student, group=team)
+                if GROUP in roster.columns:
+                    new_teams[line] = student.group
+    return replace(
+        roster, students=students, aliases=aliases, former=former, new_teams=new_teams
+    )
 
 
 def is_stored(roster: Roster, out: Path) -> bool:
     return (out / NAME).is_file() and (out / NAME).read_bytes() == roster.without_grades
 
 
-def _save_students(lab: Lab, out: Path, roster: Roster) -> None:
-    whole = _completed(roster, lab, out)
+def _has_team_results(roster: Roster, out: Path) -> bool:
+    groups = Groups(roster)
+    return bool(groups.members) and any(
+        groups.participants or groups.named(each.student.group or each.student.name)
+        for each in results_in(out)
+    )
+
+
+def _with_renamed_participants(roster: Roster, out: Path) -> Roster:
+    """Adds former names and addresses to a Moodle worksheet, whose only stable ID may
+    be the participant number."""
+    lines = {s.participant: i for i, s in roster.students.items() if s.participant}
+    previous, aliases = own(out) if lines else None, dict(roster.aliases)
+    taken = {value for s in roster.students.values() for value in (s.name, s.email)}
+    for old in previous.students.values() if previous else ():
+        if (line := lines.get(old.participant)) is not None:
+            aliases[line] = [*aliases[line], *({old.name, old.email} - taken - {""})]
+    return replace(roster, aliases=aliases)
+
+
+def _save_students(lab: Lab, out: Path, roster: Roster, new_teams: bool) -> None:
+    whole = _completed(_with_renamed_participants(roster, out), lab, out)
+    if whole.new_teams and (new_teams or not _has_team_results(whole, out)):
+        whole = replace(whole, students=roster.students)
     # IDs are already stored; adding them as aliases would needlessly change the file.
     rows = [
         (s, sorted(set(whole.aliases[line]) - {s.login, s.id, s.email}))
@@ -94,9 +130,10 @@ def _save_students(lab: Lab, out: Path, roster: Roster) -> None:
     (out / LEGACY_SEEN).unlink(missing_ok=True)
 
 
-def save(lab: Lab, out: Path, roster: Roster) -> None:
-    if not (is_stored(roster, out) and (out / SEEN).is_file()):
-        _save_students(lab, out, roster)
+def save(lab: Lab, out: Path, roster: Roster, new_teams: bool = False) -> None:
+    """With `new_teams`, the roster's teams replace even the frozen ones."""
+    if new_teams or not (is_stored(roster, out) and (out / SEEN).is_file()):
+        _save_students(lab, out, roster, new_teams)
         write_shared(out / NAME, roster.without_grades)
     for newest in other_labs(lab, out)[:1]:
         serial = _serial(newest) + (not is_stored(roster, newest))
@@ -123,5 +160,5 @@ def load(lab: Lab, out: Path) -> Roster | None:
         for line, student in roster.students.items()
         if not (student.participant and student.name.endswith(student.participant))
     }
-    roster.late = set()
+    roster.late, roster.times = set(), {}
     return _completed(roster, lab, out) if roster.students else None

@@ -20,6 +20,8 @@ class Tally:
     absent: list[str] = field(default_factory=list)
     # Students who were not regraded, because their files in the download have changed.
     changed: list[str] = field(default_factory=list)
+    # Students whose stored attempt is later than the one in the download.
+    superseded: list[str] = field(default_factory=list)
     results: dict[str, Result] = field(default_factory=dict)
     scores: dict[str, Breakdown] = field(default_factory=dict)  # of the graded results
     seconds: list[float] = field(default_factory=list)
@@ -90,6 +92,12 @@ def summary(tally: Tally, zero_refused: bool = False) -> Iterator[str]:
         )
     if unfinished:
         yield f"Not finished: {_names(unfinished)}. Run the same command to retry."
+    if tally.superseded:
+        yield (
+            "Not graded, because a later attempt is already stored: "
+            f"{format_names(sorted(tally.superseded))}. Check that this is the latest "
+            "download. To go back to these files, add --only STUDENT --again."
+        )
     if tally.changed:
         yield (
             "Not regraded, because the download no longer contains the files that were "

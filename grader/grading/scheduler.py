@@ -35,11 +35,11 @@ from grader.grading.progress import Tally, format_score, remark
 from grader.grading.sharding import StudentLocks
 from grader.intake import migrate_names, repositories
 from grader.intake.read_submission import read_submission
-from grader.results import file_store
+from grader.results import attempts, file_store
 from grader.results import result as results
 from grader.results import version
 from grader.results.folders import out_folder, work_folder
-from grader.results.reader import results_in
+from grader.results.reader import load_lazily, results_in, with_tests
 from grader.results.result import STARTER, Result
 from grader.results.score import Breakdown, Scheme, breakdown
 from grader.results.statuses import Status
@@ -175,17 +175,15 @@ class Grading:
         started = time.monotonic()
         student = task.source.student
         path = self.plan.out / "results" / f"{student.file}.json"
-        if later := self._later_attempt(task, path):
-            note = " A later attempt is already graded; use --again to replace it."
-            self._finished(task, later, started, skipped=True, note=note)
-            return
+        # A newer attempt without a grade is stored separately, and comes first.
+        known = list(filter(None, map(load_lazily, (results.next_path(path), path))))
         try:
             slot_config = SlotConfig(self.options.confine, self.level, slot, self.work)
             submission = read_submission(
                 task.source, self.lab, self.reference, slot_config
             )
         except OSError as error:
-            fresh = self._blank(task, "")
+            fresh = self._blank(task, known)
             attempt = results.attempt(path, fresh, task.again)
             attempt.result.status = Status.INFRA_ERROR
             attempt.result.note = f"cannot read the submission: {error.strerror}"
@@ -198,7 +196,12 @@ class Grading:
         if submission.absent and self.plan.skip_absent:
             self._skip(task, self.tally.absent, "no files for this lab")
             return
-        fresh = self._blank(task, submission.hash, submission)
+        fresh = self._blank(task, known, submission)
+        if self._is_superseded(task, fresh, known):
+            self.tally.superseded.append(student.name)
+            note = " A later attempt is already graded; use --again to replace it."
+            self._finished(task, with_tests(known[-1]), started, True, note)
+            return
         if submission.refusal is not None:
             attempt = results.attempt(path, fresh, task.again)
             attempt.result.settle(self.lab)
@@ -222,17 +225,14 @@ class Grading:
             parked = self._run(task, slot_config, path, submission, fresh)
             self._finish_or_requeue(task, path, fresh, started, parked)
 
-    def _later_attempt(self, task: Task, path: Path) -> Result | None:
-        """Returns the stored grade if it is for a later attempt than any in this
-        download. That happens when an old download is graded after a newer one."""
-        source = task.source
-        if task.again or not (source.uploads and source.uploads[0].attempt):
-            return None
-        stored = results.load(path)
-        if stored is None or stored.receipt.platform != source.receipt.platform:
-            return None
-        later = stored.counts and stored.receipt.time > source.receipt.time
-        return stored if later else None
+    def _is_superseded(self, task: Task, fresh: Result, known: list[Result]) -> bool:
+        """Returns whether work from a later attempt is stored. That happens when an old
+        download is graded after a newer one."""
+        return not (task.again or self.plan.previous) and any(
+            attempts.is_older(fresh, each)
+            for each in known
+            if each.counts or each.stored or each.answers or each.attachments
+        )
 
     def _has_changed(self, task: Task, submission: Submission) -> bool:
         """Returns whether a regrade had to read the original download and found
@@ -259,12 +259,12 @@ class Grading:
         return stored if stored.submission != submission.hash else None
 
     def _blank(
-        self, task: Task, digest: str, submission: Submission | None = None
+        self, task: Task, known: list[Result], submission: Submission | None = None
     ) -> Result:
         fresh = version.blank(
             self.lab,
             task.source.student,
-            digest,
+            submission.hash if submission else "",
             self.version,
             self.options.seed,
             self.earlier,
@@ -274,11 +274,14 @@ class Grading:
             return results.with_metadata(fresh, self.plan.previous[fresh.student.file])
         fresh.folder = self.folder
         fresh.receipt = repositories.receipt_of(task.source)
+        latest = known[0] if known else None
+        fresh.attempts = latest.attempts if latest else []
         if submission is not None:
+            fresh.attempts = attempts.extended(latest, attempts.fingerprint(submission))
             fresh.stored = file_store.save(self.plan.out, submission.all_files)
             fresh.untouched = submission.refusal is None and submission.untouched
             fresh.remarks = list(submission.remarks)
-            written_work.store(self.plan.out, fresh, submission)
+            written_work.store(self.plan.out, fresh, submission, known)
             fresh.remarks += [STARTER] if fresh.untouched else []
         return fresh
 

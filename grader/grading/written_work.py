@@ -2,27 +2,26 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from pathlib import Path
 
 from grader.common.submission import Submission
 from grader.common.text import format_names
 from grader.intake.answers_file import NOT_KEPT_HASH, has_answers
 from grader.results import file_store
-from grader.results import result as results
 from grader.results.result import Result
 
 EARLIER_ANSWERS = "The answers.md from your previous submission was kept."
 
 
-def store(out: Path, fresh: Result, submission: Submission) -> None:
+def store(
+    out: Path, fresh: Result, submission: Submission, attempts: Sequence[Result]
+) -> None:
     """Stores answers.md and the attachments. Keeps the earlier written work that this
-    submission does not replace."""
+    submission does not replace. `attempts` are the stored results, newest first."""
     if submission.answers is not None:
         fresh.answers = file_store.save_one(out, submission.answers)
     fresh.attachments = file_store.save(out, submission.attachments)
-    path = out / "results" / f"{fresh.student.file}.json"
-    # A refused upload, such as one with only answers.md, is stored separately.
-    attempts = list(filter(None, map(results.load, (results.next_path(path), path))))
     answered = has_answers(submission.answers or b"")
     earlier = next((each.answers for each in attempts if each.answers), "")
     if not answered and earlier not in ("", fresh.answers):

@@ -11,6 +11,7 @@ import re
 from collections.abc import Iterator
 from functools import cache
 
+from grader.common.paths import current_course
 from grader.intake.select_files import Candidate, Choice, candidate
 from grader.intake.split_files import parent_file
 from labs.course.editions import FIRST, latest_like, new_files
@@ -34,6 +35,12 @@ def edition_in(text: bytes) -> int:
     if found := _EDITION.search(text):
         return int(found[1])
     return EDITION if text in _reference_texts() else FIRST
+
+
+def assumed_edition(text: bytes, lab: Lab) -> int:
+    """Like edition_in(), but a course knows which edition it handed out."""
+    is_known = current_course() and not lab.earlier_packages
+    return lab.edition if is_known else edition_in(text)
 
 
 @cache

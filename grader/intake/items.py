@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 
@@ -9,7 +10,10 @@ from grader.common.students import Source, Student, Upload
 from grader.intake import class_zip
 from grader.intake.folder_reader import read_regular
 
-_JUNK = ("__MACOSX", "Thumbs.db", "desktop.ini")
+# Windows leaves NAME:Zone.Identifier next to each download that is copied into WSL.
+_JUNK = re.compile(
+    r"^\.|^(__MACOSX|Thumbs\.db|desktop\.ini)$|[:\uf03a]Zone\.Identifier(:\$DATA)?$"
+)
 
 
 @dataclass(frozen=True)
@@ -41,7 +45,7 @@ class Item:
             prefix = f"{self.member}/" if self.member else ""
             children = class_zip.open_zip(self.path).children(prefix).items()
             found = [Item(n, self.path, folder, prefix + n) for n, folder in children]
-        kept = [i for i in found if not i.name.startswith(".") and i.name not in _JUNK]
+        kept = [i for i in found if not _JUNK.search(i.name)]
         return sorted(kept, key=lambda item: item.name)
 
     def read(self, limit: int) -> bytes:

@@ -6,13 +6,15 @@ import re
 from collections.abc import Collection, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from difflib import get_close_matches
+from functools import cache
 
 from grader.common.submission import Submission
 from grader.intake.folder_reader import LoadedFile, Refusal
 from grader.intake.select_files import Folder
 from grader.intake.source_text import decode_source
 from labs.course import puzzles
-from labs.course.lab import Lab
+from labs.course.lab import ROOT, Lab
 from labs.course.puzzles import ANSWER_SUFFIX
 from labs.framework.puzzles.referee import MAX_BYTES
 
@@ -22,9 +24,9 @@ def is_scenario(loaded: LoadedFile) -> bool:
 
 
 def _puzzle_name(loaded: LoadedFile) -> str:
-    """Returns the file's stem, without any number that a platform or browser added."""
+    """Returns the file's stem, without any suffix that marks it as a copy."""
     stem = loaded.name.lower().partition(ANSWER_SUFFIX)[0]
-    return re.sub(r"(-\d+| ?\(\d+\))+$", "", stem).replace("_", "-")
+    return re.sub(r"(-\d+| ?\(\d+\)|( -)? copy( \d+)?)+$", "", stem).replace("_", "-")
 
 
 def _contents(loaded: LoadedFile) -> bytes:
@@ -34,6 +36,27 @@ def _contents(loaded: LoadedFile) -> bytes:
     with suppress(Refusal):
         data = decode_source(loaded.name, data)
     return data[: MAX_BYTES + 1]
+
+
+@cache
+def _all_puzzles() -> set[str]:
+    return {path.stem for path in ROOT.glob("labs/*/puzzles/*.toml")}
+
+
+def _misnamed(loaded: LoadedFile, missing: list[str]) -> list[str]:
+    """Returns a remark if an unused file may answer one of the `missing` puzzles."""
+    name = _puzzle_name(loaded).partition(".")[0]
+    is_from_package = not {"labs", "tests", "build"}.isdisjoint(loaded.folder)
+    if is_from_package or name in _all_puzzles().difference(missing):
+        return []
+    similar = get_close_matches(name, missing, 1, 0.8)
+    if not (similar or is_scenario(loaded)):
+        return []
+    files = " or ".join(each + ANSWER_SUFFIX for each in similar or missing)
+    return [
+        f"{loaded.quoted_path} was not used for a puzzle. If it is an answer, "
+        f"name it {files}."
+    ]
 
 
 def attach(
@@ -64,4 +87,8 @@ def attach(
                 remarks.append(f"{loaded.quoted_path} was ignored: {loaded.data}")
             else:
                 answers[file] = _contents(loaded)
+    missing = [name for name in names if name + ANSWER_SUFFIX not in answers]
+    for loaded in (each for upload in uploads for each in upload if missing):
+        if not (is_scenario(loaded) and _puzzle_name(loaded) in names):
+            remarks += _misnamed(loaded, missing)
     return replace(submission, puzzles=answers, remarks=tuple(remarks))

@@ -110,7 +110,7 @@ class Contents:
         evidence = int(set(other.files) == texts.keys() != set(lab.files))
         for name in texts.keys() & set(other.files):
             own = _lines(texts[name].decode(errors="replace"))
-            edition = editions.edition_in(texts[name])
+            edition = editions.assumed_edition(texts[name], lab)
             if edition == 3 and old_starters.third_core_starter(name):
                 continue  # students wrote this file's functions on both tracks
             is_old = edition <= old_starters.LAST_EDITION
@@ -142,6 +142,7 @@ class Contents:
         return (
             bool(ours - theirs)
             and included.isdisjoint(ours)
-            and editions.edition_in(text) > old_starters.LAST_EDITION
+            and editions.assumed_edition(text, lab) > old_starters.LAST_EDITION
+            and not own.isdisjoint(_starter_lines(other, name, False))
             and not _has(own, _reference_lines(lab, name, False))
         )

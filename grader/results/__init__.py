@@ -3,6 +3,7 @@
 statuses    enums for verdicts, kinds, statuses and faults
 score       turns verdicts, points and decisions into a score
 result      the JSON format, and atomic updates of a result file
+attempts    orders the attempts of one student
 reader      reads all results in a folder
 file_store  stores submitted files by content hash
 shard_log   records which shards of a class have finished

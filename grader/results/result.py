@@ -9,6 +9,7 @@ infrastructure error or a refused submission therefore never overwrites a grade.
 
 from __future__ import annotations
 
+import errno
 import json
 import os
 import re
@@ -16,6 +17,7 @@ import uuid
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass, field, replace
 from datetime import datetime, timezone
+from hashlib import sha256
 from pathlib import Path
 from typing import Any, Literal
 
@@ -29,6 +31,7 @@ from labs.course.lab import Lab
 
 SCHEMA = 1
 HISTORY_MAX = 50
+_MAX_STEM = 200  # bytes; leaves room for the suffix of a temporary file
 ATTEMPT = ".next.json"
 # The remark shown to a student who submitted the unmodified starter.
 STARTER = (
@@ -54,6 +57,7 @@ METADATA_FIELDS = (
     "untouched",
     "folder",
     "receipt",
+    "attempts",
     "stored",
     "answers",
     "attachments",
@@ -150,6 +154,8 @@ class Result:
     untouched: bool = False
     folder: str = ""  # the download's path, unless the result is in a course
     receipt: Receipt = Receipt()
+    # The fingerprints of the attempts so far, ending with this one (see attempts.py).
+    attempts: list[str] = field(default_factory=list)
     # The content hash of each submitted file, by name (see file_store.py).
     stored: dict[str, str] = field(default_factory=dict)
     answers: str = ""  # the content hash of answers.md, if there is one
@@ -264,6 +270,7 @@ class Result:
         for parent, key in (
             *((table["student"], key) for key in ("canvas", "participant", "group")),
             (table, "receipt"),
+            (table, "attempts"),
             (table, "stored"),
             (table, "answers"),
             (table, "attachments"),
@@ -307,6 +314,7 @@ class Result:
             "untouched",
             "folder",
             "receipt",
+            "attempts",
             "stored",
             "answers",
             "attachments",
@@ -388,6 +396,7 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
             untouched=bool(table.get("untouched")) or _LEGACY_STARTER_REMARK in remarks,
             folder=str(table.get("folder", "")),
             receipt=_parse_receipt(table.get("receipt", {})),
+            attempts=list(map(str, table.get("attempts", []))),
             stored={name: str(sha) for name, sha in table.get("stored", {}).items()},
             answers=str(table.get("answers", "")),
             attachments={k: str(v) for k, v in table.get("attachments", {}).items()},
@@ -439,7 +448,9 @@ def write_atomically(
     other threads or machines may write the same file concurrently.
     """
     suffix = uuid.uuid4().hex if shared else "new"
-    temporary = path.with_name(f".{path.name}.{suffix}")
+    name = os.fsencode(path.name)
+    stem = path.name if len(name) <= _MAX_STEM else sha256(name).hexdigest()
+    temporary = path.with_name(f".{stem}.{suffix}")
     try:
         with open(temporary, "wb") as file:
             file.write(data)
@@ -458,9 +469,11 @@ def write_atomically(
             temporary.unlink(missing_ok=True)
         except OSError:
             pass
+        is_full = error.errno in (errno.ENOSPC, errno.EDQUOT, errno.EFBIG)
+        fix = "free some disk space" if is_full else "fix that problem"
         raise StoreError(
             f"cannot write {path}: {error.strerror}; the previously stored data is "
-            "intact, so free some disk space and run the same command again"
+            f"intact, so {fix} and run the same command again"
         ) from None
 
 

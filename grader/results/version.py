@@ -39,6 +39,7 @@ _NOT_HASHED = (
     "intake/answers_file.py",
     "intake/survey.py",
     "packaging/",
+    "results/attempts.py",
     "results/folders.py",
     "results/reader.py",
     "results/shard_log.py",

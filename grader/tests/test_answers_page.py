@@ -108,7 +108,8 @@ def test_a_pasted_block_reaches_the_gradebook_and_the_page(course: Course) -> No
             re.findall(r"(?s)<pre>(\[written.*?)</pre>", page(course))[0]
         )
 
-    assert first_block() == '[written.1]\npoints = 2\n"bo" = ""\n"ada" = ""\n'
+    without_codes = re.sub(", answer [0-9a-f]{6}", "", first_block())
+    assert without_codes == '[written.1]\npoints = 2\n"bo" = ""\n"ada" = ""\n'
     marked = first_block().replace('""', "1.5", 1).replace('""', "0")
     with open(course.out / "adjustments.toml", "a") as file:
         file.write(marked)

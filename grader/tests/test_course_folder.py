@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from grader.cli import installed
 from grader.cli.parser import main
 from grader.common.options import Options
 from grader.results.version import lab_version
@@ -23,6 +24,7 @@ def run(course, confine, capsys, monkeypatch):
     """Runs commands in a temporary folder, and returns their output."""
     write_tools(course.root / "tools", confine, ROOT)
     monkeypatch.chdir(course.root)
+    monkeypatch.setattr(installed, "packages", lambda *_: None)
 
     def command(*words, status=0):
         flags = tool_flags(course.root / "tools", words[0])
@@ -110,7 +112,7 @@ def test_edited_frozen_points_survive_a_regrade_from_outside(run, fall, monkeypa
     out = fall / "grades/lab1"
     before = course_file.load(fall / "course.toml").chosen_labs()[0].points
     edit(out / "frozen.toml", '" = ', '" = 1')
-    assert "out of date" in run("collect")
+    assert "out of date" in run("collect", status=2)
     monkeypatch.chdir("..")
     output = run("regrade", "--lab=lab1", "--out", out)
     assert output.count(f"{before + 10:g}/{before + 10:g}") == 2

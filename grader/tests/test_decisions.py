@@ -102,6 +102,7 @@ def collect(course: Course, cell: str | None, *words: str) -> str:
     if cell is not None:
         export.write_text(
             f"Student,ID,SIS Login ID,Section,Lab 1\nAda,1,ada,S,{cell}\n"
+            "Points Possible,,,,70\n"
         )
     assert call(course, "collect", f"--roster={export}", f"--to={target}", *words) == 0
     return list(csv.reader(target.read_text().splitlines()))[1][4]
@@ -169,7 +170,9 @@ CANVAS = "Student,ID,SIS Login ID,Section,Lab 1\nAda,1,ada,S,\nBob,2,bob,S,\n"
 def cells(course: Course, roster: str) -> list[str]:
     path = course.root / "roster.csv"
     path.write_text(roster)
-    assert call(course, "collect", f"--roster={path}", f"--to={path}") == 0
+    assert (
+        call(course, "collect", f"--roster={path}", f"--to={path}", "--no-scale") == 0
+    )
     return [line.rpartition(",")[2] for line in path.read_text().splitlines()[1:]]
 
 
@@ -249,7 +252,7 @@ def test_an_override_keeps_its_percentage_when_a_test_is_dropped(
 ) -> None:
     submit(course, 0)
     (course.out / "adjustments.toml").write_text("[ada]\nscore = 35")
-    assert collect(course, "", f"--drop-test={HIDDEN[0]}") == "25"  # of 50
+    assert collect(course, "", f"--drop-test={HIDDEN[0]}", "--no-scale") == "25"  # of 50
 
 
 def test_a_waived_test_causes_no_deduction(course: Course) -> None:

@@ -216,7 +216,7 @@ def test_a_collected_roster_can_be_collected_again(course: Course, capsys: Any) 
     call(course, "grade", str(course.submissions))
     roster = course.root / "canvas.csv"
     roster.write_text(
-        "Student,ID,SIS Login ID,Section,Lab 1 (7)\n"
+        "Student,ID,SIS Login ID,Section,Lab 1 (7)\nPoints Possible,,,,70\n"
         '"Ferro, Iva",1,iferro,S1,\n"Tan, Wei",2,wtan,S1,EX\n'
     )
     capsys.readouterr()
@@ -225,7 +225,7 @@ def test_a_collected_roster_can_be_collected_again(course: Course, capsys: Any) 
         output = capsys.readouterr()
         assert output.out.startswith(f"{roster}: 1 grade for 2 students\n")
         assert "1 refused: Tan, Wei." in output.err and "Warning" not in output.err
-    assert roster.read_text("utf-8").splitlines()[1:] == [
+    assert roster.read_text("utf-8").splitlines()[2:] == [
         '"Ferro, Iva",1,iferro,S1,60',
         '"Tan, Wei",2,wtan,S1,EX',
     ]

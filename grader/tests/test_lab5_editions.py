@@ -86,15 +86,17 @@ def test_a_class_without_a_course_keeps_its_points(run, released, selection):
         assert points(record) == points(stored(released / f"{selection}-3"))
 
 
-@pytest.mark.parametrize("was_handed_out", [True, False])
-def test_a_course_with_all_parts_keeps_its_points(run, released, was_handed_out):
+def test_a_download_does_not_choose_the_edition_of_a_course(run):
     run("init", "fall")
-    out = Path("fall/grades/lab5")
-    if was_handed_out:
-        out.mkdir(parents=True)
-        (out / frozen.NAME).write_text(
-            (released / "core-all-3/frozen.toml").read_text()
-        )
+    files = download("in", old_work("core-all"))
+    run("grade", files, "--course=fall", "--force", *flags("core-all"))
+    assert stored("fall/grades/lab5").edition == EDITION
+
+
+def test_a_course_with_all_parts_keeps_its_points(run, released):
+    run("init", "fall")
+    record = (released / "core-all-3/frozen.toml").read_bytes()
+    out = write_files(Path("fall/grades/lab5"), {frozen.NAME: record})
     files = download("in", old_work("core-all"))
     assert "missing" not in run("grade", files, "--course=fall", *flags("core-all"))
     assert points(stored(out)) == points(stored(released / "core-all-3"))

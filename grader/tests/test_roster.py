@@ -118,7 +118,7 @@ def test_separate_last_and_first_name_columns(course: Course) -> None:
     text = (
         "\ufeffLastName,FirstName,ID,SIS Login ID,Section,Lab 1\nFerro,Iva,501,if,S1,\n"
     )
-    done = filled(course, text, result(course, "ferroiva", canvas="501"))
+    done = filled(course, text, result(course, "ferroiva", canvas="501"), scale=False)
     # Canvas does not recognize these columns after a byte order mark.
     assert done.text.startswith("LastName,FirstName,ID")
     assert cells(done.text)[1] == ["Ferro", "Iva", "501", "if", "S1", "70"]
@@ -186,7 +186,7 @@ def test_unlisted_students_get_a_warning_and_no_row(course: Course) -> None:
 )
 def test_the_labs_column_is_found(course: Course, title: str, found: bool) -> None:
     text = f"Student,ID,SIS Login ID,Section,{title}\nIva,1,iferro,S1,\n"
-    done = filled(course, text, result(course, "iferro"))
+    done = filled(course, text, result(course, "iferro"), scale=False)
     table = cells(done.text)
     if found:
         assert table == [*cells(text)[:1], ["Iva", "1", "iferro", "S1", "70"]]

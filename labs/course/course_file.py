@@ -7,9 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from dataclasses import dataclass, field
-from datetime import datetime
+from datetime import datetime, tzinfo
 from difflib import get_close_matches
 from pathlib import Path
+from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from labs.course import puzzles, typed_toml
 from labs.course.errors import UserError
@@ -25,6 +26,9 @@ _TOP = """\
 name = {name}
 term = {term}
 policy = {policy}  # for example, your rules on collaboration and language models
+
+# The time zone of the due dates and of your platform, such as "America/Los_Angeles".
+timezone = {timezone}
 
 # One table for each lab that you assign.
 #   track    "core" (the central algorithms) or "full" (students write everything)
@@ -49,6 +53,7 @@ class Course:
     policy: str = ""
     due: dict[str, datetime] = field(default_factory=dict)  # by lab ID
     puzzle_points: dict[str, float] = field(default_factory=dict)  # by lab ID
+    zone: ZoneInfo | None = None
 
     @property
     def folder(self) -> Path:
@@ -85,18 +90,40 @@ def _syllabus(reader: Reader, lab: str) -> Syllabus:
         raise reader.error(f"is invalid: {error}") from None
 
 
+def _zone(reader: Reader) -> ZoneInfo | None:
+    name = reader.text("timezone", "").strip()
+    try:
+        return ZoneInfo(name) if name else None
+    except (ZoneInfoNotFoundError, ValueError, OSError):
+        raise reader.error(
+            f"has the unknown timezone {name!r}; use a name from the package tzdata, "
+            'such as "America/Los_Angeles" or "Europe/Berlin"'
+        ) from None
+
+
+def in_zone(time: datetime, zone: tzinfo | None) -> datetime:
+    """Interprets a time in `zone`, unless it has an offset of its own."""
+    return time.replace(tzinfo=time.tzinfo or zone)
+
+
+def due_text(due: datetime) -> str:
+    return f"{due:%A}, {due.day} {due:%B %Y, %H:%M %Z}".strip()
+
+
 def load(path: Path) -> Course:
     table = typed_toml.parse(path, typed_toml.read_text(path))
     top = Reader(path, "the file", table)
     ids = sorted(p.parent.name.split("-")[0] for p in ROOT.glob("labs/*/lab.toml"))
-    _check_keys(top, [*_TEXTS, *ids])
+    _check_keys(top, [*_TEXTS, "timezone", *ids])
+    zone = _zone(top)
     labs, due, puzzle_points = {}, {}, {}
     for lab in (each for each in ids if each in table):
         reader = Reader(path, f"[{lab}]", table[lab])
         _check_keys(reader, ("track", "parts", "due", "puzzles"))
         labs[lab] = _syllabus(reader, lab)
         if "due" in table[lab]:
-            due[lab] = typed_toml.due_date(f"{path}: in [{lab}],", table[lab]["due"])
+            typed = typed_toml.due_date(f"{path}: in [{lab}],", table[lab]["due"])
+            due[lab] = in_zone(typed, zone)
         if points := reader.other_points("puzzles", "for each puzzle"):
             if not puzzles.paths(lab_of(lab)):
                 raise reader.error("has no puzzles; remove that line")
@@ -104,7 +131,7 @@ def load(path: Path) -> Course:
     if not labs:
         raise top.error("lists no labs; add a table such as [lab1]")
     name, term, policy = (top.text(key, "").strip() for key in _TEXTS)
-    return Course(path, labs, name, term, policy, due, puzzle_points)
+    return Course(path, labs, name, term, policy, due, puzzle_points, zone)
 
 
 def recommended() -> dict[str, Course]:
@@ -114,7 +141,8 @@ def recommended() -> dict[str, Course]:
 
 def to_toml(course: Course) -> str:
     """Returns the text of a new course.toml, which has no due dates yet."""
-    text = _TOP.format(**{key: toml_value(getattr(course, key)) for key in _TEXTS})
+    texts = {key: toml_value(getattr(course, key)) for key in _TEXTS}
+    text = _TOP.format(timezone=toml_value(str(course.zone or "")), **texts)
     for lab, each in course.labs.items():
         parts = ",".join(map(lab_of(lab).part_name, each.parts)) or "all"
         text += _LAB.format(lab=lab, track=each.track, parts=parts)

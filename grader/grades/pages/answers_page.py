@@ -15,11 +15,11 @@ from markupsafe import Markup, escape
 
 from grader.common.errors import StoreError
 from grader.common.text import format_names, visible
-from grader.grades import marks
+from grader.grades import marks, stale_marks
 from grader.grades.class_results import Entry, LabResults, Row
 from grader.grades.pages.marks_table import table_to_paste
 from grader.grades.pages.templating import render
-from grader.grades.stored_answers import answers_of, inert_name
+from grader.grades.stored_answers import answer_code, answers_of, inert_name
 from grader.intake.answers_file import NOT_KEPT_HASH
 from grader.results import file_store
 from grader.results.result import Result, write_shared
@@ -62,6 +62,7 @@ class Author:
     has_other_text: bool = False
     links: dict[str, str] = field(default_factory=dict)  # attachments' paths, by name
     problems: list[str] = field(default_factory=list)  # with attachments
+    stale: set[str] = field(default_factory=set)  # the tables with an outdated mark
 
     @property
     def name(self) -> str:
@@ -70,7 +71,8 @@ class Author:
     def mark(self, table: str) -> str:
         """Describes the mark so far. A group has several if its members' differ."""
         own = (m for entry in self.entries for m in entry.marks if m.table == table)
-        return "; ".join(dict.fromkeys(mark.text for mark in own))
+        text = "; ".join(dict.fromkeys(mark.text for mark in own))
+        return f"mark again; was {text}" if table in self.stale else text
 
 
 @dataclass(frozen=True)
@@ -79,15 +81,8 @@ class Section:
     answered: list[Author]
     attached: list[Author]  # their answers may be in their attachments
     unanswered: list[Author]
-    table: str  # the name of the question's table in adjustments.toml
+    table: str  # the name of the question's table of marks
     to_paste: str
-
-
-def _source(entry: Entry) -> Result | None:
-    """Returns the submission whose answers are shown. A newer attempt comes first even
-    without a grade, because a student may upload nothing but answers.md."""
-    attempts = (entry.newer, entry.result, *reversed(entry.others))
-    return next((a for a in attempts if a and (a.answers or a.attachments)), None)
 
 
 def _authors(rows: Sequence[Row], index: int) -> list[Author]:
@@ -102,7 +97,7 @@ def _authors(rows: Sequence[Row], index: int) -> list[Author]:
         entries = [row.entries[index] for row in members]
         by_hash = {
             (each.answers, *sorted(each.attachments.values())): each
-            for each in map(_source, entries)
+            for each in (entry.written_work for entry in entries)
             if each
         }
         found += [Author(members, entries, source) for source in by_hash.values()]
@@ -167,7 +162,16 @@ def _section(
     unanswered = [each for each in rest if not (each.links or each.problems)]
     table = f"{marks.WRITTEN}.{number}"
     rows = [row for each in answered + attached + unanswered for row in each.rows]
-    to_paste = table_to_paste(table, len(question.rubric), rows, index)
+    codes: dict[str, str] = {}
+    for author in authors:
+        for row, entry in zip(author.rows, author.entries):
+            # The members of a group may have submitted different files, or none.
+            if (own := entry.written_work) is None:
+                codes[row.student.file] = answer_code(question, Answers(), None)
+            elif author.source and own.answers == author.source.answers:
+                codes[row.student.file] = answer_code(question, author.answers, own)
+    changed = {row.student.file for a in authors if table in a.stale for row in a.rows}
+    to_paste = table_to_paste(table, len(question.rubric), rows, index, codes, changed)
     return Section(question, answered, attached, unanswered, table, to_paste)
 
 
@@ -197,8 +201,12 @@ def write(
     if not any(author.source for author in authors):
         path.unlink(missing_ok=True)
         return []
+    stale: dict[str, set[str]] = {}  # by team
+    for mark in stale_marks.find(lab_results, [(r, r.entries[index]) for r in rows]):
+        stale.setdefault(mark.row.entries[index].team, set()).add(mark.table)
     for author in authors:
         _read(author, lab_results)
+        author.stale = stale.get(author.entries[0].team, set())
     assigned = questions.assigned(lab_results.lab)
     page = render(
         NAME,

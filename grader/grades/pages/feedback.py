@@ -27,6 +27,7 @@ from grader.results.result import write_shared
 
 OMITTED = "cannot deliver these students' reports, so send them their pages yourself"
 REDACTED = "omits personal adjustments and marks from these students' shared reports"
+WITHHELD = "omits these students' reports, because of withhold = true"
 MISNAMED = (
     "has plain text for these students, who may need to rename the file to end in .txt"
 )
@@ -122,6 +123,9 @@ class _Packer:
         if omitted and (members or self.platform == Platform.MOODLE):
             self.listed[OMITTED] = omitted
         for path, group in members.items():
+            if any(row.entries[self.index].adjustment.withhold for row in group):
+                self.listed.setdefault(WITHHELD, []).extend(row.name for row in group)
+                continue
             yield path, converted(self.page(group, recipients[path]), path)
 
 

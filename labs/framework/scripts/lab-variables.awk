@@ -12,6 +12,12 @@ FNR == 1 {
     printf "labs += %s\nfolder_%s := %s\n", lab, lab, path[2]
     printf "source_kb_%s := 256\nsplit_files_%s := 500\n", lab, lab
 }
+# TOML also allows single quotes, indentation and Windows line endings.
+{
+    gsub(/'/, "\"")
+    gsub(/[\t\r]/, " ")
+    sub(/^ +/, "")
+}
 /^(source_kb|split_files) *=/ {
     split($0, words, /[ =#]+/)
     gsub(/_/, "", words[2])

@@ -33,6 +33,7 @@ COMMANDS = (
 def reader(tmp_path_factory: pytest.TempPathFactory) -> Path:
     program = tmp_path_factory.mktemp("commands") / "read"
     flags = ["-g", "-O1", "-fsanitize=address,undefined", "-fno-sanitize-recover"]
+    flags.append("-no-pie")  # see build-host.sh
     flags += ["-Ilabs/framework", "-Ilabs", "-Ilabs/include", "-o", str(program)]
     subprocess.run(["gcc", *flags, MAIN, *SOURCES], cwd=ROOT, check=True)
     return program

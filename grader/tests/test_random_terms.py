@@ -1,0 +1,229 @@
+"""Plays random terms, and compares every exported cell with an independent model.
+
+In the model, a cell depends only on the lab's own teams, the latest attempt that any
+graded download had, and the mark that was given to that attempt's answer.
+TERMS=50 plays more terms on each platform.
+"""
+
+import csv
+import html
+import os
+import random
+import re
+import tomllib
+from dataclasses import dataclass, field
+from fractions import Fraction
+from pathlib import Path
+from typing import Any, NamedTuple
+
+import pytest
+
+from grader.tests import test_course_folder
+from grader.tests.test_course_folder import edit
+from grader.tests.test_platforms import write_files
+
+run, fall = test_course_folder.run, test_course_folder.fall  # fixtures
+FILES = {1: ["ring.c"], 2: ["quorum.c", "register.c"]}
+NAMES = ["Arden", "Bello", "Cole", "Dunne"]
+STUDENTS = range(len(NAMES))
+
+
+class Attempt(NamedTuple):
+    serial: int
+    uploader: int
+    failed: str  # a test's name
+    answer: str
+
+
+@dataclass
+class Model:
+    """One lab. An author is a team, which may have only one member."""
+
+    authors: list[str]  # by student
+    points: dict[str, Fraction]
+    graded: dict[str, Attempt] = field(default_factory=dict)
+    marks: dict[str, int] = field(default_factory=dict)  # by answer
+    bonuses: dict[int, int] = field(default_factory=dict)
+
+    def grade(self, download):
+        for author, attempt in download.items():
+            self.graded[author] = max(attempt, self.graded.get(author, attempt))
+
+    def code(self, student):
+        attempt = self.graded.get(self.authors[student])
+        total = sum(self.points.values()) + self.bonuses.get(student, 0)
+        return attempt and total - self.points[attempt.failed]
+
+    def cell(self, student):
+        attempt = self.graded.get(self.authors[student])
+        if attempt is None or self.marks and attempt.answer not in self.marks:
+            return None
+        earned = self.code(student) + self.marks.get(attempt.answer, 0)
+        maximum = sum(self.points.values()) + (9 if self.marks else 0)
+        return Fraction(int(earned * 2000 / maximum + Fraction(1, 2)), 100)
+
+
+class Term:
+    def __init__(self, command, platform, seed):
+        self.run, self.platform = command, platform
+        self.random = random.Random(f"{platform} {seed}")
+        self.logins = [name.lower() for name in NAMES]
+        self.teams = ["red", "red", "blue", "blue"] if platform == "Canvas" else NAMES
+        self.models, self.serial = {}, 0
+        self.submitted: dict[int, dict[str, Attempt]] = {lab: {} for lab in FILES}
+        self.downloads: dict[int, list[Any]] = {lab: [] for lab in FILES}
+        self.unsent = []  # the marks that are still in the markers' clones
+        self.marked = set()
+
+    def export(self, lab):
+        """Writes the platform's gradebook, whose last column is the lab's."""
+        header, row = {
+            "Canvas": (
+                "Student,ID,SIS User ID,SIS Login ID,Section,Group,Lab {lab}"
+                "\nPoints Possible,,,,,,20",
+                "Sam {name},1{n},S{n},{login},A,{team},",
+            ),
+            "Blackboard": (
+                "Last Name,First Name,Username,Student ID,Lab {lab} [Total Pts: 20]",
+                "{name},Sam,{login},S{n},",
+            ),
+            "Moodle": (
+                "Identifier,Full name,Email address,Maximum Grade,Grade",
+                "Participant {lab}{n},Sam {name},{login}@example.edu,20,",
+            ),
+        }[self.platform]
+        lines = [header.format(lab=lab)]
+        for n, (name, login, team) in enumerate(zip(NAMES, self.logins, self.teams)):
+            lines.append(row.format(lab=lab, n=n, name=name, login=login, team=team))
+        Path("../export.csv").write_text("\n".join(lines))
+        return f"--lab=lab{lab}", "--roster=../export.csv"
+
+    def files(self, lab, author, attempt):
+        n, serial = attempt.uploader, attempt.serial
+        texts = dict.fromkeys(FILES[lab], f"{attempt.failed} fail\nint v{serial};")
+        texts["answers.md"] = f"## Question 1\n{attempt.answer}"
+        stem = f"Lab_{self.logins[n]}_attempt_{2030 + serial}-01-01-00-00-00"
+        if self.platform == "Blackboard":
+            yield f"{stem}.txt", f"Name: Sam {NAMES[n]} ({self.logins[n]})"
+        for index, (name, text) in enumerate(texts.items()):
+            prefix = {
+                "Canvas": f"{author}_1{n}_{100 + serial}{index}_",
+                "Blackboard": f"{stem}_",
+                "Moodle": f"Sam {NAMES[n]}_{lab}{n}_assignsubmission_file/",
+            }[self.platform]
+            yield prefix + name, text
+
+    def start(self, lab):
+        self.run("handout", f"--lab=lab{lab}")
+        parts = tomllib.loads(Path(f"grades/lab{lab}/frozen.toml").read_text())[
+            "points"
+        ]
+        tables = [table for part in parts.values() for table in part.values()]
+        points = {name: Fraction(str(t[name])) for t in tables for name in t}
+        self.models[lab] = Model(list(self.teams), points)
+        self.submit(lab)
+        self.grade(lab)
+
+    def submit(self, lab):
+        """Two students submit, and the instructor saves a download."""
+        model, latest = self.models[lab], self.submitted[lab]
+        for student in self.random.sample(STUDENTS, 2):
+            self.serial += 1
+            author, answer = model.authors[student], f"Reason{self.serial}"
+            if author in latest and self.random.random() < 0.5:
+                answer = latest[author].answer
+            failed = self.random.choice(sorted(model.points))
+            latest[author] = Attempt(self.serial, student, failed, answer)
+        files = {
+            n: t.encode() for a in latest for n, t in self.files(lab, a, latest[a])
+        }
+        folder = write_files(Path(f"../download{self.serial}"), files)
+        self.downloads[lab].append((folder, dict(latest)))
+        # The order of Moodle's downloads is known only once they have been graded.
+        if self.platform == "Moodle" or self.random.random() < 0.5:
+            self.grade(lab, -1)
+
+    def grade(self, lab, first=0):
+        model = self.models[lab]
+        folder, attempts = self.random.choice(self.downloads[lab][first:])
+        before = list(map(model.code, STUDENTS))
+        output = self.run("grade", folder, *self.export(lab), "--no-report")
+        model.grade(attempts)
+        for student in STUDENTS if not model.marks else ():
+            fell = bool(before[student] and model.code(student) < before[student])
+            assert fell == bool(re.search(f"Lowered.*{NAMES[student]}", output)), output
+
+    def mark(self, lab):
+        """A marker fills in the block from answers.html, but does not send it yet."""
+        self.run("report", f"--lab=lab{lab}")
+        page = html.unescape(Path(f"grades/lab{lab}/answers.html").read_text())
+        model, text, marks = self.models[lab], "[written.1]\npoints = 9\n", {}
+        for line in re.findall(r"\[written\.1\][^<]*", page)[0].splitlines()[2:]:
+            student = next(n for n in STUDENTS if NAMES[n] in line)
+            answer = model.graded[model.authors[student]].answer
+            assert answer in page and ('= ""' in line) == (answer not in model.marks)
+            if answer not in self.marked:
+                marks[answer] = self.random.randrange(10)
+                text += line.replace('= ""', f"= {marks[answer]}") + "\n"
+        self.marked.update(marks)
+        self.unsent += [(lab, text, marks)] if marks else []
+
+    def pull(self, _):
+        if self.unsent:
+            lab, text, marks = self.unsent.pop(self.random.randrange(len(self.unsent)))
+            marker = self.random.choice(["ana", "ben"])
+            with open(f"grades/lab{lab}/marks/{marker}.toml", "a") as file:
+                file.write(text)
+            self.models[lab].marks |= marks
+
+    def change_teams(self, _):
+        if self.platform == "Canvas":
+            self.teams = self.random.sample(self.teams, len(self.teams))
+
+    def rename(self, lab):
+        """A student gets a bonus under one login, and then gets a new login."""
+        student, bonuses = self.random.choice(STUDENTS), self.models[lab].bonuses
+        if student not in bonuses:
+            with open(f"grades/lab{lab}/adjustments.toml", "a") as file:
+                file.write(f"[{self.logins[student]}]\nbonus = -7\n")
+            bonuses[student] = -7
+        self.logins[student] += "x"
+        self.collect(lab)
+
+    def regrade(self, lab):
+        model = self.models[lab]
+        test = self.random.choice(sorted(model.graded.values())).failed
+        model.points[test] += 5
+        line = f'"{test}" = '
+        path = Path(f"grades/lab{lab}/frozen.toml")
+        edit(path, line, f"{line}{float(model.points[test])} # ")
+        assert "regrade" in self.run("collect", *self.export(lab), status=2)
+        self.run("regrade", f"--lab=lab{lab}", "--no-report")
+
+    def collect(self, lab):
+        output = self.run("collect", *self.export(lab), "--to=../import.csv")
+        header, *rows = csv.reader(Path("../import.csv").read_text().splitlines())
+        column = header.index("Grade") if self.platform == "Moodle" else -1
+        for student, name in enumerate(NAMES):
+            cell = next((row[column] for row in rows if name in str(row)), "")
+            expected = self.models[lab].cell(student)
+            assert (Fraction(cell) if cell else None) == expected, output
+            assert cell or name in output
+
+
+@pytest.mark.parametrize("seed", range(int(os.environ.get("TERMS", 1))))
+@pytest.mark.parametrize("platform", ["Canvas", "Blackboard", "Moodle"])
+def test_every_exported_cell_matches_the_model(run, fall, platform, seed):
+    term = Term(run, platform, seed)
+    common: list[Any] = [term.submit, term.grade, term.mark, term.pull, term.collect]
+    actions = 3 * common + [term.change_teams, term.rename, term.regrade]
+    for lab in FILES:
+        term.start(lab)
+        for action in term.random.sample(actions, len(actions)):
+            action(term.random.randint(1, lab))
+    for lab in FILES:
+        term.collect(lab)
+        term.mark(lab)
+        while term.unsent:
+            term.pull(lab)
+        term.collect(lab)

@@ -1,0 +1,319 @@
+"""Tests that an instructor's ordinary slips change no grade unnoticed."""
+
+import csv
+import html
+import json
+import os
+import re
+import shlex
+import shutil
+import subprocess
+import tarfile
+import zipfile
+from pathlib import Path
+
+import pytest
+
+from grader.cli import installed
+from grader.tests import test_course_folder
+from grader.tests.conftest import call
+from grader.tests.test_course_folder import download, edit, work
+from grader.tests.test_platforms import write_files
+from labs.course import course_file
+from labs.course.lab import ROOT
+
+run, fall = test_course_folder.run, test_course_folder.fall  # fixtures
+OUT = Path("grades/lab1")
+ROSTER = """Student,ID,SIS User ID,SIS Login ID,Section,Group,Lab 1 (701)
+Points Possible,,,,,,20
+"Arden, Mia",11,S11,marden,A,Red,
+"Bello, Tom",12,S12,tbello,A,Red,
+"Cole, Ivy",13,S13,icole,A,Blue,
+"""
+GOOD, BROKEN = b"int good;", b"no build"
+MIA = "ardenmia_11_500_ring.c"
+
+
+def grade(run, files, *words, status=0):
+    folder = write_files(Path(f"../in{len(os.listdir('..'))}"), files)
+    return run("grade", folder, "--lab=lab1", "--no-report", *words, status=status)
+
+
+def roster(text=ROSTER):
+    Path("../export.csv").write_text(text)
+    return "--roster=../export.csv"
+
+
+def cells(run, text=ROSTER, *words):
+    run("collect", roster(text), "--to=../import.csv", *words)
+    rows = csv.reader(Path("../import.csv").read_text().splitlines())
+    return [row[-1] for row in rows][2:]
+
+
+def decide(text, name="adjustments.toml"):
+    write_files(OUT, {name: text.encode()})
+
+
+def answered(upload, text):
+    name = f"ardenmia_11_{upload}_answers.md"
+    return {MIA: GOOD, name: f"## Question 1\n{text}".encode()}
+
+
+@pytest.mark.parametrize(
+    "old, new", [(MIA, MIA.replace("500", "1000")), ("marden/ring.c",) * 2]
+)
+def test_an_older_attempt_counts_only_on_request(run, fall, old, new):
+    grade(run, {old: BROKEN}, roster())
+    grade(run, {new: GOOD})
+    assert "--again" in grade(run, {old: BROKEN})
+    assert cells(run)[0] == "20"
+    output = grade(run, {old: BROKEN}, "--again")
+    assert "Arden, Mia, from 100/100 to 0/100 (another attempt" in output
+
+
+def test_a_merge_keeps_the_later_attempt(run, fall):
+    grade(run, {MIA.replace("500", "600"): GOOD})
+    grade(run, {MIA: BROKEN}, "--out=../theirs")
+    edit(Path("../theirs/results/canvas-11.json"), '"graded_at": "2', '"graded_at": "3')
+    assert cells(run, ROSTER, "--add=../theirs")[0] == "20"
+
+
+def test_a_download_from_another_term_is_refused(run, fall):
+    grade(run, {MIA: GOOD}, roster())
+    files = {f"x_{user}_9{user}_ring.c": BROKEN for user in (11, 21, 22)}
+    assert "--same-class" in grade(run, files, status=2)
+
+
+def test_teams_change_only_on_request(run, fall):
+    grade(run, {"red_11_500_ring.c": GOOD, "blue_13_501_ring.c": BROKEN}, roster())
+    later = ROSTER.replace("tbello,A,Red", "tbello,A,Blue") + "New,14,,new,A,Red,"
+    assert cells(run, later) == ["20", "20", "0", ""]
+    assert "Bello, Tom (Red, now Blue)" in run("collect")
+    output = run("report", roster(later), "--new-teams")
+    assert "Bello, Tom, from 100/100 to 0/100 (another submission" in output
+    assert cells(run, later) == ["20", "0", "0", "20"]
+
+
+def test_a_reassigned_login_is_ambiguous(run, fall):
+    grade(run, {MIA: GOOD}, roster())
+    decide("[marden]\nbonus = -50")
+    assert "to 50/100 (the score or bonus" in run("collect")
+    later = ROSTER.replace("marden", "mvoss").replace("icole", "marden")
+    assert "Arden, Mia (mvoss)" in run("collect", roster(later), status=2)
+
+
+def test_a_brightspace_submission_follows_a_new_name(run, fall):
+    grade(run, {"521-610 - Mia Arden - Sep 3, 2030 100 PM/ring.c": GOOD}, roster())
+    assert cells(run, ROSTER.replace("Arden", "Voss"))[0] == "20"
+
+
+def test_a_mark_for_a_replaced_answer_needs_confirmation(run, fall):
+    grade(run, answered(501, "No idea."), roster())
+    run("report", "--lab=lab1")
+    page = html.unescape((OUT / "answers.html").read_text())
+    key = re.findall(r'"S11, answer \w+"', page)[0]
+    grade(run, answered(601, "Two keys."))
+    decide(f"[written.1]\npoints = 25\n{key} = 0", "marks/ana.toml")
+    assert cells(run)[0] == ""
+    assert cells(run, ROSTER, "--confirm-marks=marden")[0] == cells(run)[0] == "16"
+
+
+def test_a_mark_without_a_code_is_flagged_if_there_are_two_answers(run, fall):
+    grade(run, answered(501, "No idea."), roster())
+    grade(run, answered(601, "Two keys."))
+    decide("[written.1]\npoints = 2\nmarden = 0")
+    assert "does not say which answer" in run("collect")
+
+
+def test_scores_are_not_exported_unscaled(run, fall):
+    grade(run, {MIA: GOOD})
+    for row in ("", *(f"Points Possible,,,,,,{x}\n" for x in ("", "0", "20 pts"))):
+        text = re.sub("Points Possible.*\n", row, ROSTER)
+        assert "--no-scale" in run("collect", roster(text), status=2)
+    assert cells(run, text, "--no-scale")[0] == "100"
+
+
+@pytest.mark.parametrize("zone, offset", [("America/Los_Angeles", ""), ("", "-07:00")])
+def test_a_deadline_is_in_the_course_zone_and_includes_its_last_minute(
+    run, fall, zone, offset
+):
+    edit(fall / "course.toml", 'timezone = ""', f'timezone = "{zone}"')
+    edit(fall / "course.toml", "# due = ", f"due = 2030-09-30 23:59:00{offset} #")
+    grade(run, {"Lab_marden_attempt_2030-09-01-00-00-00_ring.c": GOOD})
+    path = OUT / "results/marden.json"
+    result = path.read_text()
+    for time, late in {
+        "2030-09-30T23:59:59": False,
+        "2030-10-01T00:00:00": True,
+        "2030-10-01T06:59:59+00:00": False,
+        "2030-10-01T07:00:00+00:00": True,
+    }.items():
+        path.write_text(result.replace("2030-09-01T00:00:00", time))
+        assert ("Submitted late" in run("collect")) == late
+
+
+def test_extensions_on_moodle(run, fall):
+    sheet = "Identifier,Full name,Status,Grade,Maximum Grade,Last modified (submission)"
+    sheet += (
+        '\nParticipant 8,Mia Arden,2 days late,,20,"Monday, 7 October 2030, 1:00 PM"'
+    )
+    grade(run, {"Mia Arden_8_assignsubmission_file/ring.c": GOOD}, roster(sheet))
+    for time, late in (("12:59", True), ("13:00", False)):
+        decide(f"[8]\ndue = 2030-10-07 {time}:00")
+        output = run("collect")
+        assert ("Submitted late" in output) == ("extension until" in output) == late
+
+
+def test_extensions_on_canvas_and_before_submitting(run, fall):
+    decide("[11]\ndue = 2030-10-07\n[tbello]\ndue = 2030-10-07")
+    output = grade(run, {"ardenmia_LATE_11_500_ring.c": GOOD})
+    assert "Used an extension: ardenmia" in output and "Submitted late" not in output
+    assert "no roster: tbello." in output
+
+
+def test_a_moved_due_date_rebuilds_the_released_handout(run, fall, monkeypatch):
+    built = []
+    monkeypatch.setattr(installed, "packages", lambda labs, *_: built.append(len(labs)))
+    edit(fall / "course.toml", "# due", "due")
+    template = (ROOT / "handouts/tools/template.html").read_text()
+    page = template.replace("$due$", "Monday, 30 September\n2030, 23:59")
+    write_files(fall, {"handout/lab1.html": page.encode()})
+    run("handout", "--lab=lab2")
+    edit(fall / "course.toml", "09-30", "10-07")
+    run("handout", "--lab=lab2")
+    assert built == [1, 2]
+
+
+def test_misplaced_marks_are_named(run, fall):
+    run("handout")
+    assert "were not read" not in grade(run, {MIA: GOOD})
+    names = ["a.toml", "Marks/b.toml", "../marks/c.toml", "../../d.txt", "marks.csv"]
+    for name in names:
+        decide("[checkoff]\npoints = 4", name)
+    output = run("collect")
+    assert all(Path(name).name in output for name in names)
+
+
+def test_misnamed_puzzle_answers_are_used_or_named(run, fall):
+    files = work("lab2", parts="A,B")
+    for name in ("volatile-counter - Copy", "no-writeback", "no-merge"):
+        files[f"puzzles/{name}.scenario"] = "run"
+    run("grade", download("../in", files), "--no-report")
+    for path in Path("grades/lab2/results").iterdir():
+        result = json.loads(path.read_text())
+        assert "volatile-counter.scenario" in result["stored"]
+        (remark,) = result["remarks"]
+        assert "no-writeback.scenario" in remark and "no-write-back.scenario" in remark
+
+
+def test_odd_files_and_students_without_any(run, fall):
+    long = f"ring_{'0' * 245}.c"
+    grade(run, {"icole/ring.c": GOOD, f"icole/{long}": b"int a;"}, roster())
+    assert long in run("extract", "icole")
+    assert "1 graded" in grade(run, {MIA: GOOD, f"{MIA}:Zone.Identifier": b"[Zone]"})
+    decide("[tbello]\nscore = 0")
+    run("export", "gradescope", "--to=../out")
+    assert len(list(Path("../out").glob("*/results.json"))) == 3
+
+
+def test_a_report_can_be_withheld(run, fall):
+    grade(run, {MIA: GOOD, "coleivy_13_501_ring.c": GOOD}, roster())
+    cells(run)
+    decide("[marden]\nwithhold = true")
+    cells(run)
+    with zipfile.ZipFile(OUT / "feedback.zip") as archive:
+        assert [name.split("_")[1] for name in archive.namelist()] == ["13"]
+
+
+def test_gradescope_can_delay_the_hidden_scores(course):
+    write_files(course.root, {"submission/ring.c": GOOD})
+    words = f"--folder={course.root}", "--hidden-scores=after_due_date", *course.flags()
+    subprocess.run(course.cli("gradescope-run", *words), cwd=ROOT, check=True)
+    tests = json.loads((course.root / "results/results.json").read_text())["tests"]
+    found = {(test["tags"][1], test["visibility"]) for test in tests}
+    assert found == {("public", "visible"), ("hidden", "after_due_date")}
+
+
+def test_updating_the_points_lists_and_saves_the_edits(run, fall):
+    run("handout", "--lab=lab1")
+    edit(OUT / "frozen.toml", "harm_share = 0.1", "harm_share = 0.3")
+    edit(OUT / "frozen.toml", '" = ', '" = 77 # ')
+    edited = (OUT / "frozen.toml").read_text()
+    output = run("handout", "--lab=lab1", "--update=points")
+    assert re.findall(r"= (\S+) was replaced", output) == ["0.3", "77"]
+    assert [path.read_text() for path in OUT.glob("*.bak")] == [edited]
+
+
+@pytest.mark.parametrize("words", ["collect --keep-scores", "grade --resume-shards"])
+def test_an_option_without_effect_is_refused(course, capsys, words):
+    assert call(course, *words.split()) == 2
+    assert "require" in capsys.readouterr().err
+
+
+def test_an_unused_make_variable_is_refused():
+    command, environment = ["make", "-n", "regrade", "SEED=1"], {"PATH": os.defpath}
+    done = subprocess.run(command, cwd=ROOT, env=environment, capture_output=True)
+    assert done.returncode and b"does not use SEED" in done.stderr
+
+
+def test_make_reads_single_quoted_strings(tmp_path):
+    name = "labs/lab5-tail/lab.toml"
+    write_files(tmp_path, {name: (ROOT / name).read_bytes().replace(b'"', b"'")})
+    command = ["awk", "-f", f"{ROOT}/labs/framework/scripts/lab-variables.awk", name]
+    expected = subprocess.check_output(command, cwd=ROOT)
+    assert subprocess.check_output(command, cwd=tmp_path) == expected
+
+
+def test_a_codespace_keeps_courses_out_of_the_home_folder(run, monkeypatch):
+    monkeypatch.setenv("CODESPACES", "true")
+    monkeypatch.setenv("HOME", str(Path.cwd()))
+    assert "/workspaces/fall" in run("init", "~/fall", status=2)
+
+
+@pytest.mark.parametrize("name", course_file.recommended())
+def test_the_first_example_works_without_edition_comments(run, monkeypatch, name):
+    monkeypatch.setenv("HOME", str(Path.cwd()))
+    monkeypatch.delenv("CODESPACES", raising=False)
+    example = (ROOT / "grader/README.md").read_text().split("```")[1]
+    lab = re.findall(r"--lab (\w+)", example)[0]
+    selection = course_file.recommended()[name].labs[lab]
+    files = {
+        f"x_{user}_{user}{n}_{file}": re.sub(".*Package edition.*", "", text).encode()
+        for user in (11, 12)
+        for n, (file, text) in enumerate(
+            work(lab, selection.track, ",".join(selection.parts)).items()
+        )
+    }
+    shutil.make_archive("Downloads/submissions", "zip", write_files(Path("in"), files))
+    for line in example.replace("six-weeks", name).splitlines()[2:]:
+        program, *words = [os.path.expanduser(w) for w in shlex.split(line, True)]
+        if program == "cd":
+            monkeypatch.chdir(words[0])
+            Path("export.csv").write_text(ROSTER.replace("Lab 1", lab))
+        else:
+            assert "another edition" not in run(*words)
+    assert Path("grades/import.csv").read_text().count("Red,20") == 2
+
+
+@pytest.mark.parametrize("track, status", [("core", 0), ("full", 2)])
+def test_a_course_recognizes_the_track_without_the_comment(run, track, status):
+    run("init", "fall")
+    text = re.sub(".*Package edition.*", "", work("lab1", track)["ring.c"])
+    run("grade", download("in", {"ring.c": text}), "--course=fall", status=status)
+
+
+def test_a_released_course_folder_keeps_its_grades_and_can_be_adopted(run, monkeypatch):
+    """Release 4b852b8 wrote this folder and expected.csv. It has teams, two markers, a
+    waiver, puzzle points, and a check-off from before a resubmission."""
+    with tarfile.open(Path(__file__).parent / "golden/course-4b852b8.tar.xz") as tar:
+        tar.extractall()
+    run("init", "copy", "--adopt=fall/grades")
+    subprocess.run(["diff", "-r", "fall", "copy"], check=True)
+    monkeypatch.chdir("copy")
+    for _ in range(2):
+        output = run("collect", "--roster=../export.csv")
+        assert (
+            Path("grades/import.csv").read_text() == Path("../expected.csv").read_text()
+        )
+        assert "checkoff = 3; new code" in output and "Lowered" not in output
+    assert "later attempt is already stored: red" in run("grade", "../first")
