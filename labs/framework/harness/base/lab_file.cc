@@ -204,6 +204,9 @@ LabFile LoadLab(const std::string &path)
                                          "the entries");
             tests_by_part[entry.place.first].push_back(&lab.tests.at(name));
         }
+    for (size_t i = 0; i < part_points.size(); i++)
+        if (tests_by_part[i].empty())
+            part_points[i] = 0; // the other parts share its points
     part_points = Apportion(100, part_points);
     for (size_t i = 0; i < part_points.size(); i++)
         DividePoints(part_points[i], tests_by_part[i]);
