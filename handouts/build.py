@@ -46,6 +46,7 @@ from handouts.tools.errors import HandoutError
 from labs.course import course_file, frozen, syllabus
 from labs.course.errors import UserError
 from labs.course.lab import Lab, all_labs, find_lab, load_lab
+from labs.course.merged_source import EDITION_COMMENT
 
 HANDOUTS = Path(__file__).resolve().parent
 ROOT = HANDOUTS.parent
@@ -305,7 +306,7 @@ def of_course(lab: Lab, folder: Path) -> tuple[Lab, list[str]]:
         raise HandoutError(f"{lab.id} is not frozen yet; run dynamo-labs handout")
     metadata = [f"course={course.title}"]
     if due := course.due.get(lab.id):
-        metadata.append(f"due={home_page.due_text(due)}")
+        metadata.append(f"due={course_file.due_text(due)}")
     metadata += [f"policy={each}" for each in course.policy.split("\n\n") if each]
     return frozen.apply(lab, record), metadata
 
@@ -330,6 +331,9 @@ def build(lab: Lab, options: argparse.Namespace, metadata: Sequence[str] = ()) -
         generated = package_documents(lab, page)
         generated[f"handouts/{pdf.name}"] = pdf.read_bytes()
         generated |= package.reference_objects(lab, options.reference)
+        if options.course:  # the course itself records the edition
+            for name, data in package.starters(lab).items():
+                generated[name] = data.replace(EDITION_COMMENT.encode(), b"")
         for pair in options.compiled:
             machine, _, folder = pair.partition("=")
             generated |= package.compiled(lab, Path(folder), machine)

@@ -252,7 +252,9 @@ def test_an_override_keeps_its_percentage_when_a_test_is_dropped(
 ) -> None:
     submit(course, 0)
     (course.out / "adjustments.toml").write_text("[ada]\nscore = 35")
-    assert collect(course, "", f"--drop-test={HIDDEN[0]}", "--no-scale") == "25"  # of 50
+    assert (
+        collect(course, "", f"--drop-test={HIDDEN[0]}", "--no-scale") == "25"
+    )  # of 50
 
 
 def test_a_waived_test_causes_no_deduction(course: Course) -> None:

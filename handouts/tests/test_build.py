@@ -11,7 +11,7 @@ import pytest
 
 from handouts.tools import directives, package, reading
 from handouts.tools.directives import HandoutError
-from labs.course.lab import Lab, find_lab, load_lab
+from labs.course.lab import Lab, find_lab, lab_of, load_lab
 
 HANDOUTS = Path(__file__).resolve().parents[1]
 LAB_TOML = """
@@ -267,3 +267,11 @@ def test_a_missing_file_fails_the_build(lab: Lab, tmp_path: Path) -> None:
     (tmp_path / "LICENSE").unlink()
     with pytest.raises(HandoutError, match="LICENSE is listed in HANDED_OUT"):
         package.write(lab, {}, tmp_path / "o")
+
+
+@pytest.mark.parametrize("name", ["lab2", "lab3", "lab4"])
+def test_a_withheld_puzzle_is_not_mentioned(name, monkeypatch):
+    lab = lab_of(name)
+    assert "PUZZLE=" in directives.expand(lab)
+    monkeypatch.setattr("labs.course.puzzles.paths", lambda _: {})
+    assert "PUZZLE=" not in directives.expand(lab)

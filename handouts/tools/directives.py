@@ -69,7 +69,7 @@ from string import ascii_uppercase
 
 from handouts.tools import headers, reading
 from handouts.tools.errors import HandoutError
-from labs.course import questions
+from labs.course import puzzles, questions
 from labs.course.lab import Lab, all_labs, load_lab
 from labs.course.starter import effort, has_provided_code
 
@@ -357,7 +357,7 @@ INLINE = re.compile(
 )
 CONDITIONAL = re.compile(f"{BLOCK.pattern}|{INLINE.pattern}", re.DOTALL | re.M)
 CONDITION_NAME = re.compile(
-    r"[A-Z]\w*|lab\d+|core|full|provided|nodes|written|shop|self|common"
+    r"[A-Z]\w*|lab\d+|core|full|provided|nodes|written|shop|self|common|puzzle_\w+"
 )
 PART = re.compile(r"^# .*?\{#([\w-]+)\}$.*?(?=^# .*\{#[\w-]+\}$|\Z)", re.DOTALL | re.M)
 
@@ -365,6 +365,7 @@ PART = re.compile(r"^# .*?\{#([\w-]+)\}$.*?(?=^# .*\{#[\w-]+\}$|\Z)", re.DOTALL 
 def true_names(lab: Lab) -> set[str]:
     """Returns the condition names that are true for a course."""
     names = {part.id for part in lab.parts} | {lab.track, lab.id}
+    names |= {f"puzzle_{name.replace('-', '_')}" for name in puzzles.paths(lab)}
     if lab.has_nodes:
         names.add("nodes")
     if questions.assigned(lab):

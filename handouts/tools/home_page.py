@@ -11,7 +11,7 @@ from pathlib import Path
 from string import Template
 
 from handouts.tools import directives, plain_page, reference
-from labs.course.course_file import Course
+from labs.course.course_file import Course, due_text
 from labs.course.lab import Lab
 
 NAME = "index.html"
@@ -26,10 +26,6 @@ CARD = """\
 </div>
 <p class="facts">{facts}</p>
 </article>"""
-
-
-def due_text(due: datetime) -> str:
-    return f"{due:%A}, {due.day} {due:%B %Y, %H:%M %Z}".strip()
 
 
 def files_of(lab: Lab) -> dict[str, str]:
