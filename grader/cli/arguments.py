@@ -47,7 +47,7 @@ def _completed(lab: Lab) -> Lab:
     files that an earlier edition lacked. Outside the kit, parts cannot be selected, so
     the optional parts are removed and the reference supplies their files too."""
     path = ROOT / "labs" / lab.slug / "lab.toml"
-    kit = load_lab(path) if path.is_file() else lab
+    kit = load_lab(path) if path != lab.path and path.is_file() else lab
     given = []
     if editions.new_files(kit) - set(lab.sources):
         given += [name for name in kit.sources if name not in lab.sources]

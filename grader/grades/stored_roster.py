@@ -11,6 +11,7 @@ has been graded, because a later roster shows the teams of a later lab.
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import lru_cache
 from pathlib import Path
 
 from grader.common.errors import GraderError
@@ -56,6 +57,11 @@ def seen(out: Path, groups: bool = True) -> Seen:
         raise GraderError(f"cannot read {path}; delete it") from None
 
 
+@lru_cache(maxsize=1)  # usually all labs have the same roster
+def _join(*lists: tuple[Student, ...]) -> identity.People:
+    return identity.join(lists, rosters=1)
+
+
 def _completed(roster: Roster, lab: Lab, out: Path) -> Roster:
     """Adds the aliases and former students of earlier rosters, and the lab's teams."""
     distinct: dict[object, Path] = {}  # usually all labs have the same students
@@ -67,7 +73,7 @@ def _completed(roster: Roster, lab: Lab, out: Path) -> Roster:
         return roster
     lines = list(roster.students)
     current = [replace(s, participant="") for s in roster.students.values()]
-    people = identity.join([current, *([s for s, _ in each] for each in lists)], 1)
+    people = _join(tuple(current), *(tuple(s for s, _ in each) for each in lists))
     uncertain = {group for pair in people.uncertain for group in pair}
     students, aliases, former = dict(roster.students), dict(roster.aliases), []
     teams, new_teams = {student.group for student, _ in lists[0]} - {""}, {}
