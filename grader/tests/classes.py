@@ -236,8 +236,8 @@ def forty_students() -> list[FakeStudent]:
 def write_canvas(folder: Path, students: list[FakeStudent]) -> Path:
     """Writes Canvas's "Download Submissions", unpacked into a single folder."""
     folder.mkdir(parents=True)
-    upload = 556_001
     for student in students:
+        upload = 556_001 + 10 * student.number + 1000 * student.late
         for name, data in student.upload:
             flat = canvas_name(student.last + student.first)
             late = "LATE_" if student.late else ""
