@@ -34,7 +34,8 @@ def inline_headers(text: str, folder: AnyPath, adapt: Callable[[str], str]) -> s
             return ""
         included.add(match[1])
         header = folder / match[1]
-        if not header.is_file():
+        # In Python 3.9, is_file() is also true for a name that a zip file lacks.
+        if not (header.exists() and header.is_file()):
             return match[0]
         return _INCLUDE.sub(expand, adapt(header.read_text("utf-8")))
 
