@@ -186,7 +186,10 @@ def _columns(header: list[str], line: int, path: Path) -> dict[str, int]:
 def _header(cells: list[str]) -> tuple[list[str], Platform]:
     """Returns the column titles and the platform. Restores Canvas's spelling, unless
     the roster is from another platform."""
-    titles = [re.sub(r"\uff08(\d+)\uff09$", r"(\1)", cell.strip()) for cell in cells]
+    titles = [
+        re.sub(r"\uff08(\d+|submission)\uff09$", r"(\1)", cell.strip())
+        for cell in cells
+    ]
     while titles and not titles[-1]:
         titles.pop()
     spelling = {normalize_text(title): title for title in _CANVAS_COLUMNS}

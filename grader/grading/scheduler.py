@@ -197,7 +197,7 @@ class Grading:
             self._skip(task, self.tally.absent, "no files for this lab")
             return
         fresh = self._blank(task, known, submission)
-        if self._is_superseded(task, fresh, known):
+        if self._is_superseded(fresh, known):
             self.tally.superseded.append(student.name)
             note = " A later attempt is already graded; use --again to replace it."
             self._finished(task, with_tests(known[-1]), started, True, note)
@@ -225,10 +225,10 @@ class Grading:
             parked = self._run(task, slot_config, path, submission, fresh)
             self._finish_or_requeue(task, path, fresh, started, parked)
 
-    def _is_superseded(self, task: Task, fresh: Result, known: list[Result]) -> bool:
+    def _is_superseded(self, fresh: Result, known: list[Result]) -> bool:
         """Returns whether work from a later attempt is stored. That happens when an old
         download is graded after a newer one."""
-        return not (task.again or self.plan.previous) and any(
+        return not (self.options.again or self.plan.previous) and any(
             attempts.is_older(fresh, each)
             for each in known
             if each.counts or each.stored or each.answers or each.attachments

@@ -6,6 +6,7 @@ a result also lists the fingerprints of the attempts in the order of their arriv
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import datetime, timezone
 from hashlib import sha256
 
@@ -25,8 +26,10 @@ def order(receipt: Receipt) -> float:
 
 def fingerprint(submission: Submission) -> str:
     """Returns CODE/WRITTEN, which are short hashes of the two kinds of work."""
+    # Include the unused files, so that --with-reference does not look like an attempt.
+    code = replace(submission, files=submission.all_files).hash
     written = [submission.answers or b"", *sorted(submission.attachments.values())]
-    return f"{submission.hash[:12]}/{sha256(b''.join(written)).hexdigest()[:12]}"
+    return f"{code[:12]}/{sha256(b''.join(written)).hexdigest()[:12]}"
 
 
 def _seen(result: Result) -> list[str]:

@@ -71,6 +71,12 @@ def test_an_older_attempt_counts_only_on_request(run, fall, old, new):
     assert "Arden, Mia, from 100/100 to 0/100 (another attempt" in output
 
 
+def test_an_older_attempt_is_retried_after_a_machine_fault(run, fall):
+    grade(run, {MIA.replace("500", "600"): BROKEN})
+    test = re.findall(r'(?m)^"(.*)" =', (OUT / "frozen.toml").read_text())[0]
+    assert "retried" in grade(run, {MIA: f"{test} infra".encode()}, "--again", status=1)
+
+
 def test_a_merge_keeps_the_later_attempt(run, fall):
     grade(run, {MIA.replace("500", "600"): GOOD})
     grade(run, {MIA: BROKEN}, "--out=../theirs")
