@@ -270,7 +270,9 @@ def test_a_missing_file_fails_the_build(lab: Lab, tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("name", ["lab2", "lab3", "lab4"])
-def test_a_withheld_puzzle_is_not_mentioned(name, monkeypatch):
+def test_a_withheld_puzzle_is_not_mentioned(
+    name: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
     lab = lab_of(name)
     assert "PUZZLE=" in directives.expand(lab)
     monkeypatch.setattr("labs.course.puzzles.paths", lambda _: {})
