@@ -138,7 +138,7 @@ class Entry:
     def earlier_breakdown(self, summary: dict[str, Any]) -> Breakdown:
         """Recomputes a past grade with the instructor's current decisions."""
         lab, harms = self.lab, summary.get("harms", {})
-        causes = summary.get("causes", {})
+        causes, rules = summary.get("causes", {}), summary.get("rules", {})
         earlier = self.result is not None and self.result.earlier_package
         outcomes = [
             Outcome(
@@ -148,6 +148,7 @@ class Entry:
                 points > 0,
                 harms.get(name, ""),
                 causes.get(name, ""),
+                rules.get(name, ""),
             )
             for name, points in summary["tests"].items()
             if (test := lab.by_name.get(lab.current_name(name)))

@@ -44,6 +44,7 @@ class TestOutcome:
     harm: str = ""  # set only for a failure; see results/score.py
     unimplemented: bool = False  # whether the test reached a function that is a stub
     cause: str = ""  # see score.Outcome
+    rule: str = ""
 
     __test__ = False
 
@@ -68,6 +69,7 @@ def _parse_outcome(table: dict[str, Any]) -> TestOutcome:
         str(table.get("harm") or "") if verdict == Verdict.FAILED else "",
         "unimplemented" in table,
         str(table.get("cause") or ""),
+        str(table.get("rule") or ""),
     )
 
 

@@ -109,6 +109,7 @@ class Recorder:
             harm=outcome.harm,
             unimplemented=outcome.unimplemented,
             cause=outcome.cause,
+            rule=outcome.rule,
         )
         result.add(stored, self.run.lab)
 

@@ -28,7 +28,7 @@ from grader.grading.time_budget import Budget
 from grader.intake.folder_reader import Refusal, read_regular
 from grader.results.result import STARTER, Build, Need, Result
 from grader.results.statuses import BuildStatus, Fault, Kind, Status, Verdict
-from grader.results.version import grading_seed_of, race_seed
+from grader.results.version import cases_flag, grading_seed_of, race_seed
 from grader.sandbox.command_prefix import host_limits
 from grader.sandbox.slot import Slot
 from labs.course.lab import Test
@@ -314,6 +314,7 @@ class SubmissionRun:
             *self.flags,
             f"--lab={self.lab.path}",
             f"--seed={self.job.fresh.seed}",
+            cases_flag(self.lab),
             f"--shrink-s={self.lab.limits.shrink_s}",
             f"--race={race}",
         ]

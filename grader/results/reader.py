@@ -54,9 +54,9 @@ class LazyResult(Result):
 
 @cache  # a whole class shares a few hundred distinct outcomes
 def _outcome(
-    name: str, part: str, points: float, verdict: str, harm: str, cause: str
+    name: str, part: str, points: float, verdict: str, *details: str
 ) -> Outcome:
-    return Outcome(name, part, round(points, 6), verdict == Verdict.PASSED, harm, cause)
+    return Outcome(name, part, round(points, 6), verdict == Verdict.PASSED, *details)
 
 
 def load_lazily(path: Path) -> Result | None:
@@ -73,6 +73,7 @@ def load_lazily(path: Path) -> Result | None:
                 t["verdict"],
                 t.get("harm", ""),
                 t.get("cause", ""),
+                t.get("rule", ""),
             )
             for t in table["tests"]
         ]

@@ -94,6 +94,7 @@ class TestResult:
     harm: str = ""  # the harm that a failure showed, such as "lost write"
     unimplemented: bool = False  # whether the test reached a function that is a stub
     cause: str = ""  # see score.Outcome
+    rule: str = ""
 
     __test__ = False
 
@@ -193,7 +194,7 @@ class Result:
     @property
     def outcomes(self) -> Sequence[Outcome]:
         return [
-            Outcome(t.name, t.part, t.max, t.passed, t.harm, t.cause)
+            Outcome(t.name, t.part, t.max, t.passed, t.harm, t.cause, t.rule)
             for t in self.tests
         ]
 
@@ -247,6 +248,7 @@ class Result:
         deduction = {"deduction": asdict(self.deduction)} if self.deduction else {}
         harms = {test.name: test.harm for test in self.tests if test.harm}
         causes = {test.name: test.cause for test in self.tests if test.cause}
+        rules = {test.name: test.rule for test in self.tests if test.rule}
         return {
             "submission": self.submission,
             "grader": self.grader,
@@ -259,6 +261,7 @@ class Result:
             **deduction,
             **({"harms": harms} if harms else {}),
             **({"causes": causes} if causes else {}),
+            **({"rules": rules} if rules else {}),
         }
 
     def json(self) -> dict[str, Any]:
@@ -286,7 +289,7 @@ class Result:
             *(
                 (t, key)
                 for t in table["tests"]
-                for key in ("harm", "unimplemented", "cause")
+                for key in ("harm", "unimplemented", "cause", "rule")
             ),
             *((each, "fault") for each in (table["build"], *table["tests"]) if each),
         ):

@@ -25,7 +25,7 @@ from grader.results.statuses import Waiver
 from labs.course import editions
 from labs.course.lab import Lab, total
 
-# Failures with one cause together cost at most this fraction of the lab's points.
+# Unrelated tests can raise the cost of a broken rule to this fraction of the lab.
 CAUSE_SHARE = 0.1
 
 
@@ -39,6 +39,7 @@ class Outcome(NamedTuple):
     harm: str = ""
     # The rule that a protocol monitor saw broken, if the test passes without monitors.
     cause: str = ""
+    rule: str = ""  # the same, if the test also fails without monitors
 
 
 @dataclass(frozen=True)
@@ -165,11 +166,14 @@ _Way = tuple[_Sum, tuple[str, ...], str]
 
 
 def _cost(failed: Sequence[Outcome], cap: float) -> float:
-    """Adds up the points of failed tests, but at most `cap` for each cause."""
-    by_cause: dict[str, float] = {}
-    for each in failed:
-        by_cause[each.cause] = by_cause.get(each.cause, 0) + each.points
-    return total(min(cap, p) if cause else p for cause, p in by_cause.items())
+    """Adds up the points of failed tests. Tests that pass without monitors count only
+    until the rule that stopped them has cost `cap`."""
+    costs = [each.points for each in failed if not each.cause]
+    for rule in {each.cause for each in failed if each.cause}:
+        charged = total(each.points for each in failed if each.rule == rule)
+        unrelated = total(each.points for each in failed if each.cause == rule)
+        costs.append(min(unrelated, max(0, cap - charged)))
+    return total(costs)
 
 
 def _sum(outcomes: Sequence[Outcome], harm_share: float) -> _Sum:
@@ -180,14 +184,14 @@ def _sum(outcomes: Sequence[Outcome], harm_share: float) -> _Sum:
     earned = total([maximum, *(-each.points for each in failed)])
     cap = ceil(round(CAUSE_SHARE * maximum * 100, 6)) / 100
     harmful = [each for each in failed if each.harm]
-    worth = _cost(harmful, cap)
-    score = total([maximum, -worth, -_cost([f for f in failed if not f.harm], cap)])
+    # A broken rule is often what causes the harm, so it counts towards the minimum.
+    worth = _cost([f for f in failed if f.harm or f.cause or f.rule], cap)
+    score = total([maximum, -_cost(failed, cap)])
     reasons = []
     if score > earned:
         reasons.append(
-            "Tests that fail only because of the same protocol rule together cost at "
-            f"most {CAUSE_SHARE:.0%} of the lab's points, so the score is raised by "
-            f"{number(total([score, -earned]))}."
+            "A broken rule is charged once, however many unrelated tests it stops, so "
+            f"the score is raised by {number(total([score, -earned]))}."
         )
     # The share is a minimum, so the difference is rounded up.
     points = min(score, ceil(round((harm_share * maximum - worth) * 100, 6)) / 100)

@@ -156,6 +156,12 @@ def submission_seed(grading: str, submission: str) -> str:
     return _seed_of(f"{grading} {submission}") if submission else grading
 
 
+def cases_flag(lab: Lab) -> str:
+    """Returns the judge's option that selects a class's test cases. Classes before
+    edition 4 keep drawing all cases from the seed, so a regrade has the same inputs."""
+    return "--standard-cases" if lab.edition >= 4 else "--no-boundary-cases"
+
+
 def grading_seed_of(result: Result) -> str:
     """Returns the seed shared by all submissions in the run that produced `result`.
     This is either the grading seed or the value of --seed."""

@@ -8,6 +8,7 @@ NAME.tests, next to the judge. The actions are:
   fail [MESSAGE]  fails the test
   harm HARM       fails the test with a harm, such as "lost write"
   cause RULE      fails the test only because a monitor saw a safety rule broken
+  rule RULE       the same, but the test also fails without monitors
   hang SECONDS    sleeps, then reports a hang
   slow SECONDS    sleeps, then passes
   infra           reports a fault of the kit
@@ -88,15 +89,15 @@ def main():
                 emit(out, test, "infra-error", "infra", "no socket", "kit")
             elif action == "harm":
                 emit(out, test, "failed", "expectation", "was 3, not 4", harm=argument)
-            elif action == "cause":
-                fields = {"harm": "safety violation", "cause": argument}
+            elif action in ("cause", "rule"):
+                fields = {"harm": "safety violation", action: argument}
                 emit(out, test, "failed", "expectation", "was 3, not 4", **fields)
             elif action == "fail":
                 message = json.loads(argument) if argument.startswith('"') else argument
                 emit(out, test, "failed", "expectation", message or "was 3, not 4")
             else:
                 emit(out, test, "passed")
-            failed += action in ("fail", "hang", "harm", "cause")
+            failed += action in ("fail", "hang", "harm", "cause", "rule")
     return 1 if failed else 0
 
 

@@ -57,13 +57,35 @@ def test_one_mistake_is_charged_once(course: Course) -> None:
     course.add_submission("one", one)
     course.add_submission("two", one + "Lists.Walk cause durable")
     course.add_submission("unrelated", one + "Lists.Walk fail")
+    course.add_submission("visible", one + "Lists.Walk rule unique")
     assert call(course, "grade", str(course.submissions)) == 0
     rows = list(csv.reader((course.out / "gradebook.csv").read_text().splitlines()))
-    assert [row[5] for row in rows[1:]] == ["70", "63", "56", "53"]
+    assert [row[5] for row in rows[1:]] == ["70", "63", "56", "53", "60"]
     assert "the score is raised by 23." in rows[2][6]
     assert call(course, "export", "gradescope", tools=False) == 0
     table = json.loads((course.out / "gradescope/one/results.json").read_text())
     assert table["score"] == sum(test["score"] for test in table["tests"]) == 63
+
+
+@pytest.mark.parametrize(
+    "points, harm, cause, rule, cost",
+    [
+        (15, "lost write", "durable", "", 10),
+        (4, "lost write", "", "durable", 10),
+        (15, "", "", "durable", 15),
+        (4, "lost write", "", "", 14),
+        (4, "", "", "unique", 14),
+    ],
+)
+def test_a_rule_is_not_charged_again_for_the_harm_that_it_causes(
+    points: float, harm: str, cause: str, rule: str, cost: float
+) -> None:
+    outcomes = [
+        Outcome("A.Passes", "A", 70 - points, True),
+        Outcome("A.IsUnrelated", "A", 30, False, cause="durable"),
+        Outcome("A.Fails", "A", points, False, harm, cause, rule),
+    ]
+    assert breakdown(outcomes, Scheme(lab_of("lab2"))).score == 100 - cost
 
 
 def deduction_for(lab: Lab, lost: float) -> Deduction | None:

@@ -36,7 +36,7 @@ def test_passing_one_more_test_never_lowers_a_score(seed):
                 t.points,
                 False,
                 "stale read" * (rng.random() < 0.1),
-                rng.choice(["", "", "durable", "unique"]),
+                *rng.sample(["", rng.choice(["", "durable", "unique"])], 2),
             )
             for t in lab.tests
         ]

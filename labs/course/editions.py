@@ -3,6 +3,7 @@
 If a lab's parts or points changed after edition N, its folder has a file editionN.toml.
 For editions 1 and 2, it lists the points of each test. For later editions, it is a copy
 of lab.toml. The first edition also lacked the parts that lab.toml marks as `added`.
+New tests need no such file, because lab.toml marks them with `since`.
 """
 
 from __future__ import annotations
@@ -37,8 +38,11 @@ def latest_like(lab: Lab, edition: int) -> int:
     """Returns the latest edition with the same parts and points as `edition`."""
     if edition <= FIRST and lab.added_parts:
         return FIRST
-    earlier = range(edition, EDITION)
-    return next((n for n in earlier if tests_of(lab, n) or saved_copy(lab, n)), EDITION)
+    for number in range(edition, EDITION):
+        adds_tests = any(test.since == number + 1 for test in lab.tests)
+        if adds_tests or tests_of(lab, number) or saved_copy(lab, number):
+            return number
+    return EDITION
 
 
 def new_files(lab: Lab) -> set[str]:

@@ -136,7 +136,9 @@ def test_one_safety_mistake_costs_10_to_25(name: str, tmp_path: Path) -> None:
     for track in TRACKS:
         lab = chosen(whole, Syllabus(track))
         outcomes = [
-            Outcome(t.name, t.part, t.points, r.verdict == "passed", r.harm, r.cause)
+            Outcome(
+                t.name, t.part, t.points, r.verdict == "passed", r.harm, r.cause, r.rule
+            )
             for t in lab.tests
             if (r := results[t.name])
         ]

@@ -54,6 +54,7 @@ class Result:
     events: int | None  # length of the failing run, or None if there is no trace
     harm: str = ""  # for example, "lost write"
     cause: str = ""  # the broken rule, if the test passes without monitors
+    rule: str = ""  # the broken rule, if it does not
 
 
 def judge_of(lab: Lab, suite: str) -> Path:
@@ -289,6 +290,7 @@ def read_results(out: Path) -> dict[str, Result]:
             count_events(out / "steps" / f"{line['test']}.jsonl"),
             line.get("harm", ""),
             line.get("cause", ""),
+            line.get("rule", ""),
         )
         for line in map(json.loads, lines)
     }

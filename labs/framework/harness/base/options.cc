@@ -113,6 +113,10 @@ void ParseOptions(int *argc, char **argv)
             options.shrink_s = NumberFromOption(flag, value);
         else if (flag == "--jobs")
             options.jobs = NumberFromOption(flag, value);
+        else if (flag == "--standard-cases")
+            options.standard_cases = true;
+        else if (flag == "--no-boundary-cases")
+            options.boundary_cases = false;
         else if (flag == "--changes")
             options.changes = true;
         else if (flag == "--quiet")
@@ -128,6 +132,8 @@ void ParseOptions(int *argc, char **argv)
     if (!options.seed_given) {
         std::random_device device;
         options.seed = (uint64_t{device()} << 32 | device()) & 0xffffffffffff;
+        // A fault script is for experiments, which should vary.
+        options.standard_cases |= options.nemesis.empty();
     }
     if (options.symbolizer.empty())
         options.symbolizer = {"addr2line", "-f", "-p", "-e", options.host};

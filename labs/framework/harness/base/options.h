@@ -36,6 +36,10 @@ struct Options {
     uint64_t cases = 0; // if nonzero, overrides the test's number of cases
     uint64_t seed = 0;
     bool seed_given = false;
+    // Whether to run the cases that determine a grade, which are the same for
+    // every seed. This is the default if no seed is given.
+    bool standard_cases = false;
+    bool boundary_cases = true; // false for classes that predate these cases
     // The secret seed for GRADED_RACE tests. It is passed in a file because
     // other users can read a process's arguments.
     std::optional<uint64_t> race;

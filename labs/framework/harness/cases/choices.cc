@@ -28,13 +28,30 @@ Choices Choices::OfBytes(const uint8_t *bytes, size_t size)
     return choices;
 }
 
+Choices Choices::AtBoundaries(uint64_t seed)
+{
+    Choices choices(seed);
+
+    choices.source_ = seed == 0 ? Source::List : Source::Boundaries;
+    return choices;
+}
+
 uint64_t Choices::Choose(uint64_t bound)
 {
+    // Larger ranges are keys, seeds and hashes rather than sizes.
+    constexpr uint64_t kMaxSmallRange = 1 << 16;
     uint64_t value = 0;
 
     switch (source_) {
     case Source::Seed:
         value = random_() % bound; // modulo bias does not matter in tests
+        break;
+    case Source::Boundaries:
+        if (const uint64_t kind = random_() % 4;
+            kind == 3 || bound > kMaxSmallRange)
+            value = random_() % bound;
+        else if (kind == 2)
+            value = bound - 1;
         break;
     case Source::List:
         if (taken_.size() < script_.size())

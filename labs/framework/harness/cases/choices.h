@@ -39,6 +39,9 @@ class Choices
     // Takes choices from a fuzzer's input. Each choice consumes as few bytes as
     // its bound requires, in little-endian order.
     static Choices OfBytes(const uint8_t *bytes, size_t size);
+    // Like Choices(seed), but most choices from a small range are its minimum
+    // or its maximum. With seed 0, all choices are 0.
+    static Choices AtBoundaries(uint64_t seed);
 
     uint64_t Choose(uint64_t bound); // result is in [0, bound); bound >= 1
 
@@ -55,7 +58,7 @@ class Choices
     }
 
   private:
-    enum class Source { Seed, List, Bytes };
+    enum class Source { Seed, Boundaries, List, Bytes };
 
     Source source_;
     std::vector<uint64_t> script_, taken_;

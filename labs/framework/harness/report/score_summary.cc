@@ -72,13 +72,14 @@ void ScoreSummary::PrintGradingRules() const
         has_hidden |= part.hidden_points > 0 && CountsOf(part).ran > 0;
     if (has_hidden)
         std::printf("  Some of these points come from hidden tests.\n");
-    if (unsafe_ && TheLab().harm_share > 0)
-        std::printf("  Safety failures together cost at least %g%% of the "
-                    "lab's points.\n",
+    if (!unsafe_ && monitor_failures_ == 0)
+        return;
+    std::printf("  A failed test costs its points, but a broken rule is "
+                "charged once, however many\n  unrelated tests it stops");
+    if (TheLab().harm_share > 0)
+        std::printf(", and safety failures cost at least %g%% of the lab",
                     TheLab().harm_share * 100);
-    if (monitor_failures_ > 1)
-        std::printf("  Tests that fail only because of the same protocol rule "
-                    "are charged as one mistake.\n");
+    std::printf(".\n");
 }
 
 void ScoreSummary::Print() const

@@ -47,8 +47,9 @@ struct Verdict {
     std::string summary; // printed instead of `message` after several failures
     std::string cause, again; // see FailureText
     Harm harm = Harm::None;
-    // Such failures are penalized only once if they have the same cause.
-    bool passes_without_monitors = false;
+    // If a monitor stopped the test, `cause` is the broken rule. The grader
+    // charges each rule once.
+    bool stopped_by_monitor = false, passes_without_monitors = false;
     // Set if the test failed because it reached a stub.
     std::optional<Place> unimplemented;
     uint64_t seed = 0;

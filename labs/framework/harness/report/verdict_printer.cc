@@ -111,6 +111,8 @@ bool WriteResult(const Verdict &v)
         line["harm"] = HarmName(v.harm);
     if (v.passes_without_monitors)
         line["cause"] = v.cause;
+    else if (v.stopped_by_monitor)
+        line["rule"] = v.cause;
     if (v.unimplemented)
         line["unimplemented"] = {{"function", v.unimplemented->function},
                                  {"file", v.unimplemented->file}};

@@ -48,6 +48,9 @@ uint64_t HashName(const std::string &name)
     return hash;
 }
 
+// See "Which cases run" in tests/README.md.
+constexpr uint64_t kStandardSeed = 1, kFirstBoundaryCase = 10000;
+
 int failures_shrunk = 0; // number of failures shrunk so far
 bool hang_repeated = false;
 
@@ -56,10 +59,9 @@ class Runner
   public:
     Runner(const TrialInfo &info, TrialBody body)
         : info_(info), body_(body),
-          name_(std::string(info.suite) + "." + info.name),
-          seed_(info.race ? RaceSeed() : TheOptions().seed),
-          report_(info, seed_)
+          name_(std::string(info.suite) + "." + info.name)
     {
+        UseSeed(info.race ? RaceSeed() : TheOptions().seed);
     }
 
     // Returns the seed for a GRADED_RACE test, which is fixed unless an option
@@ -68,7 +70,7 @@ class Runner
     {
         return TheOptions().race         ? *TheOptions().race
                : TheOptions().seed_given ? TheOptions().seed
-                                         : 1;
+                                         : kStandardSeed;
     }
 
     Verdict Run()
@@ -90,10 +92,12 @@ class Runner
             const bool explored = info_.explored > 0 &&
                                   RecordedChoices(name_) == nullptr &&
                                   ExploreAndConfirm(&verdict);
+            if (UsesStandardCases())
+                UseSeed(kStandardSeed);
             if (!TheOptions().trace.empty() || info_.real) {
                 tracing_ = true;
                 recording_ = !info_.real;
-                trace_head_ = report_.TraceHead(only.value_or(0));
+                trace_head_ = report_->TraceHead(only.value_or(0));
             }
             if (only && !explored)
                 RunCase(*only, ChoicesForCase(*only), &verdict);
@@ -101,9 +105,13 @@ class Runner
                                              cases.Next() &&
                                              verdict.status == Status::Passed;)
                 RunCase(cases.Number(), cases.TheChoices(), &verdict);
+            if (!only && HasManyCheapCases()) {
+                RunBoundaryCases(&verdict);
+                RejectHardCodedAnswers(&verdict);
+            }
             if (info_.explored > 0 && verdict.status == Status::Passed)
                 CheckDeterminism(only.value_or(0), &verdict);
-            if (!only && stopped_by_monitor_ && !info_.search_anchor)
+            if (!only && verdict.stopped_by_monitor && !info_.search_anchor)
                 verdict.passes_without_monitors = PassesWithoutMonitors();
         } catch (const InfraError &error) {
             verdict.SetInfraError(
@@ -137,6 +145,9 @@ class Runner
     {
         if (RecordedChoices(name_) != nullptr)
             return Choices(*RecordedChoices(name_));
+        if (HasManyCheapCases() && number >= kFirstBoundaryCase)
+            return Choices::AtBoundaries((number - kFirstBoundaryCase) *
+                                         HashName(name_));
         return Cases::One(info_.turns > 0, MixSeed(seed_, HashName(name_)),
                           number);
     }
@@ -154,10 +165,59 @@ class Runner
 
     std::string TraceHead(uint64_t number) const
     {
-        return report_.TraceHead(number);
+        return report_->TraceHead(number);
     }
 
   private:
+    void UseSeed(uint64_t seed)
+    {
+        seed_ = seed;
+        report_.emplace(info_, seed);
+    }
+
+    bool UsesStandardCases() const
+    {
+        return TheOptions().standard_cases && !info_.race &&
+               info_.search_anchor == nullptr;
+    }
+
+    // Tests of functions and of single nodes qualify. Tests of clusters have
+    // few cases, or use an explorer.
+    bool HasManyCheapCases() const
+    {
+        return info_.cases >= 15 && info_.explored == 0 && info_.turns == 0 &&
+               info_.search_anchor == nullptr && TheOptions().cases == 0;
+    }
+
+    void RunBoundaryCases(Verdict *verdict)
+    {
+        const uint64_t end = kFirstBoundaryCase + 3 + info_.cases / 10;
+
+        if (!TheOptions().boundary_cases)
+            return;
+        for (uint64_t i = kFirstBoundaryCase;
+             i < end && verdict->status == Status::Passed; i++)
+            RunCase(i, ChoicesForCase(i), verdict);
+    }
+
+    // The standard cases are predictable, so grading also tries a few from the
+    // submission's own seed. Hard-coded answers fail most of them. A single
+    // failure is a rare bug, and counting it would make grades depend on luck.
+    void RejectHardCodedAnswers(Verdict *verdict)
+    {
+        constexpr uint64_t kCases = 4;
+        int failures = 0;
+
+        if (!UsesStandardCases() || !TheOptions().seed_given ||
+            verdict->status != Status::Passed)
+            return;
+        UseSeed(TheOptions().seed);
+        for (uint64_t i = 0; i < kCases && failures < 2; i++)
+            if (Attempt(ChoicesForCase(i), HostChoice::Reuse).violation &&
+                ++failures == 2)
+                RunCase(i, ChoicesForCase(i), verdict);
+    }
+
     // Returns the cases to run in this process.
     Cases LocalCases() const
     {
@@ -188,7 +248,7 @@ class Runner
         verdict->search = true;
         if (verdict->status == Status::Passed) {
             verdict->status = Status::NotFound;
-            SetText(report_.NothingFound(Runs()), verdict);
+            SetText(report_->NothingFound(Runs()), verdict);
         }
     }
 
@@ -201,7 +261,7 @@ class Runner
         const bool was_tracing = tracing_;
 
         if (keeps_trace) {
-            trace_head_ = report_.TraceHead(number);
+            trace_head_ = report_->TraceHead(number);
             tracing_ = true;
         }
         Outcome outcome = Attempt(std::move(choices), HostChoice::Reuse);
@@ -320,7 +380,7 @@ class Runner
     // memory. The two traces must match.
     void CheckDeterminism(uint64_t i, Verdict *verdict)
     {
-        trace_head_ = report_.TraceHead(i);
+        trace_head_ = report_->TraceHead(i);
         tracing_ = true;
         if (!first_trace_)
             first_trace_ = Attempt(ChoicesForCase(i), HostChoice::Reuse).trace;
@@ -362,7 +422,7 @@ class Runner
                                          EventOfLine(second.trace, at)});
         verdict->status = Status::Failed;
         verdict->kind = ViolationKind::Nondeterminism;
-        SetText(report_.Text(i, 0, second), verdict);
+        SetText(report_->Text(i, 0, second), verdict);
     }
 
     // Runs many cases in an explorer. Returns true if one of them failed and
@@ -479,7 +539,7 @@ class Runner
     void Classify(const Violation &violation, Verdict *verdict)
     {
         verdict->kind = violation.kind;
-        stopped_by_monitor_ = !violation.rule.empty();
+        verdict->stopped_by_monitor = !violation.rule.empty();
         verdict->harm = violation.unimplemented ? Harm::None : violation.harm;
         verdict->unimplemented.reset();
         if (violation.unimplemented)
@@ -499,7 +559,7 @@ class Runner
         SetText(FailureReport::Brief(*first.violation), verdict);
         Outcome shown = std::move(first);
 
-        trace_head_ = report_.TraceHead(number);
+        trace_head_ = report_->TraceHead(number);
         const bool is_endless =
             kind == ViolationKind::Hang || kind == ViolationKind::Flood;
         if (!is_endless && !info_.real && !shown.violation->is_summary)
@@ -527,7 +587,7 @@ class Runner
                 shown = std::move(again);
         }
         Classify(*shown.violation, verdict);
-        SetText(report_.Text(number, shrink_steps, shown), verdict);
+        SetText(report_->Text(number, shrink_steps, shown), verdict);
         if (shown.hit && verdict->kind == ViolationKind::Expectation)
             verdict->status = Status::Found;
     }
@@ -605,10 +665,10 @@ class Runner
     const TrialInfo info_;
     const TrialBody body_;
     const std::string name_;
-    const uint64_t seed_;
-    const FailureReport report_;
+    uint64_t seed_ = 0; // of the cases that are running
+    std::optional<FailureReport> report_;
     bool stepwise_ = false, tracing_ = false, recording_ = false;
-    bool monitored_ = true, stopped_by_monitor_ = false;
+    bool monitored_ = true;
     std::string trace_head_;
     std::optional<std::string> first_trace_; // the trace of the first case
     int explorer_shrink_steps_ =

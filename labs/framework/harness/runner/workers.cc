@@ -65,14 +65,21 @@ std::vector<Planned> plan;
 // Serializes a verdict as one line of JSON that starts with the test's index.
 std::string SerializeVerdict(size_t at, const Verdict &v)
 {
-    nlohmann::json fields = {
-        {"test", v.test},       {"status", v.status},
-        {"fault", v.fault},     {"message", v.message},
-        {"summary", v.summary}, {"cause", v.cause},
-        {"again", v.again},     {"seed", v.seed},
-        {"ms", v.ms},           {"events", v.events},
-        {"remark", v.remark},   {"search", v.search},
-        {"harm", v.harm},       {"passes", v.passes_without_monitors}};
+    nlohmann::json fields = {{"test", v.test},
+                             {"status", v.status},
+                             {"fault", v.fault},
+                             {"message", v.message},
+                             {"summary", v.summary},
+                             {"cause", v.cause},
+                             {"again", v.again},
+                             {"seed", v.seed},
+                             {"ms", v.ms},
+                             {"events", v.events},
+                             {"remark", v.remark},
+                             {"search", v.search},
+                             {"harm", v.harm},
+                             {"passes", v.passes_without_monitors},
+                             {"stopped", v.stopped_by_monitor}};
 
     if (v.kind)
         fields["kind"] = *v.kind;
@@ -98,6 +105,7 @@ Verdict DeserializeVerdict(const nlohmann::json &fields)
     v.again = fields.at("again");
     v.harm = fields.at("harm");
     v.passes_without_monitors = fields.at("passes");
+    v.stopped_by_monitor = fields.at("stopped");
     v.seed = fields.at("seed");
     v.ms = fields.at("ms");
     v.events = fields.at("events");
