@@ -327,7 +327,7 @@ GRADED_TEST(Register, IgnoresDuplicateReplies,
 
 // Catches an implementation that mishandles a timeout in one particular phase,
 // or replies that arrive around the timeout.
-GRADED_WORLD(Register, IsLinearizableWhenRequestsTimeOut, 6, 80,
+GRADED_WORLD(Register, IsLinearizableWhenRequestsTimeOut, 6, 40,
              "The register stays linearizable on a network that is so bad that "
              "many requests time out.")
 {

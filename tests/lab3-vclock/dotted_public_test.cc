@@ -101,17 +101,11 @@ GRADED_TEST(DottedMerge, DropsSupersededVersions,
                        "only 'w', because 'v' has been superseded");
     MergeInto(t, &b, a);
     ExpectSameVersions(t, b.set, b.model, "both versions with value 'w'");
-    // A set without versions can still have a clock.
-    DottedTwin none(t), other(t);
-    PutTo(t, &none, {{1, {9, 13}}, {4, {1, 13}}}, 3, 14, "x");
-    PutTo(t, &other, {{3, {1, 14}}}, 4, 13, "y");
-    MergeInto(t, &none, other);
-    ExpectSameVersions(t, none.set, none.model,
-                       "each set's clock covers the other set's version");
-    MergeInto(t, &b, none);
-    ExpectSameVersions(t, b.set, b.model, "only the version of node 2");
-    MergeInto(t, &none, a);
-    ExpectSameVersions(t, none.set, none.model, "only the version of node 2");
+    // A replica can learn that a version is superseded before receiving it.
+    DottedTwin late(t);
+    PutTo(t, &late, a.model.Context(), 3, 13, "x");
+    MergeInto(t, &late, b);
+    ExpectSameVersions(t, late.set, late.model, "only 'x'");
 }
 
 // Simulates several replicas that merge each other's sets, and clients that put
@@ -122,7 +116,7 @@ GRADED_PROPERTY(DottedMerge, MatchesModelOnRandomOperations, 100,
 {
     std::vector<DottedTwin> replicas;
     const NumberRange range(t);
-    // One context comes from replicas that the test does not simulate.
+    // The second context stands for the puts that preceded the test.
     std::vector<Clock> contexts = {{}, range.Choose(4, 3)};
     const uint64_t replica_count = t.Between(2, 3), steps = t.Choose(20);
 
@@ -131,13 +125,20 @@ GRADED_PROPERTY(DottedMerge, MatchesModelOnRandomOperations, 100,
     for (uint64_t i = 0; i < steps; i++) {
         const uint64_t chosen = t.Choose(replica_count);
         DottedTwin &replica = replicas[chosen];
+        const node_id node = range.Node(chosen + 1);
 
         switch (t.Choose(3)) {
-        case 0:
-            PutTo(t, &replica, contexts[t.Choose(contexts.size())],
-                  range.Node(chosen + 1), 1000 + i * 7 % 20,
+        case 0: {
+            size_t read = t.Choose(contexts.size());
+
+            // A node must not reuse the dots of those earlier puts.
+            if (CounterOf(replica.model.Context(), node) <
+                CounterOf(contexts[1], node))
+                read = 1;
+            PutTo(t, &replica, contexts[read], node, 1000 + i * 7 % 20,
                   std::string(1, static_cast<char>('a' + i)));
             break;
+        }
         case 1:
             contexts.push_back(replica.model.Context());
             break;

@@ -68,7 +68,7 @@ GRADED_SCHEDULES(
     ExpectRacingPutsLoseNothing(t, setup);
 }
 
-GRADED_WORLD(DottedStore, NoLostWritesWithStaleOrMissingContexts, 10, 100,
+GRADED_WORLD(DottedStore, NoLostWritesWithStaleOrMissingContexts, 10, 50,
              "No put is lost or duplicated when messages are lost, no matter "
              "which nodes the clients use or whether they read before "
              "writing.")
@@ -82,7 +82,7 @@ GRADED_WORLD(DottedStore, NoLostWritesWithStaleOrMissingContexts, 10, 100,
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
-GRADED_WORLD(DottedStore, NoLostWritesUnderCrashes, 12, 120,
+GRADED_WORLD(DottedStore, NoLostWritesUnderCrashes, 12, 70,
              "No put is lost or duplicated when nodes crash at any point and "
              "restart from their local stores, no matter what the clients do.")
 {

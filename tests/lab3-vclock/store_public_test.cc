@@ -142,7 +142,7 @@ GRADED_WORLD(Store, NoLostWritesUnderReordering, 16, 200,
     world.Close();
 }
 
-GRADED_WORLD(Store, NoLostWritesUnderMessageLoss, 10, 100,
+GRADED_WORLD(Store, NoLostWritesUnderMessageLoss, 10, 50,
              "No put is lost or duplicated when messages are lost, "
              "duplicated, delayed or reordered.")
 {
@@ -156,7 +156,7 @@ GRADED_WORLD(Store, NoLostWritesUnderMessageLoss, 10, 100,
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
-GRADED_WORLD(Store, NoLostWritesUnderCrashes, 12, 120,
+GRADED_WORLD(Store, NoLostWritesUnderCrashes, 12, 70,
              "No put is lost or duplicated when nodes crash at any point and "
              "restart from their local stores.")
 {

@@ -47,18 +47,26 @@ std::string MergedSets(Trial &t, const std::string &a, const std::string &b)
 SyncCluster::SyncCluster(Trial &t, const Setup &setup,
                          std::vector<node_id> members)
     : t_(t), setup_(setup),
-      placement_(setup.ring,
-                 members.empty() ? NodeOf(setup, 1).members : members)
+      members_(members.empty() ? NodeOf(setup, 1).members : std::move(members)),
+      placement_(setup.ring, members_)
 {
-    NodeSetup config = NodeOf(setup, 1);
+    for (const node_id id : members_)
+        Start(id);
+}
 
-    if (!members.empty())
-        config.members = std::move(members);
-    for (const node_id id : config.members) {
-        config.self = id;
-        config.is_peer = nodes_.size() % 2 == 1;
-        nodes_.try_emplace(id, t, config);
-    }
+void SyncCluster::Start(node_id node)
+{
+    NodeSetup config = NodeOf(setup_, 1);
+
+    config.members = members_;
+    config.self = node;
+    config.is_peer = nodes_.size() % 2 == 1;
+    nodes_.try_emplace(node, t_, config);
+}
+
+bool SyncCluster::IsReachable(node_id node) const
+{
+    return nodes_.count(node) > 0 && unreachable.count(node) == 0;
 }
 
 Owners SyncCluster::OwnersOf(const std::string &key) const
@@ -88,6 +96,15 @@ void SyncCluster::Stop(node_id node)
 {
     Node(node).Close();
     nodes_.erase(node);
+}
+
+// The disk number stays the same, because a new one would need handoff.c.
+void SyncCluster::Wipe(node_id node)
+{
+    Stop(node);
+    Start(node);
+    for (const auto &[key, set] : merged_)
+        differing_.insert(key);
 }
 
 void SyncCluster::Close()
@@ -143,7 +160,7 @@ void SyncCluster::Load(uint64_t count)
         const std::string key = ManyKey(loaded_);
 
         for (const node_id owner : OwnersOf(key))
-            stores[owner][key] = merged_[key] = SetOf({{70, 1, "a"}});
+            stores[owner][key] = merged_[key] = SetOf({{7, 1, "a"}});
     }
     for (const auto &[owner, sets] : stores)
         WriteUnchecked(owner, sets);
@@ -159,7 +176,7 @@ void SyncCluster::Diverge(uint64_t count)
                                     : "new-" + std::to_string(writes_);
 
         stores[OwnersOf(key)[writes_ / 2 % setup_.n]][key] =
-            SetOf({{70, 2, "b"}});
+            SetOf({{7, 2, "b"}});
     }
     for (const auto &[owner, sets] : stores)
         if (nodes_.count(owner) > 0)
@@ -206,15 +223,16 @@ void SyncCluster::Send(node_id from, const SentMessages &sent)
 
 void SyncCluster::Run(uint64_t ms)
 {
-    for (; ms > 0; ms--) {
-        now_ms_++;
+    for (const uint64_t end_ms = now_ms_ + ms; now_ms_ < end_ms;) {
+        now_ms_ += step_ms;
         for (auto &[id, node] : nodes_)
-            Send(id, node.Wait(1));
+            if (only_incoming_links_fail || unreachable.count(id) == 0)
+                Send(id, node.Wait(step_ms));
         while (!in_flight_.empty() && in_flight_.begin()->first <= now_ms_) {
             const auto entry = in_flight_.extract(in_flight_.begin());
             const auto &[from, to, message] = entry.mapped();
 
-            if (nodes_.count(to) > 0)
+            if (IsReachable(to))
                 Send(to, Node(to).Tell(from, message));
         }
     }
@@ -262,7 +280,7 @@ std::string SyncCluster::FindStaleReplica()
         const std::string &key = *differing_.begin();
 
         for (const node_id owner : OwnersOf(key)) {
-            if (nodes_.count(owner) == 0)
+            if (!IsReachable(owner))
                 continue;
             if (const std::string set = Held(owner, key); set != merged_[key])
                 return "for \"" + TraceBytes(key) + "\" in " +
@@ -280,7 +298,7 @@ void SyncCluster::ExpectConvergence(
     const std::string &when, const std::function<void()> &before_each_round)
 {
     const uint64_t rounds =
-        ConvergenceMs(setup_, differing_.size()) / setup_.sync_ms + 1;
+        ConvergenceMs(setup_, differing_.size() * step_ms) / setup_.sync_ms + 1;
     std::string stale;
 
     faulty_network = nullptr;

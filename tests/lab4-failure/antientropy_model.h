@@ -61,6 +61,7 @@ class SyncCluster
 
     void RestartAll();
     void Stop(node_id node); // the node stays down
+    void Wipe(node_id node); // the node restarts with an empty store
     // Puts a packet in flight.
     void Post(const Packet &packet, uint64_t latency_ms = 1);
     void Run(uint64_t ms);
@@ -77,12 +78,20 @@ class SyncCluster
     // If set, this function receives every packet that is sent. The packet is
     // lost unless the function calls Post.
     std::function<void(const Packet &)> faulty_network;
+    // These nodes receive no messages, and need not converge. They are also
+    // frozen, unless only their incoming links have failed.
+    std::set<node_id> unreachable;
+    bool only_incoming_links_fail = false;
+    // Time advances in steps of this size, so it is also the minimum latency.
+    uint64_t step_ms = 1;
 
   private:
     struct Traffic {
         uint64_t messages = 0, bytes = 0;
     };
 
+    void Start(node_id node);
+    bool IsReachable(node_id node) const;
     void Send(node_id from, const SentMessages &sent);
     void Require(const std::string &key, const std::string &set);
     // Describes a replica that is still stale, or returns an empty string.
@@ -94,6 +103,7 @@ class SyncCluster
 
     Trial &t_;
     Setup setup_;
+    std::vector<node_id> members_;
     Placement placement_;
     std::map<node_id, SingleNode> nodes_;
     std::multimap<uint64_t, Packet> in_flight_; // by arrival time

@@ -33,8 +33,6 @@ NodeSetup HolderSetup(uint32_t disk)
 {
     NodeSetup setup = NodeOf(SloppyStoreOf(4, 3, 2, 1), 1);
 
-    // At least two owners have consecutive IDs, and one needs a second byte.
-    setup.members = {1, 2, 300, 301};
     setup.self = Placement(setup.ring, setup.members).Owners("x", 4)[3];
     setup.disk = disk;
     // Time advances in whole rounds, and a round is longer than any legal
@@ -55,6 +53,11 @@ Entries StoreWithGeneration(Trial &t, const NodeSetup &setup, uint64_t number)
     return stored;
 }
 
+HintHolder::Hint HintOf(const std::string &store_key)
+{
+    return {FromBigEndian(store_key.substr(1, 4)), store_key.substr(5)};
+}
+
 std::string ShowHint(const HintHolder::Hint &hint)
 {
     return "the hint for node " + std::to_string(hint.first) + " and key \"" +
@@ -64,7 +67,12 @@ std::string ShowHint(const HintHolder::Hint &hint)
 } // namespace
 
 HintHolder::HintHolder(Trial &t, uint32_t disk, uint64_t generation)
-    : setup(HolderSetup(disk)), owners(SortedOwners(setup, "x")),
+    : HintHolder(t, HolderSetup(disk), generation)
+{
+}
+
+HintHolder::HintHolder(Trial &t, const NodeSetup &config, uint64_t generation)
+    : setup(config), owners(SortedOwners(setup, "x")),
       node(t, setup, StoreWithGeneration(t, setup, generation)), t_(t),
       generation_(generation)
 {
@@ -140,7 +148,8 @@ void HintHolder::Keep(const Hint &hint, const std::string &set)
     if (!replied || Includes(*Stored(hint), *merged))
         return;
     // A hint that is stored under the wrong key is not lost.
-    if (hints_.count(hint) > 0 || hints_.empty())
+    if (hints_.count(HintStoreKey(hint.first, hint.second)) > 0 ||
+        hints_.empty())
         t_.Guards(Harm::Unsafe);
     t_.Fail(
         ShowHint(hint) +
@@ -263,7 +272,7 @@ void HintHolder::ExpectDelivered(const Hint &ignored)
         }
         const auto kept =
             std::find_if(hints_.begin(), hints_.end(), [&](const auto &each) {
-                return is_wanted(each.first);
+                return is_wanted(HintOf(each.first));
             });
 
         if (kept == hints_.end())
@@ -271,7 +280,8 @@ void HintHolder::ExpectDelivered(const Hint &ignored)
         t_.Expect(round < kHandoffRounds,
                   "an owner that replies immediately gets all of its hints "
                   "within 10 rounds, and the node deletes them",
-                  ShowHint(kept->first) + " is still stored (hints left: " +
+                  ShowHint(HintOf(kept->first)) +
+                      " is still stored (hints left: " +
                       std::to_string(hints_.size()) + ")");
     }
 }
@@ -348,28 +358,37 @@ void HintHolder::CheckForgotten(const Hint &hint, const stores::VersionSet &old)
 void HintHolder::CheckStore()
 {
     const uint64_t generation = StoredGeneration(node.Stored());
-    std::map<Hint, std::string> hints;
-    bool is_justified = generation == generation_;
+    const bool is_justified =
+        generation == generation_ ||
+        std::any_of(hints_.begin(), hints_.end(), [&](const auto &each) {
+            return stores::CounterOf(Decode(each.second)->clock, ActorId()) > 0;
+        });
+    auto old = hints_.begin();
+    const auto forget = [&] {
+        CheckForgotten(HintOf(old->first), *Decode(old->second));
+        old = hints_.erase(old);
+    };
 
-    for (const auto &[key, set] : node.Stored())
-        if (key.size() > 5 && key[0] == static_cast<char>(HINT_PREFIX))
-            hints.emplace_hint(
-                hints.end(),
-                Hint(FromBigEndian(key.substr(1, 4)), key.substr(5)), set);
-    for (const auto &[hint, set] : hints_) {
-        if (const auto at = hints.find(hint);
-            at == hints.end() || at->second != set)
-            CheckForgotten(hint, *Decode(set));
-        is_justified = is_justified ||
-                       stores::CounterOf(Decode(set)->clock, ActorId()) > 0;
+    // This runs after every event, so it updates hints_ in a single pass.
+    for (const auto &entry : node.Stored()) {
+        if (old != hints_.end() && *old == entry) {
+            ++old;
+        } else if (entry.first.size() > 5 &&
+                   entry.first[0] == static_cast<char>(HINT_PREFIX)) {
+            while (old != hints_.end() && old->first <= entry.first &&
+                   *old != entry)
+                forget();
+            old = std::next(hints_.insert(old, entry));
+        }
     }
+    while (old != hints_.end())
+        forget();
     if (!is_justified || generation < generation_)
         t_.Fail("the generation under NAME_KEY only increases, and only for a "
                 "hint whose clock has an entry for the current actor ID, " +
                     ActorText(ActorId()),
                 "it changed from " + std::to_string(generation_) + " to " +
                     std::to_string(generation));
-    hints_ = std::move(hints);
     generation_ = generation;
 }
 

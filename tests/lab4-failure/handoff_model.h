@@ -20,6 +20,9 @@ class HintHolder
 
     // The node is not an owner of the key "x".
     explicit HintHolder(Trial &t, uint32_t disk = 1, uint64_t generation = 0);
+    // The node must not be an owner of "x", and handoff_ms must be ten times
+    // retry_ms.
+    HintHolder(Trial &t, const NodeSetup &config, uint64_t generation = 0);
 
     // Sends the node a "hint".
     void Keep(const Hint &hint, const std::string &set);
@@ -60,7 +63,7 @@ class HintHolder
     Trial &t_;
     stores::SetDecoder decoder_{"", true};
     // The node's state before the current event.
-    std::map<Hint, std::string> hints_;
+    Entries hints_;
     uint64_t generation_;
     std::map<Hint, stores::SetRef> acknowledged_;
     std::deque<Handoff> unanswered_;       // sent in this round

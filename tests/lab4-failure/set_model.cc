@@ -85,16 +85,37 @@ void ExpectSet(Trial &t, const std::string &seen, const std::string &expected,
     ExpectBytes(t, seen, expected, "the encoding of " + what);
 }
 
+std::vector<std::string> SimilarSets()
+{
+    std::vector<DottedValue> versions;
+    std::vector<std::string> sets;
+
+    for (node_id actor = 71; actor < 91; actor++)
+        versions.push_back({actor, 1, ""});
+    sets.push_back(SetOf(versions));
+    versions.back().counter++;
+    sets.push_back(SetOf(versions));
+    versions.back().counter--;
+    versions[10].counter++;
+    sets.push_back(SetOf(versions));
+    return sets;
+}
+
 SetModel SetModel::Draw(Trial &t, std::optional<node_id> actor)
 {
     constexpr node_id kFirstActor = 71;
-    // A version is superseded only by those of higher actors, so that the
-    // history has no cycles.
+    // All sets come from one history, in which an actor's version is superseded
+    // only by the version of the actor whose ID is this much higher.
+    constexpr node_id kSuccessor = 100;
     const node_id highest = kFirstActor + static_cast<node_id>(t.Choose(3));
     SetModel set = Of(highest);
     const auto add = [&](node_id earlier) {
-        if (const uint64_t state = t.Choose(3); state > 0)
+        const uint64_t state = t.Choose(3);
+
+        if (state > 0)
             set.is_live_[earlier] = state == 1;
+        if (state == 2)
+            set.is_live_[earlier + kSuccessor] = true;
     };
 
     for (node_id earlier = kFirstActor; earlier < highest; earlier++)

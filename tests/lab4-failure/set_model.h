@@ -34,12 +34,17 @@ bool HasValue(const std::string &set, const std::string &value);
 void ExpectSet(Trial &t, const std::string &seen, const std::string &expected,
                const std::string &what);
 
+// Returns three sets that a careless hash would confuse. They have the same
+// size, values and first few hundred bytes. The last two are concurrent updates
+// of the first, and their counters have the same sum.
+std::vector<std::string> SimilarSets();
+
 // A set in which each actor has written at most once. That is enough to have
 // siblings and superseded versions, and it makes merging trivial.
 class SetModel
 {
   public:
-    // Returns a random non-empty set of the versions of three other actors. It
+    // Returns a random non-empty set of the versions of a few other actors. It
     // may also cover the dot of `actor`.
     static SetModel Draw(Trial &t, std::optional<node_id> actor = {});
     // Returns the set that holds only the version of `actor`.

@@ -43,15 +43,19 @@ struct antientropy_config {
  *
  * You design the protocol. A range consists of all keys that have the same set
  * of owners (the first N nodes of their preference lists). A round lasts
- * sync_ms, and is much longer than a round trip.
+ * sync_ms, which is at least ten round trips.
  *
  * Convergence. Owners that can reach each other end up with the merge of their
  * sets for a key, even while other nodes are down and other keys keep changing.
- * Keys are copied only to their owners.
+ * This includes an owner that has restarted with an empty disk. Keys are copied
+ * only to their owners. After a membership change, the node reopens this module
+ * with a new ring. It may then hold keys that it does not own, or not be a
+ * member at all.
  *
  * Time. Convergence takes at most 40 rounds per node in the cluster, plus 10
  * round trips per differing key. This time starts once the key has stopped
- * changing, no more messages are lost, and the detectors have caught up.
+ * changing, no more messages are lost between these owners, and the detectors
+ * have caught up.
  *
  * Bytes. Without faults, a node sends each other owner of a range, on average,
  * at most 1 KiB per round, plus 8 KiB in total for each key of the range that
@@ -72,7 +76,8 @@ struct antientropy_config {
  * Write to the store only with coordinator_merge, which calls
  * antientropy_storing. To read a key's set, call coordinator_merge with zero
  * bytes. If the node does not hold the key, that call succeeds and yields an
- * empty set. Do not set timers, because the coordinator would receive them. */
+ * empty set. Do not set timers, because the coordinator would receive them. Call
+ * detector_asked only if the peer will reply, or it will be suspected. */
 
 /* Creates a node's anti-entropy object for the keys that are already stored
  * (coordinator_next). The caller must close it. */

@@ -40,7 +40,7 @@ void dvv_close(struct dvv *set);
 /* Creates the version for a put that `node` coordinates. The put supersedes
  * exactly the versions that the context covers, and the context is merged into
  * the set's clock. The new version's dot is the node's next counter in that
- * clock, with the timestamp `time_ms`. */
+ * clock, with the timestamp `time_ms`. The context may be any clock. */
 int dvv_put(struct dvv *set, const struct vclock *context, node_id node,
             uint64_t time_ms, struct slice value);
 

@@ -70,10 +70,13 @@ bool handoff_any(struct env *env);
  * - An owner that replies immediately gets all of its hints within 10 rounds,
  *   however many there are, and the node deletes them. Earlier message loss
  *   or another owner that is down must not prevent this.
+ * - A slow owner's hints are eventually deleted too, even if every reply
+ *   arrives many rounds late. Neither an owner that is slow or unresponsive nor
+ *   hints that keep changing may hold up the other hints forever.
  * - A hint that is never acknowledged stays stored and is retried. A single
  *   such hint must not delay the others beyond those 10 rounds.
  * - At most HANDOFF_MOST hints are in flight to an owner. Those from earlier
- *   rounds count as lost.
+ *   rounds do not count towards this limit, but their replies are still valid.
  * - A suspected owner is sent no hints. Report requests with detector_asked.
  *
  * Suggested design (optional): derive the number from the MD5 of the set, so

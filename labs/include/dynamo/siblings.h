@@ -19,7 +19,8 @@
  * A version consists of a value and a clock. Versions whose clocks compare
  * equal are the same version. If clock a is before clock b, then b's version
  * supersedes a's. A set keeps all versions that are not superseded, however
- * many there are. These versions are concurrent, and are called siblings. */
+ * many there are. These versions are concurrent, and are called siblings.
+ * Truncation can remove any entry, so these functions accept any clocks. */
 
 struct siblings; /* defined in your file, or in a provided header */
 

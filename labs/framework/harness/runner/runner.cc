@@ -105,7 +105,9 @@ class Runner
                                              cases.Next() &&
                                              verdict.status == Status::Passed;)
                 RunCase(cases.Number(), cases.TheChoices(), &verdict);
-            if (!only && HasManyCheapCases()) {
+            // Simulations are excluded, because extreme choices would exceed
+            // their fault rates.
+            if (!only && HasManyCheapCases() && verdict.events == 0) {
                 RunBoundaryCases(&verdict);
                 RejectHardCodedAnswers(&verdict);
             }
@@ -181,8 +183,6 @@ class Runner
                info_.search_anchor == nullptr;
     }
 
-    // Tests of functions and of single nodes qualify. Tests of clusters have
-    // few cases, or use an explorer.
     bool HasManyCheapCases() const
     {
         return info_.cases >= 15 && info_.explored == 0 && info_.turns == 0 &&

@@ -1,0 +1,34 @@
+// register_conditions_public_test.cc: checks the guarantees of register.h in generated clusters.
+#include "harness/world/any_cluster.h"
+#include "lab2-quorum/worlds_model.h"
+
+namespace judge
+{
+namespace
+{
+
+// ---- Part B ----
+
+// Catches hard-coded intervals, a limit on the number of retries, and retries
+// that invalidate the replies to earlier attempts.
+GRADED_WORLD(RegisterSizes, MeetsLivenessBudgetInAnyCluster, 1, 0,
+             "Requests meet the liveness budget of register.h for any N and "
+             "retry_ms, after long outages, and over slow links.")
+{
+    ExpectLivenessInAnyCluster(t, "register");
+}
+
+// Catches assumptions that hold only for an odd N or for the default timers.
+GRADED_WORLD(RegisterSizes, IsLinearizableInAnyCluster, 6, 30,
+             "The register is linearizable for any cluster size, ring and "
+             "timers, and any R + W > N.")
+{
+    const auto n = static_cast<uint32_t>(t.Between(1, kMaxDrawnReplicas));
+    Setup setup = DrawCluster(t, "register", n);
+
+    setup.faults = DrawFaults(t, Everything());
+    ExpectLinearizable(t, setup);
+}
+
+} // namespace
+} // namespace judge

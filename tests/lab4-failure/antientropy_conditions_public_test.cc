@@ -1,0 +1,379 @@
+// antientropy_conditions_public_test.cc: checks the guarantees of antientropy.h under generated conditions.
+#include "harness/world/any_cluster.h"
+#include "lab4-failure/antientropy_model.h"
+#include "lab4-failure/gossip_model.h"
+
+namespace judge
+{
+namespace
+{
+
+// ---- Part E ----
+
+// The slowest links that antientropy.h allows fit 20 messages into a round.
+constexpr uint32_t kStepsPerRound = 20;
+
+Setup TimedStoreOf(uint32_t nodes, uint32_t n, uint32_t round_ms)
+{
+    Setup setup = SyncedStoreOf(nodes, n, 1, 1);
+
+    setup.sync_ms = round_ms;
+    setup.retry_ms = round_ms / 4;
+    return setup;
+}
+
+// Returns a key for each range that is large enough to be found by sampling.
+std::map<Owners, std::string> KeyPerRange(const SyncCluster &cluster,
+                                          const std::string &prefix)
+{
+    std::map<Owners, std::string> keys;
+
+    for (int i = 0; i < 500; i++) {
+        const std::string key = prefix + std::to_string(i);
+
+        keys.emplace(cluster.OwnersOf(key), key);
+    }
+    return keys;
+}
+
+void ExpectAllRangesConverge(Trial &t, SyncCluster *cluster,
+                             const std::string &where)
+{
+    for (const auto &[owners, key] : KeyPerRange(*cluster, "key"))
+        cluster->Write(owners[t.Choose(owners.size())], {{key, SetNumber(1)}});
+    cluster->ExpectConvergence("if one key differs in each range" + where);
+}
+
+// Passes versions between every two owners of "x", while no other node helps.
+// Each owner must also pass on the versions that it did not write itself.
+void ExpectAllPairsConverge(SyncCluster *cluster,
+                            const std::vector<node_id> &members,
+                            const std::string &where)
+{
+    const Owners owners = cluster->OwnersOf("x");
+    uint64_t counter = 0;
+    const auto connect = [&](node_id from, node_id to) {
+        cluster->unreachable = {members.begin(), members.end()};
+        cluster->unreachable.erase(from);
+        cluster->unreachable.erase(to);
+        cluster->Track(from, "x");
+        cluster->ExpectConvergence(
+            "if all nodes except " + std::to_string(from) + " and " +
+            std::to_string(to) +
+            (cluster->only_incoming_links_fail ? " can send but not receive"
+                                               : " are down") +
+            where);
+    };
+
+    for (size_t from = 0; from < owners.size(); from++) {
+        for (size_t stride = 1; stride < owners.size(); stride++) {
+            const node_id to = owners[(from + stride) % owners.size()];
+
+            cluster->Write(owners[from], {{"x", SetOf({{7, ++counter, "a"}})}});
+            connect(owners[from], to);
+            if (stride == 1)
+                connect(to, owners[(from + 2) % owners.size()]);
+        }
+    }
+}
+
+// Catches a node that stays with one range or peer until it finds no difference.
+void ExpectBusyRangesConverge(SyncCluster *cluster, const std::string &where)
+{
+    const auto hot = KeyPerRange(*cluster, "hot");
+    uint64_t counter = 0;
+
+    for (const auto &[owners, key] : KeyPerRange(*cluster, "cold"))
+        cluster->Write(owners[counter++ % owners.size()],
+                       {{key, SetNumber(1)}});
+    cluster->ExpectConvergence(
+        "while every range has a key that keeps changing" + where, [&] {
+            counter++;
+            for (const auto &[owners, key] : hot)
+                for (const node_id owner : owners)
+                    cluster->WriteUnchecked(
+                        owner, {{key, SetOf({{owner + 1, counter, "a"}})}});
+        });
+}
+
+// Catches fixed partners and leaders, fixed-size tables, and timeouts that are
+// measured in milliseconds instead of rounds.
+GRADED_WORLD(AntiEntropy, ConvergesInAnyCluster, 1, 0,
+             "Any two owners converge without help from other nodes, for any "
+             "N, cluster size and sync_ms, and over slow links.")
+{
+    const struct {
+        uint32_t nodes, n, tokens;
+        bool one_way_failures;
+    } shapes[] = {{1, 1, 1, false},  {2, 1, 8, false}, {4, 2, 8, false},
+                  {3, 3, 1, true},   {5, 4, 8, false}, {6, 6, 1, false},
+                  {11, 3, 32, false}};
+    const uint32_t rounds_ms[] = {100, 20, 60000};
+    uint64_t timing = t.Choose(3);
+
+    for (const auto &shape : shapes) {
+        Setup setup =
+            TimedStoreOf(shape.nodes, shape.n, rounds_ms[timing++ % 3]);
+        const std::string where =
+            " (" + Count(shape.nodes, "node") +
+            ", N = " + std::to_string(shape.n) +
+            ", sync_ms = " + std::to_string(setup.sync_ms) +
+            ", ten round trips per round)";
+        const uint32_t spacing = DrawOneOf(t, {1, 64});
+        std::vector<node_id> members;
+
+        for (uint32_t i = 0; i < shape.nodes; i++)
+            members.push_back(11 + i * spacing);
+        setup.ring.tokens = shape.tokens;
+        SyncCluster cluster(t, setup, members);
+        cluster.step_ms = setup.sync_ms / kStepsPerRound;
+        cluster.only_incoming_links_fail = shape.one_way_failures;
+        cluster.Run(setup.sync_ms);
+        ExpectAllRangesConverge(t, &cluster, where);
+        if (shape.nodes <= 5)
+            ExpectBusyRangesConverge(&cluster, where);
+        ExpectAllPairsConverge(&cluster, members, where);
+        cluster.Close();
+    }
+}
+
+// Two replicas that are quiet except for one write at a time, so that no later
+// write can restart a repair that a fault has interrupted.
+class QuietPair
+{
+  public:
+    // The node `ahead` receives the writes.
+    QuietPair(Trial &t, node_id ahead, uint32_t round_ms)
+        : t_(t), cluster_(t, TimedStoreOf(2, 2, round_ms)), ahead_(ahead),
+          behind_(3 - ahead), round_ms_(round_ms)
+    {
+        cluster_.step_ms = round_ms / kStepsPerRound;
+        cluster_.Load(t.Between(20, 40));
+        cluster_.Run(round_ms / 2);
+    }
+
+    void Close()
+    {
+        cluster_.Close();
+    }
+
+    void ExpectNoFalseSuspicion()
+    {
+        Update();
+        for (uint32_t step = 0; step < 4 * kStepsPerRound; step++) {
+            cluster_.Run(cluster_.step_ms);
+            const OwnedMessage status = cluster_.Node(ahead_).Ask(
+                kTestSender, MessageOf(MESSAGE_ASK_STATUS),
+                "the node reports its status");
+            t_.Expect(
+                status.value.find("suspects:\n") != std::string::npos,
+                "a healthy peer is never suspected, because detector_asked is "
+                "called only for messages that get a reply",
+                "node " + std::to_string(ahead_) +
+                    " suspects its peer, although no message was lost");
+        }
+    }
+
+    void ExpectSubtleDifferencesFound()
+    {
+        const std::vector<std::string> sets = SimilarSets();
+        const std::string prefix(KEY_SIZE_MAX - 1, 'k');
+
+        cluster_.Write(ahead_, {{"a", sets[0]}, {"b", sets[0]}});
+        cluster_.ExpectConvergence(
+            "if one of them lacks two keys that have equal sets");
+        cluster_.Write(ahead_, {{"a", sets[1]}});
+        cluster_.ExpectConvergence("if their sets differ in only one counter");
+        cluster_.Write(ahead_, {{"b", sets[1]}});
+        cluster_.Write(behind_, {{"b", sets[2]}});
+        cluster_.ExpectConvergence(
+            "if their sets are concurrent, but have equal values");
+        cluster_.Write(ahead_, {{prefix + "1", SetNumber(1)}});
+        cluster_.Write(behind_, {{prefix + "2", SetNumber(1)}});
+        cluster_.ExpectConvergence(
+            "if they hold the same set under different keys");
+    }
+
+    void ExpectRecoveryAtEachMessage()
+    {
+        for (uint64_t lost = 1; lost <= 12; lost++)
+            for (const node_id crashed :
+                 {node_id{0}, lost % 2 ? ahead_ : behind_}) {
+                uint64_t sent = 0;
+
+                Update();
+                cluster_.faulty_network =
+                    [&](const SyncCluster::Packet &packet) {
+                        if (++sent != lost)
+                            cluster_.Post(packet);
+                    };
+                for (uint32_t step = 0;
+                     step < 2 * kStepsPerRound && sent < lost; step++)
+                    cluster_.Run(cluster_.step_ms);
+                if (crashed != 0)
+                    cluster_.Node(crashed).CrashAndRestart();
+                cluster_.ExpectConvergence(
+                    "after message " + std::to_string(lost) +
+                    " of a repair was lost" +
+                    (crashed != 0
+                         ? " and node " + std::to_string(crashed) + " restarted"
+                         : ""));
+            }
+    }
+
+    void ExpectRecoveryFromLostValues()
+    {
+        const uint64_t rounds = t_.Between(18, 24);
+
+        Update();
+        cluster_.faulty_network = [&](const SyncCluster::Packet &packet) {
+            if (BytesOf(packet.message).find(Value()) == std::string::npos)
+                cluster_.Post(packet);
+        };
+        cluster_.Run(rounds * round_ms_);
+        cluster_.ExpectConvergence(
+            "after every message with the new value was lost for " +
+            Count(rounds, "round"));
+    }
+
+    void ExpectRecoveryFromLongSilence()
+    {
+        // An interval that keeps doubling would now exceed the time budget.
+        const uint64_t rounds = t_.Between(135, 145);
+
+        cluster_.Run(rounds * round_ms_);
+        Update();
+        cluster_.ExpectConvergence("after " + Count(rounds, "idle round"));
+        cluster_.Run(10 * round_ms_);
+        cluster_.Wipe(behind_);
+        cluster_.ExpectConvergence("after node " + std::to_string(behind_) +
+                                   " has lost its disk");
+        Update();
+        cluster_.faulty_network = [](const SyncCluster::Packet &) {};
+        cluster_.Run(rounds * round_ms_);
+        cluster_.ExpectConvergence("after a partition of " +
+                                   Count(rounds, "round"));
+        Update();
+        cluster_.Node(ahead_).CrashAndRestart();
+        cluster_.ExpectConvergence("after node " + std::to_string(ahead_) +
+                                   " has restarted");
+    }
+
+    void ExpectLargeValueRepaired()
+    {
+        cluster_.Write(
+            ahead_,
+            {{"large", SetOf({{7, 1, std::string(VALUE_SIZE_MAX, 'v')}})}});
+        cluster_.ExpectConvergence("if a value has VALUE_SIZE_MAX bytes");
+    }
+
+  private:
+    std::string Value() const
+    {
+        return "update " + std::to_string(updates_);
+    }
+
+    void Update()
+    {
+        updates_++;
+        cluster_.Write(ahead_, {{"x", SetOf({{7, updates_, Value()}})}});
+    }
+
+    Trial &t_;
+    SyncCluster cluster_;
+    const node_id ahead_, behind_;
+    const uint64_t round_ms_;
+    uint64_t updates_ = 0;
+};
+
+// Catches weak hashes, unbounded backoff, and a node that remembers a peer as
+// being up to date.
+GRADED_WORLD(
+    AntiEntropy, ConvergesAfterAnyHistory, 1, 0,
+    "Replicas find any difference and repair it without further writes, even "
+    "after a lost message, a restart, a lost disk or a long silence.")
+{
+    for (const node_id ahead : {1, 2}) {
+        QuietPair pair(t, ahead, ahead == 1 ? 20 : 60000);
+
+        pair.ExpectNoFalseSuspicion();
+        pair.ExpectSubtleDifferencesFound();
+        pair.ExpectRecoveryFromLostValues();
+        pair.ExpectRecoveryAtEachMessage();
+        pair.ExpectRecoveryFromLongSilence();
+        if (ahead == 2)
+            pair.ExpectLargeValueRepaired();
+        pair.Close();
+    }
+}
+
+// Until it has handed a key off, a former owner holds an old copy of the key.
+void ExpectFormerOwnersIgnored(Trial &t)
+{
+    const auto n = static_cast<uint32_t>(t.Between(2, 3));
+    const Setup setup = SyncedStoreOf(n + 1, n, 1, 1);
+    SyncCluster cluster(t, setup);
+    const auto keys = KeyPerRange(cluster, "key");
+
+    for (const auto &[owners, key] : keys) {
+        for (node_id node = 1; node <= setup.nodes; node++)
+            cluster.WriteUnchecked(node, {{key, SetOf({{7, 1, "old"}})}});
+        cluster.Write(owners[t.Choose(n)], {{key, SetOf({{7, 2, "new"}})}});
+    }
+    cluster.RestartAll();
+    cluster.Run(10 * setup.sync_ms);
+    cluster.ExpectConvergence("if a former owner still holds each key");
+    cluster.Close();
+}
+
+// Joins need handoff and gossip, but part E can be completed without them.
+bool CanChangeMembers(const Setup &setup)
+{
+    try {
+        return CodeOfOpen(NodeOf(setup, 1)) == DYN_OK;
+    } catch (const Violation &violation) {
+        if (!violation.unimplemented)
+            throw;
+        return false;
+    }
+}
+
+// Catches a protocol that assumes that a node owns all of its keys, or that all
+// nodes have the same ring, or that consumes the replies to hints.
+GRADED_WORLD(AntiEntropy, FollowsChangesOfOwnership, 1, 0,
+             "When nodes join and leave, each key ends up on its new owners "
+             "and on no other node. This test also uses handoff.c and "
+             "gossip.c, if they are implemented.")
+{
+    const Setup setup = GossipStoreOf(5, 4);
+    std::vector<std::string> keys;
+
+    ExpectFormerOwnersIgnored(t);
+    if (!CanChangeMembers(setup))
+        return;
+    World world(t, setup);
+    const auto leaver = static_cast<uint32_t>(t.Between(1, 3));
+    const auto write = [&] {
+        for (int i = 0; i < 5; i++) {
+            keys.push_back(KeyNumber(keys.size()));
+            PutValue(&world, 0, keys.back(), ValueName(keys.size()), -1,
+                     setup.give_up_ms,
+                     "a put succeeds if W owners are reachable");
+        }
+    };
+
+    write();
+    AdminJoin(&world, static_cast<uint32_t>(t.Choose(5)), 5);
+    ExpectSettled(&world, setup, keys);
+    // The node leaves while other nodes hold hints for it.
+    world.Crash(leaver);
+    write();
+    AdminLeave(&world, 0, leaver + 1);
+    world.Quiet(5 * setup.gossip_ms);
+    world.Restart(leaver);
+    ExpectSettled(&world, setup, keys);
+    world.Close();
+}
+
+} // namespace
+} // namespace judge

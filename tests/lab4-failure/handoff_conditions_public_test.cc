@@ -1,0 +1,223 @@
+// handoff_conditions_public_test.cc: checks the guarantees of handoff.h under generated conditions.
+#include "harness/api/placement_model.h"
+#include "lab4-failure/handoff_model.h"
+
+namespace judge
+{
+namespace
+{
+
+// ---- Part C ----
+
+// Returns a node for which all other members are the owners of "x".
+NodeSetup HolderFor(uint32_t owners, uint32_t round_ms)
+{
+    NodeSetup setup = NodeOf(SloppyStoreOf(owners + 1, owners, 1, 1), 1);
+
+    // These IDs collide in any table that is indexed by their low bits.
+    for (uint32_t i = 0; i < owners; i++)
+        setup.members[i] = 32 * i;
+    setup.members.back() = HANDOFF_NODES - 1;
+    setup.self =
+        Placement(setup.ring, setup.members).Owners("x", owners + 1).back();
+    setup.handoff_ms = round_ms;
+    setup.retry_ms = round_ms / 10;
+    return setup;
+}
+
+std::string VersionNumber(uint64_t counter)
+{
+    return SetOf({{7, counter, "a"}});
+}
+
+// Runs rounds until `hint` is deleted. Only its owner replies, `delay` rounds
+// late. `before_replies` is called once per round.
+void ExpectEventualDelivery(
+    Trial &t, HintHolder *holder, const HintHolder::Hint &hint, size_t delay,
+    const std::string &when,
+    const std::function<void()> &before_replies = [] {})
+{
+    // This leaves time to send the hints one by one, and to retry each of them.
+    const size_t rounds =
+        (delay + 1) * (20 + 3 * CountHints(holder->node.Stored()));
+    std::vector<size_t> sent_by_round;
+    size_t next = holder->history.size();
+
+    for (size_t round = 0; round < rounds; round++) {
+        holder->RunRound();
+        sent_by_round.push_back(holder->history.size());
+        before_replies();
+        // Immediate replies also cover the hints that they trigger.
+        const size_t end = delay == 0      ? next + 8 * HANDOFF_MOST
+                           : round < delay ? 0
+                                           : sent_by_round[round - delay];
+        for (; next < std::min(end, holder->history.size()); next++)
+            if (holder->history[next].first == hint.first)
+                holder->Acknowledge(holder->history[next]);
+        if (StoredHint(holder->node.Stored(), hint.first, hint.second).empty())
+            return;
+    }
+    t.Fail("a hint is eventually delivered and deleted " + when,
+           "the hint for node " + std::to_string(hint.first) + " and key \"" +
+               hint.second + "\" is still stored after " +
+               Count(rounds, "round"));
+}
+
+void WithManyOwners(Trial &t, HintHolder *holder)
+{
+    const std::vector<node_id> &owners = holder->owners;
+
+    for (size_t i = 0; i < owners.size(); i++)
+        holder->Keep({owners[i], "x"},
+                     SetModel::Of(static_cast<node_id>(71 + i)).Bytes());
+    holder->RunRound();
+    holder->ExpectReported("x");
+    // A single owner recovers, and then all the others.
+    holder->down = {owners.begin(), owners.end() - 1};
+    holder->RunRound();
+    holder->ExpectDelivered();
+    holder->ExpectReported("x");
+    holder->down = {};
+    if (t.Choose(2) == 1)
+        holder->Restart();
+    holder->ExpectDelivered();
+    (void)holder->node.Ask(
+        owners[0], MessageOf(MESSAGE_ASK_VERSIONS, UINT64_MAX, "x"),
+        "handoff_take leaves the requests of anti-entropy to the coordinator");
+}
+
+void WithASlowOwner(Trial &t, HintHolder *holder)
+{
+    const HintHolder::Hint hint = {holder->owners.back(), "x"};
+
+    for (const uint64_t delay : {uint64_t{1}, t.Between(11, 14)}) {
+        if (delay > 1)
+            holder->KeepMany(hint.first, 5, VersionNumber(delay));
+        holder->Keep(hint, VersionNumber(delay));
+        ExpectEventualDelivery(t, holder, hint, delay,
+                               "if each reply arrives " +
+                                   Count(delay, "round") +
+                                   " after its request");
+    }
+}
+
+// The owner is first reachable without acknowledging anything, and then down.
+void WithALongOutage(Trial &t, HintHolder *holder)
+{
+    const node_id owner = holder->owners[0];
+
+    for (const bool is_down : {false, true}) {
+        holder->Keep({owner, "x"}, VersionNumber(1 + is_down));
+        if (is_down)
+            holder->down = {owner};
+        for (uint64_t rounds = t.Between(130, 140); rounds > 0; rounds--)
+            holder->RunRound();
+        holder->ExpectReported("x");
+        holder->down = {};
+        holder->ExpectDelivered();
+    }
+}
+
+// More than a window of other hints precede or follow the hint under test.
+void WithCompetingHints(Trial &t, HintHolder *holder)
+{
+    const node_id first = holder->owners.front(), last = holder->owners.back();
+    uint64_t counter = 0;
+
+    for (const HintHolder::Hint &hint :
+         {HintHolder::Hint{last, "x"}, {first, "a"}}) {
+        const node_id other = first + last - hint.first;
+        const auto write = [&](node_id owner) {
+            holder->KeepMany(owner, HANDOFF_MOST + 2, VersionNumber(++counter));
+        };
+
+        write(other);
+        holder->RunRound();
+        holder->Keep(hint, VersionNumber(++counter));
+        ExpectEventualDelivery(
+            t, holder, hint, 0,
+            "while node " + std::to_string(other) +
+                " is not suspected, but acknowledges nothing");
+        holder->ExpectDelivered();
+        write(hint.first);
+        holder->RunRound();
+        holder->Keep(hint, VersionNumber(++counter));
+        ExpectEventualDelivery(t, holder, hint, 0,
+                               "while other hints keep growing in flight",
+                               [&] { write(hint.first); });
+        holder->ExpectDelivered();
+    }
+}
+
+// The reply for each set is repeated while the next set is in flight.
+void WithSimilarSets(Trial &, HintHolder *holder)
+{
+    const std::vector<std::string> sets = SimilarSets();
+
+    for (const bool recreates : {false, true}) {
+        const HintHolder::Hint hint = {holder->owners[0],
+                                       recreates ? "y" : "x"};
+
+        holder->Keep(hint, sets[0]);
+        HintHolder::Handoff sent = holder->AwaitHandoff(hint);
+        for (size_t i = 1; i < sets.size(); i++) {
+            if (recreates)
+                holder->Acknowledge(sent);
+            holder->Keep(hint, sets[i]);
+            const HintHolder::Handoff earlier = sent;
+            sent = holder->AwaitHandoff(hint);
+            holder->Acknowledge(earlier);
+        }
+        holder->ExpectDelivered();
+    }
+}
+
+void WithMuchData(Trial &t, HintHolder *holder)
+{
+    constexpr size_t kBacklog = 1030;
+    const node_id owner = holder->owners[0];
+
+    holder->KeepMany(owner, kBacklog, VersionNumber(1));
+    const size_t stored = CountHints(holder->node.Stored());
+    t.Expect(stored == kBacklog,
+             "the node stores all " + Count(kBacklog, "hint"),
+             Count(stored, "hint"));
+    holder->Restart();
+    holder->ExpectDelivered();
+    for (const char last : {'\0', '\xff'})
+        holder->Keep({owner, std::string(KEY_SIZE_MAX - 1, '\xff') + last},
+                     VersionNumber(1));
+    holder->Keep({owner, "x"},
+                 SetOf({{7, 1, std::string(VALUE_SIZE_MAX, 'v')}}));
+    holder->ExpectReported("x");
+}
+
+// Catches fixed-size tables, expiry, unbounded backoff, weak hashes, starvation,
+// and operation numbers that are valid for only one round.
+GRADED_WORLD(
+    Handoff, DeliversUnderAnyConditions, 1, 0,
+    "Hints are delivered and deleted, however many owners and hints there are, "
+    "however slow an owner is, and however long it was down.")
+{
+    const auto run = [&](void (*condition)(Trial &, HintHolder *),
+                         uint64_t owners, uint32_t round_ms) {
+        HintHolder holder(t,
+                          HolderFor(static_cast<uint32_t>(owners), round_ms));
+
+        condition(t, &holder);
+        holder.ExpectDelivered();
+        holder.node.Close();
+    };
+
+    for (const uint32_t round_ms : {10, 30 * 60 * 1000}) {
+        run(WithASlowOwner, t.Between(1, 3), round_ms);
+        run(WithALongOutage, 1, round_ms);
+    }
+    run(WithSimilarSets, t.Between(1, 3), 500);
+    run(WithManyOwners, t.Between(18, 24), 500);
+    run(WithCompetingHints, t.Between(2, 4), 500);
+    run(WithMuchData, 1, 500);
+}
+
+} // namespace
+} // namespace judge
