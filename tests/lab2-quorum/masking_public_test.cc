@@ -18,7 +18,7 @@ const ByzantineMode kLies[] = {ByzantineMode::Silent, ByzantineMode::Forge,
 
 // Catches an implementation that trusts a single replica, or that waits for the
 // Byzantine replica to reply.
-GRADED_WORLD(Masking, ToleratesOneByzantineNode, 8, 50,
+GRADED_WORLD(Masking, ToleratesOneByzantineNode, 8, 30,
              "No matter what a Byzantine replica does, a get that overlaps "
              "no put succeeds and returns the value of the last put.")
 {

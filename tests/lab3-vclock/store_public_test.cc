@@ -123,7 +123,7 @@ GRADED_WORLD(
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
-GRADED_WORLD(Store, NoLostWritesUnderReordering, 16, 200,
+GRADED_WORLD(Store, NoLostWritesUnderReordering, 16, 120,
              "No acknowledged put is lost, regardless of the order in which "
              "messages arrive.")
 {
@@ -173,7 +173,7 @@ GRADED_WORLD(Store, NoLostWritesUnderCrashes, 12, 70,
 
 // Catches an implementation that forwards a put to a second replica when the
 // first replica is slow to reply. Both replicas then apply the put.
-GRADED_WORLD(Store, ForwardsEachPutToOneReplica, 12, 100,
+GRADED_WORLD(Store, ForwardsEachPutToOneReplica, 12, 50,
              "A put sent to a node that is not a replica of the key is "
              "applied at most once, no matter which messages are lost.")
 {

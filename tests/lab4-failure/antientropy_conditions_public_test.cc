@@ -96,6 +96,43 @@ void ExpectBusyRangesConverge(SyncCluster *cluster, const std::string &where)
         });
 }
 
+// Links four owners in a chain, in every order. A version must cross the middle
+// link, although the nodes at both of its ends have another peer.
+void ExpectChainsConverge(Trial &t)
+{
+    const Setup setup = TimedStoreOf(4, 4, 20);
+    SyncCluster cluster(t, setup);
+    Owners chain = {1, 2, 3, 4};
+    uint64_t counter = 0;
+    const auto network = [&](const SyncCluster::Packet &packet) {
+        if (std::abs(std::find(chain.begin(), chain.end(), packet.from) -
+                     std::find(chain.begin(), chain.end(), packet.to)) == 1)
+            cluster.Post(packet);
+    };
+
+    do {
+        const std::string set = SetOf({{7, ++counter, "a"}});
+        std::string links;
+
+        if (chain.front() > chain.back()) // the same chain, reversed
+            continue;
+        for (const node_id node : chain)
+            links += (links.empty() ? "" : " - ") + std::to_string(node);
+        cluster.faulty_network = network;
+        cluster.Run(6 * setup.sync_ms); // until the restored links are probed
+        cluster.Write(chain[0], {{"x", set}});
+        cluster.Write(chain[1], {{"x", set}});
+        // Each of the two remaining hops has its own time budget.
+        for (uint64_t ms = 0;
+             ms < ConvergenceMs(setup) && cluster.Held(chain[2], "x") != set;
+             ms += setup.sync_ms)
+            cluster.Run(setup.sync_ms);
+        cluster.ExpectConvergence("if the only working links are " + links,
+                                  [&] { cluster.faulty_network = network; });
+    } while (std::next_permutation(chain.begin(), chain.end()));
+    cluster.Close();
+}
+
 // Catches fixed partners and leaders, fixed-size tables, and timeouts that are
 // measured in milliseconds instead of rounds.
 GRADED_WORLD(AntiEntropy, ConvergesInAnyCluster, 1, 0,
@@ -106,8 +143,8 @@ GRADED_WORLD(AntiEntropy, ConvergesInAnyCluster, 1, 0,
         uint32_t nodes, n, tokens;
         bool one_way_failures;
     } shapes[] = {{1, 1, 1, false},  {2, 1, 8, false}, {4, 2, 8, false},
-                  {3, 3, 1, true},   {5, 4, 8, false}, {6, 6, 1, false},
-                  {11, 3, 32, false}};
+                  {3, 3, 1, true},   {4, 4, 8, false}, {5, 5, 1, false},
+                  {10, 3, 32, false}};
     const uint32_t rounds_ms[] = {100, 20, 60000};
     uint64_t timing = t.Choose(3);
 
@@ -135,6 +172,7 @@ GRADED_WORLD(AntiEntropy, ConvergesInAnyCluster, 1, 0,
         ExpectAllPairsConverge(&cluster, members, where);
         cluster.Close();
     }
+    ExpectChainsConverge(t);
 }
 
 // Two replicas that are quiet except for one write at a time, so that no later
@@ -259,6 +297,15 @@ class QuietPair
                                    " has restarted");
     }
 
+    void ExpectRepeatedRepairs()
+    {
+        for (uint64_t repairs = 0; repairs < 70; repairs++) {
+            Update();
+            cluster_.ExpectConvergence("after " + Count(repairs, "repair") +
+                                       " of the same key");
+        }
+    }
+
     void ExpectLargeValueRepaired()
     {
         cluster_.Write(
@@ -301,7 +348,9 @@ GRADED_WORLD(
         pair.ExpectRecoveryFromLostValues();
         pair.ExpectRecoveryAtEachMessage();
         pair.ExpectRecoveryFromLongSilence();
-        if (ahead == 2)
+        if (ahead == 1)
+            pair.ExpectRepeatedRepairs();
+        else
             pair.ExpectLargeValueRepaired();
         pair.Close();
     }

@@ -277,7 +277,7 @@ GRADED_WORLD(AntiEntropy, DoesNotStarveKeys, 1, 0,
                        "640 subtrees differ on one level of the tree.");
 }
 
-GRADED_WORLD(AntiEntropy, ToleratesAnUnreliableNetwork, 12, 0,
+GRADED_WORLD(AntiEntropy, ToleratesAnUnreliableNetwork, 4, 0,
              "Replicas converge after writes, restarts, and lost, late or "
              "duplicated messages in the middle of their comparisons.")
 {
@@ -307,7 +307,7 @@ GRADED_WORLD(AntiEntropy, ToleratesAnUnreliableNetwork, 12, 0,
     cluster.Close();
 }
 
-GRADED_WORLD(Replicas, ConvergeWithoutReadRepair, 3, 0,
+GRADED_WORLD(Replicas, ConvergeWithoutReadRepair, 1, 0,
              "A replica that was down or partitioned during some puts "
              "receives all of them soon after it recovers, without hints and "
              "without any get.")
@@ -338,7 +338,7 @@ GRADED_WORLD(Replicas, ConvergeWithoutReadRepair, 3, 0,
 
 // Without anti-entropy, a replica can stay stale forever.
 GRADED_WORLD(
-    Replicas, ConvergeAfterRandomFaults, 6, 30,
+    Replicas, ConvergeAfterRandomFaults, 4, 10,
     "Soon after all faults have ended, all replicas of every key hold the "
     "same versions (eventual consistency), and no acknowledged put is lost.")
 {

@@ -149,6 +149,21 @@ void WithCompetingHints(Trial &t, HintHolder *holder)
     }
 }
 
+void WithABusyKey(Trial &t, HintHolder *holder)
+{
+    const HintHolder::Hint hint = {holder->owners[0], "x"};
+
+    holder->Keep(hint, VersionNumber(1));
+    for (uint64_t round = 1; round <= 10; round++) {
+        holder->Keep(hint, VersionNumber(1 + round));
+        holder->RunRound();
+    }
+    t.Expect(
+        !holder->history.empty(),
+        "a hint is sent within 10 rounds, even if it changes in every round",
+        "the node sent no hint");
+}
+
 // The reply for each set is repeated while the next set is in flight.
 void WithSimilarSets(Trial &, HintHolder *holder)
 {
@@ -184,6 +199,7 @@ void WithMuchData(Trial &t, HintHolder *holder)
              Count(stored, "hint"));
     holder->Restart();
     holder->ExpectDelivered();
+    holder->KeepMany(owner, 24, SetOf({{7, 2, std::string(40000, 'v')}}));
     for (const char last : {'\0', '\xff'})
         holder->Keep({owner, std::string(KEY_SIZE_MAX - 1, '\xff') + last},
                      VersionNumber(1));
@@ -216,6 +232,7 @@ GRADED_WORLD(
     run(WithSimilarSets, t.Between(1, 3), 500);
     run(WithManyOwners, t.Between(18, 24), 500);
     run(WithCompetingHints, t.Between(2, 4), 500);
+    run(WithABusyKey, 1, 500);
     run(WithMuchData, 1, 500);
 }
 

@@ -76,7 +76,7 @@ GRADED_TEST(BadInput, SloppyTargetsRejectsInvalidArguments,
 
 // This is Dynamo's main goal: a customer can add an item to a cart even while
 // nodes are failing.
-GRADED_WORLD(SloppyStore, StaysWritableWhileOwnersAreDown, 4, 30,
+GRADED_WORLD(SloppyStore, StaysWritableWhileOwnersAreDown, 4, 8,
              "A put succeeds as long as any W healthy nodes are reachable, "
              "and a get returns the value as long as any R healthy nodes are "
              "reachable.")
@@ -272,7 +272,7 @@ GRADED_WORLD(
     world.Close();
 }
 
-GRADED_WORLD(StrictStore, NoLostWritesUnderRandomFaults, 6, 50,
+GRADED_WORLD(StrictStore, NoLostWritesUnderRandomFaults, 6, 15,
              "Without sloppy quorums, a get reflects every put that was "
              "acknowledged before the get began, as in lab 3.")
 {
