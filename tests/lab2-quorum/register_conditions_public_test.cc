@@ -1,4 +1,5 @@
-// register_conditions_public_test.cc: checks the guarantees of register.h in generated clusters.
+// register_conditions_public_test.cc: tests register.h
+// in generated clusters.
 #include "harness/world/any_cluster.h"
 #include "lab2-quorum/worlds_model.h"
 

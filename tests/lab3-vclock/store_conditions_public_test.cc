@@ -1,4 +1,5 @@
-// store_conditions_public_test.cc: checks the guarantees of coordinator.h in generated clusters.
+// store_conditions_public_test.cc: tests coordinator.h
+// in generated clusters.
 #include "harness/world/any_cluster.h"
 
 namespace judge

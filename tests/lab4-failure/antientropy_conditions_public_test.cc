@@ -1,4 +1,5 @@
-// antientropy_conditions_public_test.cc: checks the guarantees of antientropy.h under generated conditions.
+// antientropy_conditions_public_test.cc: tests antientropy.h
+// under generated conditions.
 #include "harness/world/any_cluster.h"
 #include "lab4-failure/antientropy_model.h"
 #include "lab4-failure/gossip_model.h"
@@ -77,7 +78,7 @@ void ExpectAllPairsConverge(SyncCluster *cluster,
     }
 }
 
-// Catches a node that stays with one range or peer until it finds no difference.
+// Catches a node that stays with one range or peer until nothing differs.
 void ExpectBusyRangesConverge(SyncCluster *cluster, const std::string &where)
 {
     const auto hot = KeyPerRange(*cluster, "hot");

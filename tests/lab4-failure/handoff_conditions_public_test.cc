@@ -1,4 +1,5 @@
-// handoff_conditions_public_test.cc: checks the guarantees of handoff.h under generated conditions.
+// handoff_conditions_public_test.cc: tests handoff.h
+// under generated conditions.
 #include "harness/api/placement_model.h"
 #include "lab4-failure/handoff_model.h"
 
@@ -208,8 +209,8 @@ void WithMuchData(Trial &t, HintHolder *holder)
     holder->ExpectReported("x");
 }
 
-// Catches fixed-size tables, expiry, unbounded backoff, weak hashes, starvation,
-// and operation numbers that are valid for only one round.
+// Catches fixed-size tables, expiry, unbounded backoff, weak hashes,
+// starvation, and operation numbers that are valid for only one round.
 GRADED_WORLD(
     Handoff, DeliversUnderAnyConditions, 1, 0,
     "Hints are delivered and deleted, however many owners and hints there are, "

@@ -76,8 +76,8 @@ struct antientropy_config {
  * Write to the store only with coordinator_merge, which calls
  * antientropy_storing. To read a key's set, call coordinator_merge with zero
  * bytes. If the node does not hold the key, that call succeeds and yields an
- * empty set. Do not set timers, because the coordinator would receive them. Call
- * detector_asked only if the peer will reply, or it will be suspected. */
+ * empty set. Do not set timers, because the coordinator would receive them.
+ * Call detector_asked only if the peer will reply, or it will be suspected. */
 
 /* Creates a node's anti-entropy object for the keys that are already stored
  * (coordinator_next). The caller must close it. */
