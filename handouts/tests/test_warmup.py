@@ -17,10 +17,9 @@ OWN = "starter/warmup/ping.c"
 # Maps each check to a bug, given as an edit of the solution. With that bug, the check
 # must be the first one to fail.
 MISTAKES = {
-    "lost-pings": ("env_timer(env, node->retry_ms, TIMER_RETRY, node->request);", ""),
-    "old-timer": (" || arg != node->request", ""),
-    "timeout": ("env_timer(env, node->give_up_ms, TIMER_DEADLINE, id);", ""),
-    "late-pong": ("message->operation == node->request", "true"),
+    "lost-pings": ("pending_set_retry(op, env, node->config.retry_ms);", ""),
+    "timeout": ("pending_set_deadline(op, env, node->config.give_up_ms);", ""),
+    "late-pong": ("_find(node->pending, message)", "_next(node->pending, NULL)"),
 }
 
 
@@ -66,6 +65,14 @@ def test_the_starter_is_created_and_fails_once_a_ping_is_lost(package):
 def test_the_solution_passes(package):
     done = check(package, SOLUTION)
     assert done.returncode == 0, done.stdout + done.stderr
+
+
+def test_a_file_without_the_library_is_still_checked(package):
+    text = (ROOT / "handouts/tests/ping_without_library.c").read_text("utf-8")
+    done = check(package, text)
+    assert done.returncode == 0, done.stdout + done.stderr
+    broken = text.replace(" || arg != node->request", "")
+    assert first_failure(check(package, broken)) == "old-timer"
 
 
 @pytest.mark.parametrize("name", MISTAKES)

@@ -5,7 +5,7 @@ warmup := lab2-quorum/warmup-ping
 warmup_c := $(SRC)/warmup/ping.c
 
 # Given the lab NAME, build-host.sh links the objects in $(KIT)/obj/NAME-*.
-$(H)/warmup/host: $(KIT)/obj/$(warmup)/calls.o $(KIT)/stamp again
+$(H)/warmup/host: $(KIT)/obj/$(warmup)/calls.o $(KIT)/obj/$(warmup)/stubs.o $(KIT)/stamp again
 	@[ -e $(warmup_c) ] || { mkdir -p $(dir $(warmup_c)) && cp labs/$(warmup)/ping.c $(warmup_c) && \
 	    echo $(call quoted,$(typed)/warmup/ping.c is new. Write your warm-up there.); }
 	@mkdir -p $(@D) && flock $(@D) sh $(KIT)/build-host.sh $(KIT) $(@D) $(warmup:-ping=) $(warmup_c)

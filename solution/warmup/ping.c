@@ -1,46 +1,38 @@
-/* ping.c: lab 2's warm-up, as specified in dynamo/ping.h. It is not graded. */
+/* ping.c: lab 2's warm-up, as specified in dynamo/ping.h. It has the same
+ * handlers as register.c, which lib/register_node.h describes. */
 #include "dynamo/ping.h"
 
-#include "dynamo/err.h"
+#include "lib/register_node.h"
 
-#include <stdbool.h>
-#include <stdlib.h>
-
-enum { TIMER_RETRY, TIMER_DEADLINE };
-
-struct node {
-    node_id peer;
-    uint32_t retry_ms, give_up_ms;
-    bool busy; /* whether `request` is still waiting for its reply */
-    request_id request;
-};
-
-static void send_ping(struct node *node, struct env *env)
+static void send_ping(struct node *node, struct env *env, struct pending *op)
 {
-    struct message ping = {.kind = MESSAGE_PING, .operation = node->request};
+    const node_id peer = node->config.self == 1 ? 2 : 1;
 
-    env_send(env, node->peer, &ping);
-    env_timer(env, node->retry_ms, TIMER_RETRY, node->request);
+    pending_send(op, env, peer, (struct message){.kind = MESSAGE_PING});
+    pending_set_retry(op, env, node->config.retry_ms);
 }
 
-static void finish(struct node *node, struct env *env, int code)
+/* Replies to the client and ends the operation. */
+static void finish(struct env *env, struct pending *op, int code)
 {
-    env_reply(env, node->request, &(struct reply){.code = code});
-    node->busy = false;
+    env_reply(env, op->request, &(struct reply){.code = code});
+    pending_close(op, env);
 }
 
 static void on_request(struct node *node, struct env *env, request_id id,
                        const struct request *request)
 {
+    /* Pings have no key. A register passes request->key instead. */
+    struct pending *op = pending_open(node->pending, env, (struct slice){0});
+
     (void)request;
-    if (node->busy) {
-        env_reply(env, id, &(struct reply){.code = DYN_EEXIST});
+    if (op == NULL) {
+        env_reply(env, id, &(struct reply){.code = DYN_ENOMEM});
         return;
     }
-    node->busy = true;
-    node->request = id;
-    send_ping(node, env);
-    env_timer(env, node->give_up_ms, TIMER_DEADLINE, id);
+    op->request = id;
+    pending_set_deadline(op, env, node->config.give_up_ms);
+    send_ping(node, env, op);
 }
 
 static void on_message(struct node *node, struct env *env, node_id from,
@@ -51,47 +43,47 @@ static void on_message(struct node *node, struct env *env, node_id from,
                                .operation = message->operation};
 
         env_send(env, from, &pong);
-    } else if (message->kind == MESSAGE_PONG && node->busy &&
-               message->operation == node->request) {
-        finish(node, env, DYN_OK);
+    } else if (message->kind == MESSAGE_PONG) {
+        struct pending *op = pending_find(node->pending, message);
+
+        if (op != NULL)
+            finish(env, op, DYN_OK);
     }
 }
 
-static void on_timer(struct node *node, struct env *env, timer_id timer,
-                     int kind, uint64_t arg)
+static void on_retry(struct node *node, struct env *env, struct pending *op)
 {
-    (void)timer;
-    if (!node->busy || arg != node->request)
-        return;
-    if (kind == TIMER_RETRY)
-        send_ping(node, env);
-    else
-        finish(node, env, DYN_EUNAVAILABLE);
+    send_ping(node, env, op);
 }
+
+static void on_deadline(struct node *node, struct env *env, struct pending *op)
+{
+    (void)node;
+    finish(env, op, DYN_EUNAVAILABLE);
+}
+
+/* ---- The rest connects these handlers to the library. ---- */
+
+const struct register_protocol register_protocol = {
+    .on_request = on_request,
+    .on_message = on_message,
+    .on_retry = on_retry,
+    .on_deadline = on_deadline,
+};
 
 static int node_open(struct node **node, const struct config *config,
                      struct env *env)
 {
-    (void)env;
-    *node = malloc(sizeof **node);
-    if (*node == NULL)
-        return DYN_ENOMEM;
-    **node = (struct node){.peer = config->self == 1 ? 2 : 1,
-                           .retry_ms = config->retry_ms,
-                           .give_up_ms = config->give_up_ms};
-    return DYN_OK;
-}
+    static const struct register_rules rules = {.name = "ping"};
 
-static void node_close(struct node *node)
-{
-    free(node);
+    return register_open(node, config, env, &rules);
 }
 
 const struct program ping_program = {
     .name = "ping",
     .open = node_open,
-    .on_request = on_request,
-    .on_message = on_message,
-    .on_timer = on_timer,
-    .close = node_close,
+    .on_request = register_on_request,
+    .on_message = register_on_message,
+    .on_timer = register_on_timer,
+    .close = register_close,
 };

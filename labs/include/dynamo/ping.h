@@ -4,7 +4,7 @@
  *
  * When a client's request arrives, the node pings its peer, and retries every
  * retry_ms. It replies DYN_OK once it receives a pong for that request, or
- * DYN_EUNAVAILABLE after give_up_ms. It serves one request at a time. */
+ * DYN_EUNAVAILABLE after give_up_ms. */
 #ifndef DYNAMO_PING_H
 #define DYNAMO_PING_H
 
