@@ -1,6 +1,7 @@
 // siblings_public_test.cc: public tests of siblings.h.
 #include "harness/api/contract_checks.h"
 #include "harness/base/bytes.h"
+#include "harness/base/lab_file.h"
 #include "lab3-vclock/harm_model.h"
 
 #include <algorithm>
@@ -196,6 +197,16 @@ GRADED_TEST(SiblingsPut, NeverReusesACounter,
                        "'c', and 'd' with counter 9 for node 2");
 }
 
+// Like CanTruncate, for a test that checks nothing else.
+bool ChecksTruncation(Trial &t)
+{
+    if (CanTruncate(t))
+        return true;
+    if (TheLab().tests.count("Truncation.DropsOldestEntries") > 0)
+        t.Await("vclock_truncate"); // unless the course omits that part
+    return false;
+}
+
 // If truncation drops the new entry, the new version does not supersede the
 // versions that its client has read. The put is then acknowledged but lost.
 GRADED_TEST(SiblingsPut, ToleratesClockSkew,
@@ -205,7 +216,7 @@ GRADED_TEST(SiblingsPut, ToleratesClockSkew,
 {
     SetTwin twin(t);
     const Clock read = {{2, {1, 100}}, {3, {1, 101}}};
-    const size_t most = CanTruncate(t) ? 2 : 0;
+    const size_t most = ChecksTruncation(t) ? 2 : 0;
 
     AddTo(t, &twin, read, "a");
     PutTo(t, &twin, read, 1, 6, "slow", most);
@@ -243,7 +254,7 @@ GRADED_PROPERTY(
     const NumberRange range(t);
     const Clock context = ChooseContext(range);
     const node_id node = range.Node(t.Between(1, 4));
-    const size_t most = CanTruncate(t) ? t.Between(1, 3) : 0;
+    const size_t most = ChecksTruncation(t) ? t.Between(1, 3) : 0;
     const uint64_t counter = CounterOf(context, node) + 1;
     StudentSiblings set(t);
 

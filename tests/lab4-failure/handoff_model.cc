@@ -100,9 +100,10 @@ stores::SetRef HintHolder::Stored(const Hint &hint)
 
 // ---- Events ----
 
-SentMessages HintHolder::Tell(node_id from, const OwnedMessage &message)
+SentMessages HintHolder::Tell(node_id from, const OwnedMessage &message,
+                              const OwnedMessage *request)
 {
-    const SentMessages sent = node.Tell(from, message);
+    const SentMessages sent = node.Tell(from, message, request);
 
     asked_.erase(from);
     suspected_.erase(from);
@@ -232,7 +233,8 @@ void HintHolder::Acknowledge(Handoff handoff)
     stores::SetRef &all = acknowledged_[{owner, merge.key}];
 
     all = Merged(all ? all : decoder_.Empty(), Decode(merge.versions));
-    (void)Tell(owner, MessageOf(MESSAGE_MERGED, merge.operation, merge.key));
+    (void)Tell(owner, MessageOf(MESSAGE_MERGED, merge.operation, merge.key),
+               &merge);
 }
 
 HintHolder::Handoff HintHolder::AwaitHandoff(const Hint &hint)

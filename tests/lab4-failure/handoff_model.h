@@ -40,7 +40,8 @@ class HintHolder
     void ExpectDelivered(const Hint &ignored = {});
     // Checks that the reply to "versions?" is the merge of the key's hints.
     void ExpectReported(const std::string &key);
-    SentMessages Tell(node_id from, const OwnedMessage &message);
+    SentMessages Tell(node_id from, const OwnedMessage &message,
+                      const OwnedMessage *request = nullptr);
     // Cuts the power in the next handler, and then restarts the node.
     void CrashAfter(size_t effects);
     void Restart();

@@ -87,9 +87,8 @@ void ExpectTargets(Trial &t, const std::vector<node_id> &list,
     t.ExpectCode(DYN_OK, SloppyTargets(t, list, suspected, n, &seen),
                  "sloppy_targets");
     if (const char *rule = TargetRules(list, suspected, n).Violated(seen))
-        t.Fail("the targets are " + ShowTargets(TargetsOf(list, suspected, n)) +
-                   ", because " + rule,
-               ShowTargets(seen));
+        t.Fail("the targets are " + ShowTargets(TargetsOf(list, suspected, n)),
+               ShowTargets(seen) + "\nThis breaks the rule that " + rule + ".");
 }
 
 } // namespace judge

@@ -126,14 +126,15 @@ void coordinator_on_timer(struct node *node, struct env *env, timer_id timer,
     struct pending *op = pending_table_get(node->pending, arg);
 
     (void)timer;
-    if (kind == ROUTER_TIMER) {
+    if (kind == TIMER_ROUTER) {
         router_on_timer(router_of(node), env, arg);
         return;
     }
+    kind = pending_timer_kind(env, kind);
     router_begin_timer(router_of(node), env, arg);
-    if (op != NULL && kind == PENDING_TIMER_RETRY)
+    if (op != NULL && kind == TIMER_PENDING_RETRY)
         coordinator_protocol.on_retry(node, env, op);
-    else if (op != NULL && kind == PENDING_TIMER_DEADLINE)
+    else if (op != NULL && kind == TIMER_PENDING_DEADLINE)
         coordinator_protocol.on_deadline(node, env, op);
     end_event(node, env);
 }

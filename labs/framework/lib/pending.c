@@ -229,12 +229,23 @@ void pending_send(struct pending *op, struct env *env, node_id to,
     env_send(env, to, &request);
 }
 
+int pending_timer_kind(struct env *env, int kind)
+{
+    if (kind == TIMER_PENDING_RETRY || kind == TIMER_PENDING_DEADLINE)
+        return kind;
+    env_note(env, "this timer was not set through pending.h");
+    /* Code that was written for an earlier release may rely on these kinds. */
+    if (kind == 1)
+        return TIMER_PENDING_RETRY;
+    return kind == 2 ? TIMER_PENDING_DEADLINE : kind;
+}
+
 void pending_set_retry(struct pending *op, struct env *env, uint64_t after_ms)
 {
     struct entry *entry = (struct entry *)op;
 
     env_cancel(env, entry->retry);
-    entry->retry = env_timer(env, after_ms, PENDING_TIMER_RETRY, op->number);
+    entry->retry = env_timer(env, after_ms, TIMER_PENDING_RETRY, op->number);
 }
 
 void pending_set_deadline(struct pending *op, struct env *env,
@@ -244,5 +255,5 @@ void pending_set_deadline(struct pending *op, struct env *env,
 
     env_cancel(env, entry->deadline);
     entry->deadline =
-        env_timer(env, after_ms, PENDING_TIMER_DEADLINE, op->number);
+        env_timer(env, after_ms, TIMER_PENDING_DEADLINE, op->number);
 }

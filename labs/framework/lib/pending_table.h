@@ -3,10 +3,12 @@
 #define LIB_PENDING_TABLE_H
 
 #include "dynamo/program.h"
+#include "dynamo/timers.h"
 #include "lib/pending.h"
 
-/* The argument of these timers is the operation's number. */
-enum { PENDING_TIMER_RETRY = 1, PENDING_TIMER_DEADLINE };
+/* Returns the kind (timers.h) as which a timer is handled. If the student set
+ * the timer with env_timer, this also writes a note for the failure report. */
+int pending_timer_kind(struct env *env, int kind);
 
 /* Creates an empty table. `counter` names the durable counter that holds the
  * first unreserved operation number, and must outlive the table. Returns the

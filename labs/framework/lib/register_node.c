@@ -78,9 +78,10 @@ void register_on_timer(struct node *node, struct env *env, timer_id timer,
     struct pending *op = pending_table_get(node->pending, arg);
 
     (void)timer;
-    if (op != NULL && kind == PENDING_TIMER_RETRY)
+    kind = pending_timer_kind(env, kind);
+    if (op != NULL && kind == TIMER_PENDING_RETRY)
         register_protocol.on_retry(node, env, op);
-    else if (op != NULL && kind == PENDING_TIMER_DEADLINE)
+    else if (op != NULL && kind == TIMER_PENDING_DEADLINE)
         register_protocol.on_deadline(node, env, op);
     pending_table_end_event(node->pending);
 }

@@ -80,7 +80,7 @@ static void restart_timer(struct router *router, struct env *env,
 {
     env_cancel(env, route->timer);
     route->timer =
-        env_timer(env, router->config->retry_ms, ROUTER_TIMER, route->number);
+        env_timer(env, router->config->retry_ms, TIMER_ROUTER, route->number);
 }
 
 /* Makes `route`, which may be NULL, the subject of the current event. */

@@ -9,9 +9,6 @@
 #include "pending_table.h"
 #include "version_store.h"
 
-/* The argument of this timer is an operation's number. */
-enum { ROUTER_TIMER = PENDING_TIMER_DEADLINE + 1 };
-
 struct router;
 
 /* Creates a router, or returns NULL. The arguments must outlive it. */
@@ -35,7 +32,7 @@ void router_begin_timer(struct router *router, struct env *env,
 /* Call this after each router_begin function, whether or not a handler ran. */
 void router_end_event(struct router *router, struct env *env);
 
-/* Handles ROUTER_TIMER, which the protocol does not see. */
+/* Handles TIMER_ROUTER, which the protocol does not see. */
 void router_on_timer(struct router *router, struct env *env,
                      uint64_t operation);
 

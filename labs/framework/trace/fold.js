@@ -48,14 +48,15 @@ function continuesRow(row, event) {
 // ---- Descriptions ----
 
 // The fields of a send event that a brief description omits, or shows without their names.
-const envelopeFields = ["e", "i", "t", "n", "to", "m", "kind", "operation"];
+const envelopeFields = ["e", "i", "t", "n", "to", "m", "of", "kind", "operation", "payload"];
 const unnamedFields = ["key", "version", "value", "versions"];
 
 // Describes a message's contents briefly, as in: x 3.1 "b"
 function contentsOf(message) {
-  const { fields } = events[message.send];
+  const { fields, tags } = events[message.send];
   const text = (value) => (typeof value === "string" ? value : JSON.stringify(value));
   return [
+    tags.size,
     fields.key,
     fields.version ?? (versionLabels.includes(message.label) && "0.0"),
     fields.value !== undefined && `"${fields.value}"`,
@@ -68,16 +69,25 @@ function contentsOf(message) {
     .join(" ");
 }
 
-const messageText = (message) => `${message.label} ${contentsOf(message)}`.trimEnd();
+const messageText = (message) => `${message.title} ${contentsOf(message)}`.trimEnd();
+
+// Tells a message apart from others with the same contents, as in " [handoff, retransmission]".
+function roleText({ tags }) {
+  const roles = [tags.task, tags.relation].filter(Boolean);
+  return roles.length > 0 ? ` [${roles.join(", ")}]` : "";
+}
 
 const violatedRuleText = (rule) => `✖ This run violates the rule “${rule}”`;
 
 // Describes an event in full, with stored values decoded as on the rest of the page.
-function descriptionOf({ kind, fields, what }) {
+function descriptionOf(event) {
+  const { kind, fields, what } = event;
+  if (kind === "violation" && layout.live) return "✖ The violation is detected here";
   if (kind === "violation") return violatedRuleText(fields.rule);
   if (kind === "put") return `local store: ${storeKeyText(fields.key)} = ${storedText(fields)}`;
   const sent = kind === "send" && messages.get(fields.m);
-  return layout.live && sent.end === none ? `${messageText(sent)}  [in flight]` : what;
+  const isInFlight = layout.live && sent.end === none;
+  return isInFlight ? `${messageText(sent)}${roleText(event)}  [in flight]` : what;
 }
 
 // Describes an event as part of a folded row. Returns "" if the rest of the row implies the event.
@@ -86,7 +96,8 @@ function clauseOf(event, row) {
   const message = messageOf(event);
   const operation = operations.get(fields.op);
   if (["request", "return", "lose", "copy"].includes(kind) && event !== row[0]) return "";
-  if (kind === "recv" && message) return messageText(message) + (message.copy ? " (copy)" : "");
+  if (kind === "recv" && message) return messageText(message) + roleText(event);
+  if (kind === "fire" && event.tags.name) return `${event.tags.name} timer fires`;
   if (kind === "put") return `stores ${storeKeyText(fields.key)} = ${storedText(fields)}`;
   if (kind === "delete") return `deletes ${storeKeyText(fields.key)}`;
   if (kind === "invoke") return `${operation.words} at n${fields.n}`;
@@ -108,7 +119,7 @@ function handlerText(row) {
   const clauses = [];
   for (const event of row) {
     const sent = event.kind === "send" && messageOf(event);
-    const text = sent ? `sends ${messageText(sent)} to ` : clauseOf(event, row);
+    const text = sent ? `sends ${messageText(sent)}${roleText(event)} to ` : clauseOf(event, row);
     if (text === "") continue;
     if (!sent || clauses.at(-1)?.text !== text) clauses.push({ text, receivers: [] });
     if (sent) clauses.at(-1).receivers.push(receiverOf(sent, row));

@@ -20,9 +20,10 @@ function loadTrace(text, traceLinks) {
 function readEvents(lines) {
   run = JSON.parse(lines[0]);
   events = links.events.map((link, index) => {
-    const [who, what, host, handler, op, key, causes] = link;
-    const fields = JSON.parse(lines[index + 1]);
-    return { index, fields, kind: fields.e, who, what, host, handler, op, key, causes };
+    const [who, what, host, handler, op, key, causes, tags = {}] = link;
+    const line = lines[index + 1];
+    const fields = JSON.parse(line);
+    return { index, line, fields, kind: fields.e, who, what, host, handler, op, key, causes, tags };
   });
 
   const requests = events.filter(({ kind }) => ["invoke", "send"].includes(kind));
@@ -79,6 +80,7 @@ function findMessages() {
         from: fields.n,
         to: fields.to,
         label: fields.kind,
+        title: event.tags.name ? `${fields.kind}:${event.tags.name}` : fields.kind,
         version: fields.version,
         value: fields.value,
         key: event.key,

@@ -33,11 +33,16 @@ const dim = (index) => (highlight.events && !highlight.events.has(index) ? " dim
 // Labels can drop text that does not fit, because the description column shows it in full.
 const fitsBetweenNodes = (text) => text.length <= layout.maxLabelLength;
 
+// Duplicates come from the network, or from a test that plays the part of a node.
+const isDuplicate = (message) => message.copy || events[message.send].tags.duplicate;
+
 function labelOf(message) {
   const value = message.value === undefined ? "" : ` "${message.value}"`;
   const version = message.version ?? (versionLabels.includes(message.label) ? "0.0" : "");
-  const brief = `${message.label} ${version}`.trimEnd();
-  return [brief + value, brief].find(fitsBetweenNodes) ?? message.label;
+  const brief = `${message.title} ${version}`.trimEnd();
+  const { name } = events[message.send].tags;
+  const shortest = name ? short(name, layout.maxLabelLength) : message.label;
+  return [brief + value, brief].find(fitsBetweenNodes) ?? shortest;
 }
 
 function head(x, y, angle, className) {
@@ -137,7 +142,7 @@ function drawMessage(message) {
     if (message.from === message.to) to = [x1 + 24, y2];
     if (sharesRow && crossesClientArrow(message, endRow.events)) to[1] += wrappedLine;
   }
-  const copy = message.copy ? " copy" : "";
+  const copy = isDuplicate(message) ? " copy" : "";
   group.append(svg("path", { class: `arrow ${color}${copy}`, d: `M${from} L${to}` }));
   if (message.lost !== null) {
     cross(
@@ -178,7 +183,7 @@ function drawLabels(group, event) {
     svg(
       "text",
       { ...away, class: `f${hue(message.label)}` },
-      (message.copy && event.kind === "recv" ? "copy: " : "") + labelOf(message),
+      (isDuplicate(message) && event.kind === "recv" ? "copy: " : "") + labelOf(message),
     ),
   );
 }
@@ -219,7 +224,7 @@ function markLabel(event) {
   if (kind === "put") return `${storeKeyText(fields.key)} = ${storedText(fields)}`;
   if (kind === "delete") return `${storeKeyText(fields.key)} deleted`;
   if (kind === "note") return fields.text;
-  if (kind === "fire") return "timer fires";
+  if (kind === "fire") return event.tags.name ?? "timer fires";
   if (kind === "slow") return `× ${fields.factor}`;
   if (kind === "skew") return `clock ${fields.ms > 0 ? "+" : ""}${fields.ms} ms`;
   if (kind === "crash") return "crash";

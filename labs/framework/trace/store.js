@@ -163,10 +163,8 @@ function valueText(value) {
       // Not MessagePack; show the raw value.
     }
   }
-  const zeros = value.replace(/(?:\\x00){3,}/g, (run) => `\\x00*${run.length / 4}`);
   const integer = bytes && integerOf(bytes);
-  if (integer === null) return `"${zeros}"`;
-  return filter.folded ? String(integer) : `"${zeros}" (${integer})`;
+  return integer === null ? `"${value}"` : String(integer);
 }
 
 // Returns the number that 4 or 8 bytes most likely encode, or null. This matches StoredInteger in

@@ -69,9 +69,12 @@ struct antientropy_config {
 /* ---- Interface ----
  *
  * You may send "tree?", "tree" and "sync" (message.def). The payload of "sync"
- * is yours to define. You may also send "versions?" and "merge", which the
- * peer's coordinator answers. Their operation numbers must have the highest bit
- * set, so that no reply counts towards a client's quorum.
+ * is yours to define. To name a message in traces, start its payload with a C
+ * string of up to 20 letters, such as "root". The default is its first byte.
+ *
+ * You may also send "versions?" and "merge", which the peer's coordinator
+ * answers. Their operation numbers must have the highest bit set, so that no
+ * reply counts towards a client's quorum.
  *
  * Write to the store only with coordinator_merge, which calls
  * antientropy_storing. To read a key's set, call coordinator_merge with zero

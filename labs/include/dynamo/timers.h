@@ -1,9 +1,16 @@
-/* timers.h: the timer kinds that the lab 4 node uses in addition to the
- * coordinator's timers. The timers are set in labs/lab4-failure/dynamo_node.c.
- * Failure reports and trace pages show them by name. */
+/* timers.h: the timer kinds that the provided code uses. Failure reports and
+ * trace pages show them by name. */
 #ifndef DYNAMO_TIMERS_H
 #define DYNAMO_TIMERS_H
 
+/* The library's timers, whose argument is an operation's number. */
+enum {
+    TIMER_PENDING_RETRY = 900, /* pending_set_retry */
+    TIMER_PENDING_DEADLINE,    /* pending_set_deadline */
+    TIMER_ROUTER               /* check for failed targets, in lab 4 */
+};
+
+/* The timers of labs/lab4-failure/dynamo_node.c. */
 enum {
     TIMER_PROBE = 1000, /* probe suspected nodes */
     TIMER_HANDOFF,      /* send hints to their owners */

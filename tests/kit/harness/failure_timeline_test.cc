@@ -45,7 +45,7 @@ TEST(FailureTimelineTest, OmitsTimersAndLocalWrites)
 {
     EXPECT_EQ(
         BuildTimeline(kStaleGet).run,
-        "register on 2 nodes, N=2, R=1, W=2 (isolated world)\n"
+        "register on 2 nodes, N=2, R=1, W=2\n"
         ">>     #2       1.0 ms  client 0    put x \"b\" begins (op 0), sent "
         "to n1\n"
         "xx     #6       1.0 ms  n1 ->       store x 1.1 \"b\" number=1 (op 0) "
@@ -333,11 +333,11 @@ TEST(FailureTimelineTest, CollapsesRepeatedEvents)
     events.push_back(R"("e":"violation","rule":"R","text":"t","ops":[1])");
     const std::string run = BuildTimeline(TraceOf(events), 40, 120).run;
 
-    EXPECT_NE(run.find("-x n2  read? x number=1 (op 1) [lost: cut]  [50 times, "
+    EXPECT_NE(run.find("[retransmission] (op 1) [lost: cut]  [49 times, "
                        "last at #199]"),
               std::string::npos)
         << run;
-    EXPECT_EQ(std::count(run.begin(), run.end(), '\n'), 7) << run;
+    EXPECT_EQ(std::count(run.begin(), run.end(), '\n'), 8) << run;
 }
 
 TEST(FailureTimelineTest, ShowsWritesLostInACrash)

@@ -136,7 +136,7 @@ TEST(FaultyEventTest, ALongTimelineKeepsTheCrashAndTheFirstDelivery)
 
     EXPECT_EQ(Times(run, "forward x number=13"), 2u) << run;
     EXPECT_EQ(Times(run, "CRASHES"), 1u) << run;
-    EXPECT_EQ(Times(run, R"(f = "\x00*3\x0d" (13))"), 1u) << run;
+    EXPECT_EQ(Times(run, R"(f = 13)"), 1u) << run;
     EXPECT_EQ(Times(run, "n2 ->"), 0u) << run;
 }
 

@@ -89,10 +89,9 @@ TEST(SuspectEventsTest, ShowsAMisattributedReply)
          R"("e":"return","op":4,"client":0,"code":0,"values":[])",
          R"("e":"violation","rule":"R","text":"t","ops":[4])"});
 
-    EXPECT_NE(
-        timeline.find(
-            "value x 0.0 number=0 (op 3), a reply to op 3; op 4 uses the\n"),
-        std::string::npos)
+    EXPECT_NE(timeline.find(
+                  "(op 3), a reply to op 3; op 4 uses the same number, 0\n"),
+              std::string::npos)
         << timeline;
     EXPECT_NE(timeline.find(" same number, 0\n"), std::string::npos)
         << timeline;

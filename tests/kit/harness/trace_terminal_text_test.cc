@@ -16,14 +16,15 @@ namespace
 
 const char kExpectedNarrative[] =
     "Register.Sees, seed 0x2a, case 3\n"
-    "register on 2 nodes, N=2, R=1, W=2 (isolated world)\n"
+    "register on 2 nodes, N=2, R=1, W=2\n"
     "\n"
     "       #0       0.0 ms  n1          starts\n"
     "       #1       0.0 ms  n2          starts\n"
     ">>*    #2       1.0 ms  client 0    put x \"b\" begins (op 0), sent to "
     "n1\n"
     "  *    #3       1.0 ms  n1          put x \"b\" arrives (op 0)\n"
-    R"(  *    #4                             local store: kx = "\x00*3\x01b")"
+    R"(  *    #4                             local store: )"
+    R"(kx = "\x00\x00\x00\x01b")"
     "\n"
     "  *    #5                             local store is synced\n"
     "  *    #6                             -> n2  store x 1.1 \"b\" number=1  "
@@ -244,11 +245,11 @@ TEST(NarrativeTest, DescribesEveryKindOfEvent)
           "local store: \"a b\" is deleted",
           "cancels timer 5",
           "timer 6 fires (kind 2, arg 7)",
-          "timer 7 for 9 ms (lab 4: probes, arg 0)",
-          "timer 8 fires (lab 4: hints, arg 0)",
-          "timer 9 fires (lab 4: anti-entropy, arg 0)",
-          "timer 10 fires (lab 4: gossip, arg 0)",
-          "timer 11 fires (lab 4: key transfer, arg 0)",
+          "timer 7 for 9 ms (probe)",
+          "timer 8 fires (handoff)",
+          "timer 9 fires (anti-entropy)",
+          "timer 10 fires (gossip)",
+          "timer 11 fires (key transfer)",
           "n1 -| n2    partition: messages are dropped",
           "messages are delivered again",
           "is paused: incoming messages are queued",

@@ -15,6 +15,19 @@ namespace judge
 
 using nlohmann::json;
 
+uint64_t Trial::Choose(uint64_t bound)
+{
+    // The steps of a run with random faults are not independent.
+    if (session_ != nullptr && !drew_faults_) {
+        const uint64_t progress = moment_ + session_->Steps().size();
+
+        if (progress != progress_)
+            step_starts_.push_back({choices_.Taken().size(), bound});
+        progress_ = progress;
+    }
+    return choices_.Choose(bound);
+}
+
 void Trial::Finish()
 {
     while (!at_end_.empty()) {

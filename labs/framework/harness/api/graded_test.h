@@ -26,6 +26,7 @@
 #include "harness/base/violation.h"
 #include "harness/cases/choices.h"
 #include "harness/cases/seen_end_states.h"
+#include "harness/cases/step_start.h"
 #include "harness/host/session.h"
 
 #include <functional>
@@ -53,10 +54,7 @@ class Trial
     {
         return session_;
     }
-    uint64_t Choose(uint64_t bound)
-    {
-        return choices_.Choose(bound);
-    }
+    uint64_t Choose(uint64_t bound);
     uint64_t Turn(uint64_t bound, uint64_t state)
     {
         return choices_.Turn(bound, state);
@@ -64,11 +62,15 @@ class Trial
     // Returns a number from `min` to `max`, inclusive.
     uint64_t Between(uint64_t min, uint64_t max)
     {
-        return min + choices_.Choose(max - min + 1);
+        return min + Choose(max - min + 1);
     }
     const Choices &TheChoices() const
     {
         return choices_;
+    }
+    const std::vector<StepStart> &StepStarts() const
+    {
+        return step_starts_;
     }
 
     // Fails the test by throwing a Violation.
@@ -100,12 +102,32 @@ class Trial
     {
         monitored_ = monitored;
     }
+    // Declares that the handout lists this test before crash recovery, so a
+    // register need not persist its counters yet.
+    void AssumeNoCrashes()
+    {
+        assumes_no_crashes_ = true;
+    }
+    bool AssumesNoCrashes() const
+    {
+        return assumes_no_crashes_;
+    }
     // Records that student code returned DYN_ETODO. Only the first occurrence
     // is kept.
     void SawUnimplemented(const Unimplemented &where = {})
     {
         if (!unimplemented_)
             unimplemented_ = where;
+    }
+    // Records that the rule cannot be checked while `function`, which belongs
+    // to a later part, is a stub. The test still passes, but is shown as todo.
+    void Await(const std::string &function)
+    {
+        awaited_ = function;
+    }
+    const std::string &Awaited() const
+    {
+        return awaited_;
     }
     // Returns the violation that Fail threw, or NULL if Fail was not called.
     const Violation *Broken() const
@@ -261,11 +283,13 @@ class Trial
     Choices choices_;
     int handles_ = 0;
     Harm harm_ = Harm::None;
-    bool monitored_ = true;
+    bool monitored_ = true, assumes_no_crashes_ = false;
+    std::vector<StepStart> step_starts_;
+    uint64_t progress_ = 0; // calls and events before the latest choice
     std::optional<Violation> violation_;
     std::optional<Unimplemented> unimplemented_;
     bool tracing_ = false, hit_ = false, drew_faults_ = false;
-    std::string trace_head_, trace_, faults_, refusal_;
+    std::string trace_head_, trace_, faults_, refusal_, awaited_;
     SeenEndStates *ends_ = nullptr;
     size_t drawn_ = 0;
     uint64_t events_ = 0, moment_ = 0, kept_moment_ = 0;

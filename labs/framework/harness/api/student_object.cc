@@ -30,6 +30,7 @@ int StudentObject::Make(const std::string &text, const std::string &function,
                                   : ", but the output argument was not set"));
     if (code != DYN_OK)
         return code;
+    t_->Host().Created(Name());
     *open_ = true;
     t_->AtEnd([object = *this]() mutable { object.Close(); });
     return code;

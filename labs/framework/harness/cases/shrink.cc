@@ -1,6 +1,7 @@
 #include "harness/cases/shrink.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 namespace judge
@@ -155,7 +156,50 @@ class Shrinker
     const std::function<bool(std::vector<uint64_t> &)> &fails_;
 };
 
+// Returns the index of the choice that is `count` iterations before `end`.
+// Choices with equal bounds presumably come from the same line of the test.
+std::optional<size_t> IterationsBefore(const SteppedCase &of, StepStart end,
+                                       size_t count)
+{
+    for (auto at = of.starts.rbegin(); at != of.starts.rend(); ++at)
+        if (at->index < end.index && at->bound == end.bound && --count == 0)
+            return at->index;
+    return std::nullopt;
+}
+
 } // namespace
+
+SteppedCase DropSteps(SteppedCase best, int attempts, int *reductions,
+                      const std::function<bool(SteppedCase &)> &fails)
+{
+    const auto drop = [&](StepStart end, size_t count) {
+        const auto begin = IterationsBefore(best, end, count);
+
+        if (!begin || attempts-- <= 0)
+            return false;
+        SteppedCase candidate = best;
+        const auto first = candidate.choices.begin();
+
+        candidate.choices.erase(first + static_cast<long>(*begin),
+                                first + static_cast<long>(end.index));
+        if (!fails(candidate) ||
+            candidate.choices.size() >= best.choices.size())
+            return false;
+        best = std::move(candidate);
+        ++*reductions;
+        return true;
+    };
+
+    for (int before = -1; before != *reductions;) {
+        before = *reductions;
+        // Count from the end, so that a deletion does not move the position.
+        for (const size_t count : {8, 1, 2})
+            for (size_t back = 1; back <= best.starts.size() && attempts > 0;)
+                if (!drop(best.starts[best.starts.size() - back], count))
+                    back += count > 2 ? count : 1;
+    }
+    return best;
+}
 
 std::vector<uint64_t>
 Shrink(std::vector<uint64_t> choices, int attempts, int *steps,

@@ -1,6 +1,8 @@
 // shrink.h: minimises a failing case before it is reported.
 #pragma once
 
+#include "harness/cases/step_start.h"
+
 #include <cstdint>
 #include <functional>
 #include <vector>
@@ -18,5 +20,16 @@ namespace judge
 std::vector<uint64_t>
 Shrink(std::vector<uint64_t> choices, int attempts, int *steps,
        const std::function<bool(std::vector<uint64_t> &)> &fails);
+
+struct SteppedCase {
+    std::vector<uint64_t> choices;
+    std::vector<StepStart> starts;
+};
+
+// Deletes whole iterations of a test's loop, which Shrink finds only by luck.
+// `fails` runs its argument's choices, and replaces the argument with the
+// choices and steps of that run. Adds the number of reductions to *reductions.
+SteppedCase DropSteps(SteppedCase best, int attempts, int *reductions,
+                      const std::function<bool(SteppedCase &)> &fails);
 
 } // namespace judge

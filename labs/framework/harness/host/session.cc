@@ -256,6 +256,11 @@ void Session::Answered(const std::string &text)
     RecordEarlierResult(0, text);
 }
 
+void Session::Created(const std::string &object)
+{
+    state_->steps.back().created = object;
+}
+
 void Session::RecordEarlierResult(size_t back, const std::string &text)
 {
     state_->steps.at(state_->steps.size() - 1 - back).answer = text;

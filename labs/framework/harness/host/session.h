@@ -18,6 +18,7 @@ namespace judge
 struct Step {
     std::string call, answer;
     std::string function; // the student's function for the debugger to stop in
+    std::string created = {}; // the object that the call created, if any
 };
 
 class Session
@@ -46,6 +47,8 @@ class Session
 
     // Records a description of the result of the last call.
     void Answered(const std::string &text);
+    // Records that the last call created an object, such as "clock 2".
+    void Created(const std::string &object);
     // Like Answered, but for the call `back` steps before the last one.
     void RecordEarlierResult(size_t back, const std::string &text);
 

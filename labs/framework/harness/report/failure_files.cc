@@ -82,7 +82,7 @@ void FailureFiles::Remove(const char *extension) const
 void FailureFiles::RemoveAll() const
 {
     for (const char *extension : {".gdb", ".steps", ".calls", ".jsonl", ".html",
-                                  ".nemesis", ".scenario"})
+                                  ".nemesis", ".scenario", ".txt"})
         Remove(extension);
 }
 
@@ -175,6 +175,16 @@ void FailureFiles::SaveNodeCalls(const std::string &calls) const
         return;
     CreateParentDirectories(Path(".calls"));
     std::ofstream(Path(".calls")) << calls;
+}
+
+bool FailureFiles::SaveStepList(const std::string &text) const
+{
+    if (TheOptions().steps.empty())
+        return false;
+    CreateParentDirectories(Path(".txt"));
+    std::ofstream file(Path(".txt"));
+    file << text;
+    return static_cast<bool>(file.flush());
 }
 
 bool FailureFiles::SaveScenario(const std::string &scenario) const

@@ -5,7 +5,8 @@
 //     Suite.Test.nemesis        the injected faults, as a fault script
 //     Suite.Test.scenario       the run as single steps, for `make step`
 //     Suite.Test.steps, .gdb    the calls, for replaying in a host under gdb
-//     Suite.Test.calls          the calls to a cluster's nodes, likewise
+//     Suite.Test.txt            all calls, if the report lists only some
+//     Suite.Test.calls          the calls to a cluster's nodes, for gdb
 //
 // The files are written to the --steps directory. If that option is empty, no
 // files are written.
@@ -46,6 +47,9 @@ class FailureFiles
 
     // Saves the calls to a cluster's nodes (trace/recording.h), if any.
     void SaveNodeCalls(const std::string &calls) const;
+
+    // Saves the list of all steps. Returns true if the file was written.
+    bool SaveStepList(const std::string &text) const;
 
     // Saves a run as a scenario. Returns true if the file was written.
     bool SaveScenario(const std::string &scenario) const;

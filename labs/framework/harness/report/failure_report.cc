@@ -6,12 +6,12 @@
 #include "harness/base/options.h"
 #include "harness/base/printable.h"
 #include "harness/report/failure_timeline.h"
+#include "harness/report/relevant_steps.h"
 #include "harness/script/fault_script.h"
 
 #include <algorithm>
 #include <cctype>
 #include <cstddef>
-#include <cstdio>
 #include <nlohmann/json.hpp>
 #include <sstream>
 
@@ -99,31 +99,47 @@ std::string FormatStepText(const std::string &words)
     return text;
 }
 
-std::string FormatSteps(const std::vector<Step> &steps)
+std::string FormatStep(const std::vector<Step> &steps, size_t index)
 {
-    // For a long list, show only the first few and last few steps, provided
-    // that more than kMinOmitted steps would be omitted.
-    constexpr size_t kHead = 14, kTail = 14, kMinOmitted = 10;
-    std::string text;
+    const std::string answer = FormatStepText(steps[index].answer);
+    std::string text = Right(std::to_string(index + 1), 9) + "  " +
+                       FormatStepText(steps[index].call);
 
-    for (size_t i = 0; i < steps.size(); i++) {
-        const Step &step = steps[i];
-        char number[32];
+    if (answer != " ")
+        text += answer.empty() ? "  -> no answer" : "  -> " + answer;
+    return text + "\n";
+}
 
-        if (steps.size() > kHead + kTail + kMinOmitted && i == kHead) {
-            text += "            ... " +
-                    std::to_string(steps.size() - kHead - kTail) +
+// Returns the report's "Steps" field. If it omits any steps, the whole list is
+// saved to a file.
+std::string StepsField(const Outcome &outcome, const FailureFiles &files)
+{
+    // Only tests with bulk input have more relevant steps than this.
+    constexpr size_t kMaxSteps = 80, kEnds = 20;
+    const std::vector<Step> &steps = outcome.session->Steps();
+    const std::vector<size_t> relevant =
+        RelevantSteps(steps, *outcome.violation);
+    const size_t excess =
+        relevant.size() > kMaxSteps ? relevant.size() - 2 * kEnds : 0;
+    std::string text = "  Steps\n", all;
+
+    for (size_t i = 0; i < relevant.size(); i++) {
+        if (i == kEnds && excess > 0) {
+            text += "            ... " + std::to_string(excess) +
                     " more steps ...\n";
-            i = steps.size() - kTail - 1;
-            continue;
+            i += excess;
         }
-        std::snprintf(number, sizeof number, "%7zu  ", i + 1);
-        const std::string answer = FormatStepText(step.answer);
-        text += "  " + std::string(number) + FormatStepText(step.call);
-        if (answer != " ")
-            text += answer.empty() ? "  -> no answer" : "  -> " + answer;
-        text += "\n";
+        text += FormatStep(steps, relevant[i]);
     }
+    if (relevant.size() < steps.size())
+        text += "            (omitted: earlier read-only calls, and calls on "
+                "unrelated objects)\n";
+    if (relevant.size() - excess == steps.size() || TheOptions().quiet)
+        return text;
+    for (size_t i = 0; i < steps.size(); i++)
+        all += FormatStep(steps, i);
+    if (files.SaveStepList(all))
+        text += "            (all steps: " + files.Path(".txt") + ")\n";
     return text;
 }
 
@@ -241,7 +257,7 @@ FailureText FailureReport::Text(uint64_t number, int shrink_steps,
 {
     // Files from an earlier failure would describe a different run.
     for (const char *extension :
-         {".gdb", ".steps", ".calls", ".jsonl", ".html"})
+         {".gdb", ".steps", ".calls", ".jsonl", ".html", ".txt"})
         files_.Remove(extension);
     FailureText text = outcome.trace.empty()
                            ? TextOfCalls(number, shrink_steps, outcome)
@@ -296,7 +312,7 @@ FailureText FailureReport::TextOfCalls(uint64_t number, int shrink_steps,
         "  Rule      " + Indented(Rule(violation)) + Place(violation);
 
     if (!steps.empty())
-        text += "  Steps\n" + FormatSteps(steps);
+        text += StepsField(outcome, files_);
     std::string finding;
     if (!violation.expected.empty())
         finding += "  Expected  " + Indented(violation.expected);
@@ -331,6 +347,8 @@ FailureText FailureReport::TextOfRun(uint64_t number, int shrink_steps,
     finding += violation.kind == ViolationKind::Expectation
                    ? OneSentencePerLine("  Seen      ", violation.seen)
                    : "  Seen      " + Indented(violation.seen);
+    if (!timeline.hint.empty())
+        finding += Paragraph("  Hint      ", timeline.hint);
     // Report the violated rule first, because it may be unrelated to what the
     // test checks.
     std::string text =

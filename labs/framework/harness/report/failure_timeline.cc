@@ -55,6 +55,7 @@ class TimelineWriter
         timeline.left_out = OmissionNote();
         timeline.length = Length();
         timeline.missed_quorum = MissedQuorum();
+        timeline.hint = TimerHint();
         timeline.faulty_event = DescribeFaultyEvent();
         if (const size_t handler = SuspectHandler(trace_, links_);
             handler != kNoEvent)
@@ -69,6 +70,20 @@ class TimelineWriter
     std::string Number(size_t index) const
     {
         return "#" + std::to_string(trace_.events[index].number);
+    }
+
+    std::string TimerHint() const
+    {
+        for (size_t i = 0; i < trace_.events.size(); i++)
+            if (trace_.events[i].text == kForeignTimer &&
+                links_.events[i].handler != kNoEvent)
+                return "The timer that fired at " +
+                       Number(links_.events[i].handler) +
+                       " was set with env_timer, which the library does not "
+                       "support. Use "
+                       "pending_set_retry and pending_set_deadline to schedule "
+                       "on_retry and on_deadline.";
+        return "";
     }
 
     std::string DescribeFaultyEvent() const

@@ -30,6 +30,8 @@ struct FailureTimeline {
     std::string faulty_event;
     // The event whose handler the debugger stops in, such as "#12", if any.
     std::string suspect_handler;
+    // A misuse of the library that may have caused the failure, if any.
+    std::string hint;
     // Whether the violated rule is the `rule` passed to BuildFailureTimeline.
     bool broken_rule = false;
 };

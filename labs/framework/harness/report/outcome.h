@@ -3,6 +3,7 @@
 
 #include "harness/base/metric.h"
 #include "harness/base/violation.h"
+#include "harness/cases/step_start.h"
 #include "harness/host/session.h"
 
 #include <cstdint>
@@ -30,6 +31,8 @@ struct Outcome {
     bool draws_faults = false;
     std::string faults, refusal;
     size_t drawn = 0;
+    std::vector<StepStart> step_starts;
+    std::string awaited; // see Trial::Await
     std::vector<Metric> measures;
 };
 

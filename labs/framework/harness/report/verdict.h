@@ -57,6 +57,7 @@ struct Verdict {
     uint64_t events = 0; // simulated events, summed over all runs
     std::string remark;  // an extra line for the terminal
     bool search = false; // the test is a search, which is worth no points
+    std::string awaited; // see Trial::Await
     std::vector<Metric> measures;
 
     bool Succeeded() const

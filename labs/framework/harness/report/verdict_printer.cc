@@ -67,8 +67,10 @@ std::string EarlierFailureLike(const Verdict &v)
 // Returns false if standard output cannot be written.
 bool PrintLine(const Verdict &v, const GradedTest &test)
 {
-    const char *mark = NamesOf(v.status).mark;
-    const char *colour = v.Succeeded() ? "\033[32m" : "\033[31m";
+    const char *mark = !v.awaited.empty() ? "todo" : NamesOf(v.status).mark;
+    const char *colour = !v.awaited.empty() ? ""
+                         : v.Succeeded()    ? "\033[32m"
+                                            : "\033[31m";
 
     std::printf("  %s%-4s%s  ", Colour() ? colour : "", mark,
                 Colour() ? "\033[0m" : "");
@@ -81,6 +83,10 @@ bool PrintLine(const Verdict &v, const GradedTest &test)
         std::printf("%s (fails like %s)\n", v.test.c_str(), earlier.c_str());
     if (!v.remark.empty())
         std::printf("        %s\n", v.remark.c_str());
+    if (!v.awaited.empty())
+        std::printf("        Counts as passed for now. It is checked once you "
+                    "write %s.\n",
+                    v.awaited.c_str());
     for (const Metric &m : v.measures)
         std::printf("        %s: %g %s\n", m.name.c_str(), m.value,
                     m.unit.c_str());

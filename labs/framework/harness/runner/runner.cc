@@ -271,6 +271,7 @@ class Runner
         if (!TheOptions().trace.empty())
             SaveRequestedTrace(outcome);
         verdict->events += outcome.events;
+        verdict->awaited = outcome.violation ? "" : outcome.awaited;
         verdict->measures = outcome.measures;
         verdict->remark = RemarkOnScript(outcome);
         if (outcome.violation) {
@@ -492,6 +493,7 @@ class Runner
             outcome.violation->seen = Printable(violation.seen);
         }
         outcome.taken = trial.TheChoices().Taken();
+        outcome.step_starts = trial.StepStarts();
         outcome.session = trial.TheSession();
         outcome.trace = trial.TheTrace();
         if (outcome.violation)
@@ -503,6 +505,7 @@ class Runner
         outcome.steps = recorder ? recorder->Steps() : "";
         outcome.events = trial.Events();
         outcome.hit = trial.IsHit();
+        outcome.awaited = trial.Awaited();
         outcome.measures = trial.Measures();
         outcome.draws_faults = trial.DrawsFaults();
         outcome.faults = trial.TheFaults();
@@ -639,27 +642,41 @@ class Runner
         const auto start = Clock::now();
         const auto time_limit = std::chrono::duration<double>(
             double(TheOptions().shrink_s) / ++failures_shrunk);
+        const auto fails = [&](SteppedCase &candidate) {
+            if (Clock::now() - start > time_limit)
+                return false;
+            const Outcome outcome =
+                Attempt(Choices(candidate.choices), HostChoice::Reuse);
+
+            candidate = {outcome.taken, outcome.step_starts};
+            return outcome.violation && outcome.violation->kind == kind &&
+                   // Shrinking must not change the score.
+                   outcome.violation->harm == failure.violation->harm &&
+                   outcome.violation->rule == failure.violation->rule &&
+                   outcome.hit == failure.hit;
+        };
+        const bool has_steps =
+            !failure.draws_faults && info_.explored == 0 && info_.turns == 0;
+        SteppedCase best = {failure.taken, failure.step_starts};
         int more = 0;
 
         EnableSymbolizer(false);
-        const std::vector<uint64_t> best = Shrink(
-            failure.taken, attempts, &more,
-            [&](std::vector<uint64_t> &candidate) {
-                if (Clock::now() - start > time_limit)
-                    return false;
-                Outcome outcome =
-                    Attempt(Choices(candidate), HostChoice::Reuse);
+        if (has_steps)
+            best = DropSteps(best, attempts / 2, shrink_steps, fails);
+        best.choices = Shrink(best.choices, attempts, &more,
+                              [&](std::vector<uint64_t> &choices) {
+                                  SteppedCase candidate = {choices, {}};
+                                  const bool failed = fails(candidate);
 
-                candidate = outcome.taken;
-                return outcome.violation && outcome.violation->kind == kind &&
-                       // Shrinking must not change the score.
-                       outcome.violation->harm == failure.violation->harm &&
-                       outcome.violation->rule == failure.violation->rule &&
-                       outcome.hit == failure.hit;
-            });
+                                  choices = candidate.choices;
+                                  return failed;
+                              });
+        // Simpler inputs may have made more steps unnecessary.
+        if (has_steps && more > 0 && fails(best))
+            best = DropSteps(best, attempts / 4, shrink_steps, fails);
         EnableSymbolizer(true);
         *shrink_steps += more;
-        return best;
+        return best.choices;
     }
 
     const TrialInfo info_;

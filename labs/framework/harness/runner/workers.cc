@@ -83,6 +83,7 @@ std::string SerializeVerdict(size_t at, const Verdict &v)
 
     if (v.kind)
         fields["kind"] = *v.kind;
+    fields["awaited"] = v.awaited;
     if (v.unimplemented)
         fields["stub"] = {v.unimplemented->function, v.unimplemented->file};
     for (const Metric &m : v.measures)
@@ -109,6 +110,7 @@ Verdict DeserializeVerdict(const nlohmann::json &fields)
     v.seed = fields.at("seed");
     v.ms = fields.at("ms");
     v.events = fields.at("events");
+    v.awaited = fields.at("awaited");
     v.remark = fields.at("remark");
     v.search = fields.at("search");
     if (fields.contains("kind"))

@@ -26,6 +26,12 @@ struct EventLink {
     // client, or the sending of a received message. Causes always have smaller
     // indexes than the event.
     std::vector<size_t> causes;
+    // For the events of a message (message_roles.h): the background task that
+    // sent it, such as "handoff", and how it relates to an earlier message,
+    // such as "retransmission". Either may be empty.
+    std::string task, relation;
+    bool is_replayed = false;  // the test has sent this message before
+    size_t request = kNoEvent; // for the send of a reply: the request's send
 };
 
 struct MessageLink {

@@ -4,10 +4,13 @@
 #include "harness/base/bytes.h"
 #include "harness/base/contract.h"
 #include "harness/trace/format.h"
+#include "harness/trace/message_roles.h"
 #include "harness/trace/replica_replies.h"
 
 #include <algorithm>
+#include <cctype>
 #include <cstdio>
+#include <nlohmann/json.hpp>
 
 extern "C" {
 #include "dynamo/gossip.h"
@@ -53,29 +56,60 @@ std::optional<uint64_t> StoredInteger(std::string bytes)
     return std::min(big_endian, FromBigEndian(bytes));
 }
 
-// Quotes a stored value and abbreviates runs of zero bytes, which are common in
-// big-endian integers.
-std::string DescribeStoredValue(const std::string &value)
+// Formats a counter as a number, and a register's record (register_record.h) as
+// a version and a value. Other values are quoted.
+std::string DescribeStoredValue(const TraceRun &run, const std::string &value)
 {
-    const std::string zero = "\\x00";
-    std::string result;
+    constexpr size_t kVersionBytes = 12;
+    const std::string bytes = Unescaped(value);
 
-    for (size_t at = 0; at < value.size();) {
-        size_t count = 0;
+    if (const auto number = StoredInteger(bytes))
+        return std::to_string(*number);
+    if ((run.program != "register" && run.program != "masking") ||
+        bytes.size() < kVersionBytes)
+        return Quoted(value);
+    const uint64_t writer = FromBigEndian(bytes.substr(8, 4));
+    size_t at = 0;
 
-        while (value.compare(at + count * zero.size(), zero.size(), zero) == 0)
-            count++;
-        if (count < 3) {
-            result += value[at++];
-            continue;
-        }
-        result += zero + "*" + std::to_string(count);
-        at += count * zero.size();
-    }
-    const std::optional<uint64_t> number = StoredInteger(Unescaped(value));
+    if (std::count(run.nodes.begin(), run.nodes.end(), writer) == 0)
+        return Quoted(value);
+    for (size_t i = 0; i < kVersionBytes && at < value.size(); i++)
+        at += value.compare(at, 2, "\\x") == 0 ? 4 : 1;
+    return std::to_string(FromBigEndian(bytes.substr(0, 8))) + "." +
+           std::to_string(writer) + " " +
+           Quoted(value.substr(std::min(at, value.size())));
+}
 
-    return Quoted(result) +
-           (number ? " (" + std::to_string(*number) + ")" : "");
+// Returns the contents of a field in TraceEvent::others, if it is a string.
+std::optional<std::string> StringField(const std::string &json)
+{
+    const auto value = nlohmann::json::parse(json, nullptr, false);
+
+    if (!value.is_string())
+        return std::nullopt;
+    return PlainText(value.get<std::string>());
+}
+
+// Returns the C string at the start of a payload, or else its first byte, which
+// is usually a tag. Student code controls the name, so only a few characters
+// are allowed.
+std::string PayloadName(const std::string &bytes)
+{
+    constexpr size_t kMaxLength = 20;
+    const auto is_allowed = [](unsigned char c) {
+        return std::isalnum(c) || c == ' ' || c == '_' || c == '-' || c == '?';
+    };
+    const std::string name(
+        bytes.begin(),
+        std::find_if_not(bytes.begin(), bytes.end(), is_allowed));
+
+    if (bytes.empty())
+        return "";
+    if (name.empty())
+        return std::to_string(static_cast<unsigned char>(bytes[0]));
+    return name.size() <= kMaxLength && bytes[name.size()] == '\0'
+               ? name
+               : name.substr(0, 1);
 }
 
 // Formats a key without quotes, unless that would be ambiguous.
@@ -139,31 +173,16 @@ std::string DescribeTimer(const TraceEvent &event)
     return "timer " + std::to_string(*event.timer);
 }
 
-std::string TimerKind(int64_t kind)
-{
-    switch (kind) {
-    case TIMER_PROBE:
-        return "lab 4: probes";
-    case TIMER_HANDOFF:
-        return "lab 4: hints";
-    case TIMER_SYNC:
-        return "lab 4: anti-entropy";
-    case TIMER_GOSSIP:
-        return "lab 4: gossip";
-    case TIMER_MOVE:
-        return "lab 4: key transfer";
-    case TIMER_READ:
-        return "lab 4: reads during transfer";
-    case TIMER_TREES:
-        return "lab 4: tree rebuild";
-    default:
-        return "kind " + std::to_string(kind);
-    }
-}
-
 std::string TimerDetail(const TraceEvent &event)
 {
-    return TimerKind(*event.timer_kind) + ", arg " + std::to_string(*event.arg);
+    const std::string name = TimerName(*event.timer_kind);
+
+    if (name.empty())
+        return "kind " + std::to_string(*event.timer_kind) + ", arg " +
+               std::to_string(*event.arg);
+    return *event.timer_kind < TIMER_PROBE
+               ? name + ", " + DescribeOperationNumber(*event.arg)
+               : name;
 }
 
 std::string DescribeLoss(const std::string &why)
@@ -220,15 +239,13 @@ struct EventFormatter {
         else if (trace.events[message.end].kind == "lose")
             loss = "  [lost: " + *trace.events[message.end].why + "]";
         return {NodeName(*event.n) + " -> " + NodeName(*event.to),
-                DescribeMessage(event) + loss};
+                DescribeMessage(event) + RoleMark(link) + loss};
     }
 
     EventDescription Received() const
     {
-        const MessageLink &message = links.messages.at(*event.m);
-
         return {NodeName(*event.n) + " <- " + NodeName(*event.from),
-                Message() + (message.copy != kNoEvent ? "  [duplicate]" : "")};
+                Message() + RoleMark(link)};
     }
 
     EventDescription NetworkEvent() const
@@ -315,7 +332,7 @@ struct EventFormatter {
         if (kind == "put")
             return "local store: " + DescribeStoreKey(*event.key) + " = " +
                    (event.holds ? *event.holds
-                                : DescribeStoredValue(*event.value));
+                                : DescribeStoredValue(trace.run, *event.value));
         if (kind == "delete")
             return "local store: " + DescribeStoreKey(*event.key) +
                    " is deleted";
@@ -433,7 +450,44 @@ std::string DescribeOperationNumber(uint64_t number)
         if (const uint64_t rest = number - (uint64_t{1} << bit); rest < 1000000)
             return "number=2^" + std::to_string(bit) + "+" +
                    std::to_string(rest);
-    return "number=" + std::to_string(number);
+    // The last digits are enough to tell random numbers and hashes apart.
+    const std::string digits = std::to_string(number);
+
+    return "number=" + (digits.size() > 10
+                            ? "..." + digits.substr(digits.size() - 6)
+                            : digits);
+}
+
+std::string TimerName(int64_t kind)
+{
+    static const std::map<int64_t, std::string> names = {
+        {TIMER_PENDING_RETRY, "retry"}, {TIMER_PENDING_DEADLINE, "deadline"},
+        {TIMER_ROUTER, "fallback"},     {TIMER_PROBE, "probe"},
+        {TIMER_HANDOFF, "handoff"},     {TIMER_SYNC, "anti-entropy"},
+        {TIMER_GOSSIP, "gossip"},       {TIMER_MOVE, "key transfer"},
+        {TIMER_READ, "transfer read"},  {TIMER_TREES, "tree rebuild"}};
+    const auto found = names.find(kind);
+
+    return found == names.end() ? "" : found->second;
+}
+
+PayloadText DescribePayload(const TraceEvent &send)
+{
+    // A longer payload is truncated, and ends with "...(N bytes)" (schema.md).
+    constexpr size_t kShownBytes = 60;
+
+    for (const auto &[name, value] : send.others) {
+        if (name != "payload")
+            continue;
+        const std::string bytes = Unescaped(StringField(value).value_or(""));
+
+        return {PayloadName(bytes),
+                bytes.find("...(", kShownBytes) == kShownBytes
+                    ? PlainText(bytes.substr(kShownBytes + 3))
+                    : "(" + std::to_string(bytes.size()) +
+                          (bytes.size() == 1 ? " byte)" : " bytes)")};
+    }
+    return {};
 }
 
 std::string DescribeMessage(const TraceEvent &send)
@@ -447,7 +501,16 @@ std::string DescribeMessage(const TraceEvent &send)
     if (send.value)
         result += " " + Quoted(*send.value);
     for (const auto &[name, value] : send.others)
-        result += " " + name + "=" + value;
+        if (name == "payload") {
+            const PayloadText payload = DescribePayload(send);
+
+            result += (payload.name.empty() ? "" : ":") + payload.name + " " +
+                      payload.size;
+        } else {
+            const auto text = StringField(value);
+
+            result += " " + name + "=" + (text ? Quoted(*text) : value);
+        }
     // Probes and gossip leave the number at 0, because they do not use it.
     if (send.operation && (*send.operation != 0 || send.key))
         result += " " + DescribeOperationNumber(*send.operation);
@@ -515,7 +578,8 @@ std::string SummarizeEvent(const Trace &trace, const TraceLinks &links,
     // Omit the fate of a message, since the run may have stopped at the send.
     return kEventPrefix + std::to_string(event.number) + " " + description.who +
            ": " +
-           (event.kind == "send" ? DescribeMessage(event) : description.what);
+           (event.kind == "send" ? DescribeMessage(trace, links, index)
+                                 : description.what);
 }
 
 std::string DescribeMessage(const Trace &trace, const TraceLinks &links,
@@ -526,7 +590,8 @@ std::string DescribeMessage(const Trace &trace, const TraceLinks &links,
 
     return send == kNoEvent
                ? "message " + std::to_string(*trace.events[index].m)
-               : DescribeMessage(trace.events[send]);
+               : DescribeMessage(trace.events[send]) +
+                     RoleMark(links.events[index]);
 }
 
 std::string DescribeClientOp(const Trace &trace, const OperationLink &operation)
@@ -587,8 +652,8 @@ std::string DescribeSetup(const TraceRun &run)
         result += ", " + PaperName(#name) + "=" + std::to_string(run.name);
 #define CONFIG_VALUE_LAB4(name, min, max, fallback, text)
 #include "dynamo/config.def"
-    if (!run.world.empty())
-        result += " (" + run.world + " world)";
+    if (run.world == "real")
+        result += " (real processes)";
     return result;
 }
 

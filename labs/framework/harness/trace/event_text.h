@@ -28,13 +28,24 @@ std::string DescribeMessage(const TraceEvent &send);
 std::string DescribeMessage(const Trace &trace, const TraceLinks &links,
                             size_t index);
 
+// Describes the payload of a "sync" message by its name, if it has one
+// (antientropy.h), and its size. Both are empty for other messages.
+struct PayloadText {
+    std::string name, size;
+};
+PayloadText DescribePayload(const TraceEvent &send);
+
+// Returns the purpose of a timer of dynamo/timers.h, such as "retry", or an
+// empty string for a kind that the student has defined.
+std::string TimerName(int64_t kind);
+
 // Formats a message's `operation` field, as in "number=7" or "number=2^63+7".
 std::string DescribeOperationNumber(uint64_t number);
 
 // Returns the annotation for a message that is neither received nor lost.
 const char *UndeliveredMark(const Trace &trace);
 
-// Describes a "fire" event without naming its timer.
+// Describes a "fire" event without the timer's ID.
 std::string DescribeFiring(const TraceEvent &fire);
 
 // Describes a key in a node's local store, as in "the hint for n5 (key x)".

@@ -69,19 +69,6 @@ size_t LastHandlerOfOperation(const Trace &trace, const TraceLinks &links,
     return last;
 }
 
-// Returns the label of the request that a message with `label` answers, or an
-// empty string if the message is not a reply.
-std::string RequestLabelOf(const std::string &label)
-{
-    static const std::map<std::string, std::string> requests = {
-        {"version", "version?"},   {"value", "read?"},  {"stored", "store"},
-        {"versions", "versions?"}, {"merged", "merge"}, {"hinted", "hint"},
-        {"forwarded", "forward"},  {"tree", "tree?"}};
-    const auto found = requests.find(label);
-
-    return found == requests.end() ? "" : found->second;
-}
-
 // Returns the previous handler on the same node that received a message of the
 // same kind, from the same sender and with the same key and operation number.
 size_t EarlierDelivery(const Trace &trace, const TraceLinks &links,
@@ -128,6 +115,17 @@ std::vector<size_t> ReplacedWrites(const Trace &trace, const TraceLinks &links,
 }
 
 } // namespace
+
+std::string RequestLabelOf(const std::string &label)
+{
+    static const std::map<std::string, std::string> requests = {
+        {"version", "version?"},   {"value", "read?"},  {"stored", "store"},
+        {"versions", "versions?"}, {"merged", "merge"}, {"hinted", "hint"},
+        {"forwarded", "forward"},  {"tree", "tree?"}};
+    const auto found = requests.find(label);
+
+    return found == requests.end() ? "" : found->second;
+}
 
 bool IsQuery(const Trace &trace, const TraceLinks &links, size_t handler)
 {
@@ -244,6 +242,9 @@ std::vector<size_t> EventsLeadingTo(const Trace &trace, const TraceLinks &links,
     std::vector<size_t> events = {request, HandlerOf(trace, links, request),
                                   EarlierDelivery(trace, links, handler)};
 
+    // If the number was reused, the reply may belong to an older request.
+    if (const size_t reply = links.events[handler].send; reply != kNoEvent)
+        events.push_back(links.events[reply].request);
     for (const size_t write : ReplacedWrites(trace, links, handler))
         events.insert(events.end(), {write, links.events[write].handler});
     for (int i = 0; i < kMaxTriggers && handler != kNoEvent; i++) {

@@ -23,6 +23,10 @@ inline bool IsQueryLabel(const std::string &label)
 // the result of earlier events.
 bool IsQuery(const Trace &trace, const TraceLinks &links, size_t handler);
 
+// Returns the label of the request that a message with `label` answers, or an
+// empty string if the message is not a reply.
+std::string RequestLabelOf(const std::string &label);
+
 // Returns the index of the event that reports and pages show as "#number".
 size_t FindEvent(const Trace &trace, uint64_t number);
 

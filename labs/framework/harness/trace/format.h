@@ -10,6 +10,9 @@ constexpr char kPrints[] = "prints: ";
 // The prefix of a note about a reply that no client receives.
 constexpr char kIgnoredReply[] = "env_reply has no effect: ";
 
+// The note that the library writes when a timer fires that it did not set.
+constexpr char kForeignTimer[] = "this timer was not set through pending.h";
+
 // The text of a violation refers to operations as "op 3" and to events as
 // "#178". The timeline of a failure report shows everything that is referenced
 // this way.

@@ -60,9 +60,28 @@ json FocusOf(const Trace &trace, const TraceLinks &links)
                            : EventsLeadingTo(trace, links, handler)}};
 }
 
+// Returns the labels of a message or a timer. Empty labels are omitted.
+json LabelsOf(const TraceEvent &event, const EventLink &link)
+{
+    const PayloadText payload = DescribePayload(event);
+    json labels = json::object();
+
+    for (const auto &[name, text] :
+         {std::pair{"task", link.task},
+          {"relation", link.relation},
+          {"name",
+           event.timer_kind ? TimerName(*event.timer_kind) : payload.name},
+          {"size", payload.size}})
+        if (!text.empty())
+            labels[name] = text;
+    if (link.is_replayed)
+        labels["duplicate"] = true;
+    return labels;
+}
+
 // Returns the descriptions, handlers and causes of all events, so that the page
 // need not recompute them. Each event is an array [who, what, host, handler,
-// op, key, causes].
+// op, key, causes, labels].
 json LinksFor(const Trace &trace, const TraceLinks &links)
 {
     json events = json::array(), operations = json::object(),
@@ -79,7 +98,8 @@ json LinksFor(const Trace &trace, const TraceLinks &links)
             {description.who, description.what, link.host,
              link.handler == kNoEvent ? json(-1) : json(link.handler),
              link.op ? json(*link.op) : json(),
-             link.key ? json(*link.key) : json(), link.causes});
+             link.key ? json(*link.key) : json(), link.causes,
+             LabelsOf(trace.events[i], link)});
     }
     for (const auto &[number, operation] : links.operations) {
         json pieces = json::array();

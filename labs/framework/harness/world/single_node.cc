@@ -54,13 +54,19 @@ TraceLog::Line SingleNode::Log(const char *kind, node_id node)
 }
 
 // Traces a message to or from the test. These messages have no latency.
-void SingleNode::LogSend(node_id from, node_id to, slice bytes)
+void SingleNode::LogSend(node_id from, node_id to, slice bytes,
+                         uint64_t request)
 {
     TraceLog::Line line = Log("send", from);
 
     line.Number("to", to).Number("m", ++messages_);
-    if (trace_.On())
-        LogMessage(&line, bytes);
+    if (!trace_.On())
+        return;
+    if (request != 0)
+        line.Number("of", request);
+    LogMessage(&line, bytes);
+    if (from == setup_.self)
+        numbers_[{to, std::string(View(bytes))}] = messages_;
 }
 
 void SingleNode::Open()
@@ -225,12 +231,16 @@ SentMessages SingleNode::ApplyEffects(const Effects &effects)
     return sent;
 }
 
-SentMessages SingleNode::Tell(node_id from, const OwnedMessage &message)
+SentMessages SingleNode::Tell(node_id from, const OwnedMessage &message,
+                              const OwnedMessage *request)
 {
     const std::string bytes = BytesOf(message);
     int decoded = DYN_OK;
 
-    LogSend(from, setup_.self, Slice(bytes));
+    LogSend(from, setup_.self, Slice(bytes),
+            request != nullptr && trace_.On()
+                ? numbers_[{from, BytesOf(*request)}]
+                : 0);
     Log("recv", setup_.self).Number("from", from).Number("m", messages_);
     return ApplyAndDeliver(
         host_->Message(now_ms_, from, Slice(bytes), &decoded));

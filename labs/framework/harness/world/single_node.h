@@ -31,8 +31,10 @@ class SingleNode
     OwnedMessage Ask(node_id from, const OwnedMessage &message,
                      const std::string &rule);
     // Delivers a message and returns all the messages that the node sends, to
-    // any recipient.
-    SentMessages Tell(node_id from, const OwnedMessage &message);
+    // any recipient. For a late reply, pass the node's `request`, so that the
+    // report can say which request the reply belongs to.
+    SentMessages Tell(node_id from, const OwnedMessage &message,
+                      const OwnedMessage *request = nullptr);
     // Get and Put deliver a client request and return all the messages that the
     // node sends. The put carries no context.
     SentMessages Get(const std::string &key);
@@ -90,6 +92,8 @@ class SingleNode
     size_t effect_limit_ = SIZE_MAX;
     // the node's undelivered messages to itself, with their trace numbers
     std::deque<std::pair<uint64_t, std::string>> self_messages_;
+    // Maps a recipient and a message to its latest number, while tracing.
+    std::map<std::pair<node_id, std::string>, uint64_t> numbers_;
     size_t effect_bytes_ = 0;    // total size of all effects, in bytes
     std::optional<int> replied_; // the last handler's reply code
     std::map<uint64_t, PendingTimer> timers_;
@@ -99,7 +103,7 @@ class SingleNode
 
     TraceLog::Line Log(const char *kind);
     TraceLog::Line Log(const char *kind, node_id node);
-    void LogSend(node_id from, node_id to, slice bytes);
+    void LogSend(node_id from, node_id to, slice bytes, uint64_t request = 0);
     void Open();
     void ApplyReply(const effect &effect);
     std::optional<int> SendCommand(node_id who, uint32_t weight);

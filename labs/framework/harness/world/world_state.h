@@ -326,6 +326,10 @@ struct World::State final : MonitoredCluster {
     {
         return now;
     }
+    bool AssumesNoCrashes() const override
+    {
+        return t.AssumesNoCrashes();
+    }
     uint64_t LatestEvent() const override
     {
         return trace.Next() - 1;

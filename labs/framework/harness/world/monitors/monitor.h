@@ -44,7 +44,8 @@ class MonitoredCluster
     virtual const std::vector<node_id> &OwnersOf(std::string_view key) = 0;
     virtual const History &Operations() const = 0;
     virtual uint64_t NowUs() const = 0;
-    virtual uint64_t LatestEvent() const = 0; // its number in the trace
+    virtual uint64_t LatestEvent() const = 0;  // its number in the trace
+    virtual bool AssumesNoCrashes() const = 0; // see Trial::AssumeNoCrashes
 
     // Records the violation in the trace and fails the test.
     [[noreturn]] virtual void Break(const BrokenRule &broken) = 0;

@@ -1,6 +1,7 @@
 // register_uniqueness.cc: checks that a register's versions correspond one to
 // one to its puts, and that neither versions nor operation numbers can be
 // reused after a crash.
+#include "harness/base/bytes.h"
 #include "harness/trace/reader.h"
 #include "harness/world/monitors/node_copy.h"
 #include "harness/world/monitors/register_monitors.h"
@@ -10,6 +11,7 @@ extern "C" {
 #include "wire/wire.h"
 }
 
+#include <algorithm>
 #include <tuple>
 #include <utility>
 
@@ -36,9 +38,21 @@ class RegisterUniqueness : public Monitor
         state.has_queried = false;
     }
 
-    void OnWrite(node_id, std::string_view, const slice *) override
+    void OnWrite(node_id node, std::string_view key,
+                 const slice *value) override
     {
         has_written_ = true;
+        if (value == nullptr || value->size != sizeof(uint64_t) ||
+            key == "noperations") // the library's counter
+            return;
+        const std::string bytes(View(*value));
+        const uint64_t number =
+            std::min(FromBigEndian(bytes),
+                     FromBigEndian(std::string(bytes.rbegin(), bytes.rend())));
+
+        if (number <= UINT32_MAX)
+            nodes_[node].saved = {std::string(key), number,
+                                  cluster_.LatestEvent()};
     }
 
     void OnHandlerEnd(node_id) override
@@ -72,7 +86,15 @@ class RegisterUniqueness : public Monitor
   private:
     using Query = std::tuple<message_kind, uint64_t, std::string>;
 
+    // A write that looks like a counter. It helps to explain a violation, but
+    // only a restarted copy can prove one.
+    struct SavedCounter {
+        std::string key;
+        uint64_t value, event;
+    };
+
     struct NodeState {
+        std::optional<SavedCounter> saved; // the latest one
         uint64_t opened = 0;   // the event of the node's latest start
         unsigned versions = 0; // created since that start
         bool has_queried = false;
@@ -83,6 +105,28 @@ class RegisterUniqueness : public Monitor
     std::map<std::string, VersionValues> keys_;
     bool has_written_ = false; // in the current handler
     bool wiped_ = false;
+
+    // Explains why a restarted node would use the number `used` again.
+    std::string Advice(node_id node, uint64_t used)
+    {
+        const std::optional<SavedCounter> &saved = nodes_[node].saved;
+
+        if (!saved)
+            return "It saved no counter before this message: save one first, "
+                   "and load it in on_open";
+        const std::string write = std::to_string(saved->value) + " under " +
+                                  Quoted(saved->key) + " at " +
+                                  At(saved->event);
+
+        if (saved->value < used)
+            return "It last saved " + write +
+                   ", which is too low: save at least " + std::to_string(used) +
+                   " before sending";
+        return "It did save " + write +
+               ", but a restarted node does not continue from there: "
+               "check that on_open loads this key, and that the next number is "
+               "higher";
+    }
 
     void CheckQuery(node_id node, const message &query)
     {
@@ -107,7 +151,8 @@ class RegisterUniqueness : public Monitor
                  NodeName(node) + " sent " + describe(query.operation) +
                      ", as it did before its restart, at " + At(first),
                  Harm::Unsafe, node});
-        if (std::exchange(state.has_queried, true))
+        if (std::exchange(state.has_queried, true) ||
+            cluster_.AssumesNoCrashes())
             return;
         const bool is_get = query.kind == MESSAGE_READ;
         for (const auto &[to, sent] :
@@ -121,7 +166,8 @@ class RegisterUniqueness : public Monitor
                     {rule,
                      NodeName(node) + " has sent " + describe(sent.operation) +
                          ". If it crashed now, it would use that number again "
-                         "for its next request",
+                         "for its next request. " +
+                         Advice(node, sent.operation),
                      Harm::Unsafe, node});
     }
 
@@ -188,6 +234,9 @@ class RegisterUniqueness : public Monitor
     void CheckNotReusable(node_id node, const std::string &key,
                           const TraceVersion &version)
     {
+        // The student has not started on crash recovery yet.
+        if (cluster_.AssumesNoCrashes() && !nodes_[node].saved)
+            return;
         const uint64_t below = version.first - 1;
         const auto put_again = [&](NodeCopy &copy) {
             SentMessages stores;
@@ -215,12 +264,12 @@ class RegisterUniqueness : public Monitor
                 TraceVersion(sent.version.counter, sent.version.writer) ==
                     version)
                 cluster_.Break(
-                    {"before a node sends a new version, it stores enough to "
-                     "never use that version again",
+                    {"a node never uses a version twice, even after a crash",
                      NodeName(node) + " sent the new version " +
                          Shown(version) + " of " + Quoted(key) +
                          ". If it crashed now, it could give the same version "
-                         "to a put of another value",
+                         "to a put of another value. " +
+                         Advice(node, version.first),
                      Harm::Unsafe, node});
     }
 };

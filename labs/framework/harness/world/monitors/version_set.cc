@@ -194,7 +194,8 @@ std::string Text(const VersionSet &set)
         [](const Version *a, const Version *b) { return a->clock < b->clock; });
     for (const Version *version : sorted)
         text += (text.empty() ? "" : " | ") + Text(*version, set.dotted);
-    return "{" + text + (set.dotted ? " of " + Text(set.clock) : "") + "}";
+    return "{" + (text.empty() ? "nothing" : text) +
+           (set.dotted ? " of " + Text(set.clock) : "") + "}";
 }
 
 SetDecoder::SetDecoder(std::string_view key, bool dotted)
