@@ -5,7 +5,23 @@
 // The number of the message that Space delivers. It defaults to the oldest one.
 let selectedNumber = null;
 
-const waitingMessages = () => state.nodes.flatMap((node) => node.messages);
+// Groups a node's identical messages, oldest first. Each group has one card, and an action applies
+// to its oldest message.
+function inboxOf(node) {
+  const groups = new Map();
+  for (const waiting of node.messages) {
+    const { line } = events[messages.get(waiting.m).send];
+    // Compare the text, because JSON.parse rounds 64-bit operation numbers. Truncated payloads
+    // cannot be compared.
+    const isTruncated = /"payload":.* bytes\)"/.test(line);
+    const contents = isTruncated ? line : line.replace(/"[itm]": ?\d+/g, "");
+    if (!groups.has(contents)) groups.set(contents, []);
+    groups.get(contents).push(waiting);
+  }
+  return [...groups.values()];
+}
+
+const waitingMessages = () => state.nodes.flatMap(inboxOf).map(([oldest]) => oldest);
 
 function selectedMessage() {
   const oldestFirst = waitingMessages().sort((a, b) => a.m - b.m);
@@ -52,7 +68,11 @@ async function sendRequest(verb, node) {
     value ? quoted(value) : `"${placeholder.replaceAll('"', '\\"')}"`;
   const { client, key, value } = requestFields;
   const operands = (verb === "put" ? [key, value] : [key]).map(operand).join(" ");
-  await act(`${client.value || client.placeholder} ${verb} ${operands} at ${node.id}`);
+  const name = client.value.trim() || client.placeholder;
+  // The name becomes the first word of a command, where # would start a comment.
+  if (!/^[\p{L}\d_][\p{L}\d_.-]*$/u.test(name))
+    throw new Error("Use only letters and digits in a client's name, such as client1.");
+  await act(`${name} ${verb} ${operands} at ${node.id}`);
   if (verb === "put") value.value = ""; // the checker identifies puts by their values
 }
 

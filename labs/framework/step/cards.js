@@ -65,20 +65,27 @@ function timerLine(node) {
     ({ kind, fields }) =>
       kind === "timer" && fields.n === node.id && fields.timer === node.timer.timer,
   );
+  const name = set?.tags.name;
+  const title = name ? `${name[0].toUpperCase()}${name.slice(1)} timer` : "Timer";
   return html(
     "p",
     { class: "timer", title: set ? `#${set.fields.i} ${set.what}` : null },
-    `Timer in ${durationText(node.timer.in_us)}`,
+    `${title} in ${durationText(node.timer.in_us)}`,
     button({ title: "Let time pass until this timer fires" }, () => fireTimer(node), "Fire"),
   );
 }
 
-function messageItem(waiting, index) {
+function messageItem(group, index) {
+  const [waiting] = group;
   const message = messages.get(waiting.m);
-  // Probes and gossip messages have no key, and do not belong to a client operation.
-  const operation = events[message.send].fields.key !== undefined && operations.get(message.op);
+  const { task, relation } = events[message.begin].tags;
+  // Background tasks and keyless messages, such as probes, do not belong to a client operation.
+  const operation =
+    !task && events[message.send].fields.key !== undefined && operations.get(message.op);
   const isLate = operation && operation.end !== none;
-  const purpose = operation ? ` · ${operation.do} by ${operation.client}` : "";
+  const purpose = operation && `${operation.do} by ${operation.client}${isLate ? " (ended)" : ""}`;
+  const details = [`from n${message.from}`, task, purpose, relation].filter(Boolean);
+  const count = html("b", { class: "count", title: "Identical messages" }, `×${group.length} `);
   const control = (verb, attributes, ...children) =>
     button({ class: verb, ...attributes }, () => actOnMessage(verb, waiting), ...children);
   const fault = (verb, title, sign) => control(verb, { title, "aria-label": title }, sign);
@@ -89,9 +96,10 @@ function messageItem(waiting, index) {
       "deliver",
       { title: `deliver ${waiting.select}` },
       ...digitCap(index),
-      html("b", { style: `color:var(--k${hue(message.label)})` }, message.label),
+      html("b", { style: `color:var(--k${hue(message.label)})` }, message.title),
       ` ${contentsOf(message)} `,
-      html("small", {}, `from n${message.from}${purpose}${isLate ? " (ended)" : ""}`),
+      group.length > 1 ? count : "",
+      html("small", {}, details.join(" · ")),
     ),
   );
   if (waiting.droppable)
@@ -134,7 +142,7 @@ function nodeCard(node) {
     html("div", { class: "store" }, ...replicaLines(node), ...storeLines(node)),
     timerLine(node),
     html("h3", {}, `Incoming messages: ${node.messages.length}`),
-    html("ul", {}, ...node.messages.map((message, i) => messageItem(message, first + i))),
+    html("ul", {}, ...inboxOf(node).map((group, i) => messageItem(group, first + i))),
   );
 }
 

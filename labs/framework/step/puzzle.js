@@ -14,8 +14,11 @@ function renderPuzzle() {
   const isSaved = commonSteps(session.steps, session.savedSteps) > session.position;
   const advice = isSaved ? "Your answer is saved." : "Save your answer.";
   const parts = state.puzzle?.solved
-    ? [html("b", {}, "Solved!"), ` A client saw the violation below. ${advice}`]
+    ? [html("b", {}, "✔ Solved!"), ` A client saw the violation below. ${advice}`]
     : [`${flaw} `, html("b", {}, goal), ` ${state.puzzle?.reason ?? ""}`];
   element("puzzle").replaceChildren(...parts);
   element("puzzle").hidden = false;
+  document.body.classList.toggle("solved", Boolean(state.puzzle?.solved));
+  const heading = document.querySelector(".solved .broken .top b");
+  if (heading) heading.textContent = "You exposed the bug";
 }

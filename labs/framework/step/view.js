@@ -42,6 +42,7 @@ function verdictBox() {
 }
 
 function adviceText() {
+  if (state.puzzle?.solved) return "To see the other puzzles, run make puzzles.";
   if (state.stopped) return "Go back, or fix your code and rerun.";
   if (session.position < session.steps.length - 1)
     return "PageDown runs the next step. Other actions start a branch.";
@@ -83,6 +84,12 @@ function captionText() {
   return steps.findLast(({ caption }) => caption !== "")?.caption ?? "";
 }
 
+// A run can continue after a wrong result. The cards then get their space back.
+function showsViolation() {
+  if (!state.violation) return false;
+  return state.stopped || state.pending.length === 0 || latestEvents().includes(events[faulty]);
+}
+
 function render() {
   loadTrace(state.trace, state.links);
   chosen.index = none;
@@ -92,6 +99,7 @@ function render() {
     ? `${run.program}, ${nodes.length} nodes, N=${run.n} R=${run.r} W=${run.w}`
     : "Settings";
   element("verdict").replaceChildren(verdictBox());
+  document.body.classList.toggle("violated", showsViolation());
   element("caption").textContent = captionText();
   element("caption").hidden = captionText() === "";
   element("welcome").hidden = session.steps.length > 1 || state.stopped;

@@ -81,6 +81,19 @@ class Page:
     def text(self, selector: str) -> str:
         return "\n".join(self.texts(selector))
 
+    def rows_in_view(self, width: int, height: int) -> int:
+        """Counts the events that are fully visible in a window of this size."""
+        set_viewport(self.browser, width, height)
+        self.press("uu")  # redraws the diagram
+        script = """
+            const box = (element) => element.getBoundingClientRect();
+            const top = box(document.querySelector("#heads")).bottom;
+            const bottom = box(document.querySelector("main")).bottom;
+            return [...document.querySelectorAll(".row")]
+              .filter((row) => box(row).top >= top && box(row).bottom <= bottom).length;
+        """
+        return int(self.browser.execute_script(script))
+
     @property
     def step(self) -> int:
         return int(self.text("#position").split()[1])

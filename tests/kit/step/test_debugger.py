@@ -194,14 +194,28 @@ def test_steps_through_the_warm_up(chromium: Chrome, package: Unpack) -> None:
 
 def test_keeps_branches_across_a_reload(page: Page) -> None:
     page.press("p1" + Keys.DOWN + "d")
-    assert len(page.texts("#node-2 .message")) == 2
+    assert page.texts("#node-2 .message .count") == ["×2 "]
     page.click("footer", "Back")
     page.click("#node-2", "✕")
     assert page.texts("#node-2 .message") == []
     page.browser.refresh()
     page.wait()
     page.press("b1")
-    assert len(page.texts("#node-2 .message")) == 2
+    assert page.texts("#node-2 .message .count") == ["×2 "]
+
+
+def test_rejects_a_client_name_that_starts_a_comment(page: Page) -> None:
+    page.press("k#1\np1")
+    assert page.step == 0 and "client's name" in page.text("#notice.error")
+
+
+def test_retransmissions_share_a_card(page: Page) -> None:
+    page.press("p1")
+    assert page.text("#node-1 .timer").startswith("Retry timer")
+    page.press("t1t1")
+    page.click("#node-2", "version?")
+    (card,) = page.texts("#node-2 .message")
+    assert "×2" in card and "retransmission" in card
 
 
 def test_highlights_only_the_last_change(page: Page) -> None:
@@ -224,7 +238,7 @@ def test_shows_a_store_that_the_code_cannot_read(page: Page, package: Unpack) ->
 def test_fires_timers_and_passes_time(page: Page) -> None:
     page.press("p1")
     page.click("#node-1", "Fire")
-    assert len(page.texts("#node-2 .message")) == 2
+    assert page.texts("#node-2 .message .count") == ["×2 "]
     page.press("w")
     assert page.texts(".pending")
     page.press("n")

@@ -66,7 +66,9 @@ def solve_in_the_browser(home):
             page = Page(browser, link)
             assert page.step == 8
             page.press("g1f2c1g2f")
-            assert "Solved" in page.text("#puzzle")
+            assert "Solved" in page.text(".solved #puzzle")
+            assert "Broken" not in page.text("#verdict")
+            assert page.rows_in_view(1366, 768) >= 10
             page.click("header", "Save answer")
             page.click("dialog", "Replace")
             assert "steps solve" in page.text("#notice")
