@@ -1,5 +1,6 @@
 // trace_message_roles_test.cc: tests the labels of messages and timers.
 #include "harness/trace/event_text.h"
+#include "harness/trace/message_roles.h"
 #include "harness/world/trace_log.h"
 
 #include <gtest/gtest.h>
@@ -19,7 +20,7 @@ class MessageRoles : public testing::Test
         text_ +=
             R"({"t":0,"i":)" + std::to_string(next_) + "," + fields + "}\n";
         const Trace trace = ReadTrace(text_);
-        return DescribeEvent(trace, LinkTrace(trace), next_++).what;
+        return DescribeEvent(trace, LinkTraceWithRoles(trace), next_++).what;
     }
     std::string Deliver(int from, const std::string &fields)
     {

@@ -40,7 +40,7 @@ def test_every_step_has_a_partial_solution() -> None:
 
 @pytest.mark.parametrize(
     "step",
-    list(STEPS) if workbench.THOROUGH else QUICK,
+    [step for step in STEPS if workbench.THOROUGH or step in QUICK],
     ids=lambda step: f"{step[0]} before {step[1][0][:30]}",
 )
 def test_a_step_passes_without_the_later_ones(step: Step, tmp_path: Path) -> None:

@@ -5,6 +5,7 @@
 #include "harness/trace/event_text.h"
 #include "harness/trace/faulty_event.h"
 #include "harness/trace/format.h"
+#include "harness/trace/message_roles.h"
 #include "harness/trace/replica_replies.h"
 
 #include <algorithm>
@@ -24,8 +25,8 @@ class TimelineWriter
 {
   public:
     TimelineWriter(const Trace &trace, size_t max_lines, size_t columns)
-        : trace_(trace), links_(LinkTrace(trace)), max_lines_(max_lines),
-          columns_(columns)
+        : trace_(trace), links_(LinkTraceWithRoles(trace)),
+          max_lines_(max_lines), columns_(columns)
     {
         for (const size_t index : links_.violations) {
             const TraceEvent &event = trace.events[index];

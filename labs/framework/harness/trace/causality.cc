@@ -1,7 +1,5 @@
 #include "harness/trace/causality.h"
 
-#include "harness/trace/message_roles.h"
-
 #include <algorithm>
 #include <set>
 
@@ -286,7 +284,6 @@ TraceLinks LinkTrace(const Trace &trace)
     linker.links.events.resize(trace.events.size());
     for (size_t i = 0; i < trace.events.size(); i++)
         linker.LinkOne(i);
-    LinkMessageRoles(trace, &linker.links);
     return std::move(linker.links);
 }
 

@@ -4,7 +4,6 @@
 #include "harness/base/bytes.h"
 #include "harness/base/contract.h"
 #include "harness/trace/format.h"
-#include "harness/trace/message_roles.h"
 #include "harness/trace/replica_replies.h"
 
 #include <algorithm>
@@ -198,6 +197,16 @@ std::string DescribeLoss(const std::string &why)
     if (why == "malformed")
         return "it is malformed";
     return why;
+}
+
+// Formats an event's task and relation, as in "  [handoff, retransmission]".
+std::string RoleMark(const EventLink &link)
+{
+    if (link.task.empty() && link.relation.empty())
+        return "";
+    const bool has_both = !link.task.empty() && !link.relation.empty();
+
+    return "  [" + link.task + (has_both ? ", " : "") + link.relation + "]";
 }
 
 struct EventFormatter {

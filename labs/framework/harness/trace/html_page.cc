@@ -2,6 +2,7 @@
 
 #include "harness/trace/event_text.h"
 #include "harness/trace/faulty_event.h"
+#include "harness/trace/message_roles.h"
 #include "harness/trace/replica_replies.h"
 
 #include <fstream>
@@ -135,7 +136,7 @@ std::string PlaceholderValue(const std::string &placeholder, const Trace &trace,
     if (placeholder == "trace") // verbatim, so that the user can download it
         return JsonForScript(json(jsonl).dump());
     if (placeholder == "links")
-        return JsonForScript(LinksFor(trace, LinkTrace(trace)).dump());
+        return JsonForScript(LinksFor(trace, LinkTraceWithRoles(trace)).dump());
     return FileText(folder + "/" + placeholder);
 }
 
@@ -145,7 +146,7 @@ std::string TracePageLinks(const std::string &jsonl)
 {
     const Trace trace = ReadTrace(jsonl);
 
-    return LinksFor(trace, LinkTrace(trace)).dump();
+    return LinksFor(trace, LinkTraceWithRoles(trace)).dump();
 }
 
 std::string JsonForScript(const std::string &json_text)

@@ -172,21 +172,14 @@ class RoleLinker
 
 } // namespace
 
-void LinkMessageRoles(const Trace &trace, TraceLinks *links)
+TraceLinks LinkTraceWithRoles(const Trace &trace)
 {
-    RoleLinker linker(trace, links);
+    TraceLinks links = LinkTrace(trace);
+    RoleLinker linker(trace, &links);
 
     for (size_t i = 0; i < trace.events.size(); i++)
         linker.Link(i);
-}
-
-std::string RoleMark(const EventLink &link)
-{
-    if (link.task.empty() && link.relation.empty())
-        return "";
-    const bool has_both = !link.task.empty() && !link.relation.empty();
-
-    return "  [" + link.task + (has_both ? ", " : "") + link.relation + "]";
+    return links;
 }
 
 } // namespace judge

@@ -7,12 +7,8 @@
 namespace judge
 {
 
-// Fills in the members from `task` on in the links of all message events. The
-// other links must be complete.
-void LinkMessageRoles(const Trace &trace, TraceLinks *links);
-
-// Formats an event's task and relation, as in "  [handoff, retransmission]".
-// Returns an empty string if it has neither.
-std::string RoleMark(const EventLink &link);
+// Like LinkTrace, but also sets the members of EventLink from `task` on, which
+// the descriptions of events (event_text.h) include.
+TraceLinks LinkTraceWithRoles(const Trace &trace);
 
 } // namespace judge

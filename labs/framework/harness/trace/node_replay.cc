@@ -3,6 +3,7 @@
 #include "dynamo/timers.h"
 #include "harness/trace/event_text.h"
 #include "harness/trace/faulty_event.h"
+#include "harness/trace/message_roles.h"
 
 #include <stdexcept>
 
@@ -196,7 +197,7 @@ NodeReplay PrepareReplay(const Recording &recording, const std::string &jsonl,
                          const std::string &steps_path)
 {
     const Trace trace = jsonl.empty() ? Trace{} : ReadTrace(jsonl);
-    const TraceLinks links = LinkTrace(trace);
+    const TraceLinks links = LinkTraceWithRoles(trace);
     StopPoint stop = event ? StopAtEvent(recording, trace, links, *event)
                            : StopAtFailure(recording, trace, links);
     NodeReplay replay = {stop.node->host, "", ""};

@@ -1,6 +1,7 @@
 #include "harness/trace/shiviz.h"
 
 #include "harness/trace/event_text.h"
+#include "harness/trace/message_roles.h"
 
 #include <map>
 
@@ -37,7 +38,7 @@ std::string Json(const VectorClock &clock)
 std::string ShiViz(const std::string &jsonl)
 {
     const Trace trace = ReadTrace(jsonl);
-    const TraceLinks links = LinkTrace(trace);
+    const TraceLinks links = LinkTraceWithRoles(trace);
     std::vector<VectorClock> clocks(trace.events.size());
     std::map<std::string, VectorClock> latest; // each host's current clock
     std::string out = std::string(kExpression) + "\n\n";

@@ -2,6 +2,7 @@
 
 #include "harness/base/columns.h"
 #include "harness/trace/event_text.h"
+#include "harness/trace/message_roles.h"
 #include "harness/trace/replica_replies.h"
 
 #include <algorithm>
@@ -45,7 +46,7 @@ class NarrativeWriter
 {
   public:
     NarrativeWriter(const Trace &trace, const NarrativeOptions &options)
-        : trace_(trace), links_(LinkTrace(trace)), options_(options)
+        : trace_(trace), links_(LinkTraceWithRoles(trace)), options_(options)
     {
         for (const size_t index : links_.violations)
             involved_.insert(trace.events[index].ops.begin(),
