@@ -12,10 +12,10 @@ static void send_ping(struct node *node, struct env *env, struct pending *op)
     pending_set_retry(op, env, node->config.retry_ms);
 }
 
-/* Replies to the client and ends the operation. */
-static void finish(struct env *env, struct pending *op, int code)
+/* Closing the operation also cancels its timers. */
+static void finish(struct env *env, struct pending *op, int result)
 {
-    env_reply(env, op->request, &(struct reply){.code = code});
+    env_reply(env, op->request, &(struct reply){.code = result});
     pending_close(op, env);
 }
 
@@ -27,7 +27,9 @@ static void on_request(struct node *node, struct env *env, request_id id,
 
     (void)request;
     if (op == NULL) {
-        env_reply(env, id, &(struct reply){.code = DYN_ENOMEM});
+        const struct reply error = {.code = DYN_ENOMEM};
+
+        env_reply(env, id, &error);
         return;
     }
     op->request = id;
@@ -74,9 +76,9 @@ const struct register_protocol register_protocol = {
 static int node_open(struct node **node, const struct config *config,
                      struct env *env)
 {
-    static const struct register_rules rules = {.name = "ping"};
+    static const struct register_rules ping_rules = {.name = "ping"};
 
-    return register_open(node, config, env, &rules);
+    return register_open(node, config, env, &ping_rules);
 }
 
 const struct program ping_program = {
