@@ -146,7 +146,8 @@ def stored(args: argparse.Namespace) -> tuple[Path, Sequence[LabResults]]:
 def read(
     args: argparse.Namespace, targets: Sequence[tuple[Lab, Path]]
 ) -> Sequence[LabResults]:
-    """Reads the results, records the basis of new marks, and reports lowered grades."""
+    """Reads the results, records which work each new mark applies to, and reports any
+    grades that have dropped."""
     found = class_results.CourseResults(
         class_results.read_lab(lab, out, args.zero_refused) for lab, out in targets
     )

@@ -114,8 +114,8 @@ class Entry:
 
     @property
     def written_work(self) -> Result | None:
-        """The submission whose answers are marked. A newer attempt comes first even
-        without a grade, because a student may upload nothing but answers.md."""
+        """The submission whose answers are marked. A newer attempt takes precedence
+        even if it has no grade, because it might contain only answers.md."""
         known = (self.newer, self.result, *reversed(self.others))
         return next((r for r in known if r and (r.answers or r.attachments)), None)
 
@@ -411,7 +411,7 @@ def _entry(lab_results: LabResults, person: Person, index: int) -> Entry:
 
 
 def _answer_codes(entry: Entry, out: Path) -> dict[str, str]:
-    """Returns the code of the student's current answer for each table of marks."""
+    """For each table of marks, returns the hash of the student's current answer."""
     source = entry.written_work
     try:
         text = answers_of(out, source) if source else None

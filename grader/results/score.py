@@ -25,7 +25,8 @@ from grader.results.statuses import Waiver
 from labs.course import editions
 from labs.course.lab import Lab, total
 
-# Unrelated tests can raise the cost of a broken rule to this fraction of the lab.
+# Once a broken rule has cost this fraction of the lab's points, the unrelated tests
+# that it stops cost nothing more.
 CAUSE_SHARE = 0.1
 
 

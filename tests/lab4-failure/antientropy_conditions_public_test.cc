@@ -45,8 +45,8 @@ void ExpectAllRangesConverge(Trial &t, SyncCluster *cluster,
     cluster->ExpectConvergence("if one key differs in each range" + where);
 }
 
-// Passes versions between every two owners of "x", while no other node helps.
-// Each owner must also pass on the versions that it did not write itself.
+// Synchronises each pair of owners of "x" in isolation.
+// Each owner must also propagate versions that other nodes wrote.
 void ExpectAllPairsConverge(SyncCluster *cluster,
                             const std::vector<node_id> &members,
                             const std::string &where)

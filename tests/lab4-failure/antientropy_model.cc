@@ -98,7 +98,7 @@ void SyncCluster::Stop(node_id node)
     nodes_.erase(node);
 }
 
-// The disk number stays the same, because a new one would need handoff.c.
+// Keeps the disk number, because handling a replaced disk requires handoff.c.
 void SyncCluster::Wipe(node_id node)
 {
     Stop(node);

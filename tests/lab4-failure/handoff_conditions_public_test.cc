@@ -102,7 +102,7 @@ void WithASlowOwner(Trial &t, HintHolder *holder)
     }
 }
 
-// The owner is first reachable without acknowledging anything, and then down.
+// At first the owner is reachable but acknowledges nothing. Then it goes down.
 void WithALongOutage(Trial &t, HintHolder *holder)
 {
     const node_id owner = holder->owners[0];
@@ -119,7 +119,7 @@ void WithALongOutage(Trial &t, HintHolder *holder)
     }
 }
 
-// More than a window of other hints precede or follow the hint under test.
+// The number of hints before or after the one under test exceeds the window.
 void WithCompetingHints(Trial &t, HintHolder *holder)
 {
     const node_id first = holder->owners.front(), last = holder->owners.back();

@@ -104,8 +104,8 @@ std::vector<std::string> SimilarSets()
 SetModel SetModel::Draw(Trial &t, std::optional<node_id> actor)
 {
     constexpr node_id kFirstActor = 71;
-    // All sets come from one history, in which an actor's version is superseded
-    // only by the version of the actor whose ID is this much higher.
+    // All sets share one history, in which only actor i + kSuccessor supersedes
+    // the version of actor i.
     constexpr node_id kSuccessor = 100;
     const node_id highest = kFirstActor + static_cast<node_id>(t.Choose(3));
     SetModel set = Of(highest);

@@ -6,7 +6,7 @@
 #include "dynamo/timers.h"
 #include "lib/pending.h"
 
-/* Returns the kind (timers.h) as which a timer is handled. If the student set
+/* Returns the timer's effective kind (see timers.h). If the student set
  * the timer with env_timer, this also writes a note for the failure report. */
 int pending_timer_kind(struct env *env, int kind);
 

@@ -23,8 +23,9 @@ struct Place {
 // If `where` is empty, returns the first stub in the lab's files.
 Place FindStubFor(const Unimplemented &where);
 
-// The starter shop has no stubs: it works, but misses the goal. Returns shop.c,
-// with no function, if `suite` tests the shop and that file is unmodified.
+// The starter shop has no stubs: it works, but misses the goal. If `suite`
+// tests the shop and shop.c is unmodified, returns that file with an empty
+// function name.
 std::optional<Place> FindStarterShop(const std::string &suite);
 
 } // namespace judge

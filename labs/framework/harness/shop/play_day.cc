@@ -123,7 +123,7 @@ class DayPlayer
         NemesisLine &line =
             lines_.emplace_back(ParseNemesis(fault.Command(), "").lines.at(0));
 
-        // A day's fault may last longer than the parser allows in a script.
+        // The duration may exceed the maximum that the script parser accepts.
         if (fault.kind != DayFault::Kind::Join)
             line.for_us = fault.end_us - fault.begin_us;
         front_->At(fault.begin_us, [this, &line] {

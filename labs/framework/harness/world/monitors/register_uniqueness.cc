@@ -86,8 +86,8 @@ class RegisterUniqueness : public Monitor
   private:
     using Query = std::tuple<message_kind, uint64_t, std::string>;
 
-    // A write that looks like a counter. It helps to explain a violation, but
-    // only a restarted copy can prove one.
+    // A write that appears to store a counter. It helps to explain a violation,
+    // but proving one requires restarting a copy of the node.
     struct SavedCounter {
         std::string key;
         uint64_t value, event;
