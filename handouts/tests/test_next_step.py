@@ -108,6 +108,14 @@ def test_a_passing_part_leads_to_the_first_unfinished_one(
     assert folder.after("selection", "lab1") == commands
 
 
+def test_a_comment_counts_as_starting_a_lab(folder: Folder) -> None:
+    folder.write("labs/starter/lab2", "#include <a.h>\n")
+    folder.write("starter/lab2.c", "/* old */\r\n#include <a.h>\r\n")
+    assert folder.after("progress", "lab2") == ["warmup-lab2"]
+    folder.write("starter/lab2.c", "#include <a.h>\n/* my plan */\n")
+    assert folder.after("progress", "lab2") == ["test-lab2"]
+
+
 def test_a_failure_leads_back_to_the_tests(folder: Folder) -> None:
     folder.after("test", "lab1")
     assert folder.after("selection", "lab1", 1) == []  # the judge names the test

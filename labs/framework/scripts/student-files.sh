@@ -32,10 +32,17 @@ is_starter() {
     cmp -s "$1" "$2" || { [ -f "$1" ] && [ -f "$2" ] && [ "$(bare_code "$1")" = "$(bare_code "$2")" ]; }
 }
 
-# Succeeds if folder $2 has work on one of lab $1's files.
+from_first_include() {
+    tr -d '\r' <"$1" | sed -n '/^#include/,$p'
+}
+
+# Succeeds if folder $2 has work on one of lab $1's files. A new comment counts too, unless
+# it is among the opening comments.
 is_started() {
     for name in $(packaged_files "labs/$1"-*/checksums | sed -n 's|^labs/starter/||p'); do
-        [ ! -f "$2/$name.c" ] || is_starter "$2/$name.c" || return 0
+        [ -f "$2/$name.c" ] || continue
+        is_starter "$2/$name.c" || return 0
+        [ "$(from_first_include "$2/$name.c")" = "$(from_first_include "labs/starter/$name")" ] || return 0
     done
     return 1
 }
