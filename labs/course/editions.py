@@ -47,7 +47,7 @@ def latest_like(lab: Lab, edition: int) -> int:
 
 def new_files(lab: Lab) -> set[str]:
     """Returns the files that only the current edition asks for."""
-    return set(lab.files) - set(as_of(lab, EDITION - 1).files)
+    return set(lab.files) - set((saved_copy(lab, EDITION - 1) or lab).files)
 
 
 def first_points(lab: Lab) -> dict[str, float]:
