@@ -8,8 +8,8 @@ common         shared types and helpers
 sandbox        runs compilers and student code in isolation
 results        the format, version and storage of results
 intake         finds submissions and reads their files
-grading        schedules, builds and judges submissions
-grades         turns stored results into gradebooks, pages and exports
+run            schedules, builds and judges submissions
+report         turns stored results into gradebooks, pages and exports
 checkoffs      generates check-off sheets and answer keys
 cli            the command line
 pytest_plugin  runs the graded tests of one submission under pytest

@@ -9,7 +9,7 @@ part_A. With --result=FILE, verdicts are stored as they arrive, and a later run 
 same grading resumes from that file. With xdist, each worker builds the submission in
 its own sandbox slot, and only the controller writes the result.
 
-This module is the public name of the plugin. grading/pytest_hooks.py implements it.
+This module is the public name of the plugin. run/pytest_hooks.py implements it.
 """
 
-pytest_plugins = ["grader.grading.pytest_hooks"]
+pytest_plugins = ["grader.run.pytest_hooks"]

@@ -240,7 +240,7 @@ def steps(jobs: int) -> list[Step]:
         *map(conformance, filter(lambda lab: lab.has_nodes, LABS)),
         pytest("chaos", "tests/kit/runtime", jobs, cores=0),
         pytest("load", "tests/kit/load", jobs, cores=0),
-        pytest("judge", "tests/kit/harness", jobs, cores=0),
+        pytest("judge", "tests/kit/judge", jobs, cores=0),
         pytest("project", "tests/kit/project", 1),
         # Some attacks hang until they time out, so this step needs a second worker.
         pytest("grader-system", system, max(2, jobs), cores=0 if THOROUGH else jobs),

@@ -1,5 +1,5 @@
 """Generates check-off sheets and answer keys for a graded class. The scenarios and the
-page layout are in labs/framework/checkoffs/, which students use for practice.
+page layout are in labs/framework/checkoff_questions/, which students use for practice.
 
 class_sheets     draws distinct sheets for a class in parallel
 student_sheet    draws the sheet of one student

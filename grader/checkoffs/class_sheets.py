@@ -20,14 +20,14 @@ from grader.common.errors import GraderError
 from grader.common.options import Options
 from grader.common.submission import Submission
 from grader.common.text import counted, one_line
-from grader.grades.class_results import Row
-from grader.grading.backend import Backend
-from grader.grading.scheduler import check_tools, report_progress
+from grader.report.class_results import Row
+from grader.run.backend import Backend
+from grader.run.scheduler import check_tools, report_progress
 from grader.results.folders import work_folder
 from grader.results.statuses import BuildStatus
 from grader.sandbox.slot import Level, SlotConfig
-from labs.framework.checkoffs.page import key_page, sheet_page
-from labs.framework.checkoffs.questions import topics_of
+from labs.framework.checkoff_questions.page import key_page, sheet_page
+from labs.framework.checkoff_questions.questions import topics_of
 from labs.course.lab import ROOT, Lab
 from labs.course.merged_source import whole
 from labs.course.syllabus import describe_selection

@@ -7,9 +7,9 @@ from pathlib import Path
 
 from grader.checkoffs.folder import FOLDER
 from grader.checkoffs.records import Record, Records, submission_of
-from grader.grades.class_results import Row
+from grader.report.class_results import Row
 from grader.results.result import write_shared
-from labs.framework.checkoffs.page import document, with_notice
+from labs.framework.checkoff_questions.page import document, with_notice
 
 OUTDATED = "This key is not based on the student's current submission."
 FORMER = "This student is no longer listed in the class."

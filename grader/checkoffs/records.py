@@ -18,7 +18,7 @@ from grader.checkoffs.folder import FOLDER
 from grader.common.errors import StoreError
 from grader.common.students import safe_name
 from grader.common.text import format_names
-from grader.grades.class_results import LabResults, Row, everybody
+from grader.report.class_results import LabResults, Row, everybody
 from grader.results.result import Result, write_shared
 
 RECORDS = f"{FOLDER}/records"

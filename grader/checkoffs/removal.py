@@ -20,10 +20,10 @@ from grader.checkoffs.failure_summary import summary
 from grader.checkoffs.statements import lines_of, without_lines
 from grader.checkoffs.workbench import Workbench
 from grader.common.text import visible
-from grader.grading.judge_process import JudgeDied, JudgeTimeout, TestOutcome
+from grader.run.judge_process import JudgeDied, JudgeTimeout, TestOutcome
 from grader.results.result import Result
 from grader.results.statuses import Kind, Verdict
-from labs.framework.checkoffs.sheet import CodeQuestion
+from labs.framework.checkoff_questions.sheet import CodeQuestion
 from labs.course.lab import Lab
 from labs.course.starter import to_write
 

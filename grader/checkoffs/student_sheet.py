@@ -11,14 +11,14 @@ from grader.checkoffs.workbench import Workbench
 from grader.common.errors import GraderError
 from grader.common.students import Source
 from grader.common.text import one_line
-from grader.grades.class_results import Row
-from grader.grading import reference_files
+from grader.report.class_results import Row
+from grader.run import reference_files
 from grader.intake.read_submission import read_submission
 from grader.results.result import Result
 from grader.results.statuses import BuildStatus, Status
-from labs.framework.checkoffs.questions import draw
-from labs.framework.checkoffs.runner import Runner
-from labs.framework.checkoffs.sheet import CodeQuestion, Sheet
+from labs.framework.checkoff_questions.questions import draw
+from labs.framework.checkoff_questions.runner import Runner
+from labs.framework.checkoff_questions.sheet import CodeQuestion, Sheet
 from labs.course.lab import Lab
 
 QUESTIONS = 4

@@ -16,14 +16,14 @@ from grader.common.options import Options
 from grader.common.paths import judge_path
 from grader.common.submission import Submission
 from grader.common.text import one_line
-from grader.grading.backend import Backend
-from grader.grading.build import Built
-from grader.grading.judge_process import Judge, judge_memory_mb
-from grader.grading.reference_files import build_with_reference
+from grader.run.backend import Backend
+from grader.run.build import Built
+from grader.run.judge_process import Judge, judge_memory_mb
+from grader.run.reference_files import build_with_reference
 from grader.results.statuses import BuildStatus
 from grader.sandbox.command_prefix import host_limits
 from grader.sandbox.slot import Slot, SlotConfig
-from labs.framework.checkoffs.runner import Runner
+from labs.framework.checkoff_questions.runner import Runner
 from labs.course.lab import Lab
 
 _ORIGINAL, _VARIANT = Path("original"), Path("variant")

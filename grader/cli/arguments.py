@@ -14,7 +14,7 @@ from grader.common.errors import GraderError
 from grader.common.options import Options, parse_options
 from grader.common.paths import current_course
 from grader.common.students import Platform, Student
-from grader.grades import (
+from grader.report import (
     class_results,
     lowered,
     roster,
@@ -23,7 +23,7 @@ from grader.grades import (
     stored_roster,
     waivers,
 )
-from grader.grades.class_results import LabResults
+from grader.report.class_results import LabResults
 from grader.results import version
 from labs.course import editions
 from labs.course.lab import ROOT, Lab, all_labs, find_lab, load_lab

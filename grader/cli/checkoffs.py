@@ -9,8 +9,8 @@ from grader.cli import arguments, installed
 from grader.cli.arguments import FAILED
 from grader.common.errors import GraderError
 from grader.common.text import counted, format_names, one_line
-from grader.grades import class_results
-from grader.grades.roster import TEST_STUDENT
+from grader.report import class_results
+from grader.report.roster import TEST_STUDENT
 from grader.results.folders import out_folder
 from labs.course.file_url import file_url
 

@@ -20,8 +20,8 @@ from pathlib import Path
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND, current_course, products
 from grader.common.text import number
-from grader.grades import class_results, migrate_points, settings
-from grader.grades.settings import Settings
+from grader.report import class_results, migrate_points, settings
+from grader.report.settings import Settings
 from grader.results.reader import results_in
 from grader.results.result import write_shared
 from labs.course import editions, frozen, puzzles, questions, syllabus

@@ -12,7 +12,7 @@ from grader.common.errors import GraderError
 from grader.common.paths import current_course
 from grader.common.students import Platform
 from grader.common.text import counted
-from grader.grades import (
+from grader.report import (
     accounting,
     attention,
     class_results,
@@ -25,8 +25,8 @@ from grader.grades import (
     stored_roster,
     written_cells,
 )
-from grader.grades.freshness import GRADEBOOK, IMPORT_FILE, Freshness
-from grader.grades.roster_formats import FORMATS
+from grader.report.freshness import GRADEBOOK, IMPORT_FILE, Freshness
+from grader.report.roster_formats import FORMATS
 from labs.course.lab import Lab
 
 

@@ -19,11 +19,11 @@ from grader.cli.output import relative, stale_warnings, write, write_pages
 from grader.common.errors import GraderError
 from grader.common.paths import current_course, products
 from grader.common.text import counted, format_names, number, one_line
-from grader.grades import adjustments, class_results, outdated, settings, waivers
-from grader.grades.class_results import LabResults
-from grader.grades.gradebook import to_csv
-from grader.grading import reference_files, scheduler
-from grader.grading.judge_check import check_judges
+from grader.report import adjustments, class_results, outdated, settings, waivers
+from grader.report.class_results import LabResults
+from grader.report.gradebook import to_csv
+from grader.run import reference_files, scheduler
+from grader.run.judge_check import check_judges
 from grader.results.score import Scheme
 from labs.course.course_file import Course, due_text
 from labs.course.file_url import file_url
@@ -40,8 +40,8 @@ def report(args: argparse.Namespace) -> int:
 
 
 def similar(args: argparse.Namespace) -> int:
-    from grader.grades.pages import similar_page
-    from grader.grades.similarity.documents import of_earlier_term
+    from grader.report.pages import similar_page
+    from grader.report.similarity.documents import of_earlier_term
 
     out, course_results = arguments.stored(args)
     rows, terms = class_results.rows(course_results), list(map(Path, args.earlier))
@@ -72,7 +72,7 @@ def similar(args: argparse.Namespace) -> int:
 
 
 def leaderboard(args: argparse.Namespace) -> int:
-    from grader.grades.pages import leaderboard as boards
+    from grader.report.pages import leaderboard as boards
 
     out, course_results = arguments.stored(args)
     if not args.lab:  # default to the labs that have measurements
@@ -107,8 +107,8 @@ def leaderboard(args: argparse.Namespace) -> int:
 def _export_for_similarity(
     course_results: Sequence[LabResults], target: Path | None
 ) -> None:
-    from grader.grades.similarity import documents
-    from grader.grades.similarity import export as layout
+    from grader.report.similarity import documents
+    from grader.report.similarity import export as layout
 
     each = arguments.one_lab(course_results, "export similarity")
     rows, target = (
@@ -136,12 +136,12 @@ def export(args: argparse.Namespace) -> int:
         target = target or out / "gradebook.csv"
         data = to_csv(course_results).encode("utf-8")
     elif args.format == "junit":
-        from grader.grades import junit
+        from grader.report import junit
 
         target = target or out / "junit.xml"
         data = junit.to_xml(class_results.rows(course_results))
     else:
-        from grader.grades import gradescope_results
+        from grader.report import gradescope_results
 
         target = target or out / "gradescope"
         rows = class_results.rows(course_results)
@@ -165,7 +165,7 @@ def export(args: argparse.Namespace) -> int:
 
 
 def diff(args: argparse.Namespace) -> int:
-    from grader.grades import diff as differences
+    from grader.report import diff as differences
 
     if args.track or args.parts:
         raise GraderError("diff compares stored results; omit --track and --parts")
@@ -223,7 +223,7 @@ def examples(args: argparse.Namespace) -> int:
 
 def gradescope_run(args: argparse.Namespace) -> int:
     from grader.cli import autograder
-    from grader.grades import gradescope_results
+    from grader.report import gradescope_results
 
     labs, options = arguments.labs(args), arguments.options(args)
     folder = Path(args.folder)

@@ -16,9 +16,9 @@ from grader.common.errors import GraderError
 from grader.common.paths import COMMAND, INSTALLED, current_course, products
 from grader.common.students import Source
 from grader.common.text import format_names
-from grader.grades import adjustments, class_results, matching, stored_roster
-from grader.grading import reference_files, scheduler, sharding
-from grader.grading.progress import Tally, summary
+from grader.report import adjustments, class_results, matching, stored_roster
+from grader.run import reference_files, scheduler, sharding
+from grader.run.progress import Tally, summary
 from grader.intake.find_submissions import find_submissions
 from grader.intake.migrate_names import with_stored_names
 from grader.results import shard_log, version

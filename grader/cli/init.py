@@ -12,7 +12,7 @@ from pathlib import Path
 
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND, INSTALLED, enclosing_course, products
-from grader.grades import class_results, migrate_points, settings
+from grader.report import class_results, migrate_points, settings
 from grader.results.result import write_shared
 from labs.course import course_file, frozen
 from labs.course.course_file import Course

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from grader.cli import arguments
 from grader.common.errors import GraderError, StoreError
-from grader.grades import (
+from grader.report import (
     adjustments,
     attention,
     class_results,
@@ -17,8 +17,8 @@ from grader.grades import (
     outdated,
     stray_files,
 )
-from grader.grades.class_results import CourseResults, LabResults
-from grader.grades.freshness import (
+from grader.report.class_results import CourseResults, LabResults
+from grader.report.freshness import (
     FEEDBACK_ZIP,
     GRADEBOOK,
     IMPORT_FILE,
@@ -102,7 +102,7 @@ def refresh(
 ) -> None:
     """Writes each lab's feedback.zip, and updates the pages and gradebooks that exist
     in `out` and in the labs' folders. With `create`, `out` gets them in any case."""
-    from grader.grades.pages import feedback, report  # not part of the autograder
+    from grader.report.pages import feedback, report  # not part of the autograder
 
     course_results = fresh.course_results
     # Collecting a whole course does not regenerate the reports of unchanged labs.

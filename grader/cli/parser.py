@@ -32,9 +32,9 @@ from grader.cli.init import init
 from grader.common.errors import GraderError
 from grader.common.options import BUILT, MACHINE, declare
 from grader.common.paths import COMMAND, INSTALLED, find_course, use_course
-from grader.grades import waivers
-from grader.grading import scheduler
-from grader.grading.backend import Backend
+from grader.report import waivers
+from grader.run import scheduler
+from grader.run.backend import Backend
 from grader.results import version
 from labs.course import course_file
 

@@ -15,12 +15,12 @@ from grader.common.errors import GraderError
 from grader.common.paths import INSTALLED
 from grader.common.students import Source
 from grader.common.text import counted, format_names, one_line, visible
-from grader.grades import class_results, outdated
-from grader.grades.class_results import LabResults
-from grader.grades.directory import Directory
-from grader.grades.outdated import Outdated
-from grader.grades.stored_answers import attachments_of
-from grader.grading import reference_files, scheduler
+from grader.report import class_results, outdated
+from grader.report.class_results import LabResults
+from grader.report.directory import Directory
+from grader.report.outdated import Outdated
+from grader.report.stored_answers import attachments_of
+from grader.run import reference_files, scheduler
 from grader.intake.find_submissions import find_by_file_name, find_submissions
 from grader.intake.migrate_names import with_stored_names
 from grader.results import file_store, version

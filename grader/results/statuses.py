@@ -38,7 +38,7 @@ class Kind(StringEnum):
 
     NONE = ""
     # Reported by the judge; see ViolationKind in
-    # labs/framework/harness/base/violation.h.
+    # labs/framework/judge/support/violation.h.
     EXPECTATION = "expectation"
     CRASH = "crash"
     SANITIZER = "sanitizer"
@@ -64,6 +64,6 @@ class Fault(StringEnum):
     verdict."""
 
     # A process was killed externally or could not start, or the machine was overloaded.
-    # grading/machine_faults.py explains when this counts against the student.
+    # run/machine_faults.py explains when this counts against the student.
     EXTERNAL = "external"
     KIT = "kit"  # any other cause

@@ -30,12 +30,12 @@ _NOT_HASHED = (
     "cli/",
     "common/options.py",
     "common/paths.py",
-    "grades/",
-    "grading/fork_server.py",
-    "grading/progress.py",
-    "grading/scheduler.py",
-    "grading/sharding.py",
-    "grading/written_work.py",
+    "report/",
+    "run/fork_server.py",
+    "run/progress.py",
+    "run/scheduler.py",
+    "run/sharding.py",
+    "run/written_work.py",
     "intake/answers_file.py",
     "intake/survey.py",
     "packaging/",
@@ -133,7 +133,7 @@ def lab_version(lab: Lab, options: Options) -> str:
 
 # In a Gradescope package, this file holds the value of --seed that was given when the
 # package was built.
-GIVEN_SEED = ROOT / "grader/grading-seed"
+GIVEN_SEED = ROOT / "grader/run-seed"
 
 
 def default_seed(lab: Lab | str, version: str) -> str:

@@ -54,12 +54,12 @@ class Limits:
 # The judge enforces a timeout on every call, so these limits are only a last resort.
 # They apply to a fork server and all of its hosts for the lifetime of the judge. A
 # simulated cluster uses up to 16 fork servers (see
-# labs/framework/harness/world/isolated_node.cc).
+# labs/framework/simulator/isolated_node.cc).
 HOST_LIMITS = Limits(
     cpu_s=600, wall_s=7200, file_mb=0, memory_mb=2048, processes=64, sandboxes=16
 )
 # Headroom added to twice the lab's heap limit. It must exceed the judge's own headroom
-# of 512 MB (see labs/framework/harness/host/host_process.cc), so that the judge stops a
+# of 512 MB (see labs/framework/judge/calls/host_process.cc), so that the judge stops a
 # host first and can give a better diagnosis than the sandbox.
 HOST_HEADROOM_MB = 1024
 BUILD_LIMITS = Limits(

@@ -14,8 +14,8 @@ from hypothesis import HealthCheck, settings
 
 from grader.cli.parser import main
 from grader.common.options import Options
-from grader.grading import scheduler
-from grader.grading.progress import Tally
+from grader.run import scheduler
+from grader.run.progress import Tally
 from grader.intake.find_submissions import find_submissions
 from grader.results.result import Result, load
 from grader.tests.fake_backend import FakeBackend

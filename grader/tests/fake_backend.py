@@ -17,8 +17,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from grader.grading.backend import Backend
-from grader.grading.build import Built
+from grader.run.backend import Backend
+from grader.run.build import Built
 from grader.results.statuses import BuildStatus, Fault
 from grader.sandbox.command_prefix import HOST_LIMITS, Limits
 from grader.sandbox.slot import Level, Slot, SlotConfig
@@ -93,7 +93,7 @@ class FakeBackend(Backend):
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    from grader.grading.pytest_hooks import BACKEND
+    from grader.run.pytest_hooks import BACKEND
 
     BACKEND[config] = FakeBackend()
 

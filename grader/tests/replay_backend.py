@@ -12,7 +12,7 @@ import sys
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from grader.grading.build import Built
+from grader.run.build import Built
 from grader.results.statuses import BuildStatus
 from grader.sandbox.slot import Level, Slot, detect
 from grader.tests.fake_backend import FakeBackend

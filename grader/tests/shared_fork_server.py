@@ -9,8 +9,8 @@ import os
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from grader.grading.fork_server import ForkServer, JobExit
-from grader.grading.job import Job
+from grader.run.fork_server import ForkServer, JobExit
+from grader.run.job import Job
 
 
 class SharedForkServer:

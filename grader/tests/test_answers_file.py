@@ -9,7 +9,7 @@ import pytest
 from grader.common.errors import StoreError
 from grader.common.students import Source, person
 from grader.common.submission import Submission
-from grader.grades.stored_answers import answers_of, attachments_of
+from grader.report.stored_answers import answers_of, attachments_of
 from grader.intake.answers_file import FILES_MAX, NOT_KEPT
 from grader.intake.find_submissions import find_submissions
 from grader.intake.read_submission import read_submission

@@ -12,8 +12,8 @@ from urllib.parse import unquote
 import pytest
 
 from grader.cli import examples
-from grader.grades.class_results import Entry, LabResults, Row
-from grader.grades.pages import answers_page
+from grader.report.class_results import Entry, LabResults, Row
+from grader.report.pages import answers_page
 from grader.results import file_store
 from grader.results.score import Scheme
 from grader.tests.conftest import Course, call

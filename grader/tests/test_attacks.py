@@ -35,7 +35,7 @@ import pytest
 from grader.cli.examples import make_attack
 from grader.common.errors import GraderError
 from grader.common.options import Options
-from grader.grading import scheduler
+from grader.run import scheduler
 from grader.intake.find_submissions import find_submissions
 from grader.results.reader import everything
 from grader.results.result import Result
@@ -43,7 +43,7 @@ from grader.sandbox.slot import Level, detect
 from grader.tests.conftest import is_traversable
 from grader.tests.fake_backend import NeverBusyBackend
 from labs.course.lab import ROOT, Lab, all_labs, load_lab, with_split
-from tests.kit.harness.bad_ring import remove_traps
+from tests.kit.judge.bad_ring import remove_traps
 
 HERE = Path(__file__).resolve().parent
 CORPUS = ROOT / "tests/solutions/attacks"

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from grader.grading.build import Built, build
+from grader.run.build import Built, build
 from grader.results.statuses import BuildStatus
 from grader.sandbox.command_prefix import BUILD_LIMITS
 from grader.sandbox.slot import Slot, detect

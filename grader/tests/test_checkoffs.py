@@ -15,12 +15,12 @@ from grader.checkoffs import candidates, class_sheets, folder, printouts, record
 from grader.checkoffs.candidates import Candidate
 from grader.checkoffs.statements import functions
 from grader.cli.parser import main
-from grader.grades import class_results
-from grader.grading.judge_process import Judge
+from grader.report import class_results
+from grader.run.judge_process import Judge
 from grader.results.statuses import Kind
 from grader.tests.test_platforms import write_files
-from labs.framework.checkoffs import questions, runner
-from labs.framework.checkoffs.runner import Runner
+from labs.framework.checkoff_questions import questions, runner
+from labs.framework.checkoff_questions.runner import Runner
 from labs.course import marked, old_starters
 from labs.course.lab import ROOT, Lab, lab_of
 from labs.course.merged_source import whole

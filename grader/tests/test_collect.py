@@ -17,7 +17,7 @@ import pytest
 from grader.cli import arguments
 from grader.cli.parser import main
 from grader.common.students import Receipt
-from grader.grades import stored_roster, written_cells
+from grader.report import stored_roster, written_cells
 from grader.intake.find_submissions import find_submissions
 from grader.results.statuses import Status
 from grader.tests.conftest import Course

@@ -9,7 +9,7 @@ import pytest
 
 from grader.cli.parser import main
 from grader.common.errors import GraderError
-from grader.grades import adjustments
+from grader.report import adjustments
 from grader.tests.conftest import HIDDEN, PUBLIC, Course, call
 from grader.tests.fake_backend import FakeBackend
 from grader.tests.test_grade_lifecycle import gradebook, refuse

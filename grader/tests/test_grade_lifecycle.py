@@ -14,9 +14,9 @@ import pytest
 from grader.cli.parser import main
 from grader.common.options import Options
 from grader.common.students import Student
-from grader.grades import class_results, diff, gradescope_results, outdated
-from grader.grades.pages import overview
-from grader.grades.pages.student_page import student_page
+from grader.report import class_results, diff, gradescope_results, outdated
+from grader.report.pages import overview
+from grader.report.pages.student_page import student_page
 from grader.results import result as results
 from grader.results.result import STARTER, load, next_path
 from grader.results.version import default_seed

@@ -7,8 +7,8 @@ import unicodedata
 import pytest
 
 from grader.common.students import Student
-from grader.grades import identity
-from grader.grades.identity import People, join
+from grader.report import identity
+from grader.report.identity import People, join
 
 
 def folder(name: str) -> Student:

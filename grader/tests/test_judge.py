@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from grader.grading.judge_process import Judge, JudgeDied
+from grader.run.judge_process import Judge, JudgeDied
 
 # Starts a daemon in a new session and writes its PID to the file named by the second
 # argument. Then sleeps if the first argument is "stay", and otherwise exits.

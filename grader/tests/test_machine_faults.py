@@ -16,9 +16,9 @@ from typing import Any, cast
 import pytest
 
 from grader.common.errors import GraderError
-from grader.grading import machine_faults, scheduler
-from grader.grading.build import LARGE_MB, Built, build
-from grader.grading.judge_process import judge_memory_mb
+from grader.run import machine_faults, scheduler
+from grader.run.build import LARGE_MB, Built, build
+from grader.run.judge_process import judge_memory_mb
 from grader.results.statuses import BuildStatus, Fault, Verdict
 from grader.sandbox import command_prefix
 from grader.sandbox.command_prefix import BUILD_LIMITS, host_limits

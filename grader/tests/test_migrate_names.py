@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from grader.common.students import safe_name
-from grader.grades import class_results
+from grader.report import class_results
 from grader.intake.find_submissions import find_by_file_name
 from grader.results.result import next_path
 from grader.tests.conftest import Course, call

@@ -21,13 +21,13 @@ from grader.cli.parser import main
 from grader.common.errors import GraderError, StoreError
 from grader.common.students import Student
 from grader.common.text import cell, cut, storable, visible
-from grader.grades import diff, gradebook, gradescope_results, junit
-from grader.grades.class_results import Entry, LabResults, Pair, Row, read, row
-from grader.grades.pages import class_statistics, leaderboard, overview, report
-from grader.grades.pages.student_page import student_page
-from grader.grades.visibility import view
-from grader.grading.judge_check import check_judges
-from grader.grading.progress import remark
+from grader.report import diff, gradebook, gradescope_results, junit
+from grader.report.class_results import Entry, LabResults, Pair, Row, read, row
+from grader.report.pages import class_statistics, leaderboard, overview, report
+from grader.report.pages.student_page import student_page
+from grader.report.visibility import view
+from grader.run.judge_check import check_judges
+from grader.run.progress import remark
 from grader.results import result as results
 from grader.results.reader import everything
 from grader.results.result import Build, Measure, Result, TestResult, load
@@ -398,7 +398,7 @@ def test_gradescope_package(course: Course, tmp_path: Path) -> None:
         "Makefile",
         "labs/packages.txt",
         "labs/lab1-ring/lab.toml",
-        "labs/framework/harness/runner/main.cc",
+        "labs/framework/judge/runner/main.cc",
         "tests/lab1-ring/hidden_test.cc",
         "grader/cli/parser.py",
         "grader/tests/x.py",
@@ -415,7 +415,7 @@ def test_gradescope_package(course: Course, tmp_path: Path) -> None:
         names = file.namelist()
         output = file.read("run_autograder").decode()
         assert f"--lab '{course.lab.id}' " in output and "--seed" not in output
-        assert file.read("grader/grading-seed") == b"0x0000000000000007\n"
+        assert file.read("grader/run-seed") == b"0x0000000000000007\n"
         for name in ("setup.sh", "run_autograder"):
             assert file.getinfo(name).external_attr >> 16 == stat.S_IFREG | 0o755
     assert "grader/cli/parser.py" in names

@@ -7,8 +7,8 @@ import zipfile
 from pathlib import Path
 from typing import Any
 
-from grader.grades.class_results import row
-from grader.grades.pages.student_page import student_page
+from grader.report.class_results import row
+from grader.report.pages.student_page import student_page
 from grader.tests.conftest import HIDDEN, PUBLIC, Course, call
 from grader.tests.test_outputs import graded
 from grader.tests.test_platforms import write_files

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from grader.grading.backend import Backend
+from grader.run.backend import Backend
 from grader.sandbox.private_paths import made_private
 from grader.sandbox.slot import Level, Slot
 from labs.course.lab import ROOT

@@ -15,13 +15,13 @@ import pytest
 
 from grader.common.errors import GraderError
 from grader.common.paths import judge_path
-from grader.grading.build import build
+from grader.run.build import build
 from grader.results.statuses import Fault
 from grader.sandbox.command_prefix import host_limits
 from grader.sandbox.slot import LEVELS, Slot, detect
 from labs.course.lab import ROOT, find_lab, load_lab, with_split
 
-bad_ring: Any = importlib.import_module("tests.kit.harness.bad_ring")
+bad_ring: Any = importlib.import_module("tests.kit.judge.bad_ring")
 
 PRINTS = """
     printf("to stdout %d\\n", ZERO);

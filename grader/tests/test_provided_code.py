@@ -5,7 +5,7 @@ import json
 import pytest
 
 from grader.checkoffs.candidates import ranked
-from grader.grades.similarity.documents import Document, own_code
+from grader.report.similarity.documents import Document, own_code
 from grader.tests.test_checkoffs import build_reference, run
 from labs.course import old_starters
 from labs.course.lab import ROOT, lab_of

@@ -9,9 +9,9 @@ import pytest
 
 from grader.common.errors import GraderError
 from grader.common.students import Student
-from grader.grades.pages.class_statistics import collect_statistics, table_context
-from grader.grades.class_results import row
-from grader.grades.visibility import view
+from grader.report.pages.class_statistics import collect_statistics, table_context
+from grader.report.class_results import row
+from grader.report.visibility import view
 from grader.results.reader import everything, with_tests
 from grader.results.result import Measure, Result, TestResult, load
 from grader.results.statuses import Kind, Status, Verdict

@@ -11,8 +11,8 @@ import pytest
 
 from grader.common.errors import GraderError
 from grader.common.students import Student
-from grader.grades import attention, import_file, roster
-from grader.grades.class_results import LabResults
+from grader.report import attention, import_file, roster
+from grader.report.class_results import LabResults
 from grader.results.result import Result
 from grader.results.statuses import Status
 from grader.results.statuses import Verdict

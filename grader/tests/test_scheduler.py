@@ -15,10 +15,10 @@ import pytest
 
 from grader.common.errors import GraderError
 from grader.common.submission import Submission
-from grader.grades.class_results import LabResults
-from grader.grades.class_results import rows as rows_of
-from grader.grading import scheduler
-from grader.grading.progress import summary
+from grader.report.class_results import LabResults
+from grader.report.class_results import rows as rows_of
+from grader.run import scheduler
+from grader.run.progress import summary
 from grader.intake.gradescope_export import METADATA
 from grader.intake.read_submission import read_submission
 from grader.results.folders import out_folder
@@ -348,7 +348,7 @@ def test_grading_continues_after_a_worker_is_killed(
         course.add_submission(name, "Ring.Finds slow 2")
     command = [*_grade_command(course), "--jobs=1"]
     with subprocess.Popen(command, cwd=ROOT, stdout=subprocess.DEVNULL) as grading:
-        words = f"grader.grading.worker\0{grading.pid}\0".encode()
+        words = f"grader.run.worker\0{grading.pid}\0".encode()
         while len(found := _running(words)) < 2:
             assert grading.poll() is None
             time.sleep(0.01)

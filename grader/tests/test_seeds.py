@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from grader.grades.class_results import row
-from grader.grades.pages import leaderboard
+from grader.report.class_results import row
+from grader.report.pages import leaderboard
 from grader.results import version
 from grader.results.result import Measure
 from grader.tests.conftest import Course

@@ -186,11 +186,9 @@ def test_a_lab_with_several_files(course: Course, large_lab: Lab) -> None:
 def test_submitting_the_whole_project_folder(course: Course, lab: Lab) -> None:
     """Kit files with similar names, such as ring_model.cc, must not be selected."""
     kit = [*ROOT.glob(f"labs/{lab.slug}/*.c"), *ROOT.glob(f"tests/{lab.slug}/*.cc")]
-    kit += [
-        *ROOT.glob("labs/framework/harness/**/*.cc"),
-        *ROOT.glob("labs/framework/check/*.cc"),
-    ]
+    kit += ROOT.glob("labs/framework/**/*.cc")
     files = {f"dynamo/{path.relative_to(ROOT)}": path.read_bytes() for path in kit}
+    files["dynamo/labs/framework/harness/world/ring_model.cc"] = b"int former;"
     starter = {name: (STARTER / name).read_bytes() for name in lab.files}
     own = b'#include "dynamo/%s.h"\n' % Path(lab.files[0]).stem.encode()
     own += b"/* Package edition 2. Keep this line. */\n"

@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 
 from grader.common.errors import GraderError
-from grader.grading import sharding
+from grader.run import sharding
 from grader.results.folders import out_folder
 from grader.results.result import load, next_path
 from grader.tests.conftest import FAKE_BACKEND, Course, call

@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from grader.grades.similarity import documents, pairs
-from grader.grades.similarity.documents import Document
+from grader.report.similarity import documents, pairs
+from grader.report.similarity.documents import Document
 from grader.tests.conftest import Course, call
 from grader.tests.disguises import DISGUISES, alternative, renamed, written_into
 from grader.tests.test_pages import text_of

@@ -12,9 +12,9 @@ import pytest
 from grader.cli.autograder import files_of_package
 from grader.common.options import Options
 from grader.common.submission import Submission
-from grader.grades.class_results import row
-from grader.grades.visibility import view
-from grader.grading import scheduler
+from grader.report.class_results import row
+from grader.report.visibility import view
+from grader.run import scheduler
 from grader.intake.find_submissions import find_submissions
 from grader.intake.read_submission import read_submission
 from grader.intake.source_text import functions

@@ -49,7 +49,7 @@ def test_only_lenient_accepts_unknown_values() -> None:
 
 
 def test_every_violation_kind_of_the_judge_is_defined() -> None:
-    header = (ROOT / "labs/framework/harness/base/violation.h").read_text()
+    header = (ROOT / "labs/framework/judge/support/violation.h").read_text()
     body = header.partition("enum class ViolationKind {")[2].partition("};")[0]
     names = re.findall(r"(?m)^ +(\w+),", body)
     assert names and {name.upper() for name in names} <= set(Kind.__members__)

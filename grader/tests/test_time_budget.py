@@ -6,7 +6,7 @@ import sys
 
 import pytest
 
-from grader.grading.time_budget import Budget, cpu_time_s
+from grader.run.time_budget import Budget, cpu_time_s
 from grader.tests.conftest import Course
 from grader.tests.fake_backend import FakeBackend
 
@@ -46,7 +46,7 @@ def test_the_cpu_time_of_exited_children_counts() -> None:
 
 def test_a_starved_budget_is_extended_once(monkeypatch: pytest.MonkeyPatch) -> None:
     now = 1000.0
-    monkeypatch.setattr("grader.grading.time_budget.time.monotonic", lambda: now)
+    monkeypatch.setattr("grader.run.time_budget.time.monotonic", lambda: now)
     budget = Budget(60, 40)
     assert not budget.is_over()
     now += 40

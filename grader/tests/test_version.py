@@ -7,7 +7,7 @@ from labs.course.lab import ROOT
 
 
 def test_a_file_in_a_new_folder_is_hashed(tmp_path):
-    for name in ("new/deep/rule.py", "new/helper.c", "grades/page.py", "new/notes.md"):
+    for name in ("new/deep/rule.py", "new/helper.c", "report/page.py", "new/notes.md"):
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).touch()
     names = [name for name, _ in version.grading_code(tmp_path)]

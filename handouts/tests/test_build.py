@@ -182,7 +182,7 @@ def test_a_lab_without_questions_has_no_answers_file(lab: Lab, tmp_path: Path) -
 
 
 def test_maintainer_readmes_are_withheld(lab: Lab, tmp_path: Path) -> None:
-    for folder in ("labs", "solution", "starter", "labs/framework/harness"):
+    for folder in ("labs", "solution", "starter", "labs/framework/judge"):
         (tmp_path / folder).mkdir(exist_ok=True)
         (tmp_path / folder / "README.md").write_text("# Notes\n", encoding="utf-8")
     found = members(package.write(lab, {}, tmp_path / "o"))

@@ -10,9 +10,9 @@ from random import Random
 
 import pytest
 
-from labs.framework.checkoffs import page, questions, runner
-from labs.framework.checkoffs.runner import NoAnswer, Runner
-from labs.framework.checkoffs.sheet import CodeQuestion, Question, Sheet
+from labs.framework.checkoff_questions import page, questions, runner
+from labs.framework.checkoff_questions.runner import NoAnswer, Runner
+from labs.framework.checkoff_questions.sheet import CodeQuestion, Question, Sheet
 from handouts.tests.checkoff_reruns import Functions, RealRun
 from handouts.tests.course_packages import recommended
 from labs.course.errors import UserError
@@ -233,7 +233,12 @@ def test_every_sheet_and_key_prints_on_one_page(tmp_path):
 
 
 def practice(lab_id, host, out, *arguments):
-    command = ["/usr/bin/python3", "-m", "labs.framework.checkoffs", f"--out={out}"]
+    command = [
+        "/usr/bin/python3",
+        "-m",
+        "labs.framework.checkoff_questions",
+        f"--out={out}",
+    ]
     command += [f"--lab={lab_of(lab_id).path}", f"--judges={workbench.JUDGES}"]
     command += [f"--host={host}", *arguments]
     return subprocess.run(command, cwd=ROOT, capture_output=True, text=True)

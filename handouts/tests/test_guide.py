@@ -103,10 +103,7 @@ def table(anchor: str) -> list[str]:
 def judge_source() -> str:
     """Returns the judge's source code with adjacent string literals joined, so that
     messages can be searched for."""
-    files = [
-        *ROOT.glob("labs/framework/harness/**/*.cc"),
-        *ROOT.glob("labs/framework/check/*.cc"),
-    ]
+    files = list(ROOT.glob("labs/framework/**/*.cc"))
     files += ROOT.glob("labs/framework/host/compile/*.awk")
     code = "\n".join(path.read_text(encoding="utf-8") for path in files)
     return re.sub(r'"\s*"', "", code)
@@ -139,7 +136,7 @@ def test_anchors_linked_from_tests_exist(lab: Lab) -> None:
     tests = "".join(path.read_text() for path in ROOT.glob(f"tests/{lab.slug}/*.cc"))
     named = set(re.findall(rf"{lab.id}\.html#([\w-]+)", tests))
     named |= set(re.findall(r'^HUNT\([^"]*"([\w-]+)"', tests, re.MULTILINE))
-    report = (ROOT / "labs/framework/harness/report/failure_report.cc").read_text()
+    report = (ROOT / "labs/framework/judge/output/failure_report.cc").read_text()
     if '"rules-of-the-house"' in report:
         named.add("rules-of-the-house")
     assert named <= anchors

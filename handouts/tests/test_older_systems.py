@@ -3,7 +3,7 @@ system.
 
 The judges are statically linked, but the explorers and the program of `make shop` are
 linked on the student's machine. Their objects may use only symbols that Debian 11's
-libraries export, or that labs/framework/harness/linking/debian11_shims.cc defines.
+libraries export, or that labs/framework/judge/linking/debian11_shims.cc defines.
 """
 
 from __future__ import annotations

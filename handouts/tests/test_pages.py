@@ -17,9 +17,9 @@ from string import Template
 import pytest
 from selenium import webdriver
 
-from grader.grades.class_results import LabResults, row, rows
-from grader.grades.pages import leaderboard, overview, similar_page
-from grader.grades.pages.student_page import student_page
+from grader.report.class_results import LabResults, row, rows
+from grader.report.pages import leaderboard, overview, similar_page
+from grader.report.pages.student_page import student_page
 from grader.results import file_store
 from grader.tests.test_outputs import graded, lab_results, raced
 from handouts import build

@@ -51,7 +51,7 @@ def test_a_newer_package_keeps_student_work_and_rebuilds(
     gone = (
         "labs/framework/host/gone.c",
         "labs/lab1-ring/gone.c",
-        "labs/framework/harness/gone.cc",
+        "labs/framework/simulator/gone.cc",
     )
     kept = ("starter/ring.c", "tests/my_test.c", "tests/nemesis/my own.nemesis")
     grade, product = home / "build/grades/mine", home / "build/kit/stamp"
@@ -173,7 +173,7 @@ def test_a_bad_package_changes_nothing(
 
 def test_the_practice_command_has_its_modules(packed: Path, tmp_path: Path) -> None:
     script = (
-        "import labs.framework.checkoffs.__main__ as main, pathlib; "
+        "import labs.framework.checkoff_questions.__main__ as main, pathlib; "
         "print(main.load_lab(pathlib.Path('labs/lab1-ring/lab.toml')).id)"
     )
     command = ["/usr/bin/python3", "-E", "-c", script]

@@ -31,8 +31,8 @@ from labs.course.starter import PROVIDED, provided_files, starter_of, stores_of
 from labs.course.syllabus import toml_table
 
 # Glob patterns, relative to the repository root. {slug} and {lab} are replaced by the
-# lab's slug and ID, {file} by each of its source files, and {folder} by each
-# subdirectory of the harness. A * does not match a slash.
+# lab's slug and ID, and {file} by each of its source files.
+# A * does not match a slash.
 HANDED_OUT = [
     "Makefile",
     "LICENSE",
@@ -54,7 +54,7 @@ HANDED_OUT = [
     "labs/framework/wire/*.[ch]",
     "labs/framework/env/*.[ch]",
     "labs/framework/store/*.[ch]",
-    "labs/framework/trace/*",
+    "labs/framework/trace/viewer/*",
     "labs/framework/step/*.py",
     "labs/framework/step/*.js",
     "labs/framework/step/*.css",
@@ -68,20 +68,16 @@ HANDED_OUT = [
     "labs/framework/export/*.py",
     "labs/framework/export/template/*",
     "starter/{file}",
-    "labs/framework/harness/*.h",
-    "labs/framework/harness/{folder}/*",
-    "labs/framework/harness/world/monitors/*",
+    *(f"labs/framework/{folder}/*" for folder in compiled_judges.CXX_FOLDERS),
     "tests/scenarios/{lab}-*.scenario",
     "tests/nemesis/*.nemesis",
     "tests/nemesis/README.md",
-    "labs/framework/check/*.cc",
-    "labs/framework/check/*.h",
     "tests/{slug}/*.cc",
     "tests/{slug}/*.h",
     "handouts/plots/common.py",
     "handouts/plots/page.css",
     "handouts/plots/{lab}[_-]*",
-    "labs/framework/checkoffs/*",
+    "labs/framework/checkoff_questions/*",
     "labs/framework/svg.py",
     "labs/course/errors.py",
     "labs/course/file_url.py",
@@ -109,9 +105,8 @@ WITHHELD = [
     "labs/project.mk",
     "labs/README.md",
     "labs/framework/lib/README.md",
-    "labs/framework/harness/README.md",
-    "labs/framework/harness/launcher/session.md",
-    "labs/framework/harness/shop/README.md",
+    "labs/framework/cluster/launcher/session.md",
+    "labs/framework/shop/README.md",
     "labs/framework/step/README.md",
     "labs/{slug}/lab.toml",
     "labs/{slug}/renamed.toml",
@@ -129,9 +124,7 @@ COVERED = [
     "labs/framework/wire",
     "labs/framework/env",
     "labs/framework/store",
-    "labs/framework/harness",
     "tests/nemesis",
-    "labs/framework/check",
     "tests/{slug}",
 ]
 
@@ -164,17 +157,11 @@ MTIME = 1767225600  # 2026-01-01; a fixed timestamp makes the archive reproducib
 
 
 def patterns(lab: Lab, templates: list[str]) -> list[str]:
-    folders = [
-        path.name for path in lab.root.glob("labs/framework/harness/*") if path.is_dir()
+    return [
+        template.format(slug=lab.slug, lab=lab.id, file=name)
+        for template in templates
+        for name in (lab.files if "{file}" in template else [""])
     ]
-    found = []
-    for template in templates:
-        names = lab.files if "{file}" in template else [""]
-        for name in folders if "{folder}" in template else names:
-            found.append(
-                template.format(slug=lab.slug, lab=lab.id, file=name, folder=name)
-            )
-    return found
 
 
 def matches(path: str, pattern: str) -> bool:

@@ -16,12 +16,16 @@ from labs.course.lab import Lab
 
 FOLDER = "labs/judges"
 SOURCES = f"{FOLDER}/sources"
+# The folders of labs/framework/ that contain the judges' C++ sources.
+CXX_FOLDERS = """cluster cluster/launcher cluster/soak cluster/stage consistency
+    judge/api judge/calls judge/cases judge/linking judge/output judge/runner
+    judge/support scenario scenario/interpreter shop shop/program simulator
+    simulator/monitors trace""".split()
 _JUDGE_SOURCE_PREFIXES = (
     "tests/",
     "labs/include/",
     *(f"labs/framework/{n}/" for n in "base env runtime store wire".split()),
-    "labs/framework/check/",
-    "labs/framework/harness/",
+    *(f"labs/framework/{n}/" for n in CXX_FOLDERS),
     "labs/framework/host/markers.h",
     "labs/framework/host/heap.h",
     "labs/framework/host/libc_extras.c",
@@ -41,7 +45,7 @@ def tools(lab: Lab) -> list[str]:
     if (tests / "hunts_test.cc").is_file():
         names.append(f"{lab.id}-hunts")
     if lab.has_nodes:
-        names += ["harness/runner/main.o", f"{lab.id}-direct.o"]
+        names += ["judge/runner/main.o", f"{lab.id}-direct.o"]
     if (lab.home / "shop.mk").is_file() and lab.store_lab is not None:
         names.append(f"{lab.id}-shop.o")
         names += [f"reference/{Path(name).stem}.o" for name in lab.store_lab.sources]

@@ -18,7 +18,7 @@ from labs.course.lab import (
 
 PART = Part(PUZZLE_PART, "Puzzles", "puzzles", name="puzzles")
 ANSWER_SUFFIX = ".scenario"
-# The anomalies that violate each guarantee, as labs/framework/check/ names them.
+# The anomalies that violate each guarantee, as labs/framework/consistency/ names them.
 GUARANTEES: dict[str, tuple[str, ...] | None] = {
     "linearizability": None,  # any anomaly, since registers have no other guarantee
     # The checker reports a stale read if a later get finds the missing value.

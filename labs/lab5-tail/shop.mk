@@ -15,14 +15,14 @@ reference_store := $(wildcard labs/judges/$(shell uname -m)/reference/*.o)
 endif
 
 ifeq ($(compiled),)
-shop_o := $(call unit,harness/shop,$(call in_harness,shop)) $(world_o) $(real_o) \
-    $(addprefix $(J)/harness/world/,direct_node.o direct_heap.o)
+shop_o := $(call unit,units/shop,$(call cxx_in,shop)) $(world_o) $(real_o) \
+    $(addprefix $(J)/simulator/,direct_node.o direct_heap.o)
 $(J)/lab5-public: $(shop_o) $(if $(reference_store),$(reference_store) $(call objects,$(J)/c,$(shop_node_c)) $(plain_library))
 # Everything in lab5-shop except the store. Students need none of these libraries.
-$(J)/lab5-shop.o: $(shop_o) $(harness_o) $(call unit,harness/shop_program,$(call in_harness,shop_program)) \
-    $(J)/harness/linking/debian11_shims.o
+$(J)/lab5-shop.o: $(shop_o) $(harness_o) $(call unit,units/shop_program,$(call cxx_in,shop/program)) \
+    $(J)/judge/linking/debian11_shims.o
 	@g++ -r $(if $(filter -g0,$(JUDGE_DEBUG)),$(strip_debug)) -o $@ $^ $(call with_archive,$(real_libs) $(test_libs))
-$(J)/harness/shop_program.o: CXXFLAGS += -Og
+$(J)/units/shop_program.o: CXXFLAGS += -Og
 endif
 
 ifneq ($(filter-out own reference,$(STORE)),)

@@ -1,6 +1,6 @@
 // memory_public_test.cc: public tests of allocation failures in all parts.
-#include "harness/api/contract_checks.h"
-#include "harness/base/bytes.h"
+#include "judge/api/contract_checks.h"
+#include "judge/support/bytes.h"
 #include "lab1-ring/twin_model.h"
 
 #include <cmath>

@@ -1,8 +1,8 @@
 // real_public_test.cc: runs lab 1's store (labs/lab1-ring/store.c) as real
 // processes, each with its own copy of your ring.
-#include "harness/api/placement_model.h"
-#include "harness/scenario/real_test.h"
-#include "harness/scenario/replicas.h"
+#include "cluster/stage/real_test.h"
+#include "cluster/stage/replicas.h"
+#include "judge/api/placement_model.h"
 
 #include <map>
 

@@ -1,6 +1,6 @@
 #include "lab1-ring/ring_model.h"
 
-#include "harness/base/bytes.h"
+#include "judge/support/bytes.h"
 
 #include <algorithm>
 #include <cstdio>

@@ -1,6 +1,6 @@
 #include "lab1-ring/student_nulls.h"
 
-#include "harness/host/host_reply.h"
+#include "judge/calls/host_reply.h"
 #include "lab1-ring/ring_model.h"
 
 #include <nlohmann/json.hpp>

@@ -1,10 +1,10 @@
 #include "lab1-ring/student_ring.h"
 
-#include "harness/api/contract_checks.h"
-#include "harness/api/ring_strategy.h"
-#include "harness/base/bytes.h"
-#include "harness/base/show_list.h"
-#include "harness/host/host_reply.h"
+#include "judge/api/contract_checks.h"
+#include "judge/api/ring_strategy.h"
+#include "judge/calls/host_reply.h"
+#include "judge/support/bytes.h"
+#include "judge/support/show_list.h"
 
 #include <cinttypes>
 #include <cstdio>

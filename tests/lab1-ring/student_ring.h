@@ -2,9 +2,9 @@
 // host process.
 #pragma once
 
-#include "harness/api/graded_test.h"
-#include "harness/api/student_object.h"
-#include "harness/base/contract.h"
+#include "judge/api/graded_test.h"
+#include "judge/api/student_object.h"
+#include "judge/support/contract.h"
 
 #include <optional>
 #include <string>

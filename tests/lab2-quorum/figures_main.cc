@@ -12,11 +12,11 @@
 #include "lab2-quorum/figures_measure.h"
 #include "lab2-quorum/figures_run.h"
 
-#include "harness/api/graded_test.h"
-#include "harness/world/figures.h"
+#include "judge/api/graded_test.h"
+#include "simulator/figures.h"
 
 extern "C" {
-#include "harness/world/direct_heap.h"
+#include "simulator/direct_heap.h"
 }
 
 #include <algorithm>

@@ -6,8 +6,8 @@
 // Every message therefore crosses the network, as in the model of staleness.h.
 #pragma once
 
-#include "harness/world/world.h"
 #include "lab2-quorum/student_staleness.h"
+#include "simulator/world.h"
 
 #include <vector>
 

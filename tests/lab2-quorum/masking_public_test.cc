@@ -1,9 +1,9 @@
 // masking_public_test.cc: public tests of the masking register (part C) with
 // Byzantine replicas.
-#include "check/quorum_sizes.h"
-#include "check/safe.h"
-#include "harness/world/single_node.h"
+#include "consistency/quorum_sizes.h"
+#include "consistency/safe.h"
 #include "lab2-quorum/worlds_model.h"
+#include "simulator/single_node.h"
 
 #include <set>
 

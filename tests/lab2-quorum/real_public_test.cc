@@ -1,8 +1,8 @@
 // real_public_test.cc: runs the register as real processes, with TCP, disk
 // storage, SIGKILL, SIGSTOP and network partitions.
-#include "check/acknowledged.h"
-#include "check/linearizable.h"
-#include "harness/scenario/real_test.h"
+#include "cluster/stage/real_test.h"
+#include "consistency/acknowledged.h"
+#include "consistency/linearizable.h"
 
 namespace judge
 {

@@ -1,7 +1,7 @@
 // register_conditions_public_test.cc: tests register.h
 // in generated clusters.
-#include "harness/world/any_cluster.h"
 #include "lab2-quorum/worlds_model.h"
+#include "simulator/any_cluster.h"
 
 namespace judge
 {

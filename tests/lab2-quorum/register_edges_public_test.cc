@@ -1,10 +1,10 @@
 // register_edges_public_test.cc: public tests that take the register (part B)
 // through every quorum size, every crash point and unusual message patterns.
 // Most mistakes in these runs are found by the monitors (world/monitors/).
-#include "check/linearizable.h"
-#include "harness/world/single_node.h"
-#include "harness/world/student_program.h"
+#include "consistency/linearizable.h"
 #include "lab2-quorum/worlds_model.h"
+#include "simulator/single_node.h"
+#include "simulator/student_program.h"
 
 #include <algorithm>
 #include <set>

@@ -1,6 +1,6 @@
 // register_interrupted_public_test.cc: public tests of the operations that
 // follow a failed or stalled operation (part B).
-#include "check/linearizable.h"
+#include "consistency/linearizable.h"
 #include "lab2-quorum/worlds_model.h"
 
 namespace judge

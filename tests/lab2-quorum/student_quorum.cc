@@ -1,8 +1,8 @@
 #include "lab2-quorum/student_quorum.h"
 
-#include "harness/api/common_checks.h"
-#include "harness/base/show_list.h"
-#include "harness/host/host_reply.h"
+#include "judge/api/common_checks.h"
+#include "judge/calls/host_reply.h"
+#include "judge/support/show_list.h"
 
 #include <cctype>
 #include <cstdio>

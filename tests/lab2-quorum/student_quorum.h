@@ -2,8 +2,8 @@
 // in masking.h. The student's code runs in the host process.
 #pragma once
 
-#include "harness/api/graded_test.h"
-#include "harness/base/contract.h"
+#include "judge/api/graded_test.h"
+#include "judge/support/contract.h"
 
 extern "C" {
 #include "dynamo/masking.h"

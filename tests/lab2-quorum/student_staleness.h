@@ -2,8 +2,8 @@
 // runs in the host process.
 #pragma once
 
-#include "harness/api/graded_test.h"
-#include "harness/base/contract.h"
+#include "judge/api/graded_test.h"
+#include "judge/support/contract.h"
 #include "lab2-quorum/student_quorum.h"
 
 extern "C" {

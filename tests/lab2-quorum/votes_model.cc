@@ -1,6 +1,6 @@
 #include "lab2-quorum/votes_model.h"
 
-#include "harness/base/show_list.h"
+#include "judge/support/show_list.h"
 
 #include <algorithm>
 #include <tuple>

@@ -1,7 +1,7 @@
 // votes_public_test.cc: public tests of quorum.h and the standalone functions
 // in masking.h. They cover vote counting, quorum sizes, and choosing among
 // replies when some replicas are Byzantine.
-#include "harness/api/contract_checks.h"
+#include "judge/api/contract_checks.h"
 #include "lab2-quorum/votes_model.h"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #include "lab2-quorum/worlds_model.h"
 
-#include "check/linearizable.h"
+#include "consistency/linearizable.h"
 
 #include <algorithm>
 #include <utility>

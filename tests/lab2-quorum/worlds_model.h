@@ -2,8 +2,8 @@
 // and C.
 #pragma once
 
-#include "harness/world/single_node.h"
-#include "harness/world/test_helpers.h"
+#include "simulator/single_node.h"
+#include "simulator/test_helpers.h"
 
 #include <string>
 #include <tuple>

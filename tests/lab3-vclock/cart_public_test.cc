@@ -1,5 +1,5 @@
 // cart_public_test.cc: public tests of cart.h.
-#include "harness/api/contract_checks.h"
+#include "judge/api/contract_checks.h"
 #include "lab3-vclock/harm_model.h"
 
 namespace judge

@@ -1,5 +1,5 @@
 // clocks_public_test.cc: public tests of vclock.h.
-#include "harness/api/contract_checks.h"
+#include "judge/api/contract_checks.h"
 #include "lab3-vclock/harm_model.h"
 
 namespace judge

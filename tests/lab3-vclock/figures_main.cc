@@ -8,9 +8,9 @@
 // must not be used for grading.
 #include "lab3-vclock/figures_measure.h"
 
-#include "harness/base/violation.h"
-#include "harness/cases/choices.h"
-#include "harness/world/figures.h"
+#include "judge/cases/choices.h"
+#include "judge/support/violation.h"
+#include "simulator/figures.h"
 
 #include <algorithm>
 #include <cstdio>

@@ -3,7 +3,7 @@
 // siblings that gets return.
 #pragma once
 
-#include "check/history.h"
+#include "consistency/history.h"
 
 #include <cstdint>
 #include <string>

@@ -1,6 +1,6 @@
 #include "lab3-vclock/forward_model.h"
 
-#include "harness/api/placement_model.h"
+#include "judge/api/placement_model.h"
 
 #include <algorithm>
 

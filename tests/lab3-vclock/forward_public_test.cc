@@ -1,6 +1,6 @@
 // forward_public_test.cc: public tests of forwarded puts, for both the node
 // that forwards a put and the replica that coordinates it.
-#include "harness/api/placement_model.h"
+#include "judge/api/placement_model.h"
 #include "lab3-vclock/forward_model.h"
 #include "lab3-vclock/harm_model.h"
 

@@ -1,7 +1,7 @@
 // limits_public_test.cc: public tests of a node at the limits in coordinator.h,
 // and of a node that runs out of memory.
-#include "harness/world/student_program.h"
 #include "lab3-vclock/harm_model.h"
+#include "simulator/student_program.h"
 
 namespace judge
 {

@@ -1,6 +1,6 @@
 // memory_public_test.cc: public tests of clocks, sets and carts when an
 // allocation fails.
-#include "harness/api/contract_checks.h"
+#include "judge/api/contract_checks.h"
 #include "lab3-vclock/harm_model.h"
 
 namespace judge

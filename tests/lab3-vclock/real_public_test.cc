@@ -1,8 +1,8 @@
 // real_public_test.cc: runs get and put on real processes, with TCP, disk
 // storage, SIGKILL, SIGSTOP and network partitions.
-#include "check/causal.h"
-#include "harness/scenario/real_test.h"
-#include "harness/scenario/replicas.h"
+#include "cluster/stage/real_test.h"
+#include "cluster/stage/replicas.h"
+#include "consistency/causal.h"
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "lab3-vclock/report_model.h"
 
-#include "check/history.h"
+#include "consistency/history.h"
 
 #include <algorithm>
 

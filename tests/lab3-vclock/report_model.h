@@ -1,7 +1,7 @@
 // report_model.h: keeps the reports about large numbers and collections short.
 #pragma once
 
-#include "harness/api/graded_test.h"
+#include "judge/api/graded_test.h"
 
 #include <string>
 #include <vector>

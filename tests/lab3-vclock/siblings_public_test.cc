@@ -1,7 +1,7 @@
 // siblings_public_test.cc: public tests of siblings.h.
-#include "harness/api/contract_checks.h"
-#include "harness/base/bytes.h"
-#include "harness/base/lab_file.h"
+#include "judge/api/contract_checks.h"
+#include "judge/support/bytes.h"
+#include "judge/support/lab_file.h"
 #include "lab3-vclock/harm_model.h"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 // store_conditions_public_test.cc: tests coordinator.h
 // in generated clusters.
-#include "harness/world/any_cluster.h"
+#include "simulator/any_cluster.h"
 
 namespace judge
 {

@@ -1,7 +1,7 @@
 #include "lab3-vclock/store_model.h"
 
-#include "harness/world/set_text.h"
-#include "harness/world/student_program.h"
+#include "simulator/set_text.h"
+#include "simulator/student_program.h"
 
 namespace judge
 {

@@ -1,9 +1,9 @@
 // store_model.h: helpers shared by the tests of vclock_program and dvv_program.
 #pragma once
 
-#include "harness/world/sibling_workloads.h"
-#include "harness/world/single_node.h"
 #include "lab3-vclock/versions_model.h"
+#include "simulator/sibling_workloads.h"
+#include "simulator/single_node.h"
 
 extern "C" {
 #include "dynamo/coordinator.h"

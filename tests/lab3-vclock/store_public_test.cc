@@ -1,6 +1,6 @@
 // store_public_test.cc: public tests of vclock_program.
-#include "harness/api/contract_checks.h"
-#include "harness/base/bytes.h"
+#include "judge/api/contract_checks.h"
+#include "judge/support/bytes.h"
 #include "lab3-vclock/harm_model.h"
 
 namespace judge

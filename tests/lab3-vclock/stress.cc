@@ -12,9 +12,9 @@
 //
 // The exit status is 1 if a put is lost unexpectedly, or if the expected loss
 // is not found.
-#include "harness/runner/stress.h"
-#include "harness/base/options.h"
-#include "harness/cases/case_sequence.h"
+#include "judge/runner/stress.h"
+#include "judge/cases/case_sequence.h"
+#include "judge/support/options.h"
 #include "lab3-vclock/store_model.h"
 
 #include <chrono>

@@ -1,7 +1,7 @@
 #include "lab3-vclock/student_cart.h"
 
-#include "harness/api/common_checks.h"
-#include "harness/host/host_reply.h"
+#include "judge/api/common_checks.h"
+#include "judge/calls/host_reply.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>

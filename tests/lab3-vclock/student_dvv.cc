@@ -1,7 +1,7 @@
 #include "lab3-vclock/student_dvv.h"
 
-#include "harness/api/common_checks.h"
-#include "harness/host/host_reply.h"
+#include "judge/api/common_checks.h"
+#include "judge/calls/host_reply.h"
 #include "lab3-vclock/report_model.h"
 
 #include <nlohmann/json.hpp>

@@ -2,8 +2,8 @@
 // dotted version vectors.
 #pragma once
 
-#include "check/history.h"
-#include "harness/api/contract_checks.h"
+#include "consistency/history.h"
+#include "judge/api/contract_checks.h"
 #include "lab3-vclock/report_model.h"
 #include "lab3-vclock/student_dvv.h"
 #include "lab3-vclock/student_siblings.h"

@@ -1,8 +1,8 @@
 // antientropy_conditions_public_test.cc: tests antientropy.h
 // under generated conditions.
-#include "harness/world/any_cluster.h"
 #include "lab4-failure/antientropy_model.h"
 #include "lab4-failure/gossip_model.h"
+#include "simulator/any_cluster.h"
 
 namespace judge
 {

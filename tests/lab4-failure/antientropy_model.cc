@@ -1,7 +1,7 @@
 #include "lab4-failure/antientropy_model.h"
 
-#include "harness/world/set_text.h"
-#include "harness/world/trace_log.h"
+#include "simulator/set_text.h"
+#include "simulator/trace_log.h"
 
 extern "C" {
 #include "wire/wire.h"

@@ -4,10 +4,10 @@
 // assumptions about the protocol that the nodes use to converge.
 #pragma once
 
-#include "harness/api/placement_model.h"
-#include "harness/world/single_node.h"
+#include "judge/api/placement_model.h"
 #include "lab4-failure/merkle_model.h"
 #include "lab4-failure/store_model.h"
+#include "simulator/single_node.h"
 
 #include <functional>
 #include <map>

@@ -1,10 +1,10 @@
 #include "lab4-failure/coordinator_model.h"
 
-#include "harness/api/placement_model.h"
-#include "harness/world/set_text.h"
-#include "harness/world/single_node.h"
+#include "judge/api/placement_model.h"
 #include "lab4-failure/store_model.h"
 #include "lab4-failure/student_detector.h"
+#include "simulator/set_text.h"
+#include "simulator/single_node.h"
 
 #include <algorithm>
 #include <set>

@@ -2,7 +2,7 @@
 // surroundings.h, with the test acting as all other nodes.
 #pragma once
 
-#include "harness/api/graded_test.h"
+#include "judge/api/graded_test.h"
 
 namespace judge
 {

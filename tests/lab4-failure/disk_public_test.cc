@@ -1,6 +1,6 @@
 // disk_public_test.cc: public graded tests for nodes that lose their disk.
-#include "harness/world/single_node.h"
 #include "lab4-failure/store_model.h"
+#include "simulator/single_node.h"
 
 extern "C" {
 #include "wire/wire.h"

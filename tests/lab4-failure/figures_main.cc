@@ -8,9 +8,9 @@
 // is not used for grading.
 #include "lab4-failure/figures_measure.h"
 
-#include "harness/base/violation.h"
-#include "harness/cases/choices.h"
-#include "harness/world/figures.h"
+#include "judge/cases/choices.h"
+#include "judge/support/violation.h"
+#include "simulator/figures.h"
 
 #include <cstdio>
 #include <cstdlib>

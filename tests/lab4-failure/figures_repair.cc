@@ -1,8 +1,8 @@
 // figures_repair.cc: measures the traffic that two replicas exchange until they
 // converge.
-#include "harness/world/single_node.h"
 #include "lab4-failure/antientropy_model.h"
 #include "lab4-failure/figures_measure.h"
+#include "simulator/single_node.h"
 
 #include <deque>
 #include <functional>

@@ -1,7 +1,7 @@
 #include "lab4-failure/gossip_model.h"
 
-#include "harness/base/bytes.h"
-#include "harness/world/owned_message.h"
+#include "judge/support/bytes.h"
+#include "simulator/owned_message.h"
 
 extern "C" {
 #include "wire/wire.h"

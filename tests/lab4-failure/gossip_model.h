@@ -2,9 +2,9 @@
 // view and for clusters whose membership changes.
 #pragma once
 
-#include "harness/world/single_node.h"
 #include "lab4-failure/store_model.h"
 #include "lab4-failure/view_model.h"
+#include "simulator/single_node.h"
 
 extern "C" {
 #include "dynamo/gossip.h"

@@ -1,10 +1,10 @@
 // gossip_public_test.cc: public graded tests for gossip.
-#include "harness/world/single_node.h"
 #include "lab4-failure/antientropy_model.h"
 #include "lab4-failure/final_reads_model.h"
 #include "lab4-failure/gossip_model.h"
+#include "simulator/single_node.h"
 
-#include "harness/base/bytes.h"
+#include "judge/support/bytes.h"
 
 #include <algorithm>
 #include <set>

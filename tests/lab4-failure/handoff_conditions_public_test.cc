@@ -1,6 +1,6 @@
 // handoff_conditions_public_test.cc: tests handoff.h
 // under generated conditions.
-#include "harness/api/placement_model.h"
+#include "judge/api/placement_model.h"
 #include "lab4-failure/handoff_model.h"
 
 namespace judge

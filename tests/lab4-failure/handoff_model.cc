@@ -1,9 +1,9 @@
 #include "lab4-failure/handoff_model.h"
 
-#include "harness/api/contract_checks.h"
-#include "harness/api/placement_model.h"
-#include "harness/base/actor_text.h"
-#include "harness/world/set_text.h"
+#include "judge/api/contract_checks.h"
+#include "judge/api/placement_model.h"
+#include "judge/support/actor_text.h"
+#include "simulator/set_text.h"
 
 extern "C" {
 #include "dynamo/timers.h"

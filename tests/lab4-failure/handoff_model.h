@@ -2,9 +2,9 @@
 // owners. The guarantees of handoff.h are checked after every event.
 #pragma once
 
-#include "harness/world/monitors/version_set.h"
-#include "harness/world/single_node.h"
 #include "lab4-failure/store_model.h"
+#include "simulator/monitors/version_set.h"
+#include "simulator/single_node.h"
 
 #include <deque>
 #include <set>

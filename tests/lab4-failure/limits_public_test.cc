@@ -1,7 +1,7 @@
 // limits_public_test.cc: public graded tests for sets that a node must reject,
 // because they are too large for the store or cannot be decoded.
-#include "harness/world/set_text.h"
 #include "lab4-failure/antientropy_model.h"
+#include "simulator/set_text.h"
 
 #include <algorithm>
 

@@ -1,10 +1,10 @@
 // memory_public_test.cc: public graded tests in which allocations fail.
-#include "harness/api/contract_checks.h"
-#include "harness/world/set_text.h"
-#include "harness/world/student_program.h"
+#include "judge/api/contract_checks.h"
 #include "lab4-failure/antientropy_model.h"
 #include "lab4-failure/detector_model.h"
 #include "lab4-failure/gossip_model.h"
+#include "simulator/set_text.h"
+#include "simulator/student_program.h"
 
 #include <algorithm>
 #include <utility>

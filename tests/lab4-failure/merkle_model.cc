@@ -1,7 +1,7 @@
 #include "lab4-failure/merkle_model.h"
 
-#include "harness/api/contract_checks.h"
-#include "harness/base/contract.h"
+#include "judge/api/contract_checks.h"
+#include "judge/support/contract.h"
 
 #include <algorithm>
 #include <cmath>

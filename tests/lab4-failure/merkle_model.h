@@ -1,7 +1,7 @@
 // merkle_model.h: reference model for merkle.h.
 #pragma once
 
-#include "harness/base/bytes.h"
+#include "judge/support/bytes.h"
 #include "lab4-failure/student_merkle.h"
 
 #include <functional>

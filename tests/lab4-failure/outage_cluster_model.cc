@@ -1,6 +1,6 @@
 #include "lab4-failure/outage_cluster_model.h"
 
-#include "harness/cases/choices.h"
+#include "judge/cases/choices.h"
 
 #include <numeric>
 #include <utility>

@@ -1,6 +1,6 @@
 // outage_public_test.cc: graded tests for outage.h, which also record the
 // metric for the ranking.
-#include "harness/base/options.h"
+#include "judge/support/options.h"
 #include "lab4-failure/student_outage.h"
 
 #include <string>

@@ -1,9 +1,9 @@
 #include "lab4-failure/set_model.h"
 
-#include "harness/api/contract_checks.h"
-#include "harness/base/bytes.h"
-#include "harness/world/set_text.h"
-#include "harness/world/world.h"
+#include "judge/api/contract_checks.h"
+#include "judge/support/bytes.h"
+#include "simulator/set_text.h"
+#include "simulator/world.h"
 
 #include <algorithm>
 

@@ -1,8 +1,8 @@
 // set_model.h: builds, decodes and compares encoded sets of versions (dvv.h).
 #pragma once
 
-#include "harness/api/graded_test.h"
-#include "harness/base/contract.h"
+#include "judge/api/graded_test.h"
+#include "judge/support/contract.h"
 
 #include <map>
 #include <optional>

@@ -1,8 +1,8 @@
 // sloppy_public_test.cc: public graded tests for sloppy quorums.
-#include "harness/api/contract_checks.h"
-#include "harness/world/single_node.h"
+#include "judge/api/contract_checks.h"
 #include "lab4-failure/sloppy_model.h"
 #include "lab4-failure/store_model.h"
+#include "simulator/single_node.h"
 
 #include <set>
 

@@ -1,11 +1,11 @@
 #include "lab4-failure/store_model.h"
 
-#include "harness/base/bytes.h"
-#include "harness/trace/event_text.h"
-#include "harness/world/monitors/node_copy.h"
-#include "harness/world/set_text.h"
-#include "harness/world/single_node.h"
-#include "harness/world/trace_log.h"
+#include "judge/support/bytes.h"
+#include "simulator/monitors/node_copy.h"
+#include "simulator/set_text.h"
+#include "simulator/single_node.h"
+#include "simulator/trace_log.h"
+#include "trace/event_text.h"
 
 extern "C" {
 #include "dynamo/handoff.h"

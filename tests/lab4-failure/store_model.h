@@ -2,10 +2,10 @@
 // node.
 #pragma once
 
-#include "harness/api/stored_hints.h"
-#include "harness/world/owned_message.h"
-#include "harness/world/sibling_workloads.h"
+#include "judge/api/stored_hints.h"
 #include "lab4-failure/set_model.h"
+#include "simulator/owned_message.h"
+#include "simulator/sibling_workloads.h"
 
 extern "C" {
 #include "dynamo/handoff.h"

@@ -12,8 +12,8 @@
 // acknowledged put must be present. In the last two configurations, the
 // replicas must also converge before the final gets. Exits with status 1 if a
 // check fails.
-#include "harness/runner/stress.h"
-#include "harness/base/options.h"
+#include "judge/runner/stress.h"
+#include "judge/support/options.h"
 #include "lab4-failure/final_reads_model.h"
 #include "lab4-failure/gossip_model.h"
 

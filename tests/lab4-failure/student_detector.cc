@@ -1,8 +1,8 @@
 #include "lab4-failure/student_detector.h"
 
-#include "harness/api/common_checks.h"
-#include "harness/api/contract_checks.h"
-#include "harness/host/host_reply.h"
+#include "judge/api/common_checks.h"
+#include "judge/api/contract_checks.h"
+#include "judge/calls/host_reply.h"
 
 #include <nlohmann/json.hpp>
 

@@ -2,7 +2,7 @@
 // in the host process.
 #pragma once
 
-#include "harness/api/student_object.h"
+#include "judge/api/student_object.h"
 
 extern "C" {
 #include "dynamo/detector.h"

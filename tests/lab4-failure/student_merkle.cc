@@ -1,7 +1,7 @@
 #include "lab4-failure/student_merkle.h"
 
-#include "harness/api/common_checks.h"
-#include "harness/host/host_reply.h"
+#include "judge/api/common_checks.h"
+#include "judge/calls/host_reply.h"
 
 #include <algorithm>
 #include <cstdio>

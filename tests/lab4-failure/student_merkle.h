@@ -2,8 +2,8 @@
 // the host process.
 #pragma once
 
-#include "harness/api/student_object.h"
-#include "harness/base/bytes.h"
+#include "judge/api/student_object.h"
+#include "judge/support/bytes.h"
 
 extern "C" {
 #include "dynamo/merkle.h"

@@ -2,7 +2,7 @@
 // the host process.
 #pragma once
 
-#include "harness/api/student_object.h"
+#include "judge/api/student_object.h"
 #include "lab4-failure/outage_model.h"
 
 namespace judge

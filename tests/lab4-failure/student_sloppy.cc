@@ -1,7 +1,7 @@
 #include "lab4-failure/student_sloppy.h"
 
-#include "harness/api/contract_checks.h"
-#include "harness/host/host_reply.h"
+#include "judge/api/contract_checks.h"
+#include "judge/calls/host_reply.h"
 
 #include <nlohmann/json.hpp>
 

@@ -2,7 +2,7 @@
 // the host process.
 #pragma once
 
-#include "harness/api/graded_test.h"
+#include "judge/api/graded_test.h"
 
 extern "C" {
 #include "dynamo/err.h"

@@ -1,9 +1,9 @@
 #include "lab4-failure/student_view.h"
 
-#include "harness/api/common_checks.h"
-#include "harness/api/ring_strategy.h"
-#include "harness/base/bytes.h"
-#include "harness/host/host_reply.h"
+#include "judge/api/common_checks.h"
+#include "judge/api/ring_strategy.h"
+#include "judge/calls/host_reply.h"
+#include "judge/support/bytes.h"
 #include "lab4-failure/student_detector.h"
 
 #include <algorithm>

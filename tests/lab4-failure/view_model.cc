@@ -1,6 +1,6 @@
 #include "lab4-failure/view_model.h"
 
-#include "harness/api/contract_checks.h"
+#include "judge/api/contract_checks.h"
 #include "lab4-failure/student_detector.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
 // view_public_test.cc: public graded tests for view.h.
-#include "harness/api/contract_checks.h"
+#include "judge/api/contract_checks.h"
 #include "lab4-failure/student_detector.h"
 #include "lab4-failure/view_model.h"
 

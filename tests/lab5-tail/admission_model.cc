@@ -1,6 +1,6 @@
 #include "lab5-tail/admission_model.h"
 
-#include "harness/api/contract_checks.h"
+#include "judge/api/contract_checks.h"
 
 #include <algorithm>
 #include <queue>

@@ -1,5 +1,5 @@
 // admission_public_test.cc: public graded tests for admission.h.
-#include "harness/api/contract_checks.h"
+#include "judge/api/contract_checks.h"
 #include "lab5-tail/admission_model.h"
 
 namespace judge

@@ -1,6 +1,6 @@
 #include "lab5-tail/buffered_node_model.h"
 
-#include "harness/base/bytes.h"
+#include "judge/support/bytes.h"
 
 #include <algorithm>
 

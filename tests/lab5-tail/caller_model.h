@@ -2,8 +2,8 @@
 // allocations.
 #pragma once
 
-#include "harness/api/contract_checks.h"
-#include "harness/base/contract.h"
+#include "judge/api/contract_checks.h"
+#include "judge/support/contract.h"
 
 namespace judge
 {

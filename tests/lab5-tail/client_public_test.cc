@@ -1,5 +1,5 @@
 // client_public_test.cc: public graded tests for client.h.
-#include "harness/api/contract_checks.h"
+#include "judge/api/contract_checks.h"
 #include "lab5-tail/client_model.h"
 #include "lab5-tail/quorum_reader_model.h"
 

@@ -1,5 +1,5 @@
 // hedge_public_test.cc: public graded tests for hedge.h.
-#include "harness/api/contract_checks.h"
+#include "judge/api/contract_checks.h"
 #include "lab5-tail/hedge_model.h"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 #include "lab5-tail/histogram_model.h"
 
-#include "harness/api/contract_checks.h"
-#include "harness/base/bytes.h"
+#include "judge/api/contract_checks.h"
+#include "judge/support/bytes.h"
 
 #include <algorithm>
 #include <cmath>

@@ -1,6 +1,6 @@
 // histogram_public_test.cc: public graded tests for histogram.h.
-#include "harness/api/contract_checks.h"
-#include "harness/base/bytes.h"
+#include "judge/api/contract_checks.h"
+#include "judge/support/bytes.h"
 #include "lab5-tail/histogram_model.h"
 
 namespace judge

@@ -1,5 +1,5 @@
 // load_public_test.cc: public graded tests for load.h.
-#include "harness/api/contract_checks.h"
+#include "judge/api/contract_checks.h"
 #include "lab5-tail/load_model.h"
 
 namespace judge

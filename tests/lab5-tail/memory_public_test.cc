@@ -1,5 +1,5 @@
 // memory_public_test.cc: public tests of allocation failures in parts A to F.
-#include "harness/api/contract_checks.h"
+#include "judge/api/contract_checks.h"
 #include "lab5-tail/admission_model.h"
 #include "lab5-tail/buffer_model.h"
 #include "lab5-tail/buffered_node_model.h"

@@ -1,6 +1,6 @@
 #include "lab5-tail/race_model.h"
 
-#include "harness/cases/choices.h"
+#include "judge/cases/choices.h"
 
 #include <algorithm>
 #include <cmath>

@@ -1,6 +1,6 @@
 // race_public_test.cc: graded tests for race.h, which also record the metrics
 // for the ranking.
-#include "harness/base/options.h"
+#include "judge/support/options.h"
 #include "lab5-tail/race_model.h"
 
 #include <string>

@@ -6,13 +6,13 @@
 // stepped clock, which advances by one tick after every running node has
 // replied. The speed of the machine therefore cannot affect the results. `make
 // measure-lab5` uses the real clock.
-#include "harness/api/graded_test.h"
-#include "harness/cluster/hosted_node.h"
-#include "harness/cluster/real_cluster.h"
-#include "harness/shop/play_day.h"
+#include "cluster/hosted_node.h"
+#include "cluster/real_cluster.h"
+#include "judge/api/graded_test.h"
 #include "lab5-tail/student_client.h"
 #include "lab5-tail/student_hedge.h"
 #include "lab5-tail/student_load.h"
+#include "shop/play_day.h"
 
 #include <algorithm>
 #include <utility>

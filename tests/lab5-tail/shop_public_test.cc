@@ -1,8 +1,8 @@
 // shop_public_test.cc: graded tests for shop.h. They play sales days against
 // the reference store, so that a student's lab 4 cannot cost points here.
-#include "harness/base/options.h"
-#include "harness/shop/play_day.h"
-#include "harness/shop/scorecard.h"
+#include "judge/support/options.h"
+#include "shop/play_day.h"
+#include "shop/scorecard.h"
 
 #include <cmath>
 

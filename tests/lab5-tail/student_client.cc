@@ -1,7 +1,7 @@
 #include "lab5-tail/student_client.h"
 
-#include "harness/api/common_checks.h"
-#include "harness/host/host_reply.h"
+#include "judge/api/common_checks.h"
+#include "judge/calls/host_reply.h"
 
 #include <nlohmann/json.hpp>
 

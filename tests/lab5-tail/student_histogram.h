@@ -2,7 +2,7 @@
 // student's code runs in the host process.
 #pragma once
 
-#include "harness/api/student_object.h"
+#include "judge/api/student_object.h"
 
 extern "C" {
 #include "dynamo/fanout.h"

@@ -1,7 +1,7 @@
 #include "lab5-tail/student_race.h"
 
-#include "harness/api/contract_checks.h"
-#include "harness/host/host_reply.h"
+#include "judge/api/contract_checks.h"
+#include "judge/calls/host_reply.h"
 #include "lab5-tail/student_at.h"
 
 #include <nlohmann/json.hpp>

@@ -10,12 +10,12 @@
 // When linked with isolated nodes, the benchmark includes the cost of the pipes
 // to the host processes. When linked with direct nodes, the simulator and the
 // student's code run in one process.
-#include "harness/api/graded_test.h"
-#include "harness/base/options.h"
-#include "harness/host/host_pool.h"
-#include "harness/runner/cpu_affinity.h"
-#include "harness/trace/reader.h"
-#include "harness/world/world.h"
+#include "judge/api/graded_test.h"
+#include "judge/calls/host_pool.h"
+#include "judge/runner/cpu_affinity.h"
+#include "judge/support/options.h"
+#include "simulator/world.h"
+#include "trace/reader.h"
 
 #include <algorithm>
 #include <chrono>

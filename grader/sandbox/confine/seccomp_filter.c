@@ -267,7 +267,7 @@ static void host_rules(scmp_filter_ctx ctx, const char *program)
      * forked hosts are not known yet, so those hosts cannot send signals at
      * all. When a host calls abort(), the system call is trapped, and the judge
      * reports it as an abort (see
-     * labs/framework/harness/host/crash_diagnosis.cc). */
+     * labs/framework/judge/calls/crash_diagnosis.cc). */
     uint64_t self = (uint64_t)getpid();
     allow_if(ctx, SCMP_SYS(kill), 0, MASK_32, self);
     allow_if(ctx, SCMP_SYS(tkill), 0, MASK_32, self);

@@ -1,5 +1,6 @@
-# The former names of targets, as OLD:CURRENT.
+# Keeps the former names of targets and C++ headers working.
 
+# Targets, as OLD:CURRENT.
 aliases := $(foreach l,$(labs),find-$l:search-$l)
 ifneq ($(PROJECT),)
 aliases += thorough:test-more fresh:test-install test-cluster:test-runtime chaos:break-nodes soak:break-nodes \
@@ -11,3 +12,13 @@ soak: PROGRAM := dynamo
 soak: MINUTES ?= 60
 endif
 $(foreach a,$(aliases),$(eval $a)$(eval .PHONY: $(firstword $(subst :, ,$a))))
+
+# Headers and folders that instructors' own tests may include, as OLD:CURRENT. Each becomes a
+# symbolic link.
+header_aliases := check:consistency $(addprefix harness/,api:judge/api base:judge/support cases:judge/cases \
+    cluster:cluster host:judge/calls interpreter:scenario/interpreter launcher:cluster/launcher linking:judge/linking \
+    report:judge/output runner:judge/runner scenario:cluster/stage script:scenario soak:cluster/soak trace:trace \
+    world:simulator contract.h:judge/support/contract.h host_process.h:judge/calls/host_process.h \
+    refusals.h:judge/api/common_checks.h trial.h:judge/api/graded_test.h)
+$(B)/former-includes: $(F)/make/aliases.mk
+	@mkdir -p $@/harness && for alias in $(header_aliases); do ln -sfnr $(F)/$${alias#*:} $@/$${alias%:*}; done && touch $@

@@ -51,5 +51,5 @@ explorer = -o $@ $(filter %.o,$^) $(call objects,$(KIT)/obj,$(program_c)) $$(cat
 # Debian 11's gold cannot link an explorer, so the rule falls back to the default
 # linker.
 quick_link := -Wl,--strip-debug $(if $(shell command -v ld.gold),-fuse-ld=gold)
-$(nodes:%=$(H)/%-direct): $(H)/%-direct: $(H)/%/host $(J)/%-direct.o $(J)/harness/runner/main.o
+$(nodes:%=$(H)/%-direct): $(H)/%-direct: $(H)/%/host $(J)/%-direct.o $(J)/judge/runner/main.o
 	@gcc $(SANITIZE) $(quick_link) $(explorer) 2>/dev/null || gcc $(SANITIZE) $(explorer)

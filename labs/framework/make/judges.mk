@@ -39,32 +39,32 @@ strip_debug := -Wl,--strip-debug
 # build is three times as fast. File-local names must be unique within a unit.
 # A file belongs to the first unit that matches it.
 unit = $(eval unit_$1 := $(filter-out $(claimed),$(sort $(wildcard $2))))$(eval claimed += $(unit_$1))$(J)/$1.o
-in_harness = $(1:%=$(F)/harness/%/*.cc)
+cxx_in = $(1:%=$(F)/%/*.cc)
 # These files are compiled separately, because only some programs link them.
-claimed := $(addprefix $(F)/harness/,runner/main.cc trace/trace_tool.cc world/direct_% world/isolated_node.cc \
-    scenario/replicas.cc) tests/kit/%_main.cc tests/kit/runtime/cluster_options.cc
+claimed := $(addprefix $(F)/,judge/runner/main.cc trace/trace_tool.cc simulator/direct_% simulator/isolated_node.cc \
+    cluster/stage/replicas.cc) tests/kit/%_main.cc tests/kit/runtime/cluster_options.cc
 
-harness_o := $(call unit,harness/calls,$(call in_harness,host api)) \
-    $(call unit,harness/basics,$(call in_harness,base cases script)) \
-    $(call unit,harness/reports,$(call in_harness,trace report runner) $(F)/harness/world/call_recorder.cc) $(J)/c/base/err.o
+harness_o := $(call unit,units/calls,$(call cxx_in,judge/calls judge/api)) \
+    $(call unit,units/basics,$(call cxx_in,judge/support judge/cases scenario)) \
+    $(call unit,units/reports,$(call cxx_in,trace judge/output judge/runner) $(F)/simulator/call_recorder.cc) $(J)/c/base/err.o
 node_o := $(call objects,$(J)/c,$(filter-out $(F)/base/err.c,$(node_c)))
 # The code for running and inspecting one node, shared by simulated and real clusters.
-single_o := $(call unit,harness/node,$(patsubst %,$(F)/harness/world/%.cc,trace_* requests open_failure owned_message \
+single_o := $(call unit,units/node,$(patsubst %,$(F)/simulator/%.cc,trace_* requests open_failure owned_message \
     set_text single_node student_program student_placement monitors/node_copy monitors/version_set) \
-    $(F)/check/history.cc $(F)/check/value_tracking.cc) $(node_o)
-check_o := $(call unit,checkers,$(F)/check/*.cc)
-world_o := $(call unit,harness/simulator,$(call in_harness,world)) \
-    $(call unit,harness/monitors,$(call in_harness,world/monitors)) $(check_o) $(single_o)
-isolated_o := $(J)/harness/world/isolated_node.o
+    $(F)/consistency/history.cc $(F)/consistency/value_tracking.cc) $(node_o)
+check_o := $(call unit,units/checkers,$(call cxx_in,consistency))
+world_o := $(call unit,units/simulator,$(call cxx_in,simulator)) \
+    $(call unit,units/monitors,$(call cxx_in,simulator/monitors)) $(check_o) $(single_o)
+isolated_o := $(J)/simulator/isolated_node.o
 disk_o := $(addprefix $(J)/c/store/,errors.o lmdb.o wal.o wal_format.o)
 runtime_o := $(call objects,$(J)/c,$(filter-out %/main.c,$(wildcard $(F)/runtime/*.c))) $(disk_o)
 # Support for real clusters. A program that links these objects also acts as the node
 # executable (hosted_node.h).
-real_o := $(single_o) $(isolated_o) $(call unit,harness/processes,$(call in_harness,cluster scenario)) \
-    $(J)/harness/scenario/replicas.o $(runtime_o)
-soak_o := $(call unit,harness/soak,$(call in_harness,soak))
-launcher_o := $(call unit,harness/interpreter,$(call in_harness,interpreter)) $(call unit,harness/launcher,$(call in_harness,launcher))
-direct_o := $(addprefix $(J)/harness/world/,direct_mode.o direct_node.o direct_heap.o) $(J)/c/host/md5_count.o $(J)/c/host/libc_extras.o $(J)/harness/linking/debian11_shims.o
+real_o := $(single_o) $(isolated_o) $(call unit,units/processes,$(call cxx_in,cluster cluster/stage)) \
+    $(J)/cluster/stage/replicas.o $(runtime_o)
+soak_o := $(call unit,units/soak,$(call cxx_in,cluster/soak))
+launcher_o := $(call unit,units/interpreter,$(call cxx_in,scenario/interpreter)) $(call unit,units/launcher,$(call cxx_in,cluster/launcher))
+direct_o := $(addprefix $(J)/simulator/,direct_mode.o direct_node.o direct_heap.o) $(J)/c/host/md5_count.o $(J)/c/host/libc_extras.o $(J)/judge/linking/debian11_shims.o
 
 # Tells a student why the tests are being compiled. Only the first expansion has an effect.
 explain = $(eval explain :=)$(if $(originals),echo $(call quoted,Compiling the tests $(reason)))
@@ -79,13 +79,13 @@ endif
 
 # Library headers are precompiled both with and without optimisation. g++ uses the
 # variant that matches its options, and falls back to the plain header.
-precompiled := $(addprefix $(J)/harness/linking/precompiled.h.gch/,O1 O0)
-use_precompiled := -I$(J) -include harness/linking/precompiled.h
-$(precompiled): $(F)/harness/linking/precompiled.h | $(B)/deps-student $(B)/deps-judges
+precompiled := $(addprefix $(J)/judge/linking/precompiled.h.gch/,O1 O0)
+use_precompiled := -I$(J) -include judge/linking/precompiled.h
+$(precompiled): $(F)/judge/linking/precompiled.h | $(B)/deps-student $(B)/deps-judges
 	@$(explain)
 	@mkdir -p $(@D) && g++ $(CXXFLAGS) -$(@F) -x c++-header $< -o $@
 # These files redefine library functions, so they cannot use the precompiled header.
-$(addprefix $(J)/harness/,linking/debian11_shims.o linking/no_network.o world/direct_new.o): use_precompiled :=
+$(addprefix $(J)/,judge/linking/debian11_shims.o judge/linking/no_network.o simulator/direct_new.o): use_precompiled :=
 
 # The unity builds for each lab. Test files are listed manually, because their order
 # determines the order of the tests. A lab can also override the list of model or figure
@@ -94,20 +94,22 @@ lab_unit = $(call unit,$1/unit_$2,$(or $(wildcard tests/$1/unit_$2.cc),$(3:%=tes
 lab_units := $(foreach l,$(labs),$(call lab_unit,$(folder_$l),model,*_model.cc student_*.cc) \
     $(call lab_unit,$(folder_$l),figures,figures_*.cc) $(call lab_unit,$(folder_$l),hidden,hidden/unit_hidden.cc))
 
+# aliases.mk fills this folder.
+former_includes := $(B)/former-includes
 cxx_sources = $(or $(unit_$*),$(call source,$*.cc))
 # Objects depend on this file, because it assigns the sources to the units.
-$(J)/%.o: $$(cxx_sources) $(F)/make/judges.mk | $(B)/deps-student $(B)/deps-judges $(precompiled)
+$(J)/%.o: $$(cxx_sources) $(F)/make/judges.mk | $(B)/deps-student $(B)/deps-judges $(precompiled) $(former_includes)
 	@mkdir -p $(@D)
 	@$(explain)
 	@echo '  $(progress) c++ $*'
 	@printf '#include "%s"\n' $(cxx_sources) | \
-	    g++ $(CXXFLAGS) $(use_precompiled) -MMD -MP -Itests -I$(F) -Ilabs -I$(judge_headers) -x c++ -c - -o $@
+	    g++ $(CXXFLAGS) $(use_precompiled) -MMD -MP -Itests -I$(F) -Ilabs -I$(judge_headers) -I$(former_includes) -x c++ -c - -o $@
 # This code runs only once, or mostly waits, so optimising it is not worth the compile time.
-$(J)/%/unit_public.o $(J)/%/unit_hidden.o $(J)/%/real_public_test.o $(J)/harness/processes.o \
-    $(J)/harness/scenario/replicas.o $(soak_o) $(launcher_o): CXXFLAGS += -O0
+$(J)/%/unit_public.o $(J)/%/unit_hidden.o $(J)/%/real_public_test.o $(J)/units/processes.o \
+    $(J)/cluster/stage/replicas.o $(soak_o) $(launcher_o): CXXFLAGS += -O0
 # These files are large and not performance-critical, and -Og cuts their compile time by
 # a quarter.
-$(J)/harness/basics.o $(J)/harness/reports.o $(J)/%/unit_figures.o: CXXFLAGS += -Og
+$(J)/units/basics.o $(J)/units/reports.o $(J)/%/unit_figures.o: CXXFLAGS += -Og
 # C sources, including the nodes that are built into the judges.
 $(J)/%.o: $$(call source,$$*.c) | $(B)/deps-student $(B)/deps-judges
 	@mkdir -p $(@D) && gcc $(CFLAGS) -O2 $(JUDGE_DEBUG) -MMD -MP -I$(judge_headers) -I$(F) -Ilabs -c $< -o $@
@@ -119,7 +121,7 @@ $(J)/c/%.o: $$(call source,$$*.c) | $(B)/deps-student $(B)/deps-judges
 # instantiation, so the optimised objects are listed first. In a self-study folder, the
 # public judge has both suites.
 model_o = $(J)/$(folder_$*)/unit_model.o
-judge_parts = $(model_o) $(if $(filter $*,$(nodes)),$(world_o) $(isolated_o)) $(J)/harness/runner/main.o $(J)/harness/linking/no_network.o $(harness_o)
+judge_parts = $(model_o) $(if $(filter $*,$(nodes)),$(world_o) $(isolated_o)) $(J)/judge/runner/main.o $(J)/judge/linking/no_network.o $(harness_o)
 $(labs:%=$(J)/%-public): $(J)/%-public: $$(judge_parts) $(J)/$$(folder_$$*)/unit_public.o \
     $$(if $$(filter $$*,$(real)),$(real_o) $(J)/$$(folder_$$*)/real_public_test.o) \
     $(if $(self_study),$(J)/$$(folder_$$*)/unit_hidden.o)
@@ -131,11 +133,11 @@ $(judges) $(hunts:%=$(J)/%-hunts):
 # A single relocatable object with a test suite, GoogleTest and the simulator. Linking
 # it with a student's nodes produces an explorer.
 $(nodes:%=$(J)/%-direct.o): $(J)/%-direct.o: $$(model_o) $(world_o) $(harness_o) $(direct_o) \
-    $(J)/harness/world/direct_new.o $(J)/$$(folder_$$*)/unit_public.o $$(if $$(filter $$*,$(hunts)),$(J)/$$(folder_$$*)/hunts_test.o)
+    $(J)/simulator/direct_new.o $(J)/$$(folder_$$*)/unit_public.o $$(if $$(filter $$*,$(hunts)),$(J)/$$(folder_$$*)/hunts_test.o)
 	@g++ -r $(if $(filter -g0,$(JUDGE_DEBUG)),$(strip_debug)) -o $@ $^ $(call with_archive,$(test_libs))
-$(J)/trace-tool: $(J)/harness/trace/trace_tool.o $(J)/harness/linking/no_network.o $(harness_o)
+$(J)/trace-tool: $(J)/trace/trace_tool.o $(J)/judge/linking/no_network.o $(harness_o)
 	@$(link_judge)
-$(J)/dynamo-cluster: $(harness_o) $(world_o) $(real_o) $(J)/harness/linking/no_network.o $(soak_o) $(launcher_o)
+$(J)/dynamo-cluster: $(harness_o) $(world_o) $(real_o) $(J)/judge/linking/no_network.o $(soak_o) $(launcher_o)
 	@$(link_judge) $(if $(shared_only),-ledit,$(editor_libs))
 endif
 .PHONY: judges

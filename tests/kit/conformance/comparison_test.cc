@@ -1,5 +1,5 @@
 // comparison_test.cc: tests the report of differences between clusters.
-#include "harness/base/violation.h"
+#include "judge/support/violation.h"
 #include "kit/conformance/comparison.h"
 #include "kit/conformance/scripts.h"
 

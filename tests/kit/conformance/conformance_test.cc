@@ -1,7 +1,7 @@
 // conformance_test.cc: checks that the same operations and faults produce the
 // same results on isolated, direct and real clusters.
-#include "harness/base/options.h"
-#include "harness/scenario/real_stage.h"
+#include "cluster/stage/real_stage.h"
+#include "judge/support/options.h"
 #include "kit/conformance/comparison.h"
 #include "kit/conformance/direct_child.h"
 #include "kit/conformance/script_runner.h"

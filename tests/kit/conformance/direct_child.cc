@@ -1,8 +1,8 @@
 #include "kit/conformance/direct_child.h"
 
-#include "harness/base/printable.h"
-#include "harness/base/violation.h"
-#include "harness/cluster/await.h"
+#include "cluster/await.h"
+#include "judge/support/printable.h"
+#include "judge/support/violation.h"
 
 #include <cerrno>
 #include <csignal>

@@ -1,10 +1,10 @@
 // membership_change_test.cc: tests that reads stay correct while nodes join and
 // leave the lab 4 store.
-#include "check/causal.h"
-#include "harness/api/graded_test.h"
-#include "harness/base/options.h"
-#include "harness/runner/stress.h"
-#include "harness/world/test_helpers.h"
+#include "consistency/causal.h"
+#include "judge/api/graded_test.h"
+#include "judge/runner/stress.h"
+#include "judge/support/options.h"
+#include "simulator/test_helpers.h"
 
 #include <gtest/gtest.h>
 

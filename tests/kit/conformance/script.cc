@@ -1,6 +1,6 @@
 #include "kit/conformance/script.h"
 
-#include "check/history.h"
+#include "consistency/history.h"
 
 #include <algorithm>
 

@@ -6,8 +6,8 @@
 //     script.Get(3, "x", Value("b"));
 #pragma once
 
-#include "harness/base/contract.h"
-#include "harness/world/world.h"
+#include "judge/support/contract.h"
+#include "simulator/world.h"
 
 #include <string>
 #include <vector>

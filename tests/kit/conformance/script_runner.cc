@@ -1,8 +1,8 @@
 #include "kit/conformance/script_runner.h"
 
-#include "harness/base/violation.h"
-#include "harness/scenario/replicas.h"
-#include "harness/scenario/simulated_stage.h"
+#include "cluster/stage/replicas.h"
+#include "cluster/stage/simulated_stage.h"
+#include "judge/support/violation.h"
 
 #include <deque>
 #include <nlohmann/json.hpp>

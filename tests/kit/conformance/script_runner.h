@@ -2,7 +2,7 @@
 // results.
 #pragma once
 
-#include "harness/scenario/stage.h"
+#include "cluster/stage/stage.h"
 #include "kit/conformance/script.h"
 
 #include <functional>

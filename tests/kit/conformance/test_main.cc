@@ -5,10 +5,10 @@
 //
 // --node is the path of dynamo-node, --direct is the path of
 // conformance-direct, and --host is the path of the lab's host.
-#include "harness/api/graded_test.h"
-#include "harness/base/lab_file.h"
-#include "harness/base/options.h"
-#include "harness/host/host_pool.h"
+#include "judge/api/graded_test.h"
+#include "judge/calls/host_pool.h"
+#include "judge/support/lab_file.h"
+#include "judge/support/options.h"
 #include "kit/runtime/cluster_options.h"
 
 #include <cinttypes>

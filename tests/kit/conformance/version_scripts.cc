@@ -2,7 +2,7 @@
 // contexts.
 #include "kit/conformance/scripts.h"
 
-#include "harness/world/test_helpers.h"
+#include "simulator/test_helpers.h"
 
 namespace judge
 {

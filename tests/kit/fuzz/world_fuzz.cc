@@ -5,10 +5,10 @@
 // The reference register must be linearizable in every run. Coverage feedback,
 // which includes the register's code, guides the fuzzer to combinations of
 // faults that random testing rarely finds.
-#include "check/linearizable.h"
-#include "harness/api/graded_test.h"
-#include "harness/base/options.h"
-#include "harness/cases/schedule_enumerator.h"
+#include "consistency/linearizable.h"
+#include "judge/api/graded_test.h"
+#include "judge/cases/schedule_enumerator.h"
+#include "judge/support/options.h"
 #include "lab2-quorum/worlds_model.h"
 
 #include <cstdio>

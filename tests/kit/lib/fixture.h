@@ -1,7 +1,7 @@
 // fixture.h: the fixture for the tests of labs/framework/lib.
 #pragma once
 
-#include "kit/harness/slices.h"
+#include "kit/judge/slices.h"
 
 extern "C" {
 #include "env/effects.h"

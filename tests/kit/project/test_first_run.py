@@ -66,7 +66,7 @@ def test_another_distribution_is_told_what_it_lacks(tmp_path):
 
 def test_grading_lab_1_does_not_compile_the_simulator(clone):
     plan = run(clone, "make", "-n", "grade")
-    assert "harness/processes.o" in plan
+    assert "units/processes.o" in plan
     assert "monitors.o" not in plan and "simulator.o" not in plan
 
 

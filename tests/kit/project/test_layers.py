@@ -12,7 +12,6 @@ import pytest
 from tests.kit.project.tidy import ROOT, tracked
 
 F = "labs/framework"
-H = f"{F}/harness"
 # The layers, lowest first. A file belongs to the longest matching prefix
 # of its path. It may use files of the same prefix, and those of lower layers.
 LAYERS = (
@@ -25,28 +24,28 @@ LAYERS = (
     ("labs/lab",),
     (f"{F}/runtime/",),
     (f"{F}/load/",),
-    (f"{H}/base/",),
-    (f"{H}/script/", f"{H}/trace/"),
-    (f"{F}/check/",),
-    (f"{H}/cases/", f"{H}/host/"),
-    (f"{H}/api/",),
-    (f"{H}/world/",),
-    (f"{H}/report/",),
-    (f"{H}/runner/",),
-    (f"{H}/cluster/",),
-    (f"{H}/scenario/",),
-    (f"{H}/soak/", f"{H}/shop/"),
-    (f"{H}/shop_program/", f"{H}/interpreter/"),
-    (f"{H}/launcher/",),
-    (f"{H}/",),
+    (f"{F}/judge/support/",),
+    (f"{F}/scenario/", f"{F}/trace/"),
+    (f"{F}/consistency/",),
+    (f"{F}/judge/cases/", f"{F}/judge/calls/"),
+    (f"{F}/judge/api/",),
+    (f"{F}/simulator/",),
+    (f"{F}/judge/output/",),
+    (f"{F}/judge/runner/",),
+    (f"{F}/cluster/",),
+    (f"{F}/cluster/stage/",),
+    (f"{F}/cluster/soak/", f"{F}/shop/"),
+    (f"{F}/shop/program/", f"{F}/scenario/interpreter/"),
+    (f"{F}/cluster/launcher/",),
+    (f"{F}/judge/linking/",),
     ("labs/course/", f"{F}/svg.py", f"{F}/make/"),
-    (f"{F}/checkoffs/", f"{F}/step/", f"{F}/export/"),
+    (f"{F}/checkoff_questions/", f"{F}/step/", f"{F}/export/"),
     (f"{F}/puzzles/",),
     ("grader/__init__.py",),
     ("grader/common/",),
     ("grader/sandbox/", "grader/results/"),
     ("grader/intake/",),
-    ("grader/grading/", "grader/grades/"),
+    ("grader/run/", "grader/report/"),
     ("grader/checkoffs/",),
     ("grader/cli/",),
     ("grader/", "handouts/"),
@@ -59,7 +58,7 @@ INCLUDE_PATH = ("labs/include", F, f"{F}/host", "labs", "tests")
 # A module is x.h together with x.c or x.cc. These files are private parts of a module
 # that spans several files.
 PART_OF = {
-    f"{H}/world/world_state": f"{H}/world/world",
+    f"{F}/simulator/world_state": f"{F}/simulator/world",
     f"{F}/load/run_state": f"{F}/load/run",
 }
 
@@ -133,7 +132,7 @@ def cycle(edges):
 
 
 def test_dependencies_point_to_lower_layers():
-    assert (f"{F}/check/history.cc", f"{F}/check/history.h") in all_uses()
+    assert (f"{F}/consistency/history.cc", f"{F}/consistency/history.h") in all_uses()
     assert upward(all_uses()) == []
 
 
@@ -144,8 +143,8 @@ def test_modules_have_no_cycles():
 @pytest.mark.parametrize(
     ("path", "text"),
     [
-        (f"{H}/host/a.cc", '#include "harness/cases/choices.h"'),
-        (f"{H}/world/a.cc", '#include "lab1-ring/ring_model.h"'),
+        (f"{F}/judge/calls/a.cc", '#include "judge/cases/choices.h"'),
+        (f"{F}/simulator/a.cc", '#include "lab1-ring/ring_model.h"'),
         (f"{F}/wire/a.c", '#include "../env/send_filter.h"'),
         ("labs/course/a.py", "import grader.cli.parser"),
         ("grader/results/a.py", "from ..intake import archives"),

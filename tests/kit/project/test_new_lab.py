@@ -16,7 +16,8 @@ import pytest
 
 ROOT = Path(__file__).resolve().parents[3]
 # Build outputs that are shared by all labs.
-BUILT = ["kit", "confine", "judge/harness", "judge/c"]
+BUILT = ["kit", "confine"]
+BUILT += [f"judge/{name}" for name in "c cluster judge simulator units".split()]
 PYTHON = ["/usr/bin/python3", "-m"]
 
 
@@ -72,6 +73,18 @@ def test_new_lab_can_be_tested(project: Path) -> None:
     starter = run(project, "make", "test-lab6", "SRC=starter", status=2)
     assert starter.count("0 of  1 tests pass  (worth 100 points)") == 2
     run(project, *PYTHON, "grader", "check", "--strict", "--lab", "lab6")
+
+
+def test_former_include_paths_work(project: Path) -> None:
+    former = """api/graded_test base/options cases/choices cluster/proxy contract
+        host/session host_process interpreter/show launcher/console refusals
+        report/verdict runner/runner scenario/real_test script/syntax soak/random_load
+        trace/reader trial world/monitors/monitor world/world""".split()
+    headers = [f"harness/{name}.h" for name in former]
+    headers += ["check/causal.h", "simulator/world.h"]
+    source = project / "tests/former.cc"
+    source.write_text("".join(f'#include "{name}"\n' for name in headers))
+    run(project, "make", "build/judge/former.o")
 
 
 def test_new_lab_can_be_graded(project: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -1,9 +1,9 @@
 // client_port_test.cc: tests dynamo-node's responses to valid and invalid
 // client commands.
-#include "harness/base/violation.h"
-#include "harness/cluster/await.h"
-#include "harness/cluster/real_cluster.h"
-#include "harness/cluster/resp_client.h"
+#include "cluster/await.h"
+#include "cluster/real_cluster.h"
+#include "cluster/resp_client.h"
+#include "judge/support/violation.h"
 #include "kit/runtime/cluster_options.h"
 #include "kit/runtime/raw_connection.h"
 

@@ -1,6 +1,6 @@
 // client_protocol_test.cc: tests protocol negotiation, inline commands,
 // oversized commands and transactions.
-#include "harness/cluster/real_cluster.h"
+#include "cluster/real_cluster.h"
 #include "kit/runtime/cluster_options.h"
 #include "kit/runtime/raw_connection.h"
 

@@ -1,6 +1,6 @@
 #include "kit/runtime/cluster_options.h"
 
-#include "harness/cluster/resp_client.h"
+#include "cluster/resp_client.h"
 
 #include <cstdio>
 #include <cstdlib>

@@ -1,7 +1,7 @@
 // cluster_options.h: command-line options and helpers for the cluster tests.
 #pragma once
 
-#include "harness/cluster/real_cluster.h"
+#include "cluster/real_cluster.h"
 
 #include <optional>
 #include <string>

@@ -1,13 +1,13 @@
 // cluster_test.cc: tests that a real cluster starts, stores data, tolerates
 // faults and cleans up after itself.
-#include "check/acknowledged.h"
-#include "check/linearizable.h"
-#include "harness/base/violation.h"
-#include "harness/cluster/await.h"
-#include "harness/cluster/process_tree.h"
-#include "harness/cluster/resp_client.h"
-#include "harness/soak/random_fault_run.h"
-#include "harness/soak/random_load.h"
+#include "cluster/await.h"
+#include "cluster/process_tree.h"
+#include "cluster/resp_client.h"
+#include "cluster/soak/random_fault_run.h"
+#include "cluster/soak/random_load.h"
+#include "consistency/acknowledged.h"
+#include "consistency/linearizable.h"
+#include "judge/support/violation.h"
 #include "kit/runtime/cluster_options.h"
 #include "kit/runtime/raw_connection.h"
 

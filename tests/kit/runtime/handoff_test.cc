@@ -1,11 +1,11 @@
 // handoff_test.cc: tests that a restarted replica catches up on the writes that
 // it missed, without any client reads. `make bench-handoff` prints the timings.
-#include "harness/api/placement_model.h"
-#include "harness/api/stored_hints.h"
-#include "harness/cluster/await.h"
-#include "harness/cluster/node_store.h"
-#include "harness/cluster/resp_client.h"
-#include "harness/soak/convergence_check.h"
+#include "cluster/await.h"
+#include "cluster/node_store.h"
+#include "cluster/resp_client.h"
+#include "cluster/soak/convergence_check.h"
+#include "judge/api/placement_model.h"
+#include "judge/api/stored_hints.h"
 #include "kit/runtime/cluster_options.h"
 
 extern "C" {

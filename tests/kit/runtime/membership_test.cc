@@ -1,7 +1,7 @@
 // membership_test.cc: tests DYN.JOIN and DYN.LEAVE on real nodes.
-#include "harness/cluster/await.h"
-#include "harness/cluster/resp_client.h"
-#include "harness/soak/convergence_check.h"
+#include "cluster/await.h"
+#include "cluster/resp_client.h"
+#include "cluster/soak/convergence_check.h"
 #include "kit/runtime/cluster_options.h"
 
 #include <gmock/gmock.h>

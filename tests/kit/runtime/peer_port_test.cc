@@ -1,8 +1,8 @@
 // peer_port_test.cc: tests how dynamo-node handles malformed, idle and slow
 // peers.
-#include "harness/cluster/await.h"
-#include "harness/cluster/real_cluster.h"
-#include "harness/cluster/resp_client.h"
+#include "cluster/await.h"
+#include "cluster/real_cluster.h"
+#include "cluster/resp_client.h"
 #include "kit/runtime/cluster_options.h"
 #include "kit/runtime/raw_connection.h"
 

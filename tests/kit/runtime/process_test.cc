@@ -1,8 +1,8 @@
 // process_test.cc: tests dynamo-node's command line, startup and shutdown.
-#include "harness/base/violation.h"
-#include "harness/cluster/await.h"
-#include "harness/cluster/real_cluster.h"
-#include "harness/cluster/resp_client.h"
+#include "cluster/await.h"
+#include "cluster/real_cluster.h"
+#include "cluster/resp_client.h"
+#include "judge/support/violation.h"
 #include "kit/runtime/cluster_options.h"
 #include "kit/runtime/raw_connection.h"
 

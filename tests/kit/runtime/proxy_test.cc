@@ -1,7 +1,7 @@
 // proxy_test.cc: tests the fault-injecting proxy by controlling both ends of a
 // link.
-#include "harness/cluster/await.h"
-#include "harness/cluster/proxy.h"
+#include "cluster/await.h"
+#include "cluster/proxy.h"
 #include "kit/runtime/raw_connection.h"
 
 #include <chrono>

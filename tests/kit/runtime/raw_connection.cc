@@ -1,7 +1,7 @@
 #include "kit/runtime/raw_connection.h"
 
-#include "harness/base/violation.h"
-#include "harness/cluster/await.h"
+#include "cluster/await.h"
+#include "judge/support/violation.h"
 
 #include <cerrno>
 #include <cstring>

@@ -2,7 +2,7 @@
 // malformed input.
 #pragma once
 
-#include "harness/base/contract.h"
+#include "judge/support/contract.h"
 
 #include <cstdint>
 #include <random>

@@ -1,7 +1,7 @@
 // real_trace_test.cc: tests the traces that real nodes write.
-#include "harness/cluster/real_cluster.h"
-#include "harness/trace/reader.h"
+#include "cluster/real_cluster.h"
 #include "kit/runtime/cluster_options.h"
+#include "trace/reader.h"
 
 #include <gtest/gtest.h>
 #include <map>

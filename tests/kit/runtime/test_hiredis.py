@@ -54,7 +54,7 @@ def test_both_versions_compile(tmp_path: Path) -> None:
                 "g++",
                 "-std=c++17",
                 "-Ilabs/framework",
-                "labs/framework/harness/cluster/resp_client.cc",
+                "labs/framework/cluster/resp_client.cc",
             ],
         ):
             subprocess.run([*compiler, *include, *both], cwd=ROOT, check=True)

@@ -1,6 +1,6 @@
 // strategies_test.cc: hidden tests of part B (strategies 2 and 3, and
 // the encoded partition table).
-#include "harness/base/bytes.h"
+#include "judge/support/bytes.h"
 #include "lab1-ring/twin_model.h"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 // masking_test.cc: hidden tests of the masking register (part C) with
 // Byzantine replicas.
-#include "check/safe.h"
+#include "consistency/safe.h"
 #include "lab2-quorum/worlds_model.h"
 
 namespace judge

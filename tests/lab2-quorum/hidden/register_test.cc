@@ -1,10 +1,10 @@
 // register_test.cc: hidden tests of the register (part B).
-#include "check/acknowledged.h"
-#include "check/invented_values.h"
-#include "check/linearizable.h"
-#include "check/quorum_sizes.h"
-#include "harness/world/single_node.h"
+#include "consistency/acknowledged.h"
+#include "consistency/invented_values.h"
+#include "consistency/linearizable.h"
+#include "consistency/quorum_sizes.h"
 #include "lab2-quorum/worlds_model.h"
+#include "simulator/single_node.h"
 
 namespace judge
 {

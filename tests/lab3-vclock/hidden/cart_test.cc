@@ -1,5 +1,5 @@
 // cart_test.cc: hidden tests of cart.h.
-#include "harness/api/contract_checks.h"
+#include "judge/api/contract_checks.h"
 #include "lab3-vclock/cart_model.h"
 
 namespace judge

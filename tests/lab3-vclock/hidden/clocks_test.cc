@@ -1,5 +1,5 @@
 // clocks_test.cc: hidden tests of vclock.h.
-#include "harness/api/contract_checks.h"
+#include "judge/api/contract_checks.h"
 #include "lab3-vclock/versions_model.h"
 
 namespace judge

@@ -1,5 +1,5 @@
 // siblings_test.cc: hidden tests of siblings.h and dvv.h.
-#include "harness/api/contract_checks.h"
+#include "judge/api/contract_checks.h"
 #include "lab3-vclock/versions_model.h"
 
 namespace judge

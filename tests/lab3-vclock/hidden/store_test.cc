@@ -1,5 +1,5 @@
 // store_test.cc: hidden tests of vclock_program and dvv_program.
-#include "harness/api/contract_checks.h"
+#include "judge/api/contract_checks.h"
 #include "lab3-vclock/store_model.h"
 
 #include <set>

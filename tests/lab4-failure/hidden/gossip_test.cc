@@ -1,9 +1,9 @@
 // gossip_test.cc: hidden graded tests for gossip.
-#include "harness/world/owned_message.h"
 #include "lab4-failure/final_reads_model.h"
 #include "lab4-failure/gossip_model.h"
+#include "simulator/owned_message.h"
 
-#include "harness/base/bytes.h"
+#include "judge/support/bytes.h"
 
 namespace judge
 {

@@ -1,7 +1,7 @@
 // handoff_test.cc: hidden graded tests for hinted handoff.
-#include "harness/world/single_node.h"
 #include "lab4-failure/final_reads_model.h"
 #include "lab4-failure/store_model.h"
+#include "simulator/single_node.h"
 
 #include <set>
 

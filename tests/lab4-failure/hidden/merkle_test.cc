@@ -1,5 +1,5 @@
 // merkle_test.cc: hidden graded tests for merkle.h.
-#include "harness/api/contract_checks.h"
+#include "judge/api/contract_checks.h"
 #include "lab4-failure/merkle_model.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
 // histogram_test.cc: hidden graded tests for histogram.h.
-#include "harness/api/contract_checks.h"
+#include "judge/api/contract_checks.h"
 #include "lab5-tail/histogram_model.h"
 
 #include <algorithm>

@@ -4,7 +4,7 @@
 // without a host, which is much faster.
 //
 //     outage_seeds COUNT
-#include "harness/cases/choices.cc"
+#include "judge/cases/choices.cc"
 #include "lab4-failure/outage_cluster_model.cc"
 #include "lab4-failure/outage_model.cc"
 

@@ -66,7 +66,7 @@ def test_a_random_case_shrinks_to_a_few_steps(tmp_path: Path) -> None:
 
 
 def test_only_read_only_calls_are_omitted() -> None:
-    source = (ROOT / "labs/framework/harness/report/relevant_steps.cc").read_text()
+    source = (ROOT / "labs/framework/judge/output/relevant_steps.cc").read_text()
     functions = re.findall(r'"([a-z]+_\w+)"', source)
     assert functions
     for function in functions:

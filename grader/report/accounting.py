@@ -1,0 +1,74 @@
+"""Accounts for every student on a roster: each has a current grade, or is named with
+the reason for not having one."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import NamedTuple
+
+from grader.common.text import counted, format_names
+from grader.report import class_results
+from grader.report.class_results import Entry, LabResults, Row
+from grader.report.roster import TEST_STUDENT, Roster
+from grader.results.statuses import Status
+
+
+class Reason(NamedTuple):
+    title: str
+    advice: str = ""
+    detail: str = ""  # applies to one student only
+
+
+def without_score(row: Row, entry: Entry, roster: Roster) -> Reason:
+    """Explains why a student on the roster has no score."""
+    if entry.adjustment.excused:
+        return Reason("excused")
+    if entry.unmarked:
+        return Reason(
+            "not marked",
+            "Add the marks to the lab's marks folder. Write 0 for missing work.",
+            ", ".join(mark.title for mark in entry.unmarked),
+        )
+    waiting = entry.has_marks or entry.adjustment.bonus
+    detail = "marks and bonuses count only with a score" if waiting else ""
+    if entry.result and entry.result.receipt.text_only:
+        return Reason("only text or a link", "Ask them to upload their files.", detail)
+    if entry.result and entry.result.status == Status.REFUSED:
+        advice = "Their reports say why. To give them 0, add --zero-refused."
+        return Reason("refused", advice, detail)
+    if entry.result:
+        return Reason("unfinished", "Grade the download again.", detail)
+    if row.student.name == TEST_STUDENT:
+        return Reason("test student")
+    if row.candidates or roster.has_status(entry.lines, "submitted"):
+        advice = "Grade a current download, and resolve any unmatched submissions."
+        return Reason("no matching submission", advice, detail)
+    return Reason("no submission", detail=detail)
+
+
+def summary(
+    course_results: Sequence[LabResults], skipped: Mapping[tuple[str, int], Reason]
+) -> Iterator[str]:
+    """Yields the lines to print. `skipped` explains the cells that an import file does
+    not update, by lab ID and roster row."""
+    for index, each in enumerate(course_results):
+        if each.roster is None:
+            continue
+        names: dict[tuple[str, str], list[str]] = {}
+        graded = 0
+        for row in class_results.everybody(course_results):
+            entry = row.entries[index]
+            for line in entry.lines:
+                reason = skipped.get((each.lab.id, line))
+                if reason is None and entry.score is not None:
+                    graded += 1
+                    continue
+                title, advice, detail = reason or without_score(row, entry, each.roster)
+                name = f"{row.name} ({detail})" if detail else row.name
+                names.setdefault((title, advice), []).append(name)
+        students = counted(len(each.roster.students), "student")
+        yield f"{each.lab.label}, {students} on the roster:"
+        yield f"{graded:5} graded"
+        for (title, advice), listed in sorted(names.items()):
+            everybody = format_names(listed, limit=None)
+            yield f"{len(listed):5} {title}: {everybody}. {advice}".rstrip()

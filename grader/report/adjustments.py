@@ -1,0 +1,192 @@
+"""Interprets the instructor's decisions about individual students. The grader creates
+adjustments.toml once and never modifies it."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field, replace
+from datetime import datetime, timezone, tzinfo
+from difflib import get_close_matches
+from pathlib import Path
+from typing import Any
+
+from grader.common.errors import GraderError
+from grader.common.paths import current_course
+from grader.common.text import number
+from grader.report import decision_files, marks
+from grader.report.decision_files import NAME, Key, Line
+from grader.results.result import write_shared
+from grader.results.score import Breakdown
+from labs.course.course_file import in_zone
+from labs.course.typed_toml import due_date
+
+TEMPLATE = """\
+# Your decisions for this lab. The grader never changes this file. Edits take effect the
+# next time you run collect, report, grade or regrade. Remove the # to use an example.
+# Several markers can each have a file of their own, such as marks/ana.toml.
+#
+# Start each student's section with a login, ID, email address or name, in quotes.
+# Use the lab's own points. A score is out of the full points, including dropped tests.
+#
+# ["jdoe"]
+# score = 0                 # replaces the score from the tests
+# bonus = 5                 # is added to the score; may be negative
+# excused = true            # the lab does not count for this student
+# due = 2030-10-07          # an extension of the deadline
+# withhold = true           # omits the student's report from feedback.zip
+# comment = "Shown on the student's report."
+# submission = "asmith"     # grade jdoe on this submission, such as a partner's
+#
+# Marks for written work and check-offs count only if they have a table with points.
+# The tables are written.1, written.2, written.3 and checkoff.
+#
+# [written.1]
+# points = 2                # the maximum, which is added to the lab's points
+# "jdoe" = 1.5              # one line per student; write 0 for missing work
+#
+# [checkoff]
+# points = 4
+# "jdoe" = 4
+"""
+_POINTS = "a number, without quotes"
+_KEYS: dict[str, tuple[tuple[type, ...], str]] = {
+    "score": ((int, float), _POINTS),
+    "bonus": ((int, float), _POINTS),
+    "excused": ((bool,), "true or false, without quotes"),
+    "withhold": ((bool,), "true or false, without quotes"),
+    "comment": ((str,), "text in quotes"),
+    "submission": ((str, int), "the name of a submission or of a student, in quotes"),
+}
+
+
+@dataclass(frozen=True)
+class Adjustment:
+    """The instructor's decisions about one student in one lab."""
+
+    score: float | None = None
+    bonus: float = 0
+    excused: bool = False
+    comment: str = ""
+    submission: str = ""
+    due: datetime | None = None  # an extension
+    withhold: bool = False  # omit the student's report from feedback.zip
+
+    @property
+    def is_only_extension(self) -> bool:
+        return bool(self.due) and replace(self, due=None, comment="") == Adjustment()
+
+    def notes(self, score: Breakdown) -> list[str]:
+        """Returns sentences that explain the adjustment to the student."""
+        notes = []
+        if self.excused:
+            notes.append("The instructor excused you from this lab.")
+        elif score.override is not None:
+            earned = score.tests
+            tests = "" if earned is None else f" The tests gave {number(earned)}."
+            notes.append(
+                f"The instructor set the score to {number(score.override)}.{tests}"
+            )
+        if self.bonus and score.code is not None:
+            verb = "added" if self.bonus > 0 else "subtracted"
+            plural = "" if abs(self.bonus) == 1 else "s"
+            points = f"{number(abs(self.bonus))} point{plural}"
+            notes.append(f"The instructor {verb} {points}.")
+        if self.comment:
+            notes.append(f"Instructor's comment: {self.comment}")
+        return notes
+
+
+@dataclass(frozen=True)
+class Adjustments:
+    path: Path = Path(NAME)
+    students: dict[str, Adjustment] = field(default_factory=dict)  # by identifier
+    due: datetime | None = None
+    tables: tuple[marks.Table, ...] = ()
+    # The file that first mentions each identifier, for error messages.
+    sources: dict[str, Path] = field(default_factory=dict)
+    # Whether to skip the students who cannot be identified, instead of stopping.
+    skip_unknown: bool = False
+    zone: tzinfo | None = None  # the course's, or else that of the class's deadline
+
+    def is_late(self, own: Adjustment, submitted: str, flagged: bool) -> bool | None:
+        """Returns whether a submission is late, or None if that is unknown. `submitted`
+        is in ISO 8601, or empty. `flagged` is the platform's opinion, which does not
+        know about extensions. A deadline includes its last minute."""
+        dates = [each for each in (own.due, self.due) if each]
+        if not dates or (flagged and own.due is None):
+            return flagged
+        zone = self.zone or dates[0].tzinfo or timezone.utc
+        due = max(in_zone(each, zone) for each in dates)
+        try:
+            time = in_zone(datetime.fromisoformat(submitted), zone)
+            return time.replace(second=0, microsecond=0) > due
+        except (ValueError, OverflowError):
+            return None if flagged else False
+
+
+def create(out: Path) -> None:
+    """Writes the template unless the file exists. A course also gets marks/."""
+    if current_course() and not (out / decision_files.FOLDER).exists():
+        write_shared(out / decision_files.FOLDER / ".gitkeep", b"")
+    if not (out / NAME).exists():
+        write_shared(out / NAME, TEMPLATE.encode())
+
+
+def _value(key: Key, line: Line) -> Any:
+    """Validates a line of a student's section."""
+    who, name, (value, path) = ".".join(key[:-1]), key[-1], line
+    if marks.POINTS in name.split("_"):
+        raise GraderError(
+            f"{path}: '{who or name}' is not a table of marks; put a line such as "
+            f"points = 2 below {marks.TABLE_NAMES}"
+        )
+    if not who:
+        raise GraderError(
+            f"{path}: '{name}' is outside a student's section; put a line such as "
+            '["jdoe"] above it'
+        )
+    if key[2:]:
+        raise GraderError(
+            f'{path}: a name that contains a dot needs quotes, as in ["{who}"]'
+        )
+    where = f'{path}: in ["{who}"],'
+    if name == "due":
+        return due_date(where, value)
+    if name not in _KEYS:
+        choices = get_close_matches(name, _KEYS, 1) or [*_KEYS, "due"]
+        raise GraderError(f"{where} '{name}' is unknown; use {' or '.join(choices)}")
+    types, description = _KEYS[name]
+    if type(value) not in types or (float in types and not abs(value) < 1e6):
+        raise GraderError(f"{where} {name} must be {description}")
+    if name == "score" and value < 0:
+        raise GraderError(f"{where} score is negative; use bonus to subtract points")
+    return str(value) if name == "submission" else value
+
+
+def _class_due(out: Path, line: Line | None) -> datetime | None:
+    """Returns the class's deadline from course.toml or the given line."""
+    typed = line and due_date(f"{line.path}:", line.value)
+    course, lab = current_course(), out.resolve().name
+    if course is None or course.results(lab).resolve() != out.resolve():
+        return typed
+    typed = typed and in_zone(typed, course.zone)
+    if line and course.due.get(lab, typed) != typed:
+        raise GraderError(
+            f"{course.path} has another due date than {line.path}; delete the due line "
+            "in the second file"
+        )
+    return course.due.get(lab, typed)
+
+
+def load(out: Path) -> Adjustments:
+    """Reads a lab's adjustments and marks. Its files need not exist."""
+    lines = decision_files.read(out)
+    sources = {name: line.path for key, line in reversed(lines.items()) for name in key}
+    due = _class_due(out, lines.pop(("due",), None))
+    tables = marks.take_tables(lines, [*_KEYS, "due"])
+    students: dict[str, Adjustment] = {}
+    for key, line in lines.items():
+        section = students.get(key[0], Adjustment())
+        students[key[0]] = replace(section, **{key[-1]: _value(key, line)})
+    course = current_course()
+    zone = (course.zone if course else None) or (due.tzinfo if due else None)
+    return Adjustments(out / NAME, students, due, tables, sources, zone=zone)

@@ -1,0 +1,378 @@
+"""Finds the students who need the instructor's attention, and says what to do. The
+terminal and the overview show the same findings."""
+
+from __future__ import annotations
+
+import shlex
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+from pathlib import Path
+
+from grader.common.paths import COMMAND, current_course
+from grader.common.students import Platform
+from grader.common.text import MAX_NAMES, Advice, format_names, number
+from grader.report import class_results, decision_files, stale_marks
+from grader.report.class_results import Entry, LabResults, Row
+from grader.report.directory import describe
+from grader.report.freshness import FEEDBACK_ZIP, IMPORT_FILE
+from grader.report.matching import looks_like_a_group
+from grader.report.roster import TEST_STUDENT
+from grader.report.roster_formats import FORMATS, format_of
+from grader.intake.migrate_names import is_anonymous
+from grader.results import shard_log
+from labs.course import editions
+from labs.course.lab import Lab
+
+NEW_TEAMS = "In another team on the latest roster"
+
+
+@dataclass(frozen=True)
+class Finding:
+    """A list of students who are in the same situation in one lab."""
+
+    title: str
+    students: list[tuple[Row, str]]  # each with a detail, which may be empty
+    advice: str = ""
+    needs_action: bool = False
+
+    @property
+    def text(self) -> str:
+        return self.listing(MAX_NAMES)
+
+    def listing(self, limit: int | None = None) -> str:
+        names = (
+            f"{row.name} ({detail})" if detail else row.name
+            for row, detail in self.students
+        )
+        return f"{self.title}: {format_names(names, limit)}. {self.advice}".strip()
+
+
+def _lateness(entry: Entry) -> str:
+    time = entry.result.receipt.time.replace("T", " ") if entry.result else ""
+    due = entry.adjustment.due
+    extension = f"extension until {due:%Y-%m-%d %H:%M}" if due else ""
+    return "; ".join(filter(None, (time, extension)))
+
+
+def _score(entry: Entry) -> str:
+    score = entry.code_score if entry.unmarked else entry.score
+    return "no grade" if score is None else f"score {number(score)}"
+
+
+def _edition_finding(lab: Lab, entries: list[tuple[Row, Entry]]) -> Finding:
+    if lab.earlier_packages and lab.edition != editions.FIRST:
+        return Finding(
+            "Started from an earlier package",
+            [
+                (row, f"{number(entry.breakdown.allowance.points)} points added")
+                for row, entry in entries
+                if entry.result and entry.result.earlier_package
+                if entry.breakdown.allowance
+            ],
+            "Their files lack the comment 'Package edition', so newer parts and points "
+            "count only in their favour. If you handed out only the current package, "
+            "add --earlier-packages=no to the report or collect command.",
+        )
+    expected = (0, lab.edition, editions.latest_like(lab, lab.edition))
+    return Finding(
+        "Files from another edition of the package",
+        [
+            (row, "")
+            for row, entry in entries
+            if entry.result and entry.result.edition not in expected
+        ],
+        "They are graded like the rest of the class. If you also handed out packages "
+        "without the comment 'Package edition', grade the download again with "
+        "--earlier-packages=yes.",
+    )
+
+
+def _lab_findings(
+    lab_results: LabResults, entries: list[tuple[Row, Entry]]
+) -> Iterator[Finding]:
+    roster, file = lab_results.roster, lab_results.adjustments.path
+    submitted = [(row, entry, entry.result) for row, entry in entries if entry.result]
+    unlisted = [each for each in submitted if roster and not each[1].lines]
+    anonymous = [(row, "") for row, _, result in submitted if is_anonymous(result)]
+    absent = [
+        row
+        for row, entry in entries
+        if entry.lines
+        and not (entry.result or entry.adjustment.excused)
+        and entry.code_score is None
+        and row.student.name != TEST_STUDENT
+    ]
+    yield Finding(
+        "Ambiguous submissions",
+        [
+            (row, f'submission = "{result.student.file}"; could belong to {owners}')
+            for row, _, result in unlisted
+            if (owners := " or ".join(map(describe, row.candidates)))
+        ],
+        f"Nobody gets these grades until you add each submission line to its owner's "
+        f"section in {file}.",
+        needs_action=True,
+    )
+    yield Finding(
+        "Listed separately, but possibly the same student",
+        [
+            (row, "or " + ", ".join(f"'{each.name}'" for each in row.candidates))
+            for row, _, _ in submitted
+            if row.candidates and roster is None
+        ],
+        "Add a roster to identify them.",
+    )
+    yield Finding(
+        "Anonymous submissions",
+        anonymous,
+        "Canvas cannot import grades for anonymous codes. Turn off anonymous grading "
+        "for the assignment, then download and grade the submissions again.",
+        needs_action=True,
+    )
+    yield Finding(
+        "Not on the roster",
+        [
+            (row, _score(entry))
+            for row, entry, result in unlisted
+            if not row.candidates and not is_anonymous(result)
+        ],
+        "They have probably left the course, and their grades will not be imported. "
+        "Otherwise, check that the roster is current and belongs to this assignment.",
+    )
+    team_sizes = Counter(entry.team for _, entry, _ in submitted)
+    yield Finding(
+        "Possible group submissions",
+        [
+            (row, f'submission = "{result.student.file}"; named {result.student.name}')
+            for row, entry, result in submitted
+            if absent
+            and entry.lines
+            and team_sizes[entry.team] == 1
+            and looks_like_a_group(result.student, row.student)
+        ],
+        "Canvas names only one member of a group. To give the others the same grade, "
+        f"add the submission line to their sections in {file}.",
+        needs_action=True,
+    )
+    yield Finding("No submission", [(row, "") for row in absent])
+    yield Finding(
+        "Submitted only text or a link",
+        [(row, "") for row, _, result in submitted if result.receipt.text_only],
+        "Ask them to upload their files.",
+    )
+    yield Finding(
+        "Draft or reopened in Moodle",
+        [
+            (row, "")
+            for row, entry, _ in submitted
+            if roster and roster.has_status(entry.lines, "draft", "reopened")
+        ],
+        f"Their files were graded anyway. To overrule that, set a score in {file}.",
+    )
+    yield Finding(
+        "Latest submission has no grade",
+        [
+            (row, str(entry.newer.status))
+            for row, entry, result in submitted
+            if entry.newer and entry.newer.submission != result.submission
+        ],
+        "The grade of their previous submission counts.",
+    )
+    yield Finding(
+        "Submitted late",
+        [(row, _lateness(entry)) for row, entry, _ in submitted if entry.late],
+    )
+    yield Finding(
+        "Used an extension",
+        [(row, _lateness(entry)) for row, entry, _ in submitted if entry.late is None],
+        "The download has no submission times, so check them on your platform.",
+    )
+    yield Finding(
+        NEW_TEAMS,
+        [
+            (row, f"{roster.students[line].group or 'no team'}, now {new or 'no team'}")
+            for row, entry in entries
+            for line in entry.lines
+            if roster and (new := roster.new_teams.get(line)) is not None
+        ],
+        "This lab keeps the teams with which it was graded. If those were wrong, add "
+        f"--lab {lab_results.lab.id} --new-teams to a command with --roster.",
+    )
+    yield Finding(
+        "Submitted under several names",
+        [(row, _score(entry)) for row, entry, _ in submitted if entry.others],
+        "The latest submission counts. If the submission times are unknown, the "
+        "highest-scoring one counts.",
+    )
+    if lab_results.lab.earlier_packages or not current_course():
+        yield _edition_finding(lab_results.lab, entries)
+    yield Finding(
+        "Changed since you marked or scored it",
+        [(each.row, each.text) for each in stale_marks.find(lab_results, entries)],
+        "Mark the new work, or keep these values by adding --confirm-marks STUDENT to "
+        "the report or collect command.",
+        needs_action=True,
+    )
+    yield Finding(
+        "Above the maximum",
+        [
+            (row, f"{number(score.code)} of {number(score.code_max)}")
+            for row, score in ((row, entry.breakdown) for row, entry in entries)
+            if score.code is not None and score.code > score.code_max
+        ],
+        f"Check that their scores and bonuses in {file} are points, not percentages.",
+    )
+    yield Finding(
+        "Bonus without a score",
+        [
+            (row, "")
+            for row, entry in entries
+            if entry.adjustment.bonus
+            and entry.code_score is None
+            and not entry.adjustment.excused
+        ],
+        f"The bonus counts only if you also set a score in {file}.",
+        needs_action=True,
+    )
+
+
+def _mark_findings(
+    lab_results: LabResults, entries: list[tuple[Row, Entry]]
+) -> Iterator[Finding]:
+    file = lab_results.adjustments.path
+    marks = file.with_name(decision_files.FOLDER)
+    for blank in lab_results.marks:
+        yield Finding(
+            f"{blank.title} not marked",
+            [
+                (row, "")
+                for row, entry in entries
+                # The grades of students who are not on the roster are not imported.
+                if blank in entry.unmarked and (entry.lines or not lab_results.roster)
+            ],
+            f"They have no total, and are not exported, until they have a line under "
+            f"[{blank.table}] in {marks}/. Write 0 for missing work.",
+            needs_action=True,
+        )
+    yield Finding(
+        "Marks without a score",
+        [
+            (row, "")
+            for row, entry in entries
+            if entry.has_marks
+            and entry.code_score is None
+            and not entry.adjustment.excused
+        ],
+        f"The marks count only if their code is graded or you set a score in {file}.",
+        needs_action=True,
+    )
+
+
+def findings(
+    course_results: Sequence[LabResults], accounted: bool = False
+) -> list[Finding]:
+    """With `accounted`, omits the students who are on the roster but have no score,
+    because accounting.summary() names them."""
+    rows, found = class_results.everybody(course_results), []
+    for index, lab_results in enumerate(course_results):
+        suffix = f" ({lab_results.lab.id})" if len(course_results) > 1 else ""
+        entries = [(row, row.entries[index]) for row in rows]
+        for find in (_lab_findings, _mark_findings):
+            for each in find(lab_results, entries):
+                students = [
+                    (row, detail)
+                    for row, detail in each.students
+                    if not (accounted and row.entries[index].lines)
+                    or row.entries[index].score is not None
+                    or each.title == NEW_TEAMS
+                ]
+                found.append(
+                    replace(each, title=each.title + suffix, students=students)
+                )
+    return [each for each in found if each.students]
+
+
+def shard_warnings(course_results: Sequence[LabResults]) -> list[str]:
+    return [
+        f"{each.lab.label} is incomplete, because these shards of "
+        f"{shard_log.shard_count(each.folder)} have not finished grading the current "
+        f"submissions: {','.join(map(str, missing))}. Run them again"
+        for each in course_results
+        if (missing := shard_log.unfinished(each.folder))
+    ]
+
+
+def deadline_warnings(course_results: Sequence[LabResults]) -> Iterator[str]:
+    """Warns about extensions for unknown students, and about a missing time zone."""
+    rows = class_results.everybody(course_results)
+    for index, each in enumerate(course_results):
+        typed = each.adjustments
+        extensions = {who: own for who, own in typed.students.items() if own.due}
+        applied = {id(row.entries[index].adjustment) for row in rows}
+        if unknown := [
+            who for who, own in extensions.items() if id(own) not in applied
+        ]:
+            yield (
+                f"these students have an extension for {each.lab.id}, but have not "
+                f"submitted and are on no roster: {format_names(unknown)}. Check the "
+                "spelling, or add a current --roster"
+            )
+        dates = filter(None, (typed.due, *(own.due for own in extensions.values())))
+        times = filter(None, (result.receipt.time for result in each.results))
+        lacks_zone = not typed.zone and any(not due.tzinfo for due in dates)
+        if lacks_zone and any(datetime.fromisoformat(time).tzinfo for time in times):
+            yield (
+                f"the due date of {each.lab.id} was taken to be in UTC; set timezone "
+                "in course.toml, or add an offset such as -07:00 to the due date"
+            )
+
+
+def platform_of(course_results: Sequence[LabResults]) -> Platform:
+    """Returns the platform that the grades go to: the roster's if it is known, and
+    otherwise the one from which most submissions came."""
+    listed = [each.roster.platform for each in course_results if each.roster]
+    downloaded = Counter(
+        Platform.CANVAS if result.student.canvas else result.receipt.platform
+        for each in course_results
+        for result in each.results
+    )
+    candidates = [*listed, *(platform for platform, _ in downloaded.most_common(1))]
+    return next((each for each in candidates if each in FORMATS), Platform.UNKNOWN)
+
+
+def _import_instructions(course_results: Sequence[LabResults], out: Path) -> Advice:
+    """Explains how to import the grades. The import must start from a fresh export, so
+    that it does not undo changes that were made on the platform."""
+    platform = platform_of(course_results)
+    format_ = format_of(platform)
+    labs = [each.lab for each in course_results]
+    if platform == Platform.MOODLE and len(labs) > 1:  # a worksheet holds only one lab
+        labs, out = labs[:1], course_results[0].folder
+    flags = class_results.flags(labs, out)
+    export = f"{platform.lower() or 'roster'}.csv"
+    command = shlex.join([*COMMAND, "collect", *flags, "--roster", export])
+    upload = format_.upload.format(file=f"the resulting {IMPORT_FILE}")
+    return Advice(
+        f"To import the grades into {platform or 'your course platform'}, "
+        f"{format_.export} as {export}, run {command}, and {upload}.",
+        [command],
+    )
+
+
+def feedback_instructions(course_results: Sequence[LabResults]) -> list[str]:
+    """Explains how to upload the zip files of feedback that have been written."""
+    found = []
+    for each in course_results:
+        platform, path = platform_of([each]), each.folder / FEEDBACK_ZIP
+        text = format_of(platform).feedback
+        if text and path.is_file():
+            found.append(f"To return the reports, {text.format(file=path)}.")
+    return found
+
+
+def instructions(course_results: Sequence[LabResults], out: Path) -> list[str]:
+    """Explains how to return the grades and the reports to the platform."""
+    grades = _import_instructions(course_results, out)
+    return [grades, *feedback_instructions(course_results)]

@@ -1,0 +1,84 @@
+"""Detects gradebooks, import files and reports that no longer show the current grades.
+
+These files exist both in each lab's folder and, for several labs, in the parent folder.
+Each folder records a fingerprint of the grades from which its files were generated.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Sequence
+from functools import cached_property
+from pathlib import Path
+from typing import Any
+
+from grader.common.errors import GraderError
+from grader.report import class_results
+from grader.report.class_results import Entry, LabResults
+from grader.results.result import read_json, write_shared
+
+NAME = ".generated.json"
+GRADEBOOK, IMPORT_FILE = "gradebook.csv", "import.csv"
+REPORTS, FEEDBACK_ZIP = "students", "feedback.zip"
+
+
+def _state(entry: Entry) -> str:
+    work = [
+        (result.student.file, result.graded_at, result.receipt.feedback)
+        for result in filter(None, (entry.result, entry.newer))
+    ]
+    marks, notes = [mark.value for mark in entry.marks], entry.adjustment_notes
+    notes += ["withheld"] * entry.adjustment.withhold + ["late"] * bool(entry.late)
+    notes += [mark.answer for mark in entry.marks if mark.answer]
+    if not (work or notes or entry.has_marks):
+        return ""
+    return repr((entry.lines, work, entry.code_score, entry.max, marks, notes))
+
+
+def recorded(path: Path) -> dict[str, str]:
+    """Returns the fingerprint of each lab that a file was generated from, if known."""
+    found = _load(path.parent).get(path.name)
+    return found if isinstance(found, dict) else {}
+
+
+def _load(folder: Path) -> dict[str, Any]:
+    try:
+        return read_json(folder / NAME) or {}
+    except GraderError:
+        return {}  # all files are then reported as outdated
+
+
+class Freshness:
+    def __init__(self, course_results: Sequence[LabResults]) -> None:
+        self.course_results = course_results
+
+    @cached_property
+    def fingerprints(self) -> dict[str, str]:
+        rows, found = class_results.everybody(self.course_results), {}
+        for index, each in enumerate(self.course_results):
+            states = sorted(_state(row.entries[index]) for row in rows)
+            data = "".join([*states, *each.waivers]).encode()
+            roster = each.roster.without_grades if each.roster else b""
+            found[each.lab.id] = hashlib.sha256(data + roster).hexdigest()
+        return found
+
+    def expected(self, path: Path) -> dict[str, str]:
+        own = [e.lab.id for e in self.course_results if e.folder == path.parent]
+        return {lab: self.fingerprints[lab] for lab in own or self.fingerprints}
+
+    def record(self, path: Path) -> None:
+        table = _load(path.parent) | {path.name: self.expected(path)}
+        write_shared(path.parent / NAME, json.dumps(table).encode())
+
+    def is_current(self, path: Path) -> bool:
+        return path.exists() and self.expected(path).items() <= recorded(path).items()
+
+    def outdated(self) -> list[Path]:
+        folders = {each.folder for each in self.course_results}
+        folders |= {
+            e.folder.parent for e in self.course_results if e.folder.name == e.lab.id
+        }
+        names = GRADEBOOK, IMPORT_FILE, REPORTS, FEEDBACK_ZIP
+        paths = [folder / name for folder in sorted(folders) for name in names]
+        return [path for path in paths if path.exists() and not self.is_current(path)]

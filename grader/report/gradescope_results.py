@@ -1,0 +1,150 @@
+"""Writes results in Gradescope's results.json format."""
+
+import json
+from pathlib import Path
+from typing import Any
+
+from grader.common.errors import GraderError
+from grader.common.text import OUTPUT_MAX, cut, one_line, visible
+from grader.report.class_results import Entry, Row
+from grader.report.visibility import ShownStatus, ShownTest, view
+from grader.results.result import write_atomically
+from labs.course.lab import total
+
+
+def results_json(row: Row, hidden: str = "visible") -> dict[str, Any]:
+    """Returns the student-visible results in Gradescope's format. A student who did not
+    submit any lab gets 0 points and an explanation. `hidden` is the visibility of
+    everything that depends on the hidden tests."""
+    if not row.counts and not all(result.complete for result in row.results):
+        raise GraderError(
+            f"{one_line(row.student.name)} has no complete grade; rerun grading "
+            "before you export"
+        )
+    several = len(row.entries) > 1
+    tests: list[dict[str, Any]] = []
+    output: list[str] = []
+    for entry in row.entries:
+        suffix = f" ({entry.lab.label})" if several else ""
+        heading = f"{entry.lab.label}\n" if several else ""
+        if entry.result is None:
+            lines = ["No files were submitted for this lab.", *entry.adjustment_notes]
+            output.append(heading + visible("\n\n".join(lines)))
+            tests += _other_items(entry, suffix)
+            continue
+        student_view = view(entry)
+        paragraphs = [student_view.note] if student_view.note else []
+        if hidden == "visible":
+            paragraphs += map(visible, entry.breakdown.reasons)
+        paragraphs += map(visible, entry.adjustment_notes)
+        paragraphs += [f"{n.message}\n{n.log}".strip() for n in student_view.needs]
+        paragraphs += (
+            [f"Build log:\n{student_view.build_log}"] if student_view.build_log else []
+        )
+        if paragraphs:
+            output.append(heading + "\n\n".join(paragraphs))
+        prefix = f"{entry.lab.id.removeprefix('lab')}." if several else ""
+        tests += [_test(entry, test, prefix) for test in student_view.tests]
+        tests += _other_items(entry, suffix)
+    for test in tests:
+        if "public" not in test.get("tags", ()):
+            test["visibility"] = hidden
+    table: dict[str, Any] = {
+        "score": row.score,
+        "execution_time": round(row.spent_ms / 1000),
+        "output_format": "text",
+        "test_output_format": "text",
+        "test_name_format": "text",
+        "visibility": "visible",
+        "stdout_visibility": "hidden",
+        "extra_data": _extra(row),
+        "tests": tests,
+    }
+    measures = row.measures
+    if measures:
+        table["leaderboard"] = [
+            {
+                "name": measure.title,
+                "value": measure.value,
+                "order": "asc" if measure.best == "least" else "desc",
+            }
+            for measure in measures
+        ]
+    if output:
+        table["output"] = cut("\n\n".join(output), OUTPUT_MAX)
+    return table
+
+
+def _other_items(entry: Entry, suffix: str) -> list[dict[str, Any]]:
+    """Returns entries for the points that do not come from tests, so that all entries
+    add up to the total."""
+    score, items = entry.breakdown, []
+    if deduction := score.deduction:
+        title = "Deduction" if deduction.points > 0 else "Repeated failures"
+        items.append(_item(title + suffix, -deduction.points, deduction.reason))
+    if allowance := score.allowance:
+        items.append(_item(f"Scaling{suffix}", allowance.points, allowance.reason))
+    if change := total([score.code or 0, -(score.tests or 0)]):
+        notes = " ".join(entry.adjustment_notes)
+        items.append(_item(f"Adjustment{suffix}", change, notes))
+    return items + [
+        _item(mark.title + suffix, mark.value, "Marked by hand.", mark.max)
+        for mark in entry.marks
+        if mark.value is not None and score.score is not None
+    ]
+
+
+def _item(name: str, points: float, text: str, maximum: float = 0) -> dict[str, Any]:
+    return {
+        "name": name,
+        "score": points,
+        "max_score": maximum,
+        "visibility": "visible",
+        "status": ShownStatus.FAILED if points < maximum else ShownStatus.PASSED,
+        "output": visible(text),
+    }
+
+
+def _extra(row: Row) -> Any:
+    """Returns the submission hash, versions and sandbox level for each lab."""
+    each: list[Any] = [
+        {
+            "lab": result.lab,
+            "lab_version": result.lab_version,
+            "grader": result.grader,
+            "submission": result.submission,
+            "sandbox": result.level,
+        }
+        for result in row.results
+    ]
+    return each[0] if each and len(row.entries) == 1 else {"labs": each}
+
+
+def _test(entry: Entry, test: ShownTest, prefix: str) -> dict[str, Any]:
+    table: dict[str, Any] = {
+        "name": test.name,
+        "number": prefix + test.number,
+        "score": test.points,
+        "max_score": test.max,
+        "visibility": "visible",
+        "tags": [
+            f"part {entry.lab.part_name(test.part)}",
+            "hidden" if test.hidden else "public",
+        ],
+    }
+    if test.status != ShownStatus.NOT_RUN:
+        table["status"] = "failed" if test.status == ShownStatus.FAILED else "passed"
+        table["output"] = cut(test.message, OUTPUT_MAX)
+    else:
+        table["output"] = "Not run."
+    return table
+
+
+def dump(table: dict[str, Any]) -> bytes:
+    return (json.dumps(table, indent=1) + "\n").encode("ascii")
+
+
+def write_results(row: Row, folder: Path, hidden: str = "visible") -> None:
+    target = folder / "results"
+    target.mkdir(parents=True, exist_ok=True)
+    write_atomically(target / "results.json", dump(results_json(row, hidden)))

@@ -1,0 +1,354 @@
+"""Fills the grades into a gradebook that was exported from a course platform.
+
+Only the cells of students who have a score change, and only if they are empty or hold a
+value that the grader wrote (see written_cells.py). Students who are not on the roster
+get no row, because the platform could match such a row to the wrong student.
+"""
+
+from __future__ import annotations
+
+import csv
+import io
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from decimal import ROUND_HALF_UP, Decimal
+
+from grader.common.errors import GraderError
+from grader.common.students import Platform
+from grader.common.text import FORMULA_STARTS, format_names, number
+from grader.report import class_results, roster_formats, stale_marks
+from grader.report.accounting import Reason, without_score
+from grader.report.class_results import Entry, LabResults, Row
+from grader.report.directory import Directory
+from grader.report.roster import (
+    FIRST,
+    GROUP,
+    LAST,
+    NAME,
+    PARTICIPANT,
+    SUBMITTED,
+    Roster,
+)
+from grader.report.roster_formats import (
+    MOODLE_GRADE,
+    MOODLE_MAX,
+    MOODLE_MODIFIED,
+    MOODLE_UNLOCKED,
+    value,
+)
+from grader.report.written_cells import WrittenCells
+from grader.results.score import scaled
+from labs.course.lab import Lab
+
+EVERYBODY = "all"  # the value of --overwrite that selects every student
+OUTDATED_MARK = Reason(
+    "not exported because of an outdated mark",
+    "Mark the new answers, or add --confirm-marks STUDENT.",
+)
+
+
+@dataclass(frozen=True)
+class Choices:
+    """The options of the collect command."""
+
+    column: str | None = None
+    keep_scores: bool = False  # fill in only empty cells
+    overwrite: Sequence[str] = ()  # students whose cells may always be overwritten
+    scale: bool = True
+    tabs: bool = False  # separate cells with tabs, for a file named .xls
+
+
+@dataclass
+class Filled:
+    """A roster with the grades filled in."""
+
+    text: str = ""
+    written: int = 0  # the number of cells that hold the student's current grade
+    changed: set[int] = field(default_factory=set)  # the rows that the import changes
+    # The reason why each cell is not updated, by lab ID and stored roster row.
+    skipped: dict[tuple[str, int], Reason] = field(default_factory=dict)
+    notes: list[str] = field(default_factory=list)
+    warnings: list[str] = field(default_factory=list)
+
+
+def _canonical(cell: str) -> str:
+    """Returns a form of a cell that does not depend on how numbers are formatted."""
+    parsed = value(cell)
+    return cell.strip().upper() if parsed is None else number(parsed)
+
+
+def _shown_decimals(worksheet: Roster) -> int:
+    """Returns the number of decimals to which Moodle has rounded the grades."""
+    titles = MOODLE_GRADE, MOODLE_MAX
+    cells = (worksheet.cell(line, t) for line in worksheet.students for t in titles)
+    return max(map(len, re.findall(r"[.,](\d+)", " ".join(cells))), default=0)
+
+
+class _Writer:
+    def __init__(self, roster: Roster, choices: Choices) -> None:
+        rows = [list(row) for row in roster.rows]
+        self.roster = replace(roster, header=list(roster.header), rows=rows)
+        self.choices, self.moodle = choices, roster.platform == Platform.MOODLE
+        self.decimals = _shown_decimals(roster) if self.moodle else 2
+        self.format = roster_formats.format_of(roster.platform)
+        self.filled = Filled(warnings=list(roster.warnings))
+        self.listed: dict[str, list[str]] = {}  # the students named in each warning
+        self.forced = self.forced_lines()
+
+    def forced_lines(self) -> set[int]:
+        students = self.roster.students
+        if EVERYBODY in self.choices.overwrite:
+            return set(students)
+        lines, directory = list(students), Directory([[s] for s in students.values()])
+        forced = set()
+        for who in self.choices.overwrite:
+            found = directory.find(who)
+            if len(found) != 1:
+                raise GraderError(
+                    f"--overwrite {who}: "
+                    + ("several students match" if found else "no student matches")
+                    + "; use a login, ID or email address from the roster"
+                )
+            forced.add(lines[found[0]])
+        return forced
+
+    def column(self, lab: Lab, points: float) -> int:
+        roster, wanted = self.roster, self.choices.column
+        if self.moodle:
+            wanted = MOODLE_GRADE  # Moodle imports no other column
+        index = roster_formats.find_column(roster.header, lab, wanted)
+        if index is None:
+            return self.add_column(lab, wanted or lab.label, number(points))
+        return index
+
+    def add_column(self, lab: Lab, title: str, points: str) -> int:
+        roster = self.roster
+        index = len(roster.header) - (roster.platform == Platform.BRIGHTSPACE)
+        roster.header.insert(
+            index, self.format.new_column.format(title=title, points=points)
+        )
+        for line, row in enumerate(roster.rows):
+            row.insert(index, roster.number(points) if line == roster.points else "")
+        self.filled.warnings.append(
+            f"the roster has no column for {lab.label}, so one was added, and the "
+            "import will create a new assignment; if the assignment already exists, "
+            "specify its column with --column"
+        )
+        return index
+
+    def maximum(self, index: int) -> float | None:
+        """Returns the points that a column is worth, if the roster states them."""
+        roster = self.roster
+        if self.moodle:
+            cells = (roster.cell(line, MOODLE_MAX) for line in roster.students)
+            return next(filter(None, map(value, cells)), None)
+        if roster.points is not None:
+            return value(roster.rows[roster.points][index])
+        return roster_formats.maximum_in_title(roster.header[index])
+
+    def cannot_scale(self, title: str) -> None:
+        problem = (
+            f"the roster has no maximum (points possible) for the column {title!r}, so "
+            "the scores cannot be scaled"
+        )
+        if self.roster.platform or self.roster.points is not None:
+            raise GraderError(
+                f"{problem}; use an unmodified export, or add --no-scale to write the "
+                "lab's own points"
+            )
+        self.filled.notes.append(f"Note: {problem}.")  # a hand-made list has none
+
+    def mention(self, warning: str, name: str) -> None:
+        self.listed.setdefault(warning, []).append(name)
+
+    def new_value(self, entry: Entry, name: str, maximum: float | None) -> str:
+        """Returns the text for a student's cell, or "" to leave the cell unchanged."""
+        if entry.adjustment.excused:
+            return self.format.excused
+        if entry.score is None:
+            return ""
+        target = maximum if maximum and self.choices.scale else entry.max
+        score = scaled(entry.score, entry.max, target)
+        if self.moodle and maximum and score > maximum:
+            self.mention(
+                "these grades were capped, because Moodle allows no extra points",
+                f"{name} ({number(score)})",
+            )
+            score = maximum
+        return number(score)
+
+    def as_exported(self, cell: str) -> str:
+        """Returns the value that an export shows after `cell` has been imported."""
+        if self.decimals >= 2 or value(cell) is None:
+            return cell
+        step = Decimal(10) ** -self.decimals
+        return number(float(Decimal(cell).quantize(step, ROUND_HALF_UP)))
+
+    def write(
+        self, line: int, index: int, new: str, name: str, written: WrittenCells
+    ) -> Reason | None:
+        """Fills in a cell, or returns the reason for leaving it unchanged."""
+        key, cells = self.roster.students[line].key, self.roster.rows[line]
+        old, history = _canonical(cells[index]), written.get(key, [])
+        empty = old.lower() in self.format.ungraded
+        ours = [each for each in history if self.as_exported(each) == old]
+        if ours:
+            history = written[key] = history[history.index(ours[0]) :]
+        current = set(ours or [old]) == {new}
+        change = f"kept {cells[index].strip() or 'empty'}, graded {new}"
+        locked = self.moodle and self.roster.cell(line, MOODLE_UNLOCKED).lower() == "no"
+        if locked and not current:
+            advice = "Remove the lock or override in Moodle's gradebook."
+            return Reason("locked", advice, change)
+        if not (empty or ours or line in self.forced):
+            written.pop(key, None)  # the instructor has taken over this cell
+            advice = (
+                "The grader did not write these values. To replace them, add "
+                f"--overwrite STUDENT or --overwrite {EVERYBODY}."
+            )
+            return None if current else Reason("kept", advice, change)
+        if self.choices.keep_scores and not (empty or current):
+            return Reason("kept because of --keep-scores", detail=change)
+        written[key] = [*(each for each in history if each != new), new]
+        if not current or (line in self.forced and old != new):
+            cells[index] = self.roster.number(new)
+            self.filled.changed.add(line)
+            if not empty:
+                self.mention("these grades were updated", f"{name} ({old} to {new})")
+        return None
+
+    def skip(
+        self, row: Row, entry: Entry, roster: Roster, cell: str, history: list[str]
+    ) -> Reason:
+        """Explains why there is nothing to write into a student's cell."""
+        reason, old = without_score(row, entry, roster), _canonical(cell)
+        if entry.adjustment.excused:
+            advice = (
+                f"{roster.platform} cannot import exemptions, so excuse them there."
+            )
+            reason = reason._replace(advice=advice)
+        if old in map(self.as_exported, history) and not entry.unmarked:
+            return reason._replace(detail=f"clear the {old} that you imported earlier")
+        return reason
+
+    def fill_lab(
+        self,
+        lab_results: LabResults,
+        entries: list[tuple[Row, Entry]],
+        written: WrittenCells,
+    ) -> None:
+        lab, points = lab_results.lab, lab_results.points
+        width = len(self.roster.header)
+        index = self.column(lab, points)
+        maximum = self.maximum(index)
+        if not maximum and self.choices.scale and len(self.roster.header) == width:
+            self.cannot_scale(self.roster.header[index])
+        if maximum and number(maximum) != number(points):
+            self.filled.notes.append(
+                f"{lab.label} is worth {number(points)} points, and its column is "
+                f"worth {number(maximum)}. The scores were "
+                + ("scaled." if self.choices.scale else "not scaled.")
+            )
+        stored = lab_results.roster
+        assert stored is not None
+        # The stored copy has the same students, but lacks the export's other rows.
+        exported = dict(zip(stored.students, self.roster.students))
+        stale = {
+            each.row.student.file: each.text
+            for each in stale_marks.find(lab_results, entries)
+            if each.blocks_export
+        }
+        for row, entry in entries:
+            new = self.new_value(entry, row.name, maximum) if entry.lines else ""
+            for line in entry.lines:
+                reason: Reason | None
+                if entry.score is not None and row.student.file in stale:
+                    reason = OUTDATED_MARK._replace(detail=stale[row.student.file])
+                elif new:
+                    reason = self.write(exported[line], index, new, row.name, written)
+                else:
+                    cell = self.roster.rows[exported[line]][index]
+                    history = written.get(stored.students[line].key, [])
+                    reason = self.skip(row, entry, stored, cell, history)
+                if reason is None:
+                    self.filled.written += 1
+                else:
+                    self.filled.skipped[lab.id, line] = reason
+
+    def trim_worksheet(self) -> None:
+        """Removes the unchanged rows and the comments. Moodle exports rounded grades
+        and plain text, and would store them in place of the originals."""
+        roster, lines = self.roster, sorted(self.filled.changed)
+        omitted = PARTICIPANT, SUBMITTED
+        names = [i for title, i in roster.columns.items() if title not in omitted]
+        titles = [MOODLE_GRADE, MOODLE_MAX, MOODLE_MODIFIED]
+        if any(roster.cell(line, MOODLE_MODIFIED) != "-" for line in lines):
+            self.filled.notes.append(
+                "Moodle may mistake a fresh worksheet for an outdated one. If it skips "
+                "grades, tick 'Allow updating records that have been modified more "
+                "recently' when you upload the file."
+            )
+        roster.rows = [
+            [f"Participant {roster.students[line].participant}"]
+            + [roster.rows[line][i] for i in names]
+            + [roster.cell(line, title) for title in titles]
+            for line in lines
+        ]
+        roster.header = [PARTICIPANT, *(roster.header[i] for i in names), *titles]
+
+    def escape_names(self) -> None:
+        """Stops spreadsheets from running text that students chose as a formula."""
+        roster = self.roster
+        titles = {NAME, LAST, FIRST, GROUP}
+        columns = [index for title, index in roster.columns.items() if title in titles]
+        for row in roster.rows:
+            for index in columns:
+                harmless = re.fullmatch(r'-|="[^"]*"', row[index])
+                if row[index].startswith(FORMULA_STARTS) and not harmless:
+                    row[index] = "'" + row[index]
+
+    def text(self) -> str:
+        """Returns the roster as CSV. Only Canvas detects semicolons as delimiters, and
+        it does not accept a byte order mark before LastName."""
+        roster, out = self.roster, io.StringIO(newline="")
+        semicolons = roster.delimiter == ";" or (
+            roster.delimiter == "\t" and roster.decimal_comma
+        )
+        like_canvas = roster.platform in (Platform.CANVAS, Platform.UNKNOWN)
+        delimiter = ";" if semicolons and like_canvas else ","
+        if self.choices.tabs and roster.platform == Platform.BLACKBOARD:
+            delimiter = "\t"
+        writer = csv.writer(out, delimiter=delimiter, lineterminator="\r\n")
+        writer.writerows([roster.header, *roster.rows])
+        bom = "\ufeff" if roster.bom and roster.header[0] != LAST else ""
+        return bom + out.getvalue()
+
+
+def fill(
+    roster: Roster,
+    course_results: Sequence[LabResults],
+    choices: Choices,
+    written: Mapping[str, WrittenCells],
+) -> Filled:
+    """Writes the grades into an export, which must be the stored roster of all labs.
+    Updates `written`, which has an item for each lab ID."""
+    writer, rows = _Writer(roster, choices), class_results.everybody(course_results)
+    for index, lab_results in enumerate(course_results):
+        entries = [(row, row.entries[index]) for row in rows]
+        writer.fill_lab(lab_results, entries, written[lab_results.lab.id])
+    writer.escape_names()
+    if writer.moodle:
+        writer.trim_worksheet()
+    filled = writer.filled
+    filled.text = writer.text()
+    filled.warnings += [
+        f"{warning}: {format_names(names, limit=None)}"
+        for warning, names in writer.listed.items()
+    ]
+    if roster.platform == Platform.UNKNOWN:
+        filled.warnings.append(
+            "this roster is not a gradebook from Canvas, Moodle, Brightspace or "
+            "Blackboard with column titles in English, so they cannot import the result"
+        )
+    return filled

@@ -1,0 +1,123 @@
+"""Reports every grade that is lower than it was after the previous command.
+
+Each copy of a results folder has its own snapshot of the grades, which git ignores.
+Changes that come from an edited file or from a colleague are therefore reported too.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+from typing import NamedTuple
+
+from grader.common.errors import GraderError
+from grader.common.text import number, one_line
+from grader.report import class_results
+from grader.report.class_results import Entry, LabResults, Row
+from grader.results.result import read_json, write_shared
+from labs.course.lab import Lab
+
+SNAPSHOT = ".local/grades.json"
+
+
+class Grade(NamedTuple):
+    """A student's grade, followed by the facts that it is based on."""
+
+    code: float | None
+    code_max: float
+    total: float | None
+    total_max: float
+    tests: float | None
+    author: str
+    submission: str
+    waivers: str
+    adjustment: list[float | None]
+    marks: list[float | None]
+
+
+def _grade(entry: Entry, waivers: str) -> Grade:
+    score, result = entry.breakdown, entry.result
+    return Grade(
+        score.code,
+        score.code_max,
+        score.score,
+        score.max,
+        score.tests,
+        result.student.file if result else "",
+        result.submission[:12] if result else "",
+        waivers,
+        [entry.adjustment.score, entry.adjustment.bonus],
+        [each for mark in entry.marks for each in (mark.value, mark.max)],
+    )
+
+
+def _reasons(old: Grade, new: Grade) -> Iterator[str]:
+    if old.author != new.author:
+        yield "another submission counts" if new.author else "no submission matches"
+    elif old.submission != new.submission:
+        yield "another attempt was graded"
+    elif old.waivers != new.waivers:
+        yield "a test was dropped, passed or restored"
+    elif (old.tests, old.code_max) != (new.tests, new.code_max):
+        yield "a regrade or a change of the points"
+    if old.adjustment != new.adjustment:
+        yield "the score or bonus was edited"
+    if old.marks != new.marks:
+        yield "the marks changed"
+
+
+def _fall(old: Grade, new: Grade) -> str:
+    """Describes a fall in the percentage. Ignores the marks while some are missing."""
+    before, old_max, after, new_max = old.code, old.code_max, new.code, new.code_max
+    if new.total is not None and old.total is not None:
+        before, old_max = old.total, old.total_max
+    if new.total is not None:
+        after, new_max = new.total, new.total_max
+    if not before or round((after or 0) / new_max - before / old_max, 6) >= 0:
+        return ""
+    now = "no grade" if after is None else f"{number(after)}/{number(new_max)}"
+    reasons = "; ".join(_reasons(old, new))
+    return f"from {number(before)}/{number(old_max)} to {now} ({reasons})"
+
+
+def _keys(row: Row) -> Iterator[str]:
+    """Yields a student's identifiers, starting with the most stable one."""
+    for kind in ("canvas", "id", "login", "email", "file"):
+        if value := getattr(row.student, kind):
+            yield f"{kind} {value}"
+
+
+def _load(path: Path) -> dict[str, Grade]:
+    try:
+        return {key: Grade(*each) for key, each in (read_json(path) or {}).items()}
+    except (GraderError, TypeError):
+        return {}  # the next snapshot replaces the damaged one
+
+
+def update(lab_results: LabResults, entries: Sequence[tuple[Row, Entry]]) -> list[str]:
+    """Takes a new snapshot, and returns a line for each grade that has fallen."""
+    path, waivers = lab_results.folder / SNAPSHOT, json.dumps(lab_results.waivers)
+    before, after, lines = _load(path), {}, []
+    for row, entry in entries:
+        old = next(filter(None, map(before.get, _keys(row))), None)
+        new = _grade(entry, waivers)
+        if old and new.author in lab_results.with_other_points:
+            new = old  # the new grade is unknown until the regrade
+        if new.code is not None:
+            after[next(_keys(row))] = new
+        if old and old != new and not entry.adjustment.excused:
+            if fall := _fall(old, new):
+                lines.append(f"Lowered in {entry.lab.id}: {one_line(row.name)}, {fall}")
+    if after != before and os.access(lab_results.folder, os.W_OK):
+        write_shared(path.with_name(".gitignore"), b"*\n")
+        write_shared(path, json.dumps(after).encode())
+    return lines
+
+
+def ensure_snapshot(lab: Lab, out: Path) -> None:
+    """Takes the first snapshot of a new clone, or of an earlier release's folder."""
+    if (out / "results").is_dir() and not (out / SNAPSHOT).exists():
+        found = class_results.read_leniently(lab, out)
+        update(found[0], [(row, row.entries[0]) for row in found.everybody])

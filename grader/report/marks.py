@@ -1,0 +1,133 @@
+"""Marks for written work and check-offs, from the tables in the markers' files.
+
+    [written.1]
+    points = 2
+    "jdoe" = 1.5
+    "asmith, answer 3fa9c1" = 2
+
+Each table is self-contained, so that it can be pasted at the end of a file. The lines
+from answers.html include a code that identifies the answer which the marker saw.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+from dataclasses import dataclass, field
+from typing import Any
+
+from grader.common.errors import GraderError
+from grader.common.text import number, one_line
+from grader.report.decision_files import Key, Line
+from grader.results.score import scaled
+
+CHECKOFF, WRITTEN = "checkoff", "written"
+POINTS, OTHERS = "points", "everybody_else"  # the lines that do not name a student
+TITLES = {
+    **{f"{WRITTEN}.{n}": f"Written question {n}" for n in (1, 2, 3)},
+    CHECKOFF: "Check-off",
+}
+UNMARKED = "not marked"
+TABLE_NAMES = "[written.1], [written.2], [written.3] or [checkoff]"
+
+
+@dataclass(frozen=True)
+class Mark:
+    """One student's mark for a written question or the check-off."""
+
+    table: str  # a key of TITLES
+    max: float
+    value: float | None = None  # None if the student is not marked yet
+    default: float | None = None  # the value for students without a line
+    answer: str = field(default="", compare=False)  # the code in the marker's line
+    stale: bool = field(default=False, compare=False)  # that answer has been replaced
+
+    @property
+    def title(self) -> str:
+        return TITLES[self.table]
+
+    @property
+    def shared(self) -> bool:
+        """Whether the mark applies to all students who submitted together."""
+        return self.table != CHECKOFF
+
+    @property
+    def text(self) -> str:
+        if self.value is None:
+            return UNMARKED
+        return f"{number(self.value)} of {number(self.max)}"
+
+
+@dataclass(frozen=True)
+class Table:
+    """The marks of a class for one written question or for the check-off."""
+
+    blank: Mark
+    values: dict[str, float]  # by the key in the marker's line
+
+
+def join_key(who: str, answer: str) -> str:
+    return f"{who}, answer {answer}" if answer else who
+
+
+def split_key(key: str) -> tuple[str, str]:
+    """Returns the student and the answer's code, which is "" if the key has none."""
+    found = re.fullmatch(r"(.+?),\s*answer\s+([0-9a-f]{6})\s*", key, re.IGNORECASE)
+    return (found[1], found[2].lower()) if found else (key, "")
+
+
+def take_tables(
+    lines: dict[Key, Line], student_keys: Collection[str]
+) -> tuple[Table, ...]:
+    """Removes the tables of marks from `lines`, and returns them. A section with only
+    `student_keys` is kept, because it belongs to a student whose name happens to match
+    the name of a marks table."""
+    found: dict[str, dict[Key, Line]] = {}
+    for key, line in list(lines.items()):
+        size = 2 if key[0] == WRITTEN and key[2:] else 1
+        is_section = len(key) == 2 and key[1] in student_keys
+        if key[0] not in (*TITLES, WRITTEN) or not key[1:]:
+            continue
+        name = ".".join(key[:size])
+        if is_section and name not in found:
+            continue
+        if name not in TITLES:
+            raise GraderError(
+                f"{line.path}: [{one_line(name)}] is unknown; use {TABLE_NAMES}"
+            )
+        if found.setdefault(name, {}).setdefault(key[size:], lines.pop(key)) != line:
+            raise GraderError(f"{line.path} has two [{name}] tables; merge them")
+    return tuple(_table(name, found[name]) for name in TITLES if name in found)
+
+
+def _is_number(value: Any) -> bool:
+    return type(value) in (int, float) and abs(value) < 1e6
+
+
+def _table(name: str, lines: dict[Key, Line]) -> Table:
+    first_path = next(iter(lines.values())).path
+    points, path = lines.pop((POINTS,), Line(None, first_path))
+    if not _is_number(points) or points <= 0:
+        raise GraderError(
+            f"{path}: in [{name}], the marks need a positive maximum; put a line such "
+            f"as points = 2 below [{name}]"
+        )
+    values = {}
+    for key, (value, path) in lines.items():
+        where, who = f"{path}: in [{name}],", ".".join(key)
+        if key[1:]:
+            raise GraderError(
+                f'{where} a name that contains a dot needs quotes, as in "{who}" = 1'
+            )
+        if not _is_number(value):
+            raise GraderError(
+                f'{where} the mark of "{who}" must be a number without quotes, or "" '
+                "if it is not marked yet"
+            )
+        if not 0 <= value <= points:
+            raise GraderError(
+                f'{where} the mark of "{who}" is {value}; it must be from 0 to '
+                f"points = {points}. For extra points, use bonus"
+            )
+        values[who] = scaled(value)  # rounded, so that the gradebook's columns add up
+    return Table(Mark(name, scaled(points), default=values.pop(OTHERS, None)), values)

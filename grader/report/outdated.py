@@ -1,0 +1,154 @@
+"""Finds stored grades that were computed with different tests, point values, seeds or
+grader code, and suggests the command that regrades them."""
+
+from __future__ import annotations
+
+import shlex
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from grader.common.errors import GraderError
+from grader.common.options import Options
+from grader.common.paths import COMMAND, INSTALLED
+from grader.common.text import Advice
+from grader.report import class_results
+from grader.report.class_results import LabResults
+from grader.results import version
+from grader.results.result import Result
+from grader.results.statuses import Status
+from labs.course.lab import Lab
+
+
+@dataclass(frozen=True)
+class Outdated:
+    """The outdated grades of one lab and the reasons why they are outdated."""
+
+    lab_results: LabResults
+    results: list[Result]
+    reasons: list[str]
+    graded: int  # the total number of grades, including current ones
+    seed: str | None  # the most common explicit seed, or None for the default
+
+    @property
+    def lab(self) -> Lab:
+        return self.lab_results.lab
+
+    @property
+    def lost(self) -> list[Result]:
+        """The results whose files are neither stored nor in their original place."""
+        return [
+            result
+            for result in self.results
+            if not result.stored
+            and not (result.folder and Path(result.folder).exists())
+        ]
+
+
+def _points(lab: Lab, result: Result) -> dict[str, float]:
+    return {lab.current_name(each.name): each.points for each in result.outcomes}
+
+
+def _current_versions(
+    lab: Lab, options: Options, grades: list[Result]
+) -> tuple[str, str]:
+    """Returns the current grader and lab versions. If the judges are not built, falls
+    back to the versions of the newest result."""
+    try:
+        lab_version = version.lab_version(lab, options)
+        return version.grader_version(), lab_version
+    except GraderError:
+        newest = max(grades, key=lambda result: result.graded_at)
+        same = _points(lab, newest) == {test.name: test.points for test in lab.tests}
+        return newest.grader, newest.lab_version if same else ""
+
+
+def _seed(result: Result, lab: Lab) -> str | None:
+    """Returns the seed that the instructor specified, or None. Earlier releases stored
+    the default seed in every result, so the default does not count as specified."""
+    seed = version.explicit_seed(result)
+    return None if seed == version.default_seed(lab, result.lab_version) else seed
+
+
+def _changed(lab: Lab, grades: list[Result], current: str) -> dict[str, str]:
+    """Maps each outdated lab version to a description of how it differs."""
+    points = {test.name: test.points for test in lab.tests}
+    one_each = {result.lab_version: result for result in grades}
+    return {
+        lab_version: "different tests"
+        if _points(lab, result) == points
+        else "different point values"
+        for lab_version, result in one_each.items()
+        if lab_version != current
+    }
+
+
+def _reason(
+    result: Result, current: tuple[str, str], changed: dict[str, str], same_seed: bool
+) -> str:
+    if result.lab_version in changed:
+        return changed[result.lab_version]
+    if result.grader != current[0]:
+        return "a different version of the grader"
+    return "" if same_seed else "a different seed"
+
+
+def find(lab_results: LabResults, options: Options) -> Outdated:
+    grades = [r for r in lab_results.results if r.status == Status.GRADED]
+    if not grades:
+        return Outdated(lab_results, [], [], 0, None)
+    current = _current_versions(lab_results.lab, options, grades)
+    seeds = [_seed(r, lab_results.lab) for r in grades]
+    seed_counts = Counter(seeds)
+    # Use the most common seed. In a tie, prefer the default.
+    seed = max(seed_counts, key=lambda s: (seed_counts[s], s is None, s or ""))
+    changed = _changed(lab_results.lab, grades, current[1])
+    found = [
+        (r, _reason(r, current, changed, own == seed)) for r, own in zip(grades, seeds)
+    ]
+    old = [result for result, reason in found if reason]
+    return Outdated(
+        lab_results,
+        old,
+        sorted({reason for _, reason in found if reason}),
+        len(grades),
+        seed,
+    )
+
+
+def warning(old: Outdated, out_dir: Path) -> Advice:
+    """Returns a warning with the number of outdated grades, the reasons and the fix.
+    `out_dir` is the lab's results folder."""
+    lab = old.lab
+    flags = class_results.flags([lab], out_dir)
+    regrade_command = shlex.join([*COMMAND, "regrade", *flags])
+    grade_command = f"make grade SUBMISSIONS=FOLDER LAB={flags[1]}"
+    if INSTALLED or flags[2:]:
+        grade_command = shlex.join([*COMMAND, "grade", *flags]) + " FOLDER"
+    lost = len(old.lost)
+    known = len(old.results) - lost
+    fixes = [f"run: {regrade_command}"] if known else []
+    if lost:
+        fixes.append(
+            (f"for {lost} of them " if known else "")
+            + f"run: {grade_command}, where FOLDER contains their submissions"
+        )
+    return Advice(
+        f"{len(old.results)} of {old.graded} grades for {lab.label} are out of date: "
+        f"they were computed with {' or '.join(old.reasons)}. To regrade them, "
+        + "; ".join(fixes),
+        [regrade_command, grade_command],
+    )
+
+
+def require_current_points(course_results: Sequence[LabResults]) -> None:
+    """Stops an export of scores that are neither the old grades nor the new ones."""
+    for each in course_results:
+        if each.with_other_points:
+            flags = class_results.flags([each.lab], each.folder)
+            raise GraderError(
+                f"the grades for {each.lab.label} are out of date, because its points "
+                "have changed, so nothing was exported; first run: "
+                + shlex.join([*COMMAND, "regrade", *flags])
+            )

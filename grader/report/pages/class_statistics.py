@@ -1,0 +1,163 @@
+"""Computes the per-test and per-submission statistics for the overview. Each process
+that writes student pages computes them for its own batch of students."""
+
+from __future__ import annotations
+
+import os
+from collections import Counter
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Iterable, Sequence
+
+from markupsafe import Markup
+
+from grader.report.class_results import Entry, LabResults, Row
+from grader.report.pages.templating import render
+from grader.results.result import TestResult
+from grader.results.statuses import BuildStatus, Kind, Status, Verdict
+from labs.course.lab import Lab
+
+
+@dataclass
+class OutcomeCounts:
+    """The outcomes of one test across many submissions."""
+
+    passed: int = 0
+    judged: int = 0
+    kinds: Counter[Kind] = field(default_factory=Counter)
+    # Run times, excluding build failures and tests cut off by the total time limit.
+    ms: list[int] = field(default_factory=list)
+    # The file names of the students who failed the test, unless their code did not
+    # build or is the unmodified starter.
+    failed: list[str] = field(default_factory=list)
+
+    def add(self, test: TestResult) -> None:
+        if test.passed:
+            self.passed += 1
+        elif test.kind:
+            self.kinds[test.kind] += 1
+        if test.verdict != Verdict.INFRA_ERROR:
+            self.judged += 1
+            if test.kind not in (Kind.BUILD, Kind.TIME):
+                self.ms.append(test.ms)
+
+
+def _count(counts: dict[str, OutcomeCounts], entry: Entry, student: str) -> None:
+    """Adds a student's graded result to the statistics of each test."""
+    result = entry.result
+    if result is None or not result.counts:
+        return
+    for name, test in zip(entry.lab.by_name, result.tests_of(entry.lab)):
+        if test is None or test.kind == Kind.UNWRITTEN:
+            continue
+        count = counts.get(name) or counts.setdefault(name, OutcomeCounts())
+        count.add(test)
+        if not (test.passed or test.kind == Kind.BUILD or result.untouched):
+            count.failed.append(student)
+
+
+def review_reasons(entry: Entry) -> list[str]:
+    """Returns the reasons why an instructor should review a graded submission."""
+    result, reasons = entry.result, []
+    if result is None:
+        return []
+    if result.status == Status.REFUSED:
+        reasons.append(f"refused and counted as 0: {result.note}")
+    kinds = Counter(test.kind for test in result.tests_of(entry.lab) if test)
+    for kind, description in (
+        (Kind.HANG, "hangs or is far too slow"),
+        (Kind.TIME, "exceeded the total time limit"),
+        (Kind.MEMORY, "ran out of memory"),
+        (Kind.FLOOD, "prints in an infinite loop"),
+        (Kind.CHANNEL, "interfered with the channel to the judge"),
+        (Kind.FORBIDDEN, "wrote to a global variable or made a forbidden call"),
+    ):
+        if count := kinds[kind]:
+            reasons.append(f"{description} ({count} test{'s' if count > 1 else ''})")
+    if result.build is not None and result.build.status == BuildStatus.COMPILE_ERROR:
+        reasons.append("does not build")
+    if result.build is not None and result.build.status == BuildStatus.REFUSED:
+        reasons.append(f"breaks a rule: {result.build.rule}")
+    reasons += [
+        f"the reference version of {need.file} was used: {need.why}"
+        for need in result.needs
+        if need.log
+    ]
+    if result.untouched:
+        reasons.append("submitted the unmodified starter")
+    return reasons
+
+
+@dataclass(frozen=True)
+class Logs:
+    """The students' log files for one lab."""
+
+    folder: str  # relative to the overview, with a trailing slash
+    names: frozenset[str]
+
+
+def logs_of(lab: Lab, out: Path) -> Logs:
+    """Lists a lab's log files. They are under `out` if it holds a single lab's results,
+    and under the lab's subfolder otherwise."""
+    folder = "logs/" if (out / "results").is_dir() else f"{lab.id}/logs/"
+    try:
+        return Logs(folder, frozenset(os.listdir(out / folder)))
+    except OSError:
+        return Logs(folder, frozenset())
+
+
+@dataclass(frozen=True)
+class TableContext:
+    """Class-wide data needed to render the rows of the submissions table."""
+
+    slowest: int  # the longest grading time, in ms
+    logs: dict[str, Logs]  # by lab ID
+
+
+def table_context(
+    students: Sequence[Row], course_results: Sequence[LabResults], out: Path | None
+) -> TableContext:
+    """Builds the context. If the output folder `out` is given, rows link to logs."""
+    slowest = max((row.spent_ms for row in students), default=0) or 1
+    return TableContext(
+        slowest, {b.lab.id: logs_of(b.lab, out) for b in course_results} if out else {}
+    )
+
+
+@dataclass
+class Statistics:
+    """The statistics for a set of students."""
+
+    # Test outcomes, by lab ID and test name.
+    counts: dict[str, dict[str, OutcomeCounts]] = field(default_factory=dict)
+    # Reasons to review a submission, by lab ID and the student's file name.
+    to_review: dict[tuple[str, str], list[str]] = field(default_factory=dict)
+    rows: Markup = Markup()  # rendered rows of the submissions table
+
+
+def collect_statistics(students: Sequence[Row], table: TableContext) -> Statistics:
+    found = Statistics(rows=render("submissions.html", rows=students, table=table))
+    for row in students:
+        for entry in row.entries:
+            _count(found.counts.setdefault(entry.lab.id, {}), entry, row.student.file)
+            if reasons := review_reasons(entry):
+                found.to_review[entry.lab.id, row.student.file] = reasons
+    return found
+
+
+def merge_statistics(parts: Iterable[Statistics]) -> Statistics:
+    """Merges the statistics of several batches, which must be in row order."""
+    merged = Statistics()
+    for part in parts:
+        merged.to_review.update(part.to_review)
+        merged.rows += part.rows
+        for lab, counts in part.counts.items():
+            sums = merged.counts.setdefault(lab, {})
+            for name, count in counts.items():
+                total = sums.setdefault(name, OutcomeCounts())
+                total.passed += count.passed
+                total.judged += count.judged
+                total.kinds.update(count.kinds)
+                total.ms += count.ms
+                total.failed += count.failed
+    return merged

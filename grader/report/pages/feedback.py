@@ -1,0 +1,147 @@
+"""Packs the students' reports into the zip file that a platform's bulk upload needs.
+
+The platform finds each report's student from its path (see intake/name_patterns.py).
+A report whose recipient is uncertain is omitted, and a report that several students may
+receive shows only what they have in common.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from pathlib import Path
+
+from grader.common.students import Platform, Student
+from grader.common.text import format_names
+from grader.report import class_results
+from grader.report.adjustments import Adjustment
+from grader.report.class_results import Entry, LabResults, Row
+from grader.report.freshness import FEEDBACK_ZIP
+from grader.report.identity import flatten_name
+from grader.report.matching import Groups, looks_like_a_group, name_key
+from grader.report.pages.report_formats import converted, zipped
+from grader.report.pages.student_page import student_page
+from grader.intake.name_patterns import moodle_feedback_name
+from grader.results.result import write_shared
+
+OMITTED = "cannot deliver these students' reports, so send them their pages yourself"
+REDACTED = "omits personal adjustments and marks from these students' shared reports"
+WITHHELD = "omits these students' reports, because of withhold = true"
+MISNAMED = (
+    "has plain text for these students, who may need to rename the file to end in .txt"
+)
+
+
+def _is_own(submitter: Student, student: Student, on_canvas: bool) -> bool:
+    """Returns whether a submission is the student's, not a group's or a partner's."""
+    if not submitter.canvas:
+        words = map(name_key, submitter.name.split())
+        return all(word in name_key(student.name) for word in words)
+    if submitter.canvas != student.canvas or looks_like_a_group(submitter, student):
+        return False
+    # Canvas derives the file name from the name in its gradebook, so further letters
+    # indicate a group that is named after a member.
+    name = flatten_name(student.name)
+    extra = Counter(flatten_name(submitter.name)) - Counter(name)
+    return not (on_canvas and name and name.isascii() and extra)
+
+
+class _Packer:
+    def __init__(self, lab_results: LabResults, index: int, pages: Path | None) -> None:
+        self.roster, self.index, self.pages = lab_results.roster, index, pages
+        self.platform = self.roster.platform if self.roster else Platform.UNKNOWN
+        self.groups = Groups(self.roster)
+        self.listed: dict[str, list[str]] = {}  # the students named in each warning
+        self.by_participant = self.uses_participant_numbers(lab_results)
+
+    def uses_participant_numbers(self, lab_results: LabResults) -> bool:
+        """Returns whether Moodle expects the worksheet's numbers. For a group
+        assignment, it reads them as group IDs unless its download uses them too."""
+        numbered = [r.student for r in lab_results.results if r.student.participant]
+        if self.roster is None or not numbered:
+            return not self.groups.participants
+        if self.groups.participants and any(map(self.groups.is_team, numbered)):
+            return False
+        numbers = {student.participant for student in self.roster.students.values()}
+        return any(student.participant in numbers for student in numbered)
+
+    def address(self, row: Row, entry: Entry) -> tuple[str, int]:
+        """Returns the path of a student's report, or "" if it cannot be uploaded, and
+        the minimum number of students who must be assumed to receive it."""
+        listed = self.roster.students[entry.lines[0]] if self.roster else None
+        if listed and listed.participant:
+            if self.by_participant:
+                return moodle_feedback_name(row.student.name, listed.participant), 1
+            team = entry.result.student if entry.result else Student("", "")
+            if not team.participant or self.groups.named(team.name) != {listed.group}:
+                return "", 0
+            size = len(self.groups.members[name_key(listed.group)])
+            return moodle_feedback_name(team.name, team.participant), size
+        # Canvas needs a file ID from the newest submission, even if that was refused.
+        for result in filter(None, (entry.newer, entry.result)):
+            if path := result.receipt.feedback:
+                if result.receipt.upload and path.endswith(".html"):  # of unknown type
+                    path = path.removesuffix("html") + "txt"
+                    self.listed.setdefault(MISNAMED, []).append(row.name)
+                on_canvas = self.platform == Platform.CANVAS
+                return path, 1 if _is_own(result.student, row.student, on_canvas) else 2
+        return "", 0
+
+    def page(self, members: list[Row], recipients: int) -> bytes:
+        student, entries = members[0].student, [m.entries[self.index] for m in members]
+        personal = len(members) == recipients == 1
+        if personal and self.pages:
+            return (self.pages / f"{student.file}.html").read_bytes()
+        entry = entries[0].with_tests()
+        if not personal:
+            adjustments = {
+                replace(e.adjustment, submission="", due=None) for e in entries
+            }
+            if len(adjustments) > 1 or len(members) < recipients:
+                entry = replace(entry, adjustment=Adjustment())
+            marks = (m for m in entry.marks if all(m in e.marks for e in entries))
+            entry = replace(entry, marks=tuple(m for m in marks if m.shared))
+            shown = entry.marks, entry.adjustment_notes
+            for member, own in zip(members, entries):
+                if (own.marks, own.adjustment_notes) != shown:
+                    self.listed.setdefault(REDACTED, []).append(member.name)
+        name = " and ".join(member.student.name for member in members)
+        return student_page(Row(replace(student, name=name), (entry,))).encode("utf-8")
+
+    def files(self, rows: Sequence[Row]) -> Iterator[tuple[str, bytes]]:
+        members: dict[str, list[Row]] = {}
+        recipients: dict[str, int] = {}
+        for row in rows:
+            entry = row.entries[self.index]
+            has_report = entry.result or entry.adjustment_notes or entry.has_marks
+            if has_report and (entry.lines or self.roster is None):
+                path, count = self.address(row, entry)
+                members.setdefault(path, []).append(row)
+                recipients[path] = max(count, recipients.get(path, 0))
+        omitted = [row.name for row in members.pop("", [])]
+        if omitted and (members or self.platform == Platform.MOODLE):
+            self.listed[OMITTED] = omitted
+        for path, group in members.items():
+            if any(row.entries[self.index].adjustment.withhold for row in group):
+                self.listed.setdefault(WITHHELD, []).extend(row.name for row in group)
+                continue
+            yield path, converted(self.page(group, recipients[path]), path)
+
+
+def write(
+    course_results: Sequence[LabResults], index: int, pages: Path | None
+) -> list[str]:
+    """Writes the zip file for the lab at `index`, and returns warnings. `pages` is a
+    folder with current pages for only this lab, which saves rendering them again."""
+    packer = _Packer(course_results[index], index, pages)
+    target = course_results[index].folder / FEEDBACK_ZIP
+    data = zipped(packer.files(class_results.everybody(course_results)))
+    if data == zipped([]):
+        target.unlink(missing_ok=True)
+    else:
+        write_shared(target, data)
+    return [
+        f"{target} {warning}: {format_names(names, limit=None)}"
+        for warning, names in packer.listed.items()
+    ]

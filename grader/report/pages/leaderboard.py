@@ -1,0 +1,93 @@
+"""Ranks the class by the values that tests measured, with one table per measure.
+
+Values are comparable only between submissions that had the same random inputs, which
+depend on the grading seed and the judge. After a partial regrade, submissions with
+different inputs are ranked in a separate table.
+"""
+
+from dataclasses import dataclass
+from typing import Iterator, Sequence
+
+from grader.common.text import number, one_line
+from grader.report.class_results import Row
+from grader.report.pages.templating import environment
+from grader.results.result import Measure, Result
+from grader.results.version import grading_seed_of
+
+NAME_WIDTH = 40  # width of the name column in the terminal
+OTHER_INPUTS_NOTE = "with different random inputs (regrade the whole class to compare)"
+
+
+@dataclass(frozen=True)
+class Place:
+    rank: int  # equal values share a rank
+    who: str
+    value: float
+
+
+@dataclass(frozen=True)
+class Board:
+    measure: Measure  # any student's measure; provides the name, unit and direction
+    # True if these students had different random inputs from the largest group.
+    other_inputs: bool
+    places: list[Place]
+
+
+Entries = list[tuple[Measure, str]]  # (measure, student's name or code)
+
+
+def _board(entries: Entries, other_inputs: bool) -> Board:
+    sign = 1 if entries[0][0].best == "least" else -1
+    values = sorted(sign * measure.value for measure, _ in entries)
+    places = [
+        Place(values.index(sign * measure.value) + 1, who, measure.value)
+        for measure, who in entries
+    ]
+    return Board(
+        entries[0][0], other_inputs, sorted(places, key=lambda p: (p.rank, p.who))
+    )
+
+
+def has_measures(results: Sequence[Result]) -> bool:
+    """Returns whether any graded result has a measurement."""
+    return any(t.measures for r in results if r.counts for t in r.tests)
+
+
+def rank(rows: Sequence[Row], codes: bool = False) -> list[Board]:
+    """Returns one board per measure, in test order, with the best value first. With
+    `codes`, students are identified by their submission hash instead of their name."""
+    found: dict[str, dict[tuple[str, str], Entries]] = {}
+    for row in rows:
+        for result in row.results:
+            who = result.submission[:12] if codes else row.name
+            inputs = (result.lab_version, grading_seed_of(result))
+            for test in result.tests if result.counts else ():
+                for measure in test.measures:
+                    by_inputs = found.setdefault(measure.title, {})
+                    by_inputs.setdefault(inputs, []).append((measure, who))
+    return [
+        _board(entries, other_inputs=index > 0)
+        for by_inputs in found.values()
+        for index, entries in enumerate(
+            sorted(by_inputs.values(), key=len, reverse=True)
+        )
+    ]
+
+
+def text(boards: Sequence[Board]) -> Iterator[str]:
+    for index, board in enumerate(boards):
+        if index > 0:
+            yield ""
+        yield board.measure.title + (
+            f", {OTHER_INPUTS_NOTE}" if board.other_inputs else ""
+        )
+        for place in board.places:
+            who = one_line(place.who, NAME_WIDTH)
+            yield f"  {place.rank:>4}  {who:<{NAME_WIDTH}}  {number(place.value):>10}"
+
+
+def page(boards: Sequence[Board], title: str) -> str:
+    template = environment().get_template("leaderboard.html")
+    return template.render(
+        title=title, boards=boards, other_inputs_note=OTHER_INPUTS_NOTE
+    )

@@ -1,0 +1,48 @@
+"""Formats marks as a table that a marker can paste into a file in marks/."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+
+from grader.common.students import Student
+from grader.common.text import one_line
+from grader.report.class_results import Row
+from grader.report.directory import Directory, describe
+from grader.report.marks import OTHERS, POINTS, Mark, join_key
+from labs.course.syllabus import toml_value
+
+
+def table_to_paste(
+    name: str,
+    points: float,
+    rows: Sequence[Row],
+    index: int = 0,
+    codes: Mapping[str, str] | None = None,
+    stale: Collection[str] = (),
+) -> str:
+    """Formats a table with a line for each student, or for each team if it shares the
+    mark. `index` is the lab's position in each row's entries. `codes` identifies the
+    answers by student file name. Existing marks are kept, except for the students in
+    `stale`."""
+    lines: dict[str, str] = {}
+    teams: set[tuple[str, float | None]] = set()
+    directory = Directory([[each] for each in {row.student for row in rows}])
+    for row in rows:
+        entry, who = row.entries[index], _identifier(row.student, directory)
+        mark = next((m for m in entry.marks if m.table == name), Mark(name, points))
+        if mark.shared and entry.team and (entry.team, mark.value) in teams:
+            continue
+        teams.add((entry.team, mark.value))
+        points, file = mark.max, row.student.file
+        value = '""' if mark.value is None or file in stale else f"{mark.value:g}"
+        comment = "" if who == row.name else f"  # {one_line(describe(row.student))}"
+        key = join_key(who, codes[file] if codes else "")
+        lines[who] = f"{toml_value(key)} = {value}{comment}"
+    return "\n".join([f"[{name}]", f"{POINTS} = {points:g}", *lines.values(), ""])
+
+
+def _identifier(s: Student, directory: Directory) -> str:
+    """Returns the most stable identifier that no other student has."""
+    known = filter(None, (s.id, s.canvas, s.login, s.email, s.participant))
+    best = next((each for each in known if len(directory.find(each)) == 1), s.file)
+    return best.upper() if best in (POINTS, OTHERS) else best  # lookups ignore the case

@@ -1,0 +1,143 @@
+"""Writes one HTML page per student, covering all labs, and an overview of the class.
+
+    OUT/students/NAME.html  self-contained and safe to share (student_page.py)
+    OUT/overview.html       for instructors only (overview.py)
+
+Each lab's results folder also gets similar.html (similar_page.py), answers.html
+(answers_page.py) and feedback.zip (feedback.py).
+"""
+
+from __future__ import annotations
+
+import gc
+import os
+import sys
+from concurrent.futures import ProcessPoolExecutor
+from multiprocessing import get_context
+from pathlib import Path
+from typing import Collection, Sequence
+
+from grader.common.errors import GraderError, StoreError
+from grader.common.text import counted
+from grader.report import attention
+from grader.report.class_results import LabResults, Row, rows
+from grader.report.pages import answers_page, feedback, similar_page
+from grader.report.pages.class_statistics import (
+    Statistics,
+    TableContext,
+    collect_statistics,
+    merge_statistics,
+    table_context,
+)
+from grader.report.pages.overview import overview_page
+from grader.report.pages.student_page import student_page
+from grader.report.pages.templating import TEMPLATES
+from grader.results.result import write_atomically
+
+BATCH_SIZE = 50  # the number of students per batch of work for a worker process
+
+
+def _write(row: Row, folder: Path) -> None:
+    page = student_page(row).encode("utf-8")
+    target = folder / f"{row.student.file}.html"
+    if not _same(target, page):
+        # no need to sync; pages can be regenerated
+        write_atomically(target, page, wait=False)
+
+
+_worker_state: tuple[
+    Sequence[Row], Path, TableContext
+]  # set by each worker's initializer
+
+
+def _init_worker(students: Sequence[Row], folder: Path, table: TableContext) -> None:
+    global _worker_state
+    _worker_state = students, folder, table
+
+
+def _write_batch(start: int) -> Statistics:
+    students, folder, table = _worker_state
+    batch = [row.with_tests() for row in students[start : start + BATCH_SIZE]]
+    for row in batch:
+        _write(row, folder)
+    return collect_statistics(batch, table)
+
+
+def write_all(
+    course_results: Sequence[LabResults],
+    out: Path,
+    warnings: Sequence[str] = (),
+    packed: Collection[str] = (),
+) -> Path:
+    """Writes all pages and returns the path of the overview, which shows `warnings`.
+    `packed` has the IDs of the labs whose feedback.zip has just been written."""
+    folder = out / "students"
+    try:
+        folder.mkdir(parents=True, exist_ok=True)
+    except OSError as error:
+        raise StoreError(f"cannot write to {folder}: {error.strerror}") from None
+    students = rows(course_results)
+    _remove_obsolete(folder, students)
+    state = students, folder, table_context(students, course_results, out)
+    batches = range(0, len(students), BATCH_SIZE)
+    jobs = min(len(os.sched_getaffinity(0)), len(batches))
+    if jobs < 2:
+        _init_worker(*state)
+        statistics = merge_statistics(map(_write_batch, batches))
+    else:
+        gc.freeze()  # stop the garbage collector from rescanning the results
+        fork = get_context("fork")  # workers inherit the rows without pickling
+        with ProcessPoolExecutor(jobs, fork, _init_worker, state) as pool:
+            statistics = merge_statistics(pool.map(_write_batch, batches))
+    similar, answers, problems = [], [], []
+    for index, lab_results in enumerate(course_results):
+        if lab_results.lab.id not in packed:
+            pages = folder if len(course_results) == 1 else None
+            for problem in feedback.write(course_results, index, pages):
+                problems.append(problem)
+                print(f"Warning: {problem}", file=sys.stderr)
+        try:
+            answers += answers_page.write(lab_results, students, index, out)
+        except GraderError as error:
+            problems.append(f"{answers_page.NAME} was not written: {error}")
+            print(f"Warning: {problems[-1]}", file=sys.stderr)
+        try:
+            similar += similar_page.write(lab_results, students, index, out)
+        except GraderError as error:
+            problems.append(
+                f"the submissions were not compared for similarity: {error}"
+            )
+            print(f"Warning: {problems[-1]}", file=sys.stderr)
+    for each in similar:
+        if each.to_review:
+            pairs = counted(len(each.to_review), "pair")
+            print(f"Similar submissions: {pairs} in {out / each.link}", file=sys.stderr)
+    page = overview_page(
+        course_results,
+        [*warnings, *problems],
+        attention.instructions(course_results, out),
+        students,
+        statistics,
+        similar,
+        answers,
+    )
+    overview = out / "overview.html"
+    write_atomically(overview, page.encode("utf-8"))
+    return overview
+
+
+def _remove_obsolete(folder: Path, students: Sequence[Row]) -> None:
+    """Deletes pages whose student now has another file name or nothing to report. The
+    first lines of the template distinguish our pages from other files."""
+    current = {row.student.file for row in students}
+    start = (TEMPLATES / "base.html").read_bytes().partition(b"{")[0]
+    for path in folder.glob("*.html"):
+        if path.stem not in current and path.read_bytes().startswith(start):
+            path.unlink()
+
+
+def _same(path: Path, data: bytes) -> bool:
+    try:
+        return path.read_bytes() == data
+    except OSError:
+        return False

@@ -1,0 +1,72 @@
+"""Renders a student's page for all labs. visibility.py decides what it may show."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+
+from grader.report.class_results import Entry, Row, label
+from grader.report.pages.causes import Cause, causes
+from grader.report.pages.templating import environment
+from grader.report.visibility import ShownTest, ShownStatus, View, reason, view
+from grader.results.statuses import BuildStatus, Status
+from labs.course.lab import Part, total
+
+
+@dataclass(frozen=True)
+class PartView:
+    """One part of a lab, with the student's test results."""
+
+    part: Part
+    tests: list[ShownTest]
+
+    @property
+    def score(self) -> float:
+        return total(test.points for test in self.tests)
+
+    @property
+    def max(self) -> float:
+        return total(test.max for test in self.tests)
+
+
+@dataclass
+class LabView:
+    """One lab on a student's page."""
+
+    entry: Entry
+    seen: View | None = None
+    parts: list[PartView] = field(default_factory=list)
+    passed: int = 0  # the number of tests that passed
+    built: bool = True  # False if the build failed
+    causes: list[Cause] = field(default_factory=list)
+    refused: str = ""  # why a newer submission was refused
+
+
+def _lab_view(entry: Entry) -> LabView:
+    lab, result = entry.lab, entry.result
+    shown = LabView(entry)
+    if result is None:
+        return shown
+    shown.seen = seen = view(entry)
+    shown.parts = [
+        PartView(part, [test for test in seen.tests if test.part == part.id])
+        for part in lab.parts
+    ]
+    shown.passed = sum(test.status == ShownStatus.PASSED for test in seen.tests)
+    shown.built = result.build is None or result.build.status == BuildStatus.OK
+    puzzles = {test.name for test in lab.tests if test.puzzle}  # these need no build
+    shown.causes = causes([t for t in seen.tests if shown.built or t.name in puzzles])
+    if entry.newer is not None and entry.newer.status == Status.REFUSED:
+        shown.refused = reason(entry.newer, lab)
+    return shown
+
+
+def student_page(row: Row) -> str:
+    return (
+        environment()
+        .get_template("student.html")
+        .render(
+            title=label([entry.lab for entry in row.entries]),
+            row=row,
+            labs=[_lab_view(entry) for entry in row.entries],
+        )
+    )

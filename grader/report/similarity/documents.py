@@ -1,0 +1,165 @@
+"""Collects the code to compare, and removes the code that the course provides.
+
+Honest students share the starter and the provided code, so neither may count. That code
+is located with sim_c too, which recognizes it even after reformatting or renaming.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from pathlib import Path
+
+from grader.common.errors import GraderError
+from grader.report import class_results
+from grader.report.class_results import Row
+from grader.report.similarity import sim
+from grader.intake.source_text import without_comments
+from grader.intake.split_files import parent_file
+from grader.results import file_store
+from grader.results.result import Result
+from labs.course import old_starters
+from labs.course.lab import ROOT, Lab, load_lab
+from labs.course.merged_source import whole
+from labs.course.starter import provided_files, starter_of
+
+REFERENCE = "the reference solution"
+
+
+@dataclass(frozen=True, eq=False)
+class Document:
+    """One submission's files for a lab."""
+
+    name: str
+    files: Mapping[str, bytes]
+    key: str = ""  # a unique file name; empty if it is not from this class
+    team: str = ""  # documents of the same team are not compared
+
+    @cached_property
+    def lines(self) -> list[tuple[str, int, str]]:
+        """The file name, line number and text of every line."""
+        return [
+            (name, number, line.rstrip("\r"))
+            for name, data in self.files.items()
+            for number, line in enumerate(
+                data.decode("utf-8", "replace").split("\n"), 1
+            )
+        ]
+
+    @cached_property
+    def code(self) -> list[str]:
+        """The same lines, reduced to the ASCII code that sim_c needs to see."""
+        text = b"\n".join(map(without_comments, self.files.values()))
+        text = re.sub(rb"(?m)^[ \t]*#[ \t]*include.*", b"", text)
+        text = re.sub(rb"[^ -~\n]", b" ", re.sub(rb"(\w{40})\w+", rb"\1", text))
+        return text.decode("ascii").split("\n")
+
+
+def _own_files(lab: Lab, out: Path, result: Result) -> dict[str, bytes]:
+    """Returns the stored files of a result, except for those of earlier labs."""
+    return {
+        name: data
+        for name, data in file_store.files_of(out, result).items()
+        if name in lab.files or parent_file(name, lab.files) is not None
+    }
+
+
+def of_class(
+    lab: Lab, out: Path, rows: Sequence[Row], index: int = 0
+) -> tuple[list[Document], list[str]]:
+    """Returns one document per distinct submission, and the names of the students whose
+    files are not stored. `index` is the lab's position in the rows."""
+    owners: dict[tuple[str, str], list[Row]] = {}
+    missing = []
+    for row in rows:
+        entry = row.entries[index]
+        if (
+            entry.result is None
+            or entry.breakdown.tests is None
+            or entry.result.untouched
+        ):
+            continue
+        if file_store.has_files(out, entry.result):
+            owners.setdefault((entry.team, entry.result.submission), []).append(row)
+        elif entry.result.build is not None:
+            missing.append(row.name)
+    documents = []
+    for (team, _), members in owners.items():
+        result = members[0].entries[index].result
+        assert result is not None
+        name = " and ".join(row.name for row in members)
+        files = _own_files(lab, out, result)
+        documents.append(Document(name, files, members[0].student.file, team))
+    return documents, missing
+
+
+def of_earlier_term(lab: Lab, folder: Path) -> list[Document]:
+    """Returns the documents in an earlier term's course folder or results folder."""
+    out = class_results.locate(lab, folder)
+    documents: list[Document] = []
+    if (out / "results").is_dir():
+        rows = class_results.rows(class_results.read([lab], out))
+        documents, _ = of_class(lab, out, rows)
+    documents = [each for each in documents if each.files]
+    if not documents:
+        raise GraderError(
+            f"{folder} has no stored submissions for {lab.id}; grade that term's "
+            f"download with --lab {lab.id} --out FOLDER, and pass that folder"
+        )
+    return [Document(f"{each.name} ({folder.name})", each.files) for each in documents]
+
+
+def reference(lab: Lab) -> list[Document]:
+    names = [name for name in lab.files if (ROOT / "solution" / name).is_file()]
+    texts = {name: whole(name) for name in names}
+    if lab.edition <= old_starters.LAST_EDITION:
+        texts = {name: old_starters.finished(name) or texts[name] for name in names}
+    return [Document(REFERENCE, {name: texts[name].encode() for name in names})]
+
+
+def starter(lab: Lab) -> Document:
+    """Returns the files that the students were given on this lab's track."""
+    files = {}
+    for name in lab.files:
+        if lab.origin is not None and (lab.root / "solution" / name).is_file():
+            files[name] = starter_of(lab, name).encode()
+        elif (ROOT / "starter" / name).is_file():
+            files[name] = (ROOT / "starter" / name).read_bytes()
+        # Old packages may turn up in any class, and in earlier terms.
+        if old := old_starters.starter_of(lab, name):
+            files[f"edition2-{name}"] = old.encode()
+        if old := old_starters.third_core_starter(name):
+            files[f"edition3-{name}"] = old.encode()
+    library = {
+        path.name: path.read_bytes() for path in ROOT.glob("labs/framework/lib/*.c")
+    }
+    provided = provided_files(lab) | (library if lab.has_nodes else {})
+    return Document("starter", files | dict(sorted(provided.items())))
+
+
+def own_code(lab: Lab, documents: Sequence[Document]) -> list[list[str]]:
+    """Returns each document's code, with the provided lines blanked."""
+    given = [starter(lab), *([starter(load_lab(lab.origin))] if lab.origin else [])]
+    everything = [*documents, *given]
+    code = [list(document.code) for document in documents]
+    with sim.texts(["\n".join(each.code) + "\n" for each in everything]) as texts:
+        count = len(documents)
+        found = texts.between(range(count), range(count, len(everything)))
+    for run in found.runs:
+        # A run may cover only a part of its first and last lines. Those lines are kept
+        # unless the starter has them too.
+        theirs = everything[run.other_text].code
+        own = code[run.text]
+        for end in (0, -1):
+            if _shape(own[run.lines[end]]) == _shape(theirs[run.other_lines[end]]):
+                own[run.lines[end]] = ""
+        for line in run.lines[1:-1]:
+            own[line] = ""
+    return code
+
+
+def _shape(line: str) -> str:
+    """Removes whitespace and replaces every identifier with the same placeholder."""
+    return "".join(re.sub(r"\w+", "x", line).split())

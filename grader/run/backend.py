@@ -1,0 +1,50 @@
+"""The operations of grading that depend on the machine."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from contextlib import AbstractContextManager
+from pathlib import Path
+
+from grader.run import machine_faults
+from grader.run.build import Built, build
+from grader.sandbox.private_paths import made_private
+from grader.sandbox.slot import Level, Slot, SlotConfig, detect
+
+
+class Backend:
+    """Provides the sandbox, the compiler and the machine's health checks.
+
+    The grader's own tests substitute a subclass. Instances are pickled as part of a
+    Job.
+    """
+
+    def detect_sandbox(self, confine: Path, wanted: str) -> Level:
+        return detect(confine, wanted)
+
+    def hide(self, level: Level, paths: Sequence[Path]) -> AbstractContextManager[None]:
+        """Returns a context in which student code cannot read `paths`, provided that
+        the sandbox hides files or runs the code as another user."""
+        return made_private(() if level.hides_files else paths)
+
+    def slot(self, slot_config: SlotConfig) -> Slot:
+        return Slot(
+            slot_config.confine, slot_config.level, slot_config.slot, slot_config.root
+        )
+
+    def build(
+        self,
+        slot: Slot,
+        kit: Path,
+        lab: str,
+        names: Sequence[str],
+        files: Mapping[str, bytes],
+        out: Path,
+    ) -> Built:
+        return build(slot, kit, lab, names, files, out)
+
+    def diagnose_machine(self, slot: Slot, kit: Path, heap_mb: int) -> str | None:
+        return machine_faults.diagnose(slot, kit, heap_mb)
+
+    def is_busy(self) -> bool:
+        return machine_faults.is_busy()

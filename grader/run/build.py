@@ -1,0 +1,241 @@
+"""Builds a submission into a host program inside the sandbox.
+
+The kit's build-host.sh performs the build. This module classifies a failure as either
+the student's fault (compile-error, refused) or an infrastructure error (infra-error).
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import tempfile
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from grader.common.errors import GraderError
+from grader.common.string_enum import StringEnum
+from grader.common.text import cut, visible
+from grader.run import machine_faults
+from grader.results.result import RULE
+from grader.results.statuses import BuildStatus, Fault
+from grader.sandbox.command_prefix import BUILD_LIMITS, MB, Limits
+from grader.sandbox.process import Completed
+from grader.sandbox.slot import Slot
+from grader.sandbox.staging import version_of
+
+PROVIDED_FOLDER = "provided"  # holds the provided files, next to the submitted ones
+LOG_MAX = 64 * 1024
+EXIT_OK, EXIT_COMPILE_ERROR, EXIT_RULE_VIOLATION = 0, 1, 2
+MIN_FREE_BYTES = 128 * MB
+REBUILT = (
+    "the kit was rebuilt while this submission was being compiled; run the same "
+    "command again, and do not modify the kit during grading"
+)
+# A killed compiler is blamed on the student's code only if it used at least this much
+# memory. Compiling an ordinary file of the maximum allowed size takes about a tenth of
+# this amount.
+LARGE_MB = BUILD_LIMITS.memory_mb // 4
+
+
+class Cause(StringEnum):
+    """The reason why a build produced no host."""
+
+    # A limit was exceeded. These values match Completed.reason.
+    TIME = "time"
+    WALL = "wall"
+    MEMORY = "memory"
+    SIZE = "size"
+    CRASH = "crash"  # a tool crashed
+    CODE_ERROR = "mistake"  # the compiler or linker rejected the code
+    RULE = "rule"  # the code breaks a rule of the kit
+    EXTERNAL = "external"  # a tool was killed or could not run
+
+
+_LIMITS = (Cause.TIME, Cause.WALL, Cause.MEMORY, Cause.SIZE)
+
+# The messages that gcc, as and ld print for each cause of abnormal termination.
+_SIGNATURES = (
+    (Cause.TIME, rb"CPU time limit exceeded"),
+    (Cause.SIZE, rb"File size limit exceeded|File too large"),
+    (
+        Cause.EXTERNAL,
+        rb"(?:Killed|Terminated|Hangup|Interrupt) signal terminated program",
+    ),
+    (Cause.MEMORY, rb"out of memory|[Mm]emory exhausted"),
+    (Cause.CRASH, rb"internal compiler error|terminated program|Segmentation fault"),
+)
+_TOOL_MESSAGE = re.compile(
+    rb"(?m)^(?:(?:[\w/.-]*/)?(?:gcc|cc1|as|ld|collect2|objcopy|nm)\b|virtual memory|"
+    rb"\{standard input\}|/\S+\.s:|[\w.-]+: (?:out of memory|internal)"
+    rb"|\S+: internal compiler error)[^\n]*"
+)
+# Matches a compiler or linker diagnostic about an error in the code.
+_CODE_ERROR = re.compile(
+    rb"(?m)^[^\s:][^\n:]*:(?:\d+:)+ (?:fatal )?[Ee]rror: "
+    rb"|: (?:undefined reference to|multiple definition of|relocation truncated) "
+)
+# Matches errors from the shell that runs build-host.sh, such as a failed fork or a
+# missing tool.
+_SHELL_ERROR = re.compile(
+    rb"(?m)^(?:\S*build-host\.sh: (?:line )?\d+: |Killed$|Terminated$|bwrap: )"
+)
+
+
+@dataclass(frozen=True)
+class Built:
+    status: BuildStatus
+    # sanitized for display; starts with an explanation unless the status is OK
+    log: str
+    # True if the failure may be transient, so that the build is worth retrying.
+    retryable: bool = field(default=False, compare=False)
+    fault: Fault | None = None  # set only for an infrastructure error
+
+    @classmethod
+    def infra_error(
+        cls, log: str, fault: Fault = Fault.KIT, retryable: bool = False
+    ) -> Built:
+        return cls(BuildStatus.INFRA_ERROR, log, retryable, fault)
+
+
+def build(
+    slot: Slot,
+    kit: Path,
+    lab: str,
+    names: Sequence[str],
+    files: Mapping[str, bytes],
+    out: Path,
+    limits: Limits = BUILD_LIMITS,
+) -> Built:
+    """Compiles the files listed in `names` and links the host into `out`.
+
+    Files that end in .o are precompiled reference files. A failure that may have an
+    external cause is retried once; see machine_faults.py for the policy.
+    """
+    if not (kit / "build-host.sh").is_file():
+        return Built.infra_error(f"the kit {kit} is missing; run make kit")
+
+    def build_once() -> Built:
+        before = version_of(kit)
+        completed = slot.run_build(
+            ["/usr/bin/env", f"PROVIDED={PROVIDED_FOLDER}"]
+            + ["/bin/sh", "@kit/build-host.sh", "@kit", "@out", lab, *names],
+            kit=kit,
+            files=files,
+            out=out,
+            limits=limits,
+        )
+        built = _classify(slot, completed, out, limits)
+        if built.status != BuildStatus.OK and version_of(kit) != before:
+            return Built.infra_error(f"{REBUILT}\n{built.log}", retryable=True)
+        return built
+
+    try:
+        built = build_once()
+        if built.retryable:
+            with machine_faults.retry_lock():
+                built = build_once()
+        return built
+    except (GraderError, OSError) as error:
+        return Built.infra_error(str(error))
+
+
+def _classify(slot: Slot, completed: Completed, out: Path, limits: Limits) -> Built:
+    log = _log(completed.output)
+    if completed.returncode == EXIT_OK:
+        if slot.host_file(out).is_file():
+            return Built(BuildStatus.OK, log)
+        return Built.infra_error(f"the build did not produce a host program\n{log}")
+    if not _has_free_space(slot.folder):
+        return Built.infra_error(f"the disk that contains {slot.folder} is full")
+    cause = _cause(completed)
+    if cause == Cause.CODE_ERROR:
+        return Built(BuildStatus.COMPILE_ERROR, log)
+    if cause == Cause.RULE:
+        return Built(BuildStatus.REFUSED, log)
+    if cause == Cause.EXTERNAL:
+        detail = slot.check() or _describe_exit(completed)
+        return Built.infra_error(
+            f"{machine_faults.BUILD}: {detail}\n{log}".strip(),
+            Fault.EXTERNAL,
+            retryable=True,
+        )
+    explanation = _explain(cause, completed, limits)
+    retryable = cause in (Cause.WALL, Cause.CRASH, Cause.MEMORY)
+    return Built(BuildStatus.COMPILE_ERROR, f"{explanation}\n{log}".strip(), retryable)
+
+
+def _cause(completed: Completed) -> Cause:
+    if completed.reason in _LIMITS:
+        return Cause(completed.reason)
+    signature = _match_signature(completed.output)
+    # Peak memory use is the only evidence of whether the student's code caused the
+    # process to be killed.
+    if signature in (Cause.MEMORY, Cause.EXTERNAL) or completed.reason is not None:
+        return Cause.MEMORY if completed.peak_mb >= LARGE_MB else Cause.EXTERNAL
+    if signature is not None:
+        return signature
+    # A broken sandbox or tool must not be reported as the student's mistake.
+    if _SHELL_ERROR.search(completed.output):
+        return Cause.EXTERNAL
+    missing = re.findall(rb"fatal error: (\S+): ", completed.output)
+    if any(
+        name.decode("utf-8", "replace") in machine_faults.HEADERS for name in missing
+    ):
+        return Cause.EXTERNAL
+    if completed.returncode == EXIT_COMPILE_ERROR and _CODE_ERROR.search(
+        completed.output
+    ):
+        return Cause.CODE_ERROR
+    if completed.returncode == EXIT_RULE_VIOLATION and RULE.search(
+        _log(completed.output)
+    ):
+        return Cause.RULE
+    return Cause.EXTERNAL
+
+
+def _describe_exit(completed: Completed) -> str:
+    if completed.reason is not None and completed.reason != "outside":
+        return completed.reason
+    return f"exit status {completed.returncode}"
+
+
+def _has_free_space(folder: Path) -> bool:
+    stats = os.statvfs(folder)
+    if stats.f_bavail * stats.f_frsize < MIN_FREE_BYTES:
+        return False
+    try:  # Allocate the space to detect a disk quota, which statvfs omits.
+        with tempfile.TemporaryFile(dir=folder) as file:
+            os.posix_fallocate(file.fileno(), 0, MIN_FREE_BYTES)
+    except OSError:
+        return False
+    return True
+
+
+def _log(output: bytes) -> str:
+    return cut(visible(output.decode("utf-8", "replace")).strip("\n"), LOG_MAX)
+
+
+def _match_signature(output: bytes) -> Cause | None:
+    # Consider only the tools' own messages. Text from the student's code appears only
+    # after a file name and line number, or after the bar in a source excerpt.
+    tool_messages = b"\n".join(_TOOL_MESSAGE.findall(output))
+    for cause, pattern in _SIGNATURES:
+        if re.search(pattern, tool_messages):
+            return cause
+    return None
+
+
+def _explain(cause: Cause, completed: Completed, limits: Limits) -> str:
+    advice = "the code is too large or too deeply nested to compile"
+    if cause == Cause.CRASH:
+        return f"the compiler crashed: {advice}"
+    why = {
+        Cause.TIME: f"after {limits.cpu_s} s of CPU time",
+        Cause.WALL: f"after {limits.wall_s:g} s",
+        Cause.MEMORY: f"at {limits.memory_mb} MB of memory"
+        if completed.reason == Cause.MEMORY
+        else f"while using {completed.peak_mb} MB of memory",
+        Cause.SIZE: f"at {limits.file_mb} MB of output",
+    }[cause]
+    return f"the compiler was stopped {why}: {advice}"

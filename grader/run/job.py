@@ -1,0 +1,49 @@
+"""Describes one submission to grade, with everything that the worker process needs."""
+
+from __future__ import annotations
+
+import pickle
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from grader.common.options import Options
+from grader.common.submission import Submission
+from grader.run.backend import Backend
+from grader.results.result import Result
+from grader.sandbox.slot import SlotConfig
+from labs.course.lab import Lab
+
+EXIT_STORE = 74  # the worker's exit status if the result could not be written
+
+
+@dataclass(frozen=True)
+class Job:
+    lab: Lab
+    submission: Submission
+    fresh: Result  # a result with the student, versions and seed, but no verdicts
+    options: Options
+    slot_config: SlotConfig  # the settings for creating the sandbox slot
+    slots: int = 1  # the number of slots in use at the same time
+    result: Path | None = None  # the file in which verdicts are stored as they arrive
+    # Park the submission if a test takes longer than this. None disables parking.
+    park_after_s: float | None = None
+    pytest_args: tuple[str, ...] = ()
+    backend: Backend = Backend()
+
+    def for_worker(self, number: int) -> "Job":
+        """Returns a copy of the job for an xdist worker, with a separate slot."""
+        slot = self.slot_config.slot + self.slots * (1 + number)
+        return replace(
+            self, slot_config=replace(self.slot_config, slot=slot), park_after_s=None
+        )
+
+    def packed(self) -> bytes:
+        return pickle.dumps(self)
+
+
+def unpacked(data: bytes) -> Job:
+    """Deserializes a job from Job.packed(). Never pass untrusted bytes, because
+    unpickling can execute arbitrary code."""
+    job = pickle.loads(data)
+    assert isinstance(job, Job)
+    return job

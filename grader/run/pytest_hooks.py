@@ -1,0 +1,229 @@
+"""The options and hooks of the pytest plugin. See grader/pytest_plugin.py for usage."""
+
+from __future__ import annotations
+
+import signal
+import tempfile
+from collections.abc import Generator
+from pathlib import Path
+from typing import Any
+from weakref import WeakKeyDictionary
+
+import pytest
+
+from grader.common import options
+from grader.common.errors import GraderError
+from grader.common.students import Source, person
+from grader.common.text import one_line
+from grader.run.backend import Backend
+from grader.run.job import Job, unpacked
+from grader.run.pytest_items import RUN, LabFile, LabItem, remaining_tests
+from grader.run.recorder import Recorder
+from grader.run.reference_files import wanted
+from grader.run.submission_run import SubmissionRun
+from grader.intake.archives import archive_stem
+from grader.intake.read_submission import read_submission
+from grader.results import result as results
+from grader.results import version
+from grader.sandbox.slot import Level, SlotConfig
+from labs.course.lab import Lab, load_lab
+
+# Another plugin may set JOB in its pytest_configure hook. If the job comes from
+# command-line options, that plugin may set BACKEND instead.
+JOB: WeakKeyDictionary[pytest.Config, Job] = WeakKeyDictionary()
+BACKEND: WeakKeyDictionary[pytest.Config, Backend] = WeakKeyDictionary()
+RECORDER: WeakKeyDictionary[pytest.Config, Recorder] = WeakKeyDictionary()
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    group = parser.getgroup("graded labs")
+    add = group.addoption
+    add(
+        "--submission",
+        metavar="PATH",
+        help="the submission to grade: a folder, .zip or .tar.gz",
+    )
+    add(
+        "--student",
+        metavar="NAME",
+        help="the student's name (default: taken from PATH)",
+    )
+    add(
+        "--result",
+        type=Path,
+        metavar="FILE",
+        help="store the result in this file, and resume from it if it exists "
+        "(default: do not store the result)",
+    )
+    options.declare(add)
+    add(
+        "--sandbox-reason",
+        metavar="TEXT",
+        help="use the --sandbox level without probing it, and record this reason",
+    )
+    add("--slot", type=int, default=0, help="the sandbox slot to use (default: 0)")
+    add(
+        "--slots",
+        type=int,
+        default=1,
+        help="the number of slots in use at the same time (default: 1)",
+    )
+    add("--work", type=Path, help="the build folder (default: a temporary folder)")
+    add(
+        "--lab-version",
+        metavar="HASH",
+        help="use this hash instead of hashing the kit and the judges",
+    )
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    for line in (
+        "public: shown to students",
+        "hidden: for instructors only",
+        "graded(part, points): a graded test",
+    ):
+        config.addinivalue_line("markers", line)
+    if not hasattr(config, "workerinput"):
+        # The scheduler stops jobs with SIGTERM. Treat it like Ctrl-C.
+        signal.signal(signal.SIGTERM, signal.default_int_handler)
+
+
+def pytest_sessionstart(session: pytest.Session) -> None:
+    """Creates the run here because xdist's controller does not collect tests."""
+    config = session.config
+    worker = getattr(config, "workerinput", None)
+    try:
+        if worker is not None:
+            if "job" in worker:
+                number = int(worker["workerid"].lstrip("gw") or 0)
+                JOB[config] = unpacked(worker["job"]).for_worker(number)
+        elif config not in JOB and config.getoption("--submission"):
+            lab = _named_lab(config)
+            if lab is None:
+                return  # the error is reported during collection
+            JOB[config] = _job_from_options(config, lab)
+        if config in JOB:
+            _start_run(session, JOB[config], is_worker=worker is not None)
+    except GraderError as error:
+        raise pytest.UsageError(str(error)) from None
+
+
+def _start_run(session: pytest.Session, job: Job, is_worker: bool) -> None:
+    config, attempt = session.config, None
+    if job.result is not None:
+        attempt = results.attempt(job.result, job.fresh, job.options.again)
+    run = RUN[config] = SubmissionRun(
+        job,
+        attempt.result if attempt is not None else job.fresh,
+        lambda: remaining_tests(session),
+        one_by_one=is_worker,
+    )
+    if not is_worker:
+        recorder = RECORDER[config] = Recorder(run, attempt, session)
+        recorder.start()
+        config.pluginmanager.register(recorder)
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_configure_node(node: Any) -> None:
+    """Passes the job from the xdist controller to a worker."""
+    job = JOB.get(node.config)
+    if job is not None:
+        node.workerinput["job"] = job.packed()
+
+
+def _named_lab(config: pytest.Config) -> Lab | None:
+    paths = {
+        Path(config.invocation_params.dir, argument.split("::")[0]).resolve()
+        for argument in config.args
+    }
+    found = [path for path in paths if path.name == "lab.toml"]
+    return load_lab(found[0]) if len(found) == 1 else None
+
+
+def _job_from_options(config: pytest.Config, lab: Lab) -> Job:
+    """Creates the job described by pytest's command-line options."""
+    args = config.option
+    settings = options.parse_options(vars(args))
+    backend = BACKEND.get(config, Backend())
+    path = Path(args.submission)
+    name = archive_stem(path.name) if path.is_file() else None
+    student = person(args.student or name or path.name)
+    problem = None if path.exists() else f"{path.name} does not exist."
+    lab_version = args.lab_version or version.lab_version(lab, settings)
+    level = (
+        backend.detect_sandbox(settings.confine, settings.sandbox)
+        if args.sandbox_reason is None
+        else Level(settings.sandbox, args.sandbox_reason)
+    )
+    slot_config = SlotConfig(settings.confine, level, args.slot, _work_folder(config))
+    try:
+        source = Source(student, path, problem=problem)
+        submission = read_submission(
+            source, lab, wanted(lab, settings.with_reference), slot_config
+        )
+    except OSError as error:
+        raise GraderError(f"cannot read {path}: {error.strerror}") from None
+    seed = version.normalize_seed(settings.seed) if settings.seed else None
+    fresh = version.blank(lab, student, submission.hash, lab_version, seed)
+    return Job(
+        lab,
+        submission,
+        fresh,
+        settings,
+        slot_config,
+        args.slots,
+        args.result,
+        settings.park_after,
+        backend=backend,
+    )
+
+
+def _work_folder(config: pytest.Config) -> Path:
+    work: Path | None = config.option.work
+    if work is not None:
+        work.mkdir(parents=True, exist_ok=True)
+        return work.resolve()
+    temporary = tempfile.TemporaryDirectory(prefix="grade-")
+    config.add_cleanup(temporary.cleanup)
+    work = Path(temporary.name)
+    work.chmod(0o711)  # the sandbox user must be able to traverse it
+    return work
+
+
+if int(pytest.__version__.split(".")[0]) >= 7:
+
+    def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> Any:
+        if file_path.name != "lab.toml":
+            return None
+        # The default name includes the folder, so -k Clock would match lab3-vclock.
+        return LabFile.from_parent(parent, path=file_path, name=file_path.name)
+
+else:  # pytest 6, as shipped with Ubuntu 22.04
+
+    def pytest_collect_file(  # type: ignore[misc]
+        path: Any, parent: pytest.Collector
+    ) -> Any:
+        if path.basename != "lab.toml":
+            return None
+        file = LabFile.from_parent(parent, fspath=path)
+        file.path = Path(path)
+        return file
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
+    report = (yield).get_result()
+    if report.when == "setup" and isinstance(item, LabItem) and item.outcome:
+        item.record().attach_to(report)
+
+
+def pytest_report_header(config: pytest.Config) -> list[str]:
+    submission = config.getoption("--submission")
+    return [f"submission: {one_line(str(submission))}"] if submission else []
+
+
+def pytest_sessionfinish(session: pytest.Session) -> None:
+    run = RUN.get(session.config)
+    if run is not None:
+        run.close()

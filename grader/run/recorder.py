@@ -1,0 +1,125 @@
+"""The pytest plugin that stores outcomes in the submission's result file."""
+
+from __future__ import annotations
+
+import pickle
+import time
+from dataclasses import dataclass
+from typing import Any
+
+import pytest
+
+from grader.common.errors import StoreError
+from grader.common.text import one_line
+from grader.run.job import EXIT_STORE
+from grader.run.judge_process import TestOutcome
+from grader.run.submission_run import SubmissionRun
+from grader.results.result import Attempt, Build, Need, Result, TestResult
+from grader.results.statuses import Kind, Verdict
+
+# Marks a parked submission, both in session.shouldstop and in the result's note.
+PARKED = "parked"
+SAVE_INTERVAL_S = 0.5  # at most this much work is lost if the process is killed
+
+
+@dataclass(frozen=True)
+class ItemRecord:
+    """The outcome of one pytest item, and the build that it is based on."""
+
+    name: str
+    outcome: TestOutcome
+    spent_ms: int
+    build: Build | None
+    needs: list[Need]
+    files: list[str]
+
+    def attach_to(self, report: Any) -> None:
+        """Attaches this record to a pytest report. It is pickled because xdist
+        transfers only built-in types."""
+        report.graded = pickle.dumps(self)
+
+
+class Recorder:
+    """Receives the records of all items. With xdist, it runs in the controller.
+
+    If `attempt` is None, nothing is stored.
+    """
+
+    def __init__(
+        self, run: SubmissionRun, attempt: Attempt | None, session: pytest.Session
+    ) -> None:
+        self.run, self.attempt, self.session = run, attempt, session
+        self.saved_at = 0.0
+        self.store_error = ""  # the error message if the result could not be written
+
+    @property
+    def parked(self) -> bool:
+        return self.session.shouldstop == PARKED
+
+    def start(self) -> None:
+        if self.attempt is not None:
+            level = self.run.job.slot_config.level
+            self.attempt.result.level = level.name
+            self.attempt.result.reason = level.reason
+        self._save()
+
+    def pytest_report_collectionfinish(self) -> str:
+        job = self.run.job
+        level = job.slot_config.level
+        return (
+            f"seed: {job.fresh.seed}  sandbox: {level.name} ({one_line(level.reason)})"
+        )
+
+    def pytest_runtest_logreport(self, report: Any) -> None:
+        if not hasattr(report, "graded"):
+            return
+        record: ItemRecord = pickle.loads(report.graded)
+        if self.attempt is not None:
+            self._add(record, self.attempt.result)
+        if time.monotonic() > self.saved_at + SAVE_INTERVAL_S:
+            self._save()
+        hung = record.outcome.kind == Kind.HANG and record.spent_ms > 0
+        may_park = self.run.job.park_after_s is not None
+        if hung and may_park and record.name not in self.run.stored_tests:
+            self.session.shouldstop = PARKED
+
+    def pytest_sessionfinish(self) -> None:
+        self._save(PARKED if self.parked else "")
+
+    def _add(self, record: ItemRecord, result: Result) -> None:
+        if record.build is not None:
+            result.build = record.build
+            result.needs, result.files = record.needs, record.files
+        result.spent_ms += record.spent_ms
+        test, outcome = self.run.lab.by_name.get(record.name), record.outcome
+        if test is None or test.name in self.run.stored_tests:
+            return
+        stored = TestResult(
+            name=test.name,
+            part=test.part,
+            suite=test.suite,
+            points=test.points if outcome.verdict == Verdict.PASSED else 0,
+            max=test.points,
+            verdict=outcome.verdict,
+            kind=outcome.kind,
+            message=outcome.message,
+            ms=outcome.ms,
+            measures=outcome.measures,
+            fault=outcome.fault,
+            harm=outcome.harm,
+            unimplemented=outcome.unimplemented,
+            cause=outcome.cause,
+            rule=outcome.rule,
+        )
+        result.add(stored, self.run.lab)
+
+    def _save(self, note: str = "") -> None:
+        if self.attempt is None:
+            return
+        self.attempt.result.settle(self.run.lab, note)
+        try:
+            self.attempt.save()
+        except StoreError as error:
+            self.store_error = str(error)
+            pytest.exit(self.store_error, returncode=EXIT_STORE)
+        self.saved_at = time.monotonic()

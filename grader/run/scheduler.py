@@ -1,0 +1,455 @@
+"""Grades a folder of submissions with a pool of worker threads.
+
+Each worker owns a sandbox slot and runs one pytest session per submission. If a test
+hangs or is slow, the submission is parked: it moves to a second queue, which is served
+once the first queue is empty. A submission with an infrastructure error also moves to
+the second queue, for one retry.
+
+All state is kept in the stored results, so grading can be killed at any time and
+resumed later.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+import threading
+import time
+from collections import deque
+from collections.abc import Callable, Mapping
+from contextlib import closing
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+
+from grader.common.errors import GraderError, StoreError
+from grader.common.options import Options
+from grader.common.paths import current_course, judge_path
+from grader.common.students import Source
+from grader.common.submission import Submission
+from grader.common.text import counted, one_line
+from grader.run import reference_files, written_work
+from grader.run.backend import Backend
+from grader.run.fork_server import ForkServer
+from grader.run.job import Job
+from grader.run.progress import Tally, format_score, remark
+from grader.run.sharding import StudentLocks
+from grader.intake import migrate_names, repositories
+from grader.intake.read_submission import read_submission
+from grader.results import attempts, file_store
+from grader.results import result as results
+from grader.results import version
+from grader.results.folders import out_folder, work_folder
+from grader.results.reader import load_lazily, results_in, with_tests
+from grader.results.result import STARTER, Result
+from grader.results.score import Breakdown, Scheme, breakdown
+from grader.results.statuses import Status
+from grader.sandbox.slot import Level, SlotConfig
+from labs.course.lab import ROOT, SUITES, Lab
+from labs.course.syllabus import describe_selection
+
+INFRA_TRIES = 2
+# pytest's exit codes for success, failed tests, an interrupt and an empty selection.
+NORMAL_PYTEST_EXITS = (0, 1, 2, 5)
+
+
+@dataclass(frozen=True)
+class Plan:
+    """The parameters of one grading run."""
+
+    lab: Lab
+    submissions: Path
+    out: Path
+    options: Options = Options()
+    jobs: int = 1
+    # Store no result for a submission that contains none of the lab's files.
+    skip_absent: bool = False
+    shared: bool = False  # other machines also write to `out`
+    pytest_args: tuple[str, ...] = ()
+    backend: Backend = Backend()
+    # For a regrade, the result that each submission must match, by student file name.
+    previous: Mapping[str, Result] = field(default_factory=dict)
+    # Scores a grade with the instructor's decisions, for the progress lines.
+    score: Callable[[Result], Breakdown] | None = None
+
+
+@dataclass
+class Task:
+    source: Source
+    tries: int = 0
+    parked: bool = False
+    again: bool = False
+    spent_s: float = 0.0
+
+
+def report_progress(text: str) -> None:
+    print(text, flush=True)
+
+
+class Grading:
+    def __init__(self, plan: Plan, level: Level) -> None:
+        self.plan, self.level, self.lab = plan, level, plan.lab
+        self.options = plan.options
+        # A course folder must not contain paths, because it is shared and moved.
+        self.folder = "" if current_course() else str(plan.submissions.resolve())
+        self.version = version.lab_version(plan.lab, plan.options)
+        self.earlier = version.earlier_seed(results_in(plan.out))
+        self.reference = reference_files.wanted(plan.lab, plan.options.with_reference)
+        self.lock = threading.Lock()
+        self.queue: deque[Task] = deque()
+        self.deferred: deque[Task] = deque()
+        self.tally = Tally()
+        self.total = self.width = 0
+        self.error: GraderError | None = None
+        self.stopping = False
+        self.servers: list[ForkServer] = []  # one per slot
+        self.work = Path()
+        self.locks = StudentLocks(plan.out, plan.shared)
+
+    # ---- Queue ----
+
+    def run(self, sources: list[Source]) -> Tally:
+        self.queue.extend(Task(s, again=self.options.again) for s in sources)
+        self.total = len(sources)
+        self.width = max(len(one_line(s.student.name, 40)) for s in sources)
+        slots = range(max(1, min(self.plan.jobs, self.total)))
+        self.servers = [ForkServer() for _ in slots]
+        with work_folder() as self.work, self.locks:
+            threads = [
+                threading.Thread(target=self._worker, args=(slot,), daemon=True)
+                for slot in slots
+            ]
+            for thread in threads:
+                thread.start()
+            try:
+                for thread in threads:
+                    while thread.is_alive():
+                        thread.join(0.2)
+            except BaseException:
+                self._stop()
+                for thread in threads:
+                    thread.join(20)
+                raise
+        if self.error is not None:
+            raise self.error
+        return self.tally
+
+    def _next(self) -> Task | None:
+        with self.lock:
+            if self.stopping:
+                return None
+            for queue in (self.queue, self.deferred):
+                if queue:
+                    return queue.popleft()
+            return None
+
+    def _worker(self, slot: int) -> None:
+        with closing(self.servers[slot]):
+            while (task := self._next()) is not None:
+                self._grade_or_abort(task, slot)
+
+    def _grade_or_abort(self, task: Task, slot: int) -> None:
+        try:
+            with self.locks.lock(task.source.student.file):
+                self._grade(task, slot)
+        except GraderError as error:
+            self._abort(error)
+        except OSError as error:
+            self._abort(GraderError(f"grading cannot continue: {error}"))
+        except Exception as error:  # a grader bug must not look like a completed run
+            self._abort(GraderError(f"grading cannot continue: {error!r}"))
+
+    def _abort(self, error: GraderError) -> None:
+        with self.lock:
+            self.error = self.error or error
+        self._stop()
+
+    def _stop(self) -> None:
+        with self.lock:
+            self.stopping = True
+        for server in self.servers:
+            server.stop()
+
+    # ---- Grading one submission ----
+
+    def _grade(self, task: Task, slot: int) -> None:
+        started = time.monotonic()
+        student = task.source.student
+        path = self.plan.out / "results" / f"{student.file}.json"
+        # A newer attempt without a grade is stored separately, and comes first.
+        known = list(filter(None, map(load_lazily, (results.next_path(path), path))))
+        try:
+            slot_config = SlotConfig(self.options.confine, self.level, slot, self.work)
+            submission = read_submission(
+                task.source, self.lab, self.reference, slot_config
+            )
+        except OSError as error:
+            fresh = self._blank(task, known)
+            attempt = results.attempt(path, fresh, task.again)
+            attempt.result.status = Status.INFRA_ERROR
+            attempt.result.note = f"cannot read the submission: {error.strerror}"
+            attempt.save()
+            self._finished(task, attempt.result, started)
+            return
+        if self._has_changed(task, submission):
+            self._skip(task, self.tally.changed, "the files have changed; not regraded")
+            return
+        if submission.absent and self.plan.skip_absent:
+            self._skip(task, self.tally.absent, "no files for this lab")
+            return
+        fresh = self._blank(task, known, submission)
+        if self._is_superseded(fresh, known):
+            self.tally.superseded.append(student.name)
+            note = " A later attempt is already graded; use --again to replace it."
+            self._finished(task, with_tests(known[-1]), started, True, note)
+            return
+        if submission.refusal is not None:
+            attempt = results.attempt(path, fresh, task.again)
+            attempt.result.settle(self.lab)
+            attempt.result.status = Status.REFUSED
+            attempt.result.note = submission.refusal
+            attempt.save()
+            note = " The earlier grade is kept." if attempt.keeps_grade else ""
+            self._finished(task, attempt.result, started, note=note)
+            return
+        stored = self._grade_to_keep(submission, path)
+        if stored is None and not task.again:
+            stored = results.graded(path, fresh)
+            if stored is not None:
+                newer = results.with_metadata(stored, fresh)
+                if newer != stored:
+                    results.Attempt(path, newer, False).save()
+                stored = newer
+        if stored is not None:
+            self._finished(task, stored, started, skipped=True)
+        else:
+            parked = self._run(task, slot_config, path, submission, fresh)
+            self._finish_or_requeue(task, path, fresh, started, parked)
+
+    def _is_superseded(self, fresh: Result, known: list[Result]) -> bool:
+        """Returns whether work from a later attempt is stored. That happens when an old
+        download is graded after a newer one."""
+        return not (self.options.again or self.plan.previous) and any(
+            attempts.is_older(fresh, each)
+            for each in known
+            if each.counts or each.stored or each.answers or each.attachments
+        )
+
+    def _has_changed(self, task: Task, submission: Submission) -> bool:
+        """Returns whether a regrade had to read the original download and found
+        different files in it."""
+        previous = self.plan.previous.get(task.source.student.file)
+        if previous is None or task.source.stored:
+            return False
+        # The earlier run may have used a file that is now replaced by the reference.
+        with_unused = replace(submission, files=submission.all_files)
+        return previous.submission not in (submission.hash, with_unused.hash)
+
+    def _grade_to_keep(self, submission: Submission, path: Path) -> Result | None:
+        """Returns the stored grade if the submission is an unmodified starter that
+        should not replace that grade. When several labs are graded together, a
+        submission for one lab often includes the starter files of another."""
+        if not self.plan.skip_absent or not submission.untouched:
+            return None
+        stored = results.load(path)
+        if stored is None or stored.status != Status.GRADED:
+            return None
+        if stored.untouched and submission.puzzles:
+            return None  # puzzles can be solved before any code is written
+        # If the stored grade is for this same starter, it needs no protection.
+        return stored if stored.submission != submission.hash else None
+
+    def _blank(
+        self, task: Task, known: list[Result], submission: Submission | None = None
+    ) -> Result:
+        fresh = version.blank(
+            self.lab,
+            task.source.student,
+            submission.hash if submission else "",
+            self.version,
+            self.options.seed,
+            self.earlier,
+        )
+        fresh.edition = submission.edition if submission else 0
+        if task.source.stored:
+            return results.with_metadata(fresh, self.plan.previous[fresh.student.file])
+        fresh.folder = self.folder
+        fresh.receipt = repositories.receipt_of(task.source)
+        latest = known[0] if known else None
+        fresh.attempts = latest.attempts if latest else []
+        if submission is not None:
+            fresh.attempts = attempts.extended(latest, attempts.fingerprint(submission))
+            fresh.stored = file_store.save(self.plan.out, submission.all_files)
+            fresh.untouched = submission.refusal is None and submission.untouched
+            fresh.remarks = list(submission.remarks)
+            written_work.store(self.plan.out, fresh, submission, known)
+            fresh.remarks += [STARTER] if fresh.untouched else []
+        return fresh
+
+    def _finish_or_requeue(
+        self, task: Task, path: Path, fresh: Result, started: float, parked: bool
+    ) -> None:
+        attempt = results.attempt(path, fresh)
+        task.spent_s += time.monotonic() - started
+        task.again = False
+        if self.stopping:
+            return
+        outcome = attempt.result
+        if outcome.complete:
+            self._finished(task, outcome, started)
+        elif parked:
+            task.parked = True
+            self._requeue(
+                task, "postponed because it is slow; other submissions go first"
+            )
+        elif outcome.status == Status.INFRA_ERROR and task.tries + 1 < INFRA_TRIES:
+            task.tries += 1
+            self._requeue(task, "the grader failed; this submission will be retried")
+        else:
+            self._finished(task, outcome, started)
+
+    def _requeue(self, task: Task, why: str) -> None:
+        with self.lock:
+            self.deferred.append(task)
+            report_progress(
+                f"[  ...  ] {one_line(task.source.student.name, 40)}: {why}"
+            )
+
+    def _run(
+        self,
+        task: Task,
+        slot_config: SlotConfig,
+        path: Path,
+        submission: Submission,
+        fresh: Result,
+    ) -> bool:
+        """Runs the tests of a submission. Returns True if it was parked."""
+        log = self.plan.out / "logs" / f"{task.source.student.file}.log"
+        park_after_s = self.options.park_after or self.lab.limits.park_s
+        job = Job(
+            self.lab,
+            submission,
+            fresh,
+            replace(self.options, again=task.again),
+            slot_config,
+            max(1, self.plan.jobs),
+            path,
+            None if task.parked else park_after_s,
+            self.plan.pytest_args,
+            self.plan.backend,
+        )
+        limit = 2 * (self.options.total_s or self.lab.limits.total_s) + 120
+        job_exit = self.servers[slot_config.slot].run(job, log, limit)
+        if job_exit.store_error:
+            raise StoreError(job_exit.store_error)
+        crashed = job_exit.status not in NORMAL_PYTEST_EXITS
+        attempt = results.attempt(path, fresh, again=task.again and crashed)
+        outcome = attempt.result
+        if self.stopping or job_exit.parked or outcome.status != Status.PENDING:
+            return job_exit.parked
+        if crashed or not self.plan.pytest_args:
+            outcome.status = Status.INFRA_ERROR
+            outcome.note = f"pytest exited with status {job_exit.status}; see {log}"
+        elif not outcome.note:
+            outcome.note = "the arguments after -- selected only some of the tests"
+        attempt.save()
+        return False
+
+    # ---- Progress output ----
+
+    def _skip(self, task: Task, names: list[str], why: str) -> None:
+        """Reports a submission that gets no result, and adds its name to `names`."""
+        with self.lock:
+            self.tally.done += 1
+            names.append(task.source.student.name)
+            report_progress(self._line(task.source.student.name, "-", why))
+
+    def _line(self, name: str, verdict: str, rest: str) -> str:
+        width = len(str(self.total))
+        return (
+            f"[{self.tally.done:{width}}/{self.total}] "
+            f"{one_line(name, 40):{self.width}} {verdict:>9}  {rest}"
+        )
+
+    def _finished(
+        self,
+        task: Task,
+        outcome: Result,
+        started: float,
+        skipped: bool = False,
+        note: str = "",
+    ) -> None:
+        seconds = task.spent_s or time.monotonic() - started
+        with self.lock:
+            tally = self.tally
+            tally.done += 1
+            tally.results[outcome.student.file] = outcome
+            if skipped:
+                tally.skipped += 1
+            else:
+                tally.seconds.append(seconds)
+            score = None
+            if outcome.counts:
+                score = tally.scores[outcome.student.file] = self._score(outcome)
+            took = "stored" if skipped else f"{seconds:5.1f} s"
+            rest = took + remark(outcome, score) + note
+            report_progress(self._line(outcome.student.name, format_score(score), rest))
+
+    def _score(self, grade: Result) -> Breakdown:
+        if self.plan.score is not None:
+            return self.plan.score(grade)
+        earlier = grade.earlier_package
+        return breakdown(grade.outcomes, Scheme(self.lab), earlier_package=earlier)
+
+
+def check_tools(lab: Lab, options: Options) -> None:
+    for suite in SUITES:
+        judge = judge_path(options.judges, lab, suite)
+        if lab.of(suite) and not os.access(judge, os.X_OK):
+            raise GraderError(
+                f"the judge {judge} is missing; build it with 'make judges'"
+            )
+    if not options.kit.is_dir():
+        raise GraderError(f"there is no kit at {options.kit}; build it with 'make kit'")
+    reference_files.check(lab, options.reference)
+
+
+def grade(plan: Plan, sources: list[Source]) -> Tally:
+    """Grades all submissions that do not have a current grade. Raises GraderError if
+    grading cannot continue."""
+    options = plan.options
+    check_tools(plan.lab, options)
+    with out_folder(plan.out, plan.shared):
+        level = plan.backend.detect_sandbox(options.confine, options.sandbox)
+        grading = Grading(plan, level)
+        report_progress(
+            f"{plan.lab.label}{describe_selection(plan.lab)}: "
+            f"{counted(len(sources), 'submission')}, "
+            f"sandbox {level.name}"
+            + (f" ({one_line(level.reason)})" if level.reason else "")
+            + (f", seed {options.seed}" if options.seed else "")
+        )
+        if level.warning:
+            report_progress(f"Warning: {level.warning}")
+        migrate_names.migrate(plan.out, [source.student for source in sources])
+        lab = plan.lab
+        secrets = [
+            ROOT,
+            lab.home,
+            lab.path,
+            options.judges,
+            options.reference,
+            plan.out,
+            *([course.folder] if (course := current_course()) else []),
+        ]
+        with plan.backend.hide(level, secrets):
+            return grading.run(sources)
+
+
+def default_jobs() -> int:
+    return max(1, len(os.sched_getaffinity(0)))
+
+
+if sys.version_info < (3, 9):
+    raise GraderError(
+        "the grader requires Python 3.9 or later; run it with /usr/bin/python3"
+    )

@@ -1,0 +1,53 @@
+"""The process that grades one submission by running the lab's tests under pytest.
+
+fork_server.py starts it and sends it a Job.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+
+import pytest
+
+from grader.run import pytest_hooks
+from grader.run.fork_server import JobProcess, serve
+from grader.run.job import Job, unpacked
+from labs.course.lab import ROOT
+
+XDIST_OPTIONS = ("-n", "--numprocesses", "--dist", "--tx")
+
+
+class JobPlugin:
+    """Passes the job to the grader's pytest plugin."""
+
+    def __init__(self, job: Job) -> None:
+        self.job = job
+        self.config: pytest.Config | None = None
+
+    def pytest_configure(self, config: pytest.Config) -> None:
+        self.config = config
+        pytest_hooks.JOB[config] = self.job
+
+
+def _pytest_arguments(job: Job) -> list[str]:
+    arguments = ["-c", os.devnull, f"--rootdir={ROOT}", "--noconftest", "-q"]
+    arguments += ["--assert=plain", "--capture=no", "-p", "no:cacheprovider"]
+    arguments += ["-p", pytest_hooks.__name__]
+    if any(argument.startswith(XDIST_OPTIONS) for argument in job.pytest_args):
+        arguments += ["-p", "xdist"]
+    return [*arguments, str(job.lab.path), *job.pytest_args]
+
+
+def run(process: JobProcess) -> None:
+    job = unpacked(process.job)
+    plugin = JobPlugin(job)
+    status = int(pytest.main(_pytest_arguments(job), [plugin]))
+    recorder = pytest_hooks.RECORDER.get(plugin.config) if plugin.config else None
+    if recorder is not None:
+        process.report(recorder.parked, recorder.store_error)
+    process.exit(status)
+
+
+if __name__ == "__main__":
+    run(serve(parent=int(sys.argv[1])))

@@ -1,0 +1,362 @@
+#include "cluster/launcher/data_folder.h"
+
+#include "cluster/launcher/launch_options.h"
+#include "judge/support/options.h"
+#include "scenario/line_reader.h"
+
+extern "C" {
+#include "runtime/frame.h"
+}
+
+#include <fcntl.h>
+#include <fstream>
+#include <nlohmann/json.hpp>
+#include <random>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <tuple>
+#include <unistd.h>
+
+namespace judge
+{
+namespace
+{
+
+namespace fs = std::filesystem;
+
+nlohmann::json FixedSettings(const RealSetup &setup)
+{
+    nlohmann::json settings = {
+        {"nodes", setup.nodes}, {"n", setup.n}, {"program", setup.program}};
+
+    if (setup.first > 0)
+        settings["first"] = setup.first;
+    for (const auto &[name, value] : RingSettings(setup))
+        settings[name] = value;
+    return settings;
+}
+
+std::string OtherFolder()
+{
+    return FormatOption("data", "another folder");
+}
+
+[[noreturn]] void CannotUse(const fs::path &path, const std::string &reason)
+{
+    throw UsageError(path.string() + " cannot be used: " + reason + "; try " +
+                     OtherFolder());
+}
+
+void SyncFolder(const fs::path &path)
+{
+    const int folder = open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+    fsync(folder); // not every file system supports this
+    close(folder);
+}
+
+// Creates a folder and its missing ancestors, so that they survive a power
+// failure.
+void CreateFolderDurably(const fs::path &folder)
+{
+    fs::path path;
+
+    for (const fs::path &part : fs::absolute(folder)) {
+        std::error_code error;
+
+        path /= part;
+        if (fs::create_directory(path, error))
+            SyncFolder(path.parent_path());
+        if (error == std::errc::file_exists)
+            CannotUse(folder, std::strerror(ENOTDIR));
+        if (error)
+            CannotUse(folder, error.message());
+    }
+}
+
+// Replaces the file atomically and durably.
+void ReplaceFile(const fs::path &path, const std::string &text)
+{
+    const fs::path temporary = path.string() + ".new";
+    const int file =
+        open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
+    const bool written = file >= 0 &&
+                         write(file, text.data(), text.size()) ==
+                             static_cast<ssize_t>(text.size()) &&
+                         fsync(file) == 0 &&
+                         rename(temporary.c_str(), path.c_str()) == 0;
+    const int error = errno;
+
+    close(file);
+    if (!written)
+        CannotUse(path, std::strerror(error));
+    SyncFolder(path.parent_path());
+}
+
+// Returns the nodes that have a store folder or a witness file in `data`.
+std::set<node_id> NodesIn(const fs::path &data)
+{
+    const std::string prefix = "node-";
+    std::set<node_id> nodes;
+
+    for (const auto &entry : fs::directory_iterator(data)) {
+        const fs::path &path = entry.path();
+        const std::string name =
+            path.extension() == ".witness" ? path.stem() : path.filename();
+
+        if (name.rfind(prefix, 0) != 0)
+            continue;
+        if (const auto number = ReadNumber(name.substr(prefix.size())))
+            nodes.insert(static_cast<node_id>(*number));
+    }
+    return nodes;
+}
+
+} // namespace
+
+DataFolder::DataFolder(const RealSetup &setup)
+    : setup_(setup), settings_file_(setup.data / "cluster.json")
+{
+    Lock();
+}
+
+void DataFolder::Open()
+{
+    if (opened_)
+        return;
+    for (const node_id node : NodesIn(setup_.data))
+        if (fs::exists(StoreOf(node) / "data.mdb"))
+            was_empty_ = false;
+    // If there are no stores, the saved settings are ignored, so that any
+    // cluster can use the folder.
+    if (was_empty_)
+        RemoveWitnesses();
+    else if (fs::exists(settings_file_))
+        Load();
+    else
+        CheckWithoutSettings();
+    LoadName();
+    CheckNotALiveCopy();
+    opened_ = true;
+}
+
+DataFolder::~DataFolder()
+{
+    std::error_code ignored;
+
+    if (!started_)
+        for (const node_id node : created_) {
+            fs::remove_all(StoreOf(node), ignored);
+            fs::remove(WitnessFile(setup_.data, node), ignored);
+        }
+    if (opened_)
+        std::ignore = ftruncate(lock_, 0);
+    close(lock_);
+}
+
+void DataFolder::Lock()
+{
+    CreateFolderDurably(setup_.data);
+    lock_ = open((setup_.data / "lock").c_str(), O_WRONLY | O_CREAT | O_CLOEXEC,
+                 0644);
+    if (lock_ >= 0 && flock(lock_, LOCK_EX | LOCK_NB) == 0)
+        return;
+    if (errno == EWOULDBLOCK)
+        throw UsageError("a cluster is already running on " +
+                         setup_.data.string() + "; stop it, or use " +
+                         OtherFolder());
+    CannotUse(setup_.data, std::strerror(errno));
+}
+
+void DataFolder::CheckInPlace() const
+{
+    struct stat held = {}, named = {};
+
+    if (fstat(lock_, &held) != 0 ||
+        stat((setup_.data / "lock").c_str(), &named) != 0 ||
+        held.st_ino != named.st_ino || held.st_dev != named.st_dev)
+        throw UsageError(setup_.data.string() +
+                         " was deleted, moved or replaced while the cluster "
+                         "was running. Start the cluster again");
+}
+
+// A copy of a running cluster captures each node at a different time, so a node
+// may be older than what its peers have seen of it. While the cluster runs, the
+// lock file contains its own inode number and creation time, which a copy does
+// not preserve.
+void DataFolder::CheckNotALiveCopy()
+{
+    const fs::path path = setup_.data / "lock";
+    struct statx status = {};
+    std::string recorded;
+
+    statx(lock_, "", AT_EMPTY_PATH, STATX_INO | STATX_BTIME, &status);
+    const std::string identity = std::to_string(status.stx_ino) + "-" +
+                                 std::to_string(status.stx_btime.tv_sec) + "." +
+                                 std::to_string(status.stx_btime.tv_nsec);
+    std::ifstream(path) >> recorded;
+    if (!was_empty_ && !recorded.empty() && recorded != identity)
+        throw UsageError(
+            setup_.data.string() +
+            " is a copy of a cluster that had not been stopped, so its nodes "
+            "could lose acknowledged writes. Stop the original and copy it "
+            "again. If the nodes had crashed before the copy was made, "
+            "delete " +
+            path.string());
+    std::ofstream(path) << identity << "\n";
+}
+
+// The witnesses of an earlier cluster would make the nodes refuse new stores.
+void DataFolder::RemoveWitnesses()
+{
+    for (const node_id node : NodesIn(setup_.data))
+        fs::remove(WitnessFile(setup_.data, node));
+}
+
+// Reads the cluster's name, or generates one. Stores of earlier releases have
+// no name, and adopt this one.
+void DataFolder::LoadName()
+{
+    const fs::path path = setup_.data / "cluster.name";
+
+    if (!fs::exists(path)) {
+        std::random_device random;
+        char line[20];
+
+        std::snprintf(line, sizeof line, "%08x%08x\n", random(), random());
+        ReplaceFile(path, line);
+    }
+    std::ifstream(path) >> name_;
+    if (!cluster_name_is_valid(name_.c_str()))
+        throw UsageError(path.string() + " is damaged; restore it, or use " +
+                         OtherFolder());
+}
+
+void DataFolder::Load()
+{
+    std::string options;
+    std::vector<std::string> defaults;
+    nlohmann::json found;
+
+    try {
+        found = nlohmann::json::parse(std::ifstream(settings_file_));
+        if (program_is_dynamo(found.at("program").get<std::string>().c_str()))
+            found["program"] = "dynamo";
+        disks_ = found.value("disks", disks_);
+        found.erase("disks");
+        options = FormatOption("nodes", found.at("nodes").dump()) + " " +
+                  FormatOption("n", found.at("n").dump()) + " " +
+                  FormatOption("program", found.at("program"));
+        if (found.contains("first"))
+            options += " " + FormatOption("first", found["first"].dump());
+        for (const char *name : kRingSettings)
+            if (found.contains(name))
+                options += " " + FormatOption(name, found[name]);
+            else if (FixedSettings(setup_).contains(name))
+                defaults.push_back(FormatOption(name));
+        if (!defaults.empty())
+            options += " and the default " + Listed(defaults);
+    } catch (const nlohmann::json::exception &) {
+        throw UsageError(settings_file_.string() +
+                         " is damaged; restore it, or use " + OtherFolder());
+    }
+    if (found != FixedSettings(setup_))
+        throw UsageError(setup_.data.string() +
+                         " contains the data of a cluster with " + options +
+                         "; use the same options, or " + OtherFolder());
+    started_ = true;
+}
+
+// Without cluster.json, only the number of nodes can be verified.
+void DataFolder::CheckWithoutSettings() const
+{
+    const node_id nodes = *NodesIn(setup_.data).rbegin();
+
+    if (nodes != setup_.nodes)
+        throw UsageError(
+            settings_file_.string() +
+            " is missing, and the stores belong to a cluster with " +
+            FormatOption("nodes", std::to_string(nodes)) +
+            "; use the same options, or " + OtherFolder());
+    std::fprintf(stderr,
+                 "warning: %s is missing; assuming that the stores were "
+                 "created with %s %s\n",
+                 settings_file_.c_str(),
+                 FormatOption("program", setup_.program).c_str(),
+                 FormatOption("n", std::to_string(setup_.n)).c_str());
+}
+
+void DataFolder::Save() const
+{
+    nlohmann::json settings = FixedSettings(setup_);
+
+    if (!disks_.empty())
+        settings["disks"] = disks_;
+    ReplaceFile(settings_file_, settings.dump() + "\n");
+}
+
+fs::path DataFolder::StoreOf(node_id node) const
+{
+    return setup_.data / ("node-" + std::to_string(node));
+}
+
+// LMDB treats an empty file as a new store.
+bool DataFolder::HasStore(node_id node) const
+{
+    std::error_code error;
+    const uintmax_t size = fs::file_size(StoreOf(node) / "data.mdb", error);
+
+    return error ? error != std::errc::no_such_file_or_directory : size > 0;
+}
+
+void DataFolder::MarkStarted()
+{
+    if (!started_)
+        Save();
+    started_ = true;
+}
+
+uint32_t DataFolder::PrepareStart(node_id node)
+{
+    const bool requested = wiped_.erase(node) > 0;
+    const uint32_t disk = disks_.count(node) > 0 ? disks_[node] : 1;
+
+    CheckInPlace();
+    if (HasStore(node))
+        return disk;
+    if (!started_) {
+        if (!fs::exists(StoreOf(node)))
+            created_.insert(node);
+        return disk;
+    }
+    if (!requested && !setup_.HasHints())
+        throw UsageError("its store in " + StoreOf(node).string() +
+                         " is gone, and the program " + setup_.program +
+                         " would lose acknowledged writes if the node rejoined "
+                         "without it. Put the store back, or delete " +
+                         setup_.data.string() + " to start an empty cluster");
+    disks_[node] = disk + 1;
+    Save();
+    return disk + 1;
+}
+
+void DataFolder::AllowEmptyStart(node_id node)
+{
+    wiped_.insert(node);
+}
+
+void DataFolder::Erase()
+{
+    CheckInPlace();
+    for (const node_id node : NodesIn(setup_.data))
+        fs::remove_all(StoreOf(node));
+    fs::remove(settings_file_);
+    fs::remove(setup_.data / "cluster.name");
+    RemoveWitnesses();
+    disks_.clear();
+    wiped_.clear();
+    opened_ = started_ = false;
+    was_empty_ = true;
+}
+
+} // namespace judge

@@ -1,0 +1,134 @@
+#include "cluster/launcher/session_state.h"
+
+#include "cluster/stage/replicas.h"
+
+#include <sstream>
+
+namespace judge
+{
+
+using nlohmann::json;
+
+void SessionState::AddEvents(json *reply)
+{
+    const std::string &trace = run_.stage.Simulator()->Trace().Text();
+    std::istringstream lines(trace.substr(reported_bytes_));
+
+    reported_bytes_ = trace.size();
+    for (std::string line; std::getline(lines, line);) {
+        json event = json::parse(line);
+
+        if (const int client = event.value("client", -1); client >= 0)
+            event["name"] = TraceBytes(run_.interpreter.ClientName(client));
+        if (event.contains("trace"))
+            (*reply)["head"] = std::move(event);
+        else
+            (*reply)["events"].push_back(std::move(event));
+    }
+}
+
+json SessionState::PendingOperations() const
+{
+    json pending = json::array();
+
+    for (const Operation &operation : run_.stage.Operations()) {
+        if (operation.returned != kNever || !run_.stage.IsPending(operation.id))
+            continue;
+        const std::string client =
+            run_.interpreter.ClientName(operation.client);
+
+        pending.push_back({{"op", operation.id},
+                           {"client", TraceBytes(client)},
+                           {"node", operation.node},
+                           {"do", operation.is_put ? "put" : "get"},
+                           {"key", TraceBytes(operation.key)},
+                           {"value", TraceBytes(operation.value)},
+                           {"finish", "finish " + ScriptWord(client)}});
+    }
+    return pending;
+}
+
+void SessionState::AddProgress(json *reply)
+{
+    const char *const verdicts[] = {"holds", "broken", "undecided"};
+    const Finding &finding = run_.interpreter.HistoryVerdict();
+    const std::vector<node_id> nodes = run_.stage.Nodes();
+
+    AddEvents(reply);
+    (*reply)["now_us"] = run_.stage.NowUs();
+    (*reply)["held"] = steps_.IsHeld();
+    (*reply)["pending"] = PendingOperations();
+    (*reply)["history"] = {{"verdict", verdicts[int(finding.verdict)]},
+                           {"rule", finding.rule},
+                           {"text", finding.text},
+                           {"pattern", finding.pattern},
+                           {"ops", finding.operations}};
+    for (const node_id from : nodes)
+        for (const node_id to : nodes)
+            if (steps_.IsCut(from, to))
+                (*reply)["cuts"].push_back({from, to});
+}
+
+void SessionState::Decode()
+{
+    const std::vector<std::string> keys = run_.interpreter.Keys();
+
+    for (const std::string &key : keys)
+        owners_[TraceBytes(key)] = OwnersOf(run_.stage, key);
+    for (const node_id node : run_.stage.Nodes()) {
+        DecodedStore store{run_.stage.Stored(node)};
+
+        if (keys.empty() || store.stored == stores_[node].stored ||
+            steps_.IsByzantine(node))
+            continue;
+        const std::vector<KeyCopy> copies = ReplicasAt(run_.stage, node, keys);
+        for (size_t i = 0; i < keys.size(); i++)
+            if (!copies[i].values.empty())
+                store.entries.push_back(
+                    {{"key", TraceBytes(keys[i])}, {"text", copies[i].text}});
+        for (const StoredHint &hint : HintsAt(run_.stage, node))
+            store.entries.push_back({{"key", TraceBytes(hint.key)},
+                                     {"text", hint.replica.text},
+                                     {"hint_for", hint.owner}});
+        stores_[node] = std::move(store);
+    }
+}
+
+json SessionState::DescribeNode(node_id node)
+{
+    const bool is_up = run_.stage.IsUp(node) || steps_.IsByzantine(node);
+    json described = {{"id", node},
+                      {"state", is_up ? "up" : "down"},
+                      {"messages", json::array()},
+                      {"timer", nullptr},
+                      {"store", stores_[node].entries}};
+
+    if (run_.stage.IsPaused(node))
+        described["state"] = "paused";
+    if (const auto timer = steps_.NextTimer(node))
+        described["timer"] = {{"timer", timer->id},
+                              {"kind", timer->kind},
+                              {"in_us", timer->due_us - run_.stage.NowUs()}};
+    return described;
+}
+
+void SessionState::AddNodes(json *reply, bool decode)
+{
+    json nodes = json::array();
+
+    if (decode)
+        Decode();
+    for (const node_id node : run_.stage.Nodes())
+        nodes.push_back(DescribeNode(node));
+    for (const WaitingMessage &message : steps_.Messages())
+        nodes[message.to - 1]["messages"].push_back(
+            {{"m", message.number},
+             {"from", message.from},
+             {"kind", message.kind},
+             {"select", message.description},
+             {"droppable", message.from != message.to}});
+    (*reply)["nodes"] = std::move(nodes);
+    (*reply)["owners"] = owners_;
+}
+
+} // namespace judge

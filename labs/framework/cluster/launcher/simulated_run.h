@@ -1,0 +1,34 @@
+// simulated_run.h: a scenario's simulated cluster, with its interpreter.
+#pragma once
+
+#include "cluster/launcher/launch_options.h"
+#include "cluster/stage/simulated_stage.h"
+#include "scenario/interpreter/interpreter.h"
+
+namespace judge
+{
+
+// The cluster configuration, which combines the command-line options with a
+// scenario's `cluster` line.
+struct ScenarioCluster {
+    // Throws a UsageError or a NemesisError if a setting is invalid.
+    ScenarioCluster(LaunchOptions options, const Nemesis &script);
+
+    uint64_t seed;
+    Choices choices;
+    RealSetup real;
+    Setup simulated;
+    std::string line; // a `cluster` line that recreates the cluster
+};
+
+struct SimulatedRun {
+    // Starts the nodes, and throws a Violation if one of them fails.
+    SimulatedRun(const LaunchOptions &options, const ScenarioCluster &cluster,
+                 const std::function<void(const std::string &)> &print);
+
+    Trial trial;
+    SimulatedStage stage;
+    Interpreter interpreter;
+};
+
+} // namespace judge

@@ -1,0 +1,245 @@
+#include "cluster/stage/replicas.h"
+
+#include "judge/support/bytes.h"
+#include "judge/support/encoding_text.h"
+#include "judge/support/printable.h"
+#include "simulator/set_text.h"
+#include "simulator/single_node.h"
+#include "simulator/student_placement.h"
+
+extern "C" {
+#include "dynamo/handoff.h"
+#include "runtime/programs.h"
+}
+
+#include <map>
+#include <sstream>
+
+namespace judge
+{
+namespace
+{
+
+constexpr size_t kHintHeaderSize = 5; // HINT_PREFIX and the owner's ID
+
+bool IsHint(const NodeSetup &setup, const std::string &store_key)
+{
+    return program_is_dynamo(setup.program.c_str()) &&
+           store_key.size() > kHintHeaderSize &&
+           static_cast<uint8_t>(store_key[0]) == HINT_PREFIX;
+}
+
+// Formats a value on one line, and shortens it if it is long.
+std::string ValueText(std::string_view value)
+{
+    constexpr size_t kShownBytes = 40;
+    std::string text;
+
+    for (const char c : Printable(Utf8Prefix(std::string(value), kShownBytes)))
+        text += c == '\n' ? "\\x0a" : std::string(1, c);
+    if (value.size() > kShownBytes)
+        text += "... (" + std::to_string(value.size()) + " bytes)";
+    return value.empty() ? "''" : text;
+}
+
+KeyCopy CopyFromSet(const std::string &set)
+{
+    const std::vector<std::string> values = SetValues(set);
+
+    // A replica may represent "no versions" either as an empty string or as an
+    // empty set.
+    return values.empty()
+               ? KeyCopy{}
+               : KeyCopy{set, FormatVersionSet(set, ValueText).value(), values};
+}
+
+KeyCopy CopyFromRegister(const OwnedMessage &reply)
+{
+    const std::string version = std::to_string(reply.version.counter) + "." +
+                                std::to_string(reply.version.writer);
+
+    if (reply.version.counter == 0)
+        return {};
+    return {version + " " + reply.value,
+            ValueText(reply.value) + " (version " + version + ")",
+            {reply.value}};
+}
+
+std::string Describe(node_id node, const KeyCopy &replica)
+{
+    return "node " + std::to_string(node) + " holds " +
+           (replica.values.empty() ? "nothing" : replica.text);
+}
+
+// If the membership can change, uses the ring of the first running node in
+// `live`, or of any running node if `live` is empty.
+Placement CurrentPlacement(Stage &stage, const std::vector<node_id> &live)
+{
+    NodeSetup setup = stage.SetupOf(1);
+
+    if (setup.gossip_ms == 0 || !program_is_dynamo(setup.program.c_str()))
+        return PlacementOf(setup);
+    // Under strategy 3, the owners depend on the order of joins and leaves.
+    if (setup.ring.strategy == RING_PARTITIONS)
+        for (const node_id node : live.empty() ? setup.members : live)
+            if (stage.IsRunning(node))
+                if (const auto owners = StatusList(stage, node, "partitions");
+                    owners.size() == setup.ring.partitions)
+                    return Placement::OfPartitions(owners);
+    setup.members = MembersOf(stage, live);
+    return PlacementOf(setup);
+}
+
+} // namespace
+
+std::vector<KeyCopy> ReplicasIn(NodeSetup setup, Entries stored,
+                                const std::vector<std::string> &keys)
+{
+    std::vector<KeyCopy> replicas;
+
+    if (setup.program == "ring") {
+        // labs/lab1-ring/store.c stores values without any encoding.
+        for (const std::string &key : keys)
+            if (const auto found = stored.find(key); found != stored.end())
+                replicas.push_back({"=" + found->second,
+                                    ValueText(found->second),
+                                    {found->second}});
+            else
+                replicas.emplace_back();
+    } else if (!program_has_contexts(setup.program.c_str())) {
+        for (const OwnedMessage &reply :
+             RepliesOfCopy(setup, stored, keys, MESSAGE_READ, MESSAGE_VALUE))
+            replicas.push_back(CopyFromRegister(reply));
+    } else {
+        // Remove the hints and disable background work. Otherwise the temporary
+        // instance would include its hints in the reply, or would query former
+        // owners first.
+        for (auto entry = stored.begin(); entry != stored.end();)
+            entry = IsHint(setup, entry->first) ? stored.erase(entry)
+                                                : std::next(entry);
+        setup.gossip_ms = setup.sync_ms = 0;
+        for (const std::string &set : StoredSetsOf(setup, stored, keys))
+            replicas.push_back(CopyFromSet(set));
+    }
+    return replicas;
+}
+
+std::vector<KeyCopy> ReplicasAt(Stage &stage, node_id node,
+                                const std::vector<std::string> &keys)
+{
+    return ReplicasIn(stage.SetupOf(node), stage.Stored(node), keys);
+}
+
+std::vector<StoredHint> HintsAt(Stage &stage, node_id node)
+{
+    const NodeSetup setup = stage.SetupOf(node);
+    std::vector<StoredHint> hints;
+
+    for (const auto &[store_key, set] : stage.Stored(node))
+        if (IsHint(setup, store_key))
+            hints.push_back(
+                {static_cast<node_id>(FromBigEndian(store_key.substr(1, 4))),
+                 store_key.substr(kHintHeaderSize), CopyFromSet(set)});
+    return hints;
+}
+
+std::vector<node_id> StatusList(Stage &stage, node_id node,
+                                const std::string &name)
+{
+    std::istringstream lines(stage.StatusOf(node));
+    std::vector<node_id> nodes;
+
+    for (std::string line; std::getline(lines, line);) {
+        std::istringstream words(line);
+        std::string first;
+
+        if (words >> first && first == name + ":")
+            for (node_id listed; words >> listed;)
+                nodes.push_back(listed);
+    }
+    return nodes;
+}
+
+std::vector<node_id> MembersOf(Stage &stage, const std::vector<node_id> &live)
+{
+    const NodeSetup setup = stage.SetupOf(1);
+    std::vector<node_id> members;
+
+    if (setup.gossip_ms > 0)
+        for (const node_id node : live.empty() ? setup.members : live)
+            if (members.empty() && stage.IsRunning(node))
+                members = StatusList(stage, node, "members");
+    return members.empty() ? setup.members : members;
+}
+
+std::vector<node_id> OwnersOf(Stage &stage, const std::string &key)
+{
+    return CurrentPlacement(stage, {}).Owners(key, stage.SetupOf(1).n);
+}
+
+std::string Divergence(Stage &stage, const std::vector<std::string> &keys,
+                       const std::vector<node_id> &live)
+{
+    const NodeSetup setup = stage.SetupOf(1);
+    const Placement placement = CurrentPlacement(stage, live);
+    std::map<node_id, std::vector<KeyCopy>> replicas;
+
+    for (const node_id node : live.empty() ? setup.members : live)
+        for (const StoredHint &hint : HintsAt(stage, node))
+            return "node " + std::to_string(node) +
+                   " still holds a hint with the key " + Quoted(hint.key) +
+                   " for node " + std::to_string(hint.owner);
+    for (size_t i = 0; i < keys.size(); i++) {
+        const std::vector<node_id> owners = placement.Owners(keys[i], setup.n);
+
+        for (const node_id owner : owners) {
+            if (replicas.count(owner) == 0)
+                replicas[owner] = ReplicasAt(stage, owner, keys);
+            const KeyCopy &first = replicas[owners[0]][i],
+                          &other = replicas[owner][i];
+
+            if (other.encoded != first.encoded)
+                return "for the key " + Quoted(keys[i]) + ", " +
+                       Describe(owners[0], first) + ", but " +
+                       Describe(owner, other);
+        }
+    }
+    return "";
+}
+
+void CheckCoordinator(Stage &stage, node_id node)
+{
+    if (program_is_dynamo(stage.SetupOf(node).program.c_str()) &&
+        !StatusList(stage, node, "lab3-coordinator").empty())
+        throw Violation{
+            ViolationKind::Expectation, "",
+            "your coordinator.c does not support lab 4 yet: "
+            "coordinator_rules returns NULL. Extend the file as described in "
+            "surroundings.h, or remove it to use the reference "
+            "implementation."};
+}
+
+void CheckWeights(NodeSetup setup)
+{
+    if (setup.weights.empty())
+        return;
+    // Only a program that reads the weights can reject this one.
+    setup.weights[0] = 0;
+    if (CodeOfOpen(setup) == DYN_OK)
+        throw Violation{ViolationKind::Expectation, "",
+                        "your " + setup.program +
+                            " program ignores the nodes' weights. Build its "
+                            "ring with setup_ring (setup.h), or start the "
+                            "cluster without weights."};
+}
+
+std::string NodeList(const std::vector<node_id> &nodes)
+{
+    std::string text;
+
+    for (const node_id node : nodes)
+        text += (text.empty() ? "" : " ") + std::to_string(node);
+    return text;
+}
+
+} // namespace judge

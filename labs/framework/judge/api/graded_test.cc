@@ -1,0 +1,163 @@
+#include "judge/api/graded_test.h"
+
+#include "judge/calls/crash_diagnosis.h"
+#include "judge/calls/host_pool.h"
+#include "judge/calls/host_reply.h"
+#include "judge/support/bytes.h"
+#include "judge/support/contract.h"
+#include "judge/support/lab_file.h"
+
+#include <map>
+#include <nlohmann/json.hpp>
+
+namespace judge
+{
+
+using nlohmann::json;
+
+uint64_t Trial::Choose(uint64_t bound)
+{
+    // The steps of a run with random faults are not independent.
+    if (session_ != nullptr && !drew_faults_) {
+        const uint64_t progress = moment_ + session_->Steps().size();
+
+        if (progress != progress_)
+            step_starts_.push_back({choices_.Taken().size(), bound});
+        progress_ = progress;
+    }
+    return choices_.Choose(bound);
+}
+
+void Trial::Finish()
+{
+    while (!at_end_.empty()) {
+        const std::function<void()> action = std::move(at_end_.back());
+
+        at_end_.pop_back();
+        action();
+    }
+    if (session_->Started())
+        CheckHeap();
+}
+
+void Trial::OtherHost(unsigned fill)
+{
+    first_session_ = session_;
+    session_ = SecondHost(fill);
+    session_->Remark("(in a second process, with different addresses and "
+                     "different bytes in uninitialised memory)");
+}
+
+void Trial::FirstHost()
+{
+    CheckHeap();
+    session_ = first_session_;
+}
+
+void Trial::FailAllocation(uint64_t nth)
+{
+    if (nth > 0)
+        session_->Remark("(from now on, allocation number " +
+                         std::to_string(nth) + " will fail)");
+    session_->Quiet("heap_fail_at", json::array({nth}));
+}
+
+uint64_t Trial::HeldBytes()
+{
+    return AnswerUint(session_->Quiet("heap_bytes", json::array()), 0);
+}
+
+Violation Trial::ViolationOf(const std::string &expected,
+                             const std::string &seen) const
+{
+    Violation violation{ViolationKind::Expectation, expected, seen,
+                        unimplemented_};
+
+    if (!unimplemented_ && session_ != nullptr &&
+        session_->EndsWithUnimplemented())
+        violation.unimplemented = Unimplemented{session_->LastUnimplemented()};
+    violation.harm = harm_;
+    return violation;
+}
+
+void Trial::ExpectCode(int expected, int seen, const std::string &of)
+{
+    // DYN_ETODO may have come from an earlier call than the most recent one, so
+    // ask the session which function last returned it.
+    if (seen == DYN_ETODO && expected != DYN_ETODO)
+        SawUnimplemented(
+            {session_ != nullptr ? session_->LastUnimplemented() : ""});
+    // An invalid argument may be rejected with either error code (err.h).
+    if ((expected == DYN_EINVAL && seen == DYN_ERANGE) ||
+        (expected == DYN_ERANGE && seen == DYN_EINVAL))
+        return;
+    Expect(seen == expected, of + " returns " + CodeName(expected),
+           CodeName(seen));
+}
+
+void Trial::CheckHeap()
+{
+    const json held = session_->Quiet("heap_held", json::array());
+    const json refused = session_->Quiet("heap_refused", json::array());
+    std::vector<HeapBlock> blocks;
+
+    try {
+        for (const json &block : held.at(1))
+            blocks.push_back(
+                {block.at(0).get<uint64_t>(), block.at(1).get<uint64_t>()});
+        judge::CheckHeap(
+            held.at(0).get<uint64_t>(), blocks,
+            {refused.at(0).get<uint64_t>(), refused.at(1).get<uint64_t>()});
+    } catch (const json::exception &) {
+        throw Violation{ViolationKind::Channel, "",
+                        "the host sent a malformed reply. Your code must not "
+                        "write to file descriptor 4, which is reserved for "
+                        "the host.\n"};
+    }
+}
+
+void CheckHeap(uint64_t held, const std::vector<HeapBlock> &blocks,
+               const HeapBlock &refused)
+{
+    if (refused.size != 0) {
+        const auto locations = Symbolize({Hex(refused.site)});
+
+        throw Violation{ViolationKind::Memory, "",
+                        "your code requested another " +
+                            std::to_string(refused.size) +
+                            " bytes, which exceeds the memory limit of " +
+                            std::to_string(TheLab().limits.heap_mb) + " MB" +
+                            (locations.empty() || locations[0].empty()
+                                 ? ""
+                                 : ", in " + locations[0]) +
+                            "\n"};
+    }
+    if (held == 0)
+        return;
+    std::string seen = std::to_string(held) +
+                       (held == 1 ? " allocated block" : " allocated blocks") +
+                       " had not been freed after everything was closed" +
+                       (held > 8 ? " (showing the first 8)" : "") + ":\n";
+    std::vector<std::string> sites;
+    for (const HeapBlock &block : blocks)
+        sites.push_back(Hex(block.site));
+    const auto locations = Symbolize(sites);
+    std::map<std::string, int> lines; // counts identical lines
+    for (size_t i = 0; i < blocks.size() && i < 8; i++)
+        lines[std::to_string(blocks[i].size) + " bytes, allocated in " +
+              (i < locations.size() && !locations[i].empty() ? locations[i]
+                                                             : "?")]++;
+    for (const auto &[line, count] : lines)
+        seen += "  " +
+                (count > 1 ? std::to_string(count) + " blocks of " : "") +
+                line + "\n";
+    throw Violation{ViolationKind::Leak, "", seen};
+}
+
+std::string CodeName(int code)
+{
+    return std::string(dyn_error_name(code)) + " (" + std::to_string(code) +
+           ", " + dyn_error_text(code) + ")";
+}
+
+} // namespace judge

@@ -1,0 +1,26 @@
+#include "judge/api/stored_hints.h"
+
+#include "judge/support/bytes.h"
+
+extern "C" {
+#include "dynamo/handoff.h"
+}
+
+namespace judge
+{
+
+std::string HintStoreKey(node_id owner, const std::string &key)
+{
+    return BigEndian(HINT_PREFIX, 1) + BigEndian(owner, 4) + key;
+}
+
+size_t CountHints(const std::map<std::string, std::string, std::less<>> &stored)
+{
+    size_t count = 0;
+
+    for (const auto &[store_key, set] : stored)
+        count += store_key[0] == static_cast<char>(HINT_PREFIX);
+    return count;
+}
+
+} // namespace judge

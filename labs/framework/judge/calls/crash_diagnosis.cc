@@ -1,0 +1,559 @@
+#include "judge/calls/crash_diagnosis.h"
+
+#include "host/markers.h"
+#include "judge/calls/allocation_stacks.h"
+#include "judge/calls/rule_advice.h"
+#include "judge/support/options.h"
+#include "judge/support/printable.h"
+#include "judge/support/regex.h"
+
+#include <algorithm>
+#include <cerrno>
+#include <csignal>
+#include <cstdio>
+#include <cstring>
+#include <fcntl.h>
+#include <optional>
+#include <poll.h>
+#include <sstream>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+namespace judge
+{
+namespace
+{
+
+bool symbolizing = true;
+
+// Runs a command and returns its output. Stops reading after 64 KB, or if the
+// command prints nothing for 10 seconds.
+std::string CommandOutput(const std::vector<std::string> &words)
+{
+    std::vector<char *> argv;
+    std::string text;
+    int ends[2];
+
+    for (const std::string &word : words)
+        argv.push_back(const_cast<char *>(word.c_str()));
+    argv.push_back(nullptr);
+    if (pipe2(ends, O_CLOEXEC) != 0)
+        return "";
+    const pid_t pid = fork();
+    if (pid == 0) {
+        const int null = open("/dev/null", O_RDWR);
+
+        dup2(null, 0);
+        dup2(ends[1], 1);
+        dup2(null, 2);
+        execvp(argv[0], argv.data());
+        _exit(127);
+    }
+    close(ends[1]);
+    pollfd fd = {ends[0], POLLIN, 0};
+    char buffer[4096];
+    ssize_t got = 0;
+    while (pid > 0 && text.size() < 65536) {
+        const int ready = poll(&fd, 1, 10000);
+        if (ready < 0 && errno == EINTR)
+            continue;
+        if (ready != 1 || (got = read(ends[0], buffer, sizeof buffer)) <= 0)
+            break;
+        text.append(buffer, static_cast<size_t>(got));
+    }
+    close(ends[0]);
+    if (pid > 0) {
+        if (got != 0)
+            kill(pid, SIGKILL);
+        waitpid(pid, nullptr, 0);
+    }
+    return text;
+}
+
+std::string BaseName(const std::string &path)
+{
+    return path.substr(path.rfind('/') + 1);
+}
+
+// Returns the offsets of up to 20 frames of the sanitizer stack trace that
+// starts at line `from`. Frames outside the host executable are skipped.
+std::vector<std::string> FrameOffsets(const std::vector<std::string> &lines,
+                                      size_t from)
+{
+    static const char frame[] =
+        R"(^\s+#[0-9]+ 0x[0-9a-f]+\s+(in \S+ )?\(.*host\+(0x[0-9a-f]+)\))";
+    std::vector<std::string> offsets;
+
+    for (size_t i = from; i < lines.size(); i++) {
+        if (lines[i].find("#") == std::string::npos)
+            break;
+        if (lines[i].size() >= 300 || offsets.size() == 20)
+            continue;
+        const auto match = Match(lines[i], frame);
+
+        if (!match.empty())
+            offsets.push_back(match[2]);
+    }
+    return offsets;
+}
+
+// Returns the frames of a stack that are in student code, innermost first.
+std::vector<std::string> StudentFrames(const std::vector<std::string> &lines,
+                                       size_t from)
+{
+    std::vector<std::string> frames = Symbolize(FrameOffsets(lines, from));
+
+    frames.erase(std::remove(frames.begin(), frames.end(), ""), frames.end());
+    frames.resize(std::min<size_t>(frames.size(), 12));
+    return frames;
+}
+
+// Formats one frame per line. `first` introduces the innermost frame.
+std::string FormatFrames(const std::vector<std::string> &frames,
+                         const char *first)
+{
+    std::string text;
+
+    for (const std::string &frame : frames)
+        text += std::string("  ") + (text.empty() ? first : "called from") +
+                " " + frame + "\n";
+    return text;
+}
+
+// Appends the stack of the error to violation->seen, and sets violation->site.
+void AddErrorStack(const std::vector<std::string> &lines, size_t from,
+                   Violation *violation)
+{
+    const std::vector<std::string> frames = StudentFrames(lines, from);
+
+    violation->seen += FormatFrames(frames, "in");
+    // Ignore frames in headers, because the location of an inline function does
+    // not identify the bug.
+    if (!frames.empty() && frames[0].find(".c:") != std::string::npos)
+        violation->site = frames[0];
+}
+
+// Returns the last 4000 lines. A sanitizer's report follows the debug output.
+std::vector<std::string> Lines(const std::string &text)
+{
+    constexpr std::ptrdiff_t kMaxLines = 4000;
+    std::istringstream in(text);
+    std::vector<std::string> lines;
+
+    for (std::string line; std::getline(in, line);)
+        lines.push_back(line);
+    if (lines.size() > kMaxLines)
+        lines.erase(lines.begin(), lines.end() - kMaxLines);
+    return lines;
+}
+
+const struct {
+    const char *name;
+    const char *meaning; // null if the process ran out of memory
+} kSanitizerErrors[] = {
+    {"heap-buffer-overflow",
+     "access before the start or past the end of a heap block"},
+    {"stack-buffer-overflow",
+     "access before the start or past the end of a local array"},
+    {"global-buffer-overflow",
+     "access before the start or past the end of a constant array"},
+    {"heap-use-after-free", "access to a block that has already been freed"},
+    {"stack-use-after-scope",
+     "access to a local variable that has gone out of scope"},
+    {"stack-use-after-return",
+     "access to a local variable of a function that has returned (the pointer "
+     "is uninitialised, or was valid only during an earlier call)"},
+    {"stack-buffer-underflow", "access before the start of a local array"},
+    {"attempting double-free", "the same block was freed twice"},
+    {"attempting free on address which was not malloc()-ed",
+     "free was called on a pointer that malloc did not return (check that it "
+     "is initialised)"},
+    {"stack-overflow", "the stack is exhausted (check for infinite recursion)"},
+    {"SEGV", "access to an invalid address (check for a NULL or uninitialised "
+             "pointer, or an index or length that is far too large)"},
+    {"FPE", "division by zero"},
+    {"memcpy-param-overlap",
+     "the source and destination of memcpy overlap (use memmove)"},
+    {"negative-size-param",
+     "a negative size was passed to a function such as memcpy"},
+    {"out of memory", nullptr},
+    {"failed to allocate", nullptr},
+};
+
+// Summarises the AddressSanitizer report that starts at line `at`.
+Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
+{
+    Violation violation{ViolationKind::Sanitizer, "", ""};
+    std::string &seen = violation.seen;
+    const std::string &headline = lines[at];
+    // Show each kind of stack trace only once, because a forged report could
+    // contain hundreds.
+    bool has_error_stack = false, freed = false, allocated = false,
+         located = false;
+
+    for (const auto &error : kSanitizerErrors)
+        if (headline.find(error.name) != std::string::npos) {
+            if (error.meaning == nullptr) {
+                violation.kind = ViolationKind::Memory;
+                seen = "the code ran out of memory\n";
+            } else {
+                seen = std::string("AddressSanitizer detected an error (") +
+                       error.name + "): " + error.meaning + "\n";
+            }
+            break;
+        }
+    if (seen.empty())
+        seen = Printable(headline.substr(0, 300)) + "\n";
+    for (size_t i = at + 1; i < lines.size(); i++) {
+        const std::string &line = lines[i];
+
+        if (!has_error_stack && (line.rfind("READ of size", 0) == 0 ||
+                                 line.rfind("WRITE of size", 0) == 0)) {
+            seen += "  " + Printable(line.substr(0, line.find(" at "))) + "\n";
+            AddErrorStack(lines, i + 1, &violation);
+            has_error_stack = true;
+        } else if (!located && line.find(" is located ") != std::string::npos) {
+            located = true;
+            // Example: "0x60.. is located 0 bytes to the right of 4-byte
+            // region"
+            std::string where = line.substr(line.find("located"));
+            seen += "  " + Printable(where.substr(0, where.find(" ["))) + "\n";
+        } else if (!freed && record_allocation_stacks &&
+                   line.find("freed by thread") != std::string::npos) {
+            freed = true;
+            const std::string frames =
+                FormatFrames(StudentFrames(lines, i + 1), "freed in");
+            seen += !frames.empty()
+                        ? frames
+                        : "  Your code did not free this block. Either the "
+                          "pointer is uninitialised and\n"
+                          "  holds a leftover address, or it was kept from an "
+                          "earlier call. Arguments are\n"
+                          "  valid only during their call.\n";
+        } else if (!allocated &&
+                   line.find("allocated by thread") != std::string::npos) {
+            allocated = true;
+            seen += FormatFrames(StudentFrames(lines, i + 1), "allocated in");
+        } else if (!has_error_stack &&
+                   line.find("    #0 ") != std::string::npos) {
+            AddErrorStack(lines, i, &violation);
+            has_error_stack = true;
+        }
+    }
+    return violation;
+}
+
+// Returns the C identifier that follows the last occurrence of `prefix`, or an
+// empty string if there is none.
+std::string NameAfter(const std::string &text, const std::string &prefix)
+{
+    const size_t at = text.rfind(prefix);
+
+    if (at == std::string::npos)
+        return "";
+    const auto match =
+        Match(text.substr(at + prefix.size(), 100), R"(^[A-Za-z_]\w*)");
+    return match.empty() ? "" : match[0];
+}
+
+// Diagnoses a write to a global variable or a use of a forbidden symbol
+// (labs/framework/host/traps.h), if that caused the AddressSanitizer report
+// that starts at line `at`.
+std::optional<Violation> DiagnoseTrap(const std::string &err,
+                                      const std::vector<std::string> &lines,
+                                      size_t at)
+{
+    const std::string symbol = NameAfter(err, HOST_MARKER_SYMBOL);
+    const bool is_write =
+        err.find(HOST_MARKER_READ_ONLY) != std::string::npos &&
+        err.find("caused by a READ memory access") == std::string::npos;
+    const std::string variable =
+        is_write ? NameAfter(err, " inside of global variable '") : "";
+
+    if (symbol.empty() && variable.empty())
+        return std::nullopt;
+    const RuleAdvice advice =
+        symbol.empty() ? AdviceForVariable(variable) : AdviceForSymbol(symbol);
+    Violation violation{ViolationKind::Forbidden, "", advice.problem + "\n"};
+    while (at < lines.size() && lines[at].find("    #0 ") == std::string::npos)
+        at++;
+    AddErrorStack(lines, at, &violation);
+    violation.seen += advice.remedy + "\n";
+    return violation;
+}
+
+// Returns whether `text` mentions an address that starts with six equal bytes,
+// as a pointer does if it is read from a newly allocated block.
+bool MentionsFillPattern(const std::string &text)
+{
+    const auto match = Match(text, "0x([0-9a-f]{16})");
+
+    return !match.empty() && match[1].compare(0, 10, match[1], 2, 10) == 0 &&
+           match[1].rfind("00", 0) != 0 && match[1].rfind("ff", 0) != 0;
+}
+
+Violation DiagnoseUndefined(const std::vector<std::string> &lines, size_t at)
+{
+    std::string text = lines[at].substr(0, 400);
+    const size_t colon = text.find(".c:");
+    const size_t slash =
+        colon == std::string::npos ? colon : text.rfind('/', colon);
+
+    if (slash != std::string::npos)
+        text = text.substr(slash + 1);
+    Violation violation{ViolationKind::Sanitizer, "",
+                        "undefined behaviour: " + Printable(text) + "\n"};
+    for (size_t i = at + 1; i < lines.size(); i++)
+        if (lines[i].find("#0 ") != std::string::npos) {
+            AddErrorStack(lines, i, &violation);
+            break;
+        }
+    if (MentionsFillPattern(text))
+        violation.seen += "The pointer is uninitialised: the tests fill memory "
+                          "from malloc with this pattern.\n";
+    return violation;
+}
+
+const char *SyscallHint(int number)
+{
+    // These are the system calls that an ordinary C program might make by
+    // accident. Their numbers vary by architecture, and some calls exist only
+    // on certain architectures.
+    switch (number) {
+#ifdef SYS_open
+    case SYS_open:
+#endif
+    case SYS_openat:
+        return "open: opening a file";
+    case SYS_clone:
+        return "clone: starting a thread or process";
+    case SYS_nanosleep:
+    case SYS_clock_nanosleep:
+        return "nanosleep: sleeping";
+#ifdef SYS_fork
+    case SYS_fork:
+    case SYS_vfork:
+        return "fork: starting a process";
+#endif
+    case SYS_socket:
+        return "socket: opening a connection";
+    case SYS_kill:
+        return "kill: sending a signal";
+    case SYS_ptrace:
+        return "ptrace: tracing a process";
+    default:
+#ifdef __x86_64__
+        return "look up the number in /usr/include/asm/unistd_64.h";
+#else
+        return "look up the number in /usr/include/asm-generic/unistd.h";
+#endif
+    }
+}
+
+const char kForbidden[] = HOST_MARKER_FORBIDDEN;
+
+std::string FormatOutput(const std::string &out, const std::string &err)
+{
+    const std::string text = Printable(out + err);
+
+    return text.empty() ? "" : "Output:\n" + Tail(text, 12);
+}
+
+Violation DiagnoseAbort(const std::string &out, const std::string &err)
+{
+    return {ViolationKind::Crash, "",
+            std::string("the code was killed by signal ") +
+                std::to_string(SIGABRT) + " (" + strsignal(SIGABRT) +
+                "): it called abort() or failed an assertion\n" +
+                FormatOutput(out, err)};
+}
+
+Violation DiagnoseForbidden(const std::string &out, const std::string &err)
+{
+    const size_t at = err.rfind(kForbidden);
+    const int number =
+        at == std::string::npos
+            ? -1
+            : std::atoi(err.c_str() + at + sizeof kForbidden - 1);
+
+    // The grader's sandbox is installed before the hosts are forked, so it does
+    // not know their PIDs and forbids tgkill entirely
+    // (grader/sandbox/confine/seccomp_filter.c). abort() is the only permitted
+    // function that uses tgkill.
+    if (number == SYS_tgkill)
+        return DiagnoseAbort(out, err.substr(0, at));
+    if (number < 0)
+        return {ViolationKind::Forbidden, "",
+                "the code made a forbidden system call and was killed. "
+                "Student code must not do I/O; use only the functions in the "
+                "lab's headers and the allowed C library functions.\n"};
+    return {ViolationKind::Forbidden, "",
+            "the code made a forbidden system call: number " +
+                std::to_string(number) + " (" + SyscallHint(number) +
+                "). Student code must not do I/O; use only the functions in "
+                "the lab's headers and the allowed C library functions.\n"};
+}
+
+Violation DiagnoseSignal(int signal, const std::string &out,
+                         const std::string &err)
+{
+    if (signal == SIGSYS)
+        return DiagnoseForbidden(out, err);
+    if (signal == SIGABRT)
+        return DiagnoseAbort(out, err);
+    // The sandbox prints this message when it enforces its memory limit.
+    if (err.find(kSandboxMemoryLimit) != std::string::npos)
+        return {ViolationKind::Memory, "",
+                "the process used too much memory and was killed. Check for "
+                "an infinite loop that allocates memory, or for deep "
+                "recursion with large arrays.\n"};
+    if (signal == SIGKILL || signal == SIGXCPU)
+        return {ViolationKind::Hang, "",
+                "the code exceeded its CPU time limit (or killed its own "
+                "process): the last call did not return.\n" +
+                    FormatOutput(out, err)};
+    return {ViolationKind::Crash, "",
+            std::string("the code was killed by signal ") +
+                std::to_string(signal) + " (" + strsignal(signal) + ")" +
+                (signal == SIGILL ? ": it called __builtin_trap() or jumped to "
+                                    "an address that contains no valid code"
+                                  : "") +
+                "\n" + FormatOutput(out, err)};
+}
+
+} // namespace
+
+void EnableSymbolizer(bool on)
+{
+    symbolizing = on;
+}
+
+std::vector<std::string> Symbolize(const std::vector<std::string> &offsets)
+{
+    std::vector<std::string> command = TheOptions().symbolizer, locations;
+
+    if (offsets.empty() || !symbolizing)
+        return locations;
+    command.insert(command.end(), offsets.begin(), offsets.end());
+    // Each line looks like "ring_join at /home/ann/starter/ring.c:120". Frames
+    // in the kit's own code, whose paths contain dynamo-kit/, become empty
+    // strings. So do the sanitizers' frames, which are not in C files.
+    for (std::string line : Lines(Printable(CommandOutput(command)))) {
+        // The discriminator identifies a basic block within the line, which
+        // does not help the reader.
+        line = line.substr(0, line.find(" (discriminator "));
+        const size_t at = line.find(" at ");
+        const bool in_kit = line.find("dynamo-kit/") != std::string::npos ||
+                            line.find("??") != std::string::npos ||
+                            line.find("libsanitizer/") != std::string::npos ||
+                            (line.find(".c:") == std::string::npos &&
+                             line.find(".h:") == std::string::npos) ||
+                            line.rfind("__", 0) == 0 ||
+                            line.rfind("_Z", 0) == 0;
+
+        locations.push_back(
+            at == std::string::npos || in_kit || line.size() > 600
+                ? ""
+                : line.substr(0, at) + " at " + BaseName(line.substr(at + 4)));
+    }
+    return locations;
+}
+
+std::string DescribeStoppedStack(const std::string &err)
+{
+    const size_t at = err.rfind(HOST_MARKER_STACK);
+
+    if (at == std::string::npos)
+        return "";
+    return FormatFrames(StudentFrames(Lines(err.substr(at)), 1), "stopped in");
+}
+
+std::string ExternalSignal(int status)
+{
+    if (!WIFSIGNALED(status))
+        return "";
+    switch (WTERMSIG(status)) {
+    case SIGKILL:
+    case SIGTERM:
+    case SIGINT:
+    case SIGHUP:
+    case SIGQUIT:
+        return "signal " + std::to_string(WTERMSIG(status)) + " (" +
+               strsignal(WTERMSIG(status)) + ")";
+    default:
+        return "";
+    }
+}
+
+void ThrowKilledExternally(const std::string &how)
+{
+    throw InfraError(
+        "a host process was killed externally: " + how +
+            ". Either another program killed it, or this machine ran out of "
+            "memory or processes. Close other programs and try again. If "
+            "this happens every time, check for an infinite loop that "
+            "allocates memory.",
+        Fault::External);
+}
+
+bool FailedToStart(int status, const std::string &err)
+{
+    const int code = WIFEXITED(status) ? WEXITSTATUS(status) : 0;
+
+    // If the executable exists but cannot be run, it was linked incorrectly.
+    // This is not a sandbox failure.
+    if (err.find(kSandboxCannotRun) != std::string::npos)
+        return false;
+    return (code >= 125 && code <= 127) || err.rfind("bwrap: ", 0) == 0 ||
+           err.rfind(kSandboxPrefix, 0) == 0;
+}
+
+Violation DiagnoseExit(int status, const std::string &out,
+                       const std::string &err)
+{
+    const std::vector<std::string> lines = Lines(err);
+    const std::string no_memory = HOST_MARKER_NO_MEMORY;
+
+    for (size_t i = 0; i < lines.size(); i++) {
+        const bool address =
+            lines[i].find("ERROR: AddressSanitizer") != std::string::npos;
+
+        if (!address && lines[i].find(": runtime error: ") == std::string::npos)
+            continue;
+        const auto trap = address ? DiagnoseTrap(err, lines, i) : std::nullopt;
+        Violation violation = trap      ? *trap
+                              : address ? DiagnoseAddress(lines, i)
+                                        : DiagnoseUndefined(lines, i);
+        // If an allocation failed earlier, mention it, because the crash may be
+        // caused by an unchecked NULL result.
+        for (const std::string &line : lines)
+            if (line.rfind(no_memory, 0) == 0)
+                violation.seen +=
+                    "before the error, " +
+                    Printable(line.substr(sizeof HOST_MARKER - 1, 200)) + "\n";
+        violation.seen += FormatOutput(out, "");
+        return violation;
+    }
+    if (WIFSIGNALED(status))
+        return DiagnoseSignal(WTERMSIG(status), out, err);
+    const int code = WEXITSTATUS(status);
+    if (code == 98 && err.find(kForbidden) != std::string::npos)
+        return DiagnoseForbidden(out, err);
+    if (code == 64)
+        return {ViolationKind::Channel, "",
+                "the host lost its channel to the judge. Descriptors 0 to 4 "
+                "belong to the host; do not close them or use them "
+                "directly.\n" +
+                    FormatOutput(out, err)};
+    // Shells and sandboxes exit with 128 + N if their child is killed by signal
+    // N.
+    if (code > 128 && code < 160)
+        return DiagnoseSignal(code - 128, out, err);
+    return {
+        ViolationKind::Exit, "",
+        "the code terminated the process (exit status " + std::to_string(code) +
+            ") instead of returning from the call\n" + FormatOutput(out, err)};
+}
+
+} // namespace judge

@@ -1,0 +1,378 @@
+#include "judge/output/failure_timeline.h"
+
+#include "judge/output/timeline_lines.h"
+#include "judge/support/columns.h"
+#include "trace/event_text.h"
+#include "trace/faulty_event.h"
+#include "trace/format.h"
+#include "trace/message_roles.h"
+#include "trace/replica_replies.h"
+
+#include <algorithm>
+#include <set>
+
+namespace judge
+{
+namespace
+{
+
+std::string Counted(size_t number, const std::string &noun)
+{
+    return std::to_string(number) + " " + noun + (number == 1 ? "" : "s");
+}
+
+class TimelineWriter
+{
+  public:
+    TimelineWriter(const Trace &trace, size_t max_lines, size_t columns)
+        : trace_(trace), links_(LinkTraceWithRoles(trace)),
+          max_lines_(max_lines), columns_(columns)
+    {
+        for (const size_t index : links_.violations) {
+            const TraceEvent &event = trace.events[index];
+
+            ops_.insert(event.ops.begin(), event.ops.end());
+            if (!event.ops.empty())
+                for (const uint64_t op :
+                     ReferencesIn(*event.text, kOperationPrefix))
+                    if (mentioned_.insert(op).second)
+                        mentioned_in_order_.push_back(op);
+            if (event.missing)
+                missing_.insert(*event.missing);
+        }
+    }
+
+    FailureTimeline Render(const std::string &rule)
+    {
+        FailureTimeline timeline;
+
+        for (const uint64_t op : InOrder())
+            timeline.operations += Operation(op);
+        max_lines_ -= std::min(
+            max_lines_,
+            static_cast<size_t>(std::count(timeline.operations.begin(),
+                                           timeline.operations.end(), '\n')));
+        timeline.run = RenderEvents();
+        timeline.left_out = OmissionNote();
+        timeline.length = Length();
+        timeline.missed_quorum = MissedQuorum();
+        timeline.hint = TimerHint();
+        timeline.faulty_event = DescribeFaultyEvent();
+        if (const size_t handler = SuspectHandler(trace_, links_);
+            handler != kNoEvent)
+            timeline.suspect_handler = Number(handler);
+        for (const size_t index : links_.violations)
+            timeline.broken_rule |=
+                trace_.events[index].rule == PlainText(rule);
+        return timeline;
+    }
+
+  private:
+    std::string Number(size_t index) const
+    {
+        return "#" + std::to_string(trace_.events[index].number);
+    }
+
+    std::string TimerHint() const
+    {
+        for (size_t i = 0; i < trace_.events.size(); i++)
+            if (trace_.events[i].text == kForeignTimer &&
+                links_.events[i].handler != kNoEvent)
+                return "The timer that fired at " +
+                       Number(links_.events[i].handler) +
+                       " was set with env_timer, which the library does not "
+                       "support. Use "
+                       "pending_set_retry and pending_set_deadline to schedule "
+                       "on_retry and on_deadline.";
+        return "";
+    }
+
+    std::string DescribeFaultyEvent() const
+    {
+        const size_t faulty = FaultyEvent(trace_, links_);
+        const size_t handler = HandlerOf(trace_, links_, faulty);
+
+        if (faulty == kNoEvent)
+            return "";
+        std::string text = SummarizeEvent(trace_, links_, faulty);
+        if (handler != kNoEvent && handler != faulty)
+            text += "\nin the handler of " +
+                    SummarizeEvent(trace_, links_, handler);
+        return text;
+    }
+
+    std::vector<uint64_t> InOrder() const
+    {
+        std::vector<uint64_t> order(ops_.begin(), ops_.end());
+        const auto begin = [&](uint64_t op) {
+            const auto found = links_.operations.find(op);
+
+            return found == links_.operations.end() ? kNoEvent
+                                                    : found->second.invoke;
+        };
+
+        for (const uint64_t op : mentioned_)
+            if (ops_.count(op) == 0 && begin(op) != kNoEvent)
+                order.push_back(op);
+        std::stable_sort(order.begin(), order.end(),
+                         [&](auto a, auto b) { return begin(a) < begin(b); });
+        return order;
+    }
+
+    std::string Operation(uint64_t op) const
+    {
+        const auto found = links_.operations.find(op);
+        const std::string first = "op " + Left(std::to_string(op), 3) + " ";
+
+        if (found == links_.operations.end() ||
+            found->second.invoke == kNoEvent)
+            return first + "is not in the trace\n";
+        const OperationLink &operation = found->second;
+        const TraceEvent &invoke = trace_.events[operation.invoke];
+        const std::string range =
+            Number(operation.invoke) + (operation.end == kNoEvent
+                                            ? " onwards"
+                                            : " to " + Number(operation.end));
+        std::string text = Paragraph(
+            first + Left(range, 14) + "  ",
+            DescribeClientOp(trace_, operation) + " by " +
+                DescribeEvent(trace_, links_, operation.invoke).who + " at " +
+                NodeName(*invoke.n) + ": " + DescribeOutcome(trace_, operation),
+            columns_);
+
+        std::vector<std::string> lines;
+        if (missing_.count(op) > 0)
+            lines.push_back("This is the put whose value is missing.");
+        const std::vector<std::string> replies = ReplyLines(operation);
+        const std::vector<std::string> reused = ReusedNumbers(op);
+
+        lines.insert(lines.end(), replies.begin(), replies.end());
+        lines.insert(lines.end(), reused.begin(), reused.end());
+        for (const std::string &line : lines)
+            text +=
+                Paragraph(std::string(Width(first) + 16, ' '), line, columns_);
+        return text;
+    }
+
+    // Reports reused operation numbers. Returns one line for each number that a
+    // node assigned to `op` and had previously assigned to a different
+    // operation.
+    std::vector<std::string> ReusedNumbers(uint64_t op) const
+    {
+        // Maps (node, operation number) to the first client operation that used
+        // the number.
+        std::map<std::pair<uint64_t, uint64_t>, uint64_t> first;
+        std::set<std::string> lines;
+
+        for (size_t i = 0; i < trace_.events.size(); i++) {
+            const TraceEvent &event = trace_.events[i];
+            const std::optional<uint64_t> &owner = links_.events[i].op;
+
+            if (event.kind != "send" || !owner || !event.operation ||
+                !event.key || IsReplyLabel(*event.label))
+                continue;
+            const uint64_t before =
+                first.emplace(std::pair{*event.n, *event.operation}, *owner)
+                    .first->second;
+            if (*owner == op && before != op)
+                lines.insert(NodeName(*event.n) + " reuses operation number " +
+                             std::to_string(*event.operation) + " from op " +
+                             std::to_string(before));
+        }
+        return {lines.begin(), lines.end()};
+    }
+
+    // Describes how many replicas had replied, and how many were required.
+    static std::string ReplyCount(const ReplicaReplies &it)
+    {
+        const size_t nodes = it.from.size() - it.late;
+        std::string line = it.required > nodes && nodes > 0 ? "only " : "";
+
+        line += it.not_requested
+                    ? "no write request was sent"
+                    : (nodes == 0 ? "no node" : Counted(nodes, "node")) +
+                          " had replied \"" + it.label + "\"";
+        return it.required > 0 ? line + " (" + DescribeRequirement(it) + ")"
+                               : line;
+    }
+
+    std::vector<std::string> ReplyLines(const OperationLink &operation) const
+    {
+        std::vector<std::string> lines;
+
+        for (const ReplicaReplies &it :
+             ReplicaRepliesTo(trace_, links_, operation))
+            lines.push_back(ReplyCount(it) + DescribeSenders(it));
+        return lines;
+    }
+
+    // Describes the first operation that completed without a quorum. Operations
+    // that the violation's text mentions are examined first, in order of
+    // appearance.
+    std::string MissedQuorum() const
+    {
+        std::vector<uint64_t> ops = mentioned_in_order_;
+
+        for (const uint64_t op : InOrder())
+            ops.push_back(op);
+        for (const uint64_t op : ops) {
+            const auto found = links_.operations.find(op);
+
+            if (found == links_.operations.end())
+                continue;
+            for (const ReplicaReplies &it :
+                 ReplicaRepliesTo(trace_, links_, found->second))
+                if (it.from.size() - it.late <
+                    std::max<uint64_t>(it.required, 1))
+                    return "When op " + std::to_string(op) + " completed, " +
+                           ReplyCount(it);
+        }
+        return "";
+    }
+
+    std::string RenderEvents()
+    {
+        const std::vector<TimelineLine> lines =
+            BuildTimelineLines(trace_, links_, ops_);
+        const std::set<size_t> chosen =
+            SelectTimelineLines(lines, links_, ops_, missing_, max_lines_);
+        std::string text = Paragraph("", DescribeSetup(trace_.run), columns_);
+        size_t omitted = 0;
+
+        for (size_t i = 0; i <= lines.size(); i++) {
+            if (i < lines.size() && chosen.count(i) == 0) {
+                omitted++;
+                continue;
+            }
+            if (omitted > 0) {
+                text += Right("...", 9) + "  " + Counted(omitted, "line") +
+                        " omitted\n";
+                current_handler_ = kNoEvent;
+            }
+            omitted = 0;
+            if (i < lines.size())
+                text += Line(lines[i]);
+        }
+        return text;
+    }
+
+    // Lists the other nodes that performed the same action, without duplicates
+    // and in order of first occurrence.
+    static std::string AlsoText(const TimelineLine &line, uint64_t first)
+    {
+        std::vector<uint64_t> nodes;
+        std::string text;
+
+        for (const uint64_t node : line.also)
+            if (node != first &&
+                std::find(nodes.begin(), nodes.end(), node) == nodes.end())
+                nodes.push_back(node);
+        for (const uint64_t node : nodes)
+            text += (text.empty() ? "; same at " : ", ") + NodeName(node);
+        return text +
+               (line.also.size() > nodes.size() ? ", more than once" : "");
+    }
+
+    std::string Line(const TimelineLine &line)
+    {
+        const TraceEvent &event = trace_.events[line.index];
+        const bool follows = line.handler != kNoEvent &&
+                             line.handler == current_handler_ &&
+                             !line.child.empty();
+        const bool sends = event.kind == "send";
+        std::string first = line.mark + Right(Number(line.index), 7);
+
+        if (follows && event.time_us == last_time_us_)
+            first += std::string(13, ' ');
+        else
+            first += Right(FormatTraceTime(trace_, event.time_us), 13);
+        if (follows)
+            first += std::string(2 + kActorColumns + 4, ' ') +
+                     (sends ? line.child : "");
+        else
+            first += "  " + Left(line.who, kActorColumns) + "  ";
+        last_time_us_ = event.time_us;
+        current_handler_ = line.handler != kNoEvent ? line.handler : line.index;
+        const std::string op =
+            line.op ? " (op " + std::to_string(*line.op) + ")" : "";
+        const std::string also = AlsoText(line, event.n.value_or(0));
+        const std::string times =
+            line.times == 1 ? ""
+                            : "  [" + std::to_string(line.times) +
+                                  " times, last at " + Number(line.last) + "]";
+
+        return Paragraph(first, line.what + op + line.after + also + times,
+                         columns_);
+    }
+
+    std::string OmissionNote() const
+    {
+        return (ops_.empty()
+                    ? std::string("This is an abridged timeline.")
+                    : "The timeline shows only the events of " +
+                          std::string(ops_.size() == 1 ? "this operation"
+                                                       : "these operations") +
+                          ", and omits timers and most local writes.") +
+               " The trace viewer and the .jsonl file next to it contain all " +
+               Counted(trace_.events.size(), "event") + ".";
+    }
+
+    // Returns the index of the event at which the test's final operations
+    // begin, after all clients have finished. Returns kNoEvent if there are no
+    // such operations.
+    size_t FinalOperations() const
+    {
+        size_t begin = kNoEvent;
+        bool clients = false;
+
+        for (size_t i = 0; i < trace_.events.size(); i++) {
+            const TraceEvent &event = trace_.events[i];
+
+            if (event.kind != "invoke")
+                continue;
+            if (event.client.value_or(-1) >= 0) {
+                clients = true;
+                begin = kNoEvent;
+            } else if (begin == kNoEvent) {
+                begin = i;
+            }
+        }
+        return clients ? begin : kNoEvent;
+    }
+
+    std::string Length() const
+    {
+        const size_t all = trace_.events.size(), end = FinalOperations();
+        std::string text = "The shrunk run has " + Counted(all, "event");
+
+        if (end != kNoEvent)
+            text += ", including " + std::to_string(all - end) + " (" +
+                    Number(end) + " onwards) during the test's final checks";
+        return text + ".";
+    }
+
+    const Trace &trace_;
+    const TraceLinks links_;
+    size_t max_lines_;
+    const size_t columns_;
+    std::set<uint64_t> ops_, missing_;
+    std::set<uint64_t>
+        mentioned_; // operations mentioned in the violation's text
+    std::vector<uint64_t> mentioned_in_order_;
+    // The handler whose effects are currently being printed.
+    size_t current_handler_ = kNoEvent;
+    uint64_t last_time_us_ = 0;
+};
+
+} // namespace
+
+FailureTimeline BuildFailureTimeline(const std::string &jsonl,
+                                     const std::string &rule, size_t max_lines,
+                                     size_t columns)
+{
+    const Trace trace = ReadTrace(jsonl);
+
+    return TimelineWriter(trace, max_lines, columns).Render(rule);
+}
+
+} // namespace judge

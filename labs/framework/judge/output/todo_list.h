@@ -1,0 +1,51 @@
+// todo_list.h: lists the functions that a student has not implemented yet, and
+// suggests what to do next.
+#pragma once
+
+#include "judge/output/verdict.h"
+#include "judge/support/lab_file.h"
+
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace judge
+{
+
+class TodoList
+{
+  public:
+    // Records a test that failed or reached a stub. A function is listed only
+    // if `shown` is true for at least one of its tests.
+    void Add(const Verdict &verdict, const GradedTest &test, bool shown);
+
+    // Returns one line per function, in the suggested order of work, such as "
+    // todo  ring_open (ring.c): 12 tests". If only one test depends on the
+    // function, the line names that test.
+    std::string List() const;
+
+    // Returns a line such as "Next: ring_open in ring.c; 12 tests depend on
+    // it". If a failed test comes before that function in the suggested order
+    // of work, the test is named first. If no test reached a stub, the
+    // command that repeats the failure follows. Returns "" if nothing failed.
+    std::string Next() const;
+
+  private:
+    struct Function {
+        std::string name, file; // `file` is empty if unknown
+        std::string test;       // the first test that reached the stub
+        // The position in lab.toml of the earliest dependent test.
+        std::pair<size_t, size_t> place;
+        int tests = 0;
+        bool shown = false;
+    };
+
+    std::vector<Function> InOrder() const;
+
+    std::map<std::string, Function> functions_; // keyed by name and file
+    std::optional<Verdict> failure_;            // the first test that failed
+    std::pair<size_t, size_t> failure_place_;
+};
+
+} // namespace judge

@@ -1,0 +1,88 @@
+// verdict.h: the result of one graded test.
+#pragma once
+
+#include "judge/output/stub_finder.h"
+#include "judge/support/metric.h"
+#include "judge/support/violation.h"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace judge
+{
+
+enum class Status {
+    Passed,
+    Failed,
+    Found,    // a search found a run that violates its rule
+    NotFound, // a search found no such run
+    InfraError,
+};
+
+struct StatusNames {
+    const char *verdict; // "verdict" in the results
+    const char *kind;    // "kind" in the results, unless there is a violation
+    const char *mark;    // printed before the test's name
+};
+
+inline const StatusNames &NamesOf(Status status)
+{
+    static constexpr StatusNames kNames[] = {{"passed", "", "ok"},
+                                             {"failed", "", "FAIL"},
+                                             {"found", "", "found"},
+                                             {"failed", "not found", "none"},
+                                             {"infra-error", "infra", "????"}};
+
+    return kNames[static_cast<int>(status)];
+}
+
+struct Verdict {
+    std::string test; // "Suite.Name"
+    Status status = Status::Passed;
+    std::optional<ViolationKind> kind; // set for Failed and Found
+    Fault fault = Fault::Student;      // meaningless if Succeeded()
+    std::string message;               // the full failure report
+    std::string summary; // printed instead of `message` after several failures
+    std::string cause, again; // see FailureText
+    Harm harm = Harm::None;
+    // If a monitor stopped the test, `cause` is the broken rule. The grader
+    // charges each rule once.
+    bool stopped_by_monitor = false, passes_without_monitors = false;
+    // Set if the test failed because it reached a stub.
+    std::optional<Place> unimplemented;
+    uint64_t seed = 0;
+    long ms = 0;
+    uint64_t events = 0; // simulated events, summed over all runs
+    std::string remark;  // an extra line for the terminal
+    bool search = false; // the test is a search, which is worth no points
+    std::string awaited; // see Trial::Await
+    std::vector<Metric> measures;
+
+    bool Succeeded() const
+    {
+        return status == Status::Passed || status == Status::Found;
+    }
+
+    // Returns the value of "kind" in the results.
+    const char *KindText() const
+    {
+        return kind ? KindName(*kind) : NamesOf(status).kind;
+    }
+
+    void SetInfraError(Fault party, const std::string &text)
+    {
+        status = Status::InfraError;
+        kind.reset();
+        harm = Harm::None;
+        unimplemented.reset();
+        fault = party;
+        message = text;
+        summary.clear();
+        cause.clear();
+        again.clear();
+    }
+};
+
+} // namespace judge

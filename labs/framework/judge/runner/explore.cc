@@ -1,0 +1,321 @@
+#include "judge/runner/explore.h"
+
+#include "judge/cases/shrink.h"
+#include "judge/support/options.h"
+#include "judge/support/violation.h"
+
+#include <cerrno>
+#include <chrono>
+#include <csignal>
+#include <cstdio>
+#include <cstring>
+#include <ctime>
+#include <fcntl.h>
+#include <poll.h>
+#include <sstream>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+namespace judge
+{
+namespace
+{
+
+// The explorer writes its reports to this descriptor.
+constexpr int kExplorerReportFd = 3;
+// Limits on the wall time and CPU time without output. See HangDetector. They
+// can be low, because a suspected hang only ends the exploration.
+constexpr int kHangMs = 5 * 1000;
+constexpr int kHangCpuMs = 4 * 1000;
+constexpr size_t kMaxReportBytes = 4 << 20;
+constexpr int kShrinkAttempts = 4000;
+constexpr int kShrinkSeconds = 15;
+
+void ReportToJudge(const std::string &line)
+{
+    size_t sent = 0;
+
+    while (sent < line.size()) {
+        const ssize_t written =
+            write(kExplorerReportFd, line.data() + sent, line.size() - sent);
+
+        if (written > 0)
+            sent += static_cast<size_t>(written);
+        else if (errno != EINTR)
+            _exit(1);
+    }
+}
+
+// Runs one case and returns its violation, if any. Stores the choices that were
+// made in *taken.
+std::optional<Violation> RunOnce(TrialBody body, Choices choices,
+                                 SeenEndStates *ends,
+                                 std::vector<uint64_t> *taken, uint64_t *events)
+{
+    Trial trial(nullptr, std::move(choices));
+    std::optional<Violation> violation;
+
+    trial.SkipKnownEnds(ends);
+    try {
+        body(trial);
+    } catch (const Violation &failure) {
+        violation = failure;
+    } catch (const DuplicateState &) {
+        // Another run already covers the rest of this schedule.
+    }
+    *taken = trial.TheChoices().Taken();
+    *events += trial.Events();
+    return violation;
+}
+
+[[noreturn]] void ExecExplorer(pid_t judge, std::vector<char *> &argv,
+                               int report)
+{
+    const int null = open("/dev/null", O_RDWR);
+    const int lifted = fcntl(report, F_DUPFD, 10);
+
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    if (getppid() == judge && null >= 0 && lifted >= 0 && dup2(null, 0) == 0 &&
+        dup2(null, 1) == 1 && dup2(null, 2) == 2 &&
+        dup2(lifted, kExplorerReportFd) == kExplorerReportFd) {
+        syscall(SYS_close_range, 4u, ~0u, 0u);
+        execv(argv[0], argv.data());
+    }
+    _exit(125);
+}
+
+// Decides whether a silent explorer has hung. A long case may take minutes on a
+// busy machine, so the decision is based on CPU time rather than wall time.
+class HangDetector
+{
+  public:
+    explicit HangDetector(pid_t pid) : pid_(pid)
+    {
+    }
+    void OutputReceived()
+    {
+        output_ms_ = last_ms_ = CpuMs();
+    }
+    // Called after every kHangMs without output. Returns true if the explorer
+    // is blocked or has used too much CPU time.
+    bool HasHung()
+    {
+        const double before_ms = last_ms_;
+
+        last_ms_ = CpuMs();
+        return last_ms_ - before_ms < 1 || last_ms_ - output_ms_ > kHangCpuMs;
+    }
+
+  private:
+    double CpuMs() const
+    {
+        clockid_t clock;
+        timespec time;
+
+        if (clock_getcpuclockid(pid_, &clock) != 0 ||
+            clock_gettime(clock, &time) != 0)
+            return last_ms_; // the process has exited
+        return static_cast<double>(time.tv_sec) * 1e3 +
+               static_cast<double>(time.tv_nsec) / 1e6;
+    }
+
+    const pid_t pid_;
+    double output_ms_ = 0, last_ms_ = 0;
+};
+
+// Shows the explorer's progress if stderr is a terminal and the search takes
+// more than a second.
+class Progress
+{
+  public:
+    explicit Progress(uint64_t cases)
+        : cases_(cases), enabled_(cases > 1 && isatty(STDERR_FILENO) != 0)
+    {
+    }
+    Progress(const Progress &) = delete;
+    Progress &operator=(const Progress &) = delete;
+    ~Progress()
+    {
+        if (shown_)
+            std::fprintf(stderr, "\r%*s\r", kColumns, "");
+    }
+    // Called when the explorer starts a run of case `number`. A repeated number
+    // means that the case is being shrunk.
+    void At(uint64_t number)
+    {
+        const auto now = Clock::now();
+        const bool again = number == number_;
+
+        number_ = number;
+        if (!enabled_ || now < next_)
+            return;
+        const std::string text =
+            again
+                ? "run " + std::to_string(number) + " failed; shrinking it ..."
+                : "run " + std::to_string(number) + " of at most " +
+                      std::to_string(cases_) + " ...";
+        std::fprintf(stderr, "\r  %-*s", kColumns - 2, text.c_str());
+        shown_ = true;
+        next_ = now + std::chrono::milliseconds(200);
+    }
+
+  private:
+    using Clock = std::chrono::steady_clock;
+    static constexpr int kColumns = 60;
+
+    const uint64_t cases_;
+    const bool enabled_;
+    bool shown_ = false;
+    uint64_t number_ = UINT64_MAX;
+    Clock::time_point next_ = Clock::now() + std::chrono::seconds(1);
+};
+
+// Parses a line of the form "found NUMBER SHRINK_STEPS CHOICE ...".
+std::optional<ExplorerFailure> ReadFound(const std::string &line)
+{
+    std::istringstream in(line);
+    std::string word;
+    ExplorerFailure found;
+    uint64_t choice;
+
+    in >> word >> found.number >> found.shrink_steps;
+    if (word != "found" || !in)
+        return std::nullopt;
+    while (in >> choice)
+        found.choices.push_back(choice);
+    return found;
+}
+
+} // namespace
+
+std::optional<ExplorerFailure> RunExplorer(const std::string &test,
+                                           uint64_t first, uint64_t cases)
+{
+    const Options &options = TheOptions();
+    std::vector<std::string> arguments = {options.direct,
+                                          "--explore",
+                                          "--gtest_filter=" + test,
+                                          "--lab=" + options.lab,
+                                          "--seed=" +
+                                              std::to_string(options.seed),
+                                          "--first=" + std::to_string(first),
+                                          "--cases=" + std::to_string(cases),
+                                          "--nemesis=" + options.nemesis,
+                                          "--host=none"};
+    std::vector<char *> argv;
+    std::optional<ExplorerFailure> found;
+    std::optional<uint64_t> at;
+    std::string text;
+    int ends[2];
+    bool done = false;
+
+    if (options.direct.empty() || pipe2(ends, O_CLOEXEC) != 0)
+        return std::nullopt;
+    for (std::string &word : arguments)
+        argv.push_back(word.data());
+    argv.push_back(nullptr);
+    const pid_t judge = getpid();
+    const pid_t pid = fork();
+    if (pid == 0)
+        ExecExplorer(judge, argv, ends[1]);
+    close(ends[1]);
+    HangDetector hang_detector(pid);
+    Progress progress(cases);
+    while (pid > 0) {
+        pollfd waiting = {ends[0], POLLIN, 0};
+        char buffer[65536];
+
+        const int ready = poll(&waiting, 1, kHangMs);
+        if (ready < 0 && errno == EINTR)
+            continue;
+        if (ready == 0 && !hang_detector.HasHung())
+            continue;
+        if (ready <= 0)
+            break; // the explorer hung in the last case that it reported
+        hang_detector.OutputReceived();
+        const ssize_t got = read(ends[0], buffer, sizeof buffer);
+        if (got <= 0 || text.size() > kMaxReportBytes)
+            break;
+        text.append(buffer, static_cast<size_t>(got));
+        for (size_t end; (end = text.find('\n')) != std::string::npos;) {
+            const std::string line = text.substr(0, end);
+
+            text.erase(0, end + 1);
+            if (line.rfind("at ", 0) == 0) {
+                at = std::strtoull(line.c_str() + 3, nullptr, 10);
+                progress.At(*at);
+            } else if (line.rfind("found ", 0) == 0) {
+                found = ReadFound(line);
+            } else if (line.rfind("none ", 0) == 0) {
+                done = true;
+            }
+        }
+    }
+    close(ends[0]);
+    if (pid > 0) {
+        kill(pid, SIGKILL);
+        while (waitpid(pid, nullptr, 0) < 0 && errno == EINTR)
+            continue;
+    }
+    // If the explorer crashed or hung, return the case that it was running.
+    // Rerunning that case in isolated hosts will reveal the cause.
+    if (!found && !done && at)
+        found = ExplorerFailure{*at, {}, 0};
+    return found;
+}
+
+std::string TraceInProcess(TrialBody body, Choices choices,
+                           const std::string &head)
+{
+    Trial trial(nullptr, std::move(choices));
+
+    trial.Trace(head);
+    try {
+        body(trial);
+    } catch (const Violation &) {
+        // The violation is already recorded in the trace.
+    }
+    return trial.TheTrace();
+}
+
+void ExploreInProcess(TrialBody body, Cases *cases)
+{
+    std::vector<uint64_t> taken;
+    uint64_t events = 0;
+    SeenEndStates ends;
+
+    while (cases->Next()) {
+        ReportToJudge("at " + std::to_string(cases->Number()) + "\n");
+        const auto failure =
+            RunOnce(body, cases->TheChoices(), &ends, &taken, &events);
+        if (!failure)
+            continue;
+        int steps = 0;
+        const auto deadline = std::chrono::steady_clock::now() +
+                              std::chrono::seconds(kShrinkSeconds);
+        const std::vector<uint64_t> best = Shrink(
+            taken, kShrinkAttempts, &steps,
+            [&](std::vector<uint64_t> &candidate) {
+                if (std::chrono::steady_clock::now() > deadline)
+                    return false;
+                ReportToJudge("at " + std::to_string(cases->Number()) + "\n");
+                const auto again = RunOnce(body, Choices(candidate), nullptr,
+                                           &candidate, &events);
+
+                return again && again->kind == failure->kind &&
+                       again->harm == failure->harm &&
+                       again->expected == failure->expected;
+            });
+        std::string line = "found " + std::to_string(cases->Number()) + " " +
+                           std::to_string(steps);
+        for (const uint64_t choice : best)
+            line += " " + std::to_string(choice);
+        ReportToJudge(line + "\n");
+        return;
+    }
+    ReportToJudge("none " + std::to_string(events) + "\n");
+}
+
+} // namespace judge

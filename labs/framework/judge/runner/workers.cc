@@ -1,0 +1,355 @@
+#include "judge/runner/workers.h"
+
+#include "judge/calls/host_pool.h"
+#include "judge/runner/cpu_affinity.h"
+#include "judge/runner/previous_results.h"
+#include "judge/runner/runner.h"
+#include "judge/support/lab_file.h"
+#include "judge/support/options.h"
+
+#include <algorithm>
+#include <atomic>
+#include <cerrno>
+#include <csignal>
+#include <cstdio>
+#include <cstring>
+#include <fcntl.h>
+#include <gtest/gtest.h>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <numeric>
+#include <poll.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+#include <utility>
+
+namespace judge
+{
+namespace
+{
+
+constexpr long kSlowTestMs = 100;
+
+struct Planned {
+    TrialInfo info;
+    TrialBody body;
+
+    std::string Name() const
+    {
+        return std::string(info.suite) + "." + info.name;
+    }
+
+    long LastMs() const
+    {
+        return LastRun::Ms(Name());
+    }
+
+    bool IsSlow() const
+    {
+        return LastMs() > kSlowTestMs;
+    }
+};
+
+struct Worker {
+    pid_t pid;
+    int verdicts; // read end of the worker's pipe
+    std::string text = {};
+    std::optional<size_t> at = {}; // index of the test that is running
+};
+
+bool planning = false;
+std::vector<Planned> plan;
+
+// Serializes a verdict as one line of JSON that starts with the test's index.
+std::string SerializeVerdict(size_t at, const Verdict &v)
+{
+    nlohmann::json fields = {{"test", v.test},
+                             {"status", v.status},
+                             {"fault", v.fault},
+                             {"message", v.message},
+                             {"summary", v.summary},
+                             {"cause", v.cause},
+                             {"again", v.again},
+                             {"seed", v.seed},
+                             {"ms", v.ms},
+                             {"events", v.events},
+                             {"remark", v.remark},
+                             {"search", v.search},
+                             {"harm", v.harm},
+                             {"passes", v.passes_without_monitors},
+                             {"stopped", v.stopped_by_monitor}};
+
+    if (v.kind)
+        fields["kind"] = *v.kind;
+    fields["awaited"] = v.awaited;
+    if (v.unimplemented)
+        fields["stub"] = {v.unimplemented->function, v.unimplemented->file};
+    for (const Metric &m : v.measures)
+        fields["measures"].push_back({m.name, m.unit, m.value, m.best});
+    return nlohmann::json::array({at, fields})
+               .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) +
+           "\n";
+}
+
+Verdict DeserializeVerdict(const nlohmann::json &fields)
+{
+    Verdict v;
+
+    v.test = fields.at("test");
+    v.status = fields.at("status");
+    v.fault = fields.at("fault");
+    v.message = fields.at("message");
+    v.summary = fields.at("summary");
+    v.cause = fields.at("cause");
+    v.again = fields.at("again");
+    v.harm = fields.at("harm");
+    v.passes_without_monitors = fields.at("passes");
+    v.stopped_by_monitor = fields.at("stopped");
+    v.seed = fields.at("seed");
+    v.ms = fields.at("ms");
+    v.events = fields.at("events");
+    v.awaited = fields.at("awaited");
+    v.remark = fields.at("remark");
+    v.search = fields.at("search");
+    if (fields.contains("kind"))
+        v.kind = fields.at("kind").get<ViolationKind>();
+    if (fields.contains("stub"))
+        v.unimplemented = Place{fields["stub"][0], fields["stub"][1]};
+    for (const auto &m : fields.value("measures", nlohmann::json::array()))
+        v.measures.push_back({m[0], m[1], m[2], m[3]});
+    return v;
+}
+
+void SendToMainProcess(int to, const std::string &line)
+{
+    for (size_t sent = 0; sent < line.size();) {
+        const ssize_t written =
+            write(to, line.data() + sent, line.size() - sent);
+
+        if (written > 0)
+            sent += static_cast<size_t>(written);
+        else if (errno != EINTR)
+            _exit(3); // the main process has exited
+    }
+}
+
+// A flag in shared memory that is set when a worker claims a test.
+using Taken = std::atomic<bool>;
+
+// Sorts the tests into the suggested order of work from lab.toml. The student
+// is probably working on the first test that failed last time, so that test
+// moves ahead of the slow tests that passed.
+void SortPlan()
+{
+    std::stable_sort(
+        plan.begin(), plan.end(), [](const Planned &a, const Planned &b) {
+            return GradedAs(a.Name()).place < GradedAs(b.Name()).place;
+        });
+    const auto failed = [](const Planned &p) {
+        return LastRun::Failed(p.Name());
+    };
+    const auto current = std::find_if(plan.begin(), plan.end(), failed);
+
+    if (current != plan.end())
+        std::stable_partition(plan.begin(), current + 1, [&](const Planned &p) {
+            return !p.IsSlow() || failed(p);
+        });
+}
+
+// Returns the order in which a worker tries to claim tests. One worker sets
+// `longest_first`, so that the longest test does not start last.
+std::vector<size_t> Order(bool longest_first)
+{
+    std::vector<size_t> order(plan.size());
+
+    std::iota(order.begin(), order.end(), size_t{0});
+    if (longest_first)
+        std::stable_sort(order.begin(), order.end(), [](size_t a, size_t b) {
+            return plan[a].IsSlow() && plan[a].LastMs() > plan[b].LastMs();
+        });
+    return order;
+}
+
+[[noreturn]] void RunWorker(Taken *taken, const std::vector<size_t> &order,
+                            int verdicts)
+{
+    PinToOneCore();
+    for (const size_t at : order) {
+        if (taken[at].exchange(true))
+            continue;
+        SendToMainProcess(verdicts, "[" + std::to_string(at) + "]\n");
+        const Verdict verdict = RunGradedTest(plan[at].info, plan[at].body);
+        const bool hung = verdict.kind == ViolationKind::Hang ||
+                          verdict.kind == ViolationKind::Flood;
+
+        // Earlier tests still run, because they may show a more basic failure.
+        if (hung && !TheOptions().quiet)
+            std::fill(taken + at, taken + plan.size(), true);
+        SendToMainProcess(verdicts, SerializeVerdict(at, verdict));
+    }
+    StopAllProcesses();
+    _exit(testing::UnitTest::GetInstance()->ad_hoc_test_result().Failed() ? 3
+                                                                          : 0);
+}
+
+Worker StartWorker(Taken *taken, const std::vector<size_t> &order)
+{
+    const pid_t judge = getpid();
+    int ends[2];
+
+    if (pipe2(ends, O_CLOEXEC) != 0)
+        Infra("cannot create a pipe");
+    const pid_t pid = fork();
+    if (pid < 0)
+        Infra("cannot fork a worker");
+    if (pid == 0) {
+        prctl(PR_SET_PDEATHSIG, SIGKILL);
+        if (getppid() != judge)
+            _exit(3);
+        RunWorker(taken, order, ends[1]);
+    }
+    close(ends[1]);
+    return {pid, ends[0]};
+}
+
+// Prints verdicts in the order of the plan.
+class Printer
+{
+  public:
+    void Take(size_t at, const Verdict &verdict)
+    {
+        waiting_.emplace(at, verdict);
+        while (waiting_.count(printed_) > 0)
+            PrintFirst();
+    }
+
+    // Prints the verdicts that are waiting for a test that never started.
+    void Finish()
+    {
+        while (!waiting_.empty())
+            PrintFirst();
+        if (printed_ < plan.size() && !TheOptions().quiet)
+            std::printf("\n  The run stopped early because a call did not "
+                        "return. It skipped %zu of %zu tests.\n"
+                        "  To run them anyway, select "
+                        "them with PART= or T=.\n",
+                        plan.size() - printed_, plan.size());
+    }
+
+  private:
+    void PrintFirst()
+    {
+        const Verdict &verdict = waiting_.begin()->second;
+        const bool is_new = LastRun::Update(verdict);
+        const bool fails = !verdict.Succeeded() && !verdict.unimplemented;
+
+        RecordOrExit(verdict, is_new || fails || !TheOptions().changes);
+        std::fflush(stdout);
+        waiting_.erase(waiting_.begin());
+        printed_++;
+    }
+
+    size_t printed_ = 0;
+    std::map<size_t, Verdict> waiting_; // keyed by position in the plan
+};
+
+// Reads and processes a worker's output. Returns false once the worker has
+// closed its pipe.
+bool ReadFromWorker(Worker *worker, Printer *printer)
+{
+    char buffer[65536];
+    const ssize_t got = read(worker->verdicts, buffer, sizeof buffer);
+
+    if (got < 0 && errno == EINTR)
+        return true;
+    if (got <= 0)
+        return false;
+    worker->text.append(buffer, static_cast<size_t>(got));
+    for (size_t end; (end = worker->text.find('\n')) != std::string::npos;) {
+        const auto message = nlohmann::json::parse(worker->text.substr(0, end));
+
+        worker->text.erase(0, end + 1);
+        worker->at = message[0].get<size_t>();
+        if (message.size() == 1)
+            continue;
+        printer->Take(*worker->at, DeserializeVerdict(message[1]));
+        worker->at.reset();
+    }
+    return true;
+}
+
+// Reaps a worker and returns its wait status. If the worker died during a test,
+// reports an infrastructure error for that test.
+int ReapWorker(Worker *worker, Printer *printer)
+{
+    int status = 0;
+
+    close(worker->verdicts);
+    while (waitpid(worker->pid, &status, 0) < 0 && errno == EINTR)
+        continue;
+    if (worker->at) {
+        Verdict verdict;
+
+        verdict.test = plan[*worker->at].Name();
+        verdict.SetInfraError(Fault::Kit,
+                              "The judge could not run this test: its worker "
+                              "process exited unexpectedly.\n");
+        printer->Take(*worker->at, verdict);
+    }
+    return status;
+}
+
+} // namespace
+
+bool DeferToWorkers(const TrialInfo &info, TrialBody body)
+{
+    if (planning)
+        plan.push_back({info, body});
+    return planning;
+}
+
+int RunInWorkers(size_t count)
+{
+    planning = true;
+    int worst = RUN_ALL_TESTS();
+    planning = false;
+    SortPlan();
+    void *shared =
+        mmap(nullptr, plan.size() * sizeof(Taken) + 1, PROT_READ | PROT_WRITE,
+             MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    if (shared == MAP_FAILED)
+        Infra("cannot allocate shared memory");
+    // zero-filled, so all flags are false
+    Taken *taken = static_cast<Taken *>(shared);
+    Printer printer;
+    std::vector<Worker> workers;
+    // each worker crash consumes a test, which bounds the restarts
+    size_t restarts = plan.size();
+
+    std::fflush(stdout);
+    for (size_t i = 0; i < std::min(count, plan.size()); i++)
+        workers.push_back(StartWorker(taken, Order(i == 1)));
+    while (!workers.empty()) {
+        std::vector<pollfd> waiting;
+
+        for (const Worker &worker : workers)
+            waiting.push_back({worker.verdicts, POLLIN, 0});
+        poll(waiting.data(), waiting.size(), -1);
+        for (size_t i = workers.size(); i-- > 0;)
+            if (waiting[i].revents != 0 &&
+                !ReadFromWorker(&workers[i], &printer)) {
+                const int status = ReapWorker(&workers[i], &printer);
+
+                worst = std::max(worst, status);
+                workers.erase(workers.begin() + static_cast<long>(i));
+                if (WIFSIGNALED(status) && restarts-- > 0)
+                    workers.push_back(StartWorker(taken, Order(false)));
+            }
+    }
+    printer.Finish();
+    return worst;
+}
+
+} // namespace judge

@@ -1,0 +1,67 @@
+#include "judge/support/columns.h"
+
+#include <algorithm>
+
+namespace judge
+{
+namespace
+{
+
+// Returns the offset at which to break `text` so that the first line fits in
+// `max_width` columns. Breaks after the last space in the second half of the
+// line, or at the end of the line if there is no such space.
+size_t BreakAt(const std::string &text, size_t max_width)
+{
+    size_t at = 0, columns = 0, space = 0;
+
+    for (; at < text.size(); at++) {
+        if ((static_cast<unsigned char>(text[at]) & 0xc0) != 0x80 &&
+            columns++ == max_width)
+            break;
+        if (text[at] == ' ' && columns > max_width / 2)
+            space = at + 1;
+    }
+    return at == text.size() || space == 0 ? at : space;
+}
+
+} // namespace
+
+size_t Width(const std::string &text)
+{
+    return static_cast<size_t>(
+        std::count_if(text.begin(), text.end(), [](char c) {
+            return (static_cast<unsigned char>(c) & 0xc0) != 0x80;
+        }));
+}
+
+std::string Right(const std::string &text, size_t width)
+{
+    return std::string(width - std::min(width, Width(text)), ' ') + text;
+}
+
+std::string Left(const std::string &text, size_t width)
+{
+    return text + std::string(width - std::min(width, Width(text)), ' ');
+}
+
+std::string Paragraph(const std::string &first, std::string text,
+                      size_t columns)
+{
+    const size_t indent = Width(first);
+    const size_t max_width = columns - std::min(indent, columns - 20);
+    std::string out = first;
+
+    while (Width(text) > max_width) {
+        const size_t at = BreakAt(text, max_width);
+        std::string line = text.substr(0, at);
+
+        line.erase(line.find_last_not_of(' ') + 1);
+        out += line + "\n" + std::string(indent, ' ');
+        text.erase(0, at);
+    }
+    out += text;
+    out.erase(out.find_last_not_of(' ') + 1);
+    return out + "\n";
+}
+
+} // namespace judge

@@ -1,0 +1,63 @@
+// lab_file.h: parses lab.toml, which defines a lab's parts, points and limits.
+// Points are not defined anywhere else.
+#pragma once
+
+#include "judge/support/host_limits.h"
+
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace judge
+{
+
+struct Part {
+    std::string id, title, anchor;
+    std::string name; // the word that students see; defaults to the ID
+    // Total points for hidden tests, which student packages do not list
+    // individually.
+    double hidden_points = 0;
+    long whole_points = 0; // of all its tests, as the handout shows them
+};
+
+struct GradedTest {
+    std::string part, suite;
+    double points = 0;
+    // The position in lab.toml of the test's part, and the position of the
+    // test. Sorting by this pair gives the suggested order of work.
+    std::pair<size_t, size_t> place;
+};
+
+struct LabFile {
+    std::string id, title, handout;
+    HostLimits limits;
+    std::vector<Part> parts;
+    std::map<std::string, GradedTest> tests; // keyed by "Suite.Name"
+    // Maps the former names of tests to their replacements; see renamed.toml.
+    std::map<std::string, std::string> renamed;
+    // True if a course has selected only some of the lab's tests.
+    bool is_subset = false;
+    // True in a folder from `make start`, whose output never mentions grading.
+    bool self_study = false;
+    // Failures with a Harm together cost at least this fraction of the points.
+    double harm_share = 0.1;
+};
+
+// Parses the file at `path`. On error, throws std::runtime_error with a message
+// that names the file and the problem.
+LabFile LoadLab(const std::string &path);
+
+// Loads the file named by --lab, which TheLab() then returns. Throws the same
+// errors as LoadLab.
+void LoadTheLab();
+const LabFile &TheLab();
+
+// Returns the test's entry in TheLab(). A test that is not listed is worth no
+// points and sorts last.
+const GradedTest &GradedAs(const std::string &test);
+
+// Returns a test's name followed by its former names, ending with the oldest.
+std::vector<std::string> NamesOfTest(const std::string &test);
+
+} // namespace judge

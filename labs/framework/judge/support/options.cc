@@ -1,0 +1,142 @@
+#include "judge/support/options.h"
+
+#include <cerrno>
+#include <cstdio>
+#include <cstdlib>
+#include <cstring>
+#include <fstream>
+#include <random>
+
+namespace judge
+{
+namespace
+{
+
+Options options;
+
+[[noreturn]] void ExitWithUsageError(const std::string &message)
+{
+    std::fprintf(stderr, "judge: %s\n", message.c_str());
+    std::exit(3);
+}
+
+uint64_t NumberFromOption(const std::string &flag, const std::string &text)
+{
+    const auto value = ReadNumber(text);
+
+    if (!value)
+        ExitWithUsageError(
+            flag + " expects a number such as 42 or 0x2a, not '" + text + "'");
+    return *value;
+}
+
+uint64_t NumberFromFile(const std::string &flag, const std::string &path)
+{
+    std::ifstream file(path);
+    std::string text;
+
+    if (!(file >> text))
+        ExitWithUsageError(
+            flag + " expects a readable file that contains a number, not '" +
+            path + "'");
+    return NumberFromOption(flag, text);
+}
+
+} // namespace
+
+const Options &TheOptions()
+{
+    return options;
+}
+
+std::optional<uint64_t> ReadNumber(const std::string &text)
+{
+    char *end = nullptr;
+
+    errno = 0;
+    const uint64_t value = std::strtoull(text.c_str(), &end, 0);
+    if (text.empty() || text[0] < '0' || text[0] > '9' || *end != '\0' ||
+        errno != 0)
+        return std::nullopt;
+    return value;
+}
+
+void ParseOptions(int *argc, char **argv)
+{
+    int kept = 1;
+
+    for (int i = 1; i < *argc; i++) {
+        const std::string argument = argv[i];
+        const size_t equals = argument.find('=');
+        const std::string flag = argument.substr(0, equals);
+        const std::string value =
+            equals == std::string::npos ? "" : argument.substr(equals + 1);
+
+        if (flag == "--host")
+            options.host = value;
+        else if (flag == "--wrap")
+            options.wrap.push_back(value);
+        else if (flag == "--symbolizer")
+            options.symbolizer.push_back(value);
+        else if (flag == "--lab")
+            options.lab = value;
+        else if (flag == "--results")
+            options.results = value;
+        else if (flag == "--steps")
+            options.steps = value;
+        else if (flag == "--source")
+            options.source = value;
+        else if (flag == "--seed") {
+            options.seed = NumberFromOption(flag, value);
+            options.seed_given = true;
+        } else if (flag == "--race")
+            options.race = NumberFromFile(flag, value);
+        else if (flag == "--case")
+            options.only_case = NumberFromOption(flag, value);
+        else if (flag == "--direct")
+            options.direct = value;
+        else if (flag == "--peers")
+            options.peers = value;
+        else if (flag == "--trace")
+            options.trace = value;
+        else if (flag == "--nemesis")
+            options.nemesis = value;
+        else if (flag == "--unmonitored")
+            options.unmonitored.insert(value);
+        else if (flag == "--explore")
+            options.explore = true;
+        else if (flag == "--first")
+            options.first = NumberFromOption(flag, value);
+        else if (flag == "--cases")
+            options.cases = NumberFromOption(flag, value);
+        else if (flag == "--shrink-s")
+            options.shrink_s = NumberFromOption(flag, value);
+        else if (flag == "--jobs")
+            options.jobs = NumberFromOption(flag, value);
+        else if (flag == "--standard-cases")
+            options.standard_cases = true;
+        else if (flag == "--no-boundary-cases")
+            options.boundary_cases = false;
+        else if (flag == "--changes")
+            options.changes = true;
+        else if (flag == "--quiet")
+            options.quiet = true;
+        else
+            argv[kept++] = argv[i];
+    }
+    for (int i = 1; i < kept; i++)
+        if (std::strncmp(argv[i], "--gtest_", 8) != 0)
+            ExitWithUsageError(std::string("unknown option '") + argv[i] + "'");
+    *argc = kept;
+    argv[kept] = nullptr;
+    if (!options.seed_given) {
+        std::random_device device;
+        options.seed = (uint64_t{device()} << 32 | device()) & 0xffffffffffff;
+        // A fault script is for experiments, which should vary.
+        options.standard_cases |= options.nemesis.empty();
+    }
+    if (options.symbolizer.empty())
+        options.symbolizer = {"addr2line", "-f", "-p", "-e", options.host};
+}
+
+} // namespace judge

@@ -1,0 +1,337 @@
+// interpreter_clients.cc: named clients, their gets and puts, `expect` and
+// `load`.
+#include "judge/output/stub_finder.h"
+#include "judge/support/printable.h"
+#include "scenario/interpreter/interpreter.h"
+#include "scenario/interpreter/show.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace judge
+{
+namespace
+{
+
+// The amount by which a client's timeout exceeds the node's timeout.
+constexpr uint64_t kClientMarginMs = 1000;
+constexpr uint32_t kDefaultLoadRate = 20; // operations per second
+constexpr char kNoLoad[] = "no load is running; start one with 'load on'";
+
+std::string OutcomeOf(const Operation &operation)
+{
+    if (operation.returned == kNever)
+        return "unanswered";
+    if (operation.code != DYN_OK)
+        return operation.code == DYN_EUNAVAILABLE ? "unavailable" : "refused";
+    return operation.is_put ? "ok" : ExpectedValues(operation.values);
+}
+
+std::string DescribeValues(std::vector<std::string> values)
+{
+    constexpr size_t kShownBytes = 200;
+    std::string text;
+
+    std::sort(values.begin(), values.end());
+    for (const std::string &value : values)
+        text += (text.empty() ? "" : " | ") +
+                ScriptWord(Utf8Prefix(value, kShownBytes)) +
+                (value.size() > kShownBytes
+                     ? "... (" + Count(value.size(), "byte") + ")"
+                     : "");
+    if (values.size() > 1)
+        return Count(values.size(), "sibling") + ": " + text;
+    return values.empty() ? "nothing" : text;
+}
+
+std::string DescribeError(int code)
+{
+    const std::string name = dyn_error_name(code);
+    std::string text = name.substr(name.rfind("DYN_E", 0) == 0 ? 5 : 0) + ": " +
+                       dyn_error_text(code);
+
+    if (const Place stub = code == DYN_ETODO ? FindStubFor({}) : Place();
+        !stub.function.empty())
+        text += "; the first stub is " + stub.function + " in " + stub.file;
+    return text;
+}
+
+} // namespace
+
+Interpreter::Client &Interpreter::ClientNamed(const std::string &name)
+{
+    return clients_
+        .try_emplace(name, Client{static_cast<int>(clients_.size()), 0, {}})
+        .first->second;
+}
+
+std::string Interpreter::ClientName(int number) const
+{
+    for (const auto &[name, client] : clients_)
+        if (client.number == number && !name.empty())
+            return name;
+    return "you";
+}
+
+std::string Interpreter::WithClientNames(std::string text) const
+{
+    for (const auto &[name, client] : clients_) {
+        const std::string numbered =
+            " by client " + std::to_string(client.number) + " at n";
+        const std::string named =
+            " by " + TraceBytes(ClientName(client.number)) + " at n";
+
+        for (size_t at = text.find(numbered); at != text.npos;
+             at = text.find(numbered, at + named.size()))
+            text.replace(at, numbered.size(), named);
+    }
+    return text;
+}
+
+// Chooses the coordinator for an operation. Without `at`, a client keeps using
+// its previous coordinator for as long as that node is running.
+node_id Interpreter::CoordinatorFor(const NemesisLine &line)
+{
+    const node_id previous = ClientNamed(line.client).node;
+    const auto requested = node_id(line.Number("at"));
+    const std::string named = std::to_string(requested);
+
+    if (requested != 0 && !stage_.IsUp(requested))
+        throw CommandError("node " + named +
+                           " is down; use another node, or 'restart " + named +
+                           "'");
+    if (requested != 0)
+        return requested;
+    if (previous != 0 && stage_.IsRunning(previous))
+        return previous;
+    for (const node_id node : stage_.Nodes())
+        if (stage_.IsRunning(node))
+            return node;
+    throw CommandError("no node is running; type 'heal'");
+}
+
+void Interpreter::RunPut(const NemesisLine &line)
+{
+    RunOperation(line);
+}
+
+void Interpreter::RunGet(const NemesisLine &line)
+{
+    RunOperation(line);
+}
+
+void Interpreter::RunOperation(const NemesisLine &line)
+{
+    Client &client = ClientNamed(line.client);
+    Operation operation;
+
+    if (IsHeld() && !line.scheduled)
+        RequireIdle(client);
+    operation.client = client.number;
+    operation.node = client.node = CoordinatorFor(line);
+    operation.is_put = line.Has("put");
+    operation.key = line.key;
+    operation.value = line.value;
+    if (operation.is_put && client.last_get.count(line.key) > 0)
+        operation.context_of = client.last_get[line.key];
+    if (operation.is_put && next_context_) {
+        const std::optional<int> get =
+            *std::exchange(next_context_, std::nullopt);
+
+        if (get && stage_.Operations()[size_t(*get)].key != line.key)
+            throw CommandError("'context' named a get of another key");
+        operation.context_of = get;
+    }
+    keys_.insert(line.key);
+    const int op = stage_.Invoke(operation);
+
+    last_op_ = client.last_op = op;
+    if (&line == last_op_line_)
+        op_of_last_line_ = op;
+    if (line.scheduled || IsHeld()) {
+        unreported_[op] = &line;
+        if (!IsHeld())
+            stage_.Settle(); // a node's messages to itself take no time
+        return;
+    }
+    try {
+        AwaitLast();
+        FinishCommand(); // lets the other replicas and read repair finish
+    } catch (...) {
+        unreported_[op] = &line; // the operation continues in the background
+        throw;
+    }
+    last_op_ = op; // a scheduled operation may have started meanwhile
+    Report(op, line);
+}
+
+uint64_t Interpreter::ClientTimeoutUs() const
+{
+    return (stage_.SetupOf(1).give_up_ms + kClientMarginMs) * kMicrosPerMs;
+}
+
+bool Interpreter::IsFinished(int op) const
+{
+    const uint64_t timeout_us = IsHeld() ? kNever : ClientTimeoutUs();
+
+    return !stage_.IsPending(op) ||
+           NowUs() - stage_.Operations()[size_t(op)].invoked_us >= timeout_us;
+}
+
+// Waits for the latest operation to finish. Time advances in whole ticks, so
+// that simulated and real clusters wait equally long.
+void Interpreter::AwaitLast()
+{
+    const int op = *last_op_;
+
+    do
+        Wait(kTickMs * kMicrosPerMs);
+    while (!IsFinished(op));
+}
+
+void Interpreter::Report(int op, const NemesisLine &line)
+{
+    const Operation operation = stage_.Operations()[size_t(op)];
+    const bool is_late = line.scheduled || &line != &lines_.back();
+
+    if (Succeeded(operation) && !operation.is_put)
+        ClientNamed(line.client).last_get[operation.key] = op;
+    hooks_.print((is_late ? Printable(line.text) + " -> " : "") +
+                 Describe(operation) + "\n");
+}
+
+void Interpreter::ReportFinished()
+{
+    for (const auto &[op, line] : std::map(unreported_))
+        if (IsFinished(op)) {
+            unreported_.erase(op);
+            Report(op, *line);
+        }
+}
+
+std::string Interpreter::Describe(const Operation &operation)
+{
+    const std::string node = "node " + std::to_string(operation.node);
+
+    if (operation.returned == kNever)
+        return "no answer" +
+               (stage_.IsPaused(operation.node) ? ": " + node + " is paused"
+                : stage_.IsUp(operation.node)   ? " from " + node
+                                                : ": " + node + " is down");
+    if (operation.code != DYN_OK)
+        return DescribeError(operation.code);
+    if (operation.is_put && IsHeld())
+        return "OK";
+    return operation.is_put ? "OK, " + ShowPutLocations(stage_, operation)
+                            : DescribeValues(operation.values);
+}
+
+// ---- Expectations ----
+
+const Operation &Interpreter::LastOperation() const
+{
+    return stage_.Operations().at(size_t(last_op_.value()));
+}
+
+std::string Interpreter::LastOutcome() const
+{
+    return OutcomeOf(LastOperation());
+}
+
+// Returns the result that an `expect` line requires. An uppercase word such as
+// "OK" is treated as a value rather than a status if a client has written it.
+std::string Interpreter::Expectation(const NemesisLine &line) const
+{
+    const std::string &word = line.words[0];
+    const std::string outcome = FoldCase(word);
+    bool is_outcome = outcome != "expect" && line.Has(outcome);
+
+    if (is_outcome && word != outcome && !LastOperation().is_put)
+        for (const Operation &operation : stage_.Operations())
+            is_outcome = is_outcome && operation.value != word;
+    return is_outcome ? outcome : ExpectedValues(line.words);
+}
+
+// Returns the latest operation. A reader assumes that this is the put or get
+// above the `expect` line, so an earlier one must not silently take its place.
+int Interpreter::OperationToCheck(const NemesisLine &line)
+{
+    if (!line.scheduled && last_op_line_ != nullptr && !op_of_last_line_ &&
+        (last_op_ || last_op_line_->scheduled))
+        throw CommandError(
+            "'" + Printable(last_op_line_->text) +
+            "' has not started, so 'expect' cannot check it" +
+            (last_op_line_->scheduled ? "; add a 'wait' before 'expect'" : ""));
+    if (!last_op_)
+        throw CommandError(
+            "'expect' checks the latest put or get, and there has been none");
+    if (!line.scheduled && !IsHeld() && last_op_ != op_of_last_line_)
+        hooks_.print(
+            std::string(
+                "'expect' checks the most recent operation, which is the ") +
+            (LastOperation().is_put ? "put" : "get") + " of " +
+            ScriptWord(LastOperation().key) + " on an earlier line\n");
+    return *last_op_;
+}
+
+void Interpreter::RunExpect(const NemesisLine &line)
+{
+    const int op = OperationToCheck(line);
+    const std::string expected = Expectation(line);
+
+    if (unreported_.count(op) > 0 && !IsHeld())
+        AwaitLast();
+    if (!line.scheduled)
+        last_op_ = op; // a scheduled operation may have started meanwhile
+    const Operation &operation = stage_.Operations()[size_t(op)];
+    if (expected == OutcomeOf(operation) ||
+        (expected == "ok" && Succeeded(operation)))
+        return;
+    const std::string text =
+        "expected " + expected + ", but got " + OutcomeOf(operation);
+
+    if (!first_failure_) {
+        first_failure_ =
+            ViolationEvent{"the scenario's expectations hold", text, {op}};
+        if (stage_.IsSimulated() && operation.returned != kNever)
+            first_failure_->at = operation.returned;
+    }
+    Fail(line.number, text);
+}
+
+// ---- Background load ----
+
+void Interpreter::SetLoad(uint32_t rate)
+{
+    if (load_)
+        hooks_.print(load_->Summary());
+    load_.reset();
+    if (rate > 0)
+        load_ = std::make_unique<BackgroundLoad>(
+            stage_, ClientNamed("load").number, rate);
+}
+
+void Interpreter::RunShowLoad(const NemesisLine &)
+{
+    if (!load_)
+        throw CommandError(kNoLoad);
+    hooks_.print(load_->Summary());
+}
+
+void Interpreter::RunStartLoad(const NemesisLine &line)
+{
+    const auto rate = uint32_t(line.Number("load"));
+
+    if (!load_ && rate == 0)
+        throw CommandError(kNoLoad);
+    SetLoad(rate);
+}
+
+void Interpreter::RunSwitchLoad(const NemesisLine &line)
+{
+    if (!load_ && line.Has("off"))
+        throw CommandError(kNoLoad);
+    SetLoad(line.Has("on") ? kDefaultLoadRate : 0);
+}
+
+} // namespace judge

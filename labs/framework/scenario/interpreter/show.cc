@@ -1,0 +1,171 @@
+#include "scenario/interpreter/show.h"
+
+#include "cluster/stage/replicas.h"
+#include "judge/support/columns.h"
+#include "scenario/fault_interpreter.h"
+
+extern "C" {
+#include "runtime/programs.h"
+}
+
+#include <algorithm>
+
+namespace judge
+{
+namespace
+{
+
+template <typename T>
+bool Contains(const std::vector<T> &list, const T &item)
+{
+    return std::find(list.begin(), list.end(), item) != list.end();
+}
+
+std::string StateOf(const Stage &stage, node_id node)
+{
+    return !stage.IsUp(node) ? "down" : stage.IsPaused(node) ? "paused" : "up";
+}
+
+std::string NodeLabel(node_id node)
+{
+    return "node " + std::to_string(node);
+}
+
+std::string ListOrNobody(const std::vector<node_id> &nodes)
+{
+    return nodes.empty() ? "nobody" : NodeList(nodes);
+}
+
+// Describes a node's state, membership and faults. A node is the first to learn
+// that it has joined or left, so its own view of the members is preferred.
+std::string FullStateOf(Stage &stage, node_id node)
+{
+    using Kind = ActiveFault::Kind;
+    const FaultInterpreter &faults = stage.ScriptedFaults();
+    const auto amount = [&](Kind kind) {
+        const ActiveFault *const fault = faults.Find(kind, node);
+
+        return fault != nullptr ? fault->line->Number("by") : 0;
+    };
+    std::string text = StateOf(stage, node);
+    std::vector<node_id> witnesses = stage.Nodes(), unreachable;
+
+    std::rotate(witnesses.begin(), witnesses.begin() + node - 1,
+                witnesses.end());
+    const bool is_member = Contains(MembersOf(stage, witnesses), node);
+    const ActiveFault *const change = faults.Find(Kind::Membership, node);
+
+    if (change != nullptr && change->line->Has("leave") == is_member)
+        text += is_member ? ", leaving" : ", joining";
+    else if (!is_member)
+        text = stage.IsRunning(node) ? "not a member" : text + ", not a member";
+    if (const int64_t ms = amount(Kind::Slow); ms > 1)
+        text += ", slow (messages take " + std::to_string(ms) + " ms)";
+    if (const int64_t ms = amount(Kind::Skewed); ms != 0)
+        text += ", clock skewed by " + std::to_string(ms) + " ms";
+    if (faults.Find(Kind::Byzantine, node) != nullptr)
+        text += ", lying";
+    if (faults.Find(Kind::FullDisk, node) != nullptr)
+        text += ", disk full";
+    for (const auto &[from, to] : faults.CutLinks())
+        if (from == node)
+            unreachable.push_back(to);
+    if (!unreachable.empty())
+        text += ", cannot send to " + NodeList(unreachable);
+    return text;
+}
+
+} // namespace
+
+std::string ShowKey(Stage &stage, const std::string &key)
+{
+    const std::vector<node_id> owners = OwnersOf(stage, key);
+    std::vector<node_id> order = owners;
+    std::string text = (owners.size() == 1 ? "owner: " : "preference list: ") +
+                       NodeList(owners) + "\n";
+
+    for (const node_id node : stage.Nodes())
+        if (!Contains(owners, node))
+            order.push_back(node);
+    for (const node_id node : order) {
+        const KeyCopy replica = ReplicasAt(stage, node, {key})[0];
+        const std::string label = Left(NodeLabel(node), 8) + " ";
+        const std::string end = stage.IsRunning(node)
+                                    ? "\n"
+                                    : "   (" + StateOf(stage, node) + ")\n";
+
+        if (!replica.values.empty())
+            text += label + replica.text + end;
+        else if (Contains(owners, node))
+            text += label + "nothing" + end;
+        for (const StoredHint &hint : HintsAt(stage, node))
+            if (hint.key == key)
+                text += label + "hint for " + NodeLabel(hint.owner) + ": " +
+                        hint.replica.text + end;
+    }
+    return text;
+}
+
+std::string ShowNode(Stage &stage, node_id node,
+                     const std::vector<std::string> &keys)
+{
+    const NodeSetup setup = stage.SetupOf(node);
+    const std::vector<KeyCopy> replicas = ReplicasAt(stage, node, keys);
+    std::string copies,
+        text = NodeLabel(node) + " is " + FullStateOf(stage, node) + "\n";
+
+    for (size_t i = 0; i < keys.size(); i++)
+        if (!replicas[i].values.empty())
+            copies +=
+                Left(ScriptWord(keys[i]), 8) + " " + replicas[i].text + "\n";
+    text += copies.empty() ? "it holds none of the keys used so far\n" : copies;
+    for (const StoredHint &hint : HintsAt(stage, node))
+        text += Left(ScriptWord(hint.key), 8) + " hint for " +
+                NodeLabel(hint.owner) + ": " + hint.replica.text + "\n";
+    if (!program_is_dynamo(setup.program.c_str()) || !stage.IsRunning(node))
+        return text;
+    if (setup.gossip_ms > 0)
+        text +=
+            "members: " + NodeList(StatusList(stage, node, "members")) + "\n";
+    return text +
+           "suspects: " + ListOrNobody(StatusList(stage, node, "suspects")) +
+           "\n";
+}
+
+std::string ShowCluster(Stage &stage)
+{
+    std::string text;
+
+    for (const node_id node : stage.Nodes())
+        text +=
+            Left(NodeLabel(node), 8) + " " + FullStateOf(stage, node) + "\n";
+    return text;
+}
+
+std::string ShowPutLocations(Stage &stage, const Operation &put)
+{
+    std::vector<node_id> holders;
+    std::string hints, other;
+
+    for (const node_id node : stage.Nodes()) {
+        const KeyCopy copy = ReplicasAt(stage, node, {put.key})[0];
+
+        if (Contains(copy.values, put.value))
+            holders.push_back(node);
+        else if (other.empty() && !copy.values.empty())
+            other = NodeLabel(node) + " holds " + copy.text;
+        for (const StoredHint &hint : HintsAt(stage, node))
+            if (hint.key == put.key && Contains(hint.replica.values, put.value))
+                hints += "; " + NodeLabel(node) + " holds a hint for " +
+                         NodeLabel(hint.owner);
+    }
+    if (holders.empty() && hints.empty())
+        return other.empty() ? "but no node holds the value"
+                             : "but superseded: " + other;
+    return (holders.empty()       ? "stored on no owner"
+            : holders.size() == 1 ? "stored on node " + NodeList(holders)
+                                  : "stored on nodes " + NodeList(holders)) +
+           hints;
+}
+
+} // namespace judge

@@ -1,0 +1,43 @@
+#include "scenario/message_pattern.h"
+
+#include <algorithm>
+
+namespace judge
+{
+
+std::string KindWord(int kind)
+{
+    std::string word = "malformed";
+
+#define MESSAGE_KIND(number, name, label, fields, text)                        \
+    if (kind == (number))                                                      \
+        word = label;
+#include "dynamo/message.def"
+    std::replace(word.begin(), word.end(), ' ', '-');
+    return word;
+}
+
+std::vector<std::string> KindWords()
+{
+    return {
+#define MESSAGE_KIND(number, name, label, fields, text) KindWord(number),
+#include "dynamo/message.def"
+        KindWord(0)};
+}
+
+std::string OrdinalWord(size_t position)
+{
+    const char *const suffixes[] = {"th", "st", "nd", "rd"};
+    const bool regular = position % 10 > 3 || position / 10 % 10 == 1;
+
+    return std::to_string(position) + suffixes[regular ? 0 : position % 10];
+}
+
+std::string MessageDescription(size_t position, const std::string &kind,
+                               uint32_t from, uint32_t to)
+{
+    return (position > 1 ? OrdinalWord(position) + " " : "") + kind + " from " +
+           std::to_string(from) + " to " + std::to_string(to);
+}
+
+} // namespace judge

@@ -1,0 +1,234 @@
+#include "shop/item_checker.h"
+
+#include <algorithm>
+
+namespace judge
+{
+namespace
+{
+
+// Returns the names of the items in an encoded cart (dynamo/cart.h).
+std::set<std::string> ItemNames(const std::string &cart)
+{
+    std::set<std::string> names;
+
+    for (size_t begin = 0; begin < cart.size();) {
+        const size_t end = std::min(cart.find(' ', begin), cart.size());
+        const std::string entry = cart.substr(begin, end - begin);
+
+        names.insert(entry.substr(0, entry.find('=')));
+        begin = end + 1;
+    }
+    return names;
+}
+
+void AddOffence(Offences *offences, size_t request, const std::string &text)
+{
+    if (offences->requests.empty())
+        offences->example = text;
+    offences->requests.push_back(request);
+}
+
+} // namespace
+
+ItemChecker::ItemChecker(const SalesDay &day)
+    : day_(day), evidence_(day), items_(SHOP_PARTITIONS)
+{
+    for (size_t i = 0; i < day.requests.size(); i++) {
+        const CustomerRequest &request = day.requests[i];
+
+        if (request.action == SHOP_ADD)
+            items_[request.keys[0]][request.item].add = i;
+        else if (request.action == SHOP_REMOVE)
+            items_[request.keys[0]].at(request.item).removal = i;
+    }
+}
+
+uint64_t ItemChecker::DueUs(size_t request) const
+{
+    return day_.requests[request].due_us;
+}
+
+bool ItemChecker::MustBePresent(const Item &item, uint64_t from_us,
+                                uint64_t to_us) const
+{
+    return item.added_us < from_us &&
+           (!item.removal || DueUs(*item.removal) > to_us);
+}
+
+std::string ItemChecker::DescribeItem(const Item &item) const
+{
+    const CustomerRequest &add = day_.requests[item.add];
+
+    return add.item + " in " + ShopKeyName(add.keys[0]);
+}
+
+std::string ItemChecker::DescribeForeignItem(const std::string &name,
+                                             uint32_t key) const
+{
+    const std::vector<size_t> items = day_.ItemsIn(name);
+    const std::string shown =
+        "showed " + Quoted(name) + " in " + ShopKeyName(key);
+
+    if (items.empty() || day_.requests[items[0]].item != name)
+        return shown + ", although nobody had added such an item. Show only "
+                       "the customers' items";
+    return shown + ", although that item belongs to " +
+           ShopKeyName(day_.requests[items[0]].keys[0]) +
+           ". Check that each result is matched with its key, and that the "
+           "carts are in the order of the request's keys";
+}
+
+void ItemChecker::OnChange(size_t request, uint64_t now_us)
+{
+    const CustomerRequest &change = day_.requests[request];
+    Item &item = items_[change.keys[0]].at(change.item);
+
+    if (change.action == SHOP_REMOVE) {
+        const CallEvidence::Recent recent =
+            evidence_.RecentCalls(change, change.keys[0], item.add);
+
+        findings_.removed++;
+        item.removed_us = now_us;
+        item.is_removal_skipped =
+            !recent.has_put && recent.mentions == recent.calls;
+        return;
+    }
+    findings_.added++;
+    if (evidence_.IsStored(item.add))
+        item.added_us = now_us;
+    else
+        AddOffence(
+            &findings_.lost, request,
+            DescribeItem(item) + " was acknowledged at " + DayTime(now_us) +
+                ", before any successful call had written it. Acknowledge "
+                "a change only after its put has succeeded");
+}
+
+void ItemChecker::CheckCart(const CustomerRequest &page, uint32_t key,
+                            uint64_t now_us, const std::string &cart,
+                            PageProblems *problems) const
+{
+    const std::set<std::string> shown = ItemNames(cart);
+
+    if (!evidence_.HasRead(page.instance, key))
+        problems->invented = "showed " + ShopKeyName(key) +
+                             ", which that instance had never read. If a key "
+                             "cannot be read, fail the request";
+    for (const std::string &name : shown) {
+        const auto item = items_[key].find(name);
+
+        if (item == items_[key].end() || DueUs(item->second.add) > now_us)
+            problems->invented = DescribeForeignItem(name, key);
+        else if (item->second.removed_us < page.due_us &&
+                 evidence_.RecentCalls(page, key, item->second.add).mentions ==
+                     0)
+            problems->outdated = "showed " + DescribeItem(item->second) +
+                                 ", which was removed at " +
+                                 DayTime(item->second.removed_us) +
+                                 " and had not come back in any recent call";
+    }
+    for (const auto &[name, item] : items_[key]) {
+        if (!MustBePresent(item, page.due_us, now_us) || shown.count(name) > 0)
+            continue;
+        const CallEvidence::Recent recent =
+            evidence_.RecentCalls(page, key, item.add);
+
+        problems->stale = "lacked " + DescribeItem(item) +
+                          ", which was acknowledged at " +
+                          DayTime(item.added_us);
+        if (recent.calls > 0 && recent.mentions == recent.calls)
+            problems->outdated = "lacked " + DescribeItem(item) +
+                                 ", although every recent call had found it";
+    }
+}
+
+void ItemChecker::OnPage(size_t request, uint64_t now_us,
+                         const std::vector<std::string> &carts)
+{
+    const CustomerRequest &page = day_.requests[request];
+    PageProblems problems;
+    const auto report = [&](Offences *offences, const std::string &problem) {
+        if (!problem.empty())
+            AddOffence(offences, request,
+                       "the page requested at " + DayTime(page.due_us) + " " +
+                           problem);
+    };
+
+    findings_.pages++;
+    for (size_t i = 0; i < page.keys.size(); i++)
+        CheckCart(page, page.keys[i], now_us, carts.at(i), &problems);
+    report(&findings_.stale, problems.stale);
+    report(&findings_.outdated, problems.outdated);
+    report(&findings_.invented, problems.invented);
+}
+
+void ItemChecker::OnFinalCart(uint32_t key, const std::string &cart)
+{
+    const std::set<std::string> shown = ItemNames(cart);
+
+    audited_.insert(key);
+    for (auto &[name, item] : items_[key]) {
+        item.is_in_final_cart = shown.count(name) > 0;
+        item.is_confirmed |= item.is_in_final_cart;
+    }
+}
+
+std::vector<uint32_t> ItemChecker::UnconfirmedKeys() const
+{
+    std::vector<uint32_t> keys;
+
+    for (uint32_t key = 0; key < SHOP_PARTITIONS; key++)
+        if (std::any_of(items_[key].begin(), items_[key].end(),
+                        [&](const Items::value_type &entry) {
+                            return audited_.count(key) == 0 ||
+                                   (MustBePresent(entry.second, kNever,
+                                                  day_.closing_us) &&
+                                    !entry.second.is_confirmed);
+                        }))
+            keys.push_back(key);
+    return keys;
+}
+
+void ItemChecker::CheckFinalItem(uint32_t key, const Item &item,
+                                 ItemFindings *findings) const
+{
+    if (MustBePresent(item, kNever, day_.closing_us) && !item.is_confirmed)
+        AddOffence(
+            &findings->lost, item.add,
+            DescribeItem(item) + " was acknowledged at " +
+                DayTime(item.added_us) +
+                (audited_.count(key) > 0
+                     ? ", but was gone after the day. Merge all siblings, "
+                       "and put each cart with the context of the same "
+                       "get that it came from"
+                     : ", but a new shop instance failed to show that key "
+                       "after the day, on a healthy store"));
+    // A removal that overlaps its add may legally take effect first.
+    if (item.removed_us == kNever || !item.is_in_final_cart ||
+        item.added_us >= DueUs(*item.removal))
+        return;
+    const std::string removal = "the removal of " + DescribeItem(item) +
+                                " was acknowledged at " +
+                                DayTime(item.removed_us);
+
+    if (item.is_removal_skipped)
+        AddOffence(&findings->lost, *item.removal,
+                   removal +
+                       " without a successful put, and never took effect");
+    else
+        AddOffence(&findings->resurrected, *item.removal,
+                   removal + ", but the item was back after the day");
+}
+
+ItemFindings ItemChecker::Findings(bool has_final_carts) const
+{
+    ItemFindings findings = findings_;
+
+    for (uint32_t key = 0; key < SHOP_PARTITIONS && has_final_carts; key++)
+        for (const auto &[name, item] : items_[key])
+            CheckFinalItem(key, item, &findings);
+    return findings;
+}
+
+} // namespace judge

@@ -1,0 +1,19 @@
+// linked_store.cc: runs the store that is linked into this executable, instead
+// of starting hosts for its nodes. This applies to real nodes too, because they
+// re-execute this program.
+//
+// Lab 5's judge links the reference store, which it can trust. The program of
+// `make shop` links the student's store, and produces no grades.
+#include "simulator/node_host.h"
+
+// A package has no store for an architecture that it was not built for. Only
+// the shop's tests fail in that case.
+extern "C" [[gnu::weak]] const program *const lab_programs[] = {nullptr};
+
+namespace judge
+{
+
+[[maybe_unused]] static const bool uses_linked_store =
+    (SetNodeFactory(MakeDirectNode), true);
+
+} // namespace judge

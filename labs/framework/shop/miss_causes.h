@@ -1,0 +1,32 @@
+// miss_causes.h: works out what a request was waiting for, and what a student
+// can do about it.
+#pragma once
+
+#include "shop/day_record.h"
+
+namespace judge
+{
+
+struct MissCause {
+    const char *name; // a stable identifier for the JSON
+    const char *what; // completes "The request ..."
+    const char *advice;
+};
+
+class MissAnalysis
+{
+  public:
+    explicit MissAnalysis(const DayRecord &record);
+
+    // Returns the calls that a request waited for. Calls are not tied to
+    // requests, so these are the calls that the same instance had in flight for
+    // the key that completed last.
+    std::vector<StoreCall> CallsOf(size_t request) const;
+    const MissCause &CauseOf(size_t request) const;
+
+  private:
+    const DayRecord &record_;
+    std::vector<std::vector<size_t>> calls_by_key_;
+};
+
+} // namespace judge

@@ -1,0 +1,269 @@
+// shop_main.cc: the program of `make shop`. It is linked with the store.
+//
+//     lab5-shop --shop=HOST --lab=FILE --out=FOLDER [--day=NAME] [--seed=N]
+//               [--real=1] [--traces=0] [--store=TEXT] [--store-host=HOST]
+//               [--seconds=N --down=N --rate=N]
+//
+// Prints a summary, and writes scorecard.json, shop.log and store.log to the
+// folder. The exit status is 0 if the day was played, whether or not the goal
+// is met.
+//
+// The linked store has no sanitizers. If it crashes or hangs, the program
+// restarts itself and runs the store in --store-host, which reports the cause.
+#include "cluster/hosted_node.h"
+#include "judge/calls/host_pool.h"
+#include "judge/runner/cpu_affinity.h"
+#include "judge/support/lab_file.h"
+#include "judge/support/options.h"
+#include "judge/support/printable.h"
+#include "shop/play_day.h"
+#include "shop/program/scorecard_json.h"
+
+#include <csignal>
+#include <cstdio>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <unistd.h>
+
+namespace judge
+{
+namespace
+{
+
+using ShopOptions = std::map<std::string, std::string>;
+
+// The wall-clock limit for one second of the day, or for the work after it.
+constexpr unsigned kStallSeconds = 30;
+
+// The standard streams, before RedirectStoreOutput replaces them.
+FILE *const console = stdout, *const errors = stderr;
+
+ShopOptions ParseShopOptions(int argc, char **argv)
+{
+    ShopOptions options = {
+        {"shop", ""},      {"lab", ""},       {"out", ""},
+        {"day", "full"},   {"seed", "1"},     {"real", "0"},
+        {"traces", "1"},   {"store", ""},     {"store-host", ""},
+        {"isolated", "0"}, {"seconds", "60"}, {"down", "15"},
+        {"rate", "1000"}};
+
+    for (int i = 1; i < argc; i++) {
+        const std::string argument = argv[i];
+        const size_t equals = argument.find('=');
+
+        if (argument.rfind("--", 0) != 0 || equals == std::string::npos ||
+            options.count(argument.substr(2, equals - 2)) == 0)
+            throw std::runtime_error("unknown option " + Quoted(argument) +
+                                     "; run this program through make shop");
+        options[argument.substr(2, equals - 2)] = argument.substr(equals + 1);
+    }
+    if (options["real"] != "0" && options["real"] != "1")
+        throw std::runtime_error("REAL must be 0 or 1, not " +
+                                 Quoted(options["real"]));
+    return options;
+}
+
+double NumberOf(const ShopOptions &options, const std::string &name,
+                const std::string &variable, uint32_t min, uint32_t max)
+{
+    const std::string &text = options.at(name);
+    char *end = nullptr;
+    const double number = std::strtod(text.c_str(), &end);
+
+    if (text.empty() || *end != '\0' || !(number >= min && number <= max))
+        throw std::runtime_error(variable + " must be between " +
+                                 std::to_string(min) + " and " +
+                                 std::to_string(max) + ", not " + Quoted(text));
+    return number;
+}
+
+// The day of `make bench-outage`. RATE counts calls, and a typical request
+// makes 7/3 of them.
+SalesDay RestartDayOf(const ShopOptions &options, uint64_t seed)
+{
+    constexpr uint32_t kMaxSeconds = 24 * 3600;
+    constexpr uint32_t kMaxCalls = 10 * 1000 * 1000; // all are kept in memory
+    const auto seconds =
+        uint32_t(NumberOf(options, "seconds", "SECONDS", 3, kMaxSeconds));
+    const double down_s =
+        NumberOf(options, "down", "DOWN", 0, 2 * seconds / 3 - 1);
+    const double rate =
+        NumberOf(options, "rate", "RATE", 1, kMaxCalls / seconds);
+
+    return PlanRestartDay(seconds, uint32_t(1000 * down_s),
+                          uint32_t(seconds * rate * 3 / 7), seed);
+}
+
+SalesDay DayOf(const ShopOptions &options)
+{
+    const std::optional<uint64_t> seed = ReadNumber(options.at("seed"));
+
+    if (!seed)
+        throw std::runtime_error(
+            "SEED must be a number such as 42 or 0x2a, not " +
+            Quoted(options.at("seed")));
+    if (options.at("day") == "restart")
+        return RestartDayOf(options, *seed);
+    const std::optional<SalesDay> day = PlanSalesDay(options.at("day"), *seed);
+
+    if (!day)
+        throw std::runtime_error("there is no day " +
+                                 Quoted(options.at("day")) + "; the days are " +
+                                 Listed(SalesDayNames()));
+    return *day;
+}
+
+// Sets the judge's options, through which the harness finds the hosts.
+void UseHosts(const ShopOptions &options)
+{
+    const bool is_isolated = options.at("isolated") == "1";
+    std::vector<std::string> words = {
+        "", "--lab=" + options.at("lab"), "--peers=" + options.at("shop"),
+        "--host=" + options.at(is_isolated ? "store-host" : "shop")};
+    std::vector<char *> argv;
+    int argc = static_cast<int>(words.size());
+
+    for (std::string &word : words)
+        argv.push_back(word.data());
+    argv.push_back(nullptr);
+    ParseOptions(&argc, argv.data());
+    LoadTheLab();
+    if (is_isolated)
+        SetNodeFactory(MakeIsolatedNode);
+}
+
+std::vector<char *> restart_argv;
+
+void RestartIsolated(int)
+{
+    constexpr char kText[] = "\nYour store crashed or hung. Repeating the day "
+                             "with the sanitizers, which is slower.\n";
+
+    (void)!write(STDERR_FILENO, kText, sizeof kText - 1);
+    alarm(0);
+    execv(restart_argv[0], restart_argv.data());
+    _exit(1);
+}
+
+void RestartIfStoreFails(int argc, char **argv)
+{
+    static char isolated[] = "--isolated=1";
+    static char stack[1 << 16]; // the store may have overflowed the main stack
+    const stack_t alternate = {stack, 0, sizeof stack};
+    struct sigaction action = {};
+
+    restart_argv.assign(argv, argv + argc);
+    restart_argv.insert(restart_argv.end(), {isolated, nullptr});
+    action.sa_handler = RestartIsolated;
+    action.sa_flags = SA_ONSTACK | SA_NODEFER;
+    sigaltstack(&alternate, nullptr);
+    for (const int signal : {SIGSEGV, SIGBUS, SIGABRT, SIGFPE, SIGILL, SIGALRM})
+        sigaction(signal, &action, nullptr);
+    alarm(kStallSeconds);
+}
+
+void WriteOutput(const std::filesystem::path &path, const std::string &text)
+{
+    std::filesystem::create_directories(path.parent_path());
+    if (!(std::ofstream(path) << text << std::flush))
+        Infra("cannot write " + path.string());
+}
+
+// The linked store may print something for each of its many events.
+void RedirectStoreOutput(const std::filesystem::path &path)
+{
+    WriteOutput(path, "");
+    FILE *const file = std::fopen(path.c_str(), "we");
+
+    if (file == nullptr)
+        Infra("cannot write " + path.string());
+    stdout = stderr = file;
+}
+
+std::string LogOf(const DayRecord &record)
+{
+    std::string log;
+
+    for (const ShopNote &note : record.notes)
+        log += DayTime(note.at_us) + ", instance " +
+               std::to_string(note.instance + 1) + ": " + Printable(note.text) +
+               "\n";
+    return log;
+}
+
+void PlayAndReport(int argc, char **argv)
+{
+    const ShopOptions options = ParseShopOptions(argc, argv);
+    const SalesDay day = DayOf(options);
+    const std::filesystem::path out = options.at("out");
+    const bool is_real = options.at("real") == "1";
+    const bool is_watched = !is_real && !options.at("store-host").empty() &&
+                            options.at("isolated") == "0";
+    const bool shows_progress = isatty(STDERR_FILENO);
+
+    UseHosts(options);
+    RedirectStoreOutput(out / "store.log");
+    if (is_watched)
+        RestartIfStoreFails(argc, argv);
+    if (!is_real)
+        PinToOneCore();
+    std::fprintf(console,
+                 "Playing the %s day with seed %s: %zu requests in %u s, %s.\n",
+                 day.name.c_str(), options.at("seed").c_str(),
+                 day.requests.size(), unsigned(day.closing_us / 1000000),
+                 is_real ? "on real processes" : "simulated");
+    std::fflush(console);
+    const DayRecord record = PlayDay(
+        day, is_real ? StoreMode::Real : StoreMode::Simulated,
+        [&](uint64_t now_us) {
+            if (is_watched)
+                alarm(kStallSeconds);
+            if (shows_progress)
+                std::fprintf(errors, "%u s\r", unsigned(now_us / 1000000));
+        });
+    const Scorecard card(record);
+
+    alarm(0);
+    if (shows_progress)
+        std::fputs("     \r", errors);
+    std::fprintf(console, "\n%s", SummaryOf(record, card).c_str());
+    std::fflush(console);
+    WriteOutput(out / "shop.log", LogOf(record));
+    const std::string json = ScorecardJson(record, card, options.at("store"),
+                                           options.at("traces") == "1");
+
+    if (std::filesystem::exists(out / "scorecard.json"))
+        std::filesystem::rename(out / "scorecard.json", out / "previous.json");
+    WriteOutput(out / "scorecard.json", json);
+    if (!record.notes.empty())
+        std::fprintf(console, "\nYour shop's output is in %s.\n",
+                     (out / "shop.log").c_str());
+}
+
+} // namespace
+} // namespace judge
+
+int main(int argc, char **argv)
+{
+    int status = 1;
+
+    judge::RunIfHostedNode(argc, argv);
+    std::signal(SIGPIPE, SIG_IGN);
+    try {
+        judge::PlayAndReport(argc, argv);
+        status = 0;
+    } catch (const judge::Violation &violation) {
+        std::fputs("\nThe day was stopped.\n", judge::errors);
+        if (!violation.expected.empty())
+            std::fprintf(judge::errors, "  Rule  %s\n",
+                         judge::Printable(violation.expected).c_str());
+        std::fprintf(judge::errors, "  Seen  %s\n",
+                     judge::Printable(violation.seen).c_str());
+    } catch (const std::exception &error) {
+        std::fprintf(judge::errors, "shop: %s.\n", error.what());
+    }
+    judge::StopAllProcesses();
+    return status;
+}

@@ -1,0 +1,84 @@
+// storefront.h: the event loop that connects shop instances to a store. It
+// delivers requests, timers and the results of calls.
+#pragma once
+
+#include "shop/day_record.h"
+#include "shop/shop_instance.h"
+
+#include <functional>
+#include <map>
+#include <set>
+
+namespace judge
+{
+
+class Storefront
+{
+  public:
+    struct Observers {
+        // Called for the first reply to each request.
+        std::function<void(const ShopActions::Reply &)> on_reply;
+        // Called for each successful call, with the values that it wrote or
+        // read, just before the shop receives the result.
+        std::function<void(const StoreCall &, const std::vector<std::string> &)>
+            on_stored;
+    };
+
+    // Opens the instances, with a view of the nodes 1 .. `members`. The limits
+    // on the shop's work depend on the expected number of `requests`.
+    Storefront(DayStore &store, std::vector<ShopInstance> instances,
+               uint32_t members, size_t requests, Observers observers);
+
+    // Schedules an action. Actions for the same time run in this order.
+    void At(uint64_t time_us, std::function<void()> action);
+    // Runs the shop and the store until `done`, which is checked after every
+    // event, or until `until_us`.
+    void Run(uint64_t until_us, const std::function<bool()> &done);
+
+    // Passes a request to its instance. Its reply will carry `index`.
+    void Submit(size_t index, const CustomerRequest &request);
+    void AnnounceMembers(uint32_t members);
+    // Closes the instances, and checks for memory leaks.
+    void Close();
+
+    size_t Unanswered() const
+    {
+        return unanswered_.size();
+    }
+    const std::vector<StoreCall> &Calls() const
+    {
+        return calls_;
+    }
+    const std::vector<ShopNote> &Notes() const
+    {
+        return notes_;
+    }
+
+  private:
+    // Runs a handler of an instance, and applies its actions.
+    void Dispatch(uint32_t instance,
+                  const std::function<ShopActions(ShopInstance &)> &handler);
+    void CheckEventLimits();
+    void SendCall(uint32_t instance, ShopActions::Call call);
+    void OnCallArrives(size_t number, const ShopActions::Call &call);
+    void OnResultArrives(size_t number);
+    void SetTimer(uint32_t instance, const ShopActions::Timer &timer);
+    void OnReply(uint32_t instance, const ShopActions::Reply &reply);
+    void KeepNotes(uint32_t instance, std::vector<std::string> notes);
+
+    DayStore &store_;
+    std::vector<ShopInstance> instances_;
+    const Observers observers_;
+    const uint64_t
+        full_days_; // the multiplier of the limits on the shop's work
+    std::multimap<uint64_t, std::function<void()>> agenda_; // by time
+    std::map<size_t, CustomerRequest> unanswered_;
+    std::vector<StoreCall> calls_;
+    std::vector<uint64_t> tags_;       // of the calls
+    std::map<int, size_t> call_of_op_; // for the operations in progress
+    std::set<std::pair<uint32_t, uint64_t>> timers_; // (instance, timer ID)
+    std::vector<ShopNote> notes_;
+    uint64_t events_ = 0, instant_us_ = 0, events_before_instant_ = 0;
+};
+
+} // namespace judge

@@ -1,0 +1,143 @@
+// monitor.h: the interface of protocol monitors, which watch every event of a
+// simulated cluster and stop the run at the first event that breaks a rule.
+//
+// A monitor sees only messages, effects, and the replies of restarted copies of
+// nodes (node_copy.h). It never interprets a node's store, operation numbers or
+// timers, because the headers leave those to the implementation. Monitors make
+// no random choices, so they do not change the course of a run.
+#pragma once
+
+#include "consistency/history.h"
+#include "judge/support/harm.h"
+#include "simulator/node_host.h"
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace judge
+{
+
+struct BrokenRule {
+    std::string rule; // the rule, as a sentence
+    std::string seen; // what happened instead
+    Harm harm = Harm::None;
+    node_id node = 0;          // the node that broke the rule
+    std::vector<int> ops = {}; // the client operations involved
+    // The trace event that broke the rule, if it is not the latest event.
+    std::optional<uint64_t> at = {};
+};
+
+// A monitor's view of the cluster.
+class MonitoredCluster
+{
+  public:
+    virtual ~MonitoredCluster() = default;
+
+    virtual NodeSetup ConfigOf(node_id node) const = 0;
+    // Returns a node's store. While the node sends a message or a reply, its
+    // whole store is durable (env.h).
+    virtual const Entries &StoreOf(node_id node) const = 0;
+    // Returns the first N nodes of a key's preference list, on the ring that
+    // contains all configured nodes.
+    virtual const std::vector<node_id> &OwnersOf(std::string_view key) = 0;
+    virtual const History &Operations() const = 0;
+    virtual uint64_t NowUs() const = 0;
+    virtual uint64_t LatestEvent() const = 0;  // its number in the trace
+    virtual bool AssumesNoCrashes() const = 0; // see Trial::AssumeNoCrashes
+
+    // Records the violation in the trace and fails the test.
+    [[noreturn]] virtual void Break(const BrokenRule &broken) = 0;
+};
+
+// The simulator calls these functions right after it has logged the event.
+// Arguments are valid only during the call. Byzantine nodes cause no calls, but
+// other nodes receive their messages.
+class Monitor
+{
+  public:
+    explicit Monitor(MonitoredCluster &cluster) : cluster_(cluster)
+    {
+    }
+    virtual ~Monitor() = default;
+
+    // ---- Events that run a handler. The handler's effects follow. ----
+
+    virtual void OnOpen(node_id)
+    {
+    }
+    // `context` is the context that a put carries.
+    virtual void OnRequest(const Operation &, std::string_view /* context */)
+    {
+    }
+    virtual void OnReceive(node_id /* node */, node_id /* from */,
+                           const message &)
+    {
+    }
+    virtual void OnTimer(node_id)
+    {
+    }
+    // An administrator adds `who`, or removes it if `weight` is 0.
+    virtual void OnCommand(node_id /* node */, node_id /* who */,
+                           uint32_t /* weight */)
+    {
+    }
+
+    // ---- Effects ----
+
+    virtual void OnSend(node_id /* node */, node_id /* to */, const message &)
+    {
+    }
+    // `value` is NULL if the key was deleted.
+    virtual void OnWrite(node_id, std::string_view /* key */,
+                         const slice * /* value */)
+    {
+    }
+    // `context` is the context that a successful get returned.
+    virtual void OnReply(const Operation &, std::string_view /* context */)
+    {
+    }
+    virtual void OnCommandReply(node_id, int /* code */)
+    {
+    }
+    // All effects have been applied. Not called if the node crashed first.
+    virtual void OnHandlerEnd(node_id)
+    {
+    }
+
+    // ---- Faults and time ----
+
+    virtual void OnCrash(node_id)
+    {
+    }
+    // The node's disk was erased. The node has already crashed.
+    virtual void OnWipe(node_id)
+    {
+    }
+    // The node was paused or resumed, or its clock jumped. It may therefore
+    // miss the deadlines that are currently running.
+    virtual void OnClockFault(node_id)
+    {
+    }
+    // Every event before `until_us` has run, and time is about to advance.
+    virtual void OnTimeAdvance(uint64_t /* until_us */)
+    {
+    }
+
+  protected:
+    MonitoredCluster &cluster_;
+};
+
+struct MonitorKind {
+    const char *name; // for the judge's --unmonitored option
+    std::unique_ptr<Monitor> (*create)(MonitoredCluster &cluster);
+};
+
+template <typename T>
+std::unique_ptr<Monitor> CreateMonitor(MonitoredCluster &cluster)
+{
+    return std::make_unique<T>(cluster);
+}
+
+} // namespace judge

@@ -1,0 +1,48 @@
+#include "simulator/monitors/monitor_list.h"
+
+#include "judge/support/options.h"
+#include "simulator/monitors/register_monitors.h"
+#include "simulator/monitors/repair_monitors.h"
+#include "simulator/monitors/store_monitors.h"
+#include "simulator/monitors/timing_monitors.h"
+
+namespace judge
+{
+namespace
+{
+
+bool monitors_disabled = false;
+
+} // namespace
+
+std::vector<std::unique_ptr<Monitor>> MonitorsFor(const std::string &program,
+                                                  MonitoredCluster &cluster)
+{
+    const bool is_register = program == "register" || program == "masking";
+    const bool is_store =
+        program == "vclock" || program == "dvv" || program == "dynamo";
+    std::vector<std::unique_ptr<Monitor>> monitors;
+    const auto add = [&](const std::vector<MonitorKind> &kinds) {
+        for (const MonitorKind &kind : kinds)
+            if (!monitors_disabled &&
+                TheOptions().unmonitored.count(kind.name) == 0)
+                monitors.push_back(kind.create(cluster));
+    };
+
+    if (is_register)
+        add(RegisterMonitors());
+    if (is_store)
+        add(StoreMonitors());
+    if (program == "dynamo")
+        add(RepairMonitors());
+    if (is_register || is_store)
+        add({DeadlineMonitor(), RetryMonitor()});
+    return monitors;
+}
+
+void DisableMonitors()
+{
+    monitors_disabled = true;
+}
+
+} // namespace judge

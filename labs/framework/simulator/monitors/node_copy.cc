@@ -1,0 +1,176 @@
+#include "simulator/monitors/node_copy.h"
+
+#include "judge/cases/choices.h"
+#include "simulator/open_failure.h"
+#include "simulator/requests.h"
+
+extern "C" {
+#include "wire/wire.h"
+}
+
+#include <unordered_map>
+
+namespace judge
+{
+namespace
+{
+
+constexpr uint64_t kCopyTimeMs = 1000;
+// Request IDs are never reused (env.h), and a node may rely on that. A copy's
+// IDs are therefore higher than those of any simulated run.
+constexpr uint64_t kFirstCopyRequest = 1000 * 1000 * 1000;
+// Guards against a copy that keeps sending messages to itself.
+constexpr size_t kMaxCopyMessages = 1000;
+constexpr size_t kMaxCachedProbeBytes = 8 << 20;
+
+uint64_t ProbeFingerprint(const NodeSetup &setup, const Entries &store,
+                          const std::string &question)
+{
+    const std::hash<std::string_view> hash;
+    uint64_t sum = MixSeed(hash(setup.program), hash(question));
+
+#define CONFIG_VALUE(name, min, max, initial, help)                            \
+    sum = MixSeed(sum, setup.name);
+#include "dynamo/config.def"
+    for (const uint64_t number : std::initializer_list<uint64_t>{
+             setup.self, setup.disk, setup.is_peer, setup.members.size(),
+             setup.ring.strategy, setup.ring.tokens, setup.ring.partitions,
+             setup.ring.seed})
+        sum = MixSeed(sum, number);
+    for (const uint32_t weight : setup.weights)
+        sum = MixSeed(sum, weight);
+    for (const auto &[key, value] : store)
+        sum = MixSeed(sum, MixSeed(hash(key), hash(value)));
+    return sum;
+}
+
+} // namespace
+
+NodeCopy::NodeCopy(const NodeSetup &setup, const Entries &store)
+    : self_(setup.self), host_(MakeNode())
+{
+    Effects effects;
+    const int code =
+        host_->Open(setup, kCopyTimeMs, kCopySeed, store, &effects);
+
+    if (code != DYN_OK)
+        throw OpenViolation("a node can reopen its own store", setup, code,
+                            effects);
+}
+
+SentMessages NodeCopy::Deliver(node_id from, const OwnedMessage &message)
+{
+    int decoded = DYN_OK;
+
+    return Collect(
+        host_->Message(kCopyTimeMs, from, Slice(BytesOf(message)), &decoded));
+}
+
+SentMessages NodeCopy::Get(const std::string &key)
+{
+    request get = {};
+
+    get.kind = REQUEST_GET;
+    get.key = Slice(key);
+    return Request(get);
+}
+
+SentMessages NodeCopy::Put(const std::string &key, const std::string &value,
+                           const std::string &context)
+{
+    request put = {};
+
+    put.kind = REQUEST_PUT;
+    put.key = Slice(key);
+    put.value = Slice(value);
+    put.context = Slice(context);
+    return Request(put);
+}
+
+void NodeCopy::Close()
+{
+    host_->Close();
+}
+
+SentMessages NodeCopy::Request(const request &client_request)
+{
+    return Collect(host_->Request(kCopyTimeMs, kFirstCopyRequest + requests_++,
+                                  Slice(RequestBytes(client_request))));
+}
+
+SentMessages NodeCopy::Collect(const Effects &effects)
+{
+    SentMessages sent;
+    const auto add_sends = [&sent](const Effects &from) {
+        for (size_t i = 0; i < from.count; i++) {
+            message decoded = {};
+
+            if (from.list[i].kind == EFFECT_SEND &&
+                message_decode(&decoded, from.list[i].bytes) == DYN_OK)
+                sent.emplace_back(from.list[i].to, Owned(decoded));
+        }
+    };
+
+    add_sends(effects);
+    for (size_t i = 0; i < sent.size() && i < kMaxCopyMessages; i++) {
+        int decoded = DYN_OK;
+
+        if (sent[i].first == self_)
+            add_sends(host_->Message(kCopyTimeMs, self_,
+                                     Slice(BytesOf(sent[i].second)), &decoded));
+    }
+    return sent;
+}
+
+SentMessages ProbeCopy(const NodeSetup &setup, const Entries &store,
+                       const std::string &question,
+                       const std::function<SentMessages(NodeCopy &)> &probe)
+{
+    static std::unordered_map<uint64_t, SentMessages> cache;
+    static size_t cached_bytes = 0;
+    const uint64_t fingerprint = ProbeFingerprint(setup, store, question);
+
+    if (const auto found = cache.find(fingerprint); found != cache.end())
+        return found->second;
+    SentMessages result;
+    try {
+        NodeCopy copy(setup, store);
+
+        result = probe(copy);
+        copy.Close();
+    } catch (Violation &violation) {
+        violation.seen = "on a copy of node " + std::to_string(setup.self) +
+                         " that was restarted with the node's current store: " +
+                         violation.seen;
+        throw;
+    }
+    if (cached_bytes > kMaxCachedProbeBytes) {
+        cache.clear();
+        cached_bytes = 0;
+    }
+    cached_bytes += sizeof result;
+    for (const auto &[to, sent] : result)
+        cached_bytes += sizeof sent + sent.value.size() + sent.versions.size();
+    cache.emplace(fingerprint, result);
+    return result;
+}
+
+OwnedMessage AskCopy(const NodeSetup &setup, const Entries &store,
+                     const std::string &key, message_kind ask,
+                     message_kind reply)
+{
+    OwnedMessage question;
+
+    question.kind = ask;
+    question.operation = 1;
+    question.key = key;
+    for (const auto &[to, sent] :
+         ProbeCopy(setup, store, BytesOf(question), [&](NodeCopy &copy) {
+             return copy.Deliver(setup.self, question);
+         }))
+        if (sent.kind == reply)
+            return sent;
+    return {};
+}
+
+} // namespace judge

@@ -1,0 +1,85 @@
+// sibling_workloads.h: workloads and assertions for stores with siblings and
+// contexts.
+#pragma once
+
+#include "consistency/causal.h"
+#include "simulator/test_helpers.h"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace judge
+{
+
+Setup StoreOf(const std::string &program, uint32_t nodes, uint32_t n,
+              uint32_t r, uint32_t w);
+
+// A random read-modify-write workload. Each client repeatedly gets a key and
+// then puts a new value.
+struct ReadModifyWriteLoad {
+    int clients = 3;
+    uint64_t rounds = 3; // maximum number of get/put pairs per client
+    uint64_t keys = 1;
+    // Exclusive upper bound on the delay between a client's operations.
+    uint64_t pause_ms = 60;
+    // If true, each client always reads before it writes, and no two clients
+    // write a key through the same replica, as vclock_program requires. There
+    // must be no more clients than replicas.
+    bool apart = false;
+    // If true, each client has a key of its own and always reads before it
+    // writes, which also satisfies vclock_program. `keys` is then ignored.
+    bool own_keys = false;
+    // If set, all clients contact the node with this index. Not for use with
+    // `apart`.
+    std::optional<uint32_t> node = {};
+};
+void AddReadModifyWriteClients(Trial &t, World *world, const Setup &setup,
+                               const ReadModifyWriteLoad &shoppers);
+
+// Runs a complete simulation of this workload, and checks that no write is
+// lost. `rules` specifies which gets must see every acknowledged write.
+void ExpectWorkloadLosesNothing(Trial &t, const Setup &setup,
+                                const ReadModifyWriteLoad &shoppers,
+                                const CausalRules &rules = {});
+// Checks that no write is lost when two clients each read and write a key
+// `rounds` times, with all puts going through the same coordinator.
+void ExpectRacingPutsLoseNothing(Trial &t, const Setup &setup,
+                                 uint32_t rounds = 2);
+
+// The part that a node plays in a put or a get.
+enum class NodeRole {
+    PutCoordinator,
+    Replica,              // it receives the put from the coordinator
+    ForwardingNode,       // it receives the put but is not a replica
+    ForwardedCoordinator, // it receives the put from the forwarding node
+    GetCoordinator,       // it is a stale replica, and repairs itself
+};
+// Crashes the node with the given role after each of its effects in turn, in a
+// new cluster each time. Further puts and gets then check that no write is lost
+// or duplicated. `setup` must have four nodes, N = 3 and R = W = 2.
+void ExpectSurvivesCrashAfterEachEffect(Trial &t, const Setup &setup,
+                                        NodeRole role,
+                                        const CausalRules &rules = {});
+
+// Runs a get, checks that it returns `values` in any order within `ms`, and
+// returns its operation number. `because` lists related operations to include
+// in the failure report.
+int GetValues(World *world, uint32_t node, const std::string &key,
+              std::vector<std::string> values, uint64_t ms,
+              const std::string &rule, const std::vector<int> &because = {});
+// Like GetValues, for a get that the contract requires to return exactly
+// `values`. Other values count as a lost write or a stale read, so only public
+// tests may call this function.
+int GetLatestValues(Trial &t, World *world, uint32_t node,
+                    const std::string &key, std::vector<std::string> values,
+                    uint64_t ms, const std::string &rule,
+                    const std::vector<int> &because = {});
+// Runs a put, checks that it succeeds within `ms`, and returns its operation
+// number. The put carries the context of the operation `get`, or no context if
+// `get` is -1.
+int PutValue(World *world, uint32_t node, const std::string &key,
+             const std::string &value, int get, uint64_t ms,
+             const std::string &rule);
+
+} // namespace judge

@@ -1,0 +1,51 @@
+// world_monitors.cc: the view of the cluster that protocol monitors get.
+#include "simulator/student_placement.h"
+#include "simulator/world_state.h"
+
+namespace judge
+{
+
+NodeSetup World::State::ConfigOf(node_id node) const
+{
+    return SetupOf(node - 1);
+}
+
+const Entries &World::State::StoreOf(node_id node) const
+{
+    return nodes.at(node - 1).stored;
+}
+
+const std::vector<node_id> &World::State::OwnersOf(std::string_view key)
+{
+    auto found = owners.find(key);
+
+    if (found != owners.end())
+        return found->second;
+    if (!placement)
+        placement = PlacementOf(SetupOf(0));
+    const std::string owned_key(key);
+    return owners[owned_key] = placement->Owners(owned_key, setup.n);
+}
+
+void World::State::Break(const BrokenRule &broken)
+{
+    Violation violation = t.ViolationOf(broken.rule, broken.seen);
+
+    Mark(broken.rule, broken.seen, broken.ops, IndexOf(broken.node), {},
+         broken.at.value_or(LatestEvent()));
+    violation.harm = broken.harm;
+    violation.rule = broken.rule;
+    throw violation;
+}
+
+void World::State::AdvanceTo(uint64_t time)
+{
+    if (time <= now)
+        return;
+    if (recorder)
+        recorder->AdvanceTo(time);
+    Notify(&Monitor::OnTimeAdvance, time);
+    now = time;
+}
+
+} // namespace judge

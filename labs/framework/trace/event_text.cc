@@ -1,0 +1,669 @@
+#include "trace/event_text.h"
+
+#include "dynamo/timers.h"
+#include "judge/support/bytes.h"
+#include "judge/support/contract.h"
+#include "trace/format.h"
+#include "trace/replica_replies.h"
+
+#include <algorithm>
+#include <cctype>
+#include <cstdio>
+#include <nlohmann/json.hpp>
+
+extern "C" {
+#include "dynamo/gossip.h"
+#include "dynamo/handoff.h"
+}
+
+namespace judge
+{
+namespace
+{
+
+std::string Quoted(const std::string &text)
+{
+    return "\"" + text + "\"";
+}
+
+// Reverses the \xNN escapes in a key or value of a trace.
+std::string Unescaped(const std::string &text)
+{
+    std::string bytes;
+
+    for (size_t at = 0; at < text.size(); at++)
+        if (text.compare(at, 2, "\\x") == 0 && at + 4 <= text.size()) {
+            bytes += FromHexDigits(text.substr(at + 2, 2));
+            at += 3;
+        } else {
+            bytes += text[at];
+        }
+    return bytes;
+}
+
+// Returns the number that a stored value of 4 or 8 bytes most likely encodes.
+// The byte order is the program's choice, so this picks the order that yields
+// the smaller number. Returns nullopt unless its most significant byte is 0.
+std::optional<uint64_t> StoredInteger(std::string bytes)
+{
+    if ((bytes.size() != 4 && bytes.size() != 8) ||
+        (bytes.front() != '\0' && bytes.back() != '\0'))
+        return std::nullopt;
+    const uint64_t big_endian = FromBigEndian(bytes);
+
+    std::reverse(bytes.begin(), bytes.end());
+    return std::min(big_endian, FromBigEndian(bytes));
+}
+
+// Formats a counter as a number, and a register's record (register_record.h) as
+// a version and a value. Other values are quoted.
+std::string DescribeStoredValue(const TraceRun &run, const std::string &value)
+{
+    constexpr size_t kVersionBytes = 12;
+    const std::string bytes = Unescaped(value);
+
+    if (const auto number = StoredInteger(bytes))
+        return std::to_string(*number);
+    if ((run.program != "register" && run.program != "masking") ||
+        bytes.size() < kVersionBytes)
+        return Quoted(value);
+    const uint64_t writer = FromBigEndian(bytes.substr(8, 4));
+    size_t at = 0;
+
+    if (std::count(run.nodes.begin(), run.nodes.end(), writer) == 0)
+        return Quoted(value);
+    for (size_t i = 0; i < kVersionBytes && at < value.size(); i++)
+        at += value.compare(at, 2, "\\x") == 0 ? 4 : 1;
+    return std::to_string(FromBigEndian(bytes.substr(0, 8))) + "." +
+           std::to_string(writer) + " " +
+           Quoted(value.substr(std::min(at, value.size())));
+}
+
+// Returns the contents of a field in TraceEvent::others, if it is a string.
+std::optional<std::string> StringField(const std::string &json)
+{
+    const auto value = nlohmann::json::parse(json, nullptr, false);
+
+    if (!value.is_string())
+        return std::nullopt;
+    return PlainText(value.get<std::string>());
+}
+
+// Returns the C string at the start of a payload, or else its first byte, which
+// is usually a tag. Student code controls the name, so only a few characters
+// are allowed.
+std::string PayloadName(const std::string &bytes)
+{
+    constexpr size_t kMaxLength = 20;
+    const auto is_allowed = [](unsigned char c) {
+        return std::isalnum(c) || c == ' ' || c == '_' || c == '-' || c == '?';
+    };
+    const std::string name(
+        bytes.begin(),
+        std::find_if_not(bytes.begin(), bytes.end(), is_allowed));
+
+    if (bytes.empty())
+        return "";
+    if (name.empty())
+        return std::to_string(static_cast<unsigned char>(bytes[0]));
+    return name.size() <= kMaxLength && bytes[name.size()] == '\0'
+               ? name
+               : name.substr(0, 1);
+}
+
+// Formats a key without quotes, unless that would be ambiguous.
+std::string DescribeKey(const std::string &key)
+{
+    const bool bare =
+        !key.empty() && key.find_first_of(" \",:;()[]") == std::string::npos;
+
+    return bare ? key : Quoted(key);
+}
+
+std::string ClientName(const TraceEvent &event)
+{
+    if (event.name)
+        return *event.name;
+    return event.client.value_or(-1) < 0
+               ? "the test"
+               : "client " + std::to_string(*event.client);
+}
+
+std::string DescribeErrorCode(int64_t code)
+{
+    const bool known = code <= 0 && code > -1000;
+
+    if (!known || std::string(dyn_error_name(static_cast<int>(code))) ==
+                      dyn_error_name(-999))
+        return "code " + std::to_string(code);
+    return std::string(dyn_error_name(static_cast<int>(code))) + " (" +
+           dyn_error_text(static_cast<int>(code)) + ")";
+}
+
+std::string Listed(const std::vector<std::string> &items)
+{
+    std::string list;
+
+    for (const std::string &item : items)
+        list += (list.empty() ? "" : ", ") + item;
+    return list;
+}
+
+std::string DescribeResult(const TraceEvent &event, bool is_put)
+{
+    std::vector<std::string> values;
+
+    if (event.code != 0)
+        return "fails with " + DescribeErrorCode(*event.code);
+    if (is_put)
+        return "ok";
+    if (event.values.empty())
+        return "nothing";
+    for (const std::string &value : event.values)
+        values.push_back(Quoted(value));
+    return Listed(values) +
+           (values.size() > 1
+                ? " (" + std::to_string(values.size()) + " siblings)"
+                : "");
+}
+
+std::string DescribeTimer(const TraceEvent &event)
+{
+    return "timer " + std::to_string(*event.timer);
+}
+
+std::string TimerDetail(const TraceEvent &event)
+{
+    const std::string name = TimerName(*event.timer_kind);
+
+    if (name.empty())
+        return "kind " + std::to_string(*event.timer_kind) + ", arg " +
+               std::to_string(*event.arg);
+    return *event.timer_kind < TIMER_PROBE
+               ? name + ", " + DescribeOperationNumber(*event.arg)
+               : name;
+}
+
+std::string DescribeLoss(const std::string &why)
+{
+    if (why == "loss")
+        return "dropped by the network";
+    if (why == "cut")
+        return "the network is partitioned";
+    if (why == "down")
+        return "the recipient is down";
+    if (why == "wipe")
+        return "the sender lost its disk after sending it";
+    if (why == "malformed")
+        return "it is malformed";
+    return why;
+}
+
+// Formats an event's task and relation, as in "  [handoff, retransmission]".
+std::string RoleMark(const EventLink &link)
+{
+    if (link.task.empty() && link.relation.empty())
+        return "";
+    const bool has_both = !link.task.empty() && !link.relation.empty();
+
+    return "  [" + link.task + (has_both ? ", " : "") + link.relation + "]";
+}
+
+struct EventFormatter {
+    const Trace &trace;
+    const TraceLinks &links;
+    size_t index;
+    const TraceEvent &event;
+    const EventLink &link;
+
+    const OperationLink &Operation() const
+    {
+        return links.operations.at(*event.op);
+    }
+
+    std::string OpSuffix() const
+    {
+        return "(op " + std::to_string(*event.op) + ")";
+    }
+
+    // Returns the message's send event, or null if it is unknown.
+    const TraceEvent *Send() const
+    {
+        return link.send == kNoEvent ? nullptr : &trace.events[link.send];
+    }
+
+    std::string Message() const
+    {
+        return Send() != nullptr ? DescribeMessage(*Send())
+                                 : "message " + std::to_string(*event.m);
+    }
+
+    EventDescription Sent() const
+    {
+        const MessageLink &message = links.messages.at(*event.m);
+        std::string loss;
+
+        if (message.end == kNoEvent)
+            loss = std::string("  ") + UndeliveredMark(trace);
+        else if (trace.events[message.end].kind == "lose")
+            loss = "  [lost: " + *trace.events[message.end].why + "]";
+        return {NodeName(*event.n) + " -> " + NodeName(*event.to),
+                DescribeMessage(event) + RoleMark(link) + loss};
+    }
+
+    EventDescription Received() const
+    {
+        return {NodeName(*event.n) + " <- " + NodeName(*event.from),
+                Message() + RoleMark(link)};
+    }
+
+    EventDescription NetworkEvent() const
+    {
+        const TraceEvent *send = Send();
+        const std::string mark = event.kind == "lose" ? " -x " : " => ";
+
+        return {send == nullptr
+                    ? "network"
+                    : NodeName(*send->n) + mark + NodeName(*send->to),
+                event.kind == "lose"
+                    ? Message() + " is lost: " + DescribeLoss(*event.why)
+                    : Message() + " is duplicated by the network"};
+    }
+
+    EventDescription NodeEvent() const
+    {
+        return {NodeName(*event.n), NodeAction()};
+    }
+
+    std::string Opened() const
+    {
+        const bool is_restart = std::any_of(
+            trace.events.begin(),
+            trace.events.begin() + static_cast<std::ptrdiff_t>(index),
+            [&](const TraceEvent &e) {
+                return e.kind == "crash" && e.n == event.n;
+            });
+
+        if (event.code != 0)
+            return "fails to start: " + DescribeErrorCode(*event.code);
+        return is_restart ? "restarts with the data in its store" : "starts";
+    }
+
+    std::string DiskFailure() const
+    {
+        for (const auto &[name, value] : event.others)
+            if (name == "what" &&
+                value.find(kFailedByFullDisk) != std::string::npos)
+                return "cannot write because its disk is full, and exits";
+        return "cannot sync because of a disk error, and exits";
+    }
+
+    std::string Crashed() const
+    {
+        const uint64_t lost = *event.lost;
+
+        if (lost == 0)
+            return "CRASHES";
+        return "CRASHES, and " + std::to_string(lost) + " unsynced write" +
+               (lost == 1 ? " is" : "s are") + " lost";
+    }
+
+    std::string Replied() const
+    {
+        const OperationLink &operation = Operation();
+        const std::string replies =
+            operation.reply == index
+                ? DescribeReplicaReplies(trace, links, operation)
+                : "";
+
+        return "replies to " + DescribeClientOp(trace, operation) + " " +
+               OpSuffix() + ": " +
+               DescribeResult(event, IsPut(trace, operation)) +
+               (replies.empty() ? "" : "; it had received " + replies);
+    }
+
+    std::string NodeAction() const
+    {
+        const std::string &kind = event.kind;
+
+        if (kind == "open")
+            return Opened();
+        if (kind == "crash")
+            return Crashed();
+        if (kind == "timer")
+            return "sets " + DescribeTimer(event) + " for " +
+                   std::to_string(*event.after_ms) + " ms (" +
+                   TimerDetail(event) + ")";
+        if (kind == "fire")
+            return DescribeTimer(event) + " " + DescribeFiring(event);
+        if (kind == "cancel")
+            return "cancels " + DescribeTimer(event);
+        if (kind == "put")
+            return "local store: " + DescribeStoreKey(*event.key) + " = " +
+                   (event.holds ? *event.holds
+                                : DescribeStoredValue(trace.run, *event.value));
+        if (kind == "delete")
+            return "local store: " + DescribeStoreKey(*event.key) +
+                   " is deleted";
+        if (kind == "sync")
+            return "local store is synced";
+        if (kind == "note")
+            return "note: " + *event.text;
+        if (kind == "request")
+            return DescribeClientOp(trace, Operation()) + " arrives " +
+                   OpSuffix();
+        if (kind == "reply")
+            return Replied();
+        if (kind == "wipe")
+            return "LOSES ITS DISK and will restart with an empty store";
+        if (kind == "full")
+            return "its disk is full: its next write will be fatal";
+        if (kind == "room")
+            return "its disk has free space again";
+        if (kind == "fail")
+            return DiskFailure();
+        if (kind == "pause")
+            return "is paused: incoming messages are queued";
+        if (kind == "resume")
+            return "resumes";
+        if (kind == "slow")
+            return *event.factor <= 1
+                       ? "returns to normal speed"
+                       : "is slow: its messages take " +
+                             std::to_string(*event.factor) + " times as long";
+        return "its clock is " + std::to_string(std::abs(*event.ms)) + " ms " +
+               (*event.ms < 0 ? "behind" : "ahead");
+    }
+
+    EventDescription ClientEvent() const
+    {
+        const OperationLink &operation = Operation();
+        std::string what = DescribeClientOp(trace, operation);
+
+        if (event.kind == "invoke") {
+            what += " begins " + OpSuffix() + ", sent to " + NodeName(*event.n);
+        } else if (event.kind == "abandon") {
+            what += " is abandoned " + OpSuffix() + ": its outcome is unknown";
+        } else {
+            what += " ends " + OpSuffix() + ": " +
+                    DescribeResult(event, IsPut(trace, operation));
+            if (operation.invoke != kNoEvent)
+                what += ", after " +
+                        FormatTraceTime(
+                            trace, event.time_us -
+                                       trace.events[operation.invoke].time_us);
+        }
+        return {ClientName(event), what};
+    }
+
+    EventDescription ClusterEvent() const
+    {
+        if (event.kind == "phase" && event.name == "faults")
+            return {"cluster", "fault phase: faults may occur from now on"};
+        if (event.kind == "phase" && event.name == "calm")
+            return {
+                "cluster",
+                "healing phase: faults end, and all operations must finish"};
+        if (event.kind == "phase")
+            return {"cluster", "phase " + *event.name};
+        if (event.kind == "violation")
+            return {event.n ? NodeName(*event.n) : "cluster",
+                    "BROKEN: " + *event.rule + ": " + *event.text};
+        return {
+            NodeName(*event.from) + (event.kind == "cut" ? " -| " : " -> ") +
+                NodeName(*event.to),
+            event.kind == "cut" ? "partition: messages are dropped from now on"
+                                : "messages are delivered again"};
+    }
+
+    EventDescription Unknown() const
+    {
+        std::string what = event.kind;
+
+        for (const auto &[name, value] : event.others)
+            what += " " + name + "=" + value;
+        return {event.n ? NodeName(*event.n) : "cluster", what};
+    }
+
+    EventDescription Format() const
+    {
+        const std::string &kind = event.kind;
+        const auto among = [&](std::initializer_list<const char *> kinds) {
+            return std::find(kinds.begin(), kinds.end(), kind) != kinds.end();
+        };
+
+        if (kind == "send")
+            return Sent();
+        if (kind == "recv")
+            return Received();
+        if (among({"lose", "copy"}))
+            return NetworkEvent();
+        if (among({"invoke", "return", "abandon"}))
+            return ClientEvent();
+        if (among({"phase", "violation", "cut", "join"}))
+            return ClusterEvent();
+        if (among({"open", "crash", "timer", "fire", "cancel", "put", "delete",
+                   "sync", "note", "request", "reply", "pause", "resume",
+                   "slow", "skew", "wipe", "full", "room", "fail"}))
+            return NodeEvent();
+        return Unknown();
+    }
+};
+
+} // namespace
+
+std::string DescribeOperationNumber(uint64_t number)
+{
+    // Components often mark their numbers by setting a high bit.
+    for (int bit = 32; bit < 64; bit++)
+        if (const uint64_t rest = number - (uint64_t{1} << bit); rest < 1000000)
+            return "number=2^" + std::to_string(bit) + "+" +
+                   std::to_string(rest);
+    // The last digits are enough to tell random numbers and hashes apart.
+    const std::string digits = std::to_string(number);
+
+    return "number=" + (digits.size() > 10
+                            ? "..." + digits.substr(digits.size() - 6)
+                            : digits);
+}
+
+std::string TimerName(int64_t kind)
+{
+    static const std::map<int64_t, std::string> names = {
+        {TIMER_PENDING_RETRY, "retry"}, {TIMER_PENDING_DEADLINE, "deadline"},
+        {TIMER_ROUTER, "fallback"},     {TIMER_PROBE, "probe"},
+        {TIMER_HANDOFF, "handoff"},     {TIMER_SYNC, "anti-entropy"},
+        {TIMER_GOSSIP, "gossip"},       {TIMER_MOVE, "key transfer"},
+        {TIMER_READ, "transfer read"},  {TIMER_TREES, "tree rebuild"}};
+    const auto found = names.find(kind);
+
+    return found == names.end() ? "" : found->second;
+}
+
+PayloadText DescribePayload(const TraceEvent &send)
+{
+    // A longer payload is truncated, and ends with "...(N bytes)" (schema.md).
+    constexpr size_t kShownBytes = 60;
+
+    for (const auto &[name, value] : send.others) {
+        if (name != "payload")
+            continue;
+        const std::string bytes = Unescaped(StringField(value).value_or(""));
+
+        return {PayloadName(bytes),
+                bytes.find("...(", kShownBytes) == kShownBytes
+                    ? PlainText(bytes.substr(kShownBytes + 3))
+                    : "(" + std::to_string(bytes.size()) +
+                          (bytes.size() == 1 ? " byte)" : " bytes)")};
+    }
+    return {};
+}
+
+std::string DescribeMessage(const TraceEvent &send)
+{
+    std::string result = *send.label;
+
+    if (send.key)
+        result += " " + DescribeKey(*send.key);
+    if (!VersionOf(send).empty())
+        result += " " + VersionOf(send);
+    if (send.value)
+        result += " " + Quoted(*send.value);
+    for (const auto &[name, value] : send.others)
+        if (name == "payload") {
+            const PayloadText payload = DescribePayload(send);
+
+            result += (payload.name.empty() ? "" : ":") + payload.name + " " +
+                      payload.size;
+        } else {
+            const auto text = StringField(value);
+
+            result += " " + name + "=" + (text ? Quoted(*text) : value);
+        }
+    // Probes and gossip leave the number at 0, because they do not use it.
+    if (send.operation && (*send.operation != 0 || send.key))
+        result += " " + DescribeOperationNumber(*send.operation);
+    if (send.code.value_or(0) != 0)
+        result +=
+            std::string(": ") + dyn_error_name(static_cast<int>(*send.code));
+    return result;
+}
+
+const char *UndeliveredMark(const Trace &trace)
+{
+    const TraceEvent &last = trace.events.back();
+
+    // Monitors stop a run without waiting for its messages.
+    return last.n && last.at ? "[still in flight]" : "[never arrives]";
+}
+
+std::string DescribeFiring(const TraceEvent &fire)
+{
+    return "fires (" + TimerDetail(fire) + ")";
+}
+
+std::string DescribeStoreKey(const std::string &key)
+{
+    size_t at = 0;
+    const auto byte = [&] {
+        const bool escaped = key.compare(at, 2, "\\x") == 0;
+        const std::string text = key.substr(at, escaped ? 4 : 1);
+
+        at += text.size();
+        return text.size() == 4 ? std::stoul(text.substr(2), nullptr, 16)
+               : text.empty()   ? 0
+                                : static_cast<uint8_t>(text[0]);
+    };
+    const unsigned long prefix = byte();
+
+    if (prefix == NAME_KEY && at == key.size())
+        return "the number of retired actor IDs";
+    if (prefix == GOSSIP_VIEW_KEY && at == key.size())
+        return "the view";
+    if (prefix != HINT_PREFIX)
+        return DescribeKey(key);
+    unsigned long owner = 0;
+    for (int i = 0; i < 4; i++)
+        owner = owner << 8 | byte();
+    return at >= key.size() ? DescribeKey(key)
+                            : "the hint for " + NodeName(owner) + " (key " +
+                                  DescribeKey(key.substr(at)) + ")";
+}
+
+EventDescription DescribeEvent(const Trace &trace, const TraceLinks &links,
+                               size_t index)
+{
+    return EventFormatter{trace, links, index, trace.events[index],
+                          links.events[index]}
+        .Format();
+}
+
+std::string SummarizeEvent(const Trace &trace, const TraceLinks &links,
+                           size_t index)
+{
+    const EventDescription description = DescribeEvent(trace, links, index);
+    const TraceEvent &event = trace.events[index];
+
+    // Omit the fate of a message, since the run may have stopped at the send.
+    return kEventPrefix + std::to_string(event.number) + " " + description.who +
+           ": " +
+           (event.kind == "send" ? DescribeMessage(trace, links, index)
+                                 : description.what);
+}
+
+std::string DescribeMessage(const Trace &trace, const TraceLinks &links,
+                            size_t index)
+{
+    const size_t send =
+        trace.events[index].kind == "send" ? index : links.events[index].send;
+
+    return send == kNoEvent
+               ? "message " + std::to_string(*trace.events[index].m)
+               : DescribeMessage(trace.events[send]) +
+                     RoleMark(links.events[index]);
+}
+
+std::string DescribeClientOp(const Trace &trace, const OperationLink &operation)
+{
+    if (operation.invoke == kNoEvent)
+        return "an operation";
+    const TraceEvent &invoke = trace.events[operation.invoke];
+
+    return *invoke.action + " " + DescribeKey(*invoke.key) +
+           (invoke.value ? " " + Quoted(*invoke.value) : "");
+}
+
+std::string DescribeOutcome(const Trace &trace, const OperationLink &operation)
+{
+    if (operation.end == kNoEvent ||
+        trace.events[operation.end].kind == "abandon")
+        return "unknown";
+    return DescribeResult(trace.events[operation.end], IsPut(trace, operation));
+}
+
+std::string FormatTraceTime(const Trace &trace, uint64_t time_us)
+{
+    char text[40];
+
+    if (trace.time_decimals == 1)
+        std::snprintf(text, sizeof text, "%llu.%llu ms",
+                      static_cast<unsigned long long>(time_us / 1000),
+                      static_cast<unsigned long long>(time_us % 1000 / 100));
+    else
+        std::snprintf(text, sizeof text, "%llu.%03llu ms",
+                      static_cast<unsigned long long>(time_us / 1000),
+                      static_cast<unsigned long long>(time_us % 1000));
+    return text;
+}
+
+std::string DescribeTest(const TraceRun &run)
+{
+    return (run.test.empty() ? "a run" : run.test) +
+           (run.seed.empty() ? "" : ", seed " + run.seed) +
+           (run.case_number ? ", case " + std::to_string(*run.case_number)
+                            : "");
+}
+
+// Capitalises N, R and W, as in the Dynamo paper.
+static std::string PaperName(const std::string &name)
+{
+    return name == "n" ? "N" : name == "r" ? "R" : name == "w" ? "W" : name;
+}
+
+std::string DescribeSetup(const TraceRun &run)
+{
+    std::string result = run.program.empty() ? "a program" : run.program;
+
+    result += " on " + std::to_string(run.nodes.size()) +
+              (run.nodes.size() == 1 ? " node" : " nodes");
+#define CONFIG_VALUE(name, min, max, fallback, text)                           \
+    if (run.name > 0)                                                          \
+        result += ", " + PaperName(#name) + "=" + std::to_string(run.name);
+#define CONFIG_VALUE_LAB4(name, min, max, fallback, text)
+#include "dynamo/config.def"
+    if (run.world == "real")
+        result += " (real processes)";
+    return result;
+}
+
+} // namespace judge

@@ -1,0 +1,72 @@
+// event_text.h: human-readable descriptions of trace events.
+#pragma once
+
+#include "trace/causality.h"
+
+#include <string>
+#include <vector>
+
+namespace judge
+{
+
+struct EventDescription {
+    std::string who;  // such as "n2 <- n1" or "client 0"
+    std::string what; // such as: store x 3.1 "b"
+};
+
+// Describes the event trace.events[index].
+EventDescription DescribeEvent(const Trace &trace, const TraceLinks &links,
+                               size_t index);
+
+// Describes an event on a single line, as in: #12 n2 <- n1: read? x number=4
+std::string SummarizeEvent(const Trace &trace, const TraceLinks &links,
+                           size_t index);
+
+// Describes the message of a send, recv, lose or copy event, as in: store x 3.1
+// "b" number=7
+std::string DescribeMessage(const TraceEvent &send);
+std::string DescribeMessage(const Trace &trace, const TraceLinks &links,
+                            size_t index);
+
+// Describes the payload of a "sync" message by its name, if it has one
+// (antientropy.h), and its size. Both are empty for other messages.
+struct PayloadText {
+    std::string name, size;
+};
+PayloadText DescribePayload(const TraceEvent &send);
+
+// Returns the purpose of a timer of dynamo/timers.h, such as "retry", or an
+// empty string for a kind that the student has defined.
+std::string TimerName(int64_t kind);
+
+// Formats a message's `operation` field, as in "number=7" or "number=2^63+7".
+std::string DescribeOperationNumber(uint64_t number);
+
+// Returns the annotation for a message that is neither received nor lost.
+const char *UndeliveredMark(const Trace &trace);
+
+// Describes a "fire" event without the timer's ID.
+std::string DescribeFiring(const TraceEvent &fire);
+
+// Describes a key in a node's local store, as in "the hint for n5 (key x)".
+// `key` is escaped as in the trace.
+std::string DescribeStoreKey(const std::string &key);
+
+// Describes a client operation, as in: put x "b"
+std::string DescribeClientOp(const Trace &trace,
+                             const OperationLink &operation);
+
+// Describes the result that the client received: "ok", the quoted values,
+// "nothing" or an error. Returns "unknown" if the client received no reply.
+std::string DescribeOutcome(const Trace &trace, const OperationLink &operation);
+
+// Formats a time, such as "12.5 ms". All times in a trace have the same number
+// of decimals.
+std::string FormatTraceTime(const Trace &trace, uint64_t time_us);
+
+// Describe the test ("Suite.Test, seed 0x2a, case 3") and the cluster
+// ("register on 3 nodes, ...").
+std::string DescribeTest(const TraceRun &run);
+std::string DescribeSetup(const TraceRun &run);
+
+} // namespace judge

@@ -1,0 +1,29 @@
+#include "trace/printed_lines.h"
+
+#include "judge/support/printable.h"
+#include "trace/format.h"
+
+#include <nlohmann/json.hpp>
+#include <sstream>
+
+namespace judge
+{
+
+std::string PrintedLines(const std::string &events)
+{
+    std::istringstream lines(events);
+    std::string printed;
+
+    for (std::string line; std::getline(lines, line);) {
+        if (line.find(kPrints) == line.npos)
+            continue;
+        const auto event = nlohmann::json::parse(line, nullptr, false);
+
+        if (event.is_object() && event.value("e", "") == "note")
+            printed += "node " + std::to_string(event.value("n", 0)) + " " +
+                       Printable(event.value("text", "")) + "\n";
+    }
+    return printed;
+}
+
+} // namespace judge

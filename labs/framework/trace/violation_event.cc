@@ -1,0 +1,36 @@
+#include "trace/violation_event.h"
+
+#include "trace/causality.h"
+
+#include <nlohmann/json.hpp>
+
+namespace judge
+{
+
+std::string WithViolation(const std::string &trace,
+                          const ViolationEvent &violation)
+{
+    const size_t header_end = trace.find('\n');
+
+    // Quotes inside JSON strings are escaped, so only a field can match.
+    if (header_end == std::string::npos || header_end + 1 == trace.size() ||
+        trace.find("\"e\":\"violation\"") != std::string::npos)
+        return trace;
+    const TraceEvent last =
+        ReadTrace(trace.substr(0, header_end) +
+                  trace.substr(trace.rfind('\n', trace.size() - 2)))
+            .events.at(0);
+    nlohmann::json event = {{"i", last.number + 1},   {"t", last.time_us},
+                            {"e", "violation"},       {"rule", violation.rule},
+                            {"text", violation.text}, {"ops", violation.ops}};
+
+    if (violation.at)
+        event["at"] = *violation.at;
+    else if (violation.in_last_handler && BeginsHandler(last))
+        event["at"] = last.number;
+    return trace +
+           event.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace) +
+           "\n";
+}
+
+} // namespace judge

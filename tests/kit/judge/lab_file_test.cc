@@ -1,0 +1,180 @@
+// lab_file_test.cc: tests the lab.toml parser. Points are defined only in that
+// file, so any mistake in it must be reported before grading starts.
+#include "judge/support/lab_file.h"
+
+#include <cstdio>
+#include <fstream>
+#include <gtest/gtest.h>
+#include <unistd.h>
+
+namespace judge
+{
+namespace
+{
+
+const char kHead[] = "id = \"lab1\"\ntitle = \"The ring\"\n"
+                     "handout = \"handouts/lab1.md\"\n";
+const char kPart[] =
+    "[[part]]\nid = \"A\"\ntitle = \"First\"\nanchor = \"a\"\n";
+const char kTest[] = "[[test]]\nname = \"S.One\"\npart = \"A\"\n"
+                     "suite = \"public\"\npoints = 2\n";
+
+class LabFileTest : public testing::Test
+{
+  protected:
+    void TearDown() override
+    {
+        std::remove(path_.c_str());
+    }
+
+    LabFile Load(const std::string &text)
+    {
+        std::ofstream(path_) << text;
+        return LoadLab(path_);
+    }
+
+    // Returns the error message for an invalid file, and checks that the
+    // message names the file.
+    std::string ErrorFor(const std::string &text)
+    {
+        try {
+            Load(text);
+        } catch (const std::runtime_error &error) {
+            EXPECT_NE(std::string(error.what()).find(path_), std::string::npos)
+                << error.what();
+            return error.what();
+        }
+        ADD_FAILURE() << "invalid file was accepted:\n" << text;
+        return "";
+    }
+
+    void ExpectRejected(const std::string &text, const std::string &fragment)
+    {
+        const std::string message = ErrorFor(text);
+
+        EXPECT_NE(message.find(fragment), std::string::npos)
+            << "'" << message << "' does not contain '" << fragment << "'";
+    }
+
+    const std::string path_ =
+        testing::TempDir() + "lab-" + std::to_string(getpid()) + ".toml";
+};
+
+TEST_F(LabFileTest, HasAHarmShareFromZeroToOne)
+{
+    const std::string head = kHead;
+
+    EXPECT_EQ(Load(head).harm_share, 0.1);
+    EXPECT_EQ(Load(head + "harm_share = 0\n").harm_share, 0);
+    EXPECT_EQ(Load(head + "harm_share = 0.25\n").harm_share, 0.25);
+    ExpectRejected(head + "harm_share = 10\n", "from 0 to 1");
+    ExpectRejected(head + "harm_share = \"10%\"\n", "from 0 to 1");
+}
+
+TEST_F(LabFileTest, IsParsed)
+{
+    const LabFile lab =
+        Load(std::string(kHead) + "[limits]\nhang_s = 3\nheap_mb = 64\n" +
+             kPart + kTest +
+             "[[test]]\nname = \"S.Two\"\npart = \"A\"\nsuite = \"hidden\"\n"
+             "points = 1.5\nhint = \"Try it.\"\n");
+
+    EXPECT_EQ(lab.id, "lab1");
+    EXPECT_EQ(lab.title, "The ring");
+    EXPECT_EQ(lab.handout, "handouts/lab1.md");
+    EXPECT_EQ(lab.limits.hang_s, 3);
+    EXPECT_EQ(lab.limits.heap_mb, 64);
+    EXPECT_EQ(lab.limits.output_kb, HostLimits().output_kb);
+    ASSERT_EQ(lab.parts.size(), 1u);
+    EXPECT_EQ(lab.parts[0].anchor, "a");
+    ASSERT_EQ(lab.tests.size(), 2u);
+    EXPECT_EQ(lab.tests.at("S.One").points, 2);
+    EXPECT_EQ(lab.tests.at("S.Two").points, 1.5);
+    EXPECT_EQ(lab.tests.at("S.Two").suite, "hidden");
+}
+
+TEST_F(LabFileTest, MayListOnlyTheTotalOfHiddenPoints)
+{
+    const LabFile lab =
+        Load(std::string(kHead) + kPart + "hidden_points = 14\n");
+
+    EXPECT_EQ(lab.parts.at(0).hidden_points, 14);
+}
+
+TEST_F(LabFileTest, IsRejectedIfMissingOrNotToml)
+{
+    try {
+        LoadLab("/nonexistent/lab.toml");
+        ADD_FAILURE() << "a missing file was accepted";
+    } catch (const std::runtime_error &error) {
+        EXPECT_NE(std::string(error.what()).find("/nonexistent/lab.toml"),
+                  std::string::npos);
+    }
+    ExpectRejected("id = ", "line 1");
+    ExpectRejected(std::string(kHead) + "\n\nx = = 1\n", "line 6");
+    ExpectRejected("\xff\xfe", "line 1");
+}
+
+TEST_F(LabFileTest, IsRejectedIfAKeyIsMissingOrHasTheWrongType)
+{
+    ExpectRejected("", "id");
+    ExpectRejected("id = \"lab1\"\ntitle = \"x\"\n", "handout");
+    ExpectRejected("id = 1\ntitle = \"x\"\nhandout = \"y\"\n", "id");
+    ExpectRejected(std::string(kHead) + "[[part]]\nid = \"A\"\ntitle = \"x\"\n",
+                   "anchor");
+    ExpectRejected(std::string(kHead) + kPart + "[[test]]\npart = \"A\"\n",
+                   "name");
+    ExpectRejected(std::string(kHead) + kPart + "[[test]]\nname = \"S.One\"\n",
+                   "part");
+}
+
+TEST_F(LabFileTest, IsRejectedIfSectionsAreNotTables)
+{
+    ExpectRejected(std::string("part = [\"A\"]\n") + kHead, "part");
+    ExpectRejected(std::string("part = 7\n") + kHead, "part");
+    ExpectRejected(std::string("test = [1, 2]\n") + kHead + kPart, "test");
+    ExpectRejected(std::string("limits = 7\n") + kHead, "limits");
+}
+
+TEST_F(LabFileTest, IsRejectedIfATestIsListedTwice)
+{
+    ExpectRejected(std::string(kHead) + kPart + kTest + kTest, "S.One");
+}
+
+TEST_F(LabFileTest, IsRejectedIfATestHasAnUnknownPartOrSuite)
+{
+    const std::string test = "[[test]]\nname = \"S.One\"\npoints = 2\n";
+
+    ExpectRejected(std::string(kHead) + kPart + test +
+                       "part = \"Z\"\nsuite = \"public\"\n",
+                   "S.One");
+    ExpectRejected(std::string(kHead) + kPart + test +
+                       "part = \"A\"\nsuite = \"publik\"\n",
+                   "S.One");
+}
+
+TEST_F(LabFileTest, IsRejectedIfPointsAreInvalid)
+{
+    const std::string test =
+        "[[test]]\nname = \"S.One\"\npart = \"A\"\nsuite = \"public\"\n";
+
+    ExpectRejected(std::string(kHead) + kPart + test, "points");
+    ExpectRejected(std::string(kHead) + kPart + test + "points = \"two\"\n",
+                   "points");
+    ExpectRejected(std::string(kHead) + kPart + test + "points = -1\n",
+                   "points");
+    ExpectRejected(std::string(kHead) + kPart + test + "points = nan\n",
+                   "points");
+}
+
+TEST_F(LabFileTest, IsRejectedIfALimitIsInvalid)
+{
+    for (const char *key : {"hang_s", "heap_mb", "output_kb"})
+        for (const char *value : {"0", "-1", "\"many\"", "1.5", "99999999999"})
+            ExpectRejected(std::string(kHead) + "[limits]\n" + key + " = " +
+                               value + "\n" + kPart,
+                           key);
+}
+
+} // namespace
+} // namespace judge

@@ -1,0 +1,100 @@
+"""Tests what `make` rebuilds after a student's file changes."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+from pathlib import Path
+
+from labs.course.lab import lab_of
+from labs.course.merged_source import whole
+from tests.kit.judge.bad_ring import ROOT
+
+
+def test_a_restored_older_file_is_rebuilt(judge_built: None, tmp_path: Path) -> None:
+    """`mv ring.keep ring.c` restores a file that is older than the host."""
+    host = ROOT / "build/hosts" / str(tmp_path).replace("/", "_") / "lab1/host"
+    file = tmp_path / "ring.c"
+    starter = (ROOT / "starter" / "ring.c").read_text()
+
+    def built_from(text: str) -> int:
+        file.write_text(text)
+        os.utime(file, (0, 0))
+        subprocess.run(
+            ["make", "-C", ROOT, f"SRC={tmp_path}", host.relative_to(ROOT)],
+            check=True,
+            capture_output=True,
+        )
+        return host.stat().st_mtime_ns
+
+    try:
+        first = built_from(starter)
+        second = built_from(whole("ring.c"))
+        assert second > first
+        assert built_from(whole("ring.c")) == second, "rebuilt without a change"
+    finally:
+        shutil.rmtree(host.parent.parent, ignore_errors=True)
+
+
+def test_no_lab_reuses_an_object_built_from_another_source(
+    judge_built: None, tmp_path: Path
+) -> None:
+    """Lab 2 is first built with the reference ring.c, before the student adds one."""
+    hosts = ROOT / "build/hosts" / str(tmp_path).replace("/", "_")
+
+    def ring_of(lab: str) -> bytes:
+        host = (hosts / lab / "host").relative_to(ROOT)
+        command = ["make", "-C", ROOT, f"SRC={tmp_path}", host]
+        subprocess.run(command, check=True, capture_output=True)
+        return (hosts / lab / "ring.o").read_bytes()
+
+    own = bytes(tmp_path / "ring.c")
+    try:
+        for name in lab_of("lab2").files:
+            shutil.copy(ROOT / "starter" / name, tmp_path)
+        assert own not in ring_of("lab2")
+        shutil.copy(ROOT / "starter/ring.c", tmp_path)
+        assert own in ring_of("lab1")
+        assert own in ring_of("lab2")
+    finally:
+        shutil.rmtree(hosts, ignore_errors=True)
+
+
+def test_the_starter_replaces_a_file_that_earlier_packages_lacked(
+    judge_built: None, tmp_path: Path
+) -> None:
+    hosts = ROOT / "build/hosts" / str(tmp_path).replace("/", "_")
+    host = (hosts / "lab4/host").relative_to(ROOT)
+
+    def make(*arguments: str) -> subprocess.CompletedProcess[str]:
+        command = ["make", "-C", str(ROOT), f"SRC={tmp_path}", *arguments]
+        return subprocess.run(command, capture_output=True, text=True)
+
+    def outage_source() -> Path:
+        sources = (hosts / "lab4/sources").read_text().split()
+        return next(ROOT / name for name in sources if name.endswith("/outage.c"))
+
+    try:
+        for name in set(lab_of("lab4").files) - {"outage.c"}:
+            shutil.copy(ROOT / "starter" / name, tmp_path)
+        assert f"There is no outage.c in {tmp_path}" in make(str(host)).stdout
+        assert outage_source().read_text() == (ROOT / "starter/outage.c").read_text()
+        assert f"--host=lab4={host}" in make("-n", "cluster").stdout
+        shutil.copy(ROOT / "solution/outage.c", tmp_path)
+        assert "There is no" not in make(str(host)).stdout
+        assert outage_source() == tmp_path / "outage.c"
+        (tmp_path / "merkle.c").unlink()
+        assert "merkle.c" in make(str(host)).stderr
+    finally:
+        shutil.rmtree(hosts, ignore_errors=True)
+
+
+def test_every_search_runs_in_a_course_that_omits_tests(tmp_path: Path) -> None:
+    lab = tmp_path / "lab.toml"
+    lab.write_text('track = "core"\n' + lab_of("lab3").path.read_text())
+    flags = f"--lab={lab} --host=build/hosts/solution/lab3/host --steps= --case=0"
+    command = ["make", "search-lab3", f"judge_flags={flags} --seed=1 --shrink-s=0"]
+    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
+    assert "Race.LosesAWrite" in done.stdout, done.stderr
+    assert "TruncatedStore.LosesAWrite" in done.stdout

@@ -1,0 +1,106 @@
+"""Tests that tests/prove.py reports skipped tests and leaves no processes behind."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import signal
+import subprocess
+import time
+from pathlib import Path
+
+import pytest
+
+from tests.kit.judge.bad_ring import ROOT, processes_of
+
+# Runs a step that waits for its own child process. The child signals through a FIFO
+# that it has started.
+PROGRAM = """
+import sys
+from pathlib import Path
+from tests import prove
+prove.LOGS = Path(sys.argv[1])
+command = ["sh", "-c", "sh -c 'echo >$0/ready; sleep 1000; true' $0; true", sys.argv[1]]
+prove.run_all([prove.Step("sleeper", command, prove.by_status)], jobs=1)
+"""
+
+
+@pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
+def test_a_signal_terminates_every_step(number: signal.Signals, tmp_path: Path) -> None:
+    os.mkfifo(tmp_path / "ready")
+    runner = subprocess.Popen(
+        ["/usr/bin/python3", "-B", "-c", PROGRAM, str(tmp_path)],
+        cwd=ROOT,
+        stdout=subprocess.PIPE,
+        text=True,
+    )
+    try:
+        assert (tmp_path / "ready").read_text() == "\n"
+        runner.send_signal(number)
+        output, _ = runner.communicate(timeout=60)
+        assert output == f"Ended by {number.name}\n"
+        assert runner.returncode == 128 + number
+        deadline = time.monotonic() + 60
+        while processes_of(str(tmp_path)):  # killed processes take a moment to exit
+            assert time.monotonic() < deadline
+            time.sleep(0.01)
+    finally:
+        for pid in processes_of(str(tmp_path)):
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGKILL)
+
+
+REPORTER = """
+import sys
+from pathlib import Path
+from tests import prove
+prove.LOGS = Path(sys.argv[1])
+prove.steps = lambda jobs: [{step}]
+sys.argv[1:] = []
+sys.exit(prove.main())
+"""
+SKIPPING_TESTS = """
+import pytest
+def test_passes(): pass
+@pytest.mark.parametrize("number", [1, 2])
+def test_skips(number): pytest.skip("needs\\na feature")
+"""
+SKIPPING_MODULE = """
+import pytest
+pytest.skip("the module's reason", allow_module_level=True)
+"""
+SKIPPING_GTEST = """
+#include <gtest/gtest.h>
+TEST(Sample, Passes) {}
+TEST(Sample, Skips) { GTEST_SKIP() << "needs a feature"; }
+"""
+
+
+def report_of(step: str, logs: Path) -> list[str]:
+    """Runs a single step and returns the output, without the step's status line."""
+    output = subprocess.check_output(
+        ["/usr/bin/python3", "-B", "-c", REPORTER.format(step=step), str(logs)],
+        cwd=ROOT,
+        text=True,
+    )
+    return [line.strip() for line in output.splitlines()[1:]]
+
+
+def test_skipped_pytest_tests_are_listed_by_reason(tmp_path: Path) -> None:
+    (tmp_path / "test_some.py").write_text(SKIPPING_TESTS)
+    (tmp_path / "test_module.py").write_text(SKIPPING_MODULE)
+    assert report_of("prove.pytest('sample', str(prove.LOGS), 1)", tmp_path) == [
+        "2 skipped: needs a feature",
+        "1 skipped: the module's reason",
+        "1 passed, 0 failed",
+    ]
+
+
+def test_a_skipped_gtest_is_listed_and_does_not_pass(tmp_path: Path) -> None:
+    (tmp_path / "sample.cc").write_text(SKIPPING_GTEST)
+    command = ["g++", "sample.cc", "-lgtest_main", "-lgtest", "-pthread"]
+    subprocess.run(command, cwd=tmp_path, check=True)
+    assert report_of("prove.gtest('sample', [f'{prove.LOGS}/a.out'])", tmp_path) == [
+        "1 skipped: needs a feature",
+        "1 passed, 0 failed",
+    ]
