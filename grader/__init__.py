@@ -16,6 +16,8 @@ pytest_plugin  runs the graded tests of one submission under pytest
 tests          the grader's own tests
 """
 
+import re
 from pathlib import Path
 
-__version__ = (Path(__file__).parents[1] / "labs/framework/VERSION").read_text().strip()
+_HEADER = Path(__file__).parents[1] / "labs/framework/base/version.h"
+__version__: str = re.findall(r'KIT_VERSION "(.+)"', _HEADER.read_text("utf-8"))[0]

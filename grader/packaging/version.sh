@@ -4,7 +4,7 @@
 # uncommitted changes. An unpacked source archive keeps the version that it was built with.
 cd "$(dirname "$0")/../.." || exit
 [ ! -f PKG-INFO ] || exec sed -n 's/^Version: //p' PKG-INFO
-version=$(cat labs/framework/VERSION)
+version=$(sed -n 's/.*KIT_VERSION "\(.*\)"$/\1/p' labs/framework/base/version.h)
 now=$(date -u +%Y%m%d%H%M%S)
 if changed=$(git status --porcelain -uno 2>/dev/null) && [ -z "$changed" ]; then
     now=$(TZ=UTC git log -1 --format=%cd --date=format-local:%Y%m%d%H%M%S)

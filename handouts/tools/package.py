@@ -40,7 +40,6 @@ HANDED_OUT = [
     ".gitattributes",
     ".devcontainer/*",
     "labs/packages.txt",
-    "labs/framework/VERSION",
     "labs/framework/scripts/*",
     "labs/framework/make/*.mk",
     "labs/framework/runtime/*.[ch]",

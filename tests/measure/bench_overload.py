@@ -1,4 +1,4 @@
-"""make bench-overload: checks that overload does not reduce the store's throughput.
+"""make bench-overload: measures the store's throughput under overload.
 
 For each workload, a closed loop measures the capacity of three nodes on disk. An open
 loop then offers 1, 2 and 10 times that rate over many pipelined connections. Requests
@@ -31,9 +31,6 @@ from tests.measure.servers import Servers, nodes
 
 FACTORS = (1, 2, 10)
 CONNECTIONS = 150
-GOODPUT_MIN = 0.7  # relative to the peak
-HEAP_MB_MAX = 256
-RECOVERY_S_MAX = 10
 
 
 @dataclass(frozen=True)
@@ -133,11 +130,9 @@ def measure(
     return found
 
 
-def print_rows(workload: Workload, found: dict[str, list[Measurement]]) -> bool:
-    """Prints the results of one workload, and returns whether they meet the goals."""
+def print_rows(workload: Workload, found: dict[str, list[Measurement]]) -> None:
     goodput = {name: median(run.goodput for run in found[name]) for name in found}
     peak = max(1.0, *goodput.values())
-    reached = True
     for name, runs in found.items():
         share = goodput[name] / peak
         heap = max(run.heap_mb for run in runs)
@@ -147,13 +142,9 @@ def print_rows(workload: Workload, found: dict[str, list[Measurement]]) -> bool:
             f"{sum(run.errors for run in runs):8}{heap:9.0f}{recovery_s:12.1f}",
             flush=True,
         )
-        reached &= share >= GOODPUT_MIN
-        reached &= heap <= HEAP_MB_MAX and recovery_s <= RECOVERY_S_MAX
-    return reached
 
 
 def main() -> int:
-    """Returns 0 if the benchmark ran, even if it missed its goals, and 1 otherwise."""
     parser = argparse.ArgumentParser(description="Measure the store under overload.")
     parser.add_argument("--repeats", type=int, default=3)
     parser.add_argument("--seconds", type=float, default=3.0, help="length of a run")
@@ -164,22 +155,16 @@ def main() -> int:
         parser.error("REPEATS and SECONDS must be positive")
     print(f"Median goodput of {options.repeats} runs; worst heap and recovery.")
     print(f"{'offered':>21}   goodput  of peak  errors  heap MB  recovery s")
-    reached = True
     try:
         for workload in WORKLOADS:
             with (
                 tempfile.TemporaryDirectory() as folder,
                 nodes(Path(folder), options.program, binary=options.node) as servers,
             ):
-                reached &= print_rows(workload, measure(servers, workload, options))
+                print_rows(workload, measure(servers, workload, options))
     except (StoreError, OSError, redis.RedisError) as error:
         print(f"bench-overload: {error}", file=sys.stderr)
         return 1
-    print(
-        f"Goals: at least {GOODPUT_MIN} of the peak, at most {HEAP_MB_MAX} MB per "
-        f"node, and recovery within {RECOVERY_S_MAX} s."
-    )
-    print("All goals were met." if reached else "Some goals were not met.")
     return 0
 
 

@@ -38,11 +38,8 @@ from tests.kit.real_store import NODE, ROOT, StoreError
 from tests.measure.servers import Servers, nodes, redis_server
 
 LOAD = ROOT / "build/dynamo-load"
-# Maps the number of connections to the minimum throughput and the maximum 99.9th
-# percentile latency, both relative to redis-server.
-GOALS = {50: (0.5, 2.0), 8: (0.25, 6.0)}
+CONNECTIONS = (50, 8)
 ALLOCATOR = "libjemalloc.so.2"  # installed as a dependency of redis-server
-DISK_GOAL = 0.5  # minimum throughput relative to the syncing redis-server
 REDIS, MEMORY = "redis-server", "3 nodes, memory"
 SYNCING, DISK = "redis, syncing", "3 nodes, disk"
 OLD_MEMORY, OLD_DISK = "baseline, memory", "baseline, disk"
@@ -169,7 +166,7 @@ def run_benchmark(
             wanted[OLD_DISK] = nodes(folder / "old", program, ALLOCATOR, baseline)
         stores = {name: stack.enter_context(each) for name, each in wanted.items()}
         for repeat in range(options.repeats):
-            for connections in GOALS:
+            for connections in CONNECTIONS:
                 for name, servers in stores.items():
                     measure = load(servers, connections, options)
                     found.setdefault((name, connections), []).append(measure)
@@ -185,16 +182,14 @@ def median(measures: list[Measurement], of: str) -> float:
     return float(statistics.median(getattr(measure, of) for measure in measures))
 
 
-def print_report(found: dict[tuple[str, int], list[Measurement]], repeats: int) -> bool:
-    """Prints the results and returns whether all goals were met."""
-    reached = True
+def print_report(found: dict[tuple[str, int], list[Measurement]], repeats: int) -> None:
     print(f"Medians of {repeats} runs; 50% gets, 100-byte values, N=3, R=W=2.")
     print("The nodes allocate with jemalloc, as redis-server does.")
     print(
         f"{'':18}{'connections':>12}{'ops/s':>10}{'vs redis':>10}{'mean us':>10}"
         f"{'p99.9 us':>11}{'vs redis':>10}{'errors':>8}  ops/s range"
     )
-    for connections, (min_speed, max_tail) in GOALS.items():
+    for connections in CONNECTIONS:
         for name, redis in COMPARED_WITH.items():
             if (name, connections) not in found:
                 continue
@@ -209,10 +204,6 @@ def print_report(found: dict[tuple[str, int], list[Measurement]], repeats: int) 
                 f"{sum(measure.errors for measure in measures):8}"
                 f"  {min(rates):.0f} to {max(rates):.0f}"
             )
-            if name == MEMORY:
-                reached &= speed >= min_speed and tail <= max_tail
-            if name == DISK:
-                reached &= speed >= DISK_GOAL
         measures = found[DISK, connections]
         print(
             f"  on disk, each node syncs {median(measures, 'syncs_s'):.0f} times per "
@@ -232,19 +223,9 @@ def print_report(found: dict[tuple[str, int], list[Measurement]], repeats: int) 
             f"{median(measures, 'kernel_us'):14.1f}"
             f"{median(measures, 'queued_us'):23.1f}"
         )
-    goals = "; ".join(
-        f"with {count} connections, at least {min_speed} of its throughput and at "
-        f"most {max_tail:g} times its 99.9th percentile"
-        for count, (min_speed, max_tail) in GOALS.items()
-    )
-    print(f"Goals for the in-memory cluster, relative to redis-server: {goals}.")
-    print(f"Goal on disk: at least {DISK_GOAL} of the syncing Redis's throughput.")
-    print("All goals were met." if reached else "Some goals were not met.")
-    return reached
 
 
 def main() -> int:
-    """Returns 0 if the benchmark ran, even if it missed its goals, and 1 otherwise."""
     parser = argparse.ArgumentParser(description="Compare with redis-server.")
     parser.add_argument("--repeats", type=int, default=5)
     parser.add_argument("--seconds", type=float, default=3.0, help="length of a run")

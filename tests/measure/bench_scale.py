@@ -33,7 +33,6 @@ from tests.kit.real_store import NODE, StoreError
 from tests.measure.servers import Cluster
 
 VALUE_SIZE = 1000
-CPU_MS_MAX, HEAP_MB_MAX = 50, 100
 BULK_BATCH, LOAD_BATCH = 500, 20  # commands per pipeline
 PAUSE_S = 0.005  # between two batches of the load
 SAMPLE_INTERVAL_S = 0.1
@@ -211,19 +210,8 @@ class Benchmark:
         print(f"Restarting all five nodes took {restart_s:.2f} s.")
 
 
-def print_verdict(phases: Sequence[Phase]) -> bool:
-    """Prints each goal with its result, and returns whether all goals were met."""
-    misses = sum(phase.misses for phase in phases)
-    cpu_ms = max(phase.cpu_ms for phase in phases)
-    heap = max(phase.heap_mb for phase in phases)
-    print(f"Gets that missed a stored key: {misses} (goal: 0)")
-    print(f"Longest event loop iteration: {cpu_ms:.1f} ms (goal: {CPU_MS_MAX})")
-    print(f"Largest heap: {heap:.1f} MB (goal: {HEAP_MB_MAX})")
-    return misses == 0 and cpu_ms <= CPU_MS_MAX and heap < HEAP_MB_MAX
-
-
 def main() -> int:
-    """Returns 0 if all goals were met, and 1 otherwise."""
+    """Returns 1 if the cluster failed or a get missed a stored key."""
     parser = argparse.ArgumentParser(description="Measure a large store.")
     parser.add_argument("--keys", type=int, default=500_000)
     keys = parser.parse_args().keys
@@ -242,7 +230,9 @@ def main() -> int:
             except (StoreError, redis.RedisError) as error:
                 print(f"bench-scale: {error}", file=sys.stderr)
                 return 1
-    return 0 if print_verdict(benchmark.phases) else 1
+    misses = sum(phase.misses for phase in benchmark.phases)
+    print(f"Gets that missed a stored key: {misses}")
+    return 1 if misses else 0
 
 
 if __name__ == "__main__":

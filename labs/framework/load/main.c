@@ -3,6 +3,7 @@
  * The exit status is 0 if the run completed, 1 if it failed or the results
  * could not be written, and 2 if a wrong value was read. */
 #define _GNU_SOURCE
+#include "base/version.h"
 #include "load/options.h"
 #include "load/progress.h"
 #include "load/report.h"
@@ -167,6 +168,7 @@ int main(int argc, char **argv)
 {
     struct load_options options;
 
+    handle_version_option(argc, argv);
     signal(SIGPIPE, SIG_IGN);
     load_options_read(&options, argc, argv);
     raise_limit();

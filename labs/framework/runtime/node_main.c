@@ -2,6 +2,7 @@
 #define _GNU_SOURCE
 #include "runtime/node_main.h"
 
+#include "base/version.h"
 #include "dynamo/err.h"
 #include "runtime/address.h"
 #include "runtime/log.h"
@@ -104,6 +105,7 @@ int node_main(int argc, char **argv, program_lookup *lookup)
     uv_loop_t loop;
     int rv;
 
+    handle_version_option(argc, argv);
     signal(SIGPIPE, SIG_IGN);
     signal(SIGXFSZ, SIG_IGN); /* report EFBIG instead */
     options_read(&options, argc, argv);

@@ -12,6 +12,7 @@
 //
 // Use - for standard input or output. The exit status is 0 on success, 1 for an
 // invalid trace or an I/O error, and 2 for a usage error.
+#include "base/version.h"
 #include "trace/html_page.h"
 #include "trace/node_replay.h"
 #include "trace/shiviz.h"
@@ -212,5 +213,6 @@ int Main(const std::vector<std::string> &arguments)
 
 int main(int argc, char **argv)
 {
+    handle_version_option(argc, argv);
     return judge::Main({argv + 1, argv + argc});
 }

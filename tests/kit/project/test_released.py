@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from grader import __version__
 from grader.cli import main
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -18,7 +19,9 @@ trace-lab2 trace-lab3 trace-lab4 build/dynamo-load bench-class bench-handoff
 bench-outage bench-routing bench-scale break-nodes checkoff-tools checkoffs clean
 cluster-programs cross cross-judges cross-tools deb effort grading install measure-lab5
 new-lab ready-basic regrade scenario search-lab3 stress-lab3 stress-lab4 test-all
-test-install test-more test-rest test-runtime uninstall build/dynamo-node""".split()
+test-install test-more test-rest test-runtime uninstall build/dynamo-node bench-overload
+bench-step compile-commands debug-warmup init packages puzzle-tools puzzles serve start
+step version warmup-lab2""".split()
 PER_LAB_TARGETS = "test debug figures flakes bench practice repeat watch".split()
 
 # Maps make arguments to strings that must appear in the commands that make runs.
@@ -34,22 +37,43 @@ INVOCATIONS = {
     "grade LABS=lab2 SUBMISSIONS=class SEED=4": "lab=lab2 seed=4 submissions=class",
     "find-lab3 T=Race.LosesAWrite": "lab3-hunts Race.LosesAWrite",
     "thorough STEPS=mutants": "THOROUGH=1 steps=mutants",
+    "start DIR=mine": "handouts.start folder=mine",
+    "init DIR=fall COURSE=six-weeks ADOPT=old": "init fall course=six-weeks adopt=old",
+    "handout COURSE=fall LAB=lab2 UPDATE=points": "course=fall lab=lab2 update=points",
+    "regrade LAB=lab2 TRACK=core PARTS=A,B": "regrade lab=lab2 track=core parts=A,B",
+    "step PROGRAM=dvv NODES=4 SCENARIO=mine": "dvv scenario=mine",
+    "serve PORT=8701": "port=8701",
+    "puzzles PUZZLE=stale-ack": "puzzles/stale-ack.toml",
 }
 
+CLASS = "lab out course track parts"
+TOOLS = "kit judges reference"
+RUN = f"sandbox total-s with-reference confine {TOOLS}"
+WAIVERS = "drop-test pass-test earlier-packages"
+DECISIONS = f"roster same-class confirm-marks zero-refused restore-test {WAIVERS}"
 FLAGS = {
-    "grade": """lab out jobs seed only again park-after no-report sandbox total-s
-        with-reference kit judges confine reference""",
-    "collect": "lab out roster column to",
-    "report": "lab out",
-    "leaderboard": "lab out codes to",
-    "export": "lab out to",
-    "diff": "lab out",
-    "check": "lab judges",
+    "init": "course adopt",
+    "handout": f"{CLASS} update",
+    "grade": f"""{CLASS} {DECISIONS} {RUN} submissions jobs only share resume-shards
+        force seed again park-after no-report""",
+    "regrade": f"{CLASS} {DECISIONS} {RUN} update jobs no-report",
+    "test": f"{CLASS} {RUN} seed",
+    "extract": f"{CLASS} to",
+    "checkoffs": f"{CLASS} {TOOLS} only seed jobs sandbox confine",
+    "collect": f"""{CLASS} {DECISIONS} {TOOLS} add keep-scores overwrite no-scale column
+        to""",
+    "report": f"{CLASS} {DECISIONS} {TOOLS}",
+    "similar": f"{CLASS} {TOOLS} zero-refused earlier no-earlier",
+    "leaderboard": f"{CLASS} codes to",
+    "export": f"{CLASS} zero-refused to",
+    "diff": CLASS,
+    "check": "lab strict judges",
     "examples": "lab mutants every-attack",
-    "gradescope-run": """lab folder seed sandbox total-s with-reference kit judges
-        confine reference""",
-    "package-gradescope": "lab to seed",
+    "gradescope-run": f"lab folder seed {WAIVERS} {RUN}",
+    "package-gradescope": f"lab to course track parts seed {WAIVERS}",
 }
+PROGRAMS = """dynamo-node dynamo-load judge/dynamo-cluster judge/trace-tool
+judge/lab1-public hosts/solution/lab5-shop""".split()
 
 
 def commands(*words: str) -> str:
@@ -108,3 +132,9 @@ def test_the_grader_has_every_flag(command: str, capsys: pytest.CaptureFixture) 
 def test_python_commands_run(command: str, tmp_path: Path) -> None:
     words = [tmp_path if word == "FOLDER" else word for word in command.split()]
     subprocess.run(["/usr/bin/python3", *words], cwd=ROOT, check=True)
+
+
+@pytest.mark.parametrize("program", PROGRAMS)
+def test_programs_print_the_version(program: str) -> None:
+    output = subprocess.check_output([ROOT / "build" / program, "--version"], text=True)
+    assert output == f"dynamo-labs {__version__}\n"

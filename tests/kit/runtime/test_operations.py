@@ -428,11 +428,10 @@ def test_a_large_store_rebuilds_complete_trees(tmp_path):
 
 
 def test_no_key_is_missed_while_a_large_store_changes():
-    """The benchmark's CPU goal is not checked, because the machine may be busy."""
     done = subprocess.run(
         [sys.executable, "-m", "tests.measure.bench_scale", "--keys=8000"],
         cwd=ROOT,
         capture_output=True,
         text=True,
     )
-    assert "missed a stored key: 0 " in done.stdout, done.stdout + done.stderr
+    assert "missed a stored key: 0\n" in done.stdout, done.stdout + done.stderr

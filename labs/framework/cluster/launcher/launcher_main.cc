@@ -1,5 +1,6 @@
 // launcher_main.cc: dynamo-cluster, the program behind `make cluster`, `make
 // scenario` and `make break-nodes`.
+#include "base/version.h"
 #include "cluster/hosted_node.h"
 #include "cluster/launcher/commands.h"
 #include "cluster/launcher/console.h"
@@ -116,6 +117,7 @@ int Launch(int argc, char **argv)
 
 int main(int argc, char **argv)
 {
+    handle_version_option(argc, argv);
     judge::RunIfHostedNode(argc, argv);
     std::signal(SIGPIPE, SIG_IGN);
     const int status = judge::Launch(argc, argv);

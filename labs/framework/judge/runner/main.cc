@@ -1,5 +1,6 @@
 // main.cc: the judge's entry point. Runs GoogleTest with its default output
 // replaced by the judge's reports.
+#include "base/version.h"
 #include "judge/api/graded_test.h"
 #include "judge/calls/host_pool.h"
 #include "judge/output/verdict_printer.h"
@@ -69,6 +70,7 @@ static void ExcludeUngradedTests()
 
 int main(int argc, char **argv)
 {
+    handle_version_option(argc, argv);
     if (judge::RunIfHostedNode != nullptr)
         judge::RunIfHostedNode(argc, argv);
     testing::InitGoogleTest(&argc, argv);

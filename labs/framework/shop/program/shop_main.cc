@@ -10,6 +10,7 @@
 //
 // The linked store has no sanitizers. If it crashes or hangs, the program
 // restarts itself and runs the store in --store-host, which reports the cause.
+#include "base/version.h"
 #include "cluster/hosted_node.h"
 #include "judge/calls/host_pool.h"
 #include "judge/runner/cpu_affinity.h"
@@ -249,6 +250,7 @@ int main(int argc, char **argv)
 {
     int status = 1;
 
+    handle_version_option(argc, argv);
     judge::RunIfHostedNode(argc, argv);
     std::signal(SIGPIPE, SIG_IGN);
     try {

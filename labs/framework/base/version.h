@@ -1,0 +1,19 @@
+/* version.h: the kit's version. The Makefile, the grader and the installers
+ * read it from this file too. */
+#ifndef BASE_VERSION_H
+#define BASE_VERSION_H
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define KIT_VERSION "2.1.0"
+
+/* Prints the version and exits if the first argument is --version. */
+static inline void handle_version_option(int argc, char **argv)
+{
+    if (argc > 1 && strcmp(argv[1], "--version") == 0)
+        exit(puts("dynamo-labs " KIT_VERSION) == EOF);
+}
+
+#endif
