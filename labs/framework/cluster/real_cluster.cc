@@ -159,6 +159,8 @@ std::vector<std::string> RealCluster::State::CommandLine(node_id node,
     argv.push_back(setup.on_disk ? "--store=lmdb:" + StoreFolder(node).string()
                                  : "--store=memory");
     argv.push_back(Option("store-mb", setup.store_mb));
+    if (setup.log_mb > 0)
+        argv.push_back(Option("log-mb", setup.log_mb));
     argv.push_back("--cluster=" +
                    (setup.cluster.empty() ? "default" : setup.cluster));
     if (!setup.data.empty())

@@ -279,7 +279,7 @@ static bool claim(struct disk_store *disk, const struct node_options *options)
         return false;
     if (state->store_id == 0 && !sync_parents(disk, options->store_folder))
         return false;
-    if (wal_start(disk->store, &owner, WAL_SIZE) != DYN_OK)
+    if (wal_start(disk->store, &owner, options->log_bytes) != DYN_OK)
         return reject(disk, "%s", disk->store->why);
     return update_witness(disk);
 }

@@ -5,6 +5,7 @@
 #include "runtime/frame.h"
 #include "runtime/number_option.h"
 #include "runtime/programs.h"
+#include "store/wal.h"
 
 #include <argp.h>
 #include <limits.h>
@@ -17,6 +18,7 @@
 enum {
     STORE_MB = 256,
     STORE_MB_MAX = 1 << 20,
+    LOG_MB_MAX = 64,
     TOKENS = 8,
     PARTITIONS = 64,
     GOSSIP_MS = 1000, /* the default if a cluster file sets `first` */
@@ -33,6 +35,7 @@ enum key {
     KEY_WEIGHTS,
     KEY_STORE,
     KEY_STORE_MB,
+    KEY_LOG_MB,
     KEY_PORT,
     KEY_CLIENT_PORT,
     KEY_TRACE,
@@ -115,6 +118,10 @@ static const struct argp_option other_options[] = {
      "storage engine (default: memory)", CHILD},
     {"store-mb", KEY_STORE_MB, "MB", 0,
      "maximum size of the store (default: 256)", NODE},
+    {"log-mb", KEY_LOG_MB, "MB", 0,
+     "size of the write-ahead log; with a smaller log, a node starts faster "
+     "but needs more checkpoints (default: 8)",
+     NODE},
     {"disk", KEY_DISK, "N", 0,
      "generation of this node's store; increase it whenever the node "
      "restarts after losing its store (default: 1)",
@@ -639,6 +646,10 @@ static error_t read_option(int key, char *text, struct argp_state *state)
             (size_t)number_option(state, "store-mb", text, 1, STORE_MB_MAX)
             << 20;
         return 0;
+    case KEY_LOG_MB:
+        options->log_bytes =
+            (uint32_t)number_option(state, "log-mb", text, 1, LOG_MB_MAX) << 20;
+        return 0;
     case KEY_DISK:
         options->config.disk =
             (uint32_t)number_option(state, "disk", text, 1, UINT32_MAX);
@@ -696,6 +707,7 @@ void options_read(struct node_options *options, int argc, char **argv)
     *options = (struct node_options){
         .config = {.ring = {RING_TOKENS, TOKENS, PARTITIONS, 0}, .disk = 1},
         .store_bytes = (size_t)STORE_MB << 20,
+        .log_bytes = WAL_SIZE,
         .control_fd = -1,
     };
     list_options(&parse_state, all_options);

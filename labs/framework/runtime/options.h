@@ -21,6 +21,7 @@ struct node_options {
     uint32_t weights[MEMBERS_MAX];
     const char *store_folder; /* NULL for an in-memory store */
     size_t store_bytes;
+    uint32_t log_bytes;
     const char *cluster;        /* the cluster's name, or NULL if not given */
     const char *witness;        /* file name (disk_store.h), or NULL */
     uint16_t port, client_port; /* 0 selects a free port */

@@ -112,6 +112,8 @@ RealSetup RealStoreSetup(const shop_settings &settings, bool stepped)
     RealSetup setup = StoreSetup<RealSetup>(settings);
 
     setup.stepped = stepped;
+    if (stepped)
+        setup.log_mb = 1; // as in RealTestSetup
     return setup;
 }
 

@@ -12,7 +12,7 @@
 #include "store/store.h"
 #include "store/wal_format.h"
 
-enum { WAL_SIZE = 8 << 20 }; /* the log size of real nodes, in bytes */
+enum { WAL_SIZE = 8 << 20 }; /* the default log size, in bytes */
 
 /* Creates a store on top of `base`, and replays the log in `folder`. Takes
  * ownership of `base`, even on failure. `base` must not make any write durable

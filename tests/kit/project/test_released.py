@@ -98,7 +98,7 @@ def idle_targets(names: list[str], *options: str) -> list[str]:
 def test_every_target_does_something() -> None:
     names = TARGETS + [f"{name}-{lab}" for name in PER_LAB_TARGETS for lab in LABS]
     assert idle_targets(names) == []
-    commands(*set(names) - {"clean", "install", "uninstall"})
+    commands(*set(names) - {"clean", "init", "install", "uninstall"})
 
 
 def test_a_deleted_rule_is_detected() -> None:

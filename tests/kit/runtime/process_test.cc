@@ -155,6 +155,35 @@ TEST(Process, RefusesAStoreThatIsInUse)
                           "the store: another process"));
 }
 
+TEST(Process, KeepsWritesAfterACrashWhenTheLogSizeChanges)
+{
+    const Workspace workspace;
+    const std::string value(300'000, 'v');
+    std::vector<std::string> keys;
+
+    for (const unsigned log_mb : {1, 2, 1}) {
+        std::vector<std::string> argv = OneNodeArgv();
+        argv.push_back("--store=lmdb:" + workspace.Path().string());
+        argv.push_back("--log-mb=" + std::to_string(log_mb));
+        NodeProcess node(argv, workspace.Path() / "log");
+        node.AwaitPorts();
+        RespClient client(node.ClientPort());
+
+        if (keys.size() <= 5) { // an existing log is never truncated
+            EXPECT_EQ(log_mb << 20,
+                      std::filesystem::file_size(workspace.Path() / "wal.log"));
+        }
+        for (const std::string &key : keys) {
+            EXPECT_TRUE(client.Ask({"GET", key}).text == value) << key;
+        }
+        for (int i = 0; i < 5; i++) {
+            keys.push_back("k" + std::to_string(keys.size()));
+            EXPECT_EQ("OK", client.Ask({"SET", keys.back(), value}).text);
+        }
+        node.Kill();
+    }
+}
+
 // A full store must crash the node instead of losing an acknowledged write.
 TEST(Process, ExitsWithAnErrorWhenTheStoreIsFull)
 {

@@ -56,6 +56,8 @@ RealSetup RealTestSetup(const std::string &program, uint32_t nodes)
     // budget keeps a faulty node from filling up its store.
     setup.budget_mb = 32;
     setup.trace_mb = 1;
+    // A new node zeroes its whole log, which would take half of a test's time.
+    setup.log_mb = 1;
     return setup;
 }
 
