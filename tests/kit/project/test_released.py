@@ -54,7 +54,7 @@ DECISIONS = f"roster same-class confirm-marks zero-refused restore-test {WAIVERS
 FLAGS = {
     "init": "course adopt",
     "handout": f"{CLASS} update",
-    "grade": f"""{CLASS} {DECISIONS} {RUN} submissions jobs only share resume-shards
+    "grade": f"""{CLASS} {DECISIONS} {RUN} jobs only share resume-shards
         force seed again park-after no-report""",
     "regrade": f"{CLASS} {DECISIONS} {RUN} update jobs no-report",
     "test": f"{CLASS} {RUN} seed",
