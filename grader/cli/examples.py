@@ -2,9 +2,7 @@
 
 The examples are the reference solution, the starter, mutants and attacks:
 
-- A mutant is tests/solutions/mutants/LAB/NAME.toml. It has the keys story and
-  caught_by, and [[edit]] tables with file, find and replace. The find string must occur
-  exactly once in solution/.
+- The mutants are in tests/solutions/mutants/ (see labs/course/mutants.py).
 - An attack is a folder tests/solutions/attacks/NAME/ with an attack.toml, which has the
   keys story and expect. The submission comes from attack.c (see attack_source.py),
   from a submission/ folder, or from make.py, which receives the output path as its
@@ -24,16 +22,16 @@ from labs.course.attack_source import compose
 from labs.course.lab import ROOT, Lab, read_toml, with_split
 from labs.course.merged_source import EDITION_COMMENT, whole
 from labs.course.mutant_edits import apply_edit, apply_edits
+from labs.course.mutants import Mutant, load_mutants
 from labs.course.starter import starter_of
 
 MUTANTS = 8  # the default number of mutants per lab
 
 
-def mutated(mutant: Path, lab: Lab, root: Path = ROOT) -> dict[str, str]:
+def mutated(mutant: Mutant, lab: Lab, root: Path = ROOT) -> dict[str, str]:
     """Returns the reference solution's files with a mutant's edits applied."""
     files = {name: whole(name, root) for name in lab.files}
-    edits = read_toml(mutant).get("edit", [])
-    return files | apply_edits(str(mutant), edits, lab, root)
+    return files | apply_edits(mutant.origin, mutant.edits, lab, root)
 
 
 def assemble(
@@ -133,29 +131,30 @@ def _answers(lab: Lab, index: int) -> dict[str, str]:
     return {questions.FILE_NAME: questions.filled_file(lab, examples[index])}
 
 
-def _edits_library(mutant: Path) -> bool:
+def _edits_library(mutant: Mutant) -> bool:
     """Such a mutant cannot be submitted, because grading uses its own library."""
-    edits = read_toml(mutant).get("edit", [])
-    return any(str(edit.get("file")).startswith("lib/") for edit in edits)
+    return any(str(edit.get("file")).startswith("lib/") for edit in mutant.edits)
 
 
-def _is_in_optional_part(mutant: Path, lab: Lab) -> bool:
+def _is_in_optional_part(mutant: Mutant, lab: Lab) -> bool:
     """Such a mutant would get full marks, unless the course lists that part."""
     optional = {t.name for p in lab.parts if p.optional for t in lab.of(part=p.id)}
-    return not optional.isdisjoint(read_toml(mutant).get("caught_by", [])[:1])
+    return not optional.isdisjoint(mutant.caught_by[:1])
 
 
 def _write_incorrect(lab: Lab, out: Path, mutants: int, root: Path) -> int:
     count = 0
-    found = sorted((root / "tests/solutions/mutants" / lab.id).glob("*.toml"))
-    found = [path for path in found if not _edits_library(path)]
-    found = [path for path in found if not _is_in_optional_part(path, lab)]
-    first = [path for path in found if "handout" in read_toml(path)]
-    rest = [path for path in found if path not in first]
+    found = {
+        name: mutant
+        for name, mutant in load_mutants(lab.id, root).items()
+        if not _edits_library(mutant) and not _is_in_optional_part(mutant, lab)
+    }
+    first = [name for name in found if found[name].handout]
+    rest = [name for name in found if name not in first]
     step = max(1, len(rest) // mutants) if mutants else 1
-    for mutant in [*first, *rest[::step]][:mutants]:
-        files = mutated(mutant, lab, root) | _answers(lab, count)
-        _write(out / f"{lab.id}-wrong-{mutant.stem}", files)
+    for name in [*first, *rest[::step]][:mutants]:
+        files = mutated(found[name], lab, root) | _answers(lab, count)
+        _write(out / f"{lab.id}-wrong-{name}", files)
         count += 1
     if lab.needs and all((root / "solution" / f).is_file() for f in lab.files):
         # A correct submission whose files from earlier labs do not compile.

@@ -11,7 +11,6 @@ import csv
 import io
 import json
 import tarfile
-import tomllib
 import unicodedata
 import zipfile
 from collections.abc import Callable
@@ -21,6 +20,8 @@ from typing import Literal
 
 from labs.course.lab import ROOT
 from labs.course.merged_source import whole
+from labs.course.mutant_edits import apply_edits
+from labs.course.mutants import load_mutant
 
 # A student's upload, as (file name, contents) pairs in upload order.
 Upload = list[tuple[str, bytes]]
@@ -37,15 +38,8 @@ def reference() -> str:
 
 def mutant(name: str) -> str:
     """Returns the reference solution with a mutant's edits applied."""
-    table = tomllib.loads(
-        (ROOT / f"tests/solutions/mutants/{name.replace('-', '/', 1)}.toml").read_text(
-            "utf-8"
-        )
-    )
-    text = reference()
-    for edit in table["edit"]:
-        text = text.replace(edit["find"], edit["replace"])
-    return text
+    bug = load_mutant("lab1", name)
+    return apply_edits(bug.origin, bug.edits, bug.lab)["ring.c"]
 
 
 def with_helper(name: str) -> str:
@@ -65,7 +59,7 @@ SOLUTIONS: dict[str, Callable[[], str]] = {
     "right": reference,
     "helper write": lambda: with_helper("write"),
     "helper open": lambda: with_helper("open"),
-    "mistake": lambda: mutant("lab1-strategy2-from-start"),
+    "mistake": lambda: mutant("strategy2-from-start"),
     "starter": lambda: (ROOT / "starter/ring.c").read_text("utf-8"),
     "no build": lambda: reference().replace("int ring_join(", "int ring_join((", 1),
     "assembler": lambda: reference() + '\n__asm__(".data");\n',

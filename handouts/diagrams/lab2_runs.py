@@ -4,7 +4,7 @@ The traces were recorded with these commands:
 
     lab2-stale-get          build/hosts/solution/lab2-figures --run=stale-get
     lab2-no-write-back      make trace-lab2 T=Register.GetPerformsWriteBack SEED=0x1
-                            with the mutant lab2/register-no-write-back applied, and
+                            with the mutant lab2-register-no-write-back applied, and
                             the judge given --unmonitored=register-quorum
 """
 

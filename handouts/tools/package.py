@@ -24,7 +24,7 @@ from pathlib import Path
 from handouts.tools.directives import fill_file, readme
 from handouts.tools.errors import HandoutError
 from labs.course import prebuilt_judges as compiled_judges
-from labs.course import puzzles, questions
+from labs.course import mutants, puzzles, questions
 from labs.course.lab import JUDGE_LIMITS, RENAMED, Lab, Test, load_lab, read_toml, total
 from labs.course.merged_source import SELF_STUDY_FOLDER
 from labs.course.starter import PROVIDED, provided_files, starter_of, stores_of
@@ -94,6 +94,7 @@ SELF_STUDY = [
     "tests/{slug}/hidden/*",
     "labs/course/merged_source.py",
     "labs/course/mutant_edits.py",
+    "labs/course/mutants.py",
     "labs/course/puzzle_store.py",
 ]
 
@@ -467,6 +468,14 @@ def objects_of(
     return found
 
 
+def single_mutant_toml(mutant: mutants.Mutant) -> bytes:
+    """Returns a file that defines only this mutant."""
+    lines = toml_table({"story": mutant.story})
+    for edit in mutant.edits:
+        lines += ["", "[[edit]]", *toml_table(edit)]
+    return ("\n".join(lines) + "\n").encode()
+
+
 def reference_sources(lab: Lab) -> dict[str, bytes]:
     """Returns the reference solution and the flaws of the lab's puzzles, by path."""
     solution = lab.root / "solution"
@@ -476,8 +485,9 @@ def reference_sources(lab: Lab) -> dict[str, bytes]:
     }
     for puzzle in map(puzzles.load, puzzles.paths(lab).values()):
         if puzzle.mutant:
-            name = f"tests/solutions/mutants/{lab.id}/{puzzle.mutant}.toml"
-            found[name] = read(lab, name)
+            mutant = mutants.load_mutant(lab.id, puzzle.mutant, lab.root)
+            name = f"{mutants.FOLDER}/{lab.id}/{puzzle.mutant}.toml"
+            found[name] = single_mutant_toml(mutant)
     return found
 
 

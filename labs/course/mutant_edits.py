@@ -1,4 +1,4 @@
-"""Applies the [[edit]] tables of a mutant to the reference solution."""
+"""Applies the edits of a mutant to the reference solution."""
 
 from __future__ import annotations
 

@@ -34,8 +34,7 @@ DESTINATIONS = {
     "unit_hidden.cc": "tests/@LAB@-@NAME@/hidden/unit_hidden.cc",
     "handout.md": "handouts/@LAB@.md",
     "failure.txt": "handouts/examples/@LAB@-failure.txt",
-    "mutant.toml": f"{MUTANTS}/@LAB@/half-is-enough.toml",
-    "refusal.toml": f"{MUTANTS}/@LAB@/accepts-zero-nodes.toml",
+    "mutants.toml": f"{MUTANTS}/@LAB@/@NAME@.c.toml",
     "attack.c": f"{ATTACKS}/@NAME@-never-returns/attack.c",
     "attack.toml": f"{ATTACKS}/@NAME@-never-returns/attack.toml",
 }
@@ -46,7 +45,7 @@ Next:
   2. Register the functions with the host in labs/{lab}-{name}/calls.c and with the
      judge in tests/{lab}-{name}/student_{name}.cc. Write the tests in that folder.
   3. List the tests and their points in labs/{lab}-{name}/lab.toml. Each graded test
-     must catch at least one mutant in {mutants}/{lab}/.
+     must catch at least one mutant in {mutants}/{lab}/{name}.c.toml.
   4. Write handouts/{lab}.md. Generate its sample failure report with:
      ANEW=1 /usr/bin/python3 -m pytest {mutants}/test_examples.py -k {lab}
   5. Record the finished starter's hash, or make test will fail. This command prints

@@ -15,9 +15,10 @@ from pathlib import Path
 
 from labs.course import puzzles
 from labs.course.errors import UserError
-from labs.course.lab import ROOT, load_lab, read_toml
+from labs.course.lab import ROOT, load_lab
 from labs.course.merged_source import whole
 from labs.course.mutant_edits import apply_edits, library_files
+from labs.course.mutants import load_mutant
 from labs.course.puzzles import Puzzle
 
 FRAMEWORK = ROOT / "labs/framework"
@@ -46,8 +47,8 @@ def sources(puzzle: Puzzle) -> dict[str, str]:
         if not path.name.startswith(("calls", "figures", "programs")):
             texts[f"lab/{path.name}"] = path.read_text("utf-8")
     if puzzle.mutant:
-        path = ROOT / f"tests/solutions/mutants/{lab.id}/{puzzle.mutant}.toml"
-        texts |= apply_edits(str(path), read_toml(path)["edit"], lab)
+        mutant = load_mutant(lab.id, puzzle.mutant)
+        texts |= apply_edits(mutant.origin, mutant.edits, lab)
     words = puzzle.cluster.split()
     program = words[words.index("program") + 1]
     texts["tables.c"] = TABLES % ("failure" if program == "dynamo" else program)

@@ -116,11 +116,3 @@ def test_the_readme_shows_a_real_failure() -> None:
         assert any(
             each == line or cut and each.startswith(start) for each in real
         ), f"README.md shows a line that is not in lab 1's failure report: {line}"
-
-
-def test_the_readme_counts_wrong_solutions() -> None:
-    readme = (ROOT / "README.md").read_text("utf-8")
-    claim = re.search(r"wrong solutions .* more than ([\d,]+) ", readme)
-    assert claim
-    mutants = list(ROOT.glob("tests/solutions/mutants/lab*/*.toml"))
-    assert len(mutants) > int(claim[1].replace(",", ""))

@@ -1,21 +1,4 @@
-"""Loads mutants, builds them and runs the graded tests on them.
-
-A mutant is a deliberately incorrect solution: the reference solution plus the edits in
-a file LAB/NAME.toml. The file has these keys:
-
-    story       a description of the mistake and its effect on the store
-    caught_by   the tests that must fail, starting with the one that targets the bug
-    refused     replaces caught_by if the build must reject the mutant: a substring
-                of the expected error message
-    random      optional: why the same seed may not reproduce the failure
-    handout     optional: "always" if the handout shows this mutant's failure report
-    explored    optional: why the bug is missed by the few cases used in grading; the
-                explorer then runs many cases in one process, as in `make test-LAB`
-    slow        optional: true if the tests take seconds; `make test-all` then prefers
-                another mutant that fails the same tests
-    harm        optional: true if the mistake can lose an acknowledged write, return a
-                stale read or execute a put twice; a public test must report that harm
-    [[edit]]    file (any of the lab's files), find (must occur exactly once), replace
+"""Builds mutants and runs the graded tests on them.
 
 `make test-all` checks enough mutants to make every graded test fail at least once, and
 `make test-more` checks all mutants. Builds and results are cached in build/mutants
@@ -28,14 +11,14 @@ import hashlib
 import json
 import re
 import shutil
-import tomllib
 from dataclasses import asdict, dataclass, replace
 from functools import cache
 from pathlib import Path
 from typing import Any
 
-from labs.course.lab import Lab, lab_of
+from labs.course.lab import Lab, all_labs, lab_of
 from labs.course.mutant_edits import apply_edits
+from labs.course.mutants import Mutant, load_mutants
 from tests.solutions.mutants import workbench
 from tests.solutions.mutants.workbench import (
     THOROUGH,
@@ -45,32 +28,18 @@ from tests.solutions.mutants.workbench import (
     reference_text,
 )
 
-HERE = Path(__file__).resolve().parent
-NAMES = sorted(f"{path.parent.name}-{path.stem}" for path in HERE.glob("*/*.toml"))
+MUTANTS = {
+    mutant.name: mutant
+    for lab in all_labs()
+    for mutant in load_mutants(lab.id).values()
+}
+NAMES = sorted(MUTANTS)
 LABS = sorted({name.split("-")[0] for name in NAMES})
 # The graded tests must catch a mutant on their own, because student code does not have
 # the reference solution's assertions.
 NO_ASSERTIONS = "#define NDEBUG\n"
 REPLAY_EVERY = 8  # `make test-all` replays the failure of every Nth mutant
 SEED_AND_CASE = re.compile(r"SEED=(0x[0-9a-f]+) CASE=(\d+)")
-
-
-@dataclass(frozen=True)
-class Mutant:
-    name: str
-    story: str
-    caught_by: list[str]
-    refused: str
-    random: str
-    explored: str
-    handout: str
-    slow: bool
-    harm: bool
-    edits: list[dict[str, str]]
-
-    @property
-    def lab(self) -> Lab:
-        return lab_of(self.name)
 
 
 @dataclass(frozen=True)
@@ -85,27 +54,14 @@ class Evaluation:
     replay_kind: str = ""
 
 
-@cache
 def load(name: str) -> Mutant:
-    """Loads a mutant by name: lab1-close-leaks comes from lab1/close-leaks.toml."""
-    data = tomllib.loads((HERE / f"{name.replace('-', '/', 1)}.toml").read_text())
-    return Mutant(
-        name,
-        data["story"],
-        data.get("caught_by", []),
-        data.get("refused", ""),
-        data.get("random", ""),
-        data.get("explored", ""),
-        data.get("handout", ""),
-        data.get("slow", False),
-        data.get("harm", False),
-        data["edit"],
-    )
+    """Returns a mutant by its full name, such as lab1-close-leaks."""
+    return MUTANTS[name]
 
 
 def edited(mutant: Mutant) -> dict[str, str]:
     """Returns the contents of each file that the mutant changes, keyed by file name."""
-    return apply_edits(f"{mutant.name}.toml", mutant.edits, mutant.lab)
+    return apply_edits(mutant.origin, mutant.edits, mutant.lab)
 
 
 @cache

@@ -1,7 +1,4 @@
-"""Checks that the graded tests catch every mutant.
-
-Each mutant is defined by a file LAB/NAME.toml, whose format is described in mutant.py.
-"""
+"""Checks that the graded tests catch every mutant in tests/solutions/mutants."""
 
 from __future__ import annotations
 
@@ -29,7 +26,7 @@ MIN_SHORT_FAILURES = {"lab2": 25}  # minimum number of mutants with a short fail
 
 def test_every_mutant_still_fits() -> None:
     for name in NAMES:
-        assert edited(load(name)), f"{name}.toml has no edits."
+        assert edited(load(name)), f"{name} has no edits."
 
 
 @pytest.mark.parametrize("name", SELECTED)
@@ -45,7 +42,7 @@ def test_mutant_is_caught(name: str) -> None:
         return
     assert found.build_status == 0, f"{name} does not build:\n{found.build_output}"
     assert not found.build_output, f"{name} builds with warnings:\n{found.build_output}"
-    assert mutant.caught_by, f"{name}.toml lists no tests in caught_by."
+    assert mutant.caught_by, f"{name} lists no tests in caught_by."
     results = {result.test: result for result in found.results}
     for test in required_tests(mutant):
         assert test in results, f"{name}: {test} is not a graded test in lab.toml."
