@@ -208,10 +208,10 @@ def mechanical(jobs: int) -> Step:
     It tests a small sample, or hundreds of mutants per lab under `make test-more`.
     """
     if not THOROUGH:
-        return pytest("mechanical", "tests/solutions/mechanical", jobs)
+        return pytest("mechanical", "tests/verdicts/mechanical", jobs)
     return Step(
         "mechanical",
-        [PYTHON, "tests/solutions/mechanical", f"--jobs={jobs}"]
+        [PYTHON, "tests/verdicts/mechanical", f"--jobs={jobs}"]
         + [f"--results={LOGS}/mechanical.jsonl"],
         by_results,
         jobs,
@@ -245,16 +245,16 @@ def steps(jobs: int) -> list[Step]:
         # Some attacks hang until they time out, so this step needs a second worker.
         pytest("grader-system", system, max(2, jobs), cores=0 if THOROUGH else jobs),
         pytest("traces", "tests/kit/conformance", jobs),
-        pytest("mutants", "tests/solutions/mutants", jobs),
+        pytest("mutants", "tests/verdicts/mutants", jobs),
         Step("lint", ["sh", "tests/kit/project/lint.sh", "check"], by_status),
         pytest("handouts", "handouts/tests", jobs),
-        pytest("alternatives", "tests/solutions/alternatives", jobs),
-        pytest("courses", "tests/solutions/courses", jobs),
+        pytest("alternatives", "tests/verdicts/alternatives", jobs),
+        pytest("courses", "tests/kit/courses", jobs),
         pytest("trace", "tests/kit/trace", jobs),
-        pytest("puzzles", "tests/solutions/puzzles", jobs),
+        pytest("puzzles", "tests/verdicts/puzzles", jobs),
         pytest("step", "tests/kit/step", jobs),
-        pytest("shops", "tests/solutions/shops", jobs),
-        pytest("optimised", "tests/solutions/optimised", jobs),
+        pytest("shops", "tests/verdicts/shops", jobs),
+        pytest("optimised", "tests/verdicts/optimised", jobs),
         mechanical(jobs),
         *map(figures, filter(lambda lab: lab.has_figures, LABS)),
         Step(

@@ -20,8 +20,9 @@ from labs.course.lab import ROOT, lab_of
 from labs.course.mutant_edits import apply_edits
 from labs.course.syllabus import chosen, parse
 from tests.kit.browser import headless_chromium
-from tests.solutions.mutants import mutant, workbench
-from tests.solutions.mutants.workbench import THOROUGH
+from tests.verdicts import workbench
+from tests.verdicts.mutants import mutant
+from tests.verdicts.workbench import THOROUGH
 
 TOPICS = [
     pytest.param(lab_of(lab_id), topic, id=f"{lab_id}-{topic.predict.__name__}")

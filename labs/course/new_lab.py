@@ -47,7 +47,7 @@ Next:
   3. List the tests and their points in labs/{lab}-{name}/lab.toml. Each graded test
      must catch at least one mutant in {mutants}/{lab}/{name}.c.toml.
   4. Write handouts/{lab}.md. Generate its sample failure report with:
-     ANEW=1 /usr/bin/python3 -m pytest {mutants}/test_examples.py -k {lab}
+     ANEW=1 /usr/bin/python3 -m pytest tests/verdicts/mutants/test_examples.py -k {lab}
   5. Record the finished starter's hash, or make test will fail. This command prints
      the line to add to grader/intake/released_starters.txt:
      /usr/bin/python3 -m pytest grader/tests/test_earlier_packages.py -k is_listed

@@ -26,7 +26,7 @@ from pathlib import Path
 
 from labs.course.lab import all_labs, lab_of
 from labs.course.merged_source import whole
-from tests.solutions.mutants import mutant as mutants
+from tests.verdicts.mutants import mutant as mutants
 
 ROOT = Path(__file__).resolve().parents[2]
 WORK = ROOT / "build/bench"

@@ -15,8 +15,8 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from statistics import median_low
 
-from tests.solutions.shops import designs
-from tests.solutions.shops.designs import Scorecard
+from tests.verdicts.shops import designs
+from tests.verdicts.shops.designs import Scorecard
 
 HEADER = (
     "| Design | Meets the goal | Missed | 99.9% (ms) | Stale | Lost | Resurrected "

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.solutions.mutants.workbench import THOROUGH
+from tests.verdicts.workbench import THOROUGH
 
 ROOT = Path(__file__).resolve().parents[3]
 SCRIPTS = sorted((ROOT / "tests/nemesis").glob("*.nemesis"))

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from labs.course.lab import lab_of
-from tests.solutions.mutants.workbench import THOROUGH, world_tests
+from tests.verdicts.workbench import THOROUGH, world_tests
 
 ROOT = Path(__file__).resolve().parents[3]
 SEEDS = {"lab2": (1, 2, 3), "lab3": (1, 2)}

@@ -2,7 +2,7 @@
 
 Each rejection must name the line and the fix. All forbidden constructs are placed in
 one file, one per line, so that they are compiled only once.
-tests/solutions/alternatives/test_honest_code.py checks that valid code is accepted.
+tests/verdicts/alternatives/test_honest_code.py checks that valid code is accepted.
 """
 
 from __future__ import annotations

@@ -101,7 +101,7 @@ def test_new_lab_can_be_graded(project: Path, monkeypatch: pytest.MonkeyPatch) -
 
 
 def test_mutants_of_new_lab_are_caught(project: Path) -> None:
-    mutants = "tests/solutions/mutants"
+    mutants = "tests/verdicts/mutants"
     pytest_ = [*PYTHON, "pytest", "-q", "-p", "no:cacheprovider", "-k", "lab6"]
     output = run(project, *pytest_, f"{mutants}/test_mutants.py")
     assert "passed" in output

@@ -16,8 +16,8 @@ from labs.course.lab import MAX_ROBUSTNESS_SHARE, ROOT, Lab, all_labs, lab_of
 from labs.course.puzzles import with_points
 from labs.course.starter import effort
 from labs.course.syllabus import TRACKS, Syllabus, chosen
-from tests.solutions.mutants import workbench
-from tests.solutions.mutants.mutant import edited, load
+from tests.verdicts import workbench
+from tests.verdicts.mutants.mutant import edited, load
 
 each_lab = pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
 

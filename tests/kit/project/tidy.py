@@ -45,7 +45,7 @@ def units(files: list[Path]) -> list[str]:
     return [
         f"{path.relative_to(ROOT)} is never built; see `unit` in judges.mk"
         for path in files
-        if path.suffix == ".cc" and not {"solutions", "fuzz"} & set(path.parts)
+        if path.suffix == ".cc" and not {"verdicts", "fuzz"} & set(path.parts)
         if path not in included and path.stem not in objects
     ]
 

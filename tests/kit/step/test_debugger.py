@@ -15,8 +15,8 @@ from handouts.tests.test_compiled import ROOT, make
 from tests.kit.browser import clipped, set_viewport
 from tests.kit.step.conftest import Unpack
 from tests.kit.step.driver import Page, serving
-from tests.solutions.mutants import mutant
-from tests.solutions.mutants.workbench import SEED, THOROUGH
+from tests.verdicts.mutants import mutant
+from tests.verdicts.workbench import SEED, THOROUGH
 
 DEMOS = sorted(path.name for path in ROOT.glob("tests/scenarios/lab[234]-*.scenario"))
 # Maps each mutant to a test that it fails. There are four mutants per lab.

@@ -15,8 +15,8 @@ import pytest
 from handouts.tests.test_compiled import make
 from tests.kit.step.conftest import Unpack
 from tests.kit.step.driver import serving
-from tests.solutions.mutants import mutant
-from tests.solutions.mutants.workbench import SEED
+from tests.verdicts.mutants import mutant
+from tests.verdicts.workbench import SEED
 
 STEPS = [{"lines": ["cluster", "hold"]}, {"lines": ["put x a"]}]
 

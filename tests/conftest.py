@@ -1,0 +1,20 @@
+"""Lets pytest accept the paths under which earlier releases documented some tests."""
+
+import pytest
+
+# Maps former paths to current ones. The first match applies.
+MOVED = {
+    "tests/solutions/courses": "tests/kit/courses",
+    "tests/solutions": "tests/verdicts",
+}
+
+
+def current_path(argument: str) -> str:
+    for former, current in MOVED.items():
+        if former in argument:
+            return argument.replace(former, current, 1)
+    return argument
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    config.args[:] = map(current_path, config.args)

@@ -1,0 +1,122 @@
+"""Correct solutions with a different design must pass every graded test.
+
+A test that fails one of these solutions demands more than the contract specifies. In
+tests/solutions/alternatives, a directory LAB-NAME holds the files that differ from the
+reference solution. If only a few lines differ, a file LAB-NAME.toml describes them as
+edits of the reference solution:
+
+    story       how the solution differs from the reference
+    tests       the tests that `make test` runs; `make test-more` runs all tests
+    [[edit]]    file, find, replace
+"""
+
+from __future__ import annotations
+
+import shutil
+import tomllib
+from pathlib import Path
+
+import pytest
+
+from labs.course.lab import SUITES, Lab, lab_of
+from labs.course.mutant_edits import apply_edits
+from tests.verdicts import workbench
+from tests.verdicts.workbench import THOROUGH, world_tests
+
+ROOT = Path(__file__).resolve().parents[3]
+ALTERNATIVES = workbench.SOLUTIONS / "alternatives"
+FOLDERS = sorted(path for path in ALTERNATIVES.glob("lab*-*") if path.is_dir())
+EDITS = sorted(ALTERNATIVES.glob("lab*-*.toml"))
+WITH_NODES = ("lab2", "lab3")
+# To save time, `make test` runs only the first alternative of each lab and skips lab
+# 4's hidden suite. It also runs lab4-opaque, the only one that sends "sync" messages.
+FIRST = {lab_of(folder.name).id: folder for folder in reversed(FOLDERS)}.values()
+CHOSEN = FOLDERS if THOROUGH else [*FIRST, ALTERNATIVES / "lab4-opaque"]
+CASES = [
+    pytest.param(lab_of(folder.name), folder, suite, id=f"{folder.name}-{suite}")
+    for folder in CHOSEN
+    for suite in SUITES
+    if THOROUGH or suite == "public" or not folder.name.startswith("lab4-")
+]
+
+# These alternatives also run in mixed clusters, in which every second node runs the
+# reference solution.
+MIXED = [folder for folder in CHOSEN if folder.name.split("-")[0] in WITH_NODES]
+
+
+def test_lab1_has_three_alternatives() -> None:
+    rings = [folder for folder in FOLDERS if folder.name.startswith("lab1-")]
+    assert len(rings) >= 3, "Expected at least three alternative solutions for lab 1."
+
+
+def check_passed(results: dict[str, workbench.Result], tests: list[str]) -> None:
+    assert sorted(results) == sorted(tests)
+    wrong = [result for result in results.values() if result.verdict != "passed"]
+    assert not wrong, "\n".join(
+        f"{result.test} ({result.kind})\n{result.message}" for result in wrong
+    )
+
+
+@pytest.mark.parametrize("lab, folder, suite", CASES)
+def test_correct_solution_passes(lab: Lab, folder: Path, suite: str) -> None:
+    workbench.require_built(lab)
+    out = ROOT / "build" / "alternatives" / f"{lab.id}-{folder.name}-{suite}"
+    code, output = workbench.build(lab, folder, out)
+    assert code == 0, output
+    assert not output, f"The solution builds with warnings:\n{output}"
+    tests = [test for test, of in lab.suites.items() if of == suite]
+    results = workbench.judge(lab, out, tests)
+    check_passed(results, tests)
+
+
+@pytest.mark.parametrize(
+    "path, seed",
+    [
+        *(pytest.param(path, workbench.SEED, id=path.stem) for path in EDITS),
+        # With this seed, the local replica changes between a get's direct read and the
+        # coordinator's reply to its own request.
+        pytest.param(
+            ALTERNATIVES / "lab3-deferred.toml", "0x39", id="lab3-deferred-0x39"
+        ),
+        # With this seed, a fallback node is assigned another owner between two retries.
+        pytest.param(ALTERNATIVES / "lab4-eager.toml", "0x10", id="lab4-eager-0x10"),
+    ],
+)
+def test_edited_reference_passes(path: Path, seed: str) -> None:
+    lab = lab_of(path.stem)
+    workbench.require_built(lab)
+    data = tomllib.loads(path.read_text())
+    folder = ROOT / "build" / "alternatives" / f"{path.stem}-{seed}" / "source"
+    shutil.rmtree(folder, ignore_errors=True)
+    (folder / "lib").mkdir(parents=True)
+    texts = apply_edits(path.name, data["edit"], lab)
+    for file, text in texts.items():
+        (folder / file).write_text(text)
+    code, output = workbench.build(lab, folder, folder.parent)
+    assert code == 0, output
+    assert not output, f"The solution builds with warnings:\n{output}"
+    tests = list(lab.suites) if THOROUGH else data["tests"]
+    check_passed(workbench.judge(lab, folder.parent, tests, seed=seed), tests)
+
+
+@pytest.mark.parametrize("suite", SUITES if THOROUGH else ["public"])
+@pytest.mark.parametrize("folder", MIXED, ids=[folder.name for folder in MIXED])
+def test_a_cluster_of_two_solutions_passes(folder: Path, suite: str) -> None:
+    lab = lab_of(folder.name)
+    out = ROOT / "build" / "alternatives" / f"mixed-{folder.name}-{suite}"
+    code, output = workbench.build(lab, folder, out)
+    assert code == 0, output
+    tests = list(world_tests(lab, suite))
+    assert len(tests) > 3
+    results = workbench.judge(lab, out, tests, peers=workbench.HOSTS / lab.id / "host")
+    check_passed(results, tests)
+
+
+def test_a_write_back_may_restart_the_retry_interval() -> None:
+    """With this seed, a get writes back a version that its own coordinator created, and
+    sends it to only some of the silent replicas before the next retry."""
+    lab, tests = lab_of("lab2"), ["RegisterSizes.IsLinearizableWithOverlappingQuorums"]
+    out = ROOT / "build" / "alternatives" / "write-back"
+    code, output = workbench.build(lab, ALTERNATIVES / "lab2-list", out)
+    assert code == 0, output
+    check_passed(workbench.judge(lab, out, tests, seed="0x1f"), tests)

@@ -1,0 +1,86 @@
+"""Checks that reports lead to the cause of a failure."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from labs.course.lab import ROOT, lab_of
+from tests.verdicts import workbench
+from tests.verdicts.mutants.partial_solution import RETRY, prototypes, with_stub
+
+SAVE = "counter_save(env, COUNTER, counter)"
+LOAD = "counter_load(env, COUNTER, &node->state->counter)"
+CRASHES = "Register.IsLinearizableWhileNodesCrash"
+
+
+def output(lab_id: str, file: str, source: str, test: str, out: Path) -> str:
+    """Returns what the judge prints for one test if `file` contains `source`."""
+    lab = lab_of(lab_id)
+    (out / file).write_text(source)
+    status, errors = workbench.build(lab, out, out)
+    assert status == 0, errors
+    command = [str(workbench.judge_of(lab, "public")), f"--lab={lab.path}", "--seed=1"]
+    command += [f"--host={out}/host", f"--steps={out}", f"--gtest_filter={test}"]
+    command += ["--shrink-s=0" if lab_id == "lab2" else "--shrink-s=600"]
+    return subprocess.run(command, capture_output=True, text=True).stdout
+
+
+def edit(file: str, old: str, new: str) -> tuple[str, str]:
+    source = workbench.reference_text(file)
+    assert old in source
+    return file, source.replace(old, new)
+
+
+@pytest.mark.parametrize(
+    "old, new, test, advice",
+    [
+        (SAVE, "0", CRASHES, "It saved no counter"),
+        (SAVE, SAVE.replace(")", " - 1)"), CRASHES, "which is too low"),
+        (LOAD, "0", "Register.GetReturnsLatestPut", "check that on_open loads"),
+        (
+            RETRY,
+            "env_timer(env, 50, 0, op->number);",
+            "Register.RetriesLostMessages",
+            "was set with env_timer",
+        ),
+    ],
+)
+def test_each_cause_gets_its_own_advice(
+    old: str, new: str, test: str, advice: str, tmp_path: Path
+) -> None:
+    report = output("lab2", *edit("register.c", old, new), test, tmp_path)
+    assert advice in " ".join(report.split()), report
+
+
+def test_a_random_case_shrinks_to_a_few_steps(tmp_path: Path) -> None:
+    bug = edit("client.c", "found->replies++ == 0", "++found->replies")
+    report = output("lab5", *bug, "Client.RandomOperations", tmp_path)
+    calls = re.findall(r"^ +\d+  client_(\w+)", report, re.M)
+    assert calls.count("answered") >= 2 and "get" in calls and len(calls) <= 10, report
+    everything = (tmp_path / "Client.RandomOperations.txt").read_text()
+    assert len(everything.splitlines()) > len(calls)
+
+
+def test_only_read_only_calls_are_omitted() -> None:
+    source = (ROOT / "labs/framework/judge/output/relevant_steps.cc").read_text()
+    functions = re.findall(r'"([a-z]+_\w+)"', source)
+    assert functions
+    for function in functions:
+        assert f"{function}(const " in prototypes()[function][1]
+
+
+def test_a_replayed_acknowledgement_is_labelled(tmp_path: Path) -> None:
+    bug = edit("handoff.c", "handoff_hint_id(set) != message->operation", "false")
+    report = output("lab4", *bug, "Handoff.DeletesOnlyAcknowledgedHints", tmp_path)
+    assert re.search(r"\[handoff, reply to #\d+", " ".join(report.split())), report
+
+
+def test_a_rule_that_needs_a_later_part_is_todo(tmp_path: Path) -> None:
+    source = with_stub(workbench.reference_text("vclock.c"), "vclock_truncate")
+    test = "SiblingsPut.NeverTruncatesTheNewEntry"
+    report = output("lab3", "vclock.c", source, test, tmp_path)
+    assert re.search(rf"todo .*{test}", report) and "1 passed" in report, report

@@ -1,0 +1,87 @@
+"""Builds the designs in ladder.toml, and plays sales days with them."""
+
+from __future__ import annotations
+
+import json
+import re
+import subprocess
+import tempfile
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Any
+
+from labs.course.lab import ROOT, Lab, lab_of, read_toml
+from labs.course.merged_source import whole
+from labs.course.mutant_edits import apply_edits
+
+LADDER = ROOT / "tests/solutions/shops/ladder.toml"
+FOLDER = Path("build/shops")
+REFERENCE_PROGRAM = Path("build/hosts/solution/lab5-shop")
+LAB = lab_of("lab5")
+
+Scorecard = dict[str, Any]
+
+
+@dataclass(frozen=True)
+class Design:
+    name: str
+    files: dict[str, str]  # the files that differ from the reference solution
+    meets_goal: bool | None = None
+
+    @property
+    def slug(self) -> str:
+        return re.sub(r"[^a-z0-9]+", "-", self.name.lower()).strip("-")
+
+
+def _whole_system() -> Lab:
+    assert LAB.store_lab is not None
+    return replace(LAB, needs=LAB.needs + LAB.store_lab.sources)
+
+
+def _with_settings(source: str, settings: dict[str, int]) -> str:
+    lines = "".join(f"    settings->{key} = {n};\n" for key, n in settings.items())
+    end = source.index("}\n", source.index("void shop_configure"))
+    return source[:end] + lines + source[end:]
+
+
+def ladder() -> list[Design]:
+    designs = []
+    for table in read_toml(LADDER)["design"]:
+        files = apply_edits(table["name"], table.get("edit", []), _whole_system())
+        if table.get("starter"):
+            files["shop.c"] = (ROOT / "starter/shop.c").read_text("utf-8")
+        source = files.get("shop.c") or whole("shop.c")
+        files["shop.c"] = _with_settings(source, table.get("settings", {}))
+        designs.append(Design(table["name"], files, table.get("meets_goal")))
+    return designs
+
+
+def _run(*command: str | Path) -> None:
+    subprocess.run(command, cwd=ROOT, check=True, stdout=subprocess.DEVNULL)
+
+
+def build(design: Design) -> list[str | Path]:
+    """Builds a design, and returns the command that plays a day with it."""
+    folder = FOLDER / design.slug
+    (ROOT / folder).mkdir(parents=True, exist_ok=True)
+    for name, text in design.files.items():
+        (ROOT / folder / name).write_text(text, "utf-8")
+    inputs = [
+        folder / name
+        if name in design.files
+        else Path("build/reference", name).with_suffix(".o")
+        for name in sorted(LAB.sources, key=lambda name: name not in design.files)
+    ]
+    _run("sh", "build/kit/build-host.sh", "build/kit", folder / "out", LAB.id, *inputs)
+    program = REFERENCE_PROGRAM
+    if design.files.keys() - set(LAB.sources):
+        program = Path("build/hosts", str(folder).replace("/", "_"), "lab5-shop-own")
+        _run("env", "MAKEFLAGS=", "make", "-s", f"SRC={folder}", program)
+    return [program, f"--shop={folder}/out/host", f"--lab={LAB.path}"]
+
+
+def play(command: list[str | Path], seed: int, day: str = "full") -> Scorecard:
+    with tempfile.TemporaryDirectory() as out:
+        _run(*command, f"--seed={seed}", f"--day={day}", f"--out={out}", "--traces=0")
+        scorecard: Scorecard = json.loads(Path(out, "scorecard.json").read_bytes())
+    return scorecard

@@ -1,0 +1,64 @@
+"""Checks the designs of ladder.toml on one seed. `make bench-shop` tries twenty."""
+
+from functools import cache
+
+import pytest
+
+from tests.verdicts.shops import designs
+from tests.verdicts.workbench import THOROUGH
+
+LADDER = {design.name: design for design in designs.ladder()}
+# The other designs that must miss the goal are mutants too, or are tested below.
+QUICK = ("the starter", "every call to every replica")
+
+pytestmark = pytest.mark.xdist_group("ladder")
+
+
+@cache
+def scorecard(name):
+    return designs.play(designs.build(LADDER[name]), seed=1)
+
+
+def count(name, rule):
+    return scorecard(name)["goal"][rule]["count"]
+
+
+@pytest.mark.parametrize(
+    "name",
+    [n for n in LADDER if LADDER[n].meets_goal is not None] if THOROUGH else QUICK,
+)
+def test_design_meets_or_misses_the_goal(name):
+    assert scorecard(name)["meets_goal"] == LADDER[name].meets_goal
+
+
+def test_the_reference_meets_the_goal_with_a_margin():
+    card = scorecard("the reference")
+    assert all(2 * rule["count"] <= rule["limit"] for rule in card["goal"].values())
+    assert card["figures"]["p999_ms"] < card["deadline_ms"] / 2
+
+
+def test_the_starter_is_correct_and_is_told_why_it_misses():
+    assert count("the starter", "lost") == count("the starter", "invented") == 0
+    causes = [cause["name"] for cause in scorecard("the starter")["causes"]]
+    assert causes[:3] == ["down", "paused", "slow"]
+
+
+def test_sending_to_every_replica_is_explained_as_overload():
+    card = scorecard("every call to every replica")
+    assert card["causes"][0]["name"] in ("overload", "collapse")
+
+
+def test_a_weak_detector_causes_misses():
+    name = "`detector.c` never suspects a node"
+    assert count(name, "missed") > 10 + count("the reference", "missed")
+    assert scorecard(name)["causes"][0]["name"] == "quorum"
+
+
+def test_a_weak_handoff_keeps_the_store_from_converging():
+    assert scorecard("the reference")["figures"]["convergence_ms"] < 5000
+    card = scorecard("`handoff.c` never starts a round")
+    assert card["figures"]["convergence_ms"] is None
+
+
+def test_a_weak_cart_loses_items():
+    assert count("`cart.c` keeps only the first sibling", "lost") > 0
