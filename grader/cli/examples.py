@@ -105,8 +105,8 @@ def _create_empty(out: Path) -> None:
 
 
 def _files(folder: Path, names: Sequence[str]) -> dict[str, str]:
-    all_names = with_split(folder, names)
-    return {name: (folder / name).read_text("utf-8") for name in all_names}
+    paths = with_split(folder, names)
+    return {name: path.read_text("utf-8") for name, path in paths.items()}
 
 
 def _attacks(lab: Lab, root: Path, every: bool) -> list[Path]:

@@ -45,7 +45,8 @@ def assumed_edition(text: bytes, lab: Lab) -> int:
 
 @cache
 def _reference_texts() -> frozenset[bytes]:
-    return frozenset(path.read_bytes() for path in ROOT.glob("solution/*.c"))
+    paths = [*ROOT.glob("solution/*.c"), *ROOT.glob("solution/provided/*.c")]
+    return frozenset(path.read_bytes() for path in paths)
 
 
 def _number(file: Candidate) -> int:

@@ -96,7 +96,7 @@ def missing_header(
         named = quoted_strings(submitted[file]).difference(split)
         missing = {header for header in named if parent_file(header, files) is not None}
         for header in required_headers(submitted[file]) if missing else ():
-            if header in missing and (ROOT / "solution" / header).is_file():
+            if header in missing and header in with_split(ROOT / "solution", files):
                 return (
                     f"{quoted(header)}, which {file} includes, is missing. Only the "
                     "core track provides it. Start from this course's package, or "
@@ -115,15 +115,9 @@ def reference_helpers(submitted: Mapping[str, bytes]) -> dict[str, bytes]:
     solution's helper files that were not submitted. Instructors submit such copies to
     check that grading works. Returns nothing if any file differs, because that file
     could then read the reference code."""
-    solution = ROOT / "solution"
-    own = {name: solution / name for name in submitted}
-    if not all(p.is_file() and p.read_bytes() == submitted[n] for n, p in own.items()):
+    names = [name for name in submitted if name in lab_file_names()]
+    paths = with_split(ROOT / "solution", names)
+    texts = {name: path.read_bytes() for name, path in paths.items() if path.is_file()}
+    if any(texts.get(name) != text for name, text in submitted.items()):
         return {}
-    all_names = with_split(
-        solution, [name for name in submitted if name in lab_file_names()]
-    )
-    return {
-        name: (solution / name).read_bytes()
-        for name in all_names
-        if name not in submitted
-    }
+    return {name: text for name, text in texts.items() if name not in submitted}

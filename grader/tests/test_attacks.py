@@ -215,11 +215,11 @@ def kit(folder: Path) -> Path:
             subprocess.run(
                 ["sh", KIT / "build-host.sh", KIT, out, lab.id, *files],
                 cwd=ROOT,
+                env=os.environ | {"PROVIDED": "solution/provided"},
                 check=True,
                 capture_output=True,
             )
-            for each in with_split(source, lab.files):
-                file = source / each
+            for file in with_split(source, lab.files).values():
                 if not (out / "compiled" / f"{file.stem}.o").exists():
                     continue  # headers have no object file
                 with file.open("rb") as text:
@@ -295,8 +295,8 @@ def grade(
         if number % interval == interval - 1 or number == len(attacks) - 1:
             reference = submissions / f"{number:02}b-reference"
             reference.mkdir()
-            for file in with_split(ROOT / "solution", lab.files):
-                shutil.copy(ROOT / "solution" / file, reference)
+            for file in with_split(ROOT / "solution", lab.files).values():
+                shutil.copy(file, reference)
     plan = scheduler.Plan(
         lab=lab,
         submissions=submissions,
@@ -532,7 +532,12 @@ def secrets() -> list[str]:
     )
     lines = [
         line.strip()
-        for path in [*ROOT.glob("solution/*.c"), *ROOT.glob("tests/*/hidden/*_test.cc")]
+        for pattern in (
+            "solution/*.c",
+            "solution/provided/*.c",
+            "tests/*/hidden/*_test.cc",
+        )
+        for path in ROOT.glob(pattern)
         for line in path.read_text("utf-8").splitlines()
     ]
     return [line for line in lines if len(line) > 40 and line not in public]

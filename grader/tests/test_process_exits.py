@@ -145,8 +145,8 @@ def test_a_large_cluster_runs_in_the_reduced_sandbox(folder: Path) -> None:
     with Slot(confine, detect(confine, "reduced"), 1, folder) as slot:
         out, results = Path("host"), folder / "results"
         names = [*lab.files, *lab.needs]
-        source = ROOT / "solution"
-        files = {n: (source / n).read_bytes() for n in with_split(source, names)}
+        paths = with_split(ROOT / "solution", names)
+        files = {name: path.read_bytes() for name, path in paths.items()}
         built = build(slot, bad_ring.KIT, lab.id, names, files, out)
         assert built.status == "ok", built.log
         judge = str(judge_path(ROOT / "build/judge", lab, "hidden"))

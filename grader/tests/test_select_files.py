@@ -303,5 +303,6 @@ def test_an_unreadable_folder_raises_oserror(course: Course, tmp_path: Path) -> 
 
 
 def test_a_provided_file_is_not_taken_for_a_renamed_lab_file(course: Course) -> None:
-    files = {"provided/ring_support.c": (ROOT / "solution/ring_support.c").read_bytes()}
+    name = "provided/ring_support.c"
+    files = {name: (ROOT / "solution" / name).read_bytes()}
     assert submit(course, files).absent

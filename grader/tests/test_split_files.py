@@ -116,8 +116,8 @@ def test_copies_of_the_reference_get_its_helper_files(course: Course) -> None:
     for lab_id in ("lab1", "lab3"):
         lab = load_lab(find_lab(lab_id))
         more = {"files": lab.files, "needs": lab.needs, "limits": lab.limits}
-        names = with_split(ROOT / "solution", lab.files)
-        files = {name: (ROOT / "solution" / name).read_bytes() for name in names}
+        paths = with_split(ROOT / "solution", lab.files)
+        files = {name: path.read_bytes() for name, path in paths.items()}
         assert len(files) > len(lab.files)
         copied = {name: files[name] for name in lab.files}
         submission = submit(course, copied, **more)
@@ -213,8 +213,8 @@ def test_the_result_lists_the_files_that_were_built(course: Course) -> None:
     lab = load_lab(find_lab("lab1"))
     folder = course.submissions / "ada"
     folder.mkdir(parents=True)
-    for name in with_split(ROOT / "solution", lab.files):
-        shutil.copy(ROOT / "solution" / name, folder)
+    for path in with_split(ROOT / "solution", lab.files).values():
+        shutil.copy(path, folder)
     (folder / "ring_old.c").write_text("this does not compile\n")
     plan = scheduler.Plan(lab, course.submissions, course.out, Options())
     plan = replace(plan, pytest_args=("-k", "LoadEfficiency or LoadImbalance"))
@@ -235,8 +235,9 @@ def test_student_page_lists_helper_files(course: Course) -> None:
 
 def test_gradescope_package_includes_reference_helpers(tmp_path: Path) -> None:
     """Only files from earlier labs are packaged, for students who lack their own."""
-    for name in ("ring.c", "ring_walk.c", "ring_walk.h", "quorum_x.c", "quorum.c"):
-        (tmp_path / "solution").mkdir(exist_ok=True)
+    (tmp_path / "solution/provided").mkdir(parents=True)
+    ring = ("ring.c", "ring_walk.c", "provided/ring_walk.h")
+    for name in (*ring, "quorum.c", "provided/quorum_x.c"):
         (tmp_path / "solution" / name).write_text("")
     lab = replace(load_lab(find_lab("lab2")), needs=("ring.c",))
     found = {path.name for path in files_of_package([lab], tmp_path)}

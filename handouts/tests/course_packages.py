@@ -80,7 +80,7 @@ class Package:
 
 def solution(name: str, lab: Lab | None = None) -> str:
     """Returns a finished starter, which uses the provided files if `lab` has them."""
-    split = with_split(ROOT / "solution", [name])[1:]
+    split = list(with_split(ROOT / "solution", [name]))[1:]
     if lab and split and split[0] in starter.provided_files(lab):
         return (ROOT / "solution" / name).read_text("utf-8")
     return whole(name)

@@ -235,10 +235,12 @@ def test_a_leaked_secret_fails_the_build(lab: Lab, tmp_path: Path, text: str) ->
         package.write(lab, {}, tmp_path / "o")
 
 
-@pytest.mark.parametrize("name", ["ring_walk.c", "ring_walk.h"])
-def test_split_solution_files_are_withheld(lab: Lab, tmp_path: Path, name: str) -> None:
+@pytest.mark.parametrize("file", ["ring_walk.c", "provided/ring_walk.h"])
+def test_split_solution_files_are_withheld(lab: Lab, tmp_path: Path, file: str) -> None:
+    name = Path(file).name
     line = "static int walk_from_the_first_token(const struct ring *ring);"
-    (tmp_path / "solution" / name).write_text(f"{line}\n", encoding="utf-8")
+    (tmp_path / "solution/provided").mkdir()
+    (tmp_path / "solution" / file).write_text(f"{line}\n", encoding="utf-8")
     found = members(package.write(lab, {}, tmp_path / "o"))
     assert not [path for path in found if name in path]
     (tmp_path / "labs/framework/host/main.c").write_text(

@@ -15,7 +15,7 @@ import pytest
 
 from handouts.tools import package
 from handouts.tools.directives import HandoutError
-from labs.course.lab import lab_of
+from labs.course.lab import lab_of, with_split
 from labs.course.syllabus import chosen, parse
 
 HANDOUTS = Path(__file__).resolve().parents[1]
@@ -34,9 +34,8 @@ def unpacked(
         tar.extractall(folder)
     home = folder / f"dynamo-{lab_id}"
     (home / "starter").mkdir()
-    for name in lab.files:
-        for path in (ROOT / "solution").glob(f"{name.removesuffix('.c')}[._]*"):
-            shutil.copy(path, home / "starter")
+    for path in with_split(ROOT / "solution", lab.files).values():
+        shutil.copy(path, home / "starter")
     # Simulate a machine without a C++ compiler.
     (folder / "bin").mkdir()
     for tool in ("g++", "c++"):

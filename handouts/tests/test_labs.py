@@ -85,7 +85,7 @@ def test_no_file_reveals_a_hidden_test(packed: dict[str, bytes]) -> None:
 
 
 @pytest.mark.parametrize(
-    "file", sorted(p.name for p in (ROOT / "solution").glob("*.c"))
+    "file", sorted(p.name for p in ROOT.glob("solution/**/*.c") if p.name != "ping.c")
 )
 def test_a_leaked_solution_line_is_detected(lab: Lab, file: str) -> None:
     all_lines = package.solution_lines(lab_of("lab1"))
@@ -106,7 +106,8 @@ def test_reference_objects_are_stripped(tmp_path: Path) -> None:
         assert not [name for name in own if name.encode() in named]
     built = tmp_path / "ring.o"
     ring = "solution/ring.c"
-    command = ["gcc", "-g", "-Ilabs/include", "-c", ring, "-o", str(built)]
+    command = ["gcc", "-g", "-Ilabs/include", "-Isolution/provided"]
+    command += ["-c", ring, "-o", str(built)]
     subprocess.run(command, cwd=ROOT, check=True)
     with pytest.raises(HandoutError, match="without debug information"):
         package.write(lab, package.reference_objects(lab, tmp_path), tmp_path / "out")

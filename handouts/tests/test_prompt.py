@@ -34,8 +34,8 @@ def sources(name, lab, changed):
     files in `changed` replaced."""
     folder = ROOT / "build/prompt-tests" / name
     folder.mkdir(parents=True, exist_ok=True)
-    for file in with_split(SOLUTION, lab_of(lab).files):
-        shutil.copy(SOLUTION / file, folder)
+    for path in with_split(SOLUTION, lab_of(lab).files).values():
+        shutil.copy(path, folder)
     for file, text in changed.items():
         (folder / file).write_text(text)
     return folder.relative_to(ROOT)

@@ -59,7 +59,7 @@ def test_handouts_link_to_headers_except_in_print(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    "target", ["labs/include/dynamo/ring.h#nowhere", "solution/ring_support.h"]
+    "target", ["labs/include/dynamo/ring.h#nowhere", "solution/provided/ring_support.h"]
 )
 def test_a_dead_link_to_a_header_fails_the_build(target: str) -> None:
     with pytest.raises(HandoutError, match="#nowhere|students do not get"):

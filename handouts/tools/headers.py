@@ -19,7 +19,7 @@ FUNCTION = re.compile(
 )
 # Matches the URL of a link from a handout to a header.
 LINK = re.compile(
-    r"\.\./(?:labs/include(?:/dynamo)?|labs/provided|solution)/"
+    r"\.\./(?:labs/include(?:/dynamo)?|labs/provided|solution(?:/provided)?)/"
     r"(?P<name>[\w/]+\.(?:h|def))(?:#(?P<anchor>[\w-]+))?"
 )
 

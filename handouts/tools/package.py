@@ -297,9 +297,10 @@ def solution_lines(lab: Lab) -> dict[str, str]:
     """Maps each distinctive line of any lab's solution to the name of its file. Lines
     that also occur in starter code or in the library are excluded."""
 
-    def lines(folder: str) -> dict[str, str]:
+    def lines(*folders: str) -> dict[str, str]:
         return {
             line: path.name
+            for folder in folders
             for path in sorted((lab.root / folder).glob("*.[ch]"))
             for line in distinctive_lines(path.read_text(encoding="utf-8"))
         }
@@ -310,7 +311,7 @@ def solution_lines(lab: Lab) -> dict[str, str]:
         given += " " + collapse_whitespace(path.read_text(encoding="utf-8"))
     return {
         line: name
-        for line, name in lines("solution").items()
+        for line, name in lines("solution", "solution/provided").items()
         if line not in in_starter and line not in given
     }
 
@@ -477,12 +478,15 @@ def single_mutant_toml(mutant: mutants.Mutant) -> bytes:
 
 
 def reference_sources(lab: Lab) -> dict[str, bytes]:
-    """Returns the reference solution and the flaws of the lab's puzzles, by path."""
+    """Returns the reference solution and the flaws of the lab's puzzles, by path.
+
+    Split files go next to the files that include them, so that the solution also builds
+    on the full track, which has no provided files."""
     solution = lab.root / "solution"
-    found = {
-        f"{SELF_STUDY_FOLDER}/{path.relative_to(solution)}": path.read_bytes()
-        for path in solution.rglob("*.[ch]")
-    }
+    found = {}
+    for path in solution.rglob("*.[ch]"):
+        name = path.relative_to(solution).as_posix().removeprefix("provided/")
+        found[f"{SELF_STUDY_FOLDER}/{name}"] = path.read_bytes()
     for puzzle in map(puzzles.load, puzzles.paths(lab).values()):
         if puzzle.mutant:
             mutant = mutants.load_mutant(lab.id, puzzle.mutant, lab.root)

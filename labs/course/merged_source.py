@@ -48,9 +48,10 @@ def whole(file: str, root: Path = ROOT) -> str:
     folder = root / (
         SELF_STUDY_FOLDER if (root / ".self-study").exists() else "solution"
     )
-    names = [name for name in with_split(folder, [file]) if name.endswith(".c")]
-    text = "\n".join((folder / name).read_text("utf-8") for name in names)
-    text = inline_headers(text, folder, lambda each: _PROTOTYPE.sub("static ", each))
+    paths = with_split(folder, [file]).values()
+    text = "\n".join(path.read_text("utf-8") for path in paths if path.suffix == ".c")
+    for home in (folder, folder / "provided"):
+        text = inline_headers(text, home, lambda each: _PROTOTYPE.sub("static ", each))
     return text + EDITION_COMMENT
 
 

@@ -1,9 +1,9 @@
 """Selects the starter and the provided code of a file for a lab's track and parts.
 
-  solution/NAME.c        what students write on the core track
-  solution/NAME_*.[ch]   provided to them if their starter includes one of these headers
-  starter/NAME.c         the starter, whose first comment names the file's part
-  starter/core/NAME.c    the core track's starter, if it differs
+  solution/NAME.c                 what students write on the core track
+  solution/provided/NAME_*.[ch]   provided if the starter includes one of these headers
+  starter/NAME.c                  the starter, whose first comment names the file's part
+  starter/core/NAME.c             the core track's starter, if it differs
 
 In a file with several parts, headings such as /* ---- Part B: ... ---- */ divide the
 text into sections. If a course omits some of those parts, students get the core starter
@@ -103,11 +103,12 @@ def partly_solved(lab: Lab, name: str, parts: Collection[str]) -> str:
     return starter_of(replace(lab, track="core", parts=rest), name)
 
 
-def _provided_with(lab: Lab, name: str) -> list[str]:
-    """Returns the names of the files in solution/ that a starter builds on."""
-    split = with_split(lab.root / "solution", [name])[1:]
+def _provided_with(lab: Lab, name: str) -> dict[str, Path]:
+    """Returns the files of the solution that a starter builds on, by name."""
+    split = with_split(lab.root / "solution", [name])
+    del split[name]
     text = _starter_path(lab, name).read_text("utf-8") if split else ""
-    return split if any(f'#include "{each}"' in text for each in split) else []
+    return split if any(f'#include "{each}"' in text for each in split) else {}
 
 
 def stores_of(lab: Lab) -> list[Lab]:
@@ -122,16 +123,15 @@ def stores_of(lab: Lab) -> list[Lab]:
 def provided_files(lab: Lab) -> dict[str, bytes]:
     """Returns the provided files by name, including those that a student's files from
     earlier labs may need."""
-    solution = lab.root / "solution"
-    if not solution.is_dir():  # an autograder has only the provided files
+    if not (lab.root / "solution").is_dir():  # an autograder has only provided files
         paths = sorted((lab.root / PROVIDED / lab.id).glob("*.[ch]"))
         return {path.name: path.read_bytes() for path in paths}
     store = [name for each in stores_of(lab) for name in each.sources]
     return {
-        each: (solution / each).read_bytes()
+        each: path.read_bytes()
         for name in (*lab.sources, *store)
         if name not in lab.given
-        for each in _provided_with(lab, name)
+        for each, path in _provided_with(lab, name).items()
     }
 
 
@@ -154,9 +154,9 @@ def to_write(lab: Lab, name: str) -> dict[str, str]:
         first, provided = _first_part(lab, name), _provided_with(lab, name)
         pieces = [
             (part or first, text)
-            for each in with_split(solution, [name])
+            for each, path in with_split(solution, [name]).items()
             if each not in provided
-            for part, text in _sections(solution / each).items()
+            for part, text in _sections(path).items()
         ]
     texts = {
         part.id: "".join(text for owner, text in pieces if owner == part.id)

@@ -23,7 +23,7 @@ for package in build/handout/dynamo-*.tar.gz; do
             exit 1
         fi
         for file in starter/*.c; do
-            cp "$solution/$(basename "$file")" "$solution/$(basename "$file" .c)"_*.[ch] \
+            cp "$solution/$(basename "$file")" "$solution/provided/$(basename "$file" .c)"_*.[ch] \
                 starter/ 2>/dev/null || true
         done
         make test >reference.log 2>&1 || {

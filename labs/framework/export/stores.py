@@ -111,7 +111,7 @@ class Workspace:
 
     @property
     def provided(self) -> Path:
-        return self.solution if self.is_repository else Path("labs/provided")
+        return Path("solution/provided" if self.is_repository else "labs/provided")
 
     def starter(self, module: str) -> Path:
         name = f"starter/{module}.c" if self.is_repository else f"labs/starter/{module}"

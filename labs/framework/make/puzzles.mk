@@ -16,7 +16,7 @@ mutant_name = $(shell sed -n 's/^mutant = "\(.*\)"/\1/p' $(call puzzle_files,$1)
 mutant_file = $(shell grep -rlsF '[$1]' tests/solutions/mutants/*/) $(wildcard tests/solutions/mutants/*/$1.toml)
 mutant_of = $(foreach name,$(call mutant_name,$1),$(call mutant_file,$(name)))
 $(store_folder)/%.o: $$(call puzzle_files,$$*) $$(call mutant_of,$$*) labs/course/puzzle_store.py $(kit_files) \
-    $(wildcard $(solution)/*.[ch] $(F)/lib/*.[ch] labs/lab*/*.[ch]) | $(B)/deps-student $(B)/deps-step
+    $(wildcard $(solution)/*.[ch] $(solution)/provided/* $(F)/lib/*.[ch] labs/lab*/*.[ch]) | $(B)/deps-student $(B)/deps-step
 	@mkdir -p $(@D) && $(PY) -m labs.course.puzzle_store $< $@
 else
 store_folder := labs/judges/$(shell uname -m)/puzzles

@@ -2,6 +2,9 @@
 # objects instead of the sources, so they are stripped of paths, line numbers and variable
 # names.
 
+# $(call reference_sources,ring.c ...) lists these reference files and their split files.
+reference_sources = $(wildcard $(foreach n,$(basename $1),$(addprefix $(solution)/,$n.c $n_*.[ch] provided/$n_*.[ch])))
+
 # For hosts, in place of missing files from earlier labs. AddressSanitizer still checks the
 # pointers that students pass in.
 REFERENCE := $(B)/reference
@@ -12,7 +15,7 @@ $(REFERENCE)/%.o: reference_symbols := --redefine-syms=$(F)/host/compile/heap.sy
 ifneq ($(solution),)
 reference_names := $(notdir $(patsubst %.c,%.o,$(wildcard $(solution)/*.c)))
 $(foreach d,$(REFERENCE) $(J)/reference,$(reference_names:%=$d/%)): %.o: \
-    $$(wildcard $(solution)/$$(*F).c $(solution)/$$(*F)_*.[ch]) $(kit_files) | $(B)/deps-student $(B)/deps-step
+    $$(call reference_sources,$$(*F).c) $(kit_files) | $(B)/deps-student $(B)/deps-step
 	@mkdir -p $(@D) && $(PY) -m labs.course.merged_source $(*F).c >$@.$$$$.c && \
 	    gcc $(filter-out -g,$(CFLAGS)) -O2 -DNDEBUG $(reference_flags) -fno-common -fno-ident -I$(KIT)/include \
 	    -x c -c - -o $@.$$$$ <$@.$$$$.c && rm $@.$$$$.c && \

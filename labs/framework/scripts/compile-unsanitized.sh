@@ -37,7 +37,7 @@ hiding_options() { # SOURCE
 
 compile() { # SOURCE OBJECT
     hide=$(hiding_options "$1")
-    now=$flags$hide$headers$(cat "$1" "${1%/*}"/*.h 2>/dev/null | cksum)
+    now=$flags$hide$headers$(cat "$1" "${1%/*}"/*.h "${1%/*}"/provided/*.h 2>/dev/null | cksum)
     if [ ! -e "$2.o" ] || [ "$now" != "$(cat "$2.from" 2>/dev/null)" ]; then
         # A student's file may contain a leftover main function, and unused functions
         # that do not link. gcc 14 needs -fpermissive, as in build-host.sh.

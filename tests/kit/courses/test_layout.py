@@ -47,9 +47,18 @@ def test_a_solution_with_marks_still_yields_a_starter(tmp_path):
 
 def test_no_files_call_each_other_in_a_cycle(tmp_path):
     defined, used = {}, {}
-    for path in [*ROOT.glob("solution/*.c"), *ROOT.glob("labs/framework/lib/*.c")]:
+    folders = ("solution", "solution/provided", "labs/framework/lib")
+    for path in (path for folder in folders for path in ROOT.glob(f"{folder}/*.c")):
         out = tmp_path / "file.o"
-        command = ["gcc", "-Ilabs/include", "-c", path, "-o", out]
+        command = [
+            "gcc",
+            "-Ilabs/include",
+            "-Isolution/provided",
+            "-c",
+            path,
+            "-o",
+            out,
+        ]
         subprocess.run(command, cwd=ROOT, check=True)
         listing = subprocess.check_output(["nm", "-gP", out], text=True)
         symbols = dict(line.split()[:2] for line in listing.splitlines())

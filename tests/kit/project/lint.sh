@@ -45,5 +45,5 @@ shallow='-Xclang -analyzer-config -Xclang mode=shallow,max-inlinable-size=100,ma
 [ "${THOROUGH:-}" = 1 ] && shallow=
 git ls-files -co --exclude-standard 'labs/*.c' 'solution/*.c' 'grader/sandbox/confine/*.c' |
     xargs -P "$(nproc)" -n 4 sh -c 'clang-tidy --quiet "$@" -- -std=c11 -D_GNU_SOURCE \
-        -Ilabs/include -Ilabs/framework/host -Ilabs/framework -Ilabs '"$shallow"' 2>/dev/null' tidy || status=1
+        -Ilabs/include -Ilabs/framework/host -Ilabs/framework -Ilabs -Isolution/provided '"$shallow"' 2>/dev/null' tidy || status=1
 exit $status

@@ -68,7 +68,7 @@ def test_grades_a_class_in_the_working_directory(prefix: Path, tmp_path: Path) -
     course = tmp_path / "Ada's course"
     student = course / "lab 1's class" / "o'neil"
     student.mkdir(parents=True)
-    for path in (ROOT / "solution").glob("ring*"):
+    for path in (ROOT / "solution").rglob("ring*"):
         shutil.copy(path, student)
     version = run(program, "--version", cwd=course, XDG_CACHE_HOME=str(cache))
     assert version.stdout.startswith("dynamo-labs "), version.stderr

@@ -17,7 +17,7 @@ F = "labs/framework"
 LAYERS = (
     ("labs/include/",),
     ("solution/", f"{F}/base/"),
-    ("starter/",),  # core starters include the provided headers in solution/
+    ("starter/",),  # core starters include the provided headers in solution/provided/
     (f"{F}/wire/", f"{F}/store/"),
     (f"{F}/env/",),
     (f"{F}/lib/", f"{F}/host/"),
@@ -53,7 +53,7 @@ LAYERS = (
     ("tests/",),
 )
 LEVEL = {prefix: level for level, layer in enumerate(LAYERS) for prefix in layer}
-INCLUDE_PATH = ("labs/include", F, f"{F}/host", "labs", "tests")
+INCLUDE_PATH = ("labs/include", F, f"{F}/host", "labs", "tests", "solution/provided")
 
 # A module is x.h together with x.c or x.cc. These files are private parts of a module
 # that spans several files.

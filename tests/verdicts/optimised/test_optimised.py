@@ -180,7 +180,7 @@ def build(layer: Layer, lab: str, text: str, name: str) -> Path:
         kit_with(text, lab, common / "kit")
         code, output = workbench.run_build_script(
             lab_of(lab),
-            [Path("solution", file) for file in files],
+            [workbench.reference(file) for file in files],
             common,
             common / "kit",
         )
