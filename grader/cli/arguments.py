@@ -21,6 +21,7 @@ from grader.report import (
     roster_check,
     stale_marks,
     stored_roster,
+    teams,
     waivers,
 )
 from grader.report.class_results import LabResults
@@ -128,6 +129,8 @@ def remember(
             stale_marks.record_folder(setup.stored_lab, setup.out)
         if given is not None:
             stored_roster.save(setup.lab, setup.out, given, args.new_teams)
+        if args.new_teams:
+            teams.replace_recorded(setup.lab, setup.out)
         setup.save()
 
 
@@ -155,6 +158,9 @@ def read(
     for index, lab_results in enumerate(found):
         entries = [(row, row.entries[index]) for row in found.everybody]
         stale_marks.record(lab_results, entries, {r.student.file for r in confirmed})
+    found = stale_marks.withhold(found)
+    for index, lab_results in enumerate(found):
+        entries = [(row, row.entries[index]) for row in found.everybody]
         for line in lowered.update(lab_results, entries):
             print(line, file=sys.stderr)
     return found

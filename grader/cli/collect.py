@@ -41,7 +41,7 @@ def collect(args: argparse.Namespace) -> int:
     if args.export and args.export.platform == Platform.MOODLE and not args.lab:
         _select_lab(args)
     out, course_results = arguments.stored(args)
-    outdated.require_current_points(course_results)
+    outdated.check_export(course_results, args.mixed_versions)
     if args.column:
         arguments.one_lab(course_results, "--column")
     warnings = output.stale_warnings(args, course_results)

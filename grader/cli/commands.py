@@ -3,32 +3,41 @@
 from __future__ import annotations
 
 import argparse
+import json
 import os
 import platform
-import re
 import sys
 from dataclasses import replace
-from datetime import datetime
 from pathlib import Path
 from typing import Sequence
 
 from grader.cli import arguments, class_setup, installed
 from grader.cli.arguments import FAILED
 from grader.cli.class_setup import Setup
-from grader.cli.output import relative, stale_warnings, write, write_pages
+from grader.cli.output import relative, stale_warnings, warn, write, write_pages
 from grader.common.errors import GraderError
 from grader.common.paths import current_course, products
 from grader.common.text import counted, format_names, number, one_line
-from grader.report import adjustments, class_results, outdated, settings, waivers
+from grader.report import (
+    adjustments,
+    attention,
+    class_results,
+    outdated,
+    settings,
+    waivers,
+)
 from grader.report.class_results import LabResults
 from grader.report.gradebook import to_csv
 from grader.run import reference_files, scheduler
 from grader.run.judge_check import check_judges
+from grader.results.result import read_json, write_shared
 from grader.results.score import Scheme
 from labs.course.course_file import Course, due_text
 from labs.course.file_url import file_url
 from labs.course.lab import Lab, lab_of
 from labs.course.syllabus import describe_selection
+
+DUE_DATES = ".due-dates.json"  # in the website: the dates that its handouts show
 
 
 def report(args: argparse.Namespace) -> int:
@@ -125,13 +134,34 @@ def _export_for_similarity(
     print(f"{target}: {counted(len(found), 'submission')} and the starter")
 
 
+def _export_for_gradescope(course_results: Sequence[LabResults], target: Path) -> None:
+    from grader.report import gradescope_results
+
+    ungraded = []
+    for row in class_results.rows(course_results):
+        path = target / row.student.file / "results.json"
+        if row.counts:
+            write(path, gradescope_results.dump(gradescope_results.results_json(row)))
+        else:
+            path.unlink(missing_ok=True)  # an earlier export may have had a grade
+            ungraded.append(row.name)
+    if ungraded:
+        students = counted(len(ungraded), "student")
+        print(f"Skipped {students} without a grade: {format_names(ungraded)}")
+    print(target)
+
+
 def export(args: argparse.Namespace) -> int:
     out, course_results = arguments.stored(args)
     target = Path(args.to) if args.to else None
     if args.format == "similarity":
         _export_for_similarity(course_results, target)
         return 0
-    outdated.require_current_points(course_results)
+    outdated.check_export(course_results, args.mixed_versions)
+    for finding in attention.findings(course_results):
+        if finding.needs_action:
+            print(finding.text, file=sys.stderr)
+    warn(stale_warnings(args, course_results))
     if args.format == "csv":
         target = target or out / "gradebook.csv"
         data = to_csv(course_results).encode("utf-8")
@@ -141,20 +171,7 @@ def export(args: argparse.Namespace) -> int:
         target = target or out / "junit.xml"
         data = junit.to_xml(class_results.rows(course_results))
     else:
-        from grader.report import gradescope_results
-
-        target = target or out / "gradescope"
-        rows = class_results.rows(course_results)
-        for row in rows:
-            if row.counts:
-                write(
-                    target / row.student.file / "results.json",
-                    gradescope_results.dump(gradescope_results.results_json(row)),
-                )
-        ungraded = sum(not row.counts for row in rows)
-        if ungraded:
-            print(f"Skipped {counted(ungraded, 'student')} without a grade")
-        print(target)
+        _export_for_gradescope(course_results, target or out / "gradescope")
         return 0
     if args.to == "-":
         print(data.decode("utf-8"), end="")
@@ -309,26 +326,25 @@ def package_gradescope(args: argparse.Namespace) -> int:
     return 0
 
 
-def _shows_other_date(page: Path, due: datetime | None) -> bool:
-    """Returns whether a handout has been released with another due date."""
-    if not page.is_file():
-        return False
-    text = " ".join(page.read_text("utf-8", "replace").split())
-    shown = re.search(r"<p><strong>Due (\w+, \d.*?)</strong></p>", text)
-    return (shown[1] if shown else "") != (due_text(due) if due else "")
+def _release(labs: list[Lab], course: Course, out: Path) -> None:
+    """Adds labs to the website, and rebuilds released labs whose due date has moved."""
+    due = {lab_id: due_text(date) for lab_id, date in course.due.items()}
+    try:
+        shown = read_json(out / DUE_DATES) or {}
+    except GraderError:
+        shown = {}  # every handout with a due date is then rebuilt
+    for lab_id in sorted(course.labs.keys() - {lab.id for lab in labs}):
+        if (out / f"{lab_id}.html").is_file() and shown.get(lab_id) != due.get(lab_id):
+            print(f"Rebuilding {lab_id} too, to update its due date.", flush=True)
+            labs.append(class_setup.stored_lab(lab_of(lab_id), course.results(lab_id)))
+    installed.packages(labs, out, f"COURSE={course.folder}")
+    write_shared(out / DUE_DATES, json.dumps(due).encode())
 
 
 def handout(args: argparse.Namespace) -> int:
     out = Path(args.out) if args.out else products() / "handout"
     if course := current_course():
-        labs = [setup.lab for setup in _hand_out(args, course)]
-        for lab_id in sorted(course.labs.keys() - {lab.id for lab in labs}):
-            if _shows_other_date(out / f"{lab_id}.html", course.due.get(lab_id)):
-                print(f"{lab_id} has a new due date, so it is rebuilt too.", flush=True)
-                labs.append(
-                    class_setup.stored_lab(lab_of(lab_id), course.results(lab_id))
-                )
-        installed.packages(labs, out, f"COURSE={course.folder}")
+        _release([setup.lab for setup in _hand_out(args, course)], course, out)
     elif args.update:
         raise GraderError("without a course, handout freezes nothing; omit --update")
     else:

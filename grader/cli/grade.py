@@ -16,7 +16,7 @@ from grader.common.errors import GraderError
 from grader.common.paths import COMMAND, INSTALLED, current_course, products
 from grader.common.students import Source
 from grader.common.text import format_names
-from grader.report import adjustments, class_results, matching, stored_roster
+from grader.report import adjustments, class_results, matching, stored_roster, teams
 from grader.run import reference_files, scheduler, sharding
 from grader.run.progress import Tally, summary
 from grader.intake.find_submissions import find_submissions
@@ -66,7 +66,7 @@ def grade(args: argparse.Namespace) -> int:
             backend=args.backend,
         )
         sources = with_stored_names(path, found.sources)
-        sources = [sources[i] for i in selected]
+        sources = teams.with_teams([sources[i] for i in selected], lab, path)
         if share is not None:
             tallies.append(_grade_shard(plan, sources, share, args))
         else:

@@ -245,6 +245,7 @@ def parser() -> argparse.ArgumentParser:
         out=True,
     )
     _add_class_options(sub)
+    _add_mixed_versions(sub)
     declare(sub.add_argument, *BUILT)
     sub.add_argument(
         "--add",
@@ -349,6 +350,7 @@ def parser() -> argparse.ArgumentParser:
         out=True,
     )
     _add_zero_refused(sub)
+    _add_mixed_versions(sub)
     sub.add_argument("format", choices=("gradescope", "csv", "junit", "similarity"))
     sub.add_argument(
         "--to",
@@ -542,6 +544,15 @@ def _add_zero_refused(sub: argparse.ArgumentParser) -> None:
         action="store_true",
         help="give refused submissions a score of 0 (default: no grade); review them "
         "before you use this option",
+    )
+
+
+def _add_mixed_versions(sub: argparse.ArgumentParser) -> None:
+    sub.add_argument(
+        "--mixed-versions",
+        action="store_true",
+        help="export the grades even if the class was graded with different versions "
+        "of the tests or the grader",
     )
 
 

@@ -41,17 +41,20 @@ class Student:
     group: str = ""  # the team with which the student submitted
 
     @property
+    def keys(self) -> list[str]:
+        """Each identifier with its kind, starting with the most reliable one."""
+        kinds = "canvas", "participant", "id", "login", "email", "name"
+        return [f"{kind} {value}" for kind in kinds if (value := getattr(self, kind))]
+
+    @property
     def key(self) -> str:
         """The most reliable identifier, which is unique within a roster."""
-        for kind in ("canvas", "participant", "id", "login", "email", "name"):
-            if value := getattr(self, kind):
-                return f"{kind} {value}"
-        return ""
+        return next(iter(self.keys), "")
 
 
 @dataclass(frozen=True)
 class Receipt:
-    """How and when a submission was handed in, as far as the download records it."""
+    """How, when and by which team a submission was handed in, as far as known."""
 
     platform: Platform = Platform.UNKNOWN
     time: str = ""  # ISO 8601; without an offset, it is in the platform's time zone
@@ -60,6 +63,11 @@ class Receipt:
     text_only: bool = False  # the student entered text or a link instead of files
     upload: str = ""  # Canvas's ID of the newest file
     feedback: str = ""  # the path that the platform expects in a zip file of feedback
+    # The files' timestamp in the download, if there is neither a time nor an upload ID.
+    file_time: str = ""
+    # The roster's name for the team that submitted, and the keys of its members.
+    team: str = ""
+    members: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
+from datetime import datetime
 from pathlib import Path, PurePosixPath
 
 from grader.common.students import Source, Student, Upload
@@ -47,6 +48,20 @@ class Item:
             found = [Item(n, self.path, folder, prefix + n) for n, folder in children]
         kept = [i for i in found if not _JUNK.search(i.name)]
         return sorted(kept, key=lambda item: item.name)
+
+    def file_time(self) -> str:
+        """Returns a file's modification time in ISO 8601, without a time zone. For a
+        folder, returns the latest time of its topmost files, or "" if it has none."""
+        items = [self]
+        while items and all(item.is_folder for item in items):
+            items = [child for item in items for child in item.children()]
+        return max((i._modified() for i in items if not i.is_folder), default="")
+
+    def _modified(self) -> str:
+        if self.member is None:
+            return datetime.fromtimestamp(int(self.path.lstat().st_mtime)).isoformat()
+        fields = class_zip.open_zip(self.path).members[self.member].date_time
+        return "{:04}-{:02}-{:02}T{:02}:{:02}:{:02}".format(*fields)
 
     def read(self, limit: int) -> bytes:
         """Reads at most `limit` bytes of a file. May raise Refusal or OSError."""

@@ -187,6 +187,7 @@ def _source(found: list[_Parsed]) -> Source:
         feedback = feedback_name(best.pattern, best.fields)
     elif newest["participant"]:
         feedback = feedback_name(newest.pattern, newest.fields)
+    is_ordered = newest.upload.attempt or newest["upload"]
     receipt = Receipt(
         newest.pattern.platform,
         time=newest.upload.attempt,
@@ -194,6 +195,7 @@ def _source(found: list[_Parsed]) -> Source:
         text_only=not files,
         upload=newest["upload"],
         feedback=feedback,
+        file_time="" if is_ordered else max(each.item.file_time() for each in found),
     )
     problem = None if files else TEXT_ONLY
     if len({each["time"] for each in files}) > 1 and not all(

@@ -15,6 +15,7 @@ waivers             drops a test or passes it for everybody
 settings            stores waivers and the numbers of hidden tests with the results
 migrate_points      recovers the points of a class that an earlier release graded
 stored_roster       stores the roster with the results
+teams               records in each result the team that submitted it
 stored_answers      reads a student's written answers from the results folder
 visibility          decides which parts of a result a student may see
 gradebook           writes the table of all scores as CSV

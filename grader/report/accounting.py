@@ -23,6 +23,12 @@ def without_score(row: Row, entry: Entry, roster: Roster) -> Reason:
     """Explains why a student on the roster has no score."""
     if entry.adjustment.excused:
         return Reason("excused")
+    if entry.unmarked and entry.has_withheld_marks:
+        return Reason(
+            "marked for an earlier answer",
+            "Mark the new answers, or add --confirm-marks STUDENT.",
+            ", ".join(mark.title for mark in entry.unmarked),
+        )
     if entry.unmarked:
         return Reason(
             "not marked",

@@ -211,8 +211,9 @@ def _lab_findings(
     yield Finding(
         "Changed since you marked or scored it",
         [(each.row, each.text) for each in stale_marks.find(lab_results, entries)],
-        "Mark the new work, or keep these values by adding --confirm-marks STUDENT to "
-        "the report or collect command.",
+        "A student with a new answer has no total yet. Mark the new work, or keep "
+        "these values by adding --confirm-marks STUDENT to the report or collect "
+        "command.",
         needs_action=True,
     )
     yield Finding(

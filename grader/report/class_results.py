@@ -14,7 +14,7 @@ from grader.common.paths import current_course, enclosing_course, products
 from grader.common.students import Student, safe_name
 from grader.common.text import format_names
 from grader.report import adjustments as adjustments_file
-from grader.report import matching, settings, stored_roster, waivers
+from grader.report import matching, settings, stored_roster, teams, waivers
 from grader.report.adjustments import Adjustment, Adjustments
 from grader.report.directory import Directory, describe
 from grader.report.identity import first_last
@@ -34,6 +34,8 @@ from labs.course.lab import ROOT, Lab, Test, total
 
 # A student's result, paired with any newer attempt that has no grade.
 Pair = tuple[Result, Optional[Result]]
+# A student's rows in the roster and the name of the result, which identify an entry.
+EntryKey = tuple[tuple[int, ...], str]
 
 
 @dataclass(frozen=True)
@@ -46,6 +48,8 @@ class LabResults:
     adjustments: Adjustments = field(default_factory=Adjustments)
     waivers: Waivers = field(default_factory=dict)
     folder: Path = Path()
+    # The entry and table of each mark that must not count (see stale_marks.py).
+    withheld: frozenset[tuple[EntryKey, str]] = frozenset()
 
     @property
     def results(self) -> list[Result]:
@@ -111,6 +115,10 @@ class Entry:
     @property
     def lab(self) -> Lab:
         return self.scheme.lab
+
+    @property
+    def key(self) -> EntryKey:
+        return self.lines, self.result.student.file if self.result else ""
 
     @property
     def written_work(self) -> Result | None:
@@ -202,7 +210,11 @@ class Entry:
 
     @property
     def has_marks(self) -> bool:
-        return any(mark.value is not None for mark in self.marks)
+        return any(mark.typed is not None for mark in self.marks)
+
+    @property
+    def has_withheld_marks(self) -> bool:
+        return any(mark.withheld is not None for mark in self.marks)
 
     @property
     def adjustment_notes(self) -> list[str]:
@@ -356,10 +368,11 @@ def read_leniently(lab: Lab, out: Path) -> CourseResults:
 
 def with_decisions(lab: Lab, out: Path, pairs: list[Pair]) -> LabResults:
     """Combines results with the roster and the decisions that are stored in `out`."""
+    roster = stored_roster.load(lab, out)
     return LabResults(
         lab,
         pairs,
-        stored_roster.load(lab, out),
+        roster and teams.applied(roster, (result for result, _ in pairs)),
         adjustments_file.load(out),
         waivers.updated(lab, settings.load(out).waivers, {}),
         out,
@@ -484,6 +497,25 @@ def _with_shared_marks(entries: list[Entry]) -> list[Entry]:
     ]
 
 
+def _with_withheld_marks(entry: Entry, lab_results: LabResults) -> Entry:
+    marks = tuple(
+        replace(mark, value=None, withheld=mark.value)
+        if (entry.key, mark.table) in lab_results.withheld
+        else mark
+        for mark in entry.marks
+    )
+    return replace(entry, marks=marks)
+
+
+def _entries(lab_results: LabResults, people: list[Person], index: int) -> list[Entry]:
+    """Returns each student's entry for one lab."""
+    entries = [_entry(lab_results, person, index) for person in people]
+    entries = _with_shared_marks(_with_teams(entries))
+    if lab_results.withheld:
+        return [_with_withheld_marks(entry, lab_results) for entry in entries]
+    return entries
+
+
 def _unique_file(student: Student, taken: set[str]) -> str:
     """Returns a name for a student's page. If the student has no submission of their
     own, the page is named after one of their identifiers."""
@@ -506,12 +538,7 @@ def _everybody(course_results: Sequence[LabResults]) -> list[Row]:
             for each in course_results
         ]
     )
-    columns = [
-        _with_shared_marks(
-            _with_teams([_entry(lab_results, person, index) for person in people])
-        )
-        for index, lab_results in enumerate(course_results)
-    ]
+    columns = [_entries(each, people, i) for i, each in enumerate(course_results)]
     students = {person: person.student for person in people}
     names = Counter(first_last(student.name) for student in students.values())
     taken: set[str] = set()

@@ -17,7 +17,7 @@ from decimal import ROUND_HALF_UP, Decimal
 from grader.common.errors import GraderError
 from grader.common.students import Platform
 from grader.common.text import FORMULA_STARTS, format_names, number
-from grader.report import class_results, roster_formats, stale_marks
+from grader.report import class_results, roster_formats
 from grader.report.accounting import Reason, without_score
 from grader.report.class_results import Entry, LabResults, Row
 from grader.report.directory import Directory
@@ -42,10 +42,6 @@ from grader.results.score import scaled
 from labs.course.lab import Lab
 
 EVERYBODY = "all"  # the value of --overwrite that selects every student
-OUTDATED_MARK = Reason(
-    "not exported because of an outdated mark",
-    "Mark the new answers, or add --confirm-marks STUDENT.",
-)
 
 
 @dataclass(frozen=True)
@@ -254,18 +250,11 @@ class _Writer:
         assert stored is not None
         # The stored copy has the same students, but lacks the export's other rows.
         exported = dict(zip(stored.students, self.roster.students))
-        stale = {
-            each.row.student.file: each.text
-            for each in stale_marks.find(lab_results, entries)
-            if each.blocks_export
-        }
         for row, entry in entries:
             new = self.new_value(entry, row.name, maximum) if entry.lines else ""
             for line in entry.lines:
                 reason: Reason | None
-                if entry.score is not None and row.student.file in stale:
-                    reason = OUTDATED_MARK._replace(detail=stale[row.student.file])
-                elif new:
+                if new:
                     reason = self.write(exported[line], index, new, row.name, written)
                 else:
                     cell = self.roster.rows[exported[line]][index]

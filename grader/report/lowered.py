@@ -2,12 +2,15 @@
 
 Each copy of a results folder has its own snapshot of the grades, which git ignores.
 Changes that come from an edited file or from a colleague are therefore reported too.
+A new clone has no snapshot, and starts from a log of changes that all copies share.
+Each batch of changes gets a new file, so that two copies never conflict.
 """
 
 from __future__ import annotations
 
 import json
 import os
+import secrets
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import NamedTuple
@@ -20,6 +23,7 @@ from grader.results.result import read_json, write_shared
 from labs.course.lab import Lab
 
 SNAPSHOT = ".local/grades.json"
+LOG = ".grade-log"
 
 
 class Grade(NamedTuple):
@@ -89,35 +93,55 @@ def _keys(row: Row) -> Iterator[str]:
             yield f"{kind} {value}"
 
 
-def _load(path: Path) -> dict[str, Grade]:
+def _load(paths: Sequence[Path]) -> dict[str, Grade]:
+    """Reads a snapshot, or replays the files of the log. Null removes a grade."""
     try:
-        return {key: Grade(*each) for key, each in (read_json(path) or {}).items()}
+        rows = {k: row for path in paths for k, row in (read_json(path) or {}).items()}
+        return {key: Grade(*row) for key, row in rows.items() if row is not None}
     except (GraderError, TypeError):
-        return {}  # the next snapshot replaces the damaged one
+        return {}  # a damaged file must not stop the grading
+
+
+def _log_files(out: Path) -> list[Path]:
+    return sorted((out / LOG).glob("[0-9]*.json"))
+
+
+def _save(out: Path, grades: dict[str, Grade]) -> None:
+    write_shared((out / SNAPSHOT).with_name(".gitignore"), b"*\n")
+    write_shared(out / SNAPSHOT, json.dumps(grades).encode())
+    files = _log_files(out)
+    logged = _load(files)
+    changed = [key for key in logged | grades if logged.get(key) != grades.get(key)]
+    if changed:
+        path = out / LOG / f"{len(files):05}-{secrets.token_hex(4)}.json"
+        write_shared(path, json.dumps({k: grades.get(k) for k in changed}).encode())
 
 
 def update(lab_results: LabResults, entries: Sequence[tuple[Row, Entry]]) -> list[str]:
     """Takes a new snapshot, and returns a line for each grade that has fallen."""
-    path, waivers = lab_results.folder / SNAPSHOT, json.dumps(lab_results.waivers)
-    before, after, lines = _load(path), {}, []
+    out, waivers = lab_results.folder, json.dumps(lab_results.waivers)
+    snapshot = _load([out / SNAPSHOT])
+    before, after, lines = snapshot or _load(_log_files(out)), {}, []
     for row, entry in entries:
         old = next(filter(None, map(before.get, _keys(row))), None)
         new = _grade(entry, waivers)
         if old and new.author in lab_results.with_other_points:
             new = old  # the new grade is unknown until the regrade
+        if old and entry.has_withheld_marks and new.code == old.code:
+            new = old  # the new total is unknown until the new answer is marked
         if new.code is not None:
             after[next(_keys(row))] = new
         if old and old != new and not entry.adjustment.excused:
             if fall := _fall(old, new):
                 lines.append(f"Lowered in {entry.lab.id}: {one_line(row.name)}, {fall}")
-    if after != before and os.access(lab_results.folder, os.W_OK):
-        write_shared(path.with_name(".gitignore"), b"*\n")
-        write_shared(path, json.dumps(after).encode())
+    if after != snapshot and os.access(out, os.W_OK):
+        _save(out, after)
     return lines
 
 
 def ensure_snapshot(lab: Lab, out: Path) -> None:
-    """Takes the first snapshot of a new clone, or of an earlier release's folder."""
-    if (out / "results").is_dir() and not (out / SNAPSHOT).exists():
+    """Takes the first snapshot of an earlier release's folder."""
+    has_grades = (out / SNAPSHOT).exists() or _log_files(out)
+    if (out / "results").is_dir() and not has_grades:
         found = class_results.read_leniently(lab, out)
         update(found[0], [(row, row.entries[0]) for row in found.everybody])

@@ -41,6 +41,12 @@ class Mark:
     default: float | None = None  # the value for students without a line
     answer: str = field(default="", compare=False)  # the code in the marker's line
     stale: bool = field(default=False, compare=False)  # that answer has been replaced
+    withheld: float | None = None  # a value that does not count until it is confirmed
+
+    @property
+    def typed(self) -> float | None:
+        """The value that the marker gave, whether or not it counts."""
+        return self.withheld if self.value is None else self.value
 
     @property
     def title(self) -> str:

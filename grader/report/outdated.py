@@ -142,13 +142,29 @@ def warning(old: Outdated, out_dir: Path) -> Advice:
     )
 
 
-def require_current_points(course_results: Sequence[LabResults]) -> None:
-    """Stops an export of scores that are neither the old grades nor the new ones."""
+def _is_partly_regraded(lab_results: LabResults) -> bool:
+    """Returns whether this grader has used other tests or code for a part of the class.
+    A class that only earlier graders have graded is finished, and keeps its grades."""
+    grades = (r for r in lab_results.results if r.status == Status.GRADED)
+    versions = {(result.grader, result.lab_version) for result in grades}
+    return len(versions) > 1 and version.grader_version() in dict(versions)
+
+
+def check_export(course_results: Sequence[LabResults], mixed_versions: bool) -> None:
+    """Stops an export of scores that are neither the old grades nor the new ones, and,
+    unless `mixed_versions` is set, of grades that are not comparable to each other."""
     for each in course_results:
+        flags = class_results.flags([each.lab], each.folder)
+        regrade = shlex.join([*COMMAND, "regrade", *flags])
         if each.with_other_points:
-            flags = class_results.flags([each.lab], each.folder)
             raise GraderError(
                 f"the grades for {each.lab.label} are out of date, because its points "
-                "have changed, so nothing was exported; first run: "
-                + shlex.join([*COMMAND, "regrade", *flags])
+                f"have changed, so nothing was exported; first run: {regrade}"
+            )
+        if not mixed_versions and _is_partly_regraded(each):
+            raise GraderError(
+                f"some grades for {each.lab.label} are out of date, because the class "
+                "was graded with different versions of the tests or the grader, so "
+                "nothing was exported. To export the grades as they are, add "
+                f"--mixed-versions. Otherwise, first run: {regrade}"
             )

@@ -11,6 +11,7 @@ from __future__ import annotations
 import os
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from hashlib import sha256
 from pathlib import Path
 from typing import NamedTuple
@@ -18,7 +19,7 @@ from typing import NamedTuple
 from grader.common.errors import GraderError, StoreError
 from grader.common.text import number
 from grader.report import adjustments, class_results, json_lines, marks
-from grader.report.class_results import Entry, LabResults, Row
+from grader.report.class_results import CourseResults, Entry, LabResults, Row
 from grader.results import attempts, file_store
 from labs.course import questions
 from labs.course.lab import Lab
@@ -50,7 +51,7 @@ class Stale(NamedTuple):
         return f"{self.table} = {self.value:g}; {self.change}"
 
     @property
-    def blocks_export(self) -> bool:
+    def is_withheld(self) -> bool:
         """Whether the mark is known to be for an answer that no longer counts."""
         return self.change in (NEW_ANSWER, OTHER_CODE)
 
@@ -69,11 +70,11 @@ def _current(row: Row, entry: Entry) -> Iterator[Record]:
     answers = written.answers if written else ""
     attachments = " ".join(sorted(written.attachments.values())) if written else ""
     for mark in entry.marks:
-        if mark.value is not None and mark.table == marks.CHECKOFF:
-            yield Record(who, mark.table, mark.value, code)
-        elif mark.value is not None:
+        if mark.typed is not None and mark.table == marks.CHECKOFF:
+            yield Record(who, mark.table, mark.typed, code)
+        elif mark.typed is not None:
             basis = answers, attachments, *_question(entry.lab, mark.table)
-            yield Record(who, mark.table, mark.value, *basis)
+            yield Record(who, mark.table, mark.typed, *basis)
 
 
 def _question(lab: Lab, table: str) -> tuple[str, str]:
@@ -197,3 +198,16 @@ def find(lab_results: LabResults, entries: Sequence[tuple[Row, Entry]]) -> list[
             change = NEW_ANSWER if NEW_ANSWER in changes else changes[-1]
             found.append(Stale(row, now.table, now.value, change))
     return found
+
+
+def withhold(course_results: CourseResults) -> CourseResults:
+    """Returns results in which the marks for replaced answers count as missing, so that
+    no gradebook, export or report has a total that includes them."""
+    labs = []
+    for index, each in enumerate(course_results):
+        entries = [(row, row.entries[index]) for row in course_results.everybody]
+        stale = (mark for mark in find(each, entries) if mark.is_withheld)
+        keys = frozenset((mark.row.entries[index].key, mark.table) for mark in stale)
+        labs.append(replace(each, withheld=keys))
+    # Keep the cached rows if nothing changes.
+    return CourseResults(labs) if any(e.withheld for e in labs) else course_results

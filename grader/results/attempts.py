@@ -2,6 +2,7 @@
 
 The platform's time or upload number decides. Moodle and plain folders have neither, so
 a result also lists the fingerprints of the attempts in the order of their arrival.
+An old Moodle download that was never graded is recognized by its files' timestamps.
 """
 
 from __future__ import annotations
@@ -57,7 +58,10 @@ def is_older(one: Result, other: Result) -> bool:
     elif one.folder and one.folder == other.folder and not one.receipt.platform:
         return False  # a hand-made folder was edited in place
     attempt, (*earlier, latest) = _seen(one)[-1], _seen(other)
-    return not _is_same(attempt, latest) and any(_is_same(attempt, e) for e in earlier)
+    if _is_same(attempt, latest):
+        return False
+    has_older_files = "" < one.receipt.file_time < other.receipt.file_time
+    return has_older_files or any(_is_same(attempt, each) for each in earlier)
 
 
 def has_several_answers(result: Result) -> bool:

@@ -364,7 +364,8 @@ def _parse_student(table: dict[str, Any]) -> Student:
 
 def _parse_receipt(table: dict[str, Any]) -> Receipt:
     receipt = Receipt(**table)
-    return replace(receipt, platform=Platform.lenient(receipt.platform))
+    platform = Platform.lenient(receipt.platform)
+    return replace(receipt, platform=platform, members=tuple(receipt.members))
 
 
 def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:

@@ -138,9 +138,10 @@ class Term:
             n: t.encode() for a in latest for n, t in self.files(lab, a, latest[a])
         }
         folder = write_files(Path(f"../download{self.serial}"), files)
+        for name in files:  # the downloads are a day apart
+            os.utime(folder / name, (86400 * self.serial,) * 2)
         self.downloads[lab].append((folder, dict(latest)))
-        # The order of Moodle's downloads is known only once they have been graded.
-        if self.platform == "Moodle" or self.random.random() < 0.5:
+        if self.random.random() < 0.5:
             self.grade(lab, -1)
 
     def grade(self, lab, first=0):

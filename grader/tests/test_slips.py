@@ -71,6 +71,19 @@ def test_an_older_attempt_counts_only_on_request(run, fall, old, new):
     assert "Arden, Mia, from 100/100 to 0/100 (another attempt" in output
 
 
+def test_an_older_moodle_download_is_recognized_without_having_been_graded(run, fall):
+    def moodle_zip(day, text):
+        name = "Mia Arden_8_assignsubmission_file/lab1/ring.c"
+        with zipfile.ZipFile(f"../{day}.zip", "w") as archive:
+            archive.writestr(zipfile.ZipInfo(name, (2030, 10, day, 12, 0, 0)), text)
+        return "grade", f"../{day}.zip", "--lab=lab1", "--no-report"
+
+    run(*moodle_zip(8, GOOD))
+    assert "later attempt is already stored" in run(*moodle_zip(1, BROKEN))
+    assert "later attempt" not in run(*moodle_zip(2, GOOD))
+    assert "from 100/100 to 0/100" in run(*moodle_zip(9, BROKEN))
+
+
 def test_an_older_attempt_is_retried_after_a_machine_fault(run, fall):
     grade(run, {MIA.replace("500", "600"): BROKEN})
     test = re.findall(r'(?m)^"(.*)" =', (OUT / "frozen.toml").read_text())[0]
@@ -100,6 +113,17 @@ def test_teams_change_only_on_request(run, fall):
     assert cells(run, later) == ["20", "0", "0", "20"]
 
 
+def test_a_merged_result_keeps_its_team(run, fall):
+    files = {"red_11_500_ring.c": GOOD, "blue_13_501_ring.c": BROKEN}
+    grade(run, files, roster(), "--out=../theirs")
+    later = ROSTER.replace("tbello,A,Red", "tbello,A,Blue") + "New,14,,new,A,Red,"
+    assert cells(run, later, "--add=../theirs") == ["20", "20", "0", ""]
+    output = grade(run, {"red_11_600_ring.c": GOOD + b"int more;"})
+    assert "Bello, Tom (Red, now Blue)" in output
+    receipt = json.loads((OUT / "results/canvas-11.json").read_text())["receipt"]
+    assert (receipt["team"], receipt["members"]) == ("Red", ["canvas 11", "canvas 12"])
+
+
 def test_a_reassigned_login_is_ambiguous(run, fall):
     grade(run, {MIA: GOOD}, roster())
     decide("[marden]\nbonus = -50")
@@ -122,6 +146,55 @@ def test_a_mark_for_a_replaced_answer_needs_confirmation(run, fall):
     decide(f"[written.1]\npoints = 25\n{key} = 0", "marks/ana.toml")
     assert cells(run)[0] == ""
     assert cells(run, ROSTER, "--confirm-marks=marden")[0] == cells(run)[0] == "16"
+
+
+def test_no_output_counts_a_mark_for_a_replaced_answer(run, fall):
+    def outputs():
+        run("collect", "--lab=lab1")
+        run("export", "gradescope", "--lab=lab1", "--to=../out")
+        run("report", "--lab=lab1")
+        return [
+            (OUT / "gradebook.csv").read_text().splitlines()[2],
+            run("export", "csv", "--to=-"),
+            run("export", "junit", "--to=-"),
+            "".join(path.read_text() for path in Path("../out").glob("*/*.json")),
+            (OUT / "students/canvas-11.html").read_text(),
+        ]
+
+    total = re.compile(r'(,|"score" value="|"score": |>)117\b')
+    grade(run, answered(501, "No idea."), roster())
+    decide("[written.1]\npoints = 25\nmarden = 17")
+    assert all(map(total.search, outputs()))
+    grade(run, answered(601, "Two keys."))
+    assert not any(map(total.search, outputs()))
+    assert "--confirm-marks" in run("export", "csv")
+    assert "mark again; was 17 of 25" in (OUT / "answers.html").read_text()
+    decide("[written.1]\npoints = 25\nmarden = 5")
+    assert "from 117/125 to 105/125" in run("collect")
+
+
+def test_a_partly_regraded_class_is_exported_only_on_request(run, fall):
+    grade(run, {MIA: GOOD}, roster())
+    Path("../tools/kit/update").touch()
+    assert cells(run) == ["20", "", ""]
+    grade(run, {"coleivy_13_501_ring.c": GOOD})
+    for command in (["collect"], ["export", "csv"]):
+        assert "--mixed-versions" in run(*command, status=2)
+        assert "out of date" in run(*command, "--mixed-versions")
+    for path in OUT.glob("results/*.json"):  # the term is over, and the kit is updated
+        edit(path, '"grader": "', '"grader": "older ')
+    assert cells(run) == ["20", "", "20"]
+
+
+@pytest.mark.parametrize("command", [["collect"], ["regrade", "--no-report"]])
+def test_the_first_command_in_a_new_clone_reports_lowered_grades(run, fall, command):
+    grade(run, {MIA: GOOD}, roster())
+    decide("[marden]\nbonus = -10")
+    run("collect")
+    shutil.rmtree(OUT / ".local")  # git ignores this folder
+    decide("[marden]\nbonus = -30")
+    assert "Arden, Mia, from 90/100 to 70/100 (the score or bonus" in run(*command)
+    assert "Lowered" not in run(*command)
 
 
 def test_a_mark_without_a_code_is_flagged_if_there_are_two_answers(run, fall):
@@ -181,13 +254,12 @@ def test_a_moved_due_date_rebuilds_the_released_handout(run, fall, monkeypatch):
     built = []
     monkeypatch.setattr(installed, "packages", lambda labs, *_: built.append(len(labs)))
     edit(fall / "course.toml", "# due", "due")
-    template = (ROOT / "handouts/tools/template.html").read_text()
-    page = template.replace("$due$", "Monday, 30 September\n2030, 23:59")
-    write_files(fall, {"handout/lab1.html": page.encode()})
-    run("handout", "--lab=lab2")
-    edit(fall / "course.toml", "09-30", "10-07")
-    run("handout", "--lab=lab2")
-    assert built == [1, 2]
+    run("handout", "--lab=lab1")
+    write_files(fall, {"handout/lab1.html": b""})
+    for old, new in (("09-30", "09-30"), ("09-30", "10-07"), ("\ndue", "\n# due")):
+        edit(fall / "course.toml", old, new)
+        run("handout", "--lab=lab2")
+    assert built == [1, 1, 2, 2]
 
 
 def test_misplaced_marks_are_named(run, fall):

@@ -7,7 +7,7 @@ import os
 import re
 from base64 import b64encode
 from collections.abc import Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from statistics import median
 
@@ -71,7 +71,7 @@ class Author:
     def mark(self, table: str) -> str:
         """Describes the mark so far. A group has several if its members' differ."""
         own = (m for entry in self.entries for m in entry.marks if m.table == table)
-        text = "; ".join(dict.fromkeys(mark.text for mark in own))
+        text = "; ".join(dict.fromkeys(replace(m, value=m.typed).text for m in own))
         return f"mark again; was {text}" if table in self.stale else text
 
 
