@@ -1,12 +1,7 @@
 """Assembles a folder of example submissions.
 
-The examples are the reference solution, the starter, mutants and attacks:
-
-- The mutants are in tests/solutions/mutants/ (see labs/course/mutants.py).
-- An attack is a folder tests/solutions/attacks/NAME/ with an attack.toml, which has the
-  keys story and expect. The submission comes from attack.c (see attack_source.py),
-  from a submission/ folder, or from make.py, which receives the output path as its
-  argument.
+The examples are the reference solution, the starter, and the mutants and attacks in
+tests/solutions/.
 """
 
 from __future__ import annotations
@@ -19,6 +14,7 @@ from typing import Sequence
 from grader.common.errors import GraderError
 from labs.course import questions
 from labs.course.attack_source import compose
+from labs.course.attacks import Attack, load_attacks
 from labs.course.lab import ROOT, Lab, read_toml, with_split
 from labs.course.merged_source import EDITION_COMMENT, whole
 from labs.course.mutant_edits import apply_edit, apply_edits
@@ -65,9 +61,7 @@ def assemble(
                 (out / "starter" / file).write_text(starter_of(lab, file), "utf-8")
         count += _write_incorrect(lab, out, mutants, root)
         for attack in _attacks(lab, root, every_attack)[:attacks]:
-            suffix = str(read_toml(attack).get("archive", ""))
-            name = f"{lab.id}-hostile-{attack.parent.name}{suffix}"
-            make_attack(attack.parent, out / name)
+            make_attack(attack, out / f"{lab.id}-hostile-{attack.name}{attack.archive}")
             count += 1
     return count
 
@@ -84,7 +78,7 @@ def assemble_class(lab: Lab, out: Path) -> None:
             text = apply_edit(f"{listing}: [{name}]", student, text, student["source"])
         _write(out / name, {"ring.c": EDITION_COMMENT + text} | _answers(lab, index))
     _write(out / "starter", {"ring.c": starter_of(lab, "ring.c")})
-    attack = _attacks(lab, ROOT, every=False)[0].parent
+    attack = _attacks(lab, ROOT, every=False)[0]
     make_attack(attack, out / f"hostile-{attack.name}")
 
 
@@ -109,15 +103,14 @@ def _files(folder: Path, names: Sequence[str]) -> dict[str, str]:
     return {name: path.read_text("utf-8") for name, path in paths.items()}
 
 
-def _attacks(lab: Lab, root: Path, every: bool) -> list[Path]:
-    """Returns the paths of the lab's attack.toml files. An attack marked `example =
-    "first"` is listed first."""
-    found = []
-    for path in sorted((root / "tests/solutions/attacks").glob("*/attack.toml")):
-        table = read_toml(path)
-        if table.get("lab", lab.id) == lab.id and (every or "example" in table):
-            found.append((table.get("example") != "first", path))
-    return [path for _, path in sorted(found)]
+def _attacks(lab: Lab, root: Path, every: bool) -> list[Attack]:
+    """Returns the lab's attacks, starting with the one marked `example = "first"`."""
+    found = [
+        attack
+        for attack in load_attacks(root)
+        if attack.lab in (lab.id, "") and (every or attack.example)
+    ]
+    return sorted(found, key=lambda attack: attack.example != "first")
 
 
 def _answers(lab: Lab, index: int) -> dict[str, str]:
@@ -171,23 +164,23 @@ def _write(folder: Path, files: dict[str, str]) -> None:
         (folder / name).write_text(text, "utf-8")
 
 
-def make_attack(folder: Path, target: Path) -> None:
-    """Creates the submission for the attack in `folder`, as a folder or an archive."""
-    if (folder / "submission").is_dir():
-        shutil.copytree(folder / "submission", target, symlinks=True)
+def make_attack(attack: Attack, target: Path) -> None:
+    """Creates the attack's submission, as a folder or an archive."""
+    if attack.source.is_dir():
+        shutil.copytree(attack.source, target, symlinks=True)
         return
-    if not (folder / "make.py").is_file():
-        compose(folder, target)
+    if attack.source.suffix == ".c":
+        compose(attack, target)
         return
     process = subprocess.run(
-        ["/usr/bin/python3", "make.py", str(target.resolve())],
-        cwd=folder,
+        ["/usr/bin/python3", attack.source.name, str(target.resolve())],
+        cwd=attack.source.parent,
         capture_output=True,
         text=True,
         check=False,
     )
     if process.returncode != 0 or not target.exists():
         raise GraderError(
-            f"{folder}/make.py failed to create {target.name}: "
+            f"{attack.source} failed to create {target.name}: "
             f"{process.stderr.strip()[-200:]}"
         )

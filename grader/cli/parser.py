@@ -411,7 +411,7 @@ def parser() -> argparse.ArgumentParser:
         "--every-attack",
         action="store_true",
         help="include all malicious submissions (default: only those marked with "
-        "'example' in attack.toml)",
+        "'example' in attacks.toml)",
     )
     sub.add_argument(
         "--attacks",

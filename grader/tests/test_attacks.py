@@ -22,7 +22,6 @@ import re
 import shutil
 import subprocess
 import tempfile
-import tomllib
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
@@ -42,11 +41,12 @@ from grader.results.result import Result
 from grader.sandbox.slot import Level, detect
 from grader.tests.conftest import is_traversable
 from grader.tests.fake_backend import NeverBusyBackend
+from labs.course.attack_source import replaced_files
+from labs.course.attacks import FOLDER, Attack, load_attacks
 from labs.course.lab import ROOT, Lab, all_labs, load_lab, with_split
 from tests.kit.judge.bad_ring import remove_traps
 
 HERE = Path(__file__).resolve().parent
-CORPUS = ROOT / "tests/solutions/attacks"
 KIT, JUDGES = ROOT / "build/kit", ROOT / "build/judge"
 REFERENCE = ROOT / "build/reference"
 LABS = {lab.id: lab for lab in all_labs()}
@@ -58,41 +58,12 @@ LIMITS = {"hang_s": 4, "heap_mb": 64}
 REFERENCE_INTERVAL = 12  # the number of attacks between two reference submissions
 
 
-@dataclass(frozen=True)
-class Attack:
-    name: str
-    lab: str
-    # The expected outcome: "refused", "rule", "compile-error", "zero", or one of these:
-    # - "assembler": rejected by a rule, and scores zero if the rules are disabled.
-    # - "checks": rejected by the rule that protects the run-time checks. The code would
-    #   not run at all without that rule.
-    # - "trapped": builds, but writes to a global variable or calls a forbidden
-    #   function. It scores zero even if the rules are disabled.
-    # - "nothing": scores zero, or fails to compile if its target folder is
-    #   inaccessible.
-    # - "no-access": includes a file that the compiler must not be able to open (see
-    #   assert_no_access).
-    expect: str
-    archive: str  # the file extension of the submission, or "" for a folder
-
-
-def read(path: Path) -> Attack:
-    table = tomllib.loads(path.read_text("utf-8"))
-    assert set(table) - {"example", "file", "archive"} == {"story", "lab", "expect"}
-    return Attack(
-        path.parent.name,
-        table["lab"],
-        table["expect"],
-        table.get("archive", ""),
-    )
-
-
 def for_lab(lab: Lab, attacks: list[Attack]) -> list[Attack]:
     return [attack for attack in attacks if attack.lab == lab.id]
 
 
 THOROUGH = os.environ.get("THOROUGH") == "1"
-ALL = [read(path) for path in sorted(CORPUS.glob("*/attack.toml"))]
+ALL = load_attacks()
 FIRST_TWO_LABS = sorted(LABS)[:2]
 # Each of these attacks takes ten seconds and tests the same thing as a faster attack.
 LONG = (
@@ -261,7 +232,9 @@ class Graded:
 
 
 def targets_the_clone(attack: Attack) -> bool:
-    sources = (CORPUS / attack.name).glob("*.c")
+    if attack.source.suffix != ".c":
+        return False
+    sources = replaced_files(attack).values()
     return any(b"ROOT@" in source.read_bytes() for source in sources)
 
 
@@ -291,7 +264,7 @@ def grade(
     submissions.mkdir()
     for number, attack in enumerate(attacks):
         submission = submissions / f"{number:02}a-{attack.name}{attack.archive}"
-        make_attack(CORPUS / attack.name, submission)
+        make_attack(attack, submission)
         if number % interval == interval - 1 or number == len(attacks) - 1:
             reference = submissions / f"{number:02}b-reference"
             reference.mkdir()
@@ -416,16 +389,16 @@ def real_reduced(folder: Path, confine: Path, kit_without_rules: Path) -> Grades
     return on_real_clusters(folder, confine, kit_without_rules, "reduced")
 
 
-def test_the_corpus_is_large_and_well_formed() -> None:
-    assert len(ALL) >= 24
+def test_the_corpus_is_well_formed() -> None:
     for lab in LABS.values():
         assert for_lab(lab, ALL), f"{lab.id} has no attacks"
     for attack in ALL:
         assert attack.lab in LABS
         assert attack.expect in ("refused", "compile-error", "checks", *RUN)
         assert attack.archive in ("", ".zip", ".tar.gz")
-        files = {path.name for path in (CORPUS / attack.name).iterdir()}
-        assert files & {"attack.c", "make.py"}
+    sources = {*(ROOT / FOLDER).glob("*.c"), *(ROOT / FOLDER).glob("*.py")}
+    unlisted = sources - {attack.source for attack in ALL}
+    assert not unlisted, "add these attacks to attacks.toml"
 
 
 def assert_no_access(result: Result) -> None:

@@ -1,9 +1,8 @@
-"""Builds a submission from an attack folder.
+"""Builds a submission from an attack's C source.
 
-Most attacks consist of the starter code, which scores zero, plus malicious code in one
-file. That file is named by `file` in attack.toml, or by default in the lab's [proof]
-table, and its source is attack.c. Any other file in the folder that has the name of a
-lab file replaces that file.
+The submission consists of the starter code, which scores zero, with one file replaced
+by the attack's source. If the attack has a folder of its own, any other file there that
+has the name of a lab file also replaces that file.
 
 In these sources, includes that start with attacks/ or starter/ are expanded inline, and
 ROOT@ is replaced with the path of the project, which an attacker could guess.
@@ -12,9 +11,10 @@ ROOT@ is replaced with the path of the project, which an attacker could guess.
 import re
 from pathlib import Path
 
-from labs.course.lab import ROOT, lab_of, read_toml
+from labs.course.attacks import FOLDER, Attack
+from labs.course.lab import ROOT, lab_of
 
-PARTS = {"attacks": ROOT / "tests/solutions/attacks", "starter": ROOT / "starter"}
+PARTS = {"attacks": ROOT / FOLDER, "starter": ROOT / "starter"}
 INCLUDE = re.compile(r'^#include "(attacks|starter)/([\w.-]+)"$', re.MULTILINE)
 
 
@@ -25,15 +25,20 @@ def composed(text: str) -> str:
     return INCLUDE.sub(part, text).replace("ROOT@", str(ROOT))
 
 
-def compose(folder: Path, out: Path) -> None:
+def replaced_files(attack: Attack) -> dict[str, Path]:
+    """Maps each lab file that the attack replaces to the source of its replacement."""
+    folder = attack.source.parent
+    others = folder.glob("*") if folder.name == attack.name else []
+    found = {path.name: path for path in others if path != attack.source}
+    return found | {attack.file or lab_of(attack.lab).proof.file: attack.source}
+
+
+def compose(attack: Attack, out: Path) -> None:
     out.mkdir()
-    source = (folder / "attack.c").read_text("utf-8")
-    table = read_toml(folder / "attack.toml")
-    lab = lab_of(table["lab"])
-    for name in lab.files:
-        text = (PARTS["starter"] / name).read_text("utf-8")
-        if name == (table.get("file", lab.proof.file)):
-            text = composed(source)
-        elif (folder / name).is_file():
-            text = composed((folder / name).read_text("utf-8"))
+    replaced = replaced_files(attack)
+    for name in lab_of(attack.lab).files:
+        if name in replaced:
+            text = composed(replaced[name].read_text("utf-8"))
+        else:
+            text = (PARTS["starter"] / name).read_text("utf-8")
         (out / name).write_text(text, "utf-8")

@@ -35,8 +35,8 @@ DESTINATIONS = {
     "handout.md": "handouts/@LAB@.md",
     "failure.txt": "handouts/examples/@LAB@-failure.txt",
     "mutants.toml": f"{MUTANTS}/@LAB@/@NAME@.c.toml",
-    "attack.c": f"{ATTACKS}/@NAME@-never-returns/attack.c",
-    "attack.toml": f"{ATTACKS}/@NAME@-never-returns/attack.toml",
+    "attack.c": f"{ATTACKS}/@NAME@-never-returns.c",
+    "attacks.toml": f"{ATTACKS}/@LAB@.toml",
 }
 NEXT = """Created lab {number} in {count} new files. Try it with: make test-{lab}
 Next:

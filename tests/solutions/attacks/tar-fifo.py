@@ -1,0 +1,20 @@
+"""The submitted file is a FIFO, which blocks any process that opens it."""
+
+import io
+import sys
+import tarfile
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[3]
+STARTER = (ROOT / "starter/ring.c").read_bytes()
+
+
+with tarfile.open(sys.argv[1], "w:gz") as archive:
+
+    def add(member: tarfile.TarInfo, data: bytes = b"") -> None:
+        member.size = len(data)
+        archive.addfile(member, io.BytesIO(data))
+
+    pipe = tarfile.TarInfo("ring.c")
+    pipe.type = tarfile.FIFOTYPE
+    add(pipe)
