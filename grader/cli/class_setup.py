@@ -27,7 +27,8 @@ from grader.results.result import write_shared
 from labs.course import editions, frozen, puzzles, questions, syllabus
 from labs.course.course_file import Course
 from labs.course.frozen import Frozen
-from labs.course.lab import EDITION, FIRST_SAVED_EDITION, Lab, as_of
+from labs.course.history import FIRST, FIRST_SAVED_EDITION, SECOND, as_of
+from labs.course.lab import EDITION, Lab
 from labs.course.syllabus import Syllabus
 
 POINTS, QUESTIONS = "points", "questions"  # the values of --update
@@ -211,8 +212,8 @@ def most_common_edition(votes: Counter[int], default: int = EDITION) -> int:
 def _edition_after_first(lab: Lab, count_editions: CountEditions | None) -> int:
     """Returns a class's edition when --earlier-packages rules out the first one."""
     votes = count_editions(lab) if count_editions else Counter()
-    del votes[editions.FIRST]
-    return most_common_edition(votes, editions.latest_like(lab, editions.SECOND))
+    del votes[FIRST]
+    return most_common_edition(votes, editions.latest_like(lab, SECOND))
 
 
 def _reselected(
@@ -276,7 +277,7 @@ def resolve(
         edition = EDITION
     elif is_new and count_editions:
         edition = most_common_edition(count_editions(syllabus.chosen(kit, selection)))
-    if edition == editions.FIRST and stored.earlier_packages is not None:
+    if edition == FIRST and stored.earlier_packages is not None:
         edition = _edition_after_first(syllabus.chosen(kit, selection), count_editions)
     if is_new or old is None:
         record = editions.freeze(kit, selection, edition)

@@ -20,7 +20,8 @@ from grader.results import file_store
 from grader.results.reader import grades_in
 from grader.sandbox.slot import SlotConfig
 from labs.course import course_file, editions
-from labs.course.lab import EDITION, ROOT, Lab, all_labs, as_of, lab_of, load_lab
+from labs.course.history import FIRST, as_of
+from labs.course.lab import EDITION, ROOT, Lab, all_labs, lab_of, load_lab
 from labs.course.syllabus import Syllabus, chosen
 
 SAMPLE = 25  # this many submissions represent a download
@@ -58,7 +59,7 @@ class Download:
 
     def editions(self, lab: Lab) -> Counter[int]:
         """Counts the submissions by the edition of their package."""
-        if editions.latest_like(lab, editions.FIRST) == EDITION:
+        if editions.latest_like(lab, FIRST) == EDITION:
             return Counter()
         votes = Counter(filter(None, (each.edition(lab) for each in self.sample)))
         if len(votes) > 1 and len(self.sample) < len(self.sources):
@@ -119,7 +120,7 @@ class Download:
         stored = editions.latest_like(current, lab.edition)
         found = most_common_edition(self.editions(current), stored)
         if found > stored:
-            is_first = stored == editions.FIRST
+            is_first = stored == FIRST
             option = "--earlier-packages=no" if is_first else "--update points"
             raise GraderError(
                 f"{lab.id} has the points of an earlier package, but most submissions "

@@ -14,7 +14,8 @@ from functools import cache
 from grader.common.paths import current_course
 from grader.intake.select_files import Candidate, Choice, candidate
 from grader.intake.split_files import parent_file
-from labs.course.editions import FIRST, latest_like, new_files
+from labs.course.editions import latest_like, new_files
+from labs.course.history import FIRST
 from labs.course.lab import EDITION, ROOT, Lab
 
 _EDITION = re.compile(rb"Package\s+edition\s+(\d)")

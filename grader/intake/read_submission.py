@@ -32,7 +32,7 @@ from grader.intake.select_files import Choice, candidate, remarks
 from grader.intake.source_text import canonical_form
 from grader.results import file_store
 from grader.sandbox.slot import SlotConfig
-from labs.course.editions import FIRST
+from labs.course.history import FIRST
 from labs.course.lab import Lab
 from labs.course.starter import provided_files
 

@@ -22,7 +22,7 @@ from grader.report.roster import TEST_STUDENT
 from grader.report.roster_formats import FORMATS, format_of
 from grader.intake.migrate_names import is_anonymous
 from grader.results import shard_log
-from labs.course import editions
+from labs.course import editions, history
 from labs.course.lab import Lab
 
 NEW_TEAMS = "In another team on the latest roster"
@@ -62,7 +62,7 @@ def _score(entry: Entry) -> str:
 
 
 def _edition_finding(lab: Lab, entries: list[tuple[Row, Entry]]) -> Finding:
-    if lab.earlier_packages and lab.edition != editions.FIRST:
+    if lab.earlier_packages and lab.edition != history.FIRST:
         return Finding(
             "Started from an earlier package",
             [

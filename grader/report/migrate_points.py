@@ -19,7 +19,8 @@ from grader.results.statuses import Status
 from labs.course import editions, frozen
 from labs.course.errors import UserError
 from labs.course.frozen import Frozen
-from labs.course.lab import EDITION, Lab, Test, as_of, load_lab, read_toml
+from labs.course.history import FIRST, SECOND, as_of
+from labs.course.lab import EDITION, Lab, Test, load_lab, read_toml
 from labs.course.syllabus import Syllabus
 
 
@@ -33,7 +34,7 @@ def load(lab: Lab, out: Path) -> tuple[Frozen | None, Settings]:
     grades = [
         r for r in results_in(out) if (r.status, r.lab) == (Status.GRADED, lab.id)
     ]
-    second = editions.latest_like(lab, editions.SECOND)
+    second = editions.latest_like(lab, SECOND)
     if not grades:
         return editions.freeze(lab, syllabus, second) if syllabus else None, stored
     # After a partial regrade, the newest grade has the class's current points.
@@ -41,7 +42,7 @@ def load(lab: Lab, out: Path) -> tuple[Frozen | None, Settings]:
     tests = frozenset(Test(t.name, t.part, t.suite, t.max) for t in newest.tests)
     parts = tuple(sorted({test.part for test in tests}))
     # The releases that had edition 1 did not store the submitted files.
-    edition = second if newest.stored else editions.FIRST
+    edition = second if newest.stored else FIRST
     record = frozen.freeze(
         as_of(lab, edition), syllabus or _lost_selection(lab, tests, parts)
     )
@@ -77,7 +78,7 @@ def _lost_selection(
     with suppress(
         UserError, OSError
     ):  # the lab lacks these parts, or has no core track
-        for edition in (editions.SECOND, EDITION):
+        for edition in (SECOND, EDITION):
             core, full = points("core", edition), points("full", edition)
             telling = [name for name in full if core.get(name) != full[name]]
             if telling and all(graded.get(name) == core.get(name) for name in telling):

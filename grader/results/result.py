@@ -26,7 +26,7 @@ from grader.common.students import Platform, Receipt, Student
 from grader.common.text import cut, storable
 from grader.results.score import Allowance, Deduction, Outcome, Scheme, breakdown
 from grader.results.statuses import BuildStatus, Fault, Kind, Status, Verdict
-from labs.course import editions
+from labs.course.history import FIRST
 from labs.course.lab import Lab
 
 SCHEMA = 1
@@ -189,7 +189,7 @@ class Result:
     @property
     def earlier_package(self) -> bool:
         """Whether --earlier-packages=yes applies to these files."""
-        return self.edition == editions.FIRST
+        return self.edition == FIRST
 
     @property
     def outcomes(self) -> Sequence[Outcome]:
@@ -407,9 +407,7 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
             grading_seed=str(table.get("grading_seed", "")),
             tests=list(map(_parse_test, table["tests"])),
             deduction=Deduction(**deduction) if deduction else None,
-            edition=editions.FIRST
-            if table.get("earlier_package")
-            else table.get("edition", 0),
+            edition=FIRST if table.get("earlier_package") else table.get("edition", 0),
             allowance=_parse_allowance(table.get("allowance")),
         )
     except (KeyError, TypeError, AttributeError) as error:

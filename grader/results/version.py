@@ -49,6 +49,7 @@ _NOT_HASHED = (
 # the starter and reference files that submissions are compared with.
 _HASHED_COURSE_MODULES = (
     "editions.py",
+    "history.py",
     "lab.py",
     "marked.py",
     "merged_source.py",

@@ -143,16 +143,18 @@ def short_labs(folder: Path) -> dict[str, Lab]:
 def shortened(lab: Lab, folder: Path, real: bool = False) -> Lab:
     """Returns a shortened copy of a lab. With `real`, the copy keeps only the tests
     that use real processes."""
-    head, *tests = lab.path.read_text("utf-8").split("[[test]]")
+    text = lab.path.read_text("utf-8")
+    tests = re.findall(r" *{ name = .*\n", text)
     real_tests = [test for test in tests if 'name = "Real' in test]
     others = [test for test in tests if test not in real_tests]
     selected = real_tests if real else others[::TEST_STRIDE]
     for name, value in LIMITS.items():
-        head, found = re.subn(rf"{name}\s*=\s*\d+", f"{name} = {value}", head)
+        text, found = re.subn(rf"{name}\s*=\s*\d+", f"{name} = {value}", text)
         assert found == 1, f"{lab.path} does not set {name}"
     # Disable shrinking, since these tests do not need minimal failure reports.
-    head = head.replace("[limits]", "[limits]\nshrink_s = 0")
-    text = "[[test]]".join([head, *selected])
+    text = text.replace("[limits]", "[limits]\nshrink_s = 0")
+    for test in set(tests) - set(selected):
+        text = text.replace(test, "")
     short = Path(tempfile.mkdtemp(dir=folder), lab.id, "lab.toml")
     short.parent.mkdir()
     short.write_text(text, "utf-8")

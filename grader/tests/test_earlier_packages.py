@@ -22,7 +22,8 @@ from grader.tests.fake_backend import FakeBackend
 from grader.tests.test_platforms import write_files
 from labs.course import editions, frozen, starter
 from labs.course.errors import UserError
-from labs.course.lab import ROOT, TRACKS, Lab, all_labs, as_of, load_lab
+from labs.course.history import as_of
+from labs.course.lab import ROOT, TRACKS, Lab, all_labs, load_lab
 from labs.course.syllabus import Syllabus, chosen
 
 EDITION = "/* Package edition 4. Keep this line. */\n"

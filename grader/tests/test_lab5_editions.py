@@ -3,6 +3,7 @@
 golden/lab5-4b852b8.tar.xz was written by that release. It has the reference's client.c
 and hedge.c, and a folder TRACK-PARTS-EDITION for each of several classes. Each folder
 has the class's frozen.toml, and its files and added files on two lines of `files`.
+golden/lab5-toml-4b852b8.tar.xz has that release's TOML files for the lab.
 """
 
 import itertools
@@ -16,8 +17,9 @@ import pytest
 from grader.tests import test_checkoffs, test_course_folder
 from grader.tests.test_course_folder import download
 from grader.tests.test_platforms import write_files
-from labs.course import editions, frozen, old_starters, syllabus
-from labs.course.lab import EDITION, as_of, lab_of
+from labs.course import editions, frozen, history, old_starters, syllabus
+from labs.course.history import as_of
+from labs.course.lab import EDITION, lab_of, load_lab
 from labs.course.merged_source import whole
 from labs.course.starter import starter_of
 
@@ -169,12 +171,33 @@ def test_a_class_can_switch_to_the_shop(run):
     assert stored("out").parts == tuple("ABCDGI")
 
 
-@pytest.mark.parametrize(
-    "source, edition, part", [("edition3.toml", 3, "H"), ("lab.toml", EDITION, "I")]
-)
-def test_an_instructors_copy_of_lab_toml_builds(tmp_path, source, edition, part):
+def unpack_released_toml_files(folder):
+    path = Path(__file__).with_name("golden") / "lab5-toml-4b852b8.tar.xz"
+    with tarfile.open(path) as archive:
+        archive.extractall(folder)
+
+
+@pytest.mark.parametrize("track", ["core", "full"])
+def test_a_file_for_each_edition_is_equivalent_to_the_history_table(tmp_path, track):
+    unpack_released_toml_files(tmp_path)
+    (tmp_path / "lab.toml").rename(tmp_path / "edition3.toml")
+    (tmp_path / "lab.toml").write_bytes(KIT.path.read_bytes())
+    own, kit = (replace(x, track=track) for x in (load_lab(tmp_path / "lab.toml"), KIT))
+    assert own.renamed.items() <= kit.renamed.items() and own.renamed
+    for edition in (1, 2):
+        tests = set(history.tests_of(own, edition))
+        assert tests and tests == set(history.tests_of(kit, edition))
+    old, saved = as_of(own, 3), as_of(kit, 3)
+    assert (old.files, old.parts, old.tests) == (saved.files, saved.parts, saved.tests)
+    assert "shop.c" not in old.files
+
+
+@pytest.mark.parametrize("edition, part", [(3, "H"), (EDITION, "I")])
+def test_an_instructors_copy_of_lab_toml_builds(tmp_path, edition, part):
     copy = tmp_path / "labs/own/lab.toml"
-    write_files(copy.parent, {copy.name: (KIT.home / source).read_bytes()})
+    unpack_released_toml_files(tmp_path / "released")
+    source = KIT.path if edition == EDITION else tmp_path / "released/lab.toml"
+    write_files(copy.parent, {copy.name: source.read_bytes()})
     lab = syllabus.chosen(as_of(KIT, edition), syllabus.Syllabus())
     test_checkoffs.build_reference(replace(KIT, needs=KIT.sources))
     files = {f"ada/{name}": whole(name) for name in lab.files}

@@ -6,6 +6,7 @@ lab.toml with fractions, without any of the grader's code.
 
 import csv
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -112,15 +113,16 @@ def cell(points, failed, extra=0, extra_max=0):
 
 def update_kit(kit, renamed, retired, reweighted):
     """Renames, deletes, reweights and adds a test, and adds a first question."""
-    tables = (kit / LAB_TOML).read_text().replace(renamed, "New.Name").split("[[test]]")
-    tables = [
-        t for t in tables if f'"{retired}"' not in t and f'"{reweighted}"' not in t
-    ]
-    for name in (reweighted, "New.Test"):
-        tables.append(f'\nname = "{name}"\npart = "A"\nsuite = "public"\nweight = 17\n')
-    (kit / LAB_TOML).write_text("[[test]]".join(tables))
-    with (kit / LAB_TOML).with_name("renamed.toml").open("a") as table:
-        table.write(f'"{renamed}" = "New.Name"\n"{retired}" = false\n')
+    text = (kit / LAB_TOML).read_text().replace(renamed, "New.Name")
+    text = re.sub(rf'.*"({retired}|{reweighted})".*\n', "", text)
+    added = "".join(
+        f'{{ name = "{name}", part = "A", suite = "public", weight = 17 }},\n'
+        for name in (reweighted, "New.Test")
+    )
+    (kit / LAB_TOML).write_text(text.replace("\n]\n", f"\n{added}]\n"))
+    history = (kit / LAB_TOML).with_name("history.toml")
+    names = f'"{renamed}" = "New.Name"\n"{retired}" = false\n'
+    history.write_text(names + history.read_text())
     pool = kit / "grader/answers/lab1.md"
     head, title, rest = pool.read_text().partition("## Written questions")
     pool.write_text(head + title + rest.replace("\n### ", NEW_QUESTION + "\n### ", 1))

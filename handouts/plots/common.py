@@ -142,7 +142,7 @@ def command_for(lab: str, tests: str) -> str:
     If no test in the course matches, the command runs all tests.
     """
     (description,) = ROOT.glob(f"labs/{lab}-*/lab.toml")
-    names = re.findall(r'(?m)^name = "(.*)"', description.read_text(encoding="utf-8"))
+    names = re.findall(r'\bname = "(.*?)"', description.read_text(encoding="utf-8"))
     matching = any(fnmatchcase(name, tests) for name in names)
     option = f" 'T={tests}'" if matching else ""
     return f"<code>make test-{lab}{option}</code>"

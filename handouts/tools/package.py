@@ -25,7 +25,17 @@ from handouts.tools.directives import fill_file, readme
 from handouts.tools.errors import HandoutError
 from labs.course import prebuilt_judges as compiled_judges
 from labs.course import mutants, puzzles, questions
-from labs.course.lab import JUDGE_LIMITS, RENAMED, Lab, Test, load_lab, read_toml, total
+from labs.course.lab import (
+    HISTORY,
+    JUDGE_LIMITS,
+    Lab,
+    Test,
+    former_names,
+    history_files,
+    load_lab,
+    read_toml,
+    total,
+)
 from labs.course.merged_source import SELF_STUDY_FOLDER
 from labs.course.starter import PROVIDED, provided_files, starter_of, stores_of
 from labs.course.syllabus import toml_table
@@ -85,7 +95,7 @@ HANDED_OUT = [
     "labs/course/puzzles.py",
 ]
 # The following files are generated rather than copied: README.md, compile_flags.txt,
-# the lab's lab.toml and renamed.toml, starter/answers.md, the handout and the guide,
+# the lab's lab.toml and history.toml, starter/answers.md, the handout and the guide,
 # labs/provided/, the binaries from compiled(), the CI workflow, and manifests().
 
 # A self-study folder has no binaries, and gets these sources instead, along with
@@ -109,6 +119,7 @@ WITHHELD = [
     "labs/framework/shop/README.md",
     "labs/framework/step/README.md",
     "labs/{slug}/lab.toml",
+    "labs/{slug}/history.toml",
     "labs/{slug}/renamed.toml",
     "labs/{slug}/edition*.toml",
 ]
@@ -262,15 +273,16 @@ def public_lab_toml(lab: Lab) -> bytes:
     return ("\n".join(lines) + "\n").encode()
 
 
-def public_renamed_toml(lab: Lab) -> bytes:
-    """Returns the entries of renamed.toml for the public and the deleted tests."""
+def public_history_toml(lab: Lab) -> bytes:
+    """Returns the former names of the public and the deleted tests."""
     lines = ["# The former names of tests, which still work in T= and fault scripts."]
     public = {test.name for test in (*visible_tests(lab), *optional_tests(lab))}
     for old, new in lab.renamed.items():
         if lab.current_name(old) in public:
             lines.append(f'"{old}" = "{new}"')
-    table = read_toml(lab.home / RENAMED) if (lab.home / RENAMED).is_file() else {}
-    lines += [f'"{old}" = false' for old in table if table[old] is False]
+    for path in history_files(lab.home):
+        names = former_names(path, read_toml(path))
+        lines += [f'"{old}" = false' for old in names if names[old] is None]
     return ("\n".join(lines) + "\n").encode()
 
 
@@ -552,7 +564,7 @@ def write(lab: Lab, generated: dict[str, bytes], out: Path) -> Path:
     content[".github/workflows/tests.yml"] = WORKFLOW.read_bytes()
     content["README.md"] = readme(lab).encode()
     content[f"labs/{lab.slug}/lab.toml"] = public_lab_toml(lab)
-    content[f"labs/{lab.slug}/renamed.toml"] = public_renamed_toml(lab)
+    content[f"labs/{lab.slug}/{HISTORY}"] = public_history_toml(lab)
     content.update(generated)
     if any(name.startswith(compiled_judges.FOLDER) for name in generated):
         content[compiled_judges.SOURCES] = compiled_judges.sums_of_sources(content)

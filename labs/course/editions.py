@@ -1,37 +1,14 @@
-"""The parts and points of earlier editions of the student packages.
-
-If a lab's parts or points changed after edition N, its folder has a file editionN.toml.
-For editions 1 and 2, it lists the points of each test. For later editions, it is a copy
-of lab.toml. The first edition also lacked the parts that lab.toml marks as `added`.
-New tests need no such file, because lab.toml marks them with `since`.
-"""
+"""Compares the editions of a lab, and freezes the points of an earlier one."""
 
 from __future__ import annotations
 
 from dataclasses import replace
-from functools import cache
-from pathlib import Path
 
 from labs.course import frozen
 from labs.course.frozen import Frozen
-from labs.course.lab import EDITION, Lab, Test, as_of, read_toml, saved_copy
+from labs.course.history import FIRST, as_of, saved_copy, tests_of
+from labs.course.lab import EDITION, Lab, Test
 from labs.course.syllabus import Syllabus, chosen
-
-FIRST, SECOND = 1, 2
-
-
-@cache
-def _table(path: Path, track: str) -> tuple[Test, ...]:
-    return tuple(frozen.read_points(path, read_toml(path).get(track, {})))
-
-
-def tests_of(lab: Lab, edition: int) -> tuple[Test, ...]:
-    """Returns an edition's table for the lab's track, which is empty if the next
-    edition has the same points."""
-    path = lab.home / f"edition{edition}.toml"
-    # A lab.toml without weights is the instructor's own table for the second edition.
-    applies = path.is_file() and (edition == FIRST or lab.is_weighted)
-    return _table(path, lab.track) if applies else ()
 
 
 def latest_like(lab: Lab, edition: int) -> int:

@@ -7,7 +7,6 @@ weight or a question.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from hashlib import sha256
 from pathlib import Path
@@ -16,6 +15,7 @@ from typing import Any
 
 from labs.course import old_starters, puzzles, questions
 from labs.course.errors import UserError
+from labs.course.history import as_of
 from labs.course.lab import (
     EDITION,
     SUITES,
@@ -24,7 +24,7 @@ from labs.course.lab import (
     Question,
     Reader,
     Test,
-    as_of,
+    read_points,
     read_toml,
     total,
 )
@@ -164,17 +164,6 @@ def to_toml(frozen: Frozen) -> str:
         table = vars(question) | {"parts": sorted(question.parts)}
         lines += ["", "[[question]]", *toml_table(table)]
     return "\n".join(lines) + "\n"
-
-
-def read_points(path: Path, table: Any) -> Iterator[Test]:
-    """Reads tables of the form [PART.SUITE], which have one line for each test."""
-    for part, suites in Reader(path, "[points]", table).table.items():
-        for suite, points in Reader(path, f"part {part}", suites).table.items():
-            reader = Reader(path, f"{suite} in part {part}", points)
-            if suite not in SUITES:
-                raise reader.error("is not a suite; use public or hidden")
-            for name in points:
-                yield Test(name, part, suite, Reader(path, name, points).points(name))
 
 
 def _question(path: Path, table: Any) -> Question:

@@ -24,13 +24,12 @@ from pathlib import Path
 from typing import Any
 
 from labs.course.errors import UserError
+from labs.course.history import FIRST_SAVED_EDITION, as_of
 from labs.course.lab import (
-    FIRST_SAVED_EDITION,
     TRACKS,
     Lab,
     Limits,
     all_labs,
-    as_of,
     find_lab,
     load_lab,
     parse_toml,

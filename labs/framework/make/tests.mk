@@ -5,7 +5,7 @@ asked := $(filter $(labs),$(MAKECMDGOALS:test-%=%) $(if $(PROJECT),,$(if $(filte
 # The former names of tests still work.
 ifneq ($(T),)
 override T := $(shell FILTER=$(call quoted,$(T)) awk -f $(F)/scripts/current-names.awk \
-    $(wildcard $(foreach l,$(or $(filter $(labs),$(subst -, ,$(MAKECMDGOALS))),$(labs)),labs/$(folder_$l)/renamed.toml)) </dev/null)
+    $(wildcard $(foreach l,$(or $(filter $(labs),$(subst -, ,$(MAKECMDGOALS))),$(labs)),$(addprefix labs/$(folder_$l)/,history.toml renamed.toml))) </dev/null)
 endif
 # PART and T select tests. Report unknown names before building anything.
 ifneq ($(asked),)

@@ -33,7 +33,8 @@ found=$(echo "$listed" | awk -v part="$part" -v named=":$included" -v included="
     }')
 if [ -n "$found" ]; then
     echo "there $found"
-elif for lab; do cat "${lab%/*}/renamed.toml"; done 2>/dev/null | grep -qxF "\"$tests\" = false"; then
+elif for lab; do cat "${lab%/*}/history.toml" "${lab%/*}/renamed.toml"; done 2>/dev/null |
+    grep -qxF "\"$tests\" = false"; then
     [ -e .self-study ] && cost= || cost=', and costs no points'
     echo "The test '$tests' was retired$cost. Omit T= to run the current tests"
 else

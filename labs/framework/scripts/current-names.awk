@@ -1,11 +1,11 @@
 # current-names.awk: translates the former test names in a GoogleTest filter.
 #
-#     FILTER='Old.Name:Suite.*' awk -f current-names.awk labs/lab1-ring/renamed.toml ...
+#     FILTER='Old.Name:Suite.*' awk -f current-names.awk labs/lab1-ring/history.toml ...
 #
 # An old name is replaced. A pattern is kept, and followed by the tests that matched it
 # only under an old name.
 BEGIN { FS = "\"" }
-/^"/ && $4 != "" { former[++count] = $2; renamed[$2] = $4 }
+/^"[^"]*"[ \t]*=[ \t]*"/ { former[++count] = $2; renamed[$2] = $4 }
 
 function current(name,    i) {
     for (i = 0; i < count && name in renamed; i++)

@@ -12,7 +12,8 @@ part=$1 tests=$2 scripts=${0%/*}
 case $part$tests in ?) exit ;; esac
 for toml in labs/*/lab.toml; do
     home=${toml%/*}
-    names=$(FILTER=$tests awk -f "$scripts/current-names.awk" "$home/renamed.toml")
+    names=$(cat "$home/history.toml" "$home/renamed.toml" 2>/dev/null |
+        FILTER=$tests awk -f "$scripts/current-names.awk")
     if sh "$scripts/choose-tests.sh" "$part" "$names" "$toml" | grep -q '^there ' ||
         grep -qsF "HUNT(${names%%.*}, ${names#*.}," "tests/${home#labs/}/hunts_test.cc"; then
         lab_in "$home"

@@ -210,9 +210,11 @@ def todos(run: bad_ring.Run) -> dict[str, int]:
 
 def in_order(path: Path, *tests: str) -> Path:
     """Writes a copy of lab.toml in which `tests` come before all other tests."""
-    head, *entries = LAB.read_text().split("[[test]]\n")
-    entries.sort(key=lambda entry: [f'"{test}"' not in entry for test in tests])
-    path.write_text("[[test]]\n".join([head, *entries]))
+    text = LAB.read_text()
+    for test in reversed(tests):
+        (line,) = re.findall(rf'.*"{test}".*\n', text)
+        text = text.replace(line, "").replace("test = [\n", f"test = [\n{line}")
+    path.write_text(text)
     return path
 
 

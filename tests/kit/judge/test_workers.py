@@ -72,7 +72,7 @@ def test_parallel_output_matches_serial_output(run) -> None:
 
 def test_tests_run_in_the_suggested_order(run) -> None:
     """The order comes from lab.toml, which lists each part's bad-input tests last."""
-    order = re.findall(r'(?m)^name = "(.*)"$', bad_ring.LAB.read_text())
+    order = re.findall(r'{ name = "(.*?)"', bad_ring.LAB.read_text())
     tests = [str(result["test"]) for result in run("none", "*", "--jobs=2").results]
     assert tests == [name for name in order if name in tests] and len(tests) > 30
 

@@ -6,8 +6,16 @@ from dataclasses import replace
 
 import pytest
 
-from labs.course import editions
-from labs.course.lab import RENAMED, ROOT, all_labs, lab_of, load_lab, read_toml
+from labs.course import history
+from labs.course.lab import (
+    ROOT,
+    all_labs,
+    former_names,
+    history_files,
+    lab_of,
+    load_lab,
+    read_toml,
+)
 from labs.course.syllabus import lab_toml
 
 each_lab = pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
@@ -16,7 +24,7 @@ each_lab = pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
 @each_lab
 def test_a_lab_toml_of_an_earlier_release_still_loads(lab, tmp_path):
     """Also catches a test that was renamed or deleted without an entry."""
-    old = editions.tests_of(lab, editions.SECOND) or lab.tests
+    old = history.tests_of(lab, history.SECOND) or lab.tests
     path = tmp_path / "lab.toml"
     path.write_text(lab_toml(lab.with_tests(replace(t, hint="A hint.") for t in old)))
     loaded = load_lab(path)
@@ -27,8 +35,16 @@ def test_a_lab_toml_of_an_earlier_release_still_loads(lab, tmp_path):
 
 @each_lab
 def test_no_former_name_is_reused(lab):
-    if (lab.home / RENAMED).exists():
-        assert not read_toml(lab.home / RENAMED).keys() & lab.by_name.keys()
+    for path in history_files(lab.home):
+        assert not former_names(path, read_toml(path)).keys() & lab.by_name.keys()
+
+
+@each_lab
+def test_the_parser_of_older_pythons_reads_the_same_tables(lab, monkeypatch):
+    paths = [lab.path, *history_files(lab.home)]
+    expected = list(map(read_toml, paths))
+    monkeypatch.setattr("labs.course.lab.tomllib", pytest.importorskip("toml"))
+    assert list(map(read_toml, paths)) == expected
 
 
 @pytest.mark.parametrize(
@@ -39,6 +55,7 @@ def test_no_former_name_is_reused(lab):
         ("Old.F*", "Old.F*:New.Third"),
         ("*-Old.First", "*-New.Third"),
         ("Old.Deleted", "Old.Deleted"),
+        ("Same.Name", "Same.Name"),
         ("my-(own*.scenario", "my-(own*.scenario"),
     ],
 )
@@ -46,7 +63,7 @@ def test_filters_are_translated(typed, translated):
     table = '"Old.First" = "Old.Second"\n"Old.Second" = "New.Third"\n'
     output = subprocess.check_output(
         ["awk", "-f", ROOT / "labs/framework/scripts/current-names.awk"],
-        input=table + '"Old.Deleted" = false\n',
+        input=table + '"Old.Deleted" = false\n[points]\n"Same.Name" = { part = "A" }\n',
         env=os.environ | {"FILTER": typed},
         text=True,
     )

@@ -95,17 +95,20 @@ toml::table ParseToml(const std::string &path)
     }
 }
 
-// Reads the renamed.toml next to a lab.toml, omitting deleted tests.
+// Reads the history table next to a lab.toml, omitting deleted tests. An
+// instructor's lab may use the table's older name.
 std::map<std::string, std::string> ReadRenamed(std::filesystem::path path)
 {
     std::map<std::string, std::string> renamed;
 
-    if (!std::filesystem::exists(path.replace_filename("renamed.toml")))
-        return renamed;
-    const toml::table table = ParseToml(path);
-    for (const auto &entry : table)
-        if (const auto name = entry.second.value<std::string>())
-            renamed.emplace(std::string_view(entry.first), *name);
+    for (const char *file : {"history.toml", "renamed.toml"}) {
+        if (!std::filesystem::exists(path.replace_filename(file)))
+            continue;
+        const toml::table table = ParseToml(path);
+        for (const auto &entry : table)
+            if (const auto name = entry.second.value<std::string>())
+                renamed.emplace(std::string_view(entry.first), *name);
+    }
     return renamed;
 }
 

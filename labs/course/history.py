@@ -1,0 +1,85 @@
+"""Reads the parts and points that a lab had in earlier editions of its package.
+
+They are in the lab's history.toml. Its table [points] has each test's points in
+editions 1 and 2. For a later edition N, the table [editionN] has the files, parts and
+tests of that edition's lab.toml. An edition is listed only if the next one changed it.
+
+An instructor's lab may instead have a file editionN.toml for each edition.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+from labs.course.lab import (
+    EDITION,
+    HISTORY,
+    Lab,
+    Reader,
+    Test,
+    parse_lab,
+    read_points,
+    read_toml,
+)
+
+FIRST, SECOND = 1, 2
+FIRST_SAVED_EDITION = 3  # the first edition that has a table [editionN]
+
+
+def as_of(lab: Lab, edition: int) -> Lab:
+    """Returns the lab with the files, parts and tests of the first copy of lab.toml
+    that was saved in `edition` or later, without the tests of later editions. If
+    nothing has changed since `edition`, returns `lab` itself."""
+    copies = (saved_copy(lab, number) for number in range(edition, EDITION))
+    if old := next(filter(None, copies), None):
+        lab = replace(lab, files=old.files, needs=old.needs, parts=old.parts)
+        lab = lab.with_tests(old.tests)
+    tests = [test for test in lab.tests if (test.since or 0) <= edition]
+    if len(tests) == len(lab.tests) or not lab.is_weighted:
+        return lab
+    return lab.with_tests(tests).with_divided_points()
+
+
+def saved_copy(lab: Lab, edition: int) -> Lab | None:
+    """Returns the lab.toml of an earlier edition, if the next edition changed it."""
+    # A lab.toml without weights has the final points of one class.
+    applies = edition >= FIRST_SAVED_EDITION and lab.is_weighted
+    return _saved_copy(lab.home, lab.slug, edition) if applies else None
+
+
+def tests_of(lab: Lab, edition: int) -> tuple[Test, ...]:
+    """Returns the tests of edition 1 or 2 on the lab's track, under the names that they
+    had then. The result is empty if the next edition has the same points."""
+    # A lab.toml without weights is the instructor's own table for the second edition.
+    applies = edition == FIRST or lab.is_weighted
+    return _tests(lab.home, lab.track, edition) if applies else ()
+
+
+@cache
+def _table(path: Path) -> dict[str, Any]:
+    return read_toml(path) if path.is_file() else {}
+
+
+@cache
+def _saved_copy(home: Path, slug: str, edition: int) -> Lab | None:
+    path = home / HISTORY
+    if table := _table(path).get(f"edition{edition}"):
+        return parse_lab(path, {"id": slug, "slug": slug, "title": slug, **table})
+    path = home / f"edition{edition}.toml"
+    return parse_lab(path, _table(path)) if _table(path) else None
+
+
+@cache
+def _tests(home: Path, track: str, edition: int) -> tuple[Test, ...]:
+    path, column = home / HISTORY, f"{track}{edition}"
+    tests = []
+    for name, row in _table(path).get("points", {}).items():
+        if column in row:
+            reader = Reader(path, name, row)
+            part, suite = reader.text("part"), reader.text("suite")
+            tests.append(Test(name, part, suite, reader.points(column)))
+    path = home / f"edition{edition}.toml"
+    return tuple(tests or read_points(path, _table(path).get(track, {})))
