@@ -6,16 +6,21 @@
 #include "forward_table.h"
 #include "router.h"
 
+#include <assert.h>
+#include <stddef.h>
 #include <stdlib.h>
 
 enum { DISK_SHIFT = 44 }; /* a disk has fewer than 2^44 operations */
 
 struct coordinator {
-    struct node node; /* first, so that pointers can be converted */
+    struct node node;
     struct version_store store;
     struct forward_table forwards;
     struct router *router;
 };
+
+static_assert(offsetof(struct coordinator, node) == 0,
+              "a pointer to the node is also a pointer to its coordinator");
 
 static struct router *router_of(struct node *node)
 {

@@ -5,6 +5,7 @@
 #include "dynamo/bytes.h"
 #include "dynamo/coordinator.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum { SENDER_KEY_SIZE = 5 };
@@ -75,6 +76,7 @@ static struct forward *lowest(struct forward_sender *sender)
 {
     struct forward *found = &sender->kept[0];
 
+    assert(sender->count > 0);
     for (size_t i = 1; i < sender->count; i++)
         if (sender->kept[i].number < found->number)
             found = &sender->kept[i];
@@ -120,12 +122,15 @@ int forwards_begin(struct forward_table *table, struct env *env,
             return rv;
         sender->highest = id.number;
     }
+    assert(sender->count <= FORWARDS_KEPT);
     slot = sender->count < FORWARDS_KEPT ? &sender->kept[sender->count++]
                                          : lowest(sender);
     *slot = (struct forward){.number = id.number};
     /* A full table has no room for numbers below its lowest entry. */
     if (sender->count == FORWARDS_KEPT)
         sender->floor = lowest(sender)->number;
+    /* After a crash, `highest` becomes the floor, so it must cover all puts. */
+    assert(id.number <= sender->highest && sender->floor <= sender->highest);
     return DYN_OK;
 }
 

@@ -4,17 +4,22 @@
 #include "dynamo/setup.h"
 #include "lib/counter.h"
 
+#include <assert.h>
+#include <stddef.h>
 #include <stdlib.h>
 
 /* Operation numbers are reserved on disk in blocks of this size. */
 enum { RESERVE = 1024 };
 
 struct entry {
-    struct pending op; /* first, so that pointers can be converted */
+    struct pending op;
     struct pending_table *table;
     struct entry *next;
     timer_id retry, deadline;
 };
+
+static_assert(offsetof(struct entry, op) == 0,
+              "a pointer to the operation is also a pointer to its entry");
 
 struct pending_table {
     struct ring *ring;
@@ -96,6 +101,7 @@ void pending_table_close(struct pending_table *table)
 
 void pending_table_start_at(struct pending_table *table, uint64_t first)
 {
+    assert(table->open == NULL && table->closed == NULL);
     if (table->reserved == 0)
         table->next = table->reserved = first;
 }
@@ -138,6 +144,9 @@ static int assign_number(struct pending_table *table, struct env *env,
             return rv;
         table->reserved += RESERVE;
     }
+    /* The next number lies within the reserved block. */
+    assert(table->next != table->reserved);
+    assert(table->reserved - table->next <= RESERVE);
     op->number = table->next++;
     return DYN_OK;
 }

@@ -4,6 +4,7 @@
 #include "dynamo/bytes.h"
 #include "dynamo/err.h"
 
+#include <assert.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
@@ -22,6 +23,7 @@ static bool is_key(struct slice key)
 /* `buffer` must hold KEY_SIZE_MAX + 1 bytes. */
 static struct slice store_key_of(struct slice key, uint8_t *buffer)
 {
+    assert(is_key(key));
     buffer[0] = 'k';
     memcpy(buffer + 1, key.data, key.size);
     return (struct slice){buffer, key.size + 1};

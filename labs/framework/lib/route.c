@@ -1,6 +1,7 @@
 /* route.c: see route.h. */
 #include "route.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 struct route *route_open(const struct surroundings *around,
@@ -54,6 +55,7 @@ static struct contact *add_contact(struct route *route)
 
 void route_retarget(struct route *route, const struct target *targets)
 {
+    assert(route->count >= route->n); /* the peers are never removed */
     for (size_t i = 0; i < route->count; i++)
         route->contacts[i].is_current = false;
     for (size_t i = 0; i < route->n; i++) {
@@ -105,11 +107,15 @@ bool route_bind(struct route *route, struct contact *contact)
 {
     const struct contact *peer;
 
+    assert(contact >= route->contacts);
+    assert(contact < route->contacts + route->count);
     if (contact->has_alias)
         return true;
     peer = choose_peer(route, contact);
     if (peer == NULL)
         return false;
+    /* Two nodes with the same alias would count as one vote. */
+    assert(bound_to(route, peer->target.node) == NULL);
     contact->alias = peer->target.node;
     contact->has_alias = true;
     return true;
@@ -123,6 +129,7 @@ static void send_to(struct route *route, struct env *env,
 {
     const struct target to = contact->target;
 
+    assert(contact->is_current || contact->has_alias);
     if (message.kind == MESSAGE_FORWARD)
         message.disk = contact->disk;
     if (to.owner != to.node) {
@@ -160,6 +167,8 @@ void route_send_to_others(struct route *route, struct env *env)
                                     .key = route->key,
                                     .versions = route->set};
 
+    assert(request.kind == MESSAGE_ASK_VERSIONS ||
+           (request.kind == MESSAGE_MERGE && route->is_put));
     for (size_t i = 0; i < route->count; i++) {
         const struct contact *contact = &route->contacts[i];
 

@@ -4,6 +4,7 @@
 #include "../env/send_filter.h"
 #include "route.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 struct router {
@@ -111,6 +112,7 @@ static int place(void *arg, struct env *env, struct pending *op)
     struct route *route;
     int rv = find_targets(router, env, op->key);
 
+    assert(router->is_enabled);
     if (rv != DYN_OK)
         return rv;
     /* A node that stands in must be a peer, even if it is not one of its own
@@ -177,6 +179,7 @@ static void report_missed(struct router *router, struct env *env,
 {
     const struct surroundings *around = route->around;
 
+    assert(route->is_put && route->is_lingering);
     if (around->missed == NULL ||
         find_targets(router, env, route->key) != DYN_OK)
         return;
@@ -190,6 +193,7 @@ static void report_missed(struct router *router, struct env *env,
  * a route that neither lingers nor has an open operation. */
 static void settle(struct router *router, struct env *env, struct route *route)
 {
+    assert(route->is_put || route->request != MESSAGE_MERGE);
     if (route->request == MESSAGE_MERGE &&
         count_copies(route) >= router->config->w) {
         route->request = 0;
@@ -202,6 +206,7 @@ static void settle(struct router *router, struct env *env, struct route *route)
         pending_table_get(router->pending, route->number) != NULL)
         return;
     env_cancel(env, route->timer);
+    assert(*link_to(router, route->number) == route); /* numbers are unique */
     *link_to(router, route->number) = route->next;
     route_close(route);
 }
@@ -221,6 +226,7 @@ static int record_request(struct router *router, struct route *route,
     } else if (request->kind == MESSAGE_ASK_VERSIONS) {
         route->request = MESSAGE_ASK_VERSIONS;
     } else if (route->is_put && self != NULL) {
+        assert(request->kind == MESSAGE_MERGE);
         if (slice_assign(&route->set, request->versions) != DYN_OK)
             return DYN_ENOMEM;
         route->request = MESSAGE_MERGE;
@@ -287,6 +293,7 @@ static void check_send(void *arg, struct env *env, node_id to,
 static bool accept_put(struct router *router, struct env *env, node_id from,
                        struct message *put)
 {
+    assert(put->kind == MESSAGE_FORWARD || put->kind == MESSAGE_STAND_IN);
     /* A put that was addressed to an earlier disk may have been executed. In
      * lab 3, messages carry no disk numbers. */
     if (router->is_enabled && put->disk != own_disk(router)) {
@@ -332,6 +339,8 @@ static bool accept_reply(struct router *router, node_id *from,
     }
     if (!route_bind(route, contact))
         return false;
+    /* The protocol sees only the peers that its operation began with. */
+    assert(route_contact(route, contact->alias) < route->contacts + route->n);
     *from = contact->alias;
     return true;
 }
@@ -340,6 +349,7 @@ static bool accept_reply(struct router *router, node_id *from,
 
 static void begin_event(struct router *router, struct env *env)
 {
+    assert(router->is_enabled || router->routes == NULL);
     router->is_put = false;
     router->received = 0;
     router->route = NULL;

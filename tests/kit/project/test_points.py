@@ -17,7 +17,7 @@ from labs.course.puzzles import with_points
 from labs.course.starter import effort
 from labs.course.syllabus import TRACKS, Syllabus, chosen
 from tests.verdicts import workbench
-from tests.verdicts.mutants.mutant import edited, load
+from tests.verdicts.mutants.mutant import NO_ASSERTIONS, edited, load
 
 each_lab = pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
 
@@ -121,7 +121,7 @@ def build(name: str, folder: Path) -> Lab:
     mutant = load(name)
     for file, text in edited(mutant).items():
         (folder / file).parent.mkdir(exist_ok=True)
-        (folder / file).write_text(text)
+        (folder / file).write_text(NO_ASSERTIONS + text)
     status, output = workbench.build(mutant.lab, folder, folder / "out")
     assert status == 0, output
     return mutant.lab
