@@ -98,7 +98,8 @@ def grading_code(folder: Path) -> list[tuple[str, Path]]:
 def grader_version() -> str:
     """Returns the release number plus a hash of the code that can change a grade."""
     course = [f"labs/course/{name}" for name in _HASHED_COURSE_MODULES]
-    course.append("labs/framework/scripts/replaced-files.sh")
+    scripts = ("replaced-files.sh", "student-files.sh")
+    course += [f"labs/framework/scripts/{name}" for name in scripts]
     course += [f"labs/framework/puzzles/{name}.py" for name in ("answer", "referee")]
     files = grading_code(ROOT / "grader") + [(name, ROOT / name) for name in course]
     code = _hash_files(files)

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import os
 import platform
-import re
 import subprocess
 from dataclasses import dataclass
 from pathlib import Path
@@ -125,7 +124,7 @@ class Workspace:
         # In the repository, SRC=starter leaves no original to compare with.
         if not starter.exists() or path.samefile(starter):
             return True
-        return _bare_code(path) != _bare_code(starter)
+        return not _is_starter(path, starter)
 
     def reference(self, module: str) -> Path | None:
         compiled = Path("labs/reference", platform.machine(), f"{module}.o")
@@ -152,9 +151,10 @@ class Choice:
     problems: dict[str, str]  # why the student's version of a module cannot be used
 
 
-def _bare_code(path: Path) -> bytes:
-    """Removes comments, which vary between the starters of different releases."""
-    return re.sub(rb"(?s)/\*.*?\*/|\s", b"", path.read_bytes())
+def _is_starter(path: Path, starter: Path) -> bool:
+    """Applies the same rule as `make test` and `make handin`."""
+    script = f'. {FRAMEWORK}/scripts/student-files.sh && is_starter "$@"'
+    return subprocess.run(["sh", "-c", script, "sh", path, starter]).returncode == 0
 
 
 def same_contents(path: Path, other: Path) -> bool:

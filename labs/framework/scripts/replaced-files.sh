@@ -11,6 +11,8 @@ set -u
 export LC_ALL=C
 folder=$1 source_kb=$2 given=$3
 shift 3
+# shellcheck source=labs/framework/scripts/student-files.sh
+. "${0%/*}/student-files.sh"
 
 # Succeeds if all functions in surroundings.h are missing or stubs. They count as
 # implemented if the file has a handler table and sends messages, because the library
@@ -37,18 +39,11 @@ lacks_header() {
         done | grep -q .
 }
 
-# Hashes a file without its block comments and whitespace, because the comments of
-# starters vary by release.
-code_sum() {
-    sed -zE 's#/\*([^*]|\*+[^*/])*(\*+/)?##g; s/[[:space:]]+//g' "$1" | sha256sum
-}
-
 for file; do
-    starter=labs/starter/${file%.c}
     case " $given " in *" $file "*) echo "$file: this course provides the file" && continue ;; esac
     if [ "$(wc -c <"$folder/$file")" -gt $((source_kb * 1024)) ]; then
         echo "$file: your copy is larger than $source_kb KB"
-    elif [ -f "$starter" ] && [ "$(code_sum "$folder/$file")" = "$(code_sum "$starter")" ]; then
+    elif is_starter "$folder/$file"; then
         echo "$file: your copy is the unmodified starter"
     elif lacks_header "$file"; then
         echo "$file: your copy includes a header that is missing, or that only the core track provides"

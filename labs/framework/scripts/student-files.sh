@@ -26,9 +26,10 @@ bare_code() {
     LC_ALL=C sed -zE 's#/\*([^*]|\*+[^*/])*(\*+/)?##g; s/[[:space:]]+//g' "$1"
 }
 
-# Succeeds if the C file $1 is the unmodified starter. Comments vary by release.
+# Succeeds if the C file $1 is the unmodified starter. Comments vary by release. $2 is
+# the path of the starter, if it is not in labs/starter/.
 is_starter() {
-    set -- "$1" "labs/starter/$(basename "$1" .c)"
+    set -- "$1" "${2:-labs/starter/$(basename "$1" .c)}"
     cmp -s "$1" "$2" || { [ -f "$1" ] && [ -f "$2" ] && [ "$(bare_code "$1")" = "$(bare_code "$2")" ]; }
 }
 
