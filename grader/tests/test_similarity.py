@@ -19,7 +19,7 @@ from labs.course.syllabus import Syllabus, chosen
 pytestmark = pytest.mark.skipif(not shutil.which("sim_c"), reason="requires sim_c")
 AUTHORS = {
     "lab1": ("ring.c", "lab1-naive", "lab1-table", "lab1-tree"),
-    "lab2": ("register.c", "lab2-list", "lab2-table"),
+    "lab2": ("register.c", "lab2-list"),
 }
 
 
@@ -27,7 +27,7 @@ def made_up_class(lab: Lab) -> list[Document]:
     """Each name starts with the origin of the code, followed by a colon."""
     file, *authors = AUTHORS[lab.id]
     given = documents.starter(lab).files
-    # Lab 2's alternatives do not use the library, so they fit only the earlier starter.
+    # Lab 2's alternative does not use the library, so it fits only the earlier starter.
     starter = given[f"edition2-{file}" if lab.id == "lab2" else file].decode()
     texts = {}
     for author in authors:

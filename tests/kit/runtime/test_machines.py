@@ -19,7 +19,7 @@ CLUSTER = "cluster test\nprogram dynamo\nsync-ms 100\n" + "".join(
     f"node {name} {host}\n" for name, host in HOSTS.items()
 )
 # A file in a later folder replaces the same file in an earlier one.
-ALTERNATIVES = ["lab1-tree", "lab2-list", "lab3-hash", "lab4-ordered", "lab4-deep"]
+ALTERNATIVES = ["lab1-tree", "lab2-list", "lab3-lists", "lab4-ordered", "lab4-deep"]
 
 
 @pytest.fixture
@@ -37,6 +37,7 @@ def build_alternative(program: Path) -> Path:
         file.stem: file
         for folder in ALTERNATIVES
         for file in (ROOT / "tests/solutions/alternatives" / folder).glob("*.c")
+        if file.name != "coordinator.c"  # lab 3's version lacks the features of lab 4
     }
     sources = [*alternatives.values(), ROOT / "solution/gossip.c"]
     sources += [ROOT / "solution/coordinator.c", ROOT / "labs/lab1-ring/store.c"]

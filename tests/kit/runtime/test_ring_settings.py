@@ -89,7 +89,7 @@ def test_bad_settings_are_refused(tmp_path: Path, settings: str, words: str) -> 
 def test_a_program_that_ignores_weights_is_refused(tmp_path: Path, real: bool) -> None:
     source = ROOT / "build/prompt-tests/own-ring"
     source.mkdir(parents=True, exist_ok=True)
-    own = ROOT / "tests/solutions/alternatives/lab2-table"
+    own = ROOT / "tests/solutions/alternatives/lab2-list"
     for path in (*(ROOT / "solution").glob("*.[ch]"), *own.glob("*.[ch]")):
         if path.stem in ("quorum", "register", "masking", "staleness"):
             (source / path.name).write_bytes(path.read_bytes())
