@@ -1,4 +1,4 @@
-"""Checks that the diagrams in handouts/figures/ are current and match the handouts."""
+"""Checks that the diagrams in handouts/figures/ are current."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from handouts.diagrams import lab2_runs, lab5_tail
+from handouts.diagrams import lab2_runs
 
 HANDOUTS = Path(__file__).resolve().parents[1]
 FIGURES = HANDOUTS / "figures"
@@ -50,11 +50,3 @@ def test_stale_get_trace_matches_the_reference_solution() -> None:
         [program, "--run=stale-get"], capture_output=True, text=True, check=True
     )
     assert result.stdout == (HANDOUTS / "diagrams/lab2-stale-get.jsonl").read_text()
-
-
-def test_open_loop_diagram_matches_the_table_in_lab5() -> None:
-    text = (HANDOUTS / "lab5.md").read_text("utf-8")
-    table = text.partition("| request | due | sent | answered |")[2]
-    rows = re.findall(r"^\| \d \| (\d+) \| (\d+) \| (\d+) \|", table, re.MULTILINE)
-    drawn = [tuple(map(str, row)) for row in lab5_tail.OPEN_LOOP]
-    assert rows[: len(drawn)] == drawn

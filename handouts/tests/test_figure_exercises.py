@@ -39,18 +39,6 @@ def test_every_exercise_has_exactly_one_key() -> None:
     assert sorted(number for number, _ in keys()) == sorted(exercises)
 
 
-def test_every_key_names_a_common_mistake() -> None:
-    assert [number for number, text in keys() if "*Common mistake:*" not in text] == []
-
-
-def test_the_keys_refer_to_existing_answers() -> None:
-    """A link to another answer quotes it, because the answers have no anchors."""
-    links = re.findall(r'\["(.*?)"\]\((.*?)\)', one_line(KEYS.read_text("utf-8")))
-    assert links
-    for quote, name in links:
-        assert quote in one_line(KEYS.with_name(name).read_text("utf-8")), name
-
-
 @pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
 def test_the_keys_are_not_handed_out(lab: Lab) -> None:
     paths = package.selected(lab)

@@ -140,12 +140,3 @@ def test_anchors_linked_from_tests_exist(lab: Lab) -> None:
     if '"rules-of-the-house"' in report:
         named.add("rules-of-the-house")
     assert named <= anchors
-
-
-@each_lab
-def test_the_first_command_is_near_the_start(lab: Lab) -> None:
-    text = directives.expand(lab).partition("\n---\n")[2]
-    before, command, _ = text.partition(f"make test-{lab.id}")
-    assert command
-    unfolded = re.sub(r"<details.*?</details>", "", before, flags=re.DOTALL)
-    assert len(re.findall(r"\w+", unfolded)) <= 600

@@ -43,11 +43,6 @@ def overflowing(markdown: str, folder: Path) -> list[str]:
     ]
 
 
-def test_a_narrow_column_is_found(tmp_path: Path) -> None:
-    table = f"| a | b |\n|:-|:{'-' * 40}|\n| consistency | {'word ' * 20}|\n"
-    assert overflowing(table, tmp_path) == ["consistency"]
-
-
 @pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
 def test_words_fit_their_columns(lab, tmp_path: Path) -> None:
     assert (

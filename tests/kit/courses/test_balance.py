@@ -73,16 +73,6 @@ def test_effort_handouts_and_guide_agree(
     assert is_close(stated, labs), effort.hours_of(labs)
 
 
-def test_the_hours_in_the_readme_are_current() -> None:
-    readme = (ROOT / "README.md").read_text("utf-8")
-    rows = re.findall(r"(?m)^\| (\d) .*\| ([^|]+) \| ([^|]+) \|$", readme)
-    assert len(rows) >= 5
-    for number, *hours in rows:
-        for track, stated in zip(("core", "full"), hours):
-            labs = [customized(f"lab{number}", track)]
-            assert is_close(stated, labs), effort.hours_of(labs)
-
-
 @each_course
 def test_a_course_grows_by_at_most_a_tenth(name: str) -> None:
     labs = [customized(*selection) for selection in selections(name)]

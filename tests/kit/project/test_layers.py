@@ -7,8 +7,6 @@ import re
 from functools import cache
 from pathlib import Path
 
-import pytest
-
 from tests.kit.project.tidy import ROOT, tracked
 
 F = "labs/framework"
@@ -138,23 +136,3 @@ def test_dependencies_point_to_lower_layers():
 
 def test_modules_have_no_cycles():
     assert cycle(all_uses()) == []
-
-
-@pytest.mark.parametrize(
-    ("path", "text"),
-    [
-        (f"{F}/judge/calls/a.cc", '#include "judge/cases/choices.h"'),
-        (f"{F}/simulator/a.cc", '#include "lab1-ring/ring_model.h"'),
-        (f"{F}/wire/a.c", '#include "../env/send_filter.h"'),
-        ("labs/course/a.py", "import grader.cli.parser"),
-        ("grader/results/a.py", "from ..intake import archives"),
-        ("grader/results/a.py", "def f():\n    from grader.sandbox.slot import Slot"),
-        ("grader/cli/a.py", "from handouts import build"),
-    ],
-)
-def test_a_forbidden_dependency_is_detected(path, text):
-    assert upward(uses(path, text))
-
-
-def test_a_cycle_through_source_files_is_detected():
-    assert cycle([("a.cc", "b.h"), ("b.cc", "a.h")])

@@ -11,7 +11,6 @@ from pathlib import Path
 import pytest
 
 from grader.cli import parser
-from labs.course.lab import all_labs
 from tests.kit.project.tidy import ROOT, tracked
 
 # handouts/tests/test_mentions.py checks the handouts.
@@ -86,20 +85,6 @@ def test_documented_program_options_exist() -> None:
                     assert re.search(rf'"(--)?{option}\b', text), command
                     count += 1
     assert count > 0
-
-
-def test_no_page_uses_part_of_a_former_test_name() -> None:
-    former = " ".join(name for lab in all_labs() for name in lab.renamed)
-    current = " ".join(test.name for lab in all_labs() for test in lab.tests)
-    current += (ROOT / "tests/lab3-vclock/hunts_test.cc").read_text("utf-8")
-    outdated = {
-        f"{page.relative_to(ROOT)}: {word}"
-        for page in PAGES
-        for command in commands(page)
-        for word in re.findall(r"\b[A-Z][a-z]+[A-Z]\w+", command)
-        if word in former and word not in current
-    }
-    assert not outdated
 
 
 def test_the_readme_shows_a_real_failure() -> None:

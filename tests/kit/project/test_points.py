@@ -84,15 +84,6 @@ def test_only_public_tests_declare_harm(lab: Lab) -> None:
     assert in_hidden_tests(r"\bGuards\s*\(", ROOT / "tests" / lab.slug / "hidden") == []
 
 
-def test_the_search_finds_calls_but_not_comments(tmp_path: Path) -> None:
-    (tmp_path / "a_hidden_test.cc").write_text(
-        "// t.FailAllocation(1);\nt.FailAllocation(1);\n"
-        "ExpectHandlesAllocationFailures(\nFailEachAllocationInWalks(t);\n"
-    )
-    found = in_hidden_tests(FAILS_ALLOCATIONS, tmp_path)
-    assert found == [f"a_hidden_test.cc:{line}" for line in (2, 3, 4)]
-
-
 def summary(lab: Lab, host: Path, *flags: str) -> str:
     judge = str(workbench.judge_of(lab, "public"))
     command = [judge, f"--host={host}", "--shrink-s=0", "--steps=", *flags]

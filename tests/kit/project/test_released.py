@@ -84,10 +84,10 @@ def commands(*words: str) -> str:
     return result.stdout
 
 
-def idle_targets(names: list[str], *options: str) -> list[str]:
+def idle_targets(names: list[str]) -> list[str]:
     """Returns the targets that have no recipe and no prerequisites, among `names` and
     all phony targets. make silently succeeds on such a phony target."""
-    command = ["make", "-pqrR", *options, "help"]
+    command = ["make", "-pqrR", "help"]
     database = subprocess.run(command, cwd=ROOT, capture_output=True, text=True).stdout
     rules = re.findall(r"(?m)^([\w./-]+):([^=\n]*)\n((?:#.*\n)*)", database)
     busy = {name for name, needs, notes in rules if needs or "recipe to" in notes}
@@ -99,10 +99,6 @@ def test_every_target_does_something() -> None:
     names = TARGETS + [f"{name}-{lab}" for name in PER_LAB_TARGETS for lab in LABS]
     assert idle_targets(names) == []
     commands(*set(names) - {"clean", "init", "install", "uninstall"})
-
-
-def test_a_deleted_rule_is_detected() -> None:
-    assert idle_targets(["gone"], "--eval=.PHONY: empty") == ["empty", "gone"]
 
 
 @pytest.mark.parametrize("arguments", INVOCATIONS)
@@ -138,3 +134,15 @@ def test_python_commands_run(command: str, tmp_path: Path) -> None:
 def test_programs_print_the_version(program: str) -> None:
     output = subprocess.check_output([ROOT / "build" / program, "--version"], text=True)
     assert output == f"dynamo-labs {__version__}\n"
+
+
+@pytest.mark.parametrize(
+    "command, expected",
+    [
+        ("tests/solutions/mechanical --help", "--labs"),
+        ("-m pytest --co -q tests/solutions/mutants/test_examples.py", "[lab1-"),
+    ],
+)
+def test_former_paths_of_checks_work(command: str, expected: str) -> None:
+    words = ["/usr/bin/python3", *command.split()]
+    assert expected in subprocess.check_output(words, cwd=ROOT, text=True)

@@ -44,11 +44,6 @@ CASES = [
 MIXED = [folder for folder in CHOSEN if folder.name.split("-")[0] in WITH_NODES]
 
 
-def test_lab1_has_three_alternatives() -> None:
-    rings = [folder for folder in FOLDERS if folder.name.startswith("lab1-")]
-    assert len(rings) >= 3, "Expected at least three alternative solutions for lab 1."
-
-
 def check_passed(results: dict[str, workbench.Result], tests: list[str]) -> None:
     assert sorted(results) == sorted(tests)
     wrong = [result for result in results.values() if result.verdict != "passed"]

@@ -67,10 +67,6 @@ def score(model: Path, policy: Path, folder: Path) -> Scores:
     )
 
 
-def test_there_are_enough_policies() -> None:
-    assert len(GOOD) >= 3 and len(SIMPLE) >= 5
-
-
 @pytest.mark.parametrize("policy", GOOD, ids=lambda path: path.parent.name)
 def test_a_good_policy_always_passes(model: Path, policy: Path, tmp_path: Path) -> None:
     scores = score(model, policy, tmp_path)

@@ -1,4 +1,4 @@
-// tests/solutions/alternatives/test_advice.py follows the advice in this file.
+// tests/verdicts/alternatives/test_advice.py follows the advice in this file.
 #include "judge/calls/rule_advice.h"
 
 #include "judge/support/regex.h"
