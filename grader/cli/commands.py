@@ -14,18 +14,17 @@ from typing import Sequence
 from grader.cli import arguments, class_setup, installed
 from grader.cli.arguments import FAILED
 from grader.cli.class_setup import Setup
-from grader.cli.output import relative, stale_warnings, warn, write, write_pages
+from grader.cli.output import (
+    print_problems,
+    relative,
+    stale_warnings,
+    write,
+    write_pages,
+)
 from grader.common.errors import GraderError
 from grader.common.paths import current_course, products
 from grader.common.text import counted, format_names, number, one_line
-from grader.report import (
-    adjustments,
-    attention,
-    class_results,
-    outdated,
-    settings,
-    waivers,
-)
+from grader.report import adjustments, class_results, outdated, settings, waivers
 from grader.report.class_results import LabResults
 from grader.report.gradebook import to_csv
 from grader.run import reference_files, scheduler
@@ -42,7 +41,7 @@ DUE_DATES = ".due-dates.json"  # in the website: the dates that its handouts sho
 
 def report(args: argparse.Namespace) -> int:
     out, course_results = arguments.stored(args)
-    overview = write_pages(course_results, out, stale_warnings(args, course_results))
+    overview = write_pages(course_results, out, print_problems(args, course_results))
     pages_written = counted(len(class_results.rows(course_results)), "page")
     print(f"{overview} and {pages_written} in {out / 'students'}")
     return 0
@@ -152,16 +151,17 @@ def _export_for_gradescope(course_results: Sequence[LabResults], target: Path) -
 
 
 def export(args: argparse.Namespace) -> int:
+    if args.format == "similarity" and (args.zero_refused or args.mixed_versions):
+        raise GraderError(
+            "--zero-refused and --mixed-versions require a format with grades"
+        )
     out, course_results = arguments.stored(args)
     target = Path(args.to) if args.to else None
     if args.format == "similarity":
         _export_for_similarity(course_results, target)
         return 0
     outdated.check_export(course_results, args.mixed_versions)
-    for finding in attention.findings(course_results):
-        if finding.needs_action:
-            print(finding.text, file=sys.stderr)
-    warn(stale_warnings(args, course_results))
+    print_problems(args, course_results)
     if args.format == "csv":
         target = target or out / "gradebook.csv"
         data = to_csv(course_results).encode("utf-8")

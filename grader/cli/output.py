@@ -72,6 +72,18 @@ def warn(warnings: Sequence[str]) -> None:
         print(f"Warning: {message}", file=sys.stderr)
 
 
+def print_problems(
+    args: argparse.Namespace, course_results: Sequence[LabResults]
+) -> list[str]:
+    """Prints the findings that need an action and the warnings. Returns the latter."""
+    for finding in attention.findings(course_results):
+        if finding.needs_action:
+            print(finding.text, file=sys.stderr)
+    warnings = stale_warnings(args, course_results)
+    warn(warnings)
+    return warnings
+
+
 def flag_outdated_files(fresh: Freshness) -> None:
     labs = {each.folder: f" --lab {each.lab.id}" for each in fresh.course_results}
     commands = {GRADEBOOK: "collect", IMPORT_FILE: "collect --roster EXPORT"}
@@ -88,6 +100,8 @@ def _update_gradebook(
     course_results: Sequence[LabResults], path: Path, fresh: Freshness
 ) -> None:
     """Keeps a file that collect wrote in another format, until the grades change."""
+    if any(each.with_other_points for each in course_results):
+        return  # the scores are neither the old grades nor the new ones
     if (
         not path.is_file()
         or gradebook.is_gradebook(path.read_bytes(), course_results[:1])

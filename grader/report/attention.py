@@ -150,6 +150,7 @@ def _lab_findings(
             if absent
             and entry.lines
             and team_sizes[entry.team] == 1
+            and not result.receipt.team
             and looks_like_a_group(result.student, row.student)
         ],
         "Canvas names only one member of a group. To give the others the same grade, "
@@ -208,12 +209,13 @@ def _lab_findings(
     )
     if lab_results.lab.earlier_packages or not current_course():
         yield _edition_finding(lab_results.lab, entries)
+    no_total = "Students with a new answer have no total yet. "
     yield Finding(
         "Changed since you marked or scored it",
         [(each.row, each.text) for each in stale_marks.find(lab_results, entries)],
-        "A student with a new answer has no total yet. Mark the new work, or keep "
-        "these values by adding --confirm-marks STUDENT to the report or collect "
-        "command.",
+        (no_total if lab_results.withheld else "")
+        + "Mark the new work, or keep these values by adding --confirm-marks STUDENT "
+        "to the report or collect command.",
         needs_action=True,
     )
     yield Finding(

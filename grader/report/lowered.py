@@ -53,7 +53,7 @@ def _grade(entry: Entry, waivers: str) -> Grade:
         result.submission[:12] if result else "",
         waivers,
         [entry.adjustment.score, entry.adjustment.bonus],
-        [each for mark in entry.marks for each in (mark.value, mark.max)],
+        [each for mark in entry.marks for each in (mark.typed, mark.max)],
     )
 
 

@@ -291,12 +291,12 @@ def _student(fields: dict[str, str], platform: Platform) -> Student:
     )
     # A hand-made roster may have a single ID column that holds university IDs.
     sis, login = fields.get(SIS, fields.get(CANVAS, "")), fields.get(LOGIN, "")
+    # Brightspace adds this prefix, and an edited export may not be recognized as such.
+    sis, login = sis.removeprefix("#"), login.removeprefix("#")
     email, identifier = fields.get(EMAIL, ""), fields.get(PARTICIPANT, "")
     participant = ""
     if platform == Platform.MOODLE:
         participant = re.sub(r"\D", "", identifier)
-    elif platform == Platform.BRIGHTSPACE:
-        sis, login = sis.removeprefix("#"), login.removeprefix("#")
     elif "@" in identifier:  # GitHub Classroom's roster
         email = email or identifier
     return Student(

@@ -18,7 +18,9 @@ MAX_BYTES = 1_000_000
 _GENERATED = (
     "attachments checkoffs extracted files handout logs results students".split()
 )
-_NAME = re.compile(r"(?i)(marks|adjustments).*\.(csv|xlsx?|ods|docx?|rtf|json)$")
+_NAME = re.compile(
+    r"(?i)(marks|adjustments|check-?offs?).*\.(csv|xlsx?|ods|docx?|rtf|json)$"
+)
 _LINE = re.compile(
     r"(?mi)^[ \t]*(\[(written|check-?off)\b|(score|bonus|excused|due|submission) *=)"
 )

@@ -104,7 +104,9 @@ def test_a_download_from_another_term_is_refused(run, fall):
 
 
 def test_teams_change_only_on_request(run, fall):
-    grade(run, {"red_11_500_ring.c": GOOD, "blue_13_501_ring.c": BROKEN}, roster())
+    files = {"red_11_500_ring.c": GOOD, "blue_13_501_ring.c": BROKEN}
+    # The roster shows that the team Blue has only one member.
+    assert "Possible group" not in grade(run, files, roster(ROSTER + "Al,15,,al,A,,"))
     later = ROSTER.replace("tbello,A,Red", "tbello,A,Blue") + "New,14,,new,A,Red,"
     assert cells(run, later) == ["20", "20", "0", ""]
     assert "Bello, Tom (Red, now Blue)" in run("collect")
@@ -135,6 +137,14 @@ def test_a_reassigned_login_is_ambiguous(run, fall):
 def test_a_brightspace_submission_follows_a_new_name(run, fall):
     grade(run, {"521-610 - Mia Arden - Sep 3, 2030 100 PM/ring.c": GOOD}, roster())
     assert cells(run, ROSTER.replace("Arden", "Voss"))[0] == "20"
+
+
+def test_an_edited_brightspace_export_adds_no_students(run, fall):
+    export = "OrgDefinedId,Name,Lab 1 Points Grade,End-of-Line Indicator\n#S1,Mia A,,#"
+    upload = "521-610 - Mia A - Sep 3, 2030 100 PM/ring.c"
+    grade(run, {upload: GOOD}, roster(export))
+    for text in ("OrgDefinedId,Name\n#S1,Mia A", export):
+        assert "1 grade for 1 student" in run("collect", roster(text), "--no-scale")
 
 
 def test_a_mark_for_a_replaced_answer_needs_confirmation(run, fall):
@@ -171,6 +181,16 @@ def test_no_output_counts_a_mark_for_a_replaced_answer(run, fall):
     assert "mark again; was 17 of 25" in (OUT / "answers.html").read_text()
     decide("[written.1]\npoints = 25\nmarden = 5")
     assert "from 117/125 to 105/125" in run("collect")
+
+
+def test_report_keeps_the_gradebook_until_edited_points_are_applied(run, fall):
+    grade(run, {MIA: GOOD})
+    run("report", "--lab=lab1")
+    before = (OUT / "gradebook.csv").read_text()
+    edit(OUT / "frozen.toml", '" = ', '" = 1')
+    output = run("report", "--lab=lab1")
+    assert "To regrade them" in output and "gradebook.csv (collect" in output
+    assert (OUT / "gradebook.csv").read_text() == before
 
 
 def test_a_partly_regraded_class_is_exported_only_on_request(run, fall):
@@ -266,10 +286,12 @@ def test_misplaced_marks_are_named(run, fall):
     run("handout")
     assert "were not read" not in grade(run, {MIA: GOOD})
     names = ["a.toml", "Marks/b.toml", "../marks/c.toml", "../../d.txt", "marks.csv"]
+    names.append("check-offs.xlsx")
     for name in names:
         decide("[checkoff]\npoints = 4", name)
-    output = run("collect")
-    assert all(Path(name).name in output for name in names)
+    for command in (["collect"], ["report"], ["export", "csv"]):
+        output = run(*command)
+        assert all(Path(name).name in output for name in names)
 
 
 def test_misnamed_puzzle_answers_are_used_or_named(run, fall):
@@ -322,7 +344,14 @@ def test_updating_the_points_lists_and_saves_the_edits(run, fall):
     assert [path.read_text() for path in OUT.glob("*.bak")] == [edited]
 
 
-@pytest.mark.parametrize("words", ["collect --keep-scores", "grade --resume-shards"])
+@pytest.mark.parametrize(
+    "words",
+    [
+        "collect --keep-scores",
+        "grade --resume-shards",
+        "export similarity --zero-refused",
+    ],
+)
 def test_an_option_without_effect_is_refused(course, capsys, words):
     assert call(course, *words.split()) == 2
     assert "require" in capsys.readouterr().err
