@@ -16,7 +16,7 @@
 #include "trace/html_page.h"
 #include "trace/node_replay.h"
 #include "trace/shiviz.h"
-#include "trace/terminal_text.h"
+#include "trace/timeline.h"
 
 #include <cerrno>
 #include <cstdlib>

@@ -1,6 +1,6 @@
 // failure_timeline_test.cc: tests that a failure's timeline shows the failing
 // operations first, followed by only the events that led to the failure.
-#include "judge/output/failure_timeline.h"
+#include "trace/timeline.h"
 
 #include "kit/judge/trace_sample.h"
 

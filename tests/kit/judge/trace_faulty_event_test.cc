@@ -1,9 +1,9 @@
 // trace_faulty_event_test.cc: tests which event a report and a replay open at.
 #include "trace/faulty_event.h"
 
-#include "judge/output/failure_timeline.h"
 #include "kit/judge/trace_sample.h"
 #include "trace/node_replay.h"
+#include "trace/timeline.h"
 #include "trace/violation_event.h"
 
 #include <gtest/gtest.h>

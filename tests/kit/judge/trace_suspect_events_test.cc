@@ -1,6 +1,6 @@
 // trace_suspect_events_test.cc: tests that the timeline shows likely causes of
 // a violation, even if they belong to none of the operations involved.
-#include "judge/output/failure_timeline.h"
+#include "trace/timeline.h"
 
 #include <gtest/gtest.h>
 #include <string>

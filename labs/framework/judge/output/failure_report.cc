@@ -1,6 +1,5 @@
 #include "judge/output/failure_report.h"
 
-#include "judge/output/failure_timeline.h"
 #include "judge/output/relevant_steps.h"
 #include "judge/support/bytes.h"
 #include "judge/support/columns.h"
@@ -8,6 +7,7 @@
 #include "judge/support/options.h"
 #include "judge/support/printable.h"
 #include "scenario/fault_script.h"
+#include "trace/timeline.h"
 
 #include <algorithm>
 #include <cctype>

@@ -1,5 +1,5 @@
 // failure_report.h: builds the report that a student sees for a failed test.
-// See failure_files.h for the accompanying files, and failure_timeline.h for
+// See failure_files.h for the accompanying files, and trace/timeline.h for
 // the timeline of a cluster run.
 #pragma once
 

@@ -1,10 +1,10 @@
-// failure_timeline.h: builds the timeline in the failure report
-// (failure_report.h) of a cluster test. The timeline contains only the events
-// that are relevant to the failure; the trace and the trace viewer contain all
-// of them.
+// timeline.h: renders a trace as text. The timeline of a failure report has
+// only the events that are relevant to the failure. The narrative of trace-tool
+// has the same layout, with one line for every event.
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 
 namespace judge
@@ -44,5 +44,19 @@ struct FailureTimeline {
 FailureTimeline BuildFailureTimeline(const std::string &jsonl,
                                      const std::string &rule, size_t max_lines,
                                      size_t columns);
+
+struct NarrativeOptions {
+    // The approximate number of events to print, or 0 for no limit. Events near
+    // the start and end of the run take priority. The latest faults and the
+    // operations involved in a violation are always printed.
+    size_t max_events = 0;
+    // If set, prints only faults, violations and the events for this key. The
+    // key must be escaped as in the trace.
+    std::optional<std::string> key;
+};
+
+// Throws std::runtime_error if the trace is invalid.
+std::string Narrative(const std::string &jsonl,
+                      const NarrativeOptions &options = {});
 
 } // namespace judge

@@ -1,12 +1,12 @@
-#include "judge/output/failure_timeline.h"
+#include "trace/timeline.h"
 
-#include "judge/output/timeline_lines.h"
 #include "judge/support/columns.h"
 #include "trace/event_text.h"
 #include "trace/faulty_event.h"
 #include "trace/format.h"
 #include "trace/message_roles.h"
 #include "trace/replica_replies.h"
+#include "trace/timeline_lines.h"
 
 #include <algorithm>
 #include <set>
@@ -19,6 +19,45 @@ namespace
 std::string Counted(size_t number, const std::string &noun)
 {
     return std::to_string(number) + " " + noun + (number == 1 ? "" : "s");
+}
+
+// Returns the mark of a fault, a recovery or a violation, or null for any other
+// event.
+const char *FaultMark(const std::string &kind)
+{
+    static const std::map<std::string, const char *> marks = {
+        {"crash", "!!"}, {"wipe", "!!"}, {"fail", "!!"},  {"violation", "!!"},
+        {"cut", "--"},   {"join", "--"}, {"pause", "--"}, {"resume", "--"},
+        {"slow", "--"},  {"skew", "--"}, {"full", "--"},  {"room", "--"},
+        {"open", "  "},  {"phase", "=="}};
+    const auto mark = marks.find(kind);
+
+    return mark == marks.end() ? nullptr : mark->second;
+}
+
+TimelineLine NarrativeLine(const Trace &trace, const TraceLinks &links,
+                           size_t index)
+{
+    const TraceEvent &event = trace.events[index];
+    TimelineLine line = LineOfEvent(trace, links, index);
+
+    if (const char *const mark = FaultMark(event.kind))
+        line.mark = mark;
+    else if (event.kind == "invoke")
+        line.mark = ">>";
+    else if (event.kind == "return" || event.kind == "abandon")
+        line.mark = "<<";
+    else if (event.kind == "lose")
+        line.mark = "xx";
+    else if (event.kind == "send")
+        line.child = Left("-> " + NodeName(*event.to), 6) + " ";
+    else
+        line.child = line.what;
+    if (event.kind == "violation") // the explanation is printed at the end
+        line.what = "broken rule: " + *event.rule;
+    if (!event.op) // otherwise the text includes it
+        line.op = links.events[index].op;
+    return line;
 }
 
 class TimelineWriter
@@ -52,7 +91,11 @@ class TimelineWriter
             max_lines_,
             static_cast<size_t>(std::count(timeline.operations.begin(),
                                            timeline.operations.end(), '\n')));
-        timeline.run = RenderEvents();
+        const std::vector<TimelineLine> lines =
+            BuildTimelineLines(trace_, links_, ops_);
+        timeline.run =
+            RenderLines(lines, SelectTimelineLines(lines, links_, ops_,
+                                                   missing_, max_lines_));
         timeline.left_out = OmissionNote();
         timeline.length = Length();
         timeline.missed_quorum = MissedQuorum();
@@ -67,7 +110,64 @@ class TimelineWriter
         return timeline;
     }
 
+    std::string Narrate(const std::optional<std::string> &key)
+    {
+        std::vector<TimelineLine> lines;
+
+        for (size_t i = 0; i < trace_.events.size(); i++) {
+            const TraceEvent &event = trace_.events[i];
+            const EventLink &link = links_.events[i];
+
+            if (key && link.key != key && event.key != key &&
+                FaultMark(event.kind) == nullptr)
+                continue;
+            lines.push_back(NarrativeLine(trace_, links_, i));
+            lines.back().focus = event.kind == "violation" ||
+                                 (link.op && ops_.count(*link.op) > 0 &&
+                                  i < links_.violations.back());
+        }
+        // The latest faults get up to a third of the lines.
+        for (size_t i = lines.size(), left = max_lines_ / 3;
+             left > 0 && i-- > 0;)
+            if (FaultMark(trace_.events[lines[i].index].kind) != nullptr) {
+                lines[i].focus = true;
+                left--;
+            }
+        const std::string title =
+            DescribeTest(trace_.run) +
+            (key ? "; showing only events for key " + *key : "");
+
+        return Paragraph("", title) +
+               RenderLines(lines, SelectTimelineLines(lines, links_, {}, {},
+                                                      max_lines_)) +
+               "\n" + Conclusion();
+    }
+
   private:
+    // Returns the end of a narrative, which explains the violations.
+    std::string Conclusion() const
+    {
+        std::string text;
+
+        if (links_.violations.empty())
+            text = "The trace contains no violations.\n";
+        for (const size_t index : links_.violations) {
+            const TraceEvent &event = trace_.events[index];
+
+            text += Paragraph(
+                "", "BROKEN at " + Number(index) + ", " +
+                        FormatTraceTime(trace_, event.time_us) +
+                        (event.n ? ", on " + NodeName(*event.n) : "") +
+                        "; broken rule: " + *event.rule);
+            text += Paragraph("  ", *event.text);
+        }
+        for (const uint64_t op : InOrder())
+            text += Operation(op);
+        if (!trace_.run.page.empty())
+            text += "The rule is explained in " + trace_.run.page + "\n";
+        return text;
+    }
+
     std::string Number(size_t index) const
     {
         return "#" + std::to_string(trace_.events[index].number);
@@ -230,12 +330,9 @@ class TimelineWriter
         return "";
     }
 
-    std::string RenderEvents()
+    std::string RenderLines(const std::vector<TimelineLine> &lines,
+                            const std::set<size_t> &chosen)
     {
-        const std::vector<TimelineLine> lines =
-            BuildTimelineLines(trace_, links_, ops_);
-        const std::set<size_t> chosen =
-            SelectTimelineLines(lines, links_, ops_, missing_, max_lines_);
         std::string text = Paragraph("", DescribeSetup(trace_.run), columns_);
         size_t omitted = 0;
 
@@ -373,6 +470,15 @@ FailureTimeline BuildFailureTimeline(const std::string &jsonl,
     const Trace trace = ReadTrace(jsonl);
 
     return TimelineWriter(trace, max_lines, columns).Render(rule);
+}
+
+std::string Narrative(const std::string &jsonl, const NarrativeOptions &options)
+{
+    const Trace trace = ReadTrace(jsonl);
+    const size_t max_lines =
+        options.max_events > 0 ? options.max_events : SIZE_MAX;
+
+    return TimelineWriter(trace, max_lines, kColumns).Narrate(options.key);
 }
 
 } // namespace judge

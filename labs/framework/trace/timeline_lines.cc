@@ -1,4 +1,4 @@
-#include "judge/output/timeline_lines.h"
+#include "trace/timeline_lines.h"
 
 #include "judge/support/columns.h"
 #include "trace/event_text.h"
@@ -280,15 +280,7 @@ class LineBuilder
 
     TimelineLine Plain(size_t index) const
     {
-        const EventDescription description =
-            DescribeEvent(trace_, links_, index);
-        TimelineLine line;
-
-        line.index = line.last = index;
-        line.who = description.who;
-        line.what = description.what;
-        line.handler = links_.events[index].handler;
-        return line;
+        return LineOfEvent(trace_, links_, index);
     }
 
     // Adds a line, or increments the count of an identical earlier line. This
@@ -723,6 +715,19 @@ size_t ChooseLastOfEach(LinesByOperation lines, size_t budget,
 }
 
 } // namespace
+
+TimelineLine LineOfEvent(const Trace &trace, const TraceLinks &links,
+                         size_t index)
+{
+    const EventDescription description = DescribeEvent(trace, links, index);
+    TimelineLine line;
+
+    line.index = line.last = index;
+    line.who = description.who;
+    line.what = description.what;
+    line.handler = links.events[index].handler;
+    return line;
+}
 
 std::vector<TimelineLine> BuildTimelineLines(const Trace &trace,
                                              const TraceLinks &links,

@@ -1,6 +1,6 @@
-// trace_terminal_text_test.cc: tests the text timeline, which must fit the
-// terminal and must always include the events of the violation.
-#include "trace/terminal_text.h"
+// trace_narrative_test.cc: tests the narrative of trace-tool, which must fit
+// the terminal and must always include the events of the violation.
+#include "trace/timeline.h"
 
 #include "kit/judge/trace_sample.h"
 
@@ -17,62 +17,57 @@ namespace
 const char kExpectedNarrative[] =
     "Register.Sees, seed 0x2a, case 3\n"
     "register on 2 nodes, N=2, R=1, W=2\n"
-    "\n"
     "       #0       0.0 ms  n1          starts\n"
     "       #1       0.0 ms  n2          starts\n"
-    ">>*    #2       1.0 ms  client 0    put x \"b\" begins (op 0), sent to "
+    ">>     #2       1.0 ms  client 0    put x \"b\" begins (op 0), sent to "
     "n1\n"
-    "  *    #3       1.0 ms  n1          put x \"b\" arrives (op 0)\n"
-    R"(  *    #4                             local store: )"
-    R"(kx = "\x00\x00\x00\x01b")"
-    "\n"
-    "  *    #5                             local store is synced\n"
-    "  *    #6                             -> n2  store x 1.1 \"b\" number=1  "
-    "[lost: "
-    "loss]\n"
-    "x2*    #7       1.0 ms  n1 => n2    store x 1.1 \"b\" number=1 is "
-    "duplicated by "
-    "the network\n"
-    "xx*    #8       1.0 ms  n1 -x n2    store x 1.1 \"b\" number=1 is lost: "
-    "dropped by "
-    "the network\n"
-    "  *    #9                             sets timer 1 for 50 ms (kind 1, arg "
-    "1)\n"
-    "  *   #10                             -> n1  store x 1.1 \"b\" number=1\n"
-    "  *   #11       1.1 ms  n1 <- n1    store x 1.1 \"b\" number=1\n"
-    "  *   #12                             -> n1  stored x 1.1 number=1\n"
-    "  *   #13       1.2 ms  n1 <- n1    stored x 1.1 number=1\n"
-    "  *   #14                             replies to put x \"b\" (op 0): ok; "
+    "       #3       1.0 ms  n1          put x \"b\" arrives (op 0)\n"
+    "       #4                             local store: kx = "
+    "\"\\x00\\x00\\x00\\x01b\" (op 0)\n"
+    "       #5                             local store is synced (op 0)\n"
+    "       #6                             -> n2  store x 1.1 \"b\" number=1  "
+    "[lost: loss] (op 0)\n"
+    "       #7       1.0 ms  n1 => n2    store x 1.1 \"b\" number=1 is "
+    "duplicated by the network (op 0)\n"
+    "xx     #8       1.0 ms  n1 -x n2    store x 1.1 \"b\" number=1 is lost: "
+    "dropped by the network (op 0)\n"
+    "       #9       1.0 ms  n1          sets timer 1 for 50 ms (kind 1, arg "
+    "1) (op 0)\n"
+    "      #10                             -> n1  store x 1.1 \"b\" number=1 "
+    "(op 0)\n"
+    "      #11       1.1 ms  n1 <- n1    store x 1.1 \"b\" number=1 (op 0)\n"
+    "      #12                             -> n1  stored x 1.1 number=1 (op "
+    "0)\n"
+    "      #13       1.2 ms  n1 <- n1    stored x 1.1 number=1 (op 0)\n"
+    "      #14                             replies to put x \"b\" (op 0): ok; "
     "it had received \"stored\"\n"
     "                                      from 1 node (W=2): n1 (1.1)\n"
-    "<<*   #15       1.2 ms  client 0    put x \"b\" ends (op 0): ok, after "
+    "<<    #15       1.2 ms  client 0    put x \"b\" ends (op 0): ok, after "
     "0.2 ms\n"
     "!!    #16       1.3 ms  n1          CRASHES\n"
-    ">>*   #17       2.0 ms  client 1    get x begins (op 1), sent to n2\n"
-    "  *   #18       2.0 ms  n2          get x arrives (op 1)\n"
-    "  *   #19                             -> n2  read? x number=1\n"
-    "  *   #20       2.1 ms  n2 <- n2    read? x number=1\n"
-    "  *   #21                             -> n2  value x 0.0 number=1\n"
-    "  *   #22       2.2 ms  n2 <- n2    value x 0.0 number=1\n"
-    "  *   #23                             replies to get x (op 1): nothing; "
+    ">>    #17       2.0 ms  client 1    get x begins (op 1), sent to n2\n"
+    "      #18       2.0 ms  n2          get x arrives (op 1)\n"
+    "      #19                             -> n2  read? x number=1 (op 1)\n"
+    "      #20       2.1 ms  n2 <- n2    read? x number=1 (op 1)\n"
+    "      #21                             -> n2  value x 0.0 number=1 (op 1)\n"
+    "      #22       2.2 ms  n2 <- n2    value x 0.0 number=1 (op 1)\n"
+    "      #23                             replies to get x (op 1): nothing; "
     "it had received \"value\"\n"
     "                                      from 1 node (R=1): n2 (0.0)\n"
-    "<<*   #24       2.2 ms  client 1    get x ends (op 1): nothing, after 0.2 "
+    "<<    #24       2.2 ms  client 1    get x ends (op 1): nothing, after 0.2 "
     "ms\n"
-    "!!    #25       2.2 ms  Broken rule: Register.Sees\n"
-    "  *   #26       2.5 ms  n2 <- n1    store x 1.1 \"b\" number=1  "
-    "[duplicate]\n"
-    "  *   #27                             note: too late\n"
+    "!!    #25       2.2 ms  n2          broken rule: Register.Sees\n"
+    "      #26       2.5 ms  n2 <- n1    store x 1.1 \"b\" number=1  "
+    "[duplicate] (op 0)\n"
+    "      #27                             note: too late (op 0)\n"
     "\n"
     "BROKEN at #25, 2.2 ms, on n2; broken rule: Register.Sees\n"
     "  get x (op 1) found nothing.\n"
-    "    op 0    #2 to #15       client 0 through n1: put x \"b\" -> ok\n"
-    "                            replied at #14 after receiving \"stored\" "
-    "from 1 node (W=2): n1 (1.1)\n"
-    "    op 1    #17 to #24      client 1 through n2: get x -> nothing\n"
-    "                            replied at #23 after receiving \"value\" from "
-    "1 node (R=1): n2 (0.0)\n"
-    "Lines marked * belong to these operations.\n"
+    "op 0   #2 to #15       put x \"b\" by client 0 at n1: ok\n"
+    "                       only 1 node had replied \"stored\" (W=2): n1 "
+    "(1.1)\n"
+    "op 1   #17 to #24      get x by client 1 at n2: nothing\n"
+    "                       1 node had replied \"value\" (R=1): n2 (0.0)\n"
     "The rule is explained in lab2.html#b\n";
 
 size_t LinesOf(const std::string &text)
@@ -123,7 +118,7 @@ TEST(NarrativeTest, KeepsBeginningEndAndTheViolatedOperations)
          {"#0 ", "#3 ", "get x begins (op 4)", "get x arrives",
           "fails with DYN_EUNAVAILABLE (too few nodes",
           "CRASHES, and 2 unsynced writes are lost", "restarts",
-          "events omitted (#", "#998 ", "BROKEN at #999"})
+          "lines omitted", "#998 ", "BROKEN at #999"})
         EXPECT_NE(text.find(part), std::string::npos) << part << "\n" << text;
     // a third of the remaining space
     EXPECT_EQ(Times(text, "note: early"), 4u);
@@ -144,7 +139,7 @@ TEST(NarrativeTest, CountsOmittedEvents)
     int shown = 0, omitted = 0;
 
     while (std::getline(text, line) && line.find("BROKEN at") != 0) {
-        const size_t number = line.find(" events omitted");
+        const size_t number = line.find(" lines omitted");
 
         if (number != std::string::npos)
             omitted += std::stoi(line.substr(line.find("...") + 3));

@@ -1,5 +1,5 @@
 // timeline_lines.h: builds and selects the lines of a failure's timeline
-// (failure_timeline.h). One line may represent several events.
+// (timeline.h). One line may represent several events.
 #pragma once
 
 #include "trace/causality.h"
@@ -27,6 +27,10 @@ struct TimelineLine {
     bool important = false;     // shown even if the run is too long
     bool focus = false; // the faulty event, its handler or one of its causes
 };
+
+// Returns a line that describes only trace.events[index], without a mark.
+TimelineLine LineOfEvent(const Trace &trace, const TraceLinks &links,
+                         size_t index);
 
 // Returns the lines for the operations `ops` and for the faults in the run.
 // Covers all operations if `ops` is empty.
