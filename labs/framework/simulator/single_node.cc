@@ -208,7 +208,7 @@ SentMessages SingleNode::ApplyEffects(const Effects &effects)
             ApplyReply(effect);
         } else if (effect.kind == EFFECT_NOTE) {
             trace_.Debug((now_ms_ - kBeginMs) * 1000, self,
-                         TraceBytes(View(effect.bytes)));
+                         TraceNote(View(effect.bytes)));
         } else if (effect.kind == EFFECT_SEND) {
             LogSend(self, effect.to, effect.bytes);
             if (effect.to == self)

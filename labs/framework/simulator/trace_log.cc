@@ -12,29 +12,30 @@ namespace
 
 constexpr size_t kShown = 60; // longer keys and values are truncated
 
-void Escape(std::string *out, std::string_view bytes)
+} // namespace
+
+std::string TraceNote(std::string_view bytes)
 {
+    std::string text;
     char code[8];
 
     for (const char c : bytes) {
         const auto byte = static_cast<unsigned char>(c);
 
         if (byte >= 0x20 && byte < 0x7f && c != '\\') {
-            *out += c;
+            text += c;
         } else {
             std::snprintf(code, sizeof code, "\\x%02x", byte);
-            *out += code;
+            text += code;
         }
     }
+    return text;
 }
-
-} // namespace
 
 std::string TraceBytes(std::string_view bytes)
 {
-    std::string text;
+    std::string text = TraceNote(bytes.substr(0, kShown));
 
-    Escape(&text, bytes.substr(0, kShown));
     if (bytes.size() > kShown)
         text += "...(" + std::to_string(bytes.size()) + " bytes)";
     return text;

@@ -104,6 +104,8 @@ constexpr char kDebugOmitted[] = "(further debug output is omitted)";
 // Formats bytes for a trace. Backslashes and non-printable bytes are escaped as
 // \xNN, and the input is truncated to 60 bytes.
 std::string TraceBytes(std::string_view bytes);
+// Like TraceBytes, but without truncation.
+std::string TraceNote(std::string_view bytes);
 
 // Splits the output of one handler into at most 20 notes, one per line. Each
 // note starts with kPrints (trace/format.h).

@@ -155,7 +155,7 @@ void World::State::Put(slice key, const slice *value)
 
 void World::State::Note(slice text)
 {
-    trace.Debug(TraceTime(), nodes[current].id, TraceBytes(View(text)));
+    trace.Debug(TraceTime(), nodes[current].id, TraceNote(View(text)));
 }
 
 void World::State::Timer(uint64_t timer, uint64_t after_ms, int kind,

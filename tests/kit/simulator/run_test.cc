@@ -220,6 +220,16 @@ TEST(Rules, NotesDoNotCountTowardsLimits)
     EXPECT_EQ(Notes(trace, 1).back(), "(further debug output is omitted)");
 }
 
+TEST(Rules, NotesKeep500Bytes)
+{
+    const std::string kept(500, 'x');
+    const Trace trace = TraceOf(
+        Choices(1), OneClient(ScriptedSetup(1),
+                              {ScriptOp(0, "note " + kept + "y; reply")}));
+
+    EXPECT_EQ(Notes(trace, 1), std::vector<std::string>{kept});
+}
+
 TEST(Rules, TimePasses)
 {
     const Violation broken = Broken("every 0 {}");
