@@ -24,10 +24,6 @@ class VoteModel
     int Decision() const;
     uint64_t Count(bool yes) const;
     std::vector<node_id> Silent() const;
-    const std::vector<node_id> &Voters() const
-    {
-        return voters_;
-    }
 
   private:
     std::vector<node_id> voters_;

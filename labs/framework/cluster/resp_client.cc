@@ -145,15 +145,6 @@ void RespClient::Send(const std::vector<std::string> &words)
     Write();
 }
 
-void RespClient::SendRaw(const std::string &bytes)
-{
-    if (redisAppendFormattedCommand(redis_, bytes.data(), bytes.size()) !=
-        REDIS_OK)
-        throw InfraError("out of memory while queuing a Redis command");
-    unsent_ = true;
-    Write();
-}
-
 std::optional<RespReply> RespClient::Poll()
 {
     void *reply = nullptr;

@@ -37,9 +37,6 @@ class RespClient
 
     // Queues a command, and sends as much of it as possible without blocking.
     void Send(const std::vector<std::string> &words);
-    // Like Send, but for arbitrary bytes. Tests use it to exercise the server's
-    // parser.
-    void SendRaw(const std::string &bytes);
 
     // Returns the next reply if one has arrived.
     std::optional<RespReply> Poll();

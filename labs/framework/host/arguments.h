@@ -99,16 +99,6 @@ static inline void write_nodes(struct writer *out, const node_id *nodes,
         write_uint(out, nodes[i]);
 }
 
-/* Returns true if the items from index `count` up to `capacity` have not been
- * overwritten. The array must have been allocated with alloc_marked. */
-static inline bool tail_is_untouched(const void *items, size_t count,
-                                     size_t capacity, size_t size)
-{
-    return count == capacity ||
-           is_still_marked((const uint8_t *)items + count * size,
-                           (capacity - count) * size);
-}
-
 /* An output buffer for an encode function. `bytes` is NULL if the capacity
  * argument is nil or 0. */
 struct encode_buffer {

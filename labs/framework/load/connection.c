@@ -257,11 +257,6 @@ bool connection_is_up(const struct connection *connection)
     return connection->state == UP;
 }
 
-size_t connection_flights(const struct connection *connection)
-{
-    return connection->count;
-}
-
 struct buffer *connection_buffer(struct connection *connection)
 {
     return &connection->queue;

@@ -62,9 +62,6 @@ size_t connection_vacancies(const struct connection *connection);
 
 bool connection_is_up(const struct connection *connection);
 
-/* Returns the number of requests in flight. */
-size_t connection_flights(const struct connection *connection);
-
 /* Returns the output buffer. Append a request to it, then call
  * connection_submit. */
 struct buffer *connection_buffer(struct connection *connection);

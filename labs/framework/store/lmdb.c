@@ -90,11 +90,6 @@ static int mark_broken(struct lmdb *lmdb, int error)
     return fail(lmdb, error);
 }
 
-const char *store_lmdb_why(const struct store *store)
-{
-    return store->why;
-}
-
 bool store_lmdb_is_running(void)
 {
     return running != 0;

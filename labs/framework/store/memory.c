@@ -1,6 +1,5 @@
-/* memory.c: the in-memory store. It uses a hash table for lookups, a skip list
- * (Pugh, 1990) for ordered iteration, and an undo log for the writes since the
- * last sync.
+/* memory.c: the in-memory store. It uses a hash table for lookups and a skip
+ * list (Pugh, 1990) for ordered iteration.
  *
  * About a quarter of the entries on each level of the skip list also appear on
  * the next level. An entry's height is derived from a hash of its key, so the
@@ -36,19 +35,16 @@ struct entry {
     struct entry *next[]; /* one link per level */
 };
 
-enum undo_kind { UNDO_INSERT, UNDO_REPLACE, UNDO_REMOVE };
-
-/* The information needed to undo one write. The log owns the replaced value or
- * the removed entry. */
-struct undo {
-    enum undo_kind kind;
-    struct entry *entry;
-    struct slice value;
+/* A write since the last sync. It owns the value that it replaced or the entry
+ * that it removed, so that borrowed slices stay valid until the sync. */
+struct unsynced_write {
+    struct slice replaced;
+    struct entry *removed;
 };
 
 struct memory {
     struct store store;
-    struct undo *log;
+    struct unsynced_write *log;
     size_t logged, log_capacity;
     struct entry *table;   /* hash table, by key */
     bool table_incomplete; /* true if an entry is missing from `table` */
@@ -202,12 +198,12 @@ static void free_entry(struct entry *entry)
     free(entry);
 }
 
-/* ---- The undo log ---- */
+/* ---- Unsynced writes ---- */
 
 static bool reserve_log(struct memory *memory)
 {
     size_t capacity;
-    struct undo *log;
+    struct unsynced_write *log;
 
     assert(memory->logged <= memory->log_capacity);
     if (memory->logged < memory->log_capacity)
@@ -221,36 +217,9 @@ static bool reserve_log(struct memory *memory)
     return true;
 }
 
-static void undo(struct memory *memory, const struct undo *undo)
-{
-    switch (undo->kind) {
-    case UNDO_INSERT:
-        unlink_entry(memory, undo->entry);
-        free_entry(undo->entry);
-        break;
-    case UNDO_REPLACE:
-        free_bytes(undo->entry->value);
-        undo->entry->value = undo->value;
-        break;
-    case UNDO_REMOVE:
-        link_entry(memory, undo->entry);
-        break;
-    }
-}
-
 size_t store_memory_unsynced(const struct store *store)
 {
     return ((const struct memory *)store)->logged;
-}
-
-void store_memory_rollback(struct store *store, size_t writes)
-{
-    struct memory *memory = (struct memory *)store;
-
-    /* Undo the writes in reverse order, because each undo record assumes that
-     * all later writes have been undone. */
-    for (; writes > 0 && memory->logged > 0; writes--)
-        undo(memory, &memory->log[--memory->logged]);
 }
 
 /* ---- The engine ---- */
@@ -289,7 +258,7 @@ static int memory_put(struct store *store, struct slice key, struct slice value)
     entry = find(memory, key);
     if (entry != NULL) {
         memory->log[memory->logged++] =
-            (struct undo){UNDO_REPLACE, entry, entry->value};
+            (struct unsynced_write){.replaced = entry->value};
         entry->value = copied;
         return DYN_OK;
     }
@@ -299,8 +268,7 @@ static int memory_put(struct store *store, struct slice key, struct slice value)
         return DYN_ENOMEM;
     }
     link_entry(memory, entry);
-    memory->log[memory->logged++] =
-        (struct undo){.kind = UNDO_INSERT, .entry = entry};
+    memory->log[memory->logged++] = (struct unsynced_write){0};
     return DYN_OK;
 }
 
@@ -315,8 +283,7 @@ static int memory_remove(struct store *store, struct slice key)
     if (entry == NULL)
         return DYN_OK;
     unlink_entry(memory, entry);
-    memory->log[memory->logged++] =
-        (struct undo){.kind = UNDO_REMOVE, .entry = entry};
+    memory->log[memory->logged++] = (struct unsynced_write){.removed = entry};
     return DYN_OK;
 }
 
@@ -325,10 +292,9 @@ static int memory_sync(struct store *store)
     struct memory *memory = (struct memory *)store;
 
     for (size_t i = 0; i < memory->logged; i++) {
-        if (memory->log[i].kind == UNDO_REPLACE)
-            free_bytes(memory->log[i].value);
-        else if (memory->log[i].kind == UNDO_REMOVE)
-            free_entry(memory->log[i].entry);
+        free_bytes(memory->log[i].replaced);
+        if (memory->log[i].removed != NULL)
+            free_entry(memory->log[i].removed);
     }
     memory->logged = 0;
     return DYN_OK;

@@ -62,10 +62,6 @@ struct store *store_memory(void);
 int store_lmdb(struct store **store, const char *folder, size_t size_bytes,
                const char **why);
 
-/* Returns a static message that describes the last error of an LMDB store, or
- * "nothing has failed". */
-const char *store_lmdb_why(const struct store *store);
-
 /* Returns true if this process is inside a call to LMDB. LMDB trusts its pages,
  * so a crash during a call means that the data file is damaged. This function
  * is safe to call from a signal handler. */

@@ -2,6 +2,9 @@
 // exactly the guarantees of masking quorums.
 #include "consistency/safe.h"
 
+#include "consistency/acknowledged.h"
+#include "consistency/invented_values.h"
+#include "consistency/linearizable.h"
 #include "judge/support/contract.h"
 #include "kit/judge/check_histories.h"
 
@@ -85,6 +88,31 @@ TEST(Safe, ReportsAnInventedValueEvenWhenOverlapped)
     EXPECT_EQ(finding.text,
               "op 2 (get x) by client 2 at n2 returned \"forged\" at #3, but "
               "no client ever wrote that value to the key");
+}
+
+TEST(Safe, IsBetweenLinearizableAndNoInventedValues)
+{
+    Choices choices(9);
+    int only_safe = 0, only_not_invented = 0;
+
+    for (int round = 0; round < 10000; round++) {
+        const History history = DrawAny(choices, 6);
+        const bool linearizable =
+            Linearizable(history).verdict == Verdict::Holds;
+        const bool safe = Safe(history).verdict == Verdict::Holds;
+        const bool not_invented =
+            NoInventedValues(history).verdict == Verdict::Holds;
+
+        ASSERT_TRUE(!linearizable || safe) << "history " << round;
+        ASSERT_TRUE(!safe || not_invented) << "history " << round;
+        ASSERT_TRUE(!linearizable ||
+                    AcknowledgedSurvive(history).verdict != Verdict::Broken)
+            << "history " << round;
+        only_safe += safe && !linearizable;
+        only_not_invented += not_invented && !safe;
+    }
+    EXPECT_GT(only_safe, 0);
+    EXPECT_GT(only_not_invented, 0);
 }
 
 TEST(Safe, OptionallyReportsAFailedGet)

@@ -151,40 +151,18 @@ TEST_P(AllStores, HoldTheLargestKeyAndValue)
 
 // ---- The in-memory engine ----
 
-// A crash loses the most recent writes first, and never loses a synced write.
-TEST(StoreInMemory, RollsBackUnsyncedWrites)
+TEST(StoreInMemory, CountsUnsyncedWrites)
 {
-    prng random = prng_seeded(2);
+    store *s = store_memory();
 
-    for (int round = 0; round < 200; round++) {
-        store *s = store_memory();
-        // A snapshot of the contents after each unsynced write.
-        std::vector<Map> after = {{}};
-        for (int step = 0; step < 100; step++) {
-            Map map = after.back();
-            const std::string key(1, char('a' + prng_below(&random, 6)));
-            const uint64_t what = prng_below(&random, 12);
-            if (what == 0) {
-                ASSERT_EQ(s->engine->sync(s), DYN_OK);
-                after = {map};
-            } else if (what < 3) {
-                const size_t lost = prng_below(&random, after.size() + 3);
-                store_memory_rollback(s, lost);
-                after.resize(lost < after.size() ? after.size() - lost : 1);
-            } else if (what < 6) {
-                ASSERT_EQ(Remove(s, key), DYN_OK);
-                if (map.erase(key) > 0)
-                    after.push_back(map);
-            } else {
-                map[key] = std::to_string(step);
-                ASSERT_EQ(Put(s, key, map[key]), DYN_OK);
-                after.push_back(map);
-            }
-            ASSERT_EQ(store_memory_unsynced(s), after.size() - 1);
-            ASSERT_EQ(Contents(s), after.back());
-        }
-        s->engine->close(s);
-    }
+    ASSERT_EQ(Put(s, "a", "1"), DYN_OK);
+    ASSERT_EQ(Put(s, "a", "2"), DYN_OK);
+    ASSERT_EQ(Remove(s, "a"), DYN_OK);
+    ASSERT_EQ(Remove(s, "missing"), DYN_OK);
+    EXPECT_EQ(store_memory_unsynced(s), 3u);
+    ASSERT_EQ(s->engine->sync(s), DYN_OK);
+    EXPECT_EQ(store_memory_unsynced(s), 0u);
+    s->engine->close(s);
 }
 
 // The skip list must not degenerate into a linked list.
@@ -405,14 +383,13 @@ TEST(StoreOnDisk, FailsAllCallsOnceFull)
     store *s = folder.Open(1 << 20);
     int rv = DYN_OK;
 
-    EXPECT_STREQ(store_lmdb_why(s), "nothing has failed");
+    EXPECT_STREQ(s->why, "nothing has failed");
     Put(s, "synced", "v");
     EXPECT_EQ(s->engine->sync(s), DYN_OK);
     for (int i = 0; i < 100 && rv == DYN_OK; i++)
         rv = Put(s, std::to_string(i), std::string(50000, 'v'));
     EXPECT_EQ(rv, DYN_EIO);
-    EXPECT_NE(std::string(store_lmdb_why(s)).find("is full"), std::string::npos)
-        << store_lmdb_why(s);
+    EXPECT_NE(std::string(s->why).find("is full"), std::string::npos) << s->why;
     EXPECT_EQ(Get(s, "synced"), "DYN_EIO");
     EXPECT_EQ(Put(s, "k", "v"), DYN_EIO);
     EXPECT_EQ(Remove(s, "k"), DYN_EIO);
