@@ -311,16 +311,13 @@ void RunIfHostedNode(int argc, char **argv)
         return;
     char **const end = argv + argc;
     char **const separator = std::find(argv, end, std::string_view("--"));
-    std::vector<char *> judge_argv(argv + 2, separator);
-    int judge_argc = static_cast<int>(judge_argv.size());
 
     if (separator == end || std::string_view(argv[2]).find(kBudgetFlag) != 0)
         return;
     hosted = new HostedProgram;
     hosted->budget_bytes = ReadNumber(argv[2] + kBudgetFlag.size()).value_or(0)
                            << 20;
-    judge_argv.push_back(nullptr);
-    ParseOptions(&judge_argc, judge_argv.data());
+    ParseOptions(std::vector<std::string>(argv + 3, separator));
     Guard(LoadTheLab);
     *separator = argv[0];
     _exit(

@@ -414,20 +414,14 @@ void UseHostOfLab(const LaunchOptions &options, const std::string &lab)
     if (options.hosts.count(lab) == 0)
         throw UsageError("the host program for " + lab +
                          " is missing; run this command through make");
-    std::vector<std::string> words = {"", "--host=" + options.hosts.at(lab),
+    std::vector<std::string> words = {"--host=" + options.hosts.at(lab),
                                       "--lab=" + options.Text("lab")};
 
     for (const std::string &word : options.host_wrap)
         words.push_back("--wrap=" + word);
     for (const std::string &word : options.symbolizer)
         words.push_back("--symbolizer=" + word);
-    std::vector<char *> argv;
-    int argc = static_cast<int>(words.size());
-
-    for (std::string &word : words)
-        argv.push_back(word.data());
-    argv.push_back(nullptr);
-    ParseOptions(&argc, argv.data());
+    ParseOptions(words);
     LoadTheLab();
 }
 

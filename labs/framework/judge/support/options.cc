@@ -139,4 +139,15 @@ void ParseOptions(int *argc, char **argv)
         options.symbolizer = {"addr2line", "-f", "-p", "-e", options.host};
 }
 
+void ParseOptions(std::vector<std::string> arguments)
+{
+    std::vector<char *> argv = {nullptr}; // the program's name is not used
+
+    for (std::string &argument : arguments)
+        argv.push_back(argument.data());
+    int argc = static_cast<int>(argv.size());
+    argv.push_back(nullptr);
+    ParseOptions(&argc, argv.data());
+}
+
 } // namespace judge

@@ -120,16 +120,9 @@ SalesDay DayOf(const ShopOptions &options)
 void UseHosts(const ShopOptions &options)
 {
     const bool is_isolated = options.at("isolated") == "1";
-    std::vector<std::string> words = {
-        "", "--lab=" + options.at("lab"), "--peers=" + options.at("shop"),
-        "--host=" + options.at(is_isolated ? "store-host" : "shop")};
-    std::vector<char *> argv;
-    int argc = static_cast<int>(words.size());
 
-    for (std::string &word : words)
-        argv.push_back(word.data());
-    argv.push_back(nullptr);
-    ParseOptions(&argc, argv.data());
+    ParseOptions({"--lab=" + options.at("lab"), "--peers=" + options.at("shop"),
+                  "--host=" + options.at(is_isolated ? "store-host" : "shop")});
     LoadTheLab();
     if (is_isolated)
         SetNodeFactory(MakeIsolatedNode);
