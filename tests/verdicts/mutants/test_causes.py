@@ -17,15 +17,17 @@ LOAD = "counter_load(env, COUNTER, &node->state->counter)"
 CRASHES = "Register.IsLinearizableWhileNodesCrash"
 
 
-def output(lab_id: str, file: str, source: str, test: str, out: Path) -> str:
+def output(
+    lab_id: str, file: str, source: str, test: str, out: Path, seed: int = 1
+) -> str:
     """Returns what the judge prints for one test if `file` contains `source`."""
     lab = lab_of(lab_id)
     (out / file).write_text(source)
     status, errors = workbench.build(lab, out, out)
     assert status == 0, errors
-    command = [str(workbench.judge_of(lab, "public")), f"--lab={lab.path}", "--seed=1"]
+    command = [str(workbench.judge_of(lab, "public")), f"--lab={lab.path}"]
     command += [f"--host={out}/host", f"--steps={out}", f"--gtest_filter={test}"]
-    command += ["--shrink-s=0" if lab_id == "lab2" else "--shrink-s=600"]
+    command += [f"--seed={seed}", f"--shrink-s={0 if lab_id == 'lab2' else 600}"]
     return subprocess.run(command, capture_output=True, text=True).stdout
 
 
@@ -63,6 +65,17 @@ def test_a_random_case_shrinks_to_a_few_steps(tmp_path: Path) -> None:
     assert calls.count("answered") >= 2 and "get" in calls and len(calls) <= 10, report
     everything = (tmp_path / "Client.RandomOperations.txt").read_text()
     assert len(everything.splitlines()) > len(calls)
+
+
+def test_a_long_case_shrinks_to_small_values(tmp_path: Path) -> None:
+    """The test makes so many choices that deletions alone use up the attempts."""
+    preferred = "replicas[i] == client->fastest[partition].node &&"
+    file, source = edit("client.c", preferred, "")
+    source = source.replace(
+        "*node = replicas[i];", "*node = client->fastest[partition].node;"
+    )
+    report = output("lab5", file, source, "Client.RandomOperations", tmp_path, seed=4)
+    assert "poll interval 50 us, poll timeout 1 us" in report, report
 
 
 def test_only_read_only_calls_are_omitted() -> None:

@@ -35,6 +35,17 @@ class Shrinker
         return best_;
     }
 
+    std::vector<uint64_t> RunWithoutDeletions(int *steps)
+    {
+        for (int before = -1; before != steps_;) {
+            before = steps_;
+            Zero();
+            Lower();
+        }
+        *steps += steps_;
+        return best_;
+    }
+
   private:
     static bool Simpler(const std::vector<uint64_t> &a,
                         const std::vector<uint64_t> &b)
@@ -206,6 +217,14 @@ Shrink(std::vector<uint64_t> choices, int attempts, int *steps,
        const std::function<bool(std::vector<uint64_t> &)> &fails)
 {
     return Shrinker(std::move(choices), attempts, fails).Run(steps);
+}
+
+std::vector<uint64_t>
+LowerChoices(std::vector<uint64_t> choices, int attempts, int *steps,
+             const std::function<bool(std::vector<uint64_t> &)> &fails)
+{
+    return Shrinker(std::move(choices), attempts, fails)
+        .RunWithoutDeletions(steps);
 }
 
 } // namespace judge

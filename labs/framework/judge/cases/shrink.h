@@ -21,6 +21,12 @@ std::vector<uint64_t>
 Shrink(std::vector<uint64_t> choices, int attempts, int *steps,
        const std::function<bool(std::vector<uint64_t> &)> &fails);
 
+// Like Shrink, but only lowers values, and adds to *steps. On a long list,
+// Shrink spends all of its attempts on deletions and never gets to the values.
+std::vector<uint64_t>
+LowerChoices(std::vector<uint64_t> choices, int attempts, int *steps,
+             const std::function<bool(std::vector<uint64_t> &)> &fails);
+
 struct SteppedCase {
     std::vector<uint64_t> choices;
     std::vector<StepStart> starts;

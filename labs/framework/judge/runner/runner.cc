@@ -655,6 +655,13 @@ class Runner
                    outcome.violation->rule == failure.violation->rule &&
                    outcome.hit == failure.hit;
         };
+        const auto choices_fail = [&](std::vector<uint64_t> &choices) {
+            SteppedCase candidate = {choices, {}};
+            const bool failed = fails(candidate);
+
+            choices = candidate.choices;
+            return failed;
+        };
         const bool has_steps =
             !failure.draws_faults && info_.explored == 0 && info_.turns == 0;
         SteppedCase best = {failure.taken, failure.step_starts};
@@ -663,14 +670,10 @@ class Runner
         EnableSymbolizer(false);
         if (has_steps)
             best = DropSteps(best, attempts / 2, shrink_steps, fails);
-        best.choices = Shrink(best.choices, attempts, &more,
-                              [&](std::vector<uint64_t> &choices) {
-                                  SteppedCase candidate = {choices, {}};
-                                  const bool failed = fails(candidate);
-
-                                  choices = candidate.choices;
-                                  return failed;
-                              });
+        best.choices = Shrink(best.choices, attempts, &more, choices_fail);
+        if (has_steps)
+            best.choices =
+                LowerChoices(best.choices, attempts / 2, &more, choices_fail);
         // Simpler inputs may have made more steps unnecessary.
         if (has_steps && more > 0 && fails(best))
             best = DropSteps(best, attempts / 4, shrink_steps, fails);
