@@ -1,44 +1,61 @@
 // conformance_test.cc: checks that the same operations and faults produce the
-// same results on isolated, direct and real clusters.
-#include "cluster/stage/real_stage.h"
+// same replies on isolated, direct and real clusters.
+#include "cluster/stage/lockstep_stage.h"
+#include "judge/runner/stress.h"
 #include "judge/support/options.h"
-#include "kit/conformance/comparison.h"
-#include "kit/conformance/direct_child.h"
-#include "kit/conformance/script_runner.h"
-#include "kit/conformance/scripts.h"
+#include "kit/conformance/scenario_run.h"
 #include "kit/runtime/cluster_options.h"
 
-#include <gtest/gtest.h>
+#include <cstdio>
+#include <gmock/gmock.h>
 #include <ostream>
 
 namespace judge
 {
 
 // Without this overload, GoogleTest would print the object's raw bytes.
-static void PrintTo(const Script &script, std::ostream *out)
+static void PrintTo(const ConformanceScenario &scenario, std::ostream *out)
 {
-    *out << script.Name();
+    *out << scenario.name;
 }
 
 namespace
 {
 
-Transcript RunReal(const Script &script)
+// Direct nodes need a separate program, because this one has isolated nodes.
+std::string DirectReplies(const ConformanceScenario &scenario)
 {
-    const Setup &cluster = script.Cluster();
-    RealSetup setup = ClusterSetup();
-    std::optional<RealStage> stage;
+    const std::string command = "timeout 120 '" + TheOptions().direct + "' " +
+                                scenario.name + " " +
+                                std::to_string(TheOptions().seed);
+    FILE *const child = popen(command.c_str(), "r");
+    std::string replies;
 
-    static_cast<ConfigValues &>(setup) = cluster;
-    setup.program = cluster.program;
-    setup.nodes = cluster.nodes;
-    setup.ring = cluster.ring;
-    return RunScript(
-        script, [&]() -> Stage & { return stage.emplace(setup); },
-        [&] { stage->Cluster().ExpectAlive(); });
+    if (child == nullptr)
+        throw InfraError("cannot run " + command);
+    for (int c; (c = std::getc(child)) != EOF;)
+        replies += static_cast<char>(c);
+    EXPECT_EQ(pclose(child), 0) << command;
+    return replies;
 }
 
-class Conformance : public testing::TestWithParam<Script>
+std::string RealReplies(const ConformanceScenario &scenario)
+{
+    RealSetup setup = ClusterSetup();
+
+    static_cast<ConfigValues &>(setup) = scenario.cluster;
+    setup.program = scenario.cluster.program;
+    setup.nodes = scenario.cluster.nodes;
+    setup.ring = scenario.cluster.ring;
+    setup.stepped = setup.traced = true;
+    LockstepStage stage(setup, "");
+    const std::string replies = RepliesOn(stage, scenario);
+
+    stage.Cluster().ExpectAlive();
+    return replies;
+}
+
+class Conformance : public testing::TestWithParam<ConformanceScenario>
 {
 };
 
@@ -47,31 +64,30 @@ class Conformance : public testing::TestWithParam<Script>
 // nodes.
 TEST_P(Conformance, ResultsMatchOnEveryKindOfCluster)
 {
-    const Script &script = GetParam();
-    const Options &options = TheOptions();
-    const std::string differences = Differences(
-        script, {{"isolated", RunSimulated(script, options.seed)},
-                 {"direct", RunDirect(script, options.direct, options.seed)},
-                 {"real", RunReal(script)}});
+    SCOPED_TRACE("Again: --seed=" + std::to_string(TheOptions().seed));
+    try {
+        const std::string isolated =
+            SimulatedReplies(GetParam(), TheOptions().seed);
 
-    EXPECT_TRUE(differences.empty())
-        << differences << "Again: --seed=" << options.seed;
+        EXPECT_THAT(isolated, testing::Not(testing::HasSubstr(kFailedCheck)));
+        EXPECT_EQ(isolated, DirectReplies(GetParam()));
+        EXPECT_EQ(isolated, RealReplies(GetParam()));
+    } catch (const Violation &violation) {
+        ADD_FAILURE() << TextOf(violation);
+    }
 }
 
-INSTANTIATE_TEST_SUITE_P(lab2, Conformance, testing::ValuesIn(Scripts()),
-                         [](const testing::TestParamInfo<Script> &info) {
-                             return info.param.Name();
-                         });
+std::string NameOf(const testing::TestParamInfo<ConformanceScenario> &info)
+{
+    return info.param.name;
+}
 
-INSTANTIATE_TEST_SUITE_P(lab3, Conformance, testing::ValuesIn(VersionScripts()),
-                         [](const testing::TestParamInfo<Script> &info) {
-                             return info.param.Name();
-                         });
-
-INSTANTIATE_TEST_SUITE_P(lab4, Conformance, testing::ValuesIn(FailureScripts()),
-                         [](const testing::TestParamInfo<Script> &info) {
-                             return info.param.Name();
-                         });
+INSTANTIATE_TEST_SUITE_P(lab2, Conformance, testing::ValuesIn(Lab2Scenarios()),
+                         NameOf);
+INSTANTIATE_TEST_SUITE_P(lab3, Conformance, testing::ValuesIn(Lab3Scenarios()),
+                         NameOf);
+INSTANTIATE_TEST_SUITE_P(lab4, Conformance, testing::ValuesIn(Lab4Scenarios()),
+                         NameOf);
 
 } // namespace
 } // namespace judge

@@ -1,33 +1,29 @@
-// direct_main.cc: conformance-direct, a program that links the simulator and
-// the nodes into one process. It runs one script and prints the transcript.
+// direct_main.cc: a program that links the simulator and a lab's nodes into one
+// process. It runs one conformance scenario and prints the replies.
 //
-//     conformance-direct SCRIPT SEED
-#include "kit/conformance/script_runner.h"
-#include "kit/conformance/scripts.h"
+//     lab2-conformance SCENARIO SEED
+#include "judge/support/violation.h"
+#include "kit/conformance/scenario_run.h"
 
-#include <cstdio>
-#include <cstdlib>
+#include <iostream>
 
 int main(int argc, char **argv)
 {
-    if (argc != 3) {
-        std::fprintf(stderr, "usage: conformance-direct SCRIPT SEED\n");
-        return 3;
-    }
-    std::vector<judge::Script> scripts = judge::Scripts();
-    for (const auto &more : {judge::VersionScripts(), judge::FailureScripts()})
-        scripts.insert(scripts.end(), more.begin(), more.end());
-    for (const judge::Script &script : scripts)
-        if (script.Name() == argv[1]) {
-            const uint64_t seed = std::strtoull(argv[2], nullptr, 0);
+    using namespace judge;
 
-            std::fputs(judge::Encode(judge::RunSimulated(script, seed)).c_str(),
-                       stdout);
-            return 0;
-        }
-    std::fprintf(stderr,
-                 "conformance-direct: unknown script '%s'; build this "
-                 "program and conformance-test from the same sources\n",
-                 argv[1]);
+    try {
+        for (const auto &lab :
+             {Lab2Scenarios(), Lab3Scenarios(), Lab4Scenarios()})
+            for (const ConformanceScenario &scenario : lab)
+                if (argc == 3 && scenario.name == argv[1]) {
+                    std::cout
+                        << SimulatedReplies(scenario, std::stoull(argv[2]));
+                    return 0;
+                }
+    } catch (const Violation &violation) {
+        std::cerr << violation.expected << "; " << violation.seen << "\n";
+        return 1;
+    }
+    std::cerr << "usage: " << argv[0] << " SCENARIO SEED\n";
     return 3;
 }

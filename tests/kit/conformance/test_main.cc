@@ -3,8 +3,8 @@
 //     conformance-test --node=PROGRAM --direct=PROGRAM --host=PROGRAM
 //                      --lab=FILE [--seed=N] [--gtest_...]
 //
-// --node is the path of dynamo-node, --direct is the path of
-// conformance-direct, and --host is the path of the lab's host.
+// --node is the path of dynamo-node, --direct is the path of the lab's program
+// from direct_main.cc, and --host is the path of the lab's host.
 #include "judge/api/graded_test.h"
 #include "judge/calls/host_pool.h"
 #include "judge/support/lab_file.h"
