@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import os
 import subprocess
-import sys
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
@@ -31,16 +30,6 @@ def run_tool(*arguments: str | Path) -> subprocess.CompletedProcess[str]:
         timeout=60,
         check=False,
     )
-
-
-def sample(*options: str) -> str:
-    """Generates a trace with make_sample.py."""
-    return subprocess.run(
-        [sys.executable, HERE / "make_sample.py", *options],
-        capture_output=True,
-        text=True,
-        check=True,
-    ).stdout
 
 
 def events_of(trace: str) -> list[dict[str, object]]:

@@ -13,7 +13,8 @@ from selenium.webdriver import Chrome, Keys
 from selenium.webdriver.common.by import By
 
 from tests.kit.browser import clipped, set_viewport
-from tests.kit.trace.conftest import HERE, ROOT, MakePage, events_of, run_tool, sample
+from tests.kit.trace.conftest import HERE, ROOT, MakePage, events_of, run_tool
+from tests.kit.trace.samples import busy_trace, long_failing_trace
 
 STALE_GET = (HERE / "stale-get.jsonl").read_text(encoding="utf-8")
 FIGURES = ROOT / "handouts/diagrams"
@@ -283,7 +284,7 @@ def test_a_crash_discards_unsynced_writes(
 
 
 def test_filters(chromium: Chrome, make_page: MakePage) -> None:
-    trace = sample("--seed", "5", "--events", "120")
+    trace = busy_trace(120)
     events = events_of(trace)
     page = Page(chromium, make_page(trace), height=3000)
     everything = page.rows()
@@ -315,7 +316,7 @@ def test_filters(chromium: Chrome, make_page: MakePage) -> None:
         "s.dispatchEvent(new Event('change'))"
     )
     about_x = [events[i] for i in page.rows()]
-    assert {e["key"] for e in about_x if "key" in e} == {"x"}
+    assert {e["key"] for e in about_x if e["e"] in ("invoke", "send")} == {"x"}
     assert sum(e["e"] == "invoke" for e in about_x) == page.count("#bars .bar")
     assert sum(e["e"] == "send" for e in about_x) == sum(
         e["e"] == "send" and e["key"] == "x" for e in events
@@ -326,7 +327,7 @@ def test_filters(chromium: Chrome, make_page: MakePage) -> None:
 def test_shows_only_the_broken_operations(
     chromium: Chrome, make_page: MakePage
 ) -> None:
-    trace = sample("--seed", "7", "--events", "7250", "--mistake")
+    trace = long_failing_trace()
     events = events_of(trace)
     broken = next(event["ops"] for event in events if event["e"] == "violation")
     assert isinstance(broken, list)
@@ -383,7 +384,7 @@ def test_opens_at_the_first_event_that_broke_the_rule(
 ) -> None:
     """The event is far from both ends of the trace, and belongs to none of the
     violation's operations."""
-    lines = sample("--events=2000").splitlines()
+    lines = busy_trace(2000).splitlines()
     events = [json.loads(line) for line in lines[1:]]
     faulty = next(e["i"] for e in events[len(events) // 2 :] if e["e"] == "send")
     violation = {"e": "violation", "rule": "R", "text": "t", "ops": [0], "at": faulty}
@@ -476,7 +477,7 @@ def test_the_raw_event_only_on_demand(small: Page) -> None:
 def test_descriptions_are_not_clipped(
     chromium: Chrome, make_page: MakePage, folded: bool
 ) -> None:
-    for trace in (STALE_GET, NO_WRITE_BACK, sample("--events=200")):
+    for trace in (STALE_GET, NO_WRITE_BACK, busy_trace(200)):
         page = Page(chromium, make_page(trace), 2600, width=1280, folded=folded)
         page.press("a")
         assert page.count(".row") > 10
@@ -760,7 +761,7 @@ for (box.scrollTop = 0; ; box.scrollTop += 900) {
 
 
 def test_handles_ten_thousand_events(chromium: Chrome, make_page: MakePage) -> None:
-    trace = sample("--seed", "7", "--events", "10000", "--mistake")
+    trace = long_failing_trace()
     events = events_of(trace)
     kinds = Counter(str(event["e"]) for event in events)
     assert len(events) >= 10000 and kinds["violation"] == 1

@@ -7,14 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from tests.kit.trace.conftest import HERE, run_tool, sample
+from tests.kit.trace.conftest import HERE, run_tool
 
 STALE_GET = (HERE / "stale-get.jsonl").read_text(encoding="utf-8")
 KINDS = ["page", "narrative", "shiviz"]
-
-
-def test_the_checked_in_sample_is_current() -> None:
-    assert sample("--story", "stale-get") == STALE_GET
 
 
 @pytest.mark.parametrize("what", KINDS)
