@@ -12,7 +12,6 @@ from grader.cli import class_setup
 from grader.cli.class_setup import Setup
 from grader.common.errors import GraderError
 from grader.common.options import Options, parse_options
-from grader.common.paths import current_course
 from grader.common.students import Platform, Student
 from grader.report import (
     class_results,
@@ -34,9 +33,8 @@ FAILED = 1  # exit status
 
 def labs(args: argparse.Namespace) -> list[Lab]:
     """Returns the kit's version of the selected labs."""
-    course = current_course()
     names = [name for word in args.lab or () for name in word.split(",")]
-    names = names or list(course.labs if course else ())
+    names = names or list(args.course.labs)
     found = [load_lab(find_lab(name)) for name in names] or all_labs()
     if len({lab.id for lab in found}) != len(found):
         raise GraderError(f"--lab {','.join(names)}: each lab may be listed only once")
@@ -70,7 +68,7 @@ def folders(
     selected: Sequence[Lab], args: argparse.Namespace
 ) -> list[tuple[Lab, Path]]:
     """Returns each lab with its results folder."""
-    out = class_results.folder(selected, args.out)
+    out = class_results.folder(args.course, selected, args.out)
     return [(lab, class_results.results_folder(selected, lab, out)) for lab in selected]
 
 
@@ -125,8 +123,8 @@ def remember(
         # Record the grades and marks before anything that they depend on changes.
         grades = args.command in ("grade", "regrade")
         if setup.notices or grades or args.add or args.new_teams:
-            lowered.ensure_snapshot(setup.stored_lab, setup.out)
-            stale_marks.record_folder(setup.stored_lab, setup.out)
+            lowered.ensure_snapshot(args.course, setup.stored_lab, setup.out)
+            stale_marks.record_folder(args.course, setup.stored_lab, setup.out)
         if given is not None:
             stored_roster.save(setup.lab, setup.out, given, args.new_teams)
         if args.new_teams:
@@ -137,7 +135,7 @@ def remember(
 def stored(args: argparse.Namespace) -> tuple[Path, Sequence[LabResults]]:
     """Returns the output folder and the stored results of each lab."""
     selected = labs(args)
-    out = class_results.folder(selected, args.out)
+    out = class_results.folder(args.course, selected, args.out)
     graded = class_results.graded_labs(selected, out, bool(args.lab))
     regrade = args.command == "regrade"
     setups = [class_setup.resolve(lab, path, args, regrade) for lab, path in graded]
@@ -152,7 +150,8 @@ def read(
     """Reads the results, records which work each new mark applies to, and reports any
     grades that have dropped."""
     found = class_results.CourseResults(
-        class_results.read_lab(lab, out, args.zero_refused) for lab, out in targets
+        class_results.read_lab(args.course, lab, out, args.zero_refused)
+        for lab, out in targets
     )
     confirmed = class_results.named(found.everybody, args.confirm_marks)
     for index, lab_results in enumerate(found):

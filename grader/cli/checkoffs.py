@@ -29,7 +29,7 @@ def checkoffs(args: argparse.Namespace) -> int:
         raise GraderError(f"{out} has no results; grade the class first")
     enrolled = [row for row in everybody if row.student.name != TEST_STUDENT]
     rows = class_results.named(everybody, args.only) if args.only else enrolled
-    installed.build([lab], options, "checkoff-tools")
+    installed.build(args.course, [lab], options, "checkoff-tools")
     plan = class_sheets.Plan(lab, out, options, seed, args.jobs, args.backend)
     with out_folder(out):
         if backup := folder.back_up_legacy_pages(out):

@@ -18,7 +18,7 @@ from hashlib import sha256
 from pathlib import Path
 
 from grader.common.errors import GraderError
-from grader.common.paths import COMMAND, current_course, products
+from grader.common.paths import COMMAND
 from grader.common.text import number
 from grader.report import class_results, migrate_points, settings
 from grader.report.settings import Settings
@@ -45,6 +45,7 @@ class Setup:
 
     lab: Lab  # the class's version
     stored_lab: Lab  # the class's version before this command's changes
+    course: Course
     out: Path
     record: Frozen
     settings: Settings
@@ -61,7 +62,7 @@ class Setup:
             return  # an archived class can still be read
         old = frozen.load(self.out)
         if self.record != old:  # keep the instructor's comments
-            if old and (old.edited or current_course()):
+            if old and (old.edited or not self.course.is_implicit):
                 self.back_up()
             write_shared(self.out / frozen.NAME, frozen.to_toml(self.record).encode())
         order = list(self.lab.numbered_tests)
@@ -86,11 +87,6 @@ def requested(kit: Lab, args: argparse.Namespace, current: Syllabus) -> Syllabus
     """Applies --track and --parts. Repeating the track keeps the parts."""
     typed = syllabus.parse(args.track or current.track, args.parts, kit)
     return typed if args.parts or typed.track != current.track else current
-
-
-def packaged(kit: Lab) -> Syllabus:
-    """Returns the selection of the last package that was built without a course."""
-    return syllabus.of_package(kit, products() / "handout") or Syllabus()
 
 
 def _in_course(
@@ -133,10 +129,12 @@ def _load(
     """Reads a results folder. A new one inherits from the folders of collect --add, or
     else from the course."""
     record, stored = migrate_points.load(kit, out)
-    course = current_course()
+    course = args.course
     added = (class_results.with_results([kit], Path(each)) for each in args.add)
     others = [each[kit] for each in added if each]
-    for other in others or ([course.results(kit.id)] if course and not record else []):
+    if not (others or record or course.is_implicit):
+        others = [course.results(kit.id)]
+    for other in others:
         theirs, their_settings = migrate_points.load(kit, other)
         if theirs is None:
             continue
@@ -194,14 +192,15 @@ def _lost_edits(kit: Lab, old: Frozen, new: Frozen) -> list[str]:
 def _selection(
     kit: Lab, out: Path, old: Frozen | None, args: argparse.Namespace
 ) -> Syllabus:
-    course = current_course()
-    if course and out.resolve() == course.results(kit.id).resolve():
+    course = args.course
+    if not course.is_implicit and out.resolve() == course.results(kit.id).resolve():
         return _in_course(course, kit, old, args)
     if old:
         return requested(kit, args, old.syllabus)
-    if course:
-        return requested(kit, args, course.labs.get(kit.id, Syllabus()))
-    return requested(kit, args, Syllabus() if args.out else packaged(kit))
+    default = course.labs.get(kit.id)
+    if course.is_implicit and not args.out:  # follow the last package that was built
+        default = syllabus.of_package(kit, course.folder / "handout")
+    return requested(kit, args, default or Syllabus())
 
 
 def most_common_edition(votes: Counter[int], default: int = EDITION) -> int:
@@ -220,7 +219,7 @@ def _reselected(
     kit: Lab, out: Path, old: Frozen, new: Frozen, args: argparse.Namespace
 ) -> Frozen:
     """Returns the record of a class whose track or parts change from `old` to `new`."""
-    if current_course():
+    if not args.course.is_implicit:
         answered = QUESTIONS not in args.update and _has_grades(out)
         return replace(new, questions=old.questions) if answered else new
     if not _is_grading(args) and old != editions.freeze(kit, old.syllabus, new.edition):
@@ -235,8 +234,8 @@ def _graded_puzzles(
     kit: Lab, old: Frozen | None, args: argparse.Namespace
 ) -> tuple[tuple[str, float], ...]:
     """Returns the puzzles' names and points, which only a course can set."""
-    course = current_course()
-    if course is None:
+    course = args.course
+    if course.is_implicit:
         return old.puzzles if old else ()
     points = course.puzzle_points.get(kit.id, 0)
     if old is None or POINTS in args.update:
@@ -267,8 +266,8 @@ def resolve(
     if args.earlier_packages:
         stored.earlier_packages = args.earlier_packages == "yes"
         notices.append(f"--earlier-packages={args.earlier_packages} is now stored.")
-    course, selection = current_course(), _selection(kit, out, old, args)
-    if course:
+    course, selection = args.course, _selection(kit, out, old, args)
+    if not course.is_implicit:
         count_editions = None  # a course's edition never depends on students' files
     # Without a course, a class counts as new until it has a grade.
     is_new = old is None or bool(count_editions and not _has_grades(out))
@@ -286,18 +285,19 @@ def resolve(
         new = editions.freeze(kit, selection, edition)
         record = _reselected(kit, out, old, new, args)
     else:
-        follows_kit = regrades_everybody and not (course or old.edited)
+        follows_kit = regrades_everybody and course.is_implicit and not old.edited
         upgrades = _is_grading(args) and args.earlier_packages and old.edition < edition
         is_current = edition >= FIRST_SAVED_EDITION and as_of(kit, edition) is kit
         implied = [POINTS] if upgrades or follows_kit and is_current else []
         record = _updated(kit, old, [*args.update, *implied], edition)
-        if (_is_grading(args) and not course) or record.edition != edition:
+        if (_is_grading(args) and course.is_implicit) or record.edition != edition:
             notices += _unapplied_points(kit, record)
     record = replace(record, puzzles=_graded_puzzles(kit, old, args))
     notices += _changes(old, record) + _lost_edits(kit, old, record) if old else []
+    kit = replace(kit, in_course=not course.is_implicit)
     lab = _class_lab(kit, record, stored)
     before = _class_lab(kit, old, stored) if old and old != record else lab
-    return Setup(lab, before, out, record, stored, notices)
+    return Setup(lab, before, course, out, record, stored, notices)
 
 
 def _updated(kit: Lab, old: Frozen, updates: list[str], edition: int) -> Frozen:

@@ -9,7 +9,6 @@ from pathlib import Path
 
 from grader.cli import arguments, class_setup, output
 from grader.common.errors import GraderError
-from grader.common.paths import current_course
 from grader.common.students import Platform
 from grader.common.text import counted
 from grader.report import (
@@ -89,7 +88,7 @@ def _merge(args: argparse.Namespace) -> None:
 def _select_lab(args: argparse.Namespace) -> None:
     """Restricts the command to the lab that the Moodle worksheet belongs to."""
     labs = arguments.labs(args)
-    out = class_results.folder(labs, args.out)
+    out = class_results.folder(args.course, labs, args.out)
     graded = class_results.graded_labs(labs, out, named=False)
     if len(graded) > 1:
         lab, folder = roster_check.lab_of_worksheet(args.export, graded)
@@ -143,7 +142,7 @@ def _write_import_file(
     count = f"{counted(filled.written, 'grade')} for {students}"
     output.refresh(fresh, out, warnings)
     target = _write(args, out / IMPORT_FILE, fresh, filled.text, count)
-    if not args.to and not current_course():
+    if not args.to and args.course.is_implicit:
         # Scripts for earlier releases, which had no courses, import this file.
         output.write(out / GRADEBOOK, filled.text.encode("utf-8"))
         fresh.record(out / GRADEBOOK)

@@ -22,7 +22,6 @@ from grader.cli.output import (
     write_pages,
 )
 from grader.common.errors import GraderError
-from grader.common.paths import current_course, products
 from grader.common.text import counted, format_names, number, one_line
 from grader.report import adjustments, class_results, outdated, settings, waivers
 from grader.report.class_results import LabResults
@@ -192,13 +191,15 @@ def diff(args: argparse.Namespace) -> int:
             "two"
         )
     labs = arguments.labs(args)
-    paths = [Path(f) for f in args.folders] or [class_results.folder(labs, args.out)]
+    paths = [Path(f) for f in args.folders] or [
+        class_results.folder(args.course, labs, args.out)
+    ]
     for lab, _ in class_results.graded_labs(labs, paths[0], named=bool(args.lab)):
         if len(labs) > 1:
             print(lab.label)
         folders = [class_results.results_folder(labs, lab, path) for path in paths]
         old, *new = (
-            class_results.read_lab(class_setup.stored_lab(lab, out), out)
+            class_results.read_lab(args.course, class_setup.stored_lab(lab, out), out)
             for out in folders
         )
         pairs = differences.between(old, new[0]) if new else differences.within(old)
@@ -208,7 +209,7 @@ def diff(args: argparse.Namespace) -> int:
 
 def check(args: argparse.Namespace) -> int:
     failed = False
-    installed.build(arguments.labs(args), arguments.options(args))
+    installed.build(args.course, arguments.labs(args), arguments.options(args))
     for lab in arguments.labs(args):
         problems, omitted = check_judges(lab, arguments.options(args).judges)
         for message in (*problems, *omitted):
@@ -276,19 +277,19 @@ def gradescope_run(args: argparse.Namespace) -> int:
     return 0
 
 
-def _hand_out(args: argparse.Namespace, course: Course) -> list[Setup]:
+def _hand_out(args: argparse.Namespace) -> list[Setup]:
     """Freezes the selected labs of a course, unless they are frozen already."""
-    labs = arguments.labs(args)
+    course, labs = args.course, arguments.labs(args)
     setups = [class_setup.resolve(lab, course.results(lab.id), args) for lab in labs]
     arguments.remember(args, setups)
     for setup in setups:
-        adjustments.create(setup.out)
+        adjustments.create(course, setup.out)
     return setups
 
 
 def _without_course(lab: Lab, args: argparse.Namespace) -> Setup:
     """Returns the lab as a regrade of the default results folder would use it."""
-    out = class_results.folder([lab], None)
+    out = class_results.folder(args.course, [lab], None)
     return class_setup.resolve(lab, out, args, regrades_everybody=True)
 
 
@@ -296,10 +297,10 @@ def package_gradescope(args: argparse.Namespace) -> int:
     from grader.cli import autograder
 
     seed = arguments.options(args).seed
-    if course := current_course():
-        setups = _hand_out(args, course)
-    else:
+    if args.course.is_implicit:
         setups = [_without_course(lab, args) for lab in arguments.labs(args)]
+    else:
+        setups = _hand_out(args)
     labs = [setup.lab for setup in setups]
     answers = {lab.earlier_packages for lab in labs}
     if len(answers) > 1:
@@ -315,7 +316,7 @@ def package_gradescope(args: argparse.Namespace) -> int:
         flags += waivers.flags(waivers.updated(lab, setup.settings.waivers, changes))
         print(lab.label + describe_selection(lab), file=sys.stderr)
     name = "-".join(lab.slug for lab in labs)
-    target = Path(args.to) if args.to else products() / f"gradescope-{name}.zip"
+    target = Path(args.to or args.course.folder / f"gradescope-{name}.zip")
     build, cross = installed.judges(labs), None
     if platform.machine() != autograder.MACHINE:
         cross = installed.cross_judges(labs, autograder.MACHINE)
@@ -342,9 +343,10 @@ def _release(labs: list[Lab], course: Course, out: Path) -> None:
 
 
 def handout(args: argparse.Namespace) -> int:
-    out = Path(args.out) if args.out else products() / "handout"
-    if course := current_course():
-        _release([setup.lab for setup in _hand_out(args, course)], course, out)
+    course = args.course
+    out = Path(args.out or course.folder / "handout")
+    if not course.is_implicit:
+        _release([setup.lab for setup in _hand_out(args)], course, out)
     elif args.update:
         raise GraderError("without a course, handout freezes nothing; omit --update")
     else:

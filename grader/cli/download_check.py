@@ -13,7 +13,6 @@ from pathlib import Path
 from grader.cli import arguments, installed
 from grader.cli.class_setup import Setup, most_common_edition
 from grader.common.errors import GraderError
-from grader.common.paths import current_course
 from grader.common.students import Source
 from grader.intake.survey import Contents
 from grader.results import file_store
@@ -40,7 +39,7 @@ class Download:
     @cached_property
     def slot_config(self) -> SlotConfig:
         options = arguments.options(self.args)
-        installed.build_sandbox(options)
+        installed.build_sandbox(self.args.course, options)
         level = self.args.backend.detect_sandbox(options.confine, options.sandbox)
         return SlotConfig(options.confine, level, 0, self.work)
 
@@ -103,8 +102,9 @@ class Download:
         if len(submitted) == 1 and votes[Syllabus()]:  # a student may write everything
             print("Warning: this submission does not use the package's provided code.")
             return
-        course = current_course()
-        fix = f"correct {course.path}" if course else "specify --track and --parts"
+        fix = f"correct {self.args.course.path}"
+        if self.args.course.is_implicit:
+            fix = "specify --track and --parts"
         raise GraderError(
             f"{lab.id} is set to the {setup.record.syllabus}, but most submissions "
             f"look more like the {votes.most_common(1)[0][0]}, so nothing was graded; "
@@ -129,7 +129,7 @@ class Download:
 
     def check(self, setups: Sequence[Setup]) -> None:
         for setup in setups:
-            if not current_course():
+            if self.args.course.is_implicit:
                 self.check_edition(setup)
             if setup.lab.home.parent == ROOT / "labs":  # skip labs outside the kit
                 if len(setups) == 1:

@@ -13,7 +13,7 @@ from grader.cli.arguments import FAILED
 from grader.cli.class_setup import Setup
 from grader.cli.download_check import Download
 from grader.common.errors import GraderError
-from grader.common.paths import COMMAND, INSTALLED, current_course, products
+from grader.common.paths import COMMAND, INSTALLED
 from grader.common.students import Source
 from grader.common.text import format_names
 from grader.report import adjustments, class_results, matching, stored_roster, teams
@@ -42,7 +42,7 @@ def grade(args: argparse.Namespace) -> int:
     with work_folder() as work:
         setups = _setups(Download(found.sources, args, work), args)
     labs = [setup.lab for setup in setups]
-    out = class_results.folder(labs, args.out).resolve()
+    out = class_results.folder(args.course, labs, args.out).resolve()
     targets = [(setup.lab, setup.out) for setup in setups]
     reference_files.check_names(labs, options.with_reference)
     if share is not None and args.resume_shards:
@@ -50,8 +50,8 @@ def grade(args: argparse.Namespace) -> int:
         share = replace(share, of=max(share.of, *counts))
     arguments.remember(args, setups, [source.student for source in found.sources])
     print(f"Submissions: {found.description}", flush=True)
-    selected = _select(found.sources, targets, args.only)
-    installed.build(labs, options)
+    selected = _select(found.sources, targets, args)
+    installed.build(args.course, labs, options)
     tallies = []
     for lab, path in targets:
         plan = scheduler.Plan(
@@ -64,6 +64,7 @@ def grade(args: argparse.Namespace) -> int:
             shared=share is not None,
             pytest_args=tuple(args.pytest_args),
             backend=args.backend,
+            course=args.course,
         )
         sources = with_stored_names(path, found.sources)
         sources = teams.with_teams([sources[i] for i in selected], lab, path)
@@ -75,7 +76,7 @@ def grade(args: argparse.Namespace) -> int:
                 shard_log.clear(path)
     status = FAILED if any(tally.ungraded for tally in tallies) else 0
     if share is not None:
-        words = ["collect", *class_results.flags(labs, out)]
+        words = ["collect", *class_results.flags(args.course, labs, out)]
         print(f"When all shards have finished, run: {shlex.join([*COMMAND, *words])}")
         return status
     warnings = []
@@ -84,7 +85,7 @@ def grade(args: argparse.Namespace) -> int:
             f"No grade for {format_names(names)}: no files were submitted for any lab"
         )
     output.finish_grading(args, targets, out, warnings)
-    if not (args.out or INSTALLED or current_course()):
+    if args.course.is_implicit and not (args.out or INSTALLED):
         print(
             "Deleting build/, as git clean does, also deletes these grades. To keep "
             f"them safe, run: {' '.join(COMMAND)} init ~/my-course --adopt"
@@ -94,7 +95,7 @@ def grade(args: argparse.Namespace) -> int:
 
 def _setups(download: Download, args: argparse.Namespace) -> list[Setup]:
     """Returns the labs to grade, after checking that the download is for them."""
-    if current_course() and not args.lab:
+    if not (args.course.is_implicit or args.lab):
         lab = download.lab()
         if lab is None:
             raise GraderError(
@@ -117,27 +118,30 @@ def _setups(download: Download, args: argparse.Namespace) -> list[Setup]:
 
 def run(plan: scheduler.Plan, sources: list[Source], args: argparse.Namespace) -> Tally:
     """Grades the sources and prints a summary."""
-    score = class_results.scorer(plan.lab, plan.out, [each.student for each in sources])
+    students = [each.student for each in sources]
+    score = class_results.scorer(plan.course, plan.lab, plan.out, students)
     tally = scheduler.grade(replace(plan, score=score), sources)
     print(*summary(tally, args.zero_refused), sep="\n")
     return tally
 
 
 def _select(
-    sources: Sequence[Source], targets: Sequence[tuple[Lab, Path]], only: Sequence[str]
+    sources: Sequence[Source],
+    targets: Sequence[tuple[Lab, Path]],
+    args: argparse.Namespace,
 ) -> list[int]:
     """Returns the positions of the sources that --only selects, or of all sources. Also
     reports errors in the adjustments files before grading starts."""
     students = [source.student for source in sources]
     assignments = [
         matching.Assignment(
-            students, stored_roster.load(lab, out), adjustments.load(out)
+            students, stored_roster.load(lab, out), adjustments.load(args.course, out)
         )
         for lab, out in targets
     ]
-    if not only:
+    if not args.only:
         return list(range(len(sources)))
-    return sorted(matching.select(assignments[0], only))
+    return sorted(matching.select(assignments[0], args.only))
 
 
 def _grade_shard(
@@ -166,9 +170,9 @@ def _use_examples(args: argparse.Namespace) -> None:
     """
     from grader.cli import examples as collection
 
-    if current_course():
+    if not args.course.is_implicit:
         raise GraderError("name the download to grade, such as submissions.zip")
-    folder, few = products() / "examples", not args.lab
+    folder, few = args.course.folder / "examples", not args.lab
     args.lab = args.lab or [EXAMPLE]
     args.submissions = folder / "all"
     args.out = args.out or str(folder / "grades")

@@ -11,7 +11,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from grader.common.errors import GraderError
-from grader.common.paths import COMMAND, INSTALLED, enclosing_course, products
+from grader.common.paths import COMMAND, INSTALLED, enclosing_course
 from grader.report import class_results, migrate_points, settings
 from grader.results.result import write_shared
 from labs.course import course_file, frozen
@@ -116,7 +116,7 @@ def _add_lines(path: Path, text: str) -> None:
 
 
 def init(args: argparse.Namespace) -> int:
-    folder, default = Path(args.folder).expanduser().resolve(), products() / "grades"
+    folder = Path(args.folder).expanduser().resolve()
     if folder.is_relative_to(ROOT):
         raise GraderError(
             f"{folder} is inside the kit, where git clean would delete it; choose a "
@@ -134,7 +134,9 @@ def init(args: argparse.Namespace) -> int:
         )
     template = _template(args.template or course_file.DEFAULT)
     course = replace(template, path=folder / course_file.NAME, term="")
-    source = Path(args.adopt).expanduser() if args.adopt else default
+    source = (
+        Path(args.adopt).expanduser() if args.adopt else args.course.folder / "grades"
+    )
     adopted = _graded_labs(source) if args.adopt is not None else {}
     if args.adopt is not None and not adopted:
         raise GraderError(f"{source} has no results; name their folder after --adopt")

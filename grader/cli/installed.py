@@ -16,8 +16,9 @@ from typing import NoReturn, Sequence
 
 from grader.common.errors import GraderError
 from grader.common.options import Options
-from grader.common.paths import INSTALLED, current_course, reference_object
+from grader.common.paths import INSTALLED, reference_object
 from labs.course import prebuilt_judges, puzzles
+from labs.course.course_file import Course
 from labs.course.lab import ROOT, SUITES, Lab
 
 _INHERITED_VARIABLES = ("PATH", "HOME", "TMPDIR", "LANG", "LC_ALL")
@@ -54,16 +55,22 @@ def _make(*arguments: str) -> None:
         raise GraderError("failed to build the kit; see the errors above")
 
 
-def build_sandbox(options: Options) -> None:
-    if (INSTALLED or current_course()) and options.confine == Options.confine:
+def _builds_on_demand(course: Course) -> bool:
+    return INSTALLED or not course.is_implicit
+
+
+def build_sandbox(course: Course, options: Options) -> None:
+    if _builds_on_demand(course) and options.confine == Options.confine:
         _make("build/deps-instructor", "build/confine")
 
 
-def build(labs: Sequence[Lab], options: Options, target: str = "grading") -> None:
+def build(
+    course: Course, labs: Sequence[Lab], options: Options, target: str = "grading"
+) -> None:
     """Builds the prerequisites for grading these labs, or another make target. In a
     checkout without a course, make has built all but those of a stored selection."""
     given = [reference_object(options.reference, f) for lab in labs for f in lab.given]
-    needed = INSTALLED or current_course() or not all(map(Path.exists, given))
+    needed = _builds_on_demand(course) or not all(map(Path.exists, given))
     if needed and labs and options.judges == Options.judges:
         _make(target, *_puzzle_tools(labs), *_selection(labs))
 

@@ -59,7 +59,9 @@ def stale_warnings(
         outdated.warning(old, old.lab_results.folder) for old in found if old.results
     ]
     warnings += attention.deadline_warnings(course_results)
-    warnings += stray_files.warnings([each.folder for each in course_results])
+    warnings += stray_files.warnings(
+        args.course, [each.folder for each in course_results]
+    )
     if any((each.folder / "checkoffs").is_dir() for each in course_results):
         from grader.checkoffs import records  # not in the autograder
 
@@ -148,7 +150,7 @@ def refresh(
             fresh.record(folder / REPORTS)
             packed |= {each.lab.id for each in results}
     for index, each in enumerate(course_results):
-        adjustments.create(each.folder)
+        adjustments.create(each.course, each.folder)
         if each.lab.id not in packed:
             warn(feedback.write(course_results, index, None))
         fresh.record(each.folder / FEEDBACK_ZIP)

@@ -31,7 +31,7 @@ from grader.cli.grade import grade
 from grader.cli.init import init
 from grader.common.errors import GraderError
 from grader.common.options import BUILT, MACHINE, declare
-from grader.common.paths import COMMAND, INSTALLED, find_course, use_course
+from grader.common.paths import COMMAND, IMPLICIT_COURSE, INSTALLED, find_course
 from grader.report import waivers
 from grader.run import scheduler
 from grader.run.backend import Backend
@@ -56,7 +56,7 @@ def parser() -> argparse.ArgumentParser:
     # Code that all commands share reads these options, although only some accept them.
     top.set_defaults(add=[], update=[], confirm_marks=[], zero_refused=False)
     top.set_defaults(out=None, roster=None, export=None, earlier_packages=None)
-    top.set_defaults(new_teams=False, same_class=False)
+    top.set_defaults(new_teams=False, same_class=False, course=IMPLICIT_COURSE)
 
     def add(
         name: str, function: object, text: str, details: str = "", out: bool = False
@@ -463,6 +463,7 @@ def parser() -> argparse.ArgumentParser:
 def _add_course(sub: argparse.ArgumentParser) -> None:
     sub.add_argument(
         "--course",
+        dest="course_folder",
         metavar="DIR",
         help="the course folder (default: the one that contains the current folder)",
     )
@@ -608,8 +609,8 @@ def main(arguments: Sequence[str] | None = None, backend: Backend = Backend()) -
                 # An unencodable character in a file name must not abort grading.
                 stream.reconfigure(errors="backslashreplace")
     try:
-        if "course" in options:
-            use_course(find_course(options.course, options.out))
+        if "course_folder" in options:
+            options.course = find_course(options.course_folder, options.out)
         return int(options.function(options))
     except GraderError as error:
         print(f"grader: {error}", file=sys.stderr)
@@ -623,5 +624,3 @@ def main(arguments: Sequence[str] | None = None, backend: Backend = Backend()) -
     except OSError as error:
         print(f"grader: {error}", file=sys.stderr)
         return EXIT_ERROR
-    finally:
-        use_course(None)

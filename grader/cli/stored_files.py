@@ -43,7 +43,9 @@ def regrade(args: argparse.Namespace) -> int:
     out, course_results = arguments.stored(args)
     labs = [each.lab for each in course_results]
     reference_files.check_names(labs + arguments.labs(args), options.with_reference)
-    installed.build([each.lab for each in course_results if each.results], options)
+    installed.build(
+        args.course, [each.lab for each in course_results if each.results], options
+    )
     found = [outdated.find(lab_results, options) for lab_results in course_results]
     complete = [_regrade_lab(old, args) for old in found if old.results]
     if not complete:
@@ -71,6 +73,7 @@ def _regrade_lab(old: Outdated, args: argparse.Namespace) -> bool:
             options=replace(arguments.options(args), seed=old.seed),
             jobs=args.jobs,
             backend=args.backend,
+            course=args.course,
             previous=previous,
         )
         finished = run(plan, sources, args).results.items()
@@ -178,7 +181,7 @@ def test(args: argparse.Namespace) -> int:
     file_store.files_of(out, result)  # reports a missing or damaged file
     options = arguments.options(args)
     seed = options.seed or version.explicit_seed(result)
-    installed.build([lab], options)
+    installed.build(args.course, [lab], options)
     with tempfile.TemporaryDirectory(prefix="dynamo-test-") as folder:
         # The copy makes the scheduler use the seed with which the student was graded.
         copy = Path(folder, "results", f"{result.student.file}.json")
@@ -190,8 +193,9 @@ def test(args: argparse.Namespace) -> int:
             options=replace(options, seed=seed, again=True, park_after=10_000),
             pytest_args=tuple(args.pytest_args),
             backend=args.backend,
+            course=args.course,
             previous={result.student.file: result},
-            score=class_results.scorer(lab, out, [result.student]),
+            score=class_results.scorer(args.course, lab, out, [result.student]),
         )
         tally = scheduler.grade(plan, [_stored_source(out.resolve(), result)])
     outcome = tally.results[result.student.file]

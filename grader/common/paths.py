@@ -1,7 +1,8 @@
 """Output locations and the paths of built programs.
 
-Output goes to the course folder. Without a course, the dynamo-labs command writes to
-the directory in which it was invoked, and a checkout of the project writes to build/.
+Output goes to the course's folder. Outside a course folder, commands use an implicit
+course. Its folder is the directory in which dynamo-labs was invoked, or build/ in a
+checkout of the project.
 """
 
 from __future__ import annotations
@@ -17,8 +18,11 @@ from labs.course.lab import ROOT, Lab
 FOLDER = os.environ.get("DYNAMO_LABS_CALLER")  # set by grader/packaging/dynamo-labs
 INSTALLED = FOLDER is not None
 COMMAND = ["dynamo-labs"] if INSTALLED else ["python3", "-m", "grader"]
-
-_course: Course | None = None
+IMPLICIT_COURSE = Course(
+    Path(ROOT / "build" if FOLDER is None else FOLDER, course_file.NAME),
+    labs={},
+    is_implicit=True,
+)
 
 
 def enclosing_course(path: Path) -> Path | None:
@@ -28,9 +32,9 @@ def enclosing_course(path: Path) -> Path | None:
     return next((f for f in folders if os.path.isfile(f / course_file.NAME)), None)
 
 
-def find_course(named: str | None, out: str | None) -> Course | None:
+def find_course(named: str | None, out: str | None) -> Course:
     """Returns the course that --course names, or else the one that contains the --out
-    folder or the current folder."""
+    folder or the current folder, or else the implicit course."""
     folder = enclosing_course(Path(named or out or ".").expanduser())
     if named and not folder:
         raise GraderError(
@@ -38,24 +42,7 @@ def find_course(named: str | None, out: str | None) -> Course | None:
             f"'{' '.join(COMMAND)} init' created"
         )
     folder = folder or enclosing_course(Path())
-    return course_file.load(folder / course_file.NAME) if folder else None
-
-
-def use_course(course: Course | None) -> None:
-    global _course
-    _course = course
-
-
-def current_course() -> Course | None:
-    """Returns the course of the running command."""
-    return _course
-
-
-def products() -> Path:
-    """Returns the folder that contains the grades and the packages."""
-    if _course is not None:
-        return _course.folder
-    return Path(FOLDER) if FOLDER is not None else ROOT / "build"
+    return course_file.load(folder / course_file.NAME) if folder else IMPLICIT_COURSE
 
 
 def judge_path(judges: Path, lab: Lab, suite: str) -> Path:

@@ -11,7 +11,6 @@ import re
 from collections.abc import Iterator
 from functools import cache
 
-from grader.common.paths import current_course
 from grader.intake.select_files import Candidate, Choice, candidate
 from grader.intake.split_files import parent_file
 from labs.course.editions import latest_like, new_files
@@ -40,7 +39,7 @@ def edition_in(text: bytes) -> int:
 
 def assumed_edition(text: bytes, lab: Lab) -> int:
     """Like edition_in(), but a course knows which edition it handed out."""
-    is_known = current_course() and not lab.earlier_packages
+    is_known = lab.in_course and not lab.earlier_packages
     return lab.edition if is_known else edition_in(text)
 
 

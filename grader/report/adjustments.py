@@ -10,13 +10,12 @@ from pathlib import Path
 from typing import Any
 
 from grader.common.errors import GraderError
-from grader.common.paths import current_course
 from grader.common.text import number
 from grader.report import decision_files, marks
 from grader.report.decision_files import NAME, Key, Line
 from grader.results.result import write_shared
 from grader.results.score import Breakdown
-from labs.course.course_file import in_zone
+from labs.course.course_file import Course, in_zone
 from labs.course.typed_toml import due_date
 
 TEMPLATE = """\
@@ -123,9 +122,9 @@ class Adjustments:
             return None if flagged else False
 
 
-def create(out: Path) -> None:
+def create(course: Course, out: Path) -> None:
     """Writes the template unless the file exists. A course also gets marks/."""
-    if current_course() and not (out / decision_files.FOLDER).exists():
+    if not (course.is_implicit or (out / decision_files.FOLDER).exists()):
         write_shared(out / decision_files.FOLDER / ".gitkeep", b"")
     if not (out / NAME).exists():
         write_shared(out / NAME, TEMPLATE.encode())
@@ -162,11 +161,11 @@ def _value(key: Key, line: Line) -> Any:
     return str(value) if name == "submission" else value
 
 
-def _class_due(out: Path, line: Line | None) -> datetime | None:
+def _class_due(course: Course, out: Path, line: Line | None) -> datetime | None:
     """Returns the class's deadline from course.toml or the given line."""
     typed = line and due_date(f"{line.path}:", line.value)
-    course, lab = current_course(), out.resolve().name
-    if course is None or course.results(lab).resolve() != out.resolve():
+    lab = out.resolve().name
+    if course.results(lab).resolve() != out.resolve():
         return typed
     typed = typed and in_zone(typed, course.zone)
     if line and course.due.get(lab, typed) != typed:
@@ -177,16 +176,15 @@ def _class_due(out: Path, line: Line | None) -> datetime | None:
     return course.due.get(lab, typed)
 
 
-def load(out: Path) -> Adjustments:
+def load(course: Course, out: Path) -> Adjustments:
     """Reads a lab's adjustments and marks. Its files need not exist."""
     lines = decision_files.read(out)
     sources = {name: line.path for key, line in reversed(lines.items()) for name in key}
-    due = _class_due(out, lines.pop(("due",), None))
+    due = _class_due(course, out, lines.pop(("due",), None))
     tables = marks.take_tables(lines, [*_KEYS, "due"])
     students: dict[str, Adjustment] = {}
     for key, line in lines.items():
         section = students.get(key[0], Adjustment())
         students[key[0]] = replace(section, **{key[-1]: _value(key, line)})
-    course = current_course()
-    zone = (course.zone if course else None) or (due.tzinfo if due else None)
+    zone = course.zone or (due.tzinfo if due else None)
     return Adjustments(out / NAME, students, due, tables, sources, zone=zone)

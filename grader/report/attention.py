@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from pathlib import Path
 
-from grader.common.paths import COMMAND, current_course
+from grader.common.paths import COMMAND
 from grader.common.students import Platform
 from grader.common.text import MAX_NAMES, Advice, format_names, number
 from grader.report import class_results, decision_files, stale_marks
@@ -207,7 +207,7 @@ def _lab_findings(
         "The latest submission counts. If the submission times are unknown, the "
         "highest-scoring one counts.",
     )
-    if lab_results.lab.earlier_packages or not current_course():
+    if lab_results.lab.earlier_packages or not lab_results.lab.in_course:
         yield _edition_finding(lab_results.lab, entries)
     no_total = "Students with a new answer have no total yet. "
     yield Finding(
@@ -353,7 +353,7 @@ def _import_instructions(course_results: Sequence[LabResults], out: Path) -> Adv
     labs = [each.lab for each in course_results]
     if platform == Platform.MOODLE and len(labs) > 1:  # a worksheet holds only one lab
         labs, out = labs[:1], course_results[0].folder
-    flags = class_results.flags(labs, out)
+    flags = class_results.flags(course_results[0].course, labs, out)
     export = f"{platform.lower() or 'roster'}.csv"
     command = shlex.join([*COMMAND, "collect", *flags, "--roster", export])
     upload = format_.upload.format(file=f"the resulting {IMPORT_FILE}")

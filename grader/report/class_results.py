@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any, Callable, Optional, Sequence
 
 from grader.common.errors import GraderError, StoreError
-from grader.common.paths import current_course, enclosing_course, products
+from grader.common.paths import IMPLICIT_COURSE, enclosing_course
 from grader.common.students import Student, safe_name
 from grader.common.text import format_names
 from grader.report import adjustments as adjustments_file
@@ -30,6 +30,7 @@ from grader.results.result import Measure, Result
 from grader.results.score import Breakdown, Decisions, Outcome, Scheme, breakdown
 from grader.results.statuses import Status
 from labs.course import questions
+from labs.course.course_file import Course
 from labs.course.lab import ROOT, Lab, Test, total
 
 # A student's result, paired with any newer attempt that has no grade.
@@ -48,6 +49,7 @@ class LabResults:
     adjustments: Adjustments = field(default_factory=Adjustments)
     waivers: Waivers = field(default_factory=dict)
     folder: Path = Path()
+    course: Course = IMPLICIT_COURSE
     # The entry and table of each mark that must not count (see stale_marks.py).
     withheld: frozenset[tuple[EntryKey, str]] = frozenset()
 
@@ -280,24 +282,23 @@ def label(labs: Sequence[Lab]) -> str:
     return " and ".join(lab.label for lab in labs)
 
 
-def folder(labs: Sequence[Lab], out: str | None) -> Path:
+def folder(course: Course, labs: Sequence[Lab], out: str | None) -> Path:
     """Returns the output folder for the pages and the gradebook of these labs."""
     if out:
         return Path(out)
-    grades = products() / "grades"
+    grades = course.folder / "grades"
     return grades / labs[0].id if len(labs) == 1 else grades
 
 
-def flags(labs: Sequence[Lab], out_dir: Path) -> list[str]:
+def flags(course: Course, labs: Sequence[Lab], out_dir: Path) -> list[str]:
     """Returns the command-line options that select these labs and their results."""
     args = []
     for lab in labs:
         builtin = lab.home.is_relative_to(ROOT / "labs")
         args += ["--lab", lab.id if builtin else str(lab.origin or lab.path)]
-    course = current_course()
-    if course is not None and enclosing_course(Path()) != course.folder:
+    if not course.is_implicit and enclosing_course(Path()) != course.folder:
         args += ["--course", str(course.folder)]
-    default = out_dir.resolve() == folder(labs, None).resolve()
+    default = out_dir.resolve() == folder(course, labs, None).resolve()
     return args if default else [*args, "--out", str(out_dir)]
 
 
@@ -343,39 +344,45 @@ def graded_labs(
 def read(
     labs: Sequence[Lab], out_dir: Path, named: bool = True, zero_refused: bool = False
 ) -> Sequence[LabResults]:
-    """Loads the stored results. With `zero_refused`, refused submissions count as 0."""
+    """Loads the stored results without the deadlines of their course. With
+    `zero_refused`, refused submissions count as 0."""
     return CourseResults(
-        read_lab(lab, path, zero_refused)
+        read_lab(IMPLICIT_COURSE, lab, path, zero_refused)
         for lab, path in graded_labs(labs, out_dir, named)
     )
 
 
-def read_lab(lab: Lab, out: Path, zero_refused: bool = False) -> LabResults:
+def read_lab(
+    course: Course, lab: Lab, out: Path, zero_refused: bool = False
+) -> LabResults:
     pairs = everything(out)
     obsolete = superseded([result for result, _ in pairs])
     pairs = [pair for pair in pairs if pair[0].student.file not in obsolete]
     if zero_refused:
         pairs = [(_zero(result), newer) for result, newer in pairs]
-    return with_decisions(lab, out, pairs)
+    return with_decisions(course, lab, out, pairs)
 
 
-def read_leniently(lab: Lab, out: Path) -> CourseResults:
+def read_leniently(course: Course, lab: Lab, out: Path) -> CourseResults:
     """Reads one lab, and skips the decisions about students who are not known yet."""
-    found = read_lab(lab, out)
+    found = read_lab(course, lab, out)
     typed = replace(found.adjustments, skip_unknown=True)
     return CourseResults([replace(found, adjustments=typed)])
 
 
-def with_decisions(lab: Lab, out: Path, pairs: list[Pair]) -> LabResults:
+def with_decisions(
+    course: Course, lab: Lab, out: Path, pairs: list[Pair]
+) -> LabResults:
     """Combines results with the roster and the decisions that are stored in `out`."""
     roster = stored_roster.load(lab, out)
     return LabResults(
         lab,
         pairs,
         roster and teams.applied(roster, (result for result, _ in pairs)),
-        adjustments_file.load(out),
+        adjustments_file.load(course, out),
         waivers.updated(lab, settings.load(out).waivers, {}),
         out,
+        course,
     )
 
 
@@ -596,7 +603,7 @@ def named(among: Sequence[Row], names: Sequence[str]) -> list[Row]:
 
 
 def scorer(
-    lab: Lab, out: Path, submitters: Sequence[Student]
+    course: Course, lab: Lab, out: Path, submitters: Sequence[Student]
 ) -> Callable[[Result], Breakdown]:
     """Returns a function that scores a download's results during grading.
     It ignores decisions that differ between the members of a group."""
@@ -604,7 +611,7 @@ def scorer(
         (Result(lab.id, each, "", "", "", "", 0, status=Status.GRADED), None)
         for each in submitters
     ]
-    pending = with_decisions(lab, out, pairs)
+    pending = with_decisions(course, lab, out, pairs)
     typed = replace(pending.adjustments, skip_unknown=True)
     neutral = Entry(pending.scheme, None, marks=pending.marks)
     entries: dict[str, Entry] = {}

@@ -20,6 +20,7 @@ from grader.common.text import number, one_line
 from grader.report import class_results
 from grader.report.class_results import Entry, LabResults, Row
 from grader.results.result import read_json, write_shared
+from labs.course.course_file import Course
 from labs.course.lab import Lab
 
 SNAPSHOT = ".local/grades.json"
@@ -139,9 +140,9 @@ def update(lab_results: LabResults, entries: Sequence[tuple[Row, Entry]]) -> lis
     return lines
 
 
-def ensure_snapshot(lab: Lab, out: Path) -> None:
+def ensure_snapshot(course: Course, lab: Lab, out: Path) -> None:
     """Takes the first snapshot of an earlier release's folder."""
     has_grades = (out / SNAPSHOT).exists() or _log_files(out)
     if (out / "results").is_dir() and not has_grades:
-        found = class_results.read_leniently(lab, out)
+        found = class_results.read_leniently(course, lab, out)
         update(found[0], [(row, row.entries[0]) for row in found.everybody])

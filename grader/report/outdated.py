@@ -121,7 +121,7 @@ def warning(old: Outdated, out_dir: Path) -> Advice:
     """Returns a warning with the number of outdated grades, the reasons and the fix.
     `out_dir` is the lab's results folder."""
     lab = old.lab
-    flags = class_results.flags([lab], out_dir)
+    flags = class_results.flags(old.lab_results.course, [lab], out_dir)
     regrade_command = shlex.join([*COMMAND, "regrade", *flags])
     grade_command = f"make grade SUBMISSIONS=FOLDER LAB={flags[1]}"
     if INSTALLED or flags[2:]:
@@ -154,7 +154,7 @@ def check_export(course_results: Sequence[LabResults], mixed_versions: bool) -> 
     """Stops an export of scores that are neither the old grades nor the new ones, and,
     unless `mixed_versions` is set, of grades that are not comparable to each other."""
     for each in course_results:
-        flags = class_results.flags([each.lab], each.folder)
+        flags = class_results.flags(each.course, [each.lab], each.folder)
         regrade = shlex.join([*COMMAND, "regrade", *flags])
         if each.with_other_points:
             raise GraderError(

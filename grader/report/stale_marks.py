@@ -22,6 +22,7 @@ from grader.report import adjustments, class_results, json_lines, marks
 from grader.report.class_results import CourseResults, Entry, LabResults, Row
 from grader.results import attempts, file_store
 from labs.course import questions
+from labs.course.course_file import Course
 from labs.course.lab import Lab
 
 FOLDER, LEGACY_NAME = ".marked", "marked.jsonl"
@@ -150,11 +151,11 @@ def record(
         add(lab_results.folder, new)
 
 
-def record_folder(lab: Lab, out: Path) -> None:
+def record_folder(course: Course, lab: Lab, out: Path) -> None:
     """Like record(), but skips the marks of students who are not known yet."""
-    typed = adjustments.load(out)
+    typed = adjustments.load(course, out)
     if (typed.tables or typed.students) and (out / "results").is_dir():
-        found = class_results.read_leniently(lab, out)
+        found = class_results.read_leniently(course, lab, out)
         record(found[0], [(row, row.entries[0]) for row in found.everybody])
 
 

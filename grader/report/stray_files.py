@@ -9,10 +9,10 @@ from contextlib import suppress
 from pathlib import Path
 
 from grader.common.errors import GraderError
-from grader.common.paths import current_course
 from grader.common.text import visible
 from grader.report.decision_files import FOLDER, NAME
 from labs.course import typed_toml
+from labs.course.course_file import Course
 
 MAX_BYTES = 1_000_000
 _GENERATED = (
@@ -50,10 +50,10 @@ def _unread(folder: Path, skipped: Sequence[str]) -> Iterator[Path]:
             yield from _listing(path) if path.is_dir() else [path]
 
 
-def warnings(folders: Sequence[Path]) -> list[str]:
+def warnings(course: Course, folders: Sequence[Path]) -> list[str]:
     """Searches the labs' results folders and the course folder."""
     paths = {path for out in folders for path in _unread(out, (NAME, FOLDER))}
-    if course := current_course():
+    if not course.is_implicit:
         paths.update(_unread(course.folder, ()))
         paths.update(_unread(course.folder / "grades", list(course.labs)))
     found = sorted(map(str, filter(_looks_like_marks, paths)))

@@ -23,7 +23,7 @@ from pathlib import Path
 
 from grader.common.errors import GraderError, StoreError
 from grader.common.options import Options
-from grader.common.paths import current_course, judge_path
+from grader.common.paths import IMPLICIT_COURSE, judge_path
 from grader.common.students import Source
 from grader.common.submission import Submission
 from grader.common.text import counted, one_line
@@ -44,6 +44,7 @@ from grader.results.result import STARTER, Result
 from grader.results.score import Breakdown, Scheme, breakdown
 from grader.results.statuses import Status
 from grader.sandbox.slot import Level, SlotConfig
+from labs.course.course_file import Course
 from labs.course.lab import ROOT, SUITES, Lab
 from labs.course.syllabus import describe_selection
 
@@ -60,6 +61,7 @@ class Plan:
     submissions: Path
     out: Path
     options: Options = Options()
+    course: Course = IMPLICIT_COURSE
     jobs: int = 1
     # Store no result for a submission that contains none of the lab's files.
     skip_absent: bool = False
@@ -90,7 +92,7 @@ class Grading:
         self.plan, self.level, self.lab = plan, level, plan.lab
         self.options = plan.options
         # A course folder must not contain paths, because it is shared and moved.
-        self.folder = "" if current_course() else str(plan.submissions.resolve())
+        self.folder = str(plan.submissions.resolve()) if plan.course.is_implicit else ""
         self.version = version.lab_version(plan.lab, plan.options)
         self.earlier = version.earlier_seed(results_in(plan.out))
         self.reference = reference_files.wanted(plan.lab, plan.options.with_reference)
@@ -439,7 +441,7 @@ def grade(plan: Plan, sources: list[Source]) -> Tally:
             options.judges,
             options.reference,
             plan.out,
-            *([course.folder] if (course := current_course()) else []),
+            *([] if plan.course.is_implicit else [plan.course.folder]),
         ]
         with plan.backend.hide(level, secrets):
             return grading.run(sources)

@@ -9,6 +9,7 @@ import pytest
 
 from grader.cli.parser import main
 from grader.common.errors import GraderError
+from grader.common.paths import IMPLICIT_COURSE
 from grader.report import adjustments
 from grader.tests.conftest import HIDDEN, PUBLIC, Course, call
 from grader.tests.fake_backend import FakeBackend
@@ -49,12 +50,12 @@ def test_adjustments_survive_a_regrade_and_are_shown(course: Course) -> None:
 
 
 def test_the_examples_in_the_template_are_valid(course: Course) -> None:
-    adjustments.create(course.out)
-    assert adjustments.load(course.out).students == {}
+    adjustments.create(IMPLICIT_COURSE, course.out)
+    assert adjustments.load(IMPLICIT_COURSE, course.out).students == {}
     text = re.sub(r"(?m)^# (?=\w+ = |\[)", "", adjustments.TEMPLATE)
     for encoding in ("utf-8", "utf-8-sig", "utf-16"):
         (course.out / "adjustments.toml").write_text(text, encoding, newline="\r\n")
-        loaded = adjustments.load(course.out)
+        loaded = adjustments.load(IMPLICIT_COURSE, course.out)
         assert loaded.students["jdoe"].bonus == 5
         own = loaded.students["jdoe"]
         assert loaded.is_late(own, "2030-10-08T00:00:00", flagged=False)
@@ -89,7 +90,7 @@ def test_an_invalid_adjustment_is_explained(
 ) -> None:
     (course.root / "adjustments.toml").write_text(text)
     with pytest.raises(GraderError, match=words):
-        adjustments.load(course.root)
+        adjustments.load(IMPLICIT_COURSE, course.root)
 
 
 # ---- Cells ----

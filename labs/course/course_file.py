@@ -54,6 +54,9 @@ class Course:
     due: dict[str, datetime] = field(default_factory=dict)  # by lab ID
     puzzle_points: dict[str, float] = field(default_factory=dict)  # by lab ID
     zone: ZoneInfo | None = None
+    # True for the course that the grader uses outside a course folder. It has no file
+    # and lists no labs, so the options and the stored results select the parts.
+    is_implicit: bool = False
 
     @property
     def folder(self) -> Path:

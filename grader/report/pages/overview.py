@@ -7,7 +7,6 @@ from math import ceil
 from statistics import mean, median
 from typing import Any, Sequence
 
-from grader.common.paths import current_course
 from grader.common.text import format_names, number, visible
 from grader.report import attention
 from grader.report.class_results import Entry, LabResults, Row, label, rows
@@ -304,7 +303,7 @@ def overview_page(
         .get_template("overview.html")
         .render(
             title=label([lab_results.lab for lab_results in course_results]),
-            course=current_course(),
+            course=course_results[0].course,
             classes=[
                 _lab_summary(each, students, i, statistics.counts.get(each.lab.id, {}))
                 for i, each in enumerate(course_results)
