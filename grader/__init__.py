@@ -8,6 +8,7 @@ common         shared types and helpers
 sandbox        runs compilers and student code in isolation
 results        the format, version and storage of results
 intake         finds submissions and reads their files
+legacy         converts the inputs of earlier releases into today's form
 run            schedules, builds and judges submissions
 report         turns stored results into gradebooks, pages and exports
 checkoffs      generates check-off sheets and answer keys

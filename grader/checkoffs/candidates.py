@@ -15,9 +15,9 @@ from dataclasses import dataclass, replace
 from functools import cache
 
 from grader.checkoffs.statements import Function, Statement, Tokens, functions, lines_of
-from grader.intake.editions import assumed_edition
 from grader.intake.split_files import parent_file
-from labs.course import old_starters
+from grader.legacy import old_starters
+from grader.legacy.old_submissions import assumed_edition
 from labs.course.lab import Lab
 from labs.course.merged_source import whole
 from labs.course.starter import provided_files, starter_of

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from pathlib import Path
 
 from grader.checkoffs.removal import find_question
@@ -11,15 +11,15 @@ from grader.checkoffs.workbench import Workbench
 from grader.common.errors import GraderError
 from grader.common.students import Source
 from grader.common.text import one_line
+from grader.legacy import old_scoring
+from grader.legacy.old_submissions import read_submission
 from grader.report.class_results import Row
 from grader.run import reference_files
-from grader.intake.read_submission import read_submission
 from grader.results.result import Result
 from grader.results.statuses import BuildStatus, Status
 from labs.framework.checkoff_questions.questions import draw
 from labs.framework.checkoff_questions.runner import Runner
 from labs.framework.checkoff_questions.sheet import CodeQuestion, Sheet
-from labs.course.lab import Lab
 
 QUESTIONS = 4
 NOTICE = (
@@ -41,7 +41,7 @@ def draw_sheet(
 ) -> Drawn:
     """Returns a student's sheet. `out` is the lab's results folder."""
     result = row.entries[0].with_tests().result
-    lab, name = _assigned(bench.lab, result), one_line(row.name)
+    lab, name = old_scoring.assigned(bench.lab, result), one_line(row.name)
     reference = bench.runner("reference", reference_flags)
 
     def sheet(own: Runner | None, code: CodeQuestion | None, notice: str) -> Sheet:
@@ -65,13 +65,6 @@ def draw_sheet(
         detail = str(error) if isinstance(error, GraderError) else repr(error)
         return from_reference("the submission could not be run", detail)
     return Drawn(own, _remark(own))
-
-
-def _assigned(lab: Lab, result: Result | None) -> Lab:
-    """Returns the lab without the parts that the student's package did not have."""
-    if result is None or not (result.earlier_package and lab.earlier_packages):
-        return lab
-    return replace(lab, parts=tuple(p for p in lab.parts if p not in lab.added_parts))
 
 
 def _why_unusable(result: Result) -> str:

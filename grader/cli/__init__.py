@@ -5,6 +5,7 @@ arguments       turns shared options into labs, folders and stored results
 class_setup     decides which parts, points and questions apply to a class
 init            the init command
 download_check  checks which lab and track a download is for
+survey          infers which lab and track one submission is for
 grade           the grade command
 stored_files    the regrade, test and extract commands
 collect         the collect command

@@ -13,6 +13,7 @@ from grader.cli.class_setup import Setup
 from grader.common.errors import GraderError
 from grader.common.options import Options, parse_options
 from grader.common.students import Platform, Student
+from grader.legacy import lab_copies
 from grader.report import (
     class_results,
     lowered,
@@ -25,8 +26,7 @@ from grader.report import (
 )
 from grader.report.class_results import LabResults
 from grader.results import version
-from labs.course import editions
-from labs.course.lab import ROOT, Lab, all_labs, find_lab, load_lab
+from labs.course.lab import Lab, all_labs, find_lab, load_lab
 
 FAILED = 1  # exit status
 
@@ -38,30 +38,7 @@ def labs(args: argparse.Namespace) -> list[Lab]:
     found = [load_lab(find_lab(name)) for name in names] or all_labs()
     if len({lab.id for lab in found}) != len(found):
         raise GraderError(f"--lab {','.join(names)}: each lab may be listed only once")
-    return [_completed(lab) for lab in found]
-
-
-def _completed(lab: Lab) -> Lab:
-    """Adapts an instructor's copy of a lab.toml. The reference solution supplies the
-    files that an earlier edition lacked. Outside the kit, parts cannot be selected, so
-    the optional parts are removed and the reference supplies their files too."""
-    path = ROOT / "labs" / lab.slug / "lab.toml"
-    kit = load_lab(path) if path != lab.path and path.is_file() else lab
-    given = []
-    if editions.new_files(kit) - set(lab.sources):
-        given += [name for name in kit.sources if name not in lab.sources]
-    optional = [part for part in lab.parts if part.optional]
-    if optional and not (lab.root / "solution").is_dir():
-        given += [name for part in optional for name in part.added_files]
-        parts = {part.id: part for part in lab.parts if not part.optional}
-        lab = lab.with_tests(test for test in lab.tests if test.part in parts)
-        lab = replace(lab, parts=tuple(parts.values())).with_divided_points()
-    return replace(
-        lab,
-        files=tuple(name for name in lab.files if name not in given),
-        needs=(*lab.needs, *given),
-        given=(*lab.given, *given),
-    )
+    return [lab_copies.completed(lab) for lab in found]
 
 
 def folders(

@@ -11,8 +11,6 @@ from __future__ import annotations
 import argparse
 import os
 import sys
-from collections import Counter
-from collections.abc import Callable
 from dataclasses import dataclass, replace
 from hashlib import sha256
 from pathlib import Path
@@ -20,14 +18,16 @@ from pathlib import Path
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND
 from grader.common.text import number
-from grader.report import class_results, migrate_points, settings
-from grader.report.settings import Settings
+from grader.legacy import class_edition, editions, migrate_points
+from grader.report import class_results
+from grader.results import settings
 from grader.results.reader import results_in
 from grader.results.result import write_shared
-from labs.course import editions, frozen, puzzles, questions, syllabus
+from grader.results.settings import Settings
+from labs.course import frozen, puzzles, questions, syllabus
 from labs.course.course_file import Course
 from labs.course.frozen import Frozen
-from labs.course.history import FIRST, FIRST_SAVED_EDITION, SECOND, as_of
+from labs.course.history import as_of
 from labs.course.lab import EDITION, Lab
 from labs.course.syllabus import Syllabus
 
@@ -36,7 +36,6 @@ EARLIER_EDITION = (
     "most submissions come from an earlier package, so its parts and points apply to "
     f"the whole class. If you handed out the current package, add --update {POINTS}."
 )
-CountEditions = Callable[[Lab], Counter[int]]  # counts a download's submissions
 
 
 @dataclass
@@ -203,18 +202,6 @@ def _selection(
     return requested(kit, args, default or Syllabus())
 
 
-def most_common_edition(votes: Counter[int], default: int = EDITION) -> int:
-    """Ties go to the later edition."""
-    return max(votes, key=lambda edition: (votes[edition], edition), default=default)
-
-
-def _edition_after_first(lab: Lab, count_editions: CountEditions | None) -> int:
-    """Returns a class's edition when --earlier-packages rules out the first one."""
-    votes = count_editions(lab) if count_editions else Counter()
-    del votes[FIRST]
-    return most_common_edition(votes, editions.latest_like(lab, SECOND))
-
-
 def _reselected(
     kit: Lab, out: Path, old: Frozen, new: Frozen, args: argparse.Namespace
 ) -> Frozen:
@@ -258,7 +245,7 @@ def resolve(
     out: Path,
     args: argparse.Namespace,
     regrades_everybody: bool = False,
-    count_editions: CountEditions | None = None,
+    count_editions: class_edition.Count | None = None,
 ) -> Setup:
     """Combines the course, the results folder and the options."""
     notices: list[str] = []
@@ -267,17 +254,13 @@ def resolve(
         stored.earlier_packages = args.earlier_packages == "yes"
         notices.append(f"--earlier-packages={args.earlier_packages} is now stored.")
     course, selection = args.course, _selection(kit, out, old, args)
-    if not course.is_implicit:
-        count_editions = None  # a course's edition never depends on students' files
-    # Without a course, a class counts as new until it has a grade.
-    is_new = old is None or bool(count_editions and not _has_grades(out))
-    edition = old.edition if old else EDITION
-    if POINTS in args.update:
-        edition = EDITION
-    elif is_new and count_editions:
-        edition = most_common_edition(count_editions(syllabus.chosen(kit, selection)))
-    if edition == FIRST and stored.earlier_packages is not None:
-        edition = _edition_after_first(syllabus.chosen(kit, selection), count_editions)
+    # A course's edition never depends on students' files. Without a course, they
+    # decide it until the class has a grade.
+    count = count_editions if course.is_implicit else None
+    is_new = old is None or bool(count and not _has_grades(out))
+    edition = EDITION
+    if POINTS not in args.update:
+        edition = class_edition.choose(kit, selection, old, stored, is_new, count)
     if is_new or old is None:
         record = editions.freeze(kit, selection, edition)
         notices += [EARLIER_EDITION] if record.edition != EDITION else []
@@ -285,11 +268,8 @@ def resolve(
         new = editions.freeze(kit, selection, edition)
         record = _reselected(kit, out, old, new, args)
     else:
-        follows_kit = regrades_everybody and course.is_implicit and not old.edited
-        upgrades = _is_grading(args) and args.earlier_packages and old.edition < edition
-        is_current = edition >= FIRST_SAVED_EDITION and as_of(kit, edition) is kit
-        implied = [POINTS] if upgrades or follows_kit and is_current else []
-        record = _updated(kit, old, [*args.update, *implied], edition)
+        updates = _updates(kit, old, edition, args, regrades_everybody)
+        record = _updated(kit, old, updates, edition)
         if (_is_grading(args) and course.is_implicit) or record.edition != edition:
             notices += _unapplied_points(kit, record)
     record = replace(record, puzzles=_graded_puzzles(kit, old, args))
@@ -298,6 +278,21 @@ def resolve(
     lab = _class_lab(kit, record, stored)
     before = _class_lab(kit, old, stored) if old and old != record else lab
     return Setup(lab, before, course, out, record, stored, notices)
+
+
+def _updates(
+    kit: Lab,
+    old: Frozen,
+    edition: int,
+    args: argparse.Namespace,
+    regrades_everybody: bool,
+) -> list[str]:
+    """Returns the values of --update, including those that the command implies."""
+    follows_kit = regrades_everybody and args.course.is_implicit and not old.edited
+    upgrades = _is_grading(args) and args.earlier_packages and old.edition < edition
+    if upgrades or (follows_kit and editions.is_current(kit, edition)):
+        return [*args.update, POINTS]
+    return list(args.update)
 
 
 def _updated(kit: Lab, old: Frozen, updates: list[str], edition: int) -> Frozen:

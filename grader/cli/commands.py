@@ -23,9 +23,10 @@ from grader.cli.output import (
 )
 from grader.common.errors import GraderError
 from grader.common.text import counted, format_names, number, one_line
-from grader.report import adjustments, class_results, outdated, settings, waivers
+from grader.report import adjustments, class_results, outdated, waivers
 from grader.report.class_results import LabResults
 from grader.report.gradebook import to_csv
+from grader.results import settings
 from grader.run import reference_files, scheduler
 from grader.run.judge_check import check_judges
 from grader.results.result import read_json, write_shared

@@ -11,14 +11,15 @@ from math import ceil
 from pathlib import Path
 
 from grader.cli import arguments, installed
-from grader.cli.class_setup import Setup, most_common_edition
+from grader.cli.class_setup import Setup
+from grader.cli.survey import Contents
 from grader.common.errors import GraderError
 from grader.common.students import Source
-from grader.intake.survey import Contents
+from grader.legacy import class_edition, editions
 from grader.results import file_store
 from grader.results.reader import grades_in
 from grader.sandbox.slot import SlotConfig
-from labs.course import course_file, editions
+from labs.course import course_file
 from labs.course.history import FIRST, as_of
 from labs.course.lab import EDITION, ROOT, Lab, all_labs, lab_of, load_lab
 from labs.course.syllabus import Syllabus, chosen
@@ -117,11 +118,8 @@ class Download:
         if lab.edition == EDITION or not 0 < 2 * graded < len(self.sources):
             return
         current = chosen(load_lab(lab.path), setup.record.syllabus)
-        stored = editions.latest_like(current, lab.edition)
-        found = most_common_edition(self.editions(current), stored)
-        if found > stored:
-            is_first = stored == FIRST
-            option = "--earlier-packages=no" if is_first else "--update points"
+        option = class_edition.option_to_switch(current, lab.edition, self.editions)
+        if option:
             raise GraderError(
                 f"{lab.id} has the points of an earlier package, but most submissions "
                 f"come from a later one; add {option} to switch the class. {OVERRIDE}"

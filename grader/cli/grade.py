@@ -16,11 +16,11 @@ from grader.common.errors import GraderError
 from grader.common.paths import COMMAND, INSTALLED
 from grader.common.students import Source
 from grader.common.text import format_names
+from grader.legacy.migrate_names import with_stored_names
 from grader.report import adjustments, class_results, matching, stored_roster, teams
 from grader.run import reference_files, scheduler, sharding
 from grader.run.progress import Tally, summary
 from grader.intake.find_submissions import find_submissions
-from grader.intake.migrate_names import with_stored_names
 from grader.results import shard_log, version
 from grader.results.folders import work_folder
 from grader.results.reader import grades_in

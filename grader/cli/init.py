@@ -12,7 +12,9 @@ from pathlib import Path
 
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND, INSTALLED, enclosing_course
-from grader.report import class_results, migrate_points, settings
+from grader.legacy import migrate_points
+from grader.report import class_results
+from grader.results import settings
 from grader.results.result import write_shared
 from labs.course import course_file, frozen
 from labs.course.course_file import Course

@@ -15,6 +15,7 @@ from grader.common.errors import GraderError
 from grader.common.paths import INSTALLED
 from grader.common.students import Source
 from grader.common.text import counted, format_names, one_line, visible
+from grader.legacy.migrate_names import with_stored_names
 from grader.report import class_results, outdated
 from grader.report.class_results import LabResults
 from grader.report.directory import Directory
@@ -22,7 +23,6 @@ from grader.report.outdated import Outdated
 from grader.report.stored_answers import attachments_of
 from grader.run import reference_files, scheduler
 from grader.intake.find_submissions import find_by_file_name, find_submissions
-from grader.intake.migrate_names import with_stored_names
 from grader.results import file_store, version
 from grader.results import result as results
 from grader.results.reader import with_tests

@@ -6,7 +6,6 @@ name_patterns        the table of the platforms' file names
 platforms            groups a platform's files into submissions
 repositories         reads folders of git repositories
 gradescope_export    reads Gradescope's export
-migrate_names        finds results that earlier releases stored under other names
 read_submission      reads one submission, or explains why it is refused
 submission_contents  searches a submission's files first and then its archives
 folder_reader        reads files from a folder
@@ -15,8 +14,6 @@ archives             opens or rejects an archive
 unpack_main          the program that unpacks an archive inside the sandbox
 select_files         decides which files belong to the lab
 answers_file         selects the written answers and their attachments
-editions             recognizes a submission from an earlier package
-survey               infers which lab and track a submission is for
 file_names           recognizes renamed copies of the lab's files
 split_files          handles source files that were split into several
 misnamed_helpers     finds helper files that must be renamed to be linked

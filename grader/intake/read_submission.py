@@ -6,8 +6,7 @@ just before it is graded, so a bad submission cannot affect other students.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from itertools import groupby
@@ -19,7 +18,6 @@ from grader.intake import (
     answers_file,
     class_zip,
     earlier_files,
-    editions,
     folder_reader,
     misnamed_helpers,
     puzzle_answers,
@@ -32,9 +30,21 @@ from grader.intake.select_files import Choice, candidate, remarks
 from grader.intake.source_text import canonical_form
 from grader.results import file_store
 from grader.sandbox.slot import SlotConfig
-from labs.course.history import FIRST
 from labs.course.lab import Lab
 from labs.course.starter import provided_files
+
+Uploads = Sequence[Sequence[FileRef]]  # the files of each upload, newest first
+
+
+def read_uploads(
+    uploads: Uploads,
+    lab: Lab,
+    reference: Mapping[str, str],
+    slot_config: SlotConfig | None,
+) -> Submission:
+    """Selects and validates the files of a submission. May raise Refusal."""
+    choice, found = submission_contents.select_from_uploads(uploads, lab, slot_config)
+    return assemble(uploads, choice, found, lab, reference)
 
 
 def read_submission(
@@ -42,18 +52,26 @@ def read_submission(
     lab: Lab,
     reference: Mapping[str, str] | None = None,
     slot_config: SlotConfig | None = None,
+    read: Callable[..., Submission] = read_uploads,
 ) -> Submission:
     """Reads a submission. Raises OSError if the grading machine is at fault.
 
     `reference` maps file names from earlier labs to the reason why the reference
     version must be used for them. Archives are unpacked in the sandbox described by
-    `slot_config`.
+    `slot_config`. `read` has the signature of read_uploads().
     """
+
+    def read_one(each: Source) -> Submission:
+        try:
+            return read(list(uploads_of(each, lab)), lab, reference or {}, slot_config)
+        except Refusal as refusal:
+            return Submission(refusal=str(refusal))
+
     if source.problem is not None:
         return Submission(refusal=source.problem, absent=source.receipt.text_only)
-    submission = _read(source, lab, reference or {}, slot_config)
+    submission = read_one(source)
     for rival in source.same_name_sources:
-        other = _read(rival, lab, reference or {}, slot_config)
+        other = read_one(rival)
         if _comparison_key(other) != _comparison_key(submission):
             names = ", ".join(
                 quoted(s.path.name) for s in (source, *source.same_name_sources)
@@ -76,48 +94,20 @@ def _comparison_key(submission: Submission) -> object:
     }
 
 
-def _read(
-    source: Source,
+def assemble(
+    uploads: Uploads,
+    choice: Choice,
+    found: list[list[LoadedFile]],
     lab: Lab,
     reference: Mapping[str, str],
-    slot_config: SlotConfig | None,
 ) -> Submission:
-    try:
-        uploads = list(uploads_of(source, lab))
-        choice, found, optional = _select(uploads, lab, slot_config)
-    except Refusal as refusal:
-        return Submission(refusal=str(refusal))
+    """Builds a submission from the two results of select_from_uploads()."""
     only_file = uploads[0][0].name if sum(map(len, uploads)) == 1 else ""
-    required = lab.for_earlier_package() if optional else lab
-    submission = _from_choice(choice, required, reference, only_file)
+    submission = _from_choice(choice, lab, reference, only_file)
     folders = {each.loaded.folder for each in choice.files.values()}
     submission = puzzle_answers.attach(submission, found, folders, lab)
     written = [[f for f in each if not puzzle_answers.is_scenario(f)] for each in found]
-    submission = answers_file.attach(submission, written, folders, lab)
-    edition = editions.edition_of(choice, lab) or 0
-    return replace(submission, edition=edition, added_files_optional=optional)
-
-
-def _select(
-    uploads: Sequence[Sequence[FileRef]], lab: Lab, slot_config: SlotConfig | None
-) -> tuple[Choice, list[list[LoadedFile]], bool]:
-    """Like select_from_uploads(), but --earlier-packages can make the files of added
-    parts optional. The last value says whether they are."""
-    select = partial(submission_contents.select_from_uploads, uploads)
-    if not lab.earlier_packages or not lab.added_files:
-        choice, answers = select(lab, slot_config)
-        if lab.earlier_packages is None or set(lab.files) <= set(choice.files):
-            return choice, answers, False
-        return (*select(lab.for_earlier_package(), slot_config), True)
-    with suppress(Refusal):  # it is raised again below if it matters
-        choice, answers = select(lab, slot_config)
-        if editions.is_surely_current(choice, lab):
-            return choice, answers, False
-    with suppress(Refusal):
-        choice, answers = select(lab.for_earlier_package(), slot_config)
-        if editions.edition_of(choice, lab) == FIRST:
-            return choice, answers, True
-    return (*select(lab, slot_config), False)
+    return answers_file.attach(submission, written, folders, lab)
 
 
 def _from_choice(
@@ -172,8 +162,7 @@ def _from_choice(
             if name not in earlier and isinstance(found.text, bytes)
         },
         remarks=(*remarks(choice), *ignored, *(reference_remark if added else ())),
-        untouched=all(choice.files[name].is_starter for name in lab.files)
-        and earlier.keys().isdisjoint(lab.added_files),
+        untouched=all(choice.files[name].is_starter for name in lab.files),
     )
 
 

@@ -12,8 +12,6 @@ stale_marks         finds marks whose basis has changed
 stray_files         finds files of marks that have the wrong name or place
 lowered             reports grades that have fallen since the previous command
 waivers             drops a test or passes it for everybody
-settings            stores waivers and the numbers of hidden tests with the results
-migrate_points      recovers the points of a class that an earlier release graded
 stored_roster       stores the roster with the results
 teams               records in each result the team that submitted it
 stored_answers      reads a student's written answers from the results folder

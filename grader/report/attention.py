@@ -13,6 +13,8 @@ from pathlib import Path
 from grader.common.paths import COMMAND
 from grader.common.students import Platform
 from grader.common.text import MAX_NAMES, Advice, format_names, number
+from grader.legacy import editions
+from grader.legacy.migrate_names import is_anonymous
 from grader.report import class_results, decision_files, stale_marks
 from grader.report.class_results import Entry, LabResults, Row
 from grader.report.directory import describe
@@ -20,9 +22,8 @@ from grader.report.freshness import FEEDBACK_ZIP, IMPORT_FILE
 from grader.report.matching import looks_like_a_group
 from grader.report.roster import TEST_STUDENT
 from grader.report.roster_formats import FORMATS, format_of
-from grader.intake.migrate_names import is_anonymous
 from grader.results import shard_log
-from labs.course import editions, history
+from labs.course import history
 from labs.course.lab import Lab
 
 NEW_TEAMS = "In another team on the latest roster"

@@ -13,8 +13,10 @@ from grader.common.errors import GraderError, StoreError
 from grader.common.paths import IMPLICIT_COURSE, enclosing_course
 from grader.common.students import Student, safe_name
 from grader.common.text import format_names
+from grader.legacy import old_scoring
+from grader.legacy.migrate_names import superseded
 from grader.report import adjustments as adjustments_file
-from grader.report import matching, settings, stored_roster, teams, waivers
+from grader.report import matching, stored_roster, teams, waivers
 from grader.report.adjustments import Adjustment, Adjustments
 from grader.report.directory import Directory, describe
 from grader.report.identity import first_last
@@ -23,8 +25,7 @@ from grader.report.matching import Person
 from grader.report.roster import Roster
 from grader.report.stored_answers import answer_code, answers_of
 from grader.report.waivers import Waivers
-from grader.intake.migrate_names import superseded
-from grader.results import attempts
+from grader.results import attempts, settings
 from grader.results.reader import everything, results_in, with_tests
 from grader.results.result import Measure, Result
 from grader.results.score import Breakdown, Decisions, Outcome, Scheme, breakdown
@@ -142,14 +143,14 @@ class Entry:
         """Returns the student's score if `result` were the one that counts."""
         if result is None or not result.counts:
             return breakdown(None, self.scheme, self.decisions)
-        earlier = result.earlier_package
-        return breakdown(result.outcomes, self.scheme, self.decisions, earlier)
+        others = old_scoring.alternatives(self.lab, result)
+        return breakdown(result.outcomes, self.scheme, self.decisions, others)
 
     def earlier_breakdown(self, summary: dict[str, Any]) -> Breakdown:
         """Recomputes a past grade with the instructor's current decisions."""
         lab, harms = self.lab, summary.get("harms", {})
         causes, rules = summary.get("causes", {}), summary.get("rules", {})
-        earlier = self.result is not None and self.result.earlier_package
+        others = old_scoring.alternatives(lab, self.result)
         outcomes = [
             Outcome(
                 name,
@@ -164,9 +165,9 @@ class Entry:
             if (test := lab.by_name.get(lab.current_name(name)))
         ]
         score, maximum = summary["score"], summary.get("max", lab.points)
-        plain = breakdown(outcomes, Scheme(lab), earlier_package=earlier)
+        plain = breakdown(outcomes, Scheme(lab), alternatives=others)
         if (plain.score, plain.max) == (score, maximum):
-            return breakdown(outcomes, self.scheme, self.decisions, earlier)
+            return breakdown(outcomes, self.scheme, self.decisions, others)
         # It was graded with other points, of which only the sums are known.
         sums = [Outcome("", "", score, True), Outcome("", "", maximum - score, False)]
         scheme = Scheme(lab.with_tests([Test("", "", "", maximum)]))

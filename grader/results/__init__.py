@@ -6,6 +6,7 @@ result      the JSON format, and atomic updates of a result file
 attempts    orders the attempts of one student
 reader      reads all results in a folder
 file_store  stores submitted files by content hash
+settings    the choices that are remembered for a class, such as waivers
 shard_log   records which shards of a class have finished
 version     version hashes and seeds
 folders     creates and locks the work folder and the output folder

@@ -24,7 +24,14 @@ from typing import Any, Literal
 from grader.common.errors import GraderError, StoreError
 from grader.common.students import Platform, Receipt, Student
 from grader.common.text import cut, storable
-from grader.results.score import Allowance, Deduction, Outcome, Scheme, breakdown
+from grader.results.score import (
+    Allowance,
+    Alternative,
+    Deduction,
+    Outcome,
+    Scheme,
+    breakdown,
+)
 from grader.results.statuses import BuildStatus, Fault, Kind, Status, Verdict
 from labs.course.history import FIRST
 from labs.course.lab import Lab
@@ -218,7 +225,9 @@ class Result:
         test.message = cut(storable(test.message))
         self.tests = sorted([*kept, test], key=lambda t: order.get(t.name, 0))
 
-    def settle(self, lab: Lab, note: str = "") -> None:
+    def settle(
+        self, lab: Lab, note: str = "", alternatives: Sequence[Alternative] = ()
+    ) -> None:
         """Updates the score, the status and the timestamp to reflect the verdicts."""
         verdicts = {test.name: test.verdict for test in self.tests}
         unfinished = [
@@ -227,7 +236,7 @@ class Result:
             if test.name not in verdicts
         ]
         outcomes = [*self.outcomes, *unfinished]
-        found = breakdown(outcomes, Scheme(lab), earlier_package=self.earlier_package)
+        found = breakdown(outcomes, Scheme(lab), alternatives=alternatives)
         self.score = found.tests or 0
         self.deduction, self.allowance = found.deduction, found.allowance
         if Verdict.INFRA_ERROR in verdicts.values() or (

@@ -16,13 +16,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from decimal import ROUND_HALF_UP, Decimal
 from functools import cached_property
-from itertools import combinations
 from math import ceil
 from typing import NamedTuple
 
 from grader.common.text import number
 from grader.results.statuses import Waiver
-from labs.course import editions
 from labs.course.lab import Lab, total
 
 # Once a broken rule has cost this fraction of the lab's points, the unrelated tests
@@ -54,12 +52,17 @@ class Scheme:
     def max(self) -> float:
         return total(self.worth(test.name, test.points) for test in self.lab.tests)
 
-    @cached_property
-    def earlier_points(self) -> dict[str, float]:
-        return editions.first_points(self.lab)
-
     def worth(self, test: str, points: float) -> float:
         return 0 if self.waivers.get(test) == Waiver.DROPPED else points
+
+
+@dataclass(frozen=True)
+class Alternative:
+    """Another way to score a submission, which applies if it gives a better score."""
+
+    omitted: tuple[str, ...]  # the IDs of the parts that do not count
+    reason: str  # a sentence without its full stop
+    points: Mapping[str, float] = field(default_factory=dict)  # overrides, by test name
 
 
 @dataclass(frozen=True)
@@ -121,15 +124,14 @@ def breakdown(
     outcomes: Sequence[Outcome] | None,
     scheme: Scheme,
     decisions: Decisions = Decisions(),
-    earlier_package: bool = False,
+    alternatives: Sequence[Alternative] = (),
 ) -> Breakdown:
     """Returns a student's score. `outcomes` is None if the student has no graded
-    submission. `earlier_package` matters only with --earlier-packages=yes."""
+    submission."""
     tests = deduction = allowance = override = code = score = None
     if outcomes is not None:
         waived = [_waived(o, scheme) for o in outcomes] if scheme.waivers else outcomes
-        lenient = earlier_package and bool(scheme.lab.earlier_packages)
-        tests, deduction, allowance = _from_tests(waived, scheme, lenient)
+        tests, deduction, allowance = _from_tests(waived, scheme, alternatives)
     if decisions.score is not None:
         override = scaled(decisions.score, scheme.lab.points, scheme.max)
     base = tests if override is None else override
@@ -160,10 +162,6 @@ class _Sum(NamedTuple):
 
     def out_of(self, maximum: float) -> float:
         return scaled(self.score, self.max, maximum) if self.max else 0
-
-
-# One way to score a submission, with the parts that it omits and an explanation.
-_Way = tuple[_Sum, tuple[str, ...], str]
 
 
 def _cost(failed: Sequence[Outcome], cap: float) -> float:
@@ -209,38 +207,28 @@ def _sum(outcomes: Sequence[Outcome], harm_share: float) -> _Sum:
 
 
 def _from_tests(
-    outcomes: Sequence[Outcome], scheme: Scheme, lenient: bool
+    outcomes: Sequence[Outcome], scheme: Scheme, alternatives: Sequence[Alternative]
 ) -> tuple[float, Deduction | None, Allowance | None]:
     whole = _sum(outcomes, scheme.lab.harm_share)
-    ways: list[_Way] = [(whole, (), "The points have changed since this was graded")]
-    ways += _for_earlier_package(outcomes, scheme) if lenient else []
-    best, omitted, why = max(ways, key=lambda way: way[0].out_of(scheme.max))
+    ways = [(whole, Alternative((), "The points have changed since this was graded"))]
+    ways += [(_sum_for(each, outcomes, scheme.lab), each) for each in alternatives]
+    best, chosen = max(ways, key=lambda way: way[0].out_of(scheme.max))
     score = best.out_of(scheme.max)
     if best is whole and whole.max in (0, scheme.max):
         return score, whole.deduction, None
     earned = total(each.points for each in outcomes if each.passed)
     added = total([score, -earned, best.deduction.points if best.deduction else 0])
     reason = (
-        f"{why}. The tests earned {number(best.score)} of {number(best.max)} points, "
-        f"which is scaled to {number(score)} of {number(scheme.max)}."
+        f"{chosen.reason}. The tests earned {number(best.score)} of {number(best.max)} "
+        f"points, which is scaled to {number(score)} of {number(scheme.max)}."
     )
-    return score, best.deduction, Allowance(omitted, added, reason)
+    return score, best.deduction, Allowance(chosen.omitted, added, reason)
 
 
-def _for_earlier_package(outcomes: Sequence[Outcome], scheme: Scheme) -> list[_Way]:
-    """Returns the other ways to score a submission from an earlier package."""
-    lab, start = scheme.lab, "These files come from an earlier package, so"
-    added, ways = tuple(part.id for part in lab.added_parts), []
-    for size in range(1, len(added) + 1):
-        for parts in combinations(added, size):
-            rest = _sum([o for o in outcomes if o.part not in parts], lab.harm_share)
-            names = " and ".join(map(lab.part_name, parts))
-            names = f"part{'s' if parts[1:] else ''} {names}"
-            ways.append((rest, parts, f"{start} {names} did not count"))
-    reweighted = [
-        o._replace(points=scheme.earlier_points.get(lab.current_name(o.name), o.points))
+def _sum_for(way: Alternative, outcomes: Sequence[Outcome], lab: Lab) -> _Sum:
+    counted = [
+        o._replace(points=way.points.get(lab.current_name(o.name), o.points))
         for o in outcomes
-        if o.points and o.part not in added
+        if o.points and o.part not in way.omitted
     ]
-    why = f"{start} that package's parts and points were used"
-    return [*ways, (_sum(reweighted, lab.harm_share), added, why)]
+    return _sum(counted, lab.harm_share)

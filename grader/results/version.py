@@ -37,18 +37,22 @@ _NOT_HASHED = (
     "run/sharding.py",
     "run/written_work.py",
     "intake/answers_file.py",
-    "intake/survey.py",
+    "legacy/class_edition.py",
+    "legacy/lab_copies.py",
+    "legacy/migrate_points.py",
+    "legacy/old_starters.py",
     "packaging/",
     "results/attempts.py",
     "results/folders.py",
     "results/reader.py",
+    "results/settings.py",
     "results/shard_log.py",
     "tests/",
 )
 # Modules of labs/course/ that can change a grade. They define the default limits, and
 # the starter and reference files that submissions are compared with.
 _HASHED_COURSE_MODULES = (
-    "editions.py",
+    "frozen.py",
     "history.py",
     "lab.py",
     "marked.py",
@@ -156,12 +160,6 @@ def submission_seed(grading: str, submission: str) -> str:
     """Returns the seed for one submission's random inputs. The seed depends on the
     submitted files, so hard-coding answers from a report changes the inputs."""
     return _seed_of(f"{grading} {submission}") if submission else grading
-
-
-def cases_flag(lab: Lab) -> str:
-    """Returns the judge's option that selects a class's test cases. Classes before
-    edition 4 keep drawing all cases from the seed, so a regrade has the same inputs."""
-    return "--standard-cases" if lab.edition >= 4 else "--no-boundary-cases"
 
 
 def grading_seed_of(result: Result) -> str:

@@ -15,6 +15,7 @@ from grader.common import options
 from grader.common.errors import GraderError
 from grader.common.students import Source, person
 from grader.common.text import one_line
+from grader.legacy.old_submissions import read_submission
 from grader.run.backend import Backend
 from grader.run.job import Job, unpacked
 from grader.run.pytest_items import RUN, LabFile, LabItem, remaining_tests
@@ -22,7 +23,6 @@ from grader.run.recorder import Recorder
 from grader.run.reference_files import wanted
 from grader.run.submission_run import SubmissionRun
 from grader.intake.archives import archive_stem
-from grader.intake.read_submission import read_submission
 from grader.results import result as results
 from grader.results import version
 from grader.sandbox.slot import Level, SlotConfig

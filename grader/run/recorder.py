@@ -11,6 +11,7 @@ import pytest
 
 from grader.common.errors import StoreError
 from grader.common.text import one_line
+from grader.legacy import old_scoring
 from grader.run.job import EXIT_STORE
 from grader.run.judge_process import TestOutcome
 from grader.run.submission_run import SubmissionRun
@@ -116,7 +117,8 @@ class Recorder:
     def _save(self, note: str = "") -> None:
         if self.attempt is None:
             return
-        self.attempt.result.settle(self.run.lab, note)
+        lab, result = self.run.lab, self.attempt.result
+        result.settle(lab, note, old_scoring.alternatives(lab, result))
         try:
             self.attempt.save()
         except StoreError as error:

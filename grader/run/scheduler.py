@@ -27,14 +27,15 @@ from grader.common.paths import IMPLICIT_COURSE, judge_path
 from grader.common.students import Source
 from grader.common.submission import Submission
 from grader.common.text import counted, one_line
+from grader.legacy import migrate_names, old_scoring
+from grader.legacy.old_submissions import read_submission
 from grader.run import reference_files, written_work
 from grader.run.backend import Backend
 from grader.run.fork_server import ForkServer
 from grader.run.job import Job
 from grader.run.progress import Tally, format_score, remark
 from grader.run.sharding import StudentLocks
-from grader.intake import migrate_names, repositories
-from grader.intake.read_submission import read_submission
+from grader.intake import repositories
 from grader.results import attempts, file_store
 from grader.results import result as results
 from grader.results import version
@@ -399,8 +400,8 @@ class Grading:
     def _score(self, grade: Result) -> Breakdown:
         if self.plan.score is not None:
             return self.plan.score(grade)
-        earlier = grade.earlier_package
-        return breakdown(grade.outcomes, Scheme(self.lab), earlier_package=earlier)
+        others = old_scoring.alternatives(self.lab, grade)
+        return breakdown(grade.outcomes, Scheme(self.lab), alternatives=others)
 
 
 def check_tools(lab: Lab, options: Options) -> None:

@@ -14,6 +14,7 @@ from typing import Callable, Sequence
 
 from grader.common.errors import GraderError
 from grader.common.paths import judge_path
+from grader.legacy.editions import cases_flag
 from grader.run import machine_faults, puzzle_run
 from grader.run.job import Job
 from grader.run.judge_process import (
@@ -28,7 +29,7 @@ from grader.run.time_budget import Budget
 from grader.intake.folder_reader import Refusal, read_regular
 from grader.results.result import STARTER, Build, Need, Result
 from grader.results.statuses import BuildStatus, Fault, Kind, Status, Verdict
-from grader.results.version import cases_flag, grading_seed_of, race_seed
+from grader.results.version import grading_seed_of, race_seed
 from grader.sandbox.command_prefix import host_limits
 from grader.sandbox.slot import Slot
 from labs.course.lab import Test

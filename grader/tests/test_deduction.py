@@ -8,10 +8,11 @@ from dataclasses import replace
 
 import pytest
 
+from grader.legacy import editions
 from grader.results.reader import results_in
 from grader.results.score import Deduction, Outcome, Scheme, breakdown
 from grader.tests.conftest import HIDDEN, Course, call
-from labs.course import editions, frozen
+from labs.course import frozen
 from labs.course.errors import UserError
 from labs.course.lab import Lab, lab_of, load_lab
 from labs.course.syllabus import Syllabus, lab_toml

@@ -14,13 +14,14 @@ import pytest
 from grader.cli import autograder
 from grader.cli.parser import main
 from grader.common.students import Source, person
-from grader.intake.read_submission import read_submission
 from grader.intake.source_text import canonical_form
+from grader.legacy import editions
+from grader.legacy.old_submissions import read_submission
 from grader.results.statuses import Kind
 from grader.tests.conftest import Course, call
 from grader.tests.fake_backend import FakeBackend
 from grader.tests.test_platforms import write_files
-from labs.course import editions, frozen, starter
+from labs.course import frozen, starter
 from labs.course.errors import UserError
 from labs.course.history import as_of
 from labs.course.lab import ROOT, TRACKS, Lab, all_labs, load_lab

@@ -14,10 +14,11 @@ from pathlib import Path
 
 import pytest
 
+from grader.legacy import editions, old_starters
 from grader.tests import test_checkoffs, test_course_folder
 from grader.tests.test_course_folder import download
 from grader.tests.test_platforms import write_files
-from labs.course import editions, frozen, history, old_starters, syllabus
+from labs.course import frozen, history, syllabus
 from labs.course.history import as_of
 from labs.course.lab import EDITION, lab_of, load_lab
 from labs.course.merged_source import whole

@@ -5,9 +5,9 @@ import json
 import pytest
 
 from grader.checkoffs.candidates import ranked
+from grader.legacy import old_starters
 from grader.report.similarity.documents import Document, own_code
 from grader.tests.test_checkoffs import build_reference, run
-from labs.course import old_starters
 from labs.course.lab import ROOT, lab_of
 from labs.course.starter import PROVIDED, provided_files
 from labs.course.syllabus import Syllabus, chosen

@@ -15,12 +15,12 @@ import pytest
 
 from grader.common.errors import GraderError
 from grader.common.submission import Submission
+from grader.legacy.old_submissions import read_submission
 from grader.report.class_results import LabResults
 from grader.report.class_results import rows as rows_of
 from grader.run import scheduler
 from grader.run.progress import summary
 from grader.intake.gradescope_export import METADATA
-from grader.intake.read_submission import read_submission
 from grader.results.folders import out_folder
 from grader.results.reader import everything
 from grader.results.result import load, next_path

@@ -10,6 +10,9 @@ from decimal import Decimal
 
 import pytest
 
+from grader.common.students import Student
+from grader.legacy.old_scoring import alternatives
+from grader.results.result import Result
 from grader.results.score import Decisions, Outcome, Scheme, breakdown, scaled
 from grader.results.statuses import Waiver
 from grader.tests.conftest import HIDDEN, PUBLIC, call
@@ -40,10 +43,11 @@ def test_passing_one_more_test_never_lowers_a_score(seed):
             )
             for t in lab.tests
         ]
-        scores = []
+        first = Result(lab.id, Student("ada", "ada"), "", "", "", "", 0, edition=1)
+        others, scores = alternatives(scheme.lab, first), []
         for i in rng.sample(range(len(outcomes)), len(outcomes)):
             outcomes[i] = outcomes[i]._replace(passed=True, harm="")
-            scores.append(breakdown(outcomes, scheme, decisions, True).score or 0)
+            scores.append(breakdown(outcomes, scheme, decisions, others).score or 0)
         assert scores == sorted(scores) and scores[0] >= 1.5, lab.id
         assert scores[-1] == scheme.max + decisions.bonus + 1.5
 

@@ -11,7 +11,7 @@ import pytest
 
 from grader.common.students import Source
 from grader.intake.find_submissions import find_submissions
-from grader.intake.read_submission import read_submission
+from grader.legacy.old_submissions import read_submission
 from grader.results import file_store
 from grader.results.result import next_path
 from grader.tests import classes

@@ -13,8 +13,9 @@ from pathlib import Path
 
 import pytest
 
+from grader.legacy import old_starters
 from handouts.tests.sessions import TIMEOUT_S, Terminal, free_ports
-from labs.course import marked, old_starters
+from labs.course import marked
 from labs.course.lab import lab_of, with_split
 from tests.kit.leftovers import check_nothing_is_left, processes_with, sockets_of
 

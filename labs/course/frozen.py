@@ -13,9 +13,8 @@ from pathlib import Path
 from string import ascii_uppercase
 from typing import Any
 
-from labs.course import old_starters, puzzles, questions
+from labs.course import history, puzzles, questions
 from labs.course.errors import UserError
-from labs.course.history import as_of
 from labs.course.lab import (
     EDITION,
     SUITES,
@@ -61,7 +60,7 @@ class Frozen:
 
     def has_selection(self, syllabus: Syllabus, lab: Lab) -> bool:
         """Returns whether `syllabus` selects the frozen track and parts of a lab."""
-        selected = syllabus.track, syllabus.parts_of(as_of(lab, self.edition))
+        selected = syllabus.track, syllabus.parts_of(history.as_of(lab, self.edition))
         frozen = self.syllabus.track, self.parts
         return syllabus == self.syllabus or selected == frozen
 
@@ -102,7 +101,7 @@ def apply(lab: Lab, frozen: Frozen) -> Lab:
         questions=frozen.questions
         and tuple(_with_current_key(lab, each) for each in frozen.questions),
         edition=frozen.edition,
-        given=old_starters.given(selected, frozen.edition) + selected.given,
+        given=history.given(selected, frozen.edition) + selected.given,
     )
     return puzzles.with_points(customized, frozen.puzzles)
 

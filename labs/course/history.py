@@ -58,6 +58,12 @@ def tests_of(lab: Lab, edition: int) -> tuple[Test, ...]:
     return _tests(lab.home, lab.track, edition) if applies else ()
 
 
+def given(lab: Lab, edition: int) -> tuple[str, ...]:
+    """Returns further files that always come from the reference in an old edition."""
+    applies = edition <= SECOND and (lab.id, lab.track) == ("lab4", "core")
+    return ("coordinator.c",) if applies and "coordinator.c" not in lab.given else ()
+
+
 @cache
 def _table(path: Path) -> dict[str, Any]:
     return read_toml(path) if path.is_file() else {}

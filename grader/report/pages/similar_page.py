@@ -7,12 +7,12 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from grader.report import settings
 from grader.report.class_results import LabResults, Row
 from grader.report.pages.templating import render
 from grader.report.similarity import documents, pairs
 from grader.report.similarity.documents import Document
 from grader.report.similarity.pairs import Pair
+from grader.results import settings
 from grader.results.result import write_shared
 from labs.course.lab import Lab
 

@@ -13,6 +13,7 @@ from functools import cached_property
 from pathlib import Path
 
 from grader.common.errors import GraderError
+from grader.legacy import old_starters
 from grader.report import class_results
 from grader.report.class_results import Row
 from grader.report.similarity import sim
@@ -20,7 +21,6 @@ from grader.intake.source_text import without_comments
 from grader.intake.split_files import parent_file
 from grader.results import file_store
 from grader.results.result import Result
-from labs.course import old_starters
 from labs.course.lab import ROOT, Lab, load_lab
 from labs.course.merged_source import whole
 from labs.course.starter import provided_files, starter_of

@@ -43,6 +43,7 @@ LAYERS = (
     ("grader/common/",),
     ("grader/sandbox/", "grader/results/"),
     ("grader/intake/",),
+    ("grader/legacy/",),
     ("grader/run/", "grader/report/"),
     ("grader/checkoffs/",),
     ("grader/cli/",),

@@ -9,7 +9,7 @@ import zipfile
 import pytest
 
 from grader.common.students import Source, Student
-from grader.intake.read_submission import read_submission
+from grader.legacy.old_submissions import read_submission
 from handouts.tests.test_compiled import make, unpacked, with_common_objects
 from labs.course import puzzles
 from labs.course.lab import ROOT, lab_of

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from labs.course import frozen
 from labs.course.frozen import Frozen
-from labs.course.history import FIRST, as_of, saved_copy, tests_of
+from labs.course.history import FIRST, FIRST_SAVED_EDITION, as_of, saved_copy, tests_of
 from labs.course.lab import EDITION, Lab, Test
 from labs.course.syllabus import Syllabus, chosen
 
@@ -20,6 +20,11 @@ def latest_like(lab: Lab, edition: int) -> int:
         if adds_tests or tests_of(lab, number) or saved_copy(lab, number):
             return number
     return EDITION
+
+
+def is_current(lab: Lab, edition: int) -> bool:
+    """Returns whether a class of this edition can follow the kit's lab.toml."""
+    return edition >= FIRST_SAVED_EDITION and as_of(lab, edition) is lab
 
 
 def new_files(lab: Lab) -> set[str]:
@@ -50,3 +55,9 @@ def freeze(lab: Lab, syllabus: Syllabus, edition: int) -> Frozen:
     tests = frozenset(t for t in _tests_since(selected, edition) if t.part in parts)
     tests = tests or frozenset(t for t in current.tests if t.part in parts)
     return replace(current, parts=parts, tests=tests, edition=edition)
+
+
+def cases_flag(lab: Lab) -> str:
+    """Returns the judge's option that selects a class's test cases. Classes before
+    edition 4 keep drawing all cases from the seed, so a regrade has the same inputs."""
+    return "--standard-cases" if lab.edition >= 4 else "--no-boundary-cases"

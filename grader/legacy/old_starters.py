@@ -15,7 +15,7 @@ from pathlib import Path
 from labs.course import marked
 from labs.course.lab import ROOT, Lab
 
-LAST_EDITION = 2
+LAST_EDITION = 2  # the last edition whose starters contained the provided code
 
 
 @cache
@@ -46,9 +46,3 @@ def finished(name: str) -> str:
     """Returns the old starter with the solution filled in, or "" if there is none."""
     path = solution() / name
     return marked.finished(path) if path.exists() else ""
-
-
-def given(lab: Lab, edition: int) -> tuple[str, ...]:
-    """Returns further files that always come from the reference in an old edition."""
-    applies = edition <= LAST_EDITION and (lab.id, lab.track) == ("lab4", "core")
-    return ("coordinator.c",) if applies and "coordinator.c" not in lab.given else ()

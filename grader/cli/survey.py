@@ -10,14 +10,15 @@ from contextlib import suppress
 from functools import cache
 
 from grader.common.students import Source
-from grader.intake import editions, submission_contents
+from grader.intake import submission_contents
 from grader.intake.folder_reader import LoadedFile, Refusal
 from grader.intake.read_submission import uploads_of
 from grader.intake.select_files import Choice, choose
 from grader.intake.source_text import quoted_strings
 from grader.intake.split_files import parent_file, reference_helpers
+from grader.legacy import old_starters, old_submissions
 from grader.sandbox.slot import SlotConfig
-from labs.course import old_starters, questions
+from labs.course import questions
 from labs.course.lab import Lab
 from labs.course.merged_source import whole
 from labs.course.starter import provided_files, starter_of
@@ -101,7 +102,7 @@ class Contents:
         return worked_on[-1] if worked_on else None
 
     def edition(self, lab: Lab) -> int | None:
-        return editions.edition_of(self.choice(lab.for_earlier_package()), lab)
+        return old_submissions.edition_of(self.choice(lab.for_earlier_package()), lab)
 
     def evidence_for(self, other: Lab, lab: Lab) -> int:
         """Compares two selections of one lab. Returns a positive number if the files
@@ -110,7 +111,7 @@ class Contents:
         evidence = int(set(other.files) == texts.keys() != set(lab.files))
         for name in texts.keys() & set(other.files):
             own = _lines(texts[name].decode(errors="replace"))
-            edition = editions.assumed_edition(texts[name], lab)
+            edition = old_submissions.assumed_edition(texts[name], lab)
             if edition == 3 and old_starters.third_core_starter(name):
                 continue  # students wrote this file's functions on both tracks
             is_old = edition <= old_starters.LAST_EDITION
@@ -142,7 +143,7 @@ class Contents:
         return (
             bool(ours - theirs)
             and included.isdisjoint(ours)
-            and editions.assumed_edition(text, lab) > old_starters.LAST_EDITION
+            and old_submissions.assumed_edition(text, lab) > old_starters.LAST_EDITION
             and not own.isdisjoint(_starter_lines(other, name, False))
             and not _has(own, _reference_lines(lab, name, False))
         )

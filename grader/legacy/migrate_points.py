@@ -10,13 +10,14 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
-from grader.report import settings
-from grader.report.settings import Settings
+from grader.legacy import editions
+from grader.results import settings
 from grader.results.reader import results_in
 from grader.results.result import Result
 from grader.results.score import Scheme, breakdown
+from grader.results.settings import Settings
 from grader.results.statuses import Status
-from labs.course import editions, frozen
+from labs.course import frozen
 from labs.course.errors import UserError
 from labs.course.frozen import Frozen
 from labs.course.history import FIRST, SECOND, as_of

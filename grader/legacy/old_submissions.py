@@ -1,19 +1,26 @@
-"""Recognizes a submission that was started from an earlier package.
+"""Recognizes and reads a submission that was started from an earlier package.
 
-Since the second edition, every starter has the comment "Package edition N". Students
-control that comment, so it affects one student's score only if the instructor allows it
-with --earlier-packages=yes.
+Since the second edition, starters have the comment "Package edition N", unless a course
+hands them out. Students control that comment, so it affects one student's score only if
+the instructor allows it with --earlier-packages=yes.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
-from functools import cache
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from dataclasses import replace
+from functools import cache, partial
 
+from grader.common.submission import Submission
+from grader.intake import read_submission as intake
+from grader.intake.folder_reader import LoadedFile, Refusal
 from grader.intake.select_files import Candidate, Choice, candidate
 from grader.intake.split_files import parent_file
-from labs.course.editions import latest_like, new_files
+from grader.intake.submission_contents import select_from_uploads
+from grader.legacy.editions import latest_like, new_files
+from grader.sandbox.slot import SlotConfig
 from labs.course.history import FIRST
 from labs.course.lab import EDITION, ROOT, Lab
 
@@ -71,8 +78,52 @@ def edition_of(choice: Choice, lab: Lab) -> int | None:
     return latest_like(lab, max(numbers)) if numbers else None
 
 
-def is_surely_current(choice: Choice, lab: Lab) -> bool:
+def _is_surely_current(choice: Choice, lab: Lab) -> bool:
     """Returns whether a file that the student has edited has the edition comment. An
     unmodified starter may come from a new package that lies next to the work."""
     files = _older_files(choice, lab)
     return any(_number(file) > FIRST and not file.is_starter for file in files)
+
+
+def _select(
+    uploads: intake.Uploads, lab: Lab, slot_config: SlotConfig | None
+) -> tuple[Choice, list[list[LoadedFile]], bool]:
+    """Like select_from_uploads(), but --earlier-packages can make the files of added
+    parts optional. The last value says whether they are."""
+    select = partial(select_from_uploads, uploads)
+    if not lab.earlier_packages or not lab.added_files:
+        choice, answers = select(lab, slot_config)
+        if lab.earlier_packages is None or set(lab.files) <= set(choice.files):
+            return choice, answers, False
+        return (*select(lab.for_earlier_package(), slot_config), True)
+    with suppress(Refusal):  # it is raised again below if it matters
+        choice, answers = select(lab, slot_config)
+        if _is_surely_current(choice, lab):
+            return choice, answers, False
+    with suppress(Refusal):
+        choice, answers = select(lab.for_earlier_package(), slot_config)
+        if edition_of(choice, lab) == FIRST:
+            return choice, answers, True
+    return (*select(lab, slot_config), False)
+
+
+def _read_uploads(
+    uploads: intake.Uploads,
+    lab: Lab,
+    reference: Mapping[str, str],
+    slot_config: SlotConfig | None,
+) -> Submission:
+    choice, found, optional = _select(uploads, lab, slot_config)
+    required = lab.for_earlier_package() if optional else lab
+    submission = intake.assemble(uploads, choice, found, required, reference)
+    has_added_work = not submission.earlier.keys().isdisjoint(lab.added_files)
+    return replace(
+        submission,
+        untouched=submission.untouched and not has_added_work,
+        edition=edition_of(choice, lab) or 0,
+        added_files_optional=optional,
+    )
+
+
+# Like intake's function of this name, but for the submissions of every edition.
+read_submission = partial(intake.read_submission, read=_read_uploads)

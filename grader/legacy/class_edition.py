@@ -1,0 +1,50 @@
+"""Decides which edition of the package a class has."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable
+
+from grader.legacy.editions import latest_like
+from grader.results.settings import Settings
+from labs.course.frozen import Frozen
+from labs.course.history import FIRST, SECOND
+from labs.course.lab import EDITION, Lab
+from labs.course.syllabus import Syllabus, chosen
+
+Count = Callable[[Lab], Counter[int]]  # counts a download's submissions by edition
+
+
+def _most_common(votes: Counter[int], default: int) -> int:
+    """Ties go to the later edition."""
+    return max(votes, key=lambda edition: (votes[edition], edition), default=default)
+
+
+def choose(
+    kit: Lab,
+    selection: Syllabus,
+    record: Frozen | None,
+    stored: Settings,
+    is_new: bool,
+    count: Count | None,
+) -> int:
+    """Returns the recorded edition, or that of most submissions of a new class. Either
+    answer to --earlier-packages rules out the first edition."""
+    edition = record.edition if record else EDITION
+    if is_new and count:
+        edition = _most_common(count(chosen(kit, selection)), EDITION)
+    if edition != FIRST or stored.earlier_packages is None:
+        return edition
+    lab = chosen(kit, selection)
+    votes = count(lab) if count else Counter()
+    del votes[FIRST]
+    return _most_common(votes, latest_like(lab, SECOND))
+
+
+def option_to_switch(lab: Lab, edition: int, count: Count) -> str | None:
+    """If most submissions come from a later package than `edition`, returns the option
+    that switches the class to it."""
+    stored = latest_like(lab, edition)
+    if _most_common(count(lab), stored) <= stored:
+        return None
+    return "--earlier-packages=no" if stored == FIRST else "--update points"

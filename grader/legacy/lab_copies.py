@@ -1,0 +1,31 @@
+"""Completes an instructor's copy of a lab.toml, which may be from any release."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from grader.legacy import editions
+from labs.course.lab import ROOT, Lab, load_lab
+
+
+def completed(lab: Lab) -> Lab:
+    """Adapts an instructor's copy of a lab.toml. The reference solution supplies the
+    files that an earlier edition lacked. Outside the kit, parts cannot be selected, so
+    the optional parts are removed and the reference supplies their files too."""
+    path = ROOT / "labs" / lab.slug / "lab.toml"
+    kit = load_lab(path) if path != lab.path and path.is_file() else lab
+    given = []
+    if editions.new_files(kit) - set(lab.sources):
+        given += [name for name in kit.sources if name not in lab.sources]
+    optional = [part for part in lab.parts if part.optional]
+    if optional and not (lab.root / "solution").is_dir():
+        given += [name for part in optional for name in part.added_files]
+        parts = {part.id: part for part in lab.parts if not part.optional}
+        lab = lab.with_tests(test for test in lab.tests if test.part in parts)
+        lab = replace(lab, parts=tuple(parts.values())).with_divided_points()
+    return replace(
+        lab,
+        files=tuple(name for name in lab.files if name not in given),
+        needs=(*lab.needs, *given),
+        given=(*lab.given, *given),
+    )
