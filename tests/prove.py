@@ -197,7 +197,7 @@ def figures(lab: Lab) -> Step:
     program = f"build/hosts/solution/{lab.id}-figures"
     if THOROUGH and lab.needs:
         program += "-reference"
-    command = [PYTHON, "-m", f"handouts.plots.{lab.id}_plot", "--check"]
+    command = [PYTHON, "-m", f"labs.experiments.{lab.id}_plot", "--check"]
     command += [f"--program={program}", f"--out=build/figures/{lab.id}-check"]
     return Step(f"figures-{lab.id}", command, by_status)
 

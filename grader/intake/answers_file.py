@@ -35,7 +35,8 @@ NOT_KEPT = b""  # the contents of an attachment of which only the name is record
 NOT_KEPT_HASH = sha256(NOT_KEPT).hexdigest()
 
 _PACKAGE_PATH = re.compile(
-    r"(^|/)(build|handouts|tests|labs/framework|venv|node_modules|\.[^/]+)/"
+    r"(^|/)(build|handouts|tests|venv|node_modules|\.[^/]+)/"
+    r"|(^|/)labs/(experiments|framework)/"
     r"|(^|/)((readme|contributing|license|cmakelists|compile_flags)(-\d+)?\.(md|txt)"
     r"|guide\.html)$",
     re.I,

@@ -155,7 +155,7 @@ def candidate(lab: Lab, file: str, loaded: LoadedFile) -> Candidate:
 # Matches the paths that kit files had in earlier releases.
 _FORMER_KIT_FILE = re.compile(
     r"(^|/)(labs/(base|env|host|lib|runtime|scripts|store|trace|wire)/"
-    r"|labs/framework/(harness|check)/"
+    r"|labs/framework/(harness|check)/|handouts/plots/"
     r"|tests/(harness/|check/|lab[^/]+/[^/]+[.]cc$))"
 )
 

@@ -75,8 +75,7 @@ def test_the_folder_has_all_labs_and_no_dead_link(home: Path) -> None:
     assert {path.name for path in home.glob("starter/*")} == files | answers
     assert not (home / "older-package").exists()
     assert "make test-labN" in (home / "README.md").read_text("utf-8")
-    links = dead_links(home / "handouts")
-    assert [link for link in links if not link.startswith("plots/")] == []
+    assert dead_links(home / "handouts") == []
 
 
 def test_commands_use_the_lab_that_was_last_named(home: Path) -> None:

@@ -7,8 +7,11 @@ from typing import Any
 
 import pytest
 
-from handouts.plots import lab1_plot, lab2_plot, lab3_plot, lab4_plot, lab5_plot
-from handouts.plots.common import ROOT, Figures
+from handouts.tools import directives
+from labs.course.lab import ROOT, lab_of
+from labs.experiments import lab1_plot, lab2_plot, lab3_plot, lab4_plot, lab5_plot
+from labs.experiments.figures import Figures
+from labs.experiments.page import template_of
 
 PROGRAMS = ROOT / "build/hosts/solution"
 # One experiment per lab, with the flags that make it finish quickly.
@@ -42,6 +45,14 @@ def test_skipping_an_experiment_does_not_change_the_others() -> None:
     alone = measure(program, 20, ["pauses"])
     assert both.contention_runs and not alone.contention_runs
     assert alone.think_time_runs == both.think_time_runs != []
+
+
+def test_the_repository_expands_a_page_like_a_package_of_the_whole_lab() -> None:
+    paths = sorted(ROOT.glob("labs/experiments/*-page.html"))
+    assert paths
+    for path in paths:
+        name = path.name.removesuffix("-page.html")
+        assert template_of(name) == directives.fill_file(lab_of(name), path), name
 
 
 def test_an_unknown_name_is_rejected(

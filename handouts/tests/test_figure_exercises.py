@@ -11,7 +11,7 @@ from handouts.tools import directives, package
 from labs.course.lab import Lab, all_labs
 
 ROOT = Path(__file__).resolve().parents[2]
-PLOTS = ROOT / "handouts/plots"
+PLOTS = ROOT / "labs/experiments"
 KEYS = ROOT / "grader/answers/figures.md"
 EXERCISE = re.compile(r"<b>Exercise&nbsp;(\d+\.\d+)\.</b>")
 KEY = re.compile(r"(?ms)^\*\*(\d+\.\d+) [^*]+\*\* (.*?)(?=\n\n|\Z)")
@@ -29,7 +29,7 @@ def keys() -> list[tuple[str, str]]:
 
 def test_every_exercise_has_exactly_one_key() -> None:
     exercises = []
-    for path in sorted(PLOTS.glob("*.*")):
+    for path in sorted(PLOTS.glob("lab*")):
         text = path.read_text("utf-8")
         numbers = EXERCISE.findall(text)
         assert len(numbers) == text.count("Exercise"), f"{path.name}: missing number"
@@ -43,6 +43,6 @@ def test_every_exercise_has_exactly_one_key() -> None:
 def test_the_keys_are_not_handed_out(lab: Lab) -> None:
     paths = package.selected(lab)
     assert str(KEYS.relative_to(ROOT)) not in paths
-    pages = [(ROOT / p).read_text("utf-8") for p in paths if p.startswith("handouts/")]
+    pages = [(ROOT / p).read_text("utf-8") for p in paths if "/experiments/" in p]
     text = one_line(" ".join([directives.expand(lab), *pages]))
     assert [number for number, key in keys() if key[:80] in text] == []

@@ -148,7 +148,7 @@ def test_a_partial_solution_gets_its_figures(tmp_path: Path) -> None:
     )
     program.chmod(0o755)
     command: list[str | Path] = ["/usr/bin/python3"]
-    command += ["-m", "handouts.plots.lab5_plot"]
+    command += ["-m", "labs.experiments.lab5_plot"]
     command += [f"--program={program}", f"--out={tmp_path}"]
     subprocess.run(command, check=True)
     page = (tmp_path / "index.html").read_text()

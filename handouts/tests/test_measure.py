@@ -13,12 +13,12 @@ from pathlib import Path
 
 import pytest
 
-from handouts.plots import lab5_measure
-from handouts.plots.lab5_measure_page import P99, overload_warning
 from handouts.tests.course_packages import ROOT, THOROUGH, solution, unpack
 from labs.course.lab import lab_of
 from labs.course.starter import starter_of
 from labs.course.syllabus import chosen, parse
+from labs.experiments import lab5_measure
+from labs.experiments.lab5_measure_page import P99, overload_warning
 
 pytestmark = pytest.mark.xdist_group("measure")  # the tests share one package
 LAB = chosen(lab_of("lab5"), parse("core", "A,B,D"))  # client.c is provided

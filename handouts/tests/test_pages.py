@@ -23,10 +23,10 @@ from grader.report.pages.student_page import student_page
 from grader.results import file_store
 from grader.tests.test_outputs import graded, lab_results, raced
 from handouts import build
-from handouts.plots import common
 from handouts.tools import directives
 from labs.course.lab import Lab, all_labs
 from labs.course.merged_source import whole
+from labs.experiments.page import template_of, write_page
 from tests.kit.browser import headless_chromium
 
 HANDOUTS = Path(__file__).resolve().parents[1]
@@ -142,10 +142,9 @@ def sample_values(page: str) -> dict[str, str]:
     "lab", [lab for lab in LABS if lab.has_figures], ids=lambda lab: lab.id
 )
 def test_figures(browser: webdriver.Chrome, tmp_path: Path, lab: Lab) -> None:
-    text = common.template_of(lab.id)
-    values = sample_values(text)
-    del values["style"]
-    assert page_problems(browser, common.write_page(text, tmp_path, **values)) == []
+    text = template_of(lab.id)
+    page = write_page(text, tmp_path / "index.html", sample_values(text))
+    assert page_problems(browser, page) == []
 
 
 def test_trace_viewer(browser: webdriver.Chrome, tmp_path: Path) -> None:

@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from handouts.plots.lab1_data import check_places, run_places
-from handouts.plots.lab1_plot import places_html
 from labs.course.merged_source import whole
+from labs.experiments.lab1_data import check_places, run_places
+from labs.experiments.lab1_plot import places_html
 
 ROOT = Path(__file__).resolve().parents[2]
 NAME = "ring_list_across_places"

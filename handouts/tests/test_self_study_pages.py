@@ -45,7 +45,7 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
 def test_no_document_assumes_a_class(folder: Path) -> None:
     texts = {path: path.read_text("utf-8") for path in folder.rglob("*.*")}
     for lab in LABS:
-        for path in build.HANDOUTS.glob(f"plots/{lab.id}*.html"):
+        for path in lab.root.glob(f"labs/experiments/{lab.id}*.html"):
             texts[path] = directives.fill_file(lab, path)
     found = [
         f"{path.name}: {word[0]!r} in: {paragraph}"
@@ -76,6 +76,8 @@ def test_each_question_and_figure_exercise_has_an_answer(folder: Path) -> None:
         text = " ".join(from_html("", page).paragraphs)
         assert text.count("Model answer.") == len(questions.assigned(lab))
         assert "Exam questions" not in text
-        plots = directives.fill_file(lab, build.HANDOUTS / f"plots/{lab.id}-page.html")
+        plots = directives.fill_file(
+            lab, lab.root / f"labs/experiments/{lab.id}-page.html"
+        )
         exercises = re.findall(r"Exercise&nbsp;(\d+\.\d+)", plots)
         assert sorted(re.findall(r"<strong>(\d+\.\d+)\s", page)) == sorted(exercises)

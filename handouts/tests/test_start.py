@@ -74,8 +74,7 @@ def test_the_folder_is_small_and_has_no_dead_link(home: Path) -> None:
     assert sum((home / name).stat().st_size for name in files) < 10_000_000
     assert git(home, "status", "--porcelain") == ""
     assert not (home / "older-package").exists()
-    links = dead_links(home / "handouts")
-    assert [link for link in links if not link.startswith("plots/")] == []
+    assert dead_links(home / "handouts") == []
 
 
 def test_a_folder_with_other_files_is_refused(tmp_path: Path) -> None:

@@ -30,7 +30,7 @@ def keys(lab: Lab, name: str) -> str:
 
 def figure_keys(lab: Lab) -> list[str]:
     """Returns the keys of the exercises that are on the lab's figure page."""
-    page = lab.root / f"handouts/plots/{lab.id}-page.html"
+    page = lab.root / f"labs/experiments/{lab.id}-page.html"
     text = directives.fill_file(lab, page) if page.is_file() else ""
     return [
         key[0]

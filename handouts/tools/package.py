@@ -83,9 +83,9 @@ HANDED_OUT = [
     "tests/nemesis/README.md",
     "tests/{slug}/*.cc",
     "tests/{slug}/*.h",
-    "handouts/plots/common.py",
-    "handouts/plots/page.css",
-    "handouts/plots/{lab}[_-]*",
+    *(f"labs/experiments/{name}.py" for name in "figures page plots program".split()),
+    "labs/experiments/page.html",
+    "labs/experiments/{lab}[_-]*",
     "labs/framework/checkoff_questions/*",
     "labs/framework/svg.py",
     "labs/course/errors.py",
@@ -554,7 +554,7 @@ def write(lab: Lab, generated: dict[str, bytes], out: Path) -> Path:
     content = {name: read(lab, name) for name in selected(lab)}
     executable = {n for n in content if os.access(lab.root / n, os.X_OK)}
     for name in content:
-        if name.endswith(".md") or matches(name, "handouts/plots/*.html"):
+        if name.endswith(".md") or matches(name, "labs/experiments/*-page.html"):
             content[name] = fill_file(lab, lab.root / name).encode()
     content |= starters(lab)
     if questions.assigned(lab):

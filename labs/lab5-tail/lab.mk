@@ -25,7 +25,7 @@ $(H)/lab5-figures: labs/lab5-tail/histogram_stubs.h
 # the same measurements as students.
 .PHONY: measure-lab5
 measure-lab5: $(H)/lab5-measure $(J)/dynamo-cluster $(store_host) | $(B)/deps-figures ## measure a real cluster with the lab's files, and draw the results: SECONDS=50
-	@exec $(PY) -m handouts.plots.lab5_measure --program=$< --out=$(B)/measure/lab5 \
+	@exec $(PY) -m labs.experiments.lab5_measure --program=$< --out=$(B)/measure/lab5 \
 	    --store=$(call quoted,$(store_origin)) $(call flag,--seconds=,$(SECONDS)) -- \
 	    $(J)/dynamo-cluster --lab=labs/lab5-tail/lab.toml --host=$(store_lab)=$(store_host) \
 	    $(call flag,--program=,$(PROGRAM))

@@ -47,6 +47,6 @@ shop: $(H)/lab5/host $(shop_program) $(J)/trace-tool | $(B)/deps-figures ## [sto
 	@echo $(call quoted,$(shop_origin))
 	@$(shop_program) --shop=$< --lab=labs/lab5-tail/lab.toml --out=$(B)/shop --store=$(call quoted,$(shop_origin)) \
 	    $(if $(shop_own),--store-host=$(store_host)) $(call flag,--day=,$(DAY)) $(call flag,--seed=,$(SEED)) $(call flag,--real=,$(REAL)) $(shop_flags)
-	@$(PY) -m handouts.plots.lab5_scorecard --trace-tool=$(J)/trace-tool $(B)/shop
+	@$(PY) -m labs.experiments.lab5_scorecard --trace-tool=$(J)/trace-tool $(B)/shop
 	@$(call next_step,$(if $(DAY)$(STORE),other,shop),lab5)
 shop_origin := $(if $(shop_own),$(store_origin),The store is the reference solution of lab 4.)

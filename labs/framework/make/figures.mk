@@ -22,5 +22,5 @@ $(functions:%=$(H)/%-figures): $(H)/%-figures: $$(wildcard labs/$$(folder_$$*)/f
 $(worlds:%=$(H)/%-figures): $(H)/%-figures: $(J)/%-direct.o $(J)/$$(folder_$$*)/unit_figures.o $(H)/%/host $$(plain_o) $(plain_library)
 	@$(call plain,$(program_c)) $(direct_libs)
 $(drawn:%=figures-%): figures-%: $(H)/%-figures $(J)/trace-tool | $(B)/deps-figures ## measure your code and plot the results; ONLY=name runs one experiment
-	@$(PY) -m handouts.plots.$*_plot --program $< --out $(B)/figures/$* $(call flag,--only=,$(ONLY)); \
+	@$(PY) -m labs.experiments.$*_plot --program $< --out $(B)/figures/$* $(call flag,--only=,$(ONLY)); \
 	    $(call next_step,$(if $(ONLY),other,figures),$*)

@@ -1,8 +1,8 @@
 /* measure.h: experiments that run lab 5's code against a real store.
  *
  * The program only generates load and records latencies. Its caller,
- * handouts/plots/lab5_measure.py, starts and pauses the nodes. Every node must
- * be a replica of every key.
+ * labs/experiments/lab5_measure.py, starts and pauses the nodes. Every node
+ * must be a replica of every key.
  *
  * All external names start with measure_, because student files are linked into
  * the same program. Times are in microseconds of CLOCK_MONOTONIC. On failure, a

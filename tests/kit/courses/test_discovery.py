@@ -11,10 +11,10 @@ from pathlib import Path
 
 import pytest
 
-from handouts.plots import lab3_plot
 from labs.course import starter, syllabus
 from labs.course.lab import ROOT, lab_of
 from labs.course.merged_source import whole
+from labs.experiments import lab3_plot
 
 pytestmark = pytest.mark.xdist_group("discovery")
 

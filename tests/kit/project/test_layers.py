@@ -38,7 +38,7 @@ LAYERS = (
     (f"{F}/judge/linking/",),
     ("labs/course/", f"{F}/svg.py", f"{F}/make/"),
     (f"{F}/checkoff_questions/", f"{F}/step/", f"{F}/export/"),
-    (f"{F}/puzzles/",),
+    (f"{F}/puzzles/", "labs/experiments/"),
     ("grader/__init__.py",),
     ("grader/common/",),
     ("grader/sandbox/", "grader/results/"),

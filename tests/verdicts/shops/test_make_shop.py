@@ -36,7 +36,7 @@ def run(command, out, *options):
 
 def draw(out):
     subprocess.run(
-        [sys.executable, "-m", "handouts.plots.lab5_scorecard", out]
+        [sys.executable, "-m", "labs.experiments.lab5_scorecard", out]
         + ["--trace-tool=build/judge/trace-tool"],
         cwd=ROOT,
         check=True,
@@ -95,7 +95,7 @@ def test_the_page_is_self_contained_and_compares_two_runs(starter, reference, tm
     run(reference, tmp_path, "--store=<b>mine</b>")
     page = draw(tmp_path)
     assert "meets the goal" in page and "&lt;b&gt;mine" in page
-    assert f'<td>0 of 1,500</td><td class="far">{missed} of 1,500</td>' in page
+    assert f"<td>0 of 1,500</td><td class=far>{missed} of 1,500</td>" in page
     assert page.count("<iframe") == 10
     text = html.unescape(page)
     assert not re.search(r"<(script|img|link)[^>]* (src|href)=.(?!data:)", text)

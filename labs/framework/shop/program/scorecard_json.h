@@ -1,5 +1,5 @@
-// scorecard_json.h: the scorecard as JSON, from which handouts/plots/ draws the
-// page. labs/framework/shop/README.md describes the format.
+// scorecard_json.h: the scorecard as JSON, from which labs/experiments/ draws
+// the page. labs/framework/shop/README.md describes the format.
 #pragma once
 
 #include "shop/scorecard.h"

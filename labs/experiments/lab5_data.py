@@ -13,21 +13,20 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from handouts.plots.common import FiguresError, ReportedFailure, run_program
+from labs.experiments.program import FiguresError, ReportedFailure, run_program
 
 FIGURES = ("stall", "stores", "ways", "hedges", "writes", "repair", "pages")
 CHECK_PAGES = 20000  # the seed is fixed
 TOLERANCE = 0.01  # the relative error that histogram.h and fanout.h allow
-TABLE_PERCENTILES = [
-    500000,
-    900000,
-    990000,
-    999000,
-    999900,
-]  # the percentiles shown in tables
+TABLE_PERCENTILES = [500000, 900000, 990000, 999000, 999900]
 MAX_SIGMAS = 4.0  # allowed deviation of the fraction of slow pages, in standard errors
-
-
+# Table 2 of the paper, in ms: server-driven and client-driven.
+TABLE_2 = {
+    ("gets", "mean"): (3.9, 1.55),
+    ("gets", "99.9th percentile"): (68.9, 30.4),
+    ("puts", "mean"): (4.02, 1.9),
+    ("puts", "99.9th percentile"): (68.5, 30.4),
+}
 STORE_TITLES = {
     "asked": "all nodes get the same load",
     "avoided": "the slow node gets 1/50 as much load",

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from handouts.plots.common import run_program
+from labs.experiments.program import run_program
 
 # Results from Probabilistically Bounded Staleness (PBS; Bailis et al., 2012) for N = 3
 # and R = W = 1, with LinkedIn's disk latencies.

@@ -1,159 +1,35 @@
-"""Code shared by the labs' plotting scripts: the plot style, running the measurement
-program, writing the page, and the command line."""
+"""Implements `make figures-labN`: runs a lab's experiments and writes their page.
+
+Each labN_plot.py describes its experiments with a Figures object, and runs like this:
+
+  python3 -m labs.experiments.lab1_plot --program build/hosts/starter/lab1-figures
+
+It writes each plot as PNG and SVG, the raw data, and an index.html that embeds the
+plots. With --check, it only compares the results with their expected values.
+"""
 
 from __future__ import annotations
 
 import argparse
-import html
 import os
-import re
 import subprocess
 import sys
 from collections.abc import Callable, Collection
 from dataclasses import dataclass
-from fnmatch import fnmatchcase
 from pathlib import Path
-from string import Template
-from typing import Any, Generic, TypeVar
+from typing import Generic, TypeVar
 
-HERE = Path(__file__).resolve().parent
-ROOT = HERE.parents[1]
+from labs.experiments.page import (
+    ROOT,
+    template_of,
+    with_section_skipped,
+    without_section,
+    write_page,
+)
+from labs.experiments.plots import Figure, save, set_up_matplotlib
+from labs.experiments.program import FiguresError, run_program
+
 Numbers = TypeVar("Numbers")
-
-
-class FiguresError(Exception):
-    """An error whose message is shown to the user."""
-
-
-class ReportedFailure(SystemExit):
-    """The measurement program exited with status 1 and has already reported why, for
-    example that a function is not implemented."""
-
-
-def set_up_matplotlib() -> None:
-    try:
-        import matplotlib
-    except ImportError as error:
-        raise FiguresError(
-            "matplotlib is missing: install the package python3-matplotlib and use "
-            "/usr/bin/python3"
-        ) from error
-    matplotlib.use("Agg")
-    matplotlib.rcParams.update(
-        {
-            "font.size": 10,
-            "axes.spines.top": False,
-            "axes.spines.right": False,
-            "axes.grid": True,
-            "axes.axisbelow": True,
-            "grid.color": "#dddddd",
-            "legend.frameon": False,
-            "svg.fonttype": "none",
-            "font.family": "DejaVu Sans",
-            "svg.hashsalt": "dynamo-labs",
-        }
-    )
-
-
-def save(figure: Any, stem: Path) -> None:
-    """Saves the figure as stem.png and stem.svg. The output is reproducible."""
-    figure.savefig(stem.with_suffix(".png"), dpi=150)
-    figure.savefig(stem.with_suffix(".svg"), metadata={"Date": None})
-
-
-def percent(share: float, _: object) -> str:
-    """Formats a tick label. Unlike PercentFormatter, it does not round 0.1 % to 0."""
-    return f"{100 * share:g} %"
-
-
-def inline_svg(path: Path, title: str) -> str:
-    """Returns an SVG file as markup that can be embedded in an HTML page."""
-    return embedded_svg(path.read_text(encoding="utf-8"), path.stem, title)
-
-
-def embedded_svg(text: str, name: str, title: str) -> str:
-    """Like inline_svg, for the text of a file. `name` must be unique in the page."""
-    svg = text[text.index("<svg") :]
-    # IDs are unique only within one file, so prefix them to avoid collisions in the
-    # page.
-    for mark in ('id="', "url(#", 'href="#'):
-        svg = svg.replace(mark, mark + name + "-")
-    return svg.replace("<svg", f'<svg role="img" aria-label="{html.escape(title)}"', 1)
-
-
-def run_program(program: Path, arguments: list[str], test: str) -> str:
-    """Runs a program that is linked with student code, and returns its stdout.
-
-    The program inherits our stderr for progress and error messages. `test` is the make
-    target to suggest if the program crashes.
-    """
-    argv = [str(program.resolve()), *arguments]
-    try:
-        result = subprocess.run(argv, stdout=subprocess.PIPE, check=False)
-    except OSError as error:
-        raise FiguresError(f"cannot run {program}: {error.strerror}") from error
-    if result.returncode == 1:
-        raise ReportedFailure(1)
-    if result.returncode < 0:
-        raise FiguresError(
-            f"your code was killed by signal {-result.returncode} during the "
-            f"measurement; run make {test} to find the cause"
-        )
-    if result.returncode != 0:
-        raise FiguresError(
-            f"{program} exited with status {result.returncode}, possibly because of "
-            f"your code; run make {test} to find the cause"
-        )
-    return result.stdout.decode("utf-8", "replace")
-
-
-def edit_section(template: str, name: str, edit: Callable[[str], str]) -> str:
-    """Applies `edit` to the section that has $name on a line of its own."""
-    parts = re.split(r"(?=<h2>|</main>)", template)
-    return "".join(edit(part) if f"\n${name}\n" in part else part for part in parts)
-
-
-def skipped(section: str) -> str:
-    return (
-        f"{section.partition('</h2>')[0]}</h2>\n<p class='verdict off'>Skipped: the "
-        "code for this experiment does not work yet. See the terminal output for "
-        "details.</p>\n\n"
-    )
-
-
-def template_of(lab: str) -> str:
-    """Returns the lab's page template.
-
-    In a student package, the directives are already expanded. In the repository, they
-    are expanded here, as for a course that includes every part.
-    """
-    path = HERE / f"{lab}-page.html"
-    if not (HERE.parent / "tools").exists():
-        return path.read_text(encoding="utf-8")
-    from handouts.tools import directives
-    from labs.course.lab import lab_of
-
-    return directives.fill_file(lab_of(lab), path)
-
-
-def command_for(lab: str, tests: str) -> str:
-    """Returns the HTML for a command that runs the tests matching the pattern `tests`.
-
-    If no test in the course matches, the command runs all tests.
-    """
-    (description,) = ROOT.glob(f"labs/{lab}-*/lab.toml")
-    names = re.findall(r'\bname = "(.*?)"', description.read_text(encoding="utf-8"))
-    matching = any(fnmatchcase(name, tests) for name in names)
-    option = f" 'T={tests}'" if matching else ""
-    return f"<code>make test-{lab}{option}</code>"
-
-
-def write_page(template: str, out: Path, /, **values: object) -> Path:
-    """Fills in the template, writes it to out/index.html and returns that path."""
-    style = (HERE / "page.css").read_text(encoding="utf-8")
-    page = out / "index.html"
-    page.write_text(Template(template).substitute(values, style=style), "utf-8")
-    return page
 
 
 def trace_tool(program: Path) -> Path:
@@ -189,24 +65,20 @@ def write_trace_page(lab: str, program: Path, run: str, out: Path) -> Path:
     return page
 
 
-# ---- Command line ----
-
-
 @dataclass(frozen=True)
 class Experiment(Generic[Numbers]):
     """A section of the page: its plot, and the template values for its text."""
 
     name: str  # for --only, the plot's files and the placeholder in the template
     title: str
-    draw: Callable[[Numbers, Path], None] | None
+    draw: Callable[[Numbers], Figure] | None
     values: Callable[[Numbers], dict[str, object]]
 
     def render(self, numbers: Numbers, out: Path) -> dict[str, object]:
         """Draws the plot, if there is one, and returns the template values."""
         values = self.values(numbers)
         if self.draw:
-            self.draw(numbers, out / self.name)
-            values[self.name] = inline_svg(out / f"{self.name}.svg", self.title)
+            values[self.name] = save(self.draw(numbers), out / self.name, self.title)
         return values
 
 
@@ -216,7 +88,6 @@ class Figures(Generic[Numbers]):
 
     lab: str
     description: str  # for --help
-    program_help: str
     count_option: str  # the name of the option that sets the sample size
     count_help: str
     check_count: int
@@ -282,12 +153,12 @@ class Figures(Generic[Numbers]):
         template, values = template_of(self.lab), self.page_values(numbers)
         for experiment in self.experiments:
             if experiment.name not in names:
-                template = edit_section(template, experiment.name, lambda _: "")
+                template = without_section(template, experiment.name)
             elif experiment.name in self.failed(numbers):
-                template = edit_section(template, experiment.name, skipped)
+                template = with_section_skipped(template, experiment.name)
             else:
                 values |= experiment.render(numbers, out)
-        return write_page(template, out, **values)
+        return write_page(template, out / "index.html", values)
 
     def _check(self, numbers: Numbers) -> int:
         found = self.check(numbers)
@@ -300,7 +171,7 @@ class Figures(Generic[Numbers]):
     def _parse(self, argv: list[str] | None) -> argparse.Namespace:
         parser = argparse.ArgumentParser(description=self.description)
         parser.add_argument(
-            "--program", type=Path, required=True, help=self.program_help
+            "--program", type=Path, required=True, help=f"path to {self.lab}-figures"
         )
         parser.add_argument(
             "--out",

@@ -10,26 +10,30 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from handouts.plots.common import (
+from labs.experiments.lab5_data import TABLE_2
+from labs.experiments.page import (
     command_for,
-    edit_section,
-    inline_svg,
-    save,
-    skipped,
+    table,
     template_of,
+    verdict,
+    with_section_skipped,
     write_page,
+)
+from labs.experiments.plots import (
+    BLUE,
+    GREEN,
+    ORANGE,
+    PLAIN,
+    Axes,
+    save,
+    set_up_axis,
+    subplots,
 )
 
 Result = dict[str, Any]
-GREY, BLUE, ORANGE, GREEN = "#888888", "#0072b2", "#d55e00", "#009e73"
+GREY = "#888888"
+FIGURE_SIZE = (10, 3.8)
 MEDIAN, P99, P999, MAXIMUM = 500_000, 990_000, 999_000, 1_000_000
-# Table 2 of the paper, in ms: server-driven and client-driven.
-TABLE_2 = {
-    ("get", "mean"): (3.9, 1.55),
-    ("get", "99.9th percentile"): (68.9, 30.4),
-    ("put", "mean"): (4.02, 1.9),
-    ("put", "99.9th percentile"): (68.5, 30.4),
-}
 STATISTICS = {"median": MEDIAN, "99th percentile": P99, "99.9th percentile": P999}
 
 
@@ -43,16 +47,6 @@ def number(value: float) -> str:
     return f"{value:.2f}" if value < 10 else f"{value:.1f}"
 
 
-def table(head: Sequence[str], rows: Sequence[Sequence[str]]) -> str:
-    header = "".join(f"<th scope=col>{cell}</th>" for cell in head)
-    body = "".join(
-        f"<tr><th scope=row style='white-space: nowrap'>{name}</th>"
-        f"<td>{'</td><td>'.join(cells)}</td></tr>\n"
-        for name, *cells in rows
-    )
-    return f"<table><thead><tr>{header}</tr></thead>\n<tbody>{body}</tbody></table>"
-
-
 def latency_cells(histogram: Result) -> list[str]:
     return [f"{histogram['count']:,}", *(number(ms(histogram, s)) for s in STATISTICS)]
 
@@ -60,31 +54,20 @@ def latency_cells(histogram: Result) -> list[str]:
 LATENCY_HEAD = [f"{statistic} (ms)" for statistic in STATISTICS]
 
 
-def verdict(text: str, good: bool) -> str:
-    return f"<p class='verdict{'' if good else ' off'}'>{text}</p>"
-
-
 # ---- Plots ----
 
 
-def two_panels() -> tuple[Any, Any]:
-    import matplotlib.pyplot as plt
-
-    figure, panels = plt.subplots(1, 2, figsize=(10, 3.8), constrained_layout=True)
-    return figure, panels
-
-
-def latency_axis(axes: Any) -> None:
+def latency_axis(axes: Axes) -> None:
     from matplotlib.ticker import LogLocator
 
-    axes.set_yscale("log")
+    set_up_axis(axes, "y", "latency (ms)", log=True, ticks=PLAIN)
     axes.yaxis.set_major_locator(LogLocator(subs=(1, 3)))
-    axes.set_ylabel("latency (ms)")
-    axes.yaxis.set_major_formatter(lambda value, _: f"{value:g}")
     axes.yaxis.set_minor_formatter(lambda *_: "")
 
 
-def plot_percentiles(axes: Any, curves: Sequence[tuple[str, Result, str, str]]) -> None:
+def plot_percentiles(
+    axes: Axes, curves: Sequence[tuple[str, Result, str, str]]
+) -> None:
     """Plots latency by percentile. Each curve is (label, histogram, colour, line
     style)."""
     for label, histogram, colour, style in curves:
@@ -99,13 +82,8 @@ def plot_percentiles(axes: Any, curves: Sequence[tuple[str, Result, str, str]]) 
     legend_above(axes)
 
 
-def legend_above(axes: Any, **style: Any) -> None:
+def legend_above(axes: Axes, **style: Any) -> None:
     axes.legend(loc="lower left", bbox_to_anchor=(0, 1), ncol=2, **style)
-
-
-def embed(figure: Any, stem: Path, title: str) -> str:
-    save(figure, stem)
-    return inline_svg(stem.with_suffix(".svg"), title)
 
 
 def pause_ms(result: Result) -> str:
@@ -129,7 +107,7 @@ def overload_warning(result: Result, limits: dict[str, float]) -> str:
         "The injected pauses do not explain the 99th percentile of "
         f"{max(excessive):.0f} ms. The machine was probably overloaded, or the run "
         "was too short. Close other programs and rerun the benchmark.",
-        False,
+        good=False,
     )
 
 
@@ -143,7 +121,7 @@ def load_verdict(result: Result) -> str:
     check = f"Run {command_for('lab5', 'Load*')}."
     if not due == counted == len(exact):
         text = f"{due:,} requests were due, but <code>load.c</code> sent {len(exact):,}"
-        return verdict(f"{text} and counted {counted:,}. {check}", False)
+        return verdict(f"{text} and counted {counted:,}. {check}", good=False)
     for share, reported in result["latency"]["percentiles"]:
         true = exact[math.ceil(len(exact) * share / MAXIMUM) - 1]
         if abs(reported - true) > 0.01 * true + 1:
@@ -151,18 +129,18 @@ def load_verdict(result: Result) -> str:
                 f"At percentile {share / 10_000:g}, <code>load_latency</code> reports "
                 f"{number(reported / 1000)} ms, but the latency from the due time was "
                 f"{number(true / 1000)} ms. {check}",
-                False,
+                good=False,
             )
     return verdict(
         f"<code>load.c</code> sent all {due:,} requests, and its percentiles are "
         "within 1&nbsp;% of an independent record of every request.",
-        True,
+        good=True,
     )
 
 
 def omission(results: Result, out: Path) -> dict[str, str]:
     closed, opened = results["closed"], results["open"]
-    figure, (left, right) = two_panels()
+    figure, (left, right) = subplots(FIGURE_SIZE, columns=2)
     for label, result, colour, marker in [
         ("open loop", opened, BLUE, "."),
         ("closed loop", closed, GREEN, "x"),
@@ -186,7 +164,7 @@ def omission(results: Result, out: Path) -> dict[str, str]:
     plot_percentiles(right, curves)
     rows = [[label, *latency_cells(histogram)] for label, histogram, *_ in curves]
     return {
-        "omission": embed(figure, out / "omission", "Closed and open loop"),
+        "omission": save(figure, out / "omission", "Closed and open loop"),
         "omission_table": table(["", "requests", *LATENCY_HEAD], rows),
         "omission_verdict": load_verdict(opened),
         "omission_warning": overload_warning(opened, {"latency": 3, "service": 0.5}),
@@ -200,7 +178,7 @@ def omission(results: Result, out: Path) -> dict[str, str]:
 
 def routing(results: Result, out: Path) -> dict[str, str]:
     result = results["routing"]
-    figure, panels = two_panels()
+    figure, panels = subplots(FIGURE_SIZE, columns=2)
     rows = []
     for axes, kind in zip(panels, ("get", "put")):
         server, client = result[f"server_{kind}"], result[f"client_{kind}"]
@@ -211,7 +189,7 @@ def routing(results: Result, out: Path) -> dict[str, str]:
         plot_percentiles(axes, curves)
         for statistic in ("mean", *STATISTICS):
             here = ms(server, statistic), ms(client, statistic)
-            paper = TABLE_2.get((kind, statistic))
+            paper = TABLE_2.get((f"{kind}s", statistic))
             cells = [*map(number, here), f"{here[0] / max(here[1], 0.001):.1f}"]
             if paper is not None:
                 cells += [
@@ -223,7 +201,7 @@ def routing(results: Result, out: Path) -> dict[str, str]:
     head = ["", "server-driven (ms)", "client-driven (ms)", "ratio"]
     head += ["Table 2: server-driven", "Table 2: client-driven", "Table 2: ratio"]
     return {
-        "routing": embed(figure, out / "routing", "Server- and client-driven requests"),
+        "routing": save(figure, out / "routing", "Server- and client-driven requests"),
         "routing_table": table(head, rows),
         "routing_warning": overload_warning(result, {"server_get": 3}),
         "routing_pause": pause_ms(result),
@@ -242,7 +220,7 @@ def hedging(results: Result, out: Path) -> dict[str, str]:
         ("hedged", "hedged", BLUE, "-", f"{1 + extra:.3f}"),
         ("quorum", "quorum (R = 2)", ORANGE, "-.", "3 (by design)"),
     ]
-    figure, (left, right) = two_panels()
+    figure, (left, right) = subplots(FIGURE_SIZE, columns=2)
     plot_percentiles(left, [(k[1], result[k[0]], k[2], k[3]) for k in kinds])
     rows, shares = [], []
     for name, label, colour, _, replicas in kinds:
@@ -252,12 +230,11 @@ def hedging(results: Result, out: Path) -> dict[str, str]:
         right.text(label, shares[-1], f"{stale} of {count:,}", ha="center", va="bottom")
         cells = [replicas, f"{stale} ({shares[-1]:.2f}&nbsp;%)"]
         rows.append([label, *latency_cells(result[name]), *cells])
-    right.set_ylim(0, max(*shares, 0.1) * 1.15)
-    right.set_ylabel("stale reads (%)")
+    set_up_axis(right, "y", "stale reads (%)", (0, max(*shares, 0.1) * 1.15))
     right.grid(False, axis="x")
     head = ["", "reads", *LATENCY_HEAD, "replicas contacted per read", "stale reads"]
     return {
-        "hedging": embed(figure, out / "hedging", "Latency and staleness of reads"),
+        "hedging": save(figure, out / "hedging", "Latency and staleness of reads"),
         "hedging_table": table(head, rows),
         "hedging_warning": overload_warning(
             result, {"single": 3, "hedged": 1.5, "quorum": 3}
@@ -283,17 +260,16 @@ def draw(results: Result, out: Path) -> Path:
     values: dict[str, Any] = {"rate": results["rate"], "cores": os.cpu_count()}
     values["store"] = html.escape(results["store"])
     values["storage"] = "in memory" if results["ramdisk"] else "in a temporary folder"
-    missing = []
+    template = template_of("lab5-measure")
     for name, (section, experiments) in SECTIONS.items():
         if all(experiment in results for experiment in experiments):
             values |= section(results, out)
         else:
-            missing.append(name)
+            template = with_section_skipped(template, name)
             for suffix in (".svg", ".png"):  # remove the plots of an earlier run
                 (out / name).with_suffix(suffix).unlink(missing_ok=True)
     reasons = dict.fromkeys(results["skipped"].values())
-    values["skipped"] = "".join(verdict(html.escape(text), False) for text in reasons)
-    template = template_of("lab5-measure")
-    for name in missing:
-        template = edit_section(template, name, skipped)
-    return write_page(template, out, **values)
+    values["skipped"] = "".join(
+        verdict(html.escape(text), good=False) for text in reasons
+    )
+    return write_page(template, out / "index.html", values)

@@ -1,10 +1,6 @@
 """Plots the availability, repair cost and gossip speed of a student's store.
 
-  python3 -m handouts.plots.lab4_plot --program build/hosts/starter/lab4-figures
-
-The program is tests/lab4-failure/figures_main.cc linked with the lab's files. This
-script writes each plot as PNG and SVG, the data as figures.json, and an index.html that
-embeds the plots. With --check, it only verifies the results.
+The program is tests/lab4-failure/figures_main.cc linked with the lab's files.
 """
 
 from __future__ import annotations
@@ -13,19 +9,28 @@ import html
 import json
 import math
 import sys
-from pathlib import Path
 
-from handouts.plots.common import Experiment, Figures, command_for, save
-from handouts.plots.lab4_data import CHECK_RUNS, Data, check, measure
+from labs.experiments.figures import Experiment, Figures
+from labs.experiments.lab4_data import CHECK_RUNS, Data, check, measure
+from labs.experiments.page import command_for, table_body, verdict
+from labs.experiments.plots import (
+    BLUE,
+    INK,
+    ORANGE,
+    THOUSANDS,
+    WHOLE_PERCENT,
+    Figure,
+    set_up_axis,
+    subplots,
+)
 
-# The colours are colour-blind safe.
-RANGES = ["#56b4e9", "#0072b2", "#d55e00", "#444444"]
+RANGES = ["#56b4e9", BLUE, ORANGE, "#444444"]
 MARKERS = ["o", "s", "^", "D"]
-MODES = {"strict": "#d55e00", "sloppy": "#0072b2"}
+MODES = {"strict": ORANGE, "sloppy": BLUE}
 STYLES = {"strict": "--", "sloppy": "-"}
 KINDS = {
-    "hints": ("#0072b2", "o", "hinted handoff, after downtime"),
-    "trees": ("#d55e00", "s", "anti-entropy, after disk loss"),
+    "hints": (BLUE, "o", "hinted handoff, after downtime"),
+    "trees": (ORANGE, "s", "anti-entropy, after disk loss"),
 }
 
 
@@ -39,10 +44,8 @@ def bytes_text(number: float, _: object = None) -> str:
 # ---- Plots ----
 
 
-def draw_repair(data: Data, stem: Path) -> None:
-    from matplotlib import pyplot
-
-    figure, axes = pyplot.subplots(figsize=(7.4, 5.0), constrained_layout=True)
+def draw_repair(data: Data) -> Figure:
+    figure, axes = subplots((7.4, 5.0))
     lines = data.repairs_by_size()
     for (keys, line), colour, marker in zip(lines.items(), RANGES, MARKERS):
         differ = [r.differ for r in line]
@@ -51,7 +54,6 @@ def draw_repair(data: Data, stem: Path) -> None:
             [r.bytes for r in line],
             color=colour,
             marker=marker,
-            markersize=6,
             label=f"{keys:,} keys" + ("" if line[0].whole else " *"),
         )
         axes.plot(differ, [r.naive for r in line], color=colour, linestyle=":")
@@ -63,26 +65,17 @@ def draw_repair(data: Data, stem: Path) -> None:
             fontsize=8,
             color=colour,
         )
-    axes.set_xscale("log")
-    axes.set_yscale("log")
-    axes.xaxis.set_major_formatter(lambda n, _: f"{n:,.0f}")
-    axes.yaxis.set_major_formatter(bytes_text)
-    axes.set_xlabel("differing keys in the range (log scale)")
-    axes.set_ylabel("bytes exchanged (log scale)")
+    label = "differing keys in the range (log scale)"
+    set_up_axis(axes, "x", label, log=True, ticks=THOUSANDS)
+    set_up_axis(axes, "y", "bytes exchanged (log scale)", log=True, ticks=bytes_text)
     axes.legend(
         title="with Merkle trees", loc="lower right", fontsize=9, title_fontsize=9
     )
-    save(figure, stem)
-    pyplot.close(figure)
+    return figure
 
 
-def draw_outage(data: Data, stem: Path) -> None:
-    from matplotlib import pyplot
-    from matplotlib.ticker import PercentFormatter
-
-    figure, (above, below) = pyplot.subplots(
-        2, 1, figsize=(7.4, 5.6), sharex=True, constrained_layout=True
-    )
+def draw_outage(data: Data) -> Figure:
+    figure, (above, below) = subplots((7.4, 5.6), rows=2, sharex=True)
     for axes in (above, below):
         for fault in data.faults:
             axes.axvspan(
@@ -91,7 +84,6 @@ def draw_outage(data: Data, stem: Path) -> None:
                 color="#eeeeee" if fault.down == 1 else "#d8d8d8",
                 linewidth=0,
             )
-        axes.yaxis.set_major_formatter(PercentFormatter(1, decimals=0))
         axes.grid(False, axis="x")
     spans: dict[str, list[float]] = {}
     for fault in data.faults:
@@ -121,23 +113,16 @@ def draw_outage(data: Data, stem: Path) -> None:
                 marker=".",
                 label=mode,
             )
-    above.set_ylim(-0.03, 1.03)
-    above.set_ylabel(f"DYN_OK within {data.in_time_ms} ms")
+    label = f"DYN_OK within {data.in_time_ms} ms"
+    set_up_axis(above, "y", label, (-0.03, 1.03), ticks=WHOLE_PERCENT)
     above.legend(loc="lower left", fontsize=9)
-    below.set_ylim(bottom=-0.01)
-    below.set_ylabel("stale gets")
-    below.set_xlabel("virtual time (s)")
-    below.set_xlim(0, len(data.seconds("strict")))
-    save(figure, stem)
-    pyplot.close(figure)
+    set_up_axis(below, "y", "stale gets", (-0.01, None), ticks=WHOLE_PERCENT)
+    set_up_axis(below, "x", "virtual time (s)", (0, len(data.seconds("strict"))))
+    return figure
 
 
-def draw_scale(data: Data, stem: Path) -> None:
-    from matplotlib import pyplot
-
-    figure, (left, right) = pyplot.subplots(
-        1, 2, figsize=(7.4, 4.2), constrained_layout=True
-    )
+def draw_scale(data: Data) -> Figure:
+    figure, (left, right) = subplots((7.4, 4.2), columns=2)
     for kind, (colour, marker, name) in KINDS.items():
         recoveries = data.recoveries(kind)
         nodes = list(recoveries)
@@ -155,37 +140,27 @@ def draw_scale(data: Data, stem: Path) -> None:
             linestyle=":",
         )
     for axes in (left, right):
-        axes.set_xscale("log")
-        axes.xaxis.set_major_formatter(lambda n, _: f"{n:,.0f}")
-        axes.set_xlabel("nodes (log scale)")
-    left.set_ylabel("recovery time (virtual seconds)")
-    right.set_yscale("log")
-    right.yaxis.set_major_formatter(bytes_text)
-    right.set_ylabel("traffic during recovery (log scale)")
+        set_up_axis(axes, "x", "nodes (log scale)", log=True, ticks=THOUSANDS)
+    label = "traffic during recovery (log scale)"
+    set_up_axis(right, "y", label, log=True, ticks=bytes_text)
     right.set_ylim(top=6 * right.get_ylim()[1])
-    right.plot([], [], color="#222222", label="recovering node")
-    right.plot([], [], color="#222222", linestyle=":", label="mean per node")
+    right.plot([], [], color=INK, label="recovering node")
+    right.plot([], [], color=INK, linestyle=":", label="mean per node")
     right.legend(handles=right.get_lines()[-2:], loc="upper right", fontsize=8)
     slowest = max(h.ms for h in data.recoveries("trees").values()) / 1000
-    left.set_ylim(0, 1.4 * slowest)
+    set_up_axis(left, "y", "recovery time (virtual seconds)", (0, 1.4 * slowest))
     left.legend(loc="upper left", fontsize=8)
-    save(figure, stem)
-    pyplot.close(figure)
+    return figure
 
 
-def draw_gossip(data: Data, stem: Path) -> None:
-    from matplotlib import pyplot
-    from matplotlib.ticker import PercentFormatter
-
-    figure, (left, right) = pyplot.subplots(
-        1, 2, figsize=(7.4, 4.2), constrained_layout=True
-    )
+def draw_gossip(data: Data) -> Figure:
+    figure, (left, right) = subplots((7.4, 4.2), columns=2)
     gossip_runs = data.gossip_runs()
     nodes = list(gossip_runs)
     left.plot(
         [n for n, runs in gossip_runs.items() for _ in runs],
         [run.rounds for runs in gossip_runs.values() for run in runs],
-        color="#0072b2",
+        color=BLUE,
         marker="o",
         linestyle="",
         label="individual runs",
@@ -197,13 +172,10 @@ def draw_gossip(data: Data, stem: Path) -> None:
         linestyle=":",
         label="log\N{SUBSCRIPT TWO}(nodes)",
     )
-    left.set_ylim(bottom=0)
-    left.set_ylabel("rounds to reach every node")
-    left.set_xscale("log")
-    left.xaxis.set_major_formatter(lambda n, _: f"{n:,.0f}")
-    left.set_xlabel("nodes (log scale)")
+    set_up_axis(left, "y", "rounds to reach every node", (0, None))
+    set_up_axis(left, "x", "nodes (log scale)", log=True, ticks=THOUSANDS)
     left.legend(loc="upper left", fontsize=8)
-    shades = ["#bcd9ec", "#7fb8dd", "#56b4e9", "#0072b2", "#023858"]
+    shades = ["#bcd9ec", "#7fb8dd", "#56b4e9", BLUE, "#023858"]
     for (n, runs), colour in zip(gossip_runs.items(), shades):
         run = runs[0]
         right.plot(
@@ -212,92 +184,90 @@ def draw_gossip(data: Data, stem: Path) -> None:
             color=colour,
             label=f"{n:,} nodes",
         )
-    right.yaxis.set_major_formatter(PercentFormatter(1, decimals=0))
-    right.set_ylabel("informed nodes")
-    right.set_xlabel("rounds since the join")
-    right.set_xlim(left=0)
+    set_up_axis(right, "y", "informed nodes", ticks=WHOLE_PERCENT)
+    set_up_axis(right, "x", "rounds since the join", (0, None))
     right.legend(loc="lower right", fontsize=8)
-    save(figure, stem)
-    pyplot.close(figure)
+    return figure
 
 
 # ---- HTML page ----
 
 
-def verdict(data: Data) -> str:
+def outage_verdict(data: Data) -> str:
     stale = sum(s.stale for s in data.seconds("strict"))
     if stale == 0:
-        return (
-            "<p class=verdict>With strict quorums, no get returned stale data during "
-            "any of the faults.</p>"
+        return verdict(
+            "With strict quorums, no get returned stale data during any of the faults.",
+            good=True,
         )
-    return (
-        f"<p class='verdict off'>With strict quorums, {stale:,} gets returned stale "
-        "data, which R + W &gt; N should rule out. Run "
-        f"{command_for('lab4', 'StrictStore*')} to find the cause.</p>"
+    return verdict(
+        f"With strict quorums, {stale:,} gets returned stale data, which R + W &gt; N "
+        f"should rule out. Run {command_for('lab4', 'StrictStore*')} to find the "
+        "cause.",
+        good=False,
     )
 
 
 def repair_table(data: Data) -> str:
-    return "\n".join(
-        f"<tr><th scope=row>{r.keys:,}</th><td>{r.differ:,}</td>"
-        f"<td>{r.bytes:,}</td><td>{r.bytes / r.differ:,.0f}</td>"
-        f"<td>{r.trees / r.differ:,.0f}</td><td>{r.naive:,}</td></tr>"
+    rows = [
+        [r.keys, r.differ, r.bytes, r.bytes / r.differ, r.trees / r.differ, r.naive]
         for line in data.repairs_by_size().values()
         for r in line
-    )
+    ]
+    return table_body([f"{number:,.0f}" for number in row] for row in rows)
 
 
 def outage_table(data: Data) -> str:
     names = {None: "no faults", 1: "one node down", 2: "two nodes down", 0: "partition"}
     rows = []
     for down, name in names.items():
-        cells = "".join(
-            f"<td>{data.during(mode, down).answered_share:.1%}</td>"
-            f"<td>{data.during(mode, down).stale_share:.1%}</td>"
-            for mode in MODES
-        )
-        rows.append(f"<tr><th scope=row>{name}</th>{cells}</tr>")
-    return "\n".join(rows)
+        row = [name]
+        for counts in (data.during(mode, down) for mode in MODES):
+            row += [f"{counts.answered_share:.1%}", f"{counts.stale_share:.1%}"]
+        rows.append(row)
+    return table_body(rows)
 
 
 def scale_table(data: Data) -> str:
     hints, trees = data.recoveries("hints"), data.recoveries("trees")
-    return "\n".join(
-        f"<tr><th scope=row>{nodes:,}</th>"
-        + "".join(
-            f"<td>{h.ms / 1000:.2f} s</td><td>{h.own_bytes:,}</td>"
-            f"<td>{h.bytes / nodes:,.0f}</td>"
-            for h in (hints[nodes], trees[nodes])
-        )
-        + "</tr>"
-        for nodes in hints
-    )
+    rows = []
+    for nodes in hints:
+        row = [f"{nodes:,}"]
+        for h in (hints[nodes], trees[nodes]):
+            row += [
+                f"{h.ms / 1000:.2f} s",
+                f"{h.own_bytes:,}",
+                f"{h.bytes / nodes:,.0f}",
+            ]
+        rows.append(row)
+    return table_body(rows)
 
 
 def lacks_gossip(data: Data) -> str:
     if not data.lacks_gossip:
         return ""
-    return (
-        "<p class='verdict off'>The gossip experiment failed: "
-        f"{html.escape(data.lacks_gossip)}. Run {command_for('lab4', 'Views*')} for "
-        "details.</p>"
+    return verdict(
+        f"The gossip experiment failed: {html.escape(data.lacks_gossip)}. "
+        f"Run {command_for('lab4', 'Views*')} for details.",
+        good=False,
     )
 
 
 def gossip_table(data: Data) -> str:
-    return "\n".join(
-        f"<tr><th scope=row>{nodes:,}</th>"
-        f"<td>{', '.join(f'{run.rounds:.1f}' for run in runs)}</td>"
-        f"<td>{math.log2(nodes):.1f}</td>"
-        f"<td>{sum(run.bytes for run in runs) / len(runs) / nodes:,.0f}</td></tr>"
+    return table_body(
+        [
+            f"{nodes:,}",
+            ", ".join(f"{run.rounds:.1f}" for run in runs),
+            f"{math.log2(nodes):.1f}",
+            f"{sum(run.bytes for run in runs) / len(runs) / nodes:,.0f}",
+        ]
         for nodes, runs in data.gossip_runs().items()
     )
 
 
 def outage_values(data: Data) -> dict[str, object]:
     return {
-        "verdict": verdict(data),
+        "verdict": outage_verdict(data),
         "outage_table": outage_table(data),
         "in_time": data.in_time_ms,
         "runs": data.raw["runs"],
@@ -331,7 +301,6 @@ EXPERIMENTS = (
 FIGURES = Figures(
     lab="lab4",
     description="Plot the availability, repair cost and gossip speed of your store.",
-    program_help="path to lab4-figures",
     count_option="runs",
     count_help="number of outage runs to average",
     check_count=CHECK_RUNS,

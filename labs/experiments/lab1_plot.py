@@ -1,10 +1,6 @@
 """Reproduces Figures 6 and 8 of the Dynamo paper with a student's ring.
 
-  python3 -m handouts.plots.lab1_plot --program build/hosts/starter/lab1-figures
-
-The program is labs/lab1-ring/figures.c linked with a ring.c. This script writes figure6
-and figure8 as CSV, PNG and SVG, and an index.html that embeds them. With --check, it
-only verifies that the curves match the paper's.
+The program is labs/lab1-ring/figures.c linked with a ring.c.
 """
 
 from __future__ import annotations
@@ -14,9 +10,10 @@ import sys
 from collections.abc import Collection
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Any
 
-from handouts.plots.common import Experiment, Figures, save
-from handouts.plots.lab1_data import (
+from labs.experiments.figures import Experiment, Figures
+from labs.experiments.lab1_data import (
     CHECK_TRIALS,
     PAPER,
     PAPER_HIGH,
@@ -39,25 +36,34 @@ from handouts.plots.lab1_data import (
     run_places,
     parse_windows,
 )
+from labs.experiments.page import Cell, table, table_body, verdict
+from labs.experiments.plots import (
+    BLUE,
+    GREEN,
+    INK,
+    ORANGE,
+    WHOLE_PERCENT,
+    Figure,
+    set_up_axis,
+    subplots,
+)
 
 NAMES = {
     1: "Strategy 1: random tokens",
     2: "Strategy 2: random tokens, equal partitions",
     3: "Strategy 3: Q/S tokens per node, equal partitions",
 }
-COLOURS = {1: "#0072b2", 2: "#d55e00", 3: "#009e73"}  # colour-blind safe
+COLOURS = {1: BLUE, 2: ORANGE, 3: GREEN}
 MARKERS = {1: "o", 2: "s", 3: "^"}
 
 
 # ---- Plots ----
 
 
-def draw_figure8(points: list[Point], stem: Path) -> None:
-    from matplotlib import pyplot
+def draw_figure8(points: list[Point]) -> Figure:
     from matplotlib.lines import Line2D
-    from matplotlib.ticker import PercentFormatter
 
-    figure, axes = pyplot.subplots(figsize=(8.4, 4.8), constrained_layout=True)
+    figure, axes = subplots((8.4, 4.8))
     for strategy in STRATEGIES:
         series = [p for p in points if p.strategy == strategy]
         axes.plot(
@@ -86,52 +92,33 @@ def draw_figure8(points: list[Point], stem: Path) -> None:
     axes.set_xticks(SIZES)
     axes.set_xticklabels([f"{size:,}" for size in SIZES])
     axes.minorticks_off()
-    axes.set_ylim(0.45, 1.0)
-    axes.yaxis.set_major_formatter(PercentFormatter(1, decimals=0))
     axes.set_xlabel("membership metadata per node (entries)")
-    axes.set_ylabel("efficiency (mean load / maximum load)")
+    label = "efficiency (mean load / maximum load)"
+    set_up_axis(axes, "y", label, (0.45, 1.0), ticks=WHOLE_PERCENT)
     handles, labels = axes.get_legend_handles_labels()
-    for text, style in (
-        ("your ring (mean ± 2 standard errors)", "-"),
-        ("Dynamo paper", "--"),
-    ):
-        handles.append(
-            Line2D(
-                [],
-                [],
-                color="#555555",
-                linestyle=style,
-                marker="o",
-                markersize=4.5 if style == "-" else 8,
-                markerfacecolor="#555555" if style == "-" else "none",
-            )
-        )
-        labels.append(text)
+    grey: dict[str, Any] = {"color": "#555555", "marker": "o"}
+    handles += [
+        Line2D([], [], markersize=4.5, **grey),
+        Line2D([], [], linestyle="--", markersize=8, markerfacecolor="none", **grey),
+    ]
+    labels += ["your ring (mean ± 2 standard errors)", "Dynamo paper"]
     axes.legend(handles, labels, loc="lower right", fontsize=9)
-    save(figure, stem)
-    pyplot.close(figure)
+    return figure
 
 
-def draw_figure6(windows: list[Window], stem: Path) -> None:
-    from matplotlib import pyplot
-    from matplotlib.ticker import MultipleLocator, PercentFormatter
+def draw_figure6(windows: list[Window]) -> Figure:
+    from matplotlib.ticker import MultipleLocator
 
-    figure, (day, by_load) = pyplot.subplots(
-        1,
-        2,
-        figsize=(10, 4.4),
-        constrained_layout=True,
-        sharey=True,
-        gridspec_kw={"width_ratios": [3, 2]},
+    figure, (day, by_load) = subplots(
+        (10, 4.4), columns=2, sharey=True, gridspec_kw={"width_ratios": [3, 2]}
     )
     load_axes = day.twinx()
     one = [w for w in windows if w.strategy == 1]
     edges = [w.hour for w in one] + [24.0]
     loads = [w.load for w in (*one, one[-1])]
     load_axes.fill_between(edges, loads, step="post", color="#e4e4e4")
-    load_axes.set_ylim(0, 1.02)
-    load_axes.set_ylabel("load relative to peak (grey)")
-    load_axes.yaxis.set_major_formatter(PercentFormatter(1, decimals=0))
+    label = "load relative to peak (grey)"
+    set_up_axis(load_axes, "y", label, (0, 1.02), ticks=WHOLE_PERCENT)
     load_axes.grid(False)
     load_axes.spines["right"].set_visible(True)
     day.set_zorder(load_axes.get_zorder() + 1)
@@ -161,24 +148,19 @@ def draw_figure6(windows: list[Window], stem: Path) -> None:
         linestyle="none",
         marker="*",
         markersize=14,
-        color="#222222",
+        color=INK,
         markerfacecolor="none",
         label="Dynamo paper",
     )
-    day.set_xlim(0, 24)
+    set_up_axis(day, "x", "hour of the day (30-minute windows)", (0, 24))
     day.set_xticks(range(0, 25, 4))
-    day.set_xlabel("hour of the day (30-minute windows)")
-    day.set_ylabel("nodes at least 15 % from the mean load")
-    day.yaxis.set_major_formatter(PercentFormatter(1, decimals=0))
     day.yaxis.set_major_locator(MultipleLocator(0.05))
-    day.set_ylim(0, None)
-    by_load.set_xlim(0, 1.05)
-    by_load.xaxis.set_major_formatter(PercentFormatter(1, decimals=0))
-    by_load.set_xlabel("load relative to peak")
+    label = "nodes at least 15 % from the mean load"
+    set_up_axis(day, "y", label, (0, None), ticks=WHOLE_PERCENT)
+    set_up_axis(by_load, "x", "load relative to peak", (0, 1.05), ticks=WHOLE_PERCENT)
     by_load.legend(loc="upper right", fontsize=9)
     day.legend(loc="upper right", fontsize=9)
-    save(figure, stem)
-    pyplot.close(figure)
+    return figure
 
 
 # ---- HTML page ----
@@ -191,63 +173,56 @@ def efficiency_table(points: list[Point]) -> str:
     far = set(outliers(points))
     rows = []
     for size in SIZES:
-        cells = [f"<th scope=row>{size:,}</th>"]
+        row: list[str | Cell] = [f"{size:,}"]
         for strategy in STRATEGIES:
             p = by[strategy, size]
-            mark = " class=far" if p in far else ""
-            title = (
+            details = (
                 f"{p.trials} trials, seeds {p.first_seed} to {p.last_seed}, "
                 f"standard deviation {p.deviation:.3f}"
             )
-            cells.append(
-                f'<td{mark} title="{html.escape(title)}">{p.mean:.3f}</td>'
-                f"<td class=paper>{paper_value(p):.3f}</td>"
-            )
-        rows.append("<tr>" + "".join(cells) + "</tr>")
-    return "\n".join(rows)
+            row.append(Cell(f"{p.mean:.3f}", highlighted=p in far, tooltip=details))
+            row.append(Cell(f"{paper_value(p):.3f}", muted=True))
+        rows.append(row)
+    return table_body(rows)
 
 
-def verdict(points: list[Point]) -> str:
+def efficiency_verdict(points: list[Point]) -> str:
     far = outliers(points)
     if not far:
-        return (
-            f"<p class=verdict>All 30 points match the paper's to within {TOLERANCE} "
-            "plus the sampling error.</p>"
+        return verdict(
+            f"All 30 points match the paper's to within {TOLERANCE} plus the sampling "
+            "error.",
+            good=True,
         )
     worst = max(far, key=lambda p: abs(p.mean - paper_value(p)))
     strategies = " and ".join(str(s) for s in sorted({p.strategy for p in far}))
-    return (
-        f"<p class='verdict off'>{len(far)} of the 30 points differ from the paper's "
+    return verdict(
+        f"{len(far)} of the 30 points differ from the paper's "
         f"(strategy {strategies}; highlighted in the table). The largest difference "
         f"is for strategy {worst.strategy} at {worst.metadata:,} entries: "
         f"{worst.mean:.3f} instead of {paper_value(worst):.3f}. Run <code>make "
-        "test-lab1</code> to look for the cause.</p>"
+        "test-lab1</code> to look for the cause.",
+        good=False,
     )
 
 
-def places_html(table: str) -> str:
+def places_html(output: str) -> str:
     """Returns the HTML for the results of ring_list_across_places."""
-    if table.startswith(NOT_IMPLEMENTED):
+    function = "<code>ring_list_across_places</code>"
+    if output.startswith(NOT_IMPLEMENTED):
         return (
-            "<p class=note>The optional function "
-            "<code>ring_list_across_places</code> in <code>ring.c</code> is not "
-            "implemented yet.</p>"
+            f"<p class=note>The optional function {function} in <code>ring.c</code> is "
+            "not implemented yet.</p>"
         )
-    if table.startswith(WRONG):
-        reason = html.escape(table.removeprefix(WRONG).strip())
-        return (
-            "<p class='verdict off'><code>ring_list_across_places</code> is "
-            f"incorrect. {reason}</p>"
-        )
-    rows = "\n".join(
-        f"<tr><th scope=row>{row.replicas}</th><td>{row.plain:.1%}</td>"
-        f"<td>{row.across:.1%}</td></tr>"
-        for row in parse_survivors(table)
-    )
-    return (
-        "<table>\n<thead><tr><th>replicas left</th><th>ring_preference_list</th>"
-        f"<th>ring_list_across_places</th></tr></thead>\n<tbody>\n{rows}\n"
-        "</tbody>\n</table>"
+    if output.startswith(WRONG):
+        reason = html.escape(output.removeprefix(WRONG).strip())
+        return verdict(f"{function} is incorrect. {reason}", good=False)
+    return table(
+        ["replicas left", "ring_preference_list", "ring_list_across_places"],
+        [
+            [str(row.replicas), f"{row.plain:.1%}", f"{row.across:.1%}"]
+            for row in parse_survivors(output)
+        ],
     )
 
 
@@ -261,8 +236,8 @@ class Tables:
     places: str  # or a message that starts with WRONG or NOT_IMPLEMENTED
 
     def files(self) -> dict[str, str]:
-        tables = {"figure8.csv": self.figure8, "figure6.csv": self.figure6}
-        return {name: table for name, table in tables.items() if table}
+        texts = {"figure8.csv": self.figure8, "figure6.csv": self.figure6}
+        return {name: text for name, text in texts.items() if text}
 
 
 def measure(program: Path, trials: int | None, names: Collection[str]) -> Tables:
@@ -276,7 +251,7 @@ def measure(program: Path, trials: int | None, names: Collection[str]) -> Tables
 def figure8_values(tables: Tables) -> dict[str, object]:
     points = parse_points(tables.figure8)
     return {
-        "verdict": verdict(points),
+        "verdict": efficiency_verdict(points),
         "table": efficiency_table(points),
         "trials_low": min(p.trials for p in points),
         "trials_high": max(p.trials for p in points),
@@ -300,13 +275,13 @@ EXPERIMENTS: tuple[Experiment[Tables], ...] = (
     Experiment(
         "figure8",
         "Figure 8 from your ring",
-        lambda tables, stem: draw_figure8(parse_points(tables.figure8), stem),
+        lambda tables: draw_figure8(parse_points(tables.figure8)),
         figure8_values,
     ),
     Experiment(
         "figure6",
         "Figure 6 from your ring",
-        lambda tables, stem: draw_figure6(parse_windows(tables.figure6), stem),
+        lambda tables: draw_figure6(parse_windows(tables.figure6)),
         figure6_values,
     ),
     Experiment(
@@ -320,7 +295,6 @@ EXPERIMENTS: tuple[Experiment[Tables], ...] = (
 FIGURES: Figures[Tables] = Figures(
     lab="lab1",
     description="Reproduce Figures 6 and 8 of the Dynamo paper with your ring.",
-    program_help="path to lab1-figures",
     count_option="trials",
     count_help="trials per point (default: as many as fit in about 20 seconds)",
     check_count=CHECK_TRIALS,

@@ -14,7 +14,7 @@ from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-from handouts.plots.common import FiguresError
+from labs.experiments.program import FiguresError
 
 NODES = 3
 START_TIMEOUT_S, STOP_TIMEOUT_S = 60, 5

@@ -1,6 +1,6 @@
 """Implements `make measure-lab5`, which benchmarks lab 5's code on a real cluster.
 
-  python3 -m handouts.plots.lab5_measure --program PROGRAM --out DIRECTORY
+  python3 -m labs.experiments.lab5_measure --program PROGRAM --out DIRECTORY
       --store DESCRIPTION -- LAUNCHER OPTION...
 
 The program (labs/lab5-tail/measure) generates the load. This script starts the cluster,
@@ -22,9 +22,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from handouts.plots.common import FiguresError, set_up_matplotlib
-from handouts.plots.lab5_measure_cluster import NODES, Cluster, ramdisk, running
-from handouts.plots.lab5_measure_page import draw
+from labs.experiments.lab5_measure_cluster import NODES, Cluster, ramdisk, running
+from labs.experiments.lab5_measure_page import draw
+from labs.experiments.plots import set_up_matplotlib
+from labs.experiments.program import FiguresError
 
 RATE_MIN, RATE_MAX = 100, 1000  # requests per second
 UTILIZATION = 0.3  # target load, as a fraction of one closed-loop client's throughput

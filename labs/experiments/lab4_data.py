@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from handouts.plots.common import run_program
+from labs.experiments.program import run_program
 
 CHECK_RUNS = 1  # the seeds are fixed
 CHECK_NODES = 100  # 1,000 nodes would take almost a minute

@@ -1,22 +1,16 @@
 """Plots the freshness, latency and availability of a student's register against the
 student's predictions.
 
-  python3 -m handouts.plots.lab2_plot --program build/hosts/starter/lab2-figures
-
-The program is tests/lab2-quorum/figures_main.cc linked with the lab's files. This
-script writes each plot as PNG and SVG, the data as figures.json, and an index.html that
-embeds the plots. With --check, it only verifies the results.
+The program is tests/lab2-quorum/figures_main.cc linked with the lab's files.
 """
 
 from __future__ import annotations
 
-import html
 import json
 import sys
-from pathlib import Path
 
-from handouts.plots.common import Experiment, Figures, command_for, percent, save
-from handouts.plots.lab2_data import (
+from labs.experiments.figures import Experiment, Figures
+from labs.experiments.lab2_data import (
     CHECK_TRIALS,
     PAPER_999_MS,
     PAPER_AT_ONCE,
@@ -26,28 +20,37 @@ from handouts.plots.lab2_data import (
     check,
     measure,
 )
+from labs.experiments.page import Cell, command_for, table_body, verdict
+from labs.experiments.plots import (
+    BLUE,
+    GREEN,
+    INK,
+    ORANGE,
+    PLAIN,
+    WHOLE_PERCENT,
+    Figure,
+    percent,
+    set_up_axis,
+    subplots,
+)
 
-COLOURS = {  # colour-blind safe
-    (1, 1): "#d55e00",
-    (1, 2): "#0072b2",
-    (2, 1): "#009e73",
+COLOURS = {
+    (1, 1): ORANGE,
+    (1, 2): BLUE,
+    (2, 1): GREEN,
     (2, 2): "#444444",
 }
 MARKERS = {(1, 1): "o", (1, 2): "s", (2, 1): "^", (2, 2): "D"}
-QUORUM_COLOURS = {1: "#009e73", 2: "#0072b2", 3: "#d55e00"}
+QUORUM_COLOURS = {1: GREEN, 2: BLUE, 3: ORANGE}
 
 
 # ---- Plots ----
 
 
-def draw_freshness(data: Data, stem: Path) -> None:
-    from matplotlib import pyplot
+def draw_freshness(data: Data) -> Figure:
     from matplotlib.lines import Line2D
-    from matplotlib.ticker import PercentFormatter
 
-    figure, (fresh, stale) = pyplot.subplots(
-        1, 2, figsize=(10.4, 4.6), constrained_layout=True
-    )
+    figure, (fresh, stale) = subplots((10.4, 4.6), columns=2)
     for key in SHOWN:
         sizes = data.of(*key)
         style = {"color": COLOURS[key]}
@@ -83,19 +86,16 @@ def draw_freshness(data: Data, stem: Path) -> None:
             **marks,
         )
     star = {"marker": "*", "markersize": 15, "markerfacecolor": "none"}
-    star |= {"color": "#222222", "linestyle": "none"}
+    star |= {"color": INK, "linestyle": "none"}
     fresh.plot([0, PAPER_999_MS], [PAPER_AT_ONCE, 0.999], zorder=5, **star)
     stale.plot([0, PAPER_999_MS], [1 - PAPER_AT_ONCE, 0.001], zorder=5, **star)
-    fresh.set_ylim(0.35, 1.03)
-    fresh.yaxis.set_major_formatter(PercentFormatter(1, decimals=0))
-    fresh.set_ylabel("fresh gets")
-    stale.set_yscale("log")
-    stale.set_ylim(4e-4, 1)
-    stale.yaxis.set_major_formatter(percent)
-    stale.set_ylabel("stale gets (log scale)")
+    set_up_axis(fresh, "y", "fresh gets", (0.35, 1.03), ticks=WHOLE_PERCENT)
+    set_up_axis(
+        stale, "y", "stale gets (log scale)", (4e-4, 1), log=True, ticks=percent
+    )
     for axes in (fresh, stale):
-        axes.set_xlim(-1.5, 61)
-        axes.set_xlabel("time from the put's acknowledgement to the get (ms)")
+        label = "time from the put's acknowledgement to the get (ms)"
+        set_up_axis(axes, "x", label, (-1.5, 61))
     handles, labels = fresh.get_legend_handles_labels()
     handles += [
         Line2D([], [], color="#777777", linewidth=1.6),
@@ -104,88 +104,46 @@ def draw_freshness(data: Data, stem: Path) -> None:
     ]
     labels += ["line: prediction", "marker: measurement", "Bailis et al., R=1, W=1"]
     fresh.legend(handles, labels, loc="lower right", fontsize=9)
-    save(figure, stem)
-    pyplot.close(figure)
+    return figure
 
 
-def draw_latency(data: Data, stem: Path) -> None:
-    from matplotlib import pyplot
-    from matplotlib.lines import Line2D
-    from matplotlib.ticker import FuncFormatter
-
-    figure, both = pyplot.subplots(
-        1, 2, figsize=(10.4, 4.6), constrained_layout=True, sharey=True
-    )
-    shown = [(0.5, "#0072b2", "o"), (0.99, "#d55e00", "s")]
+def draw_latency(data: Data) -> Figure:
+    figure, both = subplots((10.4, 4.6), columns=2, sharey=True)
     orders = {
         "put": sorted(data.sizes, key=lambda s: (s.w, s.r)),
         "get": sorted(data.sizes, key=lambda s: (s.r, s.w)),
     }
     for axes, (operation, order) in zip(both, orders.items()):
-        for quantile, colour, marker in shown:
+        at, handles = range(len(order)), []
+        for quantile, colour, marker in ((0.5, BLUE, "o"), (0.99, ORANGE, "s")):
             index = data.quantiles.index(quantile)
-            measured_ms = [s.times(operation, measured=True)[index] for s in order]
-            predicted_ms = [s.times(operation, measured=False)[index] for s in order]
-            axes.vlines(
-                range(9),
-                measured_ms,
-                predicted_ms,
-                color=colour,
-                alpha=0.5,
-                linewidth=1,
-            )
-            for values, filled in ((predicted_ms, False), (measured_ms, True)):
-                axes.plot(
-                    range(9),
-                    values,
-                    linestyle="none",
-                    marker=marker,
-                    color=colour,
-                    markersize=6 if filled else 10,
-                    markerfacecolor=colour if filled else "none",
-                )
+            measured = [s.times(operation, measured=True)[index] for s in order]
+            predicted = [s.times(operation, measured=False)[index] for s in order]
+            axes.vlines(at, measured, predicted, color=colour, alpha=0.5, linewidth=1)
+            name = f"{100 * quantile:g}th percentile"
+            style = {"linestyle": "none", "marker": marker, "color": colour}
+            hollow = {"markersize": 10, "markerfacecolor": "none", **style}
+            behind = axes.plot(at, predicted, label=f"{name}, predicted", **hollow)
+            handles += axes.plot(at, measured, label=f"{name}, measured", **style)
+            handles += behind
         for edge in (2.5, 5.5):
             axes.axvline(edge, color="#bbbbbb", linewidth=1)
-        axes.set_xticks(range(9))
+        axes.set_xticks(at)
         axes.set_xticklabels([f"{s.r}, {s.w}" for s in order])
-        axes.set_xlim(-0.5, 8.5)
-        axes.set_xlabel("R, W")
+        set_up_axis(axes, "x", "R, W", (-0.5, 8.5))
         axes.set_title(f"{operation} latency", fontsize=11)
         axes.grid(False, axis="x")
-    both[0].set_yscale("log")
-    both[0].set_ylim(0.3, 300)
-    both[0].set_ylabel("latency (ms, log scale)")
-    both[0].yaxis.set_major_formatter(FuncFormatter(lambda ms, _: f"{ms:g}"))
-    handles = []
-    for quantile, colour, marker in shown:
-        for filled, source in ((True, "measured"), (False, "predicted")):
-            handles.append(
-                Line2D(
-                    [],
-                    [],
-                    color=colour,
-                    marker=marker,
-                    linestyle="none",
-                    markersize=6 if filled else 10,
-                    markerfacecolor=colour if filled else "none",
-                    label=f"{100 * quantile:g}th percentile, {source}",
-                )
-            )
+    label = "latency (ms, log scale)"
+    set_up_axis(both[0], "y", label, (0.3, 300), log=True, ticks=PLAIN)
     both[1].legend(handles=handles, loc="upper right", fontsize=9)
-    save(figure, stem)
-    pyplot.close(figure)
+    return figure
 
 
-def draw_availability(data: Data, stem: Path) -> None:
-    from matplotlib import pyplot
+def draw_availability(data: Data) -> Figure:
     from matplotlib.colors import LinearSegmentedColormap
 
-    figure, (puts, gets, failures) = pyplot.subplots(
-        1,
-        3,
-        figsize=(10.4, 4.4),
-        constrained_layout=True,
-        gridspec_kw={"width_ratios": [2, 2, 3]},
+    figure, (puts, gets, failures) = subplots(
+        (10.4, 4.4), columns=3, gridspec_kw={"width_ratios": [2, 2, 3]}
     )
     shades = LinearSegmentedColormap.from_list("", ["#ffd9c2", "#d3efe4"])
     for axes, operation in ((puts, "put"), (gets, "get")):
@@ -207,6 +165,7 @@ def draw_availability(data: Data, stem: Path) -> None:
         for spine in axes.spines.values():
             spine.set_visible(False)
     puts.set_ylabel("R, W")
+    marks = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5]
     for needed in (1, 2, 3):
         sizes = data.of(needed, needed)
         curve = [row for row in sizes.predicted_availability if 0.5 <= row[0] < 1]
@@ -216,7 +175,6 @@ def draw_availability(data: Data, stem: Path) -> None:
             color=QUORUM_COLOURS[needed],
             label=f"R = W = {needed}",
         )
-        marks = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5]
         failures.plot(
             marks,
             [1 - sizes.available("put", 1 - mark) for mark in marks],
@@ -225,19 +183,14 @@ def draw_availability(data: Data, stem: Path) -> None:
             markersize=5,
             linestyle="none",
         )
-    failures.set_xscale("log")
-    failures.set_yscale("log")
-    ticks = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5]
-    failures.set_xticks(ticks)
-    failures.set_xticklabels([f"{tick:.0%}" for tick in ticks])
+    set_up_axis(failures, "x", "fraction of time that each replica is down", log=True)
+    set_up_axis(failures, "y", "", (8e-7, 1.3), log=True, ticks=percent)
+    failures.set_xticks(marks)
+    failures.set_xticklabels([f"{mark:.0%}" for mark in marks])
     failures.minorticks_off()
-    failures.yaxis.set_major_formatter(percent)
-    failures.set_ylim(8e-7, 1.3)
-    failures.set_xlabel("fraction of time that each replica is down")
     failures.set_title("failed puts (log scale)", fontsize=11)
     failures.legend(loc="lower right", fontsize=9)
-    save(figure, stem)
-    pyplot.close(figure)
+    return figure
 
 
 # ---- HTML page ----
@@ -249,74 +202,66 @@ def freshness_table(data: Data) -> str:
     far = {(sizes.name, point.t_ms) for sizes, point in outliers(data)}
     rows = []
     for index, point in enumerate(columns[0].fresh):
-        cells = [f"<th scope=row>{point.t_ms:g}</th>"]
+        row: list[str | Cell] = [f"{point.t_ms:g}"]
         for sizes in columns:
             p = sizes.fresh[index]
-            mark = " class=far" if (sizes.name, p.t_ms) in far else ""
-            title = html.escape(f"{p.fresh} of {p.trials} gets")
-            cells.append(
-                f'<td{mark} title="{title}">{p.share:.1%}</td>'
-                f"<td class=paper>{p.predicted:.1%}</td>"
-            )
-        rows.append("<tr>" + "".join(cells) + "</tr>")
-    return "\n".join(rows)
+            is_far = (sizes.name, p.t_ms) in far
+            counts = f"{p.fresh} of {p.trials} gets"
+            row.append(Cell(f"{p.share:.1%}", highlighted=is_far, tooltip=counts))
+            row.append(Cell(f"{p.predicted:.1%}", muted=True))
+        rows.append(row)
+    return table_body(rows)
 
 
 def summary_table(data: Data) -> str:
-    rows = []
-    for key in SHOWN:
-        sizes = data.of(*key)
-        first = sizes.fresh[0]
-        rows.append(
-            f"<tr><th scope=row>{sizes.r}, {sizes.w}</th>"
-            f"<td>{sizes.curve[0][1]:.1%}</td>"
-            f"<td>{sizes.wait_999_ms:.1f} ms</td>"
-            f"<td>{first.back / first.trials:.1%}</td></tr>"
-        )
-    return "\n".join(rows)
+    return table_body(
+        [
+            f"{sizes.r}, {sizes.w}",
+            f"{sizes.curve[0][1]:.1%}",
+            f"{sizes.wait_999_ms:.1f} ms",
+            f"{sizes.fresh[0].back / sizes.fresh[0].trials:.1%}",
+        ]
+        for sizes in (data.of(*key) for key in SHOWN)
+    )
 
 
 def times_table(data: Data) -> str:
     rows = []
     for sizes in data.sizes:
-        cells = [f"<th scope=row>{sizes.r}, {sizes.w}</th>"]
+        row: list[str | Cell] = [f"{sizes.r}, {sizes.w}"]
         for operation in ("put", "get"):
-            measured_ms = sizes.times(operation, measured=True)
-            predicted_ms = sizes.times(operation, measured=False)
-            for quantile in (0.5, 0.99, 0.999):
-                index = data.quantiles.index(quantile)
-                cells.append(
-                    f"<td>{measured_ms[index]:.2f}</td>"
-                    f"<td class=paper>{predicted_ms[index]:.2f}</td>"
-                )
-        rows.append("<tr>" + "".join(cells) + "</tr>")
-    return "\n".join(rows)
+            measured = sizes.times(operation, measured=True)
+            predicted = sizes.times(operation, measured=False)
+            for i in map(data.quantiles.index, (0.5, 0.99, 0.999)):
+                row += [f"{measured[i]:.2f}", Cell(f"{predicted[i]:.2f}", muted=True)]
+        rows.append(row)
+    return table_body(rows)
 
 
-def verdict(data: Data) -> str:
+def freshness_verdict(data: Data) -> str:
     far = outliers(data)
     if not far:
-        return (
-            "<p class=verdict>Every measurement agrees with the prediction, within "
-            "the sampling error.</p>"
+        return verdict(
+            "Every measurement agrees with the prediction, within the sampling error.",
+            good=True,
         )
     sizes, worst = max(far, key=lambda pair: abs(pair[1].share - pair[1].predicted))
-    return (
-        f"<p class='verdict off'>{len(far)} points differ from the prediction by "
+    return verdict(
+        f"{len(far)} points differ from the prediction by "
         f"more than the sampling error. The largest difference is for {sizes.name} "
         f"at {worst.t_ms:g} ms, where {worst.share:.1%} of gets were fresh instead "
         f"of {worst.predicted:.1%}. Check <code>staleness.c</code> with "
         f"{command_for('lab2', 'Staleness*:FreshReads.*')}. If it passes, the "
-        "register behaves "
-        "differently from the model. For example, it may wait for more than R "
-        "replies, write back in the background, or retransmit early.</p>"
+        "register behaves differently from the model. For example, it may wait for "
+        "more than R replies, write back in the background, or retransmit early.",
+        good=False,
     )
 
 
 def freshness_values(data: Data) -> dict[str, object]:
     smallest = data.of(1, 1)
     return {
-        "verdict": verdict(data),
+        "verdict": freshness_verdict(data),
         "summary": summary_table(data),
         "fresh_table": freshness_table(data),
         "trials": f"{smallest.fresh[0].trials:,}",
@@ -342,7 +287,6 @@ EXPERIMENTS: tuple[Experiment[Data], ...] = (
 FIGURES = Figures(
     lab="lab2",
     description="Plot the freshness, latency and availability of the lab's register.",
-    program_help="path to lab2-figures",
     count_option="trials",
     count_help="puts and gets per point",
     check_count=CHECK_TRIALS,

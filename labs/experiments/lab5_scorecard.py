@@ -13,12 +13,17 @@ import sys
 from collections.abc import Callable
 from html import escape
 from pathlib import Path
-from string import Template
 from typing import Any
 
-from handouts.plots.common import HERE, FiguresError, set_up_matplotlib
-from handouts.plots.lab5_scorecard_plots import Scorecard, percentiles_svg, timeline_svg
 from labs.course.file_url import file_url
+from labs.experiments.lab5_scorecard_plots import (
+    Scorecard,
+    percentiles_svg,
+    timeline_svg,
+)
+from labs.experiments.page import Cell, table, template_of, write_page
+from labs.experiments.plots import set_up_matplotlib
+from labs.experiments.program import FiguresError
 
 FORMAT = 1
 
@@ -138,20 +143,17 @@ def comparison(card: Scorecard, previous: Scorecard | None) -> str:
     titles = ["", "Limit", "This run", "Previous run"][: 2 + len(cards)]
     rows = []
     for name, rule in card["goal"].items():
-        cells = [f"<th>{escape(rule['title'])}</th><td>{rule['limit']:,}</td>"]
+        row: list[str | Cell] = [escape(rule["title"]), f"{rule['limit']:,}"]
         for each in (run["goal"][name] for run in cards):
-            kind = ' class="far"' if each["count"] > each["limit"] else ""
-            cells.append(f"<td{kind}>{each['count']:,} of {each['out_of']:,}</td>")
-        rows.append("".join(cells))
+            text = f"{each['count']:,} of {each['out_of']:,}"
+            row.append(Cell(text, highlighted=each["count"] > each["limit"]))
+        rows.append(row)
     for title, show in FIGURES.items():
-        values = "".join(f"<td>{escape(show(each))}</td>" for each in cards)
-        rows.append(f"<th>{escape(title)}</th><td></td>{values}")
-    head = "".join(f"<th>{title}</th>" for title in titles)
-    body = "\n".join(f"<tr>{row}</tr>" for row in rows)
-    table = f"<table><thead><tr>{head}</tr></thead><tbody>\n{body}\n</tbody></table>"
+        rows.append([escape(title), "", *(escape(show(each)) for each in cards)])
+    markup = table(titles, rows)
     if previous and describe_run(previous) != describe_run(card):
-        table += f"<p class=note>The previous run was {describe_run(previous)}.</p>"
-    return table
+        markup += f"<p class=note>The previous run was {describe_run(previous)}.</p>"
+    return markup
 
 
 def call_bar(call: dict[str, Any], due_ms: float, span_ms: float) -> str:
@@ -202,13 +204,11 @@ def slow_request(request: dict[str, Any], card: Scorecard, trace_tool: Path) -> 
     )
 
 
-def render(
+def page_values(
     card: Scorecard, previous: Scorecard | None, trace_tool: Path, timeline: str
-) -> str:
-    template = Template((HERE / "lab5-scorecard-page.html").read_text("utf-8"))
+) -> dict[str, str]:
     requests = len(card["timeline"]["due_ms"])
-    return template.substitute(
-        style=(HERE / "page.css").read_text("utf-8"),
+    return dict(
         verdict="meets the goal" if card["meets_goal"] else "misses the goal",
         verdict_class="met" if card["meets_goal"] else "unmet",
         run=escape(
@@ -265,7 +265,8 @@ def main() -> int:
         set_up_matplotlib()
         previous = load(options.folder / "previous.json")
         timeline = timeline_svg(card)
-        page.write_text(render(card, previous, options.trace_tool, timeline), "utf-8")
+        values = page_values(card, previous, options.trace_tool, timeline)
+        write_page(template_of("lab5-scorecard"), page, values)
         page.with_suffix(".svg").write_text(timeline, "utf-8")
         page.with_suffix(".md").write_text(markdown(card), "utf-8")
         print(f"\nScorecard: {file_url(page)}", flush=True)

@@ -2,16 +2,24 @@
 
 from __future__ import annotations
 
-import io
 import math
 from collections.abc import Sequence
 from typing import Any
 
-from handouts.plots.common import embedded_svg
+from labs.experiments.plots import (
+    BLUE,
+    INK,
+    ORANGE,
+    Axes,
+    Figure,
+    embedded,
+    set_up_axis,
+    svg_of,
+)
 
 Scorecard = dict[str, Any]
 
-BLUE, ORANGE, GREY, INK = "#0072b2", "#d55e00", "#8a8a8a", "#222222"
+GREY = "#8a8a8a"
 FAULT_COLOURS = {
     "crash": "#f6c9b8",
     "pause": "#fbe7a8",
@@ -23,17 +31,11 @@ BIN_MS = 250
 FASTEST_MS = 2
 
 
-def _figure(height: float) -> Any:
-    # pyplot and automatic layout would double the time that the page takes.
-    from matplotlib.figure import Figure
+def _figure(height: float) -> Figure:
+    # The automatic layout of subplots() would double the time that the page takes.
+    import matplotlib.figure
 
-    return Figure(figsize=(9.6, height))
-
-
-def _svg(figure: Any, name: str, title: str) -> str:
-    text = io.StringIO()
-    figure.savefig(text, format="svg", metadata={"Date": None})
-    return embedded_svg(text.getvalue(), name, title)
+    return matplotlib.figure.Figure(figsize=(9.6, height))
 
 
 def _failed_level(cards: Sequence[Scorecard]) -> float:
@@ -42,7 +44,7 @@ def _failed_level(cards: Sequence[Scorecard]) -> float:
     return float(2 * max(1000, max(latencies, default=0)))
 
 
-def _latency_axis(axes: Any, card: Scorecard, failed_ms: float) -> None:
+def _latency_axis(axes: Axes, card: Scorecard, failed_ms: float) -> None:
     ticks = [ms for ms in (3, 10, 30, 100, 300, 1000, 3000) if ms <= failed_ms / 2]
     axes.set_yscale("log")
     axes.minorticks_off()
@@ -52,7 +54,7 @@ def _latency_axis(axes: Any, card: Scorecard, failed_ms: float) -> None:
     axes.axhline(card["deadline_ms"], color=INK, linewidth=1, linestyle="--")
 
 
-def _shade_faults(panels: Sequence[Any], faults: Sequence[dict[str, Any]]) -> None:
+def _shade_faults(panels: Sequence[Axes], faults: Sequence[dict[str, Any]]) -> None:
     for number, fault in enumerate(faults):
         begin, end = fault["begin_ms"] / 1000, fault["end_ms"] / 1000
         for axes in panels:
@@ -69,7 +71,7 @@ def _shade_faults(panels: Sequence[Any], faults: Sequence[dict[str, Any]]) -> No
         )
 
 
-def _draw_latency(axes: Any, card: Scorecard) -> None:
+def _draw_latency(axes: Axes, card: Scorecard) -> None:
     timeline, failed_ms = card["timeline"], _failed_level([card])
     bins: dict[int, list[float]] = {}
     points = []
@@ -99,7 +101,7 @@ def _draw_latency(axes: Any, card: Scorecard) -> None:
     axes.tick_params(labelbottom=False)
 
 
-def _draw_load(axes: Any, card: Scorecard) -> None:
+def _draw_load(axes: Axes, card: Scorecard) -> None:
     timeline = card["timeline"]
     rates = [0] * round(timeline["closing_ms"] / 1000)
     for due_ms in timeline["due_ms"]:
@@ -125,7 +127,8 @@ def timeline_svg(card: Scorecard) -> str:
     _shade_faults([latency, load], card["timeline"]["faults"])
     load.set_xlim(0, card["timeline"]["closing_ms"] / 1000)
     figure.legend(loc="lower center", ncol=6)
-    return _svg(figure, "timeline", "Latency and load over the day, with the faults")
+    title = "Latency and load over the day, with the faults"
+    return embedded(svg_of(figure), "timeline", title)
 
 
 def _percentile_curve(
@@ -157,7 +160,6 @@ def percentiles_svg(card: Scorecard, previous: Scorecard | None) -> str:
     _latency_axis(axes, card, failed_ms)
     axes.set_xticks([math.log10(2), 1, 2, 3, 4])
     axes.set_xticklabels(["median", "90%", "99%", "99.9%", "99.99%"])
-    axes.set_xlim(0, 4.05)
-    axes.set_xlabel("percentile")
+    set_up_axis(axes, "x", "percentile", (0, 4.05))
     axes.legend(loc="lower right", ncol=3)
-    return _svg(figure, "percentiles", "Latency by percentile")
+    return embedded(svg_of(figure), "percentiles", "Latency by percentile")

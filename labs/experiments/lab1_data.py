@@ -10,7 +10,7 @@ import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 
-from handouts.plots.common import run_program
+from labs.experiments.program import run_program
 
 STRATEGIES = (1, 2, 3)
 # Load-balancing efficiency by metadata size, read from the paper's Figure 8.

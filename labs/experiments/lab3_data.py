@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from handouts.plots.common import run_program
+from labs.experiments.program import run_program
 
 # The fraction of requests to Amazon's shopping cart that saw exactly one version during
 # 24 hours (DeCandia et al., 2007, section 6.3).

@@ -1,11 +1,6 @@
 """Plots the tail latency experiments that run on a student's code.
 
-  python3 -m handouts.plots.lab5_plot --program build/hosts/starter/lab5-figures
-
-The program is labs/lab5-tail/figures.c linked with the lab's files. This script writes
-each plot as PNG and SVG, the data as figures.json, and an index.html that embeds the
-plots. With --check, it only verifies that the code's results match the exact values and
-that each experiment shows its intended effect.
+The program is labs/lab5-tail/figures.c linked with the lab's files.
 """
 
 from __future__ import annotations
@@ -13,12 +8,12 @@ from __future__ import annotations
 import html
 import json
 import sys
-from pathlib import Path
 from typing import Any
 
-from handouts.plots.common import Experiment, Figures, command_for, percent, save
-from handouts.plots.lab5_data import (
+from labs.experiments.figures import Experiment, Figures
+from labs.experiments.lab5_data import (
     CHECK_PAGES,
+    TABLE_2,
     TABLE_PERCENTILES,
     STORE_TITLES,
     TOLERANCE,
@@ -38,132 +33,109 @@ from handouts.plots.lab5_data import (
     check_coordination,
     check_buffering,
 )
+from labs.experiments.page import Cell, Row, command_for, table_body, verdict
+from labs.experiments.plots import (
+    BLUE,
+    GREEN,
+    INK,
+    ORANGE,
+    PLAIN,
+    THOUSANDS,
+    Axes,
+    Figure,
+    percent,
+    set_up_axis,
+    subplots,
+)
 
-# The colours are colour-blind safe.
-EXACT, LATENCY, SERVICE, CLOSED = "#bbbbbb", "#0072b2", "#d55e00", "#009e73"
-PAGE_COLOURS = ["#009e73", "#0072b2", "#d55e00"]
+EXACT, LATENCY, SERVICE, CLOSED = "#bbbbbb", BLUE, ORANGE, GREEN
+PAGE_COLOURS = [GREEN, BLUE, ORANGE]
 PAGE_MARKERS = ["o", "s", "^"]
 HEDGE_STYLES: dict[int, dict[str, Any]] = {
     0: {"color": "#888888", "lw": 4},
-    10: {"color": "#0072b2", "lw": 1.8, "ls": "-."},
-    50: {"color": "#009e73", "lw": 1.8},
-    1000: {"color": "#d55e00", "lw": 1.8, "ls": "--"},
+    10: {"color": BLUE, "lw": 1.8, "ls": "-."},
+    50: {"color": GREEN, "lw": 1.8},
+    1000: {"color": ORANGE, "lw": 1.8, "ls": "--"},
 }
-
-
-def ms_tick(ms: float, _: object = None) -> str:
-    return f"{ms:g}"
 
 
 # ---- Plots ----
 
 
-def set_up_percentiles(axes: Any) -> None:
-    """Sets up log-log axes with the percentile on x and the latency on y."""
-    axes.set_xscale("log")
-    axes.set_xlim(0.5, 1e-4)
+def latency_axis(axes: Axes, name: str, limits_ms: tuple[float, float]) -> None:
+    label = f"{name} (ms, log scale)"
+    set_up_axis(axes, "y", label, limits_ms, log=True, ticks=PLAIN)
+
+
+def percentile_axis(axes: Axes) -> None:
+    """Sets up a logarithmic x axis for the fraction of requests above a percentile."""
+    set_up_axis(axes, "x", "percentile", (0.5, 1e-4), log=True)
     ticks = [0.5, 0.1, 0.01, 0.001, 0.0001]
     axes.set_xticks(ticks)
     axes.set_xticklabels([share_text(round(1e6 * (1 - t))) for t in ticks])
     axes.minorticks_off()
-    axes.set_xlabel("percentile")
-    axes.set_yscale("log")
-    axes.yaxis.set_major_formatter(ms_tick)
 
 
-def draw_stall(data: Data, stem: Path) -> None:
-    from matplotlib import pyplot
-
-    figure, (left, right) = pyplot.subplots(
-        1, 2, figsize=(10, 4.9), constrained_layout=True
-    )
+def draw_stall(data: Data) -> Figure:
+    figure, (left, right) = subplots((10, 4.9), columns=2)
     draw_dots(data, left)
-    percentiles = data.percentiles
-    rest = [p.rest for p in percentiles]
-    for name, values, style in (
-        (
-            "true client latency",
-            [p.met for p in percentiles],
-            {"color": EXACT, "lw": 7},
-        ),
-        (
-            "load_latency",
-            [p.latency for p in percentiles],
-            {"color": LATENCY, "lw": 1.8},
-        ),
-        (
-            "load_service",
-            [p.service for p in percentiles],
-            {"color": SERVICE, "lw": 1.8, "ls": "--"},
-        ),
-        (
-            "closed loop",
-            [p.closed for p in percentiles],
-            {"color": CLOSED, "lw": 1.8, "ls": "-."},
-        ),
+    rest = [p.rest for p in data.percentiles]
+    for name, field, style in (
+        ("true client latency", "met", {"color": EXACT, "lw": 7}),
+        ("load_latency", "latency", {"color": LATENCY, "lw": 1.8}),
+        ("load_service", "service", {"color": SERVICE, "lw": 1.8, "ls": "--"}),
+        ("closed loop", "closed", {"color": CLOSED, "lw": 1.8, "ls": "-."}),
     ):
-        right.plot(rest, [us / 1000 for us in values], label=name, **style)
-    set_up_percentiles(right)
-    right.set_ylim(0.2, 3000)
-    right.set_ylabel("latency (ms, log scale)")
+        values = [getattr(p, field) / 1000 for p in data.percentiles]
+        right.plot(rest, values, label=name, **style)
+    percentile_axis(right)
+    latency_axis(right, "latency", (0.2, 3000))
     right.legend(loc="upper left", fontsize=9, ncol=2)
-    save(figure, stem)
-    pyplot.close(figure)
+    return figure
 
 
-def draw_dots(data: Data, axes: Any) -> None:
+def draw_dots(data: Data, axes: Axes) -> None:
     """Plots the individual requests around the first stall."""
     stall = data.stall
     axes.axvspan(0, stall["stall_ms"], color="#eeeeee", linewidth=0)
     axes.text(stall["stall_ms"] / 2, 214, "the store stalls", ha="center", fontsize=9)
+
+    def plot(key: str, name: str, **style: object) -> None:
+        times, latencies = [x for x, _ in stall[key]], [y for _, y in stall[key]]
+        axes.plot(times, latencies, ls="", label=name, **style)
+
     hollow = {"markerfacecolor": "none", "markeredgewidth": 1}
-    for name, key, style in (
-        (
-            "true client latency",
-            "met_dots",
-            {"color": "#999999", "marker": ".", "ms": 5},
-        ),
-        (
-            "closed-loop requests",
-            "closed_dots",
-            {"color": CLOSED, "marker": "D", "ms": 8, **hollow},
-        ),
-        (
-            "service time in the open loop",
-            "service_dots",
-            {"color": SERVICE, "marker": "x", "ms": 4.5},
-        ),
-    ):
-        dots = stall[key]
-        axes.plot(
-            [x for x, _ in dots], [y for _, y in dots], ls="", label=name, **style
-        )
-    axes.set_xlim(-40, 280)
-    axes.set_ylim(-8, 300)
-    axes.set_xlabel("arrival or send time (ms after the stall begins)")
-    axes.set_ylabel("latency (ms)")
+    plot("met_dots", "true client latency", color="#999999", marker=".", ms=5)
+    plot(
+        "closed_dots", "closed-loop requests", color=CLOSED, marker="D", ms=8, **hollow
+    )
+    plot(
+        "service_dots",
+        "service time in the open loop",
+        color=SERVICE,
+        marker="x",
+        ms=4.5,
+    )
+    label = "arrival or send time (ms after the stall begins)"
+    set_up_axis(axes, "x", label, (-40, 280))
+    set_up_axis(axes, "y", "latency (ms)", (-8, 300))
     axes.legend(loc="upper left", fontsize=9)
 
 
-def draw_stores(data: Data, stem: Path) -> None:
-    from matplotlib import pyplot
-
-    figure, both = pyplot.subplots(
-        1, 2, figsize=(10, 4.4), sharey=True, constrained_layout=True
-    )
+def draw_stores(data: Data) -> Figure:
+    figure, both = subplots((10, 4.4), columns=2, sharey=True)
     for axes, store in zip(both, data.stores.values()):
         draw_store(store, axes)
-    both[0].set_ylabel("99.9th percentile (ms, log scale)")
-    save(figure, stem)
-    pyplot.close(figure)
+    latency_axis(both[0], "99.9th percentile", (1, 1000))
+    return figure
 
 
-def draw_store(store: Store, axes: Any) -> None:
+def draw_store(store: Store, axes: Axes) -> None:
     nodes = len(store.nodes)
     names = [str(i + 1) for i in range(nodes)] + ["average", "merged", "exact"]
     values = [float(n.us) for n in store.nodes]
     values += [store.average, store.merged, store.exact]
-    colours = ["#bbbbbb"] * (nodes - 1) + ["#777777", SERVICE, LATENCY, "#222222"]
+    colours = ["#bbbbbb"] * (nodes - 1) + ["#777777", SERVICE, LATENCY, INK]
     at = [float(i) for i in range(nodes)] + [nodes + 1.2, nodes + 3.0, nodes + 4.8]
     width = [0.8] * nodes + [1.3] * 3
     axes.bar(at, [v / 1000 for v in values], width=width, color=colours)
@@ -178,9 +150,6 @@ def draw_store(store: Store, axes: Any) -> None:
         label.set_rotation(35)
         label.set_ha("right")
         label.set_rotation_mode("anchor")
-    axes.set_yscale("log")
-    axes.set_ylim(1, 1000)
-    axes.yaxis.set_major_formatter(ms_tick)
     axes.grid(False, axis="x")
     axes.set_xlabel("individual nodes, and all ten combined")
     axes.set_title(STORE_TITLES[store.name], fontsize=10)
@@ -192,12 +161,8 @@ def budget_text(budget: int) -> str:
     return "unlimited hedging" if budget == 1000 else f"{budget / 10:g} % budget"
 
 
-def draw_hedges(data: Data, stem: Path) -> None:
-    from matplotlib import pyplot
-
-    figure, (left, right) = pyplot.subplots(
-        1, 2, figsize=(10, 4.9), constrained_layout=True
-    )
+def draw_hedges(data: Data) -> Figure:
+    figure, (left, right) = subplots((10, 4.9), columns=2)
     hedges = data.hedges
     for tail in hedges.tails:
         left.plot(
@@ -206,9 +171,8 @@ def draw_hedges(data: Data, stem: Path) -> None:
             label=budget_text(tail.budget),
             **HEDGE_STYLES[tail.budget],
         )
-    set_up_percentiles(left)
-    left.set_ylim(1, 300)
-    left.set_ylabel("latency (ms, log scale)")
+    percentile_axis(left)
+    latency_axis(left, "latency", (1, 300))
     right.axvspan(hedges.from_s, hedges.to_s, color="#eeeeee", linewidth=0)
     for storm in hedges.storms:
         right.plot(
@@ -217,22 +181,16 @@ def draw_hedges(data: Data, stem: Path) -> None:
             label=budget_text(storm.budget),
             **HEDGE_STYLES[storm.budget],
         )
-    right.set_xlim(0, len(hedges.storms[0].medians))
-    right.set_yscale("log")
-    right.yaxis.set_major_formatter(ms_tick)
-    right.set_ylim(1, 30000)
-    right.set_xlabel(
-        "start of the read (s); all replicas are slow in the shaded period"
-    )
-    right.set_ylabel("median latency (ms, log scale)")
+    label = "start of the read (s); all replicas are slow in the shaded period"
+    set_up_axis(right, "x", label, (0, len(hedges.storms[0].medians)))
+    latency_axis(right, "median latency", (1, 30000))
     for axes in (left, right):
         axes.legend(loc="upper left", fontsize=9)
-    save(figure, stem)
-    pyplot.close(figure)
+    return figure
 
 
 def draw_comparison(
-    axes: Any, percentiles: list[tuple[int, int, int]], names: tuple[str, str]
+    axes: Axes, percentiles: list[tuple[int, int, int]], names: tuple[str, str]
 ) -> None:
     """Plots the percentiles with a technique in blue, and without it in grey."""
     for column, name, style in (
@@ -245,57 +203,40 @@ def draw_comparison(
             label=name,
             **style,
         )
-    set_up_percentiles(axes)
+    percentile_axis(axes)
     axes.legend(loc="upper left", fontsize=9)
 
 
-def draw_coordination(data: Data, stem: Path) -> None:
-    from matplotlib import pyplot
-
-    figure, both = pyplot.subplots(
-        1, 2, figsize=(10, 4.4), sharey=True, constrained_layout=True
-    )
+def draw_coordination(data: Data) -> Figure:
+    figure, both = subplots((10, 4.4), columns=2, sharey=True)
     for axes, (name, comparison) in zip(both, data.ways.items()):
         draw_comparison(
             axes, comparison.percentiles, ("client-driven", "through a load balancer")
         )
         axes.set_title(name, fontsize=10)
-    both[0].set_ylim(0.5, 200)
-    both[0].set_ylabel("latency (ms, log scale)")
-    save(figure, stem)
-    pyplot.close(figure)
+    latency_axis(both[0], "latency", (0.5, 200))
+    return figure
 
 
-def draw_writes(data: Data, stem: Path) -> None:
-    from matplotlib import pyplot
-
-    figure, (left, right) = pyplot.subplots(
-        1, 2, figsize=(10, 4.4), constrained_layout=True
-    )
+def draw_writes(data: Data) -> Figure:
+    figure, (left, right) = subplots((10, 4.4), columns=2)
     writes = data.writes
     draw_comparison(left, writes.percentiles, ("buffered", "unbuffered"))
-    left.set_ylim(0.5, 200)
-    left.set_ylabel("put latency (ms, log scale)")
+    latency_axis(left, "put latency", (0.5, 200))
     right.plot(
         [i * writes.every_us / 1e6 for i in range(len(writes.at_risk))],
         writes.at_risk,
         color=SERVICE,
         lw=1,
     )
-    right.set_xlim(0, len(writes.at_risk) * writes.every_us / 1e6)
-    right.set_ylim(0, None)
-    right.set_xlabel("time of the crash (s)")
-    right.set_ylabel("objects lost by one replica")
-    save(figure, stem)
-    pyplot.close(figure)
+    duration_s = len(writes.at_risk) * writes.every_us / 1e6
+    set_up_axis(right, "x", "time of the crash (s)", (0, duration_s))
+    set_up_axis(right, "y", "objects lost by one replica", (0, None))
+    return figure
 
 
-def draw_repair(data: Data, stem: Path) -> None:
-    from matplotlib import pyplot
-
-    figure, (left, right) = pyplot.subplots(
-        1, 2, figsize=(10, 4.4), constrained_layout=True
-    )
+def draw_repair(data: Data) -> Figure:
+    figure, (left, right) = subplots((10, 4.4), columns=2)
     repair = data.repair
     period_s = repair.period_us / 1e6
     for name, run, style in (
@@ -306,27 +247,16 @@ def draw_repair(data: Data, stem: Path) -> None:
         left.plot(at, [us / 1000 for us in run.us], label=name, **style)
         right.plot(at, [begun / repair.slices for begun in run.begun], **style)
     left.axhline(repair.promise_us / 1000, color="#888888", lw=1, ls=":")
-    left.set_yscale("log")
-    left.set_ylim(0.2, 1000)
-    left.yaxis.set_major_formatter(ms_tick)
-    left.set_ylabel("99th percentile (ms, log scale)")
+    latency_axis(left, "99th percentile", (0.2, 1000))
     left.legend(loc="upper right", fontsize=9)
-    right.set_ylim(0, 1.05)
-    right.yaxis.set_major_formatter(percent)
-    right.set_ylabel("repair slices started")
+    set_up_axis(right, "y", "repair slices started", (0, 1.05), ticks=percent)
     for axes in (left, right):
-        axes.set_xlim(0, period_s * len(repair.all.us))
-        axes.set_xlabel("time (s)")
-    save(figure, stem)
-    pyplot.close(figure)
+        set_up_axis(axes, "x", "time (s)", (0, period_s * len(repair.all.us)))
+    return figure
 
 
-def draw_pages(data: Data, stem: Path) -> None:
-    from matplotlib import pyplot
-
-    figure, (left, right) = pyplot.subplots(
-        1, 2, figsize=(10, 4.9), constrained_layout=True
-    )
+def draw_pages(data: Data) -> Figure:
+    figure, (left, right) = subplots((10, 4.9), columns=2)
     pages = data.pages
     calls = [p.calls for p in pages.curve]
     numbers = [drawn.calls for _, drawn in pages.points]
@@ -354,10 +284,7 @@ def draw_pages(data: Data, stem: Path) -> None:
             capsize=2,
         )
     left.axhline(pages.limit_us / 1000, color="#888888", lw=1, ls=":")
-    left.set_yscale("log")
-    left.set_ylim(1, 5000)
-    left.yaxis.set_major_formatter(ms_tick)
-    left.set_ylabel("page latency (ms, log scale)")
+    latency_axis(left, "page latency", (1, 5000))
     left.legend(loc="upper left", fontsize=9, ncol=3, columnspacing=1, handlelength=1.3)
     right.plot(calls, [p.over for p in pages.curve], color=LATENCY, label="fanout_over")
     right.plot(
@@ -370,35 +297,31 @@ def draw_pages(data: Data, stem: Path) -> None:
         linestyle="",
         label=f"{pages.drawn:,} simulated pages",
     )
-    right.set_yscale("log")
-    right.set_ylim(5e-4, 1.2)
-    right.yaxis.set_major_formatter(percent)
-    right.set_ylabel(f"pages slower than {ms_text(pages.limit_us)} (log scale)")
+    label = f"pages slower than {ms_text(pages.limit_us)} (log scale)"
+    set_up_axis(right, "y", label, (5e-4, 1.2), log=True, ticks=percent)
     right.legend(loc="upper left", fontsize=9)
     for axes in (left, right):
-        axes.set_xscale("log")
-        axes.xaxis.set_major_formatter(lambda n, _: f"{n:,.0f}")
-        axes.set_xlabel("calls per page (log scale)")
-    save(figure, stem)
-    pyplot.close(figure)
+        set_up_axis(axes, "x", "calls per page (log scale)", log=True, ticks=THOUSANDS)
+    return figure
 
 
 # ---- HTML page ----
 
 
-def verdict(problems: list[str], success_message: str, test: str) -> str:
+def check_verdict(problems: list[str], success_message: str, test: str) -> str:
     if not problems:
-        return f"<p class=verdict>{success_message}</p>"
+        return verdict(success_message, good=True)
     more = f" (and {len(problems) - 1} more)" if len(problems) > 1 else ""
-    return (
-        f"<p class='verdict off'>Check failed: {html.escape(problems[0])}{more}. Run "
-        f"{command_for('lab5', test)} for details.</p>"
+    return verdict(
+        f"Check failed: {html.escape(problems[0])}{more}. Run "
+        f"{command_for('lab5', test)} for details.",
+        good=False,
     )
 
 
 def load_verdict(data: Data) -> str:
     problems = check_load(data)
-    return verdict(
+    return check_verdict(
         ["; ".join(problems)] if problems else [],
         "The load generator reports the latency that clients experience: "
         f"<code>load_latency</code> is within {TOLERANCE:.0%} of the exact value at "
@@ -410,7 +333,7 @@ def load_verdict(data: Data) -> str:
 def histogram_verdict(data: Data) -> str:
     if not data.compared:
         return ""
-    return verdict(
+    return check_verdict(
         check_histograms(data),
         f"All {data.compared:,} histogram percentiles in these experiments were "
         f"within {data.error:.2%} of their exact values.",
@@ -419,50 +342,42 @@ def histogram_verdict(data: Data) -> str:
 
 
 def stall_table(data: Data) -> str:
-    rows = []
+    rows: list[Row] = []
     for p in map(data.percentile, TABLE_PERCENTILES):
-        mark = " class=far" if relative_error(p.latency, p.met) > TOLERANCE else ""
-        rows.append(
-            f"<tr><th scope=row>{share_text(p.per_million)}</th>"
-            f"<td>{p.met / 1000:.2f}</td><td{mark}>{p.latency / 1000:.2f}</td>"
-            f"<td>{p.service / 1000:.2f}</td><td>{p.closed / 1000:.2f}</td></tr>"
+        is_far = relative_error(p.latency, p.met) > TOLERANCE
+        latency = Cell(f"{p.latency / 1000:.2f}", highlighted=is_far)
+        met, service, closed = (
+            f"{us / 1000:.2f}" for us in (p.met, p.service, p.closed)
         )
-    return "\n".join(rows)
+        rows.append([share_text(p.per_million), met, latency, service, closed])
+    return table_body(rows)
 
 
 def page_table(data: Data) -> str:
     rows = []
     for predicted, drawn in data.pages.points:
-        cells = "".join(
-            f"<td>{us / 1000:.1f}</td><td class=paper>{met / 1000:.1f}</td>"
-            for us, (_, met, _) in zip(predicted.us, drawn.us)
-        )
-        rows.append(
-            f"<tr><th scope=row>{predicted.calls:,}</th>{cells}"
-            f"<td>{predicted.over:.2%}</td><td class=paper>{drawn.over:.2%}</td>"
-            f"<td>{predicted.budget:,}</td></tr>"
-        )
-    return "\n".join(rows)
+        row: list[str | Cell] = [f"{predicted.calls:,}"]
+        for us, (_, met, _) in zip(predicted.us, drawn.us):
+            row += [f"{us / 1000:.1f}", Cell(f"{met / 1000:.1f}", muted=True)]
+        row += [f"{predicted.over:.2%}", Cell(f"{drawn.over:.2%}", muted=True)]
+        rows.append([*row, f"{predicted.budget:,}"])
+    return table_body(rows)
 
 
 def way_table(data: Data) -> str:
     """Returns table rows with the measured latencies next to Table 2 of the paper. In
     each pair, the server-driven value comes first."""
-    paper = {"gets": ((68.9, 30.4), (3.9, 1.55)), "puts": ((68.5, 30.4), (4.02, 1.9))}
-    rows = []
+    rows: list[Row] = []
     for name, comparison in data.ways.items():
-        client, server = comparison.at(999000)
-        ours = ((server, client), (comparison.means[1], comparison.means[0]))
-        for what, (slow, fast), (old, new) in zip(
-            ("99.9&nbsp;%", "mean"), ours, paper[name]
+        for what, (fast, slow), (old, new) in (
+            ("99.9&nbsp;%", comparison.at(999000), TABLE_2[name, "99.9th percentile"]),
+            ("mean", comparison.means, TABLE_2[name, "mean"]),
         ):
-            rows.append(
-                f"<tr><th scope=row>{name}, {what}</th><td>{slow / 1000:.2f}</td>"
-                f"<td>{fast / 1000:.2f}</td><td>{slow / fast:.1f}</td>"
-                f"<td class=paper>{old}</td><td class=paper>{new}</td>"
-                f"<td class=paper>{old / new:.1f}</td></tr>"
-            )
-    return "\n".join(rows)
+            ours = [f"{slow / 1000:.2f}", f"{fast / 1000:.2f}", f"{slow / fast:.1f}"]
+            paper = [str(old), str(new), f"{old / new:.1f}"]
+            muted = [Cell(text, muted=True) for text in paper]
+            rows.append([f"{name}, {what}", *ours, *muted])
+    return table_body(rows)
 
 
 # ---- Template values for each section ----
@@ -487,7 +402,7 @@ def stall_values(data: Data) -> dict[str, object]:
 
 def store_values(data: Data) -> dict[str, object]:
     return {
-        "store_verdict": verdict(
+        "store_verdict": check_verdict(
             check_merging(data),
             "The merged histogram gives the true percentile of all requests.",
             "HistogramMerge*",
@@ -500,7 +415,7 @@ def store_values(data: Data) -> dict[str, object]:
 def coordination_values(data: Data) -> dict[str, object]:
     client, server = data.ways["gets"].at(999000)
     return {
-        "way_verdict": verdict(
+        "way_verdict": check_verdict(
             check_coordination(data),
             "Compared with a load balancer, <code>client.c</code> reduces the "
             f"99.9th percentile of gets by a factor of {server / client:.1f}. The "
@@ -514,7 +429,7 @@ def coordination_values(data: Data) -> dict[str, object]:
 def hedge_values(data: Data) -> dict[str, object]:
     hedges = data.hedges
     return {
-        "hedge_verdict": verdict(
+        "hedge_verdict": check_verdict(
             check_hedging(data),
             "<code>hedge.c</code> reduces the 99.9th percentile by a factor of "
             f"{hedges.gain:.1f}, at the cost of "
@@ -535,7 +450,7 @@ def write_values(data: Data) -> dict[str, object]:
     writes = data.writes
     with_buffer, without_buffer = writes.at(999000)
     return {
-        "write_verdict": verdict(
+        "write_verdict": check_verdict(
             check_buffering(data),
             "Write buffering reduces the 99.9th percentile of puts by a "
             f"factor of {without_buffer / with_buffer:.0f}.",
@@ -549,7 +464,7 @@ def write_values(data: Data) -> dict[str, object]:
 def repair_values(data: Data) -> dict[str, object]:
     repair = data.repair
     return {
-        "repair_verdict": verdict(
+        "repair_verdict": check_verdict(
             check_admission(data),
             "With admission control, the repair finishes in "
             f"{(repair.admitted.done_us - repair.from_us) / 1e6:.1f} s. For "
@@ -566,7 +481,7 @@ def repair_values(data: Data) -> dict[str, object]:
 
 def fanout_values(data: Data) -> dict[str, object]:
     return {
-        "page_verdict": verdict(
+        "page_verdict": check_verdict(
             check_fanout(data),
             "The predictions of <code>fanout.c</code> match the simulated pages, "
             "within the sampling error.",
@@ -593,7 +508,6 @@ EXPERIMENTS = (
 FIGURES = Figures(
     lab="lab5",
     description="Plot the tail latency experiments with your code.",
-    program_help="path to lab5-figures",
     count_option="pages",
     count_help="pages to simulate for each number of calls",
     check_count=CHECK_PAGES,

@@ -1,0 +1,41 @@
+"""Runs a measurement program, which is linked with a student's code."""
+
+from __future__ import annotations
+
+import subprocess
+from pathlib import Path
+
+
+class FiguresError(Exception):
+    """An error whose message is shown to the user."""
+
+
+class ReportedFailure(SystemExit):
+    """The measurement program exited with status 1 and has already reported why, for
+    example that a function is not implemented."""
+
+
+def run_program(program: Path, arguments: list[str], test: str) -> str:
+    """Runs a program that is linked with student code, and returns its stdout.
+
+    The program inherits our stderr for progress and error messages. `test` is the make
+    target to suggest if the program crashes.
+    """
+    argv = [str(program.resolve()), *arguments]
+    try:
+        result = subprocess.run(argv, stdout=subprocess.PIPE, check=False)
+    except OSError as error:
+        raise FiguresError(f"cannot run {program}: {error.strerror}") from error
+    if result.returncode == 1:
+        raise ReportedFailure(1)
+    if result.returncode < 0:
+        raise FiguresError(
+            f"your code was killed by signal {-result.returncode} during the "
+            f"measurement; run make {test} to find the cause"
+        )
+    if result.returncode != 0:
+        raise FiguresError(
+            f"{program} exited with status {result.returncode}, possibly because of "
+            f"your code; run make {test} to find the cause"
+        )
+    return result.stdout.decode("utf-8", "replace")
