@@ -4,25 +4,15 @@
  * stands for a NULL pointer. Replies use these flags:
  * - created: the function returned a non-NULL ring.
  * - untouched: the function did not write to its output. */
-#include "arguments.h"
 #include "calls_node.h"
 #include "dynamo/ring.h"
+#include "handles.h"
 #include "null_arguments.h"
 #include "store.h"
 
 enum { LIST_MAX = 4096 /* maximum length of a preference list */ };
 
-static struct ring *rings[SLOTS];
-
-static struct ring **ring_slot(struct reader *in)
-{
-    return &rings[read_slot(in)];
-}
-
-static struct ring *read_ring(struct reader *in)
-{
-    return read_nil(in) ? NULL : *ring_slot(in);
-}
+DEFINE_HANDLES(static, ring)
 
 static struct position read_position(struct reader *in)
 {
@@ -56,21 +46,18 @@ static void write_position(struct writer *out, struct position position)
 /* ring_position(key) -> [hi, lo] */
 static void call_position(struct reader *in, struct writer *out)
 {
-    struct slice key = read_bytes(in);
-    uint8_t *copy = alloc_marked(key.size);
+    struct slice key = read_copy(in);
 
-    if (key.size > 0)
-        memcpy(copy, key.data, key.size);
     write_array(out, 2);
-    write_position(out, ring_position((struct slice){copy, key.size}));
-    free(copy);
+    write_position(out, ring_position(key));
+    free_copy(key);
 }
 
 /* ring_token(seed, node, index) -> [hi, lo] */
 static void call_token(struct reader *in, struct writer *out)
 {
     uint64_t seed = read_uint(in);
-    node_id node = (node_id)read_uint(in);
+    node_id node = read_node(in);
 
     write_array(out, 2);
     write_position(out, ring_token(seed, node, (uint32_t)read_uint(in)));
@@ -80,19 +67,13 @@ static void call_token(struct reader *in, struct writer *out)
  * `struct ring **` output. */
 static struct ring *sentinel_ring(void)
 {
-    return (struct ring *)&rings;
+    return (struct ring *)&all_ring;
 }
 
-static void answer_new_ring(struct ring **slot, struct ring *created, int code,
-                            struct writer *out)
+static void answer_new_ring(struct writer *out, struct place place, int code,
+                            struct ring *created)
 {
-    bool stored = created != sentinel_ring();
-
-    write_array(out, 2);
-    write_int(out, code);
-    write_bool(out, stored && created != NULL);
-    if (code == DYN_OK && slot != NULL && stored)
-        *slot = created;
+    answer_ring(out, place, code, created == sentinel_ring() ? NULL : created);
 }
 
 /* ring_open(ring, strategy, tokens, partitions, seed)
@@ -102,46 +83,30 @@ static void answer_new_ring(struct ring **slot, struct ring *created, int code,
  * pointer. */
 static void call_open(struct reader *in, struct writer *out)
 {
-    bool null_output = read_nil(in), null_config;
-    struct ring **slot = null_output ? NULL : ring_slot(in),
-                *created = sentinel_ring();
+    struct place place = read_destination(in);
+    struct ring *created = sentinel_ring();
     struct ring_config config;
+    bool null_config = read_nil(in);
     int code;
 
     memset(&config, 0, sizeof config);
-    null_config = read_nil(in);
     if (!null_config)
         config.strategy = (enum ring_strategy)read_uint(in);
     config.tokens = (uint32_t)read_uint(in);
     config.partitions = (uint32_t)read_uint(in);
     config.seed = read_uint(in);
-    code =
-        ring_open(null_output ? NULL : &created, null_config ? NULL : &config);
-    answer_new_ring(slot, created, code, out);
-}
-
-/* ring_close(ring) -> [] */
-static void call_close(struct reader *in, struct writer *out)
-{
-    if (read_nil(in)) {
-        ring_close(NULL);
-    } else {
-        struct ring **slot = ring_slot(in);
-
-        ring_close(*slot);
-        *slot = NULL;
-    }
-    write_array(out, 0);
+    code = ring_open(place.nowhere ? NULL : &created,
+                     null_config ? NULL : &config);
+    answer_new_ring(out, place, code, created);
 }
 
 /* ring_join(ring, node, weight) -> [code] */
 static void call_join(struct reader *in, struct writer *out)
 {
     struct ring *ring = read_ring(in);
-    node_id node = (node_id)read_uint(in);
+    node_id node = read_node(in);
 
-    write_array(out, 1);
-    write_int(out, ring_join(ring, node, (uint32_t)read_uint(in)));
+    answer_code(out, ring_join(ring, node, (uint32_t)read_uint(in)));
 }
 
 /* ring_join_at(ring, node, [hi, lo, ...], count) -> [code]
@@ -151,7 +116,7 @@ static void call_join(struct reader *in, struct writer *out)
 static void call_join_at(struct reader *in, struct writer *out)
 {
     struct ring *ring = read_ring(in);
-    node_id node = (node_id)read_uint(in);
+    node_id node = read_node(in);
     size_t given;
     struct position *tokens = read_positions(in, &given);
     uint64_t count = read_uint(in);
@@ -163,8 +128,7 @@ static void call_join_at(struct reader *in, struct writer *out)
         free(tokens);
         tokens = all;
     }
-    write_array(out, 1);
-    write_int(out, ring_join_at(ring, node, tokens, count));
+    answer_code(out, ring_join_at(ring, node, tokens, count));
     free(tokens);
 }
 
@@ -173,8 +137,7 @@ static void call_leave(struct reader *in, struct writer *out)
 {
     struct ring *ring = read_ring(in);
 
-    write_array(out, 1);
-    write_int(out, ring_leave(ring, (node_id)read_uint(in)));
+    answer_code(out, ring_leave(ring, read_node(in)));
 }
 
 /* ring_members(ring, capacity) -> [count, [node, ...]]
@@ -183,16 +146,10 @@ static void call_leave(struct reader *in, struct writer *out)
 static void call_members(struct reader *in, struct writer *out)
 {
     struct ring *ring = read_ring(in);
-    size_t capacity = read_uint(in), count, listed;
-    node_id *nodes =
-        capacity == 0 ? NULL : alloc_marked(capacity * sizeof *nodes);
+    size_t capacity;
+    node_id *nodes = read_output_array(in, sizeof *nodes, &capacity);
 
-    count = ring_members(ring, nodes, capacity);
-    listed = count < capacity ? count : capacity;
-    write_array(out, 2);
-    write_uint(out, count);
-    write_nodes(out, nodes, listed);
-    free(nodes);
+    answer_node_list(out, ring_members(ring, nodes, capacity), nodes, capacity);
 }
 
 /* ring_lookup(ring, hi, lo) -> [code, node, untouched] */
@@ -320,18 +277,14 @@ static void call_encode(struct reader *in, struct writer *out)
  * A nil ring passes a NULL output pointer. */
 static void call_decode(struct reader *in, struct writer *out)
 {
-    bool null_output = read_nil(in);
-    struct ring **slot = null_output ? NULL : ring_slot(in),
-                *created = sentinel_ring();
-    struct slice bytes = read_bytes(in);
-    uint8_t *copy = alloc_marked(bytes.size);
-    int code;
+    struct place place = read_destination(in);
+    struct ring *created = sentinel_ring();
+    struct slice bytes = read_copy(in);
+    int code =
+        ring_decode(place.nowhere ? NULL : &created, bytes.data, bytes.size);
 
-    if (bytes.size > 0)
-        memcpy(copy, bytes.data, bytes.size);
-    code = ring_decode(null_output ? NULL : &created, copy, bytes.size);
-    answer_new_ring(slot, created, code, out);
-    free(copy);
+    answer_new_ring(out, place, code, created);
+    free_copy(bytes);
 }
 
 /* ring_shares(ring, n, capacity) -> [code, [share, ...], untouched]
@@ -361,8 +314,7 @@ static void call_metadata(struct reader *in, struct writer *out)
 {
     struct ring *ring = read_ring(in);
 
-    write_array(out, 1);
-    write_uint(out, ring_metadata(ring));
+    answer_uint(out, ring_metadata(ring));
 }
 
 /* ring_moved(before, after, n, [hi, lo, ...])
@@ -437,7 +389,7 @@ static const struct call ring_calls[] = {
     {"ring_position", 1, call_position},
     {"ring_token", 3, call_token},
     {"ring_open", 5, call_open},
-    {"ring_close", 1, call_close},
+    {"ring_close", 1, call_ring_close},
     {"ring_join", 3, call_join},
     {"ring_join_at", 4, call_join_at},
     {"ring_leave", 2, call_leave},

@@ -17,9 +17,9 @@ static struct register_reply *read_replies(struct reader *in, size_t *count)
         struct slice value;
         uint8_t *copy;
 
-        replies[i].from = (node_id)read_uint(in);
+        replies[i].from = read_node(in);
         replies[i].version.counter = read_uint(in);
-        replies[i].version.writer = (node_id)read_uint(in);
+        replies[i].version.writer = read_node(in);
         value = read_bytes(in);
         copy = value.size == 0 ? NULL : alloc_marked(value.size);
         if (value.size > 0)

@@ -25,20 +25,12 @@ static void call_open(struct reader *in, struct writer *out)
     struct quorum *const sentinel = (struct quorum *)&votes;
     struct quorum **slot = null_output ? NULL : vote_slot(in),
                   *created = sentinel;
-    node_id *nodes = NULL;
-    size_t count;
-    int code;
-
-    if (!read_nil(in)) {
-        uint32_t given = read_array(in);
-
-        nodes = alloc_marked(given * sizeof *nodes);
-        for (uint32_t i = 0; i < given; i++)
-            nodes[i] = (node_id)read_uint(in);
-    }
-    count = read_uint(in);
-    code =
+    size_t given;
+    node_id *nodes = read_words(in, &given);
+    size_t count = read_uint(in);
+    int code =
         quorum_open(null_output ? NULL : &created, nodes, count, read_uint(in));
+
     free(nodes);
     write_array(out, 3);
     write_int(out, code);
@@ -66,17 +58,15 @@ static void call_close(struct reader *in, struct writer *out)
 static void call_vote(struct reader *in, struct writer *out)
 {
     struct quorum *quorum = read_vote(in);
-    node_id node = (node_id)read_uint(in);
+    node_id node = read_node(in);
 
-    write_array(out, 1);
-    write_int(out, quorum_vote(quorum, node, read_uint(in) != 0));
+    answer_code(out, quorum_vote(quorum, node, read_uint(in) != 0));
 }
 
 /* quorum_decision(vote) -> [decision, or a code] */
 static void call_decision(struct reader *in, struct writer *out)
 {
-    write_array(out, 1);
-    write_int(out, quorum_decision(read_vote(in)));
+    answer_code(out, quorum_decision(read_vote(in)));
 }
 
 /* quorum_count(vote, yes: 0 or 1) -> [count] */
@@ -84,8 +74,7 @@ static void call_count(struct reader *in, struct writer *out)
 {
     struct quorum *quorum = read_vote(in);
 
-    write_array(out, 1);
-    write_uint(out, quorum_count(quorum, read_uint(in) != 0));
+    answer_uint(out, quorum_count(quorum, read_uint(in) != 0));
 }
 
 /* quorum_silent(vote, capacity) -> [count, [node, ...]]
@@ -95,20 +84,11 @@ static void call_count(struct reader *in, struct writer *out)
 static void call_silent(struct reader *in, struct writer *out)
 {
     struct quorum *quorum = read_vote(in);
-    bool null_output = read_nil(in);
-    size_t capacity = null_output ? 1 : read_uint(in), count, listed;
-    node_id *nodes = null_output || capacity == 0
-                         ? NULL
-                         : alloc_marked(capacity * sizeof *nodes);
+    size_t capacity;
+    node_id *nodes = read_output_array(in, sizeof *nodes, &capacity);
 
-    count = quorum_silent(quorum, nodes, capacity);
-    listed = nodes == NULL ? 0 : count < capacity ? count : capacity;
-    write_array(out, 2);
-    write_uint(out, count);
-    write_array(out, (uint32_t)listed);
-    for (size_t i = 0; i < listed; i++)
-        write_uint(out, nodes[i]);
-    free(nodes);
+    answer_node_list(out, quorum_silent(quorum, nodes, capacity), nodes,
+                     capacity);
 }
 
 /* Writes a bool as its raw byte, because reading an uninitialized bool would be

@@ -29,8 +29,7 @@ static void call_cart_remove(struct reader *in, struct writer *out)
 /* cart_count(cart) -> [count] */
 static void call_cart_count(struct reader *in, struct writer *out)
 {
-    write_array(out, 1);
-    write_uint(out, cart_count(read_cart(in)));
+    answer_uint(out, cart_count(read_cart(in)));
 }
 
 /* cart_at(cart, index, null_item, null_count) -> [code, item, count,
@@ -93,10 +92,8 @@ static void call_cart_resurfacing(struct reader *in, struct writer *out)
     size_t listed = 0;
     int code;
 
-    if (!read_nil(in)) {
-        (void)read_uint(in);
+    if (!read_null_request(in))
         history = alloc_marked(sizeof *history);
-    }
     code = cart_resurfacing(history);
     if (code == DYN_OK && history != NULL)
         listed =

@@ -12,7 +12,7 @@ static void call_dvv_put(struct reader *in, struct writer *out)
 {
     struct dvv *set = read_dvv(in);
     const struct vclock *context = read_vclock(in);
-    node_id node = (node_id)read_uint(in);
+    node_id node = read_node(in);
     uint64_t time_ms = read_uint(in);
     struct slice value = read_copy(in);
 
@@ -31,8 +31,7 @@ static void call_dvv_merge(struct reader *in, struct writer *out)
 /* dvv_count(set) -> [count] */
 static void call_dvv_count(struct reader *in, struct writer *out)
 {
-    write_array(out, 1);
-    write_uint(out, dvv_count(read_dvv(in)));
+    answer_uint(out, dvv_count(read_dvv(in)));
 }
 
 /* dvv_at(set, index, null_dot, null_value)

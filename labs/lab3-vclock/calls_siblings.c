@@ -29,8 +29,7 @@ static void call_siblings_merge(struct reader *in, struct writer *out)
 /* siblings_count(set) -> [count] */
 static void call_siblings_count(struct reader *in, struct writer *out)
 {
-    write_array(out, 1);
-    write_uint(out, siblings_count(read_siblings(in)));
+    answer_uint(out, siblings_count(read_siblings(in)));
 }
 
 /* siblings_at(set, index, null_clock, null_value)
@@ -69,7 +68,7 @@ static void call_siblings_put(struct reader *in, struct writer *out)
 {
     struct siblings *set = read_siblings(in);
     const struct vclock *context = read_vclock(in);
-    node_id node = (node_id)read_uint(in);
+    node_id node = read_node(in);
     uint64_t time_ms = read_uint(in);
     struct slice value = read_copy(in);
 

@@ -48,7 +48,7 @@ static void call_clock_copy(struct reader *in, struct writer *out)
 static void call_clock_raise(struct reader *in, struct writer *out)
 {
     struct vclock *clock = read_vclock(in);
-    node_id node = (node_id)read_uint(in);
+    node_id node = read_node(in);
     uint64_t counter = read_uint(in);
 
     answer_code(out, vclock_raise(clock, node, counter, read_uint(in)));
@@ -58,7 +58,7 @@ static void call_clock_raise(struct reader *in, struct writer *out)
 static void call_clock_increment(struct reader *in, struct writer *out)
 {
     struct vclock *clock = read_vclock(in);
-    node_id node = (node_id)read_uint(in);
+    node_id node = read_node(in);
 
     answer_code(out, vclock_increment(clock, node, read_uint(in)));
 }
@@ -68,8 +68,7 @@ static void call_clock_counter(struct reader *in, struct writer *out)
 {
     struct vclock *clock = read_vclock(in);
 
-    write_array(out, 1);
-    write_uint(out, vclock_counter(clock, (node_id)read_uint(in)));
+    answer_uint(out, vclock_counter(clock, read_node(in)));
 }
 
 /* vclock_pairs(clock, capacity)
@@ -80,15 +79,10 @@ static void call_clock_counter(struct reader *in, struct writer *out)
 static void call_clock_pairs(struct reader *in, struct writer *out)
 {
     const struct vclock *clock = read_vclock(in);
-    struct vclock_pair *pairs = NULL;
-    size_t capacity = 1, count, listed = 0;
+    size_t capacity, listed = 0;
+    struct vclock_pair *pairs = read_output_array(in, sizeof *pairs, &capacity);
+    size_t count = vclock_pairs(clock, pairs, capacity);
 
-    if (!read_nil(in)) {
-        capacity = read_uint(in);
-        if (capacity > 0)
-            pairs = alloc_marked(capacity * sizeof *pairs);
-    }
-    count = vclock_pairs(clock, pairs, capacity);
     if (pairs != NULL)
         listed = count < capacity ? count : capacity;
     write_array(out, 2);
@@ -132,10 +126,8 @@ static void answer_history(struct reader *in, struct writer *out,
     size_t listed = 0;
     int code;
 
-    if (!read_nil(in)) {
-        (void)read_uint(in);
+    if (!read_null_request(in))
         history = alloc_marked(sizeof *history);
-    }
     code = build(history, read_uint(in));
     if (code == DYN_OK && history != NULL)
         listed = history->count < VCLOCK_WRITES_MAX ? history->count

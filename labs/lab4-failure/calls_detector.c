@@ -1,6 +1,7 @@
 /* calls_detector.c: host call handlers for detector.h. */
 #include "dynamo/detector.h"
 #include "handles.h"
+#include "out_parameters.h"
 
 DEFINE_HANDLES(static, detector)
 
@@ -11,11 +12,9 @@ static void call_detector_open(struct reader *in, struct writer *out)
     struct place place = read_destination(in);
     struct detector_config config;
     struct detector *created = NULL;
-    bool null_config = read_nil(in);
+    bool null_config = read_null_request(in);
     int code;
 
-    if (!null_config)
-        (void)read_uint(in);
     config.patience_ms = (uint32_t)read_uint(in);
     config.probe_ms = (uint32_t)read_uint(in);
     config.probe_most_ms = (uint32_t)read_uint(in);
@@ -74,9 +73,7 @@ static void call_detector_due(struct reader *in, struct writer *out)
     write_array(out, 4);
     write_int(out, code);
     write_uint(out, counted ? *count : 0);
-    write_array(out, (uint32_t)listed);
-    for (size_t i = 0; i < listed; i++)
-        write_uint(out, nodes[i]);
+    write_nodes(out, nodes, listed);
     write_bool(out, !counted);
     free(count);
     free(nodes);
@@ -86,19 +83,10 @@ static void call_detector_due(struct reader *in, struct writer *out)
 static void call_detector_next(struct reader *in, struct writer *out)
 {
     struct detector *detector = read_detector(in);
-    uint64_t *at_ms = alloc_marked(sizeof *at_ms);
-    bool null = read_nil(in), untouched;
-    int code;
+    struct result at = read_result(in, sizeof(uint64_t));
+    int code = detector_next(detector, place_of(at));
 
-    if (!null)
-        (void)read_uint(in);
-    code = detector_next(detector, null ? NULL : at_ms);
-    untouched = is_still_marked(at_ms, sizeof *at_ms);
-    write_array(out, 3);
-    write_int(out, code);
-    write_uint(out, untouched ? 0 : *at_ms);
-    write_bool(out, untouched);
-    free(at_ms);
+    answer_one(out, code, at, answer_us);
 }
 
 const struct call detector_calls[] = {

@@ -1,6 +1,7 @@
 /* calls_merkle.c: host call handlers for merkle.h. */
 #include "dynamo/merkle.h"
 #include "handles.h"
+#include "out_parameters.h"
 
 #include <stdio.h>
 
@@ -66,8 +67,7 @@ static void call_merkle_remove(struct reader *in, struct writer *out)
 /* merkle_count(tree) -> [count] */
 static void call_merkle_count(struct reader *in, struct writer *out)
 {
-    write_array(out, 1);
-    write_uint(out, merkle_count(read_merkle(in)));
+    answer_uint(out, merkle_count(read_merkle(in)));
 }
 
 /* Reads a tree node as (depth, path). Returns NULL if the depth is nil. */
@@ -91,18 +91,10 @@ static void call_merkle_hash(struct reader *in, struct writer *out)
 {
     struct merkle *tree = read_merkle(in);
     struct merkle_node at, *node = read_merkle_node(in, &at);
-    struct digest *hash = alloc_marked(sizeof *hash);
-    bool null = read_nil(in);
-    int code;
+    struct result hash = read_result(in, sizeof(struct digest));
+    int code = merkle_hash(tree, node, place_of(hash));
 
-    if (!null)
-        (void)read_uint(in);
-    code = merkle_hash(tree, node, null ? NULL : hash);
-    write_array(out, 3);
-    write_int(out, code);
-    write_bytes(out, hash->byte, sizeof hash->byte);
-    write_bool(out, is_still_marked(hash, sizeof *hash));
-    free(hash);
+    answer_one(out, code, hash, answer_raw_bytes);
 }
 
 /* merkle_describe(tree, depth, path, capacity or nil, null_length)
@@ -127,11 +119,9 @@ static void call_merkle_compare(struct reader *in, struct writer *out)
     struct slice bytes = read_copy(in);
     struct merkle_difference *difference = alloc_marked(sizeof *difference);
     size_t nodes = 0, keys = 0;
-    bool null = read_nil(in), untouched;
+    bool null = read_null_request(in), untouched;
     int code;
 
-    if (!null)
-        (void)read_uint(in);
     code = merkle_compare(tree, node, bytes.data, bytes.size,
                           null ? NULL : difference);
     untouched = is_still_marked(difference, sizeof *difference);

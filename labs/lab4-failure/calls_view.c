@@ -2,6 +2,7 @@
 #include "dynamo/view.h"
 #include "handles.h"
 #include "heap.h"
+#include "out_parameters.h"
 
 DEFINE_HANDLES(static, view)
 DEFINE_OPEN_CALL(view)
@@ -33,24 +34,14 @@ static void call_view_merge(struct reader *in, struct writer *out)
     answer_code(out, view_merge(into, read_view(in)));
 }
 
-/* Reads a capacity and allocates an output array of `size`-byte elements. For
- * nil, returns NULL and sets the capacity to 1. */
-static void *read_results(struct reader *in, size_t size, size_t *capacity)
-{
-    *capacity = 1;
-    if (read_nil(in))
-        return NULL;
-    *capacity = read_uint(in);
-    return *capacity > 0 ? alloc_marked(*capacity * size) : NULL;
-}
-
 /* view_changes(view, capacity)
  *     -> [count, [stamp, by, node, kind, weight, ...]] */
 static void call_view_changes(struct reader *in, struct writer *out)
 {
     struct view *view = read_view(in);
     size_t capacity, count, listed = 0;
-    struct view_change *changes = read_results(in, sizeof *changes, &capacity);
+    struct view_change *changes =
+        read_output_array(in, sizeof *changes, &capacity);
 
     count = view_changes(view, changes, capacity);
     if (changes != NULL)
@@ -72,34 +63,20 @@ static void call_view_changes(struct reader *in, struct writer *out)
 static void call_view_members(struct reader *in, struct writer *out)
 {
     struct view *view = read_view(in);
-    size_t capacity, count, listed = 0;
-    node_id *members = read_results(in, sizeof *members, &capacity);
+    size_t capacity;
+    node_id *nodes = read_output_array(in, sizeof *nodes, &capacity);
 
-    count = view_members(view, members, capacity);
-    if (members != NULL)
-        listed = count < capacity ? count : capacity;
-    write_array(out, 2);
-    write_uint(out, count);
-    write_nodes(out, members, listed);
-    free(members);
+    answer_node_list(out, view_members(view, nodes, capacity), nodes, capacity);
 }
 
 /* view_hash(view, hash: nil or 0) -> [code, hash, untouched] */
 static void call_view_hash(struct reader *in, struct writer *out)
 {
     struct view *view = read_view(in);
-    struct digest *hash = alloc_marked(sizeof *hash);
-    bool null = read_nil(in);
-    int code;
+    struct result hash = read_result(in, sizeof(struct digest));
+    int code = view_hash(view, place_of(hash));
 
-    if (!null)
-        (void)read_uint(in);
-    code = view_hash(view, null ? NULL : hash);
-    write_array(out, 3);
-    write_int(out, code);
-    write_bytes(out, hash->byte, sizeof hash->byte);
-    write_bool(out, is_still_marked(hash, sizeof *hash));
-    free(hash);
+    answer_one(out, code, hash, answer_raw_bytes);
 }
 
 /* ---- The ring built from a view, and a reference ring for comparison ---- */
@@ -161,12 +138,10 @@ static void call_view_ring(struct reader *in, struct writer *out)
     struct view *view = read_view(in);
     struct ring_config storage, *config;
     struct ring *created = NULL;
-    bool null_output = read_nil(in);
+    bool null_output = read_null_request(in);
     uint64_t allocations;
     int code;
 
-    if (!null_output)
-        (void)read_uint(in);
     config = read_config(in, &storage);
     code = view_ring(view, config, null_output ? NULL : &created);
     /* Stop injecting allocation failures, since only view_ring is under

@@ -14,11 +14,9 @@ static void call_admission_open(struct reader *in, struct writer *out)
     struct place place = read_destination(in);
     struct admission_config config;
     struct admission *created = NULL;
-    bool null_config = read_nil(in);
+    bool null_config = read_null_request(in);
     int code;
 
-    if (!null_config)
-        (void)read_uint(in);
     memset(&config, 0, sizeof config);
     config.begin_us = read_uint(in);
     config.period_us = read_uint(in);

@@ -111,8 +111,7 @@ static void call_buffer_at_risk(struct reader *in, struct writer *out)
 {
     struct buffer *buffer = read_buffer(in);
 
-    write_array(out, 1);
-    write_uint(out, buffer_at_risk(buffer));
+    answer_uint(out, buffer_at_risk(buffer));
 }
 
 const struct call buffer_calls[] = {

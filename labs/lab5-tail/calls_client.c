@@ -14,12 +14,10 @@ static void call_client_open(struct reader *in, struct writer *out)
     struct place place = read_destination(in);
     struct client_config config;
     struct client *created = NULL;
-    bool is_null = read_nil(in);
+    bool is_null = read_null_request(in);
     uint32_t *seeds;
     int code;
 
-    if (!is_null)
-        (void)read_uint(in);
     memset(&config, 0, sizeof config);
     seeds = read_words(in, &config.seed_count);
     config.seeds = seeds;
@@ -62,10 +60,8 @@ static void call_client_learn(struct reader *in, struct writer *out)
     struct client_view view;
     uint32_t *nodes, *replicas;
     size_t replica_count;
-    bool is_null = read_nil(in);
+    bool is_null = read_null_request(in);
 
-    if (!is_null)
-        (void)read_uint(in);
     memset(&view, 0, sizeof view);
     view.stamp = read_uint(in);
     nodes = read_words(in, &view.count);
@@ -103,7 +99,6 @@ static void call_client_get(struct reader *in, struct writer *out)
     int code = client_get(client, partition, place_of(get), place_of(nodes),
                           place_of(count));
     const size_t *counted = count.room;
-    const uint32_t *node = nodes.room;
     size_t given = 0;
     const unsigned untouched = is_untouched(get) + is_untouched(count);
 
@@ -112,9 +107,7 @@ static void call_client_get(struct reader *in, struct writer *out)
     write_array(out, 4);
     write_int(out, code);
     answer_us(out, get);
-    write_array(out, (uint32_t)given);
-    for (size_t i = 0; i < given; i++)
-        write_uint(out, node[i]);
+    write_nodes(out, nodes.room, given);
     write_uint(out, untouched);
     free(nodes.room);
     free(count.room);

@@ -15,11 +15,9 @@ static void call_hedge_open(struct reader *in, struct writer *out)
     struct place place = read_destination(in);
     struct hedge_config config;
     struct hedge *created = NULL;
-    bool null_config = read_nil(in);
+    bool null_config = read_null_request(in);
     int code;
 
-    if (!null_config)
-        (void)read_uint(in);
     memset(&config, 0, sizeof config);
     config.per_million = (uint32_t)read_uint(in);
     config.first_us = read_uint(in);

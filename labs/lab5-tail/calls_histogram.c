@@ -28,10 +28,7 @@ void answer_times(struct writer *out, uint64_t slot,
 /* histogram_bucket(us) -> [bucket] */
 static void call_histogram_bucket(struct reader *in, struct writer *out)
 {
-    uint64_t us = read_uint(in);
-
-    write_array(out, 1);
-    write_uint(out, histogram_bucket(us));
+    answer_uint(out, histogram_bucket(read_uint(in)));
 }
 
 /* histogram_bounds(bucket, *min, *max) -> [code, min, max, both untouched] */
@@ -79,8 +76,7 @@ static void call_histogram_record_all(struct reader *in, struct writer *out)
 /* histogram_count(histogram) -> [requests] */
 static void call_histogram_count(struct reader *in, struct writer *out)
 {
-    write_array(out, 1);
-    write_uint(out, histogram_count(read_histogram(in)));
+    answer_uint(out, histogram_count(read_histogram(in)));
 }
 
 /* histogram_over(histogram, us) -> [requests] */
@@ -88,8 +84,7 @@ static void call_histogram_over(struct reader *in, struct writer *out)
 {
     struct histogram *histogram = read_histogram(in);
 
-    write_array(out, 1);
-    write_uint(out, histogram_over(histogram, read_uint(in)));
+    answer_uint(out, histogram_over(histogram, read_uint(in)));
 }
 
 /* histogram_percentile(histogram, per_million, *us) -> [code, us, untouched] */

@@ -15,11 +15,9 @@ static void call_load_open(struct reader *in, struct writer *out)
     struct place place = read_destination(in);
     struct load_config config;
     struct load *created = NULL;
-    bool null_config = read_nil(in);
+    bool null_config = read_null_request(in);
     int code;
 
-    if (!null_config)
-        (void)read_uint(in);
     memset(&config, 0, sizeof config);
     config.begin_us = read_uint(in);
     config.interval_us = read_uint(in);
@@ -67,8 +65,7 @@ static void call_load_late(struct reader *in, struct writer *out)
 {
     struct load *load = read_load(in);
 
-    write_array(out, 1);
-    write_uint(out, load_late(load, read_uint(in)));
+    answer_uint(out, load_late(load, read_uint(in)));
 }
 
 /* load_times(load, histogram, which) -> see answer_times

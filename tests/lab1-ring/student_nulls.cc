@@ -1,5 +1,6 @@
 #include "lab1-ring/student_nulls.h"
 
+#include "judge/api/null_calls.h"
 #include "judge/calls/host_reply.h"
 #include "lab1-ring/ring_model.h"
 
@@ -106,9 +107,7 @@ void ExpectNullsRefused(Trial &t, bool partition_functions)
 
     for (const node_id node : {1, 2})
         t.ExpectCode(DYN_OK, ring.Join(node, 1), "ring_join");
-    t.Host().Call("ring_close(NULL)", "ring_close",
-                  nlohmann::json::array({nullptr}));
-    t.Host().Answered("done");
+    CloseNull(t, "ring");
     MakeCalls(t, ring, partition_functions);
 }
 

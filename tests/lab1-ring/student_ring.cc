@@ -27,7 +27,7 @@ void FailIfStub(Trial &t, Number result, const std::string &function)
 
 using nlohmann::json;
 
-json Flat(const std::vector<Position> &positions)
+CallArgument AsArgument(const std::vector<Position> &positions)
 {
     json flat = json::array();
 
@@ -35,21 +35,17 @@ json Flat(const std::vector<Position> &positions)
         flat.push_back(position.hi);
         flat.push_back(position.lo);
     }
-    return flat;
+    return {ShowList(positions, 40, [](const Position &p) { return Show(p); }),
+            flat};
 }
 
 // Formats a key or an encoded table as hex digits, such as "d41d8c".
 std::string ShowDigits(const std::string &bytes)
 {
-    std::string text;
-    char hex[4];
+    const std::string text = HexDigits(bytes.substr(0, 24));
 
-    for (size_t i = 0; i < bytes.size() && i < 24; i++) {
-        std::snprintf(hex, sizeof hex, "%02x", static_cast<uint8_t>(bytes[i]));
-        text += hex;
-    }
     if (bytes.size() > 24)
-        text += "... (" + std::to_string(bytes.size()) + " bytes)";
+        return text + "... (" + std::to_string(bytes.size()) + " bytes)";
     return text.empty() ? "(no bytes)" : text;
 }
 
@@ -120,37 +116,34 @@ std::string ShowDoubles(const std::vector<double> &numbers)
 }
 
 StudentRing::StudentRing(Trial &t, const ring_config &config)
-    : t_(&t), config_(config), handle_(t.NextHandle())
+    : StudentObject(t, "ring", "ring"), config_(config)
 {
     const std::string text = "ring_open(" + Name() + ", " + Show(config) + ")";
     const json &answer =
         t.Host().Call(text, "ring_open", OpenArguments(handle_, config));
-    const int code = AnswerCode(answer, 0);
 
-    t.Host().Answered(CodeText(code));
-    t.ExpectCode(DYN_OK, code, "ring_open with a valid configuration");
+    t.ExpectCode(DYN_OK, RecordCode(t, answer),
+                 "ring_open with a valid configuration");
     t.Expect(AnswerBool(answer, 1), "ring_open stores a ring in *ring",
              "DYN_OK, but *ring is still NULL");
     CloseAtEnd();
 }
 
 StudentRing::StudentRing(Trial &t, const std::string &bytes)
-    : t_(&t), config_(), handle_(t.NextHandle())
+    : StudentObject(t, "ring", "ring"), config_()
 {
-    const json &answer =
-        t.Host().Call("ring_decode(" + Name() + ", " + ShowDigits(bytes) + ")",
-                      "ring_decode", json::array({handle_, Binary(bytes)}));
-    const int code = AnswerCode(answer, 0);
+    const json &answer = Call("ring_decode({}, {})",
+                              {*this, {ShowDigits(bytes), Binary(bytes)}});
 
-    t.Host().Answered(CodeText(code));
-    t.ExpectCode(DYN_OK, code, "ring_decode of the output of ring_encode");
+    t.ExpectCode(DYN_OK, RecordCode(t, answer),
+                 "ring_decode of the output of ring_encode");
     t.Expect(AnswerBool(answer, 1), "ring_decode stores a ring in *ring",
              "DYN_OK, but *ring is still NULL");
     Decoded(bytes);
 }
 
 StudentRing::StudentRing(Trial &t, const std::string &bytes, int handle)
-    : t_(&t), config_(), handle_(handle)
+    : StudentObject(t, "ring", "ring", handle), config_()
 {
     Decoded(bytes);
 }
@@ -174,32 +167,9 @@ void StudentRing::Decoded(const std::string &bytes)
     CloseAtEnd();
 }
 
-void StudentRing::CloseAtEnd()
-{
-    open_ = std::make_shared<bool>(true);
-    t_->AtEnd([ring = *this]() mutable { ring.Close(); });
-}
-
-void StudentRing::Close()
-{
-    if (!*open_)
-        return;
-    *open_ = false;
-    t_->Host().Call("ring_close(" + Name() + ")", "ring_close",
-                    json::array({handle_}));
-    t_->Host().Answered("done");
-}
-
 int StudentRing::Join(node_id node, uint32_t weight)
 {
-    const json &answer = t_->Host().Call(
-        "ring_join(" + Name() + ", node " + std::to_string(node) + ", weight " +
-            std::to_string(weight) + ")",
-        "ring_join", json::array({handle_, node, weight}));
-    const int code = AnswerCode(answer, 0);
-
-    t_->Host().Answered(CodeText(code));
-    return code;
+    return Code("ring_join({}, node {}, weight {})", {*this, node, weight});
 }
 
 int StudentRing::JoinAt(node_id node, const std::vector<Position> &tokens)
@@ -210,35 +180,19 @@ int StudentRing::JoinAt(node_id node, const std::vector<Position> &tokens)
 int StudentRing::JoinAt(node_id node, const std::vector<Position> &tokens,
                         uint64_t count)
 {
-    const json &answer = t_->Host().Call(
-        "ring_join_at(" + Name() + ", node " + std::to_string(node) +
-            ", tokens at " +
-            ShowList(tokens, 40, [](const Position &p) { return Show(p); }) +
-            ", " + std::to_string(count) + ")",
-        "ring_join_at", json::array({handle_, node, Flat(tokens), count}));
-    const int code = AnswerCode(answer, 0);
-
-    t_->Host().Answered(CodeText(code));
-    return code;
+    return Code("ring_join_at({}, node {}, tokens at {}, {})",
+                {*this, node, AsArgument(tokens), count});
 }
 
 int StudentRing::Leave(node_id node)
 {
-    const json &answer = t_->Host().Call(
-        "ring_leave(" + Name() + ", node " + std::to_string(node) + ")",
-        "ring_leave", json::array({handle_, node}));
-    const int code = AnswerCode(answer, 0);
-
-    t_->Host().Answered(CodeText(code));
-    return code;
+    return Code("ring_leave({}, node {})", {*this, node});
 }
 
 uint64_t StudentRing::MemberCount(size_t capacity, Nodes *nodes)
 {
     const json &answer =
-        t_->Host().Call("ring_members(" + Name() + ", capacity " +
-                            std::to_string(capacity) + ")",
-                        "ring_members", json::array({handle_, capacity}));
+        Call("ring_members({}, capacity {})", {*this, capacity});
     const uint64_t count = AnswerUint(answer, 0);
 
     *nodes = AnswerNodes(answer, 1);
@@ -414,9 +368,7 @@ int StudentRing::Partition(Position at, uint32_t *partition)
 int StudentRing::Owner(uint32_t partition, node_id *node)
 {
     const json &answer =
-        t_->Host().Call("ring_owner(" + Name() + ", partition " +
-                            std::to_string(partition) + ")",
-                        "ring_owner", json::array({handle_, partition}));
+        Call("ring_owner({}, partition {})", {*this, partition});
     const int code = AnswerCode(answer, 0);
 
     *node = static_cast<node_id>(AnswerUint(answer, 1));
@@ -447,9 +399,7 @@ Nodes StudentRing::Owners()
 Encoded StudentRing::Encode(size_t capacity)
 {
     const json &answer =
-        t_->Host().Call("ring_encode(" + Name() + ", capacity " +
-                            std::to_string(capacity) + ")",
-                        "ring_encode", json::array({handle_, capacity}));
+        Call("ring_encode({}, capacity {})", {*this, capacity});
     Encoded encoded;
 
     encoded.code = AnswerCode(answer, 0);
@@ -487,9 +437,7 @@ std::string StudentRing::Encode()
 int StudentRing::Shares(size_t n, size_t capacity, std::vector<double> *shares)
 {
     const json &answer =
-        t_->Host().Call("ring_shares(" + Name() + ", n " + std::to_string(n) +
-                            ", capacity " + std::to_string(capacity) + ")",
-                        "ring_shares", json::array({handle_, n, capacity}));
+        Call("ring_shares({}, n {}, capacity {})", {*this, n, capacity});
     const int code = AnswerCode(answer, 0);
 
     *shares = AnswerDoubles(answer, 1);
@@ -500,12 +448,8 @@ int StudentRing::Shares(size_t n, size_t capacity, std::vector<double> *shares)
 
 uint64_t StudentRing::Metadata()
 {
-    const json &answer =
-        t_->Host().Call("ring_metadata(" + Name() + ")", "ring_metadata",
-                        json::array({handle_}));
-    const uint64_t entries = AnswerUint(answer, 0);
+    const uint64_t entries = Number("ring_metadata({})", {*this});
 
-    t_->Host().Answered(std::to_string(entries));
     FailIfStub(*t_, entries, "ring_metadata");
     return entries;
 }
@@ -514,11 +458,8 @@ int StudentRing::Moved(StudentRing &after, size_t n,
                        const std::vector<Position> &keys,
                        struct ring_moved *moved)
 {
-    const json &answer = t_->Host().Call(
-        "ring_moved(" + Name() + ", " + after.Name() + ", n " +
-            std::to_string(n) + ", keys at " +
-            ShowList(keys, 40, [](const Position &p) { return Show(p); }) + ")",
-        "ring_moved", json::array({handle_, after.handle_, n, Flat(keys)}));
+    const json &answer = Call("ring_moved({}, {}, n {}, keys at {})",
+                              {*this, after, n, AsArgument(keys)});
     const int code = AnswerCode(answer, 0);
 
     moved->keys = AnswerUint(answer, 1);
@@ -534,8 +475,7 @@ int StudentRing::Moved(StudentRing &after, size_t n,
 Position StudentPosition(Trial &t, const std::string &key)
 {
     const json &answer =
-        t.Host().Call("ring_position(" + ShowDigits(key) + ")", "ring_position",
-                      json::array({Binary(key)}));
+        CallStudent(t, "ring_position({})", {{ShowDigits(key), Binary(key)}});
     const Position seen = {AnswerUint(answer, 0), AnswerUint(answer, 1)};
 
     t.Host().Answered(Show(seen));
@@ -545,10 +485,9 @@ Position StudentPosition(Trial &t, const std::string &key)
 
 Position StudentToken(Trial &t, uint64_t seed, node_id node, uint32_t index)
 {
-    const json &answer = t.Host().Call(
-        "ring_token(seed " + Hex(seed) + ", node " + std::to_string(node) +
-            ", index " + std::to_string(index) + ")",
-        "ring_token", json::array({seed, node, index}));
+    const json &answer =
+        CallStudent(t, "ring_token(seed {}, node {}, index {})",
+                    {{Hex(seed), seed}, node, index});
     const Position seen = {AnswerUint(answer, 0), AnswerUint(answer, 1)};
 
     t.Host().Answered(Show(seen));
@@ -569,8 +508,7 @@ int StudentOpen(Trial &t, const ring_config &config)
     const int code = ParseCreateReply(t, answer, "ring_open", "*ring", nullptr);
 
     if (code == DYN_OK) {
-        t.Host().Call("ring_close(" + name + ")", "ring_close",
-                      json::array({handle}));
+        CallStudent(t, "ring_close({})", {{name, handle}});
         t.Host().Answered("done");
     }
     return code;
@@ -591,8 +529,7 @@ int StudentDecode(Trial &t, const std::string &bytes, const std::string &what)
 double StudentEfficiency(Trial &t, const std::vector<double> &loads)
 {
     const json &answer =
-        t.Host().Call("load_efficiency(" + ShowDoubles(loads) + ")",
-                      "load_efficiency", json::array({loads}));
+        CallStudent(t, "load_efficiency({})", {{ShowDoubles(loads), loads}});
     const double seen = AnswerDouble(answer, 0);
 
     t.Host().Answered(ShowNumber(seen));
@@ -603,10 +540,9 @@ double StudentEfficiency(Trial &t, const std::vector<double> &loads)
 double StudentImbalance(Trial &t, const std::vector<double> &loads,
                         double threshold)
 {
-    const json &answer =
-        t.Host().Call("load_imbalance(" + ShowDoubles(loads) + ", " +
-                          ShowNumber(threshold) + ")",
-                      "load_imbalance", json::array({loads, threshold}));
+    const json &answer = CallStudent(
+        t, "load_imbalance({}, {})",
+        {{ShowDoubles(loads), loads}, {ShowNumber(threshold), threshold}});
     const double seen = AnswerDouble(answer, 0);
 
     t.Host().Answered(ShowNumber(seen));

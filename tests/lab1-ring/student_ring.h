@@ -2,7 +2,6 @@
 // host process.
 #pragma once
 
-#include "judge/api/graded_test.h"
 #include "judge/api/student_object.h"
 #include "judge/support/contract.h"
 
@@ -37,7 +36,7 @@ std::string ShowDoubles(const std::vector<double> &numbers);
 // A ring in the host process. It is closed when the trial ends. Each method
 // calls the corresponding function in ring.h. Methods that return a result
 // instead of an error code fail the test unless the call returns DYN_OK.
-class StudentRing
+class StudentRing : public StudentObject
 {
   public:
     // Calls ring_open, which must succeed.
@@ -57,7 +56,6 @@ class StudentRing
     int JoinAt(node_id node, const std::vector<Position> &tokens,
                uint64_t count);
     int Leave(node_id node);
-    void Close();
 
     Nodes Members();
     void ExpectMembers(const Nodes &expected);
@@ -90,26 +88,14 @@ class StudentRing
     {
         return config_;
     }
-    int Handle() const
-    {
-        return handle_;
-    }
-    std::string Name() const
-    {
-        return "ring " + std::to_string(handle_);
-    }
 
   private:
     // Wraps a ring that has already been decoded.
     StudentRing(Trial &t, const std::string &bytes, int handle);
     void Decoded(const std::string &bytes);
-    void CloseAtEnd();
     void CheckStored(int code, bool untouched, const std::string &function);
 
-    Trial *t_;
     ring_config config_;
-    int handle_;
-    std::shared_ptr<bool> open_;
 };
 
 // The remaining proxies wrap calls that do not take a ring, or whose arguments

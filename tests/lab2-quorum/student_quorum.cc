@@ -15,8 +15,18 @@ namespace
 
 using nlohmann::json;
 
-json Flat(const std::vector<RegisterReply> &replies)
+CallArgument YesOrNo(bool yes)
 {
+    return {yes ? "yes" : "no", yes ? 1 : 0};
+}
+
+// Calls masking_choose or masking_counter, which have the same parameters.
+int CallMasking(Trial &t, const std::string &function,
+                const std::vector<RegisterReply> &replies, uint32_t f,
+                uint64_t *result)
+{
+    const std::string text = ShowList(
+        replies, 20, [](const RegisterReply &reply) { return Show(reply); });
     json flat = json::array();
 
     for (const RegisterReply &reply : replies) {
@@ -25,7 +35,11 @@ json Flat(const std::vector<RegisterReply> &replies)
         flat.push_back(reply.at.writer);
         flat.push_back(json::binary(reply.value));
     }
-    return flat;
+    const json &answer =
+        t.Host().Call(function + "(" + text + ", f " + std::to_string(f) + ")",
+                      function, json::array({flat, replies.size(), f, 0}));
+
+    return OneNumber(t, answer, function, result);
 }
 
 uint32_t AnswerUint32(Trial &t, const json &answer, size_t index)
@@ -104,48 +118,27 @@ std::string Show(const RegisterReply &reply)
 
 StudentQuorum::StudentQuorum(Trial &t, const std::vector<node_id> &voters,
                              size_t needed)
-    : t_(&t), handle_(t.NextHandle())
+    : StudentObject(t, "quorum", "quorum")
 {
     const json &answer = t.Host().Call(
         OpenText(Name(), voters, voters.size(), needed), "quorum_open",
         OpenArguments(handle_, voters, voters.size(), needed));
-    const int code = AnswerCode(answer, 0);
 
-    t.Host().Answered(CodeText(code));
-    t.ExpectCode(DYN_OK, code, "quorum_open with valid arguments");
+    t.ExpectCode(DYN_OK, RecordCode(t, answer),
+                 "quorum_open with valid arguments");
     t.Expect(AnswerBool(answer, 1), "quorum_open stores a quorum in *quorum",
              "DYN_OK, but *quorum is still NULL");
-    open_ = std::make_shared<bool>(true);
-    t_->AtEnd([quorum = *this]() mutable { quorum.Close(); });
-}
-
-void StudentQuorum::Close()
-{
-    if (!*open_)
-        return;
-    *open_ = false;
-    t_->Host().Call("quorum_close(" + Name() + ")", "quorum_close",
-                    json::array({handle_}));
-    t_->Host().Answered("done");
+    CloseAtEnd();
 }
 
 int StudentQuorum::Vote(node_id voter, bool yes)
 {
-    const json &answer = t_->Host().Call(
-        "quorum_vote(" + Name() + ", node " + std::to_string(voter) +
-            (yes ? ", yes)" : ", no)"),
-        "quorum_vote", json::array({handle_, voter, yes ? 1 : 0}));
-    const int code = AnswerCode(answer, 0);
-
-    t_->Host().Answered(CodeText(code));
-    return code;
+    return Code("quorum_vote({}, node {}, {})", {*this, voter, YesOrNo(yes)});
 }
 
 int StudentQuorum::Decision()
 {
-    const json &answer =
-        t_->Host().Call("quorum_decision(" + Name() + ")", "quorum_decision",
-                        json::array({handle_}));
+    const json &answer = Call("quorum_decision({})", {*this});
     const int decision = AnswerCode(answer, 0);
 
     t_->Host().Answered(decision < 0 ? CodeText(decision)
@@ -155,21 +148,13 @@ int StudentQuorum::Decision()
 
 uint64_t StudentQuorum::Count(bool yes)
 {
-    const json &answer =
-        t_->Host().Call("quorum_count(" + Name() + (yes ? ", yes)" : ", no)"),
-                        "quorum_count", json::array({handle_, yes ? 1 : 0}));
-    const uint64_t count = AnswerUint(answer, 0);
-
-    t_->Host().Answered(std::to_string(count));
-    return count;
+    return Number("quorum_count({}, {})", {*this, YesOrNo(yes)});
 }
 
 uint64_t StudentQuorum::Silent(size_t capacity, std::vector<node_id> *nodes)
 {
     const json &answer =
-        t_->Host().Call("quorum_silent(" + Name() + ", capacity " +
-                            std::to_string(capacity) + ")",
-                        "quorum_silent", json::array({handle_, capacity}));
+        Call("quorum_silent({}, capacity {})", {*this, capacity});
     const uint64_t count = AnswerUint(answer, 0);
 
     *nodes = AnswerNodes(answer, 1);
@@ -189,8 +174,7 @@ int StudentOpenQuorum(Trial &t, const std::vector<node_id> &voters,
         ParseCreateReply(t, answer, "quorum_open", "*quorum", nullptr);
 
     if (code == DYN_OK) {
-        t.Host().Call("quorum_close(" + name + ")", "quorum_close",
-                      json::array({handle}));
+        CallStudent(t, "quorum_close({})", {{name, handle}});
         t.Host().Answered("done");
     }
     return code;
@@ -201,10 +185,9 @@ int StudentFacts(Trial &t, const quorum_sizes &sizes, Facts *facts)
     const json &answer =
         t.Host().Call("quorum_facts(" + Show(sizes) + ")", "quorum_facts",
                       json::array({sizes.n, sizes.r, sizes.w, sizes.f, 0}));
-    const int code = AnswerCode(answer, 0);
+    const int code = RecordCode(t, answer);
 
     *facts = {};
-    t.Host().Answered(CodeText(code));
     ExpectUntouched(t, code, AnswerBool(answer, 9), "quorum_facts");
     if (code != DYN_OK)
         return code;
@@ -231,14 +214,8 @@ Facts StudentFacts(Trial &t, const quorum_sizes &sizes)
 int StudentChoose(Trial &t, const std::vector<RegisterReply> &replies,
                   uint32_t f, uint64_t *chosen)
 {
-    const json &answer = t.Host().Call(
-        "masking_choose(" +
-            ShowList(replies, 20,
-                     [](const RegisterReply &reply) { return Show(reply); }) +
-            ", f " + std::to_string(f) + ")",
-        "masking_choose", json::array({Flat(replies), replies.size(), f, 0}));
+    const int code = CallMasking(t, "masking_choose", replies, f, chosen);
 
-    const int code = OneNumber(t, answer, "masking_choose", chosen);
     if (code == DYN_OK)
         t.Expect(*chosen < replies.size(), "*chosen is the index of a reply",
                  "index " + std::to_string(*chosen) + " of " +
@@ -249,21 +226,13 @@ int StudentChoose(Trial &t, const std::vector<RegisterReply> &replies,
 int StudentCounter(Trial &t, const std::vector<RegisterReply> &replies,
                    uint32_t f, uint64_t *counter)
 {
-    const json &answer = t.Host().Call(
-        "masking_counter(" +
-            ShowList(replies, 20,
-                     [](const RegisterReply &reply) { return Show(reply); }) +
-            ", f " + std::to_string(f) + ")",
-        "masking_counter", json::array({Flat(replies), replies.size(), f, 0}));
-
-    return OneNumber(t, answer, "masking_counter", counter);
+    return CallMasking(t, "masking_counter", replies, f, counter);
 }
 
 int StudentSize(Trial &t, uint32_t n, uint32_t f, uint32_t *size)
 {
-    const json &answer = t.Host().Call("masking_size(N " + std::to_string(n) +
-                                           ", f " + std::to_string(f) + ")",
-                                       "masking_size", json::array({n, f, 0}));
+    const json &answer =
+        CallStudent(t, "masking_size(N {}, f {})", {n, f, kNotNull});
     uint64_t number;
     const int code = OneNumber(t, answer, "masking_size", &number);
 
@@ -275,45 +244,32 @@ void ExpectQuorumNullsRefused(Trial &t)
 {
     const StudentQuorum quorum(t, {1, 2}, 1);
 
-    t.Host().Call("quorum_close(NULL)", "quorum_close", json::array({nullptr}));
-    t.Host().Answered("done");
+    CloseNull(t, "quorum");
     ExpectNullsRefused(
-        t, {{"quorum_open(NULL, ...)", "quorum_open",
-             json::array({nullptr, json::array({1, 2}), 2, 1}), false},
-            {"quorum_open(&quorum, NULL, 2, 1)", "quorum_open",
-             json::array({0, nullptr, 2, 1}), false},
-            {"quorum_vote(NULL, node 1, yes)", "quorum_vote",
-             json::array({nullptr, 1, 1}), false},
-            {"quorum_decision(NULL)", "quorum_decision", json::array({nullptr}),
-             false},
-            {"quorum_count(NULL, yes)", "quorum_count",
-             json::array({nullptr, 1}), true},
-            {"quorum_silent(NULL, ...)", "quorum_silent",
-             json::array({nullptr, 2}), true},
-            {"quorum_silent(quorum, NULL, capacity 1)", "quorum_silent",
-             json::array({quorum.Handle(), nullptr}), true},
-            {"quorum_facts(NULL, &facts)", "quorum_facts",
-             json::array({nullptr, 1, 1, 0, 0}), false},
-            {"quorum_facts(&sizes, NULL)", "quorum_facts",
-             json::array({3, 2, 2, 0, 1}), false}});
+        t, {{"quorum_open(NULL, ...)", {nullptr, json::array({1, 2}), 2, 1}},
+            {"quorum_open(&quorum, NULL, 2, 1)", {0, nullptr, 2, 1}},
+            {"quorum_vote(NULL, node 1, yes)", {nullptr, 1, 1}},
+            {"quorum_decision(NULL)", {nullptr}},
+            {"quorum_count(NULL, yes)", {nullptr, 1}, NullCall::kCount},
+            {"quorum_silent(NULL, ...)", {nullptr, 2}, NullCall::kCount},
+            {"quorum_silent(quorum, NULL, capacity 1)",
+             {quorum.Handle(), nullptr},
+             NullCall::kCount},
+            {"quorum_facts(NULL, &facts)", {nullptr, 1, 1, 0, 0}},
+            {"quorum_facts(&sizes, NULL)", {3, 2, 2, 0, 1}}});
 }
 
 void ExpectMaskingNullsRefused(Trial &t)
 {
     const json none = json::array();
 
-    ExpectNullsRefused(t, {{"masking_choose(NULL, 2, ...)", "masking_choose",
-                            json::array({nullptr, 2, 0, 0}), false},
-                           {"masking_choose(..., NULL)", "masking_choose",
-                            json::array({none, 0, 0, 1}), false},
-                           {"masking_counter(NULL, 2, ...)", "masking_counter",
-                            json::array({nullptr, 2, 0, 0}), false},
-                           {"masking_counter(NULL, 1, ...)", "masking_counter",
-                            json::array({nullptr, 1, 0, 0}), false},
-                           {"masking_counter(..., NULL)", "masking_counter",
-                            json::array({none, 0, 0, 1}), false},
-                           {"masking_size(5, 1, NULL)", "masking_size",
-                            json::array({5, 1, 1}), false}});
+    ExpectNullsRefused(t,
+                       {{"masking_choose(NULL, 2, ...)", {nullptr, 2, 0, 0}},
+                        {"masking_choose(..., NULL)", {none, 0, 0, 1}},
+                        {"masking_counter(NULL, 2, ...)", {nullptr, 2, 0, 0}},
+                        {"masking_counter(NULL, 1, ...)", {nullptr, 1, 0, 0}},
+                        {"masking_counter(..., NULL)", {none, 0, 0, 1}},
+                        {"masking_size(5, 1, NULL)", {5, 1, 1}}});
 }
 
 } // namespace judge

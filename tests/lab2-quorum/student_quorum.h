@@ -2,7 +2,7 @@
 // in masking.h. The student's code runs in the host process.
 #pragma once
 
-#include "judge/api/graded_test.h"
+#include "judge/api/student_object.h"
 #include "judge/support/contract.h"
 
 extern "C" {
@@ -27,7 +27,7 @@ std::string Show(const quorum_sizes &sizes); // "N 3, R 2, W 2, f 0"
 
 // A quorum in the host process. It is closed when the trial ends. Each method
 // calls the corresponding function in quorum.h.
-class StudentQuorum
+class StudentQuorum : public StudentObject
 {
   public:
     // Calls quorum_open, which must succeed.
@@ -37,21 +37,6 @@ class StudentQuorum
     int Decision();
     uint64_t Count(bool yes);
     uint64_t Silent(size_t capacity, std::vector<node_id> *nodes);
-    void Close();
-
-    int Handle() const
-    {
-        return handle_;
-    }
-    std::string Name() const
-    {
-        return "quorum " + std::to_string(handle_);
-    }
-
-  private:
-    Trial *t_;
-    int handle_;
-    std::shared_ptr<bool> open_;
 };
 
 // Calls quorum_open with possibly invalid arguments, closes the quorum

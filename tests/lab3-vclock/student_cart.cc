@@ -42,8 +42,7 @@ std::string Show(const Cart &cart)
 StudentCart::StudentCart(Trial &t, const Cart &cart)
     : StudentCart(t, Unopened{})
 {
-    CreateOrFail("cart_open(" + Name() + ")", "cart_open",
-                 json::array({handle_}));
+    CreateOrFail("cart_open({})", {*this});
     for (const auto &[item, count] : cart)
         t.ExpectCode(DYN_OK, Add(item, count), "cart_add");
 }
@@ -52,9 +51,8 @@ int StudentCart::Decode(Trial &t, const std::string &bytes,
                         std::optional<StudentCart> *cart)
 {
     StudentCart created(t, Unopened{});
-    const int code = created.Make(
-        "cart_decode(" + created.Name() + ", " + ShowText(bytes) + ")",
-        "cart_decode", json::array({created.handle_, Binary(bytes)}));
+    const int code = created.Make("cart_decode({}, {})",
+                                  {created, {ShowText(bytes), Binary(bytes)}});
 
     if (code == DYN_OK)
         *cart = created;
@@ -72,9 +70,8 @@ int StudentCart::Reconcile(Trial &t, const std::vector<std::string> &values,
         text += (text.empty() ? "" : ", ") + ShowText(value);
         given.push_back(Binary(value));
     }
-    const int code =
-        created.Make("cart_reconcile(" + created.Name() + ", {" + text + "})",
-                     "cart_reconcile", json::array({created.handle_, given}));
+    const int code = created.Make("cart_reconcile({}, {})",
+                                  {created, {"{" + text + "}", given}});
 
     if (code == DYN_OK)
         *cart = created;
@@ -83,28 +80,24 @@ int StudentCart::Reconcile(Trial &t, const std::vector<std::string> &values,
 
 int StudentCart::Add(const std::string &item, uint64_t count)
 {
-    return Code("cart_add(" + Name() + ", " + ShowText(item) + ", " +
-                    std::to_string(count) + ")",
-                "cart_add", json::array({handle_, Binary(item), count}));
+    return Code("cart_add({}, {}, {})",
+                {*this, {ShowText(item), Binary(item)}, count});
 }
 
 int StudentCart::Remove(const std::string &item)
 {
-    return Code("cart_remove(" + Name() + ", " + ShowText(item) + ")",
-                "cart_remove", json::array({handle_, Binary(item)}));
+    return Code("cart_remove({}, {})", {*this, {ShowText(item), Binary(item)}});
 }
 
 uint64_t StudentCart::Count() const
 {
-    return Number("cart_count(" + Name() + ")", "cart_count",
-                  json::array({handle_}));
+    return Number("cart_count({})", {*this});
 }
 
 int StudentCart::At(uint64_t index, std::string *item, uint64_t *count) const
 {
-    const json &answer = t_->Host().Call(
-        "cart_at(" + Name() + ", " + std::to_string(index) + ")", "cart_at",
-        json::array({handle_, index, 0, 0}));
+    const json &answer =
+        Call("cart_at({}, {})", {*this, index, kNotNull, kNotNull});
     const int code = AnswerCode(answer, 0);
 
     *item = AnswerText(answer, 1);
@@ -135,8 +128,7 @@ Cart StudentCart::All() const
 
 int StudentCart::Merge(const StudentCart &from)
 {
-    return Code("cart_merge(" + Name() + ", " + from.Name() + ")", "cart_merge",
-                json::array({handle_, from.handle_}));
+    return Code("cart_merge({}, {})", {*this, from});
 }
 
 std::string StudentCart::Bytes() const
@@ -155,8 +147,7 @@ std::string StudentCart::Bytes() const
 
 int StudentResurfacing(Trial &t, cart_history *history)
 {
-    const json &answer = t.Host().Call("cart_resurfacing()", "cart_resurfacing",
-                                       json::array({0}));
+    const json &answer = CallStudent(t, "cart_resurfacing()", {kNotNull});
     const int code = AnswerCode(answer, 0);
     const json &numbers = AnswerArray(answer, 4);
     std::string text;
@@ -199,45 +190,28 @@ void ExpectCartNullsRefused(Trial &t)
     const StudentCart cart(t, {{"pen", 1}});
     const int c = cart.Handle();
 
-    t.Host().Call("cart_close(NULL)", "cart_close", json::array({nullptr}));
-    t.Host().Answered("done");
+    CloseNull(t, "cart");
     ExpectNullsRefused(
-        t, {{"cart_open(NULL)", "cart_open", json::array({nullptr}), false},
-            {"cart_add(NULL, 'pen', 1)", "cart_add",
-             json::array({nullptr, Binary("pen"), 1}), false},
-            {"cart_add(cart, 1 byte at NULL, 1)", "cart_add",
-             json::array({c, nullptr, 1}), false},
-            {"cart_remove(NULL, 'pen')", "cart_remove",
-             json::array({nullptr, Binary("pen")}), false},
-            {"cart_remove(cart, 1 byte at NULL)", "cart_remove",
-             json::array({c, nullptr}), false},
-            {"cart_count(NULL)", "cart_count", json::array({nullptr}), true},
-            {"cart_at(NULL, 0, ...)", "cart_at",
-             json::array({nullptr, 0, 0, 0}), false},
-            {"cart_at(cart, 0, NULL, &count)", "cart_at",
-             json::array({c, 0, 1, 0}), false},
-            {"cart_at(cart, 0, &item, NULL)", "cart_at",
-             json::array({c, 0, 0, 1}), false},
-            {"cart_merge(NULL, cart)", "cart_merge", json::array({nullptr, c}),
-             false},
-            {"cart_merge(cart, NULL)", "cart_merge", json::array({c, nullptr}),
-             false},
-            {"cart_reconcile(NULL, values, 1)", "cart_reconcile",
-             json::array({nullptr, json::array({Binary("pen=1")})}), false},
-            {"cart_reconcile(&cart, NULL, 1)", "cart_reconcile",
-             json::array({t.NextHandle(), nullptr}), false},
-            {"cart_encode(NULL, ...)", "cart_encode",
-             json::array({nullptr, 100, 0}), false},
-            {"cart_encode(cart, NULL, 1, &length)", "cart_encode",
-             json::array({c, nullptr, 0}), false},
-            {"cart_encode(cart, bytes, 100, NULL)", "cart_encode",
-             json::array({c, 100, 1}), false},
-            {"cart_decode(NULL, ...)", "cart_decode",
-             json::array({nullptr, Binary("pen=1")}), false},
-            {"cart_decode(&cart, NULL, 1)", "cart_decode",
-             json::array({t.NextHandle(), nullptr}), false},
-            {"cart_resurfacing(NULL)", "cart_resurfacing",
-             json::array({nullptr}), false}});
+        t, {{"cart_open(NULL)", {nullptr}},
+            {"cart_add(NULL, 'pen', 1)", {nullptr, Binary("pen"), 1}},
+            {"cart_add(cart, 1 byte at NULL, 1)", {c, nullptr, 1}},
+            {"cart_remove(NULL, 'pen')", {nullptr, Binary("pen")}},
+            {"cart_remove(cart, 1 byte at NULL)", {c, nullptr}},
+            {"cart_count(NULL)", {nullptr}, NullCall::kCount},
+            {"cart_at(NULL, 0, ...)", {nullptr, 0, 0, 0}},
+            {"cart_at(cart, 0, NULL, &count)", {c, 0, 1, 0}},
+            {"cart_at(cart, 0, &item, NULL)", {c, 0, 0, 1}},
+            {"cart_merge(NULL, cart)", {nullptr, c}},
+            {"cart_merge(cart, NULL)", {c, nullptr}},
+            {"cart_reconcile(NULL, values, 1)",
+             {nullptr, json::array({Binary("pen=1")})}},
+            {"cart_reconcile(&cart, NULL, 1)", {t.NextHandle(), nullptr}},
+            {"cart_encode(NULL, ...)", {nullptr, 100, 0}},
+            {"cart_encode(cart, NULL, 1, &length)", {c, nullptr, 0}},
+            {"cart_encode(cart, bytes, 100, NULL)", {c, 100, 1}},
+            {"cart_decode(NULL, ...)", {nullptr, Binary("pen=1")}},
+            {"cart_decode(&cart, NULL, 1)", {t.NextHandle(), nullptr}},
+            {"cart_resurfacing(NULL)", {nullptr}}});
 }
 
 } // namespace judge

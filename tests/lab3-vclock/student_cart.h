@@ -46,8 +46,6 @@ class StudentCart : public StudentObject
     std::string Bytes() const; // fails the test if encoding fails
 
   private:
-    struct Unopened {
-    };
     StudentCart(Trial &t, Unopened) : StudentObject(t, "cart", "cart")
     {
     }

@@ -84,8 +84,7 @@ std::string ShowOrder(int order)
 StudentClock::StudentClock(Trial &t, const Clock &clock)
     : StudentObject(t, "clock", "vclock")
 {
-    CreateOrFail("vclock_open(" + Name() + ")", "vclock_open",
-                 json::array({handle_}));
+    CreateOrFail("vclock_open({})", {*this});
     for (const auto &[node, stamp] : clock)
         t.ExpectCode(DYN_OK, Raise(node, stamp.counter, stamp.time_ms),
                      "vclock_raise to a higher counter");
@@ -102,9 +101,7 @@ StudentClock StudentClock::Copy() const
 int StudentClock::Copy(std::optional<StudentClock> *copy) const
 {
     StudentClock created(*t_, Unopened{});
-    const int code =
-        created.Make("vclock_copy(" + created.Name() + ", " + Name() + ")",
-                     "vclock_copy", json::array({created.handle_, handle_}));
+    const int code = created.Make("vclock_copy({}, {})", {created, *this});
 
     if (code == DYN_OK)
         *copy = created;
@@ -115,9 +112,8 @@ int StudentClock::Decode(Trial &t, const std::string &bytes,
                          std::optional<StudentClock> *clock)
 {
     StudentClock created(t, Unopened{});
-    const int code = created.Make(
-        "vclock_decode(" + created.Name() + ", " + ShowBytes(bytes) + ")",
-        "vclock_decode", json::array({created.handle_, Binary(bytes)}));
+    const int code = created.Make("vclock_decode({}, {})",
+                                  {created, {ShowBytes(bytes), Binary(bytes)}});
 
     if (code == DYN_OK)
         *clock = created;
@@ -126,34 +122,29 @@ int StudentClock::Decode(Trial &t, const std::string &bytes,
 
 int StudentClock::Raise(node_id node, uint64_t counter, uint64_t time_ms)
 {
-    return Code("vclock_raise(" + Name() + ", node " + std::to_string(node) +
-                    ", counter " + ShowNumber(counter) + ", time " +
-                    ShowNumber(time_ms) + ")",
-                "vclock_raise", json::array({handle_, node, counter, time_ms}));
+    return Code("vclock_raise({}, node {}, counter {}, time {})",
+                {*this,
+                 node,
+                 {ShowNumber(counter), counter},
+                 {ShowNumber(time_ms), time_ms}});
 }
 
 int StudentClock::Increment(node_id node, uint64_t time_ms)
 {
-    return Code("vclock_increment(" + Name() + ", node " +
-                    std::to_string(node) + ", time " + ShowNumber(time_ms) +
-                    ")",
-                "vclock_increment", json::array({handle_, node, time_ms}));
+    return Code("vclock_increment({}, node {}, time {})",
+                {*this, node, {ShowNumber(time_ms), time_ms}});
 }
 
 uint64_t StudentClock::Counter(node_id node) const
 {
-    return Number("vclock_counter(" + Name() + ", node " +
-                      std::to_string(node) + ")",
-                  "vclock_counter", json::array({handle_, node}));
+    return Number("vclock_counter({}, node {})", {*this, node});
 }
 
 uint64_t StudentClock::Pairs(size_t capacity,
                              std::vector<vclock_pair> *pairs) const
 {
     const json &answer =
-        t_->Host().Call("vclock_pairs(" + Name() + ", capacity " +
-                            std::to_string(capacity) + ")",
-                        "vclock_pairs", json::array({handle_, capacity}));
+        Call("vclock_pairs({}, capacity {})", {*this, capacity});
     const uint64_t count = AnswerUint(answer, 0);
 
     *pairs = AnswerPairs(*t_, answer, 1);
@@ -175,10 +166,7 @@ Clock StudentClock::All() const
 int StudentClock::Compare(const StudentClock &other) const
 {
     const int order =
-        AnswerCode(t_->Host().Call(
-                       "vclock_compare(" + Name() + ", " + other.Name() + ")",
-                       "vclock_compare", json::array({handle_, other.handle_})),
-                   0);
+        AnswerCode(Call("vclock_compare({}, {})", {*this, other}), 0);
 
     t_->Host().Answered(ShowOrder(order));
     return order;
@@ -186,24 +174,12 @@ int StudentClock::Compare(const StudentClock &other) const
 
 int StudentClock::Merge(const StudentClock &from)
 {
-    return Code("vclock_merge(" + Name() + ", " + from.Name() + ")",
-                "vclock_merge", json::array({handle_, from.handle_}));
+    return Code("vclock_merge({}, {})", {*this, from});
 }
 
 int StudentClock::Truncate(uint64_t most)
 {
-    return Code("vclock_truncate(" + Name() + ", most " + std::to_string(most) +
-                    ")",
-                "vclock_truncate", json::array({handle_, most}));
-}
-
-std::string StudentClock::Bytes() const
-{
-    const Encoded encoded = Encode({});
-
-    t_->ExpectCode(DYN_OK, encoded.code,
-                   "vclock_encode with a large enough buffer");
-    return encoded.bytes;
+    return Code("vclock_truncate({}, most {})", {*this, most});
 }
 
 int StudentHistory(Trial &t, const std::string &function, uint64_t most,
@@ -263,8 +239,7 @@ int StudentHistory(Trial &t, const std::string &function, uint64_t most,
 
 void CloseNullClock(Trial &t)
 {
-    t.Host().Call("vclock_close(NULL)", "vclock_close", json::array({nullptr}));
-    t.Host().Answered("done");
+    CloseNull(t, "vclock");
 }
 
 void ExpectClockNullsRefused(Trial &t)
@@ -273,50 +248,31 @@ void ExpectClockNullsRefused(Trial &t)
     const int c = clock.Handle();
 
     ExpectNullsRefused(
-        t, {{"vclock_open(NULL)", "vclock_open", json::array({nullptr}), false},
-            {"vclock_copy(NULL, clock)", "vclock_copy",
-             json::array({nullptr, c}), false},
-            {"vclock_copy(&copy, NULL)", "vclock_copy",
-             json::array({t.NextHandle(), nullptr}), false},
-            {"vclock_raise(NULL, ...)", "vclock_raise",
-             json::array({nullptr, 1, 2, 3}), false},
-            {"vclock_increment(NULL, ...)", "vclock_increment",
-             json::array({nullptr, 1, 2}), false},
-            {"vclock_counter(NULL, node 1)", "vclock_counter",
-             json::array({nullptr, 1}), true},
-            {"vclock_pairs(NULL, NULL, 0)", "vclock_pairs",
-             json::array({nullptr, 0}), true},
-            {"vclock_pairs(clock, NULL, 1)", "vclock_pairs",
-             json::array({c, nullptr}), true},
-            {"vclock_compare(NULL, clock)", "vclock_compare",
-             json::array({nullptr, c}), false},
-            {"vclock_compare(clock, NULL)", "vclock_compare",
-             json::array({c, nullptr}), false},
-            {"vclock_merge(NULL, clock)", "vclock_merge",
-             json::array({nullptr, c}), false},
-            {"vclock_merge(clock, NULL)", "vclock_merge",
-             json::array({c, nullptr}), false},
-            {"vclock_encode(NULL, ...)", "vclock_encode",
-             json::array({nullptr, 100, 0}), false},
-            {"vclock_encode(clock, NULL, 1, &length)", "vclock_encode",
-             json::array({c, nullptr, 0}), false},
-            {"vclock_encode(clock, bytes, 100, NULL)", "vclock_encode",
-             json::array({c, 100, 1}), false},
-            {"vclock_decode(NULL, ...)", "vclock_decode",
-             json::array({nullptr, Binary(std::string(4, '\0'))}), false},
-            {"vclock_decode(&clock, NULL, 1)", "vclock_decode",
-             json::array({t.NextHandle(), nullptr}), false}});
+        t,
+        {{"vclock_open(NULL)", {nullptr}},
+         {"vclock_copy(NULL, clock)", {nullptr, c}},
+         {"vclock_copy(&copy, NULL)", {t.NextHandle(), nullptr}},
+         {"vclock_raise(NULL, ...)", {nullptr, 1, 2, 3}},
+         {"vclock_increment(NULL, ...)", {nullptr, 1, 2}},
+         {"vclock_counter(NULL, node 1)", {nullptr, 1}, NullCall::kCount},
+         {"vclock_pairs(NULL, NULL, 0)", {nullptr, 0}, NullCall::kCount},
+         {"vclock_pairs(clock, NULL, 1)", {c, nullptr}, NullCall::kCount},
+         {"vclock_compare(NULL, clock)", {nullptr, c}},
+         {"vclock_compare(clock, NULL)", {c, nullptr}},
+         {"vclock_merge(NULL, clock)", {nullptr, c}},
+         {"vclock_merge(clock, NULL)", {c, nullptr}},
+         {"vclock_encode(NULL, ...)", {nullptr, 100, 0}},
+         {"vclock_encode(clock, NULL, 1, &length)", {c, nullptr, 0}},
+         {"vclock_encode(clock, bytes, 100, NULL)", {c, 100, 1}},
+         {"vclock_decode(NULL, ...)", {nullptr, Binary(std::string(4, '\0'))}},
+         {"vclock_decode(&clock, NULL, 1)", {t.NextHandle(), nullptr}}});
 }
 
 void ExpectTruncationNullsRefused(Trial &t)
 {
-    ExpectNullsRefused(
-        t, {{"vclock_truncate(NULL, 1)", "vclock_truncate",
-             json::array({nullptr, 1}), false},
-            {"vclock_false_conflict(NULL, 1)", "vclock_false_conflict",
-             json::array({nullptr, 1}), false},
-            {"vclock_lost_write(NULL, 1)", "vclock_lost_write",
-             json::array({nullptr, 1}), false}});
+    ExpectNullsRefused(t, {{"vclock_truncate(NULL, 1)", {nullptr, 1}},
+                           {"vclock_false_conflict(NULL, 1)", {nullptr, 1}},
+                           {"vclock_lost_write(NULL, 1)", {nullptr, 1}}});
 }
 
 } // namespace judge

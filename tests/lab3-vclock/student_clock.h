@@ -68,13 +68,11 @@ class StudentClock : public StudentObject
     {
         return EncodeInto(capacity);
     }
-    std::string Bytes() const; // fails the test if encoding fails
+    using StudentObject::Bytes; // fails the test if encoding fails
 
   private:
     friend class StudentSiblings;
     friend class StudentDvv;
-    struct Unopened {
-    };
     StudentClock(Trial &t, Unopened) : StudentObject(t, "clock", "vclock")
     {
     }

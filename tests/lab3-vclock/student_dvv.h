@@ -40,11 +40,9 @@ class StudentDvv : public StudentObject
     {
         return EncodeInto(capacity);
     }
-    std::string Bytes() const;
+    using StudentObject::Bytes;
 
   private:
-    struct Unopened {
-    };
     StudentDvv(Trial &t, Unopened) : StudentObject(t, "dotted set", "dvv")
     {
     }

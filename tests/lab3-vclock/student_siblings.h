@@ -42,11 +42,9 @@ class StudentSiblings : public StudentObject
     {
         return EncodeInto(capacity);
     }
-    std::string Bytes() const;
+    using StudentObject::Bytes;
 
   private:
-    struct Unopened {
-    };
     StudentSiblings(Trial &t, Unopened) : StudentObject(t, "set", "siblings")
     {
     }

@@ -25,14 +25,10 @@ std::string ShowNodes(const std::vector<node_id> &nodes)
 
 int StudentDetector::Open(const detector_config &config)
 {
-    return Make(
-        "detector_open(" + Name() + ", timeout " +
-            std::to_string(config.patience_ms) + " ms, first probe after " +
-            std::to_string(config.probe_ms) + " ms, probe interval at most " +
-            std::to_string(config.probe_most_ms) + " ms)",
-        "detector_open",
-        json::array({handle_, 0, config.patience_ms, config.probe_ms,
-                     config.probe_most_ms}));
+    return Make("detector_open({}, timeout {} ms, first probe after {} ms, "
+                "probe interval at most {} ms)",
+                {*this, kNotNull, config.patience_ms, config.probe_ms,
+                 config.probe_most_ms});
 }
 
 StudentDetector::StudentDetector(Trial &t, const detector_config &config)
@@ -48,25 +44,18 @@ int StudentDetector::Refused(Trial &t, const detector_config &config)
 
 int StudentDetector::Asked(node_id node, uint64_t now_ms)
 {
-    return Code("detector_asked(" + Name() + ", node " + std::to_string(node) +
-                    ", at " + std::to_string(now_ms) + ")",
-                "detector_asked", json::array({handle_, node, now_ms}));
+    return Code("detector_asked({}, node {}, at {})", {*this, node, now_ms});
 }
 
 int StudentDetector::Heard(node_id node, uint64_t now_ms)
 {
-    return Code("detector_heard(" + Name() + ", node " + std::to_string(node) +
-                    ", at " + std::to_string(now_ms) + ")",
-                "detector_heard", json::array({handle_, node, now_ms}));
+    return Code("detector_heard({}, node {}, at {})", {*this, node, now_ms});
 }
 
 bool StudentDetector::Suspects(node_id node, uint64_t now_ms) const
 {
     const bool suspected = AnswerBool(
-        t_->Host().Call(
-            "detector_suspects(" + Name() + ", node " + std::to_string(node) +
-                ", at " + std::to_string(now_ms) + ")",
-            "detector_suspects", json::array({handle_, node, now_ms})),
+        Call("detector_suspects({}, node {}, at {})", {*this, node, now_ms}),
         0);
 
     t_->Host().Answered(suspected ? "true" : "false");
@@ -76,10 +65,8 @@ bool StudentDetector::Suspects(node_id node, uint64_t now_ms) const
 int StudentDetector::Due(uint64_t now_ms, size_t capacity,
                          std::vector<node_id> *nodes)
 {
-    const json &answer = t_->Host().Call(
-        "detector_due(" + Name() + ", at " + std::to_string(now_ms) +
-            ", capacity " + std::to_string(capacity) + ")",
-        "detector_due", json::array({handle_, now_ms, capacity, 0}));
+    const json &answer = Call("detector_due({}, at {}, capacity {})",
+                              {*this, now_ms, capacity, kNotNull});
     const int code = AnswerCode(answer, 0);
     const uint64_t count = AnswerUint(answer, 1);
     const std::vector<node_id> listed = AnswerNodes(answer, 2);
@@ -98,9 +85,7 @@ int StudentDetector::Due(uint64_t now_ms, size_t capacity,
 
 std::optional<uint64_t> StudentDetector::Next() const
 {
-    const json &answer =
-        t_->Host().Call("detector_next(" + Name() + ")", "detector_next",
-                        json::array({handle_, 0}));
+    const json &answer = Call("detector_next({})", {*this, kNotNull});
 
     return OneNumberIfAny(*t_, answer, "detector_next");
 }
@@ -110,28 +95,18 @@ void ExpectDetectorNullsRefused(Trial &t)
     StudentDetector detector(t, {100, 50, 400});
     const int d = detector.Handle();
 
-    t.Host().Call("detector_close(NULL)", "detector_close",
-                  json::array({nullptr}));
-    t.Host().Answered("done");
+    CloseNull(t, "detector");
     ExpectNullsRefused(
-        t, {{"detector_open(NULL, &config)", "detector_open",
-             json::array({nullptr, 0, 1, 1, 1}), false},
-            {"detector_open(&detector, NULL)", "detector_open",
-             json::array({t.NextHandle(), nullptr, 1, 1, 1}), false},
-            {"detector_asked(NULL, ...)", "detector_asked",
-             json::array({nullptr, 1, 0}), false},
-            {"detector_heard(NULL, ...)", "detector_heard",
-             json::array({nullptr, 1, 0}), false},
-            {"detector_due(NULL, ...)", "detector_due",
-             json::array({nullptr, 0, 1, 0}), false},
-            {"detector_due(detector, 0, NULL, 1, &count)", "detector_due",
-             json::array({d, 0, 1, 1}), false},
-            {"detector_due(detector, 0, nodes, 1, NULL)", "detector_due",
-             json::array({d, 0, 1, 2}), false},
-            {"detector_next(NULL, &at_ms)", "detector_next",
-             json::array({nullptr, 0}), false},
-            {"detector_next(detector, NULL)", "detector_next",
-             json::array({d, nullptr}), false}});
+        t,
+        {{"detector_open(NULL, &config)", {nullptr, 0, 1, 1, 1}},
+         {"detector_open(&detector, NULL)", {t.NextHandle(), nullptr, 1, 1, 1}},
+         {"detector_asked(NULL, ...)", {nullptr, 1, 0}},
+         {"detector_heard(NULL, ...)", {nullptr, 1, 0}},
+         {"detector_due(NULL, ...)", {nullptr, 0, 1, 0}},
+         {"detector_due(detector, 0, NULL, 1, &count)", {d, 0, 1, 1}},
+         {"detector_due(detector, 0, nodes, 1, NULL)", {d, 0, 1, 2}},
+         {"detector_next(NULL, &at_ms)", {nullptr, 0}},
+         {"detector_next(detector, NULL)", {d, nullptr}}});
     const bool suspected = AnswerBool(
         t.Host().Call("detector_suspects(NULL, node 1, at 0)",
                       "detector_suspects", json::array({nullptr, 1, 0})),

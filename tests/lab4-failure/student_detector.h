@@ -37,8 +37,6 @@ class StudentDetector : public StudentObject
     std::optional<uint64_t> Next() const;
 
   private:
-    struct Unopened {
-    };
     StudentDetector(Trial &t, Unopened)
         : StudentObject(t, "detector", "detector")
     {

@@ -4,7 +4,6 @@
 #include "judge/calls/host_reply.h"
 
 #include <algorithm>
-#include <cstdio>
 #include <nlohmann/json.hpp>
 
 namespace judge
@@ -17,14 +16,7 @@ namespace
 
 std::string Hex(const Digest &digest)
 {
-    std::string text;
-    char two[3];
-
-    for (const unsigned char byte : digest) {
-        std::snprintf(two, sizeof two, "%02x", byte);
-        text += two;
-    }
-    return text;
+    return HexDigits(std::string(digest.begin(), digest.end()));
 }
 
 json PathOf(const MerkleNode &node)
@@ -107,24 +99,20 @@ std::string ShowDescription(const std::string &bytes)
 
 StudentMerkle::StudentMerkle(Trial &t) : StudentObject(t, "tree", "merkle")
 {
-    CreateOrFail("merkle_open(" + Name() + ")", "merkle_open",
-                 json::array({handle_}));
+    CreateOrFail("merkle_open({})", {*this});
 }
 
 int StudentMerkle::Open(Trial &t)
 {
     StudentMerkle proxy(t, Unopened{});
 
-    return proxy.Make("merkle_open(" + proxy.Name() + ")", "merkle_open",
-                      json::array({proxy.handle_}));
+    return proxy.Make("merkle_open({})", {proxy});
 }
 
 int StudentMerkle::Put(const std::string &key, const std::string &stored)
 {
-    return Code("merkle_put(" + Name() + ", " + ShowValue(key) + ", " +
-                    ShowValue(stored) + ")",
-                "merkle_put",
-                json::array({handle_, Binary(key), Binary(stored)}));
+    return Code("merkle_put({}, {}, {})",
+                {*this, SliceArgument(key), SliceArgument(stored)});
 }
 
 int StudentMerkle::PutMany(uint64_t first, uint64_t count, uint64_t edition)
@@ -149,14 +137,12 @@ int StudentMerkle::PutMany(uint64_t first, uint64_t count, uint64_t edition)
 
 int StudentMerkle::Remove(const std::string &key)
 {
-    return Code("merkle_remove(" + Name() + ", " + ShowValue(key) + ")",
-                "merkle_remove", json::array({handle_, Binary(key)}));
+    return Code("merkle_remove({}, {})", {*this, SliceArgument(key)});
 }
 
 uint64_t StudentMerkle::Count() const
 {
-    return Number("merkle_count(" + Name() + ")", "merkle_count",
-                  json::array({handle_}));
+    return Number("merkle_count({})", {*this});
 }
 
 int StudentMerkle::Hash(const MerkleNode &node, Digest *hash) const
@@ -262,44 +248,32 @@ void ExpectMerkleNullsRefused(Trial &t)
     const json path = PathOf({}), key = Binary("k");
 
     t.ExpectCode(DYN_OK, tree.Put("k", "v"), "merkle_put");
-    t.Host().Call("merkle_close(NULL)", "merkle_close", json::array({nullptr}));
-    t.Host().Answered("done");
+    CloseNull(t, "merkle");
     ExpectNullsRefused(
-        t,
-        {{"merkle_open(NULL)", "merkle_open", json::array({nullptr}), false},
-         {"merkle_put(NULL, ...)", "merkle_put",
-          json::array({nullptr, key, key}), false},
-         {"merkle_put(tree, 1 byte at NULL, ...)", "merkle_put",
-          json::array({s, nullptr, key}), false},
-         {"merkle_put(tree, 'k', 1 byte at NULL)", "merkle_put",
-          json::array({s, key, nullptr}), false},
-         {"merkle_remove(NULL, ...)", "merkle_remove",
-          json::array({nullptr, key}), false},
-         {"merkle_remove(tree, 1 byte at NULL)", "merkle_remove",
-          json::array({s, nullptr}), false},
-         {"merkle_count(NULL)", "merkle_count", json::array({nullptr}), true},
-         {"merkle_hash(NULL, ...)", "merkle_hash",
-          json::array({nullptr, 0, path, 0}), false},
-         {"merkle_hash(tree, NULL, &hash)", "merkle_hash",
-          json::array({s, nullptr, path, 0}), false},
-         {"merkle_hash(tree, &node, NULL)", "merkle_hash",
-          json::array({s, 0, path, nullptr}), false},
-         {"merkle_describe(NULL, ...)", "merkle_describe",
-          json::array({nullptr, 0, path, 100, 0}), false},
-         {"merkle_describe(tree, NULL, ...)", "merkle_describe",
-          json::array({s, nullptr, path, 100, 0}), false},
-         {"merkle_describe(tree, &node, NULL, 1, &length)", "merkle_describe",
-          json::array({s, 0, path, nullptr, 0}), false},
-         {"merkle_describe(tree, &node, bytes, 100, NULL)", "merkle_describe",
-          json::array({s, 0, path, 100, 1}), false},
-         {"merkle_compare(NULL, ...)", "merkle_compare",
-          json::array({nullptr, 0, path, Binary({"L\0\0", 3}), 0}), false},
-         {"merkle_compare(tree, NULL, ...)", "merkle_compare",
-          json::array({s, nullptr, path, Binary({"L\0\0", 3}), 0}), false},
-         {"merkle_compare(tree, &node, 1 byte at NULL, ...)", "merkle_compare",
-          json::array({s, 0, path, nullptr, 0}), false},
-         {"merkle_compare(tree, &node, bytes, 3, NULL)", "merkle_compare",
-          json::array({s, 0, path, Binary({"L\0\0", 3}), nullptr}), false}});
+        t, {{"merkle_open(NULL)", {nullptr}},
+            {"merkle_put(NULL, ...)", {nullptr, key, key}},
+            {"merkle_put(tree, 1 byte at NULL, ...)", {s, nullptr, key}},
+            {"merkle_put(tree, 'k', 1 byte at NULL)", {s, key, nullptr}},
+            {"merkle_remove(NULL, ...)", {nullptr, key}},
+            {"merkle_remove(tree, 1 byte at NULL)", {s, nullptr}},
+            {"merkle_count(NULL)", {nullptr}, NullCall::kCount},
+            {"merkle_hash(NULL, ...)", {nullptr, 0, path, 0}},
+            {"merkle_hash(tree, NULL, &hash)", {s, nullptr, path, 0}},
+            {"merkle_hash(tree, &node, NULL)", {s, 0, path, nullptr}},
+            {"merkle_describe(NULL, ...)", {nullptr, 0, path, 100, 0}},
+            {"merkle_describe(tree, NULL, ...)", {s, nullptr, path, 100, 0}},
+            {"merkle_describe(tree, &node, NULL, 1, &length)",
+             {s, 0, path, nullptr, 0}},
+            {"merkle_describe(tree, &node, bytes, 100, NULL)",
+             {s, 0, path, 100, 1}},
+            {"merkle_compare(NULL, ...)",
+             {nullptr, 0, path, Binary({"L\0\0", 3}), 0}},
+            {"merkle_compare(tree, NULL, ...)",
+             {s, nullptr, path, Binary({"L\0\0", 3}), 0}},
+            {"merkle_compare(tree, &node, 1 byte at NULL, ...)",
+             {s, 0, path, nullptr, 0}},
+            {"merkle_compare(tree, &node, bytes, 3, NULL)",
+             {s, 0, path, Binary({"L\0\0", 3}), nullptr}}});
 }
 
 } // namespace judge

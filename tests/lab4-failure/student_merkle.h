@@ -64,8 +64,6 @@ class StudentMerkle : public StudentObject
                 MerkleDifference *difference) const;
 
   private:
-    struct Unopened {
-    };
     StudentMerkle(Trial &t, Unopened) : StudentObject(t, "tree", "merkle")
     {
     }

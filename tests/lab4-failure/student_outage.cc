@@ -75,8 +75,7 @@ json TickArguments(int handle, const OutageTick &tick)
 
 StudentOutage::StudentOutage(Trial &t) : StudentObject(t, "policy", "outage")
 {
-    CreateOrFail("outage_open(" + Name() + ")", "outage_open",
-                 json::array({handle_}));
+    CreateOrFail("outage_open({})", {*this});
 }
 
 OutageMessages StudentOutage::Tick(const OutageTick &tick)

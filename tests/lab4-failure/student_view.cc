@@ -109,25 +109,22 @@ std::string Show(const Changes &changes)
 
 StudentView::StudentView(Trial &t) : StudentView(t, Unopened{})
 {
-    CreateOrFail("view_open(" + Name() + ")", "view_open",
-                 json::array({handle_}));
+    CreateOrFail("view_open({})", {*this});
 }
 
 int StudentView::Open(Trial &t)
 {
     StudentView proxy(t, Unopened{});
 
-    return proxy.Make("view_open(" + proxy.Name() + ")", "view_open",
-                      json::array({proxy.handle_}));
+    return proxy.Make("view_open({})", {proxy});
 }
 
 int StudentView::Decode(Trial &t, const std::string &bytes,
                         std::optional<StudentView> *view)
 {
     StudentView proxy(t, Unopened{});
-    const int code = proxy.Make(
-        "view_decode(" + proxy.Name() + ", " + ShowEncoding(bytes) + ")",
-        "view_decode", json::array({proxy.handle_, Binary(bytes)}));
+    const int code = proxy.Make("view_decode({}, {})",
+                                {proxy, {ShowEncoding(bytes), Binary(bytes)}});
 
     if (code == DYN_OK)
         view->emplace(proxy);
@@ -136,31 +133,24 @@ int StudentView::Decode(Trial &t, const std::string &bytes,
 
 int StudentView::Join(node_id by, node_id node, uint32_t weight)
 {
-    return Code("view_join(" + Name() + ", by " + std::to_string(by) +
-                    ", node " + std::to_string(node) + ", weight " +
-                    std::to_string(weight) + ")",
-                "view_join", json::array({handle_, by, node, weight}));
+    return Code("view_join({}, by {}, node {}, weight {})",
+                {*this, by, node, weight});
 }
 
 int StudentView::Leave(node_id by, node_id node)
 {
-    return Code("view_leave(" + Name() + ", by " + std::to_string(by) +
-                    ", node " + std::to_string(node) + ")",
-                "view_leave", json::array({handle_, by, node}));
+    return Code("view_leave({}, by {}, node {})", {*this, by, node});
 }
 
 int StudentView::Merge(const StudentView &from)
 {
-    return Code("view_merge(" + Name() + ", " + from.Name() + ")", "view_merge",
-                json::array({handle_, from.handle_}));
+    return Code("view_merge({}, {})", {*this, from});
 }
 
 uint64_t StudentView::ListChanges(uint64_t capacity, Changes *changes) const
 {
     const json &answer =
-        t_->Host().Call("view_changes(" + Name() + ", capacity " +
-                            std::to_string(capacity) + ")",
-                        "view_changes", json::array({handle_, capacity}));
+        Call("view_changes({}, capacity {})", {*this, capacity});
     const uint64_t count = AnswerUint(answer, 0);
     const json &numbers = AnswerArray(answer, 1);
     const auto word = [&](size_t at) {
@@ -184,9 +174,7 @@ uint64_t StudentView::ListMembers(uint64_t capacity,
                                   std::vector<node_id> *nodes) const
 {
     const json &answer =
-        t_->Host().Call("view_members(" + Name() + ", capacity " +
-                            std::to_string(capacity) + ")",
-                        "view_members", json::array({handle_, capacity}));
+        Call("view_members({}, capacity {})", {*this, capacity});
     const uint64_t count = AnswerUint(answer, 0);
 
     *nodes = AnswerNodes(answer, 1);
@@ -221,18 +209,15 @@ std::vector<node_id> StudentView::AllMembers(size_t count) const
 
 std::string StudentView::Bytes() const
 {
-    const Encoded encoded = EncodeInto(std::nullopt);
+    const std::string bytes = StudentObject::Bytes();
 
-    t_->ExpectCode(DYN_OK, encoded.code,
-                   "view_encode with a large enough buffer");
-    t_->Host().Answered(ShowEncoding(encoded.bytes));
-    return encoded.bytes;
+    t_->Host().Answered(ShowEncoding(bytes));
+    return bytes;
 }
 
 int StudentView::Hash(std::string *hash) const
 {
-    const json &answer = t_->Host().Call(
-        "view_hash(" + Name() + ")", "view_hash", json::array({handle_, 0}));
+    const json &answer = Call("view_hash({})", {*this, kNotNull});
     const int code = AnswerCode(answer, 0);
     const std::string seen = AnswerText(answer, 1);
 
@@ -294,48 +279,30 @@ void ExpectViewNullsRefused(Trial &t)
     const json ring = ConfigOf(config);
 
     t.ExpectCode(DYN_OK, view.Join(1, 5, 1), "view_join");
-    t.Host().Call("view_close(NULL)", "view_close", json::array({nullptr}));
-    t.Host().Answered("done");
+    CloseNull(t, "view");
     ExpectNullsRefused(
-        t,
-        {{"view_open(NULL)", "view_open", json::array({nullptr}), false},
-         {"view_join(NULL, ...)", "view_join", json::array({nullptr, 1, 6, 1}),
-          false},
-         {"view_leave(NULL, ...)", "view_leave", json::array({nullptr, 1, 5}),
-          false},
-         {"view_merge(NULL, view)", "view_merge", json::array({nullptr, v}),
-          false},
-         {"view_merge(view, NULL)", "view_merge", json::array({v, nullptr}),
-          false},
-         {"view_changes(NULL, changes, 1)", "view_changes",
-          json::array({nullptr, 1}), true},
-         {"view_changes(view, NULL, 1)", "view_changes",
-          json::array({v, nullptr}), true},
-         {"view_members(NULL, members, 1)", "view_members",
-          json::array({nullptr, 1}), true},
-         {"view_members(view, NULL, 1)", "view_members",
-          json::array({v, nullptr}), true},
-         {"view_encode(NULL, ...)", "view_encode",
-          json::array({nullptr, 100, 0}), false},
-         {"view_encode(view, NULL, 1, &length)", "view_encode",
-          json::array({v, nullptr, 0}), false},
-         {"view_encode(view, bytes, 100, NULL)", "view_encode",
-          json::array({v, 100, 1}), false},
-         {"view_hash(NULL, &hash)", "view_hash", json::array({nullptr, 0}),
-          false},
-         {"view_hash(view, NULL)", "view_hash", json::array({v, nullptr}),
-          false},
-         {"view_decode(NULL, bytes, 4)", "view_decode",
-          json::array({nullptr, Binary({"\0\0\0\0", 4})}), false},
-         {"view_decode(&view, NULL, 1)", "view_decode",
-          json::array({t.NextHandle(), nullptr}), false},
-         {"view_ring(NULL, &config, &ring)", "view_ring",
-          json::array({nullptr, 0, ring[0], ring[1], ring[2], ring[3]}), false},
-         {"view_ring(view, NULL, &ring)", "view_ring",
-          json::array({v, 0, nullptr, ring[1], ring[2], ring[3]}), false},
-         {"view_ring(view, &config, NULL)", "view_ring",
-          json::array({v, nullptr, ring[0], ring[1], ring[2], ring[3]}),
-          false}});
+        t, {{"view_open(NULL)", {nullptr}},
+            {"view_join(NULL, ...)", {nullptr, 1, 6, 1}},
+            {"view_leave(NULL, ...)", {nullptr, 1, 5}},
+            {"view_merge(NULL, view)", {nullptr, v}},
+            {"view_merge(view, NULL)", {v, nullptr}},
+            {"view_changes(NULL, changes, 1)", {nullptr, 1}, NullCall::kCount},
+            {"view_changes(view, NULL, 1)", {v, nullptr}, NullCall::kCount},
+            {"view_members(NULL, members, 1)", {nullptr, 1}, NullCall::kCount},
+            {"view_members(view, NULL, 1)", {v, nullptr}, NullCall::kCount},
+            {"view_encode(NULL, ...)", {nullptr, 100, 0}},
+            {"view_encode(view, NULL, 1, &length)", {v, nullptr, 0}},
+            {"view_encode(view, bytes, 100, NULL)", {v, 100, 1}},
+            {"view_hash(NULL, &hash)", {nullptr, 0}},
+            {"view_hash(view, NULL)", {v, nullptr}},
+            {"view_decode(NULL, bytes, 4)", {nullptr, Binary({"\0\0\0\0", 4})}},
+            {"view_decode(&view, NULL, 1)", {t.NextHandle(), nullptr}},
+            {"view_ring(NULL, &config, &ring)",
+             {nullptr, 0, ring[0], ring[1], ring[2], ring[3]}},
+            {"view_ring(view, NULL, &ring)",
+             {v, 0, nullptr, ring[1], ring[2], ring[3]}},
+            {"view_ring(view, &config, NULL)",
+             {v, nullptr, ring[0], ring[1], ring[2], ring[3]}}});
 }
 
 } // namespace judge

@@ -88,8 +88,6 @@ class StudentView : public StudentObject
              uint64_t *allocations = nullptr) const;
 
   private:
-    struct Unopened {
-    };
     StudentView(Trial &t, Unopened) : StudentObject(t, "view", "view")
     {
     }

@@ -46,24 +46,19 @@ int StudentAdmission::Open(Trial &t, const admission_config &config,
 
 int StudentAdmission::Note(uint64_t now_us, uint64_t us)
 {
-    return Code("admission_note(" + Name() + ", at " + std::to_string(now_us) +
-                    " us, latency " + std::to_string(us) + " us)",
-                "admission_note", json::array({handle_, now_us, us}));
+    return Code("admission_note({}, at {} us, latency {} us)",
+                {*this, now_us, us});
 }
 
 int StudentAdmission::Take(uint64_t now_us)
 {
-    return Code("admission_take(" + Name() + ", at " + std::to_string(now_us) +
-                    " us)",
-                "admission_take", json::array({handle_, now_us}));
+    return Code("admission_take({}, at {} us)", {*this, now_us});
 }
 
 int StudentAdmission::Slices(uint64_t now_us, uint32_t *slices)
 {
     const json &answer =
-        t_->Host().Call("admission_slices(" + Name() + ", at " +
-                            std::to_string(now_us) + " us)",
-                        "admission_slices", json::array({handle_, now_us, 0}));
+        Call("admission_slices({}, at {} us)", {*this, now_us, kNotNull});
     uint64_t seen;
     const int code = OneNumber(*t_, answer, "admission_slices", &seen);
 
@@ -76,24 +71,16 @@ void ExpectAdmissionNullsRefused(Trial &t)
     StudentAdmission admission(t, {0, 100, 2, 990000, 50, 4, 3});
     const int a = admission.Handle();
 
-    t.Host().Call("admission_close(NULL)", "admission_close",
-                  json::array({nullptr}));
-    t.Host().Answered("done");
+    CloseNull(t, "admission");
     ExpectNullsRefused(
-        t,
-        {{"admission_open(NULL, &config)", "admission_open",
-          json::array({nullptr, 0, 0, 100, 2, 990000, 50, 4, 3}), false},
-         {"admission_open(&admission, NULL)", "admission_open",
-          json::array({t.NextHandle(), nullptr, 0, 100, 2, 990000, 50, 4, 3}),
-          false},
-         {"admission_note(NULL, 0, 1)", "admission_note",
-          json::array({nullptr, 0, 1}), false},
-         {"admission_take(NULL, 0)", "admission_take",
-          json::array({nullptr, 0}), false},
-         {"admission_slices(NULL, 0, &slices)", "admission_slices",
-          json::array({nullptr, 0, 0}), false},
-         {"admission_slices(admission, 0, NULL)", "admission_slices",
-          json::array({a, 0, nullptr}), false}});
+        t, {{"admission_open(NULL, &config)",
+             {nullptr, 0, 0, 100, 2, 990000, 50, 4, 3}},
+            {"admission_open(&admission, NULL)",
+             {t.NextHandle(), nullptr, 0, 100, 2, 990000, 50, 4, 3}},
+            {"admission_note(NULL, 0, 1)", {nullptr, 0, 1}},
+            {"admission_take(NULL, 0)", {nullptr, 0}},
+            {"admission_slices(NULL, 0, &slices)", {nullptr, 0, 0}},
+            {"admission_slices(admission, 0, NULL)", {a, 0, nullptr}}});
 }
 
 } // namespace judge

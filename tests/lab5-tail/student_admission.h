@@ -28,8 +28,6 @@ class StudentAdmission : public StudentObject
     int Slices(uint64_t now_us, uint32_t *slices);
 
   private:
-    struct Unopened {
-    };
     StudentAdmission(Trial &t, Unopened)
         : StudentObject(t, "admission", "admission")
     {

@@ -12,9 +12,7 @@ using nlohmann::json;
 
 int StudentBuffer::OpenWith(uint32_t capacity)
 {
-    return Make("buffer_open(" + Name() + ", capacity " +
-                    std::to_string(capacity) + ")",
-                "buffer_open", json::array({handle_, capacity}));
+    return Make("buffer_open({}, capacity {})", {*this, capacity});
 }
 
 StudentBuffer::StudentBuffer(Trial &t, uint32_t capacity)
@@ -49,8 +47,7 @@ int StudentBuffer::Put(const Stored &object, bool durable, uint64_t *put)
 std::optional<std::string> StudentBuffer::Get(const std::string &key) const
 {
     const json &answer =
-        t_->Host().Call("buffer_get(" + Name() + ", " + ShowValue(key) + ")",
-                        "buffer_get", json::array({handle_, Binary(key), 0}));
+        Call("buffer_get({}, {})", {*this, SliceArgument(key), kNotNull});
     const int code = AnswerCode(answer, 0);
     const std::string value = AnswerText(answer, 1);
 
@@ -64,9 +61,7 @@ std::optional<std::string> StudentBuffer::Get(const std::string &key) const
 
 int StudentBuffer::Next(Stored *started)
 {
-    const json &answer =
-        t_->Host().Call("buffer_next(" + Name() + ")", "buffer_next",
-                        json::array({handle_, 0, 0}));
+    const json &answer = Call("buffer_next({})", {*this, kNotNull, kNotNull});
     const int code = AnswerCode(answer, 0);
     const Stored object = {AnswerText(answer, 1), AnswerText(answer, 2)};
     const uint64_t untouched = AnswerUint(answer, 3);
@@ -103,17 +98,14 @@ int StudentBuffer::Written()
 
 std::optional<uint64_t> StudentBuffer::Answer()
 {
-    const json &answer =
-        t_->Host().Call("buffer_answer(" + Name() + ")", "buffer_answer",
-                        json::array({handle_, 0}));
+    const json &answer = Call("buffer_answer({})", {*this, kNotNull});
 
     return OneNumberIfAny(*t_, answer, "buffer_answer", {"put ", ""});
 }
 
 uint64_t StudentBuffer::AtRisk() const
 {
-    return Number("buffer_at_risk(" + Name() + ")", "buffer_at_risk",
-                  json::array({handle_}));
+    return Number("buffer_at_risk({})", {*this});
 }
 
 void ExpectBufferNullsRefused(Trial &t)
@@ -122,37 +114,25 @@ void ExpectBufferNullsRefused(Trial &t)
     const int b = buffer.Handle();
     const json tea = Binary("tea");
 
-    t.Host().Call("buffer_close(NULL)", "buffer_close", json::array({nullptr}));
-    t.Host().Answered("done");
+    CloseNull(t, "buffer");
     ExpectNullsRefused(
-        t, {{"buffer_open(NULL, 3)", "buffer_open", json::array({nullptr, 3}),
-             false},
-            {"buffer_put(NULL, ...)", "buffer_put",
-             json::array({nullptr, tea, tea, 0, 0}), false},
-            {"buffer_put(buffer, {NULL, 1}, value, false, &put)", "buffer_put",
-             json::array({b, nullptr, tea, 0, 0}), false},
-            {"buffer_put(buffer, key, {NULL, 1}, false, &put)", "buffer_put",
-             json::array({b, tea, nullptr, 0, 0}), false},
-            {"buffer_put(buffer, key, value, false, NULL)", "buffer_put",
-             json::array({b, tea, tea, 0, nullptr}), false},
-            {"buffer_get(NULL, key, &value)", "buffer_get",
-             json::array({nullptr, tea, 0}), false},
-            {"buffer_get(buffer, {NULL, 1}, &value)", "buffer_get",
-             json::array({b, nullptr, 0}), false},
-            {"buffer_get(buffer, key, NULL)", "buffer_get",
-             json::array({b, tea, nullptr}), false},
-            {"buffer_next(NULL, &key, &value)", "buffer_next",
-             json::array({nullptr, 0, 0}), false},
-            {"buffer_next(buffer, NULL, &value)", "buffer_next",
-             json::array({b, nullptr, 0}), false},
-            {"buffer_next(buffer, &key, NULL)", "buffer_next",
-             json::array({b, 0, nullptr}), false},
-            {"buffer_answer(NULL, &put)", "buffer_answer",
-             json::array({nullptr, 0}), false},
-            {"buffer_answer(buffer, NULL)", "buffer_answer",
-             json::array({b, nullptr}), false},
-            {"buffer_at_risk(NULL)", "buffer_at_risk", json::array({nullptr}),
-             true}});
+        t, {{"buffer_open(NULL, 3)", {nullptr, 3}},
+            {"buffer_put(NULL, ...)", {nullptr, tea, tea, 0, 0}},
+            {"buffer_put(buffer, {NULL, 1}, value, false, &put)",
+             {b, nullptr, tea, 0, 0}},
+            {"buffer_put(buffer, key, {NULL, 1}, false, &put)",
+             {b, tea, nullptr, 0, 0}},
+            {"buffer_put(buffer, key, value, false, NULL)",
+             {b, tea, tea, 0, nullptr}},
+            {"buffer_get(NULL, key, &value)", {nullptr, tea, 0}},
+            {"buffer_get(buffer, {NULL, 1}, &value)", {b, nullptr, 0}},
+            {"buffer_get(buffer, key, NULL)", {b, tea, nullptr}},
+            {"buffer_next(NULL, &key, &value)", {nullptr, 0, 0}},
+            {"buffer_next(buffer, NULL, &value)", {b, nullptr, 0}},
+            {"buffer_next(buffer, &key, NULL)", {b, 0, nullptr}},
+            {"buffer_answer(NULL, &put)", {nullptr, 0}},
+            {"buffer_answer(buffer, NULL)", {b, nullptr}},
+            {"buffer_at_risk(NULL)", {nullptr}, NullCall::kCount}});
     const json &answer = t.Host().Call("buffer_written(NULL)", "buffer_written",
                                        json::array({nullptr, 0}));
     const int code = AnswerCode(answer, 2);

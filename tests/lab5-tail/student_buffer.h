@@ -41,8 +41,6 @@ class StudentBuffer : public StudentObject
     uint64_t AtRisk() const;
 
   private:
-    struct Unopened {
-    };
     StudentBuffer(Trial &t, Unopened) : StudentObject(t, "buffer", "buffer")
     {
     }

@@ -54,14 +54,14 @@ std::string ShowView(const StoreView &view)
 
 int StudentClient::OpenWith(const ClientConfig &config)
 {
-    return Make("client_open(" + Name() +
-                    ", seeds: " + ShowNodes(config.seeds) +
-                    ", R=" + std::to_string(config.r) + ", poll interval " +
-                    std::to_string(config.poll_us) + " us, poll timeout " +
-                    std::to_string(config.wait_us) + " us)",
-                "client_open",
-                json::array({handle_, 0, config.seeds, config.r, config.poll_us,
-                             config.wait_us}));
+    return Make("client_open({}, seeds: {}, R={}, poll interval {} us, poll "
+                "timeout {} us)",
+                {*this,
+                 kNotNull,
+                 {ShowNodes(config.seeds), config.seeds},
+                 config.r,
+                 config.poll_us,
+                 config.wait_us});
 }
 
 StudentClient::StudentClient(Trial &t, const ClientConfig &config)
@@ -83,19 +83,15 @@ int StudentClient::Open(Trial &t, const ClientConfig &config,
 
 std::optional<uint32_t> StudentClient::Ask(uint64_t now_us, uint64_t random)
 {
-    const json &answer = t_->Host().Call(
-        "client_ask(" + Name() + ", at " + std::to_string(now_us) +
-            " us, random " + std::to_string(random) + ")",
-        "client_ask", json::array({handle_, now_us, random, 0}));
+    const json &answer = Call("client_ask({}, at {} us, random {})",
+                              {*this, now_us, random, kNotNull});
 
     return OneNumberIfAny(*t_, answer, "client_ask", {"node ", ""});
 }
 
 uint64_t StudentClient::Next() const
 {
-    const json &answer =
-        t_->Host().Call("client_next(" + Name() + ")", "client_next",
-                        json::array({handle_, 0}));
+    const json &answer = Call("client_next({})", {*this, kNotNull});
     uint64_t at_us;
 
     t_->ExpectCode(DYN_OK,
@@ -114,17 +110,13 @@ int StudentClient::Learn(const StoreView &view)
 
 int StudentClient::Missing(uint32_t node)
 {
-    return Code("client_missing(" + Name() + ", node " + std::to_string(node) +
-                    ")",
-                "client_missing", json::array({handle_, node}));
+    return Code("client_missing({}, node {})", {*this, node});
 }
 
 int StudentClient::Get(uint32_t partition, StartedGet *begun)
 {
-    const json &answer = t_->Host().Call(
-        "client_get(" + Name() + ", partition " + std::to_string(partition) +
-            ")",
-        "client_get", json::array({handle_, partition, 0, 0, 0}));
+    const json &answer = Call("client_get({}, partition {})",
+                              {*this, partition, kNotNull, kNotNull, kNotNull});
     const int code = AnswerCode(answer, 0);
     const StartedGet seen = {AnswerUint(answer, 1), AnswerNodes(answer, 2)};
     const uint64_t untouched = AnswerUint(answer, 3);
@@ -140,10 +132,8 @@ int StudentClient::Get(uint32_t partition, StartedGet *begun)
 
 int StudentClient::Answered(uint64_t get, uint32_t node, bool *over)
 {
-    const json &answer = t_->Host().Call(
-        "client_answered(" + Name() + ", get " + std::to_string(get) +
-            ", from node " + std::to_string(node) + ")",
-        "client_answered", json::array({handle_, get, node, 0}));
+    const json &answer = Call("client_answered({}, get {}, from node {})",
+                              {*this, get, node, kNotNull});
     const int code = AnswerCode(answer, 0);
     const bool seen = AnswerBool(answer, 1);
 
@@ -158,17 +148,13 @@ int StudentClient::Answered(uint64_t get, uint32_t node, bool *over)
 
 int StudentClient::GiveUp(uint64_t get)
 {
-    return Code("client_give_up(" + Name() + ", get " + std::to_string(get) +
-                    ")",
-                "client_give_up", json::array({handle_, get}));
+    return Code("client_give_up({}, get {})", {*this, get});
 }
 
 int StudentClient::Coordinator(uint32_t partition, uint32_t *node) const
 {
-    const json &answer = t_->Host().Call(
-        "client_coordinator(" + Name() + ", partition " +
-            std::to_string(partition) + ")",
-        "client_coordinator", json::array({handle_, partition, 0}));
+    const json &answer = Call("client_coordinator({}, partition {})",
+                              {*this, partition, kNotNull});
     uint64_t seen;
     const int code =
         OneNumber(*t_, answer, "client_coordinator", &seen, {"node ", ""});
@@ -184,51 +170,34 @@ void ExpectClientNullsRefused(Trial &t)
     const json one = json::array({1});
 
     t.ExpectCode(DYN_OK, client.Learn({1, {1}, 1, 1, {1}}), "client_learn");
-    t.Host().Call("client_close(NULL)", "client_close", json::array({nullptr}));
-    t.Host().Answered("done");
+    CloseNull(t, "client");
     ExpectNullsRefused(
-        t, {{"client_open(NULL, &config)", "client_open",
-             json::array({nullptr, 0, one, 1, 1000, 100}), false},
-            {"client_open(&client, NULL)", "client_open",
-             json::array({t.NextHandle(), nullptr, one, 1, 1000, 100}), false},
-            {"client_open with config->seeds = NULL", "client_open",
-             json::array({t.NextHandle(), 0, nullptr, 1, 1000, 100}), false},
-            {"client_ask(NULL, 0, 0, &node)", "client_ask",
-             json::array({nullptr, 0, 0, 0}), false},
-            {"client_ask(client, 0, 0, NULL)", "client_ask",
-             json::array({c, 0, 0, nullptr}), false},
-            {"client_next(NULL, &at_us)", "client_next",
-             json::array({nullptr, 0}), false},
-            {"client_next(client, NULL)", "client_next",
-             json::array({c, nullptr}), false},
-            {"client_learn(NULL, &view)", "client_learn",
-             json::array({nullptr, 0, 2, one, 1, 1, one}), false},
-            {"client_learn(client, NULL)", "client_learn",
-             json::array({c, nullptr, 2, one, 1, 1, one}), false},
-            {"client_learn with view->nodes = NULL", "client_learn",
-             json::array({c, 0, 2, nullptr, 1, 1, one}), false},
-            {"client_learn with view->replicas = NULL", "client_learn",
-             json::array({c, 0, 2, one, 1, 1, nullptr}), false},
-            {"client_missing(NULL, 1)", "client_missing",
-             json::array({nullptr, 1}), false},
-            {"client_get(NULL, ...)", "client_get",
-             json::array({nullptr, 0, 0, 0, 0}), false},
-            {"client_get(client, 0, NULL, nodes, &count)", "client_get",
-             json::array({c, 0, nullptr, 0, 0}), false},
-            {"client_get(client, 0, &get, NULL, &count)", "client_get",
-             json::array({c, 0, 0, nullptr, 0}), false},
-            {"client_get(client, 0, &get, nodes, NULL)", "client_get",
-             json::array({c, 0, 0, 0, nullptr}), false},
-            {"client_answered(NULL, 0, 1, &over)", "client_answered",
-             json::array({nullptr, 0, 1, 0}), false},
-            {"client_answered(client, 0, 1, NULL)", "client_answered",
-             json::array({c, 0, 1, nullptr}), false},
-            {"client_give_up(NULL, 0)", "client_give_up",
-             json::array({nullptr, 0}), false},
-            {"client_coordinator(NULL, 0, &node)", "client_coordinator",
-             json::array({nullptr, 0, 0}), false},
-            {"client_coordinator(client, 0, NULL)", "client_coordinator",
-             json::array({c, 0, nullptr}), false}});
+        t,
+        {{"client_open(NULL, &config)", {nullptr, 0, one, 1, 1000, 100}},
+         {"client_open(&client, NULL)",
+          {t.NextHandle(), nullptr, one, 1, 1000, 100}},
+         {"client_open with config->seeds = NULL",
+          {t.NextHandle(), 0, nullptr, 1, 1000, 100}},
+         {"client_ask(NULL, 0, 0, &node)", {nullptr, 0, 0, 0}},
+         {"client_ask(client, 0, 0, NULL)", {c, 0, 0, nullptr}},
+         {"client_next(NULL, &at_us)", {nullptr, 0}},
+         {"client_next(client, NULL)", {c, nullptr}},
+         {"client_learn(NULL, &view)", {nullptr, 0, 2, one, 1, 1, one}},
+         {"client_learn(client, NULL)", {c, nullptr, 2, one, 1, 1, one}},
+         {"client_learn with view->nodes = NULL",
+          {c, 0, 2, nullptr, 1, 1, one}},
+         {"client_learn with view->replicas = NULL",
+          {c, 0, 2, one, 1, 1, nullptr}},
+         {"client_missing(NULL, 1)", {nullptr, 1}},
+         {"client_get(NULL, ...)", {nullptr, 0, 0, 0, 0}},
+         {"client_get(client, 0, NULL, nodes, &count)", {c, 0, nullptr, 0, 0}},
+         {"client_get(client, 0, &get, NULL, &count)", {c, 0, 0, nullptr, 0}},
+         {"client_get(client, 0, &get, nodes, NULL)", {c, 0, 0, 0, nullptr}},
+         {"client_answered(NULL, 0, 1, &over)", {nullptr, 0, 1, 0}},
+         {"client_answered(client, 0, 1, NULL)", {c, 0, 1, nullptr}},
+         {"client_give_up(NULL, 0)", {nullptr, 0}},
+         {"client_coordinator(NULL, 0, &node)", {nullptr, 0, 0}},
+         {"client_coordinator(client, 0, NULL)", {c, 0, nullptr}}});
 }
 
 } // namespace judge

@@ -59,8 +59,6 @@ class StudentClient : public StudentObject
     int Coordinator(uint32_t partition, uint32_t *node) const;
 
   private:
-    struct Unopened {
-    };
     StudentClient(Trial &t, Unopened) : StudentObject(t, "client", "client")
     {
     }

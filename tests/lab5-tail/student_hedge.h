@@ -44,8 +44,6 @@ class StudentHedge : public StudentObject
     StudentHistogram First() const;
 
   private:
-    struct Unopened {
-    };
     StudentHedge(Trial &t, Unopened) : StudentObject(t, "hedge", "hedge")
     {
     }

@@ -55,25 +55,22 @@ std::string ShowTimes(const std::vector<Recorded> &times)
 
 StudentHistogram::StudentHistogram(Trial &t) : StudentHistogram(t, Unopened{})
 {
-    CreateOrFail("histogram_open(" + Name() + ")", "histogram_open",
-                 json::array({handle_}));
+    CreateOrFail("histogram_open({})", {*this});
 }
 
 int StudentHistogram::Open(Trial &t)
 {
     StudentHistogram proxy(t, Unopened{});
 
-    return proxy.Make("histogram_open(" + proxy.Name() + ")", "histogram_open",
-                      json::array({proxy.handle_}));
+    return proxy.Make("histogram_open({})", {proxy});
 }
 
 int StudentHistogram::Decode(Trial &t, const std::string &bytes,
                              std::optional<StudentHistogram> *histogram)
 {
     StudentHistogram proxy(t, Unopened{});
-    const int code = proxy.Make(
-        "histogram_decode(" + proxy.Name() + ", " + ShowBytes(bytes) + ")",
-        "histogram_decode", json::array({proxy.handle_, Binary(bytes)}));
+    const int code = proxy.Make("histogram_decode({}, {})",
+                                {proxy, {ShowBytes(bytes), Binary(bytes)}});
 
     if (code == DYN_OK)
         histogram->emplace(proxy);
@@ -95,20 +92,28 @@ StudentHistogram StudentHistogram::Of(Trial &t, const std::string &function,
                           ? "copied to " + proxy.Name()
                           : "the copy failed with " + CodeText(code));
     t.Expect(non_null, "the function returns a histogram", "NULL");
-    if (opened) {
-        *proxy.open_ = true;
-        t.AtEnd([copy = proxy]() mutable { copy.Close(); });
-    }
+    if (opened)
+        proxy.CloseAtEnd();
     t.ExpectCode(DYN_OK, code,
                  "histogram_merge from that histogram into an empty histogram");
     return proxy;
 }
 
+void ExpectNoHistogram(Trial &t, const std::string &function, bool second,
+                       const std::string &text)
+{
+    const json &answer = t.Host().Call(
+        text, function, json::array({nullptr, t.NextHandle(), second ? 1 : 0}));
+    const bool non_null = AnswerBool(answer, 2);
+
+    t.Host().Answered(non_null ? "a histogram" : "NULL");
+    t.Expect(!non_null, text + " returns NULL", "a histogram");
+}
+
 int StudentHistogram::Record(uint64_t us, uint64_t requests)
 {
-    return Code("histogram_record(" + Name() + ", " + std::to_string(us) +
-                    " us, requests " + std::to_string(requests) + ")",
-                "histogram_record", json::array({handle_, us, requests}));
+    return Code("histogram_record({}, {} us, requests {})",
+                {*this, us, requests});
 }
 
 int StudentHistogram::RecordAll(const std::vector<Recorded> &times)
@@ -126,15 +131,12 @@ int StudentHistogram::RecordAll(const std::vector<Recorded> &times)
 
 uint64_t StudentHistogram::Count() const
 {
-    return Number("histogram_count(" + Name() + ")", "histogram_count",
-                  json::array({handle_}));
+    return Number("histogram_count({})", {*this});
 }
 
 uint64_t StudentHistogram::Over(uint64_t us) const
 {
-    const uint64_t over =
-        Number("histogram_over(" + Name() + ", " + std::to_string(us) + " us)",
-               "histogram_over", json::array({handle_, us}));
+    const uint64_t over = Number("histogram_over({}, {} us)", {*this, us});
 
     // The stub returns DYN_ETODO, which is a valid count in a huge histogram.
     if (over == static_cast<uint64_t>(DYN_ETODO) && Count() < over) {
@@ -144,31 +146,21 @@ uint64_t StudentHistogram::Over(uint64_t us) const
     return over;
 }
 
-int StudentHistogram::AnswerUs(const std::string &text,
-                               const std::string &function,
-                               const json &arguments, uint64_t *us) const
-{
-    const json &answer = t_->Host().Call(text, function, arguments);
-
-    return OneNumber(*t_, answer, function, us, {"", " us"});
-}
-
 int StudentHistogram::Percentile(uint32_t per_million, uint64_t *us) const
 {
-    return AnswerUs("histogram_percentile(" + Name() + ", " +
-                        std::to_string(per_million) + ")",
-                    "histogram_percentile",
-                    json::array({handle_, per_million, 0}), us);
+    const json &answer =
+        Call("histogram_percentile({}, {})", {*this, per_million, kNotNull});
+
+    return OneNumber(*t_, answer, "histogram_percentile", us, {"", " us"});
 }
 
 namespace
 {
 
-// Makes a call whose reply has the form [code, number, untouched].
-int AnswerReal(Trial &t, const std::string &text, const std::string &function,
-               const json &arguments, double *number)
+// Parses a reply of the form [code, real number, untouched].
+int AnswerReal(Trial &t, const json &answer, const std::string &function,
+               double *number)
 {
-    const json &answer = t.Host().Call(text, function, arguments);
     const int code = AnswerCode(answer, 0);
     const double seen = AnswerDouble(answer, 1);
 
@@ -183,61 +175,44 @@ int AnswerReal(Trial &t, const std::string &text, const std::string &function,
 
 int StudentHistogram::Mean(double *us) const
 {
-    return AnswerReal(*t_, "histogram_mean(" + Name() + ")", "histogram_mean",
-                      json::array({handle_, 0}), us);
+    const json &answer = Call("histogram_mean({})", {*this, kNotNull});
+
+    return AnswerReal(*t_, answer, "histogram_mean", us);
 }
 
 int StudentHistogram::Merge(const StudentHistogram &from)
 {
-    return Code("histogram_merge(" + Name() + ", " + from.Name() + ")",
-                "histogram_merge", json::array({handle_, from.handle_}));
-}
-
-std::string StudentHistogram::Bytes() const
-{
-    const Encoded encoded = EncodeInto(std::nullopt);
-
-    t_->ExpectCode(DYN_OK, encoded.code,
-                   "histogram_encode with a large enough buffer");
-    return encoded.bytes;
+    return Code("histogram_merge({}, {})", {*this, from});
 }
 
 int StudentHistogram::FanoutOver(uint32_t calls, uint64_t us,
                                  double *share) const
 {
-    return AnswerReal(
-        *t_,
-        "fanout_over(" + Name() + ", calls " + std::to_string(calls) + ", " +
-            std::to_string(us) + " us)",
-        "fanout_over", json::array({handle_, calls, us, 0}), share);
+    const json &answer =
+        Call("fanout_over({}, calls {}, {} us)", {*this, calls, us, kNotNull});
+
+    return AnswerReal(*t_, answer, "fanout_over", share);
 }
 
 int StudentHistogram::FanoutPercentile(uint32_t calls, uint32_t per_million,
                                        uint64_t *us) const
 {
-    return AnswerUs(
-        "fanout_percentile(" + Name() + ", calls " + std::to_string(calls) +
-            ", " + std::to_string(per_million) + ")",
-        "fanout_percentile", json::array({handle_, calls, per_million, 0}), us);
+    const json &answer = Call("fanout_percentile({}, calls {}, {})",
+                              {*this, calls, per_million, kNotNull});
+
+    return OneNumber(*t_, answer, "fanout_percentile", us, {"", " us"});
 }
 
 uint64_t StudentBucket(Trial &t, uint64_t us)
 {
-    const uint64_t bucket = AnswerUint(
-        t.Host().Call("histogram_bucket(" + std::to_string(us) + " us)",
-                      "histogram_bucket", json::array({us})),
-        0);
-
-    t.Host().Answered(std::to_string(bucket));
-    return bucket;
+    return RecordNumber(t, CallStudent(t, "histogram_bucket({} us)", {us}));
 }
 
 int StudentBounds(Trial &t, uint64_t bucket, uint64_t *least_us,
                   uint64_t *most_us)
 {
     const json &answer =
-        t.Host().Call("histogram_bounds(" + std::to_string(bucket) + ")",
-                      "histogram_bounds", json::array({bucket, 0, 0}));
+        CallStudent(t, "histogram_bounds({})", {bucket, kNotNull, kNotNull});
     const int code = AnswerCode(answer, 0);
     const uint64_t min_us = AnswerUint(answer, 1),
                    max_us = AnswerUint(answer, 2);
@@ -256,10 +231,9 @@ int StudentBounds(Trial &t, uint64_t bucket, uint64_t *least_us,
 int StudentBudget(Trial &t, uint32_t calls, uint32_t per_million,
                   uint32_t *calls_per_million)
 {
-    const json &answer = t.Host().Call(
-        "fanout_budget(calls " + std::to_string(calls) + ", " +
-            std::to_string(per_million) + " slow pages per million)",
-        "fanout_budget", json::array({calls, per_million, 0}));
+    const json &answer =
+        CallStudent(t, "fanout_budget(calls {}, {} slow pages per million)",
+                    {calls, per_million, kNotNull});
     uint64_t seen;
     const int code = OneNumber(t, answer, "fanout_budget", &seen);
 
@@ -273,44 +247,27 @@ void ExpectHistogramNullsRefused(Trial &t)
     const int h = histogram.Handle();
 
     t.ExpectCode(DYN_OK, histogram.Record(70, 2), "histogram_record");
-    t.Host().Call("histogram_close(NULL)", "histogram_close",
-                  json::array({nullptr}));
-    t.Host().Answered("done");
+    CloseNull(t, "histogram");
     ExpectNullsRefused(
-        t, {{"histogram_bounds(1, NULL, &most)", "histogram_bounds",
-             json::array({1, nullptr, 0}), false},
-            {"histogram_bounds(1, &least, NULL)", "histogram_bounds",
-             json::array({1, 0, nullptr}), false},
-            {"histogram_open(NULL)", "histogram_open", json::array({nullptr}),
-             false},
-            {"histogram_record(NULL, 1, 1)", "histogram_record",
-             json::array({nullptr, 1, 1}), false},
-            {"histogram_count(NULL)", "histogram_count", json::array({nullptr}),
-             true},
-            {"histogram_over(NULL, 0)", "histogram_over",
-             json::array({nullptr, 0}), true},
-            {"histogram_percentile(NULL, 1, &us)", "histogram_percentile",
-             json::array({nullptr, 1, 0}), false},
-            {"histogram_percentile(histogram, 1, NULL)", "histogram_percentile",
-             json::array({h, 1, nullptr}), false},
-            {"histogram_mean(NULL, &us)", "histogram_mean",
-             json::array({nullptr, 0}), false},
-            {"histogram_mean(histogram, NULL)", "histogram_mean",
-             json::array({h, nullptr}), false},
-            {"histogram_merge(NULL, histogram)", "histogram_merge",
-             json::array({nullptr, h}), false},
-            {"histogram_merge(histogram, NULL)", "histogram_merge",
-             json::array({h, nullptr}), false},
-            {"histogram_encode(NULL, ...)", "histogram_encode",
-             json::array({nullptr, 100, 0}), false},
-            {"histogram_encode(histogram, NULL, 1, &length)",
-             "histogram_encode", json::array({h, nullptr, 0}), false},
-            {"histogram_encode(histogram, bytes, 100, NULL)",
-             "histogram_encode", json::array({h, 100, 1}), false},
-            {"histogram_decode(NULL, bytes, 20)", "histogram_decode",
-             json::array({nullptr, Binary(std::string(20, '\0'))}), false},
-            {"histogram_decode(&histogram, NULL, 1)", "histogram_decode",
-             json::array({t.NextHandle(), nullptr}), false}});
+        t,
+        {{"histogram_bounds(1, NULL, &most)", {1, nullptr, 0}},
+         {"histogram_bounds(1, &least, NULL)", {1, 0, nullptr}},
+         {"histogram_open(NULL)", {nullptr}},
+         {"histogram_record(NULL, 1, 1)", {nullptr, 1, 1}},
+         {"histogram_count(NULL)", {nullptr}, NullCall::kCount},
+         {"histogram_over(NULL, 0)", {nullptr, 0}, NullCall::kCount},
+         {"histogram_percentile(NULL, 1, &us)", {nullptr, 1, 0}},
+         {"histogram_percentile(histogram, 1, NULL)", {h, 1, nullptr}},
+         {"histogram_mean(NULL, &us)", {nullptr, 0}},
+         {"histogram_mean(histogram, NULL)", {h, nullptr}},
+         {"histogram_merge(NULL, histogram)", {nullptr, h}},
+         {"histogram_merge(histogram, NULL)", {h, nullptr}},
+         {"histogram_encode(NULL, ...)", {nullptr, 100, 0}},
+         {"histogram_encode(histogram, NULL, 1, &length)", {h, nullptr, 0}},
+         {"histogram_encode(histogram, bytes, 100, NULL)", {h, 100, 1}},
+         {"histogram_decode(NULL, bytes, 20)",
+          {nullptr, Binary(std::string(20, '\0'))}},
+         {"histogram_decode(&histogram, NULL, 1)", {t.NextHandle(), nullptr}}});
 }
 
 void ExpectFanoutNullsRefused(Trial &t)
@@ -320,16 +277,11 @@ void ExpectFanoutNullsRefused(Trial &t)
 
     t.ExpectCode(DYN_OK, histogram.Record(70, 2), "histogram_record");
     ExpectNullsRefused(
-        t, {{"fanout_over(NULL, 1, 1, &share)", "fanout_over",
-             json::array({nullptr, 1, 1, 0}), false},
-            {"fanout_over(histogram, 1, 1, NULL)", "fanout_over",
-             json::array({h, 1, 1, nullptr}), false},
-            {"fanout_percentile(NULL, 1, 1, &us)", "fanout_percentile",
-             json::array({nullptr, 1, 1, 0}), false},
-            {"fanout_percentile(histogram, 1, 1, NULL)", "fanout_percentile",
-             json::array({h, 1, 1, nullptr}), false},
-            {"fanout_budget(1, 1, NULL)", "fanout_budget",
-             json::array({1, 1, nullptr}), false}});
+        t, {{"fanout_over(NULL, 1, 1, &share)", {nullptr, 1, 1, 0}},
+            {"fanout_over(histogram, 1, 1, NULL)", {h, 1, 1, nullptr}},
+            {"fanout_percentile(NULL, 1, 1, &us)", {nullptr, 1, 1, 0}},
+            {"fanout_percentile(histogram, 1, 1, NULL)", {h, 1, 1, nullptr}},
+            {"fanout_budget(1, 1, NULL)", {1, 1, nullptr}}});
 }
 
 } // namespace judge

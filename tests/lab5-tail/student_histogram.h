@@ -58,23 +58,17 @@ class StudentHistogram : public StudentObject
     {
         return EncodeInto(capacity);
     }
-    // Calls histogram_encode and fails the test unless it succeeds.
-    std::string Bytes() const;
+    using StudentObject::Bytes;
 
     int FanoutOver(uint32_t calls, uint64_t us, double *share) const;
     int FanoutPercentile(uint32_t calls, uint32_t per_million,
                          uint64_t *us) const;
 
   private:
-    struct Unopened {
-    };
     StudentHistogram(Trial &t, Unopened)
         : StudentObject(t, "histogram", "histogram")
     {
     }
-    // Makes a call whose reply has the form [code, us, untouched].
-    int AnswerUs(const std::string &text, const std::string &function,
-                 const nlohmann::json &arguments, uint64_t *us) const;
 };
 
 uint64_t StudentBucket(Trial &t, uint64_t us);
@@ -83,6 +77,10 @@ int StudentBounds(Trial &t, uint64_t bucket, uint64_t *least_us,
 int StudentBudget(Trial &t, uint32_t calls, uint32_t per_million,
                   uint32_t *calls_per_million);
 
+// Makes the call of StudentHistogram::Of with a NULL owner, and checks that it
+// returns NULL.
+void ExpectNoHistogram(Trial &t, const std::string &function, bool second,
+                       const std::string &text);
 void ExpectHistogramNullsRefused(Trial &t);
 void ExpectFanoutNullsRefused(Trial &t);
 

@@ -40,8 +40,6 @@ class StudentLoad : public StudentObject
     StudentHistogram Service() const;
 
   private:
-    struct Unopened {
-    };
     StudentLoad(Trial &t, Unopened) : StudentObject(t, "load", "load")
     {
     }

@@ -2,7 +2,7 @@
 
 #include "judge/api/contract_checks.h"
 #include "judge/calls/host_reply.h"
-#include "lab5-tail/student_at.h"
+#include "judge/support/show_list.h"
 
 #include <nlohmann/json.hpp>
 
@@ -13,6 +13,12 @@ using nlohmann::json;
 
 namespace
 {
+
+// Returns the end of a step's text, including the closing parenthesis.
+std::string AtTime(uint64_t now_us)
+{
+    return ", at " + std::to_string(now_us) + " us)";
+}
 
 std::string ShowRequests(const StudentRace::Requests &requests)
 {
@@ -35,9 +41,7 @@ std::string ShowRequests(const StudentRace::Requests &requests)
 StudentRace::StudentRace(Trial &t, uint32_t nodes)
     : StudentObject(t, "race", "race")
 {
-    CreateOrFail("race_open(" + Name() + ", " + std::to_string(nodes) +
-                     " nodes)",
-                 "race_open", json::array({handle_, nodes}));
+    CreateOrFail("race_open({}, {} nodes)", {*this, nodes});
 }
 
 StudentRace::Requests StudentRace::Report(const std::string &text, int event,
@@ -75,12 +79,9 @@ StudentRace::Requests StudentRace::Report(const std::string &text, int event,
 StudentRace::Requests StudentRace::Begin(uint64_t now_us, uint64_t get,
                                          const std::vector<uint32_t> &nodes)
 {
-    std::string list;
-
-    for (const uint32_t node : nodes)
-        list += (list.empty() ? "" : ", ") + std::to_string(node);
     return Report("race_begin(" + Name() + ", get " + std::to_string(get) +
-                      ", nodes [" + list + "]" + AtTime(now_us),
+                      ", nodes " + ShowList(nodes, nodes.size()) +
+                      AtTime(now_us),
                   1, now_us, get, nodes);
 }
 

@@ -46,6 +46,37 @@ static inline void answer_code(struct writer *out, int code)
     write_int(out, code);
 }
 
+/* Writes the reply [number]. */
+static inline void answer_uint(struct writer *out, uint64_t number)
+{
+    write_array(out, 1);
+    write_uint(out, number);
+}
+
+/* Reads the argument that stands for a pointer parameter, and returns true if
+ * the pointer should be NULL. The argument is nil for NULL, and 0 otherwise. */
+static inline bool read_null_request(struct reader *in)
+{
+    if (read_nil(in))
+        return true;
+    (void)read_uint(in);
+    return false;
+}
+
+/* Reads a capacity and allocates an output array of `size`-byte elements, which
+ * the caller must free. Returns NULL for a capacity of 0. For nil, returns NULL
+ * with a capacity of 1, to test that the student's function checks the
+ * pointer. */
+static inline void *read_output_array(struct reader *in, size_t size,
+                                      size_t *capacity)
+{
+    *capacity = 1;
+    if (read_nil(in))
+        return NULL;
+    *capacity = read_uint(in);
+    return *capacity > 0 ? alloc_marked(*capacity * size) : NULL;
+}
+
 static inline node_id read_node(struct reader *in)
 {
     return (node_id)read_uint(in);
@@ -97,6 +128,19 @@ static inline void write_nodes(struct writer *out, const node_id *nodes,
     write_array(out, (uint32_t)count);
     for (size_t i = 0; i < count; i++)
         write_uint(out, nodes[i]);
+}
+
+/* Writes the reply [count, [node, ...]] for a function that returned `count`
+ * and filled an array from read_output_array. Frees the array. */
+static inline void answer_node_list(struct writer *out, size_t count,
+                                    node_id *nodes, size_t capacity)
+{
+    size_t listed = count < capacity ? count : capacity;
+
+    write_array(out, 2);
+    write_uint(out, count);
+    write_nodes(out, nodes, nodes != NULL ? listed : 0);
+    free(nodes);
 }
 
 /* An output buffer for an encode function. `bytes` is NULL if the capacity

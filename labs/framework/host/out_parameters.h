@@ -18,11 +18,7 @@ struct result {
 
 static inline struct result read_result(struct reader *in, size_t size)
 {
-    struct result result = {alloc_marked(size), size, read_nil(in)};
-
-    if (!result.null)
-        (void)read_uint(in);
-    return result;
+    return (struct result){alloc_marked(size), size, read_null_request(in)};
 }
 
 static inline void *place_of(struct result result)
@@ -77,6 +73,14 @@ static inline void answer_slice(struct writer *out, struct result result)
     const struct slice *slice = is_untouched(result) ? &none : result.room;
 
     write_bytes(out, slice->data, slice->size);
+    free(result.room);
+}
+
+/* Appends the parameter's bytes, even if it is untouched, and frees the
+ * storage. */
+static inline void answer_raw_bytes(struct writer *out, struct result result)
+{
+    write_bytes(out, result.room, result.size);
     free(result.room);
 }
 

@@ -11,14 +11,74 @@ namespace judge
 using nlohmann::json;
 
 StudentObject::StudentObject(Trial &t, const char *noun, const char *prefix)
-    : t_(&t), noun_(noun), prefix_(prefix), handle_(t.NextHandle())
+    : StudentObject(t, noun, prefix, t.NextHandle())
 {
+}
+
+StudentObject::StudentObject(Trial &t, const char *noun, const char *prefix,
+                             int handle)
+    : t_(&t), noun_(noun), prefix_(prefix), handle_(handle)
+{
+}
+
+const json &StudentObject::Call(std::string_view pattern,
+                                CallArguments arguments) const
+{
+    return CallStudent(*t_, pattern, arguments);
+}
+
+int StudentObject::Code(std::string_view pattern, CallArguments arguments) const
+{
+    return RecordCode(*t_, Call(pattern, arguments));
+}
+
+int StudentObject::Code(const std::string &text, const std::string &function,
+                        const json &arguments) const
+{
+    return RecordCode(*t_, t_->Host().Call(text, function, arguments));
+}
+
+uint64_t StudentObject::Number(std::string_view pattern,
+                               CallArguments arguments) const
+{
+    return RecordNumber(*t_, Call(pattern, arguments));
+}
+
+uint64_t StudentObject::Number(const std::string &text,
+                               const std::string &function,
+                               const json &arguments) const
+{
+    return RecordNumber(*t_, t_->Host().Call(text, function, arguments));
+}
+
+int StudentObject::Make(std::string_view pattern, CallArguments arguments)
+{
+    return RecordCreation(Call(pattern, arguments));
 }
 
 int StudentObject::Make(const std::string &text, const std::string &function,
                         const json &arguments)
 {
-    const json &reply = t_->Host().Call(text, function, arguments);
+    return RecordCreation(t_->Host().Call(text, function, arguments));
+}
+
+void StudentObject::CreateOrFail(std::string_view pattern,
+                                 CallArguments arguments)
+{
+    t_->ExpectCode(DYN_OK, Make(pattern, arguments),
+                   std::string(pattern.substr(0, pattern.find('('))));
+}
+
+void StudentObject::CreateOrFail(const std::string &text,
+                                 const std::string &function,
+                                 const json &arguments)
+{
+    t_->ExpectCode(DYN_OK, Make(text, function, arguments), function);
+}
+
+int StudentObject::RecordCreation(const json &reply)
+{
+    const std::string function = t_->Host().Steps().back().function;
     const int code = AnswerCode(reply, 0);
     const bool created = AnswerBool(reply, 1);
 
@@ -31,16 +91,14 @@ int StudentObject::Make(const std::string &text, const std::string &function,
     if (code != DYN_OK)
         return code;
     t_->Host().Created(Name());
-    *open_ = true;
-    t_->AtEnd([object = *this]() mutable { object.Close(); });
+    CloseAtEnd();
     return code;
 }
 
-void StudentObject::CreateOrFail(const std::string &text,
-                                 const std::string &function,
-                                 const json &arguments)
+void StudentObject::CloseAtEnd()
 {
-    t_->ExpectCode(DYN_OK, Make(text, function, arguments), function);
+    *open_ = true;
+    t_->AtEnd([object = *this]() mutable { object.Close(); });
 }
 
 void StudentObject::Close()
@@ -48,29 +106,17 @@ void StudentObject::Close()
     if (!*open_)
         return;
     *open_ = false;
-    t_->Host().Call(prefix_ + "_close(" + Name() + ")", prefix_ + "_close",
-                    json::array({handle_}));
+    Call(prefix_ + "_close({})", {*this});
     t_->Host().Answered("done");
 }
 
-int StudentObject::Code(const std::string &text, const std::string &function,
-                        const json &arguments) const
+std::string StudentObject::Bytes() const
 {
-    const int code = AnswerCode(t_->Host().Call(text, function, arguments), 0);
+    const Encoded encoded = EncodeInto(std::nullopt);
 
-    t_->Host().Answered(CodeText(code));
-    return code;
-}
-
-uint64_t StudentObject::Number(const std::string &text,
-                               const std::string &function,
-                               const json &arguments) const
-{
-    const uint64_t number =
-        AnswerUint(t_->Host().Call(text, function, arguments), 0);
-
-    t_->Host().Answered(std::to_string(number));
-    return number;
+    t_->ExpectCode(DYN_OK, encoded.code,
+                   prefix_ + "_encode with a large enough buffer");
+    return encoded.bytes;
 }
 
 Encoded StudentObject::EncodeInto(std::optional<uint64_t> capacity) const

@@ -3,12 +3,12 @@
 #pragma once
 
 #include "judge/api/graded_test.h"
+#include "judge/api/student_call.h"
 #include "judge/support/bytes.h"
 #include "judge/support/contract.h"
 
 #include <functional>
 #include <memory>
-#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
 
@@ -35,25 +35,52 @@ class StudentObject
     {
         return handle_;
     }
+    // As an argument, the object is shown by name and sent as its handle.
+    operator CallArgument() const
+    {
+        return {Name(), handle_};
+    }
     void Close();
 
   protected:
+    // Selects a derived class's constructor that does not create the object.
+    struct Unopened {
+    };
+
     // `prefix` is the common prefix of the object's C functions, such as
     // "vclock".
     StudentObject(Trial &t, const char *noun, const char *prefix);
+    // Uses `handle` instead of the trial's next free handle.
+    StudentObject(Trial &t, const char *noun, const char *prefix, int handle);
 
-    // Creates the object by calling `function`, whose reply is [code, created].
-    // Returns the code. The object needs closing only if the code is DYN_OK.
-    int Make(const std::string &text, const std::string &function,
-             const nlohmann::json &arguments);
-    // Like Make, but fails the test unless the call returns DYN_OK.
-    void CreateOrFail(const std::string &text, const std::string &function,
-                      const nlohmann::json &arguments);
+    // The following methods take a pattern and arguments like CallStudent.
+    const nlohmann::json &Call(std::string_view pattern,
+                               CallArguments arguments) const;
     // Calls a function that returns an error code.
+    int Code(std::string_view pattern, CallArguments arguments) const;
+    // Calls a function that returns an unsigned number.
+    uint64_t Number(std::string_view pattern, CallArguments arguments) const;
+    // Creates the object by calling a function whose reply is [code, created].
+    // Returns the code. The object needs closing only if the code is DYN_OK.
+    int Make(std::string_view pattern, CallArguments arguments);
+    // Like Make, but fails the test unless the call returns DYN_OK.
+    void CreateOrFail(std::string_view pattern, CallArguments arguments);
+
+    // These overloads take their arguments like Session::Call.
     int Code(const std::string &text, const std::string &function,
              const nlohmann::json &arguments) const;
     uint64_t Number(const std::string &text, const std::string &function,
                     const nlohmann::json &arguments) const;
+    int Make(const std::string &text, const std::string &function,
+             const nlohmann::json &arguments);
+    void CreateOrFail(const std::string &text, const std::string &function,
+                      const nlohmann::json &arguments);
+
+    // Marks the object as open, so that it is closed at the end of the trial.
+    void CloseAtEnd();
+
+    // Encodes the object with PREFIX_encode, which must succeed.
+    std::string Bytes() const;
     // Encodes the object with PREFIX_encode. If `capacity` is nullopt, queries
     // the required size first.
     Encoded EncodeInto(std::optional<uint64_t> capacity) const;
@@ -66,6 +93,10 @@ class StudentObject
     std::string noun_, prefix_;
     int handle_;
     std::shared_ptr<bool> open_ = std::make_shared<bool>(false);
+
+  private:
+    // Checks the reply of the last step, which tried to create the object.
+    int RecordCreation(const nlohmann::json &reply);
 };
 
 // Calls `encode` with buffers that are too small, exactly large enough, and
