@@ -30,8 +30,8 @@ from pathlib import Path
 from types import FrameType
 
 from labs.course.lab import SUITES, Lab, all_labs
+from tests.support import PYTHON, ROOT
 
-ROOT = Path(__file__).resolve().parents[1]
 LABS = all_labs()
 THOROUGH = os.environ.get("THOROUGH") == "1"  # set by `make test-more`
 # The graded tests use a fixed seed, so that `make test` is repeatable. To try other
@@ -61,7 +61,6 @@ OTHER_PLATFORMS = [
     for platform in ("gradescope", "moodle")
 ]
 LOGS = ROOT / "build/prove"
-PYTHON = "/usr/bin/python3"
 
 Counts = tuple[int, int]  # passed, failed
 

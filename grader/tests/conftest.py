@@ -14,13 +14,14 @@ from hypothesis import HealthCheck, settings
 
 from grader.cli.parser import main
 from grader.common.options import Options
-from grader.run import scheduler
-from grader.run.progress import Tally
 from grader.intake.find_submissions import find_submissions
 from grader.results.result import Result, load
+from grader.run import scheduler
+from grader.run.progress import Tally
 from grader.tests.fake_backend import FakeBackend
 from grader.tests.shared_fork_server import SharedForkServer
 from labs.course.lab import ROOT, Lab, load_lab
+from tests.support import PYTHON
 
 # Property tests use the same examples in every run, and ignore the machine's speed.
 settings.register_profile(
@@ -121,7 +122,7 @@ class Course:
 
     def cli(self, *words: str) -> list[str]:
         return [
-            "/usr/bin/python3",
+            PYTHON,
             "-m",
             FAKE_BACKEND,
             words[0],
@@ -133,7 +134,7 @@ class Course:
         """Runs pytest with the grader's plugin in a subprocess, as a user would."""
         return subprocess.run(
             [
-                "/usr/bin/python3",
+                PYTHON,
                 "-m",
                 "pytest",
                 "-p",

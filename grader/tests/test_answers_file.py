@@ -9,17 +9,18 @@ import pytest
 from grader.common.errors import StoreError
 from grader.common.students import Source, person
 from grader.common.submission import Submission
-from grader.report.stored_answers import answers_of, attachments_of
 from grader.intake.answers_file import FILES_MAX, NOT_KEPT
 from grader.intake.find_submissions import find_submissions
 from grader.intake.read_submission import read_submission
 from grader.intake.unpack_main import ATTACHMENT_MAX
+from grader.report.stored_answers import answers_of, attachments_of
 from grader.tests.conftest import Course, call
 from grader.tests.packing import tarred, zip_of
-from grader.tests.test_platforms import GOOD, both_forms, write_files
+from grader.tests.test_platforms import GOOD, both_forms
 from grader.tests.test_stored_files import change_the_tests, grade
 from labs.course.lab import lab_of
 from labs.course.questions import blank_file
+from tests.support import write_files
 
 BLANK = blank_file(lab_of("lab1")).encode()
 FILLED = BLANK + "Café – because.\n".encode()

@@ -17,16 +17,16 @@ from grader.checkoffs.statements import functions
 from grader.cli.parser import main
 from grader.legacy import old_starters
 from grader.report import class_results
-from grader.run.judge_process import Judge
 from grader.results.statuses import Kind
-from grader.tests.test_platforms import write_files
-from labs.framework.checkoff_questions import questions, runner
-from labs.framework.checkoff_questions.runner import Runner
+from grader.run.judge_process import Judge
 from labs.course import marked
 from labs.course.lab import ROOT, Lab, lab_of
 from labs.course.merged_source import whole
 from labs.course.starter import starter_of
 from labs.course.syllabus import Syllabus, chosen
+from labs.framework.checkoff_questions import questions, runner
+from labs.framework.checkoff_questions.runner import Runner
+from tests.support import write_files
 
 pytestmark = pytest.mark.xdist_group("checkoffs")  # grade the class only once
 BUILD = ROOT / "build"

@@ -14,6 +14,7 @@ from grader.tests import classes
 from grader.tests.classes import EXPORT_WRITERS, SOLUTIONS, FakeStudent
 from grader.tests.replay_judge import key_of
 from labs.course.lab import ROOT, SUITES, Lab, find_lab, load_lab
+from tests.support import PYTHON
 
 pytestmark = pytest.mark.xdist_group("class")  # judge each solution only once
 HERE = Path(__file__).parent
@@ -35,7 +36,7 @@ HAND_WRITTEN = {16: "EX", 20: "55.00"}  # cells that are already filled in the r
 
 def grader(*words: object, module: str = "grader") -> str:
     done = subprocess.run(
-        ["/usr/bin/python3", "-m", module, *map(str, words)],
+        [PYTHON, "-m", module, *map(str, words)],
         cwd=ROOT,
         capture_output=True,
         text=True,

@@ -17,12 +17,12 @@ import pytest
 from grader.cli import arguments
 from grader.cli.parser import main
 from grader.common.students import Receipt
-from grader.report import stored_roster, written_cells
 from grader.intake.find_submissions import find_submissions
+from grader.report import stored_roster, written_cells
 from grader.results.statuses import Status
 from grader.tests.conftest import Course
 from grader.tests.test_outputs import graded
-from grader.tests.test_platforms import write_files
+from tests.support import write_files
 
 NAMES = {1: "Ada Okoro", 2: "Bo Berg", 3: "Cy Chen", 4: "Di Lund"}
 PRIVATE = '["Ada Okoro"]\ncomment = "Private"\n'

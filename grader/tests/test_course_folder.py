@@ -13,10 +13,10 @@ from grader.results.version import lab_version
 from grader.tests.classes import zipped
 from grader.tests.fake_backend import FakeBackend
 from grader.tests.scripted_tools import tool_flags, write_tools
-from grader.tests.test_platforms import write_files
 from labs.course import course_file, frozen, questions, starter, syllabus
 from labs.course.lab import ROOT, lab_of
 from labs.course.merged_source import whole
+from tests.support import write_files
 
 
 @pytest.fixture

@@ -14,8 +14,8 @@ from grader.report import adjustments
 from grader.tests.conftest import HIDDEN, PUBLIC, Course, call
 from grader.tests.fake_backend import FakeBackend
 from grader.tests.test_grade_lifecycle import gradebook, refuse
-from grader.tests.test_platforms import write_files
 from grader.tests.test_stored_files import as_earlier_release, change_the_tests, grade
+from tests.support import write_files
 
 
 def page(course: Course, student: str) -> str:

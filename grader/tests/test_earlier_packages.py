@@ -20,12 +20,12 @@ from grader.legacy.old_submissions import read_submission
 from grader.results.statuses import Kind
 from grader.tests.conftest import Course, call
 from grader.tests.fake_backend import FakeBackend
-from grader.tests.test_platforms import write_files
 from labs.course import frozen, starter
 from labs.course.errors import UserError
 from labs.course.history import as_of
 from labs.course.lab import ROOT, TRACKS, Lab, all_labs, load_lab
 from labs.course.syllabus import Syllabus, chosen
+from tests.support import write_files
 
 EDITION = "/* Package edition 4. Keep this line. */\n"
 SOLUTION = "/* @solution {} */\nint f(void);\n/* @starter\n// yours\n@end */\n"

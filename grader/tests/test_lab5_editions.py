@@ -17,12 +17,12 @@ import pytest
 from grader.legacy import editions, old_starters
 from grader.tests import test_checkoffs, test_course_folder
 from grader.tests.test_course_folder import download
-from grader.tests.test_platforms import write_files
 from labs.course import frozen, history, syllabus
 from labs.course.history import as_of
 from labs.course.lab import EDITION, lab_of, load_lab
 from labs.course.merged_source import whole
 from labs.course.starter import starter_of
+from tests.support import write_files
 
 KIT = lab_of("lab5")
 SELECTIONS = ["core-all", "full-all", "core-A,B,D,H", "full-A,B,D,H", "core-A,C,E"]

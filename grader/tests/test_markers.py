@@ -6,7 +6,7 @@ import shutil
 import pytest
 
 from grader.tests.conftest import call
-from grader.tests.test_platforms import write_files
+from tests.support import write_files
 
 STALE = "Changed since you marked or scored it"
 

@@ -13,8 +13,8 @@ from grader.report.pages.marks_table import table_to_paste
 from grader.tests.conftest import Course, call
 from grader.tests.test_decisions import page
 from grader.tests.test_grade_lifecycle import refuse
-from grader.tests.test_platforms import write_files
 from grader.tests.test_stored_files import grade
+from tests.support import write_files
 
 MARKS = """
 [written.1]

@@ -7,12 +7,12 @@ from pathlib import Path
 import pytest
 
 from grader.common.students import safe_name
-from grader.report import class_results
 from grader.intake.find_submissions import find_by_file_name
+from grader.report import class_results
 from grader.results.result import next_path
 from grader.tests.conftest import Course, call
-from grader.tests.test_platforms import write_files
 from grader.tests.test_stored_files import change_the_tests
+from tests.support import write_files
 
 CANVAS = "lovelaceada_1001_90001_lab1"
 LATE = "lovelaceada_LATE_1001_90007_lab1"

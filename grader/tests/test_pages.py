@@ -11,9 +11,9 @@ from grader.report.class_results import row
 from grader.report.pages.student_page import student_page
 from grader.tests.conftest import HIDDEN, PUBLIC, Course, call
 from grader.tests.test_outputs import graded
-from grader.tests.test_platforms import write_files
 from grader.tests.test_stored_files import grade
 from labs.course.lab import load_lab
+from tests.support import write_files
 
 REPORT = """\
   Rule      Your code makes no invalid memory accesses.

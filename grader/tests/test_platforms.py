@@ -17,15 +17,9 @@ from grader.intake.platforms import TEXT_ONLY
 from grader.intake.read_submission import read_submission
 from grader.tests.conftest import Course
 from grader.tests.packing import zip_of
+from tests.support import write_files
 
 GOOD = b"int ring;\n"
-
-
-def write_files(place: Path, files: dict[str, bytes]) -> Path:
-    for name, data in files.items():
-        (place / name).parent.mkdir(parents=True, exist_ok=True)
-        (place / name).write_bytes(data)
-    return place
 
 
 def both_forms(course: Course, files: dict[str, bytes]) -> tuple[Path, Path]:

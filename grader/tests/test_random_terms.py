@@ -20,7 +20,7 @@ import pytest
 
 from grader.tests import test_course_folder
 from grader.tests.test_course_folder import edit
-from grader.tests.test_platforms import write_files
+from tests.support import write_files
 
 run, fall = test_course_folder.run, test_course_folder.fall  # fixtures
 FILES = {1: ["ring.c"], 2: ["quorum.c", "register.c"]}

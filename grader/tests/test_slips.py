@@ -18,9 +18,9 @@ from grader.cli import installed
 from grader.tests import test_course_folder
 from grader.tests.conftest import call
 from grader.tests.test_course_folder import download, edit, work
-from grader.tests.test_platforms import write_files
 from labs.course import course_file
 from labs.course.lab import ROOT
+from tests.support import write_files
 
 run, fall = test_course_folder.run, test_course_folder.fall  # fixtures
 OUT = Path("grades/lab1")

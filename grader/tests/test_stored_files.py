@@ -16,8 +16,8 @@ from grader.results import file_store
 from grader.results.result import next_path
 from grader.tests import classes
 from grader.tests.conftest import HIDDEN, Course, call
-from grader.tests.test_platforms import write_files
 from labs.course.lab import lab_of
+from tests.support import write_files
 
 
 def grade(course: Course, *words: str) -> None:

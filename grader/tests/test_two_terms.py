@@ -18,6 +18,7 @@ from grader.tests.conftest import FAKE_BACKEND
 from grader.tests.scripted_tools import tool_flags, write_tools
 from labs.course.lab import ROOT, load_lab
 from labs.course.syllabus import Syllabus, chosen
+from tests.support import git
 
 IDS = {"abara": 5101, "brandt": 5102, "hale": 5103, "moss": 5104}
 LAB_TOML = "labs/lab1-ring/lab.toml"
@@ -34,12 +35,6 @@ Why hash?
 
 - Says so.
 """
-
-
-def git(folder, *words):
-    settings = ["-c", "user.name=TA", "-c", "user.email=ta@example.edu"]
-    environment = os.environ | {"GIT_CONFIG_GLOBAL": os.devnull}
-    subprocess.run(["git", *settings, *words], cwd=folder, env=environment, check=True)
 
 
 def commit(folder):

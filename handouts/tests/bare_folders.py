@@ -8,9 +8,10 @@ import subprocess
 from dataclasses import replace
 from pathlib import Path
 
-from handouts.tests.course_packages import ROOT, shortcuts, solution
-from handouts.tests.test_class_folder import LABS, make
+from handouts.tests.course_packages import shortcuts, solution
+from handouts.tests.test_class_folder import LABS
 from handouts.tools import package
+from tests.support import ROOT, make
 
 
 def bare_folder(home: Path, *labs: str, self_study: bool = False) -> Path:

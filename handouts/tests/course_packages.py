@@ -19,9 +19,9 @@ from handouts import build
 from labs.course import course_file, starter
 from labs.course.lab import Lab, read_toml, with_split
 from labs.course.merged_source import whole
+from tests.support import ROOT
 
 HANDOUTS = Path(__file__).resolve().parents[1]
-ROOT = HANDOUTS.parent
 THOROUGH = os.environ.get("THOROUGH") == "1"
 HUNT = re.compile(r'^HUNT\((\w+), (\w+),[^"]*"([\w-]+)"', re.MULTILINE)
 

@@ -10,16 +10,17 @@ from random import Random
 
 import pytest
 
-from labs.framework.checkoff_questions import page, questions, runner
-from labs.framework.checkoff_questions.runner import NoAnswer, Runner
-from labs.framework.checkoff_questions.sheet import CodeQuestion, Question, Sheet
 from handouts.tests.checkoff_reruns import Functions, RealRun
 from handouts.tests.course_packages import recommended
 from labs.course.errors import UserError
 from labs.course.lab import ROOT, lab_of
 from labs.course.mutant_edits import apply_edits
 from labs.course.syllabus import chosen, parse
+from labs.framework.checkoff_questions import page, questions, runner
+from labs.framework.checkoff_questions.runner import NoAnswer, Runner
+from labs.framework.checkoff_questions.sheet import CodeQuestion, Question, Sheet
 from tests.kit.browser import headless_chromium
+from tests.support import PYTHON
 from tests.verdicts import workbench
 from tests.verdicts.mutants import mutant
 from tests.verdicts.workbench import THOROUGH
@@ -235,7 +236,7 @@ def test_every_sheet_and_key_prints_on_one_page(tmp_path):
 
 def practice(lab_id, host, out, *arguments):
     command = [
-        "/usr/bin/python3",
+        PYTHON,
         "-m",
         "labs.framework.checkoff_questions",
         f"--out={out}",

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import os
 import platform
 import re
 import shutil
@@ -16,28 +15,16 @@ from pathlib import Path
 import pytest
 
 from handouts import build
-from handouts.tests.course_packages import ROOT, Package, shortcuts
+from handouts.tests.course_packages import Package, shortcuts
 from handouts.tests.links import dead_links
 from handouts.tools import package
 from labs.course import questions
 from labs.course.lab import all_labs
 from labs.course.syllabus import Syllabus, chosen
+from tests.support import ROOT, make
 
 pytestmark = pytest.mark.xdist_group("class-folder")
 LABS = {lab.id: chosen(lab, Syllabus("core")) for lab in all_labs()}
-
-
-def make(home: Path, *words: str, status: int = 0) -> str:
-    done = subprocess.run(
-        ["make", *words],
-        cwd=home,
-        env={"PATH": os.environ["PATH"]},
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        text=True,
-    )
-    assert done.returncode == status, done.stdout
-    return done.stdout
 
 
 @pytest.fixture(scope="module")

@@ -9,10 +9,10 @@ from pathlib import Path
 import pytest
 
 from handouts.tests.bare_folders import bare_folder
-from handouts.tests.test_class_folder import make
 from labs.course.file_url import file_url
 from tests.kit.real_store import free_ports
-from tests.kit.runtime.test_scenarios import REGISTER, ROOT, run
+from tests.kit.runtime.test_scenarios import REGISTER, run
+from tests.support import ROOT, make
 
 
 def start(folder: Path) -> subprocess.Popen[str]:

@@ -17,9 +17,9 @@ from handouts.tools import package
 from handouts.tools.directives import HandoutError
 from labs.course.lab import lab_of, with_split
 from labs.course.syllabus import chosen, parse
+from tests.support import ROOT
 
 HANDOUTS = Path(__file__).resolve().parents[1]
-ROOT = HANDOUTS.parent
 MACHINE = platform.machine()
 CALLED = "A C++ compiler was called"
 
@@ -54,6 +54,7 @@ def with_common_objects(home: Path) -> Path:
 
 
 def make(home: Path, *words: str) -> tuple[int, str]:
+    """Runs make without a C++ compiler. Returns the exit status and the output."""
     result = subprocess.run(
         ["make", *words],
         cwd=home,

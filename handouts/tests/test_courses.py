@@ -16,7 +16,6 @@ from labs.course.lab import Lab, Test, all_labs, lab_of
 from labs.course.syllabus import chosen, parse
 
 HANDOUTS = Path(__file__).resolve().parents[1]
-ROOT = HANDOUTS.parent
 CHOICES = {
     f"{lab.id}-{track}-{parts or 'all'}": chosen(lab, parse(track, parts))
     for lab in all_labs()

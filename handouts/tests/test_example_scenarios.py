@@ -11,7 +11,8 @@ from pathlib import Path
 
 import pytest
 
-ROOT = Path(__file__).resolve().parents[2]
+from tests.support import ROOT
+
 SCENARIOS = sorted(path.stem for path in ROOT.glob("tests/scenarios/*.scenario"))
 
 # On real nodes, the output of these depends on the speed of the machine.

@@ -11,13 +11,13 @@ from pathlib import Path
 import pytest
 
 from handouts.tests.bare_folders import append, bare_folder, solve
-from handouts.tests.course_packages import ROOT
-from handouts.tests.test_class_folder import LABS, make
+from handouts.tests.test_class_folder import LABS
 from handouts.tools import package
 from labs.course.lab import all_labs
 from labs.framework.export import repository
 from labs.framework.export.stores import STORES
 from tests.kit.real_store import free_ports
+from tests.support import ROOT, make
 
 pytestmark = pytest.mark.xdist_group("export")
 

@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 import re
-from pathlib import Path
 
 import pytest
 
 from handouts.tools import directives, package
 from labs.course.lab import Lab, all_labs
+from tests.support import ROOT
 
-ROOT = Path(__file__).resolve().parents[2]
 PLOTS = ROOT / "labs/experiments"
 KEYS = ROOT / "grader/answers/figures.md"
 EXERCISE = re.compile(r"<b>Exercise&nbsp;(\d+\.\d+)\.</b>")

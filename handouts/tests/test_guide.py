@@ -12,9 +12,9 @@ from handouts import build
 from handouts.tools import directives
 from handouts.tools.directives import HandoutError
 from labs.course.lab import Lab, all_labs
+from tests.support import ROOT
 
 HANDOUTS = Path(__file__).resolve().parents[1]
-ROOT = HANDOUTS.parent
 LABS = all_labs()
 GUIDE = (HANDOUTS / "guide.md").read_text(encoding="utf-8")
 ANCHOR = re.compile(r"\{#([\w-]+)[^}]*\}")

@@ -10,8 +10,7 @@ from pathlib import Path
 import pytest
 
 from handouts.tests.bare_folders import append, bare_folder, solve
-from handouts.tests.course_packages import ROOT
-from handouts.tests.test_class_folder import make
+from tests.support import ROOT, make
 
 STUB = "int f(int x) { (void)x; return DYN_ETODO; }\n"
 

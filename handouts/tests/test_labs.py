@@ -13,9 +13,9 @@ from handouts.tools import directives, headers, package
 from handouts.tools.directives import HandoutError
 from labs.course.lab import Lab, lab_of
 from labs.course.merged_source import whole
+from tests.support import PYTHON, ROOT
 
 HANDOUTS = Path(__file__).resolve().parents[1]
-ROOT = HANDOUTS.parent
 LABS = sorted(path.parent.name[:4] for path in ROOT.glob("labs/*/lab.toml"))
 REFERENCE = ROOT / "build/reference"
 
@@ -147,7 +147,7 @@ def test_a_partial_solution_gets_its_figures(tmp_path: Path) -> None:
         f'#!/bin/sh\n[ "$1" = --only=stall ] || exit 1\nexec {real} "$@"\n'
     )
     program.chmod(0o755)
-    command: list[str | Path] = ["/usr/bin/python3"]
+    command: list[str | Path] = [PYTHON]
     command += ["-m", "labs.experiments.lab5_plot"]
     command += [f"--program={program}", f"--out={tmp_path}"]
     subprocess.run(command, check=True)

@@ -7,18 +7,18 @@ import os
 import shutil
 import signal
 import subprocess
-import time
 from contextlib import suppress
 from pathlib import Path
 
 import pytest
 
-from handouts.tests.course_packages import ROOT, THOROUGH, solution, unpack
+from handouts.tests.course_packages import THOROUGH, solution, unpack
 from labs.course.lab import lab_of
 from labs.course.starter import starter_of
 from labs.course.syllabus import chosen, parse
 from labs.experiments import lab5_measure
 from labs.experiments.lab5_measure_page import P99, overload_warning
+from tests.support import ROOT, wait_until
 
 pytestmark = pytest.mark.xdist_group("measure")  # the tests share one package
 LAB = chosen(lab_of("lab5"), parse("core", "A,B,D"))  # client.c is provided
@@ -72,13 +72,6 @@ def process_states(package):
             if (process / "cwd").readlink() == package.home:
                 states.append((process / "stat").read_text().rpartition(") ")[2][0])
     return states
-
-
-def wait_until(condition, seconds):
-    deadline = time.monotonic() + seconds
-    while not condition():
-        assert time.monotonic() < deadline
-        time.sleep(0.02)
 
 
 def assert_nothing_is_left(package):

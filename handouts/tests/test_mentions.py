@@ -20,10 +20,11 @@ from pathlib import Path
 import pytest
 
 from handouts.tests import mentions, package_commands, sessions
-from handouts.tests.course_packages import ROOT, THOROUGH, Package, recommended, unpack
+from handouts.tests.course_packages import THOROUGH, Package, recommended, unpack
 from handouts.tests.documents import documents, from_html
 from handouts.tests.package_commands import Command
 from handouts.tools.directives import expand
+from tests.support import ROOT
 
 COURSES = recommended()
 # These commands cover the prebuilt tools (figures and traces) and a command that runs

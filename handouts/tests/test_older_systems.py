@@ -14,8 +14,8 @@ from pathlib import Path
 
 from labs.course import prebuilt_judges
 from labs.course.lab import all_labs
+from tests.support import ROOT
 
-ROOT = Path(__file__).resolve().parents[2]
 LIBRARIES = ("libc.so.6", "libm.so.6", "libstdc++.so.6")
 DEBIAN_11 = {"GLIBC": (2, 31), "GLIBCXX": (3, 4, 28), "CXXABI": (1, 3, 12)}
 

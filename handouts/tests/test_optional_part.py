@@ -5,10 +5,10 @@ import shutil
 
 import pytest
 
-from handouts.tests.course_packages import ROOT, unpack
-from handouts.tests.test_class_folder import make
+from handouts.tests.course_packages import unpack
 from labs.course.lab import lab_of
 from labs.course.syllabus import Syllabus, chosen
+from tests.support import ROOT, make
 
 pytestmark = pytest.mark.xdist_group("optional-part")  # the tests share one package
 RACE = (ROOT / "solution/race.c").read_text()

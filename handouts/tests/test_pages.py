@@ -28,9 +28,9 @@ from labs.course.lab import Lab, all_labs
 from labs.course.merged_source import whole
 from labs.experiments.page import template_of, write_page
 from tests.kit.browser import headless_chromium
+from tests.support import ROOT
 
 HANDOUTS = Path(__file__).resolve().parents[1]
-ROOT = HANDOUTS.parent
 TRACE_TOOL = Path(os.environ.get("TRACE_TOOL", ROOT / "build/judge/trace-tool"))
 TRACE = ROOT / "tests/kit/trace/stale-get.jsonl"
 CHECKS = Path(__file__).with_name("page_checks.js").read_text(encoding="utf-8")

@@ -11,8 +11,8 @@ import pytest
 from labs.course.merged_source import whole
 from labs.experiments.lab1_data import check_places, run_places
 from labs.experiments.lab1_plot import places_html
+from tests.support import ROOT
 
-ROOT = Path(__file__).resolve().parents[2]
 NAME = "ring_list_across_places"
 
 # Each mistake is an edit to the reference solution (old text, new text), followed by

@@ -9,7 +9,6 @@ import socket
 import subprocess
 import termios
 from contextlib import closing, contextmanager
-from pathlib import Path
 
 import pytest
 
@@ -18,8 +17,8 @@ from handouts.tests.sessions import TIMEOUT_S, Terminal, free_ports
 from labs.course import marked
 from labs.course.lab import lab_of, with_split
 from tests.kit.leftovers import check_nothing_is_left, processes_with, sockets_of
+from tests.support import ROOT
 
-ROOT = Path(__file__).resolve().parents[2]
 SOLUTION = ROOT / "solution"
 POSITION = "    return position_of(md5(key));"
 USE_AFTER_FREE = """    if (key.size == 4) {

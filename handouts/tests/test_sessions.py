@@ -9,8 +9,8 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from handouts.tests.course_packages import ROOT
 from handouts.tests.sessions import replay_page
+from tests.support import ROOT
 
 TEACHING = ROOT / "grader/teaching.md"
 BLOCK = re.compile(r"(?ms)^```.*?^```\n")

@@ -12,18 +12,14 @@ from pathlib import Path
 import pytest
 
 from handouts import start
-from handouts.tests.course_packages import ROOT, Package, shortcuts
+from handouts.tests.course_packages import Package, shortcuts
 from handouts.tests.links import dead_links
-from handouts.tests.test_class_folder import LABS, make
+from handouts.tests.test_class_folder import LABS
 from handouts.tools import package
 from labs.course import puzzles
+from tests.support import ROOT, git, make
 
 pytestmark = pytest.mark.xdist_group("start")
-
-
-def git(folder: Path, *words: str | Path) -> str:
-    identity = ["-c", "user.name=a", "-c", "user.email=a@example.org"]
-    return subprocess.check_output(["git", *identity, *words], cwd=folder, text=True)
 
 
 def units_to_compile(home: Path, *words: str) -> list[str]:

@@ -12,9 +12,9 @@ import pytest
 from handouts.tools import package
 from labs.course import questions
 from labs.course.lab import lab_of
+from tests.support import PYTHON, make
 
 HANDOUTS = Path(__file__).resolve().parents[1]
-ROOT = HANDOUTS.parent
 
 
 @pytest.fixture(scope="module")
@@ -26,13 +26,6 @@ def unpack(packed: Path, folder: Path) -> Path:
     with tarfile.open(packed) as tar:
         tar.extractall(folder)
     return folder / "dynamo-lab1"
-
-
-def make(home: Path, *words: str) -> str:
-    done = subprocess.run(
-        ["make", *words], cwd=home, check=True, capture_output=True, text=True
-    )
-    return done.stdout + done.stderr
 
 
 def test_the_first_make_creates_the_starter_files(packed: Path, tmp_path: Path) -> None:
@@ -176,7 +169,7 @@ def test_the_practice_command_has_its_modules(packed: Path, tmp_path: Path) -> N
         "import labs.framework.checkoff_questions.__main__ as main, pathlib; "
         "print(main.load_lab(pathlib.Path('labs/lab1-ring/lab.toml')).id)"
     )
-    command = ["/usr/bin/python3", "-E", "-c", script]
+    command = [PYTHON, "-E", "-c", script]
     assert subprocess.check_output(command, cwd=unpack(packed, tmp_path)) == b"lab1\n"
 
 

@@ -11,7 +11,8 @@ from pathlib import Path
 
 import pytest
 
-TIMEOUT_S = 120.0  # generous even for a slow machine
+from tests.support import TIMEOUT_S
+
 LISTENING = "0A"  # TCP_LISTEN in /proc/net/tcp
 
 

@@ -13,9 +13,9 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
+from tests.support import ROOT, TIMEOUT_S
+
 NODE = ROOT / "build/dynamo-node"
-TIMEOUT_S = 120.0
 
 
 class StoreError(Exception):

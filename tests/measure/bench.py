@@ -26,9 +26,9 @@ from pathlib import Path
 
 from labs.course.lab import all_labs, lab_of
 from labs.course.merged_source import whole
+from tests.support import PYTHON, ROOT
 from tests.verdicts.mutants import mutant as mutants
 
-ROOT = Path(__file__).resolve().parents[2]
 WORK = ROOT / "build/bench"
 
 
@@ -151,7 +151,7 @@ def grade(lab: str, count: int, jobs: int) -> tuple[float, list[float]]:
     cores = f"0-{min(jobs, os.cpu_count() or 1) - 1}"
     start = time.monotonic()
     subprocess.run(
-        ["taskset", "-c", cores, "/usr/bin/python3", "-m", "grader", "grade"]
+        ["taskset", "-c", cores, PYTHON, "-m", "grader", "grade"]
         + [str(folder), "--lab", lab, "--out", str(out), "--jobs", str(jobs)]
         + ["--no-report"],
         cwd=ROOT,

@@ -24,10 +24,11 @@ from statistics import median
 
 import redis
 
-from tests.kit.real_store import NODE, TIMEOUT_S, StoreError
+from tests.kit.real_store import NODE, StoreError
 from tests.measure.bench_peers import LOAD
 from tests.measure.bench_scale import heap_mb
 from tests.measure.servers import Servers, nodes
+from tests.support import TIMEOUT_S
 
 FACTORS = (1, 2, 10)
 CONNECTIONS = 150

@@ -34,8 +34,9 @@ from contextlib import ExitStack
 from dataclasses import dataclass
 from pathlib import Path
 
-from tests.kit.real_store import NODE, ROOT, StoreError
+from tests.kit.real_store import NODE, StoreError
 from tests.measure.servers import Servers, nodes, redis_server
+from tests.support import ROOT
 
 LOAD = ROOT / "build/dynamo-load"
 CONNECTIONS = (50, 8)

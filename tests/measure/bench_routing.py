@@ -27,8 +27,9 @@ import time
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 
-from tests.kit.real_store import ROOT, StoreError, free_ports
+from tests.kit.real_store import StoreError, free_ports
 from tests.measure.servers import kill_process, nodes, wait_for
+from tests.support import ROOT
 
 PROGRAM = ROOT / "build/routing"
 SERVER, CLIENT = "server", "client"

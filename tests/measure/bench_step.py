@@ -4,14 +4,13 @@ from __future__ import annotations
 
 import statistics
 import sys
-from pathlib import Path
 
 from selenium.webdriver import Keys
 
 from tests.kit.browser import headless_chromium
 from tests.kit.step.driver import Page, serving
+from tests.support import ROOT
 
-ROOT = Path(__file__).resolve().parents[2]
 EVENTS = 1000
 
 # Runs ACTION in the page, so that the time excludes the round trips of the driver.

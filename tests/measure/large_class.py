@@ -39,8 +39,8 @@ from grader.results.version import (
 from labs.course.lab import Lab, all_labs
 from labs.course.merged_source import whole
 from tests.measure.bench import summarize
+from tests.support import ROOT
 
-ROOT = Path(__file__).resolve().parents[2]
 RUNS = 3
 MESSAGE = (
     "After a put with W=2, a get returned\n    (nothing)\ninstead of\n    'v1'\n" * 4

@@ -19,11 +19,10 @@ import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
-from pathlib import Path
 
 from labs.course.lab import SUITES, Lab, all_labs, lab_of
+from tests.support import ROOT
 
-ROOT = Path(__file__).resolve().parents[2]
 ROUNDS_PER_PROGRESS_LINE = 5
 
 

@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
+from tests.support import ROOT
 from tests.verdicts.workbench import THOROUGH
 
-ROOT = Path(__file__).resolve().parents[3]
 SCRIPTS = sorted((ROOT / "tests/nemesis").glob("*.nemesis"))
 HOSTS = ROOT / "build/hosts/solution"
 SLUGS = {"lab3": "lab3-vclock", "lab4": "lab4-failure"}

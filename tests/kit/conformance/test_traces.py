@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 
 from labs.course.lab import lab_of
+from tests.support import ROOT
 from tests.verdicts.workbench import THOROUGH, world_tests
 
-ROOT = Path(__file__).resolve().parents[3]
 SEEDS = {"lab2": (1, 2, 3), "lab3": (1, 2)}
 HOSTS = ROOT / "build/hosts/solution"
 

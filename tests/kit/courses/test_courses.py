@@ -21,11 +21,11 @@ from handouts.tools import directives as handout
 from handouts.tools import reading
 from labs.course import course_file, starter, syllabus
 from labs.course.lab import Lab, all_labs, lab_of
+from tests.support import ROOT
 from tests.verdicts import workbench
 from tests.verdicts.mutants import mutant
 from tests.verdicts.workbench import THOROUGH
 
-ROOT = Path(__file__).resolve().parents[3]
 WORK = ROOT / "build/courses"
 LABS = all_labs()
 MAX_LINES, MAX_LINES_PER_LAB, HOURS = 3500, 900, (55, 80)

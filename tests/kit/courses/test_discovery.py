@@ -6,7 +6,6 @@ dvv.c is still the starter file.
 
 from __future__ import annotations
 
-import subprocess
 from pathlib import Path
 
 import pytest
@@ -15,18 +14,12 @@ from labs.course import starter, syllabus
 from labs.course.lab import ROOT, lab_of
 from labs.course.merged_source import whole
 from labs.experiments import lab3_plot
+from tests.support import make
 
 pytestmark = pytest.mark.xdist_group("discovery")
 
 CORE = syllabus.chosen(lab_of("lab3"), syllabus.Syllabus("core"))
 SOURCE = "build/discovery"
-
-
-def make(*words: str) -> str:
-    command = ["make", "-s", f"SRC={SOURCE}", *words]
-    process = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
-    assert process.returncode == 0, process.stdout + process.stderr
-    return process.stdout
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -39,17 +32,25 @@ def solved_up_to_part_c() -> None:
 
 
 def test_the_scenario_runs() -> None:
-    make("scenario", "SCENARIO=tests/scenarios/lab3-lost-write.scenario")
+    make(
+        ROOT,
+        "-s",
+        f"SRC={SOURCE}",
+        "scenario",
+        "SCENARIO=tests/scenarios/lab3-lost-write.scenario",
+    )
 
 
 def test_the_search_finds_the_lost_write() -> None:
-    output = make("search-lab3", "T=Race.LosesAWrite", "SEED=0x1")
+    output = make(
+        ROOT, "-s", f"SRC={SOURCE}", "search-lab3", "T=Race.LosesAWrite", "SEED=0x1"
+    )
     assert "found  Race.LosesAWrite" in output
 
 
 def test_the_figure_shows_the_losses_without_dots(tmp_path: Path) -> None:
     program = f"build/hosts/{SOURCE.replace('/', '_')}/lab3-figures"
-    make(program)
+    make(ROOT, "-s", f"SRC={SOURCE}", program)
     arguments = [f"--program={ROOT / program}", f"--out={tmp_path}", "--rounds=64"]
     assert lab3_plot.FIGURES.main(arguments) == 0
     page = (tmp_path / "index.html").read_text("utf-8")

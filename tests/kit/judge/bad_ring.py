@@ -15,7 +15,8 @@ import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[3]
+from tests.support import ROOT
+
 BUILD = Path(os.environ.get("BUILD", ROOT / "build"))
 KIT = BUILD / "kit"
 JUDGE = BUILD / "judge" / "lab1-public"

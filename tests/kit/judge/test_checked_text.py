@@ -10,8 +10,9 @@ from pathlib import Path
 import pytest
 
 from tests.kit.judge import bad_ring
+from tests.support import ROOT
 
-STARTER = (bad_ring.ROOT / "starter/ring.c").read_text()
+STARTER = (ROOT / "starter/ring.c").read_text()
 ON_X86 = pytest.mark.skipif(platform.machine() != "x86_64", reason="needs x86-64")
 SYSTEM = '# 1 "/usr/include/stdio.h" 1 3 4\n'
 HEAD = "int peek(const int *four)"

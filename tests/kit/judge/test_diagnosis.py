@@ -12,6 +12,7 @@ import pytest
 
 from tests.kit.judge import bad_ring
 from tests.kit.judge.bad_ring import EFFICIENCY, LEAVE, Run
+from tests.support import ROOT
 
 BEHAVIOURS = {
     # ---- Memory ----
@@ -425,7 +426,7 @@ def test_unbounded_allocation_is_reported(behaviour: str, run: Judge) -> None:
 
 def test_small_blocks_occupy_little_more_than_the_heap_limit(run: Judge) -> None:
     """The host fills its heap and keeps running, so a supervisor can measure it."""
-    supervisor = [str(bad_ring.ROOT / "build/confine"), "--supervise", "--memory-mb=70"]
+    supervisor = [str(ROOT / "build/confine"), "--supervise", "--memory-mb=70"]
     wrap = [f"--wrap={w}" for w in (*supervisor, "--keep=3", "--announce=3", "--")]
     judged = run("hoards_small_blocks_and_hangs", EFFICIENCY, *wrap, heap_mb=32)
     assert judged.kind == "hang", judged.message

@@ -16,7 +16,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.kit.judge.bad_ring import ROOT
+from tests.support import ROOT
 
 HOST = ROOT / "build/hosts/solution/lab1/host"
 HEAP_COUNT = b"\x0d\0\0\0\x91\x91\xaaheap_count"  # a frame with one call

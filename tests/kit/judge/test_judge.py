@@ -14,8 +14,7 @@ import pytest
 from tests.kit.judge import bad_ring
 from tests.kit.judge.bad_ring import EFFICIENCY, JUDGE, LAB, LEAVE
 from tests.kit.leftovers import peak_children
-
-PYTHON = "/usr/bin/python3"
+from tests.support import PYTHON, ROOT
 
 FAULTY_BODIES = {
     "loops": """
@@ -599,6 +598,6 @@ def test_an_invalid_source_file_is_rejected(
 
 
 def test_the_starter_breaks_no_rule(judge_built: None, tmp_path: Path) -> None:
-    text = (bad_ring.ROOT / "starter" / "ring.c").read_text()
+    text = (ROOT / "starter" / "ring.c").read_text()
     built = bad_ring.compile_host(tmp_path, text)
     assert (built.returncode, built.stderr) == (0, "")

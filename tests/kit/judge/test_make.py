@@ -9,7 +9,7 @@ from pathlib import Path
 
 from labs.course.lab import lab_of
 from labs.course.merged_source import whole
-from tests.kit.judge.bad_ring import ROOT
+from tests.support import ROOT
 
 
 def test_a_restored_older_file_is_rebuilt(judge_built: None, tmp_path: Path) -> None:

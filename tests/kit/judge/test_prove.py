@@ -11,7 +11,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.kit.judge.bad_ring import ROOT, processes_of
+from tests.kit.judge.bad_ring import processes_of
+from tests.support import PYTHON, ROOT
 
 # Runs a step that waits for its own child process. The child signals through a FIFO
 # that it has started.
@@ -29,7 +30,7 @@ prove.run_all([prove.Step("sleeper", command, prove.by_status)], jobs=1)
 def test_a_signal_terminates_every_step(number: signal.Signals, tmp_path: Path) -> None:
     os.mkfifo(tmp_path / "ready")
     runner = subprocess.Popen(
-        ["/usr/bin/python3", "-B", "-c", PROGRAM, str(tmp_path)],
+        [PYTHON, "-B", "-c", PROGRAM, str(tmp_path)],
         cwd=ROOT,
         stdout=subprocess.PIPE,
         text=True,
@@ -79,7 +80,7 @@ TEST(Sample, Skips) { GTEST_SKIP() << "needs a feature"; }
 def report_of(step: str, logs: Path) -> list[str]:
     """Runs a single step and returns the output, without the step's status line."""
     output = subprocess.check_output(
-        ["/usr/bin/python3", "-B", "-c", REPORTER.format(step=step), str(logs)],
+        [PYTHON, "-B", "-c", REPORTER.format(step=step), str(logs)],
         cwd=ROOT,
         text=True,
     )

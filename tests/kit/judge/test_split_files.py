@@ -16,6 +16,7 @@ from pathlib import Path
 import pytest
 
 from tests.kit.judge import bad_ring
+from tests.support import ROOT
 
 # The starter's ring.c without load_efficiency, which the header requires.
 REST = (
@@ -186,7 +187,7 @@ def test_each_file_has_its_own_helpers(workspace: Workspace) -> None:
     """Two split files may call different helpers that have the same name."""
     workspace.files = ["quorum.c", "register.c", "masking.c", "staleness.c", "ring.c"]
     for file in workspace.files:
-        shutil.copy(bad_ring.ROOT / "starter" / file, workspace.folder)
+        shutil.copy(ROOT / "starter" / file, workspace.folder)
     call = "int helper(void);\nint {0}_calls(void);\n"
     call += "int {0}_calls(void) {{ return helper(); }}\n"
     for name in ("quorum", "register"):
@@ -306,16 +307,16 @@ def test_make_detects_changes_to_split_files(judge_built: None, tmp_path: Path) 
     """`make` rebuilds when a split file changes, and tolerates unusual file names."""
     own = tmp_path / "own"
     own.mkdir()
-    host = bad_ring.ROOT / "build/hosts" / str(own).replace("/", "_") / "lab1/host"
+    host = ROOT / "build/hosts" / str(own).replace("/", "_") / "lab1/host"
 
     def built() -> int:
         subprocess.run(
             [
                 "make",
                 "-C",
-                bad_ring.ROOT,
+                ROOT,
                 f"SRC={own}",
-                host.relative_to(bad_ring.ROOT),
+                host.relative_to(ROOT),
             ],
             check=True,
             capture_output=True,

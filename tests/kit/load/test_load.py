@@ -24,8 +24,8 @@ import pytest
 
 from tests.kit.load.fake import Fake, Words, bulk
 from tests.kit.real_store import NODE, free_ports
+from tests.support import ROOT
 
-ROOT = Path(__file__).resolve().parents[3]
 LOAD = Path(os.environ.get("DYNAMO_LOAD", ROOT / "build/dynamo-load"))
 TIMEOUT_S = 60.0
 STALL_S = 1.0

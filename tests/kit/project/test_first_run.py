@@ -1,7 +1,6 @@
 """Checks what a newcomer's first commands install and print."""
 
 import json
-import os
 import shutil
 import subprocess
 
@@ -9,14 +8,7 @@ import pytest
 
 from grader.cli.examples import assemble_class
 from labs.course.lab import ROOT, lab_of
-
-
-def run(folder, *command):
-    environment = {**os.environ, "MAKEFLAGS": ""}
-    done = subprocess.run(
-        command, cwd=folder, env=environment, capture_output=True, text=True
-    )
-    return done.stdout + done.stderr
+from tests.support import PYTHON, make, run
 
 
 @pytest.fixture
@@ -31,7 +23,7 @@ def clone(tmp_path):
 def test_a_command_installs_only_its_own_packages_in_one_step(clone, goal, needed):
     script = "labs/framework/scripts/install-packages.sh"
     (clone / script).write_text(f'sh "{ROOT / script}" --list "$@"; exit 1')
-    packages = set(run(clone, "make", "JOBS=1", goal).split())
+    packages = set(make(clone, "JOBS=1", goal, status=2).split())
     assert {"gcc", "libuv1-dev", needed} <= packages
     assert not packages & {"pandoc", "weasyprint", "python3-matplotlib", "munge"}
 
@@ -65,7 +57,7 @@ def test_another_distribution_is_told_what_it_lacks(tmp_path):
 
 
 def test_grading_lab_1_does_not_compile_the_simulator(clone):
-    plan = run(clone, "make", "-n", "grade")
+    plan = make(clone, "-n", "grade")
     assert "units/processes.o" in plan
     assert "monitors.o" not in plan and "simulator.o" not in plan
 
@@ -73,11 +65,11 @@ def test_grading_lab_1_does_not_compile_the_simulator(clone):
 def test_an_edited_starter_is_pointed_out(tmp_path):
     def announcement(folder):
         script = ROOT / "labs/framework/scripts/whose-files.sh"
-        return run(tmp_path, "sh", script, folder, "lab1:ring.c", "lab2:quorum.c")
+        return run("sh", script, folder, "lab1:ring.c", "lab2:quorum.c", cwd=tmp_path)
 
     shutil.copytree(ROOT / "starter", tmp_path / "starter")
     commit = "git -c user.name=a -c user.email=a@example.org commit -m a"
-    run(tmp_path, "sh", "-c", f"git init && git add . && {commit}")
+    run("sh", "-c", f"git init && git add . && {commit}", cwd=tmp_path)
     assert "starter" not in announcement("solution")
     (tmp_path / "starter/quorum.c").write_text("edited")
     assert "make test-lab2 SRC=starter" in announcement("solution")
@@ -87,7 +79,7 @@ def test_an_edited_starter_is_pointed_out(tmp_path):
 def test_the_example_class_has_a_range_of_scores_and_no_copies(tmp_path):
     assemble_class(lab_of("lab1"), tmp_path / "class")
     options = ["--lab=lab1", f"--out={tmp_path}/out", tmp_path / "class"]
-    output = run(ROOT, "/usr/bin/python3", "-m", "grader", "grade", *options)
+    output = run(PYTHON, "-m", "grader", "grade", *options, status=None)
     assert output.count(" 100/100") == 1 and output.count(" 0/100") == 2, output
     assert "5 graded" in output and "edition" not in output
     (page,) = tmp_path.glob("out/**/similar.html")
@@ -96,7 +88,7 @@ def test_the_example_class_has_a_range_of_scores_and_no_copies(tmp_path):
 
 @pytest.mark.parametrize("name", ["solution/ring.c", "runtime/main.c", "base/bytes.cc"])
 def test_the_compilation_database_has_working_commands(clone, name):
-    run(clone, "make", "compile-commands")
+    make(clone, "compile-commands")
     entries = json.loads((clone / "build/compile_commands.json").read_text())
     (entry,) = [each for each in entries if each["file"].endswith(name)]
-    assert run(entry["directory"], *entry["arguments"], "-fsyntax-only") == ""
+    assert run(*entry["arguments"], "-fsyntax-only", cwd=entry["directory"]) == ""

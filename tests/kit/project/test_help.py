@@ -2,18 +2,14 @@
 
 import os
 import re
-import subprocess
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[3]
+from tests.support import ROOT, make
 
 
 def help_of(*options: str) -> dict[str, list[str]]:
     """Runs `make help` and returns the targets listed under each heading."""
-    command = ["make", "-s", "help", *options]
-    output = subprocess.run(
-        command, cwd=ROOT, capture_output=True, text=True, check=True
-    ).stdout
+    output = make(ROOT, "-s", "help", *options)
     found: dict[str, list[str]] = {}
     for line in output.splitlines():
         assert len(line) <= 100, line
@@ -52,8 +48,5 @@ def test_all_lists_every_documented_target() -> None:
 
 def test_first_grading_prints_its_duration_notice_once(tmp_path: Path) -> None:
     empty = f"B={os.path.relpath(tmp_path, ROOT)}"
-    command = ["make", "-n", "grade", empty]
-    output = subprocess.run(
-        command, cwd=ROOT, capture_output=True, text=True, check=True
-    )
-    assert output.stdout.count("Grading example submissions.") == 1
+    output = make(ROOT, "-n", "grade", empty)
+    assert output.count("Grading example submissions.") == 1

@@ -16,8 +16,8 @@ import pytest
 from grader.packaging import wheel_of_kit
 from handouts.tools import package
 from labs.course.lab import all_labs
+from tests.support import PYTHON, ROOT
 
-ROOT = Path(__file__).resolve().parents[3]
 CLEAN = {name: os.environ[name] for name in ("PATH", "HOME") if name in os.environ}
 
 
@@ -150,7 +150,7 @@ def test_the_source_archive_builds_the_same_wheel(prefix: Path, tmp_path: Path) 
     assert "wheel_of_kit" in (source / "pyproject.toml").read_text()
     script = "import wheel_of_kit; wheel_of_kit.build_wheel('..')"
     subprocess.run(
-        ["/usr/bin/python3", "-B", "-c", script],
+        [PYTHON, "-B", "-c", script],
         cwd=source,
         env={"PATH": "/usr/bin:/bin", "PYTHONPATH": "grader/packaging"},
         check=True,

@@ -7,7 +7,8 @@ import re
 from functools import cache
 from pathlib import Path
 
-from tests.kit.project.tidy import ROOT, tracked
+from tests.kit.project.tidy import tracked
+from tests.support import ROOT
 
 F = "labs/framework"
 # The layers, lowest first. A file belongs to the longest matching prefix

@@ -14,11 +14,11 @@ from pathlib import Path
 
 import pytest
 
-ROOT = Path(__file__).resolve().parents[3]
+from tests.support import PYTHON, ROOT, make, run
+
 # Build outputs that are shared by all labs.
 BUILT = ["kit", "confine"]
 BUILT += [f"judge/{name}" for name in "c cluster judge simulator units".split()]
-PYTHON = ["/usr/bin/python3", "-m"]
 
 
 def files_of(project: Path) -> dict[str, str]:
@@ -48,31 +48,19 @@ def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
         else:
             shutil.copy2(source, target)
     before = files_of(copy)
-    run(copy, "make", "new-lab", "NAME=leases")
+    make(copy, "new-lab", "NAME=leases")
     after = files_of(copy)
     assert {name: after[name] for name in before} == before, "an existing file changed"
     assert 15 <= len(after) - len(before) <= 20
-    run(copy, "make", "-j2", "build/judge/lab6-public", "build/judge/lab6-hidden")
+    make(copy, "-j2", "build/judge/lab6-public", "build/judge/lab6-hidden")
     return copy
 
 
-def run(project: Path, *command: str | Path, status: int = 0) -> str:
-    result = subprocess.run(
-        command,
-        cwd=project,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        text=True,
-    )
-    assert result.returncode == status, result.stdout[-4000:]
-    return result.stdout
-
-
 def test_new_lab_can_be_tested(project: Path) -> None:
-    assert run(project, "make", "test-lab6").count("1 passed, 0 failed") == 2
-    starter = run(project, "make", "test-lab6", "SRC=starter", status=2)
+    assert make(project, "test-lab6").count("1 passed, 0 failed") == 2
+    starter = make(project, "test-lab6", "SRC=starter", status=2)
     assert starter.count("0 of  1 tests pass  (worth 100 points)") == 2
-    run(project, *PYTHON, "grader", "check", "--strict", "--lab", "lab6")
+    run(PYTHON, "-m", "grader", "check", "--strict", "--lab", "lab6", cwd=project)
 
 
 def test_former_include_paths_work(project: Path) -> None:
@@ -84,16 +72,14 @@ def test_former_include_paths_work(project: Path) -> None:
     headers += ["check/causal.h", "simulator/world.h"]
     source = project / "tests/former.cc"
     source.write_text("".join(f'#include "{name}"\n' for name in headers))
-    run(project, "make", "build/judge/former.o")
+    make(project, "build/judge/former.o")
 
 
-def test_new_lab_can_be_graded(project: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    # As root, the grader refuses a TMPDIR that its sandbox users cannot enter.
-    monkeypatch.delenv("TMPDIR", raising=False)
+def test_new_lab_can_be_graded(project: Path) -> None:
     for student in ("starter", "solution"):
         (project / "class" / student).mkdir(parents=True)
         shutil.copy(project / student / "leases.c", project / "class" / student)
-    run(project, "make", "grade", "LAB=lab6", "SUBMISSIONS=class")
+    make(project, "grade", "LAB=lab6", "SUBMISSIONS=class")
     grades = project / "build/grades/lab6"
     results = (json.loads(path.read_text()) for path in grades.glob("results/*.json"))
     scores = {result["student"]["name"]: result["score"] for result in results}
@@ -102,18 +88,18 @@ def test_new_lab_can_be_graded(project: Path, monkeypatch: pytest.MonkeyPatch) -
 
 def test_mutants_of_new_lab_are_caught(project: Path) -> None:
     mutants = "tests/verdicts/mutants"
-    pytest_ = [*PYTHON, "pytest", "-q", "-p", "no:cacheprovider", "-k", "lab6"]
-    output = run(project, *pytest_, f"{mutants}/test_mutants.py")
+    pytest_ = [PYTHON, "-m", "pytest", "-q", "-p", "no:cacheprovider", "-k", "lab6"]
+    output = run(*pytest_, f"{mutants}/test_mutants.py", cwd=project)
     assert "passed" in output
-    run(project, "env", "ANEW=1", *pytest_, f"{mutants}/test_examples.py")
+    run("env", "ANEW=1", *pytest_, f"{mutants}/test_examples.py", cwd=project)
     failure = (project / "handouts/examples/lab6-failure.txt").read_text()
     assert "Expected  2\n" in failure
 
 
 def test_new_lab_can_be_packaged(project: Path) -> None:
     build = ["handouts/build.py", "tarball", "--lab", "lab6", "--out", "build/handout"]
-    run(project, "/usr/bin/python3", *build)
-    run(project, "tar", "-xf", "build/handout/dynamo-lab6.tar.gz")
+    run(PYTHON, *build, cwd=project)
+    run("tar", "-xf", "build/handout/dynamo-lab6.tar.gz", cwd=project)
     package = project / "dynamo-lab6"
-    assert "make test-lab6" in run(package, "make", "help")
+    assert "make test-lab6" in make(package, "help")
     assert (package / "starter/leases.c").is_file()

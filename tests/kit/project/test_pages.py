@@ -11,7 +11,8 @@ from pathlib import Path
 import pytest
 
 from grader.cli import parser
-from tests.kit.project.tidy import ROOT, tracked
+from tests.kit.project.tidy import tracked
+from tests.support import ROOT
 
 # handouts/tests/test_mentions.py checks the handouts.
 PAGES = [

@@ -8,8 +8,8 @@ import pytest
 
 from grader import __version__
 from grader.cli import main
+from tests.support import PYTHON, ROOT, make
 
-ROOT = Path(__file__).resolve().parents[3]
 LABS = ("lab1", "lab2", "lab3", "lab4", "lab5")
 
 TARGETS = """help deps test ready starter bench bench-peers bench-ways sla cluster
@@ -76,14 +76,6 @@ PROGRAMS = """dynamo-node dynamo-load judge/dynamo-cluster judge/trace-tool
 judge/lab1-public hosts/solution/lab5-shop""".split()
 
 
-def commands(*words: str) -> str:
-    result = subprocess.run(
-        ["make", "-n", *words], cwd=ROOT, capture_output=True, text=True
-    )
-    assert result.returncode == 0, result.stderr
-    return result.stdout
-
-
 def idle_targets(names: list[str]) -> list[str]:
     """Returns the targets that have no recipe and no prerequisites, among `names` and
     all phony targets. make silently succeeds on such a phony target."""
@@ -98,12 +90,12 @@ def idle_targets(names: list[str]) -> list[str]:
 def test_every_target_does_something() -> None:
     names = TARGETS + [f"{name}-{lab}" for name in PER_LAB_TARGETS for lab in LABS]
     assert idle_targets(names) == []
-    commands(*set(names) - {"clean", "init", "install", "uninstall"})
+    make(ROOT, "-n", *set(names) - {"clean", "init", "install", "uninstall"})
 
 
 @pytest.mark.parametrize("arguments", INVOCATIONS)
 def test_variables_reach_the_programs(arguments: str) -> None:
-    output = commands(*arguments.split()).replace("'", "")
+    output = make(ROOT, "-n", *arguments.split()).replace("'", "")
     assert [word for word in INVOCATIONS[arguments].split() if word not in output] == []
 
 
@@ -127,7 +119,7 @@ def test_the_grader_has_every_flag(command: str, capsys: pytest.CaptureFixture) 
 )
 def test_python_commands_run(command: str, tmp_path: Path) -> None:
     words = [tmp_path if word == "FOLDER" else word for word in command.split()]
-    subprocess.run(["/usr/bin/python3", *words], cwd=ROOT, check=True)
+    subprocess.run([PYTHON, *words], cwd=ROOT, check=True)
 
 
 @pytest.mark.parametrize("program", PROGRAMS)
@@ -144,5 +136,5 @@ def test_programs_print_the_version(program: str) -> None:
     ],
 )
 def test_former_paths_of_checks_work(command: str, expected: str) -> None:
-    words = ["/usr/bin/python3", *command.split()]
+    words = [PYTHON, *command.split()]
     assert expected in subprocess.check_output(words, cwd=ROOT, text=True)

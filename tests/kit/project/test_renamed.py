@@ -17,6 +17,7 @@ from labs.course.lab import (
     read_toml,
 )
 from labs.course.syllabus import lab_toml
+from tests.support import make
 
 each_lab = pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
 
@@ -71,10 +72,7 @@ def test_filters_are_translated(typed, translated):
 
 
 def dry_run(*words):
-    process = subprocess.run(
-        ["make", "-n", *words], cwd=ROOT, capture_output=True, text=True
-    )
-    return process.stdout + process.stderr
+    return make(ROOT, "-n", *words, status=None)
 
 
 @pytest.mark.parametrize("target", ["test-lab2", "debug-lab2", "trace-lab2"])

@@ -12,7 +12,8 @@ from pathlib import Path
 
 import pytest
 
-ROOT = Path(__file__).resolve().parents[3]
+from tests.support import ROOT
+
 # Contains the characters that are special to make, the shell or an option parser.
 SPECIAL = """-O'Neil's "1 2" $a$(b)${c} `d` #e %f *?[g]~ \\h; i & j | <k> \\"""
 CLEAN = {name: os.environ[name] for name in ("PATH", "HOME") if name in os.environ}

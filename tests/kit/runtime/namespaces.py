@@ -11,7 +11,7 @@ import subprocess
 from contextlib import ExitStack
 from pathlib import Path
 
-from tests.kit.real_store import TIMEOUT_S
+from tests.support import TIMEOUT_S
 
 UNSHARE = ["unshare", "--user", "--map-root-user", "--net", "--mount"]
 

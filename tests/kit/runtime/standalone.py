@@ -7,12 +7,12 @@ import os
 import socket
 import struct
 import subprocess
-import time
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from contextlib import ExitStack, suppress
 from pathlib import Path
 
-from tests.kit.real_store import NODE, TIMEOUT_S
+from tests.kit.real_store import NODE
+from tests.support import TIMEOUT_S, wait_until
 
 SECRET = b"the secret of the test cluster"
 PASSWORD = hmac.digest(SECRET, b"dynamo client password", "sha256").hex()[:32]
@@ -20,13 +20,6 @@ NONCE_SIZE, SETTINGS_SIZE, PROOF_SIZE = 32, 1024, 1116
 # A frame with a "store" message that sets the register k to "v".
 STORE = b"\x85\x00\x03\x01\x06\x02\xc4\x01k\x03\x92\x01\x02\x04\xc4\x01v"
 FRAME = struct.pack("<IQ", 8 + len(STORE), 1) + STORE
-
-
-def wait_until(condition: Callable[[], object]) -> None:
-    deadline = time.monotonic() + TIMEOUT_S
-    while not condition():
-        assert time.monotonic() < deadline, "timed out"
-        time.sleep(0.02)
 
 
 def write_cluster(folder: Path, text: str, secret: bytes | None = SECRET) -> Path:

@@ -10,11 +10,10 @@ from pathlib import Path
 import pytest
 
 from tests.kit.leftovers import check_nothing_is_left, nodes_with, sockets_of, wait_for
+from tests.support import ROOT, TIMEOUT_S
 
-ROOT = Path(__file__).resolve().parents[3]
 CHAOS = ROOT / "build/judge/dynamo-cluster"
 NODE = ROOT / "build/dynamo-node"
-TIMEOUT_S = 120.0  # generous, even for a slow machine
 
 
 @pytest.fixture(scope="session", autouse=True)

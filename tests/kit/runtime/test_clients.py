@@ -4,14 +4,11 @@ from __future__ import annotations
 
 import subprocess
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 import redis
 
 from tests.kit.real_store import Store
-
-ROOT = Path(__file__).resolve().parents[3]
 
 pytestmark = pytest.mark.xdist_group("clients")
 

@@ -5,8 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.kit.real_store import NODE, TIMEOUT_S
+from tests.kit.real_store import NODE
 from tests.kit.runtime.standalone import PASSWORD, SECRET, write_cluster
+from tests.support import TIMEOUT_S
 
 VALID = "cluster test\nprogram dvv\nnode a 127.0.0.1\n"
 

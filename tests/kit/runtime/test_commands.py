@@ -9,7 +9,8 @@ from pathlib import Path
 
 import pytest
 
-ROOT = Path(__file__).resolve().parents[3]
+from tests.support import ROOT
+
 MAIN = "tests/kit/runtime/read_commands.c"
 SOURCES = [
     f"labs/framework/runtime/{name}.c"

@@ -8,7 +8,8 @@ from pathlib import Path
 
 import pytest
 
-ROOT = Path(__file__).resolve().parents[3]
+from tests.support import ROOT
+
 LINE = 'CONFIG_VALUE(rest_ms, 1, 60000, 250, "time that a node rests")\n'
 MAIN = """
 #define _GNU_SOURCE

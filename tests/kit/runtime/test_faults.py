@@ -13,8 +13,8 @@ from pathlib import Path
 import pytest
 
 from tests.kit.runtime.test_operations import single_node
+from tests.support import ROOT
 
-ROOT = Path(__file__).resolve().parents[3]
 NODE = [str(ROOT / "build/dynamo-node"), "--program=register", "--members=1", "--id=1"]
 
 

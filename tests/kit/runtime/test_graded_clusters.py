@@ -8,7 +8,6 @@ import signal
 import subprocess
 import time
 from contextlib import suppress
-from pathlib import Path
 
 import pytest
 
@@ -20,8 +19,7 @@ from tests.kit.leftovers import (
     sockets_of,
     wait_for,
 )
-
-ROOT = Path(__file__).resolve().parents[3]
+from tests.support import ROOT
 
 
 def start(folder, lab, *prefix):

@@ -6,7 +6,8 @@ import re
 import subprocess
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[3]
+from tests.support import ROOT
+
 INSTALLED = Path("/usr/include/hiredis")
 USERS = ["labs/framework/load/server_response.c"]
 

@@ -6,13 +6,11 @@ import shutil
 import socket
 import subprocess
 import sys
-from pathlib import Path
 
 import pytest
 
-from tests.kit.real_store import TIMEOUT_S, Store, free_ports
-
-ROOT = Path(__file__).resolve().parents[3]
+from tests.kit.real_store import Store, free_ports
+from tests.support import ROOT, TIMEOUT_S
 
 redis = pytest.importorskip("redis")
 FAST_RESTART = "--again-after=0.2"

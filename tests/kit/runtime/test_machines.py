@@ -10,9 +10,10 @@ from pathlib import Path
 
 import pytest
 
-from tests.kit.real_store import NODE, ROOT
+from tests.kit.real_store import NODE
 from tests.kit.runtime.namespaces import Namespace, Network, unavailable_reason
-from tests.kit.runtime.standalone import PASSWORD, Node, wait_until, write_cluster
+from tests.kit.runtime.standalone import PASSWORD, Node, write_cluster
+from tests.support import ROOT, wait_until
 
 HOSTS = {"a": "192.0.2.1", "b": "2001:db8::2", "c": "c.test"}
 CLUSTER = "cluster test\nprogram dynamo\nsync-ms 100\n" + "".join(

@@ -8,15 +8,15 @@ import shutil
 import socket
 import subprocess
 import sys
-import time
 from contextlib import closing, contextmanager
 
 import pytest
 
-from tests.kit.real_store import NODE, ROOT, TIMEOUT_S, Store
+from tests.kit.real_store import NODE, Store
 from tests.kit.runtime.test_lost_stores import FAST_RESTART, launch, put, versions
 from tests.measure.bench_scale import heap_mb
 from tests.measure.servers import Cluster, kill_process, read_ports
+from tests.support import ROOT, TIMEOUT_S, wait_until
 
 redis = pytest.importorskip("redis")
 
@@ -53,13 +53,6 @@ def single_node(*flags, **options):
 def replace(folder, source):
     shutil.rmtree(folder)
     shutil.copytree(source, folder)
-
-
-def wait_until(condition):
-    deadline = time.monotonic() + TIMEOUT_S
-    while not condition():
-        assert time.monotonic() < deadline
-        time.sleep(0.01)
 
 
 # ---- Folders and peers that belong elsewhere ----

@@ -11,9 +11,10 @@ from contextlib import ExitStack, closing
 
 import pytest
 
-from tests.kit.real_store import NODE, TIMEOUT_S
-from tests.kit.runtime.test_operations import redis, wait_until
+from tests.kit.real_store import NODE
+from tests.kit.runtime.test_operations import redis
 from tests.measure.servers import Cluster
+from tests.support import TIMEOUT_S, wait_until
 
 LARGE = b"v" * 10**6
 

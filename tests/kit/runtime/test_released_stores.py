@@ -20,9 +20,8 @@ from typing import Any
 
 import pytest
 
-from tests.kit.real_store import NODE, TIMEOUT_S, Store
-
-ROOT = Path(__file__).resolve().parents[3]
+from tests.kit.real_store import NODE, Store
+from tests.support import TIMEOUT_S
 
 redis = pytest.importorskip("redis")
 RELEASED = Path(__file__).parent / "released"

@@ -7,8 +7,9 @@ from pathlib import Path
 import pytest
 
 from tests.kit.real_store import Store, free_ports
-from tests.kit.runtime.test_scenarios import BOTH, ROOT, run
+from tests.kit.runtime.test_scenarios import BOTH, run
 from tests.kit.runtime.test_sessions import launch_error
+from tests.support import ROOT
 
 KEYS = [f"key{i}" for i in range(12)]
 PUTS = "".join(f"put {key} v\nshow {key}\n" for key in KEYS)

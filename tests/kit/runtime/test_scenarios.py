@@ -4,11 +4,11 @@ import json
 import re
 import subprocess
 import sys
-from pathlib import Path
 
 import pytest
 
-ROOT = Path(__file__).resolve().parents[3]
+from tests.support import ROOT
+
 BOTH = pytest.mark.parametrize("real", [False, True], ids=["simulated", "real"])
 REGISTER = "cluster program register nodes 3 give_up_ms 200\n"
 

@@ -17,9 +17,9 @@ from typing import Any
 
 import pytest
 
-from tests.kit.real_store import NODE, TIMEOUT_S, Store, free_ports
+from tests.kit.real_store import NODE, Store, free_ports
+from tests.support import ROOT, TIMEOUT_S
 
-ROOT = Path(__file__).resolve().parents[3]
 NODES = 5
 README_PORT = 7001  # node 1's port in the README
 KILLS = 8

@@ -15,7 +15,7 @@ from typing import Any
 
 import pytest
 
-from tests.kit.real_store import NODE, TIMEOUT_S
+from tests.kit.real_store import NODE
 from tests.kit.runtime.standalone import (
     FRAME,
     NONCE_SIZE,
@@ -26,9 +26,9 @@ from tests.kit.runtime.standalone import (
     greeting,
     proof,
     receive,
-    wait_until,
     write_cluster,
 )
+from tests.support import TIMEOUT_S, wait_until
 
 redis = pytest.importorskip("redis")
 

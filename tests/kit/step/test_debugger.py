@@ -11,10 +11,11 @@ import pytest
 from selenium.webdriver import Chrome, Keys
 from selenium.webdriver.common.by import By
 
-from handouts.tests.test_compiled import ROOT, make
+from handouts.tests.test_compiled import make
 from tests.kit.browser import clipped, set_viewport
 from tests.kit.step.conftest import Unpack
 from tests.kit.step.driver import Page, serving
+from tests.support import ROOT
 from tests.verdicts.mutants import mutant
 from tests.verdicts.workbench import SEED, THOROUGH
 

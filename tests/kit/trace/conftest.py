@@ -12,8 +12,8 @@ import pytest
 from selenium import webdriver
 
 from tests.kit.browser import headless_chromium
+from tests.support import ROOT
 
-ROOT = Path(__file__).resolve().parents[3]
 HERE = ROOT / "tests/kit/trace"
 TOOL = Path(os.environ.get("TRACE_TOOL", ROOT / "build/judge/trace-tool"))
 

@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 
-from tests.kit.trace.conftest import ROOT
+from tests.support import ROOT
 
 WORK = ROOT / "build" / "debug-tests"
 CLEAN = {name: value for name, value in os.environ.items() if "MAKE" not in name}

@@ -13,8 +13,9 @@ from selenium.webdriver import Chrome, Keys
 from selenium.webdriver.common.by import By
 
 from tests.kit.browser import clipped, set_viewport
-from tests.kit.trace.conftest import HERE, ROOT, MakePage, events_of, run_tool
+from tests.kit.trace.conftest import HERE, MakePage, events_of, run_tool
 from tests.kit.trace.samples import busy_trace, long_failing_trace
+from tests.support import ROOT
 
 STALE_GET = (HERE / "stale-get.jsonl").read_text(encoding="utf-8")
 FIGURES = ROOT / "handouts/diagrams"

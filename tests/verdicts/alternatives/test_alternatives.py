@@ -20,10 +20,10 @@ import pytest
 
 from labs.course.lab import SUITES, Lab, lab_of
 from labs.course.mutant_edits import apply_edits
+from tests.support import ROOT
 from tests.verdicts import workbench
 from tests.verdicts.workbench import THOROUGH, world_tests
 
-ROOT = Path(__file__).resolve().parents[3]
 ALTERNATIVES = workbench.SOLUTIONS / "alternatives"
 FOLDERS = sorted(path for path in ALTERNATIVES.glob("lab*-*") if path.is_dir())
 EDITS = sorted(ALTERNATIVES.glob("lab*-*.toml"))

@@ -14,9 +14,9 @@ from pathlib import Path
 
 from labs.course.lab import lab_of
 from labs.course.merged_source import whole
+from tests.support import ROOT
 from tests.verdicts import workbench
 
-ROOT = Path(__file__).resolve().parents[3]
 # Maps helper functions of the reference ring.c to names that collide with functions in
 # the C library, the host process and GoogleTest programs.
 RENAMED = {

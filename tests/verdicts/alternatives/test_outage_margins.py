@@ -13,9 +13,10 @@ from statistics import mean
 
 import pytest
 
+from tests.support import ROOT
 from tests.verdicts import workbench
 from tests.verdicts.mutants.mutant import NAMES, edited, load
-from tests.verdicts.workbench import ROOT, THOROUGH
+from tests.verdicts.workbench import THOROUGH
 
 ALTERNATIVES = workbench.SOLUTIONS / "alternatives"
 SEEDS = 200 if THOROUGH else 20

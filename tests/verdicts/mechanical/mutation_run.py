@@ -22,6 +22,7 @@ from pathlib import Path
 from queue import SimpleQueue
 
 from labs.course.lab import SUITES, Lab, lab_of
+from tests.support import ROOT
 from tests.verdicts import workbench
 from tests.verdicts.mechanical.changes import Change, changes
 from tests.verdicts.mechanical.outcome import (
@@ -35,8 +36,6 @@ from tests.verdicts.mechanical.outcome import (
     Outcome,
 )
 from tests.verdicts.mutants.mutant import NO_ASSERTIONS
-
-ROOT = Path(__file__).resolve().parents[3]
 
 __all__ = ["MutationRun", "lab_of", "workbench"]
 

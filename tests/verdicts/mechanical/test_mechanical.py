@@ -11,8 +11,9 @@ from pathlib import Path
 
 import pytest
 
+from tests.support import ROOT
 from tests.verdicts.mechanical.changes import Change, changes
-from tests.verdicts.mechanical.mutation_run import ROOT, MutationRun, lab_of, workbench
+from tests.verdicts.mechanical.mutation_run import MutationRun, lab_of, workbench
 from tests.verdicts.mechanical.outcome import CAUGHT, Outcome
 from tests.verdicts.mechanical.reviewed import FOLDER, reviewed, stale
 

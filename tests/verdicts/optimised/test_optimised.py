@@ -16,10 +16,10 @@ from pathlib import Path
 import pytest
 
 from labs.course.lab import SUITES, lab_of
+from tests.support import ROOT
 from tests.verdicts import workbench
 from tests.verdicts.workbench import THOROUGH, world_tests
 
-ROOT = Path(__file__).resolve().parents[3]
 SOURCES = workbench.SOLUTIONS / "optimised"
 PROGRAMS = {
     "lab2": ("register", "masking"),

@@ -2,10 +2,12 @@
 must get full marks."""
 
 import shutil
+
 import pytest
 
+from tests.support import ROOT
 from tests.verdicts import workbench
-from tests.verdicts.shops.designs import FOLDER, LAB, ROOT
+from tests.verdicts.shops.designs import FOLDER, LAB
 from tests.verdicts.workbench import THOROUGH
 
 SOUND = sorted(workbench.SOLUTIONS.glob("shops/sound/*.c"))

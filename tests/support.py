@@ -1,0 +1,66 @@
+"""Paths and helper functions that all Python tests share."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import time
+from collections.abc import Callable, Mapping
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[1]
+PYTHON = "/usr/bin/python3"  # the interpreter that has Debian's packages
+TIMEOUT_S = 120.0  # generous even for a slow machine
+
+
+def run(
+    *command: str | Path,
+    cwd: Path = ROOT,
+    env: Mapping[str, str] | None = None,
+    status: int | None = 0,
+) -> str:
+    """Runs a command, and returns its standard output and standard error, interleaved.
+
+    Asserts that it exits with `status`, unless that is None.
+    """
+    done = subprocess.run(
+        command,
+        cwd=cwd,
+        env=env,
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+    )
+    assert status in (None, done.returncode), done.stdout[-8000:]
+    return done.stdout
+
+
+def make(folder: Path, *words: str | Path, status: int | None = 0, **env: str) -> str:
+    """Runs make like `run`, with only PATH and `env` in its environment."""
+    environment = {"PATH": os.environ["PATH"], **env}
+    return run("make", *words, cwd=folder, env=environment, status=status)
+
+
+def git(folder: Path, *words: str | Path) -> str:
+    """Runs git without the user's configuration, and returns its standard output."""
+    command = ["git", "-c", "user.name=TA", "-c", "user.email=ta@example.edu"]
+    environment = os.environ | {"GIT_CONFIG_GLOBAL": os.devnull}
+    return subprocess.check_output(
+        [*command, *words], cwd=folder, env=environment, text=True
+    )
+
+
+def write_files(folder: Path, files: Mapping[str, bytes]) -> Path:
+    """Writes the files, given by relative path, and returns `folder`."""
+    for name, data in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_bytes(data)
+    return folder
+
+
+def wait_until(condition: Callable[[], object], timeout_s: float = TIMEOUT_S) -> None:
+    deadline = time.monotonic() + timeout_s
+    while not condition():
+        assert time.monotonic() < deadline, "timed out"
+        time.sleep(0.01)
