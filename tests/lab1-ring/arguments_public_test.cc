@@ -51,16 +51,16 @@ GRADED_TEST(
 {
     Twin twin(t, Tokens(65)), light(t, Tokens(1));
 
-    light.Join(5, 0);
+    light.Join(5, /*weight=*/0);
     light.Join(5, RING_WEIGHT_MAX + 1);
     light.Join(5, RING_WEIGHT_MAX);
-    twin.Join(5, 0);
+    twin.Join(5, /*weight=*/0);
     twin.Join(5, RING_WEIGHT_MAX + 1);
     twin.Join(5, UINT32_MAX);
-    twin.Join(5, 1009); // 65,585 tokens
+    twin.Join(5, /*weight=*/1009); // 65,585 tokens
     twin.ring.ExpectMembers({});
-    twin.Join(5, 2);
-    twin.Join(5, 1);
+    twin.Join(5, /*weight=*/2);
+    twin.Join(5, /*weight=*/1);
     twin.JoinAt(5, {{1, 1}});
     twin.ring.ExpectMembers({5});
     // Exactly RING_TOKENS_MAX tokens are allowed. Use an existing member, so
@@ -109,11 +109,11 @@ GRADED_TEST(BadInput, PartitionFunctionsValidateArguments,
     full.JoinAt(5, {{1, 1}});
     full.Join(5, RING_TOKENS_MAX / 128);
     full.Join(6, RING_TOKENS_MAX / 128 + 1);
-    ExpectNullsRefused(t, true);
+    ExpectNullsRefused(t, /*partition_functions=*/true);
     Twin tokens(t, Tokens(4)), table(t, Partitions(8));
     uint32_t out;
-    tokens.Join(1, 1);
-    table.Join(1, 1);
+    tokens.Join(1, /*weight=*/1);
+    table.Join(1, /*weight=*/1);
     t.ExpectCode(DYN_EINVAL, tokens.ring.Partition({1, 1}, &out),
                  "ring_partition under strategy 1");
     t.ExpectCode(DYN_EINVAL, tokens.ring.Owner(0, &out),
@@ -133,10 +133,10 @@ GRADED_TEST(Strategy3, IgnoresTokenCount,
     for (const uint32_t tokens : {0u, RING_TOKENS_MAX, UINT32_MAX}) {
         Twin twin(t, {RING_PARTITIONS, tokens, 4096, 1});
 
-        twin.Join(5, 0);
+        twin.Join(5, /*weight=*/0);
         twin.Join(5, RING_WEIGHT_MAX + 1);
         twin.Join(5, RING_WEIGHT_MAX);
-        twin.Join(6, 2);
+        twin.Join(6, /*weight=*/2);
         t.ExpectCode(DYN_EINVAL, twin.ring.JoinAt(7, {{1, 1}}),
                      "ring_join_at under strategy 3");
         twin.ring.ExpectMembers({5, 6});
@@ -150,22 +150,23 @@ GRADED_TEST(Shares, RejectsInvalidArguments,
     StudentRing ring(t, Tokens(2));
     std::vector<double> shares;
 
-    t.ExpectCode(DYN_EINVAL, ring.Shares(0, 2, &shares),
+    t.ExpectCode(DYN_EINVAL, ring.Shares(/*n=*/0, /*capacity=*/2, &shares),
                  "ring_shares with n = 0 and no members");
-    t.ExpectCode(DYN_ERANGE, ring.Shares(1, 2, &shares),
+    t.ExpectCode(DYN_ERANGE, ring.Shares(/*n=*/1, /*capacity=*/2, &shares),
                  "ring_shares with n = 1 and no members");
-    ring.Join(1, 1);
-    ring.Join(2, 1);
+    ring.Join(1, /*weight=*/1);
+    ring.Join(2, /*weight=*/1);
     for (const size_t capacity : {0, 2})
-        t.ExpectCode(DYN_EINVAL, ring.Shares(0, capacity, &shares),
+        t.ExpectCode(DYN_EINVAL, ring.Shares(/*n=*/0, capacity, &shares),
                      "ring_shares with n = 0");
-    t.ExpectCode(DYN_ERANGE, ring.Shares(3, 3, &shares),
+    t.ExpectCode(DYN_ERANGE, ring.Shares(/*n=*/3, /*capacity=*/3, &shares),
                  "ring_shares with n = 3 and 2 members");
-    ExpectTooMany(t, ring.Shares(kOverflowingCount + 1, 2, &shares),
+    ExpectTooMany(t,
+                  ring.Shares(kOverflowingCount + 1, /*capacity=*/2, &shares),
                   "ring_shares with n = 2^62 + 1 and 2 members");
-    t.ExpectCode(DYN_ERANGE, ring.Shares(1, 1, &shares),
+    t.ExpectCode(DYN_ERANGE, ring.Shares(/*n=*/1, /*capacity=*/1, &shares),
                  "ring_shares with 2 members and capacity 1");
-    t.ExpectCode(DYN_OK, ring.Shares(2, 2, &shares),
+    t.ExpectCode(DYN_OK, ring.Shares(/*n=*/2, /*capacity=*/2, &shares),
                  "ring_shares with 2 members and capacity 2");
 }
 
@@ -177,21 +178,21 @@ GRADED_TEST(MovedKeys, RequiresNMembersInBothRings,
     struct ring_moved seen;
 
     for (StudentRing *ring : {&one, &two})
-        t.ExpectCode(DYN_OK, ring->Join(1, 1), "ring_join");
-    t.ExpectCode(DYN_OK, two.Join(2, 1), "ring_join");
+        t.ExpectCode(DYN_OK, ring->Join(1, /*weight=*/1), "ring_join");
+    t.ExpectCode(DYN_OK, two.Join(2, /*weight=*/1), "ring_join");
     for (const std::vector<Position> &keys :
          {std::vector<Position>{{1, 1}}, std::vector<Position>{}}) {
-        t.ExpectCode(DYN_EINVAL, none.Moved(one, 0, keys, &seen),
+        t.ExpectCode(DYN_EINVAL, none.Moved(one, /*n=*/0, keys, &seen),
                      "ring_moved with n = 0");
-        t.ExpectCode(DYN_ERANGE, none.Moved(one, 1, keys, &seen),
+        t.ExpectCode(DYN_ERANGE, none.Moved(one, /*n=*/1, keys, &seen),
                      "ring_moved with n = 1, 0 members before and 1 after");
-        t.ExpectCode(DYN_ERANGE, one.Moved(none, 1, keys, &seen),
+        t.ExpectCode(DYN_ERANGE, one.Moved(none, /*n=*/1, keys, &seen),
                      "ring_moved with n = 1, 1 member before and 0 after");
-        t.ExpectCode(DYN_ERANGE, two.Moved(one, 2, keys, &seen),
+        t.ExpectCode(DYN_ERANGE, two.Moved(one, /*n=*/2, keys, &seen),
                      "ring_moved with n = 2, 2 members before and 1 after");
         ExpectTooMany(t, two.Moved(two, kOverflowingCount + 1, keys, &seen),
                       "ring_moved with n = 2^62 + 1 and 2 members");
-        t.ExpectCode(DYN_OK, two.Moved(one, 1, keys, &seen),
+        t.ExpectCode(DYN_OK, two.Moved(one, /*n=*/1, keys, &seen),
                      "ring_moved with n = 1, 2 members before and 1 after");
     }
     t.Expect(seen.keys == 0 && seen.copies == 0,
@@ -207,18 +208,19 @@ GRADED_TEST(BadInput, HandlesNullAndExtremeArguments,
     Twin twin(t, Tokens(2));
     Nodes list;
 
-    ExpectNullsRefused(t, false);
-    twin.Join(0, 1);
-    twin.Join(UINT32_MAX, 1);
-    t.ExpectCode(DYN_EINVAL, twin.ring.PreferenceList({}, 0, &list),
+    ExpectNullsRefused(t, /*partition_functions=*/false);
+    twin.Join(0, /*weight=*/1);
+    twin.Join(UINT32_MAX, /*weight=*/1);
+    t.ExpectCode(DYN_EINVAL, twin.ring.PreferenceList({}, /*n=*/0, &list),
                  "ring_preference_list with n = 0");
     ExpectTooMany(t, twin.ring.PreferenceList({}, kOverflowingCount + 1, &list),
                   "ring_preference_list with n = 2^62 + 1");
-    list = twin.ring.PreferenceList({}, 2);
+    list = twin.ring.PreferenceList({}, /*n=*/2);
     t.Expect(Missing(twin.model.Members(), list).empty(), "both members",
              Show(list));
     for (const uint64_t skip : {kOverflowingCount + 1, UINT64_MAX}) {
-        t.ExpectCode(DYN_OK, twin.ring.Successors({}, skip, 2, &list),
+        t.ExpectCode(DYN_OK,
+                     twin.ring.Successors({}, skip, /*capacity=*/2, &list),
                      "ring_successors");
         t.Expect(list.empty(), "no nodes", Show(list));
     }

@@ -38,7 +38,7 @@ GRADED_PROPERTY(
 
     if (!IsStrategyImplemented(twin))
         return;
-    JoinSome(t, twin, 1, 7, 3);
+    JoinSome(t, twin, /*min=*/1, /*max=*/7, /*max_weight=*/3);
     for (uint64_t i = t.Choose(5); i > 0; i--)
         ChangeMembers(t, twin);
     if (twin.model.Size() > 0)
@@ -121,7 +121,7 @@ GRADED_PROPERTY(Metadata, CountsTokensOrPartitions, 20,
 
     if (!IsStrategyImplemented(twin))
         return;
-    JoinSome(t, twin, 1, 6, 3);
+    JoinSome(t, twin, /*min=*/1, /*max=*/6, /*max_weight=*/3);
     for (uint64_t i = t.Between(1, 8); i > 0 && twin.model.Size() > 0; i--) {
         const uint64_t seen = twin.ring.Metadata();
 
@@ -158,9 +158,10 @@ void ExpectSwappedTokensMoveKeys(Trial &t)
     before.JoinAt(2, {{20, 0}});
     after.JoinAt(1, {{20, 0}});
     after.JoinAt(2, {{10, 0}});
-    t.ExpectCode(DYN_OK,
-                 before.ring.Moved(after.ring, 1, {{5, 0}, {15, 0}}, &seen),
-                 "ring_moved");
+    t.ExpectCode(
+        DYN_OK,
+        before.ring.Moved(after.ring, /*n=*/1, {{5, 0}, {15, 0}}, &seen),
+        "ring_moved");
     t.Expect(
         seen.keys == 2 && seen.copies == 2,
         "2 keys, 2 copies, because the two nodes have swapped their tokens",
@@ -179,9 +180,9 @@ GRADED_PROPERTY(MovedKeys, CountsNewReplicas, 25,
 
     if (!IsStrategyImplemented(before))
         return;
-    JoinSome(t, before, n, 6, 1);
-    JoinSome(t, after, n, 6, 1);
-    const std::vector<Position> keys = ChoosePositions(t, 12);
+    JoinSome(t, before, n, /*max=*/6, /*max_weight=*/1);
+    JoinSome(t, after, n, /*max=*/6, /*max_weight=*/1);
+    const std::vector<Position> keys = ChoosePositions(t, /*count=*/12);
     std::vector<Nodes> lists[2];
     for (const Position &key : keys) {
         lists[0].push_back(before.model.Walk(key, n));

@@ -100,7 +100,7 @@ StudentRing RingOfThree(Trial &t, const ring_config &config)
     StudentRing ring(t, config);
 
     for (const node_id node : {1, 2, 3})
-        t.ExpectCode(DYN_OK, ring.Join(node, 1), "ring_join");
+        t.ExpectCode(DYN_OK, ring.Join(node, /*weight=*/1), "ring_join");
     return ring;
 }
 
@@ -119,10 +119,13 @@ void FailInWalks(Trial &t, StudentRing &ring)
             [&] { return "node " + std::to_string(node); });
         FailInQuery(
             t, ring, "ring_preference_list",
-            [&] { return ring.PreferenceList(at, 3, &list); }, listed);
+            [&] { return ring.PreferenceList(at, /*n=*/3, &list); }, listed);
         FailInQuery(
             t, ring, "ring_successors",
-            [&] { return ring.Successors(at, 1, 3, &list); }, listed);
+            [&] {
+                return ring.Successors(at, /*skip=*/1, /*capacity=*/3, &list);
+            },
+            listed);
     }
 }
 
@@ -154,7 +157,7 @@ GRADED_TEST(OutOfMemory, PartitionTableReportsFailure,
         t, "ring_decode",
         [&] { return StudentRing::Decode(t, bytes, &decoded); }, [] {},
         [&] {
-            t.ExpectCode(DYN_OK, decoded->Join(4, 1), "ring_join");
+            t.ExpectCode(DYN_OK, decoded->Join(4, /*weight=*/1), "ring_join");
             const std::string shown =
                 "a ring that, after node 4 has joined, has " +
                 Snapshot(*decoded);
@@ -175,7 +178,8 @@ GRADED_TEST(
     FailInOpen(t, Tokens(2));
     FailInWalks(t, ring);
     FailInQuery(
-        t, ring, "ring_shares", [&] { return ring.Shares(2, 3, &shares); },
+        t, ring, "ring_shares",
+        [&] { return ring.Shares(/*n=*/2, /*capacity=*/3, &shares); },
         [&] {
             // Ignore differences in rounding.
             for (double &share : shares)
@@ -183,11 +187,12 @@ GRADED_TEST(
             return "shares " + ShowDoubles(shares);
         });
     for (const node_id member : {5, 6})
-        t.ExpectCode(DYN_OK, other.Join(member, 1), "ring_join");
+        t.ExpectCode(DYN_OK, other.Join(member, /*weight=*/1), "ring_join");
     FailInQuery(
         t, ring, "ring_moved",
         [&] {
-            return ring.Moved(other, 2, {{1, 1}, {UINT64_MAX / 2, 1}}, &moved);
+            return ring.Moved(other, /*n=*/2, {{1, 1}, {UINT64_MAX / 2, 1}},
+                              &moved);
         },
         [&] {
             return std::to_string(moved.keys) + " keys and " +

@@ -53,9 +53,9 @@ GRADED_PROPERTY(
     Twin twin(t, ChooseConfig(t, RING_TOKENS));
     Nodes seen;
 
-    JoinSome(t, twin, 0, 9, 2);
+    JoinSome(t, twin, /*min=*/0, /*max=*/9, /*max_weight=*/2);
     if (twin.model.Size() > 0) { // a member cannot join twice
-        twin.Join(twin.model.Members().front(), 1);
+        twin.Join(twin.model.Members().front(), /*weight=*/1);
         twin.JoinAt(twin.model.Members().back(), {{1, 1}});
     }
     const size_t capacity = t.Choose(12);
@@ -147,8 +147,9 @@ GRADED_PROPERTY(PreferenceList, ListsDistinctNodesClockwise, 30,
 {
     Twin twin(t, ChooseConfig(t, RING_TOKENS));
 
-    JoinSome(t, twin, 1, t.Choose(4) < 3 ? 8 : 70, 1);
-    twin.CompareWalks(ChoosePositions(t, 12), t.Between(1, twin.model.Size()));
+    JoinSome(t, twin, /*min=*/1, t.Choose(4) < 3 ? 8 : 70, /*max_weight=*/1);
+    twin.CompareWalks(ChoosePositions(t, /*count=*/12),
+                      t.Between(1, twin.model.Size()));
     twin.CompareWalks({ChoosePosition(t)}, twin.model.Size());
 }
 
@@ -165,7 +166,8 @@ GRADED_TEST(PreferenceList, BreaksTiesByNodeId,
             twin.JoinAt(node, {{50, 0}, {90, 0}, {90, 0}});
         }
         twin.JoinAt(9, {{70, 0}});
-        twin.CompareWalks({{10, 0}, {50, 0}, {50, 1}, {80, 0}, {91, 0}}, 4);
+        twin.CompareWalks({{10, 0}, {50, 0}, {50, 1}, {80, 0}, {91, 0}},
+                          /*n=*/4);
         // A leave removes only the tokens of the leaving node.
         for (const node_id node : {upwards ? 3 : 5, 4}) {
             twin.Leave(node);
@@ -176,7 +178,7 @@ GRADED_TEST(PreferenceList, BreaksTiesByNodeId,
     Twin far(t, Tokens(1));
     for (const node_id node : {3u << 30, 1u, 1u << 31, 0u, (1u << 31) - 1})
         far.JoinAt(node, {{50, 0}});
-    far.CompareWalks({{10, 0}}, 5);
+    far.CompareWalks({{10, 0}}, /*n=*/5);
 }
 
 GRADED_TEST(PreferenceList, FailsWithTooFewMembers,
@@ -196,7 +198,7 @@ GRADED_PROPERTY(
     Nodes seen;
 
     const size_t max = t.Choose(2) == 0 ? 8 : 70;
-    JoinSome(t, twin, 0, max, 1);
+    JoinSome(t, twin, /*min=*/0, max, /*max_weight=*/1);
     const Position at = ChoosePosition(t);
     const size_t skip = t.Choose(max + 2), capacity = t.Choose(max + 2);
     Nodes expected = twin.model.Size() > 0 ? twin.model.Walk(at) : Nodes{};
@@ -228,7 +230,8 @@ GRADED_TEST(Successors, ReturnsEmptyListPastLastNode,
             }
         for (const node_id node : {1, 2, 3})
             if (empty)
-                t.ExpectCode(DYN_OK, ring.Join(node, 1), "ring_join");
+                t.ExpectCode(DYN_OK, ring.Join(node, /*weight=*/1),
+                             "ring_join");
     }
 }
 
@@ -240,8 +243,8 @@ GRADED_PROPERTY(Weights, TokenCountScalesWithWeight, 15,
 {
     Twin twin(t, ChooseConfig(t, RING_TOKENS));
 
-    JoinSome(t, twin, 1, 5, t.Choose(3) < 2 ? 5 : 150);
-    std::vector<Position> at = ChooseBoundaries(t, twin.model, 6);
+    JoinSome(t, twin, /*min=*/1, /*max=*/5, t.Choose(3) < 2 ? 5 : 150);
+    std::vector<Position> at = ChooseBoundaries(t, twin.model, /*count=*/6);
     at.push_back(at.front()); // repeating a lookup exposes stale caches
     while (twin.model.Size() > 0) {
         twin.CompareWalks(at, t.Between(1, twin.model.Size()));
@@ -256,17 +259,17 @@ void CheckChurn(Trial &t, bool join)
     Twin twin(t, ChooseConfig(t, RING_TOKENS));
     node_id node = ChooseNode(t);
 
-    JoinSome(t, twin, 1, 8, 2);
+    JoinSome(t, twin, /*min=*/1, /*max=*/8, /*max_weight=*/2);
     while (twin.model.Has(node))
         node++;
     const size_t n = t.Between(1, twin.model.Size());
-    const std::vector<Position> keys = ChoosePositions(t, 16);
+    const std::vector<Position> keys = ChoosePositions(t, /*count=*/16);
     // A leave is the inverse of a join, but it exercises different code.
     if (!join)
-        twin.Join(node, 1);
+        twin.Join(node, /*weight=*/1);
     const std::vector<Nodes> before = twin.ring.PreferenceLists(keys, n);
     if (join)
-        twin.Join(node, 1);
+        twin.Join(node, /*weight=*/1);
     else
         twin.Leave(node);
     const std::vector<Nodes> after = twin.ring.PreferenceLists(keys, n);
@@ -287,14 +290,14 @@ GRADED_PROPERTY(Churn, OnlyTheJoiningNodeGainsKeys, 20,
                 "Under strategy 1, a join adds only the joining node to "
                 "preference lists, never any other node (section 6.2).")
 {
-    CheckChurn(t, true);
+    CheckChurn(t, /*join=*/true);
 }
 
 GRADED_PROPERTY(Churn, OnlyTheLeavingNodeLosesKeys, 30,
                 "Under strategy 1, a leave removes only the leaving node "
                 "from preference lists, never any other node (section 6.2).")
 {
-    CheckChurn(t, false);
+    CheckChurn(t, /*join=*/false);
 }
 
 } // namespace

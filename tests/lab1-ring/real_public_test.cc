@@ -98,15 +98,15 @@ GRADED_REAL(
                             NodeList(placement.Owners(key, 1)),
                         {puts.at(key)});
     store.Crash(3);
-    GetAll(store, 1, 3);
+    GetAll(store, /*through=*/1, /*failed=*/3);
     store.Restart(3);
     store.Pause(1);
-    GetAll(store, 2, 1);
+    GetAll(store, /*through=*/2, /*failed=*/1);
     store.Resume(1);
     store.Isolate({2});
-    GetAll(store, 3, 2);
+    GetAll(store, /*through=*/3, /*failed=*/2);
     store.Heal();
-    GetAll(store, 3, 0);
+    GetAll(store, /*through=*/3, /*failed=*/0);
 }
 
 // A node rebuilds the table of owners when it restarts. If the table depends on
@@ -156,7 +156,7 @@ GRADED_REAL(RealRing, KeepsPartitionsTogetherAcrossARestart,
                             std::to_string(kPartitions) + " partitions");
     store.KillAndRestart({2});
     for (const node_id node : store.Nodes())
-        GetAll(store, node, 0);
+        GetAll(store, node, /*failed=*/0);
 }
 
 } // namespace

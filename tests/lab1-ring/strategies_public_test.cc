@@ -20,7 +20,7 @@ GRADED_PROPERTY(RingPartition, MapsPositionsToEqualRanges, 40,
         config.partitions = static_cast<uint32_t>(t.Between(1000, 70000));
     StudentRing ring(t, config);
     const RingModel model(config);
-    std::vector<Position> positions = ChooseBoundaries(t, model, 5);
+    std::vector<Position> positions = ChooseBoundaries(t, model, /*count=*/5);
     positions.push_back({UINT64_MAX, 0});
     for (const Position &at : positions) {
         const uint32_t expected = model.PartitionOf(at);
@@ -75,7 +75,7 @@ GRADED_TEST(Strategy2, WalksFromTheEndOfThePartition,
                        {2 * quarter, 0},
                        {3 * quarter, 0},
                        {UINT64_MAX, UINT64_MAX}},
-                      4);
+                      /*n=*/4);
 }
 
 GRADED_PROPERTY(Strategy2, PlacesWholePartitions, 25,
@@ -89,9 +89,9 @@ GRADED_PROPERTY(Strategy2, PlacesWholePartitions, 25,
         config.partitions = 1u << t.Choose(6);
     Twin twin(t, config);
     NoteMissingPartitions(t, twin);
-    JoinSome(t, twin, 1, 8, 3);
+    JoinSome(t, twin, /*min=*/1, /*max=*/8, /*max_weight=*/3);
     twin.JoinAt(1000, ChooseTokens(t, twin.model, Ties::Avoid));
-    twin.CompareWalks(ChooseBoundaries(t, twin.model, 6),
+    twin.CompareWalks(ChooseBoundaries(t, twin.model, /*count=*/6),
                       t.Between(1, twin.model.Size()));
     if (!exact)
         return;
@@ -179,10 +179,10 @@ GRADED_TEST(Strategy3, SpreadsFailoverLoad,
         Twin twin(t, Partitions(1000, seed));
 
         for (node_id node = 0; node < 10; node++)
-            twin.Join(node, 1);
+            twin.Join(node, /*weight=*/1);
         ExpectSpread(t, twin);
-        twin.Join(10, 1);
-        twin.Join(11, 1);
+        twin.Join(10, /*weight=*/1);
+        twin.Join(11, /*weight=*/1);
         twin.Leave(3);
         twin.Leave(7);
         ExpectSpread(t, twin);
@@ -196,25 +196,25 @@ GRADED_TEST(Strategy3, RejectsMoreNodesThanPartitions,
     Twin twin(t, Partitions(3));
 
     for (node_id node = 1; node <= 4; node++)
-        twin.Join(node, 1);
+        twin.Join(node, /*weight=*/1);
     twin.ring.ExpectMembers({1, 2, 3});
     CheckQuotas(t, twin.model, twin.ring.Owners());
     // Mix light and heavy nodes. A join can make either the new node's share or
     // an existing member's share too small.
     Twin heavy(t, Partitions(8));
-    heavy.Join(1, 1);
-    heavy.Join(3, 8);
-    heavy.Join(2, 7);
-    heavy.Join(3, 1);
+    heavy.Join(1, /*weight=*/1);
+    heavy.Join(3, /*weight=*/8);
+    heavy.Join(2, /*weight=*/7);
+    heavy.Join(3, /*weight=*/1);
     heavy.ring.ExpectMembers({1, 2});
     // A rejected join leaves the table unchanged, and a leave makes room again.
     const Nodes before = heavy.ring.Owners();
-    heavy.Join(0, 2);
+    heavy.Join(0, /*weight=*/2);
     const Nodes after = heavy.ring.Owners();
     t.Expect(after == before, "the same owners as before: " + Show(before),
              Show(after));
     heavy.Leave(1);
-    heavy.Join(3, 49);
+    heavy.Join(3, /*weight=*/49);
 }
 
 GRADED_PROPERTY(Strategy3, WalksPartitionOwnersInOrder, 20,
@@ -224,15 +224,16 @@ GRADED_PROPERTY(Strategy3, WalksPartitionOwnersInOrder, 20,
     Twin twin(t, ChooseConfig(t, RING_PARTITIONS));
     Nodes seen;
 
-    JoinSome(t, twin, 1, 8, 2);
+    JoinSome(t, twin, /*min=*/1, /*max=*/8, /*max_weight=*/2);
     if (twin.model.Size() == 0)
         return;
-    twin.CompareWalks(ChooseBoundaries(t, twin.model, 6),
+    twin.CompareWalks(ChooseBoundaries(t, twin.model, /*count=*/6),
                       t.Between(1, twin.model.Size()));
     const Position at = ChoosePosition(t);
     Nodes expected = twin.model.Walk(at, twin.ring.Owners());
     expected.erase(expected.begin());
-    t.ExpectCode(DYN_OK, twin.ring.Successors(at, 1, 20, &seen),
+    t.ExpectCode(DYN_OK,
+                 twin.ring.Successors(at, /*skip=*/1, /*capacity=*/20, &seen),
                  "ring_successors");
     t.Expect(seen == expected, Show(expected), Show(seen));
 }
@@ -244,7 +245,7 @@ GRADED_PROPERTY(Table, MatchesWireFormat, 25,
     Twin twin(t, ChooseConfig(t, RING_PARTITIONS));
 
     // Use weights that need two bytes too, and rings that are empty again.
-    JoinSome(t, twin, 0, 8, t.Choose(3) < 2 ? 3 : 1000);
+    JoinSome(t, twin, /*min=*/0, /*max=*/8, t.Choose(3) < 2 ? 3 : 1000);
     if (t.Choose(3) == 2)
         for (const node_id node : twin.model.Members())
             if (t.Choose(4) > 0)
@@ -260,8 +261,8 @@ GRADED_TEST(Table, ReportsRequiredBufferSize,
 {
     StudentRing ring(t, Partitions(5));
 
-    ring.Join(1, 1);
-    ring.Join(2, 1);
+    ring.Join(1, /*weight=*/1);
+    ring.Join(2, /*weight=*/1);
     const uint64_t expected = 20 + 2 * 8 + 5 * 4 + 16;
     for (const uint64_t capacity :
          {uint64_t{0}, expected - 1, expected, expected + 1}) {
@@ -287,7 +288,7 @@ GRADED_PROPERTY(
 {
     Twin twin(t, ChooseConfig(t, RING_PARTITIONS));
 
-    JoinSome(t, twin, 0, 8, 3);
+    JoinSome(t, twin, /*min=*/0, /*max=*/8, /*max_weight=*/3);
     if (twin.model.Size() > 0 && t.Choose(2) == 1)
         twin.Leave(twin.model.Members()[0]);
     const std::string bytes = twin.ring.Encode();
@@ -302,8 +303,8 @@ GRADED_PROPERTY(
     const Nodes expected = twin.model.Walk(at, owners);
     const Nodes seen = copy.PreferenceList(at, expected.size());
     t.Expect(seen == expected, Show(expected), Show(seen));
-    twin.Join(1000, 1);
-    copy.Join(1000, 1);
+    twin.Join(1000, /*weight=*/1);
+    copy.Join(1000, /*weight=*/1);
     const Nodes original = twin.ring.Owners(), decoded = copy.Owners();
     t.Expect(decoded == original,
              Show(original) + " in both rings, because a join may depend only "

@@ -83,9 +83,9 @@ void MeasureSome(const Setup &setup, uint32_t wait_ms, uint64_t trials,
             const std::vector<uint32_t> others =
                 OthersThan(setup, ReplicasOf(setup, key));
 
-            operations.push_back({true, key, "new", others.at(0), 0});
-            operations.push_back({false, key, "", others.at(1), wait_ms});
-            operations.push_back({false, key, "", others.at(0), 0});
+            operations.push_back(PutVia(others.at(0), key, "new"));
+            operations.push_back(GetVia(others.at(1), key).AfterMs(wait_ms));
+            operations.push_back(GetVia(others.at(0), key));
         }
         world.Client(operations);
     }
@@ -150,14 +150,14 @@ std::vector<Survived> Survive(const quorum_sizes &sizes)
         World world(trial, setup);
         const std::vector<uint32_t> replicas = ReplicasOf(setup, "x"),
                                     others = OthersThan(setup, replicas);
-        world.Invoke(others.at(0), true, "x", "old");
+        world.BeginPut(others.at(0), "x", "old");
         world.Quiet(1000);
         for (uint32_t i = 0; i < sizes.n; i++)
             if ((down >> i & 1) == 1)
                 world.Crash(replicas[i]);
-        const int get = world.Invoke(others.at(1), false, "x", "");
+        const int get = world.BeginGet(others.at(1), "x");
         world.Quiet(1000);
-        const int put = world.Invoke(others.at(0), true, "x", "new");
+        const int put = world.BeginPut(others.at(0), "x", "new");
         world.Quiet(1000);
         all.push_back({down, Succeeded(OperationOf(world, put)),
                        Succeeded(OperationOf(world, get))});

@@ -12,13 +12,12 @@ std::string StaleGet()
     trial.Trace(",\"test\":\"A get right after a put\",\"seed\":\"0x0\","
                 "\"case\":0,\"lab\":\"lab2\","
                 "\"page\":\"handouts/lab2.html#stale\"");
-    Setup setup = RegisterOf(3, 3, 1, 1);
+    Setup setup = RegisterOf(/*nodes=*/3, /*n=*/3, /*r=*/1, /*w=*/1);
     setup.read_at_the_end = false;
     World world(trial, setup);
-    world.Client({{true, "x", "a", 0, 0},
-                  {true, "x", "b", 0, 20},
-                  {false, "x", "", 2, 0},
-                  {false, "x", "", 2, 20}});
+    world.Client({PutVia(Node(1), "x", "a"),
+                  PutVia(Node(1), "x", "b").AfterMs(20), GetVia(Node(3), "x"),
+                  GetVia(Node(3), "x").AfterMs(20)});
     world.Run();
     world.Close();
     return world.Trace().Text();

@@ -22,11 +22,11 @@ GRADED_WORLD(Masking, ToleratesOneByzantineNode, 8, 30,
              "No matter what a Byzantine replica does, a get that overlaps "
              "no put succeeds and returns the value of the last put.")
 {
-    Setup setup = MaskingOf(5, 4, 1);
+    Setup setup = MaskingOf(/*n=*/5, /*quorum=*/4, /*f=*/1);
     Load load;
 
     load.pause_ms = 40;
-    setup.liars = {{static_cast<uint32_t>(t.Choose(5)), kLies[t.Choose(4)]}};
+    setup.liars = {{DrawNode(t, setup), kLies[t.Choose(4)]}};
     setup.faults.jitter_us = 10000;
     World world(t, setup);
     AddClients(t, &world, load);
@@ -41,9 +41,9 @@ GRADED_WORLD(Masking, ToleratesTwoByzantineNodes, 12, 0,
              "Nine replicas tolerate two Byzantine nodes, just as five "
              "replicas tolerate one.")
 {
-    Setup setup = MaskingOf(9, 7, 2);
-    const uint32_t first = static_cast<uint32_t>(t.Choose(9));
-    const uint32_t second = (first + 1 + uint32_t(t.Choose(8))) % 9;
+    Setup setup = MaskingOf(/*n=*/9, /*quorum=*/7, /*f=*/2);
+    const uint32_t first = DrawNode(t, setup);
+    const uint32_t second = NodeAfter(setup, first + uint32_t(t.Choose(8)));
     // Usually make both Byzantine nodes behave the same way.
     const ByzantineMode lie = kLies[t.Choose(4)];
 
@@ -68,9 +68,9 @@ GRADED_WORLD(Masking, IsSafeUnderCrashesAndMessageLoss, 8, 300,
              "even with a Byzantine replica, lost messages and crashes of "
              "correct replicas.")
 {
-    Setup setup = MaskingOf(5, 4, 1);
+    Setup setup = MaskingOf(/*n=*/5, /*quorum=*/4, /*f=*/1);
 
-    setup.liars = {{static_cast<uint32_t>(t.Choose(5)), kLies[t.Choose(4)]}};
+    setup.liars = {{DrawNode(t, setup), kLies[t.Choose(4)]}};
     // A put that is interrupted by a crash overlaps all later operations, so
     // later gets need not succeed.
     setup.final_reads_must_succeed = false;
@@ -102,10 +102,10 @@ GRADED_TEST(MaskingOpen, RejectsInvalidQuorumSizes,
                        {4, 4, 4, 1, DYN_EINVAL}, {8, 7, 7, 2, DYN_EINVAL}};
 
     for (const auto &c : cases) {
-        Setup setup = MaskingOf(c.n, c.r, c.f);
+        Setup setup = MaskingOf(c.n, /*quorum=*/c.r, c.f);
 
         setup.w = c.w;
-        t.ExpectCode(c.code, CodeOfOpen(NodeOf(setup, 1)),
+        t.ExpectCode(c.code, CodeOfOpen(NodeOf(setup, /*self=*/1)),
                      "open with N = " + std::to_string(c.n) + ", R = " +
                          std::to_string(c.r) + ", W = " + std::to_string(c.w) +
                          ", f = " + std::to_string(c.f));
@@ -117,8 +117,9 @@ void ExpectSecondQuery(Trial &t, ByzantineMode lie)
 {
     const char *const rule = "a get completes once no put is in progress, even "
                              "if its first R replies vouched for no value";
-    Setup setup = MaskingOf(5, 4, 1);
-    const uint32_t reader = 3, liar = 4;
+    Setup setup = MaskingOf(/*n=*/5, /*quorum=*/4, /*f=*/1);
+    const std::vector<uint32_t> writers = NodeRange(1, 3);
+    const uint32_t reader = Node(4), liar = Node(5);
     std::vector<int> puts;
 
     // Leave enough time for a get before the puts are retried.
@@ -126,26 +127,26 @@ void ExpectSecondQuery(Trial &t, ByzantineMode lie)
     setup.give_up_ms = 40000;
     setup.liars = {{liar, lie}};
     World world(t, setup);
-    PutNow(&world, 0, "x", "a", BudgetMs(setup),
+    PutNow(&world, Node(1), "x", "a", BudgetMs(setup),
            "a put that reaches W correct replicas succeeds");
     // Start three concurrent puts that each need one more version reply, from
     // the reader. Cut their outgoing links before that reply arrives. Each
     // coordinator then stores only its own value, so all correct replicas
     // disagree.
-    CutFrom(&world, liar, {0, 1, 2});
+    CutFrom(&world, liar, writers);
     world.Pause(reader);
-    for (uint32_t node = 0; node < 3; node++)
-        puts.push_back(world.Invoke(node, true, "x", ValueName(node + 1)));
+    for (const uint32_t node : writers)
+        puts.push_back(world.BeginPut(node, "x", ValueName(IdOf(node))));
     world.Quiet(setup.retry_ms + 10);
-    for (uint32_t node = 0; node < 3; node++)
-        for (uint32_t to = 0; to < 4; to++)
+    for (const uint32_t node : writers)
+        for (const uint32_t to : OthersThan(setup, {liar}))
             if (node != to)
                 world.Cut(node, to);
     world.Resume(reader);
     world.Quiet(10);
-    for (uint32_t node = 0; node < 3; node++)
+    for (const uint32_t node : writers)
         world.Join(node, reader);
-    const int get = world.Invoke(reader, false, "x", "");
+    const int get = world.BeginGet(reader, "x");
     world.Quiet(10);
     JoinAll(&world);
     for (const int put : puts) {
@@ -174,12 +175,12 @@ GRADED_WORLD(Masking, RetriesInconclusiveReads, 1, 0,
 // `agreed`. The Byzantine replica is silent, or keeps sending higher versions.
 void ExpectGetSeesAgreement(Trial &t, version agreed, bool liar_is_silent)
 {
-    Setup setup = MaskingOf(5, 4, 1);
+    Setup setup = MaskingOf(/*n=*/5, /*quorum=*/4, /*f=*/1);
     setup.nodes = 6;
-    const node_id liar = ReplicasOf(setup, "x")[0] + 1;
+    const node_id liar = IdOf(ReplicasOf(setup, "x")[0]);
     const uint64_t agreed_ms = 2 * setup.retry_ms;
     SingleNode node(t, NonReplicaOf(setup));
-    ScriptedOperation get(&node, false);
+    ScriptedOperation get(&node, /*is_put=*/false);
     std::optional<OwnedMessage> query; // the latest that the liar received
 
     get.Run(
@@ -224,7 +225,7 @@ void ExpectPutsIgnoreForgeries(Trial &t, Setup setup)
     std::set<node_id> liars;
 
     for (int i = 0; i < 2; i++) {
-        ScriptedOperation put(&node, true);
+        ScriptedOperation put(&node, /*is_put=*/true);
 
         put.Run(BudgetMs(setup), [&](node_id to, const OwnedMessage &request) {
             OwnedMessage reply = ReplyTo(request, {to, to});
@@ -253,14 +254,14 @@ GRADED_WORLD(Masking, IgnoresForgedCounters, 4, 0,
              "replicas.")
 {
     EnableTracing(t);
-    ExpectPutsIgnoreForgeries(t, MaskingOf(5, 4, 1));
-    ExpectPutsIgnoreForgeries(t, MaskingOf(9, 7, 2));
+    ExpectPutsIgnoreForgeries(t, MaskingOf(/*n=*/5, /*quorum=*/4, /*f=*/1));
+    ExpectPutsIgnoreForgeries(t, MaskingOf(/*n=*/9, /*quorum=*/7, /*f=*/2));
     // Use different values for R and W, so that a coordinator that confuses
     // them replies too early.
-    Setup setup = MaskingOf(6, 4, 1);
+    Setup setup = MaskingOf(/*n=*/6, /*quorum=*/4, /*f=*/1);
     const ByzantineMode lies[] = {ByzantineMode::Forge,
                                   ByzantineMode::Equivocate};
-    const uint32_t liar = static_cast<uint32_t>(t.Choose(6));
+    const uint32_t liar = DrawNode(t, setup);
     QuorumSetting sizes;
 
     setup.w = 5;
@@ -269,7 +270,7 @@ GRADED_WORLD(Masking, IgnoresForgedCounters, 4, 0,
     World world(t, setup);
     AddClients(t, &world, Load{});
     world.Run();
-    sizes.liars = {world.Nodes()[liar]};
+    sizes.liars = {IdOf(liar)};
     world.Expect(QuorumSizes(ReadTrace(world.Trace().Text()), sizes));
     world.Expect(Safe(world.Operations(), GetFailurePolicy::UnlessOverlapped));
     world.Close();

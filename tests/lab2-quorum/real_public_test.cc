@@ -21,7 +21,7 @@ GRADED_REAL(
     "After all node processes are killed and restarted from their disks, a get "
     "returns the last acknowledged put, and a later put replaces it.")
 {
-    RealTest store(t, RealTestSetup("register", 3));
+    RealTest store(t, RealTestSetup("register", /*nodes=*/3));
     const node_id writer = node_id(t.Between(1, 3)), other = writer % 3 + 1;
 
     for (const char *value : {"a", "b", "c"})
@@ -46,7 +46,7 @@ GRADED_REAL(
     "majority side and fail on the minority side, and the history stays "
     "linearizable.")
 {
-    RealTest store(t, RealTestSetup("register", 3));
+    RealTest store(t, RealTestSetup("register", /*nodes=*/3));
     const node_id alone = node_id(t.Between(1, 3));
     const node_id second = alone % 3 + 1, third = second % 3 + 1;
 
@@ -81,7 +81,7 @@ GRADED_REAL(RealRegister, IsLinearizableWhileProcessesAreKilled,
             "during concurrent operations, and a pending operation succeeds "
             "once a quorum is available again.")
 {
-    RealTest store(t, RealTestSetup("register", 3));
+    RealTest store(t, RealTestSetup("register", /*nodes=*/3));
     int values = 0;
 
     for (int round = 0; round < 2; round++) {

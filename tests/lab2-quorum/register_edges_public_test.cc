@@ -1,6 +1,6 @@
 // register_edges_public_test.cc: public tests that take the register (part B)
 // through every quorum size, every crash point and unusual message patterns.
-// Most mistakes in these runs are found by the monitors (world/monitors/).
+// Most mistakes in these runs are found by the monitors in simulator/monitors/.
 #include "consistency/linearizable.h"
 #include "lab2-quorum/worlds_model.h"
 #include "simulator/single_node.h"
@@ -28,7 +28,7 @@ void ReadUnfinishedPut(World *world, const Setup &setup,
     world->Restart(reached.front());
     JoinAll(world);
     CutFrom(world, reader, OthersThan(setup, reached));
-    const int get = world->Invoke(reader, false, "x", "");
+    const int get = world->BeginGet(reader, "x");
     world->Quiet(2 * setup.retry_ms + 20);
     JoinAll(world);
     Await(world, get, setup.give_up_ms);
@@ -40,7 +40,7 @@ void RunWithSizes(Trial &t, uint32_t n, uint32_t r, uint32_t w)
 {
     const char *const rule =
         "an operation completes if it can reach max(R, W) replicas";
-    Setup setup = RegisterOf(std::min(n + 1, 5u), n, r, w);
+    Setup setup = RegisterOf(/*nodes=*/std::min(n + 1, 5u), n, r, w);
     const uint64_t wait_ms = BudgetMs(setup);
     std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     World world(t, setup);
@@ -48,8 +48,7 @@ void RunWithSizes(Trial &t, uint32_t n, uint32_t r, uint32_t w)
     std::rotate(replicas.begin(),
                 replicas.begin() + static_cast<std::ptrdiff_t>(t.Choose(n)),
                 replicas.end());
-    PutNow(&world, static_cast<uint32_t>(t.Choose(setup.nodes)), "x", "a",
-           wait_ms, rule);
+    PutNow(&world, DrawNode(t, setup), "x", "a", wait_ms, rule);
     if (w > 1)
         ReadUnfinishedPut(&world, setup, replicas);
     // Keep the replicas that the unfinished put was least likely to reach.
@@ -57,10 +56,10 @@ void RunWithSizes(Trial &t, uint32_t n, uint32_t r, uint32_t w)
         world.Crash(replicas[i]);
     const std::vector<uint32_t> others = OthersThan(setup, replicas);
     const uint32_t writer = others.empty() ? replicas.back() : others[0];
-    const int put = world.Invoke(writer, true, "x", "");
+    const int put = world.BeginPut(writer, "x", "");
     world.Quiet(wait_ms);
     ExpectReplyCode(&world, put, DYN_OK, rule);
-    const int get = world.Invoke(replicas.back(), false, "x", "");
+    const int get = world.BeginGet(replicas.back(), "x");
     world.Quiet(wait_ms);
     ExpectReplyCode(&world, get, DYN_OK, rule);
     if (r + w > n)
@@ -90,7 +89,7 @@ bool RunWithCrash(Trial &t, const Setup &setup, bool is_put,
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint64_t wait_ms = BudgetMs(setup);
     const Nemesis crash =
-        ParseNemesis("at 0 crash " + std::to_string(victim + 1) + " after " +
+        ParseNemesis("at 0 crash " + std::to_string(IdOf(victim)) + " after " +
                          std::to_string(effects),
                      "");
     World world(t, setup);
@@ -114,7 +113,7 @@ bool RunWithCrash(Trial &t, const Setup &setup, bool is_put,
         CutFromAll(&world, replicas[victim == replicas[1] ? 0 : 1]);
         PutNow(&world, victim, "x", "b", wait_ms, rule);
         JoinAll(&world);
-        const int get = world.Invoke(replicas[1], false, "x", "");
+        const int get = world.BeginGet(replicas[1], "x");
         Await(&world, get, wait_ms);
         ExpectReplyCode(&world, get, DYN_OK, rule);
         world.Expect(Linearizable(world.Operations()));
@@ -130,7 +129,7 @@ GRADED_WORLD(Register, SurvivesACrashAfterEachEffect, 1, 0,
              "crashes after any one effect of a put or a get.")
 {
     constexpr uint64_t kMaxEffects = 60; // ends the loop for periodic timers
-    const Setup setup = RegisterOf(4, 3, 2, 2);
+    const Setup setup = RegisterOf(/*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t other = OthersThan(setup, replicas)[0];
     const std::pair<uint32_t, uint32_t> roles[] = {
@@ -152,7 +151,7 @@ GRADED_WORLD(
 {
     const char *const rule =
         "an operation completes soon after the network recovers";
-    Setup setup = RegisterOf(5, 4, 3, 2);
+    Setup setup = RegisterOf(/*nodes=*/5, /*n=*/4, /*r=*/3, /*w=*/2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t other = OthersThan(setup, replicas)[0];
     const std::vector<uint32_t> first = {replicas[0], replicas[1]},
@@ -190,7 +189,7 @@ void ReadTwiceFromOneReplica(Trial &t)
 {
     const char *const rule =
         "an operation completes if it can reach max(R, W) replicas";
-    Setup setup = RegisterOf(4, 3, 2, 2);
+    Setup setup = RegisterOf(/*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t p = replicas[0], q = replicas[1], r = replicas[2];
     const uint32_t reader = OthersThan(setup, replicas)[0];
@@ -202,17 +201,17 @@ void ReadTwiceFromOneReplica(Trial &t)
         Await(&world, op, setup.give_up_ms);
         ExpectReplyCode(&world, op, DYN_OK, rule);
     };
-    complete(world.Invoke(q, true, "x", "a"));
+    complete(world.BeginPut(q, "x", "a"));
     CutFromAll(&world, r);
     CutFrom(&world, reader, {q});
-    const int get = world.Invoke(reader, false, "x", "");
+    const int get = world.BeginGet(reader, "x");
     world.Quiet(5);
-    complete(world.Invoke(q, true, "x", "b"));
+    complete(world.BeginPut(q, "x", "b"));
     world.Quiet(2 * setup.retry_ms);
     // The get writes its result back to r, where the next get finds it.
     JoinTo(&world, r, {reader, p});
     complete(get);
-    complete(world.Invoke(r, false, "x", ""));
+    complete(world.BeginGet(r, "x"));
     world.Expect(Linearizable(world.Operations()));
     world.Close();
 }
@@ -224,7 +223,7 @@ GRADED_WORLD(Register, ConsidersEveryReply, 1, 0,
              "replies, whichever reply contains it.")
 {
     const char *const rule = "an operation that reaches all replicas succeeds";
-    const Setup setup = RegisterOf(5, 4, 4, 1);
+    const Setup setup = RegisterOf(/*nodes=*/5, /*n=*/4, /*r=*/4, /*w=*/1);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t other = OthersThan(setup, replicas)[0];
 
@@ -256,8 +255,11 @@ struct Phase {
         return (request.kind == MESSAGE_STORE) == is_second;
     }
 };
-constexpr Phase kPhases[] = {
-    {false, false}, {true, false}, {false, true}, {true, true}};
+constexpr Phase kGetQuery = {/*is_put=*/false, /*is_second=*/false};
+constexpr Phase kPutQuery = {/*is_put=*/true, /*is_second=*/false};
+constexpr Phase kGetWriteBack = {/*is_put=*/false, /*is_second=*/true};
+constexpr Phase kPutWrite = {/*is_put=*/true, /*is_second=*/true};
+constexpr Phase kPhases[] = {kGetQuery, kPutQuery, kGetWriteBack, kPutWrite};
 
 // Replies as the replicas would after a put that reached only one of them, so
 // that a get needs its second phase. That replica is the first to reply.
@@ -276,7 +278,7 @@ struct PartialWrite {
 // The others reply in that phase only if the network `recovers`.
 void RunWithDuplicateReplies(Trial &t, const Phase &phase, bool recovers)
 {
-    Setup setup = RegisterOf(6, 5, 3, 3);
+    Setup setup = RegisterOf(/*nodes=*/6, /*n=*/5, /*r=*/3, /*w=*/3);
     setup.give_up_ms = 12 * setup.retry_ms;
     SingleNode node(t, NonReplicaOf(setup));
     ScriptedOperation op(&node, phase.is_put);
@@ -332,7 +334,7 @@ GRADED_WORLD(Register, IsLinearizableWhenRequestsTimeOut, 6, 40,
              "The register stays linearizable on a network that is so bad that "
              "many requests time out.")
 {
-    Setup setup = RegisterOf(4, 3, 2, 2);
+    Setup setup = RegisterOf(/*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
 
     setup.give_up_ms = 6 * setup.retry_ms;
     setup.faults.loss = setup.faults.late = 400;
@@ -346,7 +348,7 @@ GRADED_TEST(Register, IgnoresRepliesFromNonReplicas,
             "A reply from a node that is not a replica of the key does not "
             "count towards R or W.")
 {
-    const Setup setup = RegisterOf(6, 3, 2, 2);
+    const Setup setup = RegisterOf(/*nodes=*/6, /*n=*/3, /*r=*/2, /*w=*/2);
     const std::vector<uint32_t> others =
         OthersThan(setup, ReplicasOf(setup, "x"));
 
@@ -366,7 +368,7 @@ GRADED_TEST(Register, IgnoresRepliesFromNonReplicas,
             if (!phase.Sends(request))
                 return reply(to, request);
             for (const uint32_t other : {others[1], others[2]})
-                op.Deliver(other + 1, ReplyTo(request, {9, 1}, "stray"));
+                op.Deliver(IdOf(other), ReplyTo(request, {9, 1}, "stray"));
         });
         t.Expect(op.result != DYN_OK, rule,
                  "the operation succeeded, although only non-replicas replied "
@@ -384,24 +386,25 @@ GRADED_WORLD(Register, SeparatesMetadataFromClientKeys, 1, 0,
 {
     const char *const rule = "a get returns the value of the last put, or no "
                              "value if the key was never written";
-    World world(t, RegisterOf(2, 2, 1, 2));
+    constexpr uint64_t kWaitMs = 120;
+    World world(t, RegisterOf(/*nodes=*/2, /*n=*/2, /*r=*/1, /*w=*/2));
     std::set<std::string> keys;
 
-    PutNow(&world, 0, "x", "a", 120, rule);
-    for (const auto &[key, value] : world.Stored(0))
+    PutNow(&world, Node(1), "x", "a", kWaitMs, rule);
+    for (const auto &[key, value] : world.Stored(Node(1)))
         for (const std::string &part : {key, key.substr(1)})
             if (part != "x" && !part.empty() && part.size() <= KEY_SIZE_MAX &&
                 keys.size() < 12)
                 keys.insert(part);
     for (const std::string &key : keys) {
-        GetNow(&world, 0, key, std::nullopt, 120, rule);
-        PutNow(&world, 0, key, "of " + key, 120, rule);
+        GetNow(&world, Node(1), key, std::nullopt, kWaitMs, rule);
+        PutNow(&world, Node(1), key, "of " + key, kWaitMs, rule);
     }
-    world.Crash(0);
-    world.Restart(0);
-    GetNow(&world, 0, "x", "a", 120, rule);
+    world.Crash(Node(1));
+    world.Restart(Node(1));
+    GetNow(&world, Node(1), "x", "a", kWaitMs, rule);
     for (const std::string &key : keys)
-        GetNow(&world, 0, key, "of " + key, 120, rule);
+        GetNow(&world, Node(1), key, "of " + key, kWaitMs, rule);
     world.Close();
 }
 
@@ -412,7 +415,7 @@ GRADED_TEST(Register, NeverReusesOperationNumbers,
             "sent before the crash, no matter how many requests it had sent.")
 {
     constexpr int kGets = 1100;
-    const Setup setup = RegisterOf(4, 3, 2, 2);
+    const Setup setup = RegisterOf(/*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
     StudentProgram node(t, NonReplicaOf(setup));
 
     t.ExpectCode(DYN_OK, node.Open(), "open");
@@ -446,8 +449,10 @@ GRADED_TEST(Register, HandlesAllocationFailure,
             "completes the request anyway. It keeps running and leaks "
             "nothing.")
 {
-    ExpectSurvivesAllocationFailures(t, NodeOf(RegisterOf(3, 3, 2, 2), 1),
-                                     [] { return "x"; });
+    ExpectSurvivesAllocationFailures(
+        t,
+        NodeOf(RegisterOf(/*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2), /*self=*/1),
+        [] { return "x"; });
 }
 
 } // namespace

@@ -58,7 +58,7 @@ GRADED_WORLD(Register, IsLinearizableAfterInterruptedPuts, 3, 40,
              "The register stays linearizable if puts time out or are "
              "interrupted, and if clients write the same value again.")
 {
-    Setup setup = RegisterOf(4, 3, 2, 2);
+    Setup setup = RegisterOf(/*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
 
     setup.give_up_ms = 8 * setup.retry_ms;
@@ -82,9 +82,8 @@ GRADED_WORLD(Register, IsLinearizableAfterInterruptedPuts, 3, 40,
             for (const Ending ending :
                  {Ending::Timeout, Ending::Crash, Ending::Recovery}) {
                 InterruptPut(t, &world, setup, writer, next_value(), ending);
-                run_without_a_replica(writer, true);
-                const uint32_t node =
-                    static_cast<uint32_t>(t.Choose(setup.nodes));
+                run_without_a_replica(writer, /*is_put=*/true);
+                const uint32_t node = DrawNode(t, setup);
                 run_without_a_replica(node, t.Choose(3) == 2);
             }
             world.Expect(Linearizable(world.Operations()));
@@ -137,7 +136,7 @@ class InterruptedSeries
     }
 
   private:
-    static constexpr uint32_t kCoordinator = 0;
+    static constexpr uint32_t kCoordinator = Node(1);
 
     // Returns an unused key for which the coordinator has the required role.
     std::string NextKey()
@@ -172,7 +171,7 @@ GRADED_WORLD(
     "After a put or a write-back has stalled, timed out or crashed, the "
     "next operation through the same coordinator is correct.")
 {
-    Setup setup = RegisterOf(4, 3, 2, 2);
+    Setup setup = RegisterOf(/*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
 
     setup.give_up_ms = 6 * setup.retry_ms;
     for (const bool is_replica : {false, true}) {

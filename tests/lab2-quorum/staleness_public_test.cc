@@ -55,7 +55,7 @@ GRADED_PROPERTY(StalenessSingleTrial, HandlesRandomDelays, 80,
                 "reply had already received the value when the get's request "
                 "arrived, or received both at the same time.")
 {
-    const quorum_sizes sizes = ChooseStalenessSizes(t, 5);
+    const quorum_sizes sizes = ChooseStalenessSizes(t, /*max=*/5);
     // Usually use a small range of delays, which produces many ties. Sometimes
     // use a large range.
     const std::vector<staleness_delays> delays =
@@ -69,7 +69,7 @@ GRADED_PROPERTY(Staleness, OverlappingQuorumsAreNeverStale, 30,
                 "If R + W > N, every get that starts after the put has "
                 "returned is fresh, so the fresh fraction is exactly 1.")
 {
-    quorum_sizes sizes = ChooseStalenessSizes(t, 7);
+    quorum_sizes sizes = ChooseStalenessSizes(t, /*max=*/7);
     std::vector<staleness_outcome> outcomes;
     uint64_t seed = t.Choose(1000);
 
@@ -79,12 +79,12 @@ GRADED_PROPERTY(Staleness, OverlappingQuorumsAreNeverStale, 30,
                    .fresh_after_us);
     t.ExpectCode(DYN_OK,
                  StudentMany(t, sizes, {{1, 500, 90000}, {0, 7}, {0, 3}, {1}},
-                             &seed, 200, &outcomes),
+                             &seed, /*count=*/200, &outcomes),
                  "staleness_many with valid arguments");
     std::vector<uint32_t> fresh_after;
     for (const staleness_outcome &outcome : outcomes)
         fresh_after.push_back(outcome.fresh_after_us);
-    const double fresh = StudentFresh(t, fresh_after, 0);
+    const double fresh = StudentFresh(t, fresh_after, /*t_us=*/0);
     t.Expect(fresh == 1, "exactly 1", std::to_string(fresh));
 }
 
@@ -93,6 +93,7 @@ GRADED_TEST(StalenessMonteCarlo, MatchesExactDistribution,
             "The simulated times follow the distribution that results from "
             "drawing each of the 4n delays uniformly and independently.")
 {
+    // Each entry is {N, R, W, f}.
     const quorum_sizes sizes[] = {
         {1, 1, 1, 0}, {2, 1, 1, 0}, {3, 1, 1, 0}, {3, 2, 1, 0}, {3, 1, 2, 0}};
     uint64_t seed = 1;
@@ -123,7 +124,7 @@ GRADED_PROPERTY(
     // DYN_ETODO.
     uint64_t last;
 
-    t.ExpectCode(DYN_OK, StudentWait(t, fresh_after, 1, &last),
+    t.ExpectCode(DYN_OK, StudentWait(t, fresh_after, /*share=*/1, &last),
                  "staleness_wait");
     for (const uint64_t at : {uint64_t{0}, uint64_t{some}, uint64_t{some} + 1,
                               uint64_t{some > 0 ? some - 1 : 0}}) {
@@ -163,7 +164,7 @@ GRADED_PROPERTY(Availability, MatchesBinomialDistribution, 60,
                 "r, at least w, and at least max(r, w) of the n replicas are "
                 "up.")
 {
-    const quorum_sizes sizes = ChooseStalenessSizes(t, 9);
+    const quorum_sizes sizes = ChooseStalenessSizes(t, /*max=*/9);
     const double up = static_cast<double>(t.Choose(1001)) / 1000;
     staleness_availability seen;
 
@@ -176,6 +177,7 @@ GRADED_TEST(BadInput, StalenessRejectsInvalidArguments,
             "NULL pointers, out-of-range arguments and legs with no samples "
             "are rejected with DYN_EINVAL.")
 {
+    // Each entry is {N, R, W, f}.
     const quorum_sizes wrong[] = {{0, 0, 0, 0}, {0, 1, 1, 0}, {3, 0, 1, 0},
                                   {3, 1, 0, 0}, {3, 4, 1, 0}, {3, 1, 4, 0},
                                   {65, 1, 1, 0}};
@@ -190,10 +192,10 @@ GRADED_TEST(BadInput, StalenessRejectsInvalidArguments,
     for (const quorum_sizes &sizes : wrong) {
         t.ExpectCode(DYN_EINVAL, StudentOnce(t, sizes, delays, &outcome),
                      Show(sizes));
-        t.ExpectCode(
-            DYN_EINVAL,
-            StudentMany(t, sizes, {one, one, one, one}, &seed, 2, &outcomes),
-            Show(sizes));
+        t.ExpectCode(DYN_EINVAL,
+                     StudentMany(t, sizes, {one, one, one, one}, &seed,
+                                 /*count=*/2, &outcomes),
+                     Show(sizes));
         t.ExpectCode(DYN_EINVAL, StudentAvailable(t, sizes, 0.5, &availability),
                      Show(sizes));
     }
@@ -201,30 +203,33 @@ GRADED_TEST(BadInput, StalenessRejectsInvalidArguments,
          {Legs{none, one, one, one}, Legs{one, none, one, one},
           Legs{one, one, none, one}, Legs{one, one, one, none}})
         t.ExpectCode(DYN_EINVAL,
-                     StudentMany(t, {3, 2, 2, 0}, legs, &seed, 2, &outcomes),
+                     StudentMany(t, {/*n=*/3, /*r=*/2, /*w=*/2, /*f=*/0}, legs,
+                                 &seed, /*count=*/2, &outcomes),
                      "staleness_many with a leg that has no samples");
     for (const double number :
          {-0.001, 1.001, -HUGE_VAL, HUGE_VAL, double{NAN}}) {
         const std::string text = std::to_string(number);
 
         t.ExpectCode(DYN_EINVAL,
-                     StudentAvailable(t, {3, 2, 2, 0}, number, &availability),
+                     StudentAvailable(t, {/*n=*/3, /*r=*/2, /*w=*/2, /*f=*/0},
+                                      number, &availability),
                      "staleness_available with up = " + text);
         t.ExpectCode(DYN_EINVAL, StudentWait(t, {1, 2}, number, &time),
                      "staleness_wait with share = " + text);
     }
-    t.ExpectCode(DYN_EINVAL, StudentWait(t, none, 0.5, &time),
+    t.ExpectCode(DYN_EINVAL, StudentWait(t, none, /*share=*/0.5, &time),
                  "staleness_wait with no outcomes");
-    t.Expect(StudentFresh(t, none, 5) == 0,
+    t.Expect(StudentFresh(t, none, /*t_us=*/5) == 0,
              "staleness_fresh returns 0 if there are no outcomes",
              "a nonzero fraction");
     // The field f must be ignored.
     t.ExpectCode(DYN_OK, StudentOnce(t, {1, 1, 1, 9}, {{1, 1, 1, 1}}, &outcome),
                  "staleness_once with f = 9");
-    t.ExpectCode(
-        DYN_OK,
-        StudentMany(t, {1, 1, 1, 0}, {one, one, one, one}, &seed, 0, &outcomes),
-        "staleness_many with count = 0");
+    t.ExpectCode(DYN_OK,
+                 StudentMany(t, {/*n=*/1, /*r=*/1, /*w=*/1, /*f=*/0},
+                             {one, one, one, one}, &seed, /*count=*/0,
+                             &outcomes),
+                 "staleness_many with count = 0");
 }
 
 } // namespace

@@ -42,6 +42,14 @@ class VoteTwin
     }
 
     void Vote(node_id voter, bool yes);
+    void VoteYes(node_id voter)
+    {
+        Vote(voter, /*yes=*/true);
+    }
+    void VoteNo(node_id voter)
+    {
+        Vote(voter, /*yes=*/false);
+    }
     void CompareDecision();
     void CompareCounts();
     void CompareSilent(size_t capacity = 2000);

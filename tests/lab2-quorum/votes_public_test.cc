@@ -52,7 +52,7 @@ GRADED_PROPERTY(Quorum, IsReachedWithEnoughYesVotes, 40,
                 "A quorum is reached as soon as any `needed` voters have "
                 "voted yes, and not before.")
 {
-    const std::vector<node_id> voters = ChooseVoters(t, 1, 7);
+    const std::vector<node_id> voters = ChooseVoters(t, /*min=*/1, /*max=*/7);
     VoteTwin twin(t, voters, t.Between(1, voters.size()));
     std::vector<node_id> order = voters;
 
@@ -60,7 +60,7 @@ GRADED_PROPERTY(Quorum, IsReachedWithEnoughYesVotes, 40,
         std::swap(order[i - 1], order[t.Choose(i)]);
     twin.CompareDecision();
     for (const node_id voter : order) {
-        twin.Vote(voter, true);
+        twin.VoteYes(voter);
         twin.CompareDecision();
     }
     twin.CompareCounts();
@@ -73,7 +73,7 @@ GRADED_PROPERTY(Quorum, IsImpossibleAfterTooManyNoVotes, 40,
                 "fewer than `needed` voters that have voted yes or could "
                 "still do so.")
 {
-    const std::vector<node_id> voters = ChooseVoters(t, 1, 7);
+    const std::vector<node_id> voters = ChooseVoters(t, /*min=*/1, /*max=*/7);
     VoteTwin twin(t, voters, t.Between(1, voters.size()));
 
     for (const node_id voter : voters) {
@@ -88,19 +88,19 @@ GRADED_TEST(Quorum, CountsEachVoterOnce,
             "A second vote from the same node returns an error and changes "
             "nothing. The first vote stands.")
 {
-    VoteTwin twin(t, {4, 2, 9}, 2);
+    VoteTwin twin(t, /*voters=*/{4, 2, 9}, /*needed=*/2);
 
-    twin.Vote(2, true);
-    twin.Vote(2, true);
-    twin.Vote(2, true);
+    twin.VoteYes(2);
+    twin.VoteYes(2);
+    twin.VoteYes(2);
     twin.CompareDecision();
-    twin.Vote(2, false);
+    twin.VoteNo(2);
     twin.CompareCounts();
-    twin.Vote(9, false);
-    twin.Vote(9, true);
+    twin.VoteNo(9);
+    twin.VoteYes(9);
     twin.CompareDecision();
     twin.CompareCounts();
-    twin.Vote(4, true);
+    twin.VoteYes(4);
     twin.CompareDecision();
 }
 
@@ -109,11 +109,11 @@ GRADED_TEST(
     "A vote from a node that is not a voter returns an error and changes "
     "nothing.")
 {
-    VoteTwin twin(t, {4, 2, 9}, 1);
+    VoteTwin twin(t, /*voters=*/{4, 2, 9}, /*needed=*/1);
 
     for (const node_id stranger : {0u, 3u, 10u, UINT32_MAX}) {
-        twin.Vote(stranger, true);
-        twin.Vote(stranger, false);
+        twin.VoteYes(stranger);
+        twin.VoteNo(stranger);
     }
     twin.CompareDecision();
     twin.CompareCounts();
@@ -126,7 +126,8 @@ GRADED_TEST(Quorum, LateVotesDoNotChangeTheDecision,
             "Votes that arrive after the decision are counted, but do not "
             "change the decision.")
 {
-    VoteTwin reached(t, {1, 2, 3, 4}, 2), impossible(t, {1, 2, 3, 4}, 3);
+    VoteTwin reached(t, /*voters=*/{1, 2, 3, 4}, /*needed=*/2),
+        impossible(t, /*voters=*/{1, 2, 3, 4}, /*needed=*/3);
 
     for (const node_id voter : {1, 2, 3, 4}) {
         reached.Vote(voter, voter <= 2);
@@ -145,7 +146,7 @@ GRADED_PROPERTY(Quorum, ListsOutstandingVoters, 30,
                 "quorum_silent returns the number of voters that have not "
                 "voted. It stores as many of them as fit in the array.")
 {
-    const std::vector<node_id> voters = ChooseVoters(t, 1, 7);
+    const std::vector<node_id> voters = ChooseVoters(t, /*min=*/1, /*max=*/7);
     VoteTwin twin(t, voters, t.Between(1, voters.size()));
 
     for (const node_id voter : voters)
@@ -187,7 +188,7 @@ GRADED_PROPERTY(QuorumProperties, ComputesMinimumOverlaps, 60,
                 "Each overlap is the minimum number of nodes that any two "
                 "subsets of the given sizes have in common.")
 {
-    const quorum_sizes sizes = ChooseSizes(t, 6);
+    const quorum_sizes sizes = ChooseSizes(t, /*max=*/6);
     const Facts facts = StudentFacts(t, sizes);
 
     ExpectNumber(t, "read_write_shared",
@@ -204,7 +205,7 @@ GRADED_PROPERTY(QuorumProperties, ComputesFaultTolerance, 40,
                 "A read needs R of the N nodes, and a write needs W. A "
                 "register that both reads and writes needs max(R, W).")
 {
-    const quorum_sizes sizes = ChooseSizes(t, 9);
+    const quorum_sizes sizes = ChooseSizes(t, /*max=*/9);
     const Facts facts = StudentFacts(t, sizes);
     uint32_t down[3] = {0, 0, 0};
 
@@ -226,6 +227,7 @@ GRADED_TEST(QuorumProperties, RejectsInvalidSizes,
             "n.")
 {
     Facts facts;
+    // Each entry is {N, R, W, f}.
     const quorum_sizes wrong[] = {
         {0, 0, 0, 0}, {0, 1, 1, 0}, {3, 0, 2, 0}, {3, 2, 0, 0},
         {3, 4, 2, 0}, {3, 2, 4, 0}, {3, 2, 2, 4}, {3, 2, 2, UINT32_MAX},
@@ -233,9 +235,11 @@ GRADED_TEST(QuorumProperties, RejectsInvalidSizes,
 
     for (const quorum_sizes &sizes : wrong)
         t.ExpectCode(DYN_EINVAL, StudentFacts(t, sizes, &facts), Show(sizes));
-    t.ExpectCode(DYN_OK, StudentFacts(t, {1, 1, 1, 0}, &facts),
+    t.ExpectCode(DYN_OK,
+                 StudentFacts(t, {/*n=*/1, /*r=*/1, /*w=*/1, /*f=*/0}, &facts),
                  "quorum_facts with N = 1");
-    t.ExpectCode(DYN_OK, StudentFacts(t, {3, 2, 2, 3}, &facts),
+    t.ExpectCode(DYN_OK,
+                 StudentFacts(t, {/*n=*/3, /*r=*/2, /*w=*/2, /*f=*/3}, &facts),
                  "quorum_facts with N = 3 and f = 3");
 }
 
@@ -244,7 +248,7 @@ GRADED_PROPERTY(MaskingProperties, ReportsSafetyAndLiveness, 60,
                 "masking_live is true exactly when R and W are both at most "
                 "N - f.")
 {
-    const quorum_sizes sizes = ChooseSizes(t, 12);
+    const quorum_sizes sizes = ChooseSizes(t, /*max=*/12);
     const Facts facts = StudentFacts(t, sizes);
     const int64_t n = sizes.n, r = sizes.r, w = sizes.w, f = sizes.f;
     const bool safe = r + w - n >= 2 * f + 1, live = r <= n - f && w <= n - f;
@@ -307,17 +311,17 @@ GRADED_TEST(MaskingChoose, SelectsHighestVersionWithEnoughVotes,
                                    {4, {5, 1}, Text("new")}},
                         lie = {5, {kMax, 7}, Text("lie")};
 
-    CompareChoice(t, {old[0], old[1], fresh[0], fresh[1], lie}, 1);
-    CompareChoice(t, {fresh[0], lie, old[0], fresh[1], old[1]}, 1);
-    CompareChoice(t, {lie, fresh[0], old[0], old[1]}, 1);
-    CompareChoice(t, {lie, old[0], lie, old[1]}, 1); // a node counts once
-    CompareChoice(t, {lie}, 0);
+    CompareChoice(t, {old[0], old[1], fresh[0], fresh[1], lie}, /*f=*/1);
+    CompareChoice(t, {fresh[0], lie, old[0], fresh[1], old[1]}, /*f=*/1);
+    CompareChoice(t, {lie, fresh[0], old[0], old[1]}, /*f=*/1);
+    CompareChoice(t, {lie, old[0], lie, old[1]}, /*f=*/1); // a node counts once
+    CompareChoice(t, {lie}, /*f=*/0);
     // If the counters are equal, the higher writer ID wins, regardless of the
     // order of the replies.
     const RegisterReply a[] = {{3, {5, 1}, Text("a")}, {4, {5, 1}, Text("a")}},
                         b[] = {{1, {5, 2}, Text("b")}, {2, {5, 2}, Text("b")}};
-    CompareChoice(t, {b[0], b[1], a[0], a[1]}, 1);
-    CompareChoice(t, {a[0], a[1], b[0], b[1]}, 1);
+    CompareChoice(t, {b[0], b[1], a[0], a[1]}, /*f=*/1);
+    CompareChoice(t, {a[0], a[1], b[0], b[1]}, /*f=*/1);
     // Counters and writer IDs must be compared as unsigned numbers, even if
     // they are far apart.
     const version ascending[] = {
@@ -325,8 +329,8 @@ GRADED_TEST(MaskingChoose, SelectsHighestVersionWithEnoughVotes,
     for (size_t i = 1; i < 5; i++) {
         const version low = ascending[i - 1], high = ascending[i];
 
-        CompareChoice(t, {{1, low, Text("a")}, {2, high, Text("b")}}, 0);
-        CompareChoice(t, {{1, high, Text("b")}, {2, low, Text("a")}}, 0);
+        CompareChoice(t, {{1, low, Text("a")}, {2, high, Text("b")}}, /*f=*/0);
+        CompareChoice(t, {{1, high, Text("b")}, {2, low, Text("a")}}, /*f=*/0);
     }
 }
 
@@ -344,7 +348,7 @@ GRADED_TEST(MaskingChoose, FailsWithoutEnoughMatchingReplies,
             "masking_choose returns DYN_EUNAVAILABLE if no (version, value) "
             "pair is vouched for by f + 1 distinct nodes.")
 {
-    CompareChoice(t, {{1, {1, 1}, Text("a")}}, 1);
+    CompareChoice(t, {{1, {1, 1}, Text("a")}}, /*f=*/1);
     CompareChoice(t,
                   {{1, {1, 1}, Text("a")},
                    {2, {1, 1}, Text("b")}, // same version, different value
@@ -352,15 +356,16 @@ GRADED_TEST(MaskingChoose, FailsWithoutEnoughMatchingReplies,
                    {4, {1, 2}, Text("a")}}, // same value, different version
                   1);
     // One value is a prefix of the other.
-    CompareChoice(t, {{1, {1, 1}, Text("ab")}, {2, {1, 1}, Text("a")}}, 1);
-    CompareChoice(t, {{1, {1, 1}, Text("")}, {2, {1, 1}, Text("a")}}, 1);
+    CompareChoice(t, {{1, {1, 1}, Text("ab")}, {2, {1, 1}, Text("a")}},
+                  /*f=*/1);
+    CompareChoice(t, {{1, {1, 1}, Text("")}, {2, {1, 1}, Text("a")}}, /*f=*/1);
     // The values differ only after a zero byte.
     t.Guards(Harm::Unsafe);
-    CompareChoice(t, {{1, {1, 1}, {0, 'a'}}, {2, {1, 1}, {0, 'b'}}}, 1);
+    CompareChoice(t, {{1, {1, 1}, {0, 'a'}}, {2, {1, 1}, {0, 'b'}}}, /*f=*/1);
     t.Guards(Harm::None);
     // An unwritten key (version zero, empty value) also needs f + 1 matching
     // replies.
-    CompareChoice(t, {{1, {0, 0}, Text("")}, {2, {0, 0}, Text("")}}, 1);
+    CompareChoice(t, {{1, {0, 0}, Text("")}, {2, {0, 0}, Text("")}}, /*f=*/1);
 }
 
 GRADED_TEST(MaskingCounter, IgnoresByzantineOutliers,
@@ -372,13 +377,13 @@ GRADED_TEST(MaskingCounter, IgnoresByzantineOutliers,
                         three = {3, {7, 1}, {}}, high = {4, {kMax, 1}, {}},
                         low = {4, {0, 0}, {}};
 
-    CompareCounter(t, {one, two, three, high}, 1); // expect 7
-    CompareCounter(t, {one, two, three, low}, 1);  // expect 6
-    CompareCounter(t, {three, low, two, one}, 1);
-    CompareCounter(t, {one, two, three}, 2); // expect 5
-    CompareCounter(t, {one, two, three}, 0); // expect 7
-    CompareCounter(t, {one, two, three}, 3); // too few replies
-    CompareCounter(t, {high, one, high}, 1); // a node counts once
+    CompareCounter(t, {one, two, three, high}, /*f=*/1); // expect 7
+    CompareCounter(t, {one, two, three, low}, /*f=*/1);  // expect 6
+    CompareCounter(t, {three, low, two, one}, /*f=*/1);
+    CompareCounter(t, {one, two, three}, /*f=*/2); // expect 5
+    CompareCounter(t, {one, two, three}, /*f=*/0); // expect 7
+    CompareCounter(t, {one, two, three}, /*f=*/3); // too few replies
+    CompareCounter(t, {high, one, high}, /*f=*/1); // a node counts once
 }
 
 GRADED_TEST(MaskingSize, ReturnsSmallestSafeQuorum,
@@ -410,8 +415,8 @@ GRADED_TEST(BadInput, MaskingRejectsNullPointers,
             "array of replies may be NULL.")
 {
     ExpectMaskingNullsRefused(t);
-    CompareChoice(t, {}, 1);
-    CompareCounter(t, {}, 0);
+    CompareChoice(t, {}, /*f=*/1);
+    CompareCounter(t, {}, /*f=*/0);
 }
 
 } // namespace

@@ -72,7 +72,7 @@ Setup RegisterOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w)
 
 Setup MaskingOf(uint32_t n, uint32_t quorum, uint32_t f)
 {
-    Setup setup = RegisterOf(n, n, quorum, quorum);
+    Setup setup = RegisterOf(/*nodes=*/n, n, /*r=*/quorum, /*w=*/quorum);
 
     setup.program = "masking";
     setup.f = f;
@@ -114,13 +114,15 @@ int StartStalledPut(World *world, const Setup &setup, uint32_t coordinator,
                     const std::string &key, const std::string &value,
                     const std::vector<uint32_t> &reached)
 {
-    return StartStalled(world, setup, coordinator, true, key, value, reached);
+    return StartStalled(world, setup, coordinator, /*is_put=*/true, key, value,
+                        reached);
 }
 
 int StartStalledGet(World *world, const Setup &setup, uint32_t coordinator,
                     const std::string &key)
 {
-    return StartStalled(world, setup, coordinator, false, key, "", {});
+    return StartStalled(world, setup, coordinator, /*is_put=*/false, key, "",
+                        {});
 }
 
 // ---- Scripted replicas ----
@@ -179,7 +181,7 @@ void ScriptedOperation::ExpectResult(Trial &t, int code,
 
 NodeSetup NonReplicaOf(const Setup &setup)
 {
-    return NodeOf(setup, OthersThan(setup, ReplicasOf(setup, "x"))[0] + 1);
+    return NodeOf(setup, IdOf(OthersThan(setup, ReplicasOf(setup, "x"))[0]));
 }
 
 } // namespace judge

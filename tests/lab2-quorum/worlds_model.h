@@ -2,8 +2,8 @@
 // and C.
 #pragma once
 
+#include "simulator/node_numbers.h"
 #include "simulator/single_node.h"
-#include "simulator/test_helpers.h"
 
 #include <string>
 #include <tuple>
@@ -11,6 +11,9 @@
 
 namespace judge
 {
+
+// The time that tests allow for an operation when nothing fails.
+constexpr uint64_t kHealthyMs = 40;
 
 // The parameters of a random client workload.
 struct Load {

@@ -169,11 +169,11 @@ void ExpectNoItemIsLost(Trial &t, const Setup &setup,
             ClientOperation next;
 
             next.key = kKey;
-            next.node = static_cast<uint32_t>(t.Choose(setup.nodes));
+            next.node = DrawNode(t, setup);
             next.after_ms = static_cast<uint32_t>(t.Choose(clients.pause_ms));
             operations.push_back(next);
             next.is_put = next.with_context = next.requires_read = true;
-            next.node = static_cast<uint32_t>(t.Choose(setup.nodes));
+            next.node = DrawNode(t, setup);
             next.after_ms = static_cast<uint32_t>(t.Choose(clients.pause_ms));
             next.value_of = [&t, &changes, item, removes,
                              which](const std::vector<std::string> &found) {

@@ -80,7 +80,7 @@ GRADED_PROPERTY(
     "cart_encode produces the format specified in cart.h, and cart_decode "
     "restores the same cart.")
 {
-    const Cart model = ChooseCart(t, true);
+    const Cart model = ChooseCart(t, /*extreme=*/true);
     const StudentCart cart(t, model);
     const std::string bytes = BytesOf(model);
     std::optional<StudentCart> back;
@@ -269,31 +269,34 @@ GRADED_WORLD(CartStore, MergesConcurrentAddAndRemove, 1, 0,
              "removed resurfaces, because the other client's cart still "
              "contains it.")
 {
-    World world(t, StoreOf("dvv", 3, 3, 2, 2));
+    const Setup setup = StoreOf("dvv", /*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
+    World world(t, setup);
     const std::string rule =
         "a get returns the values that were written, except those that have "
         "been superseded";
     const auto found = [&](int get) { return OperationOf(world, get).values; };
 
-    PutValue(&world, 0, "cart", ValueOf(t, {}, "book", ""), -1, 40, rule);
-    const int get = GetValues(&world, 1, "cart", {"book=1"}, 20, rule);
-    PutValue(&world, 1, "cart", ValueOf(t, found(get), "pen", ""), get, 40,
-             rule);
-    PutValue(&world, 1, "cart", ValueOf(t, found(get), "cup", "book"), get, 40,
-             rule);
-    const int both =
-        GetValues(&world, 2, "cart", {"book=1 pen=1", "cup=1"}, 20, rule);
+    PutValue(&world, Node(1), "cart", ValueOf(t, {}, "book", ""),
+             kWithoutContext, kPutMs, rule);
+    const int get =
+        GetValues(&world, Node(2), "cart", {"book=1"}, kGetMs, rule);
+    PutValue(&world, Node(2), "cart", ValueOf(t, found(get), "pen", ""), get,
+             kPutMs, rule);
+    PutValue(&world, Node(2), "cart", ValueOf(t, found(get), "cup", "book"),
+             get, kPutMs, rule);
+    const int both = GetValues(&world, Node(3), "cart",
+                               {"book=1 pen=1", "cup=1"}, kGetMs, rule);
     const std::string cart = ValueOf(t, found(both), "ink", "");
     t.Expect(cart == "book=1 cup=1 ink=1 pen=1",
              "the cart 'book=1 cup=1 ink=1 pen=1', which is the union of "
              "both siblings plus ink",
              "'" + cart + "'");
-    PutValue(&world, 0, "cart", cart, both, 40, rule);
-    const int last = GetValues(&world, 1, "cart", {cart}, 20, rule);
-    PutValue(&world, 2, "cart", ValueOf(t, found(last), "", "book"), last, 40,
-             rule);
-    for (uint32_t node = 0; node < 3; node++)
-        GetValues(&world, node, "cart", {"cup=1 ink=1 pen=1"}, 20, rule);
+    PutValue(&world, Node(1), "cart", cart, both, kPutMs, rule);
+    const int last = GetValues(&world, Node(2), "cart", {cart}, kGetMs, rule);
+    PutValue(&world, Node(3), "cart", ValueOf(t, found(last), "", "book"), last,
+             kPutMs, rule);
+    for (const uint32_t node : AllNodes(setup))
+        GetValues(&world, node, "cart", {"cup=1 ink=1 pen=1"}, kGetMs, rule);
     world.Close();
 }
 
@@ -302,7 +305,8 @@ GRADED_WORLD(CartStore, NoLostItemsUnderMessageLoss, 10, 0,
              "added item stays in the cart until a client removes it.")
 {
     Setup setup =
-        StoreOf("dvv", static_cast<uint32_t>(t.Between(3, 5)), 3, 2, 2);
+        StoreOf("dvv", /*nodes=*/static_cast<uint32_t>(t.Between(3, 5)),
+                /*n=*/3, /*r=*/2, /*w=*/2);
 
     setup.faults = DrawFaults(t, MessageFaultLimits());
     ExpectNoItemIsLost(t, setup, {});

@@ -28,15 +28,22 @@ GRADED_TEST(
 {
     StudentClock clock(t);
 
-    ExpectCounter(t, clock, 3, 0);
-    t.ExpectCode(DYN_OK, clock.Increment(3, 1000), "vclock_increment");
-    t.ExpectCode(DYN_OK, clock.Increment(3, 1001), "vclock_increment");
-    t.ExpectCode(DYN_OK, clock.Raise(1, 7, 500), "vclock_raise from 0 to 7");
+    ExpectCounter(t, clock, /*node=*/3, /*expected=*/0);
+    t.ExpectCode(DYN_OK, clock.Increment(/*node=*/3, /*time_ms=*/1000),
+                 "vclock_increment");
+    t.ExpectCode(DYN_OK, clock.Increment(/*node=*/3, /*time_ms=*/1001),
+                 "vclock_increment");
+    t.ExpectCode(DYN_OK,
+                 clock.Raise(/*node=*/1, /*counter=*/7, /*time_ms=*/500),
+                 "vclock_raise from 0 to 7");
     ExpectClock(t, clock, {{1, {7, 500}}, {3, {2, 1001}}}, "the clock");
-    ExpectCounter(t, clock, 2, 0);
+    ExpectCounter(t, clock, /*node=*/2, /*expected=*/0);
     // A new timestamp replaces the old one even if it is earlier.
-    t.ExpectCode(DYN_OK, clock.Increment(3, 999), "vclock_increment");
-    t.ExpectCode(DYN_OK, clock.Raise(1, 9, 400), "vclock_raise from 7 to 9");
+    t.ExpectCode(DYN_OK, clock.Increment(/*node=*/3, /*time_ms=*/999),
+                 "vclock_increment");
+    t.ExpectCode(DYN_OK,
+                 clock.Raise(/*node=*/1, /*counter=*/9, /*time_ms=*/400),
+                 "vclock_raise from 7 to 9");
     ExpectClock(t, clock, {{1, {9, 400}}, {3, {3, 999}}}, "the clock");
     CloseNullClock(t);
 }
@@ -83,7 +90,8 @@ GRADED_PROPERTY(ClockOrder, ComparesAllCounters, 150,
                 "counter 0, and timestamps are ignored.")
 {
     const NumberRange range(t);
-    const Clock a = range.Choose(3, 2), b = range.Choose(3, 2);
+    const Clock a = range.Choose(/*nodes=*/3, /*most=*/2),
+                b = range.Choose(/*nodes=*/3, /*most=*/2);
     const StudentClock x(t, a), y(t, b);
 
     ExpectOrder(t, x.Compare(y), a, b);
@@ -102,7 +110,8 @@ GRADED_PROPERTY(ClockMerge, ComputesLeastUpperBound, 100,
                 "timestamp.")
 {
     const NumberRange range(t);
-    const Clock a = range.Choose(4, 3), b = range.Choose(4, 3);
+    const Clock a = range.Choose(/*nodes=*/4, /*most=*/3),
+                b = range.Choose(/*nodes=*/4, /*most=*/3);
     StudentClock x(t, a);
     const StudentClock y(t, b);
 
@@ -117,8 +126,9 @@ GRADED_PROPERTY(ClockMerge, IsOrderIndependent, 60,
                 "replicas that receive the same clocks converge to the same "
                 "clock.")
 {
-    const Clock clocks[] = {ChooseClock(t, 3, 3), ChooseClock(t, 3, 3),
-                            ChooseClock(t, 3, 3)};
+    const Clock clocks[] = {ChooseClock(t, /*nodes=*/3, /*most=*/3),
+                            ChooseClock(t, /*nodes=*/3, /*most=*/3),
+                            ChooseClock(t, /*nodes=*/3, /*most=*/3)};
     const StudentClock x(t, clocks[0]), y(t, clocks[1]), z(t, clocks[2]);
     StudentClock left = x.Copy(), right = z.Copy();
 
@@ -141,8 +151,10 @@ GRADED_TEST(Clock, CopiesAreIndependent,
     StudentClock copy = clock.Copy();
 
     ExpectClock(t, copy, {{1, {1, 10}}, {2, {2, 20}}}, "the copy");
-    t.ExpectCode(DYN_OK, copy.Increment(1, 11), "vclock_increment");
-    t.ExpectCode(DYN_OK, clock.Increment(3, 30), "vclock_increment");
+    t.ExpectCode(DYN_OK, copy.Increment(/*node=*/1, /*time_ms=*/11),
+                 "vclock_increment");
+    t.ExpectCode(DYN_OK, clock.Increment(/*node=*/3, /*time_ms=*/30),
+                 "vclock_increment");
     ExpectClock(t, copy, {{1, {2, 11}}, {2, {2, 20}}}, "the copy");
     clock.Close();
     ExpectClock(t, copy, {{1, {2, 11}}, {2, {2, 20}}},
@@ -199,14 +211,15 @@ GRADED_TEST(ClockEncoding, RejectsCorruptInput,
                  "vclock_decode of a valid encoding");
     ExpectCorruptionRejected(
         t, good,
-        {{"with a count of 1 but 2 entries", changed(3, 1)},
-         {"with a count of 3 but 2 entries", changed(3, 3)},
-         {"with a count of 2^31 + 2 but 2 entries", changed(0, '\x80')},
-         {"with a counter of 0", changed(15, 0)},
-         {"with two entries for node 1", changed(27, 1)},
-         {"with node 1 listed before node 0", changed(27, 0)},
-         {"with two entries for node 0", changed(7, 0).replace(27, 1, 1, '\0')},
-         {"whose last entry has a counter of 0", changed(35, 0)},
+        {{"with a count of 1 but 2 entries", changed(/*at=*/3, /*to=*/1)},
+         {"with a count of 3 but 2 entries", changed(/*at=*/3, /*to=*/3)},
+         {"with a count of 2^31 + 2 but 2 entries", changed(/*at=*/0, '\x80')},
+         {"with a counter of 0", changed(/*at=*/15, /*to=*/0)},
+         {"with two entries for node 1", changed(/*at=*/27, /*to=*/1)},
+         {"with node 1 listed before node 0", changed(/*at=*/27, /*to=*/0)},
+         {"with two entries for node 0",
+          changed(/*at=*/7, /*to=*/0).replace(27, 1, 1, '\0')},
+         {"whose last entry has a counter of 0", changed(/*at=*/35, /*to=*/0)},
          {"with a count of 2^32 - 1 but no entries",
           std::string("\xff\xff\xff\xff", 4)}},
         DecodeClock);
@@ -240,18 +253,22 @@ GRADED_TEST(BadInput, ClockRejectsNullAndOverflow,
 
         ExpectOrder(t, a.Compare(b), low, high);
         t.ExpectCode(DYN_OK, a.Merge(b), "vclock_merge");
-        t.ExpectCode(DYN_OK, a.Increment(1, 0), "vclock_increment");
+        t.ExpectCode(DYN_OK, a.Increment(/*node=*/1, /*time_ms=*/0),
+                     "vclock_increment");
         ExpectSameClock(t, a, {{1, {counter + 1, 0}}}, "the clock");
     }
     const Clock full = {{1, {7, 0}}, {3, {kMax, 0}}};
     StudentClock clock(t, full);
-    t.ExpectCode(DYN_EINVAL, clock.Raise(1, 7, 600),
+    t.ExpectCode(DYN_EINVAL,
+                 clock.Raise(/*node=*/1, /*counter=*/7, /*time_ms=*/600),
                  "vclock_raise from 7 to 7");
-    t.ExpectCode(DYN_EINVAL, clock.Raise(1, 6, 600),
+    t.ExpectCode(DYN_EINVAL,
+                 clock.Raise(/*node=*/1, /*counter=*/6, /*time_ms=*/600),
                  "vclock_raise from 7 to 6");
-    t.ExpectCode(DYN_EINVAL, clock.Raise(2, 0, 600),
+    t.ExpectCode(DYN_EINVAL,
+                 clock.Raise(/*node=*/2, /*counter=*/0, /*time_ms=*/600),
                  "vclock_raise from 0 to 0");
-    t.ExpectCode(DYN_ERANGE, clock.Increment(3, 1),
+    t.ExpectCode(DYN_ERANGE, clock.Increment(/*node=*/3, /*time_ms=*/1),
                  "vclock_increment of 2^64 - 1");
     ExpectClock(t, clock, full, "the clock is unchanged");
     ExpectClockNullsRefused(t);
@@ -267,7 +284,7 @@ GRADED_PROPERTY(
 {
     const uint64_t nodes = t.Choose(8) == 7 ? 30 : 6;
     const NumberRange range(t);
-    Clock clock = ChooseClock(t, nodes, 2);
+    Clock clock = ChooseClock(t, nodes, /*most=*/2);
 
     for (auto &[node, stamp] : clock)
         stamp.time_ms = range.Time(stamp.time_ms);
@@ -278,7 +295,8 @@ GRADED_PROPERTY(
     // A truncated clock must still support all other operations.
     StudentClock copy = made.Copy();
     for (const node_id node : {1u, 8u, 9u}) {
-        t.ExpectCode(DYN_OK, copy.Increment(node, 40), "vclock_increment");
+        t.ExpectCode(DYN_OK, copy.Increment(node, /*time_ms=*/40),
+                     "vclock_increment");
         expected[node] = {CounterOf(expected, node) + 1, 40};
     }
     ExpectClock(t, copy, expected,

@@ -82,7 +82,9 @@ class TimedNode
         if (kind_ == TimedKind::Get) {
             Observe(node_.Get("x"));
             Reply(roles_.replicas[0], MESSAGE_VERSIONS,
-                  VersionSet(setup_.program).Put({}, 11, 5, "a").Bytes());
+                  VersionSet(setup_.program)
+                      .Put({}, /*node=*/11, /*time_ms=*/5, "a")
+                      .Bytes());
         } else if (kind_ == TimedKind::ForwardedPut) {
             Observe(
                 node_.Tell(roles_.others[0],
@@ -162,7 +164,7 @@ class TimedNode
 // request fires during the next one.
 void ExpectDeadlinesKept(Trial &t)
 {
-    Setup setup = StoreOf("vclock", 4, 3, 2, 2);
+    Setup setup = StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
 
     setup.retry_ms = 20;
     // The deadline precedes the first retry, coincides with a retry, or falls

@@ -42,17 +42,17 @@ GRADED_TEST(DottedPut, KeepsUnreadVersions,
 {
     DottedTwin twin(t);
 
-    PutTo(t, &twin, {}, 1, 1000, "old");
+    PutTo(t, &twin, {}, /*node=*/1, /*time_ms=*/1000, "old");
     const Clock read = twin.model.Context();
-    PutTo(t, &twin, read, 1, 1001, "x");
-    PutTo(t, &twin, read, 1, 1002, "y");
+    PutTo(t, &twin, read, /*node=*/1, /*time_ms=*/1001, "x");
+    PutTo(t, &twin, read, /*node=*/1, /*time_ms=*/1002, "y");
     ExpectSameVersions(t, twin.set, twin.model,
                        "'x' and 'y', which both descend from 'old'");
-    PutTo(t, &twin, {}, 1, 1003, "blind");
+    PutTo(t, &twin, {}, /*node=*/1, /*time_ms=*/1003, "blind");
     ExpectSameVersions(t, twin.set, twin.model,
                        "'x', 'y' and 'blind', which was written with an empty "
                        "context");
-    PutTo(t, &twin, twin.model.Context(), 2, 1004, "all");
+    PutTo(t, &twin, twin.model.Context(), /*node=*/2, /*time_ms=*/1004, "all");
     ExpectSameVersions(t, twin.set, twin.model,
                        "only 'all', which descends from all other versions");
 }
@@ -66,7 +66,7 @@ GRADED_PROPERTY(DottedPut, HandlesRandomContexts, 80,
     const uint64_t puts = t.Between(1, 5);
 
     for (uint64_t i = 0; i < puts; i++) {
-        const Clock context = range.Choose(3, 3);
+        const Clock context = range.Choose(/*nodes=*/3, /*most=*/3);
         const node_id node = range.Node(t.Between(1, 3));
 
         // Two puts of the same value are still distinct versions.
@@ -84,12 +84,12 @@ GRADED_TEST(DottedMerge, DropsSupersededVersions,
 {
     DottedTwin a(t), b(t), old(t);
 
-    PutTo(t, &a, {}, 1, 10, "v");
+    PutTo(t, &a, {}, /*node=*/1, /*time_ms=*/10, "v");
     MergeInto(t, &b, a);
     MergeInto(t, &old, a);
-    PutTo(t, &b, b.model.Context(), 2, 11, "w");
+    PutTo(t, &b, b.model.Context(), /*node=*/2, /*time_ms=*/11, "w");
     // Two puts of the same value are still distinct versions.
-    PutTo(t, &a, {}, 1, 12, "w");
+    PutTo(t, &a, {}, /*node=*/1, /*time_ms=*/12, "w");
     MergeInto(t, &a, b);
     ExpectSameVersions(t, a.set, a.model,
                        "both versions with value 'w', but not 'v'");
@@ -103,7 +103,7 @@ GRADED_TEST(DottedMerge, DropsSupersededVersions,
     ExpectSameVersions(t, b.set, b.model, "both versions with value 'w'");
     // A replica can learn that a version is superseded before receiving it.
     DottedTwin late(t);
-    PutTo(t, &late, a.model.Context(), 3, 13, "x");
+    PutTo(t, &late, a.model.Context(), /*node=*/3, /*time_ms=*/13, "x");
     MergeInto(t, &late, b);
     ExpectSameVersions(t, late.set, late.model, "only 'x'");
 }
@@ -117,7 +117,7 @@ GRADED_PROPERTY(DottedMerge, MatchesModelOnRandomOperations, 100,
     std::vector<DottedTwin> replicas;
     const NumberRange range(t);
     // The second context stands for the puts that preceded the test.
-    std::vector<Clock> contexts = {{}, range.Choose(4, 3)};
+    std::vector<Clock> contexts = {{}, range.Choose(/*nodes=*/4, /*most=*/3)};
     const uint64_t replica_count = t.Between(2, 3), steps = t.Choose(20);
 
     for (uint64_t i = 0; i < replica_count; i++)
@@ -223,8 +223,8 @@ GRADED_TEST(DottedEncoding, RejectsCorruptInput,
 {
     DvvModel model;
 
-    model.Put({}, 1, 5, "a");
-    model.Put({}, 1, 6, "bc");
+    model.Put({}, /*node=*/1, /*time_ms=*/5, "a");
+    model.Put({}, /*node=*/1, /*time_ms=*/6, "bc");
     const std::string good = model.Bytes();
     // Layout in bytes: clock length (4), clock (24), version count (4), and
     // then the first version's node (4), counter (8), value length (4) and
@@ -240,33 +240,39 @@ GRADED_TEST(DottedEncoding, RejectsCorruptInput,
                  "dvv_decode of a valid encoding");
     ExpectCorruptionRejected(
         t, good,
-        {{"in which the clock's length is one byte too small", changed(3, 23)},
-         {"in which the clock's length is one byte too large", changed(3, 25)},
+        {{"in which the clock's length is one byte too small",
+          changed(/*at=*/3, /*to=*/23)},
+         {"in which the clock's length is one byte too large",
+          changed(/*at=*/3, /*to=*/25)},
          {"in which the clock's length exceeds the size of the input",
-          changed(0, '\xff')},
+          changed(/*at=*/0, '\xff')},
          {"in which the clock's length is 2^32 - 8",
           "\xff\xff\xff\xf8" + good.substr(4)},
          {"in which a value's length is 2^32 - 16",
           good.substr(0, 44) + "\xff\xff\xff\xf0" + good.substr(48)},
-         {"with a count of 1 but 2 versions", changed(31, 1)},
-         {"with a count of 3 but 2 versions", changed(31, 3)},
-         {"with a count of 255 * 2^24 + 2 but 2 versions", changed(28, '\xff')},
-         {"with a dot whose counter is 0", changed(43, 0)},
-         {"in which the dot (1, 2) appears twice", changed(43, 2)},
-         {"with a dot (1, 3) that the clock does not cover", changed(60, 3)},
+         {"with a count of 1 but 2 versions", changed(/*at=*/31, /*to=*/1)},
+         {"with a count of 3 but 2 versions", changed(/*at=*/31, /*to=*/3)},
+         {"with a count of 255 * 2^24 + 2 but 2 versions",
+          changed(/*at=*/28, '\xff')},
+         {"with a dot whose counter is 0", changed(/*at=*/43, /*to=*/0)},
+         {"in which the dot (1, 2) appears twice",
+          changed(/*at=*/43, /*to=*/2)},
+         {"with a dot (1, 3) that the clock does not cover",
+          changed(/*at=*/60, /*to=*/3)},
          {"with a dot for a node that has no entry in the clock",
-          changed(35, 2)},
+          changed(/*at=*/35, /*to=*/2)},
          {"in which a value's length exceeds the size of the input",
-          changed(44, '\xff')},
-         {"with a clock that has a counter of 0", changed(19, 0)},
+          changed(/*at=*/44, '\xff')},
+         {"with a clock that has a counter of 0", changed(/*at=*/19, /*to=*/0)},
          {"with dots that are not in ascending order",
           good.substr(0, 32) + good.substr(49) + good.substr(32, 17)}},
         DecodeDotted);
     ExpectCorruptionRejected(t, DvvModel().Bytes(), {}, DecodeDotted);
     DvvModel two, large;
-    large.Put({}, 1, 5, std::string(VALUE_SIZE_MAX + 1, 'v'));
-    two.Put({}, 1, 5, "a");
-    two.Put({}, 2, 5, "a");
+    large.Put({}, /*node=*/1, /*time_ms=*/5,
+              std::string(VALUE_SIZE_MAX + 1, 'v'));
+    two.Put({}, /*node=*/1, /*time_ms=*/5, "a");
+    two.Put({}, /*node=*/2, /*time_ms=*/5, "a");
     // Layout in bytes: clock length (4), clock (44), version count (4), and
     // then two versions (17 each).
     const std::string both = two.Bytes();
@@ -288,7 +294,7 @@ GRADED_TEST(DottedEncoding, ReportsRequiredBufferSize,
         ExpectCapacityChecked(
             t, "dvv_encode", twin.model.Bytes().size(),
             [&](uint64_t capacity) { return twin.set.Encode(capacity); });
-        PutTo(t, &twin, {}, 1, 5,
+        PutTo(t, &twin, {}, /*node=*/1, /*time_ms=*/5,
               std::string(static_cast<size_t>(versions), 'v'));
     }
 }
@@ -305,26 +311,29 @@ GRADED_TEST(BadInput, DottedSetRejectsInvalidArguments,
     Dot dot;
 
     DottedTwin high(t), low(t);
-    PutTo(t, &high, {{1, {1ull << 32, 0}}}, 1, 0, "a");
-    PutTo(t, &high, {{1, {5, 0}}}, 2, 0, "b");
-    PutTo(t, &low, {{1, {5, 0}}}, 1, 0, "c");
+    PutTo(t, &high, {{1, {1ull << 32, 0}}}, /*node=*/1, /*time_ms=*/0, "a");
+    PutTo(t, &high, {{1, {5, 0}}}, /*node=*/2, /*time_ms=*/0, "b");
+    PutTo(t, &low, {{1, {5, 0}}}, /*node=*/1, /*time_ms=*/0, "c");
     MergeInto(t, &low, high);
     ExpectSameVersions(t, low.set, low.model, "'a' and 'b'");
     ExpectDvvNullsRefused(t);
-    t.ExpectCode(DYN_EINVAL, twin.set.Put(empty, 1, 0, longest + "v"),
+    t.ExpectCode(DYN_EINVAL,
+                 twin.set.Put(empty, /*node=*/1, /*time_ms=*/0, longest + "v"),
                  "dvv_put with a value of VALUE_SIZE_MAX + 1 bytes");
     t.ExpectCode(DYN_ENOENT, twin.set.At(0, &dot, &value),
                  "dvv_at on an empty set");
-    PutTo(t, &twin, {}, 1, 0, longest);
+    PutTo(t, &twin, {}, /*node=*/1, /*time_ms=*/0, longest);
     t.ExpectCode(DYN_ENOENT, twin.set.At(1, &dot, &value),
                  "dvv_at with index 1 on a set of one version");
     t.ExpectCode(DYN_ENOENT, twin.set.At(UINT64_MAX, &dot, &value),
                  "dvv_at with index 2^64 - 1");
-    PutTo(t, &twin, {{1, {1, 0}}, {2, {UINT64_MAX, 3}}}, 2, 4, "b");
+    PutTo(t, &twin, {{1, {1, 0}}, {2, {UINT64_MAX, 3}}}, /*node=*/2,
+          /*time_ms=*/4, "b");
     ExpectVersions(t, twin.set, twin.model, "the set is unchanged");
-    PutTo(t, &twin, {{1, {1, 0}}, {2, {UINT64_MAX - 1, 3}}}, 2, 4, "c");
-    PutTo(t, &twin, {{3, {1, 0}}}, 2, 5, "d");
-    PutTo(t, &twin, {}, 1, 6, "e");
+    PutTo(t, &twin, {{1, {1, 0}}, {2, {UINT64_MAX - 1, 3}}}, /*node=*/2,
+          /*time_ms=*/4, "c");
+    PutTo(t, &twin, {{3, {1, 0}}}, /*node=*/2, /*time_ms=*/5, "d");
+    PutTo(t, &twin, {}, /*node=*/1, /*time_ms=*/6, "e");
     ExpectSameVersions(t, twin.set, twin.model, "'c' and 'e'");
 }
 

@@ -13,36 +13,39 @@ GRADED_WORLD(DottedStore, KeepsConcurrentPutsThroughOneCoordinator, 1, 0,
              "If two clients read the same values and then put through the "
              "same coordinator, both puts are kept.")
 {
-    Setup setup = StoreOf("dvv", 3, 3, 2, 2);
+    Setup setup = StoreOf("dvv", /*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
     World world(t, setup);
     const std::string rule =
         "a put supersedes only the values that its client has read";
 
-    PutValue(&world, 0, "x", "old", -1, 40, rule);
-    const int get = GetLatestValues(t, &world, 1, "x", {"old"}, 20, rule);
-    const int b = PutValue(&world, 0, "x", "b", get, 40, rule);
-    const int c = PutValue(&world, 0, "x", "c", get, 40, rule);
-    int both = -1;
-    for (uint32_t node = 0; node < 3; node++)
-        both = GetLatestValues(t, &world, node, "x", {"b", "c"}, 20, rule,
+    PutValue(&world, Node(1), "x", "old", kWithoutContext, kPutMs, rule);
+    const int get =
+        GetLatestValues(t, &world, Node(2), "x", {"old"}, kGetMs, rule);
+    const int b = PutValue(&world, Node(1), "x", "b", get, kPutMs, rule);
+    const int c = PutValue(&world, Node(1), "x", "c", get, kPutMs, rule);
+    int both = kWithoutContext;
+    for (const uint32_t node : AllNodes(setup))
+        both = GetLatestValues(t, &world, node, "x", {"b", "c"}, kGetMs, rule,
                                {get, b, c});
-    PutValue(&world, 0, "x", "blind", -1, 40, rule);
-    GetLatestValues(t, &world, 1, "x", {"b", "c", "blind"}, 20, rule);
-    PutValue(&world, 2, "x", "both", both, 40, rule);
-    const int all =
-        GetLatestValues(t, &world, 1, "x", {"both", "blind"}, 20, rule);
-    PutValue(&world, 1, "x", "all", all, 40, rule);
-    for (uint32_t node = 0; node < 3; node++)
-        GetLatestValues(t, &world, node, "x", {"all"}, 20, rule);
+    PutValue(&world, Node(1), "x", "blind", kWithoutContext, kPutMs, rule);
+    GetLatestValues(t, &world, Node(2), "x", {"b", "c", "blind"}, kGetMs, rule);
+    PutValue(&world, Node(3), "x", "both", both, kPutMs, rule);
+    const int all = GetLatestValues(t, &world, Node(2), "x", {"both", "blind"},
+                                    kGetMs, rule);
+    PutValue(&world, Node(2), "x", "all", all, kPutMs, rule);
+    for (const uint32_t node : AllNodes(setup))
+        GetLatestValues(t, &world, node, "x", {"all"}, kGetMs, rule);
     // Writing the same value again still creates a new version.
-    const int last = GetLatestValues(t, &world, 2, "x", {"all"}, 20, rule);
-    PutValue(&world, 0, "x", "all", last, 40, rule);
-    PutValue(&world, 1, "x", "d", last, 40, rule);
-    GetLatestValues(t, &world, 2, "x", {"all", "d"}, 20, rule);
+    const int last =
+        GetLatestValues(t, &world, Node(3), "x", {"all"}, kGetMs, rule);
+    PutValue(&world, Node(1), "x", "all", last, kPutMs, rule);
+    PutValue(&world, Node(2), "x", "d", last, kPutMs, rule);
+    GetLatestValues(t, &world, Node(3), "x", {"all", "d"}, kGetMs, rule);
     // So does a put that looks like a repetition of the previous one.
-    PutValue(&world, 1, "x", "d", last, 40, rule);
-    PutValue(&world, 1, "x", "d", -1, 40, rule);
-    GetLatestValues(t, &world, 2, "x", {"all", "d", "d", "d"}, 20, rule);
+    PutValue(&world, Node(2), "x", "d", last, kPutMs, rule);
+    PutValue(&world, Node(2), "x", "d", kWithoutContext, kPutMs, rule);
+    GetLatestValues(t, &world, Node(3), "x", {"all", "d", "d", "d"}, kGetMs,
+                    rule);
     world.Close();
 }
 
@@ -51,7 +54,7 @@ GRADED_WORLD(DottedStore, NoLostWritesUnderReordering, 16, 200,
              "acknowledged put is lost, regardless of the order in which "
              "messages arrive.")
 {
-    Setup setup = StoreOf("dvv", 3, 3, 2, 2);
+    Setup setup = StoreOf("dvv", /*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
 
     setup.order = Order::Chosen;
     ExpectRacingPutsLoseNothing(t, setup);
@@ -62,7 +65,7 @@ GRADED_SCHEDULES(
     "No acknowledged put is lost, no matter which one or two messages are "
     "delayed.")
 {
-    Setup setup = StoreOf("dvv", 3, 3, 2, 2);
+    Setup setup = StoreOf("dvv", /*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
 
     setup.order = Order::Chosen;
     ExpectRacingPutsLoseNothing(t, setup);
@@ -74,7 +77,8 @@ GRADED_WORLD(DottedStore, NoLostWritesWithStaleOrMissingContexts, 10, 50,
              "writing.")
 {
     Setup setup =
-        StoreOf("dvv", static_cast<uint32_t>(t.Between(3, 5)), 3, 2, 2);
+        StoreOf("dvv", /*nodes=*/static_cast<uint32_t>(t.Between(3, 5)),
+                /*n=*/3, /*r=*/2, /*w=*/2);
     ReadModifyWriteLoad shoppers;
 
     shoppers.keys = 2;
@@ -87,7 +91,8 @@ GRADED_WORLD(DottedStore, NoLostWritesUnderCrashes, 12, 70,
              "restart from their local stores, no matter what the clients do.")
 {
     Setup setup =
-        StoreOf("dvv", static_cast<uint32_t>(t.Between(3, 5)), 3, 2, 2);
+        StoreOf("dvv", /*nodes=*/static_cast<uint32_t>(t.Between(3, 5)),
+                /*n=*/3, /*r=*/2, /*w=*/2);
     ReadModifyWriteLoad shoppers;
 
     shoppers.clients = 4;
@@ -101,7 +106,8 @@ GRADED_WORLD(DottedStore, SurvivesACrashAfterEachEffect, 1, 0,
              "coordinator or a replica crashes.")
 {
     for (const NodeRole role : {NodeRole::PutCoordinator, NodeRole::Replica})
-        ExpectSurvivesCrashAfterEachEffect(t, StoreOf("dvv", 4, 3, 2, 2), role);
+        ExpectSurvivesCrashAfterEachEffect(
+            t, StoreOf("dvv", /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2), role);
 }
 
 GRADED_WORLD(DottedStore, HandlesConcurrentRequestsAtOneNode, 4, 40,
@@ -110,14 +116,14 @@ GRADED_WORLD(DottedStore, HandlesConcurrentRequestsAtOneNode, 4, 40,
 {
     const auto n = static_cast<uint32_t>(t.Between(1, 5));
     const auto r = static_cast<uint32_t>(t.Between(1, n));
-    Setup setup =
-        StoreOf("dvv", 5, n, r, static_cast<uint32_t>(t.Between(n + 1 - r, n)));
+    Setup setup = StoreOf("dvv", /*nodes=*/5, n, r,
+                          /*w=*/static_cast<uint32_t>(t.Between(n + 1 - r, n)));
     ReadModifyWriteLoad shoppers;
 
     shoppers.clients = 5;
     shoppers.keys = 2;
     shoppers.pause_ms = 4;
-    shoppers.node = static_cast<uint32_t>(t.Choose(setup.nodes));
+    shoppers.node = DrawNode(t, setup);
     setup.faults = DrawFaults(t, Everything());
     DrawTimeout(t, &setup);
     ExpectWorkloadLosesNothing(t, setup, shoppers);
@@ -139,7 +145,9 @@ GRADED_WORLD(DottedStore, ReplicatesFullVersionSets, 1, 0,
 // Returns the store of a vclock_program node that holds one key.
 Entries StoreOfVclockNode(Trial &t)
 {
-    SingleNode node(t, NodeOf(StoreOf("vclock", 1, 1, 1, 1), 1));
+    SingleNode node(
+        t, NodeOf(StoreOf("vclock", /*nodes=*/1, /*n=*/1, /*r=*/1, /*w=*/1),
+                  /*self=*/1));
 
     node.Put("x", "a");
     node.Close();
@@ -154,10 +162,12 @@ GRADED_WORLD(DottedStore, EnforcesLimits, 1, 0,
     ExpectVersionLimitFinal(t);
     ExpectLimits(t, "dvv");
     ExpectOpenRefuses(t, "dvv");
-    t.ExpectCode(
-        DYN_ECORRUPT,
-        CodeOfOpen(NodeOf(StoreOf("dvv", 1, 1, 1, 1), 1), StoreOfVclockNode(t)),
-        "opening dvv_program on a store that vclock_program wrote");
+    t.ExpectCode(DYN_ECORRUPT,
+                 CodeOfOpen(NodeOf(StoreOf("dvv", /*nodes=*/1, /*n=*/1, /*r=*/1,
+                                           /*w=*/1),
+                                   /*self=*/1),
+                            StoreOfVclockNode(t)),
+                 "opening dvv_program on a store that vclock_program wrote");
     ExpectVersionLimit(t, "dvv");
 }
 

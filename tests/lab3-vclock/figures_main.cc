@@ -59,7 +59,8 @@ json Numbers(const Crowd &crowd)
 bool HasDots()
 {
     try {
-        Measure({"dvv", 1, true, kBusyMs, 1, 1});
+        Measure({"dvv", /*clients=*/1, /*one_coordinator=*/true, kBusyMs,
+                 /*rounds=*/1, /*seed=*/1});
     } catch (const Violation &violation) {
         if (!violation.unimplemented)
             throw;
@@ -96,9 +97,9 @@ json AllOf(const Arguments &arguments)
         measure_crowds("dvv");
     if (has_dots && arguments.pauses)
         for (const uint32_t pause_ms : kPausesMs)
-            pauses.push_back(
-                Numbers({"dvv", 2, false, pause_ms,
-                         arguments.rounds * kLowLoadMultiplier, next_seed()}));
+            pauses.push_back(Numbers(
+                {"dvv", /*clients=*/2, /*one_coordinator=*/false, pause_ms,
+                 arguments.rounds * kLowLoadMultiplier, next_seed()}));
     ClearProgress();
     return {{"seed", arguments.seed},
             {"has_dots", has_dots},

@@ -76,7 +76,7 @@ void Count(const History &history, Measured *sum)
 
 Measured Measure(const Crowd &crowd)
 {
-    Setup setup = StoreOf(crowd.program, kNodes, 3, 2, 2);
+    Setup setup = StoreOf(crowd.program, kNodes, /*n=*/3, /*r=*/2, /*w=*/2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     Measured sum;
     uint64_t left = crowd.rounds, part = 0;
@@ -100,7 +100,7 @@ Measured Measure(const Crowd &crowd)
                 ClientOperation get, put;
 
                 get.key = put.key = "x";
-                get.node = static_cast<uint32_t>(trial.Choose(kNodes));
+                get.node = DrawNode(trial, setup);
                 get.after_ms = static_cast<uint32_t>(
                     trial.Choose(2 * uint64_t{crowd.pause_ms} + 1));
                 put.is_put = put.with_context = true;

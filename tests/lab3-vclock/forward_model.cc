@@ -12,7 +12,8 @@ static constexpr char kForwardedKey[] = "x";
 static NodeSetup CoordinatorOf(const std::string &program, uint32_t w,
                                const std::vector<node_id> &members)
 {
-    NodeSetup setup = NodeOf(StoreOf(program, 5, 3, 2, w), 1);
+    NodeSetup setup =
+        NodeOf(StoreOf(program, /*nodes=*/5, /*n=*/3, /*r=*/2, w), /*self=*/1);
 
     setup.members = members;
     setup.self = Placement(setup.ring, members).Owners(kForwardedKey, 3)[0];
@@ -61,18 +62,21 @@ std::string ForwardChecker::Describe(const Put &put) const
 
 void ForwardChecker::Forward(size_t sender, uint64_t number)
 {
-    Deliver(sender, &FindOrCreate(sender, number, false), std::nullopt);
+    Deliver(sender, &FindOrCreate(sender, number, /*corrupt=*/false),
+            std::nullopt);
 }
 
 void ForwardChecker::ForwardCorrupt(size_t sender, uint64_t number)
 {
-    Deliver(sender, &FindOrCreate(sender, number, true), std::nullopt);
+    Deliver(sender, &FindOrCreate(sender, number, /*corrupt=*/true),
+            std::nullopt);
 }
 
 bool ForwardChecker::ForwardAndCrash(size_t sender, uint64_t number,
                                      size_t effects)
 {
-    return Deliver(sender, &FindOrCreate(sender, number, false), effects);
+    return Deliver(sender, &FindOrCreate(sender, number, /*corrupt=*/false),
+                   effects);
 }
 
 // Delivers a "forward" and checks what the coordinator does. Returns whether

@@ -13,6 +13,9 @@ namespace
 
 // ---- The coordinator ----
 
+// Two of the nodes that forward puts to a ForwardChecker's coordinator.
+constexpr size_t kSender = 0, kOtherSender = 1;
+
 // Sends puts that overtake each other, a corrupt put, and duplicates of all of
 // them before and after a crash.
 void ExpectDuplicatesDetected(Trial &t, const std::string &program,
@@ -20,25 +23,25 @@ void ExpectDuplicatesDetected(Trial &t, const std::string &program,
 {
     // A sender may keep its incarnation in the upper bits of its numbers.
     for (const uint64_t base : {uint64_t{6}, uint64_t{1} << 44}) {
-        ForwardChecker checker(t, program, 1, harmless);
+        ForwardChecker checker(t, program, /*w=*/1, harmless);
 
         for (const uint64_t offset : {2, 2, 1, 1})
-            checker.Forward(0, base + offset);
-        checker.Forward(1, base + 1);
+            checker.Forward(kSender, base + offset);
+        checker.Forward(kOtherSender, base + 1);
         checker.Crash();
         for (const uint64_t offset : {2, 1, 0, 3, 2, 3})
-            checker.Forward(0, base + offset);
-        checker.ForwardCorrupt(0, base + 5);
-        checker.Forward(0, base + 5);
-        checker.Forward(0, base + 4);
+            checker.Forward(kSender, base + offset);
+        checker.ForwardCorrupt(kSender, base + 5);
+        checker.Forward(kSender, base + 5);
+        checker.Forward(kSender, base + 4);
         // A coordinator must not forget puts, however long the sender is idle.
         for (int timeouts = base == 6 ? 128 : 1; timeouts > 0; timeouts--)
             checker.TimeOut();
-        checker.Forward(0, base + 4);
+        checker.Forward(kSender, base + 4);
         checker.Crash();
-        checker.Forward(0, base + 4);
-        checker.Forward(1, base + 1);
-        checker.Forward(1, base + 2);
+        checker.Forward(kSender, base + 4);
+        checker.Forward(kOtherSender, base + 1);
+        checker.Forward(kOtherSender, base + 2);
         checker.Close();
     }
 }
@@ -49,10 +52,12 @@ void ExpectWindowRespected(Trial &t, const std::string &program,
                            HarmlessViolations *harmless)
 {
     constexpr uint64_t kGap = 100, kLast = FORWARDS_KEPT + 4;
-    ForwardChecker checker(t, program, 1, harmless);
-    const auto forward = [&](uint64_t i) { checker.Forward(0, kGap * i); };
+    ForwardChecker checker(t, program, /*w=*/1, harmless);
+    const auto forward = [&](uint64_t i) {
+        checker.Forward(kSender, kGap * i);
+    };
 
-    checker.Forward(1, 1);
+    checker.Forward(kOtherSender, /*number=*/1);
     forward(2);
     for (uint64_t i = 4; i < 4 + FORWARDS_KEPT - 1; i++)
         forward(i);
@@ -64,7 +69,8 @@ void ExpectWindowRespected(Trial &t, const std::string &program,
         forward(i);
     for (uint64_t i = 1; i <= kLast; i++)
         forward(i);
-    checker.Forward(1, 1); // the other sender has its own window
+    // The other sender has its own window.
+    checker.Forward(kOtherSender, /*number=*/1);
     checker.Crash();
     for (const uint64_t i : {uint64_t{2}, kLast, kLast + 1, kLast - 1})
         forward(i);
@@ -78,23 +84,23 @@ void ExpectUnfinishedPutsTracked(Trial &t, const std::string &program,
                                  HarmlessViolations *harmless)
 {
     constexpr uint64_t kLast = FORWARDS_KEPT + 4;
-    ForwardChecker checker(t, program, 2, harmless);
+    ForwardChecker checker(t, program, /*w=*/2, harmless);
 
     for (uint64_t i = FORWARDS_KEPT + 1; i >= 1; i--)
-        checker.Forward(0, i);
+        checker.Forward(kSender, i);
     for (uint64_t i = FORWARDS_KEPT + 2; i <= kLast; i++)
-        checker.Forward(0, i);
+        checker.Forward(kSender, i);
     for (const uint64_t i : {2, 3, 5})
-        checker.Forward(0, i);
+        checker.Forward(kSender, i);
     // Leave the three latest puts, with two requests each, unacknowledged.
     while (checker.Unacknowledged() > 6)
         checker.Acknowledge(0);
     for (uint64_t i = 1; i <= kLast; i++)
-        checker.Forward(0, i);
+        checker.Forward(kSender, i);
     checker.TimeOut();
-    checker.Forward(0, kLast);
+    checker.Forward(kSender, kLast);
     checker.Crash(); // a put that timed out has still been applied
-    checker.Forward(0, kLast);
+    checker.Forward(kSender, kLast);
     checker.Close();
 }
 
@@ -103,12 +109,12 @@ void ExpectUnfinishedPutsTracked(Trial &t, const std::string &program,
 void ExpectEvictedPutsRemembered(Trial &t, const std::string &program,
                                  HarmlessViolations *harmless)
 {
-    ForwardChecker checker(t, program, 1, harmless);
+    ForwardChecker checker(t, program, /*w=*/1, harmless);
 
     for (uint64_t i = 0; i < FORWARDS_KEPT + 5; i++) {
-        checker.Forward(0, i - i % 3 + 3 - i % 3);
+        checker.Forward(kSender, i - i % 3 + 3 - i % 3);
         for (uint64_t old = 1; i >= FORWARDS_KEPT && old <= 6; old++)
-            checker.Forward(0, old);
+            checker.Forward(kSender, old);
     }
     checker.Close();
 }
@@ -120,12 +126,12 @@ void ExpectAnyArrivalOrderHandled(Trial &t, const std::string &program,
                                   HarmlessViolations *harmless)
 {
     constexpr uint64_t kGap = 1000;
-    ForwardChecker checker(t, program, 1, harmless);
+    ForwardChecker checker(t, program, /*w=*/1, harmless);
     std::minstd_rand random; // a fixed seed, because scenarios may be rerun
     std::set<uint64_t, std::greater<>> sent;
     const auto forward = [&](uint64_t number) {
         sent.insert(number);
-        checker.Forward(0, number);
+        checker.Forward(kSender, number);
     };
     // Returns the number that has `higher` numbers above it, or the lowest.
     const auto below = [&](size_t higher) {
@@ -148,7 +154,7 @@ void ExpectAnyArrivalOrderHandled(Trial &t, const std::string &program,
                 forward(below(FORWARDS_KEPT - 1 + i));
         }
         for (const uint64_t number : sent)
-            checker.Forward(0, number);
+            checker.Forward(kSender, number);
         checker.Crash();
     }
     checker.Close();
@@ -163,18 +169,18 @@ void ExpectSendersKeptApart(Trial &t, const std::string &program,
 
     for (node_id i = 0; i < 21; i++)
         members.push_back(i << 16);
-    ForwardChecker checker(t, program, 1, harmless, members);
+    ForwardChecker checker(t, program, /*w=*/1, harmless, members);
     const auto forward_from_all = [&](uint64_t first, bool ascending) {
         for (size_t i = 0; i < checker.Senders(); i++)
             checker.Forward(i, ascending ? first + i : first - i);
     };
 
-    forward_from_all(1, true);
-    forward_from_all(90, false);
-    forward_from_all(90, false);
+    forward_from_all(/*first=*/1, /*ascending=*/true);
+    forward_from_all(/*first=*/90, /*ascending=*/false);
+    forward_from_all(/*first=*/90, /*ascending=*/false);
     checker.Crash();
-    forward_from_all(90, false);
-    forward_from_all(91, false);
+    forward_from_all(/*first=*/90, /*ascending=*/false);
+    forward_from_all(/*first=*/91, /*ascending=*/false);
     checker.Close();
 }
 
@@ -183,12 +189,12 @@ void ExpectSendersKeptApart(Trial &t, const std::string &program,
 void ExpectForwardSurvivesCrashes(Trial &t, const std::string &program,
                                   HarmlessViolations *harmless)
 {
-    ForwardChecker checker(t, program, 1, harmless);
+    ForwardChecker checker(t, program, /*w=*/1, harmless);
     bool replied = false;
 
     for (size_t effects = 1; effects < 30 && !replied; effects++) {
-        replied = checker.ForwardAndCrash(0, effects, effects);
-        checker.Forward(0, effects);
+        replied = checker.ForwardAndCrash(kSender, effects, effects);
+        checker.Forward(kSender, effects);
     }
     checker.Close();
 }
@@ -231,7 +237,8 @@ void ExpectTruncated(Trial &t, uint64_t time_ms)
         "a put whose context has VCLOCK_PAIRS_MAX entries that are " +
         std::string(time_ms > kNowMs ? "ahead of" : "behind") +
         " the node's clock";
-    const Setup setup = StoreOf("vclock", 4, 3, 2, 1);
+    const Setup setup =
+        StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/1);
     const Roles roles = RolesOf(setup, "x");
     const node_id self = roles.replicas[0], peer = roles.replicas[1];
     SingleNode node(t, NodeOf(setup, self));
@@ -242,9 +249,9 @@ void ExpectTruncated(Trial &t, uint64_t time_ms)
         clock[100 + other] = {1, time_ms + other};
     model.Add(clock, "a");
     AskMerge(t, &node, peer, "x", model.Bytes());
-    const int code =
-        AskForward(t, &node, roles.others[0],
-                   ForwardOf(1, "x", "b", ContextBytes("x", clock)));
+    const int code = AskForward(
+        t, &node, roles.others[0],
+        ForwardOf(/*operation=*/1, "x", "b", ContextBytes("x", clock)));
     const std::string held = AskVersions(t, &node, peer, "x");
     // If the new entry is the oldest, the put may be rejected.
     if (time_ms < kNowMs || code != DYN_EEXIST) {
@@ -262,10 +269,12 @@ void ExpectTruncated(Trial &t, uint64_t time_ms)
 // versions reach the coordinator before or after the put.
 void ExpectOnlyReadVersionsSuperseded(Trial &t, bool read, bool arrives_first)
 {
-    const Setup setup = StoreOf("vclock", 3, 2, 1, 1);
+    const Setup setup =
+        StoreOf("vclock", /*nodes=*/3, /*n=*/2, /*r=*/1, /*w=*/1);
     const Roles roles = RolesOf(setup, "x");
     const node_id peer = roles.replicas[1];
-    const VersionSet old = VersionSet("vclock").Put({}, peer, 5, "old");
+    const VersionSet old =
+        VersionSet("vclock").Put({}, peer, /*time_ms=*/5, "old");
     const std::string put = std::string("a put of \"new\" (its client has ") +
                             (read ? "read" : "not read") +
                             " \"old\", and the coordinator receives \"old\" " +
@@ -275,7 +284,8 @@ void ExpectOnlyReadVersionsSuperseded(Trial &t, bool read, bool arrives_first)
     if (arrives_first)
         AskMerge(t, &node, peer, "x", old.Bytes());
     const OwnedMessage forward =
-        ForwardOf(1, "x", "new", read ? ContextBytes("x", old.Context()) : "");
+        ForwardOf(/*operation=*/1, "x", "new",
+                  read ? ContextBytes("x", old.Context()) : "");
     t.ExpectCode(DYN_OK, AskForward(t, &node, roles.others[0], forward), put);
     if (!arrives_first)
         AskMerge(t, &node, peer, "x", old.Bytes());
@@ -309,7 +319,7 @@ GRADED_WORLD(Forward, DeduplicatesRetransmissions, 1, 0,
         for (const bool arrives_first : {false, true})
             ExpectOnlyReadVersionsSuperseded(t, read, arrives_first);
     if (CanTruncate(t))
-        ExpectTruncated(t, 500);
+        ExpectTruncated(t, /*time_ms=*/500);
 }
 
 GRADED_WORLD(Forward, AppliesPutsAtMostOnce, 6, 60,
@@ -327,7 +337,7 @@ GRADED_WORLD(Forward, WaitsForWriteQuorum, 1, 0,
 {
     const std::string rule = "a forwarded put is acknowledged once W replicas "
                              "have stored it, and no sooner";
-    Setup setup = StoreOf("vclock", 4, 3, 2, 2);
+    Setup setup = StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t other = OthersThan(setup, replicas)[0];
 
@@ -340,7 +350,7 @@ GRADED_WORLD(Forward, WaitsForWriteQuorum, 1, 0,
     };
 
     separate_replicas();
-    int put = world.Invoke(other, true, "x", "a");
+    int put = world.BeginPut(other, "x", "a");
     world.Quiet(100);
     ExpectWaiting(t, &world, put, rule);
     JoinAll(&world);
@@ -350,7 +360,7 @@ GRADED_WORLD(Forward, WaitsForWriteQuorum, 1, 0,
     // nodes have different deadlines.
     separate_replicas();
     CutFromAll(&world, other);
-    put = world.Invoke(other, true, "x", "b");
+    put = world.BeginPut(other, "x", "b");
     world.Quiet(100);
     JoinTo(&world, other, replicas);
     world.Quiet(setup.give_up_ms - 110);
@@ -395,7 +405,8 @@ OwnedMessage TheForward(Trial &t, const SentMessages &sent, node_id to)
 void ExpectResultRelayed(Trial &t, const std::string &program, size_t index,
                          std::optional<int> code)
 {
-    NodeSetup setup = NodeOf(StoreOf(program, 5, 3, 2, 2), 1);
+    NodeSetup setup = NodeOf(
+        StoreOf(program, /*nodes=*/5, /*n=*/3, /*r=*/2, /*w=*/2), /*self=*/1);
     Roles roles;
     std::string key;
 
@@ -491,7 +502,7 @@ GRADED_WORLD(Forward, RelaysResultToClient, 1, 0,
 {
     size_t index = 0;
 
-    ExpectResultRelayed(t, "vclock", 0, std::nullopt);
+    ExpectResultRelayed(t, "vclock", /*index=*/0, std::nullopt);
     for (const int code : {DYN_OK, DYN_EUNAVAILABLE, DYN_ECORRUPT, DYN_EEXIST})
         ExpectResultRelayed(t, "vclock", index++ % 3, code);
 }
@@ -502,7 +513,8 @@ class Forwarder
 {
   public:
     Forwarder(Trial &t, const std::string &program, const Entries &stored = {})
-        : t_(t), setup_(StoreOf(program, 2, 1, 1, 1)),
+        : t_(t),
+          setup_(StoreOf(program, /*nodes=*/2, /*n=*/1, /*r=*/1, /*w=*/1)),
           roles_(RolesOf(setup_, "x")),
           node_(t, NodeOf(setup_, roles_.others[0]), stored)
     {
@@ -676,8 +688,8 @@ GRADED_WORLD(Forward, NeverReusesOperationNumbers, 1, 0,
              "many requests or a restart.")
 {
     ExpectNumbersSurviveCrashes(t, "vclock");
-    ExpectNumbersOutlastABlock(t, "vclock", false);
-    ExpectNumbersOutlastABlock(t, "vclock", true);
+    ExpectNumbersOutlastABlock(t, "vclock", /*gets=*/false);
+    ExpectNumbersOutlastABlock(t, "vclock", /*gets=*/true);
     ExpectOverlappingPutsNumbered(t, "vclock");
 }
 

@@ -30,7 +30,8 @@ HUNT(Race, LosesAWrite, 16, 3000, "race",
      "had read it.")
 {
     const auto n = static_cast<uint32_t>(t.Between(1, 3));
-    Setup setup = StoreOf("vclock", n, n, n / 2 + 1, n / 2 + 1);
+    Setup setup =
+        StoreOf("vclock", /*nodes=*/n, n, /*r=*/n / 2 + 1, /*w=*/n / 2 + 1);
 
     setup.order = Order::Chosen;
     setup.read_at_the_end = false;
@@ -48,7 +49,7 @@ HUNT(Race, LosesAWrite, 16, 3000, "race",
             if (next.is_put)
                 next.value = ValueName(number++);
             else
-                next.node = static_cast<uint32_t>(t.Choose(n));
+                next.node = DrawNode(t, setup);
             operations.push_back(next);
         }
         world.Client(operations);
@@ -69,6 +70,7 @@ constexpr uint32_t kReplicas = 12;
 void RunRounds(Trial &t, World *world, const std::string &pattern)
 {
     const uint64_t rounds = t.Choose(kReplicas + 2);
+    // The ID of the node to isolate, or 0 for none.
     const uint64_t away = t.Choose(2) * (1 + t.Choose(kReplicas));
     const uint64_t leaves = t.Choose(4);
     const uint64_t rejoins = leaves + t.Choose(kReplicas);
@@ -80,13 +82,13 @@ void RunRounds(Trial &t, World *world, const std::string &pattern)
         std::vector<std::pair<uint32_t, int>> gets;
 
         if (away > 0 && round == leaves)
-            CutFromAll(world, static_cast<uint32_t>(away - 1));
+            CutFromAll(world, Node(away));
         if (away > 0 && round == rejoins)
             JoinAll(world);
         for (uint64_t i = 0; i < clients; i++) {
             const auto node = static_cast<uint32_t>((first + i) % kReplicas);
 
-            gets.emplace_back(node, world->Invoke(node, false, "x", ""));
+            gets.emplace_back(node, world->BeginGet(node, "x"));
         }
         world->Quiet(5);
         for (const auto &[node, get] : gets)
@@ -95,9 +97,9 @@ void RunRounds(Trial &t, World *world, const std::string &pattern)
         world->Quiet(5);
     }
     JoinAll(world);
-    for (uint32_t node = 0; node < kReplicas; node++) {
+    for (const uint32_t node : NodeRange(1, kReplicas)) {
         ReportIfFound(t, world, pattern);
-        world->Invoke(node, false, "x", "");
+        world->BeginGet(node, "x");
         world->Quiet(5);
     }
     ReportIfFound(t, world, pattern);
@@ -107,10 +109,10 @@ void RunRounds(Trial &t, World *world, const std::string &pattern)
 // second slow.
 void SearchTruncation(Trial &t, const std::string &pattern)
 {
-    Setup setup = StoreOf("vclock", kReplicas, kReplicas, 7, 6);
+    Setup setup = StoreOf("vclock", kReplicas, kReplicas, /*r=*/7, /*w=*/6);
 
     if (const uint64_t late = t.Choose(2) * (1 + t.Choose(kReplicas)))
-        setup.ahead_ms[static_cast<uint32_t>(late - 1)] = -1000;
+        setup.ahead_ms[Node(late)] = -1000;
     World world(t, setup);
     RunRounds(t, &world, pattern);
     world.Close();

@@ -32,7 +32,8 @@ GRADED_TEST(Clock, HandlesManyEntries,
     ExpectSameClock(t, *back, both, "the decoded clock");
     // Compare two clocks that differ only in their last entry.
     const node_id last = both.rbegin()->first;
-    t.ExpectCode(DYN_OK, back->Raise(last, both[last].counter + 1, 7),
+    t.ExpectCode(DYN_OK,
+                 back->Raise(last, both[last].counter + 1, /*time_ms=*/7),
                  "vclock_raise");
     ExpectOrder(t, even.Compare(*back), both, back->All());
 }
@@ -68,8 +69,10 @@ GRADED_TEST(Siblings, HandlesManyVersions,
         SiblingsModel expected;
         StudentSiblings put(t);
 
-        expected.Put(Truncated(all, 11), 400, 500, "w", most);
-        t.ExpectCode(DYN_OK, put.Put(context, 400, 500, "w", most),
+        expected.Put(Truncated(all, 11), /*node=*/400, /*time_ms=*/500, "w",
+                     most);
+        t.ExpectCode(DYN_OK,
+                     put.Put(context, /*node=*/400, /*time_ms=*/500, "w", most),
                      "siblings_put");
         ExpectSameVersions(t, put, expected,
                            "a version whose clock has 12 entries");
@@ -79,9 +82,11 @@ GRADED_TEST(Siblings, HandlesManyVersions,
     Clock read;
     for (node_id node = 3; node <= 300; node += 3)
         read[node] = all[node];
-    t.ExpectCode(DYN_OK, set.Put(StudentClock(t, read), 299, 500, "w", 0),
+    t.ExpectCode(DYN_OK,
+                 set.Put(StudentClock(t, read), /*node=*/299, /*time_ms=*/500,
+                         "w", /*most=*/0),
                  "siblings_put");
-    model.Put(read, 299, 500, "w", 0);
+    model.Put(read, /*node=*/299, /*time_ms=*/500, "w", /*most=*/0);
     t.ExpectCode(DYN_OK, merged.Merge(set), "siblings_merge");
     ExpectSameVersions(t, merged, model, "the set after a put and a merge");
 }
@@ -110,9 +115,11 @@ GRADED_TEST(Dotted, HandlesManyVersions,
                        "the decoded set, merged into an empty set");
     // One put supersedes some versions of two nodes.
     const Clock read = {{1, {40, 0}}, {3, {33, 0}}};
-    t.ExpectCode(DYN_OK, set.Put(StudentClock(t, read), 2, 500, "w"),
-                 "dvv_put");
-    model.Put(read, 2, 500, "w");
+    t.ExpectCode(
+        DYN_OK,
+        set.Put(StudentClock(t, read), /*node=*/2, /*time_ms=*/500, "w"),
+        "dvv_put");
+    model.Put(read, /*node=*/2, /*time_ms=*/500, "w");
     t.ExpectCode(DYN_OK, merged.Merge(set), "dvv_merge");
     ExpectSameVersions(t, merged, model, "the set after a put and a merge");
 }

@@ -14,7 +14,8 @@ namespace
 // it does not have to send its large sets to other nodes.
 struct LoneCoordinator {
     LoneCoordinator(Trial &trial, const std::string &program)
-        : t(trial), setup(StoreOf(program, 2, 1, 1, 1)),
+        : t(trial),
+          setup(StoreOf(program, /*nodes=*/2, /*n=*/1, /*r=*/1, /*w=*/1)),
           roles(RolesOf(setup, "x")), node(t, NodeOf(setup, roles.replicas[0]))
     {
     }
@@ -35,8 +36,9 @@ struct LoneCoordinator {
     void ExpectIgnored(const std::string &versions, const std::string &what)
     {
         const std::string before = Set();
-        const SentMessages sent = node.Tell(
-            roles.others[0], MessageOf(MESSAGE_MERGE, 4, "x", versions));
+        const SentMessages sent =
+            node.Tell(roles.others[0],
+                      MessageOf(MESSAGE_MERGE, /*operation=*/4, "x", versions));
 
         t.Expect(OfKind(sent, MESSAGE_MERGED).empty(),
                  "a replica does not acknowledge " + what,
@@ -71,7 +73,8 @@ struct LoneCoordinator {
 // supersede values that nobody has read.
 void ExpectOversizedGetFails(Trial &t, const std::string &program)
 {
-    const Setup setup = StoreOf(program, 2, 1, 1, 1);
+    const Setup setup =
+        StoreOf(program, /*nodes=*/2, /*n=*/1, /*r=*/1, /*w=*/1);
     SingleNode node(t, NodeOf(setup, RolesOf(setup, "x").others[0]));
 
     for (const auto &[to, query] : node.Get("x"))
@@ -91,18 +94,19 @@ void ExpectOversizedGetFails(Trial &t, const std::string &program)
 // so that a client can reconcile them.
 void ExpectGetExceedsStoreLimit(Trial &t, const std::string &program)
 {
-    const Setup setup = StoreOf(program, 3, 2, 2, 1);
+    const Setup setup =
+        StoreOf(program, /*nodes=*/3, /*n=*/2, /*r=*/2, /*w=*/1);
     StudentProgram node(t, NodeOf(setup, RolesOf(setup, "x").others[0]));
     const std::string value(STORE_VALUE_MAX / 6, 'v');
     StudentProgram::Served served;
     node_id actor = 100;
 
     t.ExpectCode(DYN_OK, node.Open(), "open");
-    for (const auto &[to, operation] : node.BeginGets("x", 1)) {
+    for (const auto &[to, operation] : node.BeginGets("x", /*count=*/1)) {
         VersionSet set(program);
 
         for (int i = 0; i < 3; i++)
-            set.Put({}, actor++, 5, value);
+            set.Put({}, actor++, /*time_ms=*/5, value);
         served = node.Deliver(
             to, MessageOf(MESSAGE_VERSIONS, operation, "x", set.Bytes()));
     }
@@ -124,19 +128,22 @@ void ExpectSizeLimit(Trial &t, const std::string &program)
     LoneCoordinator coordinator(t, program);
     const node_id self = coordinator.roles.replicas[0];
     const auto one_version = [&](node_id node, size_t size) {
-        return VersionSet(program).Put({}, node, 5, std::string(size, 'v'));
+        return VersionSet(program).Put({}, node, /*time_ms=*/5,
+                                       std::string(size, 'v'));
     };
     VersionSet three(program);
 
     for (node_id node = 100; node < 103; node++)
-        three.Put({}, node, 5, std::string(VALUE_SIZE_MAX, 'v'));
+        three.Put({}, node, /*time_ms=*/5, std::string(VALUE_SIZE_MAX, 'v'));
     const std::string bytes = three.Bytes();
     // the size of a fourth value that fills the set again
     const size_t room =
-        STORE_VALUE_MAX - VersionSet(three).Put({}, self, 5, "").Bytes().size();
+        STORE_VALUE_MAX -
+        VersionSet(three).Put({}, self, /*time_ms=*/5, "").Bytes().size();
     // This put has the highest number until the restart, so no other put's
     // record protects it.
-    const OwnedMessage rejected = ForwardOf(2, "x", std::string(room + 1, 'r'));
+    const OwnedMessage rejected =
+        ForwardOf(/*operation=*/2, "x", std::string(room + 1, 'r'));
 
     coordinator.ExpectIgnored("no set", "a set that cannot be decoded");
     coordinator.Merge(bytes);
@@ -149,18 +156,21 @@ void ExpectSizeLimit(Trial &t, const std::string &program)
         "a \"merge\" whose result exceeds STORE_VALUE_MAX bytes");
     t.Guards(Harm::None);
     t.ExpectCode(DYN_OK,
-                 coordinator.Forward(ForwardOf(1, "x", std::string(room, 'v'))),
+                 coordinator.Forward(
+                     ForwardOf(/*operation=*/1, "x", std::string(room, 'v'))),
                  "a put that results in a set of STORE_VALUE_MAX bytes");
     // This version supersedes the previous one, and fills the set again.
     coordinator.Merge(
         VersionSet(program)
-            .Put({{self, {1, 5}}}, self, 5, std::string(room, 'w'))
+            .Put({{self, {1, 5}}}, self, /*time_ms=*/5, std::string(room, 'w'))
             .Bytes());
     // Superseding all versions makes room, but the first put stays rejected.
     Clock all = three.Context();
     all[self] = {2, 5};
     const std::string small =
-        VersionSet(program).Put(all, 103, 6, "small").Bytes();
+        VersionSet(program)
+            .Put(all, /*node=*/103, /*time_ms=*/6, "small")
+            .Bytes();
     coordinator.Merge(small);
     for (const bool restart : {false, true}) {
         if (restart)
@@ -181,16 +191,18 @@ void ExpectSizeLimit(Trial &t, const std::string &program)
         t.Guards(Harm::None);
     }
     coordinator.ExpectRejected(
-        ForwardOf(3, "x", "a", ContextBytes("x", {{self, {UINT64_MAX, 5}}})),
+        ForwardOf(/*operation=*/3, "x", "a",
+                  ContextBytes("x", {{self, {UINT64_MAX, 5}}})),
         small, "a put whose context has the counter UINT64_MAX");
     // The limit applies to the result, so a client can reconcile a full set.
     VersionSet full(program);
     for (node_id node = 110; node < 113; node++)
-        full.Put({}, node, 5, std::string(VALUE_SIZE_MAX, 'v'));
+        full.Put({}, node, /*time_ms=*/5, std::string(VALUE_SIZE_MAX, 'v'));
     coordinator.Merge(full.Bytes());
     t.ExpectCode(
         DYN_OK,
-        coordinator.Forward(ForwardOf(4, "x", std::string(VALUE_SIZE_MAX, 'w'),
+        coordinator.Forward(ForwardOf(/*operation=*/4, "x",
+                                      std::string(VALUE_SIZE_MAX, 'w'),
                                       ContextBytes("x", full.Context()))),
         "a put of VALUE_SIZE_MAX bytes that supersedes three values of that "
         "size");
@@ -212,7 +224,8 @@ constexpr uint64_t kRejectionMs = 5000;
 void ExpectRejectionFinal(Trial &t, const std::string &program,
                           const Rejection &rejection)
 {
-    const Setup setup = StoreOf(program, 6, 2, 1, 2);
+    const Setup setup =
+        StoreOf(program, /*nodes=*/6, /*n=*/2, /*r=*/1, /*w=*/2);
     const Roles roles = RolesOf(setup, "x");
     const node_id peer = roles.replicas[1];
     const std::string value = "rejected",
@@ -251,22 +264,22 @@ void ExpectRejectionFinal(Trial &t, const std::string &program,
 
     AskMerge(t, &node, peer, "x", rejection.set);
     // Other checks decide whether the node must reject the put at all.
-    if (!reject(0, 1)) {
+    if (!reject(/*sender=*/0, /*number=*/1)) {
         node.Close();
         return;
     }
     // Crash right after the reply, before any effect that follows it.
     for (size_t effects = 1; effects < 30; effects++) {
         node.FailAfter(effects);
-        const bool replied = reject(0, 1 + effects);
+        const bool replied = reject(/*sender=*/0, 1 + effects);
         node.CrashAndRestart();
         if (replied)
             break;
     }
-    reject(1, 1);
-    reject(2, 7);
-    reject(2, 5);
-    reject(3, 1);
+    reject(/*sender=*/1, /*number=*/1);
+    reject(/*sender=*/2, /*number=*/7);
+    reject(/*sender=*/2, /*number=*/5);
+    reject(/*sender=*/3, /*number=*/1);
     if (rejection.context.empty()) {
         const SentMessages sent = node.Put("x", value);
         const std::optional<int> code = node.Replied();
@@ -315,7 +328,8 @@ void ExpectVersionLimitFinal(Trial &t)
         {DYN_ERANGE, "a put that would result in REPLY_VALUES_MAX + 1 versions",
          ManyVersions("dvv", REPLY_VALUES_MAX), "",
          VersionSet("dvv")
-             .Put({{100, {REPLY_VALUES_MAX, 5}}}, 99, 6, "small")
+             .Put({{100, {REPLY_VALUES_MAX, 5}}}, /*node=*/99, /*time_ms=*/6,
+                  "small")
              .Bytes()});
 }
 
@@ -341,7 +355,8 @@ GRADED_WORLD(Store, NoLostWritesUnderClockSkew, 1, 0,
              "either succeeds and is stored, or is rejected and never applied.")
 {
     if (!CanTruncate(t)) {
-        ExpectOnlyReadVersionsSuperseded(t, true, true);
+        ExpectOnlyReadVersionsSuperseded(t, /*read=*/true,
+                                         /*arrives_first=*/true);
         return;
     }
     ExpectTruncated(t, kRejectionMs);
@@ -354,12 +369,13 @@ void ExpectLargestPutWorks(Trial &t, const std::string &program)
     const std::string rule = "keys of KEY_SIZE_MAX bytes and values of "
                              "VALUE_SIZE_MAX bytes are valid";
     const std::string key(KEY_SIZE_MAX, 'k'), value(VALUE_SIZE_MAX, 'v');
-    const Setup setup = StoreOf(program, 2, 1, 1, 1);
+    const Setup setup =
+        StoreOf(program, /*nodes=*/2, /*n=*/1, /*r=*/1, /*w=*/1);
     const uint32_t other = OthersThan(setup, ReplicasOf(setup, key))[0];
     World world(t, setup);
 
-    PutValue(&world, other, key, value, -1, 20, rule);
-    GetLatestValues(t, &world, other, key, {value}, 20, rule);
+    PutValue(&world, other, key, value, kWithoutContext, /*ms=*/20, rule);
+    GetLatestValues(t, &world, other, key, {value}, kGetMs, rule);
     world.Close();
 }
 
@@ -394,13 +410,17 @@ std::optional<OwnedMessage> FirstOfKind(const StudentProgram::Served &served,
 // must be true.
 void ExpectReplicaTruthfulWithoutMemory(Trial &t, const std::string &program)
 {
-    const Setup setup = StoreOf(program, 3, 2, 1, 1);
+    const Setup setup =
+        StoreOf(program, /*nodes=*/3, /*n=*/2, /*r=*/1, /*w=*/1);
     const Roles roles = RolesOf(setup, "x");
     const node_id peer = roles.replicas[1], sender = roles.others[0];
-    const VersionSet a = VersionSet(program).Put({}, 11, 5, "a"),
-                     b = VersionSet(program).Put({}, 12, 5, "b");
-    const OwnedMessage ask = MessageOf(MESSAGE_ASK_VERSIONS, 3, "x"),
-                       forward = ForwardOf(1, "x", "c");
+    const VersionSet a = VersionSet(program).Put({}, /*node=*/11, /*time_ms=*/5,
+                                                 "a"),
+                     b = VersionSet(program).Put({}, /*node=*/12, /*time_ms=*/5,
+                                                 "b");
+    const OwnedMessage ask = MessageOf(MESSAGE_ASK_VERSIONS, /*operation=*/3,
+                                       "x"),
+                       forward = ForwardOf(/*operation=*/1, "x", "c");
     StudentProgram node(t, NodeOf(setup, roles.replicas[0]));
     std::optional<OwnedMessage> reply;
     const auto deliver = [&](node_id from, const OwnedMessage &message,
@@ -424,7 +444,8 @@ void ExpectReplicaTruthfulWithoutMemory(Trial &t, const std::string &program)
     };
 
     t.ExpectCode(DYN_OK, node.Open(), "open");
-    node.Deliver(peer, MessageOf(MESSAGE_MERGE, 4, "x", a.Bytes()));
+    node.Deliver(peer,
+                 MessageOf(MESSAGE_MERGE, /*operation=*/4, "x", a.Bytes()));
     const Entries stored = node.Stored();
     FailEachAllocation(
         t, [&] { deliver(peer, ask, MESSAGE_VERSIONS); },
@@ -436,7 +457,8 @@ void ExpectReplicaTruthfulWithoutMemory(Trial &t, const std::string &program)
     FailEachAllocation(
         t,
         [&] {
-            deliver(peer, MessageOf(MESSAGE_MERGE, 4, "x", b.Bytes()),
+            deliver(peer,
+                    MessageOf(MESSAGE_MERGE, /*operation=*/4, "x", b.Bytes()),
                     MESSAGE_MERGED);
         },
         [&] {
@@ -465,7 +487,7 @@ void ExpectReplicaTruthfulWithoutMemory(Trial &t, const std::string &program)
             if (twice != a.Bytes()) {
                 node.Reopen(Entries(node.Stored()));
                 deliver(sender, forward, MESSAGE_FORWARDED);
-                const std::string restarted = set_with("c", true);
+                const std::string restarted = set_with("c", /*stored=*/true);
 
                 t.Guards(Harm::Unsafe);
                 ExpectSet(t, restarted, twice,
@@ -481,12 +503,13 @@ void ExpectReplicaTruthfulWithoutMemory(Trial &t, const std::string &program)
 // A reply that the coordinator of a get cannot merge must not count towards R.
 void ExpectGetCompleteWithoutMemory(Trial &t, const std::string &program)
 {
-    const Setup setup = StoreOf(program, 3, 2, 2, 1);
+    const Setup setup =
+        StoreOf(program, /*nodes=*/3, /*n=*/2, /*r=*/2, /*w=*/1);
     StudentProgram node(t, NodeOf(setup, RolesOf(setup, "x").others[0]));
     StudentProgram::Served served;
 
     t.ExpectCode(DYN_OK, node.Open(), "open");
-    StudentProgram::Questions queries = node.BeginGets("x", 1);
+    StudentProgram::Questions queries = node.BeginGets("x", /*count=*/1);
     FailEachAllocation(
         t,
         [&] {
@@ -494,7 +517,7 @@ void ExpectGetCompleteWithoutMemory(Trial &t, const std::string &program)
                 served = node.Deliver(
                     to, MessageOf(MESSAGE_VERSIONS, operation, "x",
                                   VersionSet(program)
-                                      .Put({}, to, 5, ValueName(to))
+                                      .Put({}, to, /*time_ms=*/5, ValueName(to))
                                       .Bytes()));
         },
         [&] {
@@ -504,14 +527,15 @@ void ExpectGetCompleteWithoutMemory(Trial &t, const std::string &program)
                      "replies, even if an allocation failed",
                      ShowValues({served.values.begin(), served.values.end()}));
             t.Guards(Harm::None);
-            queries = node.BeginGets("x", 1);
+            queries = node.BeginGets("x", /*count=*/1);
         });
     node.Close();
 }
 
 void ExpectStoreSurvivesAllocationFailures(Trial &t, const std::string &program)
 {
-    const Setup setup = StoreOf(program, 4, 3, 2, 2);
+    const Setup setup =
+        StoreOf(program, /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
     int keys = 0;
     // Returns a new key that the node replicates if `held` is true, and does
     // not replicate otherwise.
@@ -525,7 +549,7 @@ void ExpectStoreSurvivesAllocationFailures(Trial &t, const std::string &program)
     };
 
     for (const bool held : {true, false})
-        ExpectSurvivesAllocationFailures(t, NodeOf(setup, 1),
+        ExpectSurvivesAllocationFailures(t, NodeOf(setup, /*self=*/1),
                                          [&] { return next_key(held); }, {},
                                          {DYN_EUNAVAILABLE});
     ExpectReplicaTruthfulWithoutMemory(t, program);

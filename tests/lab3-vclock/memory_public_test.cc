@@ -39,8 +39,9 @@ GRADED_TEST(Clock, HandlesAllocationFailure,
         ExpectHandlesAllocationFailures(
             t, node % 2 == 0 ? "vclock_increment" : "vclock_raise",
             [&] {
-                return node % 2 == 0 ? clock.Increment(node, 1)
-                                     : clock.Raise(node, 1, 1);
+                return node % 2 == 0
+                           ? clock.Increment(node, /*time_ms=*/1)
+                           : clock.Raise(node, /*counter=*/1, /*time_ms=*/1);
             },
             [&] { ExpectClock(t, clock, grown, "the clock is unchanged"); });
         grown[node] = {1, 1};
@@ -82,8 +83,10 @@ GRADED_TEST(Siblings, HandlesAllocationFailure,
     model.Merge(other);
     made();
     ExpectHandlesAllocationFailures(
-        t, "siblings_put", [&] { return set.Put(a, 1, 9, "e", 0); }, same);
-    model.Put(below, 1, 9, "e", 0);
+        t, "siblings_put",
+        [&] { return set.Put(a, /*node=*/1, /*time_ms=*/9, "e", /*most=*/0); },
+        same);
+    model.Put(below, /*node=*/1, /*time_ms=*/9, "e", /*most=*/0);
     made();
     ExpectHandlesAllocationFailures(
         t, "siblings_decode",
@@ -96,7 +99,8 @@ GRADED_TEST(Siblings, HandlesAllocationFailure,
     ExpectSameClock(t, *context, model.Context(), "the context");
     // Supersede all versions with an addition. Then add a version with a put
     // that truncates its clock.
-    t.ExpectCode(DYN_OK, context->Increment(4, 10), "vclock_increment");
+    t.ExpectCode(DYN_OK, context->Increment(/*node=*/4, /*time_ms=*/10),
+                 "vclock_increment");
     const Clock all = context->All();
     ExpectHandlesAllocationFailures(
         t, "siblings_add", [&] { return set.Add(*context, "f"); }, same);
@@ -104,9 +108,12 @@ GRADED_TEST(Siblings, HandlesAllocationFailure,
     made();
     const size_t most = CanTruncate(t) ? 3 : 0;
     ExpectHandlesAllocationFailures(
-        t, "siblings_put", [&] { return set.Put(*context, 5, 11, "g", most); },
+        t, "siblings_put",
+        [&] {
+            return set.Put(*context, /*node=*/5, /*time_ms=*/11, "g", most);
+        },
         same);
-    model.Put(all, 5, 11, "g", most);
+    model.Put(all, /*node=*/5, /*time_ms=*/11, "g", most);
     made();
     t.ExpectCode(DYN_OK, back->Merge(set), "siblings_merge");
     ExpectSameVersions(t, *back, model, "the decoded set, merged with the set");
@@ -128,17 +135,21 @@ GRADED_TEST(Dotted, HandlesAllocationFailure,
     };
 
     ExpectHandlesAllocationFailures(
-        t, "dvv_put", [&] { return set.Put(empty, 1, 5, "a"); }, same);
-    model.Put({}, 1, 5, "a");
+        t, "dvv_put",
+        [&] { return set.Put(empty, /*node=*/1, /*time_ms=*/5, "a"); }, same);
+    model.Put({}, /*node=*/1, /*time_ms=*/5, "a");
     made();
     ExpectHandlesAllocationFailures(
-        t, "dvv_put", [&] { return set.Put(first, 1, 6, "b"); }, same);
-    model.Put({{1, {1, 5}}}, 1, 6, "b");
+        t, "dvv_put",
+        [&] { return set.Put(first, /*node=*/1, /*time_ms=*/6, "b"); }, same);
+    model.Put({{1, {1, 5}}}, /*node=*/1, /*time_ms=*/6, "b");
     made();
-    t.ExpectCode(DYN_OK, from.Put(empty, 2, 5, "c"), "dvv_put");
-    t.ExpectCode(DYN_OK, from.Put(empty, 2, 6, "d"), "dvv_put");
-    other.Put({}, 2, 5, "c");
-    other.Put({}, 2, 6, "d");
+    t.ExpectCode(DYN_OK, from.Put(empty, /*node=*/2, /*time_ms=*/5, "c"),
+                 "dvv_put");
+    t.ExpectCode(DYN_OK, from.Put(empty, /*node=*/2, /*time_ms=*/6, "d"),
+                 "dvv_put");
+    other.Put({}, /*node=*/2, /*time_ms=*/5, "c");
+    other.Put({}, /*node=*/2, /*time_ms=*/6, "d");
     ExpectHandlesAllocationFailures(
         t, "dvv_merge", [&] { return set.Merge(from); }, same);
     model.Merge(other);
@@ -152,8 +163,10 @@ GRADED_TEST(Dotted, HandlesAllocationFailure,
         t, "dvv_context", [&] { return set.Context(&context); }, same);
     ExpectSameClock(t, *context, model.Context(), "the context");
     ExpectHandlesAllocationFailures(
-        t, "dvv_put", [&] { return set.Put(*context, 3, 7, "e"); }, same);
-    model.Put(model.Context(), 3, 7, "e");
+        t, "dvv_put",
+        [&] { return set.Put(*context, /*node=*/3, /*time_ms=*/7, "e"); },
+        same);
+    model.Put(model.Context(), /*node=*/3, /*time_ms=*/7, "e");
     made();
     t.ExpectCode(DYN_OK, back->Merge(set), "dvv_merge");
     ExpectSameVersions(t, *back, model, "the decoded set, merged with the set");

@@ -11,14 +11,16 @@ namespace
 
 void ExpectOneReplicaSuffices(Trial &t, const std::string &rule)
 {
-    World world(t, StoreOf("vclock", 3, 1, 1, 1));
-    int get = GetLatestValues(t, &world, 0, "x", {}, 60, rule);
+    const Setup setup =
+        StoreOf("vclock", /*nodes=*/3, /*n=*/1, /*r=*/1, /*w=*/1);
+    World world(t, setup);
+    int get = GetLatestValues(t, &world, Node(1), "x", {}, kRelaxedMs, rule);
 
-    for (uint32_t node = 0; node < 3; node++) {
+    for (const uint32_t node : AllNodes(setup)) {
         const std::string value = "a" + std::to_string(node);
 
-        PutValue(&world, node, "x", value, get, 60, rule);
-        get = GetLatestValues(t, &world, node, "x", {value}, 60, rule);
+        PutValue(&world, node, "x", value, get, kRelaxedMs, rule);
+        get = GetLatestValues(t, &world, node, "x", {value}, kRelaxedMs, rule);
     }
     world.Close();
 }
@@ -32,7 +34,8 @@ GRADED_WORLD(StorePlacement, FollowsPreferenceList, 4, 0,
 {
     const std::string rule =
         "an operation needs only its coordinator and the key's replicas";
-    const Setup setup = StoreOf("vclock", 6, 3, 2, 2);
+    const Setup setup =
+        StoreOf("vclock", /*nodes=*/6, /*n=*/3, /*r=*/2, /*w=*/2);
 
     ExpectOneReplicaSuffices(t, rule);
     World world(t, setup);
@@ -46,19 +49,20 @@ GRADED_WORLD(StorePlacement, FollowsPreferenceList, 4, 0,
 
         for (const uint32_t node : others)
             CutFromAll(&world, node);
-        int get = GetLatestValues(t, &world, replicas[t.Choose(3)], key, {}, 60,
-                                  rule);
+        int get = GetLatestValues(t, &world, replicas[t.Choose(3)], key, {},
+                                  kRelaxedMs, rule);
         PutValue(&world, replicas[t.Choose(3)], key, "a" + std::to_string(i),
-                 get, 60, rule);
+                 get, kRelaxedMs, rule);
         JoinTo(&world, other, replicas);
         get = GetLatestValues(t, &world, other, key, {"a" + std::to_string(i)},
-                              60, rule);
-        PutValue(&world, other, key, "b" + std::to_string(i), get, 60, rule);
+                              kRelaxedMs, rule);
+        PutValue(&world, other, key, "b" + std::to_string(i), get, kRelaxedMs,
+                 rule);
         GetLatestValues(t, &world, replicas[t.Choose(3)], key,
-                        {"b" + std::to_string(i)}, 60, rule);
+                        {"b" + std::to_string(i)}, kRelaxedMs, rule);
         // The coordinator is not a replica and can now reach only one replica.
         CutFrom(&world, other, {replicas[0], replicas[1]});
-        const int few = world.Invoke(other, false, key, "");
+        const int few = world.BeginGet(other, key);
         world.Quiet(300);
         ExpectWaiting(t, &world, few, "a get waits for R replicas");
         world.Quiet(setup.give_up_ms);
@@ -114,7 +118,7 @@ void ExpectQuorumsRespected(Trial &t, Setup setup, bool through_replica)
     for (const uint32_t node : replicas) {
         CutFromAll(&world, node);
         values.push_back(values.empty() ? "" : ValueName(values.size()));
-        puts.push_back(world.Invoke(node, true, "x", values.back()));
+        puts.push_back(world.BeginPut(node, "x", values.back()));
     }
     world.Quiet(setup.give_up_ms + 2 * setup.retry_ms + 1);
     for (const int put : puts) {
@@ -126,9 +130,8 @@ void ExpectQuorumsRespected(Trial &t, Setup setup, bool through_replica)
     }
     JoinAll(&world);
     const int first =
-        RunWithLateReplicas(t, &world, setup, entry, setup.r, [&] {
-            return world.Invoke(entry, false, "x", "");
-        });
+        RunWithLateReplicas(t, &world, setup, entry, setup.r,
+                            [&] { return world.BeginGet(entry, "x"); });
     for (uint32_t i = 0; i < setup.r; i++) {
         const Operation &get = OperationOf(world, first);
 
@@ -137,19 +140,19 @@ void ExpectQuorumsRespected(Trial &t, Setup setup, bool through_replica)
         t.Guards(Harm::Unsafe);
         world.Break("a get returns the versions of all replicas that replied",
                     DescribeOperation(get) + " returned " + Outcome(get) +
-                        ", but node " + std::to_string(replicas[i] + 1) +
+                        ", but node " + std::to_string(IdOf(replicas[i])) +
                         " had replied with " + Quoted(values[i]),
                     {first, puts[i]});
     }
     world.Quiet(RepairMs(setup));
-    const int all = GetValues(&world, replicas.back(), "x", values, 20,
+    const int all = GetValues(&world, replicas.back(), "x", values, kGetMs,
                               "after read repair, every replica holds the "
                               "versions from all replies",
                               {first});
     const int put = RunWithLateReplicas(t, &world, setup, entry, setup.w, [&] {
         return world.PutAfter(entry, "x", "all", all);
     });
-    GetValues(&world, replicas.back(), "x", {"all"}, 20,
+    GetValues(&world, replicas.back(), "x", {"all"}, kGetMs,
               "a put reaches all N replicas, and supersedes the values that "
               "it has read",
               {put});
@@ -170,7 +173,9 @@ GRADED_WORLD(Quorums, SupportsAllQuorumSizes, 1, 0,
                     // Larger clusters alternate between roles to save time.
                     if (n <= 2 || role == (r + w + phase) % 2)
                         ExpectQuorumsRespected(
-                            t, StoreOf("vclock", std::min(n + 1, 5u), n, r, w),
+                            t,
+                            StoreOf("vclock", /*nodes=*/std::min(n + 1, 5u), n,
+                                    r, w),
                             role == 0);
 }
 
@@ -184,7 +189,7 @@ void ExpectEarlierRepliesIgnored(Trial &t, const std::string &program,
                                  bool is_put, EarlierRequest earlier)
 {
     constexpr uint32_t kDelayMs = 30;
-    Setup setup = StoreOf(program, 4, 3, 2, 2);
+    Setup setup = StoreOf(program, /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t entry =
         through_replica ? replicas[0] : OthersThan(setup, replicas)[0];
@@ -204,7 +209,7 @@ void ExpectEarlierRepliesIgnored(Trial &t, const std::string &program,
     }
     // A second put may find its coordinator, but its "forward" is lost.
     const bool forwards = is_put && delayed == MESSAGE_FORWARDED;
-    int second = forwards ? world.Invoke(entry, true, "x", "b") : -1;
+    int second = forwards ? world.BeginPut(entry, "x", "b") : -1;
     world.Quiet(1);
     for (const uint32_t node : OthersThan(setup, {entry}))
         world.Cut(entry, node);
@@ -224,7 +229,8 @@ void ExpectEarlierRepliesIgnored(Trial &t, const std::string &program,
 // get must not inherit it from another get.
 void ExpectCollectedRepliesIgnored(Trial &t, const std::string &program)
 {
-    const Setup setup = StoreOf(program, 4, 3, 2, 2);
+    const Setup setup =
+        StoreOf(program, /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
     const Roles roles = RolesOf(setup, "x");
     SingleNode node(t, NodeOf(setup, roles.others[0]));
     const auto reply = [&](const SentMessages &queries, node_id replica) {
@@ -276,8 +282,8 @@ GRADED_WORLD(Store, SurvivesACrashAfterEachEffect, 1, 0,
     for (const NodeRole role :
          {NodeRole::PutCoordinator, NodeRole::Replica, NodeRole::ForwardingNode,
           NodeRole::ForwardedCoordinator, NodeRole::GetCoordinator})
-        ExpectSurvivesCrashAfterEachEffect(t, StoreOf("vclock", 4, 3, 2, 2),
-                                           role);
+        ExpectSurvivesCrashAfterEachEffect(
+            t, StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2), role);
 }
 
 GRADED_WORLD(Store, HandlesConcurrentRequestsAtOneNode, 4, 40,
@@ -285,13 +291,14 @@ GRADED_WORLD(Store, HandlesConcurrentRequestsAtOneNode, 4, 40,
              "of several clients for different keys at the same time.")
 {
     Setup setup =
-        StoreOf("vclock", 4, static_cast<uint32_t>(t.Between(2, 3)), 2, 2);
+        StoreOf("vclock", /*nodes=*/4,
+                /*n=*/static_cast<uint32_t>(t.Between(2, 3)), /*r=*/2, /*w=*/2);
     ReadModifyWriteLoad shoppers;
 
     shoppers.clients = 5;
     shoppers.pause_ms = 4;
     shoppers.own_keys = true;
-    shoppers.node = static_cast<uint32_t>(t.Choose(setup.nodes));
+    shoppers.node = DrawNode(t, setup);
     setup.faults = DrawFaults(t, MessageFaultLimits());
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
@@ -304,7 +311,8 @@ GRADED_WORLD(Store, KeysAreIndependent, 1, 0,
 {
     constexpr size_t kRequests = 70, kMaxKeys = 12;
     const std::string rule = "a get returns only what was put for its key";
-    const Setup setup = StoreOf("vclock", 3, 2, 1, 2);
+    const Setup setup =
+        StoreOf("vclock", /*nodes=*/3, /*n=*/2, /*r=*/1, /*w=*/2);
     std::set<std::string> keys;
     World world(t, setup);
 
@@ -312,8 +320,8 @@ GRADED_WORLD(Store, KeysAreIndependent, 1, 0,
         std::vector<int> ops;
 
         for (size_t i = 0; i < kRequests; i++)
-            ops.push_back(world.Invoke(0, is_put, "client key " + ValueName(i),
-                                       ValueName(i)));
+            ops.push_back(world.Invoke(
+                Node(1), is_put, "client key " + ValueName(i), ValueName(i)));
         world.Quiet(20);
         for (size_t i = 0; i < kRequests; i++) {
             ExpectReplyCode(&world, ops[i], DYN_OK,
@@ -326,7 +334,7 @@ GRADED_WORLD(Store, KeysAreIndependent, 1, 0,
     }
     // Collect the keys of the nodes' own records, with and without a prefix
     // byte.
-    for (uint32_t node = 0; node < setup.nodes; node++)
+    for (const uint32_t node : AllNodes(setup))
         for (const auto &[key, value] : world.Stored(node))
             if (key.find("client key") == std::string::npos)
                 for (const std::string &part : {key, key.substr(1)})
@@ -334,14 +342,15 @@ GRADED_WORLD(Store, KeysAreIndependent, 1, 0,
                         keys.size() < kMaxKeys)
                         keys.insert(part);
     for (const std::string &key : keys)
-        PutValue(&world, 0, key, "a",
-                 GetLatestValues(t, &world, 1, key, {}, 20, rule), 20, rule);
-    for (uint32_t node = 0; node < setup.nodes; node++) {
+        PutValue(&world, Node(1), key, "a",
+                 GetLatestValues(t, &world, Node(2), key, {}, kGetMs, rule),
+                 /*ms=*/20, rule);
+    for (const uint32_t node : AllNodes(setup)) {
         world.Crash(node);
         world.Restart(node);
     }
     for (const std::string &key : keys)
-        GetLatestValues(t, &world, 0, key, {"a"}, 20, rule);
+        GetLatestValues(t, &world, Node(1), key, {"a"}, kGetMs, rule);
     world.Close();
 }
 

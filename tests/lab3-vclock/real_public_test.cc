@@ -25,7 +25,7 @@ GRADED_REAL(
     "SIGKILL and a restart, and a put whose context covers both of them "
     "supersedes them.")
 {
-    RealTest store(t, RealTestSetup("vclock", 3));
+    RealTest store(t, RealTestSetup("vclock", /*nodes=*/3));
     const node_id first = node_id(t.Between(1, 3));
     const node_id second = first % 3 + 1, third = second % 3 + 1;
 
@@ -57,7 +57,7 @@ GRADED_REAL(RealStore, NoLostWritesWhenProcessesAreKilled,
             "acknowledged only after W replicas have it on disk. It "
             "therefore survives SIGKILL of any node.")
 {
-    RealTest store(t, RealTestSetup("vclock", 4));
+    RealTest store(t, RealTestSetup("vclock", /*nodes=*/4));
     const std::string key = "key" + std::to_string(t.Choose(1000));
     const std::vector<node_id> owners = OwnersOf(store, key);
     node_id outsider = 1;
@@ -87,7 +87,7 @@ GRADED_REAL(RealStore, RepairsARestartedReplicaOnRead,
 {
     const char *const rule =
         "a get repairs every replica that replied with an older version";
-    const RealSetup setup = RealTestSetup("vclock", 3);
+    const RealSetup setup = RealTestSetup("vclock", /*nodes=*/3);
     RealTest store(t, setup);
     const node_id stale = node_id(t.Between(1, 3)), other = stale % 3 + 1;
     const std::string value = store.RandomValue("new");
@@ -114,7 +114,7 @@ GRADED_REAL(RealDottedStore, NoLostWritesWhenProcessesAreKilled,
             "put from concurrent clients, even if the clients share a "
             "coordinator and nodes are killed during the puts.")
 {
-    RealTest store(t, RealTestSetup("dvv", 3));
+    RealTest store(t, RealTestSetup("dvv", /*nodes=*/3));
     std::optional<int> read;
     int values = 0;
 

@@ -14,48 +14,54 @@ namespace
 
 void ExpectReplicaReplies(Trial &t, const std::string &program)
 {
-    SingleNode node(t, NodeOf(StoreOf(program, 3, 3, 2, 2), 1));
+    SingleNode node(
+        t, NodeOf(StoreOf(program, /*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2),
+                  /*self=*/1));
     VersionSet model(program), other(program);
     const auto expect_set = [&](const std::string &what) {
-        ExpectSameSet(t, AskVersions(t, &node, 9, "x"), model.Bytes(), what);
+        ExpectSameSet(t, AskVersions(t, &node, /*from=*/9, "x"), model.Bytes(),
+                      what);
     };
     const auto merge = [&](const VersionSet &set) {
         const std::string what = "the set after merging " +
                                  ShowSet(set.Bytes()) + " into " +
                                  ShowSet(model.Bytes());
 
-        AskMerge(t, &node, 2, "x", set.Bytes());
+        AskMerge(t, &node, /*from=*/2, "x", set.Bytes());
         model.Merge(set);
         expect_set(what);
     };
 
     expect_set("the set of a key that was never stored");
-    AskMerge(t, &node, 2, "y", "");
-    const VersionSet first = other.Put({}, 2, 5, "a");
+    AskMerge(t, &node, /*from=*/2, "y", "");
+    const VersionSet first = other.Put({}, /*node=*/2, /*time_ms=*/5, "a");
     merge(first);
     merge(first);
     // The next set supersedes the first one, and has the same size.
-    merge(other.Put(other.Context(), 2, 6, "b"));
+    merge(other.Put(other.Context(), /*node=*/2, /*time_ms=*/6, "b"));
     merge(first);
     merge(VersionSet(program));
-    merge(VersionSet(program).Put({}, 3, 6, "b"));
-    merge(VersionSet(program).Put({}, 4, 6, "").Put({}, 5, 6, "c"));
-    merge(other.Put(other.Context(), 6, 7, std::string(1000, 'd')));
+    merge(VersionSet(program).Put({}, /*node=*/3, /*time_ms=*/6, "b"));
+    merge(VersionSet(program)
+              .Put({}, /*node=*/4, /*time_ms=*/6, "")
+              .Put({}, /*node=*/5, /*time_ms=*/6, "c"));
+    merge(other.Put(other.Context(), /*node=*/6, /*time_ms=*/7,
+                    std::string(1000, 'd')));
     node.CrashAndRestart();
     expect_set("the set after a restart");
     // Once "merged" has been sent, the set must be durable, no matter where in
     // the handler the node crashes.
-    other.Put(model.Context(), 3, 8, "e");
+    other.Put(model.Context(), /*node=*/3, /*time_ms=*/8, "e");
     bool replied = false;
     for (size_t effects = 1; effects < 100 && !replied; effects++) {
         node.FailAfter(effects);
-        replied = !OfKind(node.Tell(2, MessageOf(MESSAGE_MERGE, 4, "x",
-                                                 other.Bytes())),
+        replied = !OfKind(node.Tell(2, MessageOf(MESSAGE_MERGE, /*operation=*/4,
+                                                 "x", other.Bytes())),
                           MESSAGE_MERGED)
                        .empty();
         node.CrashAndRestart();
         t.Guards(Harm::Unsafe);
-        if (const std::string set = AskVersions(t, &node, 9, "x");
+        if (const std::string set = AskVersions(t, &node, /*from=*/9, "x");
             set != other.Bytes())
             ExpectSet(t, set, model.Bytes(),
                       "a crash during \"merge\" leaves the merged set or the "
@@ -96,16 +102,18 @@ std::vector<VersionSet> ChooseReplicaSets(Trial &t, const std::string &program,
         case 0:
             break;
         case 1:
-            set.Put(set.Context(), 11 + i, 5, ValueName(i));
+            set.Put(set.Context(), 11 + i, /*time_ms=*/5, ValueName(i));
             break;
         case 2:
-            set.Put({}, 11 + i, 5, ValueName(i));
+            set.Put({}, 11 + i, /*time_ms=*/5, ValueName(i));
             break;
         case 3:
-            set = VersionSet(program).Put({}, 11 + i, 5, ValueName(i));
+            set = VersionSet(program).Put({}, 11 + i, /*time_ms=*/5,
+                                          ValueName(i));
             break;
         default:
-            set = chain.Put(chain.Context(), 10, 5, ValueName(i));
+            set = chain.Put(chain.Context(), /*node=*/10, /*time_ms=*/5,
+                            ValueName(i));
         }
         sets.push_back(set);
     }
@@ -121,7 +129,7 @@ void ExpectGetReturnsMerge(Trial &t, const std::string &program,
                            const std::vector<VersionSet> &sets)
 {
     const auto n = static_cast<uint32_t>(sets.size());
-    const Setup setup = StoreOf(program, n + 1, n, n, 1);
+    const Setup setup = StoreOf(program, /*nodes=*/n + 1, n, /*r=*/n, /*w=*/1);
     StudentProgram node(t, NodeOf(setup, RolesOf(setup, key).others[0]));
     StudentProgram::Served served;
     VersionSet merged(program);
@@ -129,7 +137,7 @@ void ExpectGetReturnsMerge(Trial &t, const std::string &program,
     size_t replied = 0;
 
     t.ExpectCode(DYN_OK, node.Open(), "open");
-    for (const auto &[to, operation] : node.BeginGets(key, 1)) {
+    for (const auto &[to, operation] : node.BeginGets(key, /*count=*/1)) {
         const VersionSet &set = sets[replied++ % n];
 
         served = node.Deliver(
@@ -171,7 +179,7 @@ void ExpectGetsReturnMerges(Trial &t, const std::string &program)
 
         for (node_id k = 0; k < 6; k++)
             read[100 + 6 * i + k] = {uint64_t{1} << (4 * k), k};
-        sets[i].Put(read, 11 + i, 7, i < 2 ? "same" : "");
+        sets[i].Put(read, 11 + i, /*time_ms=*/7, i < 2 ? "same" : "");
     }
     ExpectGetReturnsMerge(t, program, std::string(KEY_SIZE_MAX, 'k'), sets);
 }
@@ -190,7 +198,8 @@ void ExpectRepliesRepaired(Trial &t, const std::string &program)
 {
     const auto n = static_cast<uint32_t>(t.Between(2, 5));
     Setup setup =
-        StoreOf(program, 5, n, static_cast<uint32_t>(t.Between(1, n)), 1);
+        StoreOf(program, /*nodes=*/5, n,
+                /*r=*/static_cast<uint32_t>(t.Between(1, n)), /*w=*/1);
     const Roles roles = RolesOf(setup, "x");
     const bool is_replica = n == 5 || t.Choose(2) == 0;
     const node_id self = is_replica ? roles.replicas[0] : roles.others[0];
@@ -237,8 +246,8 @@ void ExpectRepliesRepaired(Trial &t, const std::string &program)
         observe(node.Wait(ms));
         (left_ms ? *left_ms : until_deadline_ms) -= ms;
         if (is_replica && t.Choose(3) == 2) {
-            const VersionSet set =
-                VersionSet(program).Put({}, 21 + i, 6, "new " + ValueName(i));
+            const VersionSet set = VersionSet(program).Put(
+                {}, 21 + i, /*time_ms=*/6, "new " + ValueName(i));
 
             AskMerge(t, &node, from, "x", set.Bytes());
             written.Merge(set);
@@ -289,7 +298,7 @@ GRADED_WORLD(ReadRepair, HandlesRepliesInAnyOrder, 60, 200,
 // Checks the set that a dvv_program coordinator creates and replicates.
 void ExpectWholeSetReplicated(Trial &t)
 {
-    const Setup setup = StoreOf("dvv", 4, 3, 2, 3);
+    const Setup setup = StoreOf("dvv", /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/3);
     const Roles roles = RolesOf(setup, "x");
     const node_id self = roles.replicas[0];
     SingleNode node(t, NodeOf(setup, self));
@@ -299,10 +308,12 @@ void ExpectWholeSetReplicated(Trial &t)
     for (node_id i = 0; i < VCLOCK_PAIRS_MAX + 2; i++)
         model.Put(model.Context(), 100 + i, i, "read");
     const Clock read = model.Context();
-    model.Put({}, self, 20, "unread").Put({}, roles.replicas[1], 21, "");
+    model.Put({}, self, /*time_ms=*/20, "unread")
+        .Put({}, roles.replicas[1], /*time_ms=*/21, "");
     AskMerge(t, &node, roles.replicas[1], "x", model.Bytes());
-    SentMessages sent = node.Tell(
-        roles.others[0], ForwardOf(1, "x", "a", ContextBytes("x", read)));
+    SentMessages sent =
+        node.Tell(roles.others[0], ForwardOf(/*operation=*/1, "x", "a",
+                                             ContextBytes("x", read)));
     const std::string set = AskVersions(t, &node, roles.replicas[1], "x");
     // Dotted clocks are never truncated, so any timestamp will do.
     const Clock clock = ClockInContext(std::string_view(set).substr(

@@ -58,7 +58,7 @@ GRADED_PROPERTY(Siblings, DropsOnlySupersededVersions, 100,
     const uint64_t adds = t.Choose(8);
 
     for (uint64_t i = 0; i < adds; i++) {
-        AddTo(t, &twin, range.Choose(3, 2), Value(i));
+        AddTo(t, &twin, range.Choose(/*nodes=*/3, /*most=*/2), Value(i));
         ExpectSameVersions(t, twin.set, twin.model, "the set");
     }
 }
@@ -91,7 +91,7 @@ GRADED_PROPERTY(SiblingsMerge, KeepsOnlyConcurrentVersions, 80,
 
     for (SetTwin *twin : {&a, &b, &c})
         for (uint64_t adds = t.Choose(4); adds > 0; adds--) {
-            Clock clock = range.Choose(3, 2);
+            Clock clock = range.Choose(/*nodes=*/3, /*most=*/2);
             std::string value = "v";
 
             // A version has the same value and timestamps in every set.
@@ -129,7 +129,7 @@ GRADED_PROPERTY(
     const uint64_t adds = t.Choose(5);
 
     for (uint64_t i = 0; i < adds; i++)
-        AddTo(t, &twin, range.Choose(4, 2), Value(i));
+        AddTo(t, &twin, range.Choose(/*nodes=*/4, /*most=*/2), Value(i));
     ExpectSameClock(t, twin.set.Context(), twin.model.Context(),
                     "the context of the set");
     ExpectSameVersions(t, twin.set, twin.model, "the set is unchanged");
@@ -159,15 +159,16 @@ GRADED_TEST(SiblingsPut, SupersedesVersionsCoveredByContext,
 {
     SetTwin twin(t);
 
-    PutTo(t, &twin, {}, 1, 1000, "a", 0);
+    PutTo(t, &twin, {}, /*node=*/1, /*time_ms=*/1000, "a", /*most=*/0);
     const Clock read = twin.model.Context();
-    PutTo(t, &twin, read, 2, 1001, "b", 0);
+    PutTo(t, &twin, read, /*node=*/2, /*time_ms=*/1001, "b", /*most=*/0);
     ExpectSameVersions(t, twin.set, twin.model,
                        "only 'b', which descends from 'a'");
-    PutTo(t, &twin, read, 3, 1002, "c", 0);
+    PutTo(t, &twin, read, /*node=*/3, /*time_ms=*/1002, "c", /*most=*/0);
     ExpectSameVersions(t, twin.set, twin.model,
                        "'b' and 'c', which both descend from 'a'");
-    PutTo(t, &twin, twin.model.Context(), 1, 1003, "d", 0);
+    PutTo(t, &twin, twin.model.Context(), /*node=*/1, /*time_ms=*/1003, "d",
+          /*most=*/0);
     ExpectSameVersions(t, twin.set, twin.model,
                        "only 'd', which descends from 'b' and 'c'");
 }
@@ -182,17 +183,18 @@ GRADED_TEST(SiblingsPut, NeverReusesACounter,
 
     for (const node_id node : {1, 2, 3})
         AddTo(t, &three, {{node, {5, 10}}}, Value(node));
-    PutTo(t, &three, {{4, {1, 0}}}, 2, 20, "z", 0);
+    PutTo(t, &three, {{4, {1, 0}}}, /*node=*/2, /*time_ms=*/20, "z",
+          /*most=*/0);
     ExpectSameVersions(t, three.set, three.model,
                        "'b', 'd', and 'z' with counter 6 for node 2");
     AddTo(t, &twin, {{1, {5, 10}}}, "a");
     AddTo(t, &twin, {{2, {3, 10}}}, "b");
     // This client read the key before 'a' was written.
-    PutTo(t, &twin, {{1, {3, 7}}}, 1, 20, "c", 0);
+    PutTo(t, &twin, {{1, {3, 7}}}, /*node=*/1, /*time_ms=*/20, "c", /*most=*/0);
     ExpectSameVersions(t, twin.set, twin.model,
                        "'b', and 'c' with counter 6 for node 1");
     // This client has read a version that this replica has not received.
-    PutTo(t, &twin, {{2, {8, 7}}}, 2, 21, "d", 0);
+    PutTo(t, &twin, {{2, {8, 7}}}, /*node=*/2, /*time_ms=*/21, "d", /*most=*/0);
     ExpectSameVersions(t, twin.set, twin.model,
                        "'c', and 'd' with counter 9 for node 2");
 }
@@ -219,7 +221,7 @@ GRADED_TEST(SiblingsPut, ToleratesClockSkew,
     const size_t most = ChecksTruncation(t) ? 2 : 0;
 
     AddTo(t, &twin, read, "a");
-    PutTo(t, &twin, read, 1, 6, "slow", most);
+    PutTo(t, &twin, read, /*node=*/1, /*time_ms=*/6, "slow", most);
     const std::vector<ClockedVersion> all = twin.set.All();
     if (std::none_of(all.begin(), all.end(), [](const auto &each) {
             return each.value == "slow" && each.clock.count(1) > 0;
@@ -227,7 +229,7 @@ GRADED_TEST(SiblingsPut, ToleratesClockSkew,
         t.Guards(Harm::Unsafe);
     ExpectVersions(t, all, twin.model, "the set after the put");
     t.Guards(Harm::None);
-    PutTo(t, &twin, read, 1, 102, "in time", most);
+    PutTo(t, &twin, read, /*node=*/1, /*time_ms=*/102, "in time", most);
     ExpectVersions(t, twin.set, twin.model, "the set after a later put");
 }
 
@@ -235,7 +237,7 @@ GRADED_TEST(SiblingsPut, ToleratesClockSkew,
 // range.Time(), because truncation may break ties in any way.
 Clock ChooseContext(const NumberRange &range)
 {
-    Clock context = range.Choose(4, 3);
+    Clock context = range.Choose(/*nodes=*/4, /*most=*/3);
     uint64_t offset = 0;
 
     for (auto &[node, stamp] : context)
@@ -258,7 +260,8 @@ GRADED_PROPERTY(
     const uint64_t counter = CounterOf(context, node) + 1;
     StudentSiblings set(t);
 
-    const int code = set.Put(StudentClock(t, context), node, 0, "new", most);
+    const int code =
+        set.Put(StudentClock(t, context), node, /*time_ms=*/0, "new", most);
     if (code == DYN_EEXIST && most > 0 &&
         context.size() - context.count(node) >= most)
         return;
@@ -285,7 +288,7 @@ GRADED_PROPERTY(
     const uint64_t adds = t.Choose(4);
 
     for (uint64_t i = 0; i < adds; i++)
-        AddTo(t, &twin, range.Choose(3, 2), Value(i));
+        AddTo(t, &twin, range.Choose(/*nodes=*/3, /*most=*/2), Value(i));
     const Clock context = ChooseContext(range);
     const node_id node = range.Node(t.Between(1, 4));
     const uint64_t time_ms = range.Time(t.Choose(6));
@@ -311,8 +314,9 @@ GRADED_PROPERTY(
     std::optional<StudentSiblings> decoded;
 
     for (uint64_t i = 0; i < adds; i++) {
-        const Clock clock =
-            t.Choose(2) == 0 ? ChooseClock(t, 3, 2) : ChooseWideClock(t);
+        const Clock clock = t.Choose(2) == 0
+                                ? ChooseClock(t, /*nodes=*/3, /*most=*/2)
+                                : ChooseWideClock(t);
 
         AddTo(t, &twin, clock, values[t.Choose(4)]);
     }
@@ -372,17 +376,18 @@ GRADED_TEST(
                  "siblings_decode of a valid encoding");
     ExpectCorruptionRejected(
         t, good,
-        {{"with a count of 1 but 2 versions", changed(3, 1)},
-         {"with a count of 3 but 2 versions", changed(3, 3)},
-         {"with a count of 255 * 2^24 + 2 but 2 versions", changed(0, '\xff')},
+        {{"with a count of 1 but 2 versions", changed(/*at=*/3, /*to=*/1)},
+         {"with a count of 3 but 2 versions", changed(/*at=*/3, /*to=*/3)},
+         {"with a count of 255 * 2^24 + 2 but 2 versions",
+          changed(/*at=*/0, '\xff')},
          {"in which the first clock's length exceeds the size of the input",
-          changed(4, '\xff')},
+          changed(/*at=*/4, '\xff')},
          {"in which the first clock's length is 2^32 - 4",
           good.substr(0, 4) + "\xff\xff\xff\xfc" + good.substr(8)},
          {"in which the first clock's length is one byte too small",
-          changed(7, 23)},
+          changed(/*at=*/7, /*to=*/23)},
          {"in which the first clock's length is one byte too large",
-          changed(7, 25)},
+          changed(/*at=*/7, /*to=*/25)},
          {"with versions that are not in ascending order", SetOf({b, a})},
          {"with a duplicate version", SetOf({a, a})},
          {"with two versions that have equal clocks", SetOf({a, same})},
@@ -426,16 +431,20 @@ GRADED_TEST(
 
     SetTwin twin(t);
     AddTo(t, &twin, {{1, {UINT64_MAX - 1, 0}}}, "a");
-    PutTo(t, &twin, {{2, {UINT64_MAX, 0}}}, 1, 20, "b", 0);
+    PutTo(t, &twin, {{2, {UINT64_MAX, 0}}}, /*node=*/1, /*time_ms=*/20, "b",
+          /*most=*/0);
     ExpectSameVersions(t, twin.set, twin.model, "only 'b'");
-    PutTo(t, &twin, {}, 1, 21, "c", 0);
-    PutTo(t, &twin, {{7, {UINT64_MAX, 0}}}, 7, 22, "d", 0);
+    PutTo(t, &twin, {}, /*node=*/1, /*time_ms=*/21, "c", /*most=*/0);
+    PutTo(t, &twin, {{7, {UINT64_MAX, 0}}}, /*node=*/7, /*time_ms=*/22, "d",
+          /*most=*/0);
     ExpectSameVersions(t, twin.set, twin.model, "the set is unchanged");
     ExpectSiblingsNullsRefused(t);
     t.ExpectCode(DYN_EINVAL, set.Add(clock, longest + "v"),
                  "siblings_add with a value of VALUE_SIZE_MAX + 1 bytes");
-    t.ExpectCode(DYN_EINVAL, set.Put(clock, 1, 0, longest + "v", 0),
-                 "siblings_put with a value of VALUE_SIZE_MAX + 1 bytes");
+    t.ExpectCode(
+        DYN_EINVAL,
+        set.Put(clock, /*node=*/1, /*time_ms=*/0, longest + "v", /*most=*/0),
+        "siblings_put with a value of VALUE_SIZE_MAX + 1 bytes");
     t.ExpectCode(DYN_ENOENT, set.At(0, &version),
                  "siblings_at on an empty set");
     t.ExpectCode(DYN_OK, set.Add(clock, longest),
@@ -444,7 +453,8 @@ GRADED_TEST(
                  "siblings_at with index 1 on a set of one version");
     t.ExpectCode(DYN_ENOENT, set.At(UINT64_MAX, &version),
                  "siblings_at with index 2^64 - 1");
-    t.ExpectCode(DYN_OK, set.Put(clock, 1, 0, longest, 0),
+    t.ExpectCode(DYN_OK,
+                 set.Put(clock, /*node=*/1, /*time_ms=*/0, longest, /*most=*/0),
                  "siblings_put with a value of VALUE_SIZE_MAX bytes");
 }
 

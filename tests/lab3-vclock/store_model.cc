@@ -45,7 +45,7 @@ VersionSet &VersionSet::Put(const Clock &context, node_id node,
     if (dotted_)
         dvv_.Put(context, node, time_ms, value);
     else
-        siblings_.Put(context, node, time_ms, value, 0);
+        siblings_.Put(context, node, time_ms, value, /*most=*/0);
     return *this;
 }
 
@@ -163,13 +163,8 @@ SentMessages OfKind(const SentMessages &sent, message_kind kind,
 Roles RolesOf(const Setup &setup, const std::string &key)
 {
     const std::vector<uint32_t> replicas = ReplicasOf(setup, key);
-    Roles roles;
 
-    for (const uint32_t index : replicas)
-        roles.replicas.push_back(index + 1);
-    for (const uint32_t index : OthersThan(setup, replicas))
-        roles.others.push_back(index + 1);
-    return roles;
+    return {IdsOf(replicas), IdsOf(OthersThan(setup, replicas))};
 }
 
 static OwnedMessage AskReplica(Trial &t, SingleNode *node, node_id from,
@@ -206,7 +201,8 @@ std::string AskVersions(Trial &t, SingleNode *node, node_id from,
                         const std::string &key)
 {
     const std::string set =
-        AskReplica(t, node, from, MessageOf(MESSAGE_ASK_VERSIONS, 3, key),
+        AskReplica(t, node, from,
+                   MessageOf(MESSAGE_ASK_VERSIONS, /*operation=*/3, key),
                    MESSAGE_VERSIONS)
             .versions;
 
@@ -217,7 +213,8 @@ std::string AskVersions(Trial &t, SingleNode *node, node_id from,
 void AskMerge(Trial &t, SingleNode *node, node_id from, const std::string &key,
               const std::string &versions)
 {
-    AskReplica(t, node, from, MessageOf(MESSAGE_MERGE, 4, key, versions),
+    AskReplica(t, node, from,
+               MessageOf(MESSAGE_MERGE, /*operation=*/4, key, versions),
                MESSAGE_MERGED);
 }
 
@@ -249,7 +246,7 @@ std::string ManyVersions(const std::string &program, uint32_t count)
         VersionSet set(program);
 
         for (uint32_t i = 0; i < count; i++)
-            set.Put({}, 100, 5, "v");
+            set.Put({}, /*node=*/100, /*time_ms=*/5, "v");
         return set.Bytes();
     }
     // SiblingsModel would take quadratic time for this.
@@ -264,12 +261,13 @@ std::string ManyVersions(const std::string &program, uint32_t count)
 
 static void ExpectFullGetWorks(Trial &t, const std::string &program)
 {
-    const Setup setup = StoreOf(program, 2, 1, 1, 1);
+    const Setup setup =
+        StoreOf(program, /*nodes=*/2, /*n=*/1, /*r=*/1, /*w=*/1);
     StudentProgram node(t, NodeOf(setup, RolesOf(setup, "x").others[0]));
     StudentProgram::Served served;
 
     t.ExpectCode(DYN_OK, node.Open(), "open");
-    for (const auto &[to, operation] : node.BeginGets("x", 1))
+    for (const auto &[to, operation] : node.BeginGets("x", /*count=*/1))
         served = node.Deliver(
             to, MessageOf(MESSAGE_VERSIONS, operation, "x",
                           ManyVersions(program, REPLY_VALUES_MAX)));
@@ -286,25 +284,29 @@ void ExpectVersionLimit(Trial &t, const std::string &program)
 {
     ExpectFullGetWorks(t, program);
 
-    const Setup setup = StoreOf(program, 2, 1, 1, 1);
+    const Setup setup =
+        StoreOf(program, /*nodes=*/2, /*n=*/1, /*r=*/1, /*w=*/1);
     const Roles roles = RolesOf(setup, "x");
     const node_id from = roles.others[0];
     const std::string full = ManyVersions(program, REPLY_VALUES_MAX);
     SingleNode node(t, NodeOf(setup, roles.replicas[0]));
 
     AskMerge(t, &node, from, "x", full);
-    t.ExpectCode(DYN_ERANGE, AskForward(t, &node, from, ForwardOf(1, "x", "a")),
-                 "a put that would result in REPLY_VALUES_MAX + 1 versions");
+    t.ExpectCode(
+        DYN_ERANGE,
+        AskForward(t, &node, from, ForwardOf(/*operation=*/1, "x", "a")),
+        "a put that would result in REPLY_VALUES_MAX + 1 versions");
     ExpectSet(t, AskVersions(t, &node, from, "x"), full,
               "the set is unchanged by the rejected put");
-    t.ExpectCode(
-        DYN_OK,
-        AskForward(t, &node, from,
-                   ForwardOf(2, "x", "b", ContextBytes("x", {{100, {1, 5}}}))),
-        "a put that supersedes one of REPLY_VALUES_MAX versions");
+    t.ExpectCode(DYN_OK,
+                 AskForward(t, &node, from,
+                            ForwardOf(/*operation=*/2, "x", "b",
+                                      ContextBytes("x", {{100, {1, 5}}}))),
+                 "a put that supersedes one of REPLY_VALUES_MAX versions");
     // The limit on the number of versions does not apply to "merge".
-    AskMerge(t, &node, from, "x",
-             VersionSet(program).Put({}, 99, 5, "c").Bytes());
+    AskMerge(
+        t, &node, from, "x",
+        VersionSet(program).Put({}, /*node=*/99, /*time_ms=*/5, "c").Bytes());
     const std::string set = AskVersions(t, &node, from, "x");
     t.Expect(ValuesOf(set).size() == REPLY_VALUES_MAX + 1,
              "the set has REPLY_VALUES_MAX + 1 versions after the \"merge\"",
@@ -314,7 +316,8 @@ void ExpectVersionLimit(Trial &t, const std::string &program)
 
 void ExpectOpenRefuses(Trial &t, const std::string &program)
 {
-    const NodeSetup setup = NodeOf(StoreOf(program, 4, 3, 2, 2), 2);
+    const NodeSetup setup = NodeOf(
+        StoreOf(program, /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2), /*self=*/2);
 
     ExpectOpenValidatesConfig(t, setup);
     t.ExpectCode(DYN_ECORRUPT, CodeOfOpen(setup, {{"?", "rubbish"}}),

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "lab3-vclock/versions_model.h"
+#include "simulator/node_numbers.h"
 #include "simulator/sibling_workloads.h"
 #include "simulator/single_node.h"
 
@@ -18,6 +19,10 @@ extern "C" {
 
 namespace judge
 {
+
+// The times that tests allow for a get and a put that need no retry, and a more
+// generous limit for either.
+constexpr uint64_t kGetMs = 20, kPutMs = 40, kRelaxedMs = 60;
 
 // Encodes the context for a key and clock, as specified in coordinator.h.
 std::string ContextBytes(const std::string &key, const Clock &clock);

@@ -15,21 +15,20 @@ GRADED_WORLD(Store, GetReturnsLatestPut, 2, 0,
              "are 1 to 256 arbitrary bytes. An empty value counts as a "
              "value, and a key that was never written has no values.")
 {
-    Setup setup = StoreOf("vclock", 4, 3, 2, 2);
+    Setup setup = StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
     World world(t, setup);
     const std::string rule = "if operations do not overlap and there are no "
                              "faults, a get returns the value of the last put";
     const std::string long_value(100000, 'v');
-    int get = GetLatestValues(t, &world, 0, "x", {}, 20, rule);
+    int get = GetLatestValues(t, &world, Node(1), "x", {}, kGetMs, rule);
 
     for (const std::string &value : {std::string("a"), std::string(),
                                      std::string("\0\xff", 2), long_value}) {
-        PutValue(&world, static_cast<uint32_t>(t.Choose(4)), "x", value, get,
-                 40, rule);
-        for (uint32_t node = 0; node < 4; node++)
-            get = GetLatestValues(t, &world, node, "x", {value}, 20, rule);
+        PutValue(&world, DrawNode(t, setup), "x", value, get, kPutMs, rule);
+        for (const uint32_t node : AllNodes(setup))
+            get = GetLatestValues(t, &world, node, "x", {value}, kGetMs, rule);
     }
-    GetLatestValues(t, &world, 0, "y", {}, 20, rule);
+    GetLatestValues(t, &world, Node(1), "y", {}, kGetMs, rule);
     world.Close();
     // Write each unusual key through every node, including the node that is not
     // a replica.
@@ -37,13 +36,13 @@ GRADED_WORLD(Store, GetReturnsLatestPut, 2, 0,
     World second_world(t, setup);
     for (const std::string &key :
          {zero, "x" + zero, longest, longest.substr(1) + "l"}) {
-        get = -1;
-        for (uint32_t node = 0; node < 4; node++) {
+        get = kWithoutContext;
+        for (const uint32_t node : AllNodes(setup)) {
             const std::string value = ValueName(node);
 
-            PutValue(&second_world, node, key, value, get, 40, rule);
-            get = GetLatestValues(t, &second_world, (node + 1) % 4, key,
-                                  {value}, 20, rule);
+            PutValue(&second_world, node, key, value, get, kPutMs, rule);
+            get = GetLatestValues(t, &second_world, NodeAfter(setup, node), key,
+                                  {value}, kGetMs, rule);
         }
     }
     second_world.Close();
@@ -55,29 +54,33 @@ GRADED_WORLD(Store, KeepsConcurrentVersionsUntilReconciled, 1, 0,
              "A get returns all concurrent versions with a single context, "
              "and a put with that context supersedes them.")
 {
-    Setup setup = StoreOf("vclock", 3, 3, 2, 2);
+    Setup setup = StoreOf("vclock", /*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
     World world(t, setup);
     const std::string rule =
         "concurrent versions are kept as siblings until a put that has read "
         "them supersedes them";
 
-    PutValue(&world, 0, "x", "old",
-             GetLatestValues(t, &world, 0, "x", {}, 20, rule), 40, rule);
-    const int first = GetLatestValues(t, &world, 1, "x", {"old"}, 20, rule),
-              second = GetLatestValues(t, &world, 2, "x", {"old"}, 20, rule);
-    PutValue(&world, 1, "x", "b", first, 40, rule);
-    PutValue(&world, 2, "x", "c", second, 40, rule);
-    int both = -1;
-    for (uint32_t node = 0; node < 3; node++)
-        both = GetLatestValues(t, &world, node, "x", {"b", "c"}, 20, rule);
-    PutValue(&world, 0, "x", "all", both, 40, rule);
-    for (uint32_t node = 0; node < 3; node++)
-        GetLatestValues(t, &world, node, "x", {"all"}, 20, rule);
+    PutValue(&world, Node(1), "x", "old",
+             GetLatestValues(t, &world, Node(1), "x", {}, kGetMs, rule), kPutMs,
+             rule);
+    const int first = GetLatestValues(t, &world, Node(2), "x", {"old"}, kGetMs,
+                                      rule),
+              second = GetLatestValues(t, &world, Node(3), "x", {"old"}, kGetMs,
+                                       rule);
+    PutValue(&world, Node(2), "x", "b", first, kPutMs, rule);
+    PutValue(&world, Node(3), "x", "c", second, kPutMs, rule);
+    int both = kWithoutContext;
+    for (const uint32_t node : AllNodes(setup))
+        both = GetLatestValues(t, &world, node, "x", {"b", "c"}, kGetMs, rule);
+    PutValue(&world, Node(1), "x", "all", both, kPutMs, rule);
+    for (const uint32_t node : AllNodes(setup))
+        GetLatestValues(t, &world, node, "x", {"all"}, kGetMs, rule);
     // Writing the same value again still creates a new version.
-    const int last = GetLatestValues(t, &world, 2, "x", {"all"}, 20, rule);
-    PutValue(&world, 0, "x", "all", last, 40, rule);
-    PutValue(&world, 1, "x", "d", last, 40, rule);
-    GetLatestValues(t, &world, 2, "x", {"all", "d"}, 20, rule);
+    const int last =
+        GetLatestValues(t, &world, Node(3), "x", {"all"}, kGetMs, rule);
+    PutValue(&world, Node(1), "x", "all", last, kPutMs, rule);
+    PutValue(&world, Node(2), "x", "d", last, kPutMs, rule);
+    GetLatestValues(t, &world, Node(3), "x", {"all", "d"}, kGetMs, rule);
     world.Close();
 }
 
@@ -90,23 +93,24 @@ GRADED_WORLD(Store, KeepsLaterPutWhenContextIsReused, 1, 0,
              "coordinator, a get returns the value of the later put. It does "
              "not return any value that either put superseded.")
 {
-    Setup setup = StoreOf("vclock", 3, 3, 2, 2);
+    Setup setup = StoreOf("vclock", /*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
     World world(t, setup);
     const std::string rule = "a new version's clock is the put's context, "
                              "updated with the coordinator's next counter";
 
-    PutValue(&world, 0, "x", "old", -1, 40, rule);
-    const int get = GetLatestValues(t, &world, 1, "x", {"old"}, 20, rule);
-    PutValue(&world, 0, "x", "earlier", get, 40, rule);
-    PutValue(&world, 0, "x", "later", get, 40, rule);
-    const int found = world.Invoke(2, false, "x", "");
-    Await(&world, found, 20);
+    PutValue(&world, Node(1), "x", "old", kWithoutContext, kPutMs, rule);
+    const int get =
+        GetLatestValues(t, &world, Node(2), "x", {"old"}, kGetMs, rule);
+    PutValue(&world, Node(1), "x", "earlier", get, kPutMs, rule);
+    PutValue(&world, Node(1), "x", "later", get, kPutMs, rule);
+    const int found = world.BeginGet(Node(3), "x");
+    Await(&world, found, kGetMs);
     const std::vector<std::string> values = OperationOf(world, found).values;
     const bool both = std::count(values.begin(), values.end(), "earlier") > 0;
-    GetLatestValues(t, &world, 2, "x",
+    GetLatestValues(t, &world, Node(3), "x",
                     both ? std::vector<std::string>{"earlier", "later"}
                          : std::vector<std::string>{"later"},
-                    20, rule);
+                    kGetMs, rule);
     world.Close();
 }
 
@@ -115,7 +119,7 @@ GRADED_WORLD(
     "A get returns the value of every acknowledged put, or a value that "
     "supersedes it.")
 {
-    Setup setup = StoreOf("vclock", 3, 3, 2, 2);
+    Setup setup = StoreOf("vclock", /*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
     ReadModifyWriteLoad shoppers;
 
     shoppers.apart = true;
@@ -127,16 +131,21 @@ GRADED_WORLD(Store, NoLostWritesUnderReordering, 16, 120,
              "No acknowledged put is lost, regardless of the order in which "
              "messages arrive.")
 {
-    Setup setup = StoreOf("vclock", 3, 3, 2, 2);
+    Setup setup = StoreOf("vclock", /*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
 
     setup.order = Order::Chosen;
     World world(t, setup);
-    for (size_t client = 0; client < 2; client++)
-        world.Client({{false, "x", "", static_cast<uint32_t>(client), 0},
-                      {true, "x", ValueName(client), replicas[client], 0, true,
-                       true, true}});
-    world.Client({{false, "x", "", 2, 0}, {false, "x", "", 2, 0}});
+    // Two clients read and then write, each through a replica of its own.
+    const auto put_via = [](uint32_t replica, const std::string &value) {
+        return PutVia(replica, "x", value)
+            .WithContext()
+            .OnlyAfterARead()
+            .WithoutFailover();
+    };
+    world.Client({GetVia(Node(1), "x"), put_via(replicas[0], "a")});
+    world.Client({GetVia(Node(2), "x"), put_via(replicas[1], "b")});
+    world.Client({GetVia(Node(3), "x"), GetVia(Node(3), "x")});
     world.Run();
     world.Expect(NothingIsLost(world.Operations(), {}));
     world.Close();
@@ -147,7 +156,8 @@ GRADED_WORLD(Store, NoLostWritesUnderMessageLoss, 10, 50,
              "duplicated, delayed or reordered.")
 {
     Setup setup =
-        StoreOf("vclock", static_cast<uint32_t>(t.Between(3, 5)), 3, 2, 2);
+        StoreOf("vclock", /*nodes=*/static_cast<uint32_t>(t.Between(3, 5)),
+                /*n=*/3, /*r=*/2, /*w=*/2);
     ReadModifyWriteLoad shoppers;
 
     shoppers.apart = true;
@@ -161,7 +171,8 @@ GRADED_WORLD(Store, NoLostWritesUnderCrashes, 12, 70,
              "restart from their local stores.")
 {
     Setup setup =
-        StoreOf("vclock", static_cast<uint32_t>(t.Between(3, 5)), 3, 2, 2);
+        StoreOf("vclock", /*nodes=*/static_cast<uint32_t>(t.Between(3, 5)),
+                /*n=*/3, /*r=*/2, /*w=*/2);
     ReadModifyWriteLoad shoppers;
 
     shoppers.apart = true;
@@ -177,7 +188,7 @@ GRADED_WORLD(Store, ForwardsEachPutToOneReplica, 12, 50,
              "A put sent to a node that is not a replica of the key is "
              "applied at most once, no matter which messages are lost.")
 {
-    Setup setup = StoreOf("vclock", 5, 3, 2, 2);
+    Setup setup = StoreOf("vclock", /*nodes=*/5, /*n=*/3, /*r=*/2, /*w=*/2);
     const std::vector<uint32_t> others =
         OthersThan(setup, ReplicasOf(setup, "x"));
 
@@ -187,17 +198,16 @@ GRADED_WORLD(Store, ForwardsEachPutToOneReplica, 12, 50,
     std::vector<ClientOperation> operations;
     for (uint64_t round = 0, rounds = t.Between(1, 4); round < rounds;
          round++) {
-        ClientOperation next;
+        const uint32_t reader = DrawNode(t, setup);
+        const auto pause_ms = static_cast<uint32_t>(t.Choose(60));
+        const uint32_t writer = others[t.Choose(others.size())];
 
-        next.key = "x";
-        next.node = static_cast<uint32_t>(t.Choose(setup.nodes));
-        next.after_ms = static_cast<uint32_t>(t.Choose(60));
-        operations.push_back(next);
-        next.is_put = next.with_context = next.no_failover =
-            next.requires_read = true;
-        next.value = ValueName(round);
-        next.node = others[t.Choose(others.size())];
-        operations.push_back(next);
+        operations.push_back(GetVia(reader, "x").AfterMs(pause_ms));
+        operations.push_back(PutVia(writer, "x", ValueName(round))
+                                 .AfterMs(pause_ms)
+                                 .WithContext()
+                                 .OnlyAfterARead()
+                                 .WithoutFailover());
     }
     world.Client(operations);
     world.Run();
@@ -209,7 +219,8 @@ GRADED_WORLD(Store, ForwardsEachPutToOneReplica, 12, 50,
 void ExpectRecovers(Trial &t, bool is_put, bool through_replica,
                     uint64_t after_ms, uint64_t outage_ms)
 {
-    const Setup setup = StoreOf("vclock", 4, 3, 2, 2);
+    const Setup setup =
+        StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t entry =
         through_replica ? replicas[0] : OthersThan(setup, replicas)[0];
@@ -231,7 +242,7 @@ void ExpectRecovers(Trial &t, bool is_put, bool through_replica,
     for (uint64_t ms = 0; ms < RecoveryMs(setup, after_ms + outage_ms);
          ms += step_ms) {
         if (outage_ms < setup.retry_ms)
-            world.Invoke(entry, false, "y", "");
+            world.BeginGet(entry, "y");
         world.Quiet(step_ms);
     }
     ExpectReplyCode(&world, op, DYN_OK,
@@ -247,10 +258,12 @@ GRADED_WORLD(Store, RetransmitsLostMessages, 2, 0,
     for (const uint64_t outage_ms : {20, 320}) {
         for (const bool is_put : {true, false})
             for (const bool through_replica : {true, false})
-                ExpectRecovers(t, is_put, through_replica, 0, outage_ms);
+                ExpectRecovers(t, is_put, through_replica, /*after_ms=*/0,
+                               outage_ms);
         // Lose the "forward", and then the "forwarded".
         for (const uint64_t after_ms : {1, 3})
-            ExpectRecovers(t, true, false, after_ms, outage_ms);
+            ExpectRecovers(t, /*is_put=*/true, /*through_replica=*/false,
+                           after_ms, outage_ms);
     }
 }
 
@@ -259,7 +272,7 @@ GRADED_WORLD(Store, RetransmitsLostMessages, 2, 0,
 // these replies do not postpone the timeout.
 void ExpectScheduleKept(Trial &t, bool is_put, bool through_replica)
 {
-    Setup setup = StoreOf("vclock", 5, 4, 4, 4);
+    Setup setup = StoreOf("vclock", /*nodes=*/5, /*n=*/4, /*r=*/4, /*w=*/4);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t entry =
         through_replica ? replicas[0] : OthersThan(setup, replicas)[0];
@@ -270,8 +283,8 @@ void ExpectScheduleKept(Trial &t, bool is_put, bool through_replica)
     setup.faults.late_ms = 250;
     World world(t, setup);
     CutFromAll(&world, replicas[3]);
-    world.Slow(replicas[1], 15);
-    world.Slow(replicas[2], 70);
+    world.Slow(replicas[1], /*factor=*/15);
+    world.Slow(replicas[2], /*factor=*/70);
     const int op = world.Invoke(entry, is_put, "x", "a");
     world.Quiet(setup.give_up_ms - 10);
     ExpectWaiting(t, &world, op, "a request waits for its whole quorum");
@@ -287,15 +300,15 @@ GRADED_WORLD(
     "after give_up_ms. Until then, a reply still counts, and the timers of "
     "one request never affect another.")
 {
-    Setup setup = StoreOf("vclock", 4, 3, 2, 2);
+    Setup setup = StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
     World world(t, setup);
     const std::string rule = "a request that cannot reach a quorum fails with "
                              "DYN_EUNAVAILABLE after give_up_ms, and no sooner";
 
-    for (uint32_t node = 0; node < 4; node++)
+    for (const uint32_t node : AllNodes(setup))
         CutFromAll(&world, node);
     for (const bool is_put : {true, false})
-        for (uint32_t node = 0; node < 4; node++) {
+        for (const uint32_t node : AllNodes(setup)) {
             const int op = world.Invoke(node, is_put, "x", "a");
 
             world.Quiet(setup.give_up_ms - 10);
@@ -323,7 +336,8 @@ GRADED_WORLD(StoreQuorums, WaitsForReadAndWriteQuorums, 1, 0,
     for (uint32_t size = 3; size >= 1; size--)
         for (const bool is_put : {true, false}) {
             Setup setup =
-                StoreOf("vclock", 3, 3, is_put ? 1 : size, is_put ? size : 1);
+                StoreOf("vclock", /*nodes=*/3, /*n=*/3, /*r=*/is_put ? 1 : size,
+                        /*w=*/is_put ? size : 1);
             setup.faults.copy = 1000;
             setup.faults.late_ms = 1;
             World world(t, setup);
@@ -353,13 +367,14 @@ GRADED_WORLD(StoreQuorums, WaitsForReadAndWriteQuorums, 1, 0,
     for (uint32_t w = 1; w <= 2; w++) {
         const std::string all =
             "a put is sent to all N replicas, regardless of W";
-        World world(t, StoreOf("vclock", 3, 3, 1, w));
+        const Setup setup = StoreOf("vclock", /*nodes=*/3, /*n=*/3, /*r=*/1, w);
+        World world(t, setup);
 
-        PutValue(&world, 0, "x", "a", -1, 40, all);
-        for (uint32_t node = 0; node < 3; node++)
+        PutValue(&world, Node(1), "x", "a", kWithoutContext, kPutMs, all);
+        for (const uint32_t node : AllNodes(setup))
             CutFromAll(&world, node);
-        for (uint32_t node = 0; node < 3; node++)
-            GetValues(&world, node, "x", {"a"}, 20, all);
+        for (const uint32_t node : AllNodes(setup))
+            GetValues(&world, node, "x", {"a"}, kGetMs, all);
         world.Close();
     }
 }
@@ -368,10 +383,12 @@ GRADED_WORLD(StoreQuorums, WaitsForReadAndWriteQuorums, 1, 0,
 // Otherwise, its memory would grow for as long as a replica is down.
 void ExpectGetStateFreed(Trial &t)
 {
-    const Setup setup = StoreOf("vclock", 4, 3, 2, 2);
+    const Setup setup =
+        StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
     const Roles roles = RolesOf(setup, "x");
     const node_id late = roles.replicas[2];
-    const std::string set = VersionSet("vclock").Put({}, 3, 5, "a").Bytes();
+    const std::string set =
+        VersionSet("vclock").Put({}, /*node=*/3, /*time_ms=*/5, "a").Bytes();
     SingleNode node(t, NodeOf(setup, roles.others[0]));
     uint64_t number = 0;
 
@@ -397,17 +414,19 @@ GRADED_WORLD(ReadRepair, UpdatesStaleReplicas, 2, 0,
              "coordinator eventually frees the get's state.")
 {
     ExpectGetStateFreed(t);
-    const Setup setup = StoreOf("vclock", 4, 3, 1, 1);
+    const Setup setup =
+        StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/1, /*w=*/1);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t away = replicas[t.Choose(3)],
                    writer = away == replicas[0] ? replicas[1] : replicas[0];
     const std::string rule = "a get repairs every stale replica that replies";
 
-    for (uint32_t reader = 0; reader < 4; reader++) {
+    for (const uint32_t reader : AllNodes(setup)) {
         World world(t, setup);
 
         CutFromAll(&world, away);
-        const int put = PutValue(&world, writer, "x", "a", -1, 40, rule);
+        const int put =
+            PutValue(&world, writer, "x", "a", kWithoutContext, kPutMs, rule);
         // Restart the writer so that it stops retrying the put. Only read
         // repair can then update the stale replica.
         world.Crash(writer);
@@ -415,13 +434,13 @@ GRADED_WORLD(ReadRepair, UpdatesStaleReplicas, 2, 0,
         JoinAll(&world);
         // All replicas reply to this get, so the order of their replies must
         // not matter.
-        const int get = world.Invoke(reader, false, "x", "");
+        const int get = world.BeginGet(reader, "x");
         world.Quiet(RepairMs(setup));
         ExpectReplyCode(&world, get, DYN_OK, rule);
         for (const uint32_t node : replicas)
             CutFromAll(&world, node);
         for (const uint32_t node : replicas)
-            GetValues(&world, node, "x", {"a"}, 20, rule, {put, get});
+            GetValues(&world, node, "x", {"a"}, kGetMs, rule, {put, get});
         world.Close();
     }
 }
@@ -431,18 +450,18 @@ GRADED_WORLD(Context, RejectsCorruptContext, 1, 0,
              "nothing, if the context has been modified or truncated or "
              "belongs to another key.")
 {
-    Setup setup = StoreOf("vclock", 4, 3, 2, 2);
+    Setup setup = StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
     World world(t, setup);
     const std::string rule = "a put with a corrupt context is rejected";
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t other = OthersThan(setup, replicas)[0];
 
-    PutValue(&world, 0, "x", "a", -1, 60, rule);
-    PutValue(&world, 0, "y", "b", -1, 60, rule);
+    PutValue(&world, Node(1), "x", "a", kWithoutContext, kRelaxedMs, rule);
+    PutValue(&world, Node(1), "y", "b", kWithoutContext, kRelaxedMs, rule);
     const std::string good =
-        world.ContextOf(GetValues(&world, 0, "x", {"a"}, 20, rule));
+        world.ContextOf(GetValues(&world, Node(1), "x", {"a"}, kGetMs, rule));
     const std::string of_y =
-        world.ContextOf(GetValues(&world, 0, "y", {"b"}, 20, rule));
+        world.ContextOf(GetValues(&world, Node(1), "y", {"b"}, kGetMs, rule));
     std::vector<std::pair<std::string, std::string>> bad = {
         {of_y, "belongs to key \"y\""},
         {good + "x", "has a trailing byte"},
@@ -474,7 +493,7 @@ GRADED_WORLD(Context, RejectsCorruptContext, 1, 0,
                                 ". The valid context is " +
                                 ShowContext("x", good));
         }
-    GetValues(&world, 1, "x", {"a"}, 20, rule);
+    GetValues(&world, Node(2), "x", {"a"}, kGetMs, rule);
     world.Close();
 }
 
@@ -485,14 +504,14 @@ GRADED_WORLD(Context, MatchesWireFormat, 3, 0,
              "vclock_encode, followed by an MD5 checksum of the key and the "
              "clock.")
 {
-    Setup setup = StoreOf("vclock", 3, 3, 3, 3);
+    Setup setup = StoreOf("vclock", /*nodes=*/3, /*n=*/3, /*r=*/3, /*w=*/3);
     World world(t, setup);
     const std::string rule =
         "contexts have the format specified in coordinator.h";
     Clock clock;
 
     for (uint32_t i = 0; i < 3; i++) {
-        const uint32_t node = static_cast<uint32_t>(t.Choose(3));
+        const uint32_t node = DrawNode(t, setup);
         const std::string context = ContextBytes("x", clock);
         const int op = world.PutWith(node, "x", ValueName(i), context);
 
@@ -500,8 +519,9 @@ GRADED_WORLD(Context, MatchesWireFormat, 3, 0,
         ExpectReplyCode(&world, op, DYN_OK, rule,
                         "The put used this context, built by the test: " +
                             ShowContext("x", context));
-        clock[node + 1].counter++;
-        const int get = GetValues(&world, 0, "x", {ValueName(i)}, 20, rule);
+        clock[IdOf(node)].counter++;
+        const int get =
+            GetValues(&world, Node(1), "x", {ValueName(i)}, kGetMs, rule);
         const std::string seen = world.ContextOf(get);
         // The coordinator chooses the timestamps, so copy them from the
         // returned context.
@@ -526,7 +546,7 @@ GRADED_WORLD(Forward, RoutesPutsToALiveReplica, 4, 0,
              "A node that is not a replica of the key forwards a put to any "
              "live replica, which then coordinates the put.")
 {
-    Setup setup = StoreOf("vclock", 5, 3, 2, 2);
+    Setup setup = StoreOf("vclock", /*nodes=*/5, /*n=*/3, /*r=*/2, /*w=*/2);
     World world(t, setup);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t other = OthersThan(setup, replicas)[t.Choose(2)],
@@ -534,12 +554,12 @@ GRADED_WORLD(Forward, RoutesPutsToALiveReplica, 4, 0,
     const std::string rule = "requests through any node succeed as long as "
                              "max(R, W) replicas are reachable";
 
-    PutValue(&world, other, "x", "a", -1, 60, rule);
+    PutValue(&world, other, "x", "a", kWithoutContext, kRelaxedMs, rule);
     world.Crash(down);
     PutValue(&world, other, "x", "b",
-             GetLatestValues(t, &world, other, "x", {"a"}, 60, rule),
+             GetLatestValues(t, &world, other, "x", {"a"}, kRelaxedMs, rule),
              2 * setup.retry_ms + 20, rule);
-    GetLatestValues(t, &world, other, "x", {"b"}, 60, rule);
+    GetLatestValues(t, &world, other, "x", {"b"}, kRelaxedMs, rule);
     world.Restart(down);
     world.Close();
 }

@@ -33,6 +33,8 @@ double SecondsSince(Clock::time_point begun)
 
 // ---- Exhaustive schedule enumeration ----
 
+enum class Expected { LostPut, NoLoss };
+
 struct Bounds {
     const char *program, *fault;
     uint32_t crashes, cuts;
@@ -40,11 +42,11 @@ struct Bounds {
 };
 
 // Runs schedules until one of them violates a rule, and prints the result.
-// `expected` says whether a violation should be found. Returns true if the
-// outcome matches that expectation.
-bool Explore(const Bounds &bounds, bool expected)
+// Returns true if the outcome is as expected.
+bool Explore(const Bounds &bounds, Expected expected)
 {
-    Setup setup = StoreOf(bounds.program, 3, 3, 2, 2);
+    Setup setup =
+        StoreOf(bounds.program, /*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
     Cases cases = Cases::Schedules(bounds.turns, UINT64_MAX);
     const auto begun = Clock::now();
     uint64_t schedules = 0, repeated = 0, events = 0;
@@ -81,7 +83,7 @@ bool Explore(const Bounds &bounds, bool expected)
     if (!broken.empty())
         std::printf("    %s\n", broken.c_str());
     std::fflush(stdout);
-    return broken.empty() != expected;
+    return broken.empty() == (expected == Expected::NoLoss);
 }
 
 // ---- Random workloads and faults ----
@@ -91,7 +93,7 @@ constexpr int kClients = 4, kOperations = 50; // operations per client
 
 void RunSwarm(Trial &t)
 {
-    Setup setup = StoreOf("dvv", kNodes, 3, 2, 2);
+    Setup setup = StoreOf("dvv", kNodes, /*n=*/3, /*r=*/2, /*w=*/2);
     uint64_t number = 0;
 
     setup.faults = DrawFaults(t, Everything());
@@ -104,7 +106,7 @@ void RunSwarm(Trial &t)
 
             next.is_put = t.Choose(2) == 1;
             next.key = "x" + std::to_string(t.Choose(3));
-            next.node = static_cast<uint32_t>(t.Choose(kNodes));
+            next.node = DrawNode(t, setup);
             next.after_ms = static_cast<uint32_t>(t.Choose(30));
             next.with_context = true;
             if (next.is_put)
@@ -129,10 +131,18 @@ int main(int argc, char **argv)
         "Two clients each get and put twice through the same one of 3 nodes; "
         "N=3, R=2, W=2. A turn is any scheduling choice other than "
         "delivering the oldest message.\n");
-    good = Explore({"vclock", "no faults", 0, 0, 3}, true) && good;
-    good = Explore({"dvv", "no faults", 0, 0, 2}, false) && good;
-    good = Explore({"dvv", "one node crashes", 1, 0, 2}, false) && good;
-    good = Explore({"dvv", "one node is isolated", 0, 1, 2}, false) && good;
+    good &=
+        Explore({"vclock", "no faults", /*crashes=*/0, /*cuts=*/0, /*turns=*/3},
+                Expected::LostPut);
+    good &=
+        Explore({"dvv", "no faults", /*crashes=*/0, /*cuts=*/0, /*turns=*/2},
+                Expected::NoLoss);
+    good &= Explore(
+        {"dvv", "one node crashes", /*crashes=*/1, /*cuts=*/0, /*turns=*/2},
+        Expected::NoLoss);
+    good &= Explore(
+        {"dvv", "one node is isolated", /*crashes=*/0, /*cuts=*/1, /*turns=*/2},
+        Expected::NoLoss);
     good = RunSeeds("dvv, " + std::to_string(kNodes) + " nodes, " +
                         std::to_string(kClients) + " clients, " +
                         std::to_string(kClients * kOperations) + " operations",

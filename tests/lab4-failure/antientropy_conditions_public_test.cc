@@ -16,7 +16,7 @@ constexpr uint32_t kStepsPerRound = 20;
 
 Setup TimedStoreOf(uint32_t nodes, uint32_t n, uint32_t round_ms)
 {
-    Setup setup = SyncedStoreOf(nodes, n, 1, 1);
+    Setup setup = SyncedStoreOf(nodes, n, /*r=*/1, /*w=*/1);
 
     setup.sync_ms = round_ms;
     setup.retry_ms = round_ms / 4;
@@ -101,7 +101,7 @@ void ExpectBusyRangesConverge(SyncCluster *cluster, const std::string &where)
 // link, although the nodes at both of its ends have another peer.
 void ExpectChainsConverge(Trial &t)
 {
-    const Setup setup = TimedStoreOf(4, 4, 20);
+    const Setup setup = TimedStoreOf(/*nodes=*/4, /*n=*/4, /*round_ms=*/20);
     SyncCluster cluster(t, setup);
     Owners chain = {1, 2, 3, 4};
     uint64_t counter = 0;
@@ -142,10 +142,10 @@ GRADED_WORLD(AntiEntropy, ConvergesInAnyCluster, 1, 0,
 {
     const struct {
         uint32_t nodes, n, tokens;
-        bool one_way_failures;
-    } shapes[] = {{1, 1, 1, false},  {2, 1, 8, false}, {4, 2, 8, false},
-                  {3, 3, 1, true},   {4, 4, 8, false}, {5, 5, 1, false},
-                  {10, 3, 32, false}};
+        bool one_way_failures = false;
+    } shapes[] = {
+        {1, 1, 1}, {2, 1, 8}, {4, 2, 8},  {3, 3, 1, /*one_way_failures=*/true},
+        {4, 4, 8}, {5, 5, 1}, {10, 3, 32}};
     const uint32_t rounds_ms[] = {100, 20, 60000};
     uint64_t timing = t.Choose(3);
 
@@ -183,8 +183,8 @@ class QuietPair
   public:
     // The node `ahead` receives the writes.
     QuietPair(Trial &t, node_id ahead, uint32_t round_ms)
-        : t_(t), cluster_(t, TimedStoreOf(2, 2, round_ms)), ahead_(ahead),
-          behind_(3 - ahead), round_ms_(round_ms)
+        : t_(t), cluster_(t, TimedStoreOf(/*nodes=*/2, /*n=*/2, round_ms)),
+          ahead_(ahead), behind_(3 - ahead), round_ms_(round_ms)
     {
         cluster_.step_ms = round_ms / kStepsPerRound;
         cluster_.Load(t.Between(20, 40));
@@ -361,7 +361,7 @@ GRADED_WORLD(
 void ExpectFormerOwnersIgnored(Trial &t)
 {
     const auto n = static_cast<uint32_t>(t.Between(2, 3));
-    const Setup setup = SyncedStoreOf(n + 1, n, 1, 1);
+    const Setup setup = SyncedStoreOf(/*nodes=*/n + 1, n, /*r=*/1, /*w=*/1);
     SyncCluster cluster(t, setup);
     const auto keys = KeyPerRange(cluster, "key");
 
@@ -380,7 +380,7 @@ void ExpectFormerOwnersIgnored(Trial &t)
 bool CanChangeMembers(const Setup &setup)
 {
     try {
-        return CodeOfOpen(NodeOf(setup, 1)) == DYN_OK;
+        return CodeOfOpen(NodeOf(setup, /*self=*/1)) == DYN_OK;
     } catch (const Violation &violation) {
         if (!violation.unimplemented)
             throw;
@@ -395,30 +395,30 @@ GRADED_WORLD(AntiEntropy, FollowsChangesOfOwnership, 1, 0,
              "and on no other node. This test also uses handoff.c and "
              "gossip.c, if they are implemented.")
 {
-    const Setup setup = GossipStoreOf(5, 4);
+    const Setup setup = GossipStoreOf(/*nodes=*/5, /*first=*/4);
     std::vector<std::string> keys;
 
     ExpectFormerOwnersIgnored(t);
     if (!CanChangeMembers(setup))
         return;
     World world(t, setup);
-    const auto leaver = static_cast<uint32_t>(t.Between(1, 3));
+    const uint32_t leaver = DrawNode(t, 2, 4);
     const auto write = [&] {
         for (int i = 0; i < 5; i++) {
             keys.push_back(KeyNumber(keys.size()));
-            PutValue(&world, 0, keys.back(), ValueName(keys.size()), -1,
-                     setup.give_up_ms,
+            PutValue(&world, Node(1), keys.back(), ValueName(keys.size()),
+                     kWithoutContext, setup.give_up_ms,
                      "a put succeeds if W owners are reachable");
         }
     };
 
     write();
-    AdminJoin(&world, static_cast<uint32_t>(t.Choose(5)), 5);
+    AdminJoin(&world, DrawNode(t, setup), /*who=*/5);
     ExpectSettled(&world, setup, keys);
     // The node leaves while other nodes hold hints for it.
     world.Crash(leaver);
     write();
-    AdminLeave(&world, 0, leaver + 1);
+    AdminLeave(&world, Node(1), IdOf(leaver));
     world.Quiet(5 * setup.gossip_ms);
     world.Restart(leaver);
     ExpectSettled(&world, setup, keys);

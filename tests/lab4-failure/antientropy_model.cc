@@ -47,7 +47,8 @@ std::string MergedSets(Trial &t, const std::string &a, const std::string &b)
 SyncCluster::SyncCluster(Trial &t, const Setup &setup,
                          std::vector<node_id> members)
     : t_(t), setup_(setup),
-      members_(members.empty() ? NodeOf(setup, 1).members : std::move(members)),
+      members_(members.empty() ? NodeOf(setup, /*self=*/1).members
+                               : std::move(members)),
       placement_(setup.ring, members_)
 {
     for (const node_id id : members_)
@@ -56,7 +57,7 @@ SyncCluster::SyncCluster(Trial &t, const Setup &setup,
 
 void SyncCluster::Start(node_id node)
 {
-    NodeSetup config = NodeOf(setup_, 1);
+    NodeSetup config = NodeOf(setup_, /*self=*/1);
 
     config.members = members_;
     config.self = node;
@@ -80,7 +81,8 @@ Owners SyncCluster::OwnersOf(const std::string &key) const
 std::string SyncCluster::Held(node_id node, const std::string &key)
 {
     for (const auto &[to, reply] :
-         Node(node).Tell(kTestSender, MessageOf(MESSAGE_ASK_VERSIONS, 1, key)))
+         Node(node).Tell(kTestSender,
+                         MessageOf(MESSAGE_ASK_VERSIONS, /*operation=*/1, key)))
         if (to == kTestSender)
             return reply.versions;
     return "";
@@ -120,7 +122,7 @@ void SyncCluster::WriteUnchecked(node_id node, const Sets &sets)
     std::vector<OwnedMessage> merges;
 
     for (const auto &[key, set] : sets)
-        merges.push_back(MessageOf(MESSAGE_MERGE, 1, key, set));
+        merges.push_back(MessageOf(MESSAGE_MERGE, /*operation=*/1, key, set));
     (void)Node(node).DeliverMany(
         kTestSender, merges,
         "the test sends this node a \"merge\" for " +

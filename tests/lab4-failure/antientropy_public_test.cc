@@ -16,7 +16,8 @@ GRADED_WORLD(AntiEntropy, RepairsInBothDirections, 1, 0,
              "version.")
 {
     for (const node_id ahead : {1, 2}) {
-        SyncCluster cluster(t, SyncedStoreOf(2, 2, 1, 1));
+        SyncCluster cluster(
+            t, SyncedStoreOf(/*nodes=*/2, /*n=*/2, /*r=*/1, /*w=*/1));
         const node_id behind = 3 - ahead;
 
         cluster.Write(ahead, {{"a", SetOf({{7, 1, "old"}})}});
@@ -38,7 +39,8 @@ GRADED_WORLD(AntiEntropy, RepairsInBothDirections, 1, 0,
         cluster.ExpectConvergence("if one replica lacks 300 keys");
         cluster.Close();
     }
-    SyncCluster cluster(t, SyncedStoreOf(2, 2, 1, 1));
+    SyncCluster cluster(t,
+                        SyncedStoreOf(/*nodes=*/2, /*n=*/2, /*r=*/1, /*w=*/1));
 
     cluster.Diverge(2 * MERKLE_LEAF_MAX);
     cluster.ExpectConvergence("if each has 16 keys that the other lacks");
@@ -50,7 +52,8 @@ GRADED_WORLD(AntiEntropy, CoversAllWritePaths, 1, 0,
              "Anti-entropy covers every set that a node holds, however the set "
              "was stored, and even after a crash.")
 {
-    SyncCluster cluster(t, SyncedStoreOf(3, 3, 2, 1));
+    SyncCluster cluster(t,
+                        SyncedStoreOf(/*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/1));
 
     cluster.Write(1, {{"merged", SetNumber(1)}});
     for (const node_id node : {1, 2, 3})
@@ -80,7 +83,8 @@ GRADED_WORLD(AntiEntropy, CoversAllRangesAndPeers, 1, 0,
     for (const uint32_t n : {2, 3}) {
         // Zero is a valid ID, and IDs differ in more than their lowest byte.
         const std::vector<node_id> members = {0, 2, 256, 511, 1000};
-        SyncCluster cluster(t, SyncedStoreOf(5, n, 1, 1), members);
+        SyncCluster cluster(t, SyncedStoreOf(/*nodes=*/5, n, /*r=*/1, /*w=*/1),
+                            members);
         std::map<Owners, std::string> key_of_range;
 
         for (uint64_t i = 0; i < 400; i++)
@@ -104,7 +108,8 @@ GRADED_WORLD(AntiEntropy, MeetsByteBudgetWhenIdle, 1, 0,
              "Replicas that have converged stay within the byte budget per "
              "round.")
 {
-    SyncCluster cluster(t, SyncedStoreOf(2, 2, 1, 1));
+    SyncCluster cluster(t,
+                        SyncedStoreOf(/*nodes=*/2, /*n=*/2, /*r=*/1, /*w=*/1));
 
     cluster.Load(1000);
     cluster.Diverge(100);
@@ -121,7 +126,8 @@ GRADED_WORLD(AntiEntropy, MeetsByteBudgetDuringRepair, 1, 0,
              "Repairing a few keys in a large store stays within the byte "
              "budget.")
 {
-    SyncCluster cluster(t, SyncedStoreOf(2, 2, 1, 1));
+    SyncCluster cluster(t,
+                        SyncedStoreOf(/*nodes=*/2, /*n=*/2, /*r=*/1, /*w=*/1));
 
     cluster.Load(10000);
     cluster.Diverge(1);
@@ -137,7 +143,7 @@ GRADED_WORLD(AntiEntropy, RecoversFromMessageLoss, 1, 0,
              "Replicas converge after messages are lost at any step of a "
              "comparison.")
 {
-    Setup setup = SyncedStoreOf(2, 2, 1, 1);
+    Setup setup = SyncedStoreOf(/*nodes=*/2, /*n=*/2, /*r=*/1, /*w=*/1);
 
     // Only the longer outages make the nodes suspect each other.
     setup.retry_ms = 2 * setup.sync_ms;
@@ -169,7 +175,7 @@ GRADED_WORLD(AntiEntropy, ToleratesADeadPeer, 1, 0,
              "An owner that stays down does not keep the other owners from "
              "converging.")
 {
-    const Setup setup = SyncedStoreOf(3, 3, 1, 1);
+    const Setup setup = SyncedStoreOf(/*nodes=*/3, /*n=*/3, /*r=*/1, /*w=*/1);
 
     for (const node_id down : {1, 2, 3}) {
         SyncCluster cluster(t, setup);
@@ -218,7 +224,7 @@ std::map<size_t, std::string> KeysOfFirstSubtrees(const std::string &prefix,
 void ExpectNoStarvation(Trial &t, Sets hot, const Sets &cold, uint32_t round_ms,
                         const std::string &shape)
 {
-    Setup setup = SyncedStoreOf(2, 2, 1, 1);
+    Setup setup = SyncedStoreOf(/*nodes=*/2, /*n=*/2, /*r=*/1, /*w=*/1);
     uint64_t counter = 0;
 
     setup.sync_ms = round_ms;
@@ -281,9 +287,9 @@ GRADED_WORLD(AntiEntropy, ToleratesAnUnreliableNetwork, 4, 0,
              "Replicas converge after writes, restarts, and lost, late or "
              "duplicated messages in the middle of their comparisons.")
 {
-    const Setup setup =
-        SyncedStoreOf(static_cast<uint32_t>(t.Between(3, 4)),
-                      static_cast<uint32_t>(t.Between(2, 3)), 1, 1);
+    const Setup setup = SyncedStoreOf(
+        /*nodes=*/static_cast<uint32_t>(t.Between(3, 4)),
+        /*n=*/static_cast<uint32_t>(t.Between(2, 3)), /*r=*/1, /*w=*/1);
     SyncCluster cluster(t, setup);
 
     cluster.Load(60 * t.Choose(2));
@@ -312,9 +318,9 @@ GRADED_WORLD(Replicas, ConvergeWithoutReadRepair, 1, 0,
              "receives all of them soon after it recovers, without hints and "
              "without any get.")
 {
-    Setup setup = SyncedStoreOf(5, 3, 1, 1);
+    Setup setup = SyncedStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/1, /*w=*/1);
     World world(t, setup);
-    const uint32_t absent = static_cast<uint32_t>(t.Choose(5));
+    const uint32_t absent = DrawNode(t, setup);
     const bool dies = t.Choose(2) == 0;
     std::vector<std::string> keys;
 
@@ -325,8 +331,8 @@ GRADED_WORLD(Replicas, ConvergeWithoutReadRepair, 1, 0,
             world.Crash(absent);
         else if (i == 5)
             CutFromAll(&world, absent);
-        PutValue(&world, (absent + 1) % 5, keys[i], ValueName(i), -1,
-                 setup.give_up_ms + 10,
+        PutValue(&world, NodeAfter(setup, absent), keys[i], ValueName(i),
+                 kWithoutContext, setup.give_up_ms + 10,
                  "a put succeeds if W owners are reachable");
     }
     JoinAll(&world);
@@ -343,14 +349,16 @@ GRADED_WORLD(
     "same versions (eventual consistency), and no acknowledged put is lost.")
 {
     Setup setup =
-        SyncedStoreOf(static_cast<uint32_t>(t.Between(3, 6)), 3, 1, 1);
+        SyncedStoreOf(/*nodes=*/static_cast<uint32_t>(t.Between(3, 6)), /*n=*/3,
+                      /*r=*/1, /*w=*/1);
 
     VaryQuorums(t, &setup);
     setup.faults = DrawFaults(t, Everything());
     // Drop at least one message in four, so that some replica always misses a
     // write.
     setup.faults.loss = std::max(setup.faults.loss, 250u);
-    ExpectNothingIsLostInTheEnd(t, setup, {3, 4, 3, 60, false});
+    ExpectNothingIsLostInTheEnd(
+        t, setup, Shoppers(/*clients=*/3, /*rounds=*/4, /*keys=*/3));
 }
 
 } // namespace

@@ -33,7 +33,7 @@ constexpr int kSuspectRetries = 2 * DETECTOR_PATIENCE_MOST + 1,
 
 NodeSetup CoordinatorSetup(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w)
 {
-    NodeSetup setup = NodeOf(SloppyStoreOf(nodes, n, r, w), 1);
+    NodeSetup setup = NodeOf(SloppyStoreOf(nodes, n, r, w), /*self=*/1);
 
     setup.give_up_ms = kGiveUpRetries * setup.retry_ms;
     setup.handoff_ms = 1000 * 1000; // keep all hints
@@ -186,7 +186,8 @@ class WatchedOperation
     std::string Held()
     {
         return node_
-            .Ask(kOutsider, MessageOf(MESSAGE_ASK_VERSIONS, 1, key_),
+            .Ask(kOutsider,
+                 MessageOf(MESSAGE_ASK_VERSIONS, /*operation=*/1, key_),
                  "the node replies to \"versions?\"")
             .versions;
     }
@@ -207,7 +208,7 @@ class WatchedOperation
         for (uint64_t count = t_.Choose(3); count > 0; count--) {
             const SetModel set = SetModel::Draw(t_, self_);
             OwnedMessage message =
-                MessageOf(MESSAGE_MERGE, 1, key_, set.Bytes());
+                MessageOf(MESSAGE_MERGE, /*operation=*/1, key_, set.Bytes());
 
             if (const node_id owner = owners_[t_.Choose(setup_.n)];
                 owner != self_) {

@@ -14,19 +14,20 @@ GRADED_TEST(Detector, SuspectsANodeAfterATimeout,
             "A node is suspected once a request to it has timed out, and stays "
             "suspected until a message arrives from it.")
 {
-    CheckedDetector detector(t, {100, 50, 400});
+    CheckedDetector detector(
+        t, {/*patience_ms=*/100, /*probe_ms=*/50, /*probe_most_ms=*/400});
 
-    detector.Check({1}, 0);
-    detector.Asked(1, 1000);
+    detector.Check({1}, /*now_ms=*/0);
+    detector.Asked(/*node=*/1, /*now_ms=*/1000);
     for (const uint64_t now : {1000, 1099, 1100, 5000})
         detector.Check({1}, now);
-    detector.Heard(1, 5001);
-    detector.Check({1}, 5001);
-    detector.Check({1}, 9000);
-    detector.Asked(1, 9000);
-    detector.Check({1}, 9099);
-    detector.Heard(1, 9099);
-    detector.Check({1}, 9200);
+    detector.Heard(/*node=*/1, /*now_ms=*/5001);
+    detector.Check({1}, /*now_ms=*/5001);
+    detector.Check({1}, /*now_ms=*/9000);
+    detector.Asked(/*node=*/1, /*now_ms=*/9000);
+    detector.Check({1}, /*now_ms=*/9099);
+    detector.Heard(/*node=*/1, /*now_ms=*/9099);
+    detector.Check({1}, /*now_ms=*/9200);
 }
 
 // A busy coordinator sends requests to a dead node constantly. If each request
@@ -35,10 +36,11 @@ GRADED_TEST(Detector, TimesOutFromTheOldestRequest,
             "The timeout is measured from the oldest outstanding request to "
             "a node. Later requests do not restart it.")
 {
-    CheckedDetector detector(t, {100, 50, 400});
+    CheckedDetector detector(
+        t, {/*patience_ms=*/100, /*probe_ms=*/50, /*probe_most_ms=*/400});
 
     for (uint64_t now = 0; now <= 450; now += 90) {
-        detector.Asked(1, now);
+        detector.Asked(/*node=*/1, now);
         detector.Check({1}, now);
     }
 }
@@ -47,20 +49,21 @@ GRADED_TEST(Detector, TracksNodesIndependently,
             "A message from one node does not affect whether any other node "
             "is suspected.")
 {
-    CheckedDetector detector(t, {100, 50, 400});
+    CheckedDetector detector(
+        t, {/*patience_ms=*/100, /*probe_ms=*/50, /*probe_most_ms=*/400});
     const std::vector<node_id> all = {1, 2, 3, 4, 7};
 
-    detector.Asked(4, 0);
-    detector.Asked(2, 10);
-    detector.Asked(1, 20);
-    detector.Heard(2, 30);
-    detector.Heard(7, 40);
-    detector.Check(all, 99);
-    detector.Check(all, 420);
-    detector.Heard(4, 430);
-    detector.Asked(2, 440);
-    detector.Check(all, 441);
-    detector.Check(all, 840);
+    detector.Asked(/*node=*/4, /*now_ms=*/0);
+    detector.Asked(/*node=*/2, /*now_ms=*/10);
+    detector.Asked(/*node=*/1, /*now_ms=*/20);
+    detector.Heard(/*node=*/2, /*now_ms=*/30);
+    detector.Heard(/*node=*/7, /*now_ms=*/40);
+    detector.Check(all, /*now_ms=*/99);
+    detector.Check(all, /*now_ms=*/420);
+    detector.Heard(/*node=*/4, /*now_ms=*/430);
+    detector.Asked(/*node=*/2, /*now_ms=*/440);
+    detector.Check(all, /*now_ms=*/441);
+    detector.Check(all, /*now_ms=*/840);
 }
 
 // ---- Probes ----
@@ -71,60 +74,64 @@ GRADED_TEST(DetectorProbes, BackOff,
             "Probes become less frequent during a long outage, but are never "
             "more than probe_most_ms apart.")
 {
-    CheckedDetector detector(t, {100, 50, 60000});
+    CheckedDetector detector(
+        t, {/*patience_ms=*/100, /*probe_ms=*/50, /*probe_most_ms=*/60000});
     uint64_t now = 1000;
 
     // Further requests do not restart the backoff.
     for (int probes = 0; probes < 60; probes++) {
-        detector.Asked(1, now);
-        now = detector.Probe(1, now);
+        detector.Asked(/*node=*/1, now);
+        now = detector.Probe(/*times=*/1, now);
     }
     // A node that was paused for a day does not catch up on missed probes.
-    (void)detector.Probe(20, now + 24 * 3600 * 1000);
+    (void)detector.Probe(/*times=*/20, now + 24 * 3600 * 1000);
 }
 
 GRADED_TEST(DetectorProbes, RespectOutputCapacity,
             "detector_due lists no more nodes than the given capacity. Nodes "
             "that do not fit remain due.")
 {
-    CheckedDetector detector(t, {100, 50, 400});
+    CheckedDetector detector(
+        t, {/*patience_ms=*/100, /*probe_ms=*/50, /*probe_most_ms=*/400});
 
     for (const node_id node : {5, 2, 9, 1, 7})
-        detector.Asked(node, 0);
-    detector.Due(800, 2);
-    detector.Due(1200, 1);
+        detector.Asked(node, /*now_ms=*/0);
+    detector.Due(/*now_ms=*/800, /*capacity=*/2);
+    detector.Due(/*now_ms=*/1200, /*capacity=*/1);
 }
 
 GRADED_TEST(DetectorProbes, ResetBackoffAfterRecovery,
             "A node that has replied is not probed. If it stops replying "
             "again, the backoff restarts.")
 {
-    CheckedDetector detector(t, {100, 50, 60000});
+    CheckedDetector detector(
+        t, {/*patience_ms=*/100, /*probe_ms=*/50, /*probe_most_ms=*/60000});
 
-    detector.Asked(1, 0);
-    const uint64_t now = detector.Probe(10, 0);
-    detector.Heard(1, now);
+    detector.Asked(/*node=*/1, /*now_ms=*/0);
+    const uint64_t now = detector.Probe(/*times=*/10, /*now_ms=*/0);
+    detector.Heard(/*node=*/1, now);
     detector.Check({1}, now);
     detector.Due(now + 60000);
-    detector.Asked(1, now + 60000);
-    (void)detector.Probe(3, now + 60000);
+    detector.Asked(/*node=*/1, now + 60000);
+    (void)detector.Probe(/*times=*/3, now + 60000);
 }
 
 GRADED_TEST(DetectorProbes, NextDeadlineCoversAllNodes,
             "detector_next returns a time that is early enough for the probes "
             "of all nodes.")
 {
-    CheckedDetector detector(t, {100, 50, 60000});
+    CheckedDetector detector(
+        t, {/*patience_ms=*/100, /*probe_ms=*/50, /*probe_most_ms=*/60000});
 
-    detector.Check({}, 0);
-    detector.Asked(2, 40);
-    const uint64_t now = detector.Probe(10, 40);
+    detector.Check({}, /*now_ms=*/0);
+    detector.Asked(/*node=*/2, /*now_ms=*/40);
+    const uint64_t now = detector.Probe(/*times=*/10, /*now_ms=*/40);
     for (const node_id node : {1, 3}) {
         detector.Asked(node, now);
         detector.Check({}, now);
         detector.Heard(node, now);
     }
-    detector.Heard(2, now);
+    detector.Heard(/*node=*/2, now);
     detector.Check({}, now);
 }
 
@@ -133,8 +140,10 @@ GRADED_PROPERTY(Detector, HandlesRandomCallSequences, 40,
                 "detector stays within the limits of detector.h.")
 {
     const uint32_t probe = static_cast<uint32_t>(t.Between(1, 40));
-    CheckedDetector detector(t, {static_cast<uint32_t>(t.Between(1, 60)), probe,
-                                 probe + static_cast<uint32_t>(t.Choose(200))});
+    CheckedDetector detector(
+        t, {/*patience_ms=*/static_cast<uint32_t>(t.Between(1, 60)),
+            /*probe_ms=*/probe,
+            /*probe_most_ms=*/probe + static_cast<uint32_t>(t.Choose(200))});
     // A real clock counts from 1970, and does not fit in 32 bits.
     uint64_t now = t.Choose(2) * 1700000000000;
     const std::vector<node_id> nodes = {1, 2, 0, 257, 70000};
@@ -174,8 +183,10 @@ GRADED_TEST(BadInput, DetectorRejectsInvalidArguments,
     for (const detector_config &config : bad)
         t.ExpectCode(DYN_EINVAL, StudentDetector::Refused(t, config),
                      "detector_open");
-    CheckedDetector detector(t, {1, 1, 1}), wide(t, {max_ms, max_ms, max_ms});
-    detector.Asked(1, 0);
+    CheckedDetector detector(
+        t, {/*patience_ms=*/1, /*probe_ms=*/1, /*probe_most_ms=*/1}),
+        wide(t, {max_ms, max_ms, max_ms});
+    detector.Asked(/*node=*/1, /*now_ms=*/0);
     t.ExpectCode(DYN_EINVAL, detector.student.Due(10, 0, &nodes),
                  "detector_due with a capacity of 0");
     detector.Due(10);

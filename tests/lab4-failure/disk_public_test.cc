@@ -21,16 +21,16 @@ GRADED_WORLD(
     "A node that restarts with an empty disk soon recovers all keys that it "
     "owns.")
 {
-    Setup setup = RepairedStoreOf(5, 3, 2, 2);
+    Setup setup = RepairedStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/2, /*w=*/2);
     World world(t, setup);
-    const uint32_t wiped = static_cast<uint32_t>(t.Choose(5));
+    const uint32_t wiped = DrawNode(t, setup);
     std::vector<std::string> keys;
 
     for (int i = 0; i < 20; i++) {
         keys.push_back("key" + std::to_string(i));
-        PutValue(&world, static_cast<uint32_t>(t.Choose(5)), keys.back(),
-                 ValueName(static_cast<uint64_t>(i)), -1, setup.give_up_ms,
-                 "a put succeeds in a healthy cluster");
+        PutValue(&world, DrawNode(t, setup), keys.back(),
+                 ValueName(static_cast<uint64_t>(i)), kWithoutContext,
+                 setup.give_up_ms, "a put succeeds in a healthy cluster");
     }
     ExpectReplicasAgree(&world, setup, keys);
     world.RestartEmpty(wiped);
@@ -42,7 +42,7 @@ GRADED_WORLD(NewDisk, UsesANewActorId, 2, 0,
              "After a node loses its disk, its new versions never reuse the "
              "dots of its earlier versions, so no put is lost.")
 {
-    Setup setup = RepairedStoreOf(5, 3, 1, 1);
+    Setup setup = RepairedStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/1, /*w=*/1);
     World world(t, setup);
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
     const uint32_t wiped = owners[t.Choose(3)];
@@ -52,7 +52,8 @@ GRADED_WORLD(NewDisk, UsesANewActorId, 2, 0,
 
     for (uint64_t i = 0; i < puts; i++) {
         values.push_back(ValueName(i));
-        PutValue(&world, wiped, "x", values.back(), -1, setup.give_up_ms, rule);
+        PutValue(&world, wiped, "x", values.back(), kWithoutContext,
+                 setup.give_up_ms, rule);
     }
     ExpectReplicasAgree(&world, setup, {"x"});
     world.RestartEmpty(wiped);
@@ -60,7 +61,8 @@ GRADED_WORLD(NewDisk, UsesANewActorId, 2, 0,
     CutFromAll(&world, wiped);
     for (uint64_t i = 0; i < puts; i++) {
         values.push_back(ValueName(puts + i));
-        PutValue(&world, wiped, "x", values.back(), -1, setup.give_up_ms, rule);
+        PutValue(&world, wiped, "x", values.back(), kWithoutContext,
+                 setup.give_up_ms, rule);
     }
     JoinAll(&world);
     // Replicas never converge if they have different values for the same dot.
@@ -68,11 +70,11 @@ GRADED_WORLD(NewDisk, UsesANewActorId, 2, 0,
     for (uint64_t ms = 0; ms < ConvergenceMs(setup);
          ms += RecoveryDetectionMs(setup)) {
         world.Quiet(RecoveryDetectionMs(setup));
-        if (ReplicasAgree(world, setup, OthersThan(setup, {}), {"x"}).verdict ==
+        if (ReplicasAgree(world, setup, AllNodes(setup), {"x"}).verdict ==
             Finding::Verdict::Holds)
             break;
     }
-    for (uint32_t node = 0; node < setup.nodes; node++)
+    for (const uint32_t node : AllNodes(setup))
         GetLatestValues(
             t, &world, node, "x", values, setup.give_up_ms,
             "a get returns every value that was put, because none was "
@@ -113,11 +115,11 @@ void ExpectDisksHaveSeparateNumbers(Trial &t, const Setup &setup, node_id self)
         config.disk = disk;
         SingleNode node(t, config);
         const uint64_t first =
-            ForwardedPut(t, &node, 0, &coordinator).operation;
+            ForwardedPut(t, &node, /*disk=*/0, &coordinator).operation;
 
         node.CrashAndRestart();
         const uint64_t second =
-            ForwardedPut(t, &node, 0, &coordinator).operation;
+            ForwardedPut(t, &node, /*disk=*/0, &coordinator).operation;
         t.Guards(Harm::Unsafe);
         t.Expect(first >= lowest && second > first,
                  "on disk " + std::to_string(disk) +
@@ -140,10 +142,10 @@ GRADED_WORLD(NewDisk, DoesNotReuseOperationNumbers, 1, 0,
              "After a node loses its disk, the puts that it forwards are not "
              "mistaken for duplicates of earlier puts.")
 {
-    Setup setup = RepairedStoreOf(5, 3, 2, 2);
+    Setup setup = RepairedStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/2, /*w=*/2);
     const uint32_t wiped =
         OthersThan(setup, ReplicasOf(setup, "x"))[t.Choose(2)];
-    ExpectDisksHaveSeparateNumbers(t, setup, wiped + 1);
+    ExpectDisksHaveSeparateNumbers(t, setup, IdOf(wiped));
     World world(t, setup);
     const std::string rule = "a put succeeds in a healthy cluster";
     std::vector<std::string> values;
@@ -151,8 +153,8 @@ GRADED_WORLD(NewDisk, DoesNotReuseOperationNumbers, 1, 0,
     for (uint64_t disk = 0; disk < 3; disk++) {
         for (uint64_t i = 0; i < 1 + t.Choose(3); i++) {
             values.push_back(ValueName(values.size()));
-            PutValue(&world, wiped, "x", values.back(), -1, setup.give_up_ms,
-                     rule);
+            PutValue(&world, wiped, "x", values.back(), kWithoutContext,
+                     setup.give_up_ms, rule);
         }
         GetLatestValues(
             t, &world, wiped, "x", values, setup.give_up_ms,
@@ -169,7 +171,7 @@ GRADED_WORLD(NewDisk, DoesNotReapplyForwardedPuts, 3, 0,
              "If a node loses its disk after applying a forwarded put, it "
              "does not apply a retry of that put.")
 {
-    Setup setup = RepairedStoreOf(5, 3, 2, 2);
+    Setup setup = RepairedStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/2, /*w=*/2);
     setup.sync_ms = 0; // disable anti-entropy
     setup.sloppy = static_cast<uint32_t>(t.Choose(2));
     World world(t, setup);
@@ -181,7 +183,7 @@ GRADED_WORLD(NewDisk, DoesNotReapplyForwardedPuts, 3, 0,
 
     for (const uint32_t owner : owners)
         before.push_back(world.Stored(owner));
-    const int put = world.Invoke(asked, true, "x", "a");
+    const int put = world.BeginPut(asked, "x", "a");
     // The first node to store anything is the put's coordinator. Wipe its disk
     // after another owner has stored the put, but before the client gets a
     // reply.
@@ -200,7 +202,7 @@ GRADED_WORLD(NewDisk, DoesNotReapplyForwardedPuts, 3, 0,
              std::to_string(holders) + " owners have stored data");
     world.RestartEmpty(*coordinator);
     world.Quiet(setup.give_up_ms + 10);
-    const int get = world.Invoke(asked, false, "x", "");
+    const int get = world.BeginGet(asked, "x");
     Await(&world, get, setup.give_up_ms);
     if (OperationOf(world, get).values.size() > 1)
         t.Guards(Harm::Unsafe);
@@ -217,7 +219,7 @@ GRADED_WORLD(NewDisk, DoesNotReapplyForwardedPuts, 3, 0,
         if (owner != *coordinator)
             CutFrom(&world, asked, {owner});
     PutValue(
-        &world, asked, "x", "b", -1, setup.give_up_ms,
+        &world, asked, "x", "b", kWithoutContext, setup.give_up_ms,
         "a put succeeds if one owner is reachable and that owner can reach "
         "the other owners");
     world.Close();
@@ -228,17 +230,16 @@ GRADED_WORLD(NewDisk, DoesNotReapplyForwardedPuts, 3, 0,
 // are suspected first, so that the put is sent in a "stand in".
 void ExpectDiskIsEchoed(Trial &t, bool to_fallback)
 {
-    const Setup setup = SloppyStoreOf(3, 1, 1, 1);
-    const std::vector<uint32_t> list =
-        ReplicasOf(SloppyStoreOf(3, 3, 1, 1), "x");
-    SingleNode node(t, NodeOf(setup, list[2] + 1));
+    const Setup setup = SloppyStoreOf(/*nodes=*/3, /*n=*/1, /*r=*/1, /*w=*/1);
+    const std::vector<node_id> list = FullPreferenceList(setup, "x");
+    SingleNode node(t, NodeOf(setup, list[2]));
     node_id coordinator = 0;
 
     if (to_fallback) {
         (void)node.Get("x");
         (void)node.Wait(2 * setup.retry_ms);
     }
-    const OwnedMessage put = ForwardedPut(t, &node, 2, &coordinator);
+    const OwnedMessage put = ForwardedPut(t, &node, /*disk=*/2, &coordinator);
     t.Expect(put.disk == 2,
              DescribeMessage(put) + " echoes disk number 2 from \"versions\"",
              "disk number " + std::to_string(put.disk));
@@ -264,12 +265,12 @@ GRADED_WORLD(NewDisk, ChecksDiskNumberOfForwardedPuts, 1, 0,
              "does not apply a forwarded put that carries a different disk "
              "number.")
 {
-    ExpectDiskIsEchoed(t, false);
-    ExpectDiskIsEchoed(t, true);
-    Setup setup = RepairedStoreOf(5, 3, 1, 1);
+    ExpectDiskIsEchoed(t, /*to_fallback=*/false);
+    ExpectDiskIsEchoed(t, /*to_fallback=*/true);
+    Setup setup = RepairedStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/1, /*w=*/1);
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
-    const node_id asker = OthersThan(setup, owners)[0] + 1;
-    NodeSetup node = NodeOf(setup, owners[0] + 1);
+    const node_id asker = IdOf(OthersThan(setup, owners)[0]);
+    NodeSetup node = NodeOf(setup, IdOf(owners[0]));
     node.disk = 3;
     SingleNode lone(t, node);
     OwnedMessage message;
@@ -303,10 +304,10 @@ GRADED_WORLD(NewDisk, ChecksDiskNumberOfForwardedPuts, 1, 0,
     for (const message_kind kind : {MESSAGE_FORWARD, MESSAGE_STAND_IN}) {
         message.kind = kind;
         message.value = "a";
-        message.owner = kind == MESSAGE_STAND_IN ? owners[1] + 1 : 0;
-        expect_refused(8, 0);
-        expect_refused(9, 2);
-        expect_refused(10, 4);
+        message.owner = kind == MESSAGE_STAND_IN ? IdOf(owners[1]) : 0;
+        expect_refused(/*operation=*/8, /*disk=*/0);
+        expect_refused(/*operation=*/9, /*disk=*/2);
+        expect_refused(/*operation=*/10, /*disk=*/4);
     }
     message.kind = MESSAGE_ASK_VERSIONS;
     message.operation = 10;

@@ -23,7 +23,7 @@ uint64_t CountInformed(const World &world, uint32_t nodes,
 {
     uint64_t informed = 0;
 
-    for (uint32_t node = 0; node < nodes; node++) {
+    for (const uint32_t node : NodeRange(1, nodes)) {
         const Entries &stored = world.Stored(node);
         const auto at = stored.find(ViewStoreKey());
 
@@ -36,7 +36,7 @@ uint64_t CountInformed(const World &world, uint32_t nodes,
 
 GossipRun MeasureGossip(uint32_t nodes, uint64_t seed)
 {
-    Setup setup = GossipStoreOf(nodes, nodes - 1);
+    Setup setup = GossipStoreOf(nodes, /*first=*/nodes - 1);
     Trial trial(nullptr, Choices(seed));
     GossipRun gossip;
 
@@ -56,7 +56,7 @@ GossipRun MeasureGossip(uint32_t nodes, uint64_t seed)
             gossip.bytes += bytes.size();
     };
     World world(trial, setup);
-    const auto receiver = static_cast<uint32_t>(trial.Choose(nodes - 1));
+    const uint32_t receiver = DrawNode(trial, 1, setup.first);
 
     world.Quiet(kGossipMs + 50); // just after a round
     if (world.AdminJoin(receiver, nodes) != DYN_OK)

@@ -33,8 +33,7 @@ std::vector<Repair> RepairOfTrees(uint64_t keys);
 // One period of failure. Outside these periods, the cluster is healthy.
 struct OutagePeriod {
     uint64_t from_ms = 0, until_ms = 0;
-    // The indexes of the crashed nodes. If empty, the cluster is partitioned
-    // into two halves.
+    // The crashed nodes. If empty, the cluster is partitioned into two halves.
     std::vector<uint32_t> down;
 };
 const std::vector<OutagePeriod> &OutagePeriods();

@@ -31,9 +31,9 @@ void Begin(World *world, const OutagePeriod &period)
 {
     for (const uint32_t node : period.down)
         world->Crash(node);
-    for (uint32_t node = 0; period.down.empty() && node < kCluster / 2; node++)
-        CutFrom(world, node,
-                {kCluster / 2, kCluster / 2 + 1, kCluster / 2 + 2});
+    if (period.down.empty())
+        for (const uint32_t node : NodeRange(1, kCluster / 2))
+            CutFrom(world, node, NodeRange(kCluster / 2 + 1, kCluster));
 }
 
 void End(World *world, const OutagePeriod &period)
@@ -78,10 +78,9 @@ const std::vector<OutagePeriod> &OutagePeriods()
     static const std::vector<OutagePeriod> all = [] {
         std::vector<OutagePeriod> periods;
 
-        for (uint32_t node = 0; node < kCluster; node++)
-            periods.push_back(
-                {3000 + node * 3000ull, 5000 + node * 3000ull, {node}});
-        periods.push_back({24000, 29000, {0, 1}});
+        for (node_id id = 1; id <= kCluster; id++)
+            periods.push_back({id * 3000ull, id * 3000ull + 2000, {Node(id)}});
+        periods.push_back({24000, 29000, {Node(1), Node(2)}});
         periods.push_back({33000, 39000, {}});
         return periods;
     }();
@@ -91,7 +90,7 @@ const std::vector<OutagePeriod> &OutagePeriods()
 
 std::vector<SecondStats> Outage(bool sloppy, uint64_t seed)
 {
-    Setup setup = SloppyStoreOf(kCluster, 3, 2, 2);
+    Setup setup = SloppyStoreOf(kCluster, /*n=*/3, /*r=*/2, /*w=*/2);
     Trial trial(nullptr, Choices(seed));
     std::map<std::string, KeyHistory> keys;
     std::vector<SecondStats> seconds(kOutageMs / 1000);
@@ -108,7 +107,7 @@ std::vector<SecondStats> Outage(bool sloppy, uint64_t seed)
                 Begin(&world, period);
             else if (period.until_ms == ms)
                 End(&world, period);
-        for (uint32_t node = 0; node < kCluster; node++)
+        for (const uint32_t node : AllNodes(setup))
             if (std::none_of(OutagePeriods().begin(), OutagePeriods().end(),
                              [&](const OutagePeriod &period) {
                                  return IsActive(period, ms) &&
@@ -130,13 +129,13 @@ std::vector<SecondStats> Outage(bool sloppy, uint64_t seed)
                 history.last_get = op;
         }
         if (trial.Choose(2) == 0) {
-            (void)world.Invoke(node, false, key, "");
+            (void)world.BeginGet(node, key);
         } else {
             const std::string value = ValueName(ms / kStepMs);
             std::set<std::string> &superseded = history.superseded[value];
 
             if (history.last_get < 0) {
-                (void)world.Invoke(node, true, key, value);
+                (void)world.BeginPut(node, key, value);
             } else {
                 const std::vector<std::string> found =
                     OperationOf(world, history.last_get).values;

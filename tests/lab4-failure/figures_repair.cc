@@ -93,7 +93,8 @@ void RunRound(SingleNode *first, SingleNode *second, SingleNode *starter,
 
 bool HoldsEdition(SingleNode *node, const std::string &key, uint64_t edition)
 {
-    return node->Ask(kTestSender, MessageOf(MESSAGE_ASK_VERSIONS, 1, key),
+    return node->Ask(kTestSender,
+                     MessageOf(MESSAGE_ASK_VERSIONS, /*operation=*/1, key),
                      "the node replies to \"versions?\"")
                .versions == SetOfEdition(edition);
 }
@@ -102,9 +103,10 @@ bool HoldsEdition(SingleNode *node, const std::string &key, uint64_t edition)
 
 std::vector<Repair> RepairOfNodes(uint64_t keys)
 {
-    const Setup setup = SyncedStoreOf(2, 2, 1, 1);
+    const Setup setup = SyncedStoreOf(/*nodes=*/2, /*n=*/2, /*r=*/1, /*w=*/1);
     Trial trial(nullptr, Choices(1));
-    SingleNode first(trial, NodeOf(setup, 1)), second(trial, NodeOf(setup, 2));
+    SingleNode first(trial, NodeOf(setup, /*self=*/1)),
+        second(trial, NodeOf(setup, /*self=*/2));
     std::vector<Repair> repairs;
     uint64_t edition = 1;
 

@@ -21,7 +21,7 @@ namespace
 constexpr uint64_t kMissed = 200;
 constexpr uint32_t kSyncMs = 1000;
 constexpr uint64_t kDownMs = 500, kTimeoutMs = 120 * 1000;
-constexpr uint32_t kFailedNode = 0; // index of the node that fails
+constexpr uint32_t kFailedNode = Node(1);
 
 // Returns `count` keys that a node owns. This function avoids ReplicasOf, which
 // rebuilds the ring for every key.
@@ -31,10 +31,10 @@ std::vector<std::string> KeysOf(const Setup &setup, uint32_t owner,
     std::vector<std::pair<Digest, uint32_t>> tokens;
     std::vector<std::string> keys;
 
-    for (uint32_t node = 0; node < setup.nodes; node++)
+    for (const uint32_t node : AllNodes(setup))
         for (uint32_t i = 0; i < setup.ring.tokens; i++)
             tokens.emplace_back(Md5(BigEndian(setup.ring.seed, 8) +
-                                    BigEndian(node + 1, 4) + BigEndian(i, 4)),
+                                    BigEndian(IdOf(node), 4) + BigEndian(i, 4)),
                                 node);
     std::sort(tokens.begin(), tokens.end());
     for (uint64_t i = 0; keys.size() < count; i++) {
@@ -80,7 +80,7 @@ struct TrafficMonitor {
     void ReadStore(const World &world, const Setup &setup)
     {
         const std::vector<std::string> keys(missing.begin(), missing.end());
-        NodeSetup node = NodeOf(setup, kFailedNode + 1);
+        NodeSetup node = NodeOf(setup, IdOf(kFailedNode));
 
         node.disk = world.DiskOf(kFailedNode);
         const auto sets = StoredSetsOf(node, world.Stored(kFailedNode), keys);
@@ -130,11 +130,9 @@ void PutAll(World *world, const Setup &setup, Trial *trial,
     std::vector<int> puts;
 
     for (size_t i = 0; i < keys.size(); i++) {
-        const uint32_t node =
-            1 + static_cast<uint32_t>(trial->Choose(setup.nodes - 1));
+        const uint32_t node = DrawNode(*trial, 2, setup.nodes);
 
-        puts.push_back(
-            world->Invoke(node, true, keys[i], std::string(100, 'v')));
+        puts.push_back(world->BeginPut(node, keys[i], std::string(100, 'v')));
         world->Quiet(5);
     }
     world->Quiet(setup.give_up_ms);
@@ -151,7 +149,7 @@ void PutAll(World *world, const Setup &setup, Trial *trial,
 Scale ScaleOf(uint32_t nodes, uint64_t seed)
 {
     const std::clock_t started = std::clock();
-    Setup setup = RepairedStoreOf(nodes, 3, 2, 2);
+    Setup setup = RepairedStoreOf(nodes, /*n=*/3, /*r=*/2, /*w=*/2);
     Trial trial(nullptr, Choices(seed));
     TrafficMonitor monitor;
     Scale scale;

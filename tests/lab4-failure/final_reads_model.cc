@@ -31,8 +31,8 @@ uint64_t ReadAll(World *world, const Setup &setup)
     for (const Operation &operation : world->Operations())
         keys.insert(operation.key);
     for (const std::string &key : keys)
-        for (uint32_t node = 0; node < setup.nodes; node++) {
-            const int get = world->Invoke(node, false, key, "");
+        for (const uint32_t node : AllNodes(setup)) {
+            const int get = world->BeginGet(node, key);
 
             Await(world, get, FailoverMs(setup, setup.nodes));
             ExpectReplyCode(world, get, DYN_OK, kHealedRule);
@@ -68,7 +68,7 @@ void ExpectNothingIsLostInTheEnd(Trial &t, Setup setup,
     // A node that was partitioned for a long time still suspects other nodes,
     // and would read from their fallback nodes.
     world.Quiet(kSetBackMs + RecoveryDetectionMs(setup));
-    PutValue(&world, 0, kFinalWriteKey, "new", -1,
+    PutValue(&world, Node(1), kFinalWriteKey, "new", kWithoutContext,
              FailoverMs(setup, setup.nodes), kHealedRule);
     if (setup.gossip_ms > 0) {
         ExpectSettled(&world, setup, KeysPut(world));

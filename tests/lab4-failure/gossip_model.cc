@@ -14,7 +14,7 @@ namespace judge
 
 Setup GossipStoreOf(uint32_t nodes, uint32_t first)
 {
-    Setup setup = RepairedStoreOf(nodes, 3, 2, 2);
+    Setup setup = RepairedStoreOf(nodes, /*n=*/3, /*r=*/2, /*w=*/2);
 
     setup.sloppy = 1;
     setup.gossip_ms = 100;
@@ -262,19 +262,39 @@ void ExpectCommandAccepted(World *world, std::optional<int> code)
 Finding ViewsAgree(const World &world, const Setup &setup)
 {
     const std::string initial = FirstView(setup).Bytes();
-    const std::string first = ViewOf(world, 0, initial);
+    const std::string first = ViewOf(world, Node(1), initial);
 
-    for (uint32_t node = 1; node < setup.nodes; node++)
+    for (const uint32_t node : NodeRange(2, setup.nodes))
         if (const std::string view = ViewOf(world, node, initial);
             view != first)
             return Broken(
                 "once the faults have ended, all nodes soon have the same view",
                 "node 1 has " + ShowView(first) + ", but node " +
-                    std::to_string(node + 1) + " has " + ShowView(view));
+                    std::to_string(IdOf(node)) + " has " + ShowView(view));
     return {};
 }
 
 } // namespace
+
+AdminCommand DrawJoin(Trial &t, const Setup &setup, node_id who,
+                      uint64_t until_ms)
+{
+    AdminCommand join;
+
+    join.after_ms = t.Choose(until_ms);
+    join.node = DrawNode(t, setup);
+    join.who = who;
+    return join;
+}
+
+AdminCommand DrawLeave(Trial &t, const Setup &setup, node_id who,
+                       uint64_t until_ms)
+{
+    AdminCommand leave = DrawJoin(t, setup, who, until_ms);
+
+    leave.weight = 0;
+    return leave;
+}
 
 void AdminJoin(World *world, uint32_t receiver, node_id who)
 {
@@ -292,7 +312,7 @@ std::vector<uint32_t> ExpectViewsAgree(World *world, const Setup &setup)
 
     ExpectWithin(world, MaxGossipRounds(setup.nodes) * setup.gossip_ms, 0,
                  [&] { return ViewsAgree(*world, setup); });
-    const std::string first = ViewOf(*world, 0, FirstView(setup).Bytes());
+    const std::string first = ViewOf(*world, Node(1), FirstView(setup).Bytes());
     const std::optional<ViewModel> view = ViewModel::Read(first);
     if (!view)
         world->Break("the value stored under GOSSIP_VIEW_KEY is a valid view",
@@ -302,16 +322,16 @@ std::vector<uint32_t> ExpectViewsAgree(World *world, const Setup &setup)
             world->Break("every member is one of the cluster's nodes, 1 to " +
                              std::to_string(setup.nodes),
                          "all nodes have the view " + ShowView(first));
-        members.push_back(member - 1);
+        members.push_back(Node(member));
     }
-    for (uint32_t node = 0; node < setup.nodes; node++) {
-        const std::optional<bool> joined = world->Joined(node + 1);
+    for (const uint32_t node : AllNodes(setup)) {
+        const std::optional<bool> joined = world->Joined(IdOf(node));
 
         if (joined &&
             *joined != (std::count(members.begin(), members.end(), node) > 0))
             world->Break("a change that an administrator submits to one node "
                          "reaches all nodes",
-                         "node " + std::to_string(node + 1) + " has " +
+                         "node " + std::to_string(IdOf(node)) + " has " +
                              (*joined ? "joined" : "left") +
                              ", but all nodes have the view " +
                              ShowView(first));

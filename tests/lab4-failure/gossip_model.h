@@ -79,13 +79,19 @@ struct GossipNode {
 std::string ViewStoreKey();
 // Returns the number of gossip rounds allowed for a change to reach all nodes.
 uint64_t MaxGossipRounds(uint32_t nodes);
-// These functions submit a command to the node with index `receiver` in a
-// healthy cluster, and check that the command succeeds.
+// These return a command that goes to a random node at a random time before
+// `until_ms`.
+AdminCommand DrawJoin(Trial &t, const Setup &setup, node_id who,
+                      uint64_t until_ms);
+AdminCommand DrawLeave(Trial &t, const Setup &setup, node_id who,
+                       uint64_t until_ms);
+// These functions submit a command to the node `receiver` in a healthy cluster,
+// and check that the command succeeds.
 void AdminJoin(World *world, uint32_t receiver, node_id who);
 void AdminLeave(World *world, uint32_t receiver, node_id who);
 // Runs the simulation until all nodes have the same view, for at most
 // MaxGossipRounds rounds. Checks the members against the administrator's
-// commands and returns their indexes.
+// commands and returns them.
 std::vector<uint32_t> ExpectViewsAgree(World *world, const Setup &setup);
 // Like ExpectViewsAgree, but also waits for keys to move to their new owners.
 // All owners of a key must then hold the same set, and no other node may hold

@@ -23,7 +23,7 @@ GRADED_WORLD(Gossip, StartsWithTheSeedNodes, 1, 0,
              "view in which all seeds have joined.")
 {
     for (const node_id self : {1, 3, 5}) {
-        GossipNode subject(t, GossipStoreOf(5, 3), self);
+        GossipNode subject(t, GossipStoreOf(/*nodes=*/5, /*first=*/3), self);
 
         subject.ExpectReportsView("before any change");
         subject.node.Close();
@@ -37,7 +37,7 @@ GRADED_WORLD(Gossip, PersistsJoinsAndLeaves, 1, 0,
              "stored, and survives a crash. A rejected command changes "
              "nothing.")
 {
-    GossipNode subject(t, GossipStoreOf(6, 4), 2);
+    GossipNode subject(t, GossipStoreOf(/*nodes=*/6, /*first=*/4), /*self=*/2);
 
     subject.Joins(5);
     subject.ExpectStored("after a join");
@@ -50,7 +50,7 @@ GRADED_WORLD(Gossip, PersistsJoinsAndLeaves, 1, 0,
     subject.Leaves(3);
     subject.ExpectStored("after two rejected commands");
     subject.ExpectReportsView("after two rejected commands");
-    subject.Joins(3, 2);
+    subject.Joins(/*who=*/3, /*weight=*/2);
     subject.ExpectStored("after a join with weight 2");
     subject.ExpectReportsView("after a join with weight 2");
     subject.node.Close();
@@ -60,16 +60,16 @@ GRADED_WORLD(Gossip, RejectsACorruptStoredView, 1, 0,
              "gossip_open fails if the stored bytes are not a "
              "valid view.")
 {
-    Setup setup = GossipStoreOf(4, 3);
+    Setup setup = GossipStoreOf(/*nodes=*/4, /*first=*/3);
     ViewModel view = FirstView(setup);
 
     setup.sync_ms = 0;
-    (void)view.Join(2, 4, 1);
+    (void)view.Join(/*by=*/2, /*node=*/4, /*weight=*/1);
     const std::string valid = view.Bytes();
     for (const std::string &bytes :
          {valid.substr(1), valid + '\0', std::string(1, '\x01')}) {
         Entries stored;
-        const NodeSetup opened = NodeOf(setup, 2);
+        const NodeSetup opened = NodeOf(setup, /*self=*/2);
 
         {
             SingleNode node(t, opened);
@@ -120,14 +120,14 @@ GRADED_WORLD(Gossip, ContactsAllMembersAndSeeds, 1, 0,
              "A node keeps sending the hash of its view to the other members "
              "and seeds, with at most three messages per round on average.")
 {
-    Setup alone = GossipStoreOf(1, 1);
+    Setup alone = GossipStoreOf(/*nodes=*/1, /*first=*/1);
 
     alone.n = alone.r = alone.w = 1;
-    GossipNode only(t, alone, 1);
+    GossipNode only(t, alone, /*self=*/1);
     ExpectPeersAreChosen(t, &only);
     only.node.Close();
 
-    GossipNode subject(t, GossipStoreOf(7, 4), 2);
+    GossipNode subject(t, GossipStoreOf(/*nodes=*/7, /*first=*/4), /*self=*/2);
     subject.Joins(6);
     subject.Leaves(3);
     (void)subject.RunRound(100);
@@ -143,7 +143,7 @@ GRADED_WORLD(Gossip, RepliesOnHashMismatch, 1, 0,
              "A node replies to \"view?\" with its whole view, unless the "
              "two hashes match.")
 {
-    GossipNode subject(t, GossipStoreOf(5, 3), 2);
+    GossipNode subject(t, GossipStoreOf(/*nodes=*/5, /*first=*/3), /*self=*/2);
 
     for (int i = 0; i < 2; i++) {
         const std::string hash = HashOf(subject.view);
@@ -151,7 +151,8 @@ GRADED_WORLD(Gossip, RepliesOnHashMismatch, 1, 0,
 
         subject.ExpectNoView(subject.Ask(4, hash), "when the hashes match");
         other[15] = static_cast<char>(other[15] ^ 1);
-        subject.ExpectView(subject.Ask(4, other), 4, "when the hashes differ");
+        subject.ExpectView(subject.Ask(4, other), /*to=*/4,
+                           "when the hashes differ");
         subject.Joins(4);
     }
     subject.node.Close();
@@ -162,27 +163,27 @@ GRADED_WORLD(Gossip, MergesReceivedViews, 1, 0,
              "and stores the result. It replies if the result contains "
              "changes that the message lacked.")
 {
-    GossipNode subject(t, GossipStoreOf(6, 4), 2);
+    GossipNode subject(t, GossipStoreOf(/*nodes=*/6, /*first=*/4), /*self=*/2);
     ViewModel theirs = subject.view;
 
-    subject.ExpectNoView(subject.SendView(1, theirs.Bytes()),
+    subject.ExpectNoView(subject.SendView(/*from=*/1, theirs.Bytes()),
                          "after receiving an identical view");
-    (void)theirs.Join(1, 5, 1);
+    (void)theirs.Join(/*by=*/1, /*node=*/5, /*weight=*/1);
     subject.view.Merge(theirs);
-    (void)subject.SendView(1, theirs.Bytes());
+    (void)subject.SendView(/*from=*/1, theirs.Bytes());
     subject.ExpectStored("after receiving a view with new changes");
     subject.ExpectReportsView("after receiving a view with new changes");
 
     subject.Leaves(4);
-    (void)theirs.Join(1, 6, 2);
+    (void)theirs.Join(/*by=*/1, /*node=*/6, /*weight=*/2);
     subject.view.Merge(theirs);
-    subject.ExpectView(subject.SendView(1, theirs.Bytes()), 1,
+    subject.ExpectView(subject.SendView(/*from=*/1, theirs.Bytes()), /*to=*/1,
                        "in reply to a view that has a new change but lacks "
                        "another");
     subject.ExpectStored(
         "after receiving a view that has a new change but lacks another");
 
-    subject.ExpectView(subject.SendView(3, theirs.Bytes()), 3,
+    subject.ExpectView(subject.SendView(/*from=*/3, theirs.Bytes()), /*to=*/3,
                        "in reply to a view that lacks a change");
     subject.node.CrashAndRestart();
     subject.ExpectReportsView("after a crash");
@@ -193,7 +194,7 @@ GRADED_WORLD(Gossip, MergesReceivedViews, 1, 0,
 // node keeps restarting its anti-entropy comparisons and never finishes one.
 void ExpectComparisonCompletes(Trial &t)
 {
-    SyncCluster cluster(t, GossipStoreOf(3, 3));
+    SyncCluster cluster(t, GossipStoreOf(/*nodes=*/3, /*first=*/3));
 
     cluster.Write(2, {{"a", SetNumber(1)}});
     cluster.ExpectConvergence("while the view does not change (does "
@@ -235,7 +236,7 @@ GRADED_WORLD(
     "owns.")
 {
     ExpectComparisonCompletes(t);
-    GossipNode subject(t, GossipStoreOf(8, 3), 2);
+    GossipNode subject(t, GossipStoreOf(/*nodes=*/8, /*first=*/3), /*self=*/2);
     ViewModel theirs = subject.view;
     std::vector<OwnedMessage> merges(20);
     std::set<std::string> keys;
@@ -252,11 +253,11 @@ GRADED_WORLD(
                                    "each of 20 keys, which all three members "
                                    "own");
     for (node_id who = 4; who <= 8; who++)
-        (void)theirs.Join(1, who, 20);
+        (void)theirs.Join(/*by=*/1, who, /*weight=*/20);
     subject.view.Merge(theirs);
-    (void)subject.SendView(1, theirs.Bytes());
+    (void)subject.SendView(/*from=*/1, theirs.Bytes());
     t.Expect(
-        CountHandoffs(&subject, keys, 4) > 0,
+        CountHandoffs(&subject, keys, /*first=*/4) > 0,
         "within 10 * handoff_ms of learning that nodes 4 to 8 have joined, "
         "the node hands off some of its 20 keys to them",
         "no key was handed off (does gossip_take set *changed to true when "
@@ -268,17 +269,17 @@ GRADED_WORLD(Gossip, IgnoresMalformedMessages, 1, 0,
              "A \"view\" that cannot be decoded, or a hash of the wrong "
              "length, changes nothing.")
 {
-    GossipNode subject(t, GossipStoreOf(5, 4), 2);
+    GossipNode subject(t, GossipStoreOf(/*nodes=*/5, /*first=*/4), /*self=*/2);
     ViewModel theirs = subject.view;
 
     subject.Leaves(1);
     subject.Joins(1);
-    (void)theirs.Join(3, 5, 1);
+    (void)theirs.Join(/*by=*/3, /*node=*/5, /*weight=*/1);
     const std::string valid = theirs.Bytes();
     for (const std::string &bytes :
          {std::string(), valid.substr(0, valid.size() - 1), valid + '\0',
           BigEndian(6, 4) + valid.substr(4), valid.substr(0, 4)})
-        (void)subject.SendView(3, bytes);
+        (void)subject.SendView(/*from=*/3, bytes);
     for (const size_t size : {0, 15, 17})
         (void)subject.Ask(3, (HashOf(subject.view) + '\0').substr(0, size));
     subject.ExpectStored("after receiving invalid views");
@@ -295,13 +296,14 @@ GRADED_WORLD(Gossip, PersistsBeforeSending, 1, 0,
     bool replied = false;
 
     for (size_t effects = 0; effects < 100 && !replied; effects++) {
-        GossipNode subject(t, GossipStoreOf(6, 3), 2);
+        GossipNode subject(t, GossipStoreOf(/*nodes=*/6, /*first=*/3),
+                           /*self=*/2);
         ViewModel theirs = subject.view;
 
         subject.Joins(4);
-        (void)theirs.Join(1, 5, 1);
+        (void)theirs.Join(/*by=*/1, /*node=*/5, /*weight=*/1);
         subject.node.FailAfter(effects);
-        const SentMessages sent = subject.SendView(1, theirs.Bytes());
+        const SentMessages sent = subject.SendView(/*from=*/1, theirs.Bytes());
         std::string revealed;
         for (const auto &[to, message] : sent)
             if (message.kind == MESSAGE_VIEW)
@@ -365,7 +367,8 @@ GRADED_WORLD(Gossip, StoresEveryChange, 12, 0,
              "every change in its view, even a change that leaves the members "
              "as they were, and has replied as gossip.h specifies.")
 {
-    Setup setup = GossipStoreOf(5, static_cast<uint32_t>(t.Between(2, 4)));
+    Setup setup = GossipStoreOf(
+        /*nodes=*/5, /*first=*/static_cast<uint32_t>(t.Between(2, 4)));
 
     setup.n = setup.r = setup.w = setup.ring.tokens = 1;
     GossipNode subject(t, setup, static_cast<node_id>(t.Between(1, 5)));
@@ -421,8 +424,8 @@ GRADED_WORLD(Views, ConvergeInLogarithmicTime, 2, 0,
     setup.handoff_ms = 1000;
     World world(t, setup);
     world.Quiet(10);
-    AdminJoin(&world, static_cast<uint32_t>(t.Choose(nodes)), first + 1);
-    AdminJoin(&world, static_cast<uint32_t>(t.Choose(nodes)), first + 2);
+    AdminJoin(&world, DrawNode(t, setup), first + 1);
+    AdminJoin(&world, DrawNode(t, setup), first + 2);
     (void)ExpectViewsAgree(&world, setup);
     world.Close();
 }
@@ -431,24 +434,24 @@ GRADED_WORLD(Membership, MovesKeysToNewOwners, 2, 0,
              "After nodes have joined and left, every key is stored on its "
              "new owners and on no other node.")
 {
-    const Setup setup = GossipStoreOf(6, 4);
+    const Setup setup = GossipStoreOf(/*nodes=*/6, /*first=*/4);
     World world(t, setup);
     std::vector<std::string> keys;
 
     for (uint64_t i = 0; i < 20; i++) {
         keys.push_back(KeyNumber(i));
-        PutValue(&world, static_cast<uint32_t>(t.Choose(6)), keys.back(),
-                 ValueName(i), -1, setup.give_up_ms,
+        PutValue(&world, DrawNode(t, setup), keys.back(), ValueName(i),
+                 kWithoutContext, setup.give_up_ms,
                  "a put succeeds in a healthy cluster");
     }
-    AdminJoin(&world, static_cast<uint32_t>(t.Choose(6)), 5);
+    AdminJoin(&world, DrawNode(t, setup), /*who=*/5);
     ExpectSettled(&world, setup, keys);
-    AdminLeave(&world, static_cast<uint32_t>(t.Choose(6)), 2);
-    AdminJoin(&world, static_cast<uint32_t>(t.Choose(6)), 6);
+    AdminLeave(&world, DrawNode(t, setup), /*who=*/2);
+    AdminJoin(&world, DrawNode(t, setup), /*who=*/6);
     ExpectSettled(&world, setup, keys);
     for (uint64_t i = 0; i < keys.size(); i++)
-        GetLatestValues(t, &world, static_cast<uint32_t>(t.Choose(6)), keys[i],
-                        {ValueName(i)}, setup.give_up_ms,
+        GetLatestValues(t, &world, DrawNode(t, setup), keys[i], {ValueName(i)},
+                        setup.give_up_ms,
                         "a get returns the value from the key's new owners");
     world.Close();
 }
@@ -458,7 +461,7 @@ GRADED_WORLD(Membership, AcceptsPutsDuringChanges, 2, 0,
              "get through any node returns the value, both immediately and "
              "later.")
 {
-    Setup setup = GossipStoreOf(7, 4);
+    Setup setup = GossipStoreOf(/*nodes=*/7, /*first=*/4);
 
     setup.n = 2;
     setup.r = 1;
@@ -470,7 +473,7 @@ GRADED_WORLD(Membership, AcceptsPutsDuringChanges, 2, 0,
     for (const std::pair<node_id, node_id> &pair :
          {std::pair<node_id, node_id>{5, 6}, {1, 2}}) {
         for (const node_id node : {pair.first, pair.second}) {
-            const uint32_t asked = static_cast<uint32_t>(t.Choose(7));
+            const uint32_t asked = DrawNode(t, setup);
 
             if (node > 4)
                 AdminJoin(&world, asked, node);
@@ -479,11 +482,12 @@ GRADED_WORLD(Membership, AcceptsPutsDuringChanges, 2, 0,
         }
         for (int i = 0; i < 10; i++) {
             keys.push_back("key" + std::to_string(keys.size()));
-            PutValue(&world, static_cast<uint32_t>(t.Choose(7)), keys.back(),
-                     ValueName(keys.size()), -1, setup.give_up_ms / 2,
+            PutValue(&world, DrawNode(t, setup), keys.back(),
+                     ValueName(keys.size()), kWithoutContext,
+                     setup.give_up_ms / 2,
                      "a put succeeds while the membership changes");
             GetLatestValues(
-                t, &world, static_cast<uint32_t>(t.Choose(7)), keys.back(),
+                t, &world, DrawNode(t, setup), keys.back(),
                 {ValueName(keys.size())}, setup.give_up_ms,
                 "a get returns the value immediately, even though some "
                 "nodes have not learned of a membership change yet");
@@ -493,7 +497,7 @@ GRADED_WORLD(Membership, AcceptsPutsDuringChanges, 2, 0,
     }
     ExpectSettled(&world, setup, keys);
     for (size_t i = 0; i < keys.size(); i++)
-        GetLatestValues(t, &world, static_cast<uint32_t>(t.Choose(7)), keys[i],
+        GetLatestValues(t, &world, DrawNode(t, setup), keys[i],
                         {ValueName(i + 1)}, setup.give_up_ms,
                         "a get returns the value from the key's new owners");
     world.Close();
@@ -505,24 +509,26 @@ GRADED_WORLD(Membership, TurnsAFallbackNodeIntoAnOwner, 1, 0,
              "No put is lost if a node coordinates one put as a fallback node, "
              "becomes an owner, and coordinates another put.")
 {
-    Setup setup = GossipStoreOf(4, 4);
+    Setup setup = GossipStoreOf(/*nodes=*/4, /*first=*/4);
 
     setup.r = setup.w = 1;
     World world(t, setup);
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
     const uint32_t node = OthersThan(setup, owners)[0];
-    const uint64_t ms = FailoverMs(setup, 3);
+    const uint64_t ms = FailoverMs(setup, /*down=*/3);
     const std::string rule = "the store stays writable in a partition";
 
     CutFromAll(&world, node);
-    const int first = PutValue(&world, node, "x", "a", -1, ms, rule);
+    const int first =
+        PutValue(&world, node, "x", "a", kWithoutContext, ms, rule);
     // Crash before the node has stored hints for the other owners, which would
     // be moved to its own set when one of them leaves.
     world.Crash(node);
     world.Restart(node);
-    AdminLeave(&world, node, owners[2] + 1);
+    AdminLeave(&world, node, IdOf(owners[2]));
     world.Quiet(ms);
-    const int second = PutValue(&world, node, "x", "b", -1, ms, rule);
+    const int second =
+        PutValue(&world, node, "x", "b", kWithoutContext, ms, rule);
     JoinAll(&world);
     world.Quiet(ConvergenceMs(setup));
     GetLatestValues(t, &world, owners[0], "x", {"a", "b"}, ms,
@@ -539,7 +545,7 @@ GRADED_WORLD(Membership, NoLostWritesUnderRandomFaults, 6, 15,
              "owners, and no acknowledged put is lost.")
 {
     const uint32_t first = static_cast<uint32_t>(t.Between(4, 5));
-    Setup setup = GossipStoreOf(first + 2, first);
+    Setup setup = GossipStoreOf(/*nodes=*/first + 2, first);
     std::vector<AdminCommand> commands;
 
     setup.r = setup.w = 1;
@@ -547,13 +553,15 @@ GRADED_WORLD(Membership, NoLostWritesUnderRandomFaults, 6, 15,
     // Only one node leaves, so that a key does not lose all of its owners at
     // once.
     for (node_id who = first + 1; who <= first + 2; who++)
-        commands.push_back({t.Choose(500),
-                            static_cast<uint32_t>(t.Choose(setup.nodes)), who,
-                            1});
-    commands.push_back({t.Choose(500),
-                        static_cast<uint32_t>(t.Choose(setup.nodes)),
-                        static_cast<node_id>(t.Between(1, first)), 0});
-    ExpectNothingIsLostInTheEnd(t, setup, {3, 4, 3, 60, false}, commands);
+        commands.push_back(DrawJoin(t, setup, who, /*until_ms=*/500));
+    AdminCommand leave;
+    leave.after_ms = t.Choose(500);
+    leave.node = DrawNode(t, setup);
+    leave.who = static_cast<node_id>(t.Between(1, first));
+    leave.weight = 0; // the node leaves
+    commands.push_back(leave);
+    ExpectNothingIsLostInTheEnd(
+        t, setup, Shoppers(/*clients=*/3, /*rounds=*/4, /*keys=*/3), commands);
 }
 
 } // namespace

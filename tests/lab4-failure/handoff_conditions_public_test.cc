@@ -13,7 +13,9 @@ namespace
 // Returns a node for which all other members are the owners of "x".
 NodeSetup HolderFor(uint32_t owners, uint32_t round_ms)
 {
-    NodeSetup setup = NodeOf(SloppyStoreOf(owners + 1, owners, 1, 1), 1);
+    NodeSetup setup = NodeOf(
+        SloppyStoreOf(/*nodes=*/owners + 1, /*n=*/owners, /*r=*/1, /*w=*/1),
+        /*self=*/1);
 
     // These IDs collide in any table that is indexed by their low bits.
     for (uint32_t i = 0; i < owners; i++)
@@ -93,7 +95,7 @@ void WithASlowOwner(Trial &t, HintHolder *holder)
 
     for (const uint64_t delay : {uint64_t{1}, t.Between(11, 14)}) {
         if (delay > 1)
-            holder->KeepMany(hint.first, 5, VersionNumber(delay));
+            holder->KeepMany(hint.first, /*count=*/5, VersionNumber(delay));
         holder->Keep(hint, VersionNumber(delay));
         ExpectEventualDelivery(t, holder, hint, delay,
                                "if each reply arrives " +
@@ -136,14 +138,14 @@ void WithCompetingHints(Trial &t, HintHolder *holder)
         holder->RunRound();
         holder->Keep(hint, VersionNumber(++counter));
         ExpectEventualDelivery(
-            t, holder, hint, 0,
+            t, holder, hint, /*delay=*/0,
             "while node " + std::to_string(other) +
                 " is not suspected, but acknowledges nothing");
         holder->ExpectDelivered();
         write(hint.first);
         holder->RunRound();
         holder->Keep(hint, VersionNumber(++counter));
-        ExpectEventualDelivery(t, holder, hint, 0,
+        ExpectEventualDelivery(t, holder, hint, /*delay=*/0,
                                "while other hints keep growing in flight",
                                [&] { write(hint.first); });
         holder->ExpectDelivered();
@@ -200,7 +202,8 @@ void WithMuchData(Trial &t, HintHolder *holder)
              Count(stored, "hint"));
     holder->Restart();
     holder->ExpectDelivered();
-    holder->KeepMany(owner, 24, SetOf({{7, 2, std::string(40000, 'v')}}));
+    holder->KeepMany(owner, /*count=*/24,
+                     SetOf({{7, 2, std::string(40000, 'v')}}));
     for (const char last : {'\0', '\xff'})
         holder->Keep({owner, std::string(KEY_SIZE_MAX - 1, '\xff') + last},
                      VersionNumber(1));
@@ -228,13 +231,13 @@ GRADED_WORLD(
 
     for (const uint32_t round_ms : {10, 30 * 60 * 1000}) {
         run(WithASlowOwner, t.Between(1, 3), round_ms);
-        run(WithALongOutage, 1, round_ms);
+        run(WithALongOutage, /*owners=*/1, round_ms);
     }
-    run(WithSimilarSets, t.Between(1, 3), 500);
-    run(WithManyOwners, t.Between(18, 24), 500);
-    run(WithCompetingHints, t.Between(2, 4), 500);
-    run(WithABusyKey, 1, 500);
-    run(WithMuchData, 1, 500);
+    run(WithSimilarSets, t.Between(1, 3), /*round_ms=*/500);
+    run(WithManyOwners, t.Between(18, 24), /*round_ms=*/500);
+    run(WithCompetingHints, t.Between(2, 4), /*round_ms=*/500);
+    run(WithABusyKey, /*owners=*/1, /*round_ms=*/500);
+    run(WithMuchData, /*owners=*/1, /*round_ms=*/500);
 }
 
 } // namespace

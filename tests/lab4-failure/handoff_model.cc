@@ -31,7 +31,8 @@ std::vector<node_id> SortedOwners(const NodeSetup &setup,
 
 NodeSetup HolderSetup(uint32_t disk)
 {
-    NodeSetup setup = NodeOf(SloppyStoreOf(4, 3, 2, 1), 1);
+    NodeSetup setup = NodeOf(
+        SloppyStoreOf(/*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/1), /*self=*/1);
 
     setup.self = Placement(setup.ring, setup.members).Owners("x", 4)[3];
     setup.disk = disk;

@@ -46,7 +46,8 @@ void ExpectRejected(Trial &t, SingleNode *node, const OwnedMessage &message,
 {
     const auto held = [&] {
         return node
-            ->Ask(kNonMember, MessageOf(MESSAGE_ASK_VERSIONS, 1, message.key),
+            ->Ask(kNonMember,
+                  MessageOf(MESSAGE_ASK_VERSIONS, /*operation=*/1, message.key),
                   "the node replies to \"versions?\"")
             .versions;
     };
@@ -68,12 +69,13 @@ GRADED_WORLD(Hint, IsAcknowledgedOnlyIfStored, 0, 0,
              "A hint may grow to exactly STORE_VALUE_MAX bytes. A node does "
              "not acknowledge a hint or a put that it cannot store.")
 {
-    const Setup setup = SloppyStoreOf(3, 3, 1, 1);
+    const Setup setup = SloppyStoreOf(/*nodes=*/3, /*n=*/3, /*r=*/1, /*w=*/1);
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
-    const node_id self = owners[0] + 1, owner = owners[1] + 1;
+    const node_id self = IdOf(owners[0]), owner = IdOf(owners[1]);
     SingleNode node(t, NodeOf(setup, self));
     const auto hint = [&](const std::string &key, const std::string &set) {
-        OwnedMessage message = MessageOf(MESSAGE_HINT, 1, key, set);
+        OwnedMessage message =
+            MessageOf(MESSAGE_HINT, /*operation=*/1, key, set);
 
         message.owner = owner;
         return message;
@@ -101,7 +103,7 @@ GRADED_WORLD(Hint, IsAcknowledgedOnlyIfStored, 0, 0,
     t.Guards(Harm::None);
 
     // A put applies to the hints too, so its result is too large.
-    OwnedMessage put = MessageOf(MESSAGE_STAND_IN, 1, "x");
+    OwnedMessage put = MessageOf(MESSAGE_STAND_IN, /*operation=*/1, "x");
     put.owner = owner;
     const OwnedMessage reply =
         node.Ask(kNonMember, put, "the node replies to \"stand in\"");
@@ -123,24 +125,27 @@ GRADED_WORLD(AntiEntropy, ConvergesAfterRejectedWrites, 0, 0,
     const DottedValue missed = {71, 1, "b"};
     std::vector<DottedValue> excess =
         Padding({kSmallVersion, missed}, STORE_VALUE_MAX + 1);
-    SyncCluster cluster(t, SyncedStoreOf(2, 2, 1, 1));
+    SyncCluster cluster(t,
+                        SyncedStoreOf(/*nodes=*/2, /*n=*/2, /*r=*/1, /*w=*/1));
 
     // Merging `excess` would give both replicas the same set.
     excess.insert(excess.begin(), missed);
     cluster.Write(1, {{"x", SetOf({kSmallVersion, missed})}});
     cluster.Write(2, {{"x", SetOf({kSmallVersion})}});
     for (const node_id id : {1, 2}) {
-        ExpectRejected(t, &cluster.Node(id),
-                       MessageOf(MESSAGE_MERGE, 1, "x", TruncatedSet()),
-                       kTruncated);
-        ExpectRejected(t, &cluster.Node(id),
-                       MessageOf(MESSAGE_MERGE, 1, "x", SetOf(excess)),
-                       kTooLarge);
+        ExpectRejected(
+            t, &cluster.Node(id),
+            MessageOf(MESSAGE_MERGE, /*operation=*/1, "x", TruncatedSet()),
+            kTruncated);
+        ExpectRejected(
+            t, &cluster.Node(id),
+            MessageOf(MESSAGE_MERGE, /*operation=*/1, "x", SetOf(excess)),
+            kTooLarge);
     }
     cluster.ExpectConvergence("after both have rejected the same sets");
     excess.back().value.pop_back();
     (void)cluster.Node(1).Ask(
-        2, MessageOf(MESSAGE_MERGE, 1, "x", SetOf(excess)),
+        2, MessageOf(MESSAGE_MERGE, /*operation=*/1, "x", SetOf(excess)),
         "the node replies to a \"merge\" whose result has exactly "
         "STORE_VALUE_MAX bytes");
     cluster.Close();

@@ -32,16 +32,18 @@ GRADED_TEST(
         }
         ExpectHandlesAllocationFailures(
             t, "detector_asked",
-            [&] { return detector.student.Asked(77, 600); },
-            [&] { detector.Check(nodes, 600); });
-        detector.Asked(77, 600);
-        detector.Due(1400, 64);
+            [&] { return detector.student.Asked(/*node=*/77, /*now_ms=*/600); },
+            [&] { detector.Check(nodes, /*now_ms=*/600); });
+        detector.Asked(/*node=*/77, /*now_ms=*/600);
+        detector.Due(/*now_ms=*/1400, /*capacity=*/64);
         ExpectHandlesAllocationFailures(
             t, "detector_heard",
-            [&] { return detector.student.Heard(77, 1400); },
-            [&] { detector.Check(nodes, 1400); });
-        detector.Heard(77, 1400);
-        detector.Check(nodes, 1500);
+            [&] {
+                return detector.student.Heard(/*node=*/77, /*now_ms=*/1400);
+            },
+            [&] { detector.Check(nodes, /*now_ms=*/1400); });
+        detector.Heard(/*node=*/77, /*now_ms=*/1400);
+        detector.Check(nodes, /*now_ms=*/1500);
     }
     ExpectHandlesAllocationFailures(
         t, "detector_open", [&] { return StudentDetector::Refused(t, config); },
@@ -52,7 +54,8 @@ GRADED_TEST(
 
 OwnedMessage HintOf(node_id owner, const SetModel &set)
 {
-    OwnedMessage hint = MessageOf(MESSAGE_HINT, 1, "x", set.Bytes());
+    OwnedMessage hint =
+        MessageOf(MESSAGE_HINT, /*operation=*/1, "x", set.Bytes());
 
     hint.owner = owner;
     return hint;
@@ -64,10 +67,10 @@ GRADED_TEST(HandoffMemory, HandlesResourceExhaustion,
             "loses a hinted version, and never reuses an actor ID, even if it "
             "has run out of generations.")
 {
-    const Setup setup = SloppyStoreOf(5, 3, 2, 2);
+    const Setup setup = SloppyStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/2, /*w=*/2);
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
-    const node_id self = OthersThan(setup, owners)[0] + 1,
-                  owner = owners[0] + 1, other = owners[1] + 1;
+    const node_id self = IdOf(OthersThan(setup, owners)[0]),
+                  owner = IdOf(owners[0]), other = IdOf(owners[1]);
     const SetModel own = SetModel::Of(self), more = SetModel::Of(71);
     SetModel all = own;
     StudentProgram node(t, NodeOf(setup, self));
@@ -98,14 +101,14 @@ GRADED_TEST(HandoffMemory, HandlesResourceExhaustion,
                       "unless the node ignores a second \"hint\", its stored "
                       "hint");
     });
-    deliver(MessageOf(MESSAGE_ASK_VERSIONS, 1, "x"), [&] {
+    deliver(MessageOf(MESSAGE_ASK_VERSIONS, /*operation=*/1, "x"), [&] {
         for (const auto &[to, reply] : sent)
             ExpectSet(t, reply.versions, all.Bytes(),
                       "unless the node ignores \"versions?\", the set in its "
                       "reply");
     });
     // If `held` or `hold` fails, the node must not go on with the put.
-    OwnedMessage put = MessageOf(MESSAGE_STAND_IN, 1, "x");
+    OwnedMessage put = MessageOf(MESSAGE_STAND_IN, /*operation=*/1, "x");
     put.owner = owner;
     put.value = "new";
     deliver(put, [&] {
@@ -170,8 +173,8 @@ GRADED_TEST(
         Digest hash = {};
 
         if (keys > 0)
-            twin.PutMany(0, keys, 1);
-        other.PutMany(0, 17, 2);
+            twin.PutMany(/*first=*/0, keys, /*edition=*/1);
+        other.PutMany(/*first=*/0, /*count=*/17, /*edition=*/2);
         const auto unchanged = [&] {
             twin.ExpectRoot("after a failed allocation");
         };
@@ -219,9 +222,9 @@ GRADED_TEST(MerkleMemory, SurvivesAFailedSplit,
             "calls behave as if the put had never been attempted.")
 {
     const std::vector<std::string> keys =
-        KeysWithCommonPrefix(MERKLE_LEAF_MAX + 1, 2);
-    const std::string elsewhere =
-        ManyKey(NodeOfKey(ManyKey(0), 1) == NodeOfKey(keys[0], 1));
+        KeysWithCommonPrefix(MERKLE_LEAF_MAX + 1, /*depth=*/2);
+    const std::string elsewhere = ManyKey(NodeOfKey(ManyKey(0), /*depth=*/1) ==
+                                          NodeOfKey(keys[0], /*depth=*/1));
     std::optional<MerkleTwin> twin;
     int code = DYN_OK;
     const auto fill = [&] {
@@ -259,16 +262,18 @@ void ExpectConvergesWithPeer(Trial &t, const Setup &setup, StudentProgram *node,
                              const std::string &set)
 {
     constexpr int kMaxRoundTrips = 20;
-    const OwnedMessage query = MessageOf(MESSAGE_ASK_VERSIONS, 1, "a");
+    const OwnedMessage query =
+        MessageOf(MESSAGE_ASK_VERSIONS, /*operation=*/1, "a");
     const auto held = [](const SentMessages &sent) {
         return sent.empty() ? "no reply"
                             : SetText(Slice(sent[0].second.versions));
     };
-    SingleNode peer(t, NodeOf(setup, 1));
+    SingleNode peer(t, NodeOf(setup, /*self=*/1));
     std::string ours, theirs;
 
     if (!set.empty())
-        (void)peer.Tell(kTestSender, MessageOf(MESSAGE_MERGE, 1, "a", set));
+        (void)peer.Tell(kTestSender,
+                        MessageOf(MESSAGE_MERGE, /*operation=*/1, "a", set));
     for (uint64_t ms = 0; ms < ConvergenceMs(setup); ms += setup.sync_ms) {
         SentMessages to_peer = node->AwaitReply().sent,
                      to_node = peer.Wait(setup.sync_ms);
@@ -278,7 +283,8 @@ void ExpectConvergesWithPeer(Trial &t, const Setup &setup, StudentProgram *node,
                 for (const auto &reply : peer.Tell(2, message))
                     to_node.push_back(reply);
             for (const auto &[to, message] : std::exchange(to_node, {}))
-                for (const auto &reply : node->Deliver(1, message).sent)
+                for (const auto &reply :
+                     node->Deliver(/*from=*/1, message).sent)
                     to_peer.push_back(reply);
         }
         ours = held(node->Deliver(kTestSender, query).sent);
@@ -295,12 +301,12 @@ GRADED_TEST(AntiEntropy, HandlesAllocationFailure,
             "Replicas still converge if an allocation fails while a node "
             "opens, stores a set or compares trees.")
 {
-    Setup setup = SyncedStoreOf(2, 2, 1, 1);
+    Setup setup = SyncedStoreOf(/*nodes=*/2, /*n=*/2, /*r=*/1, /*w=*/1);
 
     // With these timeouts, AwaitReply runs a single round.
     setup.retry_ms = setup.sync_ms / 4;
     setup.give_up_ms = setup.sync_ms / 2;
-    StudentProgram node(t, NodeOf(setup, 2));
+    StudentProgram node(t, NodeOf(setup, /*self=*/2));
     std::string peer_set;
     const auto check = [&] {
         ExpectConvergesWithPeer(t, setup, &node, peer_set);
@@ -309,7 +315,9 @@ GRADED_TEST(AntiEntropy, HandlesAllocationFailure,
     const auto expect_stored = [&](bool acknowledged,
                                    const std::string &value) {
         const SentMessages sent =
-            node.Deliver(3, MessageOf(MESSAGE_ASK_VERSIONS, 1, "a")).sent;
+            node.Deliver(/*from=*/3,
+                         MessageOf(MESSAGE_ASK_VERSIONS, /*operation=*/1, "a"))
+                .sent;
         const std::string set = sent.empty() ? "" : sent[0].second.versions;
 
         t.Guards(sent.empty() ? Harm::None : Harm::Unsafe);
@@ -325,17 +333,17 @@ GRADED_TEST(AntiEntropy, HandlesAllocationFailure,
     for (const uint64_t number : {1, 2}) {
         const Entries original = node.Stored();
         const OwnedMessage merge =
-            MessageOf(MESSAGE_MERGE, 1, "a", SetNumber(number));
+            MessageOf(MESSAGE_MERGE, /*operation=*/1, "a", SetNumber(number));
         bool replied = false;
 
         FailEachAllocation(
-            t, [&] { replied = !node.Deliver(1, merge).sent.empty(); },
+            t, [&] { replied = !node.Deliver(/*from=*/1, merge).sent.empty(); },
             [&] {
                 expect_stored(replied, ValueName(number));
                 check();
                 node.Reopen(original);
             });
-        (void)node.Deliver(1, merge);
+        (void)node.Deliver(/*from=*/1, merge);
         peer_set = number == 1 ? merge.versions
                                : MergedSets(t, peer_set, merge.versions);
     }
@@ -380,20 +388,22 @@ GRADED_TEST(
         std::optional<StudentView> decoded;
 
         for (node_id node = 0; node < members; node++)
-            view.Join(1, node, 1);
-        other.Join(2, 3, 2);
-        other.Join(2, 100, 1);
+            view.Join(/*by=*/1, node, /*weight=*/1);
+        other.Join(/*by=*/2, /*node=*/3, /*weight=*/2);
+        other.Join(/*by=*/2, /*node=*/100, /*weight=*/1);
         const auto unchanged = [&] {
             view.ExpectChanges("after a failed allocation");
         };
         ExpectHandlesAllocationFailures(
-            t, "view_join", [&] { return view.view.Join(1, 77, 1); },
+            t, "view_join",
+            [&] { return view.view.Join(/*by=*/1, /*node=*/77, /*weight=*/1); },
             unchanged);
-        (void)view.model.Join(1, 77, 1);
+        (void)view.model.Join(/*by=*/1, /*node=*/77, /*weight=*/1);
         unchanged();
         ExpectHandlesAllocationFailures(
-            t, "view_leave", [&] { return view.view.Leave(1, 77); }, unchanged);
-        (void)view.model.Leave(1, 77);
+            t, "view_leave",
+            [&] { return view.view.Leave(/*by=*/1, /*node=*/77); }, unchanged);
+        (void)view.model.Leave(/*by=*/1, /*node=*/77);
         unchanged();
         ExpectHandlesAllocationFailures(
             t, "view_merge", [&] { return view.view.Merge(other.view); },
@@ -413,7 +423,7 @@ GRADED_TEST(
             [&] { return StudentView::Decode(t, bytes, &decoded); }, unchanged);
         ExpectBytes(t, decoded->Bytes(), bytes,
                     "view_encode reproduces the decoded input");
-        view.Join(1, 78, 1);
+        view.Join(/*by=*/1, /*node=*/78, /*weight=*/1);
         view.ExpectMatchesModel("after one more join");
     }
     ExpectHandlesAllocationFailures(
@@ -430,8 +440,8 @@ GRADED_TEST(
     SeenRing seen;
 
     for (node_id node = 1; node <= 3; node++)
-        view.Join(1, node, node);
-    view.Leave(1, 2);
+        view.Join(/*by=*/1, node, node);
+    view.Leave(/*by=*/1, /*node=*/2);
     for (const ring_strategy strategy : {RING_PARTITIONS, RING_TOKENS}) {
         const ring_config config = {strategy, 1, 8, 1};
         const SeenRing right = RingOf(t, config, view.model.All());
@@ -464,12 +474,12 @@ GRADED_TEST(
 // Checks that a view is either changed and stored, or left as it was.
 void ExpectViewSurvivesAllocationFailures(Trial &t)
 {
-    Setup setup = GossipStoreOf(5, 4);
+    Setup setup = GossipStoreOf(/*nodes=*/5, /*first=*/4);
 
     setup.sync_ms = 0;
     setup.give_up_ms = setup.gossip_ms; // AwaitReply then runs a single round
     setup.ring.tokens = 1;
-    StudentProgram node(t, NodeOf(setup, 1));
+    StudentProgram node(t, NodeOf(setup, /*self=*/1));
     t.ExpectCode(DYN_OK, node.Open(), "open");
     const Entries original = node.Stored();
     const ViewModel before = FirstView(setup);
@@ -486,7 +496,7 @@ void ExpectViewSurvivesAllocationFailures(Trial &t)
             const bool changed = served.replied ? served.replied == DYN_OK
                                                 : stored != before.Bytes();
             const ViewModel &expected = changed ? after : before;
-            const SentMessages sent = node.Deliver(2, ask).sent;
+            const SentMessages sent = node.Deliver(/*from=*/2, ask).sent;
 
             t.Expect(stored == expected.Bytes(),
                      "the stored view is " + Show(expected.All()),
@@ -505,15 +515,15 @@ void ExpectViewSurvivesAllocationFailures(Trial &t)
     };
 
     ask.hash.resize(16);
-    (void)joined.Join(1, 5, 2);
-    (void)left.Leave(1, 4);
+    (void)joined.Join(/*by=*/1, /*node=*/5, /*weight=*/2);
+    (void)left.Leave(/*by=*/1, /*node=*/4);
     view.view = joined.Bytes();
-    attempt(joined, [&] { served = node.Command(5, 2); });
-    attempt(left, [&] { served = node.Command(4, 0); });
-    attempt(joined, [&] { served = node.Deliver(2, view); });
+    attempt(joined, [&] { served = node.Command(/*who=*/5, /*weight=*/2); });
+    attempt(left, [&] { served = node.Command(/*who=*/4, /*weight=*/0); });
+    attempt(joined, [&] { served = node.Deliver(/*from=*/2, view); });
     // This view lacks the initial changes, so the node replies to it.
     view.view = ViewBytesOf({joined.All().back()});
-    attempt(joined, [&] { served = node.Deliver(2, view); });
+    attempt(joined, [&] { served = node.Deliver(/*from=*/2, view); });
     attempt(before, [&] { served = node.AwaitReply(); });
     node.Close();
 }
@@ -525,7 +535,7 @@ GRADED_TEST(Membership, HandlesAllocationFailure,
             "completes the request anyway. It keeps running and leaks "
             "nothing.")
 {
-    const Setup setup = GossipStoreOf(4, 3);
+    const Setup setup = GossipStoreOf(/*nodes=*/4, /*first=*/3);
     OwnedMessage hint, versions, tree, ask, view;
     ViewModel theirs = FirstView(setup);
     int keys = 0;
@@ -539,10 +549,11 @@ GRADED_TEST(Membership, HandlesAllocationFailure,
     tree.range = BigEndian(1, 4) + BigEndian(2, 4) + BigEndian(3, 4);
     ask.kind = MESSAGE_ASK_VIEW;
     view.kind = MESSAGE_VIEW;
-    (void)theirs.Join(2, 4, 1);
+    (void)theirs.Join(/*by=*/2, /*node=*/4, /*weight=*/1);
     view.view = theirs.Bytes();
     ExpectSurvivesAllocationFailures(
-        t, NodeOf(setup, 1), [&] { return "x" + std::to_string(keys++); },
+        t, NodeOf(setup, /*self=*/1),
+        [&] { return "x" + std::to_string(keys++); },
         {hint, versions, tree, ask, view}, {DYN_EUNAVAILABLE});
     ExpectViewSurvivesAllocationFailures(t);
 }

@@ -53,7 +53,7 @@ GRADED_PROPERTY(MerkleHash, DependsOnlyOnContents, 60,
     uint64_t key_count = sizes[t.Choose(8)];
 
     if (key_count > 0)
-        twin.PutMany(0, key_count, 1);
+        twin.PutMany(/*first=*/0, key_count, /*edition=*/1);
     for (uint64_t steps = t.Choose(12); steps > 0; steps--) {
         const uint64_t number = t.Choose(key_count + 4);
 
@@ -83,7 +83,7 @@ GRADED_TEST(
     MerkleTwin twin(t);
 
     for (uint64_t i = 0; i < 20; i++) {
-        twin.PutMany(i, 1, 1);
+        twin.PutMany(i, /*count=*/1, /*edition=*/1);
         twin.ExpectRoot("after insertion " + std::to_string(i + 1));
     }
     for (uint64_t i = 20; i > 0; i--) {
@@ -97,7 +97,8 @@ GRADED_TEST(MerkleHash, HandlesLongCommonPrefixes,
             "A subtree with more than 16 keys is split into 16 children, "
             "even if all of its keys fall into the same child.")
 {
-    const std::vector<std::string> keys = KeysWithCommonPrefix(18, 3);
+    const std::vector<std::string> keys =
+        KeysWithCommonPrefix(/*count=*/18, /*depth=*/3);
     MerkleTwin twin(t);
 
     for (const std::string &key : keys) {
@@ -132,13 +133,13 @@ GRADED_PROPERTY(MerkleHash, HashesArbitrarySubtrees, 60,
     MerkleTwin twin(t);
 
     if (keys > 0)
-        twin.PutMany(0, keys, 1);
+        twin.PutMany(/*first=*/0, keys, /*edition=*/1);
     for (int i = 0; i < 4; i++) {
         const MerkleNode node = ChooseNode(t, keys);
 
         twin.ExpectHash(node, Show(node));
         if (t.Choose(2) == 1)
-            twin.PutMany(t.Choose(keys + 1), 1, 2);
+            twin.PutMany(t.Choose(keys + 1), /*count=*/1, /*edition=*/2);
     }
 }
 
@@ -153,7 +154,7 @@ GRADED_PROPERTY(MerkleDescribe, ListsKeysOrChildHashes, 50,
     MerkleTwin twin(t);
 
     if (keys > 0)
-        twin.PutMany(0, keys, 1);
+        twin.PutMany(/*first=*/0, keys, /*edition=*/1);
     for (int i = 0; i < 4; i++)
         twin.ExpectDescription(ChooseNode(t, keys));
 }
@@ -166,7 +167,7 @@ GRADED_TEST(MerkleDescribe, ReportsRequiredBufferSize,
 
     leaf.Put("tea", "green");
     leaf.Put("cup", "white");
-    tree.PutMany(0, 17, 1);
+    tree.PutMany(/*first=*/0, /*count=*/17, /*edition=*/1);
     for (MerkleTwin *twin : {&empty, &leaf, &tree}) {
         const std::string right = twin->model.Describe({});
         const uint64_t size = right.size();
@@ -198,12 +199,12 @@ GRADED_PROPERTY(
     MerkleTwin ours(t), theirs(t);
 
     if (keys > 0)
-        ours.PutMany(0, keys, 1);
+        ours.PutMany(/*first=*/0, keys, /*edition=*/1);
     // The other tree is either nearly identical to ours or has an independently
     // chosen size.
     const uint64_t same = t.Choose(2) == 0 ? keys : sizes[t.Choose(8)];
     if (same > 0)
-        theirs.PutMany(0, same, 1);
+        theirs.PutMany(/*first=*/0, same, /*edition=*/1);
     for (uint64_t changes = t.Choose(4); changes > 0; changes--) {
         MerkleTwin &changed = t.Choose(2) == 0 ? ours : theirs;
         const uint64_t number = t.Choose(keys + 2);
@@ -221,7 +222,7 @@ GRADED_PROPERTY(
         return;
     // Two full leaves can differ in twice as many keys.
     MerkleModel disjoint;
-    disjoint.PutMany(1000, MERKLE_LEAF_MAX, 1);
+    disjoint.PutMany(/*first=*/1000, MERKLE_LEAF_MAX, /*edition=*/1);
     ours.ExpectDifference({}, disjoint.Describe({}));
 }
 
@@ -235,11 +236,11 @@ GRADED_TEST(MerkleCompare, RejectsCorruptInput,
     MerkleDifference none;
 
     small.Put("tea", "green");
-    large.PutMany(0, 40, 1);
+    large.PutMany(/*first=*/0, /*count=*/40, /*edition=*/1);
     two.Put("tea", "black");
     two.Put("cup", "white");
     one.Put("tea", "black");
-    seventeen.PutMany(0, 17, 1);
+    seventeen.PutMany(/*first=*/0, /*count=*/17, /*edition=*/1);
     const std::string good = two.Describe({}), inner = seventeen.Describe({});
     // Both keys have the same length.
     const size_t half = 3 + (good.size() - 3) / 2;
@@ -284,16 +285,17 @@ GRADED_TEST(MerkleCompare, RejectsCorruptInput,
             ExpectMerkleError(t, twin->tree.Compare({}, bytes, &none),
                               "merkle_compare with a description " + what);
     // Well-formed descriptions that are invalid for the given subtree.
-    MerkleNode other = NodeOfKey("tea", 2);
+    MerkleNode other = NodeOfKey("tea", /*depth=*/2);
     other.path[0] ^= 1;
     ExpectMerkleError(t, small.tree.Compare(other, one.Describe({}), &none),
                       "merkle_compare with a key that is outside the subtree");
     ExpectMerkleError(
-        t, small.tree.Compare(NodeOfKey("tea", 32), inner, &none),
+        t, small.tree.Compare(NodeOfKey("tea", /*depth=*/32), inner, &none),
         "merkle_compare with an 'N' description at the maximum depth");
     // Each key of a longer description in turn is misplaced or repeated.
     std::map<Digest, std::string> entries;
-    const std::vector<std::string> keys = KeysWithCommonPrefix(3, 1);
+    const std::vector<std::string> keys =
+        KeysWithCommonPrefix(/*count=*/3, /*depth=*/1);
     const auto entry = [](const std::string &key) {
         return BigEndian(key.size(), 2) + key + std::string(16, 'h');
     };
@@ -307,7 +309,7 @@ GRADED_TEST(MerkleCompare, RejectsCorruptInput,
         all.emplace(Md5(extra), entry(extra));
         for (const auto &[position, encoded] : all)
             bytes += encoded;
-        large.ExpectDifference(NodeOfKey(keys[0], 1), bytes);
+        large.ExpectDifference(NodeOfKey(keys[0], /*depth=*/1), bytes);
     }
     small.ExpectDifference({}, good);
     large.ExpectDifference({}, inner);
@@ -325,8 +327,8 @@ GRADED_PROPERTY(
     std::set<std::string> differ;
 
     if (keys > 0) {
-        ours.PutMany(0, keys, 1);
-        theirs.PutMany(0, keys, 1);
+        ours.PutMany(/*first=*/0, keys, /*edition=*/1);
+        theirs.PutMany(/*first=*/0, keys, /*edition=*/1);
     }
     for (uint64_t changes = t.Choose(10); changes > 0; changes--) {
         const uint64_t number = t.Choose(keys + 5);
@@ -337,7 +339,7 @@ GRADED_PROPERTY(
         if (number < keys && t.Choose(2) == 0)
             changed.Remove(ManyKey(number));
         else
-            changed.Put(ManyKey(number), ManyStored(number, 2));
+            changed.Put(ManyKey(number), ManyStored(number, /*edition=*/2));
     }
     for (MerkleTwin *from : {&ours, &theirs}) {
         MerkleTwin *const to = from == &ours ? &theirs : &ours;
@@ -361,10 +363,10 @@ GRADED_TEST(
     "The size of an exchange grows with the number of differing keys, and "
     "only logarithmically with the total number of keys.")
 {
-    ExpectCheapExchange(t, 1000, 1);
-    ExpectCheapExchange(t, 1000, 20);
-    ExpectCheapExchange(t, 10000, 1);
-    ExpectCheapExchange(t, 10000, 20);
+    ExpectCheapExchange(t, /*count=*/1000, /*differ=*/1);
+    ExpectCheapExchange(t, /*count=*/1000, /*differ=*/20);
+    ExpectCheapExchange(t, /*count=*/10000, /*differ=*/1);
+    ExpectCheapExchange(t, /*count=*/10000, /*differ=*/20);
 }
 
 // Every put updates a tree. Rehashing all keys each time would cost more than
@@ -378,14 +380,14 @@ GRADED_TEST(MerkleCost, UpdatesHashesIncrementally,
     uint64_t count = 0;
 
     for (const uint64_t more : {10, 90, 900, 29000}) {
-        twin.PutMany(count, more, 1);
+        twin.PutMany(count, more, /*edition=*/1);
         count += more;
         twin.ExpectRoot("after " + std::to_string(count) + " insertions");
         for (uint64_t i = 0; i < 9; i++) {
             const uint64_t before = Md5Calls(t), number = i * count / 9;
 
             if (i % 3 == 0)
-                twin.Put(ManyKey(number), ManyStored(number, 2));
+                twin.Put(ManyKey(number), ManyStored(number, /*edition=*/2));
             else if (i % 3 == 1)
                 twin.Put("new-" + std::to_string(number), "v");
             else
@@ -413,7 +415,7 @@ GRADED_TEST(BadInput, MerkleRejectsInvalidArguments,
     MerkleDifference none;
     Digest hash = {};
 
-    twin.PutMany(0, 20, 1);
+    twin.PutMany(/*first=*/0, /*count=*/20, /*edition=*/1);
     ExpectMerkleError(t, twin.tree.Put("", "v"),
                       "merkle_put with an empty key");
     ExpectMerkleError(t, twin.tree.Put(longest + "k", "v"),
@@ -422,7 +424,8 @@ GRADED_TEST(BadInput, MerkleRejectsInvalidArguments,
     (void)twin.tree.Remove(longest + "k");
     twin.Put(longest, "v");
     twin.ExpectRoot("after the last step");
-    MerkleNode deep, low = NodeOfKey("x", 3), last = NodeOfKey("x", 31);
+    MerkleNode deep, low = NodeOfKey("x", /*depth=*/3),
+                     last = NodeOfKey("x", /*depth=*/31);
     deep.depth = MERKLE_DEPTH_MAX + 1;
     low.path[1] |= 1;
     last.path[15] |= 1;

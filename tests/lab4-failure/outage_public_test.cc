@@ -29,7 +29,7 @@ OutageScore ScoreAllRuns(Trial &t)
     OutageScore total;
 
     for (int run = 0; run < kOutageRuns; run++)
-        total.Add(ScorePolicy(t, true, OUTAGE_REQUESTS));
+        total.Add(ScorePolicy(t, /*outages=*/true, OUTAGE_REQUESTS));
     return total;
 }
 
@@ -70,7 +70,8 @@ GRADED_PROPERTY(Outage, ReachesQuorumInHealthyCluster, 4,
                 "The policy chooses only nodes that exist. While all nodes are "
                 "healthy, every request reaches a quorum before its deadline.")
 {
-    const OutageScore score = ScorePolicy(t, false, t.Between(1, 100));
+    const OutageScore score =
+        ScorePolicy(t, /*outages=*/false, t.Between(1, 100));
 
     t.Expect(score.succeeded == score.requests,
              "every request is answered in time", score.Report());

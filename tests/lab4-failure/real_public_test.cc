@@ -15,7 +15,7 @@ namespace
 // solution needs less than a tenth of it.
 constexpr uint32_t kRepairMs = 8000;
 
-RealSetup FailureStore(uint32_t nodes, uint32_t sloppy)
+RealSetup FailureStore(uint32_t nodes, bool sloppy)
 {
     RealSetup setup = RealTestSetup("dynamo", nodes);
 
@@ -41,7 +41,7 @@ GRADED_REAL(RealSloppyStore, AcceptsWritesDuringAnOutage,
             "While one owner of a key is dead and another is paused, a real "
             "cluster accepts a put and stores it on W disks.")
 {
-    RealTest store(t, FailureStore(5, 1));
+    RealTest store(t, FailureStore(/*nodes=*/5, /*sloppy=*/true));
     const std::string key = "key" + std::to_string(t.Choose(1000));
     const node_id survivor = StartOutage(store, key);
     const std::vector<std::string> values = {store.RandomValue("a")};
@@ -70,7 +70,7 @@ GRADED_REAL(
     "Hints survive SIGKILL of the real nodes that hold them. Once the owners "
     "recover, the hints are delivered and deleted without any client request.")
 {
-    RealSetup setup = FailureStore(4, 1);
+    RealSetup setup = FailureStore(/*nodes=*/4, /*sloppy=*/true);
 
     setup.handoff_ms = 5 * kTickMs;
     RealTest store(t, setup);
@@ -105,7 +105,7 @@ GRADED_REAL(RealReplicas, ConvergeWithoutReads,
             "After a partition and a crash, anti-entropy alone makes the "
             "replicas on disk converge, and no acknowledged put is lost.")
 {
-    RealSetup setup = FailureStore(3, 0);
+    RealSetup setup = FailureStore(/*nodes=*/3, /*sloppy=*/false);
 
     setup.sync_ms = 5 * kTickMs;
     RealTest store(t, setup);
@@ -127,8 +127,8 @@ GRADED_REAL(RealReplicas, ConvergeWithoutReads,
                          "a put succeeds while W replicas are reachable");
     store.Put(second, "both", left);
     store.Crash(second);
-    store.SetCut(first, third, false);
-    store.SetCut(third, first, false);
+    store.SetCut(first, third, /*cut=*/false);
+    store.SetCut(third, first, /*cut=*/false);
     store.Put(first, "both", right);
     // Restarting all nodes forces them to rebuild their trees from disk.
     store.KillAndRestart({first, third});

@@ -17,28 +17,39 @@ namespace
 
 // ---- Part B ----
 
+// Like ExpectTargets, but the suspected nodes are given by their IDs.
+void ExpectTargetsAvoiding(Trial &t, const std::vector<node_id> &list,
+                           const std::set<node_id> &suspected, size_t n)
+{
+    std::vector<bool> flags;
+
+    for (const node_id node : list)
+        flags.push_back(suspected.count(node) > 0);
+    ExpectTargets(t, list, flags, n);
+}
+
 GRADED_TEST(SloppyTargets, UsesOwnersWhenHealthy,
             "If no owner is suspected, the targets are the first N nodes of "
             "the preference list, and no fallback node is used.")
 {
-    ExpectTargets(t, {3, 1, 4, 2, 5}, {false, false, false, false, false}, 3);
-    ExpectTargets(t, {3, 1, 4, 2, 5}, {false, false, false, true, true}, 3);
-    ExpectTargets(t, {7}, {false}, 1);
-    ExpectTargets(t, {9, 8}, {false, false}, 2);
+    ExpectTargetsAvoiding(t, {3, 1, 4, 2, 5}, /*suspected=*/{}, /*n=*/3);
+    ExpectTargetsAvoiding(t, {3, 1, 4, 2, 5}, /*suspected=*/{2, 5}, /*n=*/3);
+    ExpectTargetsAvoiding(t, {7}, /*suspected=*/{}, /*n=*/1);
+    ExpectTargetsAvoiding(t, {9, 8}, /*suspected=*/{}, /*n=*/2);
 }
 
 GRADED_TEST(SloppyTargets, SkipsSuspectedNodes,
             "A suspected owner is replaced by the next healthy node after "
             "the owners. No node is the fallback node for two owners.")
 {
-    ExpectTargets(t, {3, 1, 4, 2, 5}, {true, false, false, false, false}, 3);
-    ExpectTargets(t, {3, 1, 4, 2, 5}, {false, true, true, false, false}, 3);
-    ExpectTargets(t, {3, 1, 4, 2, 5}, {false, false, true, true, false}, 3);
-    ExpectTargets(t, {3, 1, 4, 2, 5, 6},
-                  {true, true, true, false, false, false}, 3);
-    ExpectTargets(t, {3, 1, 4, 2, 5}, {true, true, false, true, false}, 3);
-    ExpectTargets(t, {3, 1, 4}, {true, false, true}, 3);
-    ExpectTargets(t, {3, 1}, {true, true}, 1);
+    ExpectTargetsAvoiding(t, {3, 1, 4, 2, 5}, /*suspected=*/{3}, /*n=*/3);
+    ExpectTargetsAvoiding(t, {3, 1, 4, 2, 5}, /*suspected=*/{1, 4}, /*n=*/3);
+    ExpectTargetsAvoiding(t, {3, 1, 4, 2, 5}, /*suspected=*/{4, 2}, /*n=*/3);
+    ExpectTargetsAvoiding(t, {3, 1, 4, 2, 5, 6}, /*suspected=*/{3, 1, 4},
+                          /*n=*/3);
+    ExpectTargetsAvoiding(t, {3, 1, 4, 2, 5}, /*suspected=*/{3, 1, 2}, /*n=*/3);
+    ExpectTargetsAvoiding(t, {3, 1, 4}, /*suspected=*/{3, 4}, /*n=*/3);
+    ExpectTargetsAvoiding(t, {3, 1}, /*suspected=*/{3, 1}, /*n=*/1);
 }
 
 GRADED_PROPERTY(SloppyTargets, HandlesRandomFailures, 60,
@@ -66,11 +77,13 @@ GRADED_TEST(BadInput, SloppyTargetsRejectsInvalidArguments,
 
     for (int null = 1; null <= 3; null++)
         t.ExpectCode(DYN_EINVAL,
-                     SloppyTargets(t, list, suspected, 2, &targets, null),
+                     SloppyTargets(t, list, suspected, /*n=*/2, &targets, null),
                      "sloppy_targets with a NULL argument");
-    t.ExpectCode(DYN_EINVAL, SloppyTargets(t, list, suspected, 0, &targets),
+    t.ExpectCode(DYN_EINVAL,
+                 SloppyTargets(t, list, suspected, /*n=*/0, &targets),
                  "sloppy_targets with n = 0");
-    t.ExpectCode(DYN_EINVAL, SloppyTargets(t, list, suspected, 4, &targets),
+    t.ExpectCode(DYN_EINVAL,
+                 SloppyTargets(t, list, suspected, /*n=*/4, &targets),
                  "sloppy_targets with more replicas than nodes");
 }
 
@@ -81,7 +94,7 @@ GRADED_WORLD(SloppyStore, StaysWritableWhileOwnersAreDown, 4, 8,
              "and a get returns the value as long as any R healthy nodes are "
              "reachable.")
 {
-    const Setup setup = HintlessStoreOf(7, 3, 2, 2);
+    const Setup setup = HintlessStoreOf(/*nodes=*/7, /*n=*/3, /*r=*/2, /*w=*/2);
     World world(t, setup);
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x"),
                                 others = OthersThan(setup, owners);
@@ -93,8 +106,8 @@ GRADED_WORLD(SloppyStore, StaysWritableWhileOwnersAreDown, 4, 8,
 
     for (uint32_t i = 0; i < down; i++)
         world.Crash(owners[2 - i]);
-    const int put =
-        PutValue(&world, others[t.Choose(4)], "x", "a", -1, ms, rule);
+    const int put = PutValue(&world, others[t.Choose(4)], "x", "a",
+                             kWithoutContext, ms, rule);
     const int get =
         GetValues(&world, others[t.Choose(4)], "x", {"a"}, ms, rule, {put});
     PutValue(&world, others[t.Choose(4)], "x", "b", get, ms, rule);
@@ -109,10 +122,10 @@ GRADED_WORLD(FallbackNode, CountsItsOwnWrite, 1, 0,
              "A fallback node that coordinates a put replies once W nodes "
              "have stored the put, counting its own copy.")
 {
-    const Setup setup = HintlessStoreOf(5, 3, 1, 1);
+    const Setup setup = HintlessStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/1, /*w=*/1);
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x"),
                                 others = OthersThan(setup, owners);
-    SingleNode node(t, NodeOf(setup, others[0] + 1));
+    SingleNode node(t, NodeOf(setup, IdOf(others[0])));
     std::optional<int> code;
     OwnedMessage stand_in;
 
@@ -120,8 +133,8 @@ GRADED_WORLD(FallbackNode, CountsItsOwnWrite, 1, 0,
     stand_in.operation = 1;
     stand_in.key = "x";
     stand_in.value = "a";
-    stand_in.owner = owners[0] + 1;
-    for (const auto &[to, message] : node.Tell(others[1] + 1, stand_in))
+    stand_in.owner = IdOf(owners[0]);
+    for (const auto &[to, message] : node.Tell(IdOf(others[1]), stand_in))
         if (message.kind == MESSAGE_FORWARDED)
             code = message.code;
     t.Expect(code == DYN_OK,
@@ -138,12 +151,8 @@ GRADED_WORLD(
     "If a fallback node lacks versions that other nodes have, read repair "
     "sends it those versions as a hint for the owner.")
 {
-    const Setup setup = HintlessStoreOf(6, 3, 2, 1);
-    Setup full_list = setup;
-    full_list.n = 6;
-    std::vector<node_id> list; // the key's full preference list
-    for (const uint32_t node : ReplicasOf(full_list, "x"))
-        list.push_back(node + 1);
+    const Setup setup = HintlessStoreOf(/*nodes=*/6, /*n=*/3, /*r=*/2, /*w=*/1);
+    const std::vector<node_id> list = FullPreferenceList(setup, "x");
     const node_id gone = list[t.Choose(3)], stand_in = list[3];
     const std::string set = SetOf({{list[4], 1, "a"}});
     SingleNode lone(t, NodeOf(setup, list[5]));
@@ -201,7 +210,7 @@ GRADED_WORLD(StrictStore, FailsWithoutAQuorumOfOwners, 3, 0,
              "Without sloppy quorums, only a key's owners store the key, so "
              "a put fails if fewer than W owners are reachable.")
 {
-    Setup setup = HintlessStoreOf(6, 3, 2, 2);
+    Setup setup = HintlessStoreOf(/*nodes=*/6, /*n=*/3, /*r=*/2, /*w=*/2);
 
     setup.sloppy = 0;
     World world(t, setup);
@@ -211,14 +220,14 @@ GRADED_WORLD(StrictStore, FailsWithoutAQuorumOfOwners, 3, 0,
         "with strict quorums, an operation succeeds only if enough owners are "
         "reachable, and no fallback nodes are used";
 
-    PutValue(&world, others[0], "x", "a", -1, 60, rule);
+    PutValue(&world, others[0], "x", "a", kWithoutContext, kHealthyMs, rule);
     world.Crash(owners[1]);
     PutValue(&world, others[0], "x", "b",
-             GetValues(&world, others[0], "x", {"a"}, 60, rule),
-             FailoverMs(setup, 1), rule);
+             GetValues(&world, others[0], "x", {"a"}, kHealthyMs, rule),
+             FailoverMs(setup, /*down=*/1), rule);
     world.Crash(owners[2]);
-    const int put = world.Invoke(others[t.Choose(3)], true, "x", "c");
-    const int get = world.Invoke(others[t.Choose(3)], false, "x", "");
+    const int put = world.BeginPut(others[t.Choose(3)], "x", "c");
+    const int get = world.BeginGet(others[t.Choose(3)], "x");
     world.Quiet(setup.give_up_ms + 20);
     if (OperationOf(world, put).returned != kNever &&
         OperationOf(world, put).code == DYN_OK)
@@ -236,7 +245,7 @@ GRADED_WORLD(
     "the other's puts until the partition heals, after which gets return the "
     "puts of both sides.")
 {
-    Setup setup = HintlessStoreOf(6, 3, 2, 2);
+    Setup setup = HintlessStoreOf(/*nodes=*/6, /*n=*/3, /*r=*/2, /*w=*/2);
     World world(t, setup);
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x"),
                                 others = OthersThan(setup, owners);
@@ -244,13 +253,14 @@ GRADED_WORLD(
     // and two other nodes.
     const std::vector<uint32_t> here = {owners[0], owners[1], others[0]},
                                 there = {owners[2], others[1], others[2]};
-    const uint64_t ms = FailoverMs(setup, 3);
+    const uint64_t ms = FailoverMs(setup, /*down=*/3);
     const std::string rule =
         "puts and gets succeed on both sides of a partition";
 
-    const int old = PutValue(&world, owners[0], "x", "old", -1, 60, rule);
+    const int old = PutValue(&world, owners[0], "x", "old", kWithoutContext,
+                             kHealthyMs, rule);
     const int read =
-        GetValues(&world, owners[0], "x", {"old"}, 60, rule, {old});
+        GetValues(&world, owners[0], "x", {"old"}, kHealthyMs, rule, {old});
     for (const uint32_t one : here)
         CutFrom(&world, one, there);
     PutValue(&world, here[t.Choose(3)], "x", "here", read, ms, rule);
@@ -264,10 +274,10 @@ GRADED_WORLD(
     const std::string both =
         "after the partition heals, a get returns the puts of both sides";
     // The first round of gets triggers read repair.
-    for (uint32_t node = 0; node < setup.nodes; node++)
-        (void)world.Invoke(node, false, "x", "");
+    for (const uint32_t node : AllNodes(setup))
+        (void)world.BeginGet(node, "x");
     world.Quiet(ms);
-    for (uint32_t node = 0; node < setup.nodes; node++)
+    for (const uint32_t node : AllNodes(setup))
         GetValues(&world, node, "x", {"here", "there"}, ms, both);
     world.Close();
 }
@@ -277,13 +287,15 @@ GRADED_WORLD(StrictStore, NoLostWritesUnderRandomFaults, 6, 15,
              "acknowledged before the get began, as in lab 3.")
 {
     Setup setup =
-        HintlessStoreOf(static_cast<uint32_t>(t.Between(3, 6)), 3, 2, 2);
+        HintlessStoreOf(/*nodes=*/static_cast<uint32_t>(t.Between(3, 6)),
+                        /*n=*/3, /*r=*/2, /*w=*/2);
 
     VaryQuorums(t, &setup);
     setup.r = std::max(setup.r, setup.n + 1 - setup.w);
     setup.sloppy = 0;
     setup.faults = DrawFaults(t, Everything());
-    ExpectWorkloadLosesNothing(t, setup, {3, 4, 2, 60, false});
+    ExpectWorkloadLosesNothing(
+        t, setup, Shoppers(/*clients=*/3, /*rounds=*/4, /*keys=*/2));
 }
 
 } // namespace

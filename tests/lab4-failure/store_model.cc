@@ -83,6 +83,18 @@ Setup RepairedStoreOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w)
     return setup;
 }
 
+std::vector<node_id> FullPreferenceList(Setup setup, const std::string &key)
+{
+    setup.n = setup.nodes;
+    return IdsOf(ReplicasOf(setup, key));
+}
+
+ReadModifyWriteLoad Shoppers(int clients, uint64_t rounds, uint64_t keys,
+                             uint64_t pause_ms)
+{
+    return {clients, rounds, keys, pause_ms};
+}
+
 void VaryQuorums(Trial &t, Setup *setup)
 {
     if (t.Choose(2) == 0)
@@ -115,7 +127,7 @@ void ExpectReplicasAgree(World *world, const Setup &setup,
     const uint64_t ms = ConvergenceMs(setup, keys.size());
 
     ExpectWithin(world, ms, 5 * setup.sync_ms, [&] {
-        return ReplicasAgree(*world, setup, OthersThan(setup, {}), keys);
+        return ReplicasAgree(*world, setup, AllNodes(setup), keys);
     });
 }
 
@@ -128,10 +140,10 @@ Finding ReplicasAgree(const World &world, const Setup &setup,
         "same versions";
     std::vector<std::vector<std::string>> held;
 
-    for (uint32_t node = 0; node < setup.nodes; node++) {
-        NodeSetup reader = NodeOf(setup, node + 1);
+    for (const uint32_t node : AllNodes(setup)) {
+        NodeSetup reader = NodeOf(setup, IdOf(node));
 
-        reader.is_peer = node % 2 == 1;
+        reader.is_peer = IdOf(node) % 2 == 0;
         reader.disk = world.DiskOf(node);
         held.push_back(StoredSetsOf(reader, world.Stored(node), keys));
     }
@@ -147,21 +159,22 @@ Finding ReplicasAgree(const World &world, const Setup &setup,
                 return Broken("a node that no longer owns a key transfers its "
                               "versions to the key's owners",
                               "for key \"" + keys[i] + "\", node " +
-                                  std::to_string(other + 1) + " still holds " +
+                                  std::to_string(IdOf(other)) +
+                                  " still holds " +
                                   SetText(Slice(held[other][i])));
 
         for (const uint32_t owner : owners)
             if (held[owner][i].empty())
                 return Broken(rule, "for key \"" + keys[i] + "\", node " +
-                                        std::to_string(owner + 1) +
+                                        std::to_string(IdOf(owner)) +
                                         " is an owner but holds no versions");
             else if (held[owner][i] != first)
-                return Broken(rule, "for key \"" + keys[i] + "\", node " +
-                                        std::to_string(owners[0] + 1) +
-                                        " holds " + SetText(Slice(first)) +
-                                        ", but node " +
-                                        std::to_string(owner + 1) + " holds " +
-                                        SetText(Slice(held[owner][i])));
+                return Broken(rule,
+                              "for key \"" + keys[i] + "\", node " +
+                                  std::to_string(IdOf(owners[0])) + " holds " +
+                                  SetText(Slice(first)) + ", but node " +
+                                  std::to_string(IdOf(owner)) + " holds " +
+                                  SetText(Slice(held[owner][i])));
     }
     return {};
 }
@@ -263,26 +276,29 @@ std::string FirstHint(const Entries &stored)
 // Returns whether some hint has a version that its owner has never received.
 bool IsAnyHintUndelivered(const World &world, const Setup &setup)
 {
-    for (uint32_t node = 0; node < setup.nodes; node++)
+    for (const uint32_t node : AllNodes(setup))
         for (const auto &[store_key, set] : world.Stored(node)) {
             if (store_key.size() <= 5 ||
                 static_cast<uint8_t>(store_key[0]) != HINT_PREFIX)
                 continue;
             const auto owner =
                 static_cast<node_id>(FromBigEndian(store_key.substr(1, 4)));
-            if (owner < 1 || owner > setup.nodes || owner == node + 1)
+            if (owner < 1 || owner > setup.nodes || owner == IdOf(node))
                 return true;
             const std::string key = store_key.substr(5);
-            NodeCopy copy(NodeOf(setup, owner), world.Stored(owner - 1));
+            NodeCopy copy(NodeOf(setup, owner), world.Stored(Node(owner)));
             const auto held = [&] {
-                const SentMessages sent = copy.Deliver(
-                    node + 1, MessageOf(MESSAGE_ASK_VERSIONS, 1, key));
+                const SentMessages sent =
+                    copy.Deliver(IdOf(node), MessageOf(MESSAGE_ASK_VERSIONS,
+                                                       /*operation=*/1, key));
 
                 return sent.empty() ? "" : sent[0].second.versions;
             };
             const std::string before = held();
 
-            (void)copy.Deliver(node + 1, MessageOf(MESSAGE_MERGE, 2, key, set));
+            (void)copy.Deliver(
+                IdOf(node),
+                MessageOf(MESSAGE_MERGE, /*operation=*/2, key, set));
             if (held() != before)
                 return true;
         }
@@ -293,12 +309,12 @@ bool IsAnyHintUndelivered(const World &world, const Setup &setup)
 
 Finding NoHintsRemain(const World &world)
 {
-    for (uint32_t node = 0; node < world.Nodes().size(); node++)
+    for (const uint32_t node : NodeRange(1, world.Nodes().size()))
         if (const size_t kept = CountHints(world.Stored(node)); kept > 0)
             return Broken(
                 "once all nodes are up and the network has healed, every hint "
                 "is delivered to its owner and then deleted",
-                "node " + std::to_string(world.Nodes()[node]) + " still has " +
+                "node " + std::to_string(IdOf(node)) + " still has " +
                     std::to_string(kept) +
                     (kept == 1 ? " hint, " : " hints; the first is ") +
                     FirstHint(world.Stored(node)));

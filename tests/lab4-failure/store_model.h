@@ -4,6 +4,7 @@
 
 #include "judge/api/stored_hints.h"
 #include "lab4-failure/set_model.h"
+#include "simulator/node_numbers.h"
 #include "simulator/owned_message.h"
 #include "simulator/sibling_workloads.h"
 
@@ -21,6 +22,9 @@ extern "C" {
 namespace judge
 {
 
+// The time that tests allow for an operation that needs no retry.
+constexpr uint64_t kHealthyMs = 60;
+
 // Returns a distinct key for each number. Every fourth key has the maximum
 // length.
 std::string KeyNumber(uint64_t number);
@@ -36,6 +40,11 @@ Setup HintlessStoreOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w);
 Setup SyncedStoreOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w);
 // Like SyncedStoreOf, but with hints.
 Setup RepairedStoreOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w);
+// Returns the IDs of all nodes, in the order of the key's preference list.
+std::vector<node_id> FullPreferenceList(Setup setup, const std::string &key);
+// Returns a workload with the given size (see ReadModifyWriteLoad).
+ReadModifyWriteLoad Shoppers(int clients, uint64_t rounds, uint64_t keys,
+                             uint64_t pause_ms = 60);
 // Gives half of all cases another legal combination of N, R and W, with N at
 // most five.
 void VaryQuorums(Trial &t, Setup *setup);
@@ -43,8 +52,8 @@ void VaryQuorums(Trial &t, Setup *setup);
 // ended, if `keys` keys differ.
 uint64_t ConvergenceMs(const Setup &setup, uint64_t keys = 1);
 // Checks that all owners of each key hold the same non-empty encoded set.
-// `members` lists the indexes of the cluster's members. If the membership can
-// change (gossip_ms > 0), also checks that only a key's owners hold the key.
+// If the membership can change (gossip_ms > 0), also checks that only a key's
+// owners among `members` hold the key.
 Finding ReplicasAgree(const World &world, const Setup &setup,
                       const std::vector<uint32_t> &members,
                       const std::vector<std::string> &keys);

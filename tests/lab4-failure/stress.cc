@@ -25,35 +25,40 @@ using namespace judge;
 constexpr uint32_t kNodes = 7;
 constexpr int kClients = 4;
 
+ReadModifyWriteLoad Workload()
+{
+    return Shoppers(kClients, /*rounds=*/12, /*keys=*/3);
+}
+
 void RunSloppy(Trial &t)
 {
-    Setup setup = SloppyStoreOf(kNodes, 3, 2, 2);
+    Setup setup = SloppyStoreOf(kNodes, /*n=*/3, /*r=*/2, /*w=*/2);
 
     setup.faults = DrawFaults(t, EverythingAndDisks());
-    ExpectNothingIsLostInTheEnd(t, setup, {kClients, 12, 3, 60, false});
+    ExpectNothingIsLostInTheEnd(t, setup, Workload());
 }
 
 void RunStrict(Trial &t)
 {
-    Setup setup = SloppyStoreOf(kNodes, 3, 2, 2);
+    Setup setup = SloppyStoreOf(kNodes, /*n=*/3, /*r=*/2, /*w=*/2);
 
     setup.sloppy = 0;
     setup.faults = DrawFaults(t, EverythingAndDisks());
     // R + W > N guarantees fresh reads only if no disk is lost. Otherwise the
     // store is only eventually consistent.
     if (setup.faults.wipes == 0)
-        ExpectWorkloadLosesNothing(t, setup, {kClients, 12, 3, 60, false});
+        ExpectWorkloadLosesNothing(t, setup, Workload());
     else
-        ExpectNothingIsLostInTheEnd(t, setup, {kClients, 12, 3, 60, false});
+        ExpectNothingIsLostInTheEnd(t, setup, Workload());
 }
 
 void RunSynced(Trial &t)
 {
-    Setup setup = RepairedStoreOf(kNodes, 3, 1, 1);
+    Setup setup = RepairedStoreOf(kNodes, /*n=*/3, /*r=*/1, /*w=*/1);
 
     setup.sloppy = static_cast<uint32_t>(t.Choose(2));
     setup.faults = DrawFaults(t, EverythingAndDisks());
-    ExpectNothingIsLostInTheEnd(t, setup, {kClients, 12, 3, 60, false});
+    ExpectNothingIsLostInTheEnd(t, setup, Workload());
 }
 
 void RunJoining(Trial &t)
@@ -61,18 +66,13 @@ void RunJoining(Trial &t)
     constexpr uint32_t kFirst = kNodes - 2;
     Setup setup = GossipStoreOf(kNodes, kFirst);
     std::vector<AdminCommand> commands;
-    const auto add_command = [&](node_id who, uint32_t weight) {
-        commands.push_back({t.Choose(600),
-                            static_cast<uint32_t>(t.Choose(kNodes)), who,
-                            weight});
-    };
 
     setup.faults = DrawFaults(t, EverythingAndDisks());
-    add_command(kFirst + 1, 1);
-    add_command(kFirst + 2, 1);
-    add_command(static_cast<node_id>(t.Between(1, kFirst)), 0);
-    ExpectNothingIsLostInTheEnd(t, setup, {kClients, 12, 3, 60, false},
-                                commands);
+    for (const node_id joiner : {kFirst + 1, kFirst + 2})
+        commands.push_back(DrawJoin(t, setup, joiner, /*until_ms=*/600));
+    const auto leaver = static_cast<node_id>(t.Between(1, kFirst));
+    commands.push_back(DrawLeave(t, setup, leaver, /*until_ms=*/600));
+    ExpectNothingIsLostInTheEnd(t, setup, Workload(), commands);
 }
 
 } // namespace

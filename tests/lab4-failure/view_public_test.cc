@@ -23,20 +23,20 @@ GRADED_TEST(View, AssignsLamportTimestamps,
     ViewTwin one(t), two(t);
 
     one.ExpectChanges("after view_open");
-    one.Join(1, 10, 2);
-    one.Join(1, 11, 1);
-    one.Leave(1, 10);
+    one.Join(/*by=*/1, /*node=*/10, /*weight=*/2);
+    one.Join(/*by=*/1, /*node=*/11, /*weight=*/1);
+    one.Leave(/*by=*/1, /*node=*/10);
     one.ExpectChanges("after three changes");
-    two.Join(2, 20, 1);
+    two.Join(/*by=*/2, /*node=*/20, /*weight=*/1);
     two.ExpectChanges("after its first change");
     two.Merge(one);
-    two.Leave(2, 11);
+    two.Leave(/*by=*/2, /*node=*/11);
     two.ExpectChanges("after a leave that follows the merge");
-    one.Join(1, 12, 1);
-    one.Join(1, 10, 3);
-    one.Join(1, 13, 1);
+    one.Join(/*by=*/1, /*node=*/12, /*weight=*/1);
+    one.Join(/*by=*/1, /*node=*/10, /*weight=*/3);
+    one.Join(/*by=*/1, /*node=*/13, /*weight=*/1);
     two.Merge(one);
-    two.Join(2, 11, 1);
+    two.Join(/*by=*/2, /*node=*/11, /*weight=*/1);
     two.ExpectChanges("at the end");
 }
 
@@ -47,16 +47,16 @@ GRADED_TEST(View, RejectsDuplicateJoinsAndLeaves,
 {
     ViewTwin view(t);
 
-    view.Leave(1, 5);
-    view.Join(1, 5, 1);
-    view.Join(2, 5, 2);
-    view.Leave(1, 6);
+    view.Leave(/*by=*/1, /*node=*/5);
+    view.Join(/*by=*/1, /*node=*/5, /*weight=*/1);
+    view.Join(/*by=*/2, /*node=*/5, /*weight=*/2);
+    view.Leave(/*by=*/1, /*node=*/6);
     view.ExpectChanges("after one join and three rejected calls");
-    view.Leave(2, 5);
-    view.Leave(1, 5);
+    view.Leave(/*by=*/2, /*node=*/5);
+    view.Leave(/*by=*/1, /*node=*/5);
     view.ExpectChanges("after a leave and a rejected call");
-    view.Join(1, 5, 3);
-    view.Join(1, 5, 3);
+    view.Join(/*by=*/1, /*node=*/5, /*weight=*/3);
+    view.Join(/*by=*/1, /*node=*/5, /*weight=*/3);
     view.ExpectChanges("after a second join and a rejected call");
 }
 
@@ -73,16 +73,16 @@ GRADED_TEST(ViewMembers, AppliesChangesInOrder,
          {std::pair<node_id, node_id>{3, 9}, {9, 3}}) {
         ViewTwin one(t), two(t);
 
-        one.Join(first, 5, 1);
-        two.Join(second, 5, 2);
+        one.Join(first, /*node=*/5, /*weight=*/1);
+        two.Join(second, /*node=*/5, /*weight=*/2);
         one.Merge(two);
         one.ExpectChanges("after two concurrent joins of node 5");
-        one.Leave(first, 5);
+        one.Leave(first, /*node=*/5);
         one.ExpectChanges("after two joins and one leave");
-        two.Leave(second, 5);
+        two.Leave(second, /*node=*/5);
         one.Merge(two);
         one.ExpectChanges("after two joins and two leaves");
-        one.Join(first, 5, 1);
+        one.Join(first, /*node=*/5, /*weight=*/1);
         two.Merge(one);
         two.ExpectChanges("after node 5 has rejoined");
     }
@@ -92,12 +92,12 @@ GRADED_TEST(ViewMembers, AppliesChangesInOrder,
          {std::pair<node_id, node_id>{3, 9}, {9, 3}}) {
         ViewTwin one(t), two(t);
 
-        one.Join(first, 5, 1);
+        one.Join(first, /*node=*/5, /*weight=*/1);
         two.Merge(one);
-        one.Leave(first, 5);
-        one.Join(first, 5, 1);
-        two.Join(second, 6, 1);
-        two.Leave(second, 5);
+        one.Leave(first, /*node=*/5);
+        one.Join(first, /*node=*/5, /*weight=*/1);
+        two.Join(second, /*node=*/6, /*weight=*/1);
+        two.Leave(second, /*node=*/5);
         one.Merge(two);
         one.ExpectChanges("after a join and a leave with the same stamp");
     }
@@ -115,8 +115,8 @@ GRADED_TEST(ViewMembers, RespectsOutputCapacity,
     t.Expect(none == 0, "view_members returns 0 for an empty view",
              std::to_string(none));
     for (const node_id node : {70000u, 2u, 300u, 1u})
-        view.Join(1, node, 1);
-    view.Leave(1, 300);
+        view.Join(/*by=*/1, node, /*weight=*/1);
+    view.Leave(/*by=*/1, /*node=*/300);
     const Changes all = view.model.All();
     const std::vector<node_id> members = view.model.Members();
     for (uint64_t capacity = 0; capacity <= 6; capacity++) {
@@ -168,13 +168,13 @@ GRADED_PROPERTY(ViewMerge, ComputesTheUnion, 60,
     ViewTwin one(t), two(t);
 
     for (uint64_t shared = t.Choose(3); shared > 0; shared--)
-        IssueRandomChange(t, &one, 1);
+        IssueRandomChange(t, &one, /*by=*/1);
     if (t.Choose(2) == 1)
         two.Merge(one);
     for (uint64_t more = t.Choose(4); more > 0; more--)
         IssueRandomChange(t, &one, static_cast<node_id>(t.Between(1, 3)));
     for (uint64_t more = t.Choose(4); more > 0; more--)
-        IssueRandomChange(t, &two, 2);
+        IssueRandomChange(t, &two, /*by=*/2);
     one.Merge(two);
     one.ExpectChanges("after the merge");
     two.ExpectChanges("after it was merged into the other view");
@@ -182,7 +182,7 @@ GRADED_PROPERTY(ViewMerge, ComputesTheUnion, 60,
     one.ExpectChanges("after repeating the merge");
     two.view.Close();
     one.ExpectChanges("after the other view was closed");
-    IssueRandomChange(t, &one, 1);
+    IssueRandomChange(t, &one, /*by=*/1);
     one.ExpectChanges("after one more change");
 }
 
@@ -312,27 +312,27 @@ GRADED_TEST(ViewRing, SkipsRejectedChanges,
     ViewTwin view(t), other(t);
 
     view.ExpectRing({RING_PARTITIONS, 0, 2, 1});
-    view.Join(1, 5, 1);
-    view.Join(1, 6, 1);
+    view.Join(/*by=*/1, /*node=*/5, /*weight=*/1);
+    view.Join(/*by=*/1, /*node=*/6, /*weight=*/1);
     // Two partitions are not enough for a third node.
-    view.Join(1, 7, 1);
+    view.Join(/*by=*/1, /*node=*/7, /*weight=*/1);
     view.ExpectRing({RING_PARTITIONS, 0, 2, 1});
-    view.Leave(1, 7);
-    view.Leave(1, 5);
-    view.Join(1, 8, 1);
+    view.Leave(/*by=*/1, /*node=*/7);
+    view.Leave(/*by=*/1, /*node=*/5);
+    view.Join(/*by=*/1, /*node=*/8, /*weight=*/1);
     view.ExpectRing({RING_PARTITIONS, 0, 2, 1});
     // Node 9 joins twice. Only the later join stays within RING_TOKENS_MAX
     // (65,536).
-    other.Join(2, 9, 1);
-    other.Join(2, 8, 4);
-    view.Join(1, 9, RING_WEIGHT_MAX);
+    other.Join(/*by=*/2, /*node=*/9, /*weight=*/1);
+    other.Join(/*by=*/2, /*node=*/8, /*weight=*/4);
+    view.Join(/*by=*/1, /*node=*/9, RING_WEIGHT_MAX);
     view.Merge(other);
     view.ExpectRing({RING_TOKENS, 100, 0, 1});
     other.Merge(view);
     other.ExpectRing({RING_TOKENS_PARTITIONS, 100, 16, 1});
     ViewTwin heavy(t), light(t);
-    heavy.Join(1, 9, RING_WEIGHT_MAX);
-    light.Join(2, 9, 3);
+    heavy.Join(/*by=*/1, /*node=*/9, RING_WEIGHT_MAX);
+    light.Join(/*by=*/2, /*node=*/9, /*weight=*/3);
     heavy.Merge(light);
     heavy.ExpectRing({RING_TOKENS, 100, 0, 1});
 }
@@ -359,11 +359,11 @@ GRADED_TEST(
     ViewTwin view(t), empty(t);
 
     empty.ExpectMatchesModel("after view_open");
-    view.Join(7, 0x010203, 1024);
-    view.Leave(7, 0x010203);
+    view.Join(/*by=*/7, 0x010203, /*weight=*/1024);
+    view.Leave(/*by=*/7, 0x010203);
     ExpectBytes(t, view.view.Bytes(), right,
                 "the encoding of a join and a leave");
-    view.Join(0x01020304, 9, 3);
+    view.Join(0x01020304, /*node=*/9, /*weight=*/3);
     view.ExpectMatchesModel("after one more join");
     for (const Changes &changes :
          {Changes{}, Changes{{1, 7, 0x010203, VIEW_JOIN, 1024}},
@@ -376,7 +376,7 @@ GRADED_TEST(
         ViewTwin decoded(t, changes);
 
         decoded.ExpectMatchesModel("after decoding");
-        decoded.Join(4, 77, 1);
+        decoded.Join(/*by=*/4, /*node=*/77, /*weight=*/1);
         decoded.ExpectMatchesModel("after one more join");
     }
 }
@@ -416,12 +416,15 @@ GRADED_TEST(ViewEncoding, RejectsCorruptInput,
          {"with a count of 3 but 2 changes", counting(3)},
          {"with a count of 2^31 + 2 but 2 changes", counting(0x80000002)},
          {"with a count of 2^32 - 1 but no changes", BigEndian(UINT32_MAX, 4)},
-         {"with a stamp of 0", with(0, VIEW_JOIN, 3)},
-         {"with a change of kind 0", with(5, 0, 0)},
-         {"with a change of kind 3", with(5, 3, 1)},
-         {"with a join of weight 0", with(5, VIEW_JOIN, 0)},
-         {"with a join of weight 1025", with(5, VIEW_JOIN, 1025)},
-         {"with a leave of weight 1", with(5, VIEW_LEAVE, 1)},
+         {"with a stamp of 0", with(/*stamp=*/0, VIEW_JOIN, /*weight=*/3)},
+         {"with a change of kind 0", with(/*stamp=*/5, 0, /*weight=*/0)},
+         {"with a change of kind 3", with(/*stamp=*/5, 3, /*weight=*/1)},
+         {"with a join of weight 0",
+          with(/*stamp=*/5, VIEW_JOIN, /*weight=*/0)},
+         {"with a join of weight 1025",
+          with(/*stamp=*/5, VIEW_JOIN, /*weight=*/1025)},
+         {"with a leave of weight 1",
+          with(/*stamp=*/5, VIEW_LEAVE, /*weight=*/1)},
          {"with a duplicate change", followed(join)},
          {"with a third change that sorts between the first two",
           ViewBytesOf({join, leave, {5, 3, 7, VIEW_JOIN, 3}})},
@@ -453,7 +456,7 @@ GRADED_TEST(ViewEncoding, ReportsRequiredCapacity,
             t, "view_encode", right.size(),
             [&](uint64_t capacity) { return view.view.Encode(capacity); },
             right);
-        view.Join(1, node, 1);
+        view.Join(/*by=*/1, node, /*weight=*/1);
     }
 }
 
@@ -465,11 +468,11 @@ GRADED_TEST(BadInput, ViewRejectsInvalidArguments,
     ViewTwin view(t);
     SeenRing none;
 
-    view.Join(1, 5, 0);
-    view.Join(1, 5, RING_WEIGHT_MAX + 1);
-    view.Join(1, 5, UINT32_MAX);
+    view.Join(/*by=*/1, /*node=*/5, /*weight=*/0);
+    view.Join(/*by=*/1, /*node=*/5, RING_WEIGHT_MAX + 1);
+    view.Join(/*by=*/1, /*node=*/5, UINT32_MAX);
     view.ExpectChanges("after three rejected calls");
-    view.Join(1, 5, RING_WEIGHT_MAX);
+    view.Join(/*by=*/1, /*node=*/5, RING_WEIGHT_MAX);
     view.Merge(view);
     for (const ring_config &config :
          {ring_config{RING_PARTITIONS, 1, 0, 1},

@@ -13,19 +13,24 @@ GRADED_TEST(Admission, IncreasesAdditively,
             "If requests are fast enough, or there are none, the number "
             "of slices grows additively in each period, up to `most`.")
 {
-    CheckedAdmission admission(t, {1000, 100, 3, 500000, 50, 4, 2});
+    CheckedAdmission admission(t, {/*begin_us=*/1000, /*period_us=*/100,
+                                   /*window=*/3, /*per_million=*/500000,
+                                   /*threshold_us=*/50, /*most=*/4,
+                                   /*patience=*/2});
 
     admission.Slices(1000);
-    admission.Note(1050, 20);
+    admission.Note(/*now_us=*/1050, /*us=*/20);
     admission.Slices(1099);
     admission.Slices(1100);
     for (const uint64_t now : {1110, 1199})
-        admission.Note(now, 40);
+        admission.Note(now, /*us=*/40);
     admission.Slices(1200);
     for (uint64_t now = 1300; now < 1900; now += 100)
         admission.Slices(now);
     // Recover from a low number. The periods are not aligned with time 0.
-    CheckedAdmission late(t, {1050, 100, 1, 500000, 50, 9, 2});
+    CheckedAdmission late(t, {/*begin_us=*/1050, /*period_us=*/100,
+                              /*window=*/1, /*per_million=*/500000,
+                              /*threshold_us=*/50, /*most=*/9, /*patience=*/2});
     for (uint64_t now = 1050; now < 3000; now += 50) {
         late.Note(now, now < 1800 ? 400 : 20);
         late.Slices(now);
@@ -36,14 +41,17 @@ GRADED_TEST(Admission, DecreasesMultiplicatively,
             "If the latency percentile exceeds the threshold, the number "
             "of slices shrinks by between a quarter and three quarters.")
 {
-    CheckedAdmission admission(t, {0, 100, 1, 500000, 1000, 20, 5});
+    CheckedAdmission admission(t,
+                               {/*begin_us=*/0, /*period_us=*/100, /*window=*/1,
+                                /*per_million=*/500000, /*threshold_us=*/1000,
+                                /*most=*/20, /*patience=*/5});
 
     for (uint64_t now = 0; now < 1500; now += 100)
         admission.Slices(now);
     for (uint64_t i = 15; i < 21; i++) {
-        admission.Note(100 * i + 10, 2000);
-        admission.Note(100 * i + 20, 500);
-        admission.Note(100 * i + 30, 3000);
+        admission.Note(100 * i + 10, /*us=*/2000);
+        admission.Note(100 * i + 20, /*us=*/500);
+        admission.Note(100 * i + 30, /*us=*/3000);
         admission.Slices(100 * i + 100);
     }
 }
@@ -53,20 +61,23 @@ GRADED_TEST(AdmissionWindow, CoversOnlyRecentPeriods,
             "previous `window` periods. It excludes the period itself and "
             "all older periods.")
 {
-    CheckedAdmission admission(t, {0, 100, 2, 1000000, 1000, 10, 9});
+    CheckedAdmission admission(t,
+                               {/*begin_us=*/0, /*period_us=*/100, /*window=*/2,
+                                /*per_million=*/1000000, /*threshold_us=*/1000,
+                                /*most=*/10, /*patience=*/9});
 
     for (uint64_t now = 0; now < 700; now += 100)
         admission.Slices(now);
     // This request finishes in period 6, so it is in the windows of periods 7
     // and 8, but not of periods 6 and 9.
-    admission.Note(650, 5000);
+    admission.Note(/*now_us=*/650, /*us=*/5000);
     admission.Slices(660);
     for (uint64_t now = 700; now < 1200; now += 100)
         admission.Slices(now);
-    admission.Note(1201, 10);
-    admission.Note(1202, 5000);
+    admission.Note(/*now_us=*/1201, /*us=*/10);
+    admission.Note(/*now_us=*/1202, /*us=*/5000);
     for (uint64_t now = 1205; now < 1700; now += 100) {
-        admission.Note(now, 10);
+        admission.Note(now, /*us=*/10);
         admission.Slices(now + 1);
     }
 }
@@ -75,19 +86,22 @@ GRADED_TEST(AdmissionWindow, UsesMergedPercentile,
             "The percentile is computed over all requests in the window, not "
             "by averaging the percentiles of the individual periods.")
 {
-    CheckedAdmission admission(t, {0, 100, 3, 900000, 1000, 10, 9});
+    CheckedAdmission admission(t,
+                               {/*begin_us=*/0, /*period_us=*/100, /*window=*/3,
+                                /*per_million=*/900000, /*threshold_us=*/1000,
+                                /*most=*/10, /*patience=*/9});
 
     for (uint64_t now = 0; now < 500; now += 100)
         admission.Slices(now);
     // With 18 fast requests and 2 slow requests, the 90th percentile is below
     // the threshold.
     for (uint64_t i = 0; i < 18; i++)
-        admission.Note(500 + i, 100);
-    admission.Note(600, 9000);
-    admission.Note(610, 9000);
+        admission.Note(500 + i, /*us=*/100);
+    admission.Note(/*now_us=*/600, /*us=*/9000);
+    admission.Note(/*now_us=*/610, /*us=*/9000);
     admission.Slices(700);
     // A third slow request pushes the percentile above the threshold.
-    admission.Note(720, 9000);
+    admission.Note(/*now_us=*/720, /*us=*/9000);
     admission.Slices(800);
     admission.Slices(900);
     admission.Slices(1000);
@@ -98,7 +112,10 @@ GRADED_TEST(AdmissionSlices, EnforcesPerPeriodLimit,
             "current period. Unused slices do not carry over to the next "
             "period.")
 {
-    CheckedAdmission admission(t, {0, 100, 1, 500000, 50, 5, 2});
+    CheckedAdmission admission(t,
+                               {/*begin_us=*/0, /*period_us=*/100, /*window=*/1,
+                                /*per_million=*/500000, /*threshold_us=*/50,
+                                /*most=*/5, /*patience=*/2});
 
     admission.TakeAll(0);
     admission.Take(99);
@@ -116,11 +133,14 @@ GRADED_TEST(AdmissionFairness, PreventsStarvation,
             "`patience` consecutive periods have no slices.")
 {
     for (const uint32_t patience : {3, 1, 0}) {
-        CheckedAdmission admission(t, {0, 100, 1, 500000, 50, 8, patience});
+        CheckedAdmission admission(t,
+                                   {/*begin_us=*/0, /*period_us=*/100,
+                                    /*window=*/1, /*per_million=*/500000,
+                                    /*threshold_us=*/50, /*most=*/8, patience});
         uint32_t starved = 0;
 
         for (uint64_t now = 0; now < 2500; now += 100) {
-            admission.Note(now, 400);
+            admission.Note(now, /*us=*/400);
             const bool admitted = admission.call.Found(
                 "admission_take", [&] { return admission.seen.Take(now); });
 
@@ -137,10 +157,13 @@ GRADED_TEST(AdmissionTime, HandlesIdlePeriods,
             "Periods in which no function is called still count, and the "
             "first call after a long idle time returns quickly.")
 {
-    CheckedAdmission admission(t, {0, 10, 4, 990000, 100, 6, 2});
+    CheckedAdmission admission(t,
+                               {/*begin_us=*/0, /*period_us=*/10, /*window=*/4,
+                                /*per_million=*/990000, /*threshold_us=*/100,
+                                /*most=*/6, /*patience=*/2});
 
     admission.Slices(35);
-    admission.Note(39, 500);
+    admission.Note(/*now_us=*/39, /*us=*/500);
     admission.Slices(52); // two periods later
     admission.Slices(400);
     admission.Take(400);
@@ -150,15 +173,20 @@ GRADED_TEST(AdmissionTime, HandlesIdlePeriods,
     // Recovery starts only when the slow request has left the window.
     for (const uint32_t window : {3, 9})
         for (uint64_t gap = 1; gap <= window + 8; gap++) {
-            CheckedAdmission slow(t, {0, 1, window, 990000, 100, 6, 100});
+            CheckedAdmission slow(t,
+                                  {/*begin_us=*/0, /*period_us=*/1, window,
+                                   /*per_million=*/990000, /*threshold_us=*/100,
+                                   /*most=*/6, /*patience=*/100});
 
             slow.Slices(0);
-            slow.Note(0, 500);
+            slow.Note(/*now_us=*/0, /*us=*/500);
             slow.Slices(gap);
         }
     // The number of idle periods must not be truncated to fewer bits.
     for (const int bits : {8, 16, 32, 48}) {
-        CheckedAdmission idle(t, {0, 1, 2, 990000, 100, 20, 2});
+        CheckedAdmission idle(t, {/*begin_us=*/0, /*period_us=*/1, /*window=*/2,
+                                  /*per_million=*/990000, /*threshold_us=*/100,
+                                  /*most=*/20, /*patience=*/2});
 
         for (uint64_t i = 1; i <= 3; i++)
             idle.Slices((i << bits) + 3 * i);
@@ -202,10 +230,11 @@ GRADED_PROPERTY(Admission, RandomOperations, 60,
     const uint64_t threshold = 50;
     const auto window = static_cast<uint32_t>(t.Between(1, 5));
     const uint64_t begin = t.Choose(1000);
-    CheckedAdmission admission(t, {begin, period, window, shares[t.Choose(5)],
-                                   threshold,
-                                   static_cast<uint32_t>(t.Between(1, 12)),
-                                   static_cast<uint32_t>(t.Choose(4))});
+    CheckedAdmission admission(
+        t, {/*begin_us=*/begin, /*period_us=*/period, window,
+            /*per_million=*/shares[t.Choose(5)], /*threshold_us=*/threshold,
+            /*most=*/static_cast<uint32_t>(t.Between(1, 12)),
+            /*patience=*/static_cast<uint32_t>(t.Choose(4))});
     uint64_t now = begin + (t.Choose(2) == 0 ? 0 : t.Choose(20 * period));
 
     for (uint64_t steps = t.Choose(60); steps > 0; steps--) {
@@ -257,7 +286,9 @@ GRADED_TEST(AdmissionInput, RejectsInvalidArguments,
           admission_config{0, 1, 1, 1, 1, 1, ADMISSION_PATIENCE_MAX + 1}})
         t.ExpectCode(DYN_EINVAL, StudentAdmission::Open(t, config),
                      "admission_open");
-    CheckedAdmission extreme(t, {late - 1, 1, 1, 0, 0, 1, 0});
+    CheckedAdmission extreme(
+        t, {/*begin_us=*/late - 1, /*period_us=*/1, /*window=*/1,
+            /*per_million=*/0, /*threshold_us=*/0, /*most=*/1, /*patience=*/0});
     extreme.TakeAll(late - 1);
     ExpectAdmissionNullsRefused(t);
 }

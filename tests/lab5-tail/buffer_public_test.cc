@@ -14,7 +14,7 @@ GRADED_TEST(Buffer, ServesUnflushedValues,
             "The latest value of a key stays in the buffer until it is on "
             "disk.")
 {
-    CheckedBuffer buffer(t, 4);
+    CheckedBuffer buffer(t, /*capacity=*/4);
 
     buffer.Get("tea");
     buffer.Next();
@@ -38,7 +38,7 @@ GRADED_TEST(Buffer, RetainsPutDuringFlush,
             "If a key is put again while its older value is being written, "
             "the new value stays in the buffer after that write finishes.")
 {
-    CheckedBuffer buffer(t, 4);
+    CheckedBuffer buffer(t, /*capacity=*/4);
 
     buffer.Put("tea", "green");
     buffer.Next();
@@ -57,7 +57,7 @@ GRADED_TEST(Buffer, UsesOneSlotPerKey,
             "often it is put. A full buffer accepts puts only for keys that "
             "it already holds.")
 {
-    CheckedBuffer buffer(t, 2);
+    CheckedBuffer buffer(t, /*capacity=*/2);
 
     for (const char *value : {"1", "2", "3"})
         buffer.Put("tea", value);
@@ -80,7 +80,7 @@ GRADED_TEST(BufferWrites, NoStarvation,
     // Puts are durable in no round, in the first round, or in all rounds.
     for (const int durable_rounds : {0, 1, 20})
         for (const std::string hot : {"a", "c", "abc", "cba"}) {
-            CheckedBuffer buffer(t, 3);
+            CheckedBuffer buffer(t, /*capacity=*/3);
 
             for (const char *key : {"a", "b", "c"})
                 buffer.Put(key, "old", durable_rounds > 1);
@@ -98,13 +98,13 @@ GRADED_TEST(BufferDurable, AcknowledgesOnlyAfterFlush,
             "A durable put is acknowledged only when its value, or a later "
             "value of the same key, is on disk.")
 {
-    CheckedBuffer buffer(t, 9);
+    CheckedBuffer buffer(t, /*capacity=*/9);
 
-    buffer.Put("tea", "green", true);
+    buffer.Put("tea", "green", /*durable=*/true);
     buffer.Answer();
     buffer.Next();
     buffer.Answer();
-    buffer.Put("tea", "black", true); // after the write started
+    buffer.Put("tea", "black", /*durable=*/true); // after the write started
     buffer.Put("tea", "white");
     buffer.Written();
     buffer.Answer();
@@ -119,12 +119,12 @@ GRADED_TEST(BufferDurable, PrioritizesDurablePuts,
             "While durable puts are waiting, their objects get at least "
             "every second write.")
 {
-    CheckedBuffer buffer(t, 12);
+    CheckedBuffer buffer(t, /*capacity=*/12);
 
     for (const char key : std::string("abcdefghijk"))
         buffer.Put({key}, "1", key == 'f');
     buffer.Put("f", "2"); // the durable put is still waiting
-    buffer.Put("h", "2", true);
+    buffer.Put("h", "2", /*durable=*/true);
     for (int i = 0; i < 5; i++)
         buffer.WriteOne();
 }
@@ -133,12 +133,12 @@ GRADED_TEST(BufferRisk, CountsAcknowledgedUnflushedObjects,
             "buffer_at_risk counts the objects for which a crash would lose "
             "an acknowledged put.")
 {
-    CheckedBuffer buffer(t, 9);
+    CheckedBuffer buffer(t, /*capacity=*/9);
 
     buffer.AtRisk();
     buffer.Put("a", "1");
     buffer.Put("a", "2");
-    buffer.Put("b", "1", true);
+    buffer.Put("b", "1", /*durable=*/true);
     buffer.AtRisk();
     buffer.Next();
     buffer.AtRisk();
@@ -147,7 +147,7 @@ GRADED_TEST(BufferRisk, CountsAcknowledgedUnflushedObjects,
     buffer.Written();
     buffer.AtRisk();
     buffer.Next();
-    buffer.Put("a", "3", true);
+    buffer.Put("a", "3", /*durable=*/true);
     buffer.AtRisk();
     buffer.Written();
     buffer.AtRisk();
@@ -159,9 +159,9 @@ GRADED_TEST(BufferRisk, CountsAcknowledgedUnflushedObjects,
     buffer.AtRisk();
     buffer.Put("c", "1");
     // Neither put is on disk, and the first has been acknowledged.
-    buffer.Put("c", "2", true);
+    buffer.Put("c", "2", /*durable=*/true);
     buffer.AtRisk();
-    buffer.Put("d", "1", true);
+    buffer.Put("d", "1", /*durable=*/true);
     buffer.AtRisk();
     buffer.Put("d", "1"); // the same value, but acknowledged immediately
     buffer.AtRisk();
@@ -230,18 +230,18 @@ GRADED_TEST(BufferCrash, LosesNothingUnderLoad,
             "No acknowledged put is lost or hidden, even with long keys and "
             "values, hundreds of objects, and hundreds of waiting puts.")
 {
-    BufferedNode node(t, 300);
+    BufferedNode node(t, /*capacity=*/300);
     const std::string prefix(300, 'k'), large(70000, 'v');
     const auto key = [](int i) { return "key " + std::to_string(i % 310); };
 
-    node.Put(prefix + "1", large + "1", true);
+    node.Put(prefix + "1", large + "1", /*durable=*/true);
     node.Put(prefix + "2", large + "2");
     node.Put(prefix + "2", large + "3");
     node.Read(prefix + "1");
     node.Read(prefix + "2");
     node.Drain();
     // Overfill the buffer while the disk is stalled.
-    node.Put(key(0), "first", true);
+    node.Put(key(0), "first", /*durable=*/true);
     node.StartWrite();
     for (int i = 0; i < 320; i++)
         node.Put(key(i), std::to_string(i), i % 8 > 0);

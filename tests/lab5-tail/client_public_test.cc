@@ -18,12 +18,14 @@ GRADED_TEST(Client, PollsPeriodically,
             "poll_us. If a poll gets no reply within about wait_us, the "
             "client polls again.")
 {
-    CheckedClient client(t, {{4, 2, 9}, 2, 1000, 100});
+    CheckedClient client(
+        t, {/*seeds=*/{4, 2, 9}, /*r=*/2, /*poll_us=*/1000, /*wait_us=*/100});
 
-    client.Ask(50, 7);
+    client.Ask(/*now_us=*/50, /*random=*/7);
     for (uint64_t poll = 0; poll < 6; poll++) {
         if (poll % 3 > 0)
-            client.Learn(RoundRobinView(3, {1, 2, 3, 4}, 2, 3));
+            client.Learn(RoundRobinView(/*stamp=*/3, {1, 2, 3, 4},
+                                        /*partitions=*/2, /*n=*/3));
         client.Ask(client.Next() - 1, poll);
         client.Ask(client.Next(), poll);
     }
@@ -34,23 +36,26 @@ GRADED_TEST(Client, PollsImmediatelyAfterNodeFailure,
             "a view. It does so only once, because a node can be down and "
             "still be a member.")
 {
-    CheckedClient client(t, {{1}, 2, 1000, 100});
+    CheckedClient client(
+        t, {/*seeds=*/{1}, /*r=*/2, /*poll_us=*/1000, /*wait_us=*/100});
 
-    client.Ask(0, 0);
-    client.Learn(RoundRobinView(3, {1, 2, 3, 4}, 4, 3));
-    client.Ask(10, 0);
+    client.Ask(/*now_us=*/0, /*random=*/0);
+    client.Learn(
+        RoundRobinView(/*stamp=*/3, {1, 2, 3, 4}, /*partitions=*/4, /*n=*/3));
+    client.Ask(/*now_us=*/10, /*random=*/0);
     client.Missing(2);
     client.Next();
-    client.Ask(20, 1);
+    client.Ask(/*now_us=*/20, /*random=*/1);
     client.Next();
     client.Missing(2);
-    client.Learn(RoundRobinView(3, {1, 2, 3, 4}, 4, 3));
+    client.Learn(
+        RoundRobinView(/*stamp=*/3, {1, 2, 3, 4}, /*partitions=*/4, /*n=*/3));
     client.Next();
-    client.Ask(30, 0);
+    client.Ask(/*now_us=*/30, /*random=*/0);
     client.Missing(2);
-    client.Ask(40, 0);
+    client.Ask(/*now_us=*/40, /*random=*/0);
     client.Missing(3);
-    client.Ask(50, 3);
+    client.Ask(/*now_us=*/50, /*random=*/3);
     client.Next();
 }
 
@@ -58,19 +63,20 @@ GRADED_TEST(Client, PollsAgainAfterRepeatedFailure,
             "If a missing node recovers and is later marked missing again, "
             "it triggers a new poll.")
 {
-    CheckedClient client(t, {{1}, 1, 1000, 100});
+    CheckedClient client(
+        t, {/*seeds=*/{1}, /*r=*/1, /*poll_us=*/1000, /*wait_us=*/100});
     const std::vector<uint32_t> nodes = {1, 2, 3, 4};
 
-    client.Learn(RoundRobinView(3, nodes, 4, 2));
+    client.Learn(RoundRobinView(/*stamp=*/3, nodes, /*partitions=*/4, /*n=*/2));
     const uint64_t get = client.Get(0);
     client.Missing(2);
-    client.Ask(0, 0);
-    client.Answer(get, 2);
-    client.Learn(RoundRobinView(3, nodes, 4, 2));
+    client.Ask(/*now_us=*/0, /*random=*/0);
+    client.Answer(get, /*node=*/2);
+    client.Learn(RoundRobinView(/*stamp=*/3, nodes, /*partitions=*/4, /*n=*/2));
     client.Next();
     client.Missing(2);
     client.Next();
-    client.Ask(10, 0);
+    client.Ask(/*now_us=*/10, /*random=*/0);
 }
 
 GRADED_TEST(Client, PollsReachableNodes,
@@ -78,7 +84,8 @@ GRADED_TEST(Client, PollsReachableNodes,
             "unanswered, it eventually tries every other member, or every "
             "seed if it has no view.")
 {
-    CheckedClient client(t, {{7, 8}, 1, 100, 100});
+    CheckedClient client(
+        t, {/*seeds=*/{7, 8}, /*r=*/1, /*poll_us=*/100, /*wait_us=*/100});
     std::mt19937_64 rng(7);
     uint64_t now = 0;
     const auto expect_polls = [&](std::set<uint32_t> untried) {
@@ -90,13 +97,14 @@ GRADED_TEST(Client, PollsReachableNodes,
     };
 
     expect_polls({7, 8});
-    client.Learn(RoundRobinView(1, {10, 20, 30}, 1, 3));
+    client.Learn(
+        RoundRobinView(/*stamp=*/1, {10, 20, 30}, /*partitions=*/1, /*n=*/3));
     client.Missing(20);
     expect_polls({10, 30});
     client.Missing(10);
     client.Missing(30);
     expect_polls({});
-    client.Answer(client.Get(0), 30);
+    client.Answer(client.Get(0), /*node=*/30);
     expect_polls({30});
 }
 
@@ -104,21 +112,26 @@ GRADED_TEST(ClientView, IgnoresStaleViews,
             "The client ignores a view that is not newer than its own, "
             "because some nodes learn of a change later than others.")
 {
-    CheckedClient client(t, {{1}, 2, 1000, 100});
+    CheckedClient client(
+        t, {/*seeds=*/{1}, /*r=*/2, /*poll_us=*/1000, /*wait_us=*/100});
 
     client.Get(0);
     client.Coordinator(0);
     client.Missing(1);
-    client.Learn(RoundRobinView(5, {1, 2, 3}, 3, 2));
+    client.Learn(
+        RoundRobinView(/*stamp=*/5, {1, 2, 3}, /*partitions=*/3, /*n=*/2));
     client.Get(1);
-    client.Learn(RoundRobinView(4, {7, 8, 9}, 3, 2));
+    client.Learn(
+        RoundRobinView(/*stamp=*/4, {7, 8, 9}, /*partitions=*/3, /*n=*/2));
     client.Get(1);
     client.Missing(7);
     client.Missing(2);
-    client.Learn(RoundRobinView(5, {1, 2, 3}, 3, 2));
+    client.Learn(
+        RoundRobinView(/*stamp=*/5, {1, 2, 3}, /*partitions=*/3, /*n=*/2));
     client.Get(1);
     client.Missing(2);
-    client.Learn(RoundRobinView(6, {2, 3, 4}, 3, 3));
+    client.Learn(
+        RoundRobinView(/*stamp=*/6, {2, 3, 4}, /*partitions=*/3, /*n=*/3));
     client.Get(1);
     client.Missing(2);
     client.Missing(1);
@@ -128,20 +141,22 @@ GRADED_TEST(ClientGet, CompletesAtReadQuorum,
             "A get queries all N replicas and completes when R of them have "
             "replied.")
 {
-    CheckedClient client(t, {{1}, 2, 1000, 100});
+    CheckedClient client(
+        t, {/*seeds=*/{1}, /*r=*/2, /*poll_us=*/1000, /*wait_us=*/100});
 
-    client.Learn(RoundRobinView(1, {1, 2, 3, 4, 5}, 5, 3));
+    client.Learn(RoundRobinView(/*stamp=*/1, {1, 2, 3, 4, 5}, /*partitions=*/5,
+                                /*n=*/3));
     const uint64_t get = client.Get(2);
-    client.Answer(get, 4);
-    client.Answer(get, 4); // duplicate reply
-    client.Answer(get, 1); // node 1 was not queried
-    client.Answer(get, 3);
-    client.Answer(get, 5); // the get is already complete
+    client.Answer(get, /*node=*/4);
+    client.Answer(get, /*node=*/4); // duplicate reply
+    client.Answer(get, /*node=*/1); // node 1 was not queried
+    client.Answer(get, /*node=*/3);
+    client.Answer(get, /*node=*/5); // the get is already complete
     const uint64_t abandoned = client.Get(4);
-    client.Answer(abandoned, 5);
+    client.Answer(abandoned, /*node=*/5);
     client.GiveUp(abandoned);
     client.GiveUp(abandoned);
-    client.Answer(abandoned, 1);
+    client.Answer(abandoned, /*node=*/1);
     client.GiveUp(get);
     client.Get(0);
 }
@@ -150,22 +165,25 @@ GRADED_TEST(ClientGet, SurvivesViewChange,
             "A get that is in progress when a new view arrives keeps using "
             "the nodes that it originally queried.")
 {
-    CheckedClient client(t, {{1}, 2, 1000, 100});
+    CheckedClient client(
+        t, {/*seeds=*/{1}, /*r=*/2, /*poll_us=*/1000, /*wait_us=*/100});
 
-    client.Learn(RoundRobinView(1, {1, 2, 3, 4, 5}, 5, 3));
+    client.Learn(RoundRobinView(/*stamp=*/1, {1, 2, 3, 4, 5}, /*partitions=*/5,
+                                /*n=*/3));
     const uint64_t old = client.Get(0), older = client.Get(1);
-    client.Answer(older, 2);
-    client.Learn(RoundRobinView(2, {1, 6, 7, 8}, 5, 3));
+    client.Answer(older, /*node=*/2);
+    client.Learn(
+        RoundRobinView(/*stamp=*/2, {1, 6, 7, 8}, /*partitions=*/5, /*n=*/3));
     const uint64_t now = client.Get(0);
-    client.Answer(old, 6);
-    client.Answer(old, 2);
+    client.Answer(old, /*node=*/6);
+    client.Answer(old, /*node=*/2);
     client.Coordinator(0);
-    client.Answer(now, 2);
-    client.Answer(old, 3);
-    client.Answer(older, 4);
-    client.Answer(now, 7);
+    client.Answer(now, /*node=*/2);
+    client.Answer(old, /*node=*/3);
+    client.Answer(older, /*node=*/4);
+    client.Answer(now, /*node=*/7);
     client.Coordinator(0);
-    client.Answer(now, 6);
+    client.Answer(now, /*node=*/6);
 }
 
 std::vector<uint32_t> FirstNodes(size_t count)
@@ -201,7 +219,7 @@ GRADED_PROPERTY(ClientGet, ReadsFromAQuorumOfTheNewestView, 50,
     std::vector<StartedGet> gets;
 
     for (const uint64_t stamp : ChooseStamps(t))
-        views.push_back(ChooseView(t, stamp, r, 3));
+        views.push_back(ChooseView(t, stamp, r, /*partitions=*/3));
     reader.Learn(views[t.Choose(3)]);
     for (uint64_t steps = t.Choose(60); steps > 0; steps--) {
         const uint64_t action = t.Choose(12);
@@ -229,15 +247,17 @@ GRADED_TEST(ClientGet, ReadsFromAQuorumAtScale,
             "No get completes before R different replicas have replied, even "
             "with 40 replicas or hundreds of gets in progress.")
 {
-    QuorumReader wide(t, 40), busy(t, 2);
+    QuorumReader wide(t, /*r=*/40), busy(t, 2);
     std::vector<StartedGet> gets;
 
-    wide.Learn(RoundRobinView(1, FirstNodes(70), 300, 40));
+    wide.Learn(RoundRobinView(/*stamp=*/1, FirstNodes(70), /*partitions=*/300,
+                              /*n=*/40));
     if (const std::optional<StartedGet> get = wide.Get(299))
         for (const uint32_t node : get->nodes)
             for (int again = 0; again < 2; again++)
                 wide.Answer(get->get, node);
-    busy.Learn(RoundRobinView(1, {1, 2, 3}, 3, 3));
+    busy.Learn(
+        RoundRobinView(/*stamp=*/1, {1, 2, 3}, /*partitions=*/3, /*n=*/3));
     for (uint32_t i = 0; i < 270; i++)
         if (const std::optional<StartedGet> get = busy.Get(i % 3)) {
             busy.Answer(get->get, get->nodes[0]);
@@ -251,7 +271,8 @@ GRADED_TEST(ClientPut, PrefersFastestReplica,
             "After a get completes, a put of the same partition goes to "
             "the replica that replied first. Puts avoid missing replicas.")
 {
-    CheckedClient client(t, {{1}, 2, 1000, 100});
+    CheckedClient client(
+        t, {/*seeds=*/{1}, /*r=*/2, /*poll_us=*/1000, /*wait_us=*/100});
     const auto read = [&](uint32_t partition,
                           const std::vector<uint32_t> &replies) {
         const uint64_t get = client.Get(partition);
@@ -262,7 +283,8 @@ GRADED_TEST(ClientPut, PrefersFastestReplica,
         client.Coordinator(1);
     };
 
-    client.Learn(RoundRobinView(1, {1, 2, 3, 4, 5}, 5, 3));
+    client.Learn(RoundRobinView(/*stamp=*/1, {1, 2, 3, 4, 5}, /*partitions=*/5,
+                                /*n=*/3));
     read(0, {3, 1});
     read(0, {2, 3, 1});
     read(1, {4, 3});
@@ -280,16 +302,20 @@ GRADED_TEST(ClientPut, UsesCurrentReplicas,
             "A put goes to a node that is a replica of its partition in "
             "the newest view.")
 {
-    CheckedClient client(t, {{1}, 1, 1000, 100});
+    CheckedClient client(
+        t, {/*seeds=*/{1}, /*r=*/1, /*poll_us=*/1000, /*wait_us=*/100});
 
-    client.Learn(RoundRobinView(1, {1, 2, 3, 4, 5}, 5, 3));
-    client.Answer(client.Get(0), 3);
+    client.Learn(RoundRobinView(/*stamp=*/1, {1, 2, 3, 4, 5}, /*partitions=*/5,
+                                /*n=*/3));
+    client.Answer(client.Get(0), /*node=*/3);
     const uint64_t late = client.Get(0);
     // Node 3 is still a member, but holds only other partitions.
-    client.Learn(RoundRobinView(2, {1, 2, 4, 5, 3}, 5, 2));
+    client.Learn(RoundRobinView(/*stamp=*/2, {1, 2, 4, 5, 3}, /*partitions=*/5,
+                                /*n=*/2));
     client.Coordinator(0);
-    client.Learn(RoundRobinView(3, {6, 7, 8, 9}, 5, 3));
-    client.Answer(late, 2);
+    client.Learn(
+        RoundRobinView(/*stamp=*/3, {6, 7, 8, 9}, /*partitions=*/5, /*n=*/3));
+    client.Answer(late, /*node=*/2);
     client.Coordinator(0);
 }
 
@@ -330,14 +356,15 @@ GRADED_PROPERTY(Client, RandomOperations, 50,
                 "available coordinators.")
 {
     const auto r = static_cast<uint32_t>(t.Between(1, 3));
-    CheckedClient client(t,
-                         {{2, 7, 1}, r, t.Between(50, 300), t.Between(1, 50)});
+    CheckedClient client(t, {/*seeds=*/{2, 7, 1}, r,
+                             /*poll_us=*/t.Between(50, 300),
+                             /*wait_us=*/t.Between(1, 50)});
     std::vector<StoreView> views;
     std::vector<StartedGet> gets;
     uint64_t now = t.Choose(2) << 40, latest = 0;
 
     for (const uint64_t stamp : ChooseStamps(t))
-        views.push_back(ChooseView(t, stamp, r, 2));
+        views.push_back(ChooseView(t, stamp, r, /*partitions=*/2));
     for (uint64_t steps = t.Choose(80); steps > 0; steps--) {
         const auto partition = static_cast<uint32_t>(t.Choose(2));
         const auto [get, node] = ChooseReply(t, gets);
@@ -399,9 +426,11 @@ GRADED_TEST(ClientInput, RejectsInvalidArguments,
         DYN_EINVAL,
         StudentClient::Open(t, {FirstNodes(CLIENT_NODES_MAX + 1), 1, 10, 1}),
         "client_open with too many seeds");
-    CheckedClient client(t, {one, 2, 1000, 100});
-    client.Ask(0, 0);
-    const StoreView right = RoundRobinView(5, {1, 2, 3}, 3, 2);
+    CheckedClient client(
+        t, {/*seeds=*/one, /*r=*/2, /*poll_us=*/1000, /*wait_us=*/100});
+    client.Ask(/*now_us=*/0, /*random=*/0);
+    const StoreView right =
+        RoundRobinView(/*stamp=*/5, {1, 2, 3}, /*partitions=*/3, /*n=*/2);
     StoreView few = right, one_each = right, none = right, many_each = right;
     few.nodes = one;
     one_each.n = 1;
@@ -409,20 +438,24 @@ GRADED_TEST(ClientInput, RejectsInvalidArguments,
     many_each.n = 4;
     for (const StoreView &view :
          {few, one_each, none, many_each,
-          RoundRobinView(5, FirstNodes(CLIENT_REPLICAS_MAX + 1), 3,
-                         CLIENT_REPLICAS_MAX + 1),
-          RoundRobinView(5, FirstNodes(CLIENT_NODES_MAX + 1), 3, 2),
-          RoundRobinView(5, {1, 2, 3}, CLIENT_PARTITIONS_MAX + 1, 2)})
+          RoundRobinView(/*stamp=*/5, FirstNodes(CLIENT_REPLICAS_MAX + 1),
+                         /*partitions=*/3, CLIENT_REPLICAS_MAX + 1),
+          RoundRobinView(/*stamp=*/5, FirstNodes(CLIENT_NODES_MAX + 1),
+                         /*partitions=*/3, /*n=*/2),
+          RoundRobinView(/*stamp=*/5, {1, 2, 3}, CLIENT_PARTITIONS_MAX + 1,
+                         /*n=*/2)})
         t.ExpectCode(DYN_EINVAL, client.seen.Learn(view), "client_learn");
     client.Next(); // the poll is still unanswered
     t.ExpectCode(DYN_OK, StudentClient::Open(t, {one, 1, 1, 1}),
                  "client_open with the smallest valid settings");
     client.Learn(right);
     t.ExpectCode(DYN_EINVAL,
-                 client.seen.Learn(RoundRobinView(6, {1, 2, 3}, 4, 2)),
+                 client.seen.Learn(RoundRobinView(/*stamp=*/6, {1, 2, 3},
+                                                  /*partitions=*/4, /*n=*/2)),
                  "client_learn with a different number of partitions");
     t.ExpectCode(DYN_EINVAL,
-                 client.seen.Learn(RoundRobinView(6, {7, 8, 9}, 3, 1)),
+                 client.seen.Learn(RoundRobinView(/*stamp=*/6, {7, 8, 9},
+                                                  /*partitions=*/3, /*n=*/1)),
                  "client_learn with fewer than R replicas");
     StartedGet get = client.Start(2);
     uint32_t node = 0;
@@ -430,9 +463,10 @@ GRADED_TEST(ClientInput, RejectsInvalidArguments,
     t.ExpectCode(DYN_EINVAL, client.seen.Coordinator(3, &node),
                  "client_coordinator");
     ExpectClientNullsRefused(t);
-    QuorumReader reader(t, 2);
+    QuorumReader reader(t, /*r=*/2);
     reader.Learn(right);
-    reader.Learn(RoundRobinView(UINT64_MAX, {7, 8, 9}, 3, 2));
+    reader.Learn(
+        RoundRobinView(UINT64_MAX, {7, 8, 9}, /*partitions=*/3, /*n=*/2));
     reader.Get(0);
 }
 

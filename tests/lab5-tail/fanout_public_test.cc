@@ -17,8 +17,8 @@ GRADED_TEST(Fanout, ComputesFractionOfSlowPages,
 
     // If one call in a thousand is slow, 9.5 % of pages with a hundred calls
     // are slow.
-    call.Record(10000, 999);
-    call.Record(400000, 1);
+    call.Record(/*us=*/10000, /*requests=*/999);
+    call.Record(/*us=*/400000, /*requests=*/1);
     for (const uint32_t calls : {1, 2, 10, 100, 1000})
         for (const uint64_t us : {9000, 300000, 500000})
             ExpectPagesOver(call, calls, us);
@@ -37,15 +37,15 @@ GRADED_TEST(FanoutPercentile, MatchesSlowestCall,
     HistogramTwin call(t), one(t), days(t);
 
     for (uint64_t us = 1; us <= 100; us++)
-        call.Record(us, 10);
+        call.Record(us, /*requests=*/10);
     for (const uint32_t calls : {1, 2, 10, 100, 1000})
         for (const uint32_t share : {1u, 100000u, 500000u, 990000u, 999999u})
             ExpectPagePercentile(call, calls, share);
-    one.Record(1000003, 5);
-    ExpectPagePercentile(one, 1, 500000);
-    ExpectPagePercentile(one, 1000, 1);
+    one.Record(/*us=*/1000003, /*requests=*/5);
+    ExpectPagePercentile(one, /*calls=*/1, /*per_million=*/500000);
+    ExpectPagePercentile(one, /*calls=*/1000, /*per_million=*/1);
     days.Record(uint64_t{1} << 38); // more than three days
-    ExpectPagePercentile(days, 10, 999999);
+    ExpectPagePercentile(days, /*calls=*/10, /*per_million=*/999999);
 }
 
 GRADED_PROPERTY(Fanout, RandomDistributions, 60,
@@ -84,29 +84,35 @@ GRADED_TEST(FanoutInput, RejectsInvalidArguments,
     uint64_t us = 0;
     uint32_t slow = 0;
 
-    call.Record(10, 3);
+    call.Record(/*us=*/10, /*requests=*/3);
     for (const uint32_t calls : {0u, FANOUT_CALLS_MAX + 1u, UINT32_MAX}) {
-        t.ExpectCode(DYN_EINVAL, call.seen.FanoutOver(calls, 1, &share),
+        t.ExpectCode(DYN_EINVAL, call.seen.FanoutOver(calls, /*us=*/1, &share),
                      "fanout_over");
-        t.ExpectCode(DYN_EINVAL, call.seen.FanoutPercentile(calls, 500000, &us),
-                     "fanout_percentile");
-        t.ExpectCode(DYN_EINVAL, StudentBudget(t, calls, 500000, &slow),
+        t.ExpectCode(
+            DYN_EINVAL,
+            call.seen.FanoutPercentile(calls, /*per_million=*/500000, &us),
+            "fanout_percentile");
+        t.ExpectCode(DYN_EINVAL,
+                     StudentBudget(t, calls, /*per_million=*/500000, &slow),
                      "fanout_budget");
     }
     for (const uint32_t per_million : {0u, 1000000u, UINT32_MAX}) {
         t.ExpectCode(DYN_EINVAL,
-                     call.seen.FanoutPercentile(3, per_million, &us),
+                     call.seen.FanoutPercentile(/*calls=*/3, per_million, &us),
                      "fanout_percentile");
-        t.ExpectCode(DYN_EINVAL, StudentBudget(t, 3, per_million, &slow),
+        t.ExpectCode(DYN_EINVAL,
+                     StudentBudget(t, /*calls=*/3, per_million, &slow),
                      "fanout_budget");
     }
-    t.ExpectCode(DYN_ENOENT, empty.FanoutOver(3, 1, &share),
+    t.ExpectCode(DYN_ENOENT, empty.FanoutOver(/*calls=*/3, /*us=*/1, &share),
                  "fanout_over on an empty histogram");
-    t.ExpectCode(DYN_ENOENT, empty.FanoutPercentile(3, 500000, &us),
-                 "fanout_percentile on an empty histogram");
+    t.ExpectCode(
+        DYN_ENOENT,
+        empty.FanoutPercentile(/*calls=*/3, /*per_million=*/500000, &us),
+        "fanout_percentile on an empty histogram");
     call.Record(UINT64_MAX / 4 * 3);
     ExpectPagesOver(call, FANOUT_CALLS_MAX, 10);
-    ExpectPagePercentile(call, FANOUT_CALLS_MAX, 500000);
+    ExpectPagePercentile(call, FANOUT_CALLS_MAX, /*per_million=*/500000);
     ExpectBudget(t, FANOUT_CALLS_MAX, 999999);
     ExpectFanoutNullsRefused(t);
 }

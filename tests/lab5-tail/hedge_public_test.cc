@@ -20,31 +20,33 @@ GRADED_TEST(Hedge, SendsHedgedRequestAfterDelay,
             "queries another replica exactly once. If it has received a "
             "reply, it sends no hedged request.")
 {
-    CheckedHedge hedge(t, {950000, 500, kFullBudget});
+    CheckedHedge hedge(t,
+                       {/*per_million=*/950000, /*first_us=*/500, kFullBudget});
 
     hedge.Next();
-    hedge.Begin(100, {4, 7, 9});
+    hedge.Begin(/*now_us=*/100, {4, 7, 9});
     hedge.Next();
     for (const uint64_t now : {100, 599, 600, 601, 5000})
         hedge.AskAll(now);
     hedge.Next();
-    hedge.Begin(6000, {7, 4});
-    hedge.Answer(1, 7, 6400);
+    hedge.Begin(/*now_us=*/6000, {7, 4});
+    hedge.Answer(/*read=*/1, /*replica=*/7, /*now_us=*/6400);
     hedge.Next();
     hedge.AskAll(6500);
-    hedge.Begin(7000, {3});
+    hedge.Begin(/*now_us=*/7000, {3});
     hedge.Next();
     hedge.AskAll(9000);
-    hedge.Answer(0, 7, 9100);
-    hedge.Answer(0, 4, 9200);
-    hedge.Answer(2, 3, 9300);
+    hedge.Answer(/*read=*/0, /*replica=*/7, /*now_us=*/9100);
+    hedge.Answer(/*read=*/0, /*replica=*/4, /*now_us=*/9200);
+    hedge.Answer(/*read=*/2, /*replica=*/3, /*now_us=*/9300);
 }
 
 GRADED_TEST(HedgeBudget, LimitsHedgeRate,
             "Each read adds `budget` to the credit, and each hedged request "
             "costs 1,000.")
 {
-    CheckedHedge hedge(t, {950000, 10, 300});
+    CheckedHedge hedge(
+        t, {/*per_million=*/950000, /*first_us=*/10, /*budget=*/300});
 
     for (uint64_t i = 0; i < 30; i++) {
         hedge.Begin(100 * i, {1, 2});
@@ -57,11 +59,12 @@ GRADED_TEST(HedgeBudget, CapsBurstSize,
             "quiet period is not followed by a flood of hedged requests when "
             "all replicas slow down.")
 {
-    CheckedHedge hedge(t, {950000, 10, 700});
+    CheckedHedge hedge(
+        t, {/*per_million=*/950000, /*first_us=*/10, /*budget=*/700});
 
     for (uint64_t i = 0; i < 20; i++) {
         const uint64_t read = hedge.Begin(100 * i, {1, 2});
-        hedge.Answer(read, 1, 100 * i + 5);
+        hedge.Answer(read, /*replica=*/1, 100 * i + 5);
     }
     for (uint64_t i = 20; i < 40; i++)
         hedge.Begin(100 * i, {1, 2});
@@ -73,7 +76,8 @@ GRADED_TEST(HedgeDelay, TracksConfiguredPercentile,
             "follows its configured percentile, lagging by at most "
             "HEDGE_LEARNED samples.")
 {
-    CheckedHedge hedge(t, {900000, 7777, kFullBudget});
+    CheckedHedge hedge(
+        t, {/*per_million=*/900000, /*first_us=*/7777, kFullBudget});
     uint64_t now = 0;
 
     // The replicas become slower halfway through.
@@ -82,7 +86,7 @@ GRADED_TEST(HedgeDelay, TracksConfiguredPercentile,
 
         now += (i < 250 ? 20 : 200) * (1 + i * 7 % 25);
         hedge.AskAll(now);
-        hedge.Answer(read, 1, now);
+        hedge.Answer(read, /*replica=*/1, now);
     }
 }
 
@@ -91,15 +95,16 @@ GRADED_TEST(HedgeDelay, UsesOnlyFirstRequestLatency,
             "based on the first replica's latency, even if another replica "
             "replied earlier.")
 {
-    CheckedHedge hedge(t, {500000, 100, kFullBudget});
+    CheckedHedge hedge(t,
+                       {/*per_million=*/500000, /*first_us=*/100, kFullBudget});
     uint64_t now = 0;
 
     for (uint64_t i = 0; i < 2 * HEDGE_LEARNED; i++) {
         const uint64_t read = hedge.Begin(now, {1, 2});
 
         hedge.AskAll(now + 100);
-        hedge.Answer(read, 2, now + 110);
-        hedge.Answer(read, 1, now + 900 + i);
+        hedge.Answer(read, /*replica=*/2, now + 110);
+        hedge.Answer(read, /*replica=*/1, now + 900 + i);
         now += 2000;
     }
     hedge.Begin(now, {1, 2});
@@ -113,18 +118,19 @@ GRADED_TEST(HedgeReplies, RecordsReadAndReplicaLatency,
             "any replica. hedge_first measures the time until the reply from "
             "its first replica.")
 {
-    CheckedHedge hedge(t, {950000, 50, kFullBudget});
+    CheckedHedge hedge(t,
+                       {/*per_million=*/950000, /*first_us=*/50, kFullBudget});
 
-    hedge.Begin(0, {5, 6});
+    hedge.Begin(/*now_us=*/0, {5, 6});
     hedge.AskAll(60);
-    hedge.Answer(0, 6, 80);
+    hedge.Answer(/*read=*/0, /*replica=*/6, /*now_us=*/80);
     hedge.ExpectLatency();
     hedge.ExpectFirst();
-    hedge.Answer(0, 5, 300);
-    hedge.Begin(1000, {6, 5});
+    hedge.Answer(/*read=*/0, /*replica=*/5, /*now_us=*/300);
+    hedge.Begin(/*now_us=*/1000, {6, 5});
     hedge.AskAll(1070);
-    hedge.Answer(1, 6, 1090);
-    hedge.Answer(1, 5, 1500);
+    hedge.Answer(/*read=*/1, /*replica=*/6, /*now_us=*/1090);
+    hedge.Answer(/*read=*/1, /*replica=*/5, /*now_us=*/1500);
     hedge.ExpectLatency();
     hedge.ExpectFirst();
 }
@@ -133,24 +139,27 @@ GRADED_TEST(HedgeReplies, IgnoresUnexpectedReplies,
             "Duplicate and unsolicited replies have no effect. A read "
             "ends when every queried replica has replied.")
 {
-    CheckedHedge hedge(t, {950000, 50, kFullBudget});
+    CheckedHedge hedge(t,
+                       {/*per_million=*/950000, /*first_us=*/50, kFullBudget});
 
-    hedge.Begin(0, {5, 6});
-    hedge.Answer(0, 6, 10); // replica 6 has not been queried yet
-    hedge.Answer(0, 7, 10);
+    hedge.Begin(/*now_us=*/0, {5, 6});
+    // Replica 6 has not been queried yet.
+    hedge.Answer(/*read=*/0, /*replica=*/6, /*now_us=*/10);
+    hedge.Answer(/*read=*/0, /*replica=*/7, /*now_us=*/10);
     hedge.AskAll(50);
-    hedge.Answer(0, 5, 60);
-    hedge.Answer(0, 5, 61);
-    hedge.Answer(0, 6, 70);
-    hedge.Answer(0, 6, 71);
-    hedge.Begin(100, {0});
-    hedge.Answer(1, 5, 110);
-    hedge.Answer(1, 0, 120);
-    hedge.Answer(1, 0, 121);
+    hedge.Answer(/*read=*/0, /*replica=*/5, /*now_us=*/60);
+    hedge.Answer(/*read=*/0, /*replica=*/5, /*now_us=*/61);
+    hedge.Answer(/*read=*/0, /*replica=*/6, /*now_us=*/70);
+    hedge.Answer(/*read=*/0, /*replica=*/6, /*now_us=*/71);
+    hedge.Begin(/*now_us=*/100, {0});
+    hedge.Answer(/*read=*/1, /*replica=*/5, /*now_us=*/110);
+    hedge.Answer(/*read=*/1, /*replica=*/0, /*now_us=*/120);
+    hedge.Answer(/*read=*/1, /*replica=*/0, /*now_us=*/121);
     hedge.ExpectLatency();
     hedge.ExpectFirst();
     // Reads that never end would use more and more memory.
-    hedge.Answer(hedge.Begin(200, {5, 6}), 5, 210);
+    hedge.Answer(hedge.Begin(/*now_us=*/200, {5, 6}), /*replica=*/5,
+                 /*now_us=*/210);
     for (const uint64_t read : {0, 1, 2})
         t.ExpectCode(DYN_ENOENT, hedge.seen.GiveUp(read, 220),
                      "hedge_give_up of a read that has ended");
@@ -160,16 +169,17 @@ GRADED_TEST(HedgeReplies, RecordsTimeouts,
             "An abandoned read is recorded with the time spent waiting. "
             "Otherwise, a replica that never replies would appear fast.")
 {
-    CheckedHedge hedge(t, {950000, 50, kFullBudget});
+    CheckedHedge hedge(t,
+                       {/*per_million=*/950000, /*first_us=*/50, kFullBudget});
 
     for (int i = 0; i < 3; i++)
-        hedge.Begin(0, {1, 2});
+        hedge.Begin(/*now_us=*/0, {1, 2});
     hedge.AskAll(50);
-    hedge.Answer(1, 2, 70);
-    hedge.Answer(2, 1, 90);
+    hedge.Answer(/*read=*/1, /*replica=*/2, /*now_us=*/70);
+    hedge.Answer(/*read=*/2, /*replica=*/1, /*now_us=*/90);
     for (uint64_t read = 0; read < 3; read++)
         hedge.GiveUp(read, 4000 + read);
-    hedge.Answer(0, 1, 5000);
+    hedge.Answer(/*read=*/0, /*replica=*/1, /*now_us=*/5000);
     hedge.Next();
     hedge.ExpectLatency();
     hedge.ExpectFirst();
@@ -177,10 +187,10 @@ GRADED_TEST(HedgeReplies, RecordsTimeouts,
     for (uint64_t i = 1; i < 3 * HEDGE_LEARNED; i++)
         if (const uint64_t read = hedge.Begin(10000 * i, {1});
             i <= HEDGE_LEARNED)
-            hedge.Answer(read, 1, 10000 * i + 10);
+            hedge.Answer(read, /*replica=*/1, 10000 * i + 10);
         else
             hedge.GiveUp(read, 10000 * i + 900);
-    hedge.Begin(3000000, {1, 2});
+    hedge.Begin(/*now_us=*/3000000, {1, 2});
     hedge.Next();
 }
 
@@ -189,14 +199,15 @@ GRADED_TEST(HedgeCoordinator, ReturnsFirstResponder,
             "Right after a read's first reply, hedge_coordinator returns "
             "the replica that sent it.")
 {
-    CheckedHedge hedge(t, {950000, 50, kFullBudget});
+    CheckedHedge hedge(t,
+                       {/*per_million=*/950000, /*first_us=*/50, kFullBudget});
 
-    hedge.Begin(0, {5, 6});
-    hedge.Begin(30, {0, 5});
+    hedge.Begin(/*now_us=*/0, {5, 6});
+    hedge.Begin(/*now_us=*/30, {0, 5});
     hedge.AskAll(60);
-    hedge.Answer(1, 0, 70);
+    hedge.Answer(/*read=*/1, /*replica=*/0, /*now_us=*/70);
     hedge.ExpectCoordinator(0);
-    hedge.Answer(0, 6, 70);
+    hedge.Answer(/*read=*/0, /*replica=*/6, /*now_us=*/70);
     hedge.ExpectCoordinator(6);
 }
 
@@ -228,13 +239,14 @@ GRADED_TEST(HedgeTail, ReducesTailLatency,
                                [&](uint64_t read, uint32_t replica, uint64_t) {
                                    return service_us[3 * read + replica];
                                }};
-    StudentHedge hedge(t, {950000, 3000, 100});
+    StudentHedge hedge(
+        t, {/*per_million=*/950000, /*first_us=*/3000, /*budget=*/100});
     const WorkloadResult without = SimulateReads(t, nullptr, workload);
     const WorkloadResult with = SimulateReads(t, &hedge, workload);
     const uint64_t slow = without.Percentile(999000),
                    quick = with.Percentile(999000);
 
-    ExpectWithinBudget(t, with, 100);
+    ExpectWithinBudget(t, with, /*budget=*/100);
     t.Expect(quick * 5 <= slow,
              "a 99.9th percentile latency of at most " +
                  std::to_string(slow / 5) + " us, which is a fifth of the " +
@@ -258,10 +270,11 @@ GRADED_TEST(HedgeTail, StaysWithinBudgetUnderOverload,
             free = std::max(free, now_us) + 2500 + rng() % 1200;
             return free - now_us;
         }};
-    StudentHedge hedge(t, {950000, 3000, 50});
+    StudentHedge hedge(
+        t, {/*per_million=*/950000, /*first_us=*/3000, /*budget=*/50});
     const WorkloadResult with = SimulateReads(t, &hedge, workload);
 
-    ExpectWithinBudget(t, with, 50);
+    ExpectWithinBudget(t, with, /*budget=*/50);
     t.Expect(with.hedges > 0, "at least one hedged request", "none");
 }
 
@@ -270,8 +283,9 @@ GRADED_PROPERTY(Hedge, RandomOperations, 50,
                 "slow reads are hedged within the budget, and every read is "
                 "measured.")
 {
-    CheckedHedge hedge(t, {950000, t.Choose(300),
-                           static_cast<uint32_t>(1000 - t.Choose(900))});
+    CheckedHedge hedge(
+        t, {/*per_million=*/950000, /*first_us=*/t.Choose(300),
+            /*budget=*/static_cast<uint32_t>(1000 - t.Choose(900))});
     uint64_t now = t.Choose(2) << 40, reads = 1;
 
     hedge.Begin(now, {0, 1});
@@ -341,12 +355,13 @@ GRADED_TEST(HedgeInput, RejectsInvalidArguments,
          {hedge_config{1000001, 1, 1}, hedge_config{1, HEDGE_US_MAX + 1, 1},
           hedge_config{1, 1, 1001}})
         t.ExpectCode(DYN_EINVAL, StudentHedge::Open(t, config), "hedge_open");
-    CheckedHedge hedge(t, {950000, 50, 300});
+    CheckedHedge hedge(
+        t, {/*per_million=*/950000, /*first_us=*/50, /*budget=*/300});
     for (const std::vector<uint32_t> &replicas :
          {std::vector<uint32_t>{}, many})
         t.ExpectCode(DYN_EINVAL, hedge.seen.Begin(0, replicas, &read),
                      "hedge_begin");
-    hedge.Begin(10, {1, 2});
+    hedge.Begin(/*now_us=*/10, {1, 2});
     ExpectHedgeNullsRefused(t);
 }
 

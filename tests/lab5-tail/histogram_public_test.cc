@@ -73,9 +73,9 @@ GRADED_TEST(Histogram, CountsRequests,
 
     twin.ExpectCount("for an empty histogram");
     twin.Record(40);
-    twin.Record(40, 5);
+    twin.Record(/*us=*/40, /*requests=*/5);
     twin.ExpectCount("after recording the same latency six times");
-    twin.Record(90000, 7);
+    twin.Record(/*us=*/90000, /*requests=*/7);
     twin.Record(0);
     twin.ExpectCount("at the end");
 }
@@ -87,8 +87,8 @@ GRADED_TEST(Histogram, RecordsInConstantTime,
 {
     HistogramTwin twin(t);
 
-    twin.Record(700, uint64_t{1} << 39);
-    twin.Record(uint64_t{1} << 39, 3);
+    twin.Record(/*us=*/700, uint64_t{1} << 39);
+    twin.Record(uint64_t{1} << 39, /*requests=*/3);
     twin.ExpectCount("after both calls");
 }
 
@@ -106,7 +106,7 @@ GRADED_TEST(HistogramPercentile, UsesNearestRank,
     for (const uint32_t share : {1u, 99999u, 100000u, 100001u, 500000u, 500001u,
                                  899999u, 900000u, 900001u, 999999u})
         ten.ExpectPercentile(share);
-    thousand.Record(20, 998);
+    thousand.Record(/*us=*/20, /*requests=*/998);
     thousand.Record(60);
     thousand.Record(120);
     for (const uint32_t share :
@@ -116,8 +116,8 @@ GRADED_TEST(HistogramPercentile, UsesNearestRank,
     two.Record(50);
     for (const uint32_t share : {1u, 499999u, 500000u, 500001u})
         two.ExpectPercentile(share);
-    million.Record(30, 499999);
-    million.Record(50, 500000); // 999,999 requests in total
+    million.Record(/*us=*/30, /*requests=*/499999);
+    million.Record(/*us=*/50, /*requests=*/500000); // 999,999 requests in total
     for (const uint32_t share : {499999u, 500000u})
         million.ExpectPercentile(share);
 }
@@ -133,8 +133,8 @@ GRADED_TEST(HistogramPercentile, ReturnsExactMinAndMax,
     for (const uint64_t us : {1000001, 1000002, 1000003})
         three.Record(us);
     three.ExpectPercentiles(kShares);
-    three.Record(5, 2);
-    three.Record(80000000, 1);
+    three.Record(/*us=*/5, /*requests=*/2);
+    three.Record(/*us=*/80000000, /*requests=*/1);
     three.ExpectPercentiles(kShares);
 }
 
@@ -176,7 +176,7 @@ GRADED_PROPERTY(HistogramMean, AccurateToOnePercent, 30,
     two.RecordAll({{1, 1}, {2, 1}});
     two.ExpectMean();
     // Requests that took no time count too.
-    two.Record(0, 2);
+    two.Record(/*us=*/0, /*requests=*/2);
     two.ExpectMean();
 }
 
@@ -207,10 +207,10 @@ GRADED_TEST(HistogramMerge, CombinesAllSamples,
 {
     HistogramTwin fast(t), slow(t), empty(t), sum(t);
 
-    fast.Record(900, 9990);
-    fast.Record(2000, 10);
-    slow.Record(800, 50);
-    slow.Record(90000, 50);
+    fast.Record(/*us=*/900, /*requests=*/9990);
+    fast.Record(/*us=*/2000, /*requests=*/10);
+    slow.Record(/*us=*/800, /*requests=*/50);
+    slow.Record(/*us=*/90000, /*requests=*/50);
     sum.Merge(empty);
     sum.ExpectMatchesModel("after merging an empty histogram");
     sum.Merge(slow);
@@ -274,10 +274,10 @@ GRADED_TEST(HistogramEncoding, MatchesWireFormat,
     HistogramTwin twin(t), empty(t);
 
     empty.ExpectMatchesModel("for an empty histogram");
-    twin.Record(0, 3);
+    twin.Record(/*us=*/0, /*requests=*/3);
     twin.Record(127);
     twin.Record(0x1234, 0x1000002);
-    twin.Record(1u << 31, 2);
+    twin.Record(1u << 31, /*requests=*/2);
     twin.Record((1u << 31) + 17);
     twin.ExpectMatchesModel("after recording five different latencies");
     for (const HistogramModel &model : {empty.model, twin.model}) {
@@ -313,45 +313,54 @@ GRADED_TEST(HistogramEncoding, RejectsCorruptInput,
             "histogram_decode returns DYN_ECORRUPT for the kinds of "
             "corruption that histogram.h lists.")
 {
-    const std::string good = BytesOf(50, 129, {{50, 2}, {60, 9}, {128, 1}});
+    const std::string good =
+        BytesOf(/*min_us=*/50, /*max_us=*/129, {{50, 2}, {60, 9}, {128, 1}});
     const uint64_t last = HISTOGRAM_BUCKETS - 1;
 
     t.ExpectCode(DYN_OK, DecodeHistogram(t, good),
                  "histogram_decode with a valid encoding");
-    t.ExpectCode(DYN_OK, DecodeHistogram(t, BytesOf(128, 129, {{128, 2}})),
-                 "histogram_decode with a valid encoding");
     t.ExpectCode(
-        DYN_OK, DecodeHistogram(t, BytesOf(0, UINT64_MAX, {{0, 1}, {last, 1}})),
+        DYN_OK,
+        DecodeHistogram(t, BytesOf(/*min_us=*/128, /*max_us=*/129, {{128, 2}})),
         "histogram_decode with a valid encoding");
+    t.ExpectCode(DYN_OK,
+                 DecodeHistogram(
+                     t, BytesOf(/*min_us=*/0, UINT64_MAX, {{0, 1}, {last, 1}})),
+                 "histogram_decode with a valid encoding");
     ExpectCorruptionRejected(
         t, good,
         {{"with buckets that are out of order",
-          BytesOf(50, 129, {{60, 9}, {50, 2}, {128, 1}})},
+          BytesOf(/*min_us=*/50, /*max_us=*/129, {{60, 9}, {50, 2}, {128, 1}})},
          {"with inner buckets that are out of order",
-          BytesOf(50, 129, {{50, 2}, {70, 1}, {60, 9}, {128, 1}})},
-         {"with a duplicate first bucket 0", BytesOf(0, 0, {{0, 1}, {0, 1}})},
+          BytesOf(/*min_us=*/50, /*max_us=*/129,
+                  {{50, 2}, {70, 1}, {60, 9}, {128, 1}})},
+         {"with a duplicate first bucket 0",
+          BytesOf(/*min_us=*/0, /*max_us=*/0, {{0, 1}, {0, 1}})},
          {"with a number of buckets whose size overflows 32 bits",
           good.substr(0, 16) + BigEndian((1u << 31) + 3, 4) + good.substr(20)},
          {"with more than 2^64 - 1 requests in the first buckets",
-          BytesOf(50, 70, {{50, UINT64_MAX}, {60, UINT64_MAX}, {70, 1}})},
+          BytesOf(/*min_us=*/50, /*max_us=*/70,
+                  {{50, UINT64_MAX}, {60, UINT64_MAX}, {70, 1}})},
          {"with a minimum below the first bucket",
-          BytesOf(49, 129, {{50, 2}, {60, 9}, {128, 1}})},
+          BytesOf(/*min_us=*/49, /*max_us=*/129, {{50, 2}, {60, 9}, {128, 1}})},
          {"with a duplicate bucket",
-          BytesOf(50, 129, {{50, 2}, {60, 9}, {60, 9}, {128, 1}})},
+          BytesOf(/*min_us=*/50, /*max_us=*/129,
+                  {{50, 2}, {60, 9}, {60, 9}, {128, 1}})},
          {"with a bucket number that is out of range",
-          BytesOf(50, UINT64_MAX, {{50, 2}, {HISTOGRAM_BUCKETS, 1}})},
+          BytesOf(/*min_us=*/50, UINT64_MAX,
+                  {{50, 2}, {HISTOGRAM_BUCKETS, 1}})},
          {"with more than 2^64 - 1 requests",
-          BytesOf(50, 60, {{50, UINT64_MAX}, {60, 3}})},
+          BytesOf(/*min_us=*/50, /*max_us=*/60, {{50, UINT64_MAX}, {60, 3}})},
          {"with a minimum that is not in the first bucket",
-          BytesOf(51, 129, {{50, 2}, {60, 9}, {128, 1}})},
+          BytesOf(/*min_us=*/51, /*max_us=*/129, {{50, 2}, {60, 9}, {128, 1}})},
          {"with a minimum that is in a later bucket",
-          BytesOf(60, 129, {{50, 2}, {60, 9}, {128, 1}})},
+          BytesOf(/*min_us=*/60, /*max_us=*/129, {{50, 2}, {60, 9}, {128, 1}})},
          {"with a maximum that is not in the last bucket",
-          BytesOf(50, 130, {{50, 2}, {60, 9}, {128, 1}})},
+          BytesOf(/*min_us=*/50, /*max_us=*/130, {{50, 2}, {60, 9}, {128, 1}})},
          {"with a maximum that is in an earlier bucket",
-          BytesOf(50, 60, {{50, 2}, {60, 9}, {128, 1}})},
+          BytesOf(/*min_us=*/50, /*max_us=*/60, {{50, 2}, {60, 9}, {128, 1}})},
          {"with a maximum that is less than the minimum",
-          BytesOf(129, 128, {{128, 2}})}},
+          BytesOf(/*min_us=*/129, /*max_us=*/128, {{128, 2}})}},
         DecodeHistogram);
 }
 
@@ -368,7 +377,7 @@ GRADED_TEST(HistogramEncoding, RejectsShortBuffer,
             t, "histogram_encode", right.size(),
             [&](uint64_t capacity) { return twin.seen.Encode(capacity); },
             right);
-        twin.Record(us, 3);
+        twin.Record(us, /*requests=*/3);
     }
 }
 
@@ -380,8 +389,9 @@ GRADED_TEST(HistogramInput, RejectsInvalidArguments,
     HistogramTwin twin(t);
     uint64_t us = 0, max_us = 0;
 
-    twin.Record(70, 2);
-    t.ExpectCode(DYN_EINVAL, twin.seen.Record(80, 0), "histogram_record");
+    twin.Record(/*us=*/70, /*requests=*/2);
+    t.ExpectCode(DYN_EINVAL, twin.seen.Record(/*us=*/80, /*requests=*/0),
+                 "histogram_record");
     for (const uint32_t share : {1000001u, UINT32_MAX})
         t.ExpectCode(DYN_EINVAL, twin.seen.Percentile(share, &us),
                      "histogram_percentile");

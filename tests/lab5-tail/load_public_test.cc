@@ -14,7 +14,8 @@ GRADED_TEST(Load, FollowsFixedSchedule,
             "Request i is due at begin_us + i * interval_us, no matter how "
             "late the earlier requests were sent.")
 {
-    CheckedLoad load(t, {1000, 100, 6, 8});
+    CheckedLoad load(t, {/*begin_us=*/1000, /*interval_us=*/100, /*requests=*/6,
+                         /*connections=*/8});
 
     load.Next();
     for (const uint64_t now : {900, 999, 1000, 1099, 1170, 1199, 1205, 1290,
@@ -23,10 +24,11 @@ GRADED_TEST(Load, FollowsFixedSchedule,
         load.Next();
     }
     // The schedule must also hold after 2^32 us, which is 71 minutes.
-    CheckedLoad slow(t, {0, 3000000, 1500, 1});
+    CheckedLoad slow(t, {/*begin_us=*/0, /*interval_us=*/3000000,
+                         /*requests=*/1500, /*connections=*/1});
     for (uint64_t request = 0; request < 1440; request++) {
         slow.Due(slow.DueTime(request));
-        slow.Answer(0, slow.DueTime(request));
+        slow.Answer(/*nth=*/0, slow.DueTime(request));
     }
     slow.Next();
 }
@@ -35,24 +37,25 @@ GRADED_TEST(Load, DoesNotSkipLateRequests,
             "If no connection is free, a request is sent as soon as one "
             "becomes free. Requests are sent in order, and none is skipped.")
 {
-    CheckedLoad load(t, {0, 100, 7, 2});
+    CheckedLoad load(t, {/*begin_us=*/0, /*interval_us=*/100, /*requests=*/7,
+                         /*connections=*/2});
 
     for (const uint64_t now : {0, 100, 200, 300, 400}) {
         load.SendAll(now);
         load.Next();
     }
-    load.Answer(1, 450);
+    load.Answer(/*nth=*/1, /*now_us=*/450);
     load.Next();
     load.SendAll(450);
-    load.Answer(0, 460);
-    load.Answer(0, 460);
+    load.Answer(/*nth=*/0, /*now_us=*/460);
+    load.Answer(/*nth=*/0, /*now_us=*/460);
     load.SendAll(461);
     load.Next();
-    load.Answer(0, 700);
+    load.Answer(/*nth=*/0, /*now_us=*/700);
     load.SendAll(701);
-    load.Answer(0, 710);
+    load.Answer(/*nth=*/0, /*now_us=*/710);
     load.SendAll(711);
-    load.Answer(1, 720);
+    load.Answer(/*nth=*/1, /*now_us=*/720);
     load.Next();
     load.SendAll(5000);
 }
@@ -61,7 +64,8 @@ GRADED_TEST(Load, CountsOverdueRequests,
             "load_late returns the number of requests that are due but have "
             "not been sent.")
 {
-    CheckedLoad load(t, {500, 100, 5, 1});
+    CheckedLoad load(t, {/*begin_us=*/500, /*interval_us=*/100, /*requests=*/5,
+                         /*connections=*/1});
 
     load.Late(0);
     load.Late(499);
@@ -69,7 +73,7 @@ GRADED_TEST(Load, CountsOverdueRequests,
     load.SendAll(500);
     for (const uint64_t now : {500, 599, 600, 799, 800})
         load.Late(now);
-    load.Answer(0, 810);
+    load.Answer(/*nth=*/0, /*now_us=*/810);
     load.SendAll(810);
     load.Late(810);
     for (const uint64_t now : {900, 1000, 100000})
@@ -80,16 +84,17 @@ GRADED_TEST(LoadLatency, MeasuresFromDueTime,
             "A request's latency is measured from its due time, not from the "
             "time at which it was sent.")
 {
-    CheckedLoad load(t, {0, 100, 8, 1});
+    CheckedLoad load(t, {/*begin_us=*/0, /*interval_us=*/100, /*requests=*/8,
+                         /*connections=*/1});
 
     load.SendAll(0);
-    load.Answer(0, 40);
+    load.Answer(/*nth=*/0, /*now_us=*/40);
     load.SendAll(130);
     // The store stalls.
-    load.Answer(0, 950);
+    load.Answer(/*nth=*/0, /*now_us=*/950);
     for (uint64_t now = 960; now < 1020; now += 10) {
         load.SendAll(now);
-        load.Answer(0, now + 7);
+        load.Answer(/*nth=*/0, now + 7);
     }
     load.ExpectLatency();
 }
@@ -99,18 +104,19 @@ GRADED_TEST(LoadServiceTime, MeasuresFromSendTime,
             "even if it was sent late. Its latency is measured from its due "
             "time.")
 {
-    CheckedLoad load(t, {0, 100, 5, 2});
+    CheckedLoad load(t, {/*begin_us=*/0, /*interval_us=*/100, /*requests=*/5,
+                         /*connections=*/2});
 
     load.SendAll(160);
-    load.Answer(1, 400);
+    load.Answer(/*nth=*/1, /*now_us=*/400);
     load.SendAll(410);
-    load.Answer(0, 415);
+    load.Answer(/*nth=*/0, /*now_us=*/415);
     load.ExpectService();
     load.SendAll(500);
-    load.Answer(0, 501);
-    load.Answer(0, 777);
+    load.Answer(/*nth=*/0, /*now_us=*/501);
+    load.Answer(/*nth=*/0, /*now_us=*/777);
     load.SendAll(790);
-    load.Answer(0, 1000);
+    load.Answer(/*nth=*/0, /*now_us=*/1000);
     load.ExpectService();
     load.ExpectLatency();
 }
@@ -129,7 +135,7 @@ GRADED_TEST(LoadLatency, AvoidsCoordinatedOmission,
 
     for (uint64_t now = 0; now < 150000; now += 50) {
         if (load.InFlight() > 0 && now >= done_us) {
-            load.Answer(0, now);
+            load.Answer(/*nth=*/0, now);
             done_us = now + 50;
         }
         if (now == 40000)
@@ -150,8 +156,8 @@ GRADED_PROPERTY(Load, RandomOperations, 40,
     const uint64_t requests = t.Between(1, 20);
     // With a short interval, calls often fall exactly on a due time.
     const uint64_t interval = t.Between(1, t.Choose(2) == 0 ? 100 : 3);
-    CheckedLoad load(
-        t, {2 * interval + t.Choose(1000), interval, requests, connections});
+    CheckedLoad load(t, {/*begin_us=*/2 * interval + t.Choose(1000),
+                         /*interval_us=*/interval, requests, connections});
     uint64_t now = load.DueTime(0) - t.Choose(2 * interval);
 
     for (uint64_t steps = t.Choose(50); steps > 0; steps--) {
@@ -191,12 +197,13 @@ GRADED_TEST(LoadInput, RejectsInvalidArguments,
           load_config{0, 1, LOAD_REQUESTS_MAX + 1, 1}, load_config{0, 1, 1, 0},
           load_config{0, 1, 1, LOAD_CONNECTIONS_MAX + 1}})
         t.ExpectCode(DYN_EINVAL, StudentLoad::Open(t, config), "load_open");
-    CheckedLoad load(t, {0, 100, 3, 2});
+    CheckedLoad load(t, {/*begin_us=*/0, /*interval_us=*/100, /*requests=*/3,
+                         /*connections=*/2});
     load.SendAll(0);
     for (const uint32_t connection : {2u, UINT32_MAX})
         t.ExpectCode(DYN_EINVAL, load.seen.Answered(connection, 10),
                      "load_answered");
-    load.Answer(0, 30);
+    load.Answer(/*nth=*/0, /*now_us=*/30);
     for (const uint32_t connection : {0, 1})
         t.ExpectCode(DYN_ENOENT, load.seen.Answered(connection, 40),
                      "load_answered on an idle connection");

@@ -30,21 +30,21 @@ GRADED_TEST(
         t, "histogram_open", [&] { return StudentHistogram::Open(t); },
         unchanged);
     ExpectHandlesAllocationFailures(
-        t, "histogram_record", [&] { return twin.seen.Record(5, 7); },
-        unchanged);
-    twin.model.Record(5, 7);
+        t, "histogram_record",
+        [&] { return twin.seen.Record(/*us=*/5, /*requests=*/7); }, unchanged);
+    twin.model.Record(/*us=*/5, /*requests=*/7);
     // Each of these latencies needs a new bucket and is a new maximum.
     for (uint64_t i = 0; i < kEnoughToGrow; i++) {
         const uint64_t us = uint64_t{8} << i;
 
         ExpectHandlesAllocationFailures(
-            t, "histogram_record", [&] { return twin.seen.Record(us, 1); },
-            unchanged);
-        twin.model.Record(us, 1);
+            t, "histogram_record",
+            [&] { return twin.seen.Record(us, /*requests=*/1); }, unchanged);
+        twin.model.Record(us, /*requests=*/1);
         other.Record(5 * us);
     }
-    other.Record(1000000, 2);
-    other.Record(3, 2);
+    other.Record(/*us=*/1000000, /*requests=*/2);
+    other.Record(/*us=*/3, /*requests=*/2);
     ExpectHandlesAllocationFailures(
         t, "histogram_merge", [&] { return twin.seen.Merge(other.seen); },
         unchanged);
@@ -97,14 +97,17 @@ GRADED_TEST(LoadMemory, HandlesAllocationFailure,
 // Fails the nth allocation of each call, and carries on without a retry.
 void ReadWithFailures(Trial &t, uint64_t nth)
 {
-    QuorumReader reader(t, 2);
+    QuorumReader reader(t, /*r=*/2);
 
-    reader.Learn(RoundRobinView(1, {1, 2, 3}, 2, 3));
+    reader.Learn(
+        RoundRobinView(/*stamp=*/1, {1, 2, 3}, /*partitions=*/2, /*n=*/3));
     t.FailAllocation(nth);
-    reader.Learn(RoundRobinView(2, {4, 5, 6, 7}, 2, 4));
+    reader.Learn(
+        RoundRobinView(/*stamp=*/2, {4, 5, 6, 7}, /*partitions=*/2, /*n=*/4));
     t.FailAllocation(0);
     reader.Get(1);
-    reader.Learn(RoundRobinView(2, {4, 5, 6, 7}, 2, 4));
+    reader.Learn(
+        RoundRobinView(/*stamp=*/2, {4, 5, 6, 7}, /*partitions=*/2, /*n=*/4));
     t.FailAllocation(nth);
     const std::optional<StartedGet> get = reader.Get(0);
     for (int i = 0; get && i < 2; i++) {
@@ -134,14 +137,16 @@ GRADED_TEST(
         client.Coordinator(1);
         client.Coordinator(2);
     });
-    client.Ask(0, 0);
-    for (const StoreView &view : {RoundRobinView(1, {1, 2, 3, 4}, 4, 3),
-                                  RoundRobinView(2, {5, 4, 3, 2, 1}, 4, 4)}) {
+    client.Ask(/*now_us=*/0, /*random=*/0);
+    for (const StoreView &view :
+         {RoundRobinView(/*stamp=*/1, {1, 2, 3, 4}, /*partitions=*/4, /*n=*/3),
+          RoundRobinView(/*stamp=*/2, {5, 4, 3, 2, 1}, /*partitions=*/4,
+                         /*n=*/4)}) {
         client.Learn(view);
         for (uint64_t i = 0; i < kEnoughToGrow / 2; i++)
             client.Answer(client.Get(1), 2);
         client.Missing(3);
-        client.Ask(2000 * view.stamp, 1);
+        client.Ask(2000 * view.stamp, /*random=*/1);
     }
     for (uint64_t get = 0; get < kEnoughToGrow; get++)
         client.Answer(get, 4);
@@ -168,12 +173,13 @@ GRADED_TEST(HedgeMemory, HandlesAllocationFailure,
     for (uint64_t i = 0; i < 6; i++) {
         hedge.Begin(100 * i, {1, 2});
         hedge.AskAll(100 * i + 60);
-        hedge.Answer(i, 2, 101 * i + 70);
+        hedge.Answer(i, /*replica=*/2, 101 * i + 70);
         hedge.GiveUp(i, 100 * i + 90);
     }
     check();
     // A failed hedge_begin must not add credit.
-    CheckedHedge low_budget(t, {950000, 50, 500});
+    CheckedHedge low_budget(
+        t, {/*per_million=*/950000, /*first_us=*/50, /*budget=*/500});
     low_budget.call.InjectFailures([] {});
     for (uint64_t i = 0; i < 30; i++) {
         low_budget.Begin(100 * i, {1, 2});
@@ -184,7 +190,7 @@ GRADED_TEST(HedgeMemory, HandlesAllocationFailure,
 // Fails the nth allocation of each call, and carries on without a retry.
 void WriteWithFailures(Trial &t, uint64_t nth)
 {
-    BufferedNode node(t, 9);
+    BufferedNode node(t, /*capacity=*/9);
     const auto failing = [&](const std::function<void()> &call) {
         t.FailAllocation(nth);
         call();
@@ -194,10 +200,10 @@ void WriteWithFailures(Trial &t, uint64_t nth)
     };
 
     node.Put("tea", "green");
-    failing([&] { node.Put("tea", "black and strong", true); });
+    failing([&] { node.Put("tea", "black and strong", /*durable=*/true); });
     failing([&] { node.StartWrite(); });
-    node.Put("cup", "full", true);
-    failing([&] { node.Put("pot", "blue", true); });
+    node.Put("cup", "full", /*durable=*/true);
+    failing([&] { node.Put("pot", "blue", /*durable=*/true); });
     failing([&] { node.FinishWrite(); });
     node.Drain();
     node.Put("tea", "white");
@@ -259,7 +265,7 @@ GRADED_TEST(AdmissionMemory, HandlesAllocationFailure,
     }
     // These calls have to catch up with several periods.
     admission.TakeAll(1000);
-    admission.Note(1200, 400);
+    admission.Note(/*now_us=*/1200, /*us=*/400);
     admission.Slices(1400);
 }
 

@@ -178,8 +178,10 @@ GRADED_REAL(
     Nodes nodes(1);
 
     RunLoad(t, load, nodes);
-    const uint64_t latency = PercentileOf(t, load.Latency(), 900000);
-    const uint64_t service = PercentileOf(t, load.Service(), 900000);
+    const uint64_t latency =
+        PercentileOf(t, load.Latency(), /*per_million=*/900000);
+    const uint64_t service =
+        PercentileOf(t, load.Service(), /*per_million=*/900000);
 
     t.Expect(latency >= 396 * kMs && latency <= 404 * kMs,
              "the 90th percentile latency is 400000 us, to within 1 %",
@@ -264,7 +266,7 @@ GRADED_REAL(RealHedge, BypassesAPausedReplicaWithinItsBudget,
             "allows the request.")
 {
     constexpr uint64_t kReads = 40;
-    StudentHedge hedge(t, {950000, kTickUs, 250});
+    StudentHedge hedge(t, {/*per_million=*/950000, kTickUs, /*budget=*/250});
     Nodes nodes(2);
     uint64_t now = 0, hedged_requests = 0;
     const auto collect = [&] {

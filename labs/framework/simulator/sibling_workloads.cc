@@ -1,5 +1,6 @@
 #include "simulator/sibling_workloads.h"
 
+#include "simulator/node_numbers.h"
 #include "simulator/step_recorder.h"
 
 #include <algorithm>
@@ -25,8 +26,7 @@ void AddReadModifyWriteClients(Trial &t, World *world, const Setup &setup,
                                const ReadModifyWriteLoad &shoppers)
 {
     const auto choose_node = [&] {
-        return shoppers.node ? *shoppers.node
-                             : static_cast<uint32_t>(t.Choose(setup.nodes));
+        return shoppers.node ? *shoppers.node : DrawNode(t, setup);
     };
     uint64_t number = 0;
 
@@ -86,9 +86,10 @@ void ExpectRacingPutsLoseNothing(Trial &t, const Setup &setup, uint32_t rounds)
         std::vector<ClientOperation> operations;
 
         for (uint32_t round = 0; round < rounds; round++) {
-            operations.push_back({false, "x", "", client, 0});
+            operations.push_back(GetVia(Node(1 + client), "x"));
             operations.push_back(
-                {true, "x", ValueName(client + 2 * round), 2, 0, true});
+                PutVia(Node(3), "x", ValueName(client + 2 * round))
+                    .WithContext());
         }
         world.Client(operations);
     }
@@ -112,12 +113,12 @@ static bool RunWithCrash(Trial &t, const Setup &setup, const CausalRules &rules,
     // All writes survive. Losing the last write is equivalent to crashing
     // before it.
     const Nemesis crash =
-        ParseNemesis("at 0 crash " + std::to_string(victim + 1) + " after " +
+        ParseNemesis("at 0 crash " + std::to_string(IdOf(victim)) + " after " +
                          std::to_string(effects) + " keep 1000",
                      "");
     World world(t, setup);
     const auto get = [&](uint32_t node) {
-        const int op = world.Invoke(node, false, "x", "");
+        const int op = world.BeginGet(node, "x");
 
         Await(&world, op, wait_ms);
         ExpectReplyCode(&world, op, DYN_OK, rule);
@@ -128,12 +129,12 @@ static bool RunWithCrash(Trial &t, const Setup &setup, const CausalRules &rules,
     // node b for a quorum.
     CutFrom(&world, a, {c});
     CutFrom(&world, other, {b, c});
-    PutValue(&world, c, "x", "old", -1, wait_ms, rule);
+    PutValue(&world, c, "x", "old", kWithoutContext, wait_ms, rule);
     int context = get(c);
     world.Follow(crash.lines.at(0));
     world.Quiet(1);
     const int op = is_put ? world.PutAfter(entry, "x", "a", context)
-                          : world.Invoke(entry, false, "x", "");
+                          : world.BeginGet(entry, "x");
     for (int ms = 0; ms < 10 && world.IsUp(victim); ms++)
         world.Quiet(1);
     if (world.IsUp(victim)) {
@@ -181,7 +182,7 @@ static int GetAndCompare(Trial *guarded, World *world, uint32_t node,
                          const std::string &rule,
                          const std::vector<int> &because)
 {
-    const int op = world->Invoke(node, false, key, "");
+    const int op = world->BeginGet(node, key);
 
     Await(world, op, ms);
     ExpectReplyCode(world, op, DYN_OK, rule);
@@ -242,7 +243,7 @@ int PutValue(World *world, uint32_t node, const std::string &key,
              const std::string &value, int get, uint64_t ms,
              const std::string &rule)
 {
-    const int op = get < 0 ? world->Invoke(node, true, key, value)
+    const int op = get < 0 ? world->BeginPut(node, key, value)
                            : world->PutAfter(node, key, value, get);
 
     Await(world, op, ms);

@@ -30,8 +30,7 @@ struct ReadModifyWriteLoad {
     // If true, each client has a key of its own and always reads before it
     // writes, which also satisfies vclock_program. `keys` is then ignored.
     bool own_keys = false;
-    // If set, all clients contact the node with this index. Not for use with
-    // `apart`.
+    // If set, all clients contact this node. Not for use with `apart`.
     std::optional<uint32_t> node = {};
 };
 void AddReadModifyWriteClients(Trial &t, World *world, const Setup &setup,
@@ -75,9 +74,12 @@ int GetLatestValues(Trial &t, World *world, uint32_t node,
                     const std::string &key, std::vector<std::string> values,
                     uint64_t ms, const std::string &rule,
                     const std::vector<int> &because = {});
+
+constexpr int kWithoutContext = -1;
+
 // Runs a put, checks that it succeeds within `ms`, and returns its operation
-// number. The put carries the context of the operation `get`, or no context if
-// `get` is -1.
+// number. The put carries the context of the operation `get`, unless `get` is
+// kWithoutContext.
 int PutValue(World *world, uint32_t node, const std::string &key,
              const std::string &value, int get, uint64_t ms,
              const std::string &rule);

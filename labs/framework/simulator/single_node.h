@@ -1,4 +1,7 @@
 // single_node.h: runs a single node, with the test acting as all of its peers.
+//
+// A failure is reported as a timeline of events. For a node whose allocations
+// must fail, use student_program.h, which reports a list of calls instead.
 #pragma once
 
 #include "judge/api/graded_test.h"

@@ -251,7 +251,7 @@ void ExpectPending(World *world, int op, const std::string &rule,
 void PutNow(World *world, uint32_t node, const std::string &key,
             const std::string &value, uint64_t ms, const std::string &rule)
 {
-    const int op = world->Invoke(node, true, key, value);
+    const int op = world->BeginPut(node, key, value);
 
     world->Quiet(ms);
     ExpectReplyCode(world, op, DYN_OK, rule);
@@ -261,7 +261,7 @@ void GetNow(World *world, uint32_t node, const std::string &key,
             const std::optional<std::string> &value, uint64_t ms,
             const std::string &rule)
 {
-    const int op = world->Invoke(node, false, key, "");
+    const int op = world->BeginGet(node, key);
 
     world->Quiet(ms);
     ExpectFound(world, op, value, rule);

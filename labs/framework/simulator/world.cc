@@ -16,6 +16,57 @@ std::string ValueName(uint64_t number)
     return name;
 }
 
+ClientOperation GetVia(uint32_t node, const std::string &key)
+{
+    ClientOperation get;
+
+    get.node = node;
+    get.key = key;
+    return get;
+}
+
+ClientOperation PutVia(uint32_t node, const std::string &key,
+                       const std::string &value)
+{
+    ClientOperation put = GetVia(node, key);
+
+    put.is_put = true;
+    put.value = value;
+    return put;
+}
+
+ClientOperation ClientOperation::AfterMs(uint32_t ms) const
+{
+    ClientOperation copy = *this;
+
+    copy.after_ms = ms;
+    return copy;
+}
+
+ClientOperation ClientOperation::WithContext() const
+{
+    ClientOperation copy = *this;
+
+    copy.with_context = true;
+    return copy;
+}
+
+ClientOperation ClientOperation::WithoutFailover() const
+{
+    ClientOperation copy = *this;
+
+    copy.no_failover = true;
+    return copy;
+}
+
+ClientOperation ClientOperation::OnlyAfterARead() const
+{
+    ClientOperation copy = *this;
+
+    copy.requires_read = true;
+    return copy;
+}
+
 World::World(Trial &t, const Setup &setup)
 {
     ReuseCrashedHosts();
@@ -46,6 +97,17 @@ void World::Run()
         Close(); // lets the next run reuse the host processes
         throw;
     }
+}
+
+int World::BeginPut(uint32_t node, const std::string &key,
+                    const std::string &value)
+{
+    return Invoke(node, /*is_put=*/true, key, value);
+}
+
+int World::BeginGet(uint32_t node, const std::string &key)
+{
+    return Invoke(node, /*is_put=*/false, key, "");
 }
 
 int World::Invoke(uint32_t node, bool is_put, const std::string &key,

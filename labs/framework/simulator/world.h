@@ -8,8 +8,11 @@
 // while nodes crash and messages are lost. In the healing phase ("calm" in
 // traces), all faults end and every operation must finish.
 //
+// Nodes are passed by index. Tests get the index of node 1 from Node(1)
+// (node_numbers.h).
+//
 //     World world(t, setup);
-//     world.Client({{true, "x", "a", 0}, {false, "x", "", 1}});
+//     world.Client({PutVia(Node(1), "x", "a"), GetVia(Node(2), "x")});
 //     world.Run();
 //     world.Expect(Linearizable(world.Operations()));
 #pragma once
@@ -54,7 +57,18 @@ struct ClientOperation {
     // get.
     std::function<std::string(const std::vector<std::string> &found)> value_of =
         {};
+
+    // Each of these returns a copy with one of the fields above set.
+    ClientOperation AfterMs(uint32_t ms) const;
+    ClientOperation WithContext() const;
+    ClientOperation WithoutFailover() const;
+    ClientOperation OnlyAfterARead() const;
 };
+
+// These return an operation that the client sends to `node` first.
+ClientOperation PutVia(uint32_t node, const std::string &key,
+                       const std::string &value);
+ClientOperation GetVia(uint32_t node, const std::string &key);
 
 // A join or leave command from an administrator (see gossip_ms in config.def).
 struct AdminCommand {
@@ -97,9 +111,12 @@ class World
     void Run();
 
     // The functions below are for tests that drive the simulation step by step.
-    // Their `node` parameters are node indexes, starting at 0.
     //
-    // Invoke starts a put or a get, and returns its operation number.
+    // These start an operation, and return its number. Invoke starts either
+    // kind.
+    int BeginPut(uint32_t node, const std::string &key,
+                 const std::string &value);
+    int BeginGet(uint32_t node, const std::string &key);
     int Invoke(uint32_t node, bool is_put, const std::string &key,
                const std::string &value);
     // PutAfter starts a put with the context of the successful operation `get`.

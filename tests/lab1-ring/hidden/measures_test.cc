@@ -13,7 +13,7 @@ namespace
 void JoinMany(Twin &twin, node_id first)
 {
     for (node_id node = first; node < first + 70; node++)
-        twin.Join(node, 1);
+        twin.Join(node, /*weight=*/1);
 }
 
 void ExpectShares(Trial &t, Twin &twin, size_t n)
@@ -21,7 +21,8 @@ void ExpectShares(Trial &t, Twin &twin, size_t n)
     const std::vector<double> expected = twin.model.Shares(n);
     std::vector<double> seen;
 
-    t.ExpectCode(DYN_OK, twin.ring.Shares(n, 80, &seen), "ring_shares");
+    t.ExpectCode(DYN_OK, twin.ring.Shares(n, /*capacity=*/80, &seen),
+                 "ring_shares");
     t.Expect(seen.size() == expected.size(), "a share for each member",
              ShowDoubles(seen));
     for (size_t i = 0; i < expected.size(); i++)
@@ -57,7 +58,7 @@ GRADED_TEST(
             ExpectShares(t, twin, n);
     }
     Twin many(t, Tokens(1));
-    JoinMany(many, 0);
+    JoinMany(many, /*first=*/0);
     ExpectShares(t, many, 67);
 }
 
@@ -83,17 +84,17 @@ GRADED_PROPERTY(
     const bool large = t.Choose(6) == 5;
     Twin before(t, large ? Tokens(1) : ChooseAnyConfig(t)),
         after(t, large ? Tokens(1) : ChooseAnyConfig(t));
-    const std::vector<Position> keys = ChoosePositions(t, 8);
+    const std::vector<Position> keys = ChoosePositions(t, /*count=*/8);
     struct ring_moved expected = {0, 0}, seen;
 
     if (!IsStrategyImplemented(before) || !IsStrategyImplemented(after))
         return;
     if (large) {
-        JoinMany(before, 0);
-        JoinMany(after, 9);
+        JoinMany(before, /*first=*/0);
+        JoinMany(after, /*first=*/9);
     } else {
-        JoinSome(t, before, 1, 5, 1);
-        JoinSome(t, after, 1, 5, 1);
+        JoinSome(t, before, /*min=*/1, /*max=*/5, /*max_weight=*/1);
+        JoinSome(t, after, /*min=*/1, /*max=*/5, /*max_weight=*/1);
     }
     const size_t n =
         large ? 67

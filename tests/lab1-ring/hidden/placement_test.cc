@@ -25,7 +25,7 @@ GRADED_PROPERTY(Placement, IsIndependentOfJoinOrder, 20,
     if (nodes.empty())
         return;
     for (const node_id node : nodes)
-        t.ExpectCode(DYN_OK, one.Join(node, 1), "ring_join");
+        t.ExpectCode(DYN_OK, one.Join(node, /*weight=*/1), "ring_join");
     // Build the second ring in a different order, with an extra node that joins
     // and then leaves.
     for (size_t i = nodes.size(); i > 1; i--)
@@ -33,11 +33,11 @@ GRADED_PROPERTY(Placement, IsIndependentOfJoinOrder, 20,
     const size_t extra_join_at = t.Choose(nodes.size());
     for (size_t i = 0; i < nodes.size(); i++) {
         if (i == extra_join_at)
-            t.ExpectCode(DYN_OK, two.Join(99, 2), "ring_join");
-        t.ExpectCode(DYN_OK, two.Join(nodes[i], 1), "ring_join");
+            t.ExpectCode(DYN_OK, two.Join(99, /*weight=*/2), "ring_join");
+        t.ExpectCode(DYN_OK, two.Join(nodes[i], /*weight=*/1), "ring_join");
     }
     t.ExpectCode(DYN_OK, two.Leave(99), "ring_leave");
-    const std::vector<Position> at = ChoosePositions(t, 12);
+    const std::vector<Position> at = ChoosePositions(t, /*count=*/12);
     const std::vector<Nodes> a = one.PreferenceLists(at, nodes.size());
     const std::vector<Nodes> b = two.PreferenceLists(at, nodes.size());
     for (size_t i = 0; i < at.size(); i++)
@@ -69,7 +69,7 @@ GRADED_PROPERTY(Placement, MatchesModelAfterRandomChurn, 20,
         ChangeAndCompare(t, twin, again, Ties::Favour);
     twin.ring.ExpectMembers(twin.model.Members());
     if (twin.model.Size() > 0)
-        twin.CompareWalks(ChoosePositions(t, 10),
+        twin.CompareWalks(ChoosePositions(t, /*count=*/10),
                           t.Between(1, twin.model.Size()));
 }
 
@@ -96,26 +96,28 @@ GRADED_TEST(Placement, ComparesAll128Bits,
                        {top, 1},
                        {top + 7, 4},
                        {UINT64_MAX, 0}},
-                      6);
+                      /*n=*/6);
     // Add enough members to overflow a small array or an 8-bit index.
     for (node_id node = 10; node < 270; node++)
         twin.JoinAt(node, {{node, top - node}});
     twin.CompareWalks({{0, 0}, {40, 0}, {UINT64_MAX, 1}}, twin.model.Size());
     const Nodes expected = twin.model.Walk({40, 0});
     Nodes seen;
-    t.ExpectCode(DYN_OK, twin.ring.Successors({40, 0}, 0, 300, &seen),
-                 "ring_successors");
+    t.ExpectCode(
+        DYN_OK,
+        twin.ring.Successors({40, 0}, /*skip=*/0, /*capacity=*/300, &seen),
+        "ring_successors");
     t.Expect(seen == expected, Show(expected), Show(seen));
     // Give one member more tokens than an 8-bit index can count.
     Twin heavy(t, Tokens(1));
     std::vector<Position> last;
-    heavy.Join(1, 300);
-    heavy.Join(2, 300);
+    heavy.Join(1, /*weight=*/300);
+    heavy.Join(2, /*weight=*/300);
     for (uint32_t index = 292; index < 300; index++)
         last.push_back(TokenOf(1, 1, index));
-    heavy.CompareWalks(last, 1);
+    heavy.CompareWalks(last, /*n=*/1);
     heavy.Leave(1);
-    heavy.CompareWalks(last, 1);
+    heavy.CompareWalks(last, /*n=*/1);
 }
 
 // Interleaves membership changes on two rings, then compares both with their
@@ -131,7 +133,8 @@ void CheckTwoRings(Trial &t, const ring_config &first,
     for (Twin *twin : {&one, &two}) {
         twin->ring.ExpectMembers(twin->model.Members());
         if (twin->model.Size() > 0)
-            twin->CompareWalks(ChoosePositions(t, 6), twin->model.Size());
+            twin->CompareWalks(ChoosePositions(t, /*count=*/6),
+                               twin->model.Size());
     }
 }
 
@@ -158,7 +161,7 @@ void CheckSteps(Trial &t, const ring_config &config)
     Twin twin(t, config);
     Nodes walked;
 
-    JoinSome(t, twin, 1, 9, 2);
+    JoinSome(t, twin, /*min=*/1, /*max=*/9, /*max_weight=*/2);
     for (uint64_t i = t.Choose(5); i > 0; i--)
         ChangeMembers(t, twin);
     if (twin.model.Size() == 0)
@@ -166,7 +169,7 @@ void CheckSteps(Trial &t, const ring_config &config)
     const Nodes owners = twin.model.Config().strategy == RING_PARTITIONS
                              ? twin.ring.Owners()
                              : Nodes{};
-    const Position at = ChooseBoundaries(t, twin.model, 1)[0];
+    const Position at = ChooseBoundaries(t, twin.model, /*count=*/1)[0];
     const size_t step = t.Between(1, 4);
     for (;;) {
         Nodes some;
@@ -209,7 +212,7 @@ GRADED_PROPERTY(Determinism, ResultsMatchAcrossProcesses, 14,
     const ring_config config = t.Choose(2) == 0
                                    ? ChooseConfig(t, RING_PARTITIONS)
                                    : ChooseAnyConfig(t);
-    const std::vector<Position> at = ChoosePositions(t, 4);
+    const std::vector<Position> at = ChoosePositions(t, /*count=*/4);
     std::vector<std::pair<node_id, bool>> calls(t.Between(1, 16));
     std::vector<Nodes> seen[2];
 
@@ -222,10 +225,10 @@ GRADED_PROPERTY(Determinism, ResultsMatchAcrossProcesses, 14,
             t.OtherHost(0x00);
         StudentRing ring(t, config);
 
-        t.ExpectCode(DYN_OK, ring.Join(7, 1), "ring_join");
+        t.ExpectCode(DYN_OK, ring.Join(7, /*weight=*/1), "ring_join");
         for (const auto &[node, join] : calls) {
             if (join)
-                ring.Join(node, 1);
+                ring.Join(node, /*weight=*/1);
             else
                 ring.Leave(node);
         }

@@ -29,7 +29,7 @@ GRADED_PROPERTY(Table, DecodedRingRebalancesIdentically, 25,
 {
     Twin twin(t, ChooseConfig(t, RING_PARTITIONS));
 
-    JoinSome(t, twin, 0, 6, 2);
+    JoinSome(t, twin, /*min=*/0, /*max=*/6, /*max_weight=*/2);
     // Former members are not part of the encoding, so they must not influence
     // later changes.
     for (uint64_t i = t.Choose(3); i > 0 && twin.model.Size() > 0; i--)
@@ -60,7 +60,7 @@ GRADED_PROPERTY(Table, RejectsCorruptInput, 8,
 {
     Twin twin(t, ChooseConfig(t, RING_PARTITIONS));
 
-    JoinSome(t, twin, 0, 4, 2);
+    JoinSome(t, twin, /*min=*/0, /*max=*/4, /*max_weight=*/2);
     const std::string valid = twin.ring.Encode();
     std::string bytes;
     // Truncate to every length below 40, where a careless decoder would read
@@ -187,7 +187,7 @@ GRADED_TEST(Table, RejectsInconsistentTables,
     // A valid table whose member count and Q each need two bytes.
     RingModel large(Partitions(260));
     for (node_id node = 0; node < 260; node++)
-        large.Join(node, 1);
+        large.Join(node, /*weight=*/1);
     const std::string bytes = large.Encoding(large.Members());
     CompareEncodings(t, large, bytes, StudentRing(t, bytes).Encode());
 }

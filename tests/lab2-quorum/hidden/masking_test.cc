@@ -25,7 +25,8 @@ GRADED_WORLD(
         "value if the key was never written";
     for (const bool two : {false, true})
         for (const ByzantineMode lie : kLies) {
-            Setup setup = two ? MaskingOf(9, 7, 2) : MaskingOf(5, 4, 1);
+            Setup setup = two ? MaskingOf(/*n=*/9, /*quorum=*/7, /*f=*/2)
+                              : MaskingOf(/*n=*/5, /*quorum=*/4, /*f=*/1);
             // Corrupt the first replicas in the preference list, because a
             // coordinator is likely to contact them first.
             const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
@@ -60,30 +61,29 @@ GRADED_WORLD(Masking, RecoversFromInterruptedPuts, 4, 0,
 {
     const char *const rule =
         "a put that reaches W correct replicas returns DYN_OK";
-    Setup setup = MaskingOf(5, 4, 1);
+    Setup setup = MaskingOf(/*n=*/5, /*quorum=*/4, /*f=*/1);
 
-    setup.liars = {{4, kLies[t.Choose(4)]}};
+    setup.liars = {{Node(5), kLies[t.Choose(4)]}};
     World world(t, setup);
-    PutNow(&world, 0, "x", "a", BudgetMs(setup), rule);
+    PutNow(&world, Node(1), "x", "a", BudgetMs(setup), rule);
     // Use interrupted puts to leave three replicas with three different values
     // and counters.
-    for (uint32_t node = 0; node < 3; node++) {
-        for (uint32_t times = 0; times <= node; times++) {
+    for (const uint32_t node : NodeRange(1, 3)) {
+        for (uint32_t times = 0; times < IdOf(node); times++) {
             StartStalledPut(&world, setup, node, "x",
                             "broken off " + std::to_string(10 * node + times),
                             {});
             world.Crash(node);
             world.Restart(node);
-            for (uint32_t to = 0; to < 5; to++)
-                if (to != node)
-                    world.Join(node, to);
+            for (const uint32_t to : OthersThan(setup, {node}))
+                world.Join(node, to);
         }
     }
-    for (uint32_t node = 0; node < 4; node++)
-        PutNow(&world, node, "x", ValueName(node + 1), BudgetMs(setup), rule);
+    for (const uint32_t node : NodeRange(1, 4))
+        PutNow(&world, node, "x", ValueName(IdOf(node)), BudgetMs(setup), rule);
     world.Quiet(setup.retry_ms);
     world.Expect(Safe(world.Operations()));
-    for (uint32_t node = 0; node < 4; node++)
+    for (const uint32_t node : NodeRange(1, 4))
         GetNow(&world, node, "x", "e", BudgetMs(setup),
                "once all replicas hold the last put, every get returns its "
                "value");

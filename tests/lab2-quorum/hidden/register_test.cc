@@ -21,7 +21,7 @@ GRADED_WORLD(RegisterPlacement, FollowsThePreferenceList, 4, 0,
     const char *const rule =
         "an operation completes if its coordinator can reach the key's "
         "replicas";
-    const Setup setup = RegisterOf(6, 3, 2, 2);
+    const Setup setup = RegisterOf(/*nodes=*/6, /*n=*/3, /*r=*/2, /*w=*/2);
     World world(t, setup);
 
     for (int i = 0; i < 4; i++) {
@@ -50,7 +50,7 @@ GRADED_WORLD(RegisterPlacement, FollowsThePreferenceList, 4, 0,
         world.Quiet(300);
         ExpectPending(&world, put, "a put waits for W replicas");
         CutFrom(&world, other, {replicas[0], replicas[1]});
-        const int get = world.Invoke(other, false, key, "");
+        const int get = world.BeginGet(other, key);
         world.Quiet(300);
         ExpectPending(&world, get, "a get waits for R replicas");
         world.Quiet(setup.give_up_ms);
@@ -59,7 +59,7 @@ GRADED_WORLD(RegisterPlacement, FollowsThePreferenceList, 4, 0,
         // have a higher version than this put, in which case its value may
         // reappear.
         PutNow(&world, other, key, second, BudgetMs(setup), rule);
-        const int last = world.Invoke(others[0], false, key, "");
+        const int last = world.BeginGet(others[0], key);
         world.Quiet(BudgetMs(setup));
         ExpectReplyCode(&world, last, DYN_OK, rule);
     }
@@ -80,7 +80,7 @@ void ReadInPairs(World *world, const Setup &setup,
         for (size_t i = 0; i < 3; i++)
             for (const size_t far : {(i + 1) % 3, (i + 2) % 3}) {
                 CutFromAll(world, replicas[far]);
-                const int get = world->Invoke(replicas[i], false, "x", "");
+                const int get = world->BeginGet(replicas[i], "x");
                 world->Quiet(wait_ms);
                 ExpectReplyCode(world, get, DYN_OK,
                                 "a get that reaches R replicas succeeds");
@@ -95,14 +95,14 @@ GRADED_WORLD(Register, ConcurrentPutsGetUniqueVersions, 16, 0,
              "different versions, so that all replicas order them the same "
              "way.")
 {
-    Setup setup = RegisterOf(4, 3, 2, 2);
+    Setup setup = RegisterOf(/*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
-    const uint32_t coordinator = static_cast<uint32_t>(t.Choose(4));
+    const uint32_t coordinator = DrawNode(t, setup);
 
     setup.faults.jitter_us = 20000;
     World world(t, setup);
     for (uint64_t i = 0; i < 3; i++)
-        world.Invoke(coordinator, true, "x", ValueName(i));
+        world.BeginPut(coordinator, "x", ValueName(i));
     world.Quiet(400);
     for (int op = 0; op < 3; op++)
         ExpectReplyCode(&world, op, DYN_OK, "concurrent puts all succeed");
@@ -118,14 +118,14 @@ GRADED_WORLD(Register, NeverReusesVersionsAfterARestart, 2, 0,
              "A node that crashes during a put never reuses that put's "
              "version for another put.")
 {
-    const Setup setup = RegisterOf(4, 3, 2, 2);
+    const Setup setup = RegisterOf(/*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t other = OthersThan(setup, replicas)[0];
     uint64_t number = 0;
     World world(t, setup);
 
     if (t.Choose(2) == 0)
-        PutNow(&world, other, "x", ValueName(number++), 40,
+        PutNow(&world, other, "x", ValueName(number++), kHealthyMs,
                "a put succeeds when there are no faults");
     for (int life = 0; life < 3; life++) {
         // The put reaches a single replica, and then its coordinator crashes.
@@ -159,7 +159,7 @@ GRADED_WORLD(RegisterSizes, SupportsNonOverlappingQuorums, 12, 0,
         uint32_t n, r, w;
     } const sizes[] = {{3, 1, 1}, {3, 1, 2}, {3, 2, 1}, {5, 2, 2}, {5, 1, 3}};
     const auto &size = sizes[t.Choose(5)];
-    Setup setup = RegisterOf(size.n, size.n, size.r, size.w);
+    Setup setup = RegisterOf(/*nodes=*/size.n, size.n, size.r, size.w);
 
     setup.faults = DrawFaults(t, Everything());
     World world(t, setup);
@@ -176,14 +176,14 @@ GRADED_WORLD(RegisterSizes, WeakQuorumsStayAvailableDuringAPartition, 1, 0,
              "itself, and does not see puts made through other nodes.")
 {
     const char *const rule = "with R = W = 1, a single replica is enough";
-    const Setup setup = RegisterOf(3, 3, 1, 1);
+    const Setup setup = RegisterOf(/*nodes=*/3, /*n=*/3, /*r=*/1, /*w=*/1);
 
     {
         World world(t, setup);
 
-        CutFromAll(&world, 2);
-        PutNow(&world, 2, "y", "c", BudgetMs(setup), rule);
-        GetNow(&world, 2, "y", "c", BudgetMs(setup), rule);
+        CutFromAll(&world, Node(3));
+        PutNow(&world, Node(3), "y", "c", BudgetMs(setup), rule);
+        GetNow(&world, Node(3), "y", "c", BudgetMs(setup), rule);
         world.Close();
     }
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
@@ -206,7 +206,7 @@ GRADED_WORLD(Register, IgnoresRepliesFromBeforeARestart, 1, 0,
 {
     const char *const rule =
         "a node ignores replies to requests that it sent before a crash";
-    Setup setup = RegisterOf(4, 3, 2, 2);
+    Setup setup = RegisterOf(/*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t other = OthersThan(setup, replicas)[0];
 
@@ -218,15 +218,15 @@ GRADED_WORLD(Register, IgnoresRepliesFromBeforeARestart, 1, 0,
     {
         World world(t, setup);
 
-        const int before = world.Invoke(other, false, "x", "");
+        const int before = world.BeginGet(other, "x");
         world.Quiet(10);
         world.Crash(other);
-        const int put = world.Invoke(replicas[0], true, "x", "a");
+        const int put = world.BeginPut(replicas[0], "x", "a");
         Await(&world, put, setup.give_up_ms);
         ExpectReplyCode(&world, put, DYN_OK,
                         "a put that reaches all replicas succeeds");
         world.Restart(other);
-        const int get = world.Invoke(other, false, "x", "");
+        const int get = world.BeginGet(other, "x");
         world.Quiet(500);
         Finding finding = QuorumSizes(ReadTrace(world.Trace().Text()));
         finding.rule = rule;
@@ -237,7 +237,7 @@ GRADED_WORLD(Register, IgnoresRepliesFromBeforeARestart, 1, 0,
     }
     setup.latencies_us = {{MESSAGE_STORED, {300 * 1000}}};
     World world(t, setup);
-    world.Invoke(other, true, "x", "a");
+    world.BeginPut(other, "x", "a");
     world.Quiet(10);
     world.Crash(other);
     world.Restart(other);
@@ -258,7 +258,7 @@ GRADED_WORLD(RegisterSizes, CountsEachReplicaOnce, 24, 0,
     const uint32_t n = static_cast<uint32_t>(t.Between(2, 5));
     const uint32_t r = static_cast<uint32_t>(t.Between(1, n));
     const uint32_t w = static_cast<uint32_t>(t.Between(1, n));
-    Setup setup = RegisterOf(n, n, r, w);
+    Setup setup = RegisterOf(/*nodes=*/n, n, r, w);
 
     setup.faults = Everything();
     setup.faults.copy = 300;
@@ -276,13 +276,13 @@ GRADED_SCHEDULES(Register, IsLinearizableUnderAnySingleFault, 1, 1500, 0, 0,
                  "The register stays linearizable no matter when a node "
                  "crashes or which message is lost.")
 {
-    Setup setup = RegisterOf(3, 3, 2, 2);
+    Setup setup = RegisterOf(/*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
 
     setup.order = Order::Chosen;
     setup.max_losses = setup.max_crashes = 1;
     ExpectLinearizable(t, setup,
-                       {{{true, "x", "a", 0, 0}, {true, "x", "b", 0, 0}},
-                        {{false, "x", "", 2, 0}}});
+                       {{PutVia(Node(1), "x", "a"), PutVia(Node(1), "x", "b")},
+                        {GetVia(Node(3), "x")}});
 }
 
 // Catches an implementation that works only if every node is a replica.
@@ -291,7 +291,8 @@ GRADED_WORLD(Register, IsLinearizableOnManyNodes, 16, 0,
              "several keys and every kind of fault.")
 {
     const bool wide = t.Choose(2) == 1;
-    Setup setup = wide ? RegisterOf(7, 5, 3, 3) : RegisterOf(6, 3, 2, 2);
+    Setup setup = wide ? RegisterOf(/*nodes=*/7, /*n=*/5, /*r=*/3, /*w=*/3)
+                       : RegisterOf(/*nodes=*/6, /*n=*/3, /*r=*/2, /*w=*/2);
     Load load;
 
     load.operations = 6;
@@ -305,10 +306,10 @@ GRADED_WORLD(Register, IsLinearizableOnManyNodes, 16, 0,
 GRADED_WORLD(Register, AcknowledgedWritesAreDurable, 8, 0,
              "No acknowledged put is lost, even if nodes crash repeatedly.")
 {
-    const Setup simple = RegisterOf(4, 3, 2, 2);
+    const Setup simple = RegisterOf(/*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
     const std::vector<uint32_t> replicas = ReplicasOf(simple, "x");
     const uint32_t other = OthersThan(simple, replicas)[0];
-    Setup setup = RegisterOf(3, 3, 2, 2);
+    Setup setup = RegisterOf(/*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
     Load load;
 
     // Crash a replica right after it has replied, so that it loses all state
@@ -350,7 +351,8 @@ GRADED_TEST(RegisterOpen, RejectsInvalidConfigOrStore,
             "open returns DYN_EINVAL for an out-of-range configuration, and "
             "DYN_ECORRUPT for a local store written by another program.")
 {
-    const NodeSetup good = NodeOf(RegisterOf(4, 3, 2, 2), 2);
+    const NodeSetup good =
+        NodeOf(RegisterOf(/*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2), /*self=*/2);
 
     ExpectOpenValidatesConfig(t, good);
     for (const uint32_t partitions : {4, 3}) {

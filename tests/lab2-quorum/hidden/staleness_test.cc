@@ -51,7 +51,7 @@ GRADED_PROPERTY(StalenessMonteCarlo, SamplesDelaysIndependently, 12,
                            {{1, 2, 30}, {5}, {1, 8}, {2}},
                            {{4, 11}, {1, 2, 20}, {0}, {3, 6}}};
     const Legs &legs = likely[t.Choose(3)];
-    quorum_sizes sizes = ChooseStalenessSizes(t, 3);
+    quorum_sizes sizes = ChooseStalenessSizes(t, /*max=*/3);
     uint64_t seed = t.Choose(1u << 20), again = seed, third;
     std::vector<staleness_outcome> first, second, next;
 
@@ -63,9 +63,10 @@ GRADED_PROPERTY(StalenessMonteCarlo, SamplesDelaysIndependently, 12,
     sizes = {3, 1, 1, 0};
     const auto simulate = [&](uint64_t *generator,
                               std::vector<staleness_outcome> *outcomes) {
-        t.ExpectCode(DYN_OK,
-                     StudentMany(t, sizes, legs, generator, 60, outcomes),
-                     "staleness_many with valid arguments");
+        t.ExpectCode(
+            DYN_OK,
+            StudentMany(t, sizes, legs, generator, /*count=*/60, outcomes),
+            "staleness_many with valid arguments");
     };
     simulate(&seed, &first);
     simulate(&again, &second);
@@ -93,6 +94,7 @@ GRADED_TEST(Staleness, IsAccurateForExtremeInputs,
 {
     const double probabilities[] = {0,   1e-9,  0.01,     0.5,
                                     0.9, 0.999, 1 - 1e-9, 1};
+    // Each entry is {N, R, W, f}.
     const quorum_sizes cases[] = {{64, 1, 64, 0},  {64, 32, 33, 0},
                                   {64, 63, 20, 0}, {64, 50, 58, 0},
                                   {13, 7, 4, 0},   {1, 1, 1, 0}};

@@ -17,7 +17,7 @@ GRADED_PROPERTY(
     "after any sequence of votes, including late votes, duplicate votes and "
     "votes from non-voters.")
 {
-    const std::vector<node_id> voters = ChooseVoters(t, 1, 6);
+    const std::vector<node_id> voters = ChooseVoters(t, /*min=*/1, /*max=*/6);
     const size_t needed = t.Between(1, voters.size());
     VoteTwin twin(t, voters, needed), other(t, voters, needed);
     const uint64_t votes = t.Choose(16);
@@ -45,15 +45,15 @@ GRADED_TEST(Quorum, SupportsManyVoters,
 
     for (node_id i = 0; i < 1000; i++)
         voters.push_back(i * 4294967u);
-    VoteTwin twin(t, voters, 501);
+    VoteTwin twin(t, voters, /*needed=*/501);
     for (size_t i = 0; i < 500; i++)
-        twin.Vote(voters[i * 2], true);
+        twin.VoteYes(voters[i * 2]);
     twin.CompareDecision();
     twin.CompareSilent();
-    twin.Vote(voters[999], true);
+    twin.VoteYes(voters[999]);
     twin.CompareDecision();
     for (size_t i = 1; i < 999; i += 2)
-        twin.Vote(voters[i], false);
+        twin.VoteNo(voters[i]);
     twin.CompareDecision();
     twin.CompareCounts();
     voters[999] = voters[0];
@@ -67,6 +67,7 @@ GRADED_TEST(QuorumProperties, AvoidsOverflow,
             "2^32.")
 {
     const uint32_t max = UINT32_MAX, half = max / 2;
+    // Each entry is {N, R, W, f}.
     const quorum_sizes cases[] = {
         {max, max, max, 0},
         {max, max, max, max},
@@ -186,12 +187,12 @@ GRADED_TEST(MaskingChoose, CountsEachNodeOnce,
     const RegisterReply lie = {9, {8, 8}, {'l'}}, another = {9, {7, 1}, {'m'}},
                         good = {1, {3, 1}, {'g'}}, same = {2, {3, 1}, {'g'}};
 
-    CompareChoice(t, {lie, lie, lie}, 1);
-    CompareChoice(t, {lie, good, lie, same, lie}, 1);
-    CompareChoice(t, {another, lie, good, lie, same}, 1);
-    CompareCounter(t, {lie, lie, good, same}, 1);
-    CompareCounter(t, {lie, lie}, 1);
-    CompareCounter(t, {another, good, lie}, 1);
+    CompareChoice(t, {lie, lie, lie}, /*f=*/1);
+    CompareChoice(t, {lie, good, lie, same, lie}, /*f=*/1);
+    CompareChoice(t, {another, lie, good, lie, same}, /*f=*/1);
+    CompareCounter(t, {lie, lie, good, same}, /*f=*/1);
+    CompareCounter(t, {lie, lie}, /*f=*/1);
+    CompareCounter(t, {another, good, lie}, /*f=*/1);
 }
 
 GRADED_PROPERTY(MaskingCounter, HandlesRandomReplies, 40,
@@ -220,11 +221,11 @@ GRADED_TEST(MaskingChoose, HandlesExtremeInputs,
     other.back() = 1;
     CompareChoice(t, {{1, {1, 1}, {}}, {2, {1, 1}, {}}}, max);
     CompareCounter(t, {{1, {1, 1}, {}}, {2, {1, 1}, {}}}, max);
-    CompareChoice(t, {{1, {1, 1}, big}, {2, {1, 1}, other}}, 1);
+    CompareChoice(t, {{1, {1, 1}, big}, {2, {1, 1}, other}}, /*f=*/1);
     CompareChoice(t, {{1, {1, 1}, big}, {2, {1, 1}, other}, {3, {1, 1}, big}},
-                  1);
+                  /*f=*/1);
     CompareChoice(t, {{1, {1, max}, {0}}, {2, {1, max}, {0}}, {3, {1, 0}, {}}},
-                  1);
+                  /*f=*/1);
     for (const uint32_t f : {max, max / 4 + 1, max / 2 + 1, 1u << 30})
         t.ExpectCode(DYN_EINVAL, StudentSize(t, max, f, &size),
                      "masking_size with N = 2^32 - 1 and f = " +

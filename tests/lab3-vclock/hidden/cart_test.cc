@@ -14,7 +14,7 @@ GRADED_PROPERTY(CartEncoding, RejectsOrRoundTripsFuzzedInput, 200,
                 "input that cart_encode could not have produced.")
 {
     static const char some[] = {'0', '1', '9', '=', ' ', 'a', 'b', '\0'};
-    std::string bytes = BytesOf(ChooseCart(t, true));
+    std::string bytes = BytesOf(ChooseCart(t, /*extreme=*/true));
     std::optional<StudentCart> cart;
 
     for (uint64_t changes = t.Choose(4); changes > 0; changes--) {
@@ -48,7 +48,8 @@ GRADED_WORLD(
     "until a client removes it.")
 {
     Setup setup =
-        StoreOf("dvv", static_cast<uint32_t>(t.Between(3, 6)), 3, 2, 2);
+        StoreOf("dvv", /*nodes=*/static_cast<uint32_t>(t.Between(3, 6)),
+                /*n=*/3, /*r=*/2, /*w=*/2);
     CartClients clients;
 
     clients.clients = 5;

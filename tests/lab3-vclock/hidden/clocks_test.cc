@@ -50,7 +50,8 @@ GRADED_PROPERTY(ClockOrder, HandlesLargeCounters, 150,
                 "Counters use all 64 bits and node IDs use all 32 bits. No "
                 "value is reserved.")
 {
-    const Clock a = ChooseWideClock(t, true), b = ChooseWideClock(t, true);
+    const Clock a = ChooseWideClock(t, /*extreme=*/true),
+                b = ChooseWideClock(t, /*extreme=*/true);
     StudentClock x(t, a);
     const StudentClock y(t, b);
     const int seen = x.Compare(y);
@@ -102,7 +103,7 @@ GRADED_PROPERTY(
     ClockEncoding, RejectsOrRoundTripsFuzzedInput, 80,
     "vclock_decode accepts only input that vclock_encode could have produced.")
 {
-    const std::string valid = BytesOf(ChooseClock(t, 4, 2));
+    const std::string valid = BytesOf(ChooseClock(t, /*nodes=*/4, /*most=*/2));
     std::string bytes = Overwritten(t, valid);
     std::optional<StudentClock> clock;
 
@@ -121,7 +122,7 @@ GRADED_PROPERTY(
 GRADED_PROPERTY(Truncation, HandlesLargeTimestamps, 60,
                 "Timestamps use all 64 bits.")
 {
-    const Clock clock = ChooseWideClock(t, true);
+    const Clock clock = ChooseWideClock(t, /*extreme=*/true);
     const uint64_t most = t.Choose(5);
     StudentClock made(t, clock);
 

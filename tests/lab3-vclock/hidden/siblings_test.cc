@@ -60,7 +60,7 @@ GRADED_PROPERTY(SiblingsEncoding, RejectsOrRoundTripsFuzzedInput, 60,
     std::optional<StudentSiblings> set;
 
     for (uint64_t adds = t.Choose(4); adds > 0; adds--)
-        model.Add(ChooseClock(t, 3, 2), "ab");
+        model.Add(ChooseClock(t, /*nodes=*/3, /*most=*/2), "ab");
     const std::string bytes = Overwritten(t, model.Bytes());
     const int code = StudentSiblings::Decode(t, bytes, &set);
     if (code == DYN_OK || bytes == model.Bytes())

@@ -39,9 +39,10 @@ GRADED_WORLD(StoreQuorums, SupportsArbitraryQuorumSizes, 10, 0,
              "another returned value.")
 {
     const bool overlap = t.Choose(2) == 0;
-    Setup setup = overlap ? DrawOverlapping(t, "vclock", 5)
-                          : StoreOf("vclock", 4, 3, 1,
-                                    static_cast<uint32_t>(t.Between(1, 2)));
+    Setup setup = overlap
+                      ? DrawOverlapping(t, "vclock", /*nodes=*/5)
+                      : StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/1,
+                                /*w=*/static_cast<uint32_t>(t.Between(1, 2)));
     ReadModifyWriteLoad shoppers;
 
     shoppers.apart = true;
@@ -54,7 +55,7 @@ GRADED_WORLD(ReadRepair, ReplicasConverge, 10, 0,
              "Once all nodes are up and a key has been read, all its replicas "
              "hold the same versions.")
 {
-    Setup setup = StoreOf("vclock", 4, 3, 1, 1);
+    Setup setup = StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/1, /*w=*/1);
     ReadModifyWriteLoad shoppers;
 
     shoppers.apart = true;
@@ -64,11 +65,11 @@ GRADED_WORLD(ReadRepair, ReplicasConverge, 10, 0,
     world.Run(); // ends by reading every key through every node
     world.Quiet(setup.give_up_ms + 100);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
-    for (uint32_t node = 0; node < setup.nodes; node++)
+    for (const uint32_t node : AllNodes(setup))
         CutFromAll(&world, node);
     std::set<std::string> first;
     for (size_t i = 0; i < replicas.size(); i++) {
-        const int get = world.Invoke(replicas[i], false, "x", "");
+        const int get = world.BeginGet(replicas[i], "x");
 
         world.Quiet(20);
         ExpectReplyCode(&world, get, DYN_OK,
@@ -104,7 +105,7 @@ GRADED_WORLD(DottedStore, NoLostWritesInLargeCluster, 10, 0,
              "With six nodes, three keys, five clients, any R + W > N and "
              "every kind of fault, no put is lost or duplicated.")
 {
-    Setup setup = DrawOverlapping(t, "dvv", 6);
+    Setup setup = DrawOverlapping(t, "dvv", /*nodes=*/6);
     ReadModifyWriteLoad shoppers;
 
     shoppers.clients = 5;
@@ -117,12 +118,12 @@ GRADED_SCHEDULES(DottedStore, NoLostWritesUnderAnySingleFault, 1, 3000, 0, 0,
                  "No acknowledged put is lost or duplicated, no matter which "
                  "message is delayed or lost, or when a node crashes.")
 {
-    Setup setup = StoreOf("dvv", 3, 3, 2, 2);
+    Setup setup = StoreOf("dvv", /*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
 
     setup.order = Order::Chosen;
     setup.max_losses = 1;
     setup.max_crashes = 1;
-    ExpectRacingPutsLoseNothing(t, setup, 1);
+    ExpectRacingPutsLoseNothing(t, setup, /*rounds=*/1);
 }
 
 } // namespace

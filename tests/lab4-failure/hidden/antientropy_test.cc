@@ -13,7 +13,7 @@ GRADED_WORLD(AntiEntropy, ToleratesMalformedMessages, 1, 0,
              "Malformed anti-entropy messages neither crash a node nor keep "
              "the replicas from converging.")
 {
-    const Setup setup = SyncedStoreOf(2, 2, 1, 1);
+    const Setup setup = SyncedStoreOf(/*nodes=*/2, /*n=*/2, /*r=*/1, /*w=*/1);
     SyncCluster cluster(t, setup);
     // Replies to damaged messages are damaged in turn, so set a limit.
     int remaining = 0;
@@ -59,7 +59,8 @@ GRADED_WORLD(AntiEntropy, ConvergesFromRandomStates, 4, 0,
     const auto nodes = static_cast<uint32_t>(t.Between(2, 5));
     SyncCluster cluster(
         t,
-        SyncedStoreOf(nodes, static_cast<uint32_t>(t.Between(2, nodes)), 1, 1));
+        SyncedStoreOf(nodes, /*n=*/static_cast<uint32_t>(t.Between(2, nodes)),
+                      /*r=*/1, /*w=*/1));
     const uint64_t empty_node = t.Choose(nodes + 1);
     std::map<node_id, Sets> stores;
 
@@ -76,7 +77,8 @@ GRADED_WORLD(AntiEntropy, ConvergesFromRandomStates, 4, 0,
 GRADED_WORLD(AntiEntropy, MeetsByteBudgetWithMultipleRanges, 1, 0,
              "A cluster with several ranges stays within the byte budget.")
 {
-    SyncCluster cluster(t, SyncedStoreOf(3, 2, 1, 1));
+    SyncCluster cluster(t,
+                        SyncedStoreOf(/*nodes=*/3, /*n=*/2, /*r=*/1, /*w=*/1));
 
     cluster.Load(6000);
     cluster.Diverge(4);
@@ -89,7 +91,8 @@ GRADED_WORLD(AntiEntropy, ScalesToLargeStores, 1, 0,
              "Two large replicas stay within the budgets of time and bytes, "
              "whether few or many keys differ.")
 {
-    SyncCluster cluster(t, SyncedStoreOf(2, 2, 1, 1));
+    SyncCluster cluster(t,
+                        SyncedStoreOf(/*nodes=*/2, /*n=*/2, /*r=*/1, /*w=*/1));
 
     cluster.Load(20000);
     cluster.RestartAll();

@@ -12,7 +12,8 @@ GRADED_TEST(Detector, TracksThousandsOfNodes,
             "The detector can track any number of unresponsive nodes at the "
             "same time.")
 {
-    CheckedDetector detector(t, {100, 50, 400});
+    CheckedDetector detector(
+        t, {/*patience_ms=*/100, /*probe_ms=*/50, /*probe_most_ms=*/400});
     std::vector<node_id> some;
 
     for (uint32_t i = 0; i < 2000; i++) {
@@ -25,9 +26,9 @@ GRADED_TEST(Detector, TracksThousandsOfNodes,
         if (i % 100 < 2)
             some.push_back(node);
     }
-    detector.Check(some, 2000);
-    detector.Due(2800, 500);
-    detector.Check(some, 2800);
+    detector.Check(some, /*now_ms=*/2000);
+    detector.Due(/*now_ms=*/2800, /*capacity=*/500);
+    detector.Check(some, /*now_ms=*/2800);
 }
 
 GRADED_TEST(Detector, HandlesLargeTimestamps,
@@ -35,7 +36,8 @@ GRADED_TEST(Detector, HandlesLargeTimestamps,
             "equally long.")
 {
     const uint32_t max_ms = DETECTOR_MS_MAX;
-    CheckedDetector detector(t, {max_ms, max_ms, max_ms});
+    CheckedDetector detector(t, {/*patience_ms=*/max_ms, /*probe_ms=*/max_ms,
+                                 /*probe_most_ms=*/max_ms});
     const std::pair<node_id, uint64_t> asked[] = {
         {UINT32_MAX, 5},
         {0, (1ull << 32) - 10},
@@ -53,10 +55,11 @@ GRADED_TEST(Detector, HandlesLargeTimestamps,
 GRADED_TEST(DetectorProbes, ContinueDuringLongOutages,
             "A node that never replies is probed indefinitely, at a low rate.")
 {
-    CheckedDetector detector(t, {10, 3, 3000});
+    CheckedDetector detector(
+        t, {/*patience_ms=*/10, /*probe_ms=*/3, /*probe_most_ms=*/3000});
 
-    detector.Asked(1, 0);
-    (void)detector.Probe(150, 0);
+    detector.Asked(/*node=*/1, /*now_ms=*/0);
+    (void)detector.Probe(/*times=*/150, /*now_ms=*/0);
 }
 
 } // namespace

@@ -18,8 +18,8 @@ GRADED_WORLD(HandoffOpen, RejectsInvalidActorIdFields, 1, 0,
              "of another node.")
 {
     const auto code = [](node_id self, uint32_t disk) {
-        Setup setup = SloppyStoreOf(3, 3, 2, 2);
-        NodeSetup node = NodeOf(setup, 1);
+        Setup setup = SloppyStoreOf(/*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
+        NodeSetup node = NodeOf(setup, /*self=*/1);
 
         node.members.push_back(self);
         node.self = self;
@@ -33,11 +33,13 @@ GRADED_WORLD(HandoffOpen, RejectsInvalidActorIdFields, 1, 0,
         t.Expect(seen < 0, what + " fails", CodeName(seen));
     };
 
-    expect_error(code(HANDOFF_NODES, 1), "opening node 1024");
-    expect_error(code(4, 0), "opening a node with disk number 0");
-    expect_error(code(4, HANDOFF_DISKS + 1),
+    expect_error(code(HANDOFF_NODES, /*disk=*/1), "opening node 1024");
+    expect_error(code(/*self=*/4, /*disk=*/0),
+                 "opening a node with disk number 0");
+    expect_error(code(/*self=*/4, HANDOFF_DISKS + 1),
                  "opening a node with disk number 257");
-    const NodeSetup node = NodeOf(SloppyStoreOf(3, 3, 2, 2), 1);
+    const NodeSetup node = NodeOf(
+        SloppyStoreOf(/*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2), /*self=*/1);
     SingleNode first(t, node);
     Entries stored = first.Stored();
 
@@ -55,12 +57,14 @@ GRADED_WORLD(Handoff, CompletesDespiteRepeatedCrashes, 4, 100,
              "Every hint eventually reaches its owner, no matter how often "
              "the owner and the node that holds the hint crash.")
 {
-    Setup setup = SloppyStoreOf(5, 3, 1, 1);
+    Setup setup = SloppyStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/1, /*w=*/1);
 
     setup.faults = DrawFaults(t, Everything());
     setup.faults.crashes = true;
     setup.faults.strike = 400;
-    ExpectNothingIsLostInTheEnd(t, setup, {3, 10, 12, 30, false});
+    ExpectNothingIsLostInTheEnd(
+        t, setup,
+        Shoppers(/*clients=*/3, /*rounds=*/10, /*keys=*/12, /*pause_ms=*/30));
 }
 
 GRADED_WORLD(SloppyStore, NoLostWritesInLargeClusters, 6, 200,
@@ -68,19 +72,22 @@ GRADED_WORLD(SloppyStore, NoLostWritesInLargeClusters, 6, 200,
              "clients and more faults.")
 {
     Setup setup =
-        SloppyStoreOf(static_cast<uint32_t>(t.Between(7, 9)), 3, 2, 2);
+        SloppyStoreOf(/*nodes=*/static_cast<uint32_t>(t.Between(7, 9)), /*n=*/3,
+                      /*r=*/2, /*w=*/2);
 
     setup.faults = DrawFaults(t, Everything());
-    ExpectNothingIsLostInTheEnd(t, setup, {5, 8, 3, 40, false});
+    ExpectNothingIsLostInTheEnd(
+        t, setup,
+        Shoppers(/*clients=*/5, /*rounds=*/8, /*keys=*/3, /*pause_ms=*/40));
 }
 
 // Catches an implementation that sends every put twice in a healthy cluster,
 // the second time as hints.
 void ExpectNoHintAfterAllAcks(Trial &t)
 {
-    const Setup setup = SloppyStoreOf(5, 3, 2, 2);
+    const Setup setup = SloppyStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/2, /*w=*/2);
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
-    SingleNode node(t, NodeOf(setup, owners[0] + 1));
+    SingleNode node(t, NodeOf(setup, IdOf(owners[0])));
 
     for (const auto &[to, message] : node.Put("x", "a")) {
         OwnedMessage merged;
@@ -88,7 +95,7 @@ void ExpectNoHintAfterAllAcks(Trial &t)
         merged.kind = MESSAGE_MERGED;
         merged.operation = message.operation;
         merged.key = message.key;
-        if (message.kind == MESSAGE_MERGE && to != owners[0] + 1)
+        if (message.kind == MESSAGE_MERGE && to != IdOf(owners[0]))
             (void)node.Tell(to, merged);
     }
     (void)node.Wait(10 * setup.retry_ms);
@@ -108,12 +115,8 @@ GRADED_WORLD(SloppyStore, StoresHintsForUnreachableOwners, 2, 0,
              "acknowledged the put or has a hint waiting on some node.")
 {
     ExpectNoHintAfterAllAcks(t);
-    const Setup setup = SloppyStoreOf(5, 3, 2, 2);
-    Setup full_list = setup;
-    full_list.n = 5;
-    std::vector<node_id> list; // the key's full preference list
-    for (const uint32_t node : ReplicasOf(full_list, "x"))
-        list.push_back(node + 1);
+    const Setup setup = SloppyStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/2, /*w=*/2);
+    const std::vector<node_id> list = FullPreferenceList(setup, "x");
     const node_id gone = list[1 + t.Choose(2)]; // never replies
     SingleNode lone(t, NodeOf(setup, list[3])); // the first fallback node
     std::set<node_id> acknowledged;
@@ -173,12 +176,14 @@ GRADED_WORLD(SloppyStore, SupportsArbitraryQuorumSizes, 9, 200,
              "No acknowledged put is lost, for any values of N, R and W.")
 {
     const uint32_t n = static_cast<uint32_t>(t.Between(1, 5));
-    Setup setup = SloppyStoreOf(n + static_cast<uint32_t>(t.Between(0, 2)), n,
-                                static_cast<uint32_t>(t.Between(1, n)),
-                                static_cast<uint32_t>(t.Between(1, n)));
+    Setup setup =
+        SloppyStoreOf(/*nodes=*/n + static_cast<uint32_t>(t.Between(0, 2)), n,
+                      /*r=*/static_cast<uint32_t>(t.Between(1, n)),
+                      /*w=*/static_cast<uint32_t>(t.Between(1, n)));
 
     setup.faults = DrawFaults(t, Everything());
-    ExpectNothingIsLostInTheEnd(t, setup, {3, 4, 2, 60, false});
+    ExpectNothingIsLostInTheEnd(
+        t, setup, Shoppers(/*clients=*/3, /*rounds=*/4, /*keys=*/2));
 }
 
 } // namespace

@@ -53,8 +53,8 @@ GRADED_PROPERTY(MerkleCompare, HandlesFuzzedInput, 150,
     MerkleTwin ours(t);
     MerkleModel theirs;
 
-    ours.PutMany(0, 1 + sizes[t.Choose(5)], 1);
-    theirs.PutMany(t.Choose(3), 1 + sizes[t.Choose(5)], 1);
+    ours.PutMany(/*first=*/0, 1 + sizes[t.Choose(5)], /*edition=*/1);
+    theirs.PutMany(t.Choose(3), 1 + sizes[t.Choose(5)], /*edition=*/1);
     std::string bytes = theirs.Describe({});
     for (uint64_t changes = t.Choose(3); changes > 0; changes--) {
         const size_t at = t.Choose(std::min<size_t>(bytes.size(), 40));
@@ -84,7 +84,7 @@ GRADED_TEST(MerkleExchange, ScalesToLargeTrees,
             "and with the logarithm of the total number of keys, even for "
             "100,000 keys.")
 {
-    ExpectCheapExchange(t, 100000, 10);
+    ExpectCheapExchange(t, /*count=*/100000, /*differ=*/10);
 }
 
 // A node that has lost its disk starts with an empty tree, and must discover
@@ -95,7 +95,7 @@ GRADED_TEST(MerkleExchange, RefillsAnEmptyTree,
 {
     MerkleTwin full(t), empty(t);
 
-    full.PutMany(0, 3000, 1);
+    full.PutMany(/*first=*/0, /*count=*/3000, /*edition=*/1);
     for (MerkleTwin *from : {&full, &empty}) {
         MerkleTwin *const to = from == &full ? &empty : &full;
         const Exchange exchange = ExchangeAll(
@@ -111,7 +111,8 @@ GRADED_TEST(MerkleExchange, RefillsAnEmptyTree,
 // several levels are split and collapsed again and again.
 void ExpectDeepHistory(Trial &t)
 {
-    static const std::vector<std::string> deep = KeysWithCommonPrefix(22, 2);
+    static const std::vector<std::string> deep =
+        KeysWithCommonPrefix(/*count=*/22, /*depth=*/2);
     const auto draw_key = [&] {
         return t.Choose(5) == 4 ? ManyKey(t.Choose(3))
                                 : deep[t.Choose(deep.size())];
@@ -160,7 +161,7 @@ GRADED_PROPERTY(Merkle, MatchesModelOnRandomOperations, 12,
         const uint64_t count = t.Between(1, 400);
 
         if (t.Choose(2) == 0) {
-            twin.PutMany(inserted, count, 1);
+            twin.PutMany(inserted, count, /*edition=*/1);
             inserted += count;
         } else {
             const uint64_t first = t.Choose(inserted + 1);

@@ -48,9 +48,9 @@ GRADED_PROPERTY(
 
     const uint64_t members = t.Choose(5);
     for (node_id node = 0; node < members; node++) {
-        (void)model.Join(1, node, 1);
+        (void)model.Join(/*by=*/1, node, /*weight=*/1);
         if (node % 2 == 1)
-            (void)model.Leave(2, node);
+            (void)model.Leave(/*by=*/2, node);
     }
     const std::string bytes = MutateEncoding(t, model.Bytes(), 4, 21);
     const std::optional<ViewModel> right = ViewModel::Read(bytes);
@@ -78,12 +78,12 @@ GRADED_TEST(View, HandlesMaximumTimestampsAndIds,
     view.ExpectMatchesModel("after decoding");
     other.Merge(view);
     other.ExpectMatchesModel("after a merge");
-    other.Join(high, 12, 1);
+    other.Join(high, /*node=*/12, /*weight=*/1);
     other.ExpectMatchesModel("after a change with the highest possible stamp");
     view.Merge(other);
     for (ViewTwin *each : {&view, &other}) {
-        each->Join(1, 13, 1);
-        each->Leave(1, high);
+        each->Join(/*by=*/1, /*node=*/13, /*weight=*/1);
+        each->Leave(/*by=*/1, high);
         each->ExpectMatchesModel("after further changes were rejected");
     }
     view.ExpectRing({RING_PARTITIONS, 0, 4096, 1});

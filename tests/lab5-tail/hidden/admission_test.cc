@@ -15,8 +15,10 @@ GRADED_TEST(Admission, HandlesMaximumValues,
     const uint64_t begin =
         (uint64_t{1} << 63) - 1 - 701 * uint64_t{ADMISSION_US_MAX};
     CheckedAdmission admission(
-        t, {begin, ADMISSION_US_MAX, ADMISSION_WINDOW_MAX, 1000000,
-            ADMISSION_US_MAX, ADMISSION_SLICES_MAX, ADMISSION_PATIENCE_MAX});
+        t, {/*begin_us=*/begin, /*period_us=*/ADMISSION_US_MAX,
+            /*window=*/ADMISSION_WINDOW_MAX, /*per_million=*/1000000,
+            /*threshold_us=*/ADMISSION_US_MAX, /*most=*/ADMISSION_SLICES_MAX,
+            /*patience=*/ADMISSION_PATIENCE_MAX});
 
     admission.Slices(begin);
     admission.Note(begin, 2 * uint64_t{ADMISSION_US_MAX});
@@ -33,15 +35,20 @@ GRADED_TEST(AdmissionSlices, ReachesConfiguredMaximum,
             "The number of slices grows in each idle period, even up to a "
             "maximum of a thousand.")
 {
-    CheckedAdmission admission(t, {0, 1, 2, 990000, 100, 1000, 2});
+    CheckedAdmission admission(t,
+                               {/*begin_us=*/0, /*period_us=*/1, /*window=*/2,
+                                /*per_million=*/990000, /*threshold_us=*/100,
+                                /*most=*/1000, /*patience=*/2});
 
     for (const uint64_t now : {998, 999, 1000, 20000})
         admission.Slices(now);
-    admission.Note(20000, 5000);
+    admission.Note(/*now_us=*/20000, /*us=*/5000);
     for (const uint64_t now : {20001, 20002, 20003, 20010})
         admission.Slices(now);
     // All slices of a period can be taken, even if there are hundreds.
-    CheckedAdmission busy(t, {0, 1, 1, 990000, 100, 260, 2});
+    CheckedAdmission busy(t, {/*begin_us=*/0, /*period_us=*/1, /*window=*/1,
+                              /*per_million=*/990000, /*threshold_us=*/100,
+                              /*most=*/260, /*patience=*/2});
     busy.TakeAll(300);
 }
 

@@ -13,7 +13,7 @@ GRADED_TEST(
     "Keys and values may contain arbitrary bytes and may have any length "
     "that buffer.h allows.")
 {
-    CheckedBuffer buffer(t, 9);
+    CheckedBuffer buffer(t, /*capacity=*/9);
     const std::string zeros(3, '\0');
 
     for (const std::string &key :
@@ -22,7 +22,7 @@ GRADED_TEST(
           std::string(256, 'k')})
         buffer.Put(key, key + zeros);
     buffer.Put("empty", "");
-    buffer.Put("large", std::string(100000, '\xff'), true);
+    buffer.Put("large", std::string(100000, '\xff'), /*durable=*/true);
     buffer.Get("");
     buffer.Get("a");
     buffer.Get(std::string("a\0b", 3));
@@ -54,13 +54,13 @@ GRADED_TEST(BufferDurable, HandlesManyPendingPuts,
             "Any number of durable puts of one key can wait for the same "
             "write, and are all acknowledged.")
 {
-    CheckedBuffer buffer(t, 3);
+    CheckedBuffer buffer(t, /*capacity=*/3);
 
     for (int i = 0; i < 300; i++)
         buffer.Put(i % 3 == 0 ? "a" : "b", std::to_string(i), i % 2 == 0);
     buffer.Next();
     for (int i = 0; i < 100; i++)
-        buffer.Put("a", std::to_string(i), true);
+        buffer.Put("a", std::to_string(i), /*durable=*/true);
     buffer.Written();
     buffer.Answer();
     buffer.WriteOne();

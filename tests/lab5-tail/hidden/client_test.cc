@@ -18,11 +18,13 @@ GRADED_TEST(Client, HandlesMaximumValues,
     std::vector<uint32_t> nodes(CLIENT_NODES_MAX);
 
     std::iota(nodes.begin(), nodes.end(), UINT32_MAX - CLIENT_NODES_MAX + 1);
-    CheckedClient client(
-        t, {nodes, CLIENT_REPLICAS_MAX, CLIENT_US_MAX, CLIENT_US_MAX});
+    CheckedClient client(t, {/*seeds=*/nodes, /*r=*/CLIENT_REPLICAS_MAX,
+                             /*poll_us=*/CLIENT_US_MAX,
+                             /*wait_us=*/CLIENT_US_MAX});
     client.Ask(late - CLIENT_US_MAX, UINT64_MAX);
     client.Next();
-    client.Learn(RoundRobinView(UINT64_MAX, nodes, 1000, CLIENT_REPLICAS_MAX));
+    client.Learn(RoundRobinView(UINT64_MAX, nodes, /*partitions=*/1000,
+                                CLIENT_REPLICAS_MAX));
     const uint64_t get = client.Get(999);
     for (uint32_t i = 0; i < CLIENT_REPLICAS_MAX; i++)
         client.Answer(get, nodes[(999 + i) % CLIENT_NODES_MAX]);
@@ -32,17 +34,21 @@ GRADED_TEST(Client, HandlesMaximumValues,
     client.Next();
     client.Missing(nodes[300]);
     client.Missing(nodes[300 - 256]);
-    CheckedClient wide(t, {{0}, 1, 10, 10});
-    wide.Learn(RoundRobinView(0, {0, 1}, CLIENT_PARTITIONS_MAX, 1));
-    wide.Answer(wide.Get(CLIENT_PARTITIONS_MAX - 1), 0);
-    wide.Coordinator(CLIENT_PARTITIONS_MAX - 1);
-    wide.Answer(wide.Get(255), 1);
-    wide.Coordinator(CLIENT_PARTITIONS_MAX - 1);
+    CheckedClient wide(
+        t, {/*seeds=*/{0}, /*r=*/1, /*poll_us=*/10, /*wait_us=*/10});
     wide.Learn(
-        RoundRobinView(uint64_t{1} << 32, {2, 3}, CLIENT_PARTITIONS_MAX, 1));
+        RoundRobinView(/*stamp=*/0, {0, 1}, CLIENT_PARTITIONS_MAX, /*n=*/1));
+    wide.Answer(wide.Get(CLIENT_PARTITIONS_MAX - 1), /*node=*/0);
+    wide.Coordinator(CLIENT_PARTITIONS_MAX - 1);
+    wide.Answer(wide.Get(255), /*node=*/1);
+    wide.Coordinator(CLIENT_PARTITIONS_MAX - 1);
+    wide.Learn(RoundRobinView(uint64_t{1} << 32, {2, 3}, CLIENT_PARTITIONS_MAX,
+                              /*n=*/1));
     wide.Get(0);
-    CheckedClient zero(t, {{0}, 1, 10, 10});
-    zero.Learn(RoundRobinView(1, {1, 0, UINT32_MAX}, 1, 3));
+    CheckedClient zero(
+        t, {/*seeds=*/{0}, /*r=*/1, /*poll_us=*/10, /*wait_us=*/10});
+    zero.Learn(RoundRobinView(/*stamp=*/1, {1, 0, UINT32_MAX}, /*partitions=*/1,
+                              /*n=*/3));
     for (const uint32_t node : {0u, UINT32_MAX}) {
         zero.Answer(zero.Get(0), node);
         zero.Coordinator(0);
@@ -53,9 +59,11 @@ GRADED_TEST(ClientGet, HandlesManyConcurrentGets,
             "The client can track a thousand concurrent gets, each "
             "identified by its number.")
 {
-    CheckedClient client(t, {{1}, 2, 1000, 100});
+    CheckedClient client(
+        t, {/*seeds=*/{1}, /*r=*/2, /*poll_us=*/1000, /*wait_us=*/100});
 
-    client.Learn(RoundRobinView(1, {1, 2, 3, 4, 5}, 5, 3));
+    client.Learn(RoundRobinView(/*stamp=*/1, {1, 2, 3, 4, 5}, /*partitions=*/5,
+                                /*n=*/3));
     for (uint32_t i = 0; i < 1000; i++)
         client.Get(i % 5);
     for (uint32_t i = 0; i < 1000; i += 7)
@@ -73,7 +81,8 @@ GRADED_PROPERTY(ClientView, HandlesClusterResize, 20,
                 "Each new view may have more or fewer nodes and replicas "
                 "than the previous view.")
 {
-    CheckedClient client(t, {{1}, 1, 100, 10});
+    CheckedClient client(
+        t, {/*seeds=*/{1}, /*r=*/1, /*poll_us=*/100, /*wait_us=*/10});
 
     for (uint64_t stamp = 1; stamp <= 12; stamp++) {
         std::vector<uint32_t> nodes(t.Between(1, 40));
@@ -81,8 +90,9 @@ GRADED_PROPERTY(ClientView, HandlesClusterResize, 20,
 
         std::iota(nodes.begin(), nodes.end(),
                   static_cast<uint32_t>(t.Choose(5)));
-        client.Learn(RoundRobinView(
-            stamp, nodes, 8, static_cast<uint32_t>(t.Between(1, max_n))));
+        client.Learn(
+            RoundRobinView(stamp, nodes, /*partitions=*/8,
+                           static_cast<uint32_t>(t.Between(1, max_n))));
         const uint64_t get = client.Get(static_cast<uint32_t>(t.Choose(8)));
         client.Missing(nodes.back());
         client.Answer(get, nodes[t.Choose(nodes.size())]);

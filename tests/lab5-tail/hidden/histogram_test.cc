@@ -53,15 +53,15 @@ GRADED_TEST(Histogram, HandlesMaximumValues,
 
     ExpectBuckets(t, kOrdinaryBuckets, HISTOGRAM_BUCKETS);
     twin.Record(UINT64_MAX);
-    twin.Record(UINT64_MAX - 1, 3);
-    twin.Record(9, huge);
+    twin.Record(UINT64_MAX - 1, /*requests=*/3);
+    twin.Record(/*us=*/9, huge);
     twin.ExpectMatchesModel("after recording about 2^63 requests");
-    twin.Record(1000, huge - 5);
+    twin.Record(/*us=*/1000, huge - 5);
     twin.Record(777);
     twin.ExpectMatchesModel("after recording 2^64 - 2 requests");
-    other.Record(5, 2);
+    other.Record(/*us=*/5, /*requests=*/2);
     for (const uint64_t requests : {uint64_t{2}, huge, UINT64_MAX})
-        t.ExpectCode(DYN_ERANGE, twin.seen.Record(5, requests),
+        t.ExpectCode(DYN_ERANGE, twin.seen.Record(/*us=*/5, requests),
                      "histogram_record");
     t.ExpectCode(DYN_ERANGE, twin.seen.Merge(other.seen), "histogram_merge");
     twin.ExpectMatchesModel("after the rejected calls");
@@ -69,7 +69,8 @@ GRADED_TEST(Histogram, HandlesMaximumValues,
         twin.ExpectPercentile(share);
     twin.Record(2);
     twin.ExpectMatchesModel("after recording 2^64 - 1 requests");
-    t.ExpectCode(DYN_ERANGE, twin.seen.Record(5, 1), "histogram_record");
+    t.ExpectCode(DYN_ERANGE, twin.seen.Record(/*us=*/5, /*requests=*/1),
+                 "histogram_record");
     twin.ExpectMatchesModel("at the end");
     HistogramTwin again(t, twin.model);
     again.ExpectMatchesModel("after decoding");
@@ -83,7 +84,7 @@ GRADED_TEST(Histogram, HandlesMaximumValues,
     // Every bucket may be in use.
     HistogramModel full;
     for (uint64_t bucket = 0; bucket < HISTOGRAM_BUCKETS; bucket++)
-        full.Record(BucketMin(bucket), 1);
+        full.Record(BucketMin(bucket), /*requests=*/1);
     HistogramTwin(t, full).ExpectMatchesModel("with a request in each bucket");
 }
 

@@ -14,7 +14,9 @@ GRADED_TEST(Load, HandlesMaximumValues,
 {
     const uint64_t begin = (uint64_t{1} << 63) - 1 - 5'000'000'000'000'000;
     const uint64_t many = LOAD_REQUESTS_MAX;
-    CheckedLoad load(t, {begin, LOAD_US_MAX, many, LOAD_CONNECTIONS_MAX});
+    CheckedLoad load(t,
+                     {/*begin_us=*/begin, /*interval_us=*/LOAD_US_MAX,
+                      /*requests=*/many, /*connections=*/LOAD_CONNECTIONS_MAX});
 
     load.Late(begin - 1);
     load.Next();
@@ -24,21 +26,23 @@ GRADED_TEST(Load, HandlesMaximumValues,
     // Send enough requests for their offsets from begin_us to exceed 2^32 us.
     for (int i = 0; i < 1300; i++)
         load.Due(begin + many * LOAD_US_MAX);
-    load.Answer(1, begin + many * LOAD_US_MAX);
-    load.Answer(1298, begin + many * LOAD_US_MAX);
+    load.Answer(/*nth=*/1, begin + many * LOAD_US_MAX);
+    load.Answer(/*nth=*/1298, begin + many * LOAD_US_MAX);
     load.Due(begin + many * LOAD_US_MAX);
     load.Next();
     load.ExpectLatency();
     load.ExpectService();
     // The number of elapsed intervals and the service time exceed 32 bits.
     const uint64_t later = (uint64_t{1} << 32) + 3;
-    CheckedLoad dense(t, {0, 1, many, 1});
+    CheckedLoad dense(t, {/*begin_us=*/0, /*interval_us=*/1, /*requests=*/many,
+                          /*connections=*/1});
     dense.Due(0);
     dense.Late(later);
-    dense.Answer(0, later);
+    dense.Answer(/*nth=*/0, later);
     dense.ExpectService();
     // Due times may lie beyond the latest possible time.
-    CheckedLoad last(t, {INT64_MAX, LOAD_US_MAX, 2, 2});
+    CheckedLoad last(t, {/*begin_us=*/INT64_MAX, /*interval_us=*/LOAD_US_MAX,
+                         /*requests=*/2, /*connections=*/2});
     last.Late(0);
     last.SendAll(0);
     last.SendAll(INT64_MAX);
@@ -51,12 +55,13 @@ GRADED_TEST(Load, KeepsAllConnectionsBusy,
             "but never more.")
 {
     const uint32_t connections = 300;
-    CheckedLoad load(t, {0, 1, 1000, connections});
+    CheckedLoad load(
+        t, {/*begin_us=*/0, /*interval_us=*/1, /*requests=*/1000, connections});
 
     load.SendAll(5000);
     load.Late(5000);
     for (size_t nth = 0; nth < load.InFlight(); nth += 6)
-        load.Answer(nth, 6000);
+        load.Answer(nth, /*now_us=*/6000);
     load.Next();
     load.SendAll(6001);
     load.Late(6001);
