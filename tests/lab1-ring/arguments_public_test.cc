@@ -1,6 +1,6 @@
 // arguments_public_test.cc: public tests of invalid and extreme arguments.
 #include "lab1-ring/student_nulls.h"
-#include "lab1-ring/twin_model.h"
+#include "lab1-ring/twin_fixture.h"
 
 namespace judge
 {

@@ -1,5 +1,5 @@
 // measures_public_test.cc: public tests of part C (load and churn metrics).
-#include "lab1-ring/twin_model.h"
+#include "lab1-ring/twin_fixture.h"
 
 #include <algorithm>
 #include <cmath>

@@ -1,7 +1,7 @@
 // memory_public_test.cc: public tests of allocation failures in all parts.
 #include "judge/api/contract_checks.h"
 #include "judge/support/bytes.h"
-#include "lab1-ring/twin_model.h"
+#include "lab1-ring/twin_fixture.h"
 
 #include <cmath>
 

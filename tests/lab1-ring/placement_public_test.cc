@@ -1,6 +1,6 @@
 // placement_public_test.cc: public tests of part A (tokens, lookup and
 // preference lists).
-#include "lab1-ring/twin_model.h"
+#include "lab1-ring/twin_fixture.h"
 
 #include <algorithm>
 

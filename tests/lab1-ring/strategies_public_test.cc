@@ -1,6 +1,6 @@
 // strategies_public_test.cc: public tests of part B (strategies 2 and 3, and
 // the encoded partition table).
-#include "lab1-ring/twin_model.h"
+#include "lab1-ring/twin_fixture.h"
 
 namespace judge
 {

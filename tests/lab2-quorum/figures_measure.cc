@@ -1,6 +1,6 @@
 #include "lab2-quorum/figures_measure.h"
 
-#include "lab2-quorum/worlds_model.h"
+#include "lab2-quorum/register_fixture.h"
 
 #include <algorithm>
 #include <cmath>

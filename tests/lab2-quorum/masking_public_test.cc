@@ -2,7 +2,7 @@
 // Byzantine replicas.
 #include "consistency/quorum_sizes.h"
 #include "consistency/safe.h"
-#include "lab2-quorum/worlds_model.h"
+#include "lab2-quorum/register_fixture.h"
 #include "simulator/single_node.h"
 
 #include <set>

@@ -1,6 +1,6 @@
 // register_conditions_public_test.cc: tests register.h
 // in generated clusters.
-#include "lab2-quorum/worlds_model.h"
+#include "lab2-quorum/register_fixture.h"
 #include "simulator/any_cluster.h"
 
 namespace judge

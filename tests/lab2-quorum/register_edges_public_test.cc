@@ -2,7 +2,7 @@
 // through every quorum size, every crash point and unusual message patterns.
 // Most mistakes in these runs are found by the monitors in simulator/monitors/.
 #include "consistency/linearizable.h"
-#include "lab2-quorum/worlds_model.h"
+#include "lab2-quorum/register_fixture.h"
 #include "simulator/single_node.h"
 #include "simulator/student_program.h"
 

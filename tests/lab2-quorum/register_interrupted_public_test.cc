@@ -1,7 +1,7 @@
 // register_interrupted_public_test.cc: public tests of the operations that
 // follow a failed or stalled operation (part B).
 #include "consistency/linearizable.h"
-#include "lab2-quorum/worlds_model.h"
+#include "lab2-quorum/register_fixture.h"
 
 namespace judge
 {

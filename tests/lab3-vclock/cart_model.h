@@ -2,7 +2,7 @@
 // share a cart.
 #pragma once
 
-#include "lab3-vclock/store_model.h"
+#include "lab3-vclock/store_fixture.h"
 #include "lab3-vclock/student_cart.h"
 
 #include <string>

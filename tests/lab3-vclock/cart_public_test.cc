@@ -1,6 +1,6 @@
 // cart_public_test.cc: public tests of cart.h.
 #include "judge/api/contract_checks.h"
-#include "lab3-vclock/harm_model.h"
+#include "lab3-vclock/harm_fixture.h"
 
 namespace judge
 {

@@ -1,6 +1,6 @@
 // clocks_public_test.cc: public tests of vclock.h.
 #include "judge/api/contract_checks.h"
-#include "lab3-vclock/harm_model.h"
+#include "lab3-vclock/harm_fixture.h"
 
 namespace judge
 {

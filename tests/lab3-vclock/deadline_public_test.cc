@@ -1,6 +1,6 @@
 // deadline_public_test.cc: checks of requests whose deciding reply arrives
 // close to a retry or to the deadline. Store.TimesOutWithoutAQuorum runs them.
-#include "lab3-vclock/store_model.h"
+#include "lab3-vclock/store_fixture.h"
 
 namespace judge
 {

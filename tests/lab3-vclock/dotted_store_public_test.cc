@@ -1,6 +1,6 @@
 // dotted_store_public_test.cc: public tests of dvv_program. Some of them reuse
 // the checks for vclock_program, which precede this file in unit_public.cc.
-#include "lab3-vclock/store_model.h"
+#include "lab3-vclock/store_fixture.h"
 
 namespace judge
 {

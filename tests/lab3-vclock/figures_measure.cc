@@ -1,6 +1,6 @@
 #include "lab3-vclock/figures_measure.h"
 
-#include "lab3-vclock/store_model.h"
+#include "lab3-vclock/store_fixture.h"
 
 #include <map>
 #include <set>

@@ -1,8 +1,8 @@
 // forward_public_test.cc: public tests of forwarded puts, for both the node
 // that forwards a put and the replica that coordinates it.
 #include "judge/api/placement_model.h"
-#include "lab3-vclock/forward_model.h"
-#include "lab3-vclock/harm_model.h"
+#include "lab3-vclock/forward_fixture.h"
+#include "lab3-vclock/harm_fixture.h"
 
 #include <random>
 

@@ -5,7 +5,7 @@
 // Each search violates exactly one of the preconditions of vclock_program's
 // guarantees. Smaller random choices produce smaller workloads, so the runs
 // that are found shrink well.
-#include "lab3-vclock/store_model.h"
+#include "lab3-vclock/store_fixture.h"
 
 namespace judge
 {

@@ -1,6 +1,6 @@
 // limits_public_test.cc: public tests of a node at the limits in coordinator.h,
 // and of a node that runs out of memory.
-#include "lab3-vclock/harm_model.h"
+#include "lab3-vclock/harm_fixture.h"
 #include "simulator/student_program.h"
 
 namespace judge

@@ -1,7 +1,7 @@
 // memory_public_test.cc: public tests of clocks, sets and carts when an
 // allocation fails.
 #include "judge/api/contract_checks.h"
-#include "lab3-vclock/harm_model.h"
+#include "lab3-vclock/harm_fixture.h"
 
 namespace judge
 {

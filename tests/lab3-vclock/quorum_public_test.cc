@@ -1,6 +1,6 @@
 // quorum_public_test.cc: public tests of which replies count towards a quorum,
 // for all quorum sizes and with many requests in progress.
-#include "lab3-vclock/harm_model.h"
+#include "lab3-vclock/harm_fixture.h"
 
 #include <algorithm>
 

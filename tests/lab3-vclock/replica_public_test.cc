@@ -1,6 +1,6 @@
 // replica_public_test.cc: public tests that run a single node as a replica or
 // as the coordinator of a get or put. The test takes the role of its peers.
-#include "lab3-vclock/harm_model.h"
+#include "lab3-vclock/harm_fixture.h"
 #include "simulator/student_program.h"
 
 #include <algorithm>

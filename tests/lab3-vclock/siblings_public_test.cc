@@ -2,7 +2,7 @@
 #include "judge/api/contract_checks.h"
 #include "judge/support/bytes.h"
 #include "judge/support/lab_file.h"
-#include "lab3-vclock/harm_model.h"
+#include "lab3-vclock/harm_fixture.h"
 
 #include <algorithm>
 

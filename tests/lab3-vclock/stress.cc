@@ -15,7 +15,7 @@
 #include "judge/runner/stress.h"
 #include "judge/cases/case_sequence.h"
 #include "judge/support/options.h"
-#include "lab3-vclock/store_model.h"
+#include "lab3-vclock/store_fixture.h"
 
 #include <chrono>
 #include <cstdio>

@@ -2,7 +2,7 @@
 
 #include "judge/api/common_checks.h"
 #include "judge/calls/host_reply.h"
-#include "lab3-vclock/report_model.h"
+#include "lab3-vclock/report_fixture.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>

@@ -4,7 +4,7 @@
 
 #include "consistency/history.h"
 #include "judge/api/contract_checks.h"
-#include "lab3-vclock/report_model.h"
+#include "lab3-vclock/report_fixture.h"
 #include "lab3-vclock/student_dvv.h"
 #include "lab3-vclock/student_siblings.h"
 

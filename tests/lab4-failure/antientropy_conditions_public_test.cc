@@ -1,7 +1,7 @@
 // antientropy_conditions_public_test.cc: tests antientropy.h
 // under generated conditions.
-#include "lab4-failure/antientropy_model.h"
-#include "lab4-failure/gossip_model.h"
+#include "lab4-failure/antientropy_fixture.h"
+#include "lab4-failure/gossip_fixture.h"
 #include "simulator/any_cluster.h"
 
 namespace judge

@@ -1,6 +1,6 @@
 // antientropy_public_test.cc: public graded tests for anti-entropy.
-#include "lab4-failure/antientropy_model.h"
-#include "lab4-failure/final_reads_model.h"
+#include "lab4-failure/antientropy_fixture.h"
+#include "lab4-failure/final_reads_fixture.h"
 
 #include <algorithm>
 

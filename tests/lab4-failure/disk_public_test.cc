@@ -1,5 +1,5 @@
 // disk_public_test.cc: public graded tests for nodes that lose their disk.
-#include "lab4-failure/store_model.h"
+#include "lab4-failure/store_fixture.h"
 #include "simulator/single_node.h"
 
 extern "C" {

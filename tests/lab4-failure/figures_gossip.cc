@@ -1,6 +1,6 @@
 // figures_gossip.cc: measures how long a join takes to reach all nodes.
 #include "lab4-failure/figures_measure.h"
-#include "lab4-failure/gossip_model.h"
+#include "lab4-failure/gossip_fixture.h"
 
 #include <stdexcept>
 

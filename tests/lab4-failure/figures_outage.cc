@@ -2,7 +2,7 @@
 // one at a time, while two nodes are down, and while the cluster is partitioned
 // into two halves.
 #include "lab4-failure/figures_measure.h"
-#include "lab4-failure/store_model.h"
+#include "lab4-failure/store_fixture.h"
 
 #include <algorithm>
 #include <map>

@@ -1,6 +1,6 @@
 // figures_repair.cc: measures the traffic that two replicas exchange until they
 // converge.
-#include "lab4-failure/antientropy_model.h"
+#include "lab4-failure/antientropy_fixture.h"
 #include "lab4-failure/figures_measure.h"
 #include "simulator/single_node.h"
 

@@ -1,6 +1,6 @@
 // figures_scale.cc: measures how one node of a large cluster catches up, first
 // after missing some puts and then after losing its disk.
-#include "lab4-failure/antientropy_model.h"
+#include "lab4-failure/antientropy_fixture.h"
 #include "lab4-failure/figures_measure.h"
 
 #include <algorithm>

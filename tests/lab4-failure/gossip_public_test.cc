@@ -1,7 +1,7 @@
 // gossip_public_test.cc: public graded tests for gossip.
-#include "lab4-failure/antientropy_model.h"
-#include "lab4-failure/final_reads_model.h"
-#include "lab4-failure/gossip_model.h"
+#include "lab4-failure/antientropy_fixture.h"
+#include "lab4-failure/final_reads_fixture.h"
+#include "lab4-failure/gossip_fixture.h"
 #include "simulator/single_node.h"
 
 #include "judge/support/bytes.h"

@@ -1,7 +1,7 @@
 // handoff_conditions_public_test.cc: tests handoff.h
 // under generated conditions.
 #include "judge/api/placement_model.h"
-#include "lab4-failure/handoff_model.h"
+#include "lab4-failure/handoff_fixture.h"
 
 namespace judge
 {

@@ -1,6 +1,6 @@
 // limits_public_test.cc: public graded tests for sets that a node must reject,
 // because they are too large for the store or cannot be decoded.
-#include "lab4-failure/antientropy_model.h"
+#include "lab4-failure/antientropy_fixture.h"
 #include "simulator/set_text.h"
 
 #include <algorithm>

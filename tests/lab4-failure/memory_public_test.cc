@@ -1,8 +1,8 @@
 // memory_public_test.cc: public graded tests in which allocations fail.
 #include "judge/api/contract_checks.h"
-#include "lab4-failure/antientropy_model.h"
+#include "lab4-failure/antientropy_fixture.h"
 #include "lab4-failure/detector_model.h"
-#include "lab4-failure/gossip_model.h"
+#include "lab4-failure/gossip_fixture.h"
 #include "simulator/set_text.h"
 #include "simulator/student_program.h"
 

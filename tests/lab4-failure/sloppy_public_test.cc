@@ -1,7 +1,7 @@
 // sloppy_public_test.cc: public graded tests for sloppy quorums.
 #include "judge/api/contract_checks.h"
 #include "lab4-failure/sloppy_model.h"
-#include "lab4-failure/store_model.h"
+#include "lab4-failure/store_fixture.h"
 #include "simulator/single_node.h"
 
 #include <set>

@@ -14,8 +14,8 @@
 // check fails.
 #include "judge/runner/stress.h"
 #include "judge/support/options.h"
-#include "lab4-failure/final_reads_model.h"
-#include "lab4-failure/gossip_model.h"
+#include "lab4-failure/final_reads_fixture.h"
+#include "lab4-failure/gossip_fixture.h"
 
 namespace
 {

@@ -2,7 +2,7 @@
 // that foreground and background work share.
 #pragma once
 
-#include "lab5-tail/caller_model.h"
+#include "lab5-tail/caller_fixture.h"
 #include "lab5-tail/histogram_model.h"
 #include "lab5-tail/student_admission.h"
 

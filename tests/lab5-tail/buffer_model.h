@@ -1,7 +1,7 @@
 // buffer_model.h: checks the guarantees of buffer.h.
 #pragma once
 
-#include "lab5-tail/caller_model.h"
+#include "lab5-tail/caller_fixture.h"
 #include "lab5-tail/student_buffer.h"
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // buffer_public_test.cc: public graded tests for buffer.h.
 #include "judge/api/contract_checks.h"
 #include "lab5-tail/buffer_model.h"
-#include "lab5-tail/buffered_node_model.h"
+#include "lab5-tail/buffered_node_fixture.h"
 
 namespace judge
 {

@@ -2,7 +2,7 @@
 // client-driven and server-driven coordination.
 #pragma once
 
-#include "lab5-tail/caller_model.h"
+#include "lab5-tail/caller_fixture.h"
 #include "lab5-tail/histogram_model.h"
 #include "lab5-tail/student_client.h"
 

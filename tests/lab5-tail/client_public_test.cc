@@ -1,7 +1,7 @@
 // client_public_test.cc: public graded tests for client.h.
 #include "judge/api/contract_checks.h"
 #include "lab5-tail/client_model.h"
-#include "lab5-tail/quorum_reader_model.h"
+#include "lab5-tail/quorum_reader_fixture.h"
 
 #include <numeric>
 #include <random>

@@ -1,7 +1,7 @@
 // load_model.h: checks a load generator against the rules in load.h.
 #pragma once
 
-#include "lab5-tail/caller_model.h"
+#include "lab5-tail/caller_fixture.h"
 #include "lab5-tail/histogram_model.h"
 #include "lab5-tail/student_load.h"
 

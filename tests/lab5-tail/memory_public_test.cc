@@ -2,11 +2,11 @@
 #include "judge/api/contract_checks.h"
 #include "lab5-tail/admission_model.h"
 #include "lab5-tail/buffer_model.h"
-#include "lab5-tail/buffered_node_model.h"
+#include "lab5-tail/buffered_node_fixture.h"
 #include "lab5-tail/client_model.h"
 #include "lab5-tail/hedge_model.h"
 #include "lab5-tail/load_model.h"
-#include "lab5-tail/quorum_reader_model.h"
+#include "lab5-tail/quorum_reader_fixture.h"
 
 namespace judge
 {

@@ -1,7 +1,7 @@
 // race_public_test.cc: graded tests for race.h, which also record the metrics
 // for the ranking.
 #include "judge/support/options.h"
-#include "lab5-tail/race_model.h"
+#include "lab5-tail/race_fixture.h"
 
 #include <string>
 

@@ -91,7 +91,7 @@ $(addprefix $(J)/,judge/linking/debian11_shims.o judge/linking/no_network.o simu
 # determines the order of the tests. A lab can also override the list of model or figure
 # files with unit_model.cc or unit_figures.cc.
 lab_unit = $(call unit,$1/unit_$2,$(or $(wildcard tests/$1/unit_$2.cc),$(3:%=tests/$1/%)))
-lab_units := $(foreach l,$(labs),$(call lab_unit,$(folder_$l),model,*_model.cc student_*.cc) \
+lab_units := $(foreach l,$(labs),$(call lab_unit,$(folder_$l),model,*_model.cc *_fixture.cc student_*.cc) \
     $(call lab_unit,$(folder_$l),figures,figures_*.cc) $(call lab_unit,$(folder_$l),hidden,hidden/unit_hidden.cc))
 
 # aliases.mk fills this folder.
@@ -116,8 +116,8 @@ $(J)/%.o: $$(call source,$$*.c) | $(B)/deps-student $(B)/deps-judges
 $(J)/c/%.o: $$(call source,$$*.c) | $(B)/deps-student $(B)/deps-judges
 	@mkdir -p $(@D) && gcc $(CFLAGS) -O2 $(JUDGE_DEBUG) -MMD -MP -I$(judge_headers) -I$(F) -Ilabs -c $< -o $@
 
-# A judge consists of the lab's models, the simulator (if the lab has nodes), the
-# harness and one test suite. The linker keeps the first copy of each template
+# A judge consists of the lab's models and fixtures, the simulator (if the lab has nodes),
+# the harness and one test suite. The linker keeps the first copy of each template
 # instantiation, so the optimised objects are listed first. In a self-study folder, the
 # public judge has both suites.
 model_o = $(J)/$(folder_$*)/unit_model.o

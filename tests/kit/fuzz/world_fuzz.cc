@@ -9,7 +9,7 @@
 #include "judge/api/graded_test.h"
 #include "judge/cases/schedule_enumerator.h"
 #include "judge/support/options.h"
-#include "lab2-quorum/worlds_model.h"
+#include "lab2-quorum/register_fixture.h"
 
 #include <cstdio>
 #include <cstdlib>

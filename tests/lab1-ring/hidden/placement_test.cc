@@ -1,6 +1,6 @@
 // placement_test.cc: hidden tests of key placement under strategy 1
 // (part A) and strategies 2 and 3 (part B).
-#include "lab1-ring/twin_model.h"
+#include "lab1-ring/twin_fixture.h"
 
 #include <algorithm>
 

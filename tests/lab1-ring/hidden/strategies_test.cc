@@ -1,7 +1,7 @@
 // strategies_test.cc: hidden tests of part B (strategies 2 and 3, and
 // the encoded partition table).
 #include "judge/support/bytes.h"
-#include "lab1-ring/twin_model.h"
+#include "lab1-ring/twin_fixture.h"
 
 #include <algorithm>
 #include <vector>

@@ -1,7 +1,7 @@
 // masking_test.cc: hidden tests of the masking register (part C) with
 // Byzantine replicas.
 #include "consistency/safe.h"
-#include "lab2-quorum/worlds_model.h"
+#include "lab2-quorum/register_fixture.h"
 
 namespace judge
 {

@@ -3,7 +3,7 @@
 #include "consistency/invented_values.h"
 #include "consistency/linearizable.h"
 #include "consistency/quorum_sizes.h"
-#include "lab2-quorum/worlds_model.h"
+#include "lab2-quorum/register_fixture.h"
 #include "simulator/single_node.h"
 
 namespace judge

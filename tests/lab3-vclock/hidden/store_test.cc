@@ -1,6 +1,6 @@
 // store_test.cc: hidden tests of vclock_program and dvv_program.
 #include "judge/api/contract_checks.h"
-#include "lab3-vclock/store_model.h"
+#include "lab3-vclock/store_fixture.h"
 
 #include <set>
 

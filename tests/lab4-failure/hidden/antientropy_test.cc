@@ -1,5 +1,5 @@
 // antientropy_test.cc: hidden graded tests for anti-entropy.
-#include "lab4-failure/antientropy_model.h"
+#include "lab4-failure/antientropy_fixture.h"
 
 namespace judge
 {

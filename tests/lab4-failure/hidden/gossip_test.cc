@@ -1,6 +1,6 @@
 // gossip_test.cc: hidden graded tests for gossip.
-#include "lab4-failure/final_reads_model.h"
-#include "lab4-failure/gossip_model.h"
+#include "lab4-failure/final_reads_fixture.h"
+#include "lab4-failure/gossip_fixture.h"
 #include "simulator/owned_message.h"
 
 #include "judge/support/bytes.h"

@@ -1,6 +1,6 @@
 // handoff_test.cc: hidden graded tests for hinted handoff.
-#include "lab4-failure/final_reads_model.h"
-#include "lab4-failure/store_model.h"
+#include "lab4-failure/final_reads_fixture.h"
+#include "lab4-failure/store_fixture.h"
 #include "simulator/single_node.h"
 
 #include <set>

@@ -1,4 +1,4 @@
-// race_model.h: the simulated store for the latency race, and the code that
+// race_fixture.h: the simulated store for the latency race, and the code that
 // runs a client against it.
 #pragma once
 

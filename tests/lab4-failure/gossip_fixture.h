@@ -1,8 +1,8 @@
-// gossip_model.h: test fixtures for gossip, both for a single node with a known
-// view and for clusters whose membership changes.
+// gossip_fixture.h: test fixtures for gossip, both for a single node with a
+// known view and for clusters whose membership changes.
 #pragma once
 
-#include "lab4-failure/store_model.h"
+#include "lab4-failure/store_fixture.h"
 #include "lab4-failure/view_model.h"
 #include "simulator/single_node.h"
 

@@ -1,8 +1,8 @@
-// forward_model.h: sends forwarded puts to a single coordinator, and checks
+// forward_fixture.h: sends forwarded puts to a single coordinator, and checks
 // each of its reactions against the section "Forwarding" in coordinator.h.
 #pragma once
 
-#include "lab3-vclock/store_model.h"
+#include "lab3-vclock/store_fixture.h"
 
 #include <map>
 #include <optional>

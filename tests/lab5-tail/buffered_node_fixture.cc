@@ -1,4 +1,4 @@
-#include "lab5-tail/buffered_node_model.h"
+#include "lab5-tail/buffered_node_fixture.h"
 
 #include "judge/support/bytes.h"
 

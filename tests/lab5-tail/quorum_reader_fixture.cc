@@ -1,4 +1,4 @@
-#include "lab5-tail/quorum_reader_model.h"
+#include "lab5-tail/quorum_reader_fixture.h"
 
 namespace judge
 {

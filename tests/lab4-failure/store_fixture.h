@@ -1,5 +1,5 @@
-// store_model.h: cluster setups and checks for tests that run lab 4's complete
-// node.
+// store_fixture.h: cluster setups and checks for tests that run lab 4's
+// complete node.
 #pragma once
 
 #include "judge/api/stored_hints.h"

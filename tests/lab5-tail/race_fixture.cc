@@ -1,4 +1,4 @@
-#include "lab5-tail/race_model.h"
+#include "lab5-tail/race_fixture.h"
 
 #include "judge/cases/choices.h"
 

@@ -1,8 +1,8 @@
-// handoff_model.h: a single node that holds hints, with the test acting as the
-// owners. The guarantees of handoff.h are checked after every event.
+// handoff_fixture.h: a single node that holds hints, with the test acting as
+// the owners. The guarantees of handoff.h are checked after every event.
 #pragma once
 
-#include "lab4-failure/store_model.h"
+#include "lab4-failure/store_fixture.h"
 #include "simulator/monitors/version_set.h"
 #include "simulator/single_node.h"
 

@@ -1,4 +1,4 @@
-#include "lab4-failure/handoff_model.h"
+#include "lab4-failure/handoff_fixture.h"
 
 #include "judge/api/contract_checks.h"
 #include "judge/api/placement_model.h"

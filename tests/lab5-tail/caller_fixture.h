@@ -1,4 +1,4 @@
-// caller_model.h: makes calls that must succeed, with or without failing
+// caller_fixture.h: makes calls that must succeed, with or without failing
 // allocations.
 #pragma once
 

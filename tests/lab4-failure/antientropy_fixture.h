@@ -1,4 +1,5 @@
-// antientropy_model.h: a cluster for checking the guarantees of antientropy.h.
+// antientropy_fixture.h: a cluster for checking the guarantees of
+// antientropy.h.
 //
 // Unlike World, it lets a test write any set to a single replica. It makes no
 // assumptions about the protocol that the nodes use to converge.
@@ -6,7 +7,7 @@
 
 #include "judge/api/placement_model.h"
 #include "lab4-failure/merkle_model.h"
-#include "lab4-failure/store_model.h"
+#include "lab4-failure/store_fixture.h"
 #include "simulator/single_node.h"
 
 #include <functional>

@@ -1,4 +1,4 @@
-#include "lab3-vclock/harm_model.h"
+#include "lab3-vclock/harm_fixture.h"
 
 #include <algorithm>
 

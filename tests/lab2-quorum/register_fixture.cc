@@ -1,4 +1,4 @@
-#include "lab2-quorum/worlds_model.h"
+#include "lab2-quorum/register_fixture.h"
 
 #include "consistency/linearizable.h"
 

@@ -1,4 +1,4 @@
-#include "lab3-vclock/forward_model.h"
+#include "lab3-vclock/forward_fixture.h"
 
 #include "judge/api/placement_model.h"
 

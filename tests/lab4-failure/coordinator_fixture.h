@@ -1,4 +1,4 @@
-// coordinator_model.h: checks a coordinator against the guarantees of
+// coordinator_fixture.h: checks a coordinator against the guarantees of
 // surroundings.h, with the test acting as all other nodes.
 #pragma once
 

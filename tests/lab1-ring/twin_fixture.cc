@@ -1,4 +1,4 @@
-#include "lab1-ring/twin_model.h"
+#include "lab1-ring/twin_fixture.h"
 
 #include <algorithm>
 

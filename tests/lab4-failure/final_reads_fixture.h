@@ -1,7 +1,7 @@
-// final_reads_model.h: checks that a healed cluster has lost nothing.
+// final_reads_fixture.h: checks that a healed cluster has lost nothing.
 #pragma once
 
-#include "lab4-failure/store_model.h"
+#include "lab4-failure/store_fixture.h"
 
 namespace judge
 {

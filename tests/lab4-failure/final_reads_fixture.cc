@@ -1,6 +1,6 @@
-#include "lab4-failure/final_reads_model.h"
+#include "lab4-failure/final_reads_fixture.h"
 
-#include "lab4-failure/gossip_model.h"
+#include "lab4-failure/gossip_fixture.h"
 
 namespace judge
 {

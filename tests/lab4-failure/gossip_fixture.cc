@@ -1,4 +1,4 @@
-#include "lab4-failure/gossip_model.h"
+#include "lab4-failure/gossip_fixture.h"
 
 #include "judge/support/bytes.h"
 #include "simulator/owned_message.h"

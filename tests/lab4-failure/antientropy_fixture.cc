@@ -1,4 +1,4 @@
-#include "lab4-failure/antientropy_model.h"
+#include "lab4-failure/antientropy_fixture.h"
 
 #include "simulator/set_text.h"
 #include "simulator/trace_log.h"

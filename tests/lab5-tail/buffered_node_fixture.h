@@ -1,5 +1,5 @@
-// buffered_node_model.h: a node that consists of the student's write buffer and
-// a simulated disk. It checks that no acknowledged put is lost or hidden.
+// buffered_node_fixture.h: a node that consists of the student's write buffer
+// and a simulated disk. It checks that no acknowledged put is lost or hidden.
 //
 // Unlike CheckedBuffer, the node accepts any order of writes and any rejected
 // put, so it fails only if the buffer harms a client. It reports safety

@@ -1,4 +1,4 @@
-#include "lab3-vclock/store_model.h"
+#include "lab3-vclock/store_fixture.h"
 
 #include "simulator/set_text.h"
 #include "simulator/student_program.h"

@@ -1,4 +1,4 @@
-// twin_model.h: runs the student's ring and the reference model side by side.
+// twin_fixture.h: runs the student's ring and the reference model side by side.
 // Also declares the input generators and checks that are shared by several
 // parts of the lab.
 #pragma once

@@ -1,4 +1,4 @@
-// quorum_reader_model.h: a caller of the student's client that checks what a
+// quorum_reader_fixture.h: a caller of the student's client that checks what a
 // fresh read depends on: a get queries the replicas of the newest view, and
 // completes only after R of them have replied.
 //

@@ -1,5 +1,5 @@
-// worlds_model.h: simulation setups and checks shared by the tests of parts B
-// and C.
+// register_fixture.h: simulation setups and checks shared by the tests of parts
+// B and C.
 #pragma once
 
 #include "simulator/node_numbers.h"

@@ -1,4 +1,4 @@
-#include "lab4-failure/store_model.h"
+#include "lab4-failure/store_fixture.h"
 
 #include "judge/support/bytes.h"
 #include "simulator/monitors/node_copy.h"

@@ -1,4 +1,5 @@
-// report_model.h: keeps the reports about large numbers and collections short.
+// report_fixture.h: keeps the reports about large numbers and collections
+// short.
 #pragma once
 
 #include "judge/api/graded_test.h"

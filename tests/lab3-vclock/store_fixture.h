@@ -1,4 +1,5 @@
-// store_model.h: helpers shared by the tests of vclock_program and dvv_program.
+// store_fixture.h: helpers shared by the tests of vclock_program and
+// dvv_program.
 #pragma once
 
 #include "lab3-vclock/versions_model.h"

@@ -1,4 +1,4 @@
-#include "lab3-vclock/report_model.h"
+#include "lab3-vclock/report_fixture.h"
 
 #include "consistency/history.h"
 

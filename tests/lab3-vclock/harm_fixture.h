@@ -1,4 +1,4 @@
-// harm_model.h: comparisons with the models that also declare the harm that a
+// harm_fixture.h: comparisons with the models that also declare the harm that a
 // difference would do in a store. Only public tests may use them.
 #pragma once
 

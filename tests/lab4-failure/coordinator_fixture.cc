@@ -1,7 +1,7 @@
-#include "lab4-failure/coordinator_model.h"
+#include "lab4-failure/coordinator_fixture.h"
 
 #include "judge/api/placement_model.h"
-#include "lab4-failure/store_model.h"
+#include "lab4-failure/store_fixture.h"
 #include "lab4-failure/student_detector.h"
 #include "simulator/set_text.h"
 #include "simulator/single_node.h"
