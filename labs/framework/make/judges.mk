@@ -143,4 +143,8 @@ endif
 .PHONY: judges
 judges: $(judges)
 
--include $(shell find $(J) $(KIT) -name '*.d' 2>/dev/null)
+dependency_files := $(shell find $(J) $(KIT) -name '*.d' 2>/dev/null)
+-include $(dependency_files)
+# g++ -MP writes an empty rule for every prerequisite except the first. This adds the
+# missing rules, so that a unit is rebuilt if its first source has been renamed or deleted.
+$(filter %.cc,$(shell head -qn2 /dev/null $(dependency_files))):
