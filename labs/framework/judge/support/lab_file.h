@@ -34,7 +34,7 @@ struct LabFile {
     HostLimits limits;
     std::vector<Part> parts;
     std::map<std::string, GradedTest> tests; // keyed by "Suite.Name"
-    // Maps the former names of tests to their replacements; see renamed.toml.
+    // Maps the former names of tests to their replacements; see history.toml.
     std::map<std::string, std::string> renamed;
     // True if a course has selected only some of the lab's tests.
     bool is_subset = false;
