@@ -17,6 +17,7 @@ from grader.common.submission import Submission
 from grader.intake import read_submission as intake
 from grader.intake.folder_reader import LoadedFile, Refusal
 from grader.intake.select_files import Candidate, Choice, candidate
+from grader.intake.source_text import quoted_strings
 from grader.intake.split_files import parent_file
 from grader.intake.submission_contents import select_from_uploads
 from grader.legacy.editions import latest_like, new_files
@@ -37,17 +38,25 @@ def _older_files(choice: Choice, lab: Lab) -> Iterator[Candidate]:
 
 
 def edition_in(text: bytes) -> int:
-    """Returns the edition that a file was written for. The reference solution has no
-    edition comment, so it is recognized by its text."""
+    """Returns the edition that a file was written for. Without the comment, a file is
+    current if it is the reference solution's, or includes one of today's provided
+    headers."""
     if found := _EDITION.search(text):
         return int(found[1])
-    return EDITION if text in _reference_texts() else FIRST
+    if text in _reference_texts() or _provided_headers() & quoted_strings(text):
+        return EDITION
+    return FIRST
 
 
 def assumed_edition(text: bytes, lab: Lab) -> int:
     """Like edition_in(), but a course knows which edition it handed out."""
     is_known = lab.in_course and not lab.earlier_packages
     return lab.edition if is_known else edition_in(text)
+
+
+@cache
+def _provided_headers() -> frozenset[str]:
+    return frozenset(path.name for path in ROOT.glob("solution/provided/*.h"))
 
 
 @cache

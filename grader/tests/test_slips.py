@@ -409,6 +409,13 @@ def test_a_course_recognizes_the_track_without_the_comment(run, track, status):
     run("grade", download("in", {"ring.c": text}), "--course=fall", status=status)
 
 
+def test_core_files_need_no_comment_outside_a_course(run):
+    text = re.sub(".*Package edition.*", "", work("lab1", "core")["ring.c"])
+    options = ["--lab=lab1", "--track=core", "--out=out"]
+    output = run("grade", download("in", {"ring.c": text}), *options)
+    assert "earlier package" not in output and "graded" in output
+
+
 def test_a_released_course_folder_keeps_its_grades_and_can_be_adopted(run, monkeypatch):
     """Release 4b852b8 wrote this folder and expected.csv. It has teams, two markers, a
     waiver, puzzle points, and a check-off from before a resubmission."""

@@ -17,7 +17,7 @@
 // - GRADED_SCHEDULES runs a simulated cluster on every schedule up to a bound
 //   (schedule_enumerator.h).
 // - GRADED_RACE uses fixed random inputs, so that metrics are comparable.
-// - GRADED_REAL runs real processes (scenario/real_test.h).
+// - GRADED_REAL runs real processes (cluster/stage/real_test.h).
 // - HUNT defines a search, which succeeds if some run violates the rule. It is
 //   worth no points.
 #pragma once
@@ -320,7 +320,7 @@ struct TrialInfo {
     // metrics are comparable between runs. An explicit seed, as used in
     // grading, overrides the fixed one.
     bool race = false;
-    // If true, the test runs real processes (scenario/real_test.h). Their
+    // If true, the test runs real processes (cluster/stage/real_test.h). Their
     // timing cannot be replayed, so the first run is traced, and a failure is
     // neither repeated nor shrunk.
     bool real = false;
