@@ -254,8 +254,8 @@ def resolve(
         stored.earlier_packages = args.earlier_packages == "yes"
         notices.append(f"--earlier-packages={args.earlier_packages} is now stored.")
     course, selection = args.course, _selection(kit, out, old, args)
-    # A course's edition never depends on students' files. Without a course, they
-    # decide it until the class has a grade.
+    # A course's edition never depends on students' files. Without a course, the
+    # submissions determine the edition until the first grade is stored.
     count = count_editions if course.is_implicit else None
     is_new = old is None or bool(count and not _has_grades(out))
     edition = EDITION

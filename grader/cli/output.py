@@ -77,7 +77,7 @@ def warn(warnings: Sequence[str]) -> None:
 def print_problems(
     args: argparse.Namespace, course_results: Sequence[LabResults]
 ) -> list[str]:
-    """Prints the findings that need an action and the warnings. Returns the latter."""
+    """Prints the warnings and any findings that need action. Returns the warnings."""
     for finding in attention.findings(course_results):
         if finding.needs_action:
             print(finding.text, file=sys.stderr)
@@ -103,7 +103,7 @@ def _update_gradebook(
 ) -> None:
     """Keeps a file that collect wrote in another format, until the grades change."""
     if any(each.with_other_points for each in course_results):
-        return  # the scores are neither the old grades nor the new ones
+        return  # the points have changed, so a regrade is needed
     if (
         not path.is_file()
         or gradebook.is_gradebook(path.read_bytes(), course_results[:1])

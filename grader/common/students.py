@@ -54,7 +54,7 @@ class Student:
 
 @dataclass(frozen=True)
 class Receipt:
-    """How, when and by which team a submission was handed in, as far as known."""
+    """How, when and by which team a submission was handed in, if known."""
 
     platform: Platform = Platform.UNKNOWN
     time: str = ""  # ISO 8601; without an offset, it is in the platform's time zone

@@ -28,8 +28,9 @@ def choose(
     is_new: bool,
     count: Count | None,
 ) -> int:
-    """Returns the recorded edition, or that of most submissions of a new class. Either
-    answer to --earlier-packages rules out the first edition."""
+    """Returns the recorded edition. For a new class, returns the most common edition
+    among its submissions. Setting --earlier-packages to either value rules out the
+    first edition."""
     edition = record.edition if record else EDITION
     if is_new and count:
         edition = _most_common(count(chosen(kit, selection)), EDITION)

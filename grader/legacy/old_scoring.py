@@ -19,7 +19,7 @@ def _applies(lab: Lab, result: Result | None) -> bool:
 
 
 def alternatives(lab: Lab, result: Result | None) -> list[Alternative]:
-    """Returns the other ways to score a result, which most results do not have."""
+    """Returns the alternative scoring schemes for a result. Usually there are none."""
     if not _applies(lab, result):
         return []
     added, found = tuple(part.id for part in lab.added_parts), []

@@ -1,8 +1,8 @@
 """Recognizes and reads a submission that was started from an earlier package.
 
-Since the second edition, starters have the comment "Package edition N", unless a course
-hands them out. Students control that comment, so it affects one student's score only if
-the instructor allows it with --earlier-packages=yes.
+Since the second edition, starters have the comment "Package edition N", except in
+packages built for a course folder. Students can edit that comment, so it affects
+individual scores only with --earlier-packages=yes.
 """
 
 from __future__ import annotations
@@ -38,9 +38,9 @@ def _older_files(choice: Choice, lab: Lab) -> Iterator[Candidate]:
 
 
 def edition_in(text: bytes) -> int:
-    """Returns the edition that a file was written for. Without the comment, a file is
-    current if it is the reference solution's, or includes one of today's provided
-    headers."""
+    """Returns the edition that a file was written for. A file without an edition
+    comment counts as current if it is part of the reference solution or includes a
+    provided header."""
     if found := _EDITION.search(text):
         return int(found[1])
     if text in _reference_texts() or _provided_headers() & quoted_strings(text):

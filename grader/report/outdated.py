@@ -143,16 +143,17 @@ def warning(old: Outdated, out_dir: Path) -> Advice:
 
 
 def _is_partly_regraded(lab_results: LabResults) -> bool:
-    """Returns whether this grader has used other tests or code for a part of the class.
-    A class that only earlier graders have graded is finished, and keeps its grades."""
+    """Returns whether the class has grades from the current grader, and not all of its
+    grades have the same version. A class that was graded entirely by earlier versions
+    counts as finished."""
     grades = (r for r in lab_results.results if r.status == Status.GRADED)
     versions = {(result.grader, result.lab_version) for result in grades}
     return len(versions) > 1 and version.grader_version() in dict(versions)
 
 
 def check_export(course_results: Sequence[LabResults], mixed_versions: bool) -> None:
-    """Stops an export of scores that are neither the old grades nor the new ones, and,
-    unless `mixed_versions` is set, of grades that are not comparable to each other."""
+    """Refuses to export if the points have changed since grading. Unless
+    `mixed_versions` is set, also refuses a class that is only partly regraded."""
     for each in course_results:
         flags = class_results.flags(each.course, [each.lab], each.folder)
         regrade = shlex.join([*COMMAND, "regrade", *flags])

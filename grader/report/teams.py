@@ -27,7 +27,7 @@ def applied(roster: Roster, results: Iterable[Result]) -> Roster:
         return roster
     lines = {key: line for line, s in roster.students.items() for key in s.keys}
     teams = {lines[key]: t for t in recorded for key in recorded[t] if key in lines}
-    # If the roster lacks a member's key, it may list that member under another one.
+    # The roster may list a member under a different key than the result does.
     complete = {t for t in recorded if all(key in lines for key in recorded[t])}
     students, new_teams = dict(roster.students), dict(roster.new_teams)
     for line, student in roster.students.items():

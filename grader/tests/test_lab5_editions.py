@@ -1,8 +1,9 @@
-"""Tests that classes from before the shop keep their lab 5.
+"""Tests that the shop does not change lab 5 for existing classes.
 
 golden/lab5-4b852b8.tar.xz was written by that release. It has the reference's client.c
 and hedge.c, and a folder TRACK-PARTS-EDITION for each of several classes. Each folder
-has the class's frozen.toml, and its files and added files on two lines of `files`.
+has the class's frozen.toml, and a text file `files`, whose two lines list the lab's
+files and its added files.
 golden/lab5-toml-4b852b8.tar.xz has that release's TOML files for the lab.
 """
 

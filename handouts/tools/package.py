@@ -274,7 +274,7 @@ def public_lab_toml(lab: Lab) -> bytes:
 
 
 def public_history_toml(lab: Lab) -> bytes:
-    """Returns the former names of the public and the deleted tests."""
+    """Lists the former names of public tests, and the names of deleted tests."""
     lines = ["# The former names of tests, which still work in T= and fault scripts."]
     public = {test.name for test in (*visible_tests(lab), *optional_tests(lab))}
     for old, new in lab.renamed.items():

@@ -11,7 +11,7 @@ namespace
 constexpr uint32_t kSettleMs = 200;
 constexpr uint32_t kJitterUs = 3000; // maximum jitter of a simulated message
 
-// The client of requests that bypass the interpreter.
+// The client used for requests that bypass the interpreter.
 constexpr int kTestClient = -1;
 
 std::string ResultOf(const Operation &operation)

@@ -32,9 +32,9 @@ CallArgument SliceArgument(const std::string &bytes);
 // as an output parameter. The report omits this argument.
 extern const CallArgument kNotNull;
 
-// Calls the function whose name starts `pattern`, and returns the host's reply,
-// which is valid until the next call. The step's text is `pattern`, with each
-// {} replaced by the next argument that has a text:
+// Calls the function named at the start of `pattern`, and returns the host's
+// reply, which is valid until the next call. The step's text is `pattern`, with
+// each {} replaced by the next visible argument:
 //
 //     CallStudent(t, "ring_token(seed {}, node {}, index {})",
 //                 {{Hex(seed), seed}, node, index});
