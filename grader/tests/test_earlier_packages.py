@@ -4,6 +4,7 @@ import csv
 import hashlib
 import itertools
 import json
+import re
 import shutil
 import zipfile
 from dataclasses import replace
@@ -341,9 +342,9 @@ def test_new_starters_next_to_earlier_work(
     source, lab = Source(person("ada"), tmp_path), replace(lab, earlier_packages=True)
     write_files(tmp_path, {f"{folder}/{n}": t.encode() for n, t in starters.items()})
     assert read_submission(source, lab).edition == 4
-    older = {
-        n: starters[n].replace(EDITION, "") for n in lab.for_earlier_package().files
-    }
+    # The first edition had neither the comment nor provided headers.
+    newer = rf'{re.escape(EDITION)}|#include "\w+_\w+\.h"\n'
+    older = {n: re.sub(newer, "", starters[n]) for n in lab.for_earlier_package().files}
     older[lab.files[0]] += "static int work(void) { return 1; }\n"
     write_files(tmp_path, {f"starter/{n}": t.encode() for n, t in older.items()})
     submission = read_submission(source, lab)
