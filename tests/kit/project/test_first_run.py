@@ -86,7 +86,9 @@ def test_the_example_class_has_a_range_of_scores_and_no_copies(tmp_path):
     assert ">review<" not in page.read_text()
 
 
-@pytest.mark.parametrize("name", ["solution/ring.c", "runtime/main.c", "base/bytes.cc"])
+@pytest.mark.parametrize(
+    "name", ["solution/ring.c", "runtime/main.c", "support/bytes.cc"]
+)
 def test_the_compilation_database_has_working_commands(clone, name):
     make(clone, "compile-commands")
     entries = json.loads((clone / "build/compile_commands.json").read_text())

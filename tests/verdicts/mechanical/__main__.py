@@ -19,10 +19,9 @@ import sys
 import time
 from pathlib import Path
 
-from tests.support import ROOT
-
 sys.path.insert(0, str(Path(__file__).resolve().parents[3]))  # run as a script
 
+from tests.support import ROOT
 from tests.verdicts.mechanical.changes import KINDS, Change
 from tests.verdicts.mechanical.mutation_run import MutationRun, lab_of, workbench
 from tests.verdicts.mechanical.outcome import CAUGHT
