@@ -3,15 +3,15 @@
 Each copy of a results folder has its own snapshot of the grades, which git ignores.
 Changes that come from an edited file or from a colleague are therefore reported too.
 A new clone has no snapshot, and starts from a log of changes that all copies share.
-Each batch of changes gets a new file, so that two copies never conflict.
+Each batch of changes gets a file named after its hash, so two copies never conflict.
 """
 
 from __future__ import annotations
 
 import json
 import os
-import secrets
 from collections.abc import Iterator, Sequence
+from hashlib import sha256
 from pathlib import Path
 from typing import NamedTuple
 
@@ -114,8 +114,9 @@ def _save(out: Path, grades: dict[str, Grade]) -> None:
     logged = _load(files)
     changed = [key for key in logged | grades if logged.get(key) != grades.get(key)]
     if changed:
-        path = out / LOG / f"{len(files):05}-{secrets.token_hex(4)}.json"
-        write_shared(path, json.dumps({k: grades.get(k) for k in changed}).encode())
+        data = json.dumps({key: grades.get(key) for key in changed}).encode()
+        name = f"{len(files):05}-{sha256(data).hexdigest()[:8]}.json"
+        write_shared(out / LOG / name, data)
 
 
 def update(lab_results: LabResults, entries: Sequence[tuple[Row, Entry]]) -> list[str]:

@@ -561,6 +561,8 @@ def test_this_module_passes_for_an_unprivileged_user(folder: Path) -> None:
         HERE.parent, copy / "grader", ignore=shutil.ignore_patterns("__pycache__")
     )
     shutil.copytree(ROOT / "labs", copy / "labs")
+    (copy / "tests").mkdir()
+    shutil.copy(ROOT / "tests/support.py", copy / "tests")
     for path in (copy, *copy.rglob("*")):
         path.chmod(0o755 if path.is_dir() else 0o644)
     process = subprocess.run(
