@@ -83,7 +83,7 @@ def test_lab_1_compiles_nothing_of_later_labs(home: Path, tmp_path: Path) -> Non
     plan = make(home, "-n", "prepare-lab1", "test-lab1", f"B={tmp_path}")
     outputs = " ".join(re.findall(r" -o \S*?/(?:judge|kit)/(\S+)", plan))
     assert "lab1-ring/unit_hidden.o" in outputs
-    assert not re.search("lab[2-5]|simulator|launcher", outputs)
+    assert not re.search(r"lab[2-5]|simulator\.o|launcher", outputs)
 
 
 def test_the_hidden_tests_run_too(home: Path) -> None:

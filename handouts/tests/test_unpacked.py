@@ -159,8 +159,7 @@ def test_a_bad_package_changes_nothing(
     with tarfile.open(tmp_path / "whole-folder", "w") as tar:
         tar.add(home, home.name)
     for name in ("", "../missing", "../truncated", "../whole-folder"):
-        with pytest.raises(subprocess.CalledProcessError):
-            make(home, "add-lab", f"PACKAGE={name}")
+        make(home, "add-lab", f"PACKAGE={name}", status=2)
     assert contents(home) == before
 
 
