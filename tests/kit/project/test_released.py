@@ -112,6 +112,7 @@ def test_the_grader_has_every_flag(command: str, capsys: pytest.CaptureFixture) 
     "command",
     [
         "labs/load/plot.py --help",
+        "-m handouts.plots.lab1_plot --help",
         "labs/runtime/cluster.py --help",
         "-m grader examples --lab=lab1 --attacks=1 FOLDER",
         "-m labs.course.syllabus effort --help",
