@@ -13,6 +13,7 @@
  * Exit status: 0 on success, 1 if the ring is incomplete or incorrect, 2 for
  * invalid arguments. */
 #define _POSIX_C_SOURCE 200809L
+#include "base/version.h"
 #include "dynamo/err.h"
 #include "dynamo/prng.h"
 #include "dynamo/ring.h"
@@ -363,6 +364,7 @@ static struct options parse(int argc, char **argv)
 {
     struct options options = {.seed = 1};
 
+    handle_version_option(argc, argv);
     if (argc < 2 || (strcmp(argv[1], "6") != 0 && strcmp(argv[1], "8") != 0 &&
                      strcmp(argv[1], "places") != 0))
         usage();

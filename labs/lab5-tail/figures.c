@@ -19,6 +19,8 @@
  * for invalid arguments. */
 #include "figures.h"
 
+#include "base/version.h"
+
 #include <string.h>
 
 /* The experiments, in the order in which the results page shows them. */
@@ -68,6 +70,7 @@ static struct options parse(int argc, char **argv)
 {
     struct options options = {.pages = 50000, .seed = 1};
 
+    handle_version_option(argc, argv);
     for (int i = 1; i < argc; i++) {
         const char *value;
 

@@ -27,6 +27,8 @@
  * killed when its parent exits. */
 #include "confine.h"
 
+#include "base/version.h"
+
 #include <errno.h>
 #include <getopt.h>
 #include <grp.h>
@@ -303,6 +305,7 @@ int main(int argc, char **argv)
                                 .limited = {[RLIMIT_CORE] = true},
                                 .announce_fd = -1,
                                 .watch = {.report_fd = -1}};
+    handle_version_option(argc, argv);
     read_options(&s, argc, argv);
     if (s.reap)
         return reap_user(&s);

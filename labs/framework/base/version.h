@@ -9,11 +9,12 @@
 
 #define KIT_VERSION "2.1.0"
 
-/* Prints the version and exits if the first argument is --version. */
+/* Prints the version and exits if --version appears before any "--". */
 static inline void handle_version_option(int argc, char **argv)
 {
-    if (argc > 1 && strcmp(argv[1], "--version") == 0)
-        exit(puts("dynamo-labs " KIT_VERSION) == EOF);
+    for (int i = 1; i < argc && strcmp(argv[i], "--") != 0; i++)
+        if (strcmp(argv[i], "--version") == 0)
+            exit(puts("dynamo-labs " KIT_VERSION) == EOF);
 }
 
 #endif

@@ -14,6 +14,7 @@
  * calls (calls.h). Replies use the same framing. A script is a file of such
  * frames. */
 #define _GNU_SOURCE
+#include "base/version.h"
 #include "calls.h"
 #include "calls_node.h"
 #include "fork_server.h"
@@ -235,6 +236,7 @@ int main(int argc, char **argv)
     bool quiet = false;
     int rv;
 
+    handle_version_option(argc, argv);
     for (int i = 1; i < argc; i++) {
         if (strncmp(argv[i], "--heap-mb=", 10) == 0)
             heap_mb = strtoul(argv[i] + 10, NULL, 10);

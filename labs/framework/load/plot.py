@@ -14,6 +14,7 @@ from __future__ import annotations
 import argparse
 import json
 import math
+import re
 import sys
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -187,11 +188,18 @@ def draw(runs: list[Run], out: Path) -> None:
         raise PlotError(f"cannot write {out}: {error}") from None
 
 
+def version() -> str:
+    header = Path(__file__).resolve().parents[1] / "base/version.h"
+    number = re.findall(r'KIT_VERSION "(.+)"', header.read_text("utf-8"))[0]
+    return f"dynamo-labs {number}"
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(
         description="Plots the results of dynamo-load.",
         epilog="Each curve is labelled with its file's name, without the extension.",
     )
+    parser.add_argument("--version", action="version", version=version())
     parser.add_argument("files", nargs="+", type=Path, metavar="FILE")
     parser.add_argument(
         "--out",

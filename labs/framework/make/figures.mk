@@ -7,10 +7,10 @@ $(H)/plain/%.o: $(packed_reference)/%.o $(F)/host/compile/heap.syms
 	@mkdir -p $(@D) && awk '{ print $$2, $$1 }' $(F)/host/compile/heap.syms >$@.syms
 	@objcopy --redefine-syms=$@.syms $< $@
 plain_o = $(patsubst $(packed_reference)/%,$(H)/plain/%,$(filter %.o,$(sources)))
-plain_flags := -std=c11 -fsigned-char -g -D_DEFAULT_SOURCE= -O2 -w -Ilabs/include -I$(provided)
+plain_flags := -std=c11 -fsigned-char -g -D_DEFAULT_SOURCE= -O2 -w -Ilabs/include -I$(provided) -I$(F)
 plain_library := $(B)/plain/library.a
 $(plain_library): $(wildcard $(F)/lib/*.[ch] labs/include/*/*) | $(B)/deps-student
-	@mkdir -p $(@D) && own=$$(sh $(F)/scripts/compile-unsanitized.sh $(@D) $(plain_flags) -I$(F) -Ilabs -- $(lib_c)) && \
+	@mkdir -p $(@D) && own=$$(sh $(F)/scripts/compile-unsanitized.sh $(@D) $(plain_flags) -Ilabs -- $(lib_c)) && \
 	    ar rcD $@.$$$$ $$own && mv $@.$$$$ $@
 # $(call plain,FILES) links the prerequisites, the student's sources and FILES. It takes
 # the sources as build-host.sh preprocessed them, so that it accepts the same code.

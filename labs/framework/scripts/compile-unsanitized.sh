@@ -18,7 +18,7 @@ while [ "$1" != -- ]; do
 done
 shift
 mkdir -p "$folder" || exit 1
-headers=$(cat labs/include/*/*.h | cksum)
+headers=$(cat labs/include/*/*.h labs/framework/base/*.h | cksum)
 
 object() { # SOURCE; prints the path of its object file, without the .o
     case $1 in

@@ -1,5 +1,6 @@
 #include "simulator/figures.h"
 
+#include "base/version.h"
 #include "judge/support/options.h"
 #include "judge/support/violation.h"
 #include "simulator/monitors/monitor_list.h"
@@ -39,6 +40,7 @@ void ReadFlags(int argc, char **argv, const std::vector<NumberFlag> &flags,
     const std::string path = argv[0];
     const std::string program = path.substr(path.rfind('/') + 1);
 
+    handle_version_option(argc, argv);
     for (int i = 1; i < argc; i++) {
         const std::string argument = argv[i];
         const size_t equals = std::min(argument.find('='), argument.size());

@@ -3,6 +3,7 @@
 #include "measure.h"
 
 #include "../histogram_stubs.h"
+#include "base/version.h"
 
 #include <getopt.h>
 #include <signal.h>
@@ -59,6 +60,7 @@ static const struct experiment *parse(int argc, char **argv,
     uint64_t rate = 100, ms = 1000, warmup_ms = 0;
     int option;
 
+    handle_version_option(argc, argv);
     while ((option = getopt_long(argc, argv, "", known, NULL)) != -1) {
         if (option == 'r')
             rate = number(optarg, US_PER_S);

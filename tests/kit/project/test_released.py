@@ -72,8 +72,11 @@ FLAGS = {
     "gradescope-run": f"lab folder seed {WAIVERS} {RUN}",
     "package-gradescope": f"lab to course track parts seed {WAIVERS}",
 }
-PROGRAMS = """dynamo-node dynamo-load judge/dynamo-cluster judge/trace-tool
-judge/lab1-public hosts/solution/lab5-shop""".split()
+PROGRAMS = """build/dynamo-node build/dynamo-load build/confine build/judge/dynamo-cluster
+build/judge/trace-tool build/judge/lab1-public build/hosts/solution/lab1/host
+build/hosts/solution/lab1-figures build/hosts/solution/lab2-figures
+build/hosts/solution/lab5-figures build/hosts/solution/lab5-shop
+labs/framework/load/plot.py labs/framework/runtime/cluster.py""".split()
 
 
 def idle_targets(names: list[str]) -> list[str]:
@@ -125,7 +128,9 @@ def test_python_commands_run(command: str, tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("program", PROGRAMS)
 def test_programs_print_the_version(program: str) -> None:
-    output = subprocess.check_output([ROOT / "build" / program, "--version"], text=True)
+    interpreter = [PYTHON] if program.endswith(".py") else []
+    command = [*interpreter, ROOT / program, "--version"]
+    output = subprocess.check_output(command, text=True)
     assert output == f"dynamo-labs {__version__}\n"
 
 
