@@ -17,7 +17,7 @@ from functools import cache
 from grader.checkoffs.statements import Function, Statement, Tokens, functions, lines_of
 from grader.intake.split_files import parent_file
 from grader.legacy import old_starters
-from grader.legacy.old_submissions import assumed_edition
+from grader.legacy.old_submissions import has_inline_provided_code
 from labs.course.lab import Lab
 from labs.course.merged_source import whole
 from labs.course.starter import provided_files, starter_of
@@ -82,8 +82,7 @@ def ranked(lab: Lab, files: Mapping[str, bytes], seed: int) -> list[Candidate]:
         parent = lab_file(lab, name)
         if parent is None or not name.endswith(".c") or name in provided_files(lab):
             continue
-        edition = assumed_edition(files.get(parent, source), lab)
-        is_old = edition <= old_starters.LAST_EDITION
+        is_old = has_inline_provided_code(files.get(parent, source), lab)
         provided = _provided(lab, parent, is_old)
         for function, statement in _own_statements(source, provided):
             score = _score(function, statement)

@@ -20,8 +20,8 @@ from grader.results import file_store
 from grader.results.reader import grades_in
 from grader.sandbox.slot import SlotConfig
 from labs.course import course_file
-from labs.course.history import FIRST, as_of
-from labs.course.lab import EDITION, ROOT, Lab, all_labs, lab_of, load_lab
+from labs.course.history import as_of
+from labs.course.lab import ROOT, Lab, all_labs, lab_of
 from labs.course.syllabus import Syllabus, chosen
 
 SAMPLE = 25  # this many submissions represent a download
@@ -59,7 +59,7 @@ class Download:
 
     def editions(self, lab: Lab) -> Counter[int]:
         """Counts the submissions by the edition of their package."""
-        if editions.latest_like(lab, FIRST) == EDITION:
+        if not editions.has_changed(lab):
             return Counter()
         votes = Counter(filter(None, (each.edition(lab) for each in self.sample)))
         if len(votes) > 1 and len(self.sample) < len(self.sources):
@@ -114,12 +114,10 @@ class Download:
 
     def check_edition(self, setup: Setup) -> None:
         """Stops if the stored edition was inferred from a few atypical submissions."""
-        lab, graded = setup.lab, len(grades_in(setup.out / "results"))
-        if lab.edition == EDITION or not 0 < 2 * graded < len(self.sources):
+        lab, selection = setup.lab, setup.record.syllabus
+        if not 0 < 2 * len(grades_in(setup.out / "results")) < len(self.sources):
             return
-        current = chosen(load_lab(lab.path), setup.record.syllabus)
-        option = class_edition.option_to_switch(current, lab.edition, self.editions)
-        if option:
+        if option := class_edition.option_to_switch(lab, selection, self.editions):
             raise GraderError(
                 f"{lab.id} has the points of an earlier package, but most submissions "
                 f"come from a later one; add {option} to switch the class. {OVERRIDE}"
@@ -145,18 +143,10 @@ def _other_selections(setup: Setup) -> dict[Syllabus, Lab]:
     """Returns the lab's other versions in the recommended courses."""
     kit = lab_of(setup.lab.id)
     lab = as_of(kit, setup.lab.edition)
-    known = {part.id for part in lab.parts}
-    optional = {part.id for part in kit.parts if part.optional}
-
-    def in_edition(each: Syllabus) -> Syllabus:
-        """The courses had the optional parts until newer parts replaced them."""
-        parts = set(each.parts)
-        older = parts if parts <= known else (parts | optional) & known
-        return Syllabus(each.track, tuple(sorted(older)))
-
-    selections = (c.labs.get(lab.id) for c in course_file.recommended().values())
+    listed = (each.labs.get(lab.id) for each in course_file.recommended().values())
+    selections = (editions.selection_for(lab, kit, each) for each in listed if each)
     return {
         each: chosen(lab, each)
-        for each in map(in_edition, filter(None, selections))
+        for each in selections
         if not setup.record.has_selection(each, lab)
     }

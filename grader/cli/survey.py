@@ -111,10 +111,9 @@ class Contents:
         evidence = int(set(other.files) == texts.keys() != set(lab.files))
         for name in texts.keys() & set(other.files):
             own = _lines(texts[name].decode(errors="replace"))
-            edition = old_submissions.assumed_edition(texts[name], lab)
-            if edition == 3 and old_starters.third_core_starter(name):
-                continue  # students wrote this file's functions on both tracks
-            is_old = edition <= old_starters.LAST_EDITION
+            if old_submissions.is_same_on_both_tracks(name, texts[name], lab):
+                continue
+            is_old = old_submissions.has_inline_provided_code(texts[name], lab)
             ours, theirs = (_starter_lines(each, name, is_old) for each in (lab, other))
             reference = _reference_lines(lab, name, is_old)
             # A copy of the reference has every track's provided code, and the rest too.
@@ -143,7 +142,7 @@ class Contents:
         return (
             bool(ours - theirs)
             and included.isdisjoint(ours)
-            and old_submissions.assumed_edition(text, lab) > old_starters.LAST_EDITION
+            and not old_submissions.has_inline_provided_code(text, lab)
             and not own.isdisjoint(_starter_lines(other, name, False))
             and not _has(own, _reference_lines(lab, name, False))
         )

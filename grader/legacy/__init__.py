@@ -1,6 +1,8 @@
 """Converts the inputs of earlier releases into today's form.
 
-Intake and scoring are in lower layers, so they cannot depend on editions.
+Intake and scoring are in lower layers, so they cannot depend on editions. The readers
+of two old file formats are in labs/course/ (history.py and marked.py), because packages
+and starters are built without the grader.
 
 editions         compares the editions of a lab, and freezes an earlier one's points
 class_edition    decides which edition a class has

@@ -9,7 +9,7 @@ from grader.legacy.editions import latest_like
 from grader.results.settings import Settings
 from labs.course.frozen import Frozen
 from labs.course.history import FIRST, SECOND
-from labs.course.lab import EDITION, Lab
+from labs.course.lab import EDITION, Lab, load_lab
 from labs.course.syllabus import Syllabus, chosen
 
 Count = Callable[[Lab], Counter[int]]  # counts a download's submissions by edition
@@ -42,10 +42,13 @@ def choose(
     return _most_common(votes, latest_like(lab, SECOND))
 
 
-def option_to_switch(lab: Lab, edition: int, count: Count) -> str | None:
-    """If most submissions come from a later package than `edition`, returns the option
-    that switches the class to it."""
-    stored = latest_like(lab, edition)
-    if _most_common(count(lab), stored) <= stored:
+def option_to_switch(lab: Lab, selection: Syllabus, count: Count) -> str | None:
+    """If most submissions come from a later package than the class's, returns the
+    option that switches the class to it."""
+    if lab.edition == EDITION:
+        return None
+    current = chosen(load_lab(lab.path), selection)
+    stored = latest_like(current, lab.edition)
+    if _most_common(count(current), stored) <= stored:
         return None
     return "--earlier-packages=no" if stored == FIRST else "--update points"

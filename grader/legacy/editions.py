@@ -22,6 +22,21 @@ def latest_like(lab: Lab, edition: int) -> int:
     return EDITION
 
 
+def has_changed(lab: Lab) -> bool:
+    """Returns whether any earlier edition had other parts or points."""
+    return latest_like(lab, FIRST) != EDITION
+
+
+def is_foreign(lab: Lab, edition: int) -> bool:
+    """Returns whether a submission's edition is known, and differs from the class's."""
+    return edition not in (0, lab.edition, latest_like(lab, lab.edition))
+
+
+def is_mixed_class(lab: Lab) -> bool:
+    """Returns whether a class of a later edition also accepts the first one."""
+    return bool(lab.earlier_packages) and lab.edition != FIRST
+
+
 def is_current(lab: Lab, edition: int) -> bool:
     """Returns whether a class of this edition can follow the kit's lab.toml."""
     return edition >= FIRST_SAVED_EDITION and as_of(lab, edition) is lab
@@ -39,6 +54,15 @@ def first_points(lab: Lab) -> dict[str, float]:
 
 def _tests_since(lab: Lab, edition: int) -> tuple[Test, ...]:
     return next(filter(None, (tests_of(lab, n) for n in range(edition, EDITION))), ())
+
+
+def selection_for(old: Lab, kit: Lab, selection: Syllabus) -> Syllabus:
+    """Converts a selection of the kit's parts into a selection of the parts of `old`.
+    Parts that `old` lacks are replaced by those that have since become optional."""
+    parts, known = set(selection.parts), {part.id for part in old.parts}
+    if not parts <= known:
+        parts = (parts | {part.id for part in kit.parts if part.optional}) & known
+    return Syllabus(selection.track, tuple(sorted(parts)))
 
 
 def freeze(lab: Lab, syllabus: Syllabus, edition: int) -> Frozen:

@@ -46,3 +46,15 @@ def finished(name: str) -> str:
     """Returns the old starter with the solution filled in, or "" if there is none."""
     path = solution() / name
     return marked.finished(path) if path.exists() else ""
+
+
+def all_starters(lab: Lab, name: str) -> dict[str, bytes]:
+    """Returns a file's starters from all earlier editions, under distinct names."""
+    texts = {2: starter_of(lab, name), 3: third_core_starter(name)}
+    return {f"edition{n}-{name}": text.encode() for n, text in texts.items() if text}
+
+
+def class_reference(lab: Lab, name: str) -> str:
+    """Returns the old reference solution's file if the class had the old starters, and
+    "" otherwise."""
+    return finished(name) if lab.edition <= LAST_EDITION else ""

@@ -20,6 +20,7 @@ from grader.intake.select_files import Candidate, Choice, candidate
 from grader.intake.source_text import quoted_strings
 from grader.intake.split_files import parent_file
 from grader.intake.submission_contents import select_from_uploads
+from grader.legacy import old_starters
 from grader.legacy.editions import latest_like, new_files
 from grader.sandbox.slot import SlotConfig
 from labs.course.history import FIRST
@@ -48,10 +49,22 @@ def edition_in(text: bytes) -> int:
     return FIRST
 
 
-def assumed_edition(text: bytes, lab: Lab) -> int:
+def _assumed_edition(text: bytes, lab: Lab) -> int:
     """Like edition_in(), but a course knows which edition it handed out."""
     is_known = lab.in_course and not lab.earlier_packages
     return lab.edition if is_known else edition_in(text)
+
+
+def has_inline_provided_code(text: bytes, lab: Lab) -> bool:
+    """Returns whether a file grew from a starter that contained the provided code."""
+    return _assumed_edition(text, lab) <= old_starters.LAST_EDITION
+
+
+def is_same_on_both_tracks(name: str, text: bytes, lab: Lab) -> bool:
+    """Returns whether a file grew from a starter in which students wrote the same
+    functions on both tracks, although today's core track provides them."""
+    was_replaced = bool(old_starters.third_core_starter(name))
+    return was_replaced and _assumed_edition(text, lab) == 3
 
 
 @cache

@@ -23,7 +23,6 @@ from grader.report.matching import looks_like_a_group
 from grader.report.roster import TEST_STUDENT
 from grader.report.roster_formats import FORMATS, format_of
 from grader.results import shard_log
-from labs.course import history
 from labs.course.lab import Lab
 
 NEW_TEAMS = "In another team on the latest roster"
@@ -63,7 +62,7 @@ def _score(entry: Entry) -> str:
 
 
 def _edition_finding(lab: Lab, entries: list[tuple[Row, Entry]]) -> Finding:
-    if lab.earlier_packages and lab.edition != history.FIRST:
+    if editions.is_mixed_class(lab):
         return Finding(
             "Started from an earlier package",
             [
@@ -76,13 +75,12 @@ def _edition_finding(lab: Lab, entries: list[tuple[Row, Entry]]) -> Finding:
             "count only in their favour. If you handed out only the current package, "
             "add --earlier-packages=no to the report or collect command.",
         )
-    expected = (0, lab.edition, editions.latest_like(lab, lab.edition))
     return Finding(
         "Files from another edition of the package",
         [
             (row, "")
             for row, entry in entries
-            if entry.result and entry.result.edition not in expected
+            if entry.result and editions.is_foreign(lab, entry.result.edition)
         ],
         "They are graded like the rest of the class. If you also handed out packages "
         "without the comment 'Package edition', grade the download again with "

@@ -113,9 +113,7 @@ def of_earlier_term(lab: Lab, folder: Path) -> list[Document]:
 
 def reference(lab: Lab) -> list[Document]:
     names = [name for name in lab.files if (ROOT / "solution" / name).is_file()]
-    texts = {name: whole(name) for name in names}
-    if lab.edition <= old_starters.LAST_EDITION:
-        texts = {name: old_starters.finished(name) or texts[name] for name in names}
+    texts = {n: old_starters.class_reference(lab, n) or whole(n) for n in names}
     return [Document(REFERENCE, {name: texts[name].encode() for name in names})]
 
 
@@ -128,10 +126,7 @@ def starter(lab: Lab) -> Document:
         elif (ROOT / "starter" / name).is_file():
             files[name] = (ROOT / "starter" / name).read_bytes()
         # Old packages may turn up in any class, and in earlier terms.
-        if old := old_starters.starter_of(lab, name):
-            files[f"edition2-{name}"] = old.encode()
-        if old := old_starters.third_core_starter(name):
-            files[f"edition3-{name}"] = old.encode()
+        files |= old_starters.all_starters(lab, name)
     library = {
         path.name: path.read_bytes() for path in ROOT.glob("labs/framework/lib/*.c")
     }
