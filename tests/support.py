@@ -11,6 +11,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[1]
 PYTHON = "/usr/bin/python3"  # the interpreter that has Debian's packages
 TIMEOUT_S = 120.0  # generous even for a slow machine
+COMMAND_TIMEOUT_S = 1800.0  # a command may have to compile the judges
 
 
 def run(
@@ -31,14 +32,15 @@ def run(
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
+        timeout=COMMAND_TIMEOUT_S,
     )
     assert status in (None, done.returncode), done.stdout[-8000:]
     return done.stdout
 
 
-def make(folder: Path, *words: str | Path, status: int | None = 0, **env: str) -> str:
-    """Runs make like `run`, with only PATH and `env` in its environment."""
-    environment = {"PATH": os.environ["PATH"], **env}
+def make(folder: Path, *words: str | Path, status: int | None = 0) -> str:
+    """Runs make like `run`, with only PATH in its environment."""
+    environment = {"PATH": os.environ["PATH"]}
     return run("make", *words, cwd=folder, env=environment, status=status)
 
 

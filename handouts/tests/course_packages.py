@@ -21,7 +21,6 @@ from labs.course.lab import Lab, read_toml, with_split
 from labs.course.merged_source import whole
 from tests.support import ROOT
 
-HANDOUTS = Path(__file__).resolve().parents[1]
 THOROUGH = os.environ.get("THOROUGH") == "1"
 HUNT = re.compile(r'^HUNT\((\w+), (\w+),[^"]*"([\w-]+)"', re.MULTILINE)
 

@@ -19,7 +19,6 @@ from labs.course.lab import lab_of, with_split
 from labs.course.syllabus import chosen, parse
 from tests.support import ROOT
 
-HANDOUTS = Path(__file__).resolve().parents[1]
 MACHINE = platform.machine()
 CALLED = "A C++ compiler was called"
 

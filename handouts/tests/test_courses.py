@@ -15,7 +15,6 @@ from labs.course import frozen, questions
 from labs.course.lab import Lab, Test, all_labs, lab_of
 from labs.course.syllabus import chosen, parse
 
-HANDOUTS = Path(__file__).resolve().parents[1]
 CHOICES = {
     f"{lab.id}-{track}-{parts or 'all'}": chosen(lab, parse(track, parts))
     for lab in all_labs()

@@ -15,7 +15,6 @@ from labs.course.lab import Lab, lab_of
 from labs.course.merged_source import whole
 from tests.support import PYTHON, ROOT
 
-HANDOUTS = Path(__file__).resolve().parents[1]
 LABS = sorted(path.parent.name[:4] for path in ROOT.glob("labs/*/lab.toml"))
 REFERENCE = ROOT / "build/reference"
 

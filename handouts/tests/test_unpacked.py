@@ -14,8 +14,6 @@ from labs.course import questions
 from labs.course.lab import lab_of
 from tests.support import PYTHON, make
 
-HANDOUTS = Path(__file__).resolve().parents[1]
-
 
 @pytest.fixture(scope="module")
 def packed(tmp_path_factory: pytest.TempPathFactory) -> Path:

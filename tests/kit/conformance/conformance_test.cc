@@ -22,7 +22,8 @@ static void PrintTo(const ConformanceScenario &scenario, std::ostream *out)
 namespace
 {
 
-// Direct nodes need a separate program, because this one has isolated nodes.
+// Direct nodes run in a separate program, because this binary is linked with
+// isolated nodes.
 std::string DirectReplies(const ConformanceScenario &scenario)
 {
     const std::string command = "timeout 120 '" + TheOptions().direct + "' " +
@@ -88,6 +89,23 @@ INSTANTIATE_TEST_SUITE_P(lab3, Conformance, testing::ValuesIn(Lab3Scenarios()),
                          NameOf);
 INSTANTIATE_TEST_SUITE_P(lab4, Conformance, testing::ValuesIn(Lab4Scenarios()),
                          NameOf);
+
+class FailingScenario : public testing::TestWithParam<const char *>
+{
+};
+
+TEST_P(FailingScenario, IsReported)
+{
+    const ConformanceScenario scenario = {
+        "failing", ConformanceCluster("register", 3, 2, 2), GetParam()};
+
+    EXPECT_THAT(SimulatedReplies(scenario, TheOptions().seed),
+                testing::HasSubstr(kFailedCheck));
+}
+
+INSTANTIATE_TEST_SUITE_P(lab2, FailingScenario,
+                         testing::Values("put x a at 1\nget x at 2\nexpect b\n",
+                                         "crash 2 3\nput x a at 1\n"));
 
 } // namespace
 } // namespace judge

@@ -90,6 +90,45 @@ TEST(Safe, ReportsAnInventedValueEvenWhenOverlapped)
               "no client ever wrote that value to the key");
 }
 
+bool Overlaps(const Operation &put, const Operation &get)
+{
+    const bool finished = put.code == DYN_OK && put.returned < get.invoked;
+
+    return put.key == get.key && !finished && put.invoked < get.returned;
+}
+
+TEST(Safe, AgreesWithBruteForceOnGetsThatOverlapNoPut)
+{
+    Choices choices(8);
+    int checked = 0, broken = 0;
+
+    for (int round = 0; round < 20000; round++) {
+        const History history = DrawAny(choices, 8);
+
+        for (const Operation &get : history) {
+            History part = {get};
+            bool overlapped = false;
+
+            for (const Operation &put : history)
+                if (put.is_put) {
+                    part.push_back(put);
+                    overlapped |= Overlaps(put, get);
+                }
+            if (get.is_put || overlapped)
+                continue;
+            const bool order = HasOrderByBruteForce(part);
+
+            ASSERT_EQ(Safe(part).verdict,
+                      order ? Verdict::Holds : Verdict::Broken)
+                << "history " << round;
+            checked++;
+            broken += !order;
+        }
+    }
+    EXPECT_GT(broken, 1000);
+    EXPECT_GT(checked - broken, 1000);
+}
+
 TEST(Safe, IsBetweenLinearizableAndNoInventedValues)
 {
     Choices choices(9);

@@ -34,11 +34,11 @@ def busy_trace(events: int) -> str:
     """Returns the start of a run with concurrent clients, two keys and faults."""
     trace = simulate(
         """cluster program register nodes 3
-        from 0 to 300 lose 100 copy 300 delay 20 by 40 jitter 4
-        from 0 to 300 strike 300 cut one-way pause slow skew
-        every 15 from 0 to 300 alice put x a at 1
-        every 15 from 1 to 300 bob put y b at 2
-        every 15 from 2 to 300 carol get x at 3
+        from 0 to 600 lose 100 copy 300 delay 20 by 40 jitter 4
+        from 0 to 600 strike 300 crash cut one-way pause slow skew
+        every 15 from 0 to 600 alice put x a at 1
+        every 15 from 1 to 600 bob put y b at 2
+        every 15 from 2 to 600 carol get x at 3
         """
     )
     lines = trace.splitlines(keepends=True)
@@ -53,6 +53,7 @@ def long_failing_trace() -> str:
     rounds = [f"put y v{i} at 1\nget y at 1\n" for i in range(170)]
     stale_read = "cut 1 from others\nput x new at 1\nget x at 3\nheal\n"
     scenario = ["cluster program register nodes 3 r 1 w 1\n"]
+    scenario += ["from 0 to 300 copy 300\n"]
     scenario += [*rounds[:80], stale_read, *rounds[80:]]
     header, *events = map(json.loads, simulate("".join(scenario)).splitlines())
     violation: dict[str, object] = {

@@ -318,6 +318,8 @@ def test_filters(chromium: Chrome, make_page: MakePage) -> None:
     )
     about_x = [events[i] for i in page.rows()]
     assert {e["key"] for e in about_x if e["e"] in ("invoke", "send")} == {"x"}
+    assert {e["key"] for e in events if e["e"] == "put"} >= {"kx", "ky"}
+    assert not any(e["e"] == "put" and e["key"] == "ky" for e in about_x)
     assert sum(e["e"] == "invoke" for e in about_x) == page.count("#bars .bar")
     assert sum(e["e"] == "send" for e in about_x) == sum(
         e["e"] == "send" and e["key"] == "x" for e in events
@@ -765,7 +767,7 @@ def test_handles_ten_thousand_events(chromium: Chrome, make_page: MakePage) -> N
     trace = long_failing_trace()
     events = events_of(trace)
     kinds = Counter(str(event["e"]) for event in events)
-    assert len(events) >= 10000 and kinds["violation"] == 1
+    assert len(events) >= 10000 and kinds["violation"] == 1 and kinds["copy"] > 0
     page = Page(chromium, make_page(trace))
 
     # The page opens at the reply that violated the rule.
