@@ -62,7 +62,8 @@ def figures_of(ring: str, folder: Path) -> Path:
         *ROOT.glob("labs/framework/base/*.c"),
     ]
     command = ["gcc", "-std=c11", "-D_DEFAULT_SOURCE=", "-w", "-o", program]
-    command += [f"-I{ROOT}/labs/include", *sources, folder / "ring.c"]
+    command += [f"-I{ROOT}/labs/include", f"-I{ROOT}/labs/framework"]
+    command += [*sources, folder / "ring.c"]
     subprocess.run([*command, "-lcrypto", "-lm"], check=True)
     return program
 
