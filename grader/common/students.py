@@ -63,7 +63,7 @@ class Receipt:
     text_only: bool = False  # the student entered text or a link instead of files
     upload: str = ""  # Canvas's ID of the newest file
     feedback: str = ""  # the path that the platform expects in a zip file of feedback
-    # The files' timestamp in the download, if there is neither a time nor an upload ID.
+    # The files' modification time. It orders submissions that lack `time` and `upload`.
     file_time: str = ""
     # The roster's name for the team that submitted, and the keys of its members.
     team: str = ""

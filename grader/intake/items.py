@@ -51,7 +51,8 @@ class Item:
 
     def file_time(self) -> str:
         """Returns a file's modification time in ISO 8601, without a time zone. For a
-        folder, returns the latest time of its topmost files, or "" if it has none."""
+        folder, returns the latest such time among its least deeply nested files, or ""
+        if it has no files."""
         items = [self]
         while items and all(item.is_folder for item in items):
             items = [child for item in items for child in item.children()]

@@ -23,7 +23,7 @@ def latest_like(lab: Lab, edition: int) -> int:
 
 
 def has_changed(lab: Lab) -> bool:
-    """Returns whether any earlier edition had other parts or points."""
+    """Returns whether any earlier edition had different parts or points."""
     return latest_like(lab, FIRST) != EDITION
 
 
@@ -33,12 +33,12 @@ def is_foreign(lab: Lab, edition: int) -> bool:
 
 
 def is_mixed_class(lab: Lab) -> bool:
-    """Returns whether a class of a later edition also accepts the first one."""
+    """Returns whether the class also accepts submissions from the first edition."""
     return bool(lab.earlier_packages) and lab.edition != FIRST
 
 
 def is_current(lab: Lab, edition: int) -> bool:
-    """Returns whether a class of this edition can follow the kit's lab.toml."""
+    """Returns whether this edition has the same parts and tests as the current one."""
     return edition >= FIRST_SAVED_EDITION and as_of(lab, edition) is lab
 
 

@@ -1,5 +1,5 @@
-"""Implements --earlier-packages=yes for scores. The parts and points that are newer
-than the first edition then count only in favour of a student who had that edition."""
+"""Implements --earlier-packages=yes for scoring. For a student who received the first
+edition, parts and points that were added later count only if they raise the score."""
 
 from __future__ import annotations
 

@@ -56,13 +56,13 @@ def _assumed_edition(text: bytes, lab: Lab) -> int:
 
 
 def has_inline_provided_code(text: bytes, lab: Lab) -> bool:
-    """Returns whether a file grew from a starter that contained the provided code."""
+    """Returns whether a file is based on a starter that held the provided code."""
     return _assumed_edition(text, lab) <= old_starters.LAST_EDITION
 
 
 def is_same_on_both_tracks(name: str, text: bytes, lab: Lab) -> bool:
-    """Returns whether a file grew from a starter in which students wrote the same
-    functions on both tracks, although today's core track provides them."""
+    """Returns whether a file is based on an older starter, in which students on both
+    tracks implemented the same functions. The core track now provides some of them."""
     was_replaced = bool(old_starters.third_core_starter(name))
     return was_replaced and _assumed_edition(text, lab) == 3
 
@@ -147,5 +147,5 @@ def _read_uploads(
     )
 
 
-# Like intake's function of this name, but for the submissions of every edition.
+# Like intake.read_submission(), but handles submissions from any edition.
 read_submission = partial(intake.read_submission, read=_read_uploads)

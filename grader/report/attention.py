@@ -208,7 +208,7 @@ def _lab_findings(
     )
     if lab_results.lab.earlier_packages or not lab_results.lab.in_course:
         yield _edition_finding(lab_results.lab, entries)
-    no_total = "Students with a new answer have no total yet. "
+    no_total = "Students with a new answer have no total until you mark it. "
     yield Finding(
         "Changed since you marked or scored it",
         [(each.row, each.text) for each in stale_marks.find(lab_results, entries)],

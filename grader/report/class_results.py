@@ -36,7 +36,7 @@ from labs.course.lab import ROOT, Lab, Test, total
 
 # A student's result, paired with any newer attempt that has no grade.
 Pair = tuple[Result, Optional[Result]]
-# A student's rows in the roster and the name of the result, which identify an entry.
+# Identifies an entry by the student's roster rows and the result's name.
 EntryKey = tuple[tuple[int, ...], str]
 
 
@@ -51,7 +51,7 @@ class LabResults:
     waivers: Waivers = field(default_factory=dict)
     folder: Path = Path()
     course: Course = IMPLICIT_COURSE
-    # The entry and table of each mark that must not count (see stale_marks.py).
+    # The marks to exclude from scoring, as (entry, table) pairs. See stale_marks.py.
     withheld: frozenset[tuple[EntryKey, str]] = frozenset()
 
     @property
@@ -345,7 +345,7 @@ def graded_labs(
 def read(
     labs: Sequence[Lab], out_dir: Path, named: bool = True, zero_refused: bool = False
 ) -> Sequence[LabResults]:
-    """Loads the stored results without the deadlines of their course. With
+    """Loads the stored results without applying any course's deadlines. With
     `zero_refused`, refused submissions count as 0."""
     return CourseResults(
         read_lab(IMPLICIT_COURSE, lab, path, zero_refused)

@@ -142,7 +142,7 @@ def update(lab_results: LabResults, entries: Sequence[tuple[Row, Entry]]) -> lis
 
 
 def ensure_snapshot(course: Course, lab: Lab, out: Path) -> None:
-    """Takes the first snapshot of an earlier release's folder."""
+    """Creates the initial snapshot for a folder that an earlier release wrote."""
     has_grades = (out / SNAPSHOT).exists() or _log_files(out)
     if (out / "results").is_dir() and not has_grades:
         found = class_results.read_leniently(course, lab, out)

@@ -291,7 +291,7 @@ def _student(fields: dict[str, str], platform: Platform) -> Student:
     )
     # A hand-made roster may have a single ID column that holds university IDs.
     sis, login = fields.get(SIS, fields.get(CANVAS, "")), fields.get(LOGIN, "")
-    # Brightspace adds this prefix, and an edited export may not be recognized as such.
+    # Always strip Brightspace's prefix, since an edited export may not be detected.
     sis, login = sis.removeprefix("#"), login.removeprefix("#")
     email, identifier = fields.get(EMAIL, ""), fields.get(PARTICIPANT, "")
     participant = ""

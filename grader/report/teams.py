@@ -21,7 +21,7 @@ from labs.course.lab import Lab
 
 
 def applied(roster: Roster, results: Iterable[Result]) -> Roster:
-    """Returns the roster with the teams that the results record."""
+    """Returns the roster, with team assignments taken from the results."""
     recorded = {r.receipt.team: r.receipt.members for r in results if r.receipt.team}
     if not recorded:
         return roster

@@ -490,10 +490,10 @@ def single_mutant_toml(mutant: mutants.Mutant) -> bytes:
 
 
 def reference_sources(lab: Lab) -> dict[str, bytes]:
-    """Returns the reference solution and the flaws of the lab's puzzles, by path.
+    """Returns the reference solution and the puzzles' deliberate bugs, keyed by path.
 
-    Split files go next to the files that include them, so that the solution also builds
-    on the full track, which has no provided files."""
+    The files of solution/provided/ go next to the files that include them, so that the
+    solution also builds on the full track, which has no provided files."""
     solution = lab.root / "solution"
     found = {}
     for path in solution.rglob("*.[ch]"):

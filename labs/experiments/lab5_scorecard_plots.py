@@ -32,7 +32,7 @@ FASTEST_MS = 2
 
 
 def _figure(height: float) -> Figure:
-    # The automatic layout of subplots() would double the time that the page takes.
+    # subplots() uses automatic layout, which would double the rendering time.
     import matplotlib.figure
 
     return matplotlib.figure.Figure(figsize=(9.6, height))

@@ -1,6 +1,6 @@
 """Builds the HTML pages.
 
-page.html is the frame and the style sheet of every page. NAME-page.html has one page's
+page.html has the shared HTML skeleton and style sheet. NAME-page.html has one page's
 <title> and any additional <style>, followed by its text, which begins with <h1>.
 """
 
@@ -24,8 +24,8 @@ ROOT = HERE.parents[1]
 def template_of(name: str) -> str:
     """Returns the text of NAME-page.html.
 
-    A student package has the directives expanded for its course. In the repository,
-    they are expanded here, for a student who writes every part.
+    In a student package, the directives are already expanded. In the repository, this
+    function expands them as if every part were assigned.
     """
     text = (HERE / f"{name}-page.html").read_text("utf-8")
     text = re.sub(r"(?s)<!-- if: not .*?<!-- end -->\n", "", text)
@@ -57,8 +57,8 @@ def with_section_skipped(template: str, name: str) -> str:
 def write_page(template: str, path: Path, values: Mapping[str, object]) -> Path:
     """Fills in the template, writes the complete page to `path` and returns `path`."""
     head, h1, rest = Template(template).substitute(values).partition("<h1>")
-    frame = Template((HERE / "page.html").read_text("utf-8"))
-    path.write_text(frame.substitute(head=head, main=h1 + rest), "utf-8")
+    skeleton = Template((HERE / "page.html").read_text("utf-8"))
+    path.write_text(skeleton.substitute(head=head, main=h1 + rest), "utf-8")
     return path
 
 

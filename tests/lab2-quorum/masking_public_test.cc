@@ -43,7 +43,7 @@ GRADED_WORLD(Masking, ToleratesTwoByzantineNodes, 12, 0,
 {
     Setup setup = MaskingOf(/*n=*/9, /*quorum=*/7, /*f=*/2);
     const uint32_t first = DrawNode(t, setup);
-    const uint32_t second = NodeAfter(setup, first + uint32_t(t.Choose(8)));
+    const uint32_t second = NodeAfter(setup, first, 1 + uint32_t(t.Choose(8)));
     // Usually make both Byzantine nodes behave the same way.
     const ByzantineMode lie = kLies[t.Choose(4)];
 

@@ -12,7 +12,7 @@
 namespace judge
 {
 
-// The time that tests allow for an operation when nothing fails.
+// Timeout for an operation in a healthy cluster.
 constexpr uint64_t kHealthyMs = 40;
 
 // The parameters of a random client workload.

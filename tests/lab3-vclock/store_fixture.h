@@ -21,8 +21,8 @@ extern "C" {
 namespace judge
 {
 
-// The times that tests allow for a get and a put that need no retry, and a more
-// generous limit for either.
+// Timeouts for a get and a put that need no retry, and a longer timeout for
+// either.
 constexpr uint64_t kGetMs = 20, kPutMs = 40, kRelaxedMs = 60;
 
 // Encodes the context for a key and clock, as specified in coordinator.h.

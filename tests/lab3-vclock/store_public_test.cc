@@ -136,7 +136,7 @@ GRADED_WORLD(Store, NoLostWritesUnderReordering, 16, 120,
 
     setup.order = Order::Chosen;
     World world(t, setup);
-    // Two clients read and then write, each through a replica of its own.
+    // Two clients read the key, and then write it through different replicas.
     const auto put_via = [](uint32_t replica, const std::string &value) {
         return PutVia(replica, "x", value)
             .WithContext()

@@ -22,7 +22,7 @@ extern "C" {
 namespace judge
 {
 
-// The time that tests allow for an operation that needs no retry.
+// Timeout for an operation that needs no retry.
 constexpr uint64_t kHealthyMs = 60;
 
 // Returns a distinct key for each number. Every fourth key has the maximum

@@ -247,7 +247,7 @@ GRADED_TEST(ClientGet, ReadsFromAQuorumAtScale,
             "No get completes before R different replicas have replied, even "
             "with 40 replicas or hundreds of gets in progress.")
 {
-    QuorumReader wide(t, /*r=*/40), busy(t, 2);
+    QuorumReader wide(t, /*r=*/40), busy(t, /*r=*/2);
     std::vector<StartedGet> gets;
 
     wide.Learn(RoundRobinView(/*stamp=*/1, FirstNodes(70), /*partitions=*/300,

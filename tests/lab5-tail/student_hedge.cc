@@ -141,8 +141,9 @@ void ExpectHedgeNullsRefused(Trial &t)
             {"hedge_give_up(NULL, 0, 0)", {nullptr, 0, 0}},
             {"hedge_coordinator(NULL, &replica)", {nullptr, 0}},
             {"hedge_coordinator(hedge, NULL)", {h, nullptr}}});
-    ExpectNoHistogram(t, "hedge_times", false, "hedge_latency(NULL)");
-    ExpectNoHistogram(t, "hedge_times", true, "hedge_first(NULL)");
+    ExpectNoHistogram(t, "hedge_times", /*second=*/false,
+                      "hedge_latency(NULL)");
+    ExpectNoHistogram(t, "hedge_times", /*second=*/true, "hedge_first(NULL)");
 }
 
 } // namespace judge

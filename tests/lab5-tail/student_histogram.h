@@ -77,8 +77,8 @@ int StudentBounds(Trial &t, uint64_t bucket, uint64_t *least_us,
 int StudentBudget(Trial &t, uint32_t calls, uint32_t per_million,
                   uint32_t *calls_per_million);
 
-// Makes the call of StudentHistogram::Of with a NULL owner, and checks that it
-// returns NULL.
+// Like StudentHistogram::Of, but passes a NULL owner, and checks that the
+// function returns NULL.
 void ExpectNoHistogram(Trial &t, const std::string &function, bool second,
                        const std::string &text);
 void ExpectHistogramNullsRefused(Trial &t);

@@ -111,8 +111,8 @@ void ExpectLoadNullsRefused(Trial &t)
             {"load_next(load, NULL)", {l, nullptr}},
             {"load_answered(NULL, 0, 0)", {nullptr, 0, 0}},
             {"load_late(NULL, 0)", {nullptr, 0}, NullCall::kCount}});
-    ExpectNoHistogram(t, "load_times", false, "load_latency(NULL)");
-    ExpectNoHistogram(t, "load_times", true, "load_service(NULL)");
+    ExpectNoHistogram(t, "load_times", /*second=*/false, "load_latency(NULL)");
+    ExpectNoHistogram(t, "load_times", /*second=*/true, "load_service(NULL)");
 }
 
 } // namespace judge

@@ -5,7 +5,7 @@
 The script times `collect` and `report` on synthetic results, in which every student has
 a result for each lab and one test in five has failed. It then times `grade` on a
 Gradescope export that contains unchanged lab 1 submissions from a fifth of the class.
-Each command runs twice, so the second run sees the output of the first.
+Each command runs three times, so later runs see the output of the first.
 """
 
 from __future__ import annotations

@@ -25,7 +25,7 @@ Your store is ready. Install the packages that its README.md names, and run:
 
 def export(work: Workspace, destination: str, program: str | None) -> None:
     if not destination:
-        raise UserError("name a new folder, as in: make export DIR=~/my-dynamo")
+        raise UserError("specify a new folder, as in: make export DIR=~/my-dynamo")
     folder = Path(os.path.realpath(os.path.expanduser(destination)))
     repository.check_destination(work, folder)
     choice = choose(work, program)

@@ -53,8 +53,8 @@ static inline void answer_uint(struct writer *out, uint64_t number)
     write_uint(out, number);
 }
 
-/* Reads the argument that stands for a pointer parameter, and returns true if
- * the pointer should be NULL. The argument is nil for NULL, and 0 otherwise. */
+/* Reads the placeholder for a pointer argument: nil for NULL, or 0 for a valid
+ * pointer. Returns true for NULL. */
 static inline bool read_null_request(struct reader *in)
 {
     if (read_nil(in))

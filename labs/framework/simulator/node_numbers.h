@@ -49,10 +49,10 @@ inline std::vector<uint32_t> AllNodes(const Setup &setup)
     return NodeRange(1, setup.nodes);
 }
 
-// Returns the node with the next ID. The last node is followed by node 1.
-inline uint32_t NodeAfter(const Setup &setup, uint32_t node)
+// Returns the node whose ID is `steps` higher. Node 1 follows the last node.
+inline uint32_t NodeAfter(const Setup &setup, uint32_t node, uint32_t steps = 1)
 {
-    return (node + 1) % setup.nodes;
+    return (node + steps) % setup.nodes;
 }
 
 // Returns a random node from `first` to `last`, inclusive.

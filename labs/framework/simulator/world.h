@@ -65,7 +65,8 @@ struct ClientOperation {
     ClientOperation OnlyAfterARead() const;
 };
 
-// These return an operation that the client sends to `node` first.
+// These functions build a client operation. The client tries `node` first, and
+// may fail over to another node.
 ClientOperation PutVia(uint32_t node, const std::string &key,
                        const std::string &value);
 ClientOperation GetVia(uint32_t node, const std::string &key);

@@ -36,7 +36,7 @@ struct entry {
 };
 
 /* A write since the last sync. It owns the value that it replaced or the entry
- * that it removed, so that borrowed slices stay valid until the sync. */
+ * that it removed, which is freed at the next sync. */
 struct unsynced_write {
     struct slice replaced;
     struct entry *removed;

@@ -126,7 +126,7 @@ class TimelineWriter
                                  (link.op && ops_.count(*link.op) > 0 &&
                                   i < links_.violations.back());
         }
-        // The latest faults get up to a third of the lines.
+        // Reserve up to a third of the lines for the most recent faults.
         for (size_t i = lines.size(), left = max_lines_ / 3;
              left > 0 && i-- > 0;)
             if (FaultMark(trace_.events[lines[i].index].kind) != nullptr) {

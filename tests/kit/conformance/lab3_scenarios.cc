@@ -27,7 +27,7 @@ constexpr char kReplaceWhatWasRead[] = R"(
     expect c
 )";
 
-// Two puts with the same context go through the nodes `first` and 2.
+// Sends two puts with the same context, through node `first` and node 2.
 std::string PutsWithOneContext(const std::string &first)
 {
     return R"(

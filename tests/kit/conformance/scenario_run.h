@@ -52,8 +52,8 @@ std::vector<ConformanceScenario> Lab2Scenarios();
 std::vector<ConformanceScenario> Lab3Scenarios();
 std::vector<ConformanceScenario> Lab4Scenarios();
 
-// Returns a cluster with N = 3 and the ring of `make scenario`, whose `show`
-// command therefore lists the same owners.
+// Returns a cluster with N = 3 and the same ring as `make scenario`, so that
+// the `show` command there lists the same owners.
 Setup ConformanceCluster(const char *program, uint32_t nodes, uint32_t r,
                          uint32_t w);
 

@@ -6,7 +6,7 @@ reference solution. If only a few lines differ, a file LAB-NAME.toml describes t
 edits of the reference solution:
 
     story       how the solution differs from the reference
-    tests       the tests that `make test` runs; `make test-more` runs all tests
+    tests       the tests that `make test-all` runs; `make test-more` runs all tests
     [[edit]]    file, find, replace
 """
 
@@ -28,8 +28,8 @@ ALTERNATIVES = workbench.SOLUTIONS / "alternatives"
 FOLDERS = sorted(path for path in ALTERNATIVES.glob("lab*-*") if path.is_dir())
 EDITS = sorted(ALTERNATIVES.glob("lab*-*.toml"))
 WITH_NODES = ("lab2", "lab3")
-# To save time, `make test` runs only the first alternative of each lab and skips lab
-# 4's hidden suite. It also runs lab4-opaque, the only one that sends "sync" messages.
+# To save time, `make test-all` runs only the first alternative of each lab and skips
+# lab 4's hidden suite. It also runs lab4-opaque, which alone sends "sync" messages.
 FIRST = {lab_of(folder.name).id: folder for folder in reversed(FOLDERS)}.values()
 CHOSEN = FOLDERS if THOROUGH else [*FIRST, ALTERNATIVES / "lab4-opaque"]
 CASES = [

@@ -10,8 +10,8 @@
 namespace judge
 {
 
-// A call with a NULL argument. It must return DYN_EINVAL, or 0 if the function
-// returns a count or a fraction.
+// A call with a NULL argument. It must return DYN_EINVAL or DYN_ERANGE, or 0 if
+// the function returns a count or a fraction.
 struct NullCall {
     enum Result { kCode, kCount, kFraction };
 

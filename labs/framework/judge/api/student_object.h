@@ -43,7 +43,7 @@ class StudentObject
     void Close();
 
   protected:
-    // Selects a derived class's constructor that does not create the object.
+    // Tag type for constructors that do not create the object in the host.
     struct Unopened {
     };
 
@@ -53,7 +53,7 @@ class StudentObject
     // Uses `handle` instead of the trial's next free handle.
     StudentObject(Trial &t, const char *noun, const char *prefix, int handle);
 
-    // The following methods take a pattern and arguments like CallStudent.
+    // In the methods below, `pattern` and `arguments` are as in CallStudent.
     const nlohmann::json &Call(std::string_view pattern,
                                CallArguments arguments) const;
     // Calls a function that returns an error code.

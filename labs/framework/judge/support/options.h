@@ -64,7 +64,7 @@ std::optional<uint64_t> ReadNumber(const std::string &text);
 // with its own. If an option is invalid, prints an error and exits with status
 // 3.
 void ParseOptions(int *argc, char **argv);
-// Does the same for options that a program has put together itself.
+// Like the above, but takes the arguments as a vector.
 void ParseOptions(std::vector<std::string> arguments);
 
 } // namespace judge
