@@ -113,6 +113,7 @@ def test_the_launcher_compiles_with_old_kernel_headers(tmp_path: Path) -> None:
         )
     )
     flags = ["-std=c11", "-fsyntax-only", f"-I{tmp_path}", "-include", "old.h"]
+    flags += [f"-I{ROOT}/labs/framework"]
     sources = (ROOT / "grader/sandbox/confine").glob("*.c")
     subprocess.run(["gcc", *flags, *sources], check=True)
 

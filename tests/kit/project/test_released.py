@@ -72,8 +72,9 @@ FLAGS = {
     "gradescope-run": f"lab folder seed {WAIVERS} {RUN}",
     "package-gradescope": f"lab to course track parts seed {WAIVERS}",
 }
-PROGRAMS = """build/dynamo-node build/dynamo-load build/confine build/judge/dynamo-cluster
-build/judge/trace-tool build/judge/lab1-public build/hosts/solution/lab1/host
+PROGRAMS = """build/dynamo-node build/dynamo-load build/confine
+build/judge/dynamo-cluster build/judge/trace-tool build/judge/lab1-public
+build/hosts/solution/lab1/host
 build/hosts/solution/lab1-figures build/hosts/solution/lab2-figures
 build/hosts/solution/lab5-figures build/hosts/solution/lab5-shop
 labs/framework/load/plot.py labs/framework/runtime/cluster.py""".split()
