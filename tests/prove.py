@@ -51,7 +51,8 @@ FORMER_NAMES = {
 # Grader tests that are slow or need system services. `make test` omits them.
 GRADER_SYSTEM_TESTS = [
     f"grader/tests/test_{name}.py"
-    for name in """attacks checkoffs course_folder decisions plugin provided_code
+    for name in """answers_file answers_page attacks checkoffs course_folder decisions
+        earlier_packages lab5_editions markers marks migrate_names plugin provided_code
         random_terms sandbox scheduler score_properties setup sharding similarity slips
         slurm stored_files term two_terms""".split()
 ]
