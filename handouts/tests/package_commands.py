@@ -30,7 +30,7 @@ from handouts.tests.sessions import free_ports
 
 Command = tuple[str, ...]  # the arguments to make
 
-ARGUMENT = r"""(?:'[A-Z]+=[^']*'|[A-Z]+=(?:'[^']*'|"[^"]*"|[^\s),;]+))"""
+ARGUMENT = r"""(?:'[A-Z]+=[^']*'|[A-Z]+=(?:'[^']*'|"[^"]*"|(?:[^\s),;]|,(?=\w))+))"""
 COMMAND = rf"make ([a-z][\w-]*(?: {ARGUMENT})*)"
 # In a code block, a command must start a line or a column, and must be followed by the
 # end of the line, another column or a comment.
