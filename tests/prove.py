@@ -191,11 +191,11 @@ def conformance(lab: Lab) -> Step:
 def figures(lab: Lab) -> Step:
     """Returns a step that checks the reference solution's figures for a lab.
 
-    `make test-more` links the prebuilt reference objects for earlier labs, as most
-    students do.
+    For a lab with nodes, `make test-more` links the prebuilt reference objects for
+    earlier labs, as most students do.
     """
     program = f"build/hosts/solution/{lab.id}-figures"
-    if THOROUGH and lab.needs:
+    if THOROUGH and lab.has_nodes:
         program += "-reference"
     command = [PYTHON, "-m", f"labs.experiments.{lab.id}_plot", "--check"]
     command += [f"--program={program}", f"--out=build/figures/{lab.id}-check"]
