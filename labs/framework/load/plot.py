@@ -195,11 +195,13 @@ def version() -> str:
 
 
 def main() -> int:
+    if "--version" in sys.argv[1:]:
+        print(version())
+        return 0
     parser = argparse.ArgumentParser(
         description="Plots the results of dynamo-load.",
         epilog="Each curve is labelled with its file's name, without the extension.",
     )
-    parser.add_argument("--version", action="version", version=version())
     parser.add_argument("files", nargs="+", type=Path, metavar="FILE")
     parser.add_argument(
         "--out",
