@@ -9,8 +9,8 @@
 # are unpacked rather than installed, and apt keeps its state in FOLDER, so the host's
 # own libraries are not affected.
 #
-# On success, the script creates FOLDER/tools. On failure, it prints an error and exits
-# with status 1.
+# On success, the script copies itself to FOLDER/tools, which identifies the toolchain's
+# version. On failure, it prints an error and exits with status 1.
 set -eu
 machine=$1 folder=$2
 case $machine in
@@ -21,8 +21,9 @@ x86_64) debian=amd64 ;;
     exit 1
     ;;
 esac
-[ ! "$folder/tools" -nt "$0" ] || exit 0
-rm -f "$folder/tools"
+! cmp -s "$0" "$folder/tools" || exit 0
+# make does not track the toolchain, so delete the outputs of the previous one.
+rm -rf "$folder/tools" "$folder/judge" "$folder/reference"
 
 fail() {
     echo "Cannot cross-compile for $machine: $1" >&2
@@ -54,10 +55,12 @@ for package in "$folder"/apt/archives/*.deb; do
 done
 rm -rf "$folder/apt"
 
+# The Makefile finds static libraries with gcc -print-file-name, which searches the
+# directories given with -B but not those given with -L.
 for tool in gcc g++ objcopy; do
     flags=
     [ $tool = objcopy ] ||
-        flags=" -isystem \"\$usr/include/$machine-linux-gnu\" -L\"\$usr/lib/$machine-linux-gnu\""
+        flags=" -isystem \"\$usr/include/$machine-linux-gnu\" -B\"\$usr/lib/$machine-linux-gnu\""
     cat >"$folder/bin/$tool" <<END
 #!/bin/sh
 usr=\${0%/*}/../root/usr
@@ -65,4 +68,4 @@ exec $machine-linux-gnu-$tool$flags "\$@"
 END
     chmod +x "$folder/bin/$tool"
 done
-touch "$folder/tools"
+cp "$0" "$folder/tools"
