@@ -13,7 +13,7 @@ rm -rf "$work" dynamo-labs_*_all.deb
 mkdir -p "$work/DEBIAN" "$work/usr/share/doc/dynamo-labs"
 sh "$kit/grader/packaging/install.sh" "$work/usr" >/dev/null
 cp "$kit/LICENSE" "$work/usr/share/doc/dynamo-labs/copyright"
-needed=$("$work/usr/bin/dynamo-labs" --packages | sed 's/^python3$/python3 (>= 3.11)/' | paste -s -d , | sed 's/,/, /g')
+needed=$("$work/usr/bin/dynamo-labs" --packages | sed '/^similarity-tester$/d; s/^python3$/python3 (>= 3.11)/' | paste -s -d , | sed 's/,/, /g')
 cat >"$work/DEBIAN/control" <<END
 Package: dynamo-labs
 Version: $version
@@ -21,6 +21,7 @@ Architecture: all
 Maintainer: The course's instructors <root@localhost>
 Installed-Size: $(du -sk "$work/usr" | cut -f 1)
 Depends: $needed
+Recommends: similarity-tester
 Section: education
 Priority: optional
 Description: course kit with five labs in which students build Amazon's Dynamo

@@ -92,7 +92,9 @@ def texts(contents: Sequence[str]) -> Iterator[Texts]:
     """Prepares texts for comparison. They are numbered by their position."""
     if shutil.which(PROGRAM) is None:
         raise GraderError(
-            f"{PROGRAM} is not installed; run: sudo apt install similarity-tester"
+            f"{PROGRAM} is not installed. Install the package similarity-tester if "
+            "your system has it, or else run 'export similarity' and use JPlag, MOSS "
+            "or Dolos"
         )
     with tempfile.TemporaryDirectory(prefix="dynamo-similar-") as private:
         # Other users cannot reach the inner folder, but sim_c is started inside it.

@@ -28,8 +28,23 @@ if [ -z "$wanted" ]; then
     echo "install-packages.sh: packages.txt has no section [$*]" >&2
     exit 1
 fi
+# Debian 13 does not have this package. Only the similarity report needs it.
+optional=similarity-tester
+apt_has() { apt-cache madison "$1" 2>/dev/null | grep -q .; }
+
+# Prints the given packages, without the optional one if it cannot be installed.
+installable() {
+    for package; do
+        if [ "$package" = $optional ]; then
+            [ "$mode" != check ] || continue
+            apt_has "$package" || ! apt_has make || continue
+        fi
+        printf ' %s' "$package"
+    done
+}
+
 if [ "$mode" = list ]; then
-    echo "$wanted"
+    installable $wanted | xargs -n 1
     exit
 fi
 use_container='open the folder in a container, as described in README.md'
@@ -93,14 +108,16 @@ missing=
 for package in $wanted; do
     case " $there" in *" $package=installed "*) ;; *) missing="$missing $package" ;; esac
 done
+missing=$(installable $missing)
 [ -z "$missing" ] && exit 0
 
 # Exits if apt's package lists have been downloaded, but lack a missing package.
 require_available() {
-    apt-cache madison make 2>/dev/null | grep -q . || return 0
+    apt_has make || return 0
+    missing=$(installable $missing)
     unavailable=
     for package in $missing; do
-        apt-cache madison "$package" | grep -q . || unavailable="$unavailable $package"
+        apt_has "$package" || unavailable="$unavailable $package"
     done
     [ -n "$unavailable" ] || return 0
     echo "This command needs Debian 12, Ubuntu 24.04 or later: apt cannot find$unavailable." \

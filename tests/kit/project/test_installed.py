@@ -96,7 +96,8 @@ def test_reports_unwritable_cache_and_missing_packages(
     assert "cannot write to /dev/null/none" in result.stderr
 
     packages = run(program, "--packages", cwd=tmp_path).stdout.split()
-    packages = [name for name in packages if name not in ("pandoc", "weasyprint")]
+    optional = "pandoc", "weasyprint", "similarity-tester"
+    packages = [name for name in packages if name not in optional]
     failing_query = tmp_path / "dpkg-query"
     failing_query.write_text("#!/bin/sh\nexit 1\n")
     failing_query.chmod(0o755)
