@@ -17,8 +17,16 @@ $(foreach a,$(aliases),$(eval $a)$(eval .PHONY: $(firstword $(subst :, ,$a))))
 # symbolic link.
 header_aliases := check:consistency $(addprefix harness/,api:judge/api base:judge/support cases:judge/cases \
     cluster:cluster host:judge/calls interpreter:scenario/interpreter launcher:cluster/launcher linking:judge/linking \
-    report:judge/output runner:judge/runner scenario:cluster/stage script:scenario soak:cluster/soak trace:trace \
+    runner:judge/runner scenario:cluster/stage script:scenario soak:cluster/soak \
     world:simulator contract.h:judge/support/contract.h host_process.h:judge/calls/host_process.h \
     refusals.h:judge/api/common_checks.h trial.h:judge/api/graded_test.h)
+header_aliases += $(foreach h,$(notdir $(wildcard $(F)/judge/output/*.h)),harness/report/$h:judge/output/$h) \
+    $(foreach h,$(notdir $(wildcard $(F)/trace/*.h)),harness/trace/$h:trace/$h) \
+    $(addprefix harness/,report/failure_timeline.h:trace/timeline.h report/timeline_lines.h:trace/timeline_lines.h \
+    trace/terminal_text.h:trace/timeline.h)
+# NAME_fixture.h used to be NAME_model.h.
+header_aliases += $(foreach h,$(wildcard tests/lab*/*_fixture.h),$(h:tests/%_fixture.h=%_model.h):../../$h) \
+    lab2-quorum/worlds_model.h:../../tests/lab2-quorum/register_fixture.h
 $(B)/former-includes: $(F)/make/aliases.mk
-	@mkdir -p $@/harness && for alias in $(header_aliases); do ln -sfnr $(F)/$${alias#*:} $@/$${alias%:*}; done && touch $@
+	@rm -rf $@ && mkdir -p $(sort $(foreach a,$(header_aliases),$(dir $@/$(firstword $(subst :, ,$a)))))
+	@for alias in $(header_aliases); do ln -sfnr $(F)/$${alias#*:} $@/$${alias%:*}; done && touch $@

@@ -14,13 +14,20 @@ endif
 # file in a student package.
 packed_reference := $(if $(self_study),$(REFERENCE),labs/reference/$(shell uname -m))
 reference_of = $(if $(PROJECT),solution/$1,$(packed_reference)/$(1:.c=.o))
-own_earlier = $(foreach f,$(needs_$1),$(if $(filter $f,$(replaced_$1)),,$(notdir $(wildcard $(SRC)/$f))))
+# `dynamo-labs extract` lists the files for which grading used no version of the student's.
+from_reference := $(if $(PROJECT),$(filter $(file <$(SRC)/.reference-files),$(foreach l,$(labs),$(files_$l))))
+own_earlier = $(foreach f,$(needs_$1),$(if $(filter $f,$(replaced_$1) $(from_reference)),,$(notdir $(wildcard $(SRC)/$f))))
 # If SRC lacks one of the added_files, the unmodified starter takes its place, so that
 # work that began in an earlier package can still be tested.
-absent_files := $(foreach f,$(added_files),$(if $(wildcard $(SRC)/$f),,$f))
+absent_files := $(foreach f,$(filter-out $(from_reference),$(added_files)),$(if $(wildcard $(SRC)/$f),,$f))
 $(B)/starter/%.c: $(if $(PROJECT),starter/%.c,labs/starter/%)
 	@mkdir -p $(@D) && cp $< $@
-sources = $(foreach f,$(files_$*),$(if $(filter $f,$(absent_files)),$(B)/starter,$(SRC))/$f) \
+ifneq ($(PROJECT),)
+$(foreach l,$(labs),$(files_$l:%=$(SRC)/%)):
+	@test -e $@ || { echo $(call quoted,There is no $(@F) in $(typed). Check SRC$(comma) or use dynamo-labs extract for work from a course.) >&2; exit 1; }
+endif
+folder_of = $(if $(filter $1,$(from_reference)),solution,$(if $(filter $1,$(absent_files)),$(B)/starter,$(SRC)))
+sources = $(foreach f,$(files_$*),$(call folder_of,$f)/$f) \
     $(foreach f,$(needs_$*),$(if $(filter $f,$(call own_earlier,$*)),$(SRC)/$f,$(call reference_of,$f)))
 # replaced-files.sh decides which of the student's files are replaced with the reference
 # version. The grader uses the same script.
@@ -39,6 +46,7 @@ $(labs:%=$(H)/%/host): $(H)/%/host: $$(sources) $(H)/%/sums $(KIT)/stamp $$(call
 $(H)/%/sums: again
 	@$(if $(CHANGES),,$(if $(and $(filter $*,$(labs)),$(replaced_$*)),$(call replacements,$*) | $(as_remarks)))
 	@$(if $(CHANGES),,$(foreach f,$(filter $(absent_files),$(files_$*)),echo $(call quoted,There is no $f in $(typed); its starter was used instead.);))
+	@$(if $(CHANGES),,$(if $(from_reference),echo 'Using the reference versions of: $(from_reference)'))
 	@mkdir -p $(@D); cksum $(sources) $(patsubst %.c,$(provided)/%_*.[ch],$(files_$*) $(needs_$*)) \
 	    $(patsubst $(packed_reference)/%.o,$(SRC)/%_*.[ch],$(sources:.c=_*.[ch])) >$@.$$$$ 2>/dev/null; \
 	    if cmp -s $@.$$$$ $@; then rm $@.$$$$; else mv $@.$$$$ $@; fi

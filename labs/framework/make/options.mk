@@ -10,6 +10,11 @@ command_line := $(foreach g,$(MAKECMDGOALS),$(call quoted,$g)) \
 $(foreach v,$(filter-out MAKE% -%,$(.VARIABLES)),$(if $(findstring $$,$(value $v)),$(if \
     $(filter command environment,$(origin $v)),$(eval override $v := $$(value $v)))))
 
+# Unlike bash, sh and zsh do not expand the tilde in SRC=~/folder.
+path_variables := SRC SCENARIO NEMESIS DATA SUBMISSIONS ROSTER HANDOUT PREFIX DESTDIR
+with_home = $(HOME)$(shell path=$(call quoted,$1); printf %s "$${path#?}")
+$(foreach v,$(path_variables),$(if $(filter ~ ~/%,$(firstword $($v))),$(eval override $v := $$(call with_home,$$($v)))))
+
 # SRC is the folder whose files are tested. Rules use a path without special characters,
 # while messages show the path as it was typed.
 SRC ?= $(firstword $(wildcard solution starter))

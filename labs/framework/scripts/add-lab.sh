@@ -27,6 +27,10 @@ set -- "$new"/labs/*/checksums
 if [ $# != 1 ] || [ ! -f "$1" ] || [ -e "$new/starter" ]; then
     fail "$package is not a lab's package, or is too old to share a folder. Unpack it in a folder of its own."
 fi
+# tar accepts an uncompressed archive that is cut off between two files.
+[ -f "$new/labs/packed" ] && [ -f "${1%/*}/framework-version" ] &&
+    (cd "$new" && sha256sum -c --status) <"$1" 2>/dev/null ||
+    fail "$package is incomplete or damaged, so nothing was changed. Download it again."
 if [ -e .self-study ] && [ ! -d "$new/labs/solution" ]; then
     fail "This folder already has all labs, and make start updates it. Unpack $package in a folder of its own."
 fi

@@ -13,6 +13,7 @@ BEGIN {
     list["nodes"] = nodes
     list["hunts"] = hunts
     list["drawn"] = drawn
+    list["stressed"] = stressed
     of_all = split(labs, unused, " ")
     groups = split("lab course store check change measure", group, " ")
     title["lab"] = "Labs: " labs

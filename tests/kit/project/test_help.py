@@ -4,7 +4,7 @@ import os
 import re
 from pathlib import Path
 
-from tests.support import ROOT, make
+from tests.support import ROOT, git, make
 
 
 def help_of(*options: str) -> dict[str, list[str]]:
@@ -38,11 +38,13 @@ def test_default_groups_are_labs_course_and_store() -> None:
 
 def test_all_lists_every_documented_target() -> None:
     listed = [target for group in help_of("ALL=1").values() for target in group]
-    makefiles = [ROOT / "Makefile", *ROOT.glob("*/project.mk"), *ROOT.glob("*/*/*.mk")]
-    text = "\n".join(path.read_text("utf-8") for path in makefiles)
-    documented = re.findall(r"^([a-z][a-z-]*):.* ## ", text, re.MULTILINE)
+    makefiles = git(ROOT, "ls-files", "Makefile", "*.mk", ":!*/student.mk").split()
+    text = "\n".join((ROOT / name).read_text("utf-8") for name in makefiles)
+    documented = re.findall(r"(?m)^(?:\$\(\w+:%=)?([a-z][\w%-]*)\)?:.* ## ", text)
+    patterns = [re.sub(r"lab\d$", "%", target) for target in listed]
+    assert "stress-%" in documented
     assert len(documented) > 20
-    assert set(documented) <= set(listed)
+    assert set(documented) <= {*listed, *patterns}
     assert len(listed) == len(set(listed))
 
 
