@@ -26,6 +26,7 @@ import tempfile
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import cache
+from html import escape
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))  # when run as a script
@@ -37,6 +38,7 @@ from handouts.tools import (
     model_answers,
     navigation,
     package,
+    policy,
     reference,
     solutions,
     website,
@@ -170,7 +172,7 @@ def to_html(
     markdown: str, page: Path, lab: Lab | None = None, metadata: Sequence[str] = ()
 ) -> Path:
     """Converts Markdown to an HTML page. Conditions in SVG images are evaluated for
-    `lab`. `metadata` has NAME=TEXT items for the template."""
+    `lab`. `metadata` has NAME=HTML items for the template."""
     pandoc = tool("pandoc", "pandoc")
     page.parent.mkdir(parents=True, exist_ok=True)
     markdown = solutions.moved_to_end(markdown)
@@ -190,7 +192,7 @@ def to_html(
             f"--template={HANDOUTS / 'tools/template.html'}",
             f"--css={HANDOUTS / 'tools/style.css'}",
             f"--resource-path={HANDOUTS}",
-            *(f"--metadata={item}" for item in metadata),
+            *(f"--variable={item}" for item in metadata),
             f"--output={page}",
         ],
         stdin=SVG_PATH.sub(lambda path: data_url(path[0], lab), markdown),
@@ -304,10 +306,10 @@ def of_course(lab: Lab, folder: Path) -> tuple[Lab, list[str]]:
     record = frozen.load(course.results(lab.id))
     if record is None:
         raise HandoutError(f"{lab.id} is not frozen yet; run dynamo-labs handout")
-    metadata = [f"course={course.title}"]
+    metadata = [f"course={escape(course.title)}"]
     if due := course.due.get(lab.id):
         metadata.append(f"due={course_file.due_text(due)}")
-    metadata += [f"policy={each}" for each in course.policy.split("\n\n") if each]
+    metadata.append(f"policy={policy.to_html(course.policy)}")
     return frozen.apply(lab, record), metadata
 
 

@@ -24,6 +24,7 @@ from grader.report.class_results import Row
 from grader.run.backend import Backend
 from grader.run.scheduler import check_tools, report_progress
 from grader.results.folders import work_folder
+from grader.results.seeds import NAME as SEEDS_FILE
 from grader.results.statuses import BuildStatus
 from grader.sandbox.slot import Level, SlotConfig
 from labs.framework.checkoff_questions.page import key_page, sheet_page
@@ -67,6 +68,7 @@ def draw_class(
         report_progress(f"Warning: {level.warning}")
     private = [ROOT, lab.home, lab.path, options.judges, options.reference, plan.out]
     private += plan.out.parent.glob(folder.SECRET)
+    private += (path.parent for path in plan.out.parent.glob(f"*/{SEEDS_FILE}"))
     with plan.backend.hide(level, private), work_folder() as work:
         return _Drawing(plan, level, work).distinct(rows, records)
 

@@ -4,37 +4,25 @@ from __future__ import annotations
 
 import hmac
 import json
-import re
 import secrets
-from codecs import BOM_UTF8
 from hashlib import sha256
 from pathlib import Path
 
-from grader.common.errors import StoreError
+from grader.results import course_secret
 from grader.results.result import write_shared
 
 FOLDER = "checkoffs"
 # Stored outside FOLDER, so that deleting the sheets does not change the questions.
-SECRET = ".checkoff-secret"
+SECRET = course_secret.NAME
 LEGACY_INDEX = ".fingerprints.json"  # written by releases that stored only the pages
-
-
-def _read_secret(path: Path) -> bytes:
-    stored = path.read_bytes().removeprefix(BOM_UTF8).strip()
-    if not re.fullmatch(rb"[ -~]{32,}", stored):  # this also detects a merge conflict
-        raise StoreError(
-            f"{path} is damaged; restore it, or delete it to create a new secret"
-        )
-    return stored
 
 
 def _existing_secret(out: Path, lab: str) -> bytes | None:
     """Returns the lab's own secret, or else one derived from the course's secret."""
     if (out / SECRET).exists():
-        return _read_secret(out / SECRET)
-    if (shared := out.resolve().parent / SECRET).exists():
-        return hmac.digest(_read_secret(shared), lab.encode(), "sha256").hex().encode()
-    return None
+        return course_secret.read(out / SECRET)
+    derived = course_secret.derive(out.resolve().parent, lab)
+    return derived.encode() if derived else None
 
 
 def secret(out: Path, lab: str) -> bytes:

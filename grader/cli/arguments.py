@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from grader.cli import class_setup
+from grader.cli import class_setup, stored_options
 from grader.cli.class_setup import Setup
 from grader.common.errors import GraderError
 from grader.common.options import Options, parse_options
@@ -17,6 +17,7 @@ from grader.legacy import lab_copies
 from grader.report import (
     class_results,
     lowered,
+    own_files,
     roster,
     roster_check,
     stale_marks,
@@ -25,7 +26,8 @@ from grader.report import (
     waivers,
 )
 from grader.report.class_results import LabResults
-from grader.results import version
+from grader.results import seeds
+from grader.run import reference_files
 from labs.course.lab import Lab, all_labs, find_lab, load_lab
 
 FAILED = 1  # exit status
@@ -56,7 +58,38 @@ def options(args: argparse.Namespace) -> Options:
     parsed = parse_options(vars(args))
     if parsed.seed is None:
         return parsed
-    return replace(parsed, seed=version.normalize_seed(parsed.seed))
+    return replace(parsed, seed=seeds.normalize(parsed.seed))
+
+
+def lab_options(args: argparse.Namespace, lab: Lab, out: Path) -> Options:
+    """Returns the grading options, including those that are stored in `out`."""
+    return stored_options.in_effect(lab, out, args).applied_to(options(args))
+
+
+def _update_settings(args: argparse.Namespace, setups: Sequence[Setup]) -> None:
+    """Applies the waivers and stored options on the command line. Saves nothing."""
+    if vars(args).get("column") and len(setups) > 1:
+        raise GraderError("--column requires a single lab; select one with --lab")
+    selected = [setup.lab for setup in setups]
+    if files := options(args).with_reference:
+        reference_files.check_names(selected + labs(args), files)
+    changes = waivers.requested(selected, args)
+    for setup in setups:
+        before = replace(setup.settings)
+        if named := sorted(changes.keys() & setup.lab.by_name.keys()):
+            old = setup.settings.waivers
+            setup.settings.waivers = dict(waivers.updated(setup.lab, old, changes))
+            setup.notices += [
+                f"{name} is now {changes[name] or 'restored'} for everybody."
+                for name in named
+            ]
+        # The test command changes no grade, so its options apply only once.
+        if args.command != "test" and not setup.is_read_only:
+            new = stored_options.updated(setup.options, setup.lab, args)
+            setup.notices += stored_options.changes(setup.options, new)
+            setup.settings.options = new
+        for line in stored_options.reminders(before, setup.settings):
+            print(f"{setup.lab.id}: {line}", file=sys.stderr)
 
 
 def remember(
@@ -68,6 +101,8 @@ def remember(
     given = args.export  # collect has already read the roster
     if given is None and args.roster:
         given = roster.read(Path(args.roster))
+    if given is not None:
+        own_files.check(Path(args.roster), given, [each.lab for each in setups])
     if given is not None and not given.students:
         raise GraderError(
             f"the roster {args.roster} lists no students; export it again"
@@ -80,22 +115,14 @@ def remember(
             )
     if given is not None and not args.same_class:
         roster_check.check(given, [(each.lab, each.out) for each in setups], submitters)
-    elif submitters and not args.same_class:
+    if submitters and not args.same_class:
         for setup in setups:
-            roster_check.check_download(setup.lab, setup.out, submitters)
+            roster_check.check_download(setup.lab, setup.out, submitters, given)
     if args.same_class and given is None and args.command != "grade":
         raise GraderError("--same-class requires --roster")
     if args.new_teams and (given is None or len(setups) > 1):
         raise GraderError("--new-teams requires --roster, and one lab named with --lab")
-    changes = waivers.requested([setup.lab for setup in setups], args)
-    for setup in setups:
-        if named := sorted(changes.keys() & setup.lab.by_name.keys()):
-            old = setup.settings.waivers
-            setup.settings.waivers = dict(waivers.updated(setup.lab, old, changes))
-            setup.notices += [
-                f"{name} is now {changes[name] or 'restored'} for everybody."
-                for name in named
-            ]
+    _update_settings(args, setups)
     for setup in setups:
         # Record the grades and marks before anything that they depend on changes.
         grades = args.command in ("grade", "regrade")
@@ -103,7 +130,9 @@ def remember(
             lowered.ensure_snapshot(args.course, setup.stored_lab, setup.out)
             stale_marks.record_folder(args.course, setup.stored_lab, setup.out)
         if given is not None:
-            stored_roster.save(setup.lab, setup.out, given, args.new_teams)
+            setup.notices += stored_roster.save(
+                setup.lab, setup.out, given, args.new_teams
+            )
         if args.new_teams:
             teams.replace_recorded(setup.lab, setup.out)
         setup.save()

@@ -10,20 +10,22 @@ from __future__ import annotations
 
 import argparse
 import os
+import shlex
 import sys
 from dataclasses import dataclass, replace
 from hashlib import sha256
 from pathlib import Path
 
+from grader.cli import stored_options
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND
 from grader.common.text import number
-from grader.legacy import class_edition, editions, migrate_points
+from grader.legacy import class_edition, editions, migrate_options, migrate_points
 from grader.report import class_results
 from grader.results import settings
 from grader.results.reader import results_in
 from grader.results.result import write_shared
-from grader.results.settings import Settings
+from grader.results.settings import Settings, StoredOptions
 from labs.course import frozen, puzzles, questions, syllabus
 from labs.course.course_file import Course
 from labs.course.frozen import Frozen
@@ -56,8 +58,16 @@ class Setup:
         write_shared(copy, data)
         self.notices.append(f"the previous {frozen.NAME} was saved as {copy}.")
 
+    @property
+    def options(self) -> StoredOptions:
+        return self.settings.options or StoredOptions()
+
+    @property
+    def is_read_only(self) -> bool:
+        return self.out.exists() and not os.access(self.out, os.W_OK)
+
     def save(self) -> None:
-        if self.out.exists() and not os.access(self.out, os.W_OK) and not self.notices:
+        if self.is_read_only and not self.notices:
             return  # an archived class can still be read
         old = frozen.load(self.out)
         if self.record != old:  # keep the instructor's comments
@@ -128,6 +138,7 @@ def _load(
     """Reads a results folder. A new one inherits from the folders of collect --add, or
     else from the course."""
     record, stored = migrate_points.load(kit, out)
+    stored.options = migrate_options.load(out)
     course = args.course
     added = (class_results.with_results([kit], Path(each)) for each in args.add)
     others = [each[kit] for each in added if each]
@@ -139,6 +150,15 @@ def _load(
             continue
         if record is None:
             record, stored = theirs, replace(their_settings, earlier_terms=[])
+        their_options = migrate_options.load(other)
+        ours = stored.options or StoredOptions()
+        if not _has_grades(out):
+            ours = stored.options = replace(their_options, **ours.given())
+        notices += [
+            f"{shlex.quote(flag)} is stored in {other}, but not here."
+            for flag in stored_options.flags(their_options)
+            if flag not in stored_options.flags(ours)
+        ]
         if not record.has_selection(theirs.syllabus, kit):
             raise GraderError(
                 f"{other} was graded with the {theirs.syllabus}, but {out} with the "

@@ -5,9 +5,11 @@ from __future__ import annotations
 import argparse
 import sys
 from collections.abc import Sequence
+from dataclasses import replace
+from itertools import chain
 from pathlib import Path
 
-from grader.cli import arguments, class_setup, output
+from grader.cli import arguments, class_setup, output, stored_options
 from grader.common.errors import GraderError
 from grader.common.students import Platform
 from grader.common.text import counted
@@ -21,11 +23,14 @@ from grader.report import (
     outdated,
     roster,
     roster_check,
+    sections,
     stored_roster,
     written_cells,
 )
+from grader.report.class_results import LabResults
 from grader.report.freshness import GRADEBOOK, IMPORT_FILE, Freshness
 from grader.report.roster_formats import FORMATS
+from grader.results.settings import StoredOptions
 from labs.course.lab import Lab
 
 
@@ -41,8 +46,6 @@ def collect(args: argparse.Namespace) -> int:
         _select_lab(args)
     out, course_results = arguments.stored(args)
     outdated.check_export(course_results, args.mixed_versions)
-    if args.column:
-        arguments.one_lab(course_results, "--column")
     warnings = output.stale_warnings(args, course_results)
     for finding in attention.findings(course_results, accounted=True):
         print(finding.listing(), file=sys.stderr)
@@ -82,6 +85,13 @@ def _merge(args: argparse.Namespace) -> None:
             # The merged marks may use identifiers that only their roster has.
             if not stored_roster.own(out) and (theirs := stored_roster.own(other)):
                 stored_roster.save(lab, out, theirs)
+            if ours := stored_roster.own(out):
+                known = (
+                    sections.load(out),
+                    [stored_roster.own(other)],
+                    sections.load(other),
+                )
+                sections.save(out, sections.others(ours, filter(None, chain(*known))))
     args.add = []
 
 
@@ -109,6 +119,12 @@ def _write(
     return target
 
 
+def _options(args: argparse.Namespace, lab_results: LabResults) -> StoredOptions:
+    options = stored_options.in_effect(lab_results.lab, lab_results.folder, args)
+    # If the user specifies a title, do not fall back to a stored one.
+    return replace(options, column=[args.column]) if args.column else options
+
+
 def _write_gradebook(args: argparse.Namespace, out: Path, fresh: Freshness) -> None:
     for line in accounting.summary(fresh.course_results, {}):
         print(line, file=sys.stderr)
@@ -117,7 +133,9 @@ def _write_gradebook(args: argparse.Namespace, out: Path, fresh: Freshness) -> N
     count = counted(graded, "grade")
     if ungraded := len(rows) - graded:
         count += f"; {counted(ungraded, 'student')} without a grade"
-    text = gradebook.to_csv(fresh.course_results, args.column)
+    first, *others = fresh.course_results
+    titles = [] if others else _options(args, first).column
+    text = gradebook.to_csv(fresh.course_results, titles[0] if titles else None)
     _write(args, out / GRADEBOOK, fresh, text, count)
 
 
@@ -127,15 +145,16 @@ def _write_import_file(
     """Fills in the export. Also updates the reports, so that they agree with it."""
     export, course_results = args.export, fresh.course_results
     choices = import_file.Choices(
-        column=args.column,
+        stored={each.lab.id: _options(args, each) for each in course_results},
+        has_typed_column=bool(args.column),
         keep_scores=args.keep_scores,
         overwrite=args.overwrite,
-        scale=not args.no_scale,
         tabs=(args.to or "").lower().endswith(".xls"),
     )
     written = {each.lab.id: written_cells.load(each.folder) for each in course_results}
     filled = import_file.fill(export, course_results, choices, written)
-    for line in (*accounting.summary(course_results, filled.skipped), *filled.notes):
+    summary = accounting.summary(course_results, filled.skipped, one_section=True)
+    for line in (*summary, *filled.notes):
         print(line, file=sys.stderr)
     output.warn(filled.warnings)
     students = counted(len(export.students), "student")

@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import argparse
-import json
 import os
-import platform
 import sys
 from dataclasses import replace
 from pathlib import Path
@@ -13,7 +11,6 @@ from typing import Sequence
 
 from grader.cli import arguments, class_setup, installed
 from grader.cli.arguments import FAILED
-from grader.cli.class_setup import Setup
 from grader.cli.output import (
     print_problems,
     relative,
@@ -23,20 +20,13 @@ from grader.cli.output import (
 )
 from grader.common.errors import GraderError
 from grader.common.text import counted, format_names, number, one_line
-from grader.report import adjustments, class_results, outdated, waivers
+from grader.report import class_results, outdated
 from grader.report.class_results import LabResults
+from grader.report.freshness import LEADERBOARD, Freshness
 from grader.report.gradebook import to_csv
 from grader.results import settings
-from grader.run import reference_files, scheduler
 from grader.run.judge_check import check_judges
-from grader.results.result import read_json, write_shared
-from grader.results.score import Scheme
-from labs.course.course_file import Course, due_text
 from labs.course.file_url import file_url
-from labs.course.lab import Lab, lab_of
-from labs.course.syllabus import describe_selection
-
-DUE_DATES = ".due-dates.json"  # in the website: the dates that its handouts show
 
 
 def report(args: argparse.Namespace) -> int:
@@ -83,6 +73,7 @@ def leaderboard(args: argparse.Namespace) -> int:
     from grader.report.pages import leaderboard as boards
 
     out, course_results = arguments.stored(args)
+    fresh = Freshness(course_results)
     if not args.lab:  # default to the labs that have measurements
         ranked = [
             lab_results
@@ -92,15 +83,18 @@ def leaderboard(args: argparse.Namespace) -> int:
         course_results = ranked or course_results
         if len(ranked) == 1:
             out = ranked[0].folder
-    found = boards.rank(class_results.rows(course_results), args.codes)
-    if not found:
+    rows, omitted = boards.eligible(fresh.course_results)
+    if omitted:
+        print(f"Not ranked: {format_names(omitted, limit=None)}.", file=sys.stderr)
+    found = boards.rank(rows, args.codes)
+    if not (found or omitted):
         raise GraderError(
             f"there is nothing to rank: no student in {out} has passed a test that "
             "records a measurement, such as a race"
         )
     for line in boards.text(found):
         print(line)
-    target = Path(args.to) if args.to else out / "leaderboard.html"
+    target = Path(args.to) if args.to else out / LEADERBOARD
     write(
         target,
         boards.page(
@@ -108,6 +102,8 @@ def leaderboard(args: argparse.Namespace) -> int:
             class_results.label([lab_results.lab for lab_results in course_results]),
         ).encode("utf-8"),
     )
+    if not args.to:
+        fresh.record(target)
     print(f"\nHTML page: {relative(target.resolve())}")
     return 0
 
@@ -136,11 +132,16 @@ def _export_for_similarity(
 def _export_for_gradescope(course_results: Sequence[LabResults], target: Path) -> None:
     from grader.report import gradescope_results
 
+    stored = (settings.load(each.folder).options for each in course_results)
+    chosen = {each.hidden_scores for each in stored if each}
+    strictest_first = "after_published", "after_due_date"
+    hidden = next((each for each in strictest_first if each in chosen), "visible")
     ungraded = []
     for row in class_results.rows(course_results):
         path = target / row.student.file / "results.json"
         if row.counts:
-            write(path, gradescope_results.dump(gradescope_results.results_json(row)))
+            table = gradescope_results.results_json(row, hidden)
+            write(path, gradescope_results.dump(table))
         else:
             path.unlink(missing_ok=True)  # an earlier export may have had a grade
             ungraded.append(row.name)
@@ -237,120 +238,4 @@ def examples(args: argparse.Namespace) -> int:
         attacks=args.attacks,
     )
     print(f"{args.folder}: {count} submissions")
-    return 0
-
-
-def gradescope_run(args: argparse.Namespace) -> int:
-    from grader.cli import autograder
-    from grader.report import gradescope_results
-
-    labs, options = arguments.labs(args), arguments.options(args)
-    folder = Path(args.folder)
-    reference_files.check_names(labs, options.with_reference)
-    source = autograder.submission(folder)
-    entries, changes = [], waivers.requested(labs, args)
-    for lab in labs:
-        if args.earlier_packages:
-            lab = replace(lab, earlier_packages=args.earlier_packages == "yes")
-        plan = scheduler.Plan(
-            lab=lab,
-            submissions=folder,
-            out=class_results.results_folder(labs, lab, folder / "grading"),
-            options=replace(options, park_after=10_000),
-            skip_absent=len(labs) > 1,
-            backend=args.backend,
-        )
-        tally = scheduler.grade(plan, [source])
-        result = next(iter(tally.results.values()), None)
-        if result is not None and not result.complete:
-            raise GraderError(
-                f"this submission could not be graded: {result.note}; run the "
-                "autograder again. No score was recorded"
-            )
-        # Score a refused submission as 0, so that the student immediately sees why it
-        # was refused.
-        shown = result and replace(result, zero=True)
-        scheme = Scheme(lab, waivers.updated(lab, {}, changes))
-        entries.append(class_results.Entry(scheme, shown))
-    gradescope_results.write_results(
-        class_results.Row(source.student, tuple(entries)), folder, args.hidden_scores
-    )
-    return 0
-
-
-def _hand_out(args: argparse.Namespace) -> list[Setup]:
-    """Freezes the selected labs of a course, unless they are frozen already."""
-    course, labs = args.course, arguments.labs(args)
-    setups = [class_setup.resolve(lab, course.results(lab.id), args) for lab in labs]
-    arguments.remember(args, setups)
-    for setup in setups:
-        adjustments.create(course, setup.out)
-    return setups
-
-
-def _without_course(lab: Lab, args: argparse.Namespace) -> Setup:
-    """Returns the lab as a regrade of the default results folder would use it."""
-    out = class_results.folder(args.course, [lab], None)
-    return class_setup.resolve(lab, out, args, regrades_everybody=True)
-
-
-def package_gradescope(args: argparse.Namespace) -> int:
-    from grader.cli import autograder
-
-    seed = arguments.options(args).seed
-    if args.course.is_implicit:
-        setups = [_without_course(lab, args) for lab in arguments.labs(args)]
-    else:
-        setups = _hand_out(args)
-    labs = [setup.lab for setup in setups]
-    answers = {lab.earlier_packages for lab in labs}
-    if len(answers) > 1:
-        raise GraderError(
-            "these labs treat earlier packages differently; package them separately, "
-            "or add --earlier-packages=yes or --earlier-packages=no"
-        )
-    flags = [f"--earlier-packages={'yes' if a else 'no'}" for a in answers - {None}]
-    if args.hidden_scores != "visible":
-        flags.append(f"--hidden-scores={args.hidden_scores}")
-    changes = waivers.requested(labs, args)
-    for lab, setup in zip(labs, setups):
-        flags += waivers.flags(waivers.updated(lab, setup.settings.waivers, changes))
-        print(lab.label + describe_selection(lab), file=sys.stderr)
-    name = "-".join(lab.slug for lab in labs)
-    target = Path(args.to or args.course.folder / f"gradescope-{name}.zip")
-    build, cross = installed.judges(labs), None
-    if platform.machine() != autograder.MACHINE:
-        cross = installed.cross_judges(labs, autograder.MACHINE)
-    count = autograder.package(
-        labs, target, seed=seed, build=build, cross=cross, flags=flags
-    )
-    print(f"{target}: {count} files; upload it under Configure Autograder")
-    return 0
-
-
-def _release(labs: list[Lab], course: Course, out: Path) -> None:
-    """Adds labs to the website, and rebuilds released labs whose due date has moved."""
-    due = {lab_id: due_text(date) for lab_id, date in course.due.items()}
-    try:
-        shown = read_json(out / DUE_DATES) or {}
-    except GraderError:
-        shown = {}  # every handout with a due date is then rebuilt
-    for lab_id in sorted(course.labs.keys() - {lab.id for lab in labs}):
-        if (out / f"{lab_id}.html").is_file() and shown.get(lab_id) != due.get(lab_id):
-            print(f"Rebuilding {lab_id} too, to update its due date.", flush=True)
-            labs.append(class_setup.stored_lab(lab_of(lab_id), course.results(lab_id)))
-    installed.packages(labs, out, f"COURSE={course.folder}")
-    write_shared(out / DUE_DATES, json.dumps(due).encode())
-
-
-def handout(args: argparse.Namespace) -> int:
-    course = args.course
-    out = Path(args.out or course.folder / "handout")
-    if not course.is_implicit:
-        _release([setup.lab for setup in _hand_out(args)], course, out)
-    elif args.update:
-        raise GraderError("without a course, handout freezes nothing; omit --update")
-    else:
-        selection = f"TRACK={args.track or ''}", f"PARTS={args.parts or ''}"
-        installed.packages(arguments.labs(args), out, *selection)
     return 0

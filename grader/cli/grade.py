@@ -8,22 +8,24 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from grader.cli import arguments, class_setup, installed, output
+from grader.cli import arguments, class_setup, installed, output, stored_options
 from grader.cli.arguments import FAILED
 from grader.cli.class_setup import Setup
 from grader.cli.download_check import Download
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND, INSTALLED
-from grader.common.students import Source
+from grader.common.students import Source, person
 from grader.common.text import format_names
 from grader.legacy.migrate_names import with_stored_names
 from grader.report import adjustments, class_results, matching, stored_roster, teams
-from grader.run import reference_files, scheduler, sharding
+from grader.report.running_score import scorer
+from grader.run import scheduler, sharding
 from grader.run.progress import Tally, summary
 from grader.intake.find_submissions import find_submissions
+from grader.intake.repositories import with_known_authors
 from grader.results import shard_log, version
 from grader.results.folders import work_folder
-from grader.results.reader import grades_in
+from grader.results.reader import grades_in, results_in
 from labs.course.lab import Lab
 
 EXAMPLE = "lab1"  # the lab whose examples are graded if no folder is given
@@ -38,13 +40,23 @@ def grade(args: argparse.Namespace) -> int:
     share = sharding.parse(args.share) if args.share else None
     targets = arguments.folders(arguments.labs(args), args)
     has_roster = args.roster or any(stored_roster.load(*each) for each in targets)
-    found = find_submissions(Path(args.submissions), any_zip=bool(has_roster))
+    author = args.only[0] if len(args.only) == 1 else ""
+    found = find_submissions(Path(args.submissions), bool(has_roster), author)
     with work_folder() as work:
-        setups = _setups(Download(found.sources, args, work), args)
+        download = Download(found.sources, args, work)
+        if found.is_single and not args.force and download.lab() is None:
+            raise GraderError(
+                f"{args.submissions} does not look like one student's submission; if "
+                "it contains a whole class, unpack it and pass the folder"
+            )
+        setups = _setups(download, args)
     labs = [setup.lab for setup in setups]
     out = class_results.folder(args.course, labs, args.out).resolve()
     targets = [(setup.lab, setup.out) for setup in setups]
-    reference_files.check_names(labs, options.with_reference)
+    stored = (result for _, path in targets for result in results_in(path))
+    found = replace(found, sources=with_known_authors(found.sources, stored))
+    if found.is_single and not (found.sources[0].receipt.platform or args.roster):
+        found = replace(found, sources=[_with_login(found.sources[0], *targets[0])])
     if share is not None and args.resume_shards:
         counts = [shard_log.shard_count(path) for _, path in targets]
         share = replace(share, of=max(share.of, *counts))
@@ -58,7 +70,7 @@ def grade(args: argparse.Namespace) -> int:
             lab=lab,
             submissions=Path(args.submissions),
             out=path,
-            options=options,
+            options=arguments.lab_options(args, lab, path),
             jobs=args.jobs,
             skip_absent=len(labs) > 1,
             shared=share is not None,
@@ -79,6 +91,8 @@ def grade(args: argparse.Namespace) -> int:
         words = ["collect", *class_results.flags(args.course, labs, out)]
         print(f"When all shards have finished, run: {shlex.join([*COMMAND, *words])}")
         return status
+    if not any(map(_has_grade, tallies, setups)):
+        status = FAILED
     warnings = []
     if names := sorted(set.intersection(*(set(tally.absent) for tally in tallies))):
         warnings.append(
@@ -91,6 +105,26 @@ def grade(args: argparse.Namespace) -> int:
             f"them safe, run: {' '.join(COMMAND)} init ~/my-course --adopt"
         )
     return status
+
+
+def _with_login(source: Source, lab: Lab, out: Path) -> Source:
+    """Names an individual submission after its author's login on the roster."""
+    roster, name = stored_roster.load(lab, out), source.student.name
+    if roster is None:
+        return source
+    people = matching.match([matching.Assignment([source.student], roster)])
+    author = next((p.student for p in people if p.lines and p.submissions), None)
+    if author is None:
+        raise GraderError(
+            f"{name!r} does not identify a student on the roster; add --only LOGIN, or "
+            "a current --roster"
+        )
+    known = author.login or author.email or author.id or name
+    return replace(source, student=person(known))
+
+
+def _has_grade(tally: Tally, setup: Setup) -> bool:
+    return bool(tally.scores or tally.refused and setup.options.zero_refused)
 
 
 def _setups(download: Download, args: argparse.Namespace) -> list[Setup]:
@@ -119,9 +153,10 @@ def _setups(download: Download, args: argparse.Namespace) -> list[Setup]:
 def run(plan: scheduler.Plan, sources: list[Source], args: argparse.Namespace) -> Tally:
     """Grades the sources and prints a summary."""
     students = [each.student for each in sources]
-    score = class_results.scorer(plan.course, plan.lab, plan.out, students)
+    score = scorer(plan.course, plan.lab, plan.out, students)
     tally = scheduler.grade(replace(plan, score=score), sources)
-    print(*summary(tally, args.zero_refused), sep="\n")
+    zero_refused = stored_options.in_effect(plan.lab, plan.out, args).zero_refused
+    print(*summary(tally, zero_refused), sep="\n")
     return tally
 
 
@@ -177,6 +212,7 @@ def _use_examples(args: argparse.Namespace) -> None:
     args.submissions = folder / "all"
     args.out = args.out or str(folder / "grades")
     args.force, args.update = True, [class_setup.POINTS, class_setup.QUESTIONS]
+    args.forget = list(stored_options.FIELDS)
     targets = arguments.folders(arguments.labs(args), args)
     labs = [class_setup.resolve(lab, out, args).lab for lab, out in targets]
     if few:

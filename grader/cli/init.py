@@ -14,7 +14,7 @@ from grader.common.errors import GraderError
 from grader.common.paths import COMMAND, INSTALLED, enclosing_course
 from grader.legacy import migrate_points
 from grader.report import class_results
-from grader.results import settings
+from grader.results import course_secret, settings
 from grader.results.result import write_shared
 from labs.course import course_file, frozen
 from labs.course.course_file import Course
@@ -163,8 +163,8 @@ def init(args: argparse.Namespace) -> int:
     )
     _add_lines(folder / ".gitignore", GITIGNORE)
     _add_lines(folder / ".gitattributes", GITATTRIBUTES)
-    # Every copy of the course derives the same check-off sheets from this secret.
-    if not (secret := folder / "grades/.checkoff-secret").exists():
+    # Every copy of the course derives the same seeds and sheets from this secret.
+    if not (secret := folder / "grades" / course_secret.NAME).exists():
         known = [path.with_name(secret.name) for path in adopted.values()]
         kept = next((path.read_bytes() for path in known if path.is_file()), b"")
         write_shared(secret, kept or secrets.token_hex(32).encode())

@@ -7,7 +7,7 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from grader.cli import arguments
+from grader.cli import arguments, handout
 from grader.common.errors import GraderError, StoreError
 from grader.report import (
     adjustments,
@@ -22,6 +22,7 @@ from grader.report.freshness import (
     FEEDBACK_ZIP,
     GRADEBOOK,
     IMPORT_FILE,
+    LEADERBOARD,
     REPORTS,
     Freshness,
     recorded,
@@ -53,12 +54,15 @@ def stale_warnings(
     args: argparse.Namespace, course_results: Sequence[LabResults]
 ) -> list[str]:
     """Returns warnings about missing shards, unused input and outdated results."""
-    options = arguments.options(args)
-    found = [outdated.find(lab_results, options) for lab_results in course_results]
+    found = [
+        outdated.find(each, arguments.lab_options(args, each.lab, each.folder))
+        for each in course_results
+    ]
     warnings = attention.shard_warnings(course_results) + [
         outdated.warning(old, old.lab_results.folder) for old in found if old.results
     ]
     warnings += attention.deadline_warnings(course_results)
+    warnings += handout.warnings(args.course)
     warnings += stray_files.warnings(
         args.course, [each.folder for each in course_results]
     )
@@ -88,7 +92,11 @@ def print_problems(
 
 def flag_outdated_files(fresh: Freshness) -> None:
     labs = {each.folder: f" --lab {each.lab.id}" for each in fresh.course_results}
-    commands = {GRADEBOOK: "collect", IMPORT_FILE: "collect --roster EXPORT"}
+    commands = {
+        GRADEBOOK: "collect",
+        IMPORT_FILE: "collect --roster EXPORT",
+        LEADERBOARD: "leaderboard [--codes]",
+    }
     files = [
         f"{relative(p)} ({commands.get(p.name, 'report')}{labs.get(p.parent, '')})"
         for p in fresh.outdated()

@@ -10,7 +10,7 @@ import signal
 import sys
 from typing import Sequence
 
-from grader.cli import class_setup, installed, stored_files
+from grader.cli import class_setup, installed, stored_files, stored_options
 from grader.cli.arguments import FAILED
 from grader.cli.checkoffs import checkoffs
 from grader.cli.collect import collect
@@ -19,15 +19,14 @@ from grader.cli.commands import (
     diff,
     examples,
     export,
-    gradescope_run,
-    handout,
     leaderboard,
-    package_gradescope,
     report,
     similar,
 )
 from grader.cli.examples import MUTANTS
 from grader.cli.grade import grade
+from grader.cli.gradescope import gradescope_run, package_gradescope
+from grader.cli.handout import handout
 from grader.cli.init import init
 from grader.common.errors import GraderError
 from grader.common.options import BUILT, MACHINE, declare
@@ -57,6 +56,7 @@ def parser() -> argparse.ArgumentParser:
     top.set_defaults(add=[], update=[], confirm_marks=[], zero_refused=False)
     top.set_defaults(out=None, roster=None, export=None, earlier_packages=None)
     top.set_defaults(new_teams=False, same_class=False, course=IMPLICIT_COURSE)
+    top.set_defaults(forget=[])
 
     def add(
         name: str, function: object, text: str, details: str = "", out: bool = False
@@ -137,7 +137,8 @@ def parser() -> argparse.ArgumentParser:
         metavar="SUBMISSIONS",
         help="a download from a course platform (folder or .zip), a folder "
         "of git repositories, or a folder that contains a "
-        "subfolder, an archive or source files for each student (default: a few "
+        "subfolder, an archive or source files for each student. One student's archive "
+        "or repository works too, and --only then names its author (default: a few "
         "example submissions)",
     )
     # make passes the folder as an option because its name may start with a dash.
@@ -451,6 +452,7 @@ def parser() -> argparse.ArgumentParser:
     waivers.add_arguments(sub, stored=False)
     _add_earlier_packages(sub, stored=False)
     _add_hidden_scores(sub)
+    _add_forget(sub)
     declare(sub.add_argument, "seed")
 
     if INSTALLED:
@@ -512,6 +514,19 @@ def _add_class_options(sub: argparse.ArgumentParser) -> None:
     _add_zero_refused(sub)
     waivers.add_arguments(sub)
     _add_earlier_packages(sub)
+    _add_forget(sub)
+
+
+def _add_forget(sub: argparse.ArgumentParser) -> None:
+    sub.add_argument(
+        "--forget",
+        action="append",
+        default=[],
+        choices=stored_options.FIELDS,
+        metavar="OPTION",
+        help="remove one of the options that are stored with the lab on first use: "
+        "%(choices)s; can be repeated",
+    )
 
 
 def _add_earlier_packages(sub: argparse.ArgumentParser, stored: bool = True) -> None:
@@ -528,8 +543,7 @@ def _add_hidden_scores(sub: argparse.ArgumentParser) -> None:
     sub.add_argument(
         "--hidden-scores",
         choices=("visible", "after_due_date", "after_published"),
-        default="visible",
-        help="when students see their scores on hidden tests (default: %(default)s)",
+        help="when students see their scores on hidden tests (default: visible)",
     )
 
 
@@ -597,6 +611,10 @@ def main(arguments: Sequence[str] | None = None, backend: Backend = Backend()) -
     if pytest_args and options.command not in ("grade", "test"):
         parser().error("only the grade and test commands accept arguments after --")
     options.pytest_args, options.backend = pytest_args, backend
+    for name in ("submissions", "out", "roster", "to"):
+        # No shell expands the tilde in --roster=~/export.csv.
+        if (vars(options).get(name) or "").startswith("~/"):
+            setattr(options, name, os.path.expanduser(getattr(options, name)))
     if arguments is None:
         # Run the garbage collector less often, because grading many students creates
         # many long-lived objects and little garbage.

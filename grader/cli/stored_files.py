@@ -12,7 +12,6 @@ from grader.cli import arguments, installed, output
 from grader.cli.arguments import FAILED
 from grader.cli.grade import run
 from grader.common.errors import GraderError
-from grader.common.paths import INSTALLED
 from grader.common.students import Source
 from grader.common.text import counted, format_names, one_line, visible
 from grader.legacy.migrate_names import with_stored_names
@@ -20,15 +19,21 @@ from grader.report import class_results, outdated
 from grader.report.class_results import LabResults
 from grader.report.directory import Directory
 from grader.report.outdated import Outdated
+from grader.report.running_score import scorer
 from grader.report.stored_answers import attachments_of
-from grader.run import reference_files, scheduler
+from grader.run import scheduler
 from grader.intake.find_submissions import find_by_file_name, find_submissions
-from grader.results import file_store, version
+from grader.results import file_store, seeds
 from grader.results import result as results
 from grader.results.reader import with_tests
 from grader.results.result import Result
 from grader.results.statuses import BuildStatus, Status
+from labs.course.lab import ROOT
 from labs.course.questions import FILE_NAME
+
+# In an extracted folder, this file lists the sources that make must take from the
+# reference solution (see labs/framework/make/hosts.mk).
+REFERENCE_LIST = ".reference-files"
 
 
 def _stored_source(out: Path, result: Result) -> Source:
@@ -41,12 +46,13 @@ def _stored_source(out: Path, result: Result) -> Source:
 def regrade(args: argparse.Namespace) -> int:
     options = arguments.options(args)
     out, course_results = arguments.stored(args)
-    labs = [each.lab for each in course_results]
-    reference_files.check_names(labs + arguments.labs(args), options.with_reference)
     installed.build(
         args.course, [each.lab for each in course_results if each.results], options
     )
-    found = [outdated.find(lab_results, options) for lab_results in course_results]
+    found = [
+        outdated.find(each, arguments.lab_options(args, each.lab, each.folder))
+        for each in course_results
+    ]
     complete = [_regrade_lab(old, args) for old in found if old.results]
     if not complete:
         print("All grades are up to date.")
@@ -70,7 +76,7 @@ def _regrade_lab(old: Outdated, args: argparse.Namespace) -> bool:
             lab=old.lab,
             submissions=location,
             out=out,
-            options=replace(arguments.options(args), seed=old.seed),
+            options=arguments.lab_options(args, old.lab, out),
             jobs=args.jobs,
             backend=args.backend,
             course=args.course,
@@ -158,6 +164,13 @@ def extract(args: argparse.Namespace) -> int:
     if result.answers:
         files[FILE_NAME] = file_store.load(lab_results.folder, result.answers)
     files |= attachments_of(lab_results.folder, result)
+    names = visible(", ".join(files))
+    # The kit's lab also has the files that the class was neither assigned nor given.
+    kit = next(each for each in arguments.labs(args) if each.id == result.lab)
+    replaced = {name for name in kit.files if name not in result.stored}
+    replaced |= {need.file for need in result.needs if need.whose == "reference"}
+    if replaced:
+        files[REFERENCE_LIST] = "".join(f"{n}\n" for n in sorted(replaced)).encode()
     target = Path(args.to or lab_results.folder / "extracted" / result.student.file)
     existing = list(target.iterdir()) if target.exists() else []
     if any(not p.is_file() or files.get(p.name) != p.read_bytes() for p in existing):
@@ -166,10 +179,11 @@ def extract(args: argparse.Namespace) -> int:
         )
     for name, data in files.items():
         output.write(target / Path(name).name, data)
-    print(f"{output.relative(target)}: {visible(', '.join(files))}")
-    if not INSTALLED:
-        command = ["make", f"test-{result.lab}", f"SRC={output.relative(target)}"]
-        print(f"To test these files without a sandbox, run: {shlex.join(command)}")
+    print(f"{output.relative(target)}: {names}")
+    command = ["make", f"test-{result.lab}", f"SRC={target.resolve()}"]
+    if Path.cwd() != ROOT:
+        command[1:1] = ["-C", str(ROOT)]
+    print(f"To test these files without a sandbox, run: {shlex.join(command)}")
     return 0
 
 
@@ -179,13 +193,12 @@ def test(args: argparse.Namespace) -> int:
     lab_results, result = _find(args)
     lab, out, result = lab_results.lab, lab_results.folder, with_tests(result)
     file_store.files_of(out, result)  # reports a missing or damaged file
-    options = arguments.options(args)
-    seed = options.seed or version.explicit_seed(result)
+    options = arguments.lab_options(args, lab, out)
+    seed = arguments.options(args).seed or seeds.explicit_seed(result)
     installed.build(args.course, [lab], options)
+    secret = seeds.of_class(args.course, lab, out, options.judges)
     with tempfile.TemporaryDirectory(prefix="dynamo-test-") as folder:
-        # The copy makes the scheduler use the seed with which the student was graded.
-        copy = Path(folder, "results", f"{result.student.file}.json")
-        output.write(copy, (out / "results" / copy.name).read_bytes())
+        seeds.save(Path(folder), replace(secret, grading=seeds.grading_seed_of(result)))
         plan = scheduler.Plan(
             lab=lab,
             submissions=out,
@@ -195,7 +208,7 @@ def test(args: argparse.Namespace) -> int:
             backend=args.backend,
             course=args.course,
             previous={result.student.file: result},
-            score=class_results.scorer(args.course, lab, out, [result.student]),
+            score=scorer(args.course, lab, out, [result.student]),
         )
         tally = scheduler.grade(plan, [_stored_source(out.resolve(), result)])
     outcome = tally.results[result.student.file]

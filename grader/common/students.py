@@ -65,6 +65,10 @@ class Receipt:
     feedback: str = ""  # the path that the platform expects in a zip file of feedback
     # The files' modification time. It orders submissions that lack `time` and `upload`.
     file_time: str = ""
+    zipped: bool = False  # `file_time` is from a zip file, so no copying has reset it
+    # For a folder or repository that can be edited in place, a hash of its path.
+    location: str = ""
+    repository: str = ""  # the repository's name, including the assignment's prefix
     # The roster's name for the team that submitted, and the keys of its members.
     team: str = ""
     members: tuple[str, ...] = ()

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from grader.common.errors import GraderError
 from grader.common.students import Platform, Source, Upload, composed, person, safe_name
-from grader.intake import gradescope_export, platforms, repositories
+from grader.intake import gradescope_export, platforms, repositories, single_submission
 from grader.intake.archives import archive_stem
 from grader.intake.file_names import student_name
 from grader.intake.folder_reader import quoted
@@ -28,11 +28,17 @@ class FoundSubmissions:
 
     description: str  # shown to the instructor, such as "Gradescope export"
     sources: list[Source]
+    is_single: bool = False  # the location itself is the submission
 
 
-def find_submissions(location: Path, any_zip: bool = False) -> FoundSubmissions:
+def find_submissions(
+    location: Path, any_zip: bool = False, author: str = ""
+) -> FoundSubmissions:
     """Finds the submissions in a folder or in a platform's zip file. Other zip files
-    are accepted only with `any_zip`, because they may be a single student's work."""
+    are accepted only with `any_zip`, because they may be a single student's work.
+    `author` names the student if the location holds only one submission."""
+    if single := single_submission.find(location, author):
+        return FoundSubmissions(f"one, from {single.student.name}", [single], True)
     if location.is_dir():
         found = _in_folder(location)
     elif zipfile.is_zipfile(location):

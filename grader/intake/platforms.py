@@ -196,6 +196,7 @@ def _source(found: list[_Parsed]) -> Source:
         upload=newest["upload"],
         feedback=feedback,
         file_time="" if is_ordered else max(each.item.file_time() for each in found),
+        zipped=not is_ordered and newest.item.member is not None,
     )
     problem = None if files else TEXT_ONLY
     if len({each["time"] for each in files}) > 1 and not all(

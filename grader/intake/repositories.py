@@ -7,7 +7,7 @@ import os
 import re
 import subprocess
 import tempfile
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from pathlib import Path
 
@@ -22,6 +22,7 @@ from grader.common.students import (
 from grader.intake.folder_reader import Refusal, read_regular
 from grader.intake.items import Item
 from grader.intake.platforms import Scheme
+from grader.results.result import Result
 
 _LOGIN = r"[A-Za-z0-9][A-Za-z0-9-]{0,38}"
 _LAB = re.compile(r"(.*-)?lab-?\d+[a-z]?-", re.IGNORECASE)
@@ -54,8 +55,23 @@ def _read(items: Sequence[Item]) -> list[Source]:
         student = Student(login, safe_name(login))
         if prefix and re.fullmatch(_LOGIN, login):
             student = replace(student, login=login)
-        sources.append(replace(item.source(student), receipt=Receipt(Platform.GITHUB)))
+        receipt = Receipt(Platform.GITHUB, repository=composed(item.name))
+        sources.append(replace(item.source(student), receipt=receipt))
     return sources
+
+
+def with_known_authors(
+    sources: Sequence[Source], stored: Iterable[Result]
+) -> list[Source]:
+    """Keeps the author of each repository that has been graded before. The assignment's
+    prefix cannot be inferred reliably from a few resubmitted repositories."""
+    if not any(each.receipt.repository for each in sources):
+        return list(sources)
+    known = {r.receipt.repository: r.student for r in stored if r.receipt.repository}
+    return [
+        replace(each, student=known.get(each.receipt.repository, each.student))
+        for each in sources
+    ]
 
 
 SCHEME = Scheme(Platform.GITHUB, "GitHub Classroom repositories", _is_repository, _read)

@@ -160,6 +160,12 @@ _FORMER_KIT_FILE = re.compile(
 )
 
 
+# The framework's folders of C sources. Earlier releases had them directly in labs/.
+_FRAMEWORK_FOLDER = re.compile(
+    r"(^|/)(labs|framework)/(base|env|host|lib|load|runtime|store|wire)$"
+)
+
+
 def is_kit_file(parts: Folder) -> bool:
     """Returns whether a path belongs to the course kit. Students who submit their whole
     folder include such files."""
@@ -170,10 +176,11 @@ def is_kit_file(parts: Folder) -> bool:
 
 
 def _is_provided(loaded: LoadedFile) -> bool:
-    """Recognizes the library, and the provided files even without their labs/."""
+    """Recognizes framework and provided files, even without the labs/ prefix. Some of
+    them, such as runtime/buffer.c, have the same name as a lab file."""
     if loaded.folder[-1:] == (Path(PROVIDED).name,):
         return split_files.parent_file(loaded.name, lab_file_names()) is not None
-    return loaded.folder[-2:] in (("framework", "lib"), ("labs", "lib"))
+    return _FRAMEWORK_FOLDER.search("/".join(loaded.folder)) is not None
 
 
 def choose(loaded_files: Iterable[LoadedFile], lab: Lab) -> Choice:

@@ -64,7 +64,9 @@ def is_same_on_both_tracks(name: str, text: bytes, lab: Lab) -> bool:
     """Returns whether a file is based on an older starter, in which students on both
     tracks implemented the same functions. The core track now provides some of them."""
     was_replaced = bool(old_starters.third_core_starter(name))
-    return was_replaced and _assumed_edition(text, lab) == 3
+    # A class that moves to a later edition may keep these files, and a course's
+    # packages have no edition comment by which to recognize them.
+    return was_replaced and (lab.in_course or edition_in(text) == 3)
 
 
 @cache

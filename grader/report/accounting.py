@@ -53,18 +53,22 @@ def without_score(row: Row, entry: Entry, roster: Roster) -> Reason:
 
 
 def summary(
-    course_results: Sequence[LabResults], skipped: Mapping[tuple[str, int], Reason]
+    course_results: Sequence[LabResults],
+    skipped: Mapping[tuple[str, int], Reason],
+    one_section: bool = False,
 ) -> Iterator[str]:
     """Yields the lines to print. `skipped` explains the cells that an import file does
-    not update, by lab ID and roster row."""
+    not update, by lab ID and roster row. With `one_section`, only the students on the
+    latest export are counted."""
     for index, each in enumerate(course_results):
         if each.roster is None:
             continue
         names: dict[tuple[str, str], list[str]] = {}
         graded = 0
+        lines = each.roster.students.keys() - (each.roster.added if one_section else ())
         for row in class_results.everybody(course_results):
             entry = row.entries[index]
-            for line in entry.lines:
+            for line in lines.intersection(entry.lines):
                 reason = skipped.get((each.lab.id, line))
                 if reason is None and entry.score is not None:
                     graded += 1
@@ -72,7 +76,7 @@ def summary(
                 title, advice, detail = reason or without_score(row, entry, each.roster)
                 name = f"{row.name} ({detail})" if detail else row.name
                 names.setdefault((title, advice), []).append(name)
-        students = counted(len(each.roster.students), "student")
+        students = counted(len(lines), "student")
         yield f"{each.lab.label}, {students} on the roster:"
         yield f"{graded:5} graded"
         for (title, advice), listed in sorted(names.items()):

@@ -29,11 +29,13 @@ TEMPLATE = """\
 # ["jdoe"]
 # score = 0                 # replaces the score from the tests
 # bonus = 5                 # is added to the score; may be negative
-# excused = true            # the lab does not count for this student
 # due = 2030-10-07          # an extension of the deadline
 # withhold = true           # omits the student's report from feedback.zip
 # comment = "Shown on the student's report."
 # submission = "asmith"     # grade jdoe on this submission, such as a partner's
+#
+# ["bkhan"]
+# excused = true            # the lab does not count for this student
 #
 # Marks for written work and check-offs count only if they have a table with points.
 # The tables are written.1, written.2, written.3 and checkoff.
@@ -100,7 +102,7 @@ class Adjustments:
     students: dict[str, Adjustment] = field(default_factory=dict)  # by identifier
     due: datetime | None = None
     tables: tuple[marks.Table, ...] = ()
-    # The file that first mentions each identifier, for error messages.
+    # The first file that lists each student's section, for error messages.
     sources: dict[str, Path] = field(default_factory=dict)
     # Whether to skip the students who cannot be identified, instead of stopping.
     skip_unknown: bool = False
@@ -176,15 +178,26 @@ def _class_due(course: Course, out: Path, line: Line | None) -> datetime | None:
     return course.due.get(lab, typed)
 
 
+def _check_consistent(who: str, own: Adjustment, lines: dict[Key, Line]) -> None:
+    if own.excused and (own.score is not None or own.bonus):
+        name = "bonus" if own.score is None else "score"
+        raise GraderError(
+            f'["{who}"] is excused in {lines[who, "excused"].path}, but has a {name} '
+            f"in {lines[who, name].path}; delete one of these lines"
+        )
+
+
 def load(course: Course, out: Path) -> Adjustments:
     """Reads a lab's adjustments and marks. Its files need not exist."""
     lines = decision_files.read(out)
-    sources = {name: line.path for key, line in reversed(lines.items()) for name in key}
-    due = _class_due(course, out, lines.pop(("due",), None))
     tables = marks.take_tables(lines, [*_KEYS, "due"])
+    lines = {key: line for key, line in lines.items() if not line.is_blank}
+    sources = {key[0]: line.path for key, line in reversed(lines.items())}
+    due = _class_due(course, out, lines.pop(("due",), None))
     students: dict[str, Adjustment] = {}
     for key, line in lines.items():
         section = students.get(key[0], Adjustment())
         students[key[0]] = replace(section, **{key[-1]: _value(key, line)})
+        _check_consistent(key[0], students[key[0]], lines)
     zone = course.zone or (due.tzinfo if due else None)
     return Adjustments(out / NAME, students, due, tables, sources, zone=zone)

@@ -7,7 +7,7 @@ from collections import Counter
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path
-from typing import Any, Callable, Optional, Sequence
+from typing import Any, Optional, Sequence
 
 from grader.common.errors import GraderError, StoreError
 from grader.common.paths import IMPLICIT_COURSE, enclosing_course
@@ -20,7 +20,7 @@ from grader.report import matching, stored_roster, teams, waivers
 from grader.report.adjustments import Adjustment, Adjustments
 from grader.report.directory import Directory, describe
 from grader.report.identity import first_last
-from grader.report.marks import WRITTEN, Mark
+from grader.report.marks import WRITTEN, Mark, check_same
 from grader.report.matching import Person
 from grader.report.roster import Roster
 from grader.report.stored_answers import answer_code, answers_of
@@ -29,6 +29,7 @@ from grader.results import attempts, settings
 from grader.results.reader import everything, results_in, with_tests
 from grader.results.result import Measure, Result
 from grader.results.score import Breakdown, Decisions, Outcome, Scheme, breakdown
+from grader.results.settings import StoredOptions
 from grader.results.statuses import Status
 from labs.course import questions
 from labs.course.course_file import Course
@@ -359,7 +360,7 @@ def read_lab(
     pairs = everything(out)
     obsolete = superseded([result for result, _ in pairs])
     pairs = [pair for pair in pairs if pair[0].student.file not in obsolete]
-    if zero_refused:
+    if zero_refused or (settings.load(out).options or StoredOptions()).zero_refused:
         pairs = [(_zero(result), newer) for result, newer in pairs]
     return with_decisions(course, lab, out, pairs)
 
@@ -374,13 +375,25 @@ def read_leniently(course: Course, lab: Lab, out: Path) -> CourseResults:
 def with_decisions(
     course: Course, lab: Lab, out: Path, pairs: list[Pair]
 ) -> LabResults:
-    """Combines results with the roster and the decisions that are stored in `out`."""
-    roster = stored_roster.load(lab, out)
+    """Combines results with the roster and the decisions that are stored in `out`.
+    A course's other results folders, such as one for a final ranking, fall back on the
+    roster and the adjustments of the course."""
+    roster, typed = stored_roster.load(lab, out), adjustments_file.load(course, out)
+    home = course.results(lab.id)
+    if not course.is_implicit and out.resolve() != home.resolve():
+        roster = roster or stored_roster.load(lab, home)
+        inherited = adjustments_file.load(course, home)
+        typed = replace(
+            typed,
+            students=inherited.students | typed.students,
+            sources=inherited.sources | typed.sources,
+            skip_unknown=bool(inherited.students),
+        )
     return LabResults(
         lab,
         pairs,
         roster and teams.applied(roster, (result for result, _ in pairs)),
-        adjustments_file.load(course, out),
+        typed,
         waivers.updated(lab, settings.load(out).waivers, {}),
         out,
         course,
@@ -457,14 +470,14 @@ def _with_marks(
         if any(given) and not codes:
             codes = _answer_codes(entry, lab_results.folder)
         current = [code for code in (codes.get(mark.table, ""), "") if code in given]
-        if len({given[code] for code in current}) > 1:
-            raise GraderError(
-                f"{lab_results.folder}: [{mark.table}] has two lines for "
-                f"{describe(person.student)}; remove one"
-            )
+        if current:
+            check_same(mark.table, person.student, *(given[code] for code in current))
         if given:
             code = current[0] if current else list(given)[-1]
-            mark = replace(mark, value=given[code], answer=code, stale=not current)
+            value = given[code].value
+            mark = replace(mark, value=value, answer=code, stale=not current)
+        elif (index, mark.table) in person.pending_marks:
+            mark = replace(mark, pending=True)
         marks.append(mark)
     return replace(entry, marks=tuple(marks)) if marks else entry
 
@@ -483,7 +496,14 @@ def _with_teams(entries: list[Entry]) -> list[Entry]:
 
 def _with_shared_marks(entries: list[Entry]) -> list[Entry]:
     """Gives a student without a mark for written work the best mark in the team. The
-    remaining students who have a score get the table's default, if it has one."""
+    remaining students who have a score get the table's default, unless their mark was
+    left blank."""
+    pending = {
+        (entry.team, mark.table)
+        for entry in entries
+        for mark in entry.marks
+        if entry.team and mark.shared and mark.pending
+    }
     best: dict[tuple[str, str], Mark] = {}
     for entry in entries:
         for mark in entry.marks:
@@ -496,7 +516,8 @@ def _with_shared_marks(entries: list[Entry]) -> list[Entry]:
         shared = best.get((entry.team, mark.table))
         if mark.value is not None:
             return shared if mark.stale and shared and not shared.stale else mark
-        default = mark.default if entry.code_score is not None else None
+        is_pending = mark.pending or (entry.team, mark.table) in pending
+        default = None if is_pending or entry.code_score is None else mark.default
         return shared or replace(mark, value=default)
 
     return [
@@ -601,28 +622,6 @@ def named(among: Sequence[Row], names: Sequence[str]) -> list[Row]:
             )
         chosen.update(found)
     return [among[index] for index in sorted(chosen)]
-
-
-def scorer(
-    course: Course, lab: Lab, out: Path, submitters: Sequence[Student]
-) -> Callable[[Result], Breakdown]:
-    """Returns a function that scores a download's results during grading.
-    It ignores decisions that differ between the members of a group."""
-    pairs: list[Pair] = [
-        (Result(lab.id, each, "", "", "", "", 0, status=Status.GRADED), None)
-        for each in submitters
-    ]
-    pending = with_decisions(course, lab, out, pairs)
-    typed = replace(pending.adjustments, skip_unknown=True)
-    neutral = Entry(pending.scheme, None, marks=pending.marks)
-    entries: dict[str, Entry] = {}
-    if typed.students or typed.tables:
-        for each in everybody([replace(pending, adjustments=typed)]):
-            (entry,) = each.entries
-            file = entry.result.student.file if entry.result else ""
-            if entries.setdefault(file, entry).decisions != entry.decisions:
-                entries[file] = neutral
-    return lambda result: entries.get(result.student.file, neutral).breakdown_of(result)
 
 
 def row(lab: Lab, result: Result) -> Row:

@@ -29,6 +29,10 @@ class Line(NamedTuple):
     value: Any
     path: Path
 
+    @property
+    def is_blank(self) -> bool:
+        return bool(self.value == "")
+
 
 def _flattened(table: dict[str, Any], prefix: Key = ()) -> Iterator[tuple[Key, Any]]:
     for name, value in table.items():
@@ -66,14 +70,15 @@ def describe(key: Key) -> str:
 
 
 def read(out: Path) -> dict[Key, Line]:
-    """Returns all lines that have a value."""
+    """Returns all lines. A line with a value overrides a blank one."""
     found: dict[Key, Line] = {}
     for path in _paths(out):
         for key, value in _lines(path):
-            if value == "":
-                continue
-            first = found.setdefault(key, Line(value, path))
-            if first.value is not value and first.value != value:
+            line = Line(value, path)
+            first = found.setdefault(key, line)
+            if first.is_blank:
+                found[key] = line
+            elif not line.is_blank and first is not line and first.value != value:
                 raise GraderError(
                     f"{describe(key)} is {first.value!r} in {first.path} and {value!r} "
                     f"in {path}; delete one of these lines"

@@ -15,25 +15,27 @@ from typing import Any
 
 from grader.common.errors import GraderError
 from grader.report import class_results
-from grader.report.class_results import Entry, LabResults
+from grader.report.class_results import Entry, LabResults, Row
 from grader.results.result import read_json, write_shared
 
 NAME = ".generated.json"
 GRADEBOOK, IMPORT_FILE = "gradebook.csv", "import.csv"
 REPORTS, FEEDBACK_ZIP = "students", "feedback.zip"
+LEADERBOARD = "leaderboard.html"
 
 
-def _state(entry: Entry) -> str:
+def _state(row: Row, entry: Entry) -> str:
     work = [
         (result.student.file, result.graded_at, result.receipt.feedback)
         for result in filter(None, (entry.result, entry.newer))
     ]
+    who = row.name, bool(entry.lines), entry.team
     marks, notes = [mark.value for mark in entry.marks], entry.adjustment_notes
     notes += ["withheld"] * entry.adjustment.withhold + ["late"] * bool(entry.late)
     notes += [mark.answer for mark in entry.marks if mark.answer]
     if not (work or notes or entry.has_marks):
         return ""
-    return repr((entry.lines, work, entry.code_score, entry.max, marks, notes))
+    return repr((who, work, entry.code_score, entry.max, marks, notes))
 
 
 def recorded(path: Path) -> dict[str, str]:
@@ -57,9 +59,10 @@ class Freshness:
     def fingerprints(self) -> dict[str, str]:
         rows, found = class_results.everybody(self.course_results), {}
         for index, each in enumerate(self.course_results):
-            states = sorted(_state(row.entries[index]) for row in rows)
-            data = "".join([*states, *each.waivers]).encode()
-            roster = each.roster.without_grades if each.roster else b""
+            states = sorted(_state(row, row.entries[index]) for row in rows)
+            data = "".join([each.course.title, *states, *each.waivers]).encode()
+            sections = [each.roster, *each.roster.sections] if each.roster else []
+            roster = b"".join(sorted(section.without_grades for section in sections))
             found[each.lab.id] = hashlib.sha256(data + roster).hexdigest()
         return found
 
@@ -79,6 +82,6 @@ class Freshness:
         folders |= {
             e.folder.parent for e in self.course_results if e.folder.name == e.lab.id
         }
-        names = GRADEBOOK, IMPORT_FILE, REPORTS, FEEDBACK_ZIP
+        names = GRADEBOOK, IMPORT_FILE, REPORTS, FEEDBACK_ZIP, LEADERBOARD
         paths = [folder / name for folder in sorted(folders) for name in names]
         return [path for path in paths if path.exists() and not self.is_current(path)]

@@ -17,7 +17,7 @@ from decimal import ROUND_HALF_UP, Decimal
 from grader.common.errors import GraderError
 from grader.common.students import Platform
 from grader.common.text import FORMULA_STARTS, format_names, number
-from grader.report import class_results, roster_formats
+from grader.report import class_results, columns, roster_formats
 from grader.report.accounting import Reason, without_score
 from grader.report.class_results import Entry, LabResults, Row
 from grader.report.directory import Directory
@@ -36,9 +36,11 @@ from grader.report.roster_formats import (
     MOODLE_MODIFIED,
     MOODLE_UNLOCKED,
     value,
+    without_status,
 )
 from grader.report.written_cells import WrittenCells
 from grader.results.score import scaled
+from grader.results.settings import StoredOptions
 from labs.course.lab import Lab
 
 EVERYBODY = "all"  # the value of --overwrite that selects every student
@@ -48,10 +50,10 @@ EVERYBODY = "all"  # the value of --overwrite that selects every student
 class Choices:
     """The options of the collect command."""
 
-    column: str | None = None
+    stored: Mapping[str, StoredOptions] = field(default_factory=dict)  # by lab ID
+    has_typed_column: bool = False  # --column is on this command line
     keep_scores: bool = False  # fill in only empty cells
     overwrite: Sequence[str] = ()  # students whose cells may always be overwritten
-    scale: bool = True
     tabs: bool = False  # separate cells with tabs, for a file named .xls
 
 
@@ -70,6 +72,7 @@ class Filled:
 
 def _canonical(cell: str) -> str:
     """Returns a form of a cell that does not depend on how numbers are formatted."""
+    cell = without_status(cell)
     parsed = value(cell)
     return cell.strip().upper() if parsed is None else number(parsed)
 
@@ -91,6 +94,7 @@ class _Writer:
         self.filled = Filled(warnings=list(roster.warnings))
         self.listed: dict[str, list[str]] = {}  # the students named in each warning
         self.forced = self.forced_lines()
+        self.filled_columns: dict[int, Lab] = {}
 
     def forced_lines(self) -> set[int]:
         students = self.roster.students
@@ -109,13 +113,31 @@ class _Writer:
             forced.add(lines[found[0]])
         return forced
 
-    def column(self, lab: Lab, points: float) -> int:
-        roster, wanted = self.roster, self.choices.column
-        if self.moodle:
-            wanted = MOODLE_GRADE  # Moodle imports no other column
-        index = roster_formats.find_column(roster.header, lab, wanted)
+    def options(self, lab: Lab) -> StoredOptions:
+        return self.choices.stored.get(lab.id, StoredOptions())
+
+    def column(self, lab_results: LabResults, used: bool) -> int:
+        """Returns the index of the lab's column, which is added if it is missing."""
+        lab, header = lab_results.lab, self.roster.header
+        # Moodle imports no other column.
+        wanted = [MOODLE_GRADE] if self.moodle else self.options(lab).column
+        if wanted:
+            found = (columns.find_named(header, lab, name) for name in wanted)
+            index = next((each for each in found if each is not None), None)
+            if index is None and not self.choices.has_typed_column:
+                columns.check_missing(header, lab, wanted[0])
+        else:
+            index = columns.find_column(header, lab)
+            columns.check_guess(header, lab, index, lab_results.course.labs, used)
         if index is None:
-            return self.add_column(lab, wanted or lab.label, number(points))
+            title = wanted[0] if wanted else lab.label
+            index = self.add_column(lab, title, number(lab_results.points))
+        if (other := self.filled_columns.setdefault(index, lab)) is not lab:
+            raise GraderError(
+                f"{other.id} and {lab.id} would both fill the column "
+                f"{header[index]!r}; correct one of them with --lab and --column"
+            )
+        self.filled.notes.append(f"{lab.id} fills the column {header[index]!r}.")
         return index
 
     def add_column(self, lab: Lab, title: str, points: str) -> int:
@@ -164,7 +186,8 @@ class _Writer:
             return self.format.excused
         if entry.score is None:
             return ""
-        target = maximum if maximum and self.choices.scale else entry.max
+        scale = not self.options(entry.lab).no_scale
+        target = maximum if maximum and scale else entry.max
         score = scaled(entry.score, entry.max, target)
         if self.moodle and maximum and score > maximum:
             self.mention(
@@ -207,10 +230,11 @@ class _Writer:
         if self.choices.keep_scores and not (empty or current):
             return Reason("kept because of --keep-scores", detail=change)
         written[key] = [*(each for each in history if each != new), new]
-        if not current or (line in self.forced and old != new):
+        has_status = cells[index] != without_status(cells[index])
+        if not current or has_status or (line in self.forced and old != new):
             cells[index] = self.roster.number(new)
             self.filled.changed.add(line)
-            if not empty:
+            if not empty and not (current and has_status):
                 self.mention("these grades were updated", f"{name} ({old} to {new})")
         return None
 
@@ -236,23 +260,25 @@ class _Writer:
     ) -> None:
         lab, points = lab_results.lab, lab_results.points
         width = len(self.roster.header)
-        index = self.column(lab, points)
+        index = self.column(lab_results, used=bool(written))
+        scale = not self.options(lab).no_scale
         maximum = self.maximum(index)
-        if not maximum and self.choices.scale and len(self.roster.header) == width:
+        if not maximum and scale and len(self.roster.header) == width:
             self.cannot_scale(self.roster.header[index])
         if maximum and number(maximum) != number(points):
             self.filled.notes.append(
                 f"{lab.label} is worth {number(points)} points, and its column is "
                 f"worth {number(maximum)}. The scores were "
-                + ("scaled." if self.choices.scale else "not scaled.")
+                + ("scaled." if scale else "not scaled.")
             )
         stored = lab_results.roster
         assert stored is not None
-        # The stored copy has the same students, but lacks the export's other rows.
+        # The stored copy starts with the same students, followed by other sections.
         exported = dict(zip(stored.students, self.roster.students))
         for row, entry in entries:
-            new = self.new_value(entry, row.name, maximum) if entry.lines else ""
-            for line in entry.lines:
+            lines = [line for line in entry.lines if line in exported]
+            new = self.new_value(entry, row.name, maximum) if lines else ""
+            for line in lines:
                 reason: Reason | None
                 if new:
                     reason = self.write(exported[line], index, new, row.name, written)
@@ -290,9 +316,9 @@ class _Writer:
         """Stops spreadsheets from running text that students chose as a formula."""
         roster = self.roster
         titles = {NAME, LAST, FIRST, GROUP}
-        columns = [index for title, index in roster.columns.items() if title in titles]
+        indexes = [index for title, index in roster.columns.items() if title in titles]
         for row in roster.rows:
-            for index in columns:
+            for index in indexes:
                 harmless = re.fullmatch(r'-|="[^"]*"', row[index])
                 if row[index].startswith(FORMULA_STARTS) and not harmless:
                     row[index] = "'" + row[index]

@@ -17,8 +17,10 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from grader.common.errors import GraderError
+from grader.common.students import Student
 from grader.common.text import number, one_line
 from grader.report.decision_files import Key, Line
+from grader.report.directory import describe
 from grader.results.score import scaled
 
 CHECKOFF, WRITTEN = "checkoff", "written"
@@ -42,6 +44,7 @@ class Mark:
     answer: str = field(default="", compare=False)  # the code in the marker's line
     stale: bool = field(default=False, compare=False)  # that answer has been replaced
     withheld: float | None = None  # a value that does not count until it is confirmed
+    pending: bool = field(default=False, compare=False)  # the marker left it blank
 
     @property
     def typed(self) -> float | None:
@@ -69,7 +72,17 @@ class Table:
     """The marks of a class for one written question or for the check-off."""
 
     blank: Mark
-    values: dict[str, float]  # by the key in the marker's line
+    lines: dict[str, Line]  # by the key in the marker's line
+
+
+def check_same(table: str, student: Student, first: Line, *others: Line) -> None:
+    """Raises GraderError if the lines for one student's mark contradict each other."""
+    for other in others:
+        if other.value != first.value:
+            raise GraderError(
+                f"[{table}] has two lines for {describe(student)}: {first.value:g} in "
+                f"{first.path} and {other.value:g} in {other.path}; remove one"
+            )
 
 
 def join_key(who: str, answer: str) -> str:
@@ -95,15 +108,20 @@ def take_tables(
         if key[0] not in (*TITLES, WRITTEN) or not key[1:]:
             continue
         name = ".".join(key[:size])
-        if is_section and name not in found:
+        if is_section and name not in found or line.is_blank and name not in TITLES:
             continue
         if name not in TITLES:
             raise GraderError(
                 f"{line.path}: [{one_line(name)}] is unknown; use {TABLE_NAMES}"
             )
-        if found.setdefault(name, {}).setdefault(key[size:], lines.pop(key)) != line:
+        table = found.setdefault(name, {})
+        first = table.setdefault(key[size:], lines.pop(key))
+        if first.is_blank:
+            table[key[size:]] = line
+        elif first != line and not line.is_blank:
             raise GraderError(f"{line.path} has two [{name}] tables; merge them")
-    return tuple(_table(name, found[name]) for name in TITLES if name in found)
+    used = {name for name in found if not all(e.is_blank for e in found[name].values())}
+    return tuple(_table(name, found[name]) for name in TITLES if name in used)
 
 
 def _is_number(value: Any) -> bool:
@@ -113,14 +131,21 @@ def _is_number(value: Any) -> bool:
 def _table(name: str, lines: dict[Key, Line]) -> Table:
     first_path = next(iter(lines.values())).path
     points, path = lines.pop((POINTS,), Line(None, first_path))
+    if points and not _is_number(points):
+        raise GraderError(
+            f"{path}: in [{name}], points must be a number without quotes"
+        )
     if not _is_number(points) or points <= 0:
         raise GraderError(
             f"{path}: in [{name}], the marks need a positive maximum; put a line such "
             f"as points = 2 below [{name}]"
         )
-    values = {}
+    values, blank = {}, {}
     for key, (value, path) in lines.items():
         where, who = f"{path}: in [{name}],", ".".join(key)
+        if value == "":
+            blank[who] = Line(value, path)
+            continue
         if key[1:]:
             raise GraderError(
                 f'{where} a name that contains a dot needs quotes, as in "{who}" = 1'
@@ -135,5 +160,9 @@ def _table(name: str, lines: dict[Key, Line]) -> Table:
                 f'{where} the mark of "{who}" is {value}; it must be from 0 to '
                 f"points = {points}. For extra points, use bonus"
             )
-        values[who] = scaled(value)  # rounded, so that the gradebook's columns add up
-    return Table(Mark(name, scaled(points), default=values.pop(OTHERS, None)), values)
+        # The mark is rounded, so that the gradebook's columns add up.
+        values[who] = Line(scaled(value), path)
+    if OTHERS not in values:  # a blank line is then equivalent to a missing one
+        return Table(Mark(name, scaled(points)), values)
+    default = values.pop(OTHERS).value
+    return Table(Mark(name, scaled(points), default=default), blank | values)

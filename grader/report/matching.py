@@ -23,9 +23,10 @@ from grader.common.students import Platform, Student
 from grader.common.text import format_names
 from grader.report import identity
 from grader.report.adjustments import Adjustment, Adjustments
+from grader.report.decision_files import Line
 from grader.report.directory import Directory, describe
 from grader.report.identity import first_last, flatten_name, normalize_text
-from grader.report.marks import split_key
+from grader.report.marks import check_same, split_key
 from grader.report.roster import GROUP, Roster
 
 MIN_SEARCH_LENGTH = 3  # shorter identifiers would match by accident
@@ -50,7 +51,8 @@ class Person:
     submissions: dict[int, list[int]] = field(default_factory=dict)  # indexes
     adjustments: dict[int, Adjustment] = field(default_factory=dict)
     # Also keyed by table, and then by the code of the marked answer, which may be "".
-    marks: dict[tuple[int, str], dict[str, float]] = field(default_factory=dict)
+    marks: dict[tuple[int, str], dict[str, Line]] = field(default_factory=dict)
+    pending_marks: set[tuple[int, str]] = field(default_factory=set)  # left blank
     # The students that this one may be identical to.
     candidates: list[Person] = field(default_factory=list)
 
@@ -250,6 +252,27 @@ def _is_searchable(student: Student) -> bool:
     return not identified and student.login in ("", student.name)
 
 
+def _is_named_after(person: Person, owner: Person) -> bool:
+    """Returns whether a folder's whole name is the owner's login, ID or address."""
+    values = (v for s in owner.records if not s.file for v in (s.login, s.id, s.email))
+    return {s.name for s in person.records} <= set(values)
+
+
+def _add_further_submissions(people: list[Person]) -> None:
+    """Matches a folder or archive with a student who has another submission too, as
+    happens when a correction arrives by email."""
+    for person in people:
+        owners = [each for each in person.candidates if each.lines]
+        if person.lines or len(owners) != 1:
+            continue
+        owner = owners[0]
+        if all(map(_is_searchable, person.records)) and _is_named_after(person, owner):
+            owner.records += person.records
+            for index, positions in person.submissions.items():
+                owner.submissions.setdefault(index, []).extend(positions)
+            person.submissions = {}
+
+
 def _match_by_search(people: list[Person], assignments: Sequence[Assignment]) -> None:
     unmatched = [
         person
@@ -362,21 +385,19 @@ def _apply_marks(people: list[Person], index: int, assignment: Assignment) -> No
     directory = _directory(people, index, assignment.roster)
     for table in assignment.adjustments.tables:
         name = table.blank.table
-        for key, value in table.values.items():
+        for key, line in table.lines.items():
             who, answer = split_key(key)
             found = [people[i] for i in directory.find(who)]
             if typed.skip_unknown and len(found) != 1:
                 continue
-            path = typed.sources.get(key, typed.path)
             advice = "" if found else _suggestion(who, directory, assignment.roster)
-            where = f'{path}: in [{name}], "{who}"'
+            where = f'{line.path}: in [{name}], "{who}"'
             person = _only(found, where, f"correct or remove that line {advice}")
-            given = person.marks.setdefault((index, name), {})
-            if given.setdefault(answer, value) != value:
-                raise GraderError(
-                    f"{path}: [{name}] has two lines for {describe(person.student)}; "
-                    "remove one"
-                )
+            if line.is_blank:
+                person.pending_marks.add((index, name))
+            else:
+                given = person.marks.setdefault((index, name), {})
+                check_same(name, person.student, given.setdefault(answer, line), line)
 
 
 def _apply_adjustments(
@@ -385,6 +406,7 @@ def _apply_adjustments(
     typed = assignment.adjustments
     directory = _directory(people, index, assignment.roster)
     sections: dict[Person, str] = {}
+    places: dict[Person, str] = {}
     for who, adjustment in assignment.adjustments.students.items():
         found = [people[i] for i in directory.find(who)]
         if typed.skip_unknown and len(found) != 1:
@@ -395,9 +417,10 @@ def _apply_adjustments(
         advice = "" if found else _suggestion(who, directory, assignment.roster)
         where = f'{path}: ["{who}"]'
         person = _only(found, where, f"correct or remove that section {advice}")
-        if index in person.adjustments:
+        if places.setdefault(person, where) != where:
             raise GraderError(
-                f"{path} has two sections for {describe(person.student)}; merge them"
+                f"there are two sections for {describe(person.student)}, "
+                f"{places[person]} and {where}; merge them"
             )
         person.adjustments[index] = adjustment
         if adjustment.submission:
@@ -426,11 +449,34 @@ def _apply_adjustments(
                 f"{where} matches several submissions; use one of {names}"
             )
         claims[person] = positions
+    _check_no_cycle(claims, index, places)
     # Without a roster, the owner of a claimed submission may well be a teammate.
     if assignment.roster is not None:
         _release(people, index, {each for own in claims.values() for each in own})
     for person, positions in claims.items():
         person.submissions[index] = positions
+
+
+def _check_no_cycle(
+    claims: dict[Person, list[int]], index: int, places: dict[Person, str]
+) -> None:
+    """Refuses `submission` lines that would give partners each other's grades."""
+    authors = {
+        position: person
+        for person, claimed in claims.items()
+        for position in person.submissions.get(index, [])
+        if claimed[0] not in person.submissions[index]
+    }
+    for start in claims:
+        chain = [start]
+        while (author := authors.get(claims[chain[-1]][0])) and author not in chain:
+            chain.append(author)
+        if author is start:
+            raise GraderError(
+                f"{' and '.join(places[each] for each in chain)} name each other's "
+                "submissions; delete the submission line of the student whose "
+                "submission should count"
+            )
 
 
 def _own_or_claimed(person: Person, index: int, submissions: Directory) -> list[int]:
@@ -443,6 +489,7 @@ def match(assignments: Sequence[Assignment]) -> list[Person]:
     an adjustments file names a student or submission that cannot be identified."""
     people = _join(assignments)
     _match_by_search(people, assignments)
+    _add_further_submissions(people)
     for index, assignment in enumerate(assignments):
         _share_in_groups(people, index, assignment)
     # Former students are kept for now, because an adjustments file may still name them.

@@ -7,7 +7,7 @@ from grader.common.errors import GraderError
 from grader.common.text import counted, format_names
 from grader.report import decision_files, stale_marks
 from grader.report.marks import POINTS
-from grader.results import attempts, file_store, shard_log
+from grader.results import attempts, file_store, seeds, shard_log
 from grader.results.folders import out_folder
 from grader.results.reader import grades_in
 from grader.results.result import HISTORY_MAX, Attempt, Result, load, next_path
@@ -50,7 +50,10 @@ def add(out: Path, other: Path) -> Iterator[str]:
     """Merges one lab's results folder into `out`, and yields a report. A grade is never
     replaced by a result without a grade, and an existing decision is never replaced."""
     ours, theirs = decision_files.read(out), decision_files.read(other)
-    conflicts = {k for k in theirs if k in ours and ours[k].value != theirs[k].value}
+    filled = {key for key, line in ours.items() if not line.is_blank}
+    offered = {key for key, line in theirs.items() if not line.is_blank}
+    conflicts = {k for k in filled & offered if ours[k].value != theirs[k].value}
+    added = (theirs.keys() - ours.keys()) | (offered - filled)
     if key := next((key for key in conflicts if key[-1] == POINTS), None):
         raise GraderError(
             f"{decision_files.describe(key)} differs between {ours[key].path} and "
@@ -58,11 +61,14 @@ def add(out: Path, other: Path) -> Iterator[str]:
         )
     with out_folder(out):
         shard_log.merge(out, other)
+        if not grades_in(out / "results") and not seeds.load(out):
+            if their_seeds := seeds.load(other):
+                seeds.save(out, their_seeds)
         stale_marks.add(out, stale_marks.load(other))
         paths = grades_in(other / "results")
         changed = sum(_add(out / "results" / path.name, path) for path in paths)
         yield f"{other}: {counted(changed, 'newer result')} imported"
-        if new := {key: line for key, line in theirs.items() if key not in ours}:
+        if new := {key: line for key, line in theirs.items() if key in added}:
             path = decision_files.add(out, new)
             yield f"{path}: {counted(len(new), 'line')} of marks and adjustments"
     if conflicts:

@@ -4,7 +4,6 @@ grader code, and suggests the command that regrades them."""
 from __future__ import annotations
 
 import shlex
-from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -15,7 +14,7 @@ from grader.common.paths import COMMAND, INSTALLED
 from grader.common.text import Advice
 from grader.report import class_results
 from grader.report.class_results import LabResults
-from grader.results import version
+from grader.results import seeds, version
 from grader.results.result import Result
 from grader.results.statuses import Status
 from labs.course.lab import Lab
@@ -29,7 +28,6 @@ class Outdated:
     results: list[Result]
     reasons: list[str]
     graded: int  # the total number of grades, including current ones
-    seed: str | None  # the most common explicit seed, or None for the default
 
     @property
     def lab(self) -> Lab:
@@ -64,19 +62,12 @@ def _current_versions(
         return newest.grader, newest.lab_version if same else ""
 
 
-def _seed(result: Result, lab: Lab) -> str | None:
-    """Returns the seed that the instructor specified, or None. Earlier releases stored
-    the default seed in every result, so the default does not count as specified."""
-    seed = version.explicit_seed(result)
-    return None if seed == version.default_seed(lab, result.lab_version) else seed
-
-
 def _changed(lab: Lab, grades: list[Result], current: str) -> dict[str, str]:
     """Maps each outdated lab version to a description of how it differs."""
     points = {test.name: test.points for test in lab.tests}
     one_each = {result.lab_version: result for result in grades}
     return {
-        lab_version: "different tests"
+        lab_version: "different tests or options"
         if _points(lab, result) == points
         else "different point values"
         for lab_version, result in one_each.items()
@@ -95,26 +86,23 @@ def _reason(
 
 
 def find(lab_results: LabResults, options: Options) -> Outdated:
+    """`options` must include the lab's stored options."""
     grades = [r for r in lab_results.results if r.status == Status.GRADED]
     if not grades:
-        return Outdated(lab_results, [], [], 0, None)
+        return Outdated(lab_results, [], [], 0)
     current = _current_versions(lab_results.lab, options, grades)
-    seeds = [_seed(r, lab_results.lab) for r in grades]
-    seed_counts = Counter(seeds)
-    # Use the most common seed. In a tie, prefer the default.
-    seed = max(seed_counts, key=lambda s: (seed_counts[s], s is None, s or ""))
     changed = _changed(lab_results.lab, grades, current[1])
-    found = [
-        (r, _reason(r, current, changed, own == seed)) for r, own in zip(grades, seeds)
-    ]
+    stored = seeds.load(lab_results.folder)
+
+    def has_class_seed(result: Result) -> bool:
+        if options.seed or stored is None:
+            return seeds.explicit_seed(result) == options.seed
+        return seeds.grading_seed_of(result) == stored.grading
+
+    found = [(r, _reason(r, current, changed, has_class_seed(r))) for r in grades]
     old = [result for result, reason in found if reason]
-    return Outdated(
-        lab_results,
-        old,
-        sorted({reason for _, reason in found if reason}),
-        len(grades),
-        seed,
-    )
+    reasons = sorted({reason for _, reason in found if reason})
+    return Outdated(lab_results, old, reasons, len(grades))
 
 
 def warning(old: Outdated, out_dir: Path) -> Advice:
@@ -144,10 +132,10 @@ def warning(old: Outdated, out_dir: Path) -> Advice:
 
 def _is_partly_regraded(lab_results: LabResults) -> bool:
     """Returns whether the class has grades from the current grader, and not all of its
-    grades have the same version. A class that was graded entirely by earlier versions
-    counts as finished."""
+    grades have the same version and seed. A class that was graded entirely by earlier
+    versions counts as finished."""
     grades = (r for r in lab_results.results if r.status == Status.GRADED)
-    versions = {(result.grader, result.lab_version) for result in grades}
+    versions = {(r.grader, (r.lab_version, seeds.grading_seed_of(r))) for r in grades}
     return len(versions) > 1 and version.grader_version() in dict(versions)
 
 
@@ -165,7 +153,7 @@ def check_export(course_results: Sequence[LabResults], mixed_versions: bool) -> 
         if not mixed_versions and _is_partly_regraded(each):
             raise GraderError(
                 f"some grades for {each.lab.label} are out of date, because the class "
-                "was graded with different versions of the tests or the grader, so "
-                "nothing was exported. To export the grades as they are, add "
-                f"--mixed-versions. Otherwise, first run: {regrade}"
+                "was graded with different options, seeds, or versions of the tests "
+                "or the grader, so nothing was exported. To export the grades as they "
+                f"are, add --mixed-versions. Otherwise, first run: {regrade}"
             )

@@ -22,7 +22,7 @@ from functools import cached_property
 from pathlib import Path
 
 from grader.common.errors import GraderError
-from grader.common.students import Platform, Student
+from grader.common.students import Platform, Student, composed
 from grader.common.text import FORMULA_STARTS, one_line
 from grader.report.identity import normalize_text
 from grader.report.roster_formats import detect_platform, resembles_worksheet
@@ -82,6 +82,9 @@ class Roster:
     # GitHub logins, and former identifiers and names, by row index.
     aliases: dict[int, list[str]] = field(default_factory=dict)
     former: list[Student] = field(default_factory=list)  # only on earlier rosters
+    # The rosters of the class's other sections, and the rows that were added for them.
+    sections: list[Roster] = field(default_factory=list)
+    added: set[int] = field(default_factory=set)
 
     def number(self, text: str) -> str:
         # Always write a decimal point for Moodle. It accepts one in every locale,
@@ -108,7 +111,7 @@ class Roster:
         kept, text = set(self.columns.values()), io.StringIO(newline="")
         writer = csv.writer(text)
         writer.writerow(self.header)
-        for line in self.students:
+        for line in sorted(self.students.keys() - self.added):
             cells = enumerate(self.rows[line])
             writer.writerow(cell if i in kept else "" for i, cell in cells)
         return text.getvalue().encode()
@@ -300,7 +303,7 @@ def _student(fields: dict[str, str], platform: Platform) -> Student:
     elif "@" in identifier:  # GitHub Classroom's roster
         email = email or identifier
     return Student(
-        name or identifier or fields.get(GITHUB, ""),
+        composed(name or identifier or fields.get(GITHUB, "")),
         "",
         sis,
         login,

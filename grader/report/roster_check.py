@@ -4,24 +4,25 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from itertools import islice
 from pathlib import Path
 
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND
 from grader.common.students import Platform, Student
-from grader.report import stored_roster
-from grader.report.identity import KINDS, first_last, normalize_id
+from grader.report import sections, stored_roster
+from grader.report.columns import find_column
 from grader.report.matching import Groups, name_key, names_overlap
 from grader.report.roster import Roster
-from grader.report.roster_formats import find_column
+from grader.report.sections import SAMPLE, are_comparable, count_new
 from grader.intake.platforms import BLIND_NAME
 from grader.results.reader import results_in
 from labs.course.lab import Lab
 
-SAMPLE = 100  # the number of stored results that suffice to recognize a class
+MIN_STRANGERS = 3  # fewer unknown submitters may simply have enrolled late
 
 
 def _submitters(out: Path, limit: int | None = SAMPLE) -> list[Student]:
@@ -72,12 +73,28 @@ def lab_of_worksheet(
     return found[0]
 
 
+def _known_section(given: Roster, lab: Lab, out: Path) -> Roster | None:
+    """Returns the earlier roster of the same students, if the class has sections."""
+    known = stored_roster.of_all_sections(lab, out)
+    same = (each for each in known if not sections.differ(given, each))
+    return next(same, None) if len(known) > 1 else None
+
+
+def _is_ungraded_section(given: Roster, lab: Lab, out: Path) -> bool:
+    """Returns whether a known section has no worksheet in this lab yet."""
+    earlier = _known_section(given, lab, out)
+    return bool(earlier and not any(s.participant for s in earlier.students.values()))
+
+
 def _other_worksheet(
     given: Roster, lab: Lab, out: Path, submitters: Sequence[Student]
 ) -> str:
     if given.platform != Platform.MOODLE:
         return ""
-    votes = _agreement(given, submitters), _stored_agreement(given, out)
+    stored = _stored_agreement(given, out)
+    if stored < 0 and _is_ungraded_section(given, lab, out):
+        stored = 0
+    votes = _agreement(given, submitters), stored
     if min(votes) < 0:
         return f"its participant numbers are not those of {lab.id}"
     # The submissions of groups have no participant numbers to compare.
@@ -92,7 +109,7 @@ def _assignment_numbers(roster: Roster, lab: Lab | None) -> set[str]:
     numbers of all columns if that column is unknown."""
     titles = roster.header
     with suppress(GraderError):
-        if lab and (index := find_column(titles, lab, None)) is not None:
+        if lab and (index := find_column(titles, lab)) is not None:
             titles = [titles[index]]
     return set(re.findall(r"(?m)[(|](\d+)\)?$", "\n".join(titles)))
 
@@ -106,28 +123,11 @@ def _other_assignment(given: Roster, stored: Roster | None, lab: Lab | None) -> 
     return ""
 
 
-def _identifiers(student: Student) -> set[str]:
-    values = first_last(student.name), *(getattr(student, kind) for kind in KINDS)
-    return {normalize_id(value).partition("@")[0] for value in values if value}
-
-
-def _kinds(students: Iterable[Student]) -> set[str]:
-    """Returns the kinds of identifier that the students have. Folder names, GitHub
-    logins and pseudonyms do not count, because no other list would have them."""
-    kinds = set()
-    for s in islice(students, SAMPLE):
-        kinds |= {kind for kind in KINDS if getattr(s, kind) not in ("", s.name)}
-        if " " in s.name and not s.file and BLIND_NAME not in s.name:
-            kinds.add("name")
-    return kinds
-
-
 def _other_students(given: Roster, known: Collection[Student]) -> str:
     students = given.students.values()
-    if not _kinds(students) & _kinds(known):
+    if not are_comparable(students, known):
         return ""
-    identifiers = set().union(*map(_identifiers, known))
-    new = sum(identifiers.isdisjoint(_identifiers(each)) for each in students)
+    new = count_new(students, known)
     staying = len(students) - new
     # A class may grow a lot, as long as most of its students stay.
     if new > staying and len(known) - staying >= max(staying, 2):
@@ -136,6 +136,8 @@ def _other_students(given: Roster, known: Collection[Student]) -> str:
 
 
 def _other_class(given: Roster, lab: Lab, out: Path) -> str:
+    if earlier := _known_section(given, lab, out):
+        return _other_assignment(given, earlier, lab)
     for folder in (out, *stored_roster.other_labs(lab, out)):
         if stored := stored_roster.own(folder):
             known = [student for student, _ in stored_roster.seen(folder)]
@@ -145,19 +147,39 @@ def _other_class(given: Roster, lab: Lab, out: Path) -> str:
     return suspicious and _other_students(given, _submitters(out, None))
 
 
-def check_download(lab: Lab, out: Path, submitters: Sequence[Student]) -> None:
-    """Raises GraderError for a download from another term, which would replace the
-    grades of the students who repeat the course."""
-    known = [student for student, _ in stored_roster.seen(out)]
-    if not _kinds(submitters) & _kinds(known):
+def check_download(
+    lab: Lab, out: Path, submitters: Sequence[Student], given: Roster | None
+) -> None:
+    """Raises GraderError for a download from another term, which would add strangers to
+    the class and replace the grades of the students who repeat the course."""
+    folders = out, *stored_roster.other_labs(lab, out)
+    listed = {s for each in folders for s, _ in stored_roster.seen(each, groups=False)}
+    if not listed:
         return
-    identifiers = set().union(*map(_identifiers, known))
-    new = sum(identifiers.isdisjoint(_identifiers(each)) for each in submitters)
-    if 0 < len(submitters) - new < min(new, len(known) / 2):
+    listed |= set(given.students.values() if given else ())
+    groups = Groups(given or stored_roster.own(out))
+    # Moodle's and Brightspace's downloads have real names, unlike plain folders.
+    authors = [
+        replace(s, file="") if s.participant and not groups.members else s
+        for s in submitters
+    ]
+
+    def is_suspicious(new: int) -> bool:
+        staying = len(authors) - new
+        is_risky = staying > 0 or new >= MIN_STRANGERS
+        return is_risky and new > staying and 2 * staying <= len(listed)
+
+    if not (
+        are_comparable(authors, listed) and is_suspicious(count_new(authors, listed))
+    ):
+        return
+    accepted = [s for folder in folders for s in _submitters(folder, None)]
+    if is_suspicious(new := count_new(authors, [*listed, *accepted])):
         raise GraderError(
             f"the download seems to be from another term: {new} of its "
-            f"{len(submitters)} students are not on the roster of {lab.id}. If it is "
-            "the right download, add a current --roster, or --same-class"
+            f"{len(authors)} students are not on the roster of {lab.id}. For a new "
+            f"term, run '{' '.join(COMMAND)} init FOLDER'. If it is the right "
+            "download, add a current --roster, or --same-class"
         )
 
 
@@ -177,5 +199,5 @@ def check(
                 f"the roster seems to be from another term or assignment: {problem}. "
                 "For a new term, create a new course folder with "
                 f"'{' '.join(COMMAND)} init FOLDER'. If it is the right roster for "
-                "this class, add --same-class"
+                "this class or for another section of it, add --same-class"
             )

@@ -1,17 +1,15 @@
-"""Describes each platform's gradebook: how to recognize it, which column holds a lab's
-grades, and how many points that column is worth."""
+"""Describes each platform's gradebook: how to recognize it, how to read its cells, and
+how many points a column is worth."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from math import isfinite
 
 from grader.common.errors import GraderError
 from grader.common.students import Platform
-from grader.report.identity import normalize_text
-from labs.course.lab import Lab
 
 MOODLE_GRADE, MOODLE_MAX = "Grade", "Maximum Grade"
 MOODLE_MODIFIED, MOODLE_UNLOCKED = "Last modified (grade)", "Grade can be changed"
@@ -63,10 +61,6 @@ FORMATS = {
 # Used for hand-made rosters.
 GENERIC = Format("", "export its gradebook", "import {file}", excused="EX")
 
-# The text that platforms append to an assignment's title.
-_DECORATION = re.compile(
-    r"\s*(\(\d+\)|Points Grade( <.*>)?|\[Total Pts:.*\]\s*(\|\d+)?)\s*$", re.IGNORECASE
-)
 _MAXIMUM = re.compile(r"(?:MaxPoints:|\[Total Pts:)\s*(\d+(?:[.,]\d+)?)", re.IGNORECASE)
 # Columns that hold a percentage or a letter instead of points.
 _NOT_POINTS = re.compile(
@@ -104,6 +98,13 @@ def value(text: str) -> float | None:
     return parsed if isfinite(parsed) else None
 
 
+def without_status(cell: str) -> str:
+    """Returns the grade in a cell such as "Needs Grading(7.50)", which Blackboard
+    exports if a graded student has a new attempt."""
+    found = re.fullmatch(r"(?i)\s*(?:needs grading|in progress)\s*\((.*)\)\s*", cell)
+    return found[1] if found else cell
+
+
 def maximum_in_title(title: str) -> float | None:
     """Returns the points that Brightspace or Blackboard states in a column's title."""
     if _NOT_POINTS.search(title):
@@ -113,39 +114,3 @@ def maximum_in_title(title: str) -> float | None:
         )
     found = _MAXIMUM.search(title)
     return value(found[1]) if found else None
-
-
-def find_column(header: Sequence[str], lab: Lab, wanted: str | None) -> int | None:
-    """Returns the index of the lab's column, or None. Looks for `wanted` if it is
-    given, and otherwise for the lab's title or number."""
-    titles = {i: title for i, title in enumerate(header) if title}
-    number = lab.id.removeprefix("lab")
-    short = set(map(normalize_text, (lab.title, lab.id, lab.slug)))
-
-    def bare(title: str) -> str:
-        return normalize_text(_DECORATION.sub("", title))
-
-    steps: list[Callable[[str], bool]] = [
-        lambda title: title == (wanted or lab.label),
-        lambda title: bare(title) == normalize_text(wanted or lab.label),
-    ]
-    if wanted is None:
-        steps += [
-            lambda title: bare(title) in short,
-            lambda title: bool(
-                number.isdigit()
-                and re.match(rf"lab\s*0*{number}\s*[:\u2013\u2014-]", title.casefold())
-                and not title.endswith("Scheme Symbol")
-            ),
-        ]
-    for matches in steps:
-        found = [i for i, title in titles.items() if matches(title)]
-        if len(found) > 1:
-            names = " or ".join(repr(titles[i]) for i in found)
-            raise GraderError(
-                f"the roster has several columns for {lab.label}: {names}; choose "
-                f"one with --lab {lab.id} --column"
-            )
-        if found:
-            return found[0]
-    return None

@@ -1,7 +1,7 @@
 """Keeps a copy of the roster with a lab's results, so that it is given only once.
 
-A new roster replaces the old one, but may lack columns that the old one had, such as
-GitHub logins or groups. A second file therefore lists every student seen so far.
+A new roster replaces that of the same section, but may lack some of its columns, such
+as GitHub logins or groups. A second file therefore lists every student seen so far.
 The copy omits the grades, so it rarely changes, and git can union-merge all the files.
 
 The second file also records the lab's teams. They are frozen once a team's submission
@@ -16,7 +16,7 @@ from pathlib import Path
 
 from grader.common.errors import GraderError
 from grader.common.students import Student
-from grader.report import identity, json_lines
+from grader.report import identity, json_lines, sections
 from grader.report import roster as rosters
 from grader.report.matching import Groups
 from grader.report.roster import GROUP, Roster
@@ -136,14 +136,26 @@ def _save_students(lab: Lab, out: Path, roster: Roster, new_teams: bool) -> None
     (out / LEGACY_SEEN).unlink(missing_ok=True)
 
 
-def save(lab: Lab, out: Path, roster: Roster, new_teams: bool = False) -> None:
-    """With `new_teams`, the roster's teams replace even the frozen ones."""
+def save(lab: Lab, out: Path, roster: Roster, new_teams: bool = False) -> list[str]:
+    """Stores a roster, and returns notices for the instructor. With `new_teams`, the
+    roster's teams replace even the frozen ones."""
+    notices = []
     if new_teams or not (is_stored(roster, out) and (out / SEEN).is_file()):
-        _save_students(lab, out, roster, new_teams)
+        known = of_all_sections(lab, out)
+        if known and len(sections.others(roster, known)) == len(known):
+            notices.append(
+                "this roster was added as another section. If it replaces the earlier "
+                f"rosters instead, delete {sections.FOLDER} in each lab's folder."
+            )
+        stored = filter(None, (own(out), *sections.load(out)))
+        kept = sections.others(roster, stored)
+        _save_students(lab, out, sections.combined(roster, kept), new_teams)
+        sections.save(out, kept)
         write_shared(out / NAME, roster.without_grades)
     for newest in other_labs(lab, out)[:1]:
         serial = _serial(newest) + (not is_stored(roster, newest))
         write_shared(out / SERIAL, b"%d\n" % serial)
+    return notices
 
 
 def own(out: Path) -> Roster | None:
@@ -152,13 +164,8 @@ def own(out: Path) -> Roster | None:
     return rosters.parse(path.read_bytes(), path) if path.is_file() else None
 
 
-def load(lab: Lab, out: Path) -> Roster | None:
-    """Returns the lab's roster or, if it has none, the newest roster of another lab."""
-    if roster := own(out):
-        return _completed(roster, lab, out)
-    roster = next(map(own, other_labs(lab, out)), None)
-    if roster is None:
-        return None
+def _borrowed(roster: Roster) -> Roster:
+    """Adapts the roster of another lab."""
     # Participant numbers, groups and late marks belong to the other assignment, and
     # students who have only a participant number cannot be identified.
     roster.students = {
@@ -167,4 +174,24 @@ def load(lab: Lab, out: Path) -> Roster | None:
         if not (student.participant and student.name.endswith(student.participant))
     }
     roster.late, roster.times = set(), {}
-    return _completed(roster, lab, out) if roster.students else None
+    return roster
+
+
+def of_all_sections(lab: Lab, out: Path) -> list[Roster]:
+    """Returns a roster for each section, starting with the latest one. If this lab has
+    no roster for a section, the newest one from another lab is used."""
+    found: list[Roster] = []
+    for folder in (out, *other_labs(lab, out)):
+        # Usually all labs have the same roster, which need not be parsed again.
+        latest = None if found and is_stored(found[0], folder) else own(folder)
+        stored = filter(None, (latest, *sections.load(folder)))
+        found += stored if folder == out else map(_borrowed, stored)
+    found = [each for each in found if each.students]
+    return [found[0], *sections.others(found[0], found[1:])] if found else []
+
+
+def load(lab: Lab, out: Path) -> Roster | None:
+    """Returns the roster of the whole class, if any lab has one."""
+    if not (found := of_all_sections(lab, out)):
+        return None
+    return _completed(sections.combined(found[0], found[1:]), lab, out)

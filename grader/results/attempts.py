@@ -2,7 +2,9 @@
 
 The platform's time or upload number decides. Moodle and plain folders have neither, so
 a result also lists the fingerprints of the attempts in the order of their arrival.
-An old Moodle download that was never graded is recognized by its files' timestamps.
+A fingerprint that reappears usually means an old download. It means a return to earlier
+code if the files were edited in place, or have newer timestamps inside a zip file.
+Copying only ever makes timestamps newer, so older ones always mean an old download.
 """
 
 from __future__ import annotations
@@ -10,8 +12,9 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import datetime, timezone
 from hashlib import sha256
+from pathlib import Path
 
-from grader.common.students import Receipt
+from grader.common.students import Platform, Receipt
 from grader.common.submission import Submission
 from grader.results.result import Result
 
@@ -49,16 +52,32 @@ def extended(previous: Result | None, attempt: str) -> list[str]:
     return [*(each for each in earlier if not _is_same(each, attempt)), attempt]
 
 
+def with_location(receipt: Receipt, download: Path) -> Receipt:
+    """Records where hand-made folders and repositories are. The path is hashed, because
+    a course folder is shared."""
+    is_editable = receipt.platform in (Platform.UNKNOWN, Platform.GITHUB)
+    if not (is_editable and download.is_dir()):
+        return receipt
+    return replace(receipt, location=sha256(bytes(download.resolve())).hexdigest()[:12])
+
+
+def is_edited_in_place(new: Result, stored: Result) -> bool:
+    """Returns whether `new` was read from the same folder as `stored`."""
+    if stored.receipt.location:
+        return new.receipt.location == stored.receipt.location
+    return bool(new.folder and new.folder == stored.folder and not new.receipt.platform)
+
+
 def is_older(one: Result, other: Result) -> bool:
     """Returns whether `one` is known to be an earlier attempt than `other`."""
     first, second = order(one.receipt), order(other.receipt)
     if first and second and one.receipt.platform == other.receipt.platform:
         if first != second:
             return first < second
-    elif one.folder and one.folder == other.folder and not one.receipt.platform:
-        return False  # a hand-made folder was edited in place
     attempt, (*earlier, latest) = _seen(one)[-1], _seen(other)
     if _is_same(attempt, latest):
+        return False
+    if one.receipt.zipped and one.receipt.file_time > other.receipt.file_time > "":
         return False
     has_older_files = "" < one.receipt.file_time < other.receipt.file_time
     return has_older_files or any(_is_same(attempt, each) for each in earlier)

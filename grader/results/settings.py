@@ -3,14 +3,40 @@
 from __future__ import annotations
 
 import json
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
+from typing import Any
 
 from grader.common.errors import GraderError
+from grader.common.options import Options
 from grader.results.result import read_json, write_shared
 from grader.results.statuses import Waiver
 
 NAME = "settings.json"
+
+
+@dataclass(frozen=True)
+class StoredOptions:
+    """The options that affect a grade or its destination. Each field is named after its
+    option, and its default means that the option was never given."""
+
+    seed: str | None = None
+    total_s: int | None = None
+    with_reference: list[str] = field(default_factory=list)
+    zero_refused: bool = False
+    # Newest first. Each section's gradebook may have a different title for the lab.
+    column: list[str] = field(default_factory=list)
+    no_scale: bool = False
+    hidden_scores: str | None = None
+
+    def given(self) -> dict[str, Any]:
+        return {name: value for name, value in asdict(self).items() if value}
+
+    def applied_to(self, options: Options) -> Options:
+        files = tuple(self.with_reference)
+        return replace(
+            options, seed=self.seed, total_s=self.total_s, with_reference=files
+        )
 
 
 @dataclass
@@ -22,20 +48,26 @@ class Settings:
     # paths are relative to this lab's results folder.
     earlier_terms: list[str] = field(default_factory=list)
     earlier_packages: bool | None = None  # the answer to --earlier-packages
+    options: StoredOptions | None = None  # None in the folder of an earlier release
 
 
 def load(out: Path) -> Settings:
     try:
-        settings = Settings(**read_json(out / NAME) or {})
+        table = read_json(out / NAME) or {}
+        if "options" in table:
+            table["options"] = StoredOptions(**table["options"])
+        settings = Settings(**table)
         settings.waivers = {k: Waiver(value) for k, value in settings.waivers.items()}
     except (GraderError, TypeError, ValueError, AttributeError):
         raise GraderError(
-            f"cannot read {out / NAME}; delete it, and repeat any --drop-test, "
-            "--pass-test, --earlier and --earlier-packages options"
+            f"cannot read {out / NAME}; restore it, or delete it and repeat the lab's "
+            "options, such as --drop-test, --with-reference and --column"
         ) from None
     return settings
 
 
 def save(out: Path, settings: Settings) -> None:
     table = {key: each for key, each in asdict(settings).items() if each is not None}
+    if settings.options is not None:
+        table["options"] = settings.options.given()
     write_shared(out / NAME, (json.dumps(table, indent=1) + "\n").encode())

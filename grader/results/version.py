@@ -1,5 +1,4 @@
-"""Computes the version hashes and seeds that determine whether a stored grade is still
-valid."""
+"""Computes the version hashes that determine whether a stored grade is valid."""
 
 from __future__ import annotations
 
@@ -13,9 +12,6 @@ from grader import __version__
 from grader.common.errors import GraderError
 from grader.common.options import Options
 from grader.common.paths import judge_path, reference_object
-from grader.common.students import Student
-from grader.results.result import Result
-from grader.results.statuses import Status
 from labs.course import puzzles
 from labs.course.lab import EDITION, ROOT, SUITES, Lab
 from labs.course.starter import provided_files
@@ -39,12 +35,14 @@ _NOT_HASHED = (
     "intake/answers_file.py",
     "legacy/class_edition.py",
     "legacy/lab_copies.py",
+    "legacy/migrate_options.py",
     "legacy/migrate_points.py",
     "legacy/old_starters.py",
     "packaging/",
     "results/attempts.py",
     "results/folders.py",
     "results/reader.py",
+    "results/seeds.py",  # each result records its seed
     "results/settings.py",
     "results/shard_log.py",
     "tests/",
@@ -110,16 +108,20 @@ def grader_version() -> str:
     return f"{__version__}+{code[:12]}"
 
 
+def _judges(lab: Lab, judges: Path) -> list[tuple[str, Path]]:
+    return [(each, judge_path(judges, lab, each)) for each in SUITES if lab.of(each)]
+
+
+def judges_hash(lab: Lab, judges: Path) -> str:
+    return _hash_files(_judges(lab, judges))
+
+
 def lab_version(lab: Lab, options: Options) -> str:
-    """Returns a hash of all the lab's files and programs that can change a grade."""
+    """Returns a hash of the files, programs and options that can change a grade."""
     kit = options.kit
     if not kit.is_dir():
         raise GraderError(f"there is no kit at {kit}; build it with 'make kit'")
-    files = [
-        (suite, judge_path(options.judges, lab, suite))
-        for suite in SUITES
-        if lab.of(suite)
-    ]
+    files = _judges(lab, options.judges)
     files += [
         (f"reference/{name}", reference_object(options.reference, name))
         for name in lab.for_earlier_package().needs
@@ -134,117 +136,6 @@ def lab_version(lab: Lab, options: Options) -> str:
         files += puzzles.paths(lab).items()
     text = lab_toml(replace(lab, edition=EDITION))  # the number affects no verdict
     text += ascii(provided_files(lab))
+    replaced = {each.partition("=")[0] for each in options.with_reference}
+    text += " ".join(sorted(replaced & set(lab.needs))) + str(options.total_s or "")
     return hashlib.sha256((text + _hash_files(files)).encode()).hexdigest()
-
-
-# In a Gradescope package, this file holds the value of --seed that was given when the
-# package was built.
-GIVEN_SEED = ROOT / "grader/run-seed"
-
-
-def default_seed(lab: Lab | str, version: str) -> str:
-    """Returns the default grading seed, from which each submission's seed is derived.
-    Students cannot predict it."""
-    return _default_seed(lab if isinstance(lab, str) else lab.id, version, GIVEN_SEED)
-
-
-@cache  # called once per result, and a class can have thousands
-def _default_seed(lab_id: str, version: str, seed_file: Path) -> str:
-    if seed_file.is_file():
-        return normalize_seed(seed_file.read_text("ascii").strip())
-    return _seed_of(f"{lab_id} {version}")
-
-
-@cache  # called several times per result when reports are generated
-def submission_seed(grading: str, submission: str) -> str:
-    """Returns the seed for one submission's random inputs. The seed depends on the
-    submitted files, so hard-coding answers from a report changes the inputs."""
-    return _seed_of(f"{grading} {submission}") if submission else grading
-
-
-def grading_seed_of(result: Result) -> str:
-    """Returns the seed shared by all submissions in the run that produced `result`.
-    This is either the grading seed or the value of --seed."""
-    default = result.grading_seed or default_seed(result.lab, result.lab_version)
-    return (
-        default
-        if result.seed == submission_seed(default, result.submission)
-        else result.seed
-    )
-
-
-def earlier_seed(results: Iterable[Result]) -> str | None:
-    """Returns the grading seed that was previously used for this class, if any. Reusing
-    it keeps the random inputs stable when tests or points change, so that no student
-    loses points because of different inputs."""
-    for result in results:
-        default = default_seed(result.lab, result.lab_version)
-        if result.status == Status.GRADED and explicit_seed(result) in (None, default):
-            return grading_seed_of(result)
-    return None
-
-
-def explicit_seed(result: Result) -> str | None:
-    """Returns the value of --seed, or None if the result has a derived seed."""
-    return result.seed if result.seed == grading_seed_of(result) else None
-
-
-def _seed_of(text: str) -> str:
-    digest = hashlib.sha256(text.encode()).digest()
-    return f"0x{int.from_bytes(digest[:8], 'big'):016x}"
-
-
-@cache
-def race_seed(judges: Path, lab: Lab, seed: str) -> str:
-    """Returns the seed for races. It is derived from the grading seed and is therefore
-    the same for all submissions.
-
-    The race seed never appears in any output, because it would allow students to
-    predict each node's behaviour. Students cannot compute the seed either, since it
-    depends on the hidden judge. They can still learn about a race by taking part in it,
-    but a different grading seed produces a different race.
-    """
-    files = (
-        (suite, judge_path(judges, lab, suite)) for suite in SUITES if lab.of(suite)
-    )
-    return _seed_of(f"race {_hash_files(files)} {seed}")
-
-
-def blank(
-    lab: Lab,
-    student: Student,
-    submission: str,
-    version: str,
-    seed: str | None = None,
-    earlier: str | None = None,
-) -> Result:
-    """Returns a new result without verdicts.
-
-    `submission` is the hash of the submitted files. `seed`, if given, is used
-    unchanged. `earlier` is the result of earlier_seed() for the class.
-    """
-    default = default_seed(lab, version)
-    inherited = earlier if earlier and earlier != default and seed is None else ""
-    return Result(
-        lab=lab.id,
-        student=student,
-        submission=submission,
-        grader=grader_version(),
-        lab_version=version,
-        seed=seed or submission_seed(inherited or default, submission),
-        grading_seed=inherited,
-        max=lab.points,
-    )
-
-
-def normalize_seed(text: str) -> str:
-    try:
-        value = int(text, 0)
-        if not 0 <= value < 1 << 64:
-            raise ValueError
-    except ValueError:
-        raise GraderError(
-            f"--seed={text}: the seed must be an unsigned 64-bit integer, such as "
-            "0x1f"
-        ) from None
-    return f"0x{value:016x}"

@@ -10,6 +10,7 @@ from grader.common.options import Options
 from grader.common.submission import Submission
 from grader.run.backend import Backend
 from grader.results.result import Result
+from grader.results.seeds import Seeds
 from grader.sandbox.slot import SlotConfig
 from labs.course.lab import Lab
 
@@ -21,6 +22,7 @@ class Job:
     lab: Lab
     submission: Submission
     fresh: Result  # a result with the student, versions and seed, but no verdicts
+    seeds: Seeds
     options: Options
     slot_config: SlotConfig  # the settings for creating the sandbox slot
     slots: int = 1  # the number of slots in use at the same time

@@ -24,7 +24,7 @@ from grader.run.reference_files import wanted
 from grader.run.submission_run import SubmissionRun
 from grader.intake.archives import archive_stem
 from grader.results import result as results
-from grader.results import version
+from grader.results import seeds, version
 from grader.sandbox.slot import Level, SlotConfig
 from labs.course.lab import Lab, load_lab
 
@@ -164,12 +164,14 @@ def _job_from_options(config: pytest.Config, lab: Lab) -> Job:
         )
     except OSError as error:
         raise GraderError(f"cannot read {path}: {error.strerror}") from None
-    seed = version.normalize_seed(settings.seed) if settings.seed else None
-    fresh = version.blank(lab, student, submission.hash, lab_version, seed)
+    seed = seeds.normalize(settings.seed) if settings.seed else None
+    secret = seeds.of_kit(lab, settings.judges)
+    fresh = seeds.blank_result(lab, student, submission.hash, lab_version, secret, seed)
     return Job(
         lab,
         submission,
         fresh,
+        secret,
         settings,
         slot_config,
         args.slots,

@@ -38,9 +38,9 @@ from grader.run.sharding import StudentLocks
 from grader.intake import repositories
 from grader.results import attempts, file_store
 from grader.results import result as results
-from grader.results import version
+from grader.results import seeds, version
 from grader.results.folders import out_folder, work_folder
-from grader.results.reader import load_lazily, results_in, with_tests
+from grader.results.reader import load_lazily, with_tests
 from grader.results.result import STARTER, Result
 from grader.results.score import Breakdown, Scheme, breakdown
 from grader.results.statuses import Status
@@ -95,7 +95,10 @@ class Grading:
         # A course folder must not contain paths, because it is shared and moved.
         self.folder = str(plan.submissions.resolve()) if plan.course.is_implicit else ""
         self.version = version.lab_version(plan.lab, plan.options)
-        self.earlier = version.earlier_seed(results_in(plan.out))
+        self.seeds = seeds.of_class(
+            plan.course, self.lab, plan.out, self.options.judges
+        )
+        seeds.save(plan.out, self.seeds)
         self.reference = reference_files.wanted(plan.lab, plan.options.with_reference)
         self.lock = threading.Lock()
         self.queue: deque[Task] = deque()
@@ -233,6 +236,7 @@ class Grading:
         download is graded after a newer one."""
         return not (self.options.again or self.plan.previous) and any(
             attempts.is_older(fresh, each)
+            and not attempts.is_edited_in_place(fresh, each)
             for each in known
             if each.counts or each.stored or each.answers or each.attachments
         )
@@ -264,19 +268,20 @@ class Grading:
     def _blank(
         self, task: Task, known: list[Result], submission: Submission | None = None
     ) -> Result:
-        fresh = version.blank(
+        fresh = seeds.blank_result(
             self.lab,
             task.source.student,
             submission.hash if submission else "",
             self.version,
+            self.seeds,
             self.options.seed,
-            self.earlier,
         )
         fresh.edition = submission.edition if submission else 0
         if task.source.stored:
             return results.with_metadata(fresh, self.plan.previous[fresh.student.file])
         fresh.folder = self.folder
-        fresh.receipt = repositories.receipt_of(task.source)
+        receipt = repositories.receipt_of(task.source)
+        fresh.receipt = attempts.with_location(receipt, self.plan.submissions)
         latest = known[0] if known else None
         fresh.attempts = latest.attempts if latest else []
         if submission is not None:
@@ -332,6 +337,7 @@ class Grading:
             self.lab,
             submission,
             fresh,
+            self.seeds,
             replace(self.options, again=task.again),
             slot_config,
             max(1, self.plan.jobs),

@@ -29,7 +29,6 @@ from grader.run.time_budget import Budget
 from grader.intake.folder_reader import Refusal, read_regular
 from grader.results.result import STARTER, Build, Need, Result
 from grader.results.statuses import BuildStatus, Fault, Kind, Status, Verdict
-from grader.results.version import grading_seed_of, race_seed
 from grader.sandbox.command_prefix import host_limits
 from grader.sandbox.slot import Slot
 from labs.course.lab import Test
@@ -305,11 +304,10 @@ class SubmissionRun:
         todo = [test.name] if alone else self._unjudged(test.suite)
         if test.name not in todo:
             todo = [test.name]
-        grading_seed = grading_seed_of(self.job.fresh)
         # Pass the seed in a private file, because other users can read arguments.
         race = self.private / "race"
         race.touch(mode=0o600)
-        race.write_text(race_seed(self.options.judges, self.lab, grading_seed))
+        race.write_text(self.job.seeds.race(self.job.fresh))
         command = [
             str(judge_path(self.options.judges, self.lab, test.suite)),
             *self.flags,

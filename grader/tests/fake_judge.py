@@ -17,6 +17,7 @@ NAME.tests, next to the judge. The actions are:
   garbage         writes a line that is not JSON
   knows SEED      passes only if the seed is SEED
   race            fails with the race seed as its message
+  measure VALUE   passes, and records a value for the leaderboard
   die             makes the judge exit with an error
   killed          kills the judge with SIGKILL
   flaky FILE      acts like killed if FILE does not exist, and creates FILE
@@ -92,6 +93,9 @@ def main():
             elif action in ("cause", "rule"):
                 fields = {"harm": "safety violation", action: argument}
                 emit(out, test, "failed", "expectation", "was 3, not 4", **fields)
+            elif action == "measure":
+                one = dict(name="Time", unit="ms", value=int(argument), best="least")
+                emit(out, test, "passed", measures=[one])
             elif action == "fail":
                 message = json.loads(argument) if argument.startswith('"') else argument
                 emit(out, test, "failed", "expectation", message or "was 3, not 4")

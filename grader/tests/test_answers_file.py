@@ -239,7 +239,7 @@ def test_answers_do_not_need_the_download(course: Course) -> None:
 
 def test_a_refused_submission_keeps_its_answers(course: Course) -> None:
     write_files(course.submissions, {"ada/answers.md": FILLED})
-    grade(course)
+    grade(course, status=1)
     assert course.result("ada").status == "refused"
     assert stored(course) == FILLED.decode()
 
@@ -249,7 +249,7 @@ def test_answers_uploaded_alone_survive_the_next_upload_of_code(course: Course) 
     grade(course)
     (folder / "ring.c").unlink()
     (folder / "answers.md").write_bytes(FILLED)
-    grade(course)
+    grade(course, status=1)
     (folder / "answers.md").unlink()
     (folder / "ring.c").write_text("fixed")
     grade(course)

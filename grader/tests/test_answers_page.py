@@ -192,7 +192,7 @@ def test_answers_from_a_refused_resubmission_are_shown(course: Course) -> None:
     grade(course)
     submit(course, "ada", "Final")
     path.with_name("ring.c").unlink()
-    grade(course)
+    grade(course, status=1)
     assert sections(course)[0].endswith("submission that has no grade) Final")
 
 

@@ -52,12 +52,12 @@ def with_part_b(course: Course, keys: str) -> Course:
     return replace(course, lab=load_lab(course.root / "labs/lab1-ring/lab.toml"))
 
 
-def run(course: Course, command: str, *words: str) -> None:
+def run(course: Course, command: str, *words: str, status: int = 0) -> None:
     tools = course.flags()[: 2 if command in ("report", "collect") else 3]
     flags = [f"--lab={course.lab.path}", f"--reference={course.root / 'reference'}"]
     flags += [f"--out={course.out}"] * (command != "gradescope-run")
     words += (str(course.submissions),) * (command == "grade")
-    assert main([command, *flags, *tools, *words], FakeBackend()) == 0
+    assert main([command, *flags, *tools, *words], FakeBackend()) == status
 
 
 def submit(course: Course, student: str, ring: str, extra: str | None = None) -> None:
@@ -230,9 +230,9 @@ def test_which_parts_are_new_is_remembered(
 ) -> None:
     course = with_part_b(course, keys)
     submit(course, "ada", "")
-    run(course, "grade", LENIENT, *words)
+    run(course, "grade", LENIENT, *words, status=0 if score else 1)
     submit(course, "bo", "")
-    run(course, "grade")
+    run(course, "grade", status=0 if score else 1)
     assert gradebook(course) == {"Possible": "70", "ada": score, "bo": score}
 
 

@@ -12,14 +12,13 @@ from urllib.parse import unquote
 import pytest
 
 from grader.cli.parser import main
-from grader.common.options import Options
 from grader.common.students import Student
-from grader.report import class_results, diff, gradescope_results, outdated
+from grader.report import class_results, diff, gradescope_results
 from grader.report.pages import overview
 from grader.report.pages.student_page import student_page
 from grader.results import result as results
 from grader.results.result import STARTER, load, next_path
-from grader.results.version import default_seed
+from grader.results.seeds import explicit_seed, implied_seed
 from grader.tests.conftest import Course, call
 from grader.tests.fake_backend import FakeBackend
 from grader.tests.test_outputs import graded
@@ -172,10 +171,11 @@ def test_outdated_grades_are_reported_and_regraded(course: Course, capsys: Any) 
         table = json.loads(path.read_text())
         del table["folder"]
         table.pop("stored", None)
-        old = {"grader": "1.0+old", "seed": default_seed("lab1", table["lab_version"])}
+        del table["grading_seed"]
+        old = {"grader": "1.0+old", "seed": implied_seed("lab1", table["lab_version"])}
         path.write_text(json.dumps(table | old))
     (lab_results,) = class_results.read([course.lab], course.out)
-    assert outdated.find(lab_results, Options()).seed is None  # no seed was specified
+    assert not any(map(explicit_seed, lab_results.results))
     call(course, "collect")
     output = capsys.readouterr().err
     assert "a different version of the grader" in output
@@ -188,10 +188,11 @@ def test_outdated_grades_are_reported_and_regraded(course: Course, capsys: Any) 
 def test_a_different_seed_is_reported(course: Course, capsys: Any) -> None:
     for name in ("ada", "bob", "eve"):
         course.add_submission(name)
-    call(course, "grade", str(course.submissions), "--seed=7")
+    call(course, "grade", str(course.submissions))
     assert "Warning" not in capsys.readouterr().out
-    call(course, "grade", str(course.submissions), "--only=eve")
+    call(course, "grade", str(course.submissions), "--only=ada", "--seed=7")
     assert "computed with a different seed" in capsys.readouterr().out
+    assert call(course, "collect") == 2
     call(course, "regrade")
     assert course.result("eve").seed == "0x0000000000000007"
     capsys.readouterr()

@@ -93,7 +93,7 @@ def test_a_class_without_a_course_keeps_its_points(run, released, selection):
 def test_a_download_does_not_choose_the_edition_of_a_course(run):
     run("init", "fall")
     files = download("in", old_work("core-all"))
-    run("grade", files, "--course=fall", "--force", *flags("core-all"))
+    run("grade", files, "--course=fall", "--force", *flags("core-all"), status=1)
     assert stored("fall/grades/lab5").edition == EDITION
 
 

@@ -1,12 +1,14 @@
 """Plays random terms, and compares every exported cell with an independent model.
 
 In the model, a cell depends only on the lab's own teams, the latest attempt that any
-graded download had, and the mark that was given to that attempt's answer.
+graded download had, and the mark that was given to that attempt's answer. Options are
+given only once, and the kit is updated during the term.
 TERMS=50 plays more terms on each platform.
 """
 
 import csv
 import html
+import json
 import os
 import random
 import re
@@ -44,6 +46,8 @@ class Model:
     graded: dict[str, Attempt] = field(default_factory=dict)
     marks: dict[str, int] = field(default_factory=dict)  # by answer
     bonuses: dict[int, int] = field(default_factory=dict)
+    is_scaled: bool = True
+    race: str = ""  # the seed of the class's race, once it has been seen
 
     def grade(self, download):
         for author, attempt in download.items():
@@ -60,6 +64,7 @@ class Model:
             return None
         earned = self.code(student) + self.marks.get(attempt.answer, 0)
         maximum = sum(self.points.values()) + (9 if self.marks else 0)
+        maximum = maximum if self.is_scaled else 20
         return Fraction(int(earned * 2000 / maximum + Fraction(1, 2)), 100)
 
 
@@ -74,17 +79,18 @@ class Term:
         self.downloads: dict[int, list[Any]] = {lab: [] for lab in FILES}
         self.unsent = []  # the marks that are still in the markers' clones
         self.marked = set()
+        self.once = []  # options for the next grade command only
 
     def export(self, lab):
         """Writes the platform's gradebook, whose last column is the lab's."""
         header, row = {
             "Canvas": (
-                "Student,ID,SIS User ID,SIS Login ID,Section,Group,Lab {lab}"
+                "Student,ID,SIS User ID,SIS Login ID,Section,Group,{title}"
                 "\nPoints Possible,,,,,,20",
                 "Sam {name},1{n},S{n},{login},A,{team},",
             ),
             "Blackboard": (
-                "Last Name,First Name,Username,Student ID,Lab {lab} [Total Pts: 20]",
+                "Last Name,First Name,Username,Student ID,{title} [Total Pts: 20]",
                 "{name},Sam,{login},S{n},",
             ),
             "Moodle": (
@@ -92,7 +98,7 @@ class Term:
                 "Participant {lab}{n},Sam {name},{login}@example.edu,20,",
             ),
         }[self.platform]
-        lines = [header.format(lab=lab)]
+        lines = [header.format(title=f"Homework {lab + 3}")]
         for n, (name, login, team) in enumerate(zip(NAMES, self.logins, self.teams)):
             lines.append(row.format(lab=lab, n=n, name=name, login=login, team=team))
         Path("../export.csv").write_text("\n".join(lines))
@@ -100,7 +106,8 @@ class Term:
 
     def files(self, lab, author, attempt):
         n, serial = attempt.uploader, attempt.serial
-        texts = dict.fromkeys(FILES[lab], f"{attempt.failed} fail\nint v{serial};")
+        texts = dict.fromkeys(FILES[lab], f"{attempt.failed} race\nint v{serial};")
+        texts.setdefault("ring.c", "int from_lab_1;")
         texts["answers.md"] = f"## Question 1\n{attempt.answer}"
         stem = f"Lab_{self.logins[n]}_attempt_{2030 + serial}-01-01-00-00-00"
         if self.platform == "Blackboard":
@@ -121,8 +128,14 @@ class Term:
         tables = [table for part in parts.values() for table in part.values()]
         points = {name: Fraction(str(t[name])) for t in tables for name in t}
         self.models[lab] = Model(list(self.teams), points)
+        self.once = ["--with-reference=ring.c", "--seed=7"] if lab == 2 else []
         self.submit(lab)
         self.grade(lab)
+        words = [f"--column=Homework {lab + 3}"]
+        if lab == 2 and self.platform != "Moodle":  # Moodle would cap the scores
+            words.append("--no-scale")
+            self.models[lab].is_scaled = False
+        self.collect(lab, *words)
 
     def submit(self, lab):
         """Two students submit, and the instructor saves a download."""
@@ -148,7 +161,8 @@ class Term:
         model = self.models[lab]
         folder, attempts = self.random.choice(self.downloads[lab][first:])
         before = list(map(model.code, STUDENTS))
-        output = self.run("grade", folder, *self.export(lab), "--no-report")
+        output = self.run("grade", folder, *self.export(lab), "--no-report", *self.once)
+        self.once = []
         model.grade(attempts)
         for student in STUDENTS if not model.marks else ():
             fell = bool(before[student] and model.code(student) < before[student])
@@ -201,8 +215,25 @@ class Term:
         assert "regrade" in self.run("collect", *self.export(lab), status=2)
         self.run("regrade", f"--lab=lab{lab}", "--no-report")
 
-    def collect(self, lab):
-        output = self.run("collect", *self.export(lab), "--to=../import.csv")
+    def update_kit(self, lab):
+        with open(f"../tools/judges/lab{lab}-hidden", "a") as judge:
+            judge.write("# a reworded message\n")
+        assert "up to date" not in self.run("regrade", f"--lab=lab{lab}", "--no-report")
+
+    def check_inputs(self, lab):
+        """Everybody runs the same race all term, and lab 2 uses the reference ring."""
+        model = self.models[lab]
+        for path in Path(f"grades/lab{lab}/results").glob("*.json"):
+            result = json.loads(path.read_text())
+            (race,) = {test["message"] for test in result["tests"]} - {""}
+            model.race = model.race or race
+            assert race == model.race
+            assert all(need["whose"] == "reference" for need in result["needs"])
+
+    def collect(self, lab, *words):
+        self.check_inputs(lab)
+        output = self.run("collect", *self.export(lab), "--to=../import.csv", *words)
+        assert "one was added" not in output
         header, *rows = csv.reader(Path("../import.csv").read_text().splitlines())
         column = header.index("Grade") if self.platform == "Moodle" else -1
         for student, name in enumerate(NAMES):
@@ -218,6 +249,7 @@ def test_every_exported_cell_matches_the_model(run, fall, platform, seed):
     term = Term(run, platform, seed)
     common: list[Any] = [term.submit, term.grade, term.mark, term.pull, term.collect]
     actions = 3 * common + [term.change_teams, term.rename, term.regrade]
+    actions.append(term.update_kit)
     for lab in FILES:
         term.start(lab)
         for action in term.random.sample(actions, len(actions)):

@@ -14,6 +14,7 @@ from grader.common.students import Student
 from grader.report import attention, import_file, roster
 from grader.report.class_results import LabResults
 from grader.results.result import Result
+from grader.results.settings import StoredOptions
 from grader.results.statuses import Status
 from grader.results.statuses import Verdict
 from grader.tests.conftest import Course
@@ -51,7 +52,9 @@ def filled(
 ) -> import_file.Filled:
     lab = with_roster(course, data, *results)
     assert lab.roster is not None
-    options = import_file.Choices(**choices)
+    column = [choices.pop("column")] if "column" in choices else []
+    stored = StoredOptions(column=column, no_scale=not choices.pop("scale", True))
+    options = import_file.Choices(dict(lab1=stored), **choices)
     return import_file.fill(lab.roster, [lab], options, {course.lab.id: {}})
 
 
@@ -180,7 +183,7 @@ def test_unlisted_students_get_a_warning_and_no_row(course: Course) -> None:
         ("Lab 1 (771)", True),
         ("lab1", True),
         ("Lab 01 - Consistent hashing (771)", True),
-        ("Lab 10: Rings (771)", False),
+        ("Lab 10: Sockets (771)", False),
         ("Lab 1 quiz (771)", False),
     ],
 )
@@ -216,7 +219,7 @@ def test_scores_are_scaled_to_the_column(
     table, student = TABLE.replace("70.00", maximum), result(course, "iferro", score)
     done = filled(course, table, student)
     assert [row[5] for row in cells(done.text)[2:4]] == [maximum, cell]
-    assert done.notes[0].endswith("The scores were scaled.") and not done.warnings
+    assert done.notes[-1].endswith("The scores were scaled.") and not done.warnings
     unscaled = filled(course, table, student, scale=False)
     assert float(cells(unscaled.text)[3][5]) == score
 

@@ -6,7 +6,7 @@ import pytest
 
 from grader.report.class_results import row
 from grader.report.pages import leaderboard
-from grader.results import version
+from grader.results import seeds
 from grader.results.result import Measure
 from grader.tests.conftest import Course
 
@@ -15,14 +15,12 @@ GIVEN = "0x0000000000000007"
 
 @pytest.mark.parametrize("given", [None, GIVEN])
 def test_hard_coded_answers_for_a_known_seed_gain_nothing(
-    course: Course, monkeypatch: pytest.MonkeyPatch, given: str | None
+    course: Course, given: str | None
 ) -> None:
     """Hard-coding the answers changes the file, and therefore the inputs. This also
     holds on Gradescope, where the package may contain a seed (`given`)."""
     if given is not None:
-        path = course.root / "grading-seed"
-        path.write_text(f"{given}\n")
-        monkeypatch.setattr(version, "GIVEN_SEED", path)
+        seeds.save(course.out, seeds.Seeds(given, "key"))
     course.add_submission("ada", "Ring.Finds fail")
     course.grade()
     shown = course.result("ada").seed
@@ -54,14 +52,15 @@ def test_students_keep_their_inputs_when_tests_change(course: Course) -> None:
         course.add_submission(name, f"Ring.Finds race\n# {name}")
     course.grade()
     before = [course.result(name).seed for name in ("bob", "cyd")]
-    race = version.grading_seed_of(course.result("bob"))
-    for change in ("memcmp", "memmove"):
-        with (course.root / "kit/allowed-symbols.txt").open("a") as text:
-            text.write(f"{change}\n")
+    race = course.result("bob").tests[1].message
+    assert race.startswith("race 0x")
+    for change in ("public", "hidden"):
+        with (course.root / f"judge/lab1-{change}").open("a") as text:
+            text.write("# a reworded message\n")
         course.add_submission("ada", f"Ring.Finds race\n# {change}")
         assert course.grade().skipped == 0
         assert [course.result(name).seed for name in ("bob", "cyd")] == before
-        assert version.grading_seed_of(course.result("ada")) == race
+        assert {course.result(n).tests[1].message for n in ("ada", "bob")} == {race}
         assert course.grade().skipped == 3
     course.grade(seed=GIVEN)
     assert course.result("ada").seed == GIVEN
@@ -118,7 +117,5 @@ def test_submissions_with_one_grading_seed_share_a_leaderboard(
     (board,) = leaderboard.rank(rows)
     assert [path.who for path in board.places] == ["ada", "bob"]
     # A result that used the default grading seed directly is ranked on the same board.
-    rows[0].results[0].seed = version.default_seed(
-        course.lab, rows[0].results[0].lab_version
-    )
+    rows[0].results[0].seed = rows[0].results[0].grading_seed
     assert len(leaderboard.rank(rows)) == 1

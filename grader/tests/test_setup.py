@@ -56,16 +56,6 @@ def set_up(folder: Path, package: Path, **tools: str) -> Path:
     return source
 
 
-@pytest.mark.parametrize("selection", [*(each.id for each in all_labs()), "all"])
-def test_setup_succeeds(tmp_path: Path, selection: str) -> None:
-    labs = [each for each in all_labs() if selection in (each.id, "all")]
-    package = packaged(tmp_path, labs, fake_build(tmp_path / "build", SUCCEEDS))
-    source = set_up(tmp_path, package, make=MAKE)
-    for private in (source, source / "build/judge"):
-        assert private.stat().st_mode & 0o077 == 0
-    assert not (source / "tests").exists() and not (source / "solution").exists()
-
-
 @pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
 def test_the_package_has_no_unneeded_secrets(tmp_path: Path, lab: Lab) -> None:
     package = packaged(tmp_path, [lab], fake_build(tmp_path / "build", SUCCEEDS))
@@ -126,7 +116,9 @@ def image() -> Iterator[Path]:
     """An /autograder folder for lab 2, set up without a C++ compiler."""
     with traversable_folder() as folder:
         package = packaged(folder, [lab_of("lab2")], ROOT / "build")
-        set_up(folder, package, **{"g++": FAILS})
+        # Report every package as missing, so that make would try to install more.
+        apt = '#!/bin/sh\ncase "$*" in *g++*) exit 100 ;; esac\n'
+        set_up(folder, package, **{"g++": FAILS, "dpkg-query": FAILS, "apt-get": apt})
         package.unlink()
         yield folder
 
@@ -138,7 +130,9 @@ def test_setup_uses_the_prebuilt_judges(image: Path) -> None:
         assert built.read_bytes() == (ROOT / "build" / name).read_bytes()
         assert os.access(built, os.X_OK)
     assert (source / "build/reference/ring.o").is_file()
-    assert not (source / "labs/judges").exists()
+    assert not (source / "labs/judges").exists() and not (source / "solution").exists()
+    for private in (source, source / "build/judge"):
+        assert private.stat().st_mode & 0o077 == 0
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="requires root to switch users")

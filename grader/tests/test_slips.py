@@ -14,7 +14,6 @@ from pathlib import Path
 
 import pytest
 
-from grader.cli import installed
 from grader.tests import test_course_folder
 from grader.tests.conftest import call
 from grader.tests.test_course_folder import download, edit, work
@@ -270,18 +269,6 @@ def test_extensions_on_canvas_and_before_submitting(run, fall):
     assert "no roster: tbello." in output
 
 
-def test_a_moved_due_date_rebuilds_the_released_handout(run, fall, monkeypatch):
-    built = []
-    monkeypatch.setattr(installed, "packages", lambda labs, *_: built.append(len(labs)))
-    edit(fall / "course.toml", "# due", "due")
-    run("handout", "--lab=lab1")
-    write_files(fall, {"handout/lab1.html": b""})
-    for old, new in (("09-30", "09-30"), ("09-30", "10-07"), ("\ndue", "\n# due")):
-        edit(fall / "course.toml", old, new)
-        run("handout", "--lab=lab2")
-    assert built == [1, 1, 2, 2]
-
-
 def test_misplaced_marks_are_named(run, fall):
     run("handout")
     assert "were not read" not in grade(run, {MIA: GOOD})
@@ -431,3 +418,80 @@ def test_a_released_course_folder_keeps_its_grades_and_can_be_adopted(run, monke
         )
         assert "checkoff = 3; new code" in output and "Lowered" not in output
     assert "later attempt is already stored: red" in run("grade", "../first")
+
+
+@pytest.mark.parametrize(
+    "titles",
+    [
+        "Lab 1: Sockets warm-up (11),Lab 2: The ring (12)",
+        "Lab 1 (11),Homework 2: The ring (12)",
+        "Quiz (11),Lab 2 - Consistent hashing (12)",
+        "Lab 1: Vector clocks (11),Project (12)",
+        "Lab 1: Sockets (11),Project (12)",
+        "Lab 1: Tokenizer (11),Project 2 - The ring (12)",
+    ],
+)
+def test_collect_stops_if_a_title_and_a_number_disagree(run, fall, titles):
+    grade(run, {MIA: GOOD})
+    export = ROSTER.replace("Lab 1 (701)", titles).replace(",20", ",20,20")
+    assert "--column" in run("collect", roster(export), status=2)
+    assert cells(run, export, f"--column={titles.split(',')[1]}")[0] == "20"
+
+
+def test_the_graders_own_files_are_not_exports(run, fall):
+    grade(run, {MIA: GOOD})
+    run("collect", roster())
+    run("collect", "--to=../renamed.csv")
+    for name in ("../renamed.csv", "grades/import.csv"):
+        assert "written by the grader" in run("collect", "--roster", name, status=2)
+
+
+@pytest.mark.parametrize("table", ["checkoff", "written.1"])
+def test_a_blank_mark_gets_no_default(run, fall, table):
+    grade(run, {MIA: GOOD, "bellotom_12_501_ring.c": GOOD})
+    decide(f'[{table}]\npoints = 100\nmarden = ""\neverybody_else = 100')
+    assert cells(run) == ["", "20", ""]
+    decide(f"[{table}]\nS11 = 0", "marks/ana.toml")
+    assert cells(run) == ["10", "20", ""]
+
+
+def test_contradictory_decisions_name_both_files(run, fall):
+    grade(run, {MIA: GOOD, "bellotom_12_501_ring.c": BROKEN}, roster())
+    for first, second in (
+        ("[marden]\nexcused = true", "[marden]\nscore = 0"),
+        ("[marden]\nbonus = 5", "[marden]\nexcused = true"),
+        ("[marden]\nscore = 5", "[S11]\nscore = 6"),
+        ('[marden]\nsubmission = "tbello"', '[tbello]\nsubmission = "marden"'),
+        ("[checkoff]\npoints = 4\nmarden = 3", '[checkoff]\n"Arden, Mia" = 4'),
+    ):
+        decide(first, "marks/ana.toml")
+        decide(second, "marks/ben.toml")
+        output = run("collect", status=2)
+        assert "ana.toml" in output and "ben.toml" in output
+
+
+def test_a_pairs_mark_names_the_author(run, fall):
+    answers = {"bellotom_12_502_answers.md": b"## Question 1\nTwo keys moved."}
+    grade(run, {"bellotom_12_501_ring.c": GOOD} | answers, roster())
+    decide('[marden]\nsubmission = "tbello"')
+    run("report", "--lab=lab1")
+    assert set(re.findall(r"(S\d+), answer", (OUT / "answers.html").read_text())) == {
+        "S12"
+    }
+
+
+@pytest.mark.parametrize("repeater", [{}, {MIA.replace("500", "900"): BROKEN}])
+def test_next_terms_download_is_refused_even_in_a_small_class(run, fall, repeater):
+    grade(run, {MIA: GOOD}, roster(ROSTER.partition('"Cole')[0]))
+    files = {f"new{n}_2{n}_90{n}_ring.c": BROKEN for n in range(3)} | repeater
+    assert "another term" in grade(run, files, status=2)
+    assert len(list(OUT.glob("results/*"))) == 1
+    grade(run, files, "--same-class")
+    grade(run, files)
+
+
+@pytest.mark.parametrize("zone, offset", [("EST", "-04:00"), ("US/Pacific", "-07:00")])
+def test_legacy_time_zones_have_summer_time(fall, zone, offset):
+    edit(fall / "course.toml", 'timezone = ""', f'timezone = "{zone}"')
+    edit(fall / "course.toml", "# due", "due")
+    assert str(course_file.load(fall / "course.toml").due["lab1"]).endswith(offset)

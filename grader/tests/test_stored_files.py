@@ -20,8 +20,8 @@ from labs.course.lab import lab_of
 from tests.support import write_files
 
 
-def grade(course: Course, *words: str) -> None:
-    assert call(course, "grade", str(course.submissions), *words) == 0
+def grade(course: Course, *words: str, status: int = 0) -> None:
+    assert call(course, "grade", str(course.submissions), *words) == status
 
 
 def change_the_tests(course: Course) -> None:

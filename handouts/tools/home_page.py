@@ -11,6 +11,7 @@ from pathlib import Path
 from string import Template
 
 from handouts.tools import directives, plain_page, reference
+from handouts.tools.policy import to_html as policy_html
 from labs.course.course_file import Course, due_text
 from labs.course.lab import Lab
 
@@ -75,8 +76,7 @@ def picture(name: str) -> str:
 def policy(course: Course | None) -> str:
     if course is None or not course.policy:
         return ""
-    paragraphs = (f"<p>{escape(each)}</p>" for each in course.policy.split("\n\n"))
-    return "\n".join(['<h2 id="policy">Course policy</h2>', *paragraphs])
+    return '<h2 id="policy">Course policy</h2>\n' + policy_html(course.policy)
 
 
 def render(labs: Sequence[Lab], files: Collection[str], course: Course | None) -> str:

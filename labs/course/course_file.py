@@ -10,9 +10,9 @@ from dataclasses import dataclass, field
 from datetime import datetime, tzinfo
 from difflib import get_close_matches
 from pathlib import Path
-from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
+from zoneinfo import ZoneInfo
 
-from labs.course import puzzles, typed_toml
+from labs.course import puzzles, time_zones, typed_toml
 from labs.course.errors import UserError
 from labs.course.lab import ROOT, Lab, Reader, lab_of
 from labs.course.syllabus import Syllabus, chosen, parse, toml_value
@@ -96,12 +96,9 @@ def _syllabus(reader: Reader, lab: str) -> Syllabus:
 def _zone(reader: Reader) -> ZoneInfo | None:
     name = reader.text("timezone", "").strip()
     try:
-        return ZoneInfo(name) if name else None
-    except (ZoneInfoNotFoundError, ValueError, OSError):
-        raise reader.error(
-            f"has the unknown timezone {name!r}; use a name from the package tzdata, "
-            'such as "America/Los_Angeles" or "Europe/Berlin"'
-        ) from None
+        return time_zones.find(name) if name else None
+    except UserError as error:
+        raise reader.error(f"has the {error}") from None
 
 
 def in_zone(time: datetime, zone: tzinfo | None) -> datetime:

@@ -192,8 +192,13 @@ def load(folder: Path) -> Frozen | None:
         raise top.error("must list each test once, under one of its parts")
     asked = tuple(_question(path, each) for each in table.get("question", []))
     graded = Reader(path, "[puzzles]", table.get("puzzles", {}))
+    track, selection = top.text("track"), top.text("selection")
+    try:
+        syllabus = parse(track.strip().lower(), selection)
+    except UserError as error:
+        raise top.error(f"is invalid: {error}") from None
     found = Frozen(
-        parse(top.text("track"), top.text("selection")),
+        syllabus,
         parts,
         frozenset(tests),
         top.fraction("harm_share", 0),

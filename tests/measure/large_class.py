@@ -29,19 +29,15 @@ from grader.common.students import Student, safe_name
 from grader.common.submission import Submission
 from grader.results.result import Build, Result, TestResult
 from grader.results.statuses import BuildStatus, Kind, Verdict
-from grader.results.version import (
-    blank,
-    default_seed,
-    grader_version,
-    lab_version,
-    submission_seed,
-)
+from grader.results.seeds import Seeds, blank_result, submission_seed
+from grader.results.version import grader_version, lab_version
 from labs.course.lab import Lab, all_labs
 from labs.course.merged_source import whole
 from tests.measure.bench import summarize
 from tests.support import ROOT
 
 RUNS = 3
+SEEDS = Seeds("0x1", "benchmark")
 MESSAGE = (
     "After a put with W=2, a get returned\n    (nothing)\ninstead of\n    'v1'\n" * 4
 )
@@ -82,8 +78,8 @@ def result(lab: Lab, student: Student, rng: random.Random) -> Result:
         build=Build(BuildStatus.OK, ms=800),
         spent_ms=rng.randrange(10000, 20000),
     )
-    lab_seed = default_seed(lab, graded.lab_version)
-    graded.seed = submission_seed(lab_seed, graded.submission)
+    graded.grading_seed = SEEDS.grading
+    graded.seed = submission_seed(SEEDS.grading, graded.submission)
     for test in lab.tests:
         passed = rng.random() < 0.8
         fields = (
@@ -141,7 +137,7 @@ def write_results(out: Path, number: int, labs: list[Lab]) -> None:
 def full_score(lab: Lab, student: Student, data: dict[str, bytes]) -> Result:
     """Returns a full-score result for the submitted files in `data`."""
     submission = Submission(data)
-    graded = blank(lab, student, submission.hash, version_of(lab), None)
+    graded = blank_result(lab, student, submission.hash, version_of(lab), SEEDS)
     for test in lab.tests:
         fields = (test.name, test.part, test.suite, test.points, test.points)
         graded.tests.append(TestResult(*fields, Verdict.PASSED))

@@ -5,14 +5,16 @@ depend on the grading seed and the judge. After a partial regrade, submissions w
 different inputs are ranked in a separate table.
 """
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Iterator, Sequence
 
 from grader.common.text import number, one_line
-from grader.report.class_results import Row
+from grader.report import class_results
+from grader.report.class_results import Entry, LabResults, Row
 from grader.report.pages.templating import environment
 from grader.results.result import Measure, Result
-from grader.results.version import grading_seed_of
+from grader.results.seeds import grading_seed_of
+from grader.results.statuses import Waiver
 
 NAME_WIDTH = 40  # width of the name column in the terminal
 OTHER_INPUTS_NOTE = "with different random inputs (regrade the whole class to compare)"
@@ -53,16 +55,44 @@ def has_measures(results: Sequence[Result]) -> bool:
     return any(t.measures for r in results if r.counts for t in r.tests)
 
 
+def _exclusion(entry: Entry, lab_results: LabResults) -> str:
+    """Returns the reason for not ranking a student, or "" if there is none."""
+    if entry.adjustment.excused:
+        return "excused"
+    if entry.code_score == 0:
+        return "score 0"
+    if entry.adjustment.withhold:
+        return "report withheld"
+    return "not on the roster" if lab_results.roster and not entry.lines else ""
+
+
+def eligible(course_results: Sequence[LabResults]) -> tuple[list[Row], list[str]]:
+    """Returns the rows to rank, and the excluded students' names with the reasons."""
+    rows, omitted = [], []
+    for row in class_results.rows(course_results):
+        entries = []
+        for entry, lab_results in zip(row.entries, course_results):
+            if not (reason := _exclusion(entry, lab_results)):
+                entries.append(entry)
+            elif entry.result and has_measures([entry.result]):
+                omitted.append(f"{row.name} ({entry.lab.id}: {reason})")
+        rows.append(replace(row, entries=tuple(entries)))
+    return rows, omitted
+
+
 def rank(rows: Sequence[Row], codes: bool = False) -> list[Board]:
     """Returns one board per measure, in test order, with the best value first. With
     `codes`, students are identified by their submission hash instead of their name."""
     found: dict[str, dict[tuple[str, str], Entries]] = {}
     for row in rows:
-        for result in row.results:
+        for entry in row.entries:
+            if (result := entry.result) is None:
+                continue
             who = result.submission[:12] if codes else row.name
             inputs = (result.lab_version, grading_seed_of(result))
             for test in result.tests if result.counts else ():
-                for measure in test.measures:
+                waiver = entry.scheme.waivers.get(entry.lab.current_name(test.name))
+                for measure in test.measures if waiver != Waiver.DROPPED else ():
                     by_inputs = found.setdefault(measure.title, {})
                     by_inputs.setdefault(inputs, []).append((measure, who))
     return [

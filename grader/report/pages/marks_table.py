@@ -27,7 +27,7 @@ def table_to_paste(
     lines: dict[str, str] = {}
     teams: set[tuple[str, float | None]] = set()
     directory = Directory([[each] for each in {row.student for row in rows}])
-    for row in rows:
+    for row in _authors_first(rows, index):
         entry, who = row.entries[index], _identifier(row.student, directory)
         mark = next((m for m in entry.marks if m.table == name), Mark(name, points))
         if mark.shared and entry.team and (entry.team, mark.value) in teams:
@@ -39,6 +39,23 @@ def table_to_paste(
         key = join_key(who, codes[file] if codes else "")
         lines[who] = f"{toml_value(key)} = {value}{comment}"
     return "\n".join([f"[{name}]", f"{POINTS} = {points:g}", *lines.values(), ""])
+
+
+def _authors_first(rows: Sequence[Row], index: int) -> list[Row]:
+    """Moves the author of each team's submission ahead of the other members. A line
+    that names the author stays correct if the team is corrected later."""
+    teams: dict[str, list[Row]] = {}
+    for row in rows:
+        teams.setdefault(row.entries[index].team or row.student.file, []).append(row)
+
+    def is_partner(row: Row) -> bool:
+        entry = row.entries[index]
+        if (work := entry.written_work or entry.result) is None:
+            return True
+        is_uploader = work.student.canvas and work.student.canvas == row.student.canvas
+        return not (is_uploader or work.student.file == row.student.file)
+
+    return [row for team in teams.values() for row in sorted(team, key=is_partner)]
 
 
 def _identifier(s: Student, directory: Directory) -> str:

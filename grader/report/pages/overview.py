@@ -23,7 +23,7 @@ from grader.report.waivers import Waivers
 from grader.results.result import Result
 from grader.results.score import Breakdown
 from grader.results.statuses import Status
-from grader.results.version import explicit_seed
+from grader.results.seeds import explicit_seed
 from labs.course.lab import Lab, Part
 
 MAX_BARS = 13

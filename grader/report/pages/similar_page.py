@@ -65,6 +65,7 @@ def write(
     lab, folder = lab_results.lab, lab_results.folder
     own, missing = documents.of_class(lab, folder, rows, index)
     if not own:
+        (folder / NAME).unlink(missing_ok=True)
         return []
     terms = [(folder / term).resolve() for term in settings.load(folder).earlier_terms]
     earlier = [each for term in terms for each in documents.of_earlier_term(lab, term)]

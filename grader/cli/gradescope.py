@@ -1,0 +1,128 @@
+"""The commands for packaging and running Gradescope's autograder."""
+
+from __future__ import annotations
+
+import argparse
+import platform
+import sys
+from dataclasses import replace
+from pathlib import Path
+
+from grader.cli import (
+    arguments,
+    autograder,
+    class_setup,
+    handout,
+    installed,
+    stored_options,
+)
+from grader.cli.class_setup import Setup
+from grader.common.errors import GraderError
+from grader.report import class_results, gradescope_results, waivers
+from grader.results import seeds
+from grader.results.score import Scheme
+from grader.results.seeds import Seeds
+from grader.run import reference_files, scheduler
+from labs.course.lab import Lab
+from labs.course.syllabus import describe_selection
+
+
+def gradescope_run(args: argparse.Namespace) -> int:
+    labs, options = arguments.labs(args), arguments.options(args)
+    folder = Path(args.folder)
+    reference_files.check_names(labs, options.with_reference)
+    source = autograder.submission(folder)
+    entries, changes = [], waivers.requested(labs, args)
+    for lab in labs:
+        if args.earlier_packages:
+            lab = replace(lab, earlier_packages=args.earlier_packages == "yes")
+        plan = scheduler.Plan(
+            lab=lab,
+            submissions=folder,
+            out=class_results.results_folder(labs, lab, folder / "grading"),
+            options=replace(options, park_after=10_000),
+            skip_absent=len(labs) > 1,
+            backend=args.backend,
+        )
+        if packaged := seeds.load(lab.home):
+            seeds.save(plan.out, packaged)
+        tally = scheduler.grade(plan, [source])
+        result = next(iter(tally.results.values()), None)
+        if result is not None and not result.complete:
+            raise GraderError(
+                f"this submission could not be graded: {result.note}; run the "
+                "autograder again. No score was recorded"
+            )
+        # Score a refused submission as 0, so that the student immediately sees why it
+        # was refused.
+        shown = result and replace(result, zero=True)
+        scheme = Scheme(lab, waivers.updated(lab, {}, changes))
+        entries.append(class_results.Entry(scheme, shown))
+    row = class_results.Row(source.student, tuple(entries))
+    gradescope_results.write_results(row, folder, args.hidden_scores or "visible")
+    return 0
+
+
+def _without_course(lab: Lab, args: argparse.Namespace) -> Setup:
+    """Returns the lab with the settings of the default results folder."""
+    out = class_results.folder(args.course, [lab], None)
+    setup = class_setup.resolve(lab, out, args, regrades_everybody=True)
+    setup.settings.options = stored_options.updated(setup.options, setup.lab, args)
+    return setup
+
+
+def _stored_flags(setups: list[Setup]) -> list[str]:
+    """Returns the stored options that the autograder needs. It applies the same options
+    to all of its labs, so they must agree."""
+    names = "total-s", "with-reference", "hidden-scores"
+    own = [set(stored_options.flags(setup.options, names)) for setup in setups]
+    combined = sorted(set().union(*own))
+    for setup, flags in zip(setups, own):
+        for name, value, *_ in (each.split("=") for each in set(combined) - flags):
+            if name != "--with-reference" or value in setup.lab.needs:
+                raise GraderError(
+                    f"these labs have different values for {name}; package them "
+                    "separately"
+                )
+    return combined
+
+
+def _seeds(setup: Setup, judges: Path) -> Seeds:
+    """Returns the autograder's seeds. --seed replaces only the grading seed, so that a
+    student who resubmits still gets new inputs."""
+    found = seeds.of_class(setup.course, setup.lab, setup.out, judges)
+    if not setup.course.is_implicit:
+        seeds.save(setup.out, found)
+    return replace(found, grading=setup.options.seed or found.grading)
+
+
+def package_gradescope(args: argparse.Namespace) -> int:
+    handout.warn_without_course(args)
+    if args.course.is_implicit:
+        setups = [_without_course(lab, args) for lab in arguments.labs(args)]
+    else:
+        setups = handout.freeze(args)
+    labs = [setup.lab for setup in setups]
+    answers = {lab.earlier_packages for lab in labs}
+    if len(answers) > 1:
+        raise GraderError(
+            "these labs treat earlier packages differently; package them separately, "
+            "or add --earlier-packages=yes or --earlier-packages=no"
+        )
+    flags = [f"--earlier-packages={'yes' if a else 'no'}" for a in answers - {None}]
+    flags += _stored_flags(setups)
+    changes = waivers.requested(labs, args)
+    for lab, setup in zip(labs, setups):
+        flags += waivers.flags(waivers.updated(lab, setup.settings.waivers, changes))
+        print(lab.label + describe_selection(lab), file=sys.stderr)
+    name = "-".join(lab.slug for lab in labs)
+    target = Path(args.to or args.course.folder / f"gradescope-{name}.zip")
+    build, cross = installed.judges(labs), None
+    if platform.machine() != autograder.MACHINE:
+        cross = installed.cross_judges(labs, autograder.MACHINE)
+    secrets = {setup.lab.id: _seeds(setup, build / "judge") for setup in setups}
+    count = autograder.package(
+        labs, target, secrets=secrets, build=build, cross=cross, flags=flags
+    )
+    print(f"{target}: {count} files; upload it under Configure Autograder")
+    return 0

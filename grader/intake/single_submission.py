@@ -1,0 +1,68 @@
+"""Detects input that is a single student's archive or repository, not a class."""
+
+from __future__ import annotations
+
+import re
+import zipfile
+from pathlib import Path
+
+from grader.common.errors import GraderError
+from grader.common.students import Source, composed, person
+from grader.intake import platforms, repositories
+from grader.intake.archives import archive_stem
+from grader.intake.file_names import lab_file_names
+from grader.intake.items import Item, top_folder
+
+# Names of archives and folders that identify no student.
+_GENERIC = re.compile(
+    r"((handin-|dynamo-)?lab\d+|starter|my-labs|submission|archive)"
+    r"([ _-]*(\(?\d+\)?|fixed|final|new))*",
+    re.IGNORECASE,
+)
+
+
+def _is_working_folder(folder: Item) -> bool:
+    """Returns whether a folder is an unpacked package."""
+    return {"labs", "starter", "Makefile"} <= {each.name for each in folder.children()}
+
+
+def _is_own_zip(folder: Item) -> bool:
+    items = folder.children()
+    if len(items) == 1 and items[0].is_folder:
+        inner = items[0]
+        is_wrapper = _GENERIC.fullmatch(inner.name) or _is_working_folder(inner)
+        return bool(is_wrapper) and _is_own_zip(inner)
+    has_students = any(
+        (each.is_folder or archive_stem(each.name)) and each.name != "puzzles"
+        for each in items
+    )
+    has_code = any(each.name in lab_file_names() for each in items)
+    return _is_working_folder(folder) or has_code and not has_students
+
+
+def find(location: Path, author: str) -> Source | None:
+    """Returns the submission at `location`, or None if it may hold a whole class.
+    Without an `author`, the submission must be named after its student."""
+    path = location.resolve()
+    item, name = Item(path.name, path, path.is_dir()), archive_stem(path.name)
+    if item.is_folder:
+        if not _is_working_folder(item):
+            return None
+        name = item.name
+    elif not name or not path.is_file() or platforms.is_download(name):
+        return None
+    elif path.suffix.lower() == ".zip":
+        if not (zipfile.is_zipfile(path) and _is_own_zip(top_folder(path))):
+            return None
+    if not item.is_folder and (scheme := platforms.detect_scheme([item])):
+        return scheme.read([item])[0]
+    if author:
+        return item.source(person(composed(author)))
+    if _GENERIC.fullmatch(name):
+        raise GraderError(
+            f"{location} is one student's submission, but its name does not identify "
+            "the student; add --only LOGIN"
+        )
+    if repositories.SCHEME.matches(item):
+        return repositories.SCHEME.read([item])[0]
+    return item.source(person(composed(name)))

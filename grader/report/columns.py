@@ -1,0 +1,150 @@
+"""Finds a lab's column in a platform's gradebook.
+
+A course may number its assignments differently from the kit, so a matching number is
+trusted only if no title contradicts it.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Collection, Sequence
+
+from grader.common.errors import GraderError
+from grader.report.identity import normalize_text
+from labs.course.lab import Lab, all_labs
+
+# The text that platforms append to an assignment's title.
+_DECORATION = re.compile(
+    r"\s*(\(\d+\)|Points Grade( <.*>)?|\[Total Pts:.*\]\s*(\|\d+)?)\s*$", re.IGNORECASE
+)
+_NUMBERED = re.compile(r"lab\s*0*(\d+)\s*(?:[:\u2013\u2014-](.*))?", re.IGNORECASE)
+STEM = 4  # words are compared by this many letters, and shorter words are ignored
+# Additional keywords that do not appear in the titles in lab.toml.
+_SYNONYMS = {"lab1": "consistent hashing", "lab4": "gossip fault"}
+
+
+def _bare(title: str) -> str:
+    return normalize_text(_DECORATION.sub("", title))
+
+
+def _split(title: str) -> tuple[str, str]:
+    """Splits "Lab 2: Quorums (771)" into "lab2" and the topic. Either may be empty."""
+    text = _DECORATION.sub("", title)
+    found = _NUMBERED.fullmatch(text)
+    return (f"lab{found[1]}", found[2] or "") if found else ("", text)
+
+
+def _only(header: Sequence[str], lab: Lab, test: Callable[[str], bool]) -> int | None:
+    found = [i for i, title in enumerate(header) if title and test(title)]
+    if len(found) > 1:
+        names = " or ".join(repr(header[i]) for i in found)
+        raise GraderError(
+            f"the roster has several columns for {lab.label}: {names}; choose one "
+            f"with --lab {lab.id} --column"
+        )
+    return found[0] if found else None
+
+
+def _first(
+    header: Sequence[str], lab: Lab, *tests: Callable[[str], bool]
+) -> int | None:
+    found = (_only(header, lab, test) for test in tests)
+    return next((index for index in found if index is not None), None)
+
+
+def find_named(header: Sequence[str], lab: Lab, name: str) -> int | None:
+    """Returns the index of the column with this title, ignoring assignment IDs unless
+    they are needed to tell two columns apart."""
+    return _first(
+        header,
+        lab,
+        lambda title: title == name,
+        lambda title: _bare(title) == normalize_text(name),
+        lambda title: _bare(title) == _bare(name),
+    )
+
+
+def find_column(header: Sequence[str], lab: Lab) -> int | None:
+    """Returns the index of the column with the lab's title or number, or None."""
+    if (index := find_named(header, lab, lab.label)) is not None:
+        return index
+    short = set(map(normalize_text, (lab.title, lab.id, lab.slug)))
+    return _first(
+        header,
+        lab,
+        lambda title: _bare(title) in short,
+        lambda t: _split(t)[0] == lab.id and not t.endswith("Scheme Symbol"),
+    )
+
+
+def _stems(text: str) -> set[str]:
+    return {word[:STEM] for word in re.findall(rf"[a-z]{{{STEM},}}", text.casefold())}
+
+
+def _described(topic: str, lab: Lab) -> set[str]:
+    """Returns the IDs of the labs that a topic describes best, if it describes any."""
+
+    def likeness(each: Lab) -> tuple[int, int]:
+        parts = " ".join(part.title for part in each.parts)
+        words = f"{each.title} {each.slug} {parts} {_SYNONYMS.get(each.id, '')}"
+        return len(own & _stems(words)), len(own & _stems(each.title))
+
+    own = _stems(topic)
+    scores = {each.id: likeness(each) for each in (*all_labs(), lab)}
+    return {each for each in scores if scores[each] == max(scores.values()) > (0, 0)}
+
+
+def _doubt(
+    header: Sequence[str], lab: Lab, title: str, assigned: Collection[str], used: bool
+) -> str:
+    number, topic = _split(title)
+    described = _described(topic, lab)
+    if title and (not number or normalize_text(lab.title) in _bare(title)):
+        return ""
+    is_plausible = lab.id in described
+    titled = re.compile(rf".*\d\W*{re.escape(normalize_text(lab.title))}")
+    for other in header:
+        their_number, their_topic = _split(other)
+        is_related = their_number and _described(their_topic, lab) == {lab.id}
+        is_rival = titled.fullmatch(_bare(other)) or is_related and not is_plausible
+        if is_rival and their_number != lab.id:
+            conflict = f"{title!r} has its number" if title else "not its number"
+            return f"{other!r} has its topic, but {conflict}"
+    if is_plausible:
+        return ""
+    if described or topic.strip() and not used:
+        return f"{title!r} has its number, but a different title"
+    numbers = {_split(each)[0] for each in header} - {""}
+    if title and assigned and not used:
+        if numbers - set(assigned) and set(assigned) - numbers:
+            return "the gradebook numbers its labs differently from course.toml"
+    return ""
+
+
+def check_guess(
+    header: Sequence[str],
+    lab: Lab,
+    index: int | None,
+    assigned: Collection[str],
+    used: bool,
+) -> None:
+    """Raises GraderError if the result of find_column() may be another assignment.
+
+    `assigned` has the IDs of the course's labs. `used` is true if the lab has been
+    exported before, in which case an unfamiliar title alone is no reason to stop.
+    """
+    title = "" if index is None else header[index]
+    if doubt := _doubt(header, lab, title, assigned, used):
+        raise GraderError(
+            f"cannot tell which column is for {lab.label}, because {doubt}; add "
+            f"--lab {lab.id} --column TITLE, which later commands remember"
+        )
+
+
+def check_missing(header: Sequence[str], lab: Lab, stored: str) -> None:
+    """Raises GraderError if adding the stored column would duplicate an assignment."""
+    if (index := find_column(header, lab)) is not None:
+        raise GraderError(
+            f"the roster lacks the column {stored!r} that is stored for {lab.id}, but "
+            f"has {header[index]!r}; choose one with --lab {lab.id} --column TITLE"
+        )

@@ -1,0 +1,38 @@
+"""Recognizes the grader's own CSV files, which resemble a platform's export."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+
+from grader.common.errors import GraderError
+from grader.report import freshness, gradebook
+from grader.report.roster import SECTION, Roster
+from labs.course.lab import Lab, all_labs
+
+
+def _is_gradebook(roster: Roster, labs: Sequence[Lab]) -> bool:
+    """Recognizes gradebook.csv even after it was renamed or resaved. In Canvas's own
+    export, assignments have an ID in their title, and students have a section."""
+    width = len(gradebook.COLUMNS)
+    return (
+        tuple(roster.header[:width]) == gradebook.COLUMNS
+        and roster.points is not None
+        and not any(roster.cell(line, SECTION) for line in roster.students)
+        and any(
+            roster.cell(line, lab.label)
+            for lab in (*labs, *all_labs())
+            for line in roster.students
+        )
+    )
+
+
+def check(path: Path, roster: Roster, labs: Sequence[Lab]) -> None:
+    """Raises GraderError if the grader wrote the roster that was read from `path`."""
+    has_our_name = path.name in (freshness.GRADEBOOK, freshness.IMPORT_FILE)
+    if has_our_name and freshness.recorded(path) or _is_gradebook(roster, labs):
+        raise GraderError(
+            f"{path} was written by the grader, so it does not show which grades your "
+            "platform has; export the gradebook from the platform, and pass that file "
+            "to --roster"
+        )
