@@ -39,7 +39,7 @@ THOROUGH = os.environ.get("THOROUGH") == "1"  # set by `make test-more`
 SEED = os.environ.get("SEED") or "0x1"
 MORE = (
     "mutants,mechanical,courses,alternatives,optimised,shops,traces,figures,grader,"
-    "handouts,step,lint,soak"
+    "handouts,journeys,step,lint,soak"
 )
 # Maps former step names, which are still accepted, to the current names.
 FORMER_NAMES = {
@@ -52,9 +52,10 @@ FORMER_NAMES = {
 GRADER_SYSTEM_TESTS = [
     f"grader/tests/test_{name}.py"
     for name in """answers_file answers_page attacks checkoffs course_folder decisions
-        earlier_packages lab5_editions markers marks migrate_names plugin provided_code
-        random_terms sandbox scheduler score_properties setup sharding similarity slips
-        slurm stored_files term two_terms""".split()
+        earlier_packages lab5_editions legitimate_work markers marks migrate_names
+        plugin provided_code random_terms sandbox scheduler score_properties setup
+        sharding similarity slips slurm stored_files stored_options term
+        two_terms""".split()
 ]
 # `make test` grades the class of forty only from a Canvas download.
 OTHER_PLATFORMS = [
@@ -241,6 +242,7 @@ def steps(jobs: int) -> list[Step]:
         pytest("chaos", "tests/kit/runtime", jobs, cores=0),
         pytest("load", "tests/kit/load", jobs, cores=0),
         pytest("judge", "tests/kit/judge", jobs, cores=0),
+        pytest("journeys", "tests/kit/journeys", jobs),
         pytest("project", "tests/kit/project", 1),
         # Some attacks hang until they time out, so this step needs a second worker.
         pytest("grader-system", system, max(2, jobs), cores=0 if THOROUGH else jobs),

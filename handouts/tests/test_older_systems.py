@@ -1,5 +1,5 @@
-"""Checks that packages built on this machine link on Debian 11, the oldest supported
-system.
+"""Checks that packages built on this machine link on Debian 11, and therefore on
+Ubuntu 22.04, the oldest supported system.
 
 The judges are statically linked, but the explorers and the program of `make shop` are
 linked on the student's machine. Their objects may use only symbols that Debian 11's

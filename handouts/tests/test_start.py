@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from handouts import start
-from handouts.tests.course_packages import Package, shortcuts
+from handouts.tests.course_packages import shortcuts
 from handouts.tests.links import dead_links
 from handouts.tests.test_class_folder import LABS
 from handouts.tools import package
@@ -22,14 +22,10 @@ from tests.support import ROOT, git, make
 pytestmark = pytest.mark.xdist_group("start")
 
 
-def units_to_compile(home: Path, *words: str) -> list[str]:
-    return re.findall(r"\] c\+\+ (\S+)'", make(home, "-n", *words))
-
-
 def reuse_objects(home: Path, *words: str) -> None:
-    """Copies the C++ objects that a command needs from the repository's build, after
+    """Copies the C++ objects that a command needs into a self-study folder, after
     checking that the folder has all of their sources."""
-    for unit in units_to_compile(home, *words):
+    for unit in re.findall(r"\] c\+\+ (\S+)'", make(home, "-n", *words)):
         built = Path(f"build/judge/{unit}.o")
         inputs = (ROOT / built).with_suffix(".d").read_text()
         names = re.findall(r" ((?:labs|tests)/\S+)", inputs)
@@ -84,14 +80,6 @@ def test_lab_1_compiles_nothing_of_later_labs(home: Path, tmp_path: Path) -> Non
     outputs = " ".join(re.findall(r" -o \S*?/(?:judge|kit)/(\S+)", plan))
     assert "lab1-ring/unit_hidden.o" in outputs
     assert not re.search(r"lab[2-5]|simulator\.o|launcher", outputs)
-
-
-def test_the_hidden_tests_run_too(home: Path) -> None:
-    lab = LABS["lab1"]
-    reuse_objects(home, "test-lab1")
-    Package(lab, home).install_solution()
-    output = make(home / "starter", "test-lab1", "SEED=0x1")
-    assert lab.of("hidden") and f"{len(lab.tests)} passed, 0 failed" in output
 
 
 def test_the_folder_has_the_sources_of_every_command(home: Path) -> None:

@@ -9,6 +9,9 @@
 # second clone as a user with sudo. The `installs` target runs tests/kit/installs.sh, as
 # root only.
 #
+# Two targets start from a clean copy of the system. `manual` runs the first example of
+# the instructor's manual. `gradescope` sets up and runs the autograder of each lab.
+#
 # MODES selects how the system is entered. `pivot` uses pivot_root, so namespaces work
 # as they do on a real machine. `chroot` uses chroot, where namespaces are unavailable
 # and the sandbox falls back to its reduced level. Neither mode mounts a cgroup file
@@ -18,16 +21,14 @@
 # in a chroot, with the clone under a /root of mode 700, which mimics a new user working
 # in a container.
 #
-# SUITE=bullseye or SUITE=trixie selects another Debian release. The first target is
-# then tests/kit/packages.sh, which tests the student packages built by `make handout`.
-# Only trixie also runs the other targets, because the full kit requires Debian 12 or
-# 13.
+# SUITE=trixie selects Debian 13, and adds tests/kit/packages.sh, which tests the student
+# packages built by `make handout`. On any other release, only that script runs by default.
 set -eu
 suite=${SUITE:-bookworm}
 folder=build/fresh-$suite
 case $suite in
-bookworm) folder=build/fresh users='root student' targets='grade test-all installs' ;;
-trixie) users='student root' targets='packages grade test-all installs' ;;
+bookworm) folder=build/fresh users='root student' targets='manual gradescope grade test-all installs' ;;
+trixie) users='student root' targets='manual gradescope packages grade test-all installs' ;;
 *) users=student targets=packages ;;
 esac
 folder=$(realpath -m "${1:-$folder}")
@@ -42,22 +43,25 @@ here=$(cd "$(dirname "$0")/../.." && pwd)
 }
 command -v debootstrap >/dev/null || sh "$here/labs/framework/scripts/install-packages.sh" fresh
 
-if [ ! -f "$folder/ready" ]; then
+bare=$folder-bare # never entered, only copied
+if [ ! -f "$bare/ready" ]; then
     mirror=$(sed -n 's/^deb \(\[[^]]*\] \)\?\([^ ]*\) bookworm main.*/\2/p;s/^URIs: //p' \
         /etc/apt/sources.list /etc/apt/sources.list.d/* 2>/dev/null | head -1)
     debootstrap --variant=minbase --include=git,make,ca-certificates,sudo \
-        "$suite" "$folder" "${mirror:-http://deb.debian.org/debian}"
+        "$suite" "$bare" "${mirror:-http://deb.debian.org/debian}"
     # Reuse this machine's apt configuration.
-    [ "$suite" != bookworm ] || cp -a /etc/apt/sources.list* "$folder/etc/apt/" 2>/dev/null || true
-    cp -a /etc/apt/apt.conf.d /etc/apt/trusted.gpg.d "$folder/etc/apt/" 2>/dev/null || true
-    mkdir -p "$folder/usr/local/share/ca-certificates" "$folder/etc/ssl/certs"
-    cp -aL /etc/ssl/certs/. "$folder/etc/ssl/certs/" 2>/dev/null || true
-    chroot "$folder" useradd -m student
-    echo 'student ALL=(ALL) NOPASSWD: ALL' >"$folder/etc/sudoers.d/student"
-    touch "$folder/ready"
+    [ "$suite" != bookworm ] || cp -a /etc/apt/sources.list* "$bare/etc/apt/" 2>/dev/null || true
+    cp -a /etc/apt/apt.conf.d /etc/apt/trusted.gpg.d "$bare/etc/apt/" 2>/dev/null || true
+    mkdir -p "$bare/usr/local/share/ca-certificates" "$bare/etc/ssl/certs"
+    cp -aL /etc/ssl/certs/. "$bare/etc/ssl/certs/" 2>/dev/null || true
+    chroot "$bare" useradd -m student
+    echo 'student ALL=(ALL) NOPASSWD: ALL' >"$bare/etc/sudoers.d/student"
+    touch "$bare/ready"
 fi
+cp /etc/resolv.conf /etc/hosts "$bare/etc/"
+chmod 700 "$bare/root"
+[ -f "$folder/ready" ] || cp -aT "$bare" "$folder"
 cp /etc/resolv.conf /etc/hosts "$folder/etc/"
-chmod 700 "$folder/root"
 
 # Runs a command inside the new system with a clean environment (only PATH, HOME and
 # LANG).
@@ -92,6 +96,7 @@ enter() {
 # Prints the targets that user $2 runs in mode $1.
 targets_for() {
     for target in $targets; do
+        case $target in manual | gradescope) continue ;; esac
         [ "$target" != installs ] || [ "$2" = root ] || continue
         if [ "$1" = chroot ] && [ -z "${MODES:-}" ]; then
             [ "$2" = root ] || continue
@@ -101,7 +106,42 @@ targets_for() {
     done
 }
 
+check_manual() {
+    git clone -q --no-local "$here" "$folder/root/dynamo-labs" &&
+        enter pivot sh -c 'cd ~/dynamo-labs && sh tests/kit/first-example.sh'
+}
+
+# Gradescope's containers have no namespaces, so this uses a chroot. Its default image is too
+# old to compile the judges, so setup.sh must not install their build dependencies.
+check_gradescope() {
+    /usr/bin/python3 -B -m tests.kit.gradescope prepare "$1" "$folder" &&
+        enter chroot sh -c 'cd /autograder && sh source/setup.sh >setup.log && ! command -v g++ &&
+            sh source/run_autograder' &&
+        /usr/bin/python3 -B -m tests.kit.gradescope compare "$1" "$folder"
+}
+
+# Runs a check in a new copy of the system. The copy is outside the clone, because course
+# folders are not allowed inside it.
+in_bare_system() (
+    folder=$(mktemp -d) && cp -aT "$bare" "$folder" && cd "$here" || exit
+    trap 'rm -rf --one-file-system "$folder"' EXIT
+    echo "==== $*"
+    "$@" || { echo "==== $*: FAILED" && exit 1; }
+    echo "==== $*: passed"
+)
+
 status=0
+for target in $targets; do
+    case $target in
+    manual) in_bare_system check_manual || status=1 ;;
+    gradescope)
+        for table in "$here"/labs/*/lab.toml; do
+            lab=${table#"$here"/labs/}
+            in_bare_system check_gradescope "${lab%%-*}" || status=1
+        done
+        ;;
+    esac
+done
 for mode in $modes; do
     for user in $users; do
         chosen=$(targets_for "$mode" "$user")

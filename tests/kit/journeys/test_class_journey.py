@@ -1,0 +1,177 @@
+"""Follows a class from `init` to `import.csv`, with the commands of the manual.
+
+Each step gets the real output of the previous one, and no part of the kit is stubbed.
+"""
+
+import csv
+import json
+import platform
+import re
+import shutil
+import tarfile
+import zipfile
+
+import pytest
+
+from tests.kit.journeys.clone import Shell, add_compiled_objects, clean_clone
+from tests.support import ROOT, git, run
+
+OTHER_MACHINE = "aarch64" if platform.machine() == "x86_64" else "x86_64"
+EXPORT = """\
+Student,ID,SIS User ID,SIS Login ID,Section,Lab 1: The ring (71),Lab 2: Quorums (72)
+    Points Possible,,,,,20.00,50.00
+"Arden, Mia",11,S11,marden,A,,
+"Bello, Quinn",12,S12,quinn,A,,
+"Cole, Ivy",13,S13,icole,A,,
+"""
+
+
+def manual(start):
+    """Returns the first command in the manual's examples that begins with `start`."""
+    text = (ROOT / "grader/README.md").read_text()
+    return re.findall(rf"(?m)^{re.escape(start)}.*", text)[0]
+
+
+def solve(student, *names):
+    for name in names:
+        shutil.copy(ROOT / "solution" / name, student.folder / "starter")
+
+
+def commit(folder):
+    git(folder, "add", "-A")
+    git(folder, "commit", "-m", "Work on the lab")
+
+
+def hand_out(instructor):
+    """Releases lab 1, and then lab 2 with a new policy. Returns the website."""
+    for start in ("export PATH", "dynamo-labs init", "cd ~"):
+        instructor(manual(start))
+    # A fixed secret makes the grader's random inputs the same in every run.
+    (instructor.folder / "grades/.checkoff-secret").write_text("0" * 64)
+    handout = manual("dynamo-labs handout")
+    assert "Warning" not in instructor(handout.replace("lab2", "lab1"))
+    settings, site = instructor.folder / "course.toml", instructor.folder / "handout"
+    policy = 'policy = """You may use:\n- <the paper>\n- your notes"""'
+    settings.write_text(settings.read_text().replace('policy = ""', policy))
+    assert "Warning" not in instructor(handout)
+    for page in ("index.html", "lab1.html", "lab2.html"):
+        assert "<br>- &lt;the paper&gt;<br>- your" in (site / page).read_text()
+    assert (site / "lab2.pdf").read_bytes().startswith(b"%PDF")
+    return site
+
+
+def check_programs(folder):
+    """The packaged programs must run without the libraries of this machine."""
+    for machine in (platform.machine(), OTHER_MACHINE):
+        for name in ("lab1-public", "lab2-public", "trace-tool", "dynamo-cluster"):
+            program = folder.with_name(name)  # make also runs an executable copy
+            shutil.copy(folder / "labs/judges" / machine / name, program)
+            program.chmod(0o755)
+            assert "INTERP" not in run("readelf", "-l", program)
+            emulator = [f"qemu-{machine}"] * (machine == OTHER_MACHINE)
+            assert run(*emulator, program, "--version").startswith("dynamo-labs ")
+
+
+def take_lab_1(student, site, repositories):
+    student(f"tar xf {site}/dynamo-lab1.tar.gz && cd dynamo-lab1")
+    assert "not written yet" in student("make test-lab1", status=2)
+    git(student.folder, "init")
+    commit(student.folder)
+    git(student.folder, "clone", ".", repositories / "dynamo-quinn")
+    solve(student, "ring.c")
+    assert " passed, 0 failed" in student("make test-lab1")
+    commit(student.folder)
+    git(student.folder, "clone", ".", repositories / "dynamo-marden")
+
+
+def take_lab_2(student, site, download):
+    """Uploads a broken register under Quinn's name, and a correct one under Mia's."""
+    package = site / "dynamo-lab2.tar.gz"
+    with tarfile.open(package) as tar:
+        size = tar.getmembers()[-1].offset
+    student(f"gzip -dc {package} | head -c {size} >~/cut.tar")
+    assert "incomplete" in student("make add-lab PACKAGE=~/cut.tar", status=2)
+    student(f"make add-lab PACKAGE={package}")
+    uploads = {"quorum.c": "belloquinn_12_501", "register.c": "ardenmia_11_502"}
+    flawed = (
+        (ROOT / "solution/register.c")
+        .read_text()
+        .replace("return DYN_OK;", "return DYN_EINVAL;")
+    )
+    (student.folder / "starter/register.c").write_text(flawed)
+    with zipfile.ZipFile(download, "w") as canvas:
+        for name, prefix in uploads.items():
+            solve(student, name)
+            archive = re.findall(r"Upload build/(\S+)\. ", student("make handin"))[0]
+            canvas.write(student.folder / "build" / archive, f"{prefix}_{archive}")
+    assert " passed, 0 failed" in student("make test-lab2")
+
+
+def handle_appeal(instructor, kit):
+    """Repeats one of Quinn's failures, as "Explain a lost point" describes."""
+    test, extract = (manual(f"dynamo-labs {name}") for name in ("test", "extract"))
+    report = instructor(test.replace("lab3", "lab2"), status=1)
+    name = re.findall(r"FAILED ([\w.]+)", report)[0]
+    again = re.findall(r"make test-lab2 T=.*", report)[0]
+    instructor(extract.replace("lab3", "lab2"))
+    output = Shell(instructor.home, kit)(f"{again} SRC=~/cs244b-fall/quinn", status=2)
+    assert re.search(rf"FAIL .*{name}", output), output
+    with (instructor.folder / "grades/lab2/adjustments.toml").open("a") as file:
+        file.write('["quinn"]\nbonus = 5\n')
+
+
+def check_gradescope_seeds(instructor):
+    instructor("dynamo-labs package-gradescope --lab lab2")
+    with zipfile.ZipFile(instructor.folder / "gradescope-lab2-quorum.zip") as bundle:
+        packaged = bundle.read("labs/lab2-quorum/.seeds.json")
+        assert bundle.getinfo("run_autograder").external_attr >> 16 & 0o111
+    assert packaged == (instructor.folder / "grades/lab2/.seeds.json").read_bytes()
+
+
+def check_native_fallback(instructor, kit):
+    """If a library of the other architecture is missing, packages are still written."""
+    cross = kit / "build/cross" / OTHER_MACHINE
+    for path in (*cross.glob("root/**/libedit.*"), cross / "judge/dynamo-cluster"):
+        path.unlink()
+    output = Shell(instructor.home, kit)("make handout COURSE=~/cs244b-fall LAB=lab1")
+    assert f"for {platform.machine()} only" in output and "Rebuilding" not in output
+    listing = instructor("tar tf handout/dynamo-lab1.tar.gz | grep lab1-public")
+    assert platform.machine() in listing and OTHER_MACHINE not in listing
+
+
+def test_a_class(tmp_path):
+    kit = clean_clone(tmp_path / "kit")
+    add_compiled_objects(kit)
+    instructor, student = Shell(tmp_path, kit), Shell(tmp_path, tmp_path)
+    site = hand_out(instructor)
+
+    take_lab_1(student, site, tmp_path / "repositories")
+    output = instructor("dynamo-labs grade ~/repositories")
+    assert re.search(r"(?s)^Lab 1.*marden +100/100", output, re.MULTILINE)
+    assert re.search(r"quinn +0/100", output) and "lab5" not in output
+    git(tmp_path / "repositories/dynamo-quinn", "pull")
+    instructor("dynamo-labs grade ~/repositories/dynamo-quinn")
+
+    (tmp_path / "Downloads").mkdir()
+    take_lab_2(student, site, tmp_path / "Downloads/submissions.zip")
+    check_programs(student.folder)
+    instructor(manual("dynamo-labs grade"))
+    emailed = student.folder / "build/handin-lab2.tar.gz"
+    instructor(f"dynamo-labs grade {emailed} --only icole")
+    (instructor.folder / "export.csv").write_text(EXPORT)
+    instructor(manual("dynamo-labs collect"))
+    handle_appeal(instructor, kit)
+    instructor(manual("dynamo-labs collect"))
+
+    grades = instructor.folder / "grades"
+    result = json.loads((grades / "lab2/results/canvas-12.json").read_text())
+    assert 0 < result["score"] < 95
+    rows = list(csv.reader((grades / "import.csv").read_text().splitlines()))[2:]
+    assert {row[3]: [cell and float(cell) for cell in row[5:]] for row in rows} == {
+        "marden": [20, 50],
+        "quinn": [20, pytest.approx((result["score"] + 5) / 2, abs=0.006)],
+        "icole": ["", 50],
+    }
+    check_gradescope_seeds(instructor)
+    check_native_fallback(instructor, kit)
+    shutil.rmtree(kit)
