@@ -50,14 +50,20 @@ def relative(path: Path) -> str:
     return str(path.relative_to(here)) if path.is_relative_to(here) else str(path)
 
 
+def find_outdated(
+    args: argparse.Namespace, course_results: Sequence[LabResults]
+) -> list[outdated.Outdated]:
+    return [
+        outdated.find(each, arguments.lab_options(args, each.lab, each.folder))
+        for each in course_results
+    ]
+
+
 def stale_warnings(
     args: argparse.Namespace, course_results: Sequence[LabResults]
 ) -> list[str]:
     """Returns warnings about missing shards, unused input and outdated results."""
-    found = [
-        outdated.find(each, arguments.lab_options(args, each.lab, each.folder))
-        for each in course_results
-    ]
+    found = find_outdated(args, course_results)
     warnings = attention.shard_warnings(course_results) + [
         outdated.warning(old, old.lab_results.folder) for old in found if old.results
     ]

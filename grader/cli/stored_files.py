@@ -15,7 +15,7 @@ from grader.common.errors import GraderError
 from grader.common.students import Source
 from grader.common.text import counted, format_names, one_line, visible
 from grader.legacy.migrate_names import with_stored_names
-from grader.report import class_results, outdated
+from grader.report import class_results
 from grader.report.class_results import LabResults
 from grader.report.directory import Directory
 from grader.report.outdated import Outdated
@@ -49,10 +49,7 @@ def regrade(args: argparse.Namespace) -> int:
     installed.build(
         args.course, [each.lab for each in course_results if each.results], options
     )
-    found = [
-        outdated.find(each, arguments.lab_options(args, each.lab, each.folder))
-        for each in course_results
-    ]
+    found = output.find_outdated(args, course_results)
     complete = [_regrade_lab(old, args) for old in found if old.results]
     if not complete:
         print("All grades are up to date.")

@@ -13,10 +13,11 @@ from grader.intake.archives import archive_stem
 from grader.intake.file_names import lab_file_names
 from grader.intake.items import Item, top_folder
 
-# Names of archives and folders that identify no student.
+# Names of archives and folders that identify no student. The lookahead prevents
+# exponential backtracking in a long number.
 _GENERIC = re.compile(
     r"((handin-|dynamo-)?lab\d+|starter|my-labs|submission|archive)"
-    r"([ _-]*(\(?\d+\)?|fixed|final|new))*",
+    r"([ _-]*(\(?\d+(?!\d)\)?|fixed|final|new))*",
     re.IGNORECASE,
 )
 

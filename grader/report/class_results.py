@@ -470,7 +470,7 @@ def _with_marks(
         if any(given) and not codes:
             codes = _answer_codes(entry, lab_results.folder)
         current = [code for code in (codes.get(mark.table, ""), "") if code in given]
-        if current:
+        if len(current) > 1:
             check_same(mark.table, person.student, *(given[code] for code in current))
         if given:
             code = current[0] if current else list(given)[-1]

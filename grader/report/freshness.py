@@ -15,7 +15,8 @@ from typing import Any
 
 from grader.common.errors import GraderError
 from grader.report import class_results
-from grader.report.class_results import Entry, LabResults, Row
+from grader.report.class_results import Entry, LabResults
+from grader.report.roster import Roster
 from grader.results.result import read_json, write_shared
 
 NAME = ".generated.json"
@@ -24,12 +25,13 @@ REPORTS, FEEDBACK_ZIP = "students", "feedback.zip"
 LEADERBOARD = "leaderboard.html"
 
 
-def _state(row: Row, entry: Entry) -> str:
+def _state(entry: Entry, roster: Roster | None) -> str:
     work = [
         (result.student.file, result.graded_at, result.receipt.feedback)
         for result in filter(None, (entry.result, entry.newer))
     ]
-    who = row.name, bool(entry.lines), entry.team
+    # Row numbers would change whenever another section is exported.
+    who = [roster.students[line].key for line in entry.lines if roster], entry.team
     marks, notes = [mark.value for mark in entry.marks], entry.adjustment_notes
     notes += ["withheld"] * entry.adjustment.withhold + ["late"] * bool(entry.late)
     notes += [mark.answer for mark in entry.marks if mark.answer]
@@ -59,7 +61,7 @@ class Freshness:
     def fingerprints(self) -> dict[str, str]:
         rows, found = class_results.everybody(self.course_results), {}
         for index, each in enumerate(self.course_results):
-            states = sorted(_state(row, row.entries[index]) for row in rows)
+            states = sorted(_state(row.entries[index], each.roster) for row in rows)
             data = "".join([each.course.title, *states, *each.waivers]).encode()
             sections = [each.roster, *each.roster.sections] if each.roster else []
             roster = b"".join(sorted(section.without_grades for section in sections))

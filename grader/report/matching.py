@@ -5,7 +5,8 @@ The rules are applied in this order:
 1. identity.py matches submissions with the rosters and across labs by their identifiers
    and names.
 2. The name of each submission that is still unmatched is searched for the logins, IDs
-   and email addresses on the roster.
+   and email addresses on the roster. If the owner already has a submission, the whole
+   name must match.
 3. A group's submission counts for every member of that group on the roster.
 4. A `submission` line in the adjustments file overrides these rules for one student.
 
@@ -397,7 +398,8 @@ def _apply_marks(people: list[Person], index: int, assignment: Assignment) -> No
                 person.pending_marks.add((index, name))
             else:
                 given = person.marks.setdefault((index, name), {})
-                check_same(name, person.student, given.setdefault(answer, line), line)
+                if (first := given.setdefault(answer, line)) is not line:
+                    check_same(name, person.student, first, line)
 
 
 def _apply_adjustments(

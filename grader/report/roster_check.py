@@ -137,7 +137,9 @@ def _other_students(given: Roster, known: Collection[Student]) -> str:
 
 def _other_class(given: Roster, lab: Lab, out: Path) -> str:
     if earlier := _known_section(given, lab, out):
-        return _other_assignment(given, earlier, lab)
+        rosters = stored_roster.of_all_sections(lab, out)
+        known = [student for each in rosters for student in each.students.values()]
+        return _other_assignment(given, earlier, lab) or _other_students(given, known)
     for folder in (out, *stored_roster.other_labs(lab, out)):
         if stored := stored_roster.own(folder):
             known = [student for student, _ in stored_roster.seen(folder)]
@@ -163,10 +165,12 @@ def check_download(
         replace(s, file="") if s.participant and not groups.members else s
         for s in submitters
     ]
+    # Without IDs, a download with only unknown names may be from groups.
+    has_ids = are_comparable(submitters, listed)
 
     def is_suspicious(new: int) -> bool:
         staying = len(authors) - new
-        is_risky = staying > 0 or new >= MIN_STRANGERS
+        is_risky = staying > 0 or (has_ids and new >= MIN_STRANGERS)
         return is_risky and new > staying and 2 * staying <= len(listed)
 
     if not (

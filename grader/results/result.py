@@ -145,8 +145,8 @@ class Result:
     lab_version: str
     seed: str
     max: float
-    # The grading seed from which `seed` was derived. Empty if the default grading seed
-    # for `lab_version` was used.
+    # The grading seed from which `seed` was derived. Empty with --seed, and in some
+    # results of earlier releases (see seeds.py).
     grading_seed: str = ""
     level: str = ""
     reason: str = ""

@@ -42,7 +42,6 @@ _NOT_HASHED = (
     "results/attempts.py",
     "results/folders.py",
     "results/reader.py",
-    "results/seeds.py",  # each result records its seed
     "results/settings.py",
     "results/shard_log.py",
     "tests/",
@@ -50,6 +49,7 @@ _NOT_HASHED = (
 # Modules of labs/course/ that can change a grade. They define the default limits, and
 # the starter and reference files that submissions are compared with.
 _HASHED_COURSE_MODULES = (
+    "course_file.py",
     "frozen.py",
     "history.py",
     "lab.py",

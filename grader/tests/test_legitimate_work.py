@@ -81,6 +81,12 @@ def test_an_emailed_archive_joins_the_class(run, fall, name, words):
     assert cells(run) == ["20", "", ""]
 
 
+def test_an_archive_may_have_a_long_number_in_its_name(run, fall):
+    archive = Path(f"lab1_{'1' * 40}_marden.zip")
+    archive.write_bytes(zipped([("ring.c", GOOD)]))
+    assert "1 graded" in run("grade", archive, "--no-report")
+
+
 def test_a_tar_file_of_a_class_is_not_taken_for_a_student(run, fall):
     folder = write_files(Path("../in"), {"ada/ring.c": GOOD, "bob/ring.c": BROKEN})
     archive = shutil.make_archive("../class", "gztar", folder)
@@ -123,3 +129,23 @@ def test_a_decomposed_accent_matches_by_name(run, fall):
         "End-of-Line Indicator\n#zray,Ray,Zoe\u0308,,#"
     )
     assert "1 grade for 1 student" in run("collect", roster(export))
+
+
+def test_moodle_groups_are_not_mistaken_for_another_term(run, fall):
+    grade(run, {"adunne/ring.c": GOOD}, roster(SECTION_B))  # a roster without groups
+    names = (f"Team {n}_{n}_assignsubmission_file/ring.c" for n in (1, 2, 3))
+    assert "3 graded" in grade(run, dict.fromkeys(names, GOOD))
+
+
+def test_a_class_with_sections_still_refuses_a_list_of_strangers(run, fall):
+    grade(run, {MIA: GOOD}, roster())
+    run("collect", roster(SECTION_B), "--same-class")
+    strangers = roster("Name,Login\nGil Hart,ghart\nIda Jung,ijung\n")
+    assert "another term" in run("collect", strangers, status=2)
+
+
+def test_a_name_from_another_lab_does_not_make_reports_outdated(run, fall):
+    run("grade", write_files(Path("../one"), {"miaarden/ring.c": GOOD}))
+    files = {f"Mia Arden/{name}.c": GOOD for name in ("quorum", "register")}
+    run("grade", write_files(Path("../two"), files))
+    assert "out of date" not in run("collect")

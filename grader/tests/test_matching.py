@@ -137,7 +137,7 @@ def test_the_instructor_settles_matches(read) -> None:
         ({"Jun Wei": "5"}, r"matches several students: Jun Wei \(jwei\)"),
         ({"jwei": "Jun Wei"}, "several submissions; use one of moodle-5, moodle-6"),
         ({"jwei": "li"}, "matches no submission"),
-        ({"jwei": "5", "70003": "6"}, "two sections for Jun Wei"),
+        ({"jwei": "5", "70003": "6"}, "there are two sections for Jun Wei"),
     ],
 )
 def test_an_unclear_adjustment_is_an_error(read, claims, words) -> None:

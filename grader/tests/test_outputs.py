@@ -6,7 +6,9 @@ import io
 import json
 import os
 import re
+import stat
 import xml.etree.ElementTree as xml
+import zipfile
 from dataclasses import replace
 from html.parser import HTMLParser
 from pathlib import Path
@@ -14,7 +16,7 @@ from typing import Any
 
 import pytest
 
-from grader.cli import examples
+from grader.cli import autograder, examples
 from grader.cli.parser import main
 from grader.common.errors import GraderError, StoreError
 from grader.common.students import Student
@@ -31,6 +33,7 @@ from grader.results.reader import everything
 from grader.results.result import Build, Measure, Result, TestResult, load
 from grader.results.score import Scheme
 from grader.results.statuses import BuildStatus, Kind, Status, Verdict
+from grader.results.seeds import Seeds
 from grader.tests.conftest import HIDDEN, PUBLIC, Course
 from grader.tests.fake_backend import FakeBackend
 from labs.course.lab import Lab, all_labs, load_lab
@@ -388,6 +391,38 @@ def test_gradescope_reports_labs_that_were_not_submitted(course: Course) -> None
     table = gradescope_results.results_json(Row(Student("Ada", "ada"), entries))
     assert (table["score"], table["tests"]) == (0, [])
     assert table["output"].count("No files were submitted for this lab.") == 2
+
+
+def test_gradescope_package(course: Course, tmp_path: Path) -> None:
+    root = tmp_path / "clone"
+    for name in (
+        "Makefile",
+        "labs/packages.txt",
+        "labs/lab1-ring/lab.toml",
+        "labs/framework/judge/runner/main.cc",
+        "tests/lab1-ring/hidden_test.cc",
+        "grader/cli/parser.py",
+        "grader/tests/x.py",
+        "solution/ring.c",
+        "build/confine",
+        "build/judge/lab1-public",
+        "build/judge/lab1-hidden",
+    ):
+        (root / name).parent.mkdir(parents=True, exist_ok=True)
+        (root / name).write_text(name)
+    target = tmp_path / "a.zip"
+    seeds = Seeds("0x0000000000000007", "key")
+    autograder.package([course.lab], target, root, {"lab1": seeds})
+    with zipfile.ZipFile(target) as file:
+        names = file.namelist()
+        output = file.read("run_autograder").decode()
+        assert f"--lab '{course.lab.id}' " in output and "--seed" not in output
+        assert file.read("labs/lab1-ring/.seeds.json") == seeds.json()
+        for name in ("setup.sh", "run_autograder"):
+            assert file.getinfo(name).external_attr >> 16 == stat.S_IFREG | 0o755
+    assert "grader/cli/parser.py" in names
+    assert [n for n in names if n.endswith("/lab1-hidden")]
+    assert not [n for n in names if n.startswith(("solution", "tests", "grader/tests"))]
 
 
 def test_diff_names_students_and_tests(course: Course) -> None:

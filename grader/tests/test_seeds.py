@@ -54,8 +54,8 @@ def test_students_keep_their_inputs_when_tests_change(course: Course) -> None:
     before = [course.result(name).seed for name in ("bob", "cyd")]
     race = course.result("bob").tests[1].message
     assert race.startswith("race 0x")
-    for change in ("public", "hidden"):
-        with (course.root / f"judge/lab1-{change}").open("a") as text:
+    for change in ("kit/allowed-symbols.txt", "judge/lab1-hidden"):
+        with (course.root / change).open("a") as text:
             text.write("# a reworded message\n")
         course.add_submission("ada", f"Ring.Finds race\n# {change}")
         assert course.grade().skipped == 0

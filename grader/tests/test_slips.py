@@ -14,6 +14,7 @@ from pathlib import Path
 
 import pytest
 
+from grader.cli import installed
 from grader.tests import test_course_folder
 from grader.tests.conftest import call
 from grader.tests.test_course_folder import download, edit, work
@@ -269,6 +270,18 @@ def test_extensions_on_canvas_and_before_submitting(run, fall):
     assert "no roster: tbello." in output
 
 
+def test_a_moved_due_date_rebuilds_the_released_handout(run, fall, monkeypatch):
+    built = []
+    monkeypatch.setattr(installed, "packages", lambda labs, *_: built.append(len(labs)))
+    edit(fall / "course.toml", "# due", "due")
+    write_files(fall, {"handout/lab1.html": b""})
+    run("handout", "--lab=lab1")
+    for old, new in (("09-30", "09-30"), ("09-30", "10-07"), ("\ndue", "\n# due")):
+        edit(fall / "course.toml", old, new)
+        run("handout", "--lab=lab2")
+    assert built == [1, 1, 2, 2]
+
+
 def test_misplaced_marks_are_named(run, fall):
     run("handout")
     assert "were not read" not in grade(run, {MIA: GOOD})
@@ -428,6 +441,7 @@ def test_a_released_course_folder_keeps_its_grades_and_can_be_adopted(run, monke
         "Quiz (11),Lab 2 - Consistent hashing (12)",
         "Lab 1: Vector clocks (11),Project (12)",
         "Lab 1: Sockets (11),Project (12)",
+        "Quiz (11),Lab 10: Rings (771)",
         "Lab 1: Tokenizer (11),Project 2 - The ring (12)",
     ],
 )

@@ -14,7 +14,7 @@ endif
 # file in a student package.
 packed_reference := $(if $(self_study),$(REFERENCE),labs/reference/$(shell uname -m))
 reference_of = $(if $(PROJECT),solution/$1,$(packed_reference)/$(1:.c=.o))
-# `dynamo-labs extract` lists the files for which grading used no version of the student's.
+# `dynamo-labs extract` lists the files to take from the reference solution.
 from_reference := $(if $(PROJECT),$(filter $(file <$(SRC)/.reference-files),$(foreach l,$(labs),$(files_$l))))
 own_earlier = $(foreach f,$(needs_$1),$(if $(filter $f,$(replaced_$1) $(from_reference)),,$(notdir $(wildcard $(SRC)/$f))))
 # If SRC lacks one of the added_files, the unmodified starter takes its place, so that
