@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import argparse
+import json
 import platform
 import sys
+import zipfile
 from dataclasses import replace
+from hashlib import sha256
 from pathlib import Path
 
 from grader.cli import (
@@ -19,12 +22,17 @@ from grader.cli import (
 from grader.cli.class_setup import Setup
 from grader.common.errors import GraderError
 from grader.report import class_results, gradescope_results, waivers
-from grader.results import seeds
+from grader.results import seeds, settings
 from grader.results.score import Scheme
 from grader.results.seeds import Seeds
+from grader.results.settings import StoredOptions
 from grader.run import reference_files, scheduler
+from labs.course import frozen
+from labs.course.course_file import Course
 from labs.course.lab import Lab
 from labs.course.syllabus import describe_selection
+
+PACKAGED_OPTIONS = "total-s", "with-reference", "hidden-scores"
 
 
 def gradescope_run(args: argparse.Namespace) -> int:
@@ -74,8 +82,7 @@ def _without_course(lab: Lab, args: argparse.Namespace) -> Setup:
 def _stored_flags(setups: list[Setup]) -> list[str]:
     """Returns the stored options that the autograder needs. It applies the same options
     to all of its labs, so they must agree."""
-    names = "total-s", "with-reference", "hidden-scores"
-    own = [set(stored_options.flags(setup.options, names)) for setup in setups]
+    own = [set(stored_options.flags(each.options, PACKAGED_OPTIONS)) for each in setups]
     combined = sorted(set().union(*own))
     for setup, flags in zip(setups, own):
         for name, value, *_ in (each.split("=") for each in set(combined) - flags):
@@ -94,6 +101,36 @@ def _seeds(setup: Setup, judges: Path) -> Seeds:
     if not setup.course.is_implicit:
         seeds.save(setup.out, found)
     return replace(found, grading=setup.options.seed or found.grading)
+
+
+def _fingerprint(course: Course, lab_id: str) -> str:
+    """Returns a hash of the points and stored settings that an autograder contains."""
+    out = course.results(lab_id)
+    record, stored = frozen.load(out), settings.load(out)
+    options = stored.options or StoredOptions()
+    packaged = [
+        record and (record.checksum, record.puzzles),
+        stored_options.flags(options, ("seed", *PACKAGED_OPTIONS)),
+        waivers.flags(stored.waivers),
+    ]
+    return sha256(json.dumps(packaged).encode()).hexdigest()[:16]
+
+
+def warnings(course: Course) -> list[str]:
+    """Returns a warning for each outdated autograder in the course folder."""
+    found = []
+    for path in sorted(course.folder.glob("gradescope-*.zip")):
+        try:
+            with zipfile.ZipFile(path) as archive:
+                built = json.loads(archive.comment)
+        except (OSError, ValueError, zipfile.BadZipFile):
+            continue  # not packaged for a course, or by an earlier release
+        if any(_fingerprint(course, lab) != old for lab, old in built.items()):
+            found.append(
+                f"{path.name} has outdated points or options; run package-gradescope "
+                f"--lab {','.join(built)} again, and upload the new file"
+            )
+    return found
 
 
 def package_gradescope(args: argparse.Namespace) -> int:
@@ -124,5 +161,9 @@ def package_gradescope(args: argparse.Namespace) -> int:
     count = autograder.package(
         labs, target, secrets=secrets, build=build, cross=cross, flags=flags
     )
+    if not args.course.is_implicit:
+        with zipfile.ZipFile(target, "a") as archive:
+            built = {lab.id: _fingerprint(args.course, lab.id) for lab in labs}
+            archive.comment = json.dumps(built).encode()
     print(f"{target}: {count} files; upload it under Configure Autograder")
     return 0

@@ -22,6 +22,7 @@ from labs.course.lab import Lab, lab_of
 FOLDER = "handout"
 # The website's file that stores a fingerprint of each lab's build settings.
 FINGERPRINTS = ".fingerprints.json"
+HOME = "index"  # the key of the home page in that file
 
 
 def warn_without_course(args: argparse.Namespace) -> None:
@@ -60,23 +61,37 @@ def _released(course: Course, out: Path) -> dict[str, str]:
     return {each: _fingerprint(course, each) for each in ids}
 
 
-def _outdated(course: Course, out: Path) -> list[str]:
+def _home_fingerprint(course: Course) -> str:
+    """The home page also shows the deadlines of labs that are not released yet."""
+    shown = {lab: (due := course.due.get(lab)) and due_text(due) for lab in course.labs}
+    return sha256(json.dumps(shown).encode()).hexdigest()[:16]
+
+
+def _built(out: Path) -> dict[str, str]:
     try:
-        built = read_json(out / FINGERPRINTS) or {}
+        return read_json(out / FINGERPRINTS) or {}
     except GraderError:
-        built = {}
+        return {}
+
+
+def _outdated(course: Course, out: Path) -> list[str]:
+    built = _built(out)
     return [lab for lab, now in _released(course, out).items() if built.get(lab) != now]
 
 
 def warnings(course: Course) -> list[str]:
     """Returns a warning if the course's settings have changed since `handout` ran."""
     out = course.folder / FOLDER
-    if not (out / FINGERPRINTS).is_file() or not (ids := _outdated(course, out)):
+    if not (out / FINGERPRINTS).is_file() or not (released := _released(course, out)):
         return []
-    flags = class_results.flags(course, [lab_of(ids[0])], course.results(ids[0]))
+    ids = _outdated(course, out)
+    if not ids and _built(out).get(HOME) in (None, _home_fingerprint(course)):
+        return []
+    lab_id = [*ids, *released][0]
+    flags = class_results.flags(course, [lab_of(lab_id)], course.results(lab_id))
     return [
-        f"the website shows earlier settings for {', '.join(ids)}; to update it, run: "
-        + shlex.join([*COMMAND, "handout", *flags])
+        f"the website shows earlier settings for {', '.join(ids) or 'upcoming labs'}; "
+        f"to update it, run: {shlex.join([*COMMAND, 'handout', *flags])}"
     ]
 
 
@@ -86,7 +101,8 @@ def _release(labs: list[Lab], course: Course, out: Path) -> None:
         print(f"Rebuilding {lab_id} too, with the current settings.", flush=True)
         labs.append(class_setup.stored_lab(lab_of(lab_id), course.results(lab_id)))
     installed.packages(labs, out, f"COURSE={course.folder}")
-    write_shared(out / FINGERPRINTS, json.dumps(_released(course, out)).encode())
+    built = _released(course, out) | {HOME: _home_fingerprint(course)}
+    write_shared(out / FINGERPRINTS, json.dumps(built).encode())
 
 
 def handout(args: argparse.Namespace) -> int:

@@ -7,7 +7,7 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from grader.cli import arguments, handout
+from grader.cli import arguments, gradescope, handout
 from grader.common.errors import GraderError, StoreError
 from grader.report import (
     adjustments,
@@ -68,7 +68,7 @@ def stale_warnings(
         outdated.warning(old, old.lab_results.folder) for old in found if old.results
     ]
     warnings += attention.deadline_warnings(course_results)
-    warnings += handout.warnings(args.course)
+    warnings += handout.warnings(args.course) + gradescope.warnings(args.course)
     warnings += stray_files.warnings(
         args.course, [each.folder for each in course_results]
     )

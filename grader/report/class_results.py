@@ -377,10 +377,11 @@ def with_decisions(
 ) -> LabResults:
     """Combines results with the roster and the decisions that are stored in `out`.
     A course's other results folders, such as one for a final ranking, fall back on the
-    roster and the adjustments of the course."""
+    roster, the adjustments and the waivers of the course."""
     roster, typed = stored_roster.load(lab, out), adjustments_file.load(course, out)
-    home = course.results(lab.id)
+    home, waived = course.results(lab.id), settings.load(out).waivers
     if not course.is_implicit and out.resolve() != home.resolve():
+        waived = settings.load(home).waivers | waived
         roster = roster or stored_roster.load(lab, home)
         inherited = adjustments_file.load(course, home)
         typed = replace(
@@ -394,7 +395,7 @@ def with_decisions(
         pairs,
         roster and teams.applied(roster, (result for result, _ in pairs)),
         typed,
-        waivers.updated(lab, settings.load(out).waivers, {}),
+        waivers.updated(lab, waived, {}),
         out,
         course,
     )

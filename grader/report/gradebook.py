@@ -20,6 +20,7 @@ from grader.common.text import cell, number
 from grader.report import class_results
 from grader.report.class_results import Entry, LabResults, Row
 from grader.report.marks import UNMARKED
+from grader.results import settings
 from labs.course.lab import total
 
 COLUMNS = ("Student", "ID", "SIS User ID", "SIS Login ID", "Section")
@@ -83,6 +84,9 @@ def rows(course_results: Sequence[LabResults]) -> list[list[str]]:
 def to_csv(course_results: Sequence[LabResults], column: str | None = None) -> str:
     text = io.StringIO(newline="")
     writer = csv.writer(text, lineterminator="\r\n")
+    if column is None and len(course_results) == 1:
+        stored = settings.load(course_results[0].folder).options
+        column = stored.column[0] if stored and stored.column else None
     titles = [column or lab_results.lab.label for lab_results in course_results]
     possible = [lab_results.points for lab_results in course_results]
     if len(course_results) > 1:

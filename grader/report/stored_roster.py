@@ -36,12 +36,16 @@ def _serial(out: Path) -> int:
     return max((int(word) for word in words if word.isdigit()), default=0)
 
 
+def _labs_with_rosters(grades: Path) -> list[Path]:
+    folders = [path.parent for path in grades.glob(f"lab*/{NAME}")]
+    return sorted(folders, key=lambda folder: (_serial(folder), folder), reverse=True)
+
+
 def other_labs(lab: Lab, out: Path) -> list[Path]:
     """Returns the folders of the other labs that have a roster, newest first. They are
     known only if the results folders are named after their labs."""
-    paths = out.parent.glob(f"lab*/{NAME}") if out.name == lab.id else ()
-    folders = [path.parent for path in paths if path.parent != out]
-    return sorted(folders, key=lambda folder: (_serial(folder), folder), reverse=True)
+    folders = _labs_with_rosters(out.parent) if out.name == lab.id else []
+    return [folder for folder in folders if folder != out]
 
 
 def seen(out: Path, groups: bool = True) -> Seen:
@@ -186,6 +190,15 @@ def of_all_sections(lab: Lab, out: Path) -> list[Roster]:
         latest = None if found and is_stored(found[0], folder) else own(folder)
         stored = filter(None, (latest, *sections.load(folder)))
         found += stored if folder == out else map(_borrowed, stored)
+    found = [each for each in found if each.students]
+    return [found[0], *sections.others(found[0], found[1:])] if found else []
+
+
+def newest(grades: Path) -> list[Roster]:
+    """Returns the most recent roster of each section, from any lab of a course."""
+    found: list[Roster] = []
+    for folder in _labs_with_rosters(grades):
+        found += map(_borrowed, filter(None, (own(folder), *sections.load(folder))))
     found = [each for each in found if each.students]
     return [found[0], *sections.others(found[0], found[1:])] if found else []
 

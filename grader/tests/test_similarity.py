@@ -105,6 +105,7 @@ def test_the_page_and_earlier_terms(course: Course, capsys: Any) -> None:
     naive, tree = (alternative(n, "ring.c") for n in ("lab1-naive", "lab1-tree"))
     submit(course, old=tree)
     earlier = course.out.rename(course.root / "spring")
+    (earlier / "adjustments.toml").write_text("[old]\nexcused = true\nscore = 5")
     script = naive.replace("return", "/* <script> */ return")
     submit(course, ada=script, bob=renamed(naive), cyd=renamed(tree))
     steps = text_of(course.out / "overview.html")

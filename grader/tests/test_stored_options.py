@@ -127,6 +127,27 @@ def test_a_final_ranking_follows_the_roster_and_the_adjustments(run, fall):
         ]
 
 
+def test_a_ranking_follows_later_rosters_and_waivers(run, fall):
+    test = "RingLookup.FailsOnEmptyRing"
+    files = dict.fromkeys((MIA, TOM), f"{test} measure 5".encode())
+    grade(run, files, roster())
+    grade(run, files, roster(), "--seed=7", "--out=race")
+    without_tom = "".join(s for s in ROSTER.splitlines(True) if "Bello" not in s)
+    lab2 = {"ardenmia_11_600_quorum.c": GOOD, "ardenmia_11_601_register.c": GOOD}
+    run("grade", write_files(Path("../two"), lab2), "--lab=lab2", roster(without_tom))
+    for out in (OUT, "race"):
+        output = run("leaderboard", "--lab=lab1", f"--out={out}")
+        assert "Not ranked: Bello" in output and "Arden" in output
+    run("report", "--lab=lab1", f"--drop-test={test}")
+    assert "Arden" not in run("leaderboard", "--lab=lab1", "--out=race")
+
+
+def test_every_gradebook_uses_the_stored_column(run, fall):
+    grade(run, {MIA: GOOD})
+    run("collect", "--lab=lab1", "--column=Project one")
+    assert "Project one" in run("export", "csv", "--lab=lab1", "--to=-")
+
+
 def test_a_course_of_version_2_1_keeps_its_grades_options_and_seeds(run, monkeypatch):
     with tarfile.open(Path(__file__).parent / "golden/course-9ca8e84b.tar.xz") as tar:
         tar.extractall()

@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from typing import Iterator, Sequence
 
 from grader.common.text import number, one_line
-from grader.report import class_results
+from grader.report import class_results, sections, stored_roster
 from grader.report.class_results import Entry, LabResults, Row
 from grader.report.pages.templating import environment
 from grader.results.result import Measure, Result
@@ -55,6 +55,19 @@ def has_measures(results: Sequence[Result]) -> bool:
     return any(t.measures for r in results if r.counts for t in r.tests)
 
 
+def _enrolled(lab_results: LabResults) -> set[str] | None:
+    """Returns the identifiers on the course's newest rosters, or None if those cannot be
+    compared with this lab's roster."""
+    own, course = lab_results.roster, lab_results.course
+    if own is None or course.is_implicit:
+        return None
+    newest = stored_roster.newest(course.results(lab_results.lab.id).parent)
+    students = [student for each in newest for student in each.students.values()]
+    if not sections.are_comparable(students, own.students.values()):
+        return None
+    return set().union(*map(sections.identifiers, students))
+
+
 def _exclusion(entry: Entry, lab_results: LabResults) -> str:
     """Returns the reason for not ranking a student, or "" if there is none."""
     if entry.adjustment.excused:
@@ -69,10 +82,14 @@ def _exclusion(entry: Entry, lab_results: LabResults) -> str:
 def eligible(course_results: Sequence[LabResults]) -> tuple[list[Row], list[str]]:
     """Returns the rows to rank, and the excluded students' names with the reasons."""
     rows, omitted = [], []
+    enrolled = list(map(_enrolled, course_results))
     for row in class_results.rows(course_results):
         entries = []
-        for entry, lab_results in zip(row.entries, course_results):
-            if not (reason := _exclusion(entry, lab_results)):
+        for entry, lab_results, current in zip(row.entries, course_results, enrolled):
+            reason = _exclusion(entry, lab_results)
+            if current and current.isdisjoint(sections.identifiers(row.student)):
+                reason = reason or "not on the newest roster"
+            if not reason:
                 entries.append(entry)
             elif entry.result and has_measures([entry.result]):
                 omitted.append(f"{row.name} ({entry.lab.id}: {reason})")

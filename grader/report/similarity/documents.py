@@ -14,12 +14,13 @@ from pathlib import Path
 
 from grader.common.errors import GraderError
 from grader.legacy import old_starters
-from grader.report import class_results
-from grader.report.class_results import Row
+from grader.report import class_results, stored_roster
+from grader.report.class_results import LabResults, Row
 from grader.report.similarity import sim
 from grader.intake.source_text import without_comments
 from grader.intake.split_files import parent_file
 from grader.results import file_store
+from grader.results.reader import everything
 from grader.results.result import Result
 from labs.course.lab import ROOT, Lab, load_lab
 from labs.course.merged_source import whole
@@ -100,8 +101,9 @@ def of_earlier_term(lab: Lab, folder: Path) -> list[Document]:
     out = class_results.locate(lab, folder)
     documents: list[Document] = []
     if (out / "results").is_dir():
-        rows = class_results.rows(class_results.read([lab], out))
-        documents, _ = of_class(lab, out, rows)
+        # That term's adjustments do not matter here, and may no longer be valid.
+        stored = LabResults(lab, everything(out), stored_roster.load(lab, out))
+        documents, _ = of_class(lab, out, class_results.rows([stored]))
     documents = [each for each in documents if each.files]
     if not documents:
         raise GraderError(

@@ -13,6 +13,7 @@ import zipfile
 
 import pytest
 
+from labs.course.lab import lab_of
 from tests.kit.journeys.clone import Shell, add_compiled_objects, clean_clone
 from tests.support import ROOT, git, run
 
@@ -126,6 +127,19 @@ def check_gradescope_seeds(instructor):
         packaged = bundle.read("labs/lab2-quorum/.seeds.json")
         assert bundle.getinfo("run_autograder").external_attr >> 16 & 0o111
     assert packaged == (instructor.folder / "grades/lab2/.seeds.json").read_bytes()
+    assert "outdated points" not in instructor("dynamo-labs report")
+    assert "outdated points" in instructor(
+        f"dynamo-labs report --drop-test {lab_of('lab2').tests[0].name}"
+    )
+
+
+def check_upcoming_deadline(instructor):
+    """The home page shows the deadlines of labs that are not released yet."""
+    assert "website" not in instructor("dynamo-labs report")
+    settings = instructor.folder / "course.toml"
+    text = settings.read_text().replace("[lab3]", "[lab3]\ndue = 2099-01-07")
+    settings.write_text(text)
+    assert "earlier settings for upcoming labs" in instructor("dynamo-labs report")
 
 
 def check_native_fallback(instructor, kit):
@@ -173,5 +187,6 @@ def test_a_class(tmp_path):
         "icole": ["", 50],
     }
     check_gradescope_seeds(instructor)
+    check_upcoming_deadline(instructor)
     check_native_fallback(instructor, kit)
     shutil.rmtree(kit)
