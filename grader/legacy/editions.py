@@ -10,6 +10,8 @@ from labs.course.history import FIRST, FIRST_SAVED_EDITION, as_of, saved_copy, t
 from labs.course.lab import EDITION, Lab, Test
 from labs.course.syllabus import Syllabus, chosen
 
+NEW_FILES_EDITION = 4  # the last edition that added a file to a lab
+
 
 def latest_like(lab: Lab, edition: int) -> int:
     """Returns the latest edition with the same parts and points as `edition`."""
@@ -43,8 +45,8 @@ def is_current(lab: Lab, edition: int) -> bool:
 
 
 def new_files(lab: Lab) -> set[str]:
-    """Returns the files that only the current edition asks for."""
-    return set(lab.files) - set((saved_copy(lab, EDITION - 1) or lab).files)
+    """Returns the files that editions before NEW_FILES_EDITION lacked."""
+    return set(lab.files) - set((saved_copy(lab, NEW_FILES_EDITION - 1) or lab).files)
 
 
 def first_points(lab: Lab) -> dict[str, float]:
@@ -81,7 +83,8 @@ def freeze(lab: Lab, syllabus: Syllabus, edition: int) -> Frozen:
     return replace(current, parts=parts, tests=tests, edition=edition)
 
 
-def cases_flag(lab: Lab) -> str:
-    """Returns the judge's option that selects a class's test cases. Classes before
+def judge_flags(lab: Lab) -> list[str]:
+    """Returns the judge's options that select a class's test cases. Classes before
     edition 4 keep drawing all cases from the seed, so a regrade has the same inputs."""
-    return "--standard-cases" if lab.edition >= 4 else "--no-boundary-cases"
+    cases = "--standard-cases" if lab.edition >= 4 else "--no-boundary-cases"
+    return [cases, f"--edition={lab.edition}"]

@@ -21,7 +21,7 @@ from grader.intake.source_text import quoted_strings
 from grader.intake.split_files import parent_file
 from grader.intake.submission_contents import select_from_uploads
 from grader.legacy import old_starters
-from grader.legacy.editions import latest_like, new_files
+from grader.legacy.editions import NEW_FILES_EDITION, latest_like, new_files
 from grader.sandbox.slot import SlotConfig
 from labs.course.history import FIRST
 from labs.course.lab import EDITION, ROOT, Lab
@@ -94,11 +94,13 @@ def edition_of(choice: Choice, lab: Lab) -> int | None:
     new = new_files(lab)
     # Updating a folder adds the starters of new files, so only work in them counts.
     submitted = [choice.files.get(name) or choice.needs.get(name) for name in new]
-    if any(file and not file.is_starter for file in submitted):
-        return EDITION
+    if work := [file for file in submitted if file and not file.is_starter]:
+        work += [file for file in files if not file.is_starter]
+        stated = max(map(_number, filter(_has_comment, work)), default=EDITION)
+        return latest_like(lab, max(stated, NEW_FILES_EDITION))
     numbers = [_number(file) for file in files]
     if new and not any(map(_has_comment, files)):  # copies of an older reference
-        numbers = [min(number, EDITION - 1) for number in numbers]
+        numbers = [min(number, NEW_FILES_EDITION - 1) for number in numbers]
     return latest_like(lab, max(numbers)) if numbers else None
 
 

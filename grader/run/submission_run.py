@@ -14,7 +14,7 @@ from typing import Callable, Sequence
 
 from grader.common.errors import GraderError
 from grader.common.paths import judge_path
-from grader.legacy.editions import cases_flag
+from grader.legacy.editions import judge_flags
 from grader.run import machine_faults, puzzle_run
 from grader.run.job import Job
 from grader.run.judge_process import (
@@ -313,7 +313,7 @@ class SubmissionRun:
             *self.flags,
             f"--lab={self.lab.path}",
             f"--seed={self.job.fresh.seed}",
-            cases_flag(self.lab),
+            *judge_flags(self.lab),
             f"--shrink-s={self.lab.limits.shrink_s}",
             f"--race={race}",
         ]

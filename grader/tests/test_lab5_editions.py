@@ -5,6 +5,8 @@ and hedge.c, and a folder TRACK-PARTS-EDITION for each of several classes. Each 
 has the class's frozen.toml, and a text file `files`, whose two lines list the lab's
 files and its added files.
 golden/lab5-toml-4b852b8.tar.xz has that release's TOML files for the lab.
+golden/lab5-9ca8e84b.tar.xz has, for each track, that release's frozen.toml and the
+starter files of its package.
 """
 
 import itertools
@@ -88,6 +90,26 @@ def test_a_class_without_a_course_keeps_its_points(run, released, selection):
         assert "missing" not in run(*command, *flags(selection))
         record = stored("out")
         assert points(record) == points(stored(released / f"{selection}-3"))
+
+
+@pytest.mark.parametrize("track", syllabus.TRACKS)
+@pytest.mark.parametrize("in_course", [False, True])
+def test_a_class_of_edition_4_keeps_its_points_and_days(run, track, in_course):
+    with tarfile.open(Path(__file__).parent / "golden/lab5-9ca8e84b.tar.xz") as tar:
+        tar.extractall()
+    files = {path.name: path.read_text() + WORK for path in Path(track).glob("*.c")}
+    out, where = Path("out"), "--out=out"
+    if in_course:  # its packages have no edition comment
+        files = {n: t.replace(COMMENT.replace("3", "4"), "") for n, t in files.items()}
+        run("init", "fall")
+        settings = Path("fall/course.toml")
+        settings.write_text(settings.read_text().replace('"core"', f'"{track}"'))
+        out, where = Path("fall/grades/lab5"), "--course=fall"
+        write_files(out, {frozen.NAME: Path(track, frozen.NAME).read_bytes()})
+    output = run("grade", download("in", files), where, *flags(f"{track}-all"))
+    assert "2 graded" in output and "another edition" not in output
+    assert points(stored(out)) == points(stored(track))
+    assert "--edition=4" in editions.judge_flags(frozen.apply(KIT, stored(out)))
 
 
 def test_a_download_does_not_choose_the_edition_of_a_course(run):

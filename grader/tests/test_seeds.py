@@ -119,3 +119,6 @@ def test_submissions_with_one_grading_seed_share_a_leaderboard(
     # A result that used the default grading seed directly is ranked on the same board.
     rows[0].results[0].seed = rows[0].results[0].grading_seed
     assert len(leaderboard.rank(rows)) == 1
+    # A design that has lost writes is not ranked.
+    rows[0].results[0].tests[1].harm = "lost write"
+    assert [place.who for place in leaderboard.rank(rows)[0].places] == ["bob"]

@@ -68,6 +68,12 @@ def folder(tmp_path: Path) -> Folder:
     return Folder(tmp_path, LABS)
 
 
+def test_a_missed_sales_day_leads_back_to_the_shop(folder: Folder) -> None:
+    folder.follow("lab5")
+    assert folder.after("missed", "lab5") == folder.after("other", "lab5") == ["shop"]
+    assert folder.after("shop", "lab5") == [EXPORT]
+
+
 def test_a_self_learner_reaches_the_export(folder: Folder) -> None:
     folder.write("handouts/lab5-answers.html")
     assert folder.follow("lab1") == (

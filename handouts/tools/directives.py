@@ -49,6 +49,7 @@ in decreasing order of precedence:
     nodes          the lab runs on simulated clusters
     written        the lab has written questions
     shop           students write the shop
+    disks          the class has the sales day of edition 5 or later, which loses disks
     self           the text is for a self-study folder
     common         the text is the guide that all labs share, outside any package
 
@@ -357,7 +358,8 @@ INLINE = re.compile(
 )
 CONDITIONAL = re.compile(f"{BLOCK.pattern}|{INLINE.pattern}", re.DOTALL | re.M)
 CONDITION_NAME = re.compile(
-    r"[A-Z]\w*|lab\d+|core|full|provided|nodes|written|shop|self|common|puzzle_\w+"
+    r"[A-Z]\w*|lab\d+|puzzle_\w+"
+    r"|core|full|provided|nodes|written|shop|disks|self|common"
 )
 PART = re.compile(r"^# .*?\{#([\w-]+)\}$.*?(?=^# .*\{#[\w-]+\}$|\Z)", re.DOTALL | re.M)
 
@@ -371,7 +373,7 @@ def true_names(lab: Lab) -> set[str]:
     if questions.assigned(lab):
         names.add("written")
     if "shop.c" in lab.files:
-        names.add("shop")
+        names |= {"shop", "disks"} if lab.edition >= 5 else {"shop"}
     if lab.self_study:
         names.add("self")
     if lab.origin is not None and has_provided_code(lab):

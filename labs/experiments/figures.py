@@ -73,6 +73,7 @@ class Experiment(Generic[Numbers]):
     title: str
     draw: Callable[[Numbers], Figure] | None
     values: Callable[[Numbers], dict[str, object]]
+    on_request: bool = False  # drawn only if ONLY= selects it
 
     def render(self, numbers: Numbers, out: Path) -> dict[str, object]:
         """Draws the plot, if there is one, and returns the template values."""
@@ -115,6 +116,8 @@ class Figures(Generic[Numbers]):
             names = self._select(options.only)
             if options.check:
                 return self._check(self.measure(options.program, count, names))
+            if not options.only:
+                names = [each.name for each in self.experiments if not each.on_request]
             set_up_matplotlib()
             out.mkdir(parents=True, exist_ok=True)
             for run, title in () if options.only else self.traces:
@@ -123,7 +126,8 @@ class Figures(Generic[Numbers]):
             numbers = self.measure(options.program, count, names)
             print(f"Open {self._draw(numbers, names, out)} in a browser.")
             if not options.only:
-                print(f"To rerun one experiment, add ONLY=name ({', '.join(names)}).")
+                known = ", ".join(self._select(""))
+                print(f"To rerun one experiment, add ONLY=name ({known}).")
         except FiguresError as error:
             print(f"figures: {error}.", file=sys.stderr)
             return 1

@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from labs.experiments import lab5_bought
 from labs.experiments.program import FiguresError, ReportedFailure, run_program
 
 FIGURES = ("stall", "stores", "ways", "hedges", "writes", "repair", "pages")
@@ -291,7 +292,7 @@ def measure(program: Path, pages: int | None, names: Collection[str]) -> Data:
     arguments = [] if pages is None else [f"--pages={pages}"]
     raw: dict[str, Any] = {}
     errors = []
-    for figure in names:
+    for figure in (name for name in names if name in FIGURES):
         try:
             text = run_program(program, [f"--only={figure}", *arguments], "test-lab5")
         except ReportedFailure:
@@ -301,10 +302,12 @@ def measure(program: Path, pages: int | None, names: Collection[str]) -> Data:
             continue
         raw |= json.loads(text)
         errors.append(raw["error"])
-    if not errors:
+    if "bought" in names and (goals := lab5_bought.measure()):
+        raw |= {"bought": goals, "seed": 1}
+    if not raw:
         raise ReportedFailure(1)
     raw["error"] = {
-        "most": max(error["most"] for error in errors),
+        "most": max((error["most"] for error in errors), default=0),
         "compared": sum(error["compared"] for error in errors),
     }
     return Data(raw)

@@ -10,6 +10,7 @@ import json
 import sys
 from typing import Any
 
+from labs.experiments import lab5_bought
 from labs.experiments.figures import Experiment, Figures
 from labs.experiments.lab5_data import (
     CHECK_PAGES,
@@ -499,10 +500,16 @@ EXPERIMENTS = (
     Experiment(
         "ways", "Client-driven coordination", draw_coordination, coordination_values
     ),
-    Experiment("hedges", "Hedged requests", draw_hedges, hedge_values),
+    Experiment("hedges", "Hedged requests", draw_hedges, hedge_values, on_request=True),
     Experiment("writes", "Write buffering", draw_writes, write_values),
     Experiment("repair", "Admission control", draw_repair, repair_values),
     Experiment("pages", "Fan-out", draw_pages, fanout_values),
+    Experiment(
+        "bought",
+        "What each lab bought you",
+        lambda data: lab5_bought.draw(data.raw["bought"]),
+        lambda _: {},
+    ),
 )
 
 FIGURES = Figures(
@@ -521,7 +528,9 @@ FIGURES = Figures(
         "seed": data.raw["seed"],
         "histogram_verdict": histogram_verdict(data),
     },
-    failed=lambda data: data.missing,
+    failed=lambda data: [
+        each.name for each in EXPERIMENTS if each.name not in data.raw
+    ],
 )
 
 if __name__ == "__main__":

@@ -10,18 +10,21 @@ import argparse
 import json
 import subprocess
 import sys
+import textwrap
 from collections.abc import Callable
 from html import escape
 from pathlib import Path
 from typing import Any
 
 from labs.course.file_url import file_url
+from labs.experiments.lab5_blame import blame
+from labs.experiments.lab5_days import Scorecard, shop_program
 from labs.experiments.lab5_scorecard_plots import (
-    Scorecard,
+    page_rule,
     percentiles_svg,
     timeline_svg,
 )
-from labs.experiments.page import Cell, table, template_of, write_page
+from labs.experiments.page import Cell, table, template_of, verdict, write_page
 from labs.experiments.plots import set_up_matplotlib
 from labs.experiments.program import FiguresError
 
@@ -82,6 +85,7 @@ FIGURES: dict[str, Callable[[Scorecard], str]] = {
     "Gets with siblings": figure("sibling_share", "{:.1%}".format),
     "Time to converge after closing": convergence,
     "Replicas and quorums": quorums,
+    "Partitioning strategy": lambda card: str(card["settings"].get("strategy", 1)),
     "Sloppy quorums": lambda card: "on" if card["settings"]["sloppy"] else "off",
     "retry_ms, give_up_ms, handoff_ms, sync_ms": timers,
 }
@@ -97,9 +101,24 @@ def tile(value: str, label: str, is_bad: bool = False) -> str:
     return f'<div class="{kind}"><b>{escape(value)}</b>{escape(label)}</div>'
 
 
+def rule_tile(rule: dict[str, Any]) -> str:
+    value = f"{rule['count']:,}" if rule["checked"] else "not checked"
+    is_bad = rule["count"] > rule["limit"] or not rule["checked"]
+    return tile(value, rule["title"].lower(), is_bad)
+
+
+def rule_cell(card: Scorecard, name: str) -> Cell:
+    """The previous run may have had another goal, or an earlier version of the kit."""
+    rule = card["goal"].get(name)
+    if rule is None or not rule.get("checked", True):
+        return Cell("not checked", muted=True)
+    text = f"{rule['count']:,} of {rule['out_of']:,}"
+    return Cell(text, highlighted=rule["count"] > rule["limit"])
+
+
 def tiles(card: Scorecard) -> str:
     goal, p999_ms = card["goal"], card["figures"]["p999_ms"]
-    missed, lost, stale = goal["missed"], goal["lost"], goal["stale"]
+    missed = goal["missed"]
     on_time = 1 - missed["count"] / missed["out_of"]
     return "".join(
         [
@@ -113,22 +132,27 @@ def tiles(card: Scorecard) -> str:
                 "99.9th percentile",
                 p999_ms is None or p999_ms > card["deadline_ms"],
             ),
-            tile(f"{lost['count']:,}", "items lost", lost["count"] > 0),
-            tile(f"{stale['count']:,}", "stale pages", stale["count"] > stale["limit"]),
+            rule_tile(goal["lost"]),
+            rule_tile(goal[page_rule(card)]),
             tile("–" if card["real"] else cost(card), "cost per request"),
         ]
     )
 
 
+def hint(text: str) -> str:
+    return f"<details class=hint><summary>Hint</summary>{escape(text)}</details>"
+
+
 def advice(card: Scorecard) -> str:
     items = [
-        f"<b>{cause['count']:,} missed, starting at {seconds(cause['first_ms'])}:</b> "
-        f"the request {escape(cause['what'])}. {escape(cause['advice'])}"
+        f"<b>{cause['count']:,} missed, starting at {escape(cause['when'])}:</b> "
+        f"the request {escape(cause['what'])}. {hint(cause['advice'])}"
         for cause in card["causes"]
     ]
     items += [
         f"<b>{escape(rule['title'])}: {rule['count']:,}.</b> "
         + escape(rule["explanation"])
+        + hint(rule["advice"])
         for rule in card["goal"].values()
         if rule["explanation"] and rule["count"] > rule["limit"]
     ]
@@ -144,12 +168,13 @@ def comparison(card: Scorecard, previous: Scorecard | None) -> str:
     rows = []
     for name, rule in card["goal"].items():
         row: list[str | Cell] = [escape(rule["title"]), f"{rule['limit']:,}"]
-        for each in (run["goal"][name] for run in cards):
-            text = f"{each['count']:,} of {each['out_of']:,}"
-            row.append(Cell(text, highlighted=each["count"] > each["limit"]))
-        rows.append(row)
+        rows.append([*row, *(rule_cell(each, name) for each in cards)])
     for title, show in FIGURES.items():
         rows.append([escape(title), "", *(escape(show(each)) for each in cards)])
+    for purpose in card["figures"]["messages"]:
+        counts = (each["figures"].get("messages", {}).get(purpose) for each in cards)
+        cells = ("not measured" if n is None else f"{n:,}" for n in counts)
+        rows.append([f"Messages for {escape(purpose)}", "", *cells])
     markup = table(titles, rows)
     if previous and describe_run(previous) != describe_run(card):
         markup += f"<p class=note>The previous run was {describe_run(previous)}.</p>"
@@ -229,8 +254,8 @@ def page_values(
 
 def markdown(card: Scorecard) -> str:
     rows = {
-        rule["title"]: "{count:,} of {out_of:,} (limit: {limit:,})".format(**rule)
-        for rule in card["goal"].values()
+        rule["title"]: f"{rule_cell(card, name).text} (limit: {rule['limit']:,})"
+        for name, rule in card["goal"].items()
     }
     rows |= {title: show(card) for title, show in FIGURES.items()}
     return (
@@ -255,6 +280,7 @@ def load(path: Path) -> Scorecard | None:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.partition("\n")[0])
     parser.add_argument("--trace-tool", type=Path, required=True)
+    parser.add_argument("--reference", type=Path, action="append", default=[])
     parser.add_argument("folder", type=Path)
     options = parser.parse_args()
     page = options.folder / "scorecard.html"
@@ -266,9 +292,13 @@ def main() -> int:
         previous = load(options.folder / "previous.json")
         timeline = timeline_svg(card)
         values = page_values(card, previous, options.trace_tool, timeline)
+        culprit = blame(card, shop_program(), options.reference)
+        values["blame"] = culprit and verdict(escape(culprit), good=False)
         write_page(template_of("lab5-scorecard"), page, values)
         page.with_suffix(".svg").write_text(timeline, "utf-8")
         page.with_suffix(".md").write_text(markdown(card), "utf-8")
+        if culprit:
+            print(f"\n{textwrap.fill(culprit, 80)}")
         print(f"\nScorecard: {file_url(page)}", flush=True)
     except BrokenPipeError:  # as in `make shop | head`
         sys.stdout = sys.stderr  # so that the unwritten text is not flushed at exit

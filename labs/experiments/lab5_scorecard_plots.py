@@ -6,6 +6,7 @@ import math
 from collections.abc import Sequence
 from typing import Any
 
+from labs.experiments.lab5_days import Scorecard
 from labs.experiments.plots import (
     BLUE,
     INK,
@@ -17,8 +18,6 @@ from labs.experiments.plots import (
     svg_of,
 )
 
-Scorecard = dict[str, Any]
-
 GREY = "#8a8a8a"
 FAULT_COLOURS = {
     "crash": "#f6c9b8",
@@ -27,8 +26,15 @@ FAULT_COLOURS = {
     "partition": "#c4dff2",
     "join": "#c9ebd9",
 }
-BIN_MS = 250
+DISK_COLOUR = "#b9b9b9"  # also used for any kind of fault that is not listed above
+NIGHT_SCALE = 0.2  # the night is long and quiet, so its time axis is compressed
+BIN_MS, NIGHT_BIN_MS = 250, 4000
 FASTEST_MS = 2
+
+
+def page_rule(card: Scorecard) -> str:
+    """Returns the name of the goal's main rule for pages."""
+    return "wrong" if "wrong" in card["goal"] else "stale"
 
 
 def _figure(height: float) -> Figure:
@@ -57,13 +63,12 @@ def _latency_axis(axes: Axes, card: Scorecard, failed_ms: float) -> None:
 def _shade_faults(panels: Sequence[Axes], faults: Sequence[dict[str, Any]]) -> None:
     for number, fault in enumerate(faults):
         begin, end = fault["begin_ms"] / 1000, fault["end_ms"] / 1000
+        colour = FAULT_COLOURS.get(fault["kind"], DISK_COLOUR)
         for axes in panels:
-            axes.axvspan(
-                begin, end, color=FAULT_COLOURS[fault["kind"]], linewidth=0, zorder=0
-            )
+            axes.axvspan(begin, end, color=colour, linewidth=0.8, zorder=0)
         panels[0].text(
             (begin + end) / 2,
-            1.02 + 0.06 * (number % 2),
+            1.02 + 0.05 * (number % 3),
             f"{fault['kind']} {'+'.join(map(str, fault['nodes']))}",
             transform=panels[0].get_xaxis_transform(),
             horizontalalignment="center",
@@ -77,9 +82,12 @@ def _draw_latency(axes: Axes, card: Scorecard) -> None:
     points = []
     for due_ms, latency_ms in zip(timeline["due_ms"], timeline["latency_ms"]):
         shown_ms = failed_ms if latency_ms is None else max(latency_ms, FASTEST_MS)
-        bins.setdefault(int(due_ms // BIN_MS), []).append(shown_ms)
+        width_ms = BIN_MS if due_ms < timeline["night_ms"] else NIGHT_BIN_MS
+        bins.setdefault(int(due_ms - due_ms % width_ms + width_ms / 2), []).append(
+            shown_ms
+        )
         points.append((due_ms / 1000, shown_ms))
-    times = [(number + 0.5) * BIN_MS / 1000 for number in bins]
+    times = [middle_ms / 1000 for middle_ms in bins]
     medians = [sorted(each)[len(each) // 2] for each in bins.values()]
     slowest = [max(each) for each in bins.values()]
     axes.fill_between(times, medians, slowest, color=BLUE, alpha=0.18, linewidth=0)
@@ -95,8 +103,11 @@ def _draw_latency(axes: Axes, card: Scorecard) -> None:
         markersize=4,
         label="missed",
     )
-    stale = sorted({round(timeline["due_ms"][i] / 1000, 1) for i in timeline["stale"]})
-    axes.plot(stale, [1.15 * FASTEST_MS] * len(stale), "|", color=INK, label="stale")
+    rule = page_rule(card)
+    pages = sorted({round(timeline["due_ms"][i] / 1000, 1) for i in timeline[rule]})
+    axes.plot(
+        pages, [1.15 * FASTEST_MS] * len(pages), "|", color=INK, label=f"{rule} page"
+    )
     _latency_axis(axes, card, failed_ms)
     axes.tick_params(labelbottom=False)
 
@@ -118,14 +129,64 @@ def _draw_load(axes: Axes, card: Scorecard) -> None:
         twin.grid(False)
 
 
+def _label_flash_sales(axes: Axes, times_ms: Sequence[float]) -> None:
+    transform = axes.get_xaxis_transform()
+    for ms in times_ms:
+        axes.plot(
+            [ms / 1000],
+            [1.1],
+            "v",
+            color=INK,
+            markersize=5,
+            transform=transform,
+            clip_on=False,
+        )
+    if times_ms:
+        axes.text(
+            times_ms[0] / 1000 - 0.7,
+            1.05,
+            "flash sales",
+            transform=transform,
+            horizontalalignment="right",
+            fontsize=8,
+        )
+
+
+def _compress_night(axes: Axes, night_s: float, closing_s: float) -> None:
+    import numpy
+
+    def scaled(factor: float) -> Any:
+        return lambda s: numpy.where(s < night_s, s, night_s + (s - night_s) * factor)
+
+    axes.set_xscale(
+        "function", functions=(scaled(NIGHT_SCALE), scaled(1 / NIGHT_SCALE))
+    )
+    ticks = range(0, int(closing_s) + 1, 10)
+    axes.set_xticks([s for s in ticks if s < night_s or s % 20 == 0])
+    axes.text(
+        (night_s + closing_s) / 2,
+        0.7,
+        "night (compressed)",
+        transform=axes.get_xaxis_transform(),
+        horizontalalignment="center",
+        fontsize=8,
+    )
+
+
 def timeline_svg(card: Scorecard) -> str:
     figure = _figure(5.2)
-    latency = figure.add_axes([0.085, 0.36, 0.86, 0.55])
+    latency = figure.add_axes([0.085, 0.36, 0.86, 0.54])
     load = figure.add_axes([0.085, 0.15, 0.86, 0.17], sharex=latency)
     _draw_latency(latency, card)
     _draw_load(load, card)
     _shade_faults([latency, load], card["timeline"]["faults"])
-    load.set_xlim(0, card["timeline"]["closing_ms"] / 1000)
+    _label_flash_sales(load, card["timeline"]["flash_sales_ms"])
+    night_s, closing_s = (
+        card["timeline"][k] / 1000 for k in ("night_ms", "closing_ms")
+    )
+    if night_s < closing_s:
+        _compress_night(load, night_s, closing_s)
+    load.set_xlim(0, closing_s)
     figure.legend(loc="lower center", ncol=6)
     title = "Latency and load over the day, with the faults"
     return embedded(svg_of(figure), "timeline", title)

@@ -86,6 +86,17 @@ void shop_get(struct env *env, node_id node, const struct shop_key *key,
     send_call(env, node, tag, &get);
 }
 
+void shop_read_replicas(struct env *env, const node_id *nodes, size_t count,
+                        const struct shop_key *key, uint64_t tag)
+{
+    const struct message read = {.kind = MESSAGE_ASK_VERSIONS,
+                                 .operation = tag,
+                                 .key = slice_of(key->name)};
+
+    for (size_t i = 0; i < count; i++)
+        env_send(env, nodes[i], &read);
+}
+
 void shop_put(struct env *env, node_id node, const struct shop_key *key,
               const struct cart *cart, struct slice context, uint64_t tag)
 {
@@ -135,7 +146,8 @@ static int on_open(struct node **node, const struct config *config,
                                      .retry_ms = config->retry_ms,
                                      .give_up_ms = config->give_up_ms,
                                      .handoff_ms = config->handoff_ms,
-                                     .sync_ms = config->sync_ms};
+                                     .sync_ms = config->sync_ms,
+                                     .strategy = RING_TOKENS};
 
     shop_configure(&settings);
     *node = allocate(sizeof **node);

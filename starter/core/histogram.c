@@ -2,7 +2,7 @@
  * This is part A.
  *
  * The interface is specified in dynamo/histogram.h. */
-/* Package edition 4. Keep this line. */
+/* Package edition 5. Keep this line. */
 #include "dynamo/histogram.h"
 
 #include "histogram_fields.h"
@@ -12,20 +12,6 @@
 #include <assert.h>
 #include <stdbool.h>
 #include <stdlib.h>
-
-/* ---- Buckets ---- */
-
-size_t histogram_bucket(uint64_t us)
-{
-    (void)us;
-    return DYN_ETODO;
-}
-
-int histogram_bounds(size_t bucket, uint64_t *least_us, uint64_t *most_us)
-{
-    (void)bucket, (void)least_us, (void)most_us;
-    return DYN_ETODO;
-}
 
 /* ---- Recording and queries ---- */
 

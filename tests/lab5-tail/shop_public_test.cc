@@ -56,16 +56,20 @@ Scorecard ExpectGoal(Trial &t, const std::string &name)
     const uint64_t first_seed =
         options.race.value_or(options.seed_given ? options.seed : 1);
     std::optional<Scorecard> first_met;
+    uint64_t losses = 0; // the number of days that lost items
 
-    for (uint64_t i = 0; i < days && !(is_grading && first_met); i++) {
+    for (uint64_t i = 0; i < days && !(is_grading && first_met && losses == 0);
+         i++) {
         const DayRecord record =
             PlayDay(*PlanSalesDay(name, first_seed + i), StoreMode::Simulated);
         const Scorecard card(record);
-        const bool may_retry = is_grading && i + 1 < days &&
-                               record.items.lost.requests.empty() &&
-                               record.items.invented.requests.empty();
 
-        if (!card.MeetsGoal() && !may_retry)
+        losses += !card.Meets("lost");
+        const bool is_forgiven = is_grading && (i + 1 < days || first_met) &&
+                                 losses <= record.day.rules->forgiven_losses &&
+                                 card.Meets("invented");
+
+        if (!card.MeetsGoal() && !is_forgiven)
             FailDay(t, record, card);
         if (card.MeetsGoal() && !first_met)
             first_met = card;
@@ -99,17 +103,26 @@ GRADED_RACE(Shop, MeetsTheGoalDuringAnOutage,
 
 // Catches shops that acknowledge a change when time runs out, that mishandle
 // late results or many siblings, or whose retries prevent the recovery.
-GRADED_RACE(Shop, RecoversFromABlackout,
-            "The shop loses no item while all nodes pause for two seconds, and "
-            "meets its deadline again soon afterwards.")
+GRADED_RACE(
+    Shop, RecoversFromABlackout,
+    "The shop loses no item while all nodes pause for a few seconds, and "
+    "meets its deadline again soon afterwards.")
 {
     ExpectGoal(t, "blackout");
+}
+
+// Catches W = 1, and stores that do not repair carts that nobody reads.
+GRADED_RACE(Shop, SurvivesTheLossOfDisks,
+            "The shop meets the goal on a short day on which one disk is "
+            "destroyed, and five are replaced in turn.")
+{
+    ExpectGoal(t, "disks");
 }
 
 // Also catches shops that overload the store at the peak.
 GRADED_RACE(Shop, MeetsTheGoalOnTheBusiestDay,
             "On the full day, 99.9 % of the requests are answered within 300 "
-            "ms, no acknowledged item is lost, and few pages are stale.")
+            "ms, no acknowledged item is lost, and few pages are wrong.")
 {
     ReportRanking(t, ExpectGoal(t, "full"));
 }

@@ -1,5 +1,6 @@
 """Plays the sales day with each design of tests/solutions/shops/ladder.toml, and prints
 the table for the answer key. Fails if a design has an unexpected result on any seed.
+Without --only, it also prints the results of shop_search.py.
 
     python3 -m tests.measure.shop_ladder [--seeds 20] [--only WORD] [--day full]
 """
@@ -13,13 +14,15 @@ import sys
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
+from itertools import islice
 from statistics import median_low
 
+from tests.measure import shop_search
 from tests.verdicts.shops import designs
-from tests.verdicts.shops.designs import Scorecard
+from tests.verdicts.shops.designs import Design, Scorecard
 
 HEADER = (
-    "| Design | Meets the goal | Missed | 99.9% (ms) | Stale | Lost | Resurrected "
+    "| Design | Meets the goal | Missed | Lost | Wrong | Median (ms) | 99.9% (ms) "
     "| Cost (ms) | Converges (s) |\n|:--|--:|--:|--:|--:|--:|--:|--:|--:|"
 )
 
@@ -32,7 +35,9 @@ def figure(cards: list[Scorecard], name: str, show: Callable[[float], str]) -> s
 
 
 def count(cards: list[Scorecard], rule: str, with_range: bool = False) -> str:
-    counts = [card["goal"][rule]["count"] for card in cards]
+    counts = [c["goal"][rule]["count"] for c in cards if c["goal"][rule]["checked"]]
+    if not counts:
+        return "–"
     spread = f" ({min(counts):,} to {max(counts):,})"
     return f"{median_low(counts):,}" + (spread if with_range and any(counts) else "")
 
@@ -42,14 +47,34 @@ def row(name: str, cards: list[Scorecard]) -> str:
         name,
         f"{sum(card['meets_goal'] for card in cards)} of {len(cards)}",
         count(cards, "missed", with_range=True),
+        count(cards, "lost", with_range=True),
+        count(cards, "wrong"),
+        figure(cards, "median_ms", lambda ms: f"{ms:.1f}"),
         figure(cards, "p999_ms", lambda ms: f"{ms:.0f}"),
-        count(cards, "stale", with_range=True),
-        count(cards, "lost"),
-        count(cards, "resurrected"),
-        figure(cards, "cost_ms", lambda ms: f"{ms:.1f}"),
+        figure(cards, "cost_ms", lambda ms: f"{ms:.2f}"),
         figure(cards, "convergence_ms", lambda ms: f"{ms / 1000:.1f}"),
     ]
     return f"| {' | '.join(cells)} |"
+
+
+def play_seeds(design: Design, seeds: int, day: str = "full") -> list[Scorecard]:
+    play = partial(designs.play, designs.build(design), day=day)
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
+        return list(pool.map(play, range(1, seeds + 1)))
+
+
+def print_search(seeds: int) -> None:
+    good = shop_search.cheapest()
+    print(HEADER)
+    passing = filter(shop_search.passes_at_home, (each.choices for each in good))
+    for design in map(designs.tuned, islice(passing, 5)):
+        print(row(design.name, play_seeds(design, seeds)), flush=True)
+    print(f"\n{HEADER}")
+    for mechanism, (_, day) in shop_search.SWITCHED_OFF.items():
+        design = designs.tuned(shop_search.best_without(mechanism, good))
+        print(f"The best design without {mechanism}: {design.name}", file=sys.stderr)
+        print(row(f"without {mechanism}", play_seeds(design, seeds, day)), flush=True)
+    print()
 
 
 def main() -> int:
@@ -62,11 +87,11 @@ def main() -> int:
     if options.seeds < 1 or not chosen:
         parser.error("select at least one seed, and a design from ladder.toml")
     unexpected = []
+    if not options.only and options.day == "full":
+        print_search(options.seeds)
     print(HEADER)
     for design in chosen:
-        play = partial(designs.play, designs.build(design), day=options.day)
-        with ThreadPoolExecutor(os.cpu_count()) as pool:
-            cards = list(pool.map(play, range(1, options.seeds + 1)))
+        cards = play_seeds(design, options.seeds, options.day)
         print(row(design.name, cards), flush=True)
         if design.meets_goal is not None and options.day == "full":
             unexpected += [

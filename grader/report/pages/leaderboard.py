@@ -56,8 +56,8 @@ def has_measures(results: Sequence[Result]) -> bool:
 
 
 def _enrolled(lab_results: LabResults) -> set[str] | None:
-    """Returns the identifiers on the course's newest rosters, or None if those cannot be
-    compared with this lab's roster."""
+    """Returns the identifiers on the course's newest rosters, or None if they cannot
+    be compared with this lab's roster."""
     own, course = lab_results.roster, lab_results.course
     if own is None or course.is_implicit:
         return None
@@ -97,6 +97,13 @@ def eligible(course_results: Sequence[LabResults]) -> tuple[list[Row], list[str]
     return rows, omitted
 
 
+def _unsafe_parts(entry: Entry, result: Result) -> set[str]:
+    """Returns the parts with a safety failure, such as a lost write. A design with such
+    a failure is not ranked."""
+    waived, name = entry.scheme.waivers, entry.lab.current_name
+    return {t.part for t in result.tests if t.harm and name(t.name) not in waived}
+
+
 def rank(rows: Sequence[Row], codes: bool = False) -> list[Board]:
     """Returns one board per measure, in test order, with the best value first. With
     `codes`, students are identified by their submission hash instead of their name."""
@@ -107,7 +114,10 @@ def rank(rows: Sequence[Row], codes: bool = False) -> list[Board]:
                 continue
             who = result.submission[:12] if codes else row.name
             inputs = (result.lab_version, grading_seed_of(result))
+            unsafe = _unsafe_parts(entry, result)
             for test in result.tests if result.counts else ():
+                if test.part in unsafe:
+                    continue
                 waiver = entry.scheme.waivers.get(entry.lab.current_name(test.name))
                 for measure in test.measures if waiver != Waiver.DROPPED else ():
                     by_inputs = found.setdefault(measure.title, {})

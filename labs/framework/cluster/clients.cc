@@ -76,7 +76,8 @@ int RealClients::Invoke(Operation operation, const std::string &context)
                                    : HexDigits(context),
                                operation.value});
     else
-        connection.resp->Send({"DYN.GET", operation.key});
+        connection.resp->Send(
+            {operation.is_local ? "DYN.HELD" : "DYN.GET", operation.key});
     history_.push_back(std::move(operation));
     pending_[op] = std::move(connection);
     return op;
@@ -92,6 +93,8 @@ void RealClients::Return(int op, const RespReply &reply)
     operation.code = ErrorCodeOf(reply);
     operation.returned = ++position_;
     operation.returned_us = cluster_->NowUs();
+    if (operation.is_local && operation.code == DYN_OK)
+        operation.values = {reply.text};
     if (reply.elements.size() == 2) {
         contexts_[op] = reply.elements[0].text;
         for (const RespReply &value : reply.elements[1].elements) {

@@ -4,9 +4,10 @@
 #     sh next-step.sh STEP LAB STATUS HOSTS FOLDER SHOWN_FOLDER
 #
 # STEP has just ended with STATUS, which is also this script's exit status. It is one of
-# the steps in steps_of, or "selection" (PART= or T=), "case" (CASE=), "progress" or
-# "other". Finished steps are recorded in HOSTS. If a test fails, the judge prints the
-# line, because it knows which function or test to work on.
+# the steps in steps_of, or "selection" (PART= or T=), "case" (CASE=), "progress",
+# "missed" (a sales day that missed its goal) or "other". Finished steps are recorded in
+# HOSTS. If a test fails, the judge prints the line, because it knows which function or
+# test to work on.
 set -u
 ended=$1 current=$2 status=$3 hosts=$4 folder=$5 shown=$6
 scripts=${0%/*} finished=$hosts/finished
@@ -126,6 +127,7 @@ record() {
     test:0 | warmup:0 | handin:0) touch "$finished/$current-$ended" ;;
     selection:0 | case:0 | progress:0 | warmup:*) ;;
     test:* | selection:* | case:* | progress:*) rm -f "$finished/$current-test" ;;
+    missed:*) rm -f "$finished/$current-shop" ;;
     *) ! is_finished "$current" test || touch "$finished/$current-$ended" ;;
     esac
 }
@@ -142,6 +144,10 @@ suggest_rest_of_step() {
         ;;
     warmup:*)
         suggest "finish the warm-up in $shown/warmup/, and test it again" "warmup-$current"
+        exit "$status"
+        ;;
+    missed:*)
+        suggest "read the scorecard, fix the main cause, and play the day again" shop
         exit "$status"
         ;;
     puzzles:0)

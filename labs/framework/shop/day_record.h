@@ -15,9 +15,10 @@ struct StoreCall {
     uint64_t sent_us;
     uint64_t done_us = kNever; // when the shop received the result
     int code = DYN_EUNAVAILABLE;
-    int op = -1;         // in the store's history; -1 if the node was down
+    int op = -1; // in the store's history; -1 if the node was unreachable
     size_t siblings = 0; // the number of values that a get found
     size_t queued = 0;   // the longest queue of any node when the call arrived
+    bool is_direct = false; // part of a direct read
 };
 
 struct CustomerReply {
@@ -32,9 +33,9 @@ struct Offences {
 };
 
 struct ItemFindings {
-    Offences stale, outdated, invented; // pages
-    Offences lost;                      // adds, and removals that were skipped
-    Offences resurrected;               // removals
+    Offences wrong, stale, outdated, invented; // pages
+    Offences lost;        // adds, and removals that were skipped
+    Offences resurrected; // removals
     size_t pages = 0, added = 0, removed = 0; // successful requests
 };
 
@@ -56,12 +57,19 @@ struct DayRecord {
     StoreTraffic traffic; // until the last request had finished
     // The fraction of each second that the nodes spent working, on average.
     std::vector<double> utilisation;
+    // The longest delay in submitting a request. Only the system clock has any.
+    uint64_t max_lag_us = 0;
     // Set if the day was cut short, because the store was hopelessly behind.
     std::optional<uint64_t> collapsed_us;
     // The time from closing until all hints were delivered and all replicas
     // agreed. Unset if that took longer than kMaxConvergenceUs.
     std::optional<uint64_t> convergence_us;
 
+    // Returns whether the machine stalled for so long that the day is invalid.
+    bool HasStalled() const
+    {
+        return mode == StoreMode::Real && max_lag_us > 2000 * kUsPerMs;
+    }
     // Returns the latency of a request, or kNever unless it succeeded.
     uint64_t LatencyUs(size_t request) const
     {

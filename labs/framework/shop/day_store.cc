@@ -3,6 +3,10 @@
 #include "cluster/stage/real_stage.h"
 #include "cluster/stage/simulated_stage.h"
 
+extern "C" {
+#include "wire/wire.h"
+}
+
 #include <algorithm>
 #include <utility>
 
@@ -11,7 +15,36 @@ namespace judge
 namespace
 {
 
-constexpr ring_config kShopRing = {RING_TOKENS, 64, 64, 0};
+// Returns an index into kMessagePurposes.
+size_t PurposeOf(std::string_view bytes)
+{
+    enum { kCall, kFallback, kComparison, kRepair, kGossip };
+    message sent = {};
+
+    (void)message_decode(&sent, Slice(bytes));
+    const bool is_background = sent.operation >> 63 != 0; // see handoff.h
+
+    switch (sent.kind) {
+    case MESSAGE_ASK_VERSIONS:
+    case MESSAGE_VERSIONS:
+    case MESSAGE_MERGE:
+    case MESSAGE_MERGED:
+        return is_background ? kRepair : kCall;
+    case MESSAGE_FORWARD:
+    case MESSAGE_FORWARDED:
+        return kCall;
+    case MESSAGE_HINT:
+    case MESSAGE_HINTED:
+    case MESSAGE_STAND_IN:
+        return kFallback;
+    case MESSAGE_ASK_TREE:
+    case MESSAGE_TREE:
+    case MESSAGE_SYNC:
+        return kComparison;
+    default:
+        return kGossip;
+    }
+}
 
 // Fills in what Setup and RealSetup have in common.
 template <typename AnySetup>
@@ -21,7 +54,7 @@ AnySetup StoreSetup(const shop_settings &settings)
 
     setup.program = "dynamo";
     setup.nodes = SHOP_NODES;
-    setup.ring = kShopRing;
+    setup.ring = {ring_strategy(settings.strategy), 64, 64, 0};
     setup.first = kJoiningNode - 1;
     setup.gossip_ms = 250;
     setup.n = settings.n;
@@ -51,8 +84,11 @@ class SimulatedDayStore : public DayStore
         setup.event_limit = 4 * 1000 * 1000;
         setup.on_send = [this](uint32_t from, uint32_t to,
                                std::string_view bytes) {
-            traffic_.messages += from != to;
-            traffic_.bytes += from != to ? bytes.size() : 0;
+            if (from == to)
+                return;
+            traffic_.messages++;
+            traffic_.bytes += bytes.size();
+            traffic_.by_purpose[PurposeOf(bytes)]++;
         };
         setup.on_finish = [this](int op, uint64_t at_us) {
             finished_.push_back({op, at_us});

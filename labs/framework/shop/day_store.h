@@ -6,6 +6,7 @@
 #include "shop/sales_day.h"
 #include "simulator/world.h"
 
+#include <array>
 #include <memory>
 
 namespace judge
@@ -17,12 +18,18 @@ enum class StoreMode {
     Stepped, // real processes whose clocks advance in steps (real_test.h)
 };
 
+constexpr const char *kMessagePurposes[] = {
+    "gets and puts", "fallback writes", "anti-entropy comparisons",
+    "handoffs and repairs", "gossip and probes"};
+
 // The store's totals since the start of the day.
 struct StoreTraffic {
     uint64_t messages = 0; // between different nodes
     // The total size of those messages, and the total busy time of all nodes.
     // Only the simulator measures these.
     uint64_t bytes = 0, work_us = 0;
+    // The number of messages for each of kMessagePurposes, in the simulator.
+    std::array<uint64_t, std::size(kMessagePurposes)> by_purpose = {};
 };
 
 class DayStore

@@ -4,10 +4,7 @@
 
 namespace judge
 {
-namespace
-{
 
-// Returns the names of the items in an encoded cart (dynamo/cart.h).
 std::set<std::string> ItemNames(const std::string &cart)
 {
     std::set<std::string> names;
@@ -22,14 +19,13 @@ std::set<std::string> ItemNames(const std::string &cart)
     return names;
 }
 
-void AddOffence(Offences *offences, size_t request, const std::string &text)
+static void AddOffence(Offences *offences, size_t request,
+                       const std::string &text)
 {
     if (offences->requests.empty())
         offences->example = text;
     offences->requests.push_back(request);
 }
-
-} // namespace
 
 ItemChecker::ItemChecker(const SalesDay &day)
     : day_(day), evidence_(day), items_(SHOP_PARTITIONS)
@@ -71,12 +67,9 @@ std::string ItemChecker::DescribeForeignItem(const std::string &name,
         "showed " + Quoted(name) + " in " + ShopKeyName(key);
 
     if (items.empty() || day_.requests[items[0]].item != name)
-        return shown + ", although nobody had added such an item. Show only "
-                       "the customers' items";
+        return shown + ", although nobody had added such an item";
     return shown + ", although that item belongs to " +
-           ShopKeyName(day_.requests[items[0]].keys[0]) +
-           ". Check that each result is matched with its key, and that the "
-           "carts are in the order of the request's keys";
+           ShopKeyName(day_.requests[items[0]].keys[0]);
 }
 
 void ItemChecker::OnChange(size_t request, uint64_t now_us)
@@ -98,11 +91,26 @@ void ItemChecker::OnChange(size_t request, uint64_t now_us)
     if (evidence_.IsStored(item.add))
         item.added_us = now_us;
     else
-        AddOffence(
-            &findings_.lost, request,
-            DescribeItem(item) + " was acknowledged at " + DayTime(now_us) +
-                ", before any successful call had written it. Acknowledge "
-                "a change only after its put has succeeded");
+        AddOffence(&findings_.lost, request,
+                   DescribeItem(item) + " was acknowledged at " +
+                       DayTime(now_us) +
+                       ", before any successful call had written it");
+}
+
+void ItemChecker::CheckShownItem(const CustomerRequest &page, uint32_t key,
+                                 const Item &item, PageProblems *problems) const
+{
+    if (item.removed_us >= page.due_us)
+        return;
+    const std::string shown = "showed " + DescribeItem(item) +
+                              ", which was removed at " +
+                              DayTime(item.removed_us);
+
+    problems->wrong = shown;
+    problems->undone_removals.push_back(*item.removal);
+    if (evidence_.RecentCalls(page, key, item.add).mentions == 0)
+        problems->outdated =
+            shown + " and had not come back in any recent call";
 }
 
 void ItemChecker::CheckCart(const CustomerRequest &page, uint32_t key,
@@ -113,20 +121,15 @@ void ItemChecker::CheckCart(const CustomerRequest &page, uint32_t key,
 
     if (!evidence_.HasRead(page.instance, key))
         problems->invented = "showed " + ShopKeyName(key) +
-                             ", which that instance had never read. If a key "
-                             "cannot be read, fail the request";
+                             ", which that instance had never read";
     for (const std::string &name : shown) {
         const auto item = items_[key].find(name);
 
         if (item == items_[key].end() || DueUs(item->second.add) > now_us)
-            problems->invented = DescribeForeignItem(name, key);
-        else if (item->second.removed_us < page.due_us &&
-                 evidence_.RecentCalls(page, key, item->second.add).mentions ==
-                     0)
-            problems->outdated = "showed " + DescribeItem(item->second) +
-                                 ", which was removed at " +
-                                 DayTime(item->second.removed_us) +
-                                 " and had not come back in any recent call";
+            problems->wrong = problems->invented =
+                DescribeForeignItem(name, key);
+        else
+            CheckShownItem(page, key, item->second, problems);
     }
     for (const auto &[name, item] : items_[key]) {
         if (!MustBePresent(item, page.due_us, now_us) || shown.count(name) > 0)
@@ -134,17 +137,17 @@ void ItemChecker::CheckCart(const CustomerRequest &page, uint32_t key,
         const CallEvidence::Recent recent =
             evidence_.RecentCalls(page, key, item.add);
 
-        problems->stale = "lacked " + DescribeItem(item) +
-                          ", which was acknowledged at " +
-                          DayTime(item.added_us);
+        problems->wrong = problems->stale = "lacked " + DescribeItem(item) +
+                                            ", which was acknowledged at " +
+                                            DayTime(item.added_us);
         if (recent.calls > 0 && recent.mentions == recent.calls)
             problems->outdated = "lacked " + DescribeItem(item) +
                                  ", although every recent call had found it";
     }
 }
 
-void ItemChecker::OnPage(size_t request, uint64_t now_us,
-                         const std::vector<std::string> &carts)
+std::vector<size_t> ItemChecker::OnPage(size_t request, uint64_t now_us,
+                                        const std::vector<std::string> &carts)
 {
     const CustomerRequest &page = day_.requests[request];
     PageProblems problems;
@@ -161,6 +164,20 @@ void ItemChecker::OnPage(size_t request, uint64_t now_us,
     report(&findings_.stale, problems.stale);
     report(&findings_.outdated, problems.outdated);
     report(&findings_.invented, problems.invented);
+    report(&findings_.wrong, problems.wrong);
+    return problems.undone_removals;
+}
+
+bool ItemChecker::AddsLastingItem(uint32_t key, const std::string &value) const
+{
+    for (const size_t add : day_.ItemsIn(value)) {
+        const auto item = items_[key].find(day_.requests[add].item);
+
+        if (item != items_[key].end() && !item->second.removal &&
+            !evidence_.IsStored(add))
+            return true;
+    }
+    return false;
 }
 
 void ItemChecker::OnFinalCart(uint32_t key, const std::string &cart)
@@ -199,9 +216,7 @@ void ItemChecker::CheckFinalItem(uint32_t key, const Item &item,
             DescribeItem(item) + " was acknowledged at " +
                 DayTime(item.added_us) +
                 (audited_.count(key) > 0
-                     ? ", but was gone after the day. Merge all siblings, "
-                       "and put each cart with the context of the same "
-                       "get that it came from"
+                     ? ", but was gone after the day"
                      : ", but a new shop instance failed to show that key "
                        "after the day, on a healthy store"));
     // A removal that overlaps its add may legally take effect first.

@@ -1,11 +1,14 @@
 // item_checker.h: checks the shop's replies against the rules on items and
-// pages in dynamo/shop.h.
+// pages.
 #pragma once
 
 #include "shop/call_evidence.h"
 
 namespace judge
 {
+
+// Returns the names of the items in an encoded cart (dynamo/cart.h).
+std::set<std::string> ItemNames(const std::string &cart);
 
 // Report the events in the order in which they happen.
 class ItemChecker
@@ -18,10 +21,15 @@ class ItemChecker
     {
         evidence_.Add(call, values);
     }
-    // The shop has replied DYN_OK to a change, or to a page.
+    // The shop has replied DYN_OK to a change, or to a page. OnPage returns the
+    // removal requests whose items the page shows nevertheless.
     void OnChange(size_t request, uint64_t now_us);
-    void OnPage(size_t request, uint64_t now_us,
-                const std::vector<std::string> &carts);
+    std::vector<size_t> OnPage(size_t request, uint64_t now_us,
+                               const std::vector<std::string> &carts);
+
+    // Returns whether a put would be the first to store an item that no customer
+    // ever removes.
+    bool AddsLastingItem(uint32_t key, const std::string &value) const;
 
     // Reports a key's contents after the day, as a new shop instance shows it.
     void OnFinalCart(uint32_t key, const std::string &cart);
@@ -48,7 +56,8 @@ class ItemChecker
 
     // Descriptions of a page's first problem of each kind, or empty strings.
     struct PageProblems {
-        std::string stale, outdated, invented;
+        std::string wrong, stale, outdated, invented;
+        std::vector<size_t> undone_removals;
     };
 
     uint64_t DueUs(size_t request) const;
@@ -58,6 +67,8 @@ class ItemChecker
     std::string DescribeItem(const Item &item) const;
     std::string DescribeForeignItem(const std::string &name,
                                     uint32_t key) const;
+    void CheckShownItem(const CustomerRequest &page, uint32_t key,
+                        const Item &item, PageProblems *problems) const;
     void CheckCart(const CustomerRequest &page, uint32_t key, uint64_t now_us,
                    const std::string &cart, PageProblems *problems) const;
     void CheckFinalItem(uint32_t key, const Item &item,

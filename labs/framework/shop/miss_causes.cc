@@ -9,47 +9,48 @@ namespace
 
 constexpr MissCause kNodeDown = {
     "down", "was sent to a node that was down",
-    "A call to a crashed node fails at once. Retry a failed get or put on a "
-    "node that you have not tried yet. Two nodes can be down at once, and any "
-    "node can coordinate a call."};
+    "A call to a crashed node fails immediately, so there is time to try "
+    "another one. Which nodes can coordinate a call?"};
+constexpr MissCause kUnreachable = {
+    "unreachable", "was sent across the network partition",
+    "An instance reaches only the nodes on its own side, which may include "
+    "none of a key's replicas. Section 4.6 of the paper explains how the store "
+    "stays available there."};
 constexpr MissCause kNodePaused = {
     "paused", "waited for a paused node",
-    "A paused node neither replies nor fails. Set a timer with each get and "
-    "put, and hedge on another node if it fires first. Start with about 80 ms, "
-    "because hedging sooner can overload the store."};
+    "A paused node neither replies nor fails, so only a timer can reveal it. "
+    "Use the latencies on this page to decide when a call is unusually slow, "
+    "and is worth hedging."};
 constexpr MissCause kNodeSlow = {
     "slow", "waited in the queue of a slow node",
-    "Hedge on another node, and prefer nodes that have few of your calls in "
-    "flight."};
+    "A slow node's queue grows for as long as it gets its usual share of "
+    "calls. Your calls in flight show which node that is."};
 constexpr MissCause kOverload = {
     "overload", "waited in the queues of an overloaded store",
-    "Every call creates work for all N replicas. Send each call to one of its "
-    "key's replicas, wait longer before hedging, limit the number of retries, "
-    "and check that N is "
-    "not too high or retry_ms too low."};
+    "When every node is busy, every call is slow, and hedges and retries only "
+    "add load. Compare the calls and messages per request with those of an "
+    "earlier run. The nodes retransmit too, at the interval retry_ms."};
 constexpr MissCause kReplicaTrouble = {
     "replica", "waited for a healthy node that was blocked on a faulty replica",
     "A node that is not a replica forwards a put, and then depends on that one "
-    "replica. Send calls to the nodes that shop_replicas returns, and hedge. "
-    "If R or W equals N, "
-    "every call waits for the slowest replica."};
+    "replica. If R or W equals N, every call waits for the slowest replica."};
 constexpr MissCause kNoQuorum = {
     "quorum", "waited for a node that could not reach a quorum",
-    "With several replicas unreachable, a node needs fallback nodes, which it "
-    "contacts only after two to three times retry_ms. Lower retry_ms in "
-    "shop_configure, keep sloppy quorums on, or try the other replicas."};
+    "If too few replicas reply, a coordinator needs fallback nodes. The trace "
+    "shows whether it uses them, and how long it takes to suspect each "
+    "unreachable node. Which settings control that?"};
 constexpr MissCause kShopIdle = {
     "idle", "had no call in flight for most of the time",
     "Check that every result and timer leads to another call or to a reply, "
     "and that backoff delays add up to less than the deadline."};
 constexpr MissCause kGaveUp = {
     "gave-up", "got an error from the shop before its deadline",
-    "An error counts as a miss, however early it comes. Keep trying until the "
-    "deadline."};
+    "An error counts as a miss, however early it comes."};
 constexpr MissCause kCollapse = {
     "collapse", "came after the store had collapsed",
-    "Calls arrived faster than the nodes could handle them, and retries added "
-    "to the backlog. Make fewer calls per request, and limit the retries."};
+    "The extra calls that an overload triggers can keep the store overloaded "
+    "after the original cause has ended. What limits their number, for one "
+    "request and for the whole instance?"};
 constexpr MissCause kUnexplained = {
     "other", "waited for calls, although no fault was active",
     "Open its trace. A node may still have been working off a backlog."};
@@ -71,18 +72,31 @@ const MissCause &CauseOfCall(const SalesDay &day, const StoreCall &call,
     const MissCause *cause = &kUnexplained;
 
     for (const DayFault &fault : day.faults) {
-        if (fault.kind == DayFault::Kind::Join ||
-            !fault.Overlaps(from_us, to_us))
+        if (!fault.Overlaps(from_us, to_us))
             continue;
-        const bool is_target =
-            std::count(fault.nodes.begin(), fault.nodes.end(), call.node) > 0;
+        const bool is_target = fault.Affects(call.node);
 
-        if (is_target && fault.kind == DayFault::Kind::Crash)
-            return kNodeDown;
-        if (is_target && fault.kind == DayFault::Kind::Pause)
-            return call.queued >= kOverloadedQueue ? kOverload : kNodePaused;
-        if (fault.kind == DayFault::Kind::Slow)
+        switch (fault.kind) {
+        case FaultKind::Join:
+            continue;
+        case FaultKind::Crash:
+        case FaultKind::NewDisk:
+        case FaultKind::LostDisk:
+            if (is_target)
+                return kNodeDown;
+            break;
+        case FaultKind::Pause:
+            if (is_target)
+                return call.queued >= kOverloadedQueue ? kOverload
+                                                       : kNodePaused;
+            break;
+        case FaultKind::Slow:
             return is_target ? kNodeSlow : kReplicaTrouble;
+        case FaultKind::Partition:
+            if (fault.Separates(call.instance, call.node))
+                return kUnreachable;
+            break;
+        }
         cause = fault.nodes.size() > 1 ? &kNoQuorum : &kReplicaTrouble;
     }
     return call.queued >= kOverloadedQueue ? kOverload : *cause;

@@ -10,7 +10,7 @@ namespace judge
 struct MissCause {
     const char *name; // a stable identifier for the JSON
     const char *what; // completes "The request ..."
-    const char *advice;
+    const char *hint; // the page shows it only on request
 };
 
 class MissAnalysis

@@ -16,9 +16,9 @@ namespace
 constexpr uint64_t kUsPerSecond = 1000 * kUsPerMs;
 // How long the last requests may take before they count as unanswered.
 constexpr uint64_t kDrainUs = 3 * kUsPerSecond;
-// The day is cut short if this many requests are unanswered at once, or if the
-// shop has made this many calls for each request of the whole day.
-constexpr size_t kCollapseUnanswered = 500, kCollapseCallsPerRequest = 12;
+// The day is cut short if this many requests are unanswered at once.
+constexpr size_t kCollapseUnanswered = 500;
+constexpr size_t kCollapseCallsPerRequest = 12; // see DayRules::spare_calls
 
 // Derives a seed for env_random, from which a shop cannot recover the day's
 // seed.
@@ -42,17 +42,22 @@ class DayPlayer
             instances.emplace_back(InstanceSeed(day, i));
         record_.day = day;
         record_.mode = mode;
-        record_.settings = instances[0].Settings();
+        record_.settings =
+            SettingsWithout(day.ablation, instances[0].Settings());
         record_.replies.resize(day.requests.size());
         store_ = DayStore::Open(mode, record_.settings, day.seed, traced);
         CheckCoordinator(store_->TheStage(), 1);
-        front_.emplace(*store_, std::move(instances), members_,
+        front_.emplace(day, *store_, std::move(instances), members_,
                        day.requests.size(), DayObservers());
-        for (const DayFault &fault : day.faults)
-            ScheduleFault(fault);
+        for (DayFault &fault : record_.day.faults)
+            ScheduleFault(&fault);
         for (size_t i = 0; i < day.requests.size(); i++)
-            front_->At(day.requests[i].due_us,
-                       [this, i] { front_->Submit(i, day_.requests[i]); });
+            front_->At(day.requests[i].due_us, [this, i] {
+                record_.max_lag_us =
+                    std::max(record_.max_lag_us,
+                             store_->NowUs() - day_.requests[i].due_us);
+                front_->Submit(i, day_.requests[i]);
+            });
     }
 
     DayRecord Play(const std::function<void(uint64_t)> &progress)
@@ -65,6 +70,10 @@ class DayPlayer
                     progress(us);
             });
         RunUntil(day_.closing_us + kDrainUs);
+        // After a long suspension, the remaining requests are never submitted.
+        if (store_->NowUs() > day_.closing_us + kDrainUs + kUsPerSecond)
+            record_.max_lag_us =
+                std::max(record_.max_lag_us, store_->NowUs() - day_.closing_us);
         if (HasCollapsed())
             record_.collapsed_us = store_->NowUs();
         record_.calls = front_->Calls();
@@ -77,6 +86,7 @@ class DayPlayer
             ReadEveryKey();
         }
         record_.items = checker_.Findings(!record_.collapsed_us);
+        DescribeLostDisks();
         return std::move(record_);
     }
 
@@ -101,52 +111,153 @@ class DayPlayer
   private:
     Storefront::Observers DayObservers()
     {
-        const auto on_reply = [this](const ShopActions::Reply &reply) {
-            const uint64_t now_us = store_->NowUs();
-
-            record_.replies[reply.request] = {now_us, reply.code};
-            if (reply.code != DYN_OK)
-                return;
-            if (day_.requests[reply.request].action == SHOP_VIEW)
-                checker_.OnPage(reply.request, now_us, reply.carts);
-            else
-                checker_.OnChange(reply.request, now_us);
-        };
-
-        return {on_reply, [this](const StoreCall &call, const auto &values) {
+        return {[this](const ShopActions::Reply &reply) { OnReply(reply); },
+                [this](const StoreCall &call, const auto &values) {
                     checker_.OnStored(call, values);
+                },
+                [this](const ShopActions::Call &put) {
+                    if (armed_ != nullptr &&
+                        checker_.AddsLastingItem(put.key, put.value)) {
+                        fatal_put_key_ = put.key;
+                        LoseDisk(put.node);
+                    }
                 }};
     }
 
-    void ScheduleFault(const DayFault &fault)
+    void OnReply(const ShopActions::Reply &reply)
     {
+        const uint64_t now_us = store_->NowUs();
+
+        if (reply.request >= day_.requests.size()) // a repeated removal
+            return;
+        const CustomerRequest &request = day_.requests[reply.request];
+
+        record_.replies[reply.request] = {now_us, reply.code};
+        if (reply.code != DYN_OK)
+            return;
+        if (request.action != SHOP_VIEW) {
+            checker_.OnChange(reply.request, now_us);
+            return;
+        }
+        for (const size_t removal :
+             checker_.OnPage(reply.request, now_us, reply.carts))
+            if (day_.rules->repeats_removals)
+                RepeatRemoval(removal, request.instance);
+    }
+
+    // A customer who is shown a removed item removes it again, so an item that a
+    // merge has brought back spoils only a few pages. These requests add load,
+    // but their latency is not scored.
+    void RepeatRemoval(size_t removal, uint32_t instance)
+    {
+        constexpr size_t kMaxRepeats = 8;
+        constexpr uint64_t kMinIntervalUs = 100 * kUsPerMs;
+        const uint64_t now_us = store_->NowUs();
+        std::vector<uint64_t> &times = repeats_[removal];
+        CustomerRequest request = day_.requests[removal];
+
+        if (times.size() == kMaxRepeats ||
+            (!times.empty() && now_us < times.back() + kMinIntervalUs))
+            return;
+        times.push_back(now_us);
+        request.instance = instance;
+        // Concurrent removals from one cart would undo each other again.
+        uint64_t &due_us = next_repeat_us_[request.keys[0]];
+
+        due_us = std::max(due_us + kMinIntervalUs / 4, now_us);
+        front_->At(due_us, [this, request] {
+            front_->Submit(next_request_++, request);
+        });
+    }
+
+    void ScheduleFault(DayFault *fault)
+    {
+        constexpr uint64_t kMaxArmedUs = kUsPerSecond;
+
+        if (fault->kind == FaultKind::LostDisk) {
+            front_->At(fault->begin_us, [this, fault] { armed_ = fault; });
+            front_->At(fault->begin_us + kMaxArmedUs, [this, fault] {
+                if (armed_ == fault)
+                    LoseDisk(fault->nodes[0]);
+            });
+            return;
+        }
+        front_->At(fault->begin_us, [this, fault] { ApplyFault(*fault); });
+        if (fault->kind == FaultKind::Join)
+            front_->At(fault->end_us,
+                       [this] { front_->AnnounceMembers(++members_); });
+    }
+
+    // The node has time to acknowledge a put, but cannot replicate it.
+    void LoseDisk(node_id node)
+    {
+        constexpr uint64_t kIsolatedUs = 20 * kUsPerMs;
+        DayFault &fault = *std::exchange(armed_, nullptr);
+        const uint64_t now_us = store_->NowUs();
+
+        fault.end_us += now_us + kIsolatedUs - fault.begin_us;
+        fault.begin_us = now_us + kIsolatedUs;
+        fault.nodes = {node};
+        ApplyFault({FaultKind::Partition, now_us, fault.end_us, {node}});
+        front_->At(fault.begin_us, [this, &fault] { ApplyFault(fault); });
+    }
+
+    void ApplyFault(const DayFault &fault)
+    {
+        FaultInterpreter &faults = store_->TheStage().ScriptedFaults();
         NemesisLine &line =
             lines_.emplace_back(ParseNemesis(fault.Command(), "").lines.at(0));
 
         // The duration may exceed the maximum that the script parser accepts.
-        if (fault.kind != DayFault::Kind::Join)
+        if (fault.kind != FaultKind::Join)
             line.for_us = fault.end_us - fault.begin_us;
-        front_->At(fault.begin_us, [this, &line] {
-            FaultInterpreter &faults = store_->TheStage().ScriptedFaults();
+        faults.Apply(line, 0, {});
+        for (const FaultInterpreter::Problem &problem : faults.TakeProblems())
+            throw Violation{ViolationKind::Expectation,
+                            "the store carries out '" + line.text + "'",
+                            problem.text};
+    }
 
-            faults.Apply(line, 0, {});
-            for (const FaultInterpreter::Problem &problem :
-                 faults.TakeProblems())
-                throw Violation{ViolationKind::Expectation,
-                                "the store carries out '" + line.text + "'",
-                                problem.text};
-        });
-        if (fault.kind == DayFault::Kind::Join)
-            front_->At(fault.end_us,
-                       [this] { front_->AnnounceMembers(++members_); });
+    // Completes the example of a lost item with the disk faults that may explain
+    // the loss.
+    void DescribeLostDisks()
+    {
+        Offences &lost = record_.items.lost;
+
+        if (lost.requests.empty() || record_.collapsed_us)
+            return;
+        const CustomerRequest &change = day_.requests[lost.requests[0]];
+        std::vector<node_id> intact =
+            OwnersOf(store_->TheStage(), ShopKeyName(change.keys[0]));
+
+        for (const DayFault &fault : record_.day.faults) {
+            if (fault.kind == FaultKind::LostDisk &&
+                fatal_put_key_ == change.keys[0] &&
+                fault.Overlaps(change.due_us,
+                               change.due_us + SHOP_DEADLINE_MS * kUsPerMs)) {
+                lost.example += ". Node " + NodeList(fault.nodes) +
+                                " coordinated the put, and lost its disk at " +
+                                DayTime(fault.begin_us);
+                return;
+            }
+            if (fault.kind == FaultKind::NewDisk &&
+                fault.begin_us > change.due_us)
+                intact.erase(
+                    std::remove(intact.begin(), intact.end(), fault.nodes[0]),
+                    intact.end());
+        }
+        if (intact.empty() && !record_.convergence_us)
+            lost.example += ". All of its replicas got new disks during the "
+                            "night, and the store did not converge";
     }
 
     bool HasCollapsed() const
     {
         return front_->Unanswered() > kCollapseUnanswered ||
+               record_.HasStalled() ||
                front_->Calls().size() >
                    kCollapseCallsPerRequest * day_.requests.size() +
-                       kCollapseUnanswered;
+                       day_.rules->spare_calls;
     }
 
     void RunUntil(uint64_t until_us)
@@ -176,7 +287,8 @@ class DayPlayer
         for (uint64_t wait_us = 100 * kUsPerMs;;
              wait_us += std::max(100 * kUsPerMs, wait_us / 4)) {
             wait_us = std::min(wait_us, kMaxConvergenceUs);
-            if (store_->NowUs() > day_.closing_us + wait_us)
+            if (store_->NowUs() > day_.closing_us + wait_us &&
+                wait_us < kMaxConvergenceUs)
                 continue;
             while (store_->NowUs() < day_.closing_us + wait_us)
                 store_->Run(day_.closing_us + wait_us);
@@ -217,7 +329,8 @@ class DayPlayer
         };
 
         instances.emplace_back(InstanceSeed(day_, due_us));
-        Storefront front(*store_, std::move(instances), members_, pages.size(),
+        Storefront front(day_, *store_, std::move(instances), members_,
+                         pages.size(),
                          {on_reply, [](const StoreCall &, const auto &) {}});
 
         for (size_t i = 0; i < pages.size(); i++)
@@ -235,6 +348,12 @@ class DayPlayer
     std::optional<Storefront> front_;
     uint32_t members_ = kJoiningNode - 1;
     uint64_t sampled_work_us_ = 0;
+    DayFault *armed_ = nullptr; // a LostDisk fault that is waiting for a put
+    std::optional<uint32_t> fatal_put_key_; // of the put that triggered it
+    // The times at which each removal was repeated, by request.
+    std::map<size_t, std::vector<uint64_t>> repeats_;
+    std::map<uint32_t, uint64_t> next_repeat_us_; // by key
+    size_t next_request_ = day_.requests.size();
 };
 
 } // namespace

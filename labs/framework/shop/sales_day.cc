@@ -3,24 +3,26 @@
 #include "shop/sales_day.h"
 
 #include "judge/cases/choices.h"
+#include "judge/support/lab_file.h"
 
 #include <algorithm>
 #include <charconv>
 #include <deque>
 #include <numeric>
+#include <stdexcept>
 
 namespace judge
 {
 namespace
 {
 
-using FaultKind = DayFault::Kind;
-
 // Each customer has a cart and a wish list. Gift lists are shared.
 constexpr uint32_t kCustomers = 300, kGiftLists = 20;
 static_assert(2 * kCustomers + kGiftLists == SHOP_PARTITIONS);
 
 constexpr uint64_t kPeriodUs = 2000 * kUsPerMs; // stands for one hour
+constexpr uint32_t kNightRequestsPerSecond = 4;
+// At a flash sale, this many requests arrive within this time.
 constexpr uint64_t kRushRequests = 80, kRushUs = 20 * kUsPerMs;
 constexpr uint64_t kRecoveryUs = 5000 * kUsPerMs; // after all nodes have paused
 constexpr size_t kMaxItemsPerKey = 6;
@@ -36,85 +38,6 @@ size_t FirstItemNumber(size_t requests)
     while (first + requests > 10 * first)
         first *= 10;
     return first;
-}
-
-// A fault whose nodes, and exact start time, depend on the seed.
-struct FaultPlan {
-    FaultKind kind;
-    uint32_t begin_ms, length_ms, nodes = 1;
-};
-
-// The mix of requests, in percent.
-struct Mix {
-    uint32_t changes = 20; // the rest are pages
-    // The changes after which another shop instance changes the same key at the
-    // same time.
-    uint32_t repeats = 5;
-    bool removals = true;
-};
-
-struct DayPlan {
-    std::string name;
-    uint32_t requests;
-    std::vector<uint32_t> load; // the relative request rate in each period
-    std::vector<FaultPlan> faults;
-    // Flash sales, at each of which kRushRequests arrive almost at once.
-    std::vector<uint32_t> rushes_ms = {};
-    Mix mix = {};
-};
-
-const std::vector<DayPlan> &DayPlans()
-{
-    static const std::vector<DayPlan> plans = {
-        {"full",
-         kFullDayRequests,
-         {2, 2, 2, 2, 2, 2, 3, 3,  4,  4, 4, 5,
-          5, 4, 4, 4, 5, 6, 9, 14, 14, 7, 3, 2},
-         {{FaultKind::Pause, 3000, 600},
-          {FaultKind::Crash, 6000, 2000},
-          {FaultKind::Pause, 10000, 900},
-          {FaultKind::Join, 13000, 1000},
-          {FaultKind::Slow, 17000, 3000},
-          {FaultKind::Pause, 22500, 500},
-          {FaultKind::Crash, 25000, 2500, 2},
-          {FaultKind::Partition, 30000, 2000, 2},
-          {FaultKind::Pause, 34500, 700},
-          {FaultKind::Pause, 39000, 400},
-          {FaultKind::Pause, 43500, 600},
-          {FaultKind::Crash, 45000, 3000}},
-         {38000, 40500}},
-        {"crashes",
-         1200,
-         {1, 1, 1},
-         {{FaultKind::Crash, 1000, 1500}, {FaultKind::Crash, 4500, 1500}}},
-        {"stalls",
-         1500,
-         {1, 1, 1, 1},
-         {{FaultKind::Pause, 1000, 900},
-          {FaultKind::Pause, 2500, 700},
-          {FaultKind::Pause, 4000, 900},
-          {FaultKind::Slow, 6000, 2000}}},
-        {"outage",
-         1500,
-         {1, 1, 1, 1},
-         {{FaultKind::Partition, 1500, 2000, 2},
-          {FaultKind::Crash, 5500, 2500, 2}}},
-        {"blackout",
-         600,
-         {1, 1, 1, 1, 1, 1},
-         {{FaultKind::Pause, 1000, 2000, kJoiningNode - 1},
-          {FaultKind::Crash, 9000, 3000}},
-         {},
-         {15, 65, false}},
-        {"changes",
-         150,
-         {1},
-         {{FaultKind::Partition, 0, 400, 2}, {FaultKind::Crash, 800, 1200}},
-         {},
-         {100, 25, true}},
-    };
-
-    return plans;
 }
 
 // Picks an index with a probability proportional to its weight.
@@ -224,7 +147,7 @@ class RequestGenerator
         items.push_back({request->item, request->due_us});
     }
 
-    const Mix mix_;
+    const RequestMix mix_;
     const size_t first_item_;
     Choices &random_;
     std::vector<CustomerRequest> &requests_;
@@ -234,14 +157,14 @@ class RequestGenerator
     bool repeat_ = false;
 };
 
-DayFault DrawFault(const FaultPlan &plan, uint64_t closing_us, Choices &random)
+void DrawFault(const FaultPlan &plan, Choices &random, SalesDay *day)
 {
     constexpr uint64_t kMaxShiftMs = 400;
     DayFault fault = {plan.kind, plan.begin_ms * kUsPerMs, 0, {}};
     std::vector<node_id> members(kJoiningNode - 1);
 
     // The last fault ends at closing time, where the time to converge starts.
-    if (fault.begin_us + plan.length_ms * kUsPerMs < closing_us)
+    if (fault.begin_us + plan.length_ms * kUsPerMs < day->closing_us)
         fault.begin_us += random.Choose(kMaxShiftMs) * kUsPerMs;
     fault.end_us = fault.begin_us + plan.length_ms * kUsPerMs;
     std::iota(members.begin(), members.end(), 1);
@@ -253,20 +176,46 @@ DayFault DrawFault(const FaultPlan &plan, uint64_t closing_us, Choices &random)
                                                            : *member);
         members.erase(member);
     }
-    std::sort(fault.nodes.begin(), fault.nodes.end());
-    return fault;
+    if (plan.divides_shop)
+        fault.instance = uint32_t(random.Choose(SHOP_INSTANCES));
+    if (plan.interval_ms == 0) {
+        std::sort(fault.nodes.begin(), fault.nodes.end());
+        day->faults.push_back(fault);
+        return;
+    }
+    for (size_t i = 0; i < fault.nodes.size(); i++) {
+        const uint64_t delay_us = i * plan.interval_ms * kUsPerMs;
+
+        day->faults.push_back({fault.kind,
+                               fault.begin_us + delay_us,
+                               fault.end_us + delay_us,
+                               {fault.nodes[i]}});
+    }
 }
+
+} // namespace
 
 SalesDay DrawDay(const DayPlan &plan, uint64_t seed)
 {
-    Choices random(MixSeed(seed, plan.requests + plan.faults.size()));
-    SalesDay day = {plan.name, seed, plan.load.size() * kPeriodUs, {}, {}};
+    const bool is_separate = plan.rules->has_separate_streams;
+    const uint64_t day_seed =
+        MixSeed(seed, plan.requests + (is_separate ? 0 : plan.faults.size()));
+    Choices random(day_seed);
+    SalesDay day = {plan.name, seed, 0, {}, {}};
     const WeightedPicker periods(plan.load);
     RequestGenerator generator(plan, random, &day.requests);
     std::vector<uint64_t> times;
 
-    for (const FaultPlan &fault : plan.faults)
-        day.faults.push_back(DrawFault(fault, day.closing_us, random));
+    day.rules = plan.rules;
+    day.flash_sales_ms = plan.flash_sales_ms;
+    day.night_us = plan.load.size() * kPeriodUs;
+    day.closing_us = day.night_us + plan.night_s * 1000 * kUsPerMs;
+    for (const FaultPlan &fault : plan.faults) {
+        Choices own(
+            MixSeed(MixSeed(day_seed, fault.begin_ms), uint64_t(fault.kind)));
+
+        DrawFault(fault, is_separate ? own : random, &day);
+    }
     for (const DayFault &fault : day.faults) {
         if (fault.nodes.size() < kJoiningNode - 1)
             continue;
@@ -276,9 +225,12 @@ SalesDay DrawDay(const DayPlan &plan, uint64_t seed)
         for (uint32_t i = 0; i < kRushRequests / 2; i++)
             times.push_back(fault.begin_us - random.Choose(kRushUs));
     }
-    for (const uint32_t rush_ms : plan.rushes_ms)
+    for (const uint32_t rush_ms : plan.flash_sales_ms)
         for (uint32_t i = 0; i < kRushRequests; i++)
             times.push_back(rush_ms * kUsPerMs + random.Choose(kRushUs));
+    for (uint32_t i = 0; i < plan.night_s * kNightRequestsPerSecond; i++)
+        times.push_back(day.night_us +
+                        random.Choose(day.closing_us - day.night_us));
     while (times.size() < plan.requests) {
         const uint64_t period_us = periods.Pick(random) * kPeriodUs;
 
@@ -290,8 +242,6 @@ SalesDay DrawDay(const DayPlan &plan, uint64_t seed)
     return day;
 }
 
-} // namespace
-
 std::string DayTime(uint64_t us)
 {
     const uint64_t ms = us / kUsPerMs;
@@ -302,23 +252,50 @@ std::string DayTime(uint64_t us)
 
 const char *DayFault::Name() const
 {
-    constexpr const char *kNames[] = {"crash", "pause", "slow", "partition",
-                                      "join"};
-
-    return kNames[static_cast<int>(kind)];
+    switch (kind) {
+    case FaultKind::Crash:
+        return "crash";
+    case FaultKind::Pause:
+        return "pause";
+    case FaultKind::Slow:
+        return "slow";
+    case FaultKind::Partition:
+        return "partition";
+    case FaultKind::Join:
+        return "join";
+    case FaultKind::NewDisk:
+        return "new disk";
+    case FaultKind::LostDisk:
+        return "lost disk";
+    }
+    throw std::logic_error("unknown kind of fault");
 }
 
 std::string DayFault::Command() const
 {
-    std::string command = kind == Kind::Partition ? "cut" : Name();
+    std::string list;
 
     for (const node_id node : nodes)
-        command += " " + std::to_string(node);
-    if (kind == Kind::Partition)
-        command += " from others";
-    if (kind == Kind::Slow)
-        command += " by " + std::to_string(kSlowFactor);
-    return command;
+        list += " " + std::to_string(node);
+    switch (kind) {
+    case FaultKind::Crash:
+    case FaultKind::Pause:
+    case FaultKind::Join:
+        return Name() + list;
+    case FaultKind::Slow:
+        return "slow" + list + " by " + std::to_string(kSlowFactor);
+    case FaultKind::Partition:
+        return "cut" + list + " from others";
+    case FaultKind::NewDisk:
+    case FaultKind::LostDisk:
+        return "wipe" + list;
+    }
+    throw std::logic_error("unknown kind of fault");
+}
+
+bool DayFault::Affects(node_id node) const
+{
+    return std::count(nodes.begin(), nodes.end(), node) > 0;
 }
 
 std::vector<size_t> SalesDay::ItemsIn(std::string_view text) const
@@ -353,21 +330,11 @@ std::string ShopKeyName(uint32_t key)
     return kPrefixes[key / kCustomers] + std::to_string(key % kCustomers + 1);
 }
 
-std::vector<std::string> SalesDayNames()
-{
-    std::vector<std::string> names;
-
-    for (const DayPlan &plan : DayPlans())
-        names.push_back(plan.name);
-    return names;
-}
-
 std::optional<SalesDay> PlanSalesDay(const std::string &name, uint64_t seed)
 {
-    for (const DayPlan &plan : DayPlans())
-        if (plan.name == name)
-            return DrawDay(plan, seed);
-    return std::nullopt;
+    const DayPlan *const plan = FindDayPlan(name, TheLab().edition);
+
+    return plan != nullptr ? std::optional(DrawDay(*plan, seed)) : std::nullopt;
 }
 
 SalesDay PlanRestartDay(uint32_t seconds, uint32_t down_ms, uint32_t requests,
@@ -375,8 +342,9 @@ SalesDay PlanRestartDay(uint32_t seconds, uint32_t down_ms, uint32_t requests,
 {
     const std::vector<uint32_t> load((seconds + 1) / 2, 1);
     const FaultPlan crash = {FaultKind::Crash, seconds * 1000 / 3, down_ms};
+    const DayRules *const rules = FindDayPlan("full", TheLab().edition)->rules;
 
-    return DrawDay({"restart", requests, load, {crash}}, seed);
+    return DrawDay({rules, "restart", requests, load, {crash}}, seed);
 }
 
 } // namespace judge

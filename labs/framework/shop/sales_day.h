@@ -2,11 +2,8 @@
 // fixed in advance by a seed, so the load is an open loop.
 #pragma once
 
-#include "judge/support/contract.h"
-
-extern "C" {
-#include "dynamo/shop.h"
-}
+#include "shop/ablation.h"
+#include "shop/day_plans.h"
 
 #include <optional>
 #include <string>
@@ -34,15 +31,21 @@ struct CustomerRequest {
 };
 
 struct DayFault {
-    enum class Kind { Crash, Pause, Slow, Partition, Join };
-
-    Kind kind;
+    FaultKind kind;
     uint64_t begin_us, end_us;
     std::vector<node_id> nodes; // for a partition, its smaller side
+    // The shop instance on the smaller side, if a partition divides the shop.
+    std::optional<uint32_t> instance = {};
 
     const char *Name() const; // such as "crash"
     // Returns the fault in the language of fault scripts, without its times.
     std::string Command() const;
+    bool Affects(node_id node) const;
+    // Returns whether the fault keeps a shop instance from reaching a node.
+    bool Separates(uint32_t from, node_id to) const
+    {
+        return instance && (from == *instance) != Affects(to);
+    }
     bool Overlaps(uint64_t from_us, uint64_t to_us) const
     {
         return begin_us <= to_us && from_us < end_us;
@@ -58,6 +61,10 @@ struct SalesDay {
     // A period in which no shop could meet the deadline, because every node is
     // paused or recovering from that.
     std::optional<Period> excused = {};
+    std::vector<uint32_t> flash_sales_ms = {};
+    uint64_t night_us = 0; // the start of the night, or else the closing time
+    const DayRules *rules = nullptr;
+    Ablation ablation = Ablation::None;
 
     bool IsExcused(const CustomerRequest &request) const
     {
@@ -72,14 +79,12 @@ struct SalesDay {
 // The last node joins during the day. The others are members from the start.
 constexpr node_id kJoiningNode = SHOP_NODES;
 constexpr uint32_t kSlowFactor = 8;
-constexpr uint32_t kFullDayRequests = 10000;
 
 // Returns the name of key 0 .. SHOP_PARTITIONS - 1, such as "cart:17".
 std::string ShopKeyName(uint32_t key);
 
-// The days are "full", and shorter ones with a single kind of trouble.
-std::vector<std::string> SalesDayNames();
-// Returns nullopt if there is no such day.
+SalesDay DrawDay(const DayPlan &plan, uint64_t seed);
+// Returns the day of the class's edition, or nullopt if there is no such day.
 std::optional<SalesDay> PlanSalesDay(const std::string &name, uint64_t seed);
 // Returns the day "restart", which has a constant load. One node crashes a
 // third of the way through, and restarts after `down_ms`.

@@ -9,33 +9,108 @@ namespace judge
 namespace
 {
 
-// The limits of dynamo/shop.h. A short day has the same limits as the full day,
-// so that it is never harder to pass.
-constexpr size_t kMaxMissed = 10, kMaxStale = 150, kMaxOutdated = 10;
-// A short day has too few removals for a purely relative limit.
-constexpr size_t kMinResurrectedLimit = 30;
+// A request that takes longer is slow, so the goal limits the median to this.
+constexpr uint64_t kSlowUs = 20 * kUsPerMs;
 
-const char kStaleAdvice[] =
-    "A page can be stale if it comes from a cache, if it ignores a sibling, if "
-    "R + W <= N, or if a sloppy quorum has read from fallback nodes.";
-const char kOutdatedAdvice[] =
+const char kSlowHint[] =
+    "On a healthy store, a call takes a few milliseconds. Look for requests "
+    "that wait for a timer, or that read their keys one after another.";
+const char kLostHint[] =
+    "A put replaces every version in its context, so its cart must contain all "
+    "of their items. If disks were lost, ask how many nodes had the item when "
+    "it was acknowledged, and what refills a new disk with carts that nobody "
+    "reads.";
+const char kStaleHint[] = "A page can be out of date if it comes from a cache, "
+                          "if it ignores a sibling, if R + W <= N, or if a "
+                          "sloppy quorum has read from fallback nodes. ";
+const char kOutdatedHint[] =
     "Build each page from the latest results for its keys, and merge all of "
     "their siblings.";
-const char kResurrectedAdvice[] =
+const char kInventedHint[] =
+    "Show only the customers' items, in the order of the request's keys. If a "
+    "key cannot be read, fail the request.";
+const char kResurrectedHint[] =
     "Merging siblings brings back an item that only one of them has removed. "
-    "This becomes common if puts carry no context or an outdated one.";
+    "This becomes common if puts are duplicated, or carry an outdated context.";
 
 GoalRow RowOf(const char *name, const char *title, const Offences &offences,
-              size_t limit, size_t out_of, const char *advice)
+              size_t out_of, const std::string &hint)
 {
     return {name,
             title,
             offences.requests.size(),
-            limit,
             out_of,
             offences.requests.empty()
                 ? ""
-                : "For example, " + offences.example + ". " + advice};
+                : "For example, " + offences.example + ".",
+            hint};
+}
+
+// Counts the requests that failed or took longer than `us`, unless excused.
+size_t CountSlowerThan(const DayRecord &record, uint64_t us)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < record.replies.size(); i++)
+        count += record.LatencyUs(i) > us &&
+                 !record.day.IsExcused(record.day.requests[i]);
+    return count;
+}
+
+GoalRow RowOf(GoalRule rule, const DayRecord &record)
+{
+    const ItemFindings &items = record.items;
+    const size_t requests = record.replies.size();
+
+    switch (rule) {
+    case GoalRule::Missed:
+        return {"missed",
+                "Missed requests",
+                CountSlowerThan(record, SHOP_DEADLINE_MS * kUsPerMs),
+                requests,
+                "",
+                ""};
+    case GoalRule::Slow:
+        return {"slow",
+                "Slower than 20 ms",
+                CountSlowerThan(record, kSlowUs),
+                requests,
+                "The median latency is too high.",
+                kSlowHint};
+    case GoalRule::Lost:
+        return RowOf("lost", "Lost items", items.lost, items.added, kLostHint);
+    case GoalRule::Wrong:
+        return RowOf("wrong", "Wrong pages", items.wrong, items.pages,
+                     std::string(kStaleHint) + kResurrectedHint);
+    case GoalRule::Stale:
+        return RowOf("stale", "Stale pages", items.stale, items.pages,
+                     kStaleHint);
+    case GoalRule::Outdated:
+        return RowOf("outdated", "Outdated pages", items.outdated, items.pages,
+                     kOutdatedHint);
+    case GoalRule::Invented:
+        return RowOf("invented", "Invented pages", items.invented, items.pages,
+                     kInventedHint);
+    case GoalRule::Resurrected:
+        return RowOf("resurrected", "Resurrected items", items.resurrected,
+                     items.removed, kResurrectedHint);
+    }
+    throw std::logic_error("unknown rule");
+}
+
+GoalRow RowOf(const GoalLimit &limit, const DayRecord &record)
+{
+    GoalRow row = RowOf(limit.rule, record);
+
+    row.limit = std::max(limit.count, row.out_of * limit.percent / 100);
+    // A collapse misses the goal even if it happens at the very end. It says
+    // nothing about the median, because the remaining requests were never sent.
+    if (record.collapsed_us && limit.rule == GoalRule::Missed)
+        row.count = std::max(row.count, row.limit + 1);
+    if (record.collapsed_us && limit.rule == GoalRule::Slow)
+        row.count = 0;
+    row.is_checked = !row.IsMet() || (!record.collapsed_us && row.out_of > 0);
+    return row;
 }
 
 std::vector<CauseCount> CountCauses(const DayRecord &record)
@@ -100,30 +175,17 @@ std::string Wrapped(const std::string &paragraph)
 
 Scorecard::Scorecard(const DayRecord &record) : causes(CountCauses(record))
 {
-    const ItemFindings &items = record.items;
-    const size_t requests = record.replies.size();
-    size_t missed = 0, gets = 0, with_siblings = 0;
+    size_t gets = 0, with_siblings = 0;
 
-    for (size_t i = 0; i < requests; i++) {
+    for (size_t i = 0; i < record.replies.size(); i++)
         latencies_us.push_back(record.LatencyUs(i));
-        missed += record.IsMissed(i);
-    }
     std::sort(latencies_us.begin(), latencies_us.end());
     for (const StoreCall &call : record.calls) {
         gets += !call.is_put && call.code == DYN_OK;
         with_siblings += call.siblings > 1;
     }
-    goal = {
-        {"missed", "Missed requests", missed, kMaxMissed, requests, ""},
-        RowOf("lost", "Lost items", items.lost, 0, items.added, ""),
-        RowOf("stale", "Stale pages", items.stale, kMaxStale, items.pages,
-              kStaleAdvice),
-        RowOf("outdated", "Outdated pages", items.outdated, kMaxOutdated,
-              items.pages, kOutdatedAdvice),
-        RowOf("invented", "Invented pages", items.invented, 0, items.pages, ""),
-        RowOf("resurrected", "Resurrected items", items.resurrected,
-              std::max(kMinResurrectedLimit, items.removed / 4), items.removed,
-              kResurrectedAdvice)};
+    for (const GoalLimit &limit : record.day.rules->goal)
+        goal.push_back(RowOf(limit, record));
     // After a collapse, the totals cover only the requests until then.
     const double served = double(std::max<long>(
         1, std::count_if(record.day.requests.begin(), record.day.requests.end(),
@@ -136,8 +198,6 @@ Scorecard::Scorecard(const DayRecord &record) : causes(CountCauses(record))
     calls_per_request = double(record.calls.size()) / served;
     messages_per_request = double(record.traffic.messages) / served;
     sibling_share = double(with_siblings) / double(std::max<size_t>(gets, 1));
-    if (record.collapsed_us) // even if it happened at the very end
-        goal[0].count = std::max(goal[0].count, goal[0].limit + 1);
 }
 
 bool Scorecard::MeetsGoal() const
@@ -146,11 +206,29 @@ bool Scorecard::MeetsGoal() const
                        [](const GoalRow &row) { return row.IsMet(); });
 }
 
+bool Scorecard::Meets(std::string_view name) const
+{
+    return std::all_of(goal.begin(), goal.end(), [&](const GoalRow &row) {
+        return row.name != name || row.IsMet();
+    });
+}
+
 uint64_t Scorecard::PercentileUs(uint32_t per_million) const
 {
     const size_t rank = (latencies_us.size() * per_million + 999999) / 1000000;
 
     return latencies_us.at(rank - 1);
+}
+
+std::string DescribeMoment(const SalesDay &day, uint64_t us)
+{
+    const uint64_t deadline_us = SHOP_DEADLINE_MS * kUsPerMs;
+
+    for (const uint64_t sale_ms : day.flash_sales_ms)
+        if (sale_ms * kUsPerMs <= us + deadline_us / 10 &&
+            us <= sale_ms * kUsPerMs + deadline_us)
+            return DayTime(us) + ", during a flash sale";
+    return DayTime(us);
 }
 
 std::vector<std::string> ExplainScorecard(const DayRecord &record,
@@ -162,9 +240,9 @@ std::vector<std::string> ExplainScorecard(const DayRecord &record,
         if (!card.goal[0].IsMet())
             paragraphs.push_back(
                 std::to_string(each.count) + " missed, starting at " +
-                DayTime(record.day.requests[each.first].due_us) +
-                ": the request " + each.cause->what + ". " +
-                each.cause->advice);
+                DescribeMoment(record.day,
+                               record.day.requests[each.first].due_us) +
+                ": the request " + each.cause->what + ".");
     for (const GoalRow &row : card.goal)
         if (!row.IsMet() && !row.explanation.empty())
             paragraphs.push_back(std::string(row.title) + ": " +
@@ -182,12 +260,14 @@ std::string SummaryOf(const DayRecord &record, const Scorecard &card)
     std::string text;
 
     for (const GoalRow &row : card.goal)
-        text +=
-            line(row.title, Padded(std::to_string(row.count) + " of " +
-                                       std::to_string(row.out_of),
-                                   16) +
-                                (row.IsMet() ? "ok" : "TOO MANY") + " (limit " +
-                                std::to_string(row.limit) + ")");
+        text += line(row.title,
+                     !row.is_checked
+                         ? "not checked"
+                         : Padded(std::to_string(row.count) + " of " +
+                                      std::to_string(row.out_of),
+                                  16) +
+                               (row.IsMet() ? "ok" : "TOO MANY") + " (limit " +
+                               std::to_string(row.limit) + ")");
     if (const auto &excused = record.day.excused)
         text += line("Not counted as missed",
                      "requests from " + DayTime(excused->begin_us) + " to " +
@@ -206,8 +286,8 @@ std::string SummaryOf(const DayRecord &record, const Scorecard &card)
     text +=
         line("Gets with siblings", Decimal(100 * card.sibling_share, 1) + "%");
     if (record.collapsed_us)
-        text += line("Collapsed at", DayTime(*record.collapsed_us) +
-                                         "; the final carts were not checked");
+        text += line("Collapsed at",
+                     DayTime(*record.collapsed_us) + "; the day was cut short");
     else
         text += line("Time to converge",
                      record.convergence_us

@@ -1,5 +1,4 @@
-// scorecard.h: the figures of a sales day, and whether they meet the goal in
-// dynamo/shop.h.
+// scorecard.h: the figures of a sales day, and whether they meet its goal.
 #pragma once
 
 #include "shop/miss_causes.h"
@@ -11,8 +10,13 @@ namespace judge
 struct GoalRow {
     const char *name;  // a stable identifier for the JSON
     const char *title; // such as "Missed requests"
-    size_t count, limit, out_of;
-    std::string explanation; // an example and advice; empty if the count is 0
+    size_t count, out_of;
+    std::string explanation; // what happened; may be empty
+    std::string hint;
+    size_t limit = 0;
+    // False if the rule is met only because there was nothing to check, or
+    // because the day was cut short.
+    bool is_checked = true;
 
     bool IsMet() const
     {
@@ -39,8 +43,13 @@ struct Scorecard {
     double sibling_share = 0; // of the successful gets
 
     bool MeetsGoal() const;
+    // Returns true if the named rule is met, or is not part of the goal.
+    bool Meets(std::string_view name) const;
     uint64_t PercentileUs(uint32_t per_million) const;
 };
+
+// Formats a time, as in "12.345 s" or "38.012 s, during a flash sale".
+std::string DescribeMoment(const SalesDay &day, uint64_t us);
 
 // Explains the rules of the goal that are not met, in unwrapped paragraphs.
 std::vector<std::string> ExplainScorecard(const DayRecord &record,

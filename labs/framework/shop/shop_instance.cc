@@ -1,7 +1,6 @@
 #include "shop/shop_instance.h"
 
 #include "judge/api/graded_test.h"
-#include "judge/api/placement_model.h"
 #include "simulator/owned_message.h"
 #include "simulator/requests.h"
 #include "simulator/trace_log.h"
@@ -55,6 +54,7 @@ void CheckSettings(const shop_settings &settings)
     CheckSetting("retry_ms", settings.retry_ms, 5, 1000);
     CheckSetting("give_up_ms", settings.give_up_ms, 50, 2000);
     CheckSetting("handoff_ms", settings.handoff_ms, 50, 2000);
+    CheckSetting("strategy", settings.strategy, RING_TOKENS, RING_PARTITIONS);
     if (settings.sync_ms != 0)
         CheckSetting("sync_ms", settings.sync_ms, 200, 20000);
 }
@@ -76,21 +76,39 @@ uint32_t KeyNamed(std::string_view name)
     return found->second;
 }
 
-ShopActions::Call DecodeCall(const effect &send)
+// `earlier` has the calls that the same handler has already made.
+ShopActions::Call DecodeRead(node_id node, const message &read,
+                             const std::vector<ShopActions::Call> &earlier)
+{
+    ShopActions::Call call = {
+        node, read.operation, false, KeyNamed(View(read.key)), "", ""};
+
+    if (!earlier.empty() && earlier.back().tag == call.tag &&
+        earlier.back().key == call.key)
+        call.read = earlier.back().read;
+    if (call.read == nullptr)
+        call.read = std::make_shared<DirectRead>();
+    return call;
+}
+
+ShopActions::Call DecodeCall(const effect &send,
+                             const std::vector<ShopActions::Call> &earlier)
 {
     constexpr size_t kMaxCallBytes = 32 * 1024;
     message envelope;
     request call;
+    const bool is_message = message_decode(&envelope, send.bytes) == DYN_OK;
 
-    if (message_decode(&envelope, send.bytes) != DYN_OK ||
-        envelope.kind != MESSAGE_SYNC ||
-        request_decode(&call, envelope.payload) != DYN_OK ||
-        (call.kind != REQUEST_GET && call.kind != REQUEST_PUT))
-        RejectShop("the shop contacts the store with shop_get and shop_put",
-                   "it sent a message that is not a valid get or put");
     if (send.to < 1 || send.to > SHOP_NODES)
         RejectShop("calls go to the nodes 1 to " + std::to_string(SHOP_NODES),
                    "the shop made a call to node " + std::to_string(send.to));
+    if (is_message && envelope.kind == MESSAGE_ASK_VERSIONS)
+        return DecodeRead(send.to, envelope, earlier);
+    if (!is_message || envelope.kind != MESSAGE_SYNC ||
+        request_decode(&call, envelope.payload) != DYN_OK ||
+        (call.kind != REQUEST_GET && call.kind != REQUEST_PUT))
+        RejectShop("the shop contacts the store with the functions of shop.h",
+                   "it sent a message that is not a valid get or put");
     if (call.value.size + call.context.size > kMaxCallBytes)
         RejectShop("a put has at most 32 KB",
                    "the shop made a put of " +
@@ -136,15 +154,14 @@ ShopInstance::ShopInstance(uint64_t random_seed) : host_(MakeIsolatedNode())
     CheckSettings(settings_);
 }
 
-ShopActions ShopInstance::OnView(uint64_t now_us, const ring_config &ring,
-                                 uint32_t members)
+ShopActions ShopInstance::OnView(uint64_t now_us, const Placement &placement,
+                                 uint32_t n, uint32_t members)
 {
-    shop_wire_view view = {members, members, settings_.n, {}, {}};
+    shop_wire_view view = {members, members, n, {}, {}};
     OwnedMessage message;
     int decoded = DYN_OK;
 
     std::iota(view.nodes, view.nodes + members, 1);
-    const Placement placement(ring, {view.nodes, view.nodes + members});
     node_id *next = view.replicas;
 
     for (uint32_t key = 0; key < SHOP_PARTITIONS; key++)
@@ -223,7 +240,7 @@ ShopActions ShopInstance::Decode(const Effects &effects)
         const effect &each = effects.list[i];
 
         if (each.kind == EFFECT_SEND)
-            actions.calls.push_back(DecodeCall(each));
+            actions.calls.push_back(DecodeCall(each, actions.calls));
         else if (each.kind == EFFECT_TIMER)
             actions.timers.push_back(
                 {each.id, each.after_ms, each.timer_kind, each.arg});

@@ -3,6 +3,8 @@
 #pragma once
 
 #include "consistency/history.h"
+#include "judge/api/placement_model.h"
+#include "shop/direct_read.h"
 #include "shop/sales_day.h"
 #include "simulator/node_host.h"
 
@@ -17,6 +19,8 @@ struct ShopActions {
         bool is_put;
         uint32_t key;
         std::string value, context;
+        // Shared by the calls of one direct read, and null for other calls.
+        std::shared_ptr<DirectRead> read = nullptr;
     };
     struct Reply {
         size_t request; // an index that may be out of range
@@ -61,7 +65,7 @@ class ShopInstance
 
     // Sends a view in which the nodes 1 .. `members` are members. The first
     // call runs shop_open.
-    ShopActions OnView(uint64_t now_us, const ring_config &ring,
+    ShopActions OnView(uint64_t now_us, const Placement &placement, uint32_t n,
                        uint32_t members);
     ShopActions OnRequest(uint64_t now_us, size_t index,
                           const CustomerRequest &request);

@@ -1,6 +1,9 @@
 #include "shop/storefront.h"
 
+#include "cluster/stage/replicas.h"
+
 #include <algorithm>
+#include <numeric>
 
 namespace judge
 {
@@ -12,13 +15,39 @@ constexpr uint64_t kMaxShopEvents = 600 * 1000,
                    kMaxShopEventsAtOnce = 20 * 1000;
 constexpr size_t kMaxShopCalls = 200 * 1000, kMaxShopNotes = 100 * 1000;
 constexpr uint64_t kMaxShopTimerMs = 3600 * 1000; // longer timers never fire
+// A node drops a direct read if it cannot fetch a key that is still moving.
+constexpr uint64_t kDirectReadTimeoutUs = 5000 * kUsPerMs;
+
+// Returns the ring of the nodes 1 .. `members`. Under strategy 3, the store
+// chooses the owners, so the result is nullopt until a node uses that ring.
+std::optional<Placement> PlacementOfMembers(Stage &stage, uint32_t members)
+{
+    const ring_config ring = stage.SetupOf(1).ring;
+    std::vector<node_id> nodes(members);
+
+    std::iota(nodes.begin(), nodes.end(), 1);
+    if (ring.strategy != RING_PARTITIONS)
+        return Placement(ring, nodes);
+    for (const node_id node : nodes) {
+        if (!stage.IsRunning(node))
+            continue;
+        const std::vector<node_id> owners =
+            StatusList(stage, node, "partitions");
+
+        if (std::set(owners.begin(), owners.end()) ==
+            std::set(nodes.begin(), nodes.end()))
+            return Placement::OfPartitions(owners);
+    }
+    return std::nullopt;
+}
 
 } // namespace
 
-Storefront::Storefront(DayStore &store, std::vector<ShopInstance> instances,
-                       uint32_t members, size_t requests, Observers observers)
-    : store_(store), instances_(std::move(instances)),
-      observers_(std::move(observers)),
+Storefront::Storefront(const SalesDay &day, DayStore &store,
+                       std::vector<ShopInstance> instances, uint32_t members,
+                       size_t requests, Observers observers)
+    : day_(day), store_(store), setup_(store.TheStage().SetupOf(1)),
+      instances_(std::move(instances)), observers_(std::move(observers)),
       full_days_(std::max<size_t>(1, requests / kFullDayRequests))
 {
     AnnounceMembers(members);
@@ -56,11 +85,23 @@ void Storefront::Submit(size_t index, const CustomerRequest &request)
 
 void Storefront::AnnounceMembers(uint32_t members)
 {
-    const ring_config ring = store_.TheStage().SetupOf(1).ring;
+    constexpr uint64_t kRetryUs = 250 * kUsPerMs;
+    const auto placement = PlacementOfMembers(store_.TheStage(), members);
 
+    if (!placement && !placement_)
+        throw Violation{
+            ViolationKind::Expectation,
+            "under strategy 3, every member owns a partition",
+            "no node has such a ring; test ring.c with make test-lab1"};
+    if (!placement) {
+        At(store_.NowUs() + kRetryUs,
+           [this, members] { AnnounceMembers(members); });
+        return;
+    }
+    placement_ = placement;
     for (uint32_t instance = 0; instance < instances_.size(); instance++)
         Dispatch(instance, [&](ShopInstance &shop) {
-            return shop.OnView(store_.NowUs(), ring, members);
+            return shop.OnView(store_.NowUs(), *placement_, setup_.n, members);
         });
 }
 
@@ -72,7 +113,7 @@ void Storefront::Close()
 
 void Storefront::Dispatch(
     uint32_t instance,
-    const std::function<ShopActions(ShopInstance &)> &handler)
+    const std::function<ShopActions(ShopInstance &)> &handler, bool is_timer)
 {
     try {
         CheckEventLimits();
@@ -80,7 +121,7 @@ void Storefront::Dispatch(
 
         KeepNotes(instance, std::move(actions.notes));
         for (ShopActions::Call &call : actions.calls)
-            SendCall(instance, std::move(call));
+            BeginCall(instance, std::move(call), is_timer);
         for (const ShopActions::Timer &timer : actions.timers)
             SetTimer(instance, timer);
         for (const uint64_t timer : actions.cancelled)
@@ -115,23 +156,77 @@ void Storefront::CheckEventLimits()
 
 // ---- Calls ----
 
-void Storefront::SendCall(uint32_t instance, ShopActions::Call call)
+void Storefront::BeginCall(uint32_t instance, ShopActions::Call made,
+                           bool is_timer)
+{
+    const auto call = std::make_shared<OpenCall>(
+        OpenCall{std::move(made), instance, store_.NowUs()});
+    node_id node = call->node;
+
+    if (day_.ablation == Ablation::Hedging && is_timer)
+        for (const auto &[number, other] : in_flight_)
+            if (other->instance == instance && other->key == call->key &&
+                other->is_put == call->is_put &&
+                other->sent_us < call->sent_us) {
+                node = calls_[number].node;
+                break;
+            }
+    SendCall(call, node);
+    if (day_.ablation == Ablation::HedgeBudget)
+        HedgeWithoutLimit(call, node);
+}
+
+void Storefront::SendCall(const CallRef &call, node_id node)
 {
     const size_t number = calls_.size();
 
     calls_.push_back(
-        {instance, call.node, call.is_put, call.key, store_.NowUs()});
-    tags_.push_back(call.tag);
+        {call->instance, node, call->is_put, call->key, store_.NowUs()});
+    calls_.back().is_direct = call->read != nullptr;
+    in_flight_[number] = call;
     At(store_.NowUs() + store_.LatencyUs(),
-       [this, number, call = std::move(call)] { OnCallArrives(number, call); });
+       [this, number] { OnCallArrives(number); });
+    if (call->read != nullptr)
+        At(store_.NowUs() + kDirectReadTimeoutUs,
+           [this, number] { OnResultArrives(number); });
 }
 
-void Storefront::OnCallArrives(size_t number, const ShopActions::Call &call)
+void Storefront::HedgeWithoutLimit(const CallRef &call, node_id last)
+{
+    constexpr uint64_t kIntervalUs = 20 * kUsPerMs;
+
+    At(store_.NowUs() + kIntervalUs, [this, call, last] {
+        if (call->has_result)
+            return;
+        const auto replicas =
+            placement_->Owners(ShopKeyName(call->key), setup_.n);
+        const auto at = std::find(replicas.begin(), replicas.end(), last);
+        const node_id next =
+            replicas[size_t(at - replicas.begin() + 1) % replicas.size()];
+
+        SendCall(call, next);
+        HedgeWithoutLimit(call, next);
+    });
+}
+
+bool Storefront::CanReach(const StoreCall &call) const
+{
+    const uint64_t now_us = store_.NowUs();
+
+    for (const DayFault &fault : day_.faults)
+        if (fault.Overlaps(now_us, now_us) &&
+            fault.Separates(call.instance, call.node))
+            return false;
+    return true;
+}
+
+void Storefront::OnCallArrives(size_t number)
 {
     StoreCall &record = calls_[number];
+    const OpenCall &call = *in_flight_.at(number);
     Operation operation;
 
-    if (!store_.TheStage().IsUp(call.node)) {
+    if (!store_.TheStage().IsUp(record.node) || !CanReach(record)) {
         // A refused connection takes time on a stepped clock too, so that a
         // shop that retries immediately cannot keep time from advancing.
         At(store_.NowUs() + kUsPerMs,
@@ -141,37 +236,72 @@ void Storefront::OnCallArrives(size_t number, const ShopActions::Call &call)
     for (node_id node = 1; node <= SHOP_NODES; node++)
         record.queued = std::max(record.queued, store_.Queued(node));
     operation.client = -1;
-    operation.node = call.node;
+    operation.node = record.node;
     operation.is_put = call.is_put;
+    operation.is_local = record.is_direct;
     operation.key = ShopKeyName(call.key);
     operation.value = call.value;
+    if (call.is_put && observers_.on_put)
+        for (const node_id replica :
+             placement_->Owners(operation.key, setup_.n))
+            if (replica == record.node)
+                observers_.on_put(call);
     record.op = store_.Start(operation, call.context);
     call_of_op_[record.op] = number;
 }
 
+// Fills in the result's code and, for a successful get, its versions.
+void Storefront::ReadResult(const StoreCall &record, const OpenCall &call,
+                            CallResult *result)
+{
+    Stage &stage = store_.TheStage();
+    const Operation &operation = stage.Operations()[size_t(record.op)];
+
+    if (operation.returned != kNever)
+        result->code = operation.code;
+    if (result->code != DYN_OK || call.is_put)
+        return;
+    if (call.read == nullptr) {
+        result->values = operation.values;
+        result->context = stage.ContextOf(record.op);
+    } else if (operation.values.size() == 1 &&
+               call.read->Merge(operation.values[0]) &&
+               call.read->Values().size() <= REPLY_VALUES_MAX) {
+        result->values = call.read->Values();
+        result->context = call.read->Context(operation.key);
+    } else {
+        result->code = DYN_EUNAVAILABLE;
+    }
+    if (day_.ablation == Ablation::Siblings && !result->values.empty())
+        result->values = {result->values.back()};
+}
+
 void Storefront::OnResultArrives(size_t number)
 {
-    StoreCall &call = calls_[number];
-    CallResult result = {call.node, tags_[number], call.sent_us, call.is_put,
-                         call.key,  call.code,     {},           {}};
+    const auto found = in_flight_.extract(number);
 
-    call.done_us = store_.NowUs();
-    if (call.op >= 0) {
-        Stage &stage = store_.TheStage();
-        const Operation &operation = stage.Operations()[size_t(call.op)];
+    if (found.empty()) // a direct read has both a reply and a timeout
+        return;
+    OpenCall &call = *found.mapped();
+    StoreCall &record = calls_[number];
+    CallResult result = {call.node, call.tag,         call.sent_us, call.is_put,
+                         call.key,  DYN_EUNAVAILABLE, {},           {}};
 
-        if (operation.returned != kNever)
-            call.code = result.code = operation.code;
-        if (call.code == DYN_OK && !call.is_put) {
-            result.values = operation.values;
-            result.context = stage.ContextOf(call.op);
-            call.siblings = operation.values.size();
-        }
-        if (call.code == DYN_OK)
-            observers_.on_stored(call, call.is_put
-                                           ? std::vector{operation.value}
-                                           : operation.values);
-    }
+    if (record.op >= 0 && CanReach(record))
+        ReadResult(record, call, &result);
+    record.done_us = store_.NowUs();
+    record.code = result.code;
+    record.siblings = result.values.size();
+    // The shop does not see the failures of HedgeWithoutLimit's copies.
+    const bool is_copy = day_.ablation == Ablation::HedgeBudget &&
+                         record.sent_us != call.sent_us;
+
+    if ((is_copy && result.code != DYN_OK) ||
+        std::exchange(call.has_result, true))
+        return;
+    if (result.code == DYN_OK)
+        observers_.on_stored(record, call.is_put ? std::vector{call.value}
+                                                 : result.values);
     Dispatch(call.instance, [&](ShopInstance &shop) {
         return shop.OnResult(store_.NowUs(), result);
     });
@@ -186,9 +316,12 @@ void Storefront::SetTimer(uint32_t instance, const ShopActions::Timer &timer)
     timers_.emplace(instance, timer.id);
     At(store_.NowUs() + timer.after_ms * kUsPerMs, [this, instance, timer] {
         if (timers_.erase({instance, timer.id}) > 0)
-            Dispatch(instance, [&](ShopInstance &shop) {
-                return shop.OnTimer(store_.NowUs(), timer);
-            });
+            Dispatch(
+                instance,
+                [&](ShopInstance &shop) {
+                    return shop.OnTimer(store_.NowUs(), timer);
+                },
+                /*is_timer=*/true);
     });
 }
 

@@ -22,12 +22,15 @@ class Storefront
         // read, just before the shop receives the result.
         std::function<void(const StoreCall &, const std::vector<std::string> &)>
             on_stored;
+        // Called just before a put reaches one of its key's replicas.
+        std::function<void(const ShopActions::Call &)> on_put = {};
     };
 
     // Opens the instances, with a view of the nodes 1 .. `members`. The limits
     // on the shop's work depend on the expected number of `requests`.
-    Storefront(DayStore &store, std::vector<ShopInstance> instances,
-               uint32_t members, size_t requests, Observers observers);
+    Storefront(const SalesDay &day, DayStore &store,
+               std::vector<ShopInstance> instances, uint32_t members,
+               size_t requests, Observers observers);
 
     // Schedules an action. Actions for the same time run in this order.
     void At(uint64_t time_us, std::function<void()> action);
@@ -55,18 +58,35 @@ class Storefront
     }
 
   private:
+    // A call as the shop made it.
+    struct OpenCall : ShopActions::Call {
+        uint32_t instance;
+        uint64_t sent_us;
+        bool has_result = false;
+    };
+    using CallRef = std::shared_ptr<OpenCall>;
+
     // Runs a handler of an instance, and applies its actions.
     void Dispatch(uint32_t instance,
-                  const std::function<ShopActions(ShopInstance &)> &handler);
+                  const std::function<ShopActions(ShopInstance &)> &handler,
+                  bool is_timer = false);
     void CheckEventLimits();
-    void SendCall(uint32_t instance, ShopActions::Call call);
-    void OnCallArrives(size_t number, const ShopActions::Call &call);
+    void BeginCall(uint32_t instance, ShopActions::Call made, bool is_timer);
+    void SendCall(const CallRef &call, node_id node);
+    void HedgeWithoutLimit(const CallRef &call, node_id last);
+    bool CanReach(const StoreCall &call) const;
+    void OnCallArrives(size_t number);
+    void ReadResult(const StoreCall &record, const OpenCall &call,
+                    CallResult *result);
     void OnResultArrives(size_t number);
     void SetTimer(uint32_t instance, const ShopActions::Timer &timer);
     void OnReply(uint32_t instance, const ShopActions::Reply &reply);
     void KeepNotes(uint32_t instance, std::vector<std::string> notes);
 
+    const SalesDay &day_;
     DayStore &store_;
+    const NodeSetup setup_;
+    std::optional<Placement> placement_; // as announced to the shop
     std::vector<ShopInstance> instances_;
     const Observers observers_;
     const uint64_t
@@ -74,8 +94,8 @@ class Storefront
     std::multimap<uint64_t, std::function<void()>> agenda_; // by time
     std::map<size_t, CustomerRequest> unanswered_;
     std::vector<StoreCall> calls_;
-    std::vector<uint64_t> tags_;       // of the calls
-    std::map<int, size_t> call_of_op_; // for the operations in progress
+    std::map<size_t, CallRef> in_flight_; // by index into calls_
+    std::map<int, size_t> call_of_op_;    // for the operations in progress
     std::set<std::pair<uint32_t, uint64_t>> timers_; // (instance, timer ID)
     std::vector<ShopNote> notes_;
     uint64_t events_ = 0, instant_us_ = 0, events_before_instant_ = 0;

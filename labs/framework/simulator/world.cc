@@ -141,7 +141,8 @@ int World::Invoke(const Operation &operation, const std::string &context)
         operation.client, operation.node - 1, operation.is_put, operation.key,
         operation.value,
         {operation.context_of,
-         operation.context_of ? ContextOf(*operation.context_of) : context});
+         operation.context_of ? ContextOf(*operation.context_of) : context},
+        operation.is_local);
 }
 
 bool World::IsPending(int op) const

@@ -1,4 +1,5 @@
 // world_clients.cc: simulated clients, which send their operations to nodes.
+#include "simulator/owned_message.h"
 #include "simulator/requests.h"
 #include "simulator/world_state.h"
 
@@ -6,6 +7,33 @@
 
 namespace judge
 {
+
+static std::string LocalGetBytes(const std::string &key, uint64_t request)
+{
+    OwnedMessage get;
+
+    get.kind = MESSAGE_ASK_VERSIONS;
+    get.operation = request;
+    get.key = key;
+    return BytesOf(get);
+}
+
+bool World::State::ReplyToLocalGet(slice bytes)
+{
+    const std::map<uint64_t, int> &requests = nodes[current].requests;
+    message versions;
+
+    if (message_decode(&versions, bytes) != DYN_OK ||
+        requests.count(versions.operation) == 0 ||
+        !history[requests.at(versions.operation)].is_local)
+        return false;
+    const reply found = {DYN_OK, &versions.versions, 1, {}};
+    std::vector<uint8_t> encoded(reply_encode(&found, nullptr, 0));
+
+    reply_encode(&found, encoded.data(), encoded.size());
+    Reply(versions.operation, {encoded.data(), encoded.size()});
+    return true;
+}
 
 void World::State::Finished(int op)
 {
@@ -88,7 +116,7 @@ void World::State::Next(int client)
 int World::State::StartOperation(int client, uint32_t node, bool is_put,
                                  const std::string &key,
                                  const std::string &value,
-                                 const PutContext &carried)
+                                 const PutContext &carried, bool is_local)
 {
     Node &state = nodes[node];
     const int op = static_cast<int>(history.size());
@@ -106,6 +134,7 @@ int World::State::StartOperation(int client, uint32_t node, bool is_put,
     operation.invoked_us = now;
     operation.node = state.id;
     operation.context_of = carried.get;
+    operation.is_local = is_local;
     history.push_back(operation);
     contexts.push_back(carried.context);
     if (!carried.get && !carried.context.empty())
@@ -134,7 +163,8 @@ int World::State::StartOperation(int client, uint32_t node, bool is_put,
         if (carried.get)
             line.Number("context_of", *carried.get);
     }
-    const std::string bytes = RequestBytes(req);
+    const std::string bytes =
+        is_local ? LocalGetBytes(key, request) : RequestBytes(req);
     assert(state.requests.count(request) == 0 && request != command);
     state.requests.emplace(request, op);
     if (state.paused) {
@@ -169,7 +199,13 @@ void World::State::DeliverRequest(uint32_t node, uint64_t request, int op,
     cause = op;
     events++;
     Guarded(node, [&] {
-        effects = state.host->Request(ClockMs(node), request, Slice(bytes));
+        int decoded = DYN_OK;
+
+        effects =
+            history[op].is_local
+                ? state.host->Message(ClockMs(node), kClientSender,
+                                      Slice(bytes), &decoded)
+                : state.host->Request(ClockMs(node), request, Slice(bytes));
     });
     Notify(&Monitor::OnRequest, history[op], contexts[op]);
     Apply(node, effects);

@@ -12,6 +12,8 @@ namespace judge
 
 void World::State::Send(node_id to, slice message)
 {
+    if (to == kClientSender && ReplyToLocalGet(message))
+        return;
     const auto target = IndexOf(to);
     const uint64_t number = next_message++;
 

@@ -47,6 +47,9 @@ struct World::State final : MonitoredCluster {
     // choice can delay a message past a whole phase of the protocol.
     static constexpr uint64_t kLateDepth = 6;
 
+    // The sender of the "versions?" messages that implement local gets.
+    static constexpr node_id kClientSender = UINT32_MAX;
+
     enum class EventKind : uint8_t {
         Deliver,   // deliver message `id`
         Fire,      // fire timer `id` of `node`
@@ -507,7 +510,9 @@ struct World::State final : MonitoredCluster {
 
     int StartOperation(int client, uint32_t node, bool is_put,
                        const std::string &key, const std::string &value,
-                       const PutContext &carried = {});
+                       const PutContext &carried = {}, bool is_local = false);
+    // Returns false unless `bytes` is the reply to a local get.
+    bool ReplyToLocalGet(slice bytes);
     std::unordered_map<uint64_t, std::string> waiting_requests;
 
     void DeliverRequest(uint32_t node, uint64_t request, int op,

@@ -18,23 +18,11 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* ---- The goal ----
+/* ---- The rules ----
  *
- * On a day of 10,000 requests:
- * - At most 10 requests are *missed*, which means that they fail or take longer
- *   than SHOP_DEADLINE_MS.
- * - No item is *lost*. An acknowledged item stays in its cart until a customer
- *   removes it. Acknowledge a change only after a successful call has written
- *   or found it. Store items under their own names. You may add other entries,
- *   such as tombstones.
- * - At most 150 pages are *stale*. A stale page lacks an item that was
- *   acknowledged before the page was requested.
- * - At most 10 pages are *outdated*. An outdated page omits an acknowledged
- *   change that appeared in all of this instance's recent results for the key.
- * - No page is *invented*. An invented page shows an item that nobody added to
- *   the key, or a key for which this instance has never had a successful get.
- * - At most a quarter of the removed items are *resurrected*, which means that
- *   they are back in their carts at the end of the day.
+ * The handout states the goal, and `make shop` checks it. Acknowledge a change
+ * only after its put has succeeded. Store items under their own names. You may
+ * add other entries, such as tombstones, but must not show them.
  *
  * Shops that meet the goal are ranked by their *cost*: the time that the nodes
  * spend working, per request. A node handles one event at a time. Handling a
@@ -61,6 +49,7 @@ struct shop_settings {
     uint32_t give_up_ms; /* 50 .. 2000 */
     uint32_t handoff_ms; /* 50 .. 2000 */
     uint32_t sync_ms;    /* 0, or 200 .. 20000 */
+    uint32_t strategy;   /* 1 (the default) .. 3, as in ring.h; T = Q = 64 */
 };
 
 /* Chooses the store's settings. *settings initially holds the defaults. */
@@ -94,7 +83,8 @@ struct shop_request {
     struct shop_key keys[SHOP_KEYS_MAX];
     size_t key_count;
     /* The item to add or remove. Its name starts with a letter. No item is
-     * added twice, and counts are ignored, so repeating a change is safe. */
+     * added twice, and counts are ignored. Repeating a put cannot lose an item,
+     * but a copy that arrives late can bring back a removed one. */
     char item[SHOP_NAME_MAX];
 };
 
@@ -112,8 +102,9 @@ struct shop_result {
     const char *key;
     bool is_put;
     uint64_t sent_ms;
-    /* DYN_OK, or DYN_EUNAVAILABLE if the node is down, is overloaded or could
-     * not reach a quorum. A put that fails may still take effect. */
+    /* DYN_OK, or DYN_EUNAVAILABLE if the node is down, unreachable or
+     * overloaded, or could not reach a quorum. A put that fails may still take
+     * effect. */
     int code;
     /* The siblings and the context that a successful get returned. Pass the
      * siblings to cart_reconcile, and the context to the next put. */
@@ -139,10 +130,18 @@ const node_id *shop_replicas(const struct client_view *view,
 struct slice shop_item(const struct shop_request *request);
 
 /* Asks a node to coordinate a get. `tag` is any number of your choice. Any node
- * can coordinate any call. The shop can reach every node that is up, even
- * during a network partition. */
+ * can coordinate any call. A call fails immediately if the node is down, or is
+ * on the other side of a network partition. */
 void shop_get(struct env *env, node_id node, const struct shop_key *key,
               uint64_t tag);
+
+/* Reads a key directly from `count` replicas, such as those that client_get
+ * returns (section 6.4). Each node produces a result, as for a get. A successful
+ * result has the merged versions of all nodes that have replied so far, so use
+ * the one that completes your quorum. There is no read repair, and no fallback
+ * to other nodes. */
+void shop_read_replicas(struct env *env, const node_id *nodes, size_t count,
+                        const struct shop_key *key, uint64_t tag);
 
 /* Asks a node to coordinate a put of an encoded cart. */
 void shop_put(struct env *env, node_id node, const struct shop_key *key,

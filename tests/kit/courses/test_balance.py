@@ -90,7 +90,7 @@ def test_the_outage_task_is_worth_about_a_tenth(track: str) -> None:
     assert 8 <= customized("lab4", track).points_of(part="H") <= 12
 
 
-@pytest.mark.parametrize("track, points", [("core", 25), ("full", 18)])
+@pytest.mark.parametrize("track, points", [("core", 43), ("full", 33)])
 def test_the_points_of_the_shop(track: str, points: int) -> None:
     assert customized("lab5", track).points_of(part="I") == pytest.approx(points, abs=1)
 

@@ -15,6 +15,7 @@ from labs.course.merged_source import whole
 from labs.course.mutant_edits import apply_edits
 
 LADDER = ROOT / "tests/solutions/shops/ladder.toml"
+TUNABLE = LADDER.with_name("tunable.c")
 FOLDER = Path("build/shops")
 REFERENCE_PROGRAM = Path("build/hosts/solution/lab5-shop")
 LAB = lab_of("lab5")
@@ -42,6 +43,19 @@ def _with_settings(source: str, settings: dict[str, int]) -> str:
     lines = "".join(f"    settings->{key} = {n};\n" for key, n in settings.items())
     end = source.index("}\n", source.index("void shop_configure"))
     return source[:end] + lines + source[end:]
+
+
+def tuned(choices: dict[str, int]) -> Design:
+    """Returns tunable.c with these values for its constants and settings."""
+    source, settings = TUNABLE.read_text("utf-8"), {}
+    for key, value in choices.items():
+        source, found = re.subn(
+            rf"(?<=uint32_t {key.upper()} = )\d+", str(value), source
+        )
+        if not found:
+            settings[key] = value
+    name = " ".join(f"{key}={value}" for key, value in choices.items()) or "tunable"
+    return Design(name, {"shop.c": _with_settings(source, settings)})
 
 
 def ladder() -> list[Design]:

@@ -9,7 +9,7 @@ from tests.verdicts.workbench import THOROUGH
 
 LADDER = {design.name: design for design in designs.ladder()}
 # The other designs that must miss the goal are mutants too, or are tested below.
-QUICK = ("the starter", "every call to every replica")
+QUICK = ("the starter", "every call to every replica", "strategy 3")
 
 pytestmark = pytest.mark.xdist_group("ladder")
 
@@ -38,14 +38,32 @@ def test_the_reference_meets_the_goal_with_a_margin():
 
 
 def test_the_starter_is_correct_and_is_told_why_it_misses():
-    assert count("the starter", "lost") == count("the starter", "invented") == 0
+    assert count("the starter", "lost") == 0
+    assert (
+        count("the starter", "wrong")
+        < scorecard("the starter")["goal"]["wrong"]["limit"]
+    )
     causes = [cause["name"] for cause in scorecard("the starter")["causes"]]
-    assert causes[:3] == ["down", "paused", "slow"]
+    assert set(causes[:4]) == {"down", "unreachable", "paused", "slow"}
 
 
 def test_sending_to_every_replica_is_explained_as_overload():
     card = scorecard("every call to every replica")
     assert card["causes"][0]["name"] in ("overload", "collapse")
+
+
+def test_direct_reads_halve_the_median_as_in_table_2():
+    direct, usual = scorecard("direct reads with `client.c`"), scorecard(
+        "the reference"
+    )
+    assert direct["meets_goal"]
+    assert 2 * direct["figures"]["median_ms"] < usual["figures"]["median_ms"]
+
+
+def test_waiting_for_a_batch_misses_only_the_limit_on_the_median():
+    command = designs.build(designs.tuned({"wait_ms": 30, "coalesce": 1}))
+    goal = designs.play(command, 1, "crashes")["goal"]
+    assert [name for name, r in goal.items() if r["count"] > r["limit"]] == ["slow"]
 
 
 def test_a_weak_detector_causes_misses():
@@ -55,7 +73,7 @@ def test_a_weak_detector_causes_misses():
 
 
 def test_a_weak_handoff_keeps_the_store_from_converging():
-    assert scorecard("the reference")["figures"]["convergence_ms"] < 5000
+    assert scorecard("the reference")["figures"]["convergence_ms"] < 12000
     card = scorecard("`handoff.c` never starts a round")
     assert card["figures"]["convergence_ms"] is None
 

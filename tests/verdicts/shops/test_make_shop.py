@@ -4,13 +4,17 @@ import html
 import json
 import os
 import re
+import signal
 import subprocess
 import sys
+import time
 
 import pytest
 
 from labs.course.lab import ROOT
 from labs.course.merged_source import whole
+from tests import support
+from tests.support import write_files
 from tests.verdicts.shops import designs
 
 LADDER = {design.name: design for design in designs.ladder()}
@@ -178,20 +182,111 @@ def test_a_broken_shop_gets_a_clear_message(tmp_path, name, find, replace, messa
     assert done.returncode == 1 and message in done.stderr, done.stderr
 
 
-def test_a_crash_in_the_students_store_is_located(tmp_path):
-    folder = ROOT / "build/shops/crashing-store"
-    folder.mkdir(parents=True, exist_ok=True)
-    for name in designs.LAB.files:
-        (folder / name).write_text(whole(name))
-    line = "    return found && now_ms"
-    crash = "    if (found)\n        *(volatile int *)(size_t)(4 * node) = 1;\n"
-    (folder / "detector.c").write_text(whole("detector.c").replace(line, crash + line))
-    done = subprocess.run(
-        ["make", "-s", "shop", f"SRC={folder.relative_to(ROOT)}", "DAY=crashes"],
+def make_shop(name, files, *options):
+    """Runs make shop in a folder with the reference's lab 5 and these files."""
+    folder = ROOT / "build/shops" / name
+    write_files(folder, {n: whole(n).encode() for n in designs.LAB.files})
+    write_files(folder, {n: text.encode() for n, text in files.items()})
+    return subprocess.run(
+        ["make", "-s", "shop", f"SRC={folder.relative_to(ROOT)}", *options],
         cwd=ROOT,
         env=os.environ | {"MAKEFLAGS": ""},
         capture_output=True,
         text=True,
     )
+
+
+def test_a_failed_day_names_the_store_file_or_the_shop():
+    store = {name: whole(name) for name in ("antientropy.c", "dvv.c", "sloppy.c")}
+    weak = LADDER["`detector.c` never suspects a node"].files
+    output = " ".join(make_shop("blame", store | weak, "DAY=outage").stdout.split())
+    assert "The store is at fault" in output and "your detector.c makes" in output
+    assert "detector.c makes" in (ROOT / "build/shop/scorecard.html").read_text()
+    output = make_shop("blame", LADDER["the starter"].files, "DAY=outage").stdout
+    assert "The shop is at fault" in output
+
+
+def test_the_lecture_demo_collapses_and_claims_nothing_unchecked():
+    demo = (ROOT / "grader/teaching.md").read_text().split("metastable overload")[1]
+    script = re.findall(r"(?s)```sh\n(.*?)```", demo)[0]
+    output = support.run("sh", "-ec", script, cwd=ROOT, env={"MAKEFLAGS": ""})
+    assert (
+        "during a flash sale" in " ".join(output.split()) and "Collapsed at" in output
+    )
+    assert re.search("Lost items +not checked", output) and " ok " not in output
+    assert "Lost items | not checked" in (ROOT / "build/shop/scorecard.md").read_text()
+
+
+def test_a_suspended_machine_is_blamed_and_gets_no_scorecard(reference, tmp_path):
+    command = [*reference, f"--out={tmp_path}", "--day=stalls", "--real=1"]
+    leader, terminal = os.openpty()  # progress is shown only on a terminal
+    with subprocess.Popen(
+        command, cwd=ROOT, stdout=subprocess.PIPE, stderr=terminal
+    ) as process:
+        assert b"1 s" in os.read(leader, 100)
+        process.send_signal(signal.SIGSTOP)
+        time.sleep(2.5)
+        process.send_signal(signal.SIGCONT)
+        assert b"Missed" not in process.communicate()[0]
+    assert process.returncode == 1 and b"could not keep up" in os.read(leader, 1000)
+    assert not (tmp_path / "scorecard.json").exists()
+
+
+def test_direct_reads_work_on_real_processes(tmp_path):
+    command = designs.build(designs.tuned({"reads": 1, "strategy": 3, "hedge_ms": 0}))
+    run(
+        command,
+        tmp_path,
+        *"--day=restart --real=1 --seconds=3 --down=0.5 --rate=140".split(),
+    )
+    card = card_in(tmp_path)
+    assert card["goal"]["lost"]["count"] == 0 < card["goal"]["lost"]["out_of"]
+    assert any(
+        c["do"] == "read" and c["ok"] for r in card["slowest"] for c in r["calls"]
+    )
+
+
+# The counts of the six rules, and the cost, that release 2.1.0 reported with seed 3.
+EDITION_4 = {
+    "full": ([0, 0, 20, 0, 0, 67], 6.162),
+    "crashes": ([0, 0, 0, 0, 0, 1], 6.2791),
+    "stalls": ([0, 0, 0, 0, 0, 8], 6.5919),
+    "outage": ([0, 0, 7, 0, 0, 7], 6.8602),
+    "blackout": ([0, 0, 0, 0, 0, 0], 9.0845),
+    "changes": ([0, 0, 0, 0, 0, 3], 8.3387),
+}
+
+
+def test_an_earlier_class_keeps_its_days_and_limits(tmp_path):
+    source = REFERENCE.replace("ATTEMPTS_MAX = 8", "ATTEMPTS_MAX = 5")
+    command = build("edition 4", "return shop->view->nodes[i];", "break;", source)
+    (lab := tmp_path / "lab.toml").write_text(
+        "edition = 4\n" + designs.LAB.path.read_text()
+    )
+    for day, expected in EDITION_4.items():
+        card = designs.play([*command, f"--lab={lab}"], 3, day)
+        rules = card["goal"].values()
+        assert ([r["count"] for r in rules], card["figures"]["cost_ms"]) == expected
+        assert [r["limit"] for r in rules][:5] == [10, 0, 150, 10, 0]
+
+
+def test_the_closing_picture_shows_the_harm_of_each_missing_mechanism():
+    support.run("make", "figures-lab5", "ONLY=bought", cwd=ROOT, env={"MAKEFLAGS": ""})
+    goals = json.loads((ROOT / "build/figures/lab5/bought/figures.json").read_text())
+    broken = {
+        without: {name for name, r in goal.items() if r["count"] > r["limit"]}
+        for without, goal in goals["bought"].items()
+    }
+    assert broken.pop("") == set()
+    for without in ("replication", "write-quorum", "siblings", "anti-entropy"):
+        assert "lost" in broken.pop(without)
+    assert list(broken.values()) == [{"missed"}] * 3
+
+
+def test_a_crash_in_the_students_store_is_located():
+    line = "    return found && now_ms"
+    crash = "    if (found)\n        *(volatile int *)(size_t)(4 * node) = 1;\n"
+    files = {"detector.c": whole("detector.c").replace(line, crash + line)}
+    done = make_shop("crashing-store", files, "DAY=crashes")
     assert "your own detector.c" in done.stdout
     assert done.returncode != 0 and "detector_suspects" in done.stderr, done.stderr

@@ -91,6 +91,8 @@ void ParseOptions(int *argc, char **argv)
             options.seed_given = true;
         } else if (flag == "--race")
             options.race = NumberFromFile(flag, value);
+        else if (flag == "--edition")
+            options.edition = NumberFromOption(flag, value);
         else if (flag == "--case")
             options.only_case = NumberFromOption(flag, value);
         else if (flag == "--direct")

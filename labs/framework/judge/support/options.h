@@ -40,6 +40,7 @@ struct Options {
     // every seed. This is the default if no seed is given.
     bool standard_cases = false;
     bool boundary_cases = true; // false for classes that predate these cases
+    std::optional<uint64_t> edition; // overrides the edition in lab.toml
     // The secret seed for GRADED_RACE tests. It is passed in a file because
     // other users can read a process's arguments.
     std::optional<uint64_t> race;

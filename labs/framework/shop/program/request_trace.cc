@@ -30,33 +30,45 @@ bool IsKind(const std::string &line, const char *kind)
            std::string::npos;
 }
 
+void AppendFault(const DayFault &fault, node_id node, std::vector<Json> *events)
+{
+    switch (fault.kind) {
+    case FaultKind::Crash:
+    case FaultKind::NewDisk:
+    case FaultKind::LostDisk:
+        events->push_back({{"e", "crash"}, {"n", node}, {"lost", 0}});
+        break;
+    case FaultKind::Pause:
+        events->push_back({{"e", "pause"}, {"n", node}});
+        break;
+    case FaultKind::Slow:
+        events->push_back(
+            {{"e", "slow"}, {"n", node}, {"factor", kSlowFactor}});
+        break;
+    case FaultKind::Partition:
+        for (node_id other = 1; other <= SHOP_NODES; other++)
+            if (!fault.Affects(other)) {
+                events->push_back(
+                    {{"e", "cut"}, {"from", node}, {"to", other}});
+                events->push_back(
+                    {{"e", "cut"}, {"from", other}, {"to", node}});
+            }
+        break;
+    case FaultKind::Join:
+        break;
+    }
+}
+
 // Returns events for the faults that are already active at `at_us`.
 std::vector<Json> ActiveFaults(const SalesDay &day, uint64_t at_us)
 {
-    using Kind = DayFault::Kind;
     std::vector<Json> events;
 
     for (const DayFault &fault : day.faults) {
         if (fault.begin_us >= at_us || fault.end_us < at_us)
             continue;
-        for (const node_id node : fault.nodes) {
-            if (fault.kind == Kind::Crash)
-                events.push_back({{"e", "crash"}, {"n", node}, {"lost", 0}});
-            if (fault.kind == Kind::Pause)
-                events.push_back({{"e", "pause"}, {"n", node}});
-            if (fault.kind == Kind::Slow)
-                events.push_back(
-                    {{"e", "slow"}, {"n", node}, {"factor", kSlowFactor}});
-            for (node_id other = 1; other <= SHOP_NODES; other++)
-                if (fault.kind == Kind::Partition &&
-                    !std::count(fault.nodes.begin(), fault.nodes.end(),
-                                other)) {
-                    events.push_back(
-                        {{"e", "cut"}, {"from", node}, {"to", other}});
-                    events.push_back(
-                        {{"e", "cut"}, {"from", other}, {"to", node}});
-                }
-        }
+        for (const node_id node : fault.nodes)
+            AppendFault(fault, node, &events);
     }
     for (Json &event : events)
         event["t"] = at_us;
@@ -111,8 +123,8 @@ class CallFollower
   private:
     static bool IsFault(const std::string &line)
     {
-        for (const char *kind :
-             {"crash", "open", "pause", "resume", "slow", "cut", "join"})
+        for (const char *kind : {"crash", "wipe", "open", "pause", "resume",
+                                 "slow", "cut", "join"})
             if (IsKind(line, kind))
                 return true;
         return false;
@@ -224,7 +236,7 @@ std::string DayTrace::Reduce(const SalesDay &day,
     for (const auto &[time_us, line] : lines_)
         if (time_us >= period.begin_us && time_us <= period.end_us)
             follower.Take(line);
-    // A call to a crashed node never reaches the store.
+    // A call to a crashed or unreachable node never reaches the store.
     for (const StoreCall &call : calls) {
         if (call.op >= 0 || call.sent_us < period.begin_us)
             continue;
@@ -233,11 +245,11 @@ std::string DayTrace::Reduce(const SalesDay &day,
                 return event["t"].get<uint64_t>() > call.sent_us;
             });
 
-        events.insert(later,
-                      Json{{"e", "note"},
-                           {"t", call.sent_us},
-                           {"n", call.node},
-                           {"text", "refuses a call, because it is down"}});
+        events.insert(
+            later, Json{{"e", "note"},
+                        {"t", call.sent_us},
+                        {"n", call.node},
+                        {"text", "is down or unreachable, so a call fails"}});
     }
     header["test"] = title;
     std::string text = header.dump() + "\n";

@@ -59,7 +59,9 @@ std::vector<size_t> SlowestRequests(const DayRecord &record)
 
 Json CallJson(const StoreCall &call)
 {
-    return {{"do", call.is_put ? "put" : "get"},
+    return {{"do", call.is_put      ? "put"
+                   : call.is_direct ? "read"
+                                    : "get"},
             {"key", ShopKeyName(call.key)},
             {"node", call.node},
             {"sent_ms", Milliseconds(call.sent_us)},
@@ -67,7 +69,7 @@ Json CallJson(const StoreCall &call)
             {"ok", call.code == DYN_OK}};
 }
 
-Json SlowestJson(const DayRecord &record, bool traces)
+Json SlowestJson(const DayRecord &record, const SalesDay *replayed)
 {
     const MissAnalysis analysis(record);
     std::vector<std::vector<StoreCall>> calls;
@@ -98,9 +100,9 @@ Json SlowestJson(const DayRecord &record, bool traces)
                                            std::min(waited_us, kMaxTracedUs) +
                                                request.due_us - begin_us)});
     }
-    if (!traces || record.mode != StoreMode::Simulated)
+    if (replayed == nullptr || record.mode != StoreMode::Simulated)
         return list;
-    const DayTrace trace(TraceOfDay(record.day, periods));
+    const DayTrace trace(TraceOfDay(*replayed, periods));
 
     for (size_t i = 0; i < list.size(); i++)
         list[i]["trace"] = trace.Reduce(record.day, calls[i], periods[i],
@@ -111,7 +113,10 @@ Json SlowestJson(const DayRecord &record, bool traces)
 Json FiguresJson(const DayRecord &record, const Scorecard &card)
 {
     const bool is_simulated = record.mode == StoreMode::Simulated;
+    Json purposes = Json::object();
 
+    for (size_t i = 0; is_simulated && i < std::size(kMessagePurposes); i++)
+        purposes[kMessagePurposes[i]] = record.traffic.by_purpose[i];
     return {
         {"median_ms", Milliseconds(card.PercentileUs(500000))},
         {"p99_ms", Milliseconds(card.PercentileUs(990000))},
@@ -120,6 +125,7 @@ Json FiguresJson(const DayRecord &record, const Scorecard &card)
         {"calls_per_request", Rounded(card.calls_per_request)},
         {"messages_per_request", Rounded(card.messages_per_request)},
         {"message_bytes", is_simulated ? Json(record.traffic.bytes) : Json()},
+        {"messages", purposes},
         {"sibling_share", Rounded(card.sibling_share)},
         {"convergence_ms", Milliseconds(record.convergence_us)},
         {"collapsed_ms", Milliseconds(record.collapsed_us)}};
@@ -130,6 +136,9 @@ Json TimelineJson(const DayRecord &record)
     Json timeline = {{"closing_ms", Milliseconds(record.day.closing_us)},
                      {"faults", Json::array()},
                      {"utilisation", Json::array()},
+                     {"night_ms", Milliseconds(record.day.night_us)},
+                     {"flash_sales_ms", record.day.flash_sales_ms},
+                     {"wrong", record.items.wrong.requests},
                      {"stale", record.items.stale.requests},
                      {"missed", Json::array()},
                      {"due_ms", Json::array()},
@@ -157,7 +166,7 @@ Json TimelineJson(const DayRecord &record)
 } // namespace
 
 std::string ScorecardJson(const DayRecord &record, const Scorecard &card,
-                          const std::string &store, bool traces)
+                          const std::string &store, const SalesDay *replayed)
 {
     const shop_settings &settings = record.settings;
     Json json = {{"scorecard", 1},
@@ -173,7 +182,8 @@ std::string ScorecardJson(const DayRecord &record, const Scorecard &card,
                    {"retry_ms", settings.retry_ms},
                    {"give_up_ms", settings.give_up_ms},
                    {"handoff_ms", settings.handoff_ms},
-                   {"sync_ms", settings.sync_ms}}},
+                   {"sync_ms", settings.sync_ms},
+                   {"strategy", settings.strategy}}},
                  {"deadline_ms", SHOP_DEADLINE_MS},
                  {"meets_goal", card.MeetsGoal()},
                  {"goal", Json::object()},
@@ -184,16 +194,20 @@ std::string ScorecardJson(const DayRecord &record, const Scorecard &card,
                                   {"count", row.count},
                                   {"limit", row.limit},
                                   {"out_of", row.out_of},
-                                  {"explanation", row.explanation}};
+                                  {"explanation", row.explanation},
+                                  {"advice", row.hint},
+                                  {"checked", row.is_checked}};
     for (const CauseCount &each : card.causes)
         json["causes"].push_back(
             {{"name", each.cause->name},
              {"count", each.count},
              {"first_ms", Milliseconds(record.day.requests[each.first].due_us)},
              {"what", each.cause->what},
-             {"advice", each.cause->advice}});
+             {"when", DescribeMoment(record.day,
+                                     record.day.requests[each.first].due_us)},
+             {"advice", each.cause->hint}});
     json["figures"] = FiguresJson(record, card);
-    json["slowest"] = SlowestJson(record, traces);
+    json["slowest"] = SlowestJson(record, replayed);
     json["timeline"] = TimelineJson(record);
     return json.dump(-1, ' ', true, Json::error_handler_t::replace) + "\n";
 }

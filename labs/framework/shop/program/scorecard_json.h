@@ -7,9 +7,9 @@
 namespace judge
 {
 
-// `store` describes the origin of the store's files. With `traces`, a simulated
-// day is replayed to trace its slowest requests.
+// `store` describes the origin of the store's files. Unless `replayed` is
+// null, that simulated day is played again to trace the slowest requests.
 std::string ScorecardJson(const DayRecord &record, const Scorecard &card,
-                          const std::string &store, bool traces);
+                          const std::string &store, const SalesDay *replayed);
 
 } // namespace judge

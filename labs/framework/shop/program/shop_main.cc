@@ -2,7 +2,7 @@
 //
 //     lab5-shop --shop=HOST --lab=FILE --out=FOLDER [--day=NAME] [--seed=N]
 //               [--real=1] [--traces=0] [--store=TEXT] [--store-host=HOST]
-//               [--seconds=N --down=N --rate=N]
+//               [--seconds=N --down=N --rate=N] [--without=MECHANISM]
 //
 // Prints a summary, and writes scorecard.json, shop.log and store.log to the
 // folder. The exit status is 0 if the day was played, whether or not the goal
@@ -48,7 +48,7 @@ ShopOptions ParseShopOptions(int argc, char **argv)
         {"day", "full"},   {"seed", "1"},     {"real", "0"},
         {"traces", "1"},   {"store", ""},     {"store-host", ""},
         {"isolated", "0"}, {"seconds", "60"}, {"down", "15"},
-        {"rate", "1000"}};
+        {"rate", "1000"},  {"without", ""}};
 
     for (int i = 1; i < argc; i++) {
         const std::string argument = argv[i];
@@ -187,10 +187,38 @@ std::string LogOf(const DayRecord &record)
     return log;
 }
 
+size_t MissesBeforeFirstFault(const DayRecord &record)
+{
+    const uint64_t fault_us = record.day.faults.at(0).begin_us;
+    size_t missed = 0;
+
+    for (size_t i = 0; i < record.replies.size(); i++)
+        missed += record.IsMissed(i) &&
+                  record.day.requests[i].due_us + SHOP_DEADLINE_MS * kUsPerMs <
+                      fault_us;
+    return missed;
+}
+
+// Compares a failed day on real processes with the same day in the simulator,
+// whose timing does not depend on the machine.
+bool IsMachineAtFault(const SalesDay &day, const DayRecord &real)
+{
+    if (real.HasStalled())
+        return true;
+    // Slowness cannot explain a lost item. The day "restart" is a benchmark, so
+    // it is meant to measure the machine.
+    if (!real.items.lost.requests.empty() || day.name == "restart")
+        return false;
+    const DayRecord simulated = PlayDay(day, StoreMode::Simulated);
+
+    return Scorecard(simulated).MeetsGoal() ||
+           (real.collapsed_us && !simulated.collapsed_us) ||
+           MissesBeforeFirstFault(real) > MissesBeforeFirstFault(simulated);
+}
+
 void PlayAndReport(int argc, char **argv)
 {
     const ShopOptions options = ParseShopOptions(argc, argv);
-    const SalesDay day = DayOf(options);
     const std::filesystem::path out = options.at("out");
     const bool is_real = options.at("real") == "1";
     const bool is_watched = !is_real && !options.at("store-host").empty() &&
@@ -198,6 +226,9 @@ void PlayAndReport(int argc, char **argv)
     const bool shows_progress = isatty(STDERR_FILENO);
 
     UseHosts(options);
+    SalesDay day = DayOf(options);
+
+    day.ablation = AblationNamed(options.at("without"));
     RedirectStoreOutput(out / "store.log");
     if (is_watched)
         RestartIfStoreFails(argc, argv);
@@ -222,11 +253,17 @@ void PlayAndReport(int argc, char **argv)
     alarm(0);
     if (shows_progress)
         std::fputs("     \r", errors);
+    if (is_real && !card.MeetsGoal() && IsMachineAtFault(day, record))
+        throw std::runtime_error(
+            "this machine could not keep up with the real processes, so the "
+            "day says nothing about your shop. Close other programs and try "
+            "again, or omit REAL=1");
     std::fprintf(console, "\n%s", SummaryOf(record, card).c_str());
     std::fflush(console);
     WriteOutput(out / "shop.log", LogOf(record));
-    const std::string json = ScorecardJson(record, card, options.at("store"),
-                                           options.at("traces") == "1");
+    const std::string json =
+        ScorecardJson(record, card, options.at("store"),
+                      options.at("traces") == "1" ? &day : nullptr);
 
     if (std::filesystem::exists(out / "scorecard.json"))
         std::filesystem::rename(out / "scorecard.json", out / "previous.json");

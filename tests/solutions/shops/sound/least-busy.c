@@ -7,7 +7,7 @@
 
 #include <stdlib.h>
 
-enum { CALLS_MAX = 4, HEDGE_MS = 80 };
+enum { CALLS_MAX = 8, HEDGED_CALLS_MAX = 4, HEDGE_MS = 80 };
 
 enum step { READING, WRITING, FINISHED };
 
@@ -102,6 +102,9 @@ static node_id choose_node(struct shop *shop, struct part *part,
     }
     if (best != 0)
         return best;
+    for (size_t i = 0; i < shop->view->count; i++)
+        if (!(part->tried & 1u << shop->view->nodes[i]))
+            return shop->view->nodes[i];
     part->tried = 0;
     return choose_node(shop, part, key);
 }
@@ -215,6 +218,6 @@ void shop_on_timer(struct shop *shop, struct env *env, int kind, uint64_t arg)
 
     (void)kind;
     if (job != NULL && job->parts[index].step != FINISHED &&
-        job->parts[index].calls < CALLS_MAX)
+        job->parts[index].calls < HEDGED_CALLS_MAX)
         send_call(shop, env, job, index);
 }

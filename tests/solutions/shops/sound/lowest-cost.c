@@ -1,4 +1,4 @@
-/* Minimises the cost with N = 2 and R = W = 1. Each key has a short-lived cache
+/* Lowers the cost with N = W = 2 and R = 1. Each key has a short-lived cache
  * entry and one operation at a time, which all waiting requests share. */
 #include "dynamo/shop.h"
 
@@ -7,7 +7,7 @@
 
 #include <stdlib.h>
 
-enum { CACHE_MS = 100, HEDGE_MS = 50, HEDGES_MAX = 4, CALLS_MAX = 14 };
+enum { CACHE_MS = 20, HEDGE_MS = 50, HEDGES_MAX = 4, CALLS_MAX = 14 };
 
 struct waiter {
     struct shop_request request;
@@ -35,11 +35,11 @@ struct shop {
 
 void shop_configure(struct shop_settings *settings)
 {
-    settings->n = 2;
-    settings->r = settings->w = 1;
+    settings->n = settings->w = 2;
+    settings->r = 1;
     settings->retry_ms = 40;
     settings->handoff_ms = 200;
-    settings->sync_ms = 0;
+    settings->sync_ms = 500;
 }
 
 int shop_open(struct shop **shop, const struct client_view *view,

@@ -37,7 +37,7 @@ void shop_configure(struct shop_settings *settings)
 {
     settings->retry_ms = 40;
     settings->give_up_ms = 600;
-    settings->sync_ms = 5000;
+    settings->sync_ms = 2000;
 }
 
 int shop_open(struct shop **shop, const struct client_view *view,

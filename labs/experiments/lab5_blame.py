@@ -1,0 +1,69 @@
+"""Decides whether a failed sales day is the fault of the shop or of the store.
+
+The day is replayed on stores in which the reference's files replace the student's.
+"""
+
+from __future__ import annotations
+
+import re
+import subprocess
+from collections.abc import Sequence
+from pathlib import Path
+
+from labs.experiments.lab5_days import Scorecard, play
+from labs.experiments.program import FiguresError
+
+SHOP = "Look at shop.c, its settings and the files that it calls, such as cart.c."
+
+
+def _link(program: Path, references: Sequence[Path]) -> Path:
+    """Links the program again, with these objects in place of the student's files."""
+    names = "|".join(path.stem for path in references)
+    replaced = re.compile(rf"/({names})(_[^/]*)?\.o\.i\.o$")
+    arguments = program.with_suffix(".args").read_text("utf-8").splitlines()
+    kept = [each for each in arguments if not replaced.search(each)]
+    mixed = program.with_name("lab5-shop-mixed")
+    if subprocess.run(["gcc", "-o", mixed, *references, *kept], check=False).returncode:
+        raise FiguresError("cannot link your files with those of the reference store")
+    return mixed
+
+
+def blame(card: Scorecard, program: Path | None, references: Sequence[Path]) -> str:
+    """Returns a paragraph for the student. `references` has the reference's object for
+    each of the student's files in the store."""
+    if card["meets_goal"] or card["day"] == "restart":
+        return ""
+    if program is None or not references:
+        return f"The shop is at fault, because this is the reference store. {SHOP}"
+    linked, seed = program, int(card["seed"], 16)
+
+    def passes(own_files: int, seed: int = seed) -> bool:
+        mixed = _link(linked, references[own_files:])
+        replay = play(mixed, f"--day={card['day']}", f"--seed={seed}")
+        return bool(replay and replay["meets_goal"])
+
+    print("\nReplaying the day on the reference store.", flush=True)
+    if not passes(0):
+        return f"The shop is at fault: it also fails on the reference store. {SHOP}"
+    good, bad = 0, len(references)
+    if card["real"] and passes(bad):
+        return (
+            "The same files meet the goal in the simulator, so the failure depends on "
+            "timing. Add STORE=reference to see whether it also depends on your store."
+        )
+    while bad - good > 1:
+        print(f"Narrowing it down among {bad - good} of your files.", flush=True)
+        middle = (good + bad) // 2
+        good, bad = (middle, bad) if passes(middle) else (good, middle)
+    text = (
+        "this shop meets the goal with STORE=reference, and your "
+        f"{references[good].stem}.c makes the difference."
+    )
+    print("Confirming the result with another seed.", flush=True)
+    other = (seed + 1) % 2**64
+    if passes(good, other) and not passes(bad, other):
+        return f"The store is at fault: {text} Run the tests of that file's lab."
+    return (
+        f"The store may be at fault: {text} Another seed does not confirm this, so "
+        "either the bug is rare or the shop is close to a limit."
+    )

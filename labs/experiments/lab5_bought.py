@@ -1,0 +1,81 @@
+"""The closing picture: the student's sales day, without one mechanism at a time."""
+
+from __future__ import annotations
+
+import os
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
+
+from labs.experiments.lab5_days import play, shop_program
+from labs.experiments.plots import BLUE, INK, ORANGE, Axes, Figure, subplots
+
+# The rows of the goal for each mechanism, or None if the day was stopped.
+Goals = dict[str, Any]
+
+# The keys are the names in labs/framework/shop/ablation.cc.
+MECHANISMS = {
+    "": "the whole system",
+    "replication": "Lab 1: no replication (N = 1)",
+    "write-quorum": "Lab 2: no write quorum (W = 1)",
+    "siblings": "Lab 3: no merging of siblings",
+    "sloppy-quorums": "Lab 4: no sloppy quorums",
+    "anti-entropy": "Lab 4: no anti-entropy",
+    "hedging": "Lab 5: no hedging",
+    "hedge-budget": "Lab 5: no limit on hedges",
+}
+
+
+def measure() -> Goals | None:
+    """Returns None unless the whole system meets the goal."""
+    program = shop_program()
+
+    def goal_without(name: str) -> Any:
+        print(f"Playing the sales day: {MECHANISMS[name]}", file=sys.stderr)
+        card = program and play(program, f"--without={name}")
+        return card["goal"] if card and (name or card["meets_goal"]) else None
+
+    whole, *others = MECHANISMS
+    if (baseline := goal_without(whole)) is None:
+        print("figures: bought: make shop must meet its goal first.", file=sys.stderr)
+        return None
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
+        return dict(zip(MECHANISMS, [baseline, *pool.map(goal_without, others)]))
+
+
+def _draw_rule(axes: Axes, goals: Goals, name: str) -> None:
+    for row, goal in enumerate(goals.values()):
+        count, label = 0, "the day was stopped" if goal is None else "not checked"
+        if goal is not None and goal[name]["checked"]:
+            count, label = goal[name]["count"], f"{goal[name]['count']:,}"
+            axes.barh(row, count, color=ORANGE if count > goal[name]["limit"] else BLUE)
+        box = {"facecolor": "white", "linewidth": 0, "pad": 1}
+        axes.annotate(
+            label,
+            (count, row),
+            (4, 0),
+            textcoords="offset points",
+            va="center",
+            fontsize=9,
+            bbox=box,
+        )
+    rule = goals[""][name]
+    axes.axvline(rule["limit"], color=INK, linewidth=1, linestyle="--")
+    axes.set_title(f"{rule['title']} (limit: {rule['limit']})", fontsize=10)
+    axes.set_xscale("symlog", linthresh=1, linscale=0.5)
+    axes.set_xlim(0, 90_000)
+    axes.set_xticks([0, 10, 100, 1000])
+    axes.set_xticklabels(["0", "10", "100", "1,000"])
+    axes.minorticks_off()
+    axes.grid(False, axis="y")
+
+
+def draw(goals: Goals) -> Figure:
+    rules = [name for name in ("missed", "lost", "wrong", "stale") if name in goals[""]]
+    figure, panels = subplots((10, 4.2), columns=len(rules), sharey=True)
+    for axes, name in zip(panels, rules):
+        _draw_rule(axes, goals, name)
+    panels[0].set_yticks(range(len(MECHANISMS)))
+    panels[0].set_yticklabels(MECHANISMS.values())
+    panels[0].set_ylim(len(MECHANISMS) - 0.5, -0.5)
+    return figure

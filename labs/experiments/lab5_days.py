@@ -1,0 +1,40 @@
+"""Plays simulated sales days with the program of `make shop`."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import tempfile
+from pathlib import Path
+from typing import Any
+
+from labs.experiments.page import ROOT
+
+Scorecard = dict[str, Any]
+
+TIMEOUT_S = 300  # the student's store may hang
+
+
+def shop_program() -> Path | None:
+    """Returns the program that make has linked with the student's store, if any."""
+    path = Path(os.environ.get("SHOP_PROGRAM", ""))
+    return path if path.is_file() else None
+
+
+def play(program: Path, *options: str) -> Scorecard | None:
+    """Returns None if the shop or the store crashed, hung or broke a rule."""
+    host, lab = program.parent / "lab5/host", ROOT / "labs/lab5-tail/lab.toml"
+    with tempfile.TemporaryDirectory() as out:
+        command = [str(program), f"--shop={host}", f"--lab={lab}", f"--out={out}"]
+        try:
+            subprocess.run(
+                [*command, "--traces=0", *options],
+                capture_output=True,
+                check=True,
+                timeout=TIMEOUT_S,
+            )
+        except subprocess.SubprocessError:
+            return None
+        scorecard: Scorecard = json.loads(Path(out, "scorecard.json").read_bytes())
+    return scorecard

@@ -1,0 +1,228 @@
+// shop_scripts_public_test.cc: graded tests for mistakes in shop.c that a sales
+// day rarely reveals.
+#include "shop/scripted_shop.h"
+
+#include <algorithm>
+
+namespace judge
+{
+namespace
+{
+
+// ---- Part I ----
+
+constexpr uint32_t kTested = ScriptedShop::kTested,
+                   kOther = ScriptedShop::kOther;
+constexpr uint64_t kMaxCacheMs = 1000; // as stated in the handout
+
+using AddRequests = std::map<std::string, size_t>; // by item
+
+bool Never()
+{
+    return false;
+}
+
+// Returns the index of the oldest pending get or put, if there is one.
+std::optional<size_t> OldestCall(const ScriptedShop &shop, bool is_put)
+{
+    for (size_t i = 0; i < shop.Pending().size(); i++)
+        if (shop.Pending()[i].is_put == is_put)
+            return i;
+    return std::nullopt;
+}
+
+// Checks that the shop retries a call, because the races below arise only if it
+// does. The pages before and afterwards fill any budget for retries and hedges.
+void WarmUpAndExpectRetry(ScriptedShop &shop)
+{
+    constexpr uint32_t kKey = 200;
+    const auto show_pages = [&](uint32_t first) {
+        for (uint32_t key = first; key < first + 40; key += 2)
+            shop.Complete(shop.Submit(kTested, SHOP_VIEW, key));
+    };
+
+    show_pages(kKey + 1);
+    const size_t add = shop.Submit(kTested, SHOP_ADD, kKey, "pen100-10000");
+
+    if (shop.ServeUntil(SHOP_DEADLINE_MS,
+                        [&] { return OldestCall(shop, true).has_value(); }))
+        shop.Fail(*OldestCall(shop, true));
+    shop.Complete(add);
+    show_pages(kKey + 41);
+    shop.ServeUntil(10, [&] { return shop.Pending().empty(); });
+}
+
+// Lets time pass until the shop makes another call, such as a hedge.
+void AwaitAnotherCall(ScriptedShop &shop)
+{
+    const size_t before = shop.Pending().size();
+
+    shop.WaitUntil(2 * SHOP_DEADLINE_MS / 3,
+                   [&] { return shop.Pending().size() > before; });
+}
+
+void AddItem(ScriptedShop &shop, uint32_t instance, uint32_t key,
+             AddRequests *adds)
+{
+    const std::string item = (instance == kTested ? "tea100-" : "mug100-") +
+                             std::to_string(10001 + adds->size());
+
+    (*adds)[item] = shop.Submit(instance, SHOP_ADD, key, item);
+    if (instance != kTested)
+        shop.Complete((*adds)[item]);
+}
+
+void ExpectNoLoss(Trial &t, ScriptedShop &shop, uint32_t key,
+                  const AddRequests &adds)
+{
+    shop.ServeUntil(kMaxCacheMs + 100, Never);
+    const auto shown = shop.Shown(
+        shop.Complete(shop.Submit(ScriptedShop::kFresh, SHOP_VIEW, key)));
+
+    t.Guards(Harm::LostWrite);
+    for (const auto &[item, add] : adds)
+        shop.Expect(!shop.HasSucceeded(add) || shown.count(item) > 0, key,
+                    "no acknowledged item is lost",
+                    "the final page lacks " + item);
+    t.Guards(Harm::None);
+}
+
+// Catches shops that combine the cart of one get with the context of another.
+GRADED_TEST(Shop, KeepsItemsWhenAGetReturnsLate,
+            "The late result of a hedged get does not make a repeated put "
+            "overwrite another customer's item.")
+{
+    for (const bool put_fails : {true, false}) {
+        ScriptedShop shop(t);
+        AddRequests adds;
+
+        WarmUpAndExpectRetry(shop);
+        AddItem(shop, kTested, 0, &adds);
+        if (shop.Pending().empty()) // the shop may wait to form a batch
+            AwaitAnotherCall(shop);
+        AwaitAnotherCall(shop);
+        while (!OldestCall(shop, true) && shop.Pending().size() > 1)
+            shop.Answer(shop.Pending().size() - 1);
+        AddItem(shop, kOther, 0, &adds);
+        while (const auto late = OldestCall(shop, false))
+            shop.Answer(*late);
+        if (put_fails && OldestCall(shop, true))
+            shop.Fail(*OldestCall(shop, true));
+        else
+            AwaitAnotherCall(shop);
+        ExpectNoLoss(t, shop, 0, adds);
+        shop.Close();
+    }
+}
+
+// Catches shops that mistake one call's result for another's, or that acknowledge
+// a change that joined a batch too late.
+GRADED_PROPERTY(Shop, KeepsItemsInAnyOrderOfResults, 30,
+                "No acknowledged item is lost, whichever calls fail and in "
+                "whatever order the results arrive.")
+{
+    enum Step {
+        kAnswer,
+        kAnswerNewest,
+        kFail,
+        kWait,
+        kAdd,
+        kAddElsewhere,
+        kView,
+        kSteps
+    };
+    ScriptedShop shop(t);
+    AddRequests adds;
+
+    WarmUpAndExpectRetry(shop);
+    AddItem(shop, kTested, 0, &adds);
+    for (uint64_t left = t.Choose(80); left > 0; left--) {
+        const uint64_t step = t.Choose(kSteps), count = shop.Pending().size();
+
+        if (step == kAdd || step == kAddElsewhere)
+            AddItem(shop, step == kAdd ? kTested : kOther, 0, &adds);
+        else if (step == kView)
+            shop.Submit(kTested, SHOP_VIEW, 0);
+        else if (step == kWait || count == 0)
+            AwaitAnotherCall(shop);
+        else if (step == kFail)
+            shop.Fail(t.Choose(count));
+        else
+            shop.Answer(step == kAnswer ? t.Choose(count) : count - 1);
+    }
+    // An outage at the end exposes changes that were acknowledged too early.
+    for (int round = t.Choose(2) ? 20 : 0; round > 0; round--)
+        for (size_t left = shop.Pending().size(); left > 0; left--)
+            shop.Fail(0);
+    ExpectNoLoss(t, shop, 0, adds);
+    shop.Close();
+}
+
+// Catches mistakes that affect too few pages to exceed a day's limit.
+GRADED_TEST(Shop, ShowsEveryChangeWithinASecond,
+            "If the store is healthy and no changes overlap, every page "
+            "reflects all changes that are more than a second old.")
+{
+    ScriptedShop shop(t);
+
+    WarmUpAndExpectRetry(shop);
+    for (const shop_action action : {SHOP_ADD, SHOP_REMOVE}) {
+        std::map<uint32_t, std::string> items;
+
+        // These keys include carts, wish lists and gift lists.
+        for (uint32_t key = 1; key + 1 < SHOP_PARTITIONS; key += 5) {
+            items[key] = "rug100-" + std::to_string(10000 + key);
+            shop.Complete(shop.Submit(kOther, action, key, items[key]));
+        }
+        shop.ServeUntil(kMaxCacheMs + 100, Never);
+        for (const auto &[key, item] : items) {
+            const auto shown =
+                shop.Shown(shop.Complete(shop.Submit(kTested, SHOP_VIEW, key)));
+            const size_t count = action == SHOP_ADD;
+
+            shop.Expect(
+                shown.size() == count && shown.count(item) == count, key,
+                count > 0 ? "the page shows only " + item
+                          : "the page shows an empty cart",
+                "it showed " + Count(shown.size(), "item") +
+                    (shown.empty() ? ""
+                                   : ", including " + Quoted(*shown.begin())));
+        }
+    }
+    shop.Close();
+}
+
+// Catches shops that meet their deadline by guessing.
+GRADED_TEST(Shop, InventsNothingWhileTheStoreIsDown,
+            "While all calls fail or hang, the shop neither shows a cart that "
+            "it has never read nor acknowledges a change.")
+{
+    for (const bool calls_fail : {true, false}) {
+        ScriptedShop shop(t);
+
+        WarmUpAndExpectRetry(shop);
+        shop.Complete(shop.Submit(kOther, SHOP_ADD, 0, "mug100-10001"));
+        const size_t page = shop.Submit(kTested, SHOP_VIEW, 0),
+                     add = shop.Submit(kTested, SHOP_ADD, 0, "tea100-10002"),
+                     removal =
+                         shop.Submit(kTested, SHOP_REMOVE, 0, "mug100-10001");
+
+        for (int round = 0; round < 100; round++) {
+            shop.WaitUntil(10, Never);
+            for (size_t left = shop.Pending().size(); calls_fail && left > 0;
+                 left--)
+                shop.Fail(0);
+        }
+        shop.Expect(!shop.HasSucceeded(page), 0,
+                    "the page fails, or gets no reply", "it was shown");
+        t.Guards(Harm::LostWrite);
+        shop.Expect(!shop.HasSucceeded(add) && !shop.HasSucceeded(removal), 0,
+                    "the changes fail, or get no reply",
+                    "one was acknowledged");
+        t.Guards(Harm::None);
+        shop.Close();
+    }
+}
+
+} // namespace
+} // namespace judge
