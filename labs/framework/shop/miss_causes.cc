@@ -47,7 +47,7 @@ constexpr MissCause kGaveUp = {
     "gave-up", "got an error from the shop before its deadline",
     "An error counts as a miss, however early it comes."};
 constexpr MissCause kCollapse = {
-    "collapse", "came after the store had collapsed",
+    "collapse", "came after the store had collapsed and the day was cut short",
     "The extra calls that an overload triggers can keep the store overloaded "
     "after the original cause has ended. What limits their number, for one "
     "request and for the whole instance?"};

@@ -113,8 +113,9 @@ def test_a_damaged_previous_run_is_ignored(reference, tmp_path):
 
 def test_printed_lines_go_to_the_log(tmp_path):
     line = "    order->request = *request;\n"
+    prints = 'if (request->id < 1502) puts("hello");'  # not for repeated removals
     source = "#include <stdio.h>\n" + REFERENCE
-    done = run(build("prints", line, line + 'puts("hello");', source), tmp_path)
+    done = run(build("prints", line, line + prints, source), tmp_path)
     assert "shop.log" in done.stdout and "hello" not in done.stdout
     assert (tmp_path / "shop.log").read_text().count("hello") == 1500
 
@@ -209,7 +210,7 @@ def test_a_failed_day_names_the_store_file_or_the_shop():
 def test_the_lecture_demo_collapses_and_claims_nothing_unchecked():
     demo = (ROOT / "grader/teaching.md").read_text().split("metastable overload")[1]
     script = re.findall(r"(?s)```sh\n(.*?)```", demo)[0]
-    output = support.run("sh", "-ec", script, cwd=ROOT, env={"MAKEFLAGS": ""})
+    output = support.run("sh", "-ec", script, env={"PATH": os.environ["PATH"]})
     assert (
         "during a flash sale" in " ".join(output.split()) and "Collapsed at" in output
     )
@@ -271,7 +272,7 @@ def test_an_earlier_class_keeps_its_days_and_limits(tmp_path):
 
 
 def test_the_closing_picture_shows_the_harm_of_each_missing_mechanism():
-    support.run("make", "figures-lab5", "ONLY=bought", cwd=ROOT, env={"MAKEFLAGS": ""})
+    support.make(ROOT, "figures-lab5", "ONLY=bought")
     goals = json.loads((ROOT / "build/figures/lab5/bought/figures.json").read_text())
     broken = {
         without: {name for name, r in goal.items() if r["count"] > r["limit"]}

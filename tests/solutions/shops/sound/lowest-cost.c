@@ -1,4 +1,4 @@
-/* Lowers the cost with N = W = 2 and R = 1. Each key has a short-lived cache
+/* Lowers the cost with R = 1. Each key has a short-lived cache
  * entry and one operation at a time, which all waiting requests share. */
 #include "dynamo/shop.h"
 
@@ -35,11 +35,9 @@ struct shop {
 
 void shop_configure(struct shop_settings *settings)
 {
-    settings->n = settings->w = 2;
     settings->r = 1;
     settings->retry_ms = 40;
     settings->handoff_ms = 200;
-    settings->sync_ms = 500;
 }
 
 int shop_open(struct shop **shop, const struct client_view *view,
