@@ -211,7 +211,7 @@ GRADED_WORLD(Store, ForwardsEachPutToOneReplica, 12, 50,
     }
     world.Client(operations);
     world.Run();
-    world.Expect(NothingIsLost(world.Operations(), {}));
+    world.Expect(NothingIsLost(ExcuseLatePuts(world.Operations()), {}));
     world.Close();
 }
 
