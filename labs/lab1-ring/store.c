@@ -38,7 +38,7 @@ static void reply_error(struct env *env, request_id request, int error)
 
 static void node_close(struct node *node)
 {
-    if (node != NULL)
+    if (node != NULL && node->ring != NULL)
         ring_close(node->ring);
     free(node);
 }

@@ -5,6 +5,7 @@
 
 #include "dynamo/env.h"
 #include "dynamo/err.h"
+#include "dynamo/ring.h"
 #include "dynamo/slice.h"
 
 #include <stdint.h>
@@ -24,6 +25,14 @@ void STUDENT_FREE(void *address);
 static inline void free_student_set(struct slice set)
 {
     STUDENT_FREE((void *)(uintptr_t)set.data);
+}
+
+/* Closes a ring, if there is one. Lab 1's core track does not test whether
+ * ring_close accepts NULL. */
+static inline void close_ring(struct ring *ring)
+{
+    if (ring != NULL)
+        ring_close(ring);
 }
 
 /* Returns `rv`, and logs the name of the failing function if `rv` is an error.

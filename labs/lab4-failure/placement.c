@@ -2,6 +2,7 @@
 
 #include "dynamo/err.h"
 #include "dynamo/setup.h"
+#include "node_common.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -22,7 +23,7 @@ int lab4_placement_init(struct placement *placement,
 
 void lab4_placement_close(struct placement *placement)
 {
-    ring_close(placement->ring);
+    close_ring(placement->ring);
     free(placement->owners);
 }
 
@@ -38,7 +39,7 @@ int lab4_placement_build_seed_ring(const struct placement *placement,
     if (rv == DYN_OK)
         *ring = result;
     else
-        ring_close(result);
+        close_ring(result);
     return rv;
 }
 

@@ -1,6 +1,7 @@
 #include "previous_rings.h"
 
 #include "dynamo/err.h"
+#include "node_common.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -24,7 +25,7 @@ int lab4_previous_rings_init(struct previous_rings *previous,
 static void free_rings(struct previous_rings *previous)
 {
     for (size_t i = 0; i < previous->ring_count; i++)
-        ring_close(previous->rings[i]);
+        close_ring(previous->rings[i]);
     free(previous->rings);
     previous->rings = NULL;
     previous->ring_count = 0;
@@ -108,7 +109,7 @@ static int build_ring(const struct previous_rings *previous, size_t count,
     if (rv == DYN_OK)
         *ring = result;
     else
-        ring_close(result);
+        close_ring(result);
     return rv;
 }
 

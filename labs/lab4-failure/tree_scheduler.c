@@ -67,7 +67,7 @@ static bool has_large_trees(const struct tree_scheduler *scheduler)
 static void close_retired(struct tree_scheduler *scheduler)
 {
     antientropy_close(scheduler->retired);
-    ring_close(scheduler->retired_ring);
+    close_ring(scheduler->retired_ring);
     scheduler->retired = NULL;
     scheduler->retired_ring = NULL;
     scheduler->tree_count = 0;
@@ -95,7 +95,7 @@ int lab4_trees_restart(struct tree_scheduler *scheduler, struct env *env,
     scheduler->config.tree_opened = track_tree;
     scheduler->config.context = scheduler;
     if (scheduler->phase == TREES_EMPTYING) {
-        ring_close(old_ring); /* no instance was opened with this ring */
+        close_ring(old_ring); /* no instance was opened with this ring */
         return DYN_OK;
     }
     scheduler->retired = scheduler->antientropy;

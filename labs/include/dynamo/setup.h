@@ -62,7 +62,7 @@ static inline int setup_ring(struct ring **ring, const struct config *config)
         rv = setup_join(made, config, i);
     if (rv == DYN_OK)
         *ring = made;
-    else
+    else if (made != NULL)
         ring_close(made);
     return rv == DYN_OK || rv == DYN_ENOMEM ? rv : DYN_EINVAL;
 }
