@@ -43,7 +43,7 @@ class Folder:
         run = subprocess.run(
             ["sh", script, step, lab, str(status), "build", "starter", "starter"],
             cwd=self.home,
-            env=os.environ | {"HOME": str(self.home)},
+            env={"PATH": os.environ["PATH"], "HOME": str(self.home)},
             capture_output=True,
             text=True,
         )

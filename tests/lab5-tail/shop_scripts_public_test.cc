@@ -224,5 +224,32 @@ GRADED_TEST(Shop, InventsNothingWhileTheStoreIsDown,
     }
 }
 
+// Catches retries without a limit, deadline or backoff. They accumulate during an
+// outage, and overwhelm the store when it returns.
+GRADED_TEST(Shop, LimitsItsRetries,
+            "If all calls for a request keep failing, the shop eventually "
+            "stops retrying them, or backs off.")
+{
+    constexpr size_t kMaxCallsPerSecond = 100;
+    ScriptedShop shop(t);
+    size_t calls = 0;
+
+    WarmUpAndExpectRetry(shop);
+    shop.Submit(kTested, SHOP_VIEW, 0);
+    for (int second = 0; second < 10; second++) {
+        calls = 0;
+        for (int ms = 0; ms < 1000; ms += 5) {
+            shop.WaitUntil(5, Never);
+            for (size_t left = shop.Pending().size(); left > 0; left--, calls++)
+                shop.Fail(0);
+        }
+    }
+    shop.Expect(calls <= kMaxCallsPerSecond, 0,
+                "after nine seconds, one page causes at most " +
+                    Count(kMaxCallsPerSecond, "call") + " per second",
+                "it caused " + Count(calls, "call") + " in the tenth second");
+    shop.Close();
+}
+
 } // namespace
 } // namespace judge

@@ -39,9 +39,10 @@ is_finished() {
     esac
 }
 
-# Prints the first part of lab $1 with a test that has never run, or last failed.
+# Prints the first part of lab $1 with a test that has never run, or last failed. $2 is
+# an optional pattern for the tests to consider.
 unfinished_part() {
-    tests_of "$1" | awk -v file="$hosts/failures/last-run" '
+    tests_of "$1" | grep "${2:-}" | awk -v file="$hosts/failures/last-run" '
         BEGIN { while ((getline <file) > 0) result[$1] = $2 }
         result[$1] != "passed" && !found++ { print $3 }'
 }
@@ -67,7 +68,8 @@ suggest() {
 }
 
 suggest_tests() {
-    part=$(unfinished_part "$1")
+    part=$([ "$ended" != shop ] || unfinished_part "$1" '^Shop[.]')
+    part=${part:-$(unfinished_part "$1")}
     if ! is_started "$1" "$folder"; then
         suggest "read handouts/$1.html, and start the lab" "test-$1"
     elif [ "$1" != "$current" ] || [ "$ended" = progress ]; then
@@ -147,7 +149,8 @@ suggest_rest_of_step() {
         exit "$status"
         ;;
     missed:*)
-        suggest "read the scorecard, fix the main cause, and play the day again" shop
+        suggest "read the scorecard, fix the main cause, and play the day again" \
+            "shop${DAY:+ DAY=$DAY}${SEED:+ SEED=$SEED}${STORE:+ STORE=$STORE}"
         exit "$status"
         ;;
     puzzles:0)

@@ -127,7 +127,7 @@ const std::vector<DayPlan> kDayPlans = {
      {1, 1, 1, 1},
      {{FaultKind::Pause, 1000, 900},
       {FaultKind::Pause, 2500, 700},
-      {FaultKind::Pause, 4000, 900},
+      {FaultKind::Pause, 4000, 1200, 2},
       {FaultKind::Slow, 6000, 2000}},
      {},
      kUsualMix},

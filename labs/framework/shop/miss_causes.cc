@@ -20,7 +20,7 @@ constexpr MissCause kNodePaused = {
     "paused", "waited for a paused node",
     "A paused node neither replies nor fails, so only a timer can reveal it. "
     "Use the latencies on this page to decide when a call is unusually slow, "
-    "and is worth hedging."};
+    "and is worth hedging. Its unanswered calls can also warn later requests."};
 constexpr MissCause kNodeSlow = {
     "slow", "waited in the queue of a slow node",
     "A slow node's queue grows for as long as it gets its usual share of "
@@ -28,7 +28,8 @@ constexpr MissCause kNodeSlow = {
 constexpr MissCause kOverload = {
     "overload", "waited in the queues of an overloaded store",
     "When every node is busy, every call is slow, and hedges and retries only "
-    "add load. Compare the calls and messages per request with those of an "
+    "add load. What limits them, across all requests? Compare the calls and "
+    "messages per request with those of an "
     "earlier run. The nodes retransmit too, at the interval retry_ms."};
 constexpr MissCause kReplicaTrouble = {
     "replica", "waited for a healthy node that was blocked on a faulty replica",

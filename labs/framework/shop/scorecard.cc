@@ -178,7 +178,8 @@ Scorecard::Scorecard(const DayRecord &record) : causes(CountCauses(record))
     size_t gets = 0, with_siblings = 0;
 
     for (size_t i = 0; i < record.replies.size(); i++)
-        latencies_us.push_back(record.LatencyUs(i));
+        if (!record.day.IsExcused(record.day.requests[i]))
+            latencies_us.push_back(record.LatencyUs(i));
     std::sort(latencies_us.begin(), latencies_us.end());
     for (const StoreCall &call : record.calls) {
         gets += !call.is_put && call.code == DYN_OK;

@@ -35,7 +35,7 @@ struct Scorecard {
 
     std::vector<GoalRow> goal;
     std::vector<CauseCount> causes; // of the misses, most frequent first
-    // The latencies of all requests in ascending order, with kNever for those
+    // The latencies of all requests that count, in ascending order, with kNever for those
     // that did not succeed.
     std::vector<uint64_t> latencies_us;
     double cost_ms = 0; // the nodes' working time per request
