@@ -33,6 +33,25 @@ std::string VersionNumber(uint64_t counter)
     return SetOf({{7, counter, "a"}});
 }
 
+// Compares how often a hint and its competitors appear in `sent`, from `first` on.
+std::string DescribeAttempts(const SentMessages &sent, size_t first,
+                             const HintHolder::Hint &hint)
+{
+    std::set<HintHolder::Hint> others;
+    size_t attempts = 0;
+
+    for (size_t i = first; i < sent.size(); i++)
+        if (HintHolder::Hint{sent[i].first, sent[i].second.key} == hint)
+            attempts++;
+        else
+            others.insert({sent[i].first, sent[i].second.key});
+    return (attempts == 0 ? "It was never sent"
+                          : "It was sent " + Count(attempts, "time")) +
+           ", while the node sent " +
+           Count(sent.size() - first - attempts, "message") + " for " +
+           Count(others.size(), "other hint") + ".";
+}
+
 // Runs rounds until `hint` is deleted. Only its owner replies, `delay` rounds
 // late. `before_replies` is called once per round.
 void ExpectEventualDelivery(
@@ -44,7 +63,8 @@ void ExpectEventualDelivery(
     const size_t rounds =
         (delay + 1) * (20 + 3 * CountHints(holder->node.Stored()));
     std::vector<size_t> sent_by_round;
-    size_t next = holder->history.size();
+    const size_t first = holder->history.size();
+    size_t next = first;
 
     for (size_t round = 0; round < rounds; round++) {
         holder->RunRound();
@@ -60,10 +80,14 @@ void ExpectEventualDelivery(
         if (StoredHint(holder->node.Stored(), hint.first, hint.second).empty())
             return;
     }
-    t.Fail("a hint is eventually delivered and deleted " + when,
-           "the hint for node " + std::to_string(hint.first) + " and key \"" +
-               hint.second + "\" is still stored after " +
-               Count(rounds, "round"));
+    Violation violation = t.ViolationOf(
+        "a hint is eventually delivered and deleted " + when,
+        "the hint for node " + std::to_string(hint.first) + " and key \"" +
+            hint.second + "\" is still stored after " + Count(rounds, "round") +
+            ". " + DescribeAttempts(holder->history, first, hint));
+
+    violation.is_summary = true; // the trace would show only the other hints
+    throw violation;
 }
 
 void WithManyOwners(Trial &t, HintHolder *holder)

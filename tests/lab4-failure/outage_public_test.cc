@@ -38,10 +38,15 @@ void ExpectShare(Trial &t, const OutageScore &score, uint64_t target)
     const uint64_t percent =
         target - (TheOptions().race ? kOutageAllowance : 0);
 
-    t.Expect(score.Reaches(percent),
-             "at least " + std::to_string(percent) +
-                 " % of requests are answered in time",
-             score.Report());
+    if (score.Reaches(percent))
+        return;
+    Violation violation =
+        t.ViolationOf("at least " + std::to_string(percent) +
+                          " % of requests are answered in time",
+                      score.Report());
+
+    violation.is_summary = true;
+    throw violation;
 }
 
 // Shows where a passing policy can improve. A failure report has the same data.

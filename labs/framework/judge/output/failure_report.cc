@@ -311,7 +311,7 @@ FailureText FailureReport::TextOfCalls(uint64_t number, int shrink_steps,
     std::string text =
         "  Rule      " + Indented(Rule(violation)) + Place(violation);
 
-    if (!steps.empty())
+    if (!steps.empty() && !violation.is_summary)
         text += StepsField(outcome, files_);
     std::string finding;
     if (!violation.expected.empty())

@@ -1,0 +1,308 @@
+// liveness_public_test.cc: tests that repair makes progress while clients keep
+// writing, and while the faults outside a healthy core of nodes never end.
+#include "judge/api/placement_model.h"
+#include "lab4-failure/store_fixture.h"
+#include "simulator/single_node.h"
+
+extern "C" {
+#include "wire/wire.h"
+}
+
+namespace judge
+{
+namespace
+{
+
+// ---- Parts C and E ----
+
+constexpr uint32_t kShortestRoundMs = 20; // ten round trips
+
+struct BusyConditions {
+    uint32_t nodes, n, tokens;
+    uint32_t faulty;            // the number of nodes outside the core
+    uint32_t old_keys;          // written while one node of the core is down
+    uint32_t write_interval_ms; // of each client
+};
+
+class BusyCluster
+{
+  public:
+    BusyCluster(Trial &t, const Setup &setup, const BusyConditions &conditions)
+        : t_(t), conditions_(conditions), setup_(Completed(setup)),
+          world_(t, setup_), placement_(setup_.ring, world_.Nodes()),
+          stale_(DrawNode(t, setup_)), core_(OthersThan(setup_, {stale_}))
+    {
+        for (uint32_t i = 0; i < conditions.faulty; i++)
+            core_.erase(core_.begin() + long(t.Choose(core_.size())));
+    }
+
+    void ExpectRepair()
+    {
+        WriteOldKeys();
+        BreakOtherNodes();
+        // A busy key can delay the other hints, for which handoff.h has no exact
+        // budget. This allows three rounds per hint.
+        const uint64_t budget_ms =
+            setup_.sync_ms > 0
+                ? ConvergenceMs(setup_, missing_.size() + clients_.size())
+                : RecoveryDetectionMs(setup_) +
+                      (20 + 3 * conditions_.old_keys) * setup_.handoff_ms;
+        uint64_t check_ms = 4 * kShortestRoundMs;
+
+        world_.Restart(stale_);
+        began_us_ = world_.NowUs();
+        for (uint64_t ms = 1; !missing_.empty(); ms++) {
+            StepClients(ms);
+            world_.Quiet(1);
+            if (ms < std::min(check_ms, budget_ms))
+                continue;
+            check_ms += check_ms / 3; // reading a replica is slow
+            ForgetRepairedKeys();
+            if (ms == budget_ms && !missing_.empty())
+                Fail(missing_.front(), budget_ms);
+        }
+        world_.Close();
+    }
+
+  private:
+    // A client that reads and rewrites one key in a loop.
+    struct BusyClient {
+        std::string key;
+        uint32_t node;
+        int op = -1;
+        uint64_t due_ms = 0;
+    };
+
+    Setup Completed(Setup setup)
+    {
+        t_.SetMonitored(
+            false); // other tests check safety, and monitors are slow
+        setup.ring.tokens = conditions_.tokens;
+        setup.retry_ms = kShortestRoundMs / 4;
+        setup.give_up_ms = static_cast<uint32_t>(FailoverMs(setup, /*down=*/1));
+        setup.event_limit *= 4;
+        setup.on_send = [this](uint32_t from, uint32_t to,
+                               std::string_view bytes) {
+            OnSend(from, to, bytes);
+        };
+        return setup;
+    }
+
+    // Returns another healthy owner, if the stale node owns the key too.
+    std::optional<uint32_t> CoOwner(const std::string &key) const
+    {
+        const std::vector<node_id> owners = placement_.Owners(key, setup_.n);
+
+        for (const node_id owner : owners)
+            if (std::count(owners.begin(), owners.end(), IdOf(stale_)) > 0 &&
+                std::count(core_.begin(), core_.end(), Node(owner)) > 0)
+                return Node(owner);
+        return std::nullopt;
+    }
+
+    // The clients' keys sort before and after the old keys.
+    void WriteOldKeys()
+    {
+        constexpr int kMaxTries = 2000;
+
+        world_.Crash(stale_);
+        for (int i = 0; i < kMaxTries && missing_.size() < conditions_.old_keys;
+             i++) {
+            const std::string prefix = clients_.empty()       ? "busy-"
+                                       : clients_.size() == 1 ? "very-busy-"
+                                                              : "old-";
+            const std::string key = prefix + std::to_string(1000 + i);
+            const std::optional<uint32_t> owner = CoOwner(key);
+
+            if (!owner)
+                continue;
+            world_.BeginPut(*owner, key, "old");
+            if (prefix == "old-")
+                missing_.push_back(key);
+            else
+                clients_.push_back({key, *owner});
+        }
+        world_.Quiet(setup_.give_up_ms +
+                     kShortestRoundMs); // retries have ended
+        for (const Operation &put : world_.Operations())
+            ExpectReplyCode(&world_, put.id, DYN_OK,
+                            "a put succeeds while only one node is down");
+        // Without anti-entropy, only the hints on healthy nodes can be delivered.
+        if (setup_.sync_ms == 0)
+            missing_.erase(std::remove_if(missing_.begin(), missing_.end(),
+                                          [this](const std::string &key) {
+                                              return !HintHolderOf(key);
+                                          }),
+                           missing_.end());
+    }
+
+    std::optional<uint32_t> HintHolderOf(const std::string &key) const
+    {
+        for (const uint32_t node : core_)
+            if (!StoredHint(world_.Stored(node), IdOf(stale_), key).empty())
+                return node;
+        return std::nullopt;
+    }
+
+    void BreakOtherNodes()
+    {
+        const char *const kFaults[] = {" is down.", " cannot receive.",
+                                       " cannot send."};
+
+        for (const uint32_t node : OthersThan(setup_, core_)) {
+            if (node == stale_)
+                continue;
+            const uint64_t fault = t_.Choose(std::size(kFaults));
+
+            faults_ += "\nNode " + std::to_string(IdOf(node)) + kFaults[fault];
+            if (fault == 0)
+                world_.Crash(node);
+            else
+                for (const uint32_t other : OthersThan(setup_, {node}))
+                    world_.Cut(fault == 1 ? other : node,
+                               fault == 1 ? node : other);
+        }
+    }
+
+    void StepClients(uint64_t ms)
+    {
+        for (BusyClient &client : clients_) {
+            if (client.op >= 0 && world_.IsPending(client.op))
+                continue;
+            if (client.op >= 0 && !OperationOf(world_, client.op).is_put &&
+                Succeeded(OperationOf(world_, client.op))) {
+                client.op = world_.PutAfter(client.node, client.key,
+                                            ValueName(ms), client.op);
+            } else if (ms >= client.due_ms) {
+                client.op = world_.BeginGet(client.node, client.key);
+                client.due_ms = ms + conditions_.write_interval_ms;
+            }
+        }
+    }
+
+    void ForgetRepairedKeys()
+    {
+        const std::vector<std::string> keys = std::exchange(missing_, {});
+        NodeSetup reader = NodeOf(setup_, IdOf(stale_));
+
+        reader.is_peer = reader.self % 2 == 0;
+        reader.sync_ms = 0;
+        const auto sets = StoredSetsOf(reader, world_.Stored(stale_), keys);
+
+        for (size_t i = 0; i < keys.size(); i++)
+            if (!HasValue(sets[i], "old"))
+                missing_.push_back(keys[i]);
+    }
+
+    // Records the messages that name an old key, even in a student's own format.
+    void OnSend(uint32_t from, uint32_t to, std::string_view bytes)
+    {
+        constexpr size_t kKeySize = sizeof "old-1000" - 1, kMaxMentions = 8;
+        message sent;
+
+        for (size_t at = bytes.find("old-"); began_us_ && at != bytes.npos;
+             at = bytes.find("old-", at + 1)) {
+            auto &lines = mentions_[std::string(bytes.substr(at, kKeySize))];
+
+            if (lines.size() < kMaxMentions &&
+                message_decode(&sent, Slice(bytes)) == DYN_OK)
+                lines.push_back(
+                    "\n" +
+                    std::to_string((world_.NowUs() - *began_us_) / 1000) +
+                    " ms: node " + std::to_string(IdOf(from)) + " sends " +
+                    DescribeMessage(Owned(sent)) + " to node " +
+                    std::to_string(IdOf(to)));
+        }
+    }
+
+    [[noreturn]] void Fail(const std::string &key, uint64_t budget_ms)
+    {
+        const std::optional<uint32_t> holder = HintHolderOf(key);
+        std::string seen =
+            "it still lacks " + Count(missing_.size(), "key") + ", including " +
+            Quoted(key) + ", which the healthy node " +
+            std::to_string(IdOf(holder.value_or(*CoOwner(key)))) +
+            (holder ? " holds as a hint." : " stores.");
+
+        seen += "\nThe cluster has " + Count(setup_.nodes, "node") +
+                " and N = " + std::to_string(setup_.n) + "." + faults_ +
+                "\nA round lasts ten round trips. Clients rewrite two other "
+                "keys every " +
+                std::to_string(conditions_.write_interval_ms) + " ms.\n";
+        seen +=
+            mentions_[key].empty()
+                ? "No message has named that key since the restart."
+                : "The first messages that named that key after the restart:";
+        for (const std::string &line : mentions_[key])
+            seen += line;
+        Violation violation =
+            t_.ViolationOf("node " + std::to_string(IdOf(stale_)) +
+                               " receives the keys that it missed within " +
+                               Count(budget_ms / kShortestRoundMs, "round") +
+                               " of its restart",
+                           seen);
+
+        violation.is_summary = true; // the trace would show only the other keys
+        throw violation;
+    }
+
+    Trial &t_;
+    const BusyConditions conditions_;
+    std::optional<uint64_t> began_us_; // the time of the stale node's restart
+    const Setup setup_;
+    World world_;
+    const Placement placement_;
+    const uint32_t stale_;
+    std::vector<uint32_t> core_; // the other healthy nodes
+    std::vector<std::string> missing_;
+    std::vector<BusyClient> clients_;
+    std::map<std::string, std::vector<std::string>> mentions_; // by key
+    std::string faults_;
+};
+
+// Returns two extremes, which are one large range and many small ones, followed by
+// random conditions. `spares` is the minimum number of nodes beyond N.
+std::vector<BusyConditions> DrawBusyConditions(Trial &t, uint32_t spares)
+{
+    const auto between = [&](uint32_t min, uint32_t max) {
+        return static_cast<uint32_t>(t.Between(min, max));
+    };
+    const uint32_t n = between(2, 5), nodes = between(n + spares, 10);
+
+    return {{2 + spares, 2, /*tokens=*/1, /*faulty=*/0, /*old_keys=*/100,
+             /*write_interval_ms=*/2},
+            {9, 5, /*tokens=*/32, /*faulty=*/spares > 0 ? 3u : 6u,
+             /*old_keys=*/40, /*write_interval_ms=*/40},
+            {nodes, n, between(1, 32), between(0, nodes - 2), between(1, 50),
+             between(2, 40)}};
+}
+
+// Catches a scan of the hints that new writes or dead owners keep restarting.
+GRADED_WORLD(Handoff, MakesProgressInABusyDamagedCluster, 1, 0,
+             "Healthy nodes deliver their hints to each other while clients "
+             "keep writing and other nodes stay faulty.")
+{
+    for (const BusyConditions &each : DrawBusyConditions(t, /*spares=*/1)) {
+        Setup setup = SloppyStoreOf(each.nodes, each.n, /*r=*/1, /*w=*/each.n);
+
+        setup.handoff_ms = kShortestRoundMs;
+        BusyCluster(t, setup, each).ExpectRepair();
+    }
+}
+
+// Catches a comparison that restarts after a write or at the end of a round. Hints
+// are off, because they would do the repair.
+GRADED_WORLD(AntiEntropy, MakesProgressInABusyDamagedCluster, 1, 0,
+             "Healthy owners repair every older key while clients keep writing "
+             "and other nodes stay faulty.")
+{
+    for (const BusyConditions &each : DrawBusyConditions(t, /*spares=*/0)) {
+        Setup setup = SyncedStoreOf(each.nodes, each.n, /*r=*/1, /*w=*/1);
+
+        setup.sync_ms = kShortestRoundMs;
+        BusyCluster(t, setup, each).ExpectRepair();
+    }
+}
+
+} // namespace
+} // namespace judge
