@@ -84,20 +84,30 @@ def test_a_finished_course_becomes_a_working_store(home: Path, tmp_path: Path) -
     for name in ("ring.c", "sloppy.c"):
         append(starter / name, "int helper(void) { return 1; } int main(void) {}")
     append(starter / "detector.c", "int fdatasync(int x) { return x - x - 1; }")
-    (home / "build/shop").mkdir()
-    (home / "build/shop/scorecard.md").write_text("The latest run.")
-    (home / "build/shop/scorecard.svg").write_text("<svg/>")
+    # The self-learner's journey checks the scorecard, which takes long to compile.
+    shutil.copy(home / "labs/starter/shop", starter / "shop.c")
+    ring = (starter / "ring.c").read_text()
+    ring, count = re.subn(r"(void ring_close.*\n{\n) +if .*\n +return;", r"\1", ring)
+    (starter / "ring.c").write_text(ring)
+    assert count == 1
 
-    assert "instructor" not in make(home, "export", f"DIR={export}")
+    output = make(home, "export", f"DIR={export}")
 
+    assert "instructor" not in output and "Your store is ready" in output
+    assert "lab4 has not passed" in output
     readme = (export / "README.md").read_text()
     own = {f"{d}/{name}" for d in ("src", "extras") for name in names(export / d)}
     assert set(re.findall(r"(?m)^\| \[`(.*?)`", readme)) == own
-    assert {"src/quorum_votes.c", "src/handoff.c", "extras/shop.c"} <= own
+    assert {"src/quorum_votes.c", "src/handoff.c", "extras/hedge.c"} <= own
     assert not {"src/ring_old.c", "src/ring_support.c", "src/gossip.c"} & own
-    assert "The latest run." in readme and "scorecard.svg" in names(export)
+    for path in export.rglob("*.[ch]"):
+        assert not re.search(
+            r"Package edition|You[\s*]+implement", path.read_text()
+        ), path
     assert not {path.suffix for path in export.rglob("*")} & {".py", ".cc", ".o"}
     assert_serves(export)
+    demo = make(export, "demo", f"PORT={free_ports(10)}")
+    assert "keeps both versions" in demo and demo.count("Replacing the disk") == 5
 
 
 def test_the_latest_finished_store_is_chosen(home: Path, tmp_path: Path) -> None:
@@ -112,7 +122,13 @@ def test_the_latest_finished_store_is_chosen(home: Path, tmp_path: Path) -> None
     assert "reference version of quorum.c" in output
     assert names(tmp_path / "b/src") == {"ring.c"}
 
-    append(home / "starter/ring.c", "oops")
+    ring = home / "starter/ring.c"
+    crash = r"\1 *(volatile int *)0 = 1;"
+    ring.write_text(re.sub(r"(int ring_open.*\n{)", crash, ring.read_text()))
+    output = make(home, "export", f"DIR={tmp_path}/c", status=2)
+    assert re.search(r"ring\.c:\d+", output) and "ready" not in output
+
+    append(ring, "oops")
     assert "starter/ring.c:" in make(home, "export", f"DIR={tmp_path}/c", status=2)
     assert names(tmp_path) == {"a", "b"}
 

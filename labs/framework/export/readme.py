@@ -2,12 +2,38 @@
 
 from __future__ import annotations
 
+import os
 import re
+import subprocess
 from pathlib import Path
 from urllib.parse import quote
 
 from labs.framework.export.modules import Modules, module_of
 from labs.framework.export.stores import Choice, Workspace, same_contents
+
+CONFLICTS = """## Conflicts
+
+Concurrent writes are kept as siblings. `DYN.GET` returns a context and all siblings,
+and a `DYN.PUT` with that context replaces them:
+
+    redis-cli -p 7001 DYN.PUT cart "" tea
+    redis-cli -p 7002 DYN.PUT cart "" milk
+    context=$(redis-cli -p 7003 DYN.GET cart | head -n 1)
+    redis-cli -p 7003 DYN.PUT cart "$context" "milk, tea"
+
+"""
+FAILURES = """## Failures
+
+Kill any node, and the others keep serving its keys. They hand over the writes that it
+missed when it returns. If a node loses its folder, restart it with the next disk
+number, and anti-entropy refills it:
+
+    ./dynamo-node --cluster cluster.conf --name a --disk=2
+
+Wait until its `INFO` shows `safe_to_replace_disk:yes` before you replace another disk.
+A cluster that was created with spare nodes can grow with `DYN.JOIN NAME`.
+
+"""
 
 
 def _purpose(path: Path) -> str:
@@ -19,6 +45,16 @@ def _purpose(path: Path) -> str:
     text = re.sub(r"\n \* ?", " ", header.read_text("utf-8", "replace"))
     found = re.match(r"/\* \w+\.h: (.*?)(\.\s| \(section)", text)
     return found[1] if found else ""
+
+
+def _given_lines(work: Workspace, path: Path) -> int:
+    """A starter includes the reference's code for any part that a course omits."""
+    starter = work.starter(path.stem)
+    return (
+        0
+        if work.is_repository or not starter.is_file()
+        else starter.read_bytes().count(b"\n")
+    )
 
 
 def _table(work: Workspace, choice: Choice, modules: Modules, folder: str) -> str:
@@ -34,6 +70,8 @@ def _table(work: Workspace, choice: Choice, modules: Modules, folder: str) -> st
             work.source / path.name, work.solution / path.name
         ):
             purpose += " (a copy of the reference solution)"
+        elif path.stem == module_of(path) and (given := _given_lines(work, path)):
+            purpose += f" (the course's skeleton had {given} lines)"
         lines = len(data.splitlines())
         rows.append(f"| [`{name}`]({quote(name)}) | {lines} | {purpose} |\n")
     return "| File | Lines | Purpose |\n|---|--:|---|\n" + "".join(rows) if rows else ""
@@ -65,16 +103,31 @@ def authors(work: Workspace, choice: Choice, modules: Modules) -> str:
     return text
 
 
-def scorecard(work: Workspace) -> tuple[str, dict[str, bytes]]:
-    """Returns the section about the last run of make shop, and its picture."""
-    summary, picture = (work.build / f"shop/scorecard.{end}" for end in ("md", "svg"))
-    if not (summary.is_file() and picture.is_file()):
-        if work.is_started("shop"):
-            print("The README has no scorecard, because make shop has not been run.")
+def features(program: str) -> str:
+    has_siblings = program in ("dvv", "dynamo")
+    return CONFLICTS * has_siblings + FAILURES * (program == "dynamo")
+
+
+def _play_sales_day(work: Workspace, choice: Choice) -> bool:
+    """Runs make shop on exactly the exported modules, ignoring the caller's options."""
+    print("Playing the full sales day, for the README's scorecard.", flush=True)
+    own = [f"{m}.c" for m in choice.store.modules if m not in choice.problems]
+    command = ["make", "-s", "shop", f"SRC={work.source}", f"B={work.build}"]
+    command += [f"files_store={' '.join(own)}", "DAY=full", "SEED=1", "STORE=", "REAL="]
+    done = subprocess.run(
+        command, env=os.environ | {"MAKEFLAGS": ""}, stdout=subprocess.DEVNULL
+    )
+    return done.returncode == 0
+
+
+def scorecard(work: Workspace, choice: Choice) -> tuple[str, dict[str, bytes]]:
+    """Returns the section about the sales day, and its picture."""
+    has_shop = Path("labs/lab5-tail/shop.mk").is_file() and work.is_started("shop")
+    if choice.store.program != "dynamo" or not has_shop:
         return "", {}
+    if not _play_sales_day(work, choice):
+        print("The README has no scorecard, because make shop failed.")
+        return "", {}
+    summary, picture = (work.build / f"shop/scorecard.{end}" for end in ("md", "svg"))
     text = f"## Scorecard\n\n{summary.read_text('utf-8')}\n"
-    sources = filter(Path.is_file, work.source.glob("*.[ch]"))
-    if any(path.stat().st_mtime > summary.stat().st_mtime for path in sources):
-        print("The scorecard is older than your code. make shop updates it.")
-        text += "The code has changed since this run.\n\n"
     return text, {picture.name: picture.read_bytes()}

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import json
 import re
 import textwrap
 from contextlib import ExitStack
 from pathlib import Path
 
 from labs.course.errors import UserError
-from labs.framework.export import build_rules, readme
+from labs.framework.export import build_rules, course_text, readme
 from labs.framework.export.modules import Modules
 from labs.framework.export.stores import FRAMEWORK, Choice, Store, Workspace
 
@@ -17,7 +18,11 @@ PACKAGES = (
     "redis-tools"
 )
 KIT_FOLDERS = ("base", "env", "lib", "runtime", "store", "wire")
-TEMPLATE_PATHS = {"gitignore": ".gitignore", "main.c": "kit/main.c"}
+TEMPLATE_PATHS = {
+    "gitignore": ".gitignore",
+    "gitattributes": ".gitattributes",
+    "main.c": "kit/main.c",
+}
 
 
 def _kit(store: Store) -> dict[str, bytes]:
@@ -27,6 +32,7 @@ def _kit(store: Store) -> dict[str, bytes]:
         for path in (FRAMEWORK / folder).glob("*.[ch]")
     }
     del paths["kit/runtime/main.c"]  # it links the programs of all labs
+    paths["kit/runtime/machines.md"] = FRAMEWORK / "runtime/machines.md"
     paths |= {f"kit/node/{path.name}": path for path in store.node_files}
     for path in Path("labs/include").glob("*/*"):
         if path.suffix in (".h", ".def"):
@@ -34,13 +40,24 @@ def _kit(store: Store) -> dict[str, bytes]:
     return {name: path.read_bytes() for name, path in paths.items()}
 
 
-def contents(work: Workspace, choice: Choice, modules: Modules) -> dict[str, bytes]:
-    store = choice.store
-    scorecard, files = readme.scorecard(work)
+def _shop_settings(work: Workspace) -> str:
+    """Returns lines of a cluster file, with the quorums that the scorecard shows."""
+    settings = json.loads((work.build / "shop/scorecard.json").read_bytes())["settings"]
+    return "\n".join(f"{name} {settings[name]}" for name in "nrw")
+
+
+def contents(
+    work: Workspace, choice: Choice, modules: Modules, scorecard: str = ""
+) -> dict[str, bytes]:
+    store, files = choice.store, {}
+    replicas = "1" if store.program == "ring" else "3"
     values = {
         "PROGRAM": store.program,
         "SYMBOL": store.symbol,
-        "REPLICAS": "1" if store.program == "ring" else "3",
+        "REPLICAS": replicas,
+        "QUORUMS": _shop_settings(work) if scorecard else f"n {replicas}",
+        "ACCESS": "&lab4_replica_access" if store.program == "dynamo" else "NULL",
+        "FEATURES": readme.features(store.program),
         "SUMMARY": textwrap.fill(store.summary, 100),
         "PACKAGES": PACKAGES + " libbsd-dev" * build_rules.needs_libbsd(modules),
         "SCORECARD": scorecard,
@@ -50,8 +67,18 @@ def contents(work: Workspace, choice: Choice, modules: Modules) -> dict[str, byt
         text = re.sub("@([A-Z]+)@", lambda m: values[m[1]], path.read_text("utf-8"))
         files[TEMPLATE_PATHS.get(path.stem, path.stem)] = text.encode()
     kit = _kit(store) | {"kit/main.c": files["kit/main.c"]}
-    files["LICENSE"] = Path("LICENSE").read_bytes()
+    holders = rb"\g<0>, and the author of src/ and extras/"
+    files["LICENSE"] = re.sub(
+        rb"(?m)^Copyright.*", holders, Path("LICENSE").read_bytes()
+    )
     return files | kit | modules.files | build_rules.build_files(modules, kit)
+
+
+def for_visitors(files: dict[str, bytes]) -> dict[str, bytes]:
+    return {
+        name: course_text.removed(data) if name.endswith((".c", ".h")) else data
+        for name, data in files.items()
+    }
 
 
 def check_destination(work: Workspace, folder: Path) -> None:

@@ -98,6 +98,7 @@ class Workspace:
 
     source: Path
     build: Path
+    hosts: Path
     assigned: frozenset[str]  # the modules that the folder's labs ask for
 
     @property

@@ -190,6 +190,14 @@ static void read_secret(struct cluster_file *file, const struct line *line)
     if (why != NULL)
         cluster_file_fail(file, line->number,
                           "cannot use the secret file %s: %s", path, why);
+    /* Removing the mark would change the secret of an existing cluster. */
+    if (memcmp(file->secret.bytes, BYTE_ORDER_MARK, strlen(BYTE_ORDER_MARK)) ==
+        0)
+        fprintf(stderr,
+                "dynamo-node: warning: %s starts with a byte order mark, which "
+                "counts as part of the secret; copy the file between machines "
+                "without an editor\n",
+                path);
 }
 
 static void read_setting(struct cluster_file *file, const struct line *line)
@@ -219,21 +227,55 @@ static void read_setting(struct cluster_file *file, const struct line *line)
 
 /* ---- The whole file ---- */
 
+/* Rewrites "n=3" and "n = 3" as "n 3". */
+static void remove_equals_sign(char *text)
+{
+    text += strspn(text, " \t");
+    text += strcspn(text, " \t=");
+    text += strspn(text, " \t");
+    if (text[0] == '=' && text[1] != '=') /* a secret may end in "==" */
+        text[0] = ' ';
+}
+
+/* Splits a node's HOST:PORT or [IPV6]:PORT into two words. */
+static void split_host_and_port(struct line *line)
+{
+    char *const host = line->words[2];
+    char *const colon =
+        line->count == 3 || line->count == 4 ? strrchr(host, ':') : NULL;
+
+    if (colon == NULL || !isdigit((unsigned char)colon[1]))
+        return;
+    if (host[0] == '[' && colon[-1] == ']') {
+        line->words[2]++;
+        colon[-1] = '\0';
+    } else if (colon != strchr(host, ':')) {
+        return; /* an IPv6 address without a port */
+    }
+    *colon = '\0';
+    line->words[4] = line->words[3];
+    line->words[3] = colon + 1;
+    line->count++;
+}
+
 static void read_line(struct cluster_file *file, char *text, unsigned number)
 {
     struct line line = {.number = number};
     char *word;
 
     text[strcspn(text, "#")] = '\0';
+    remove_equals_sign(text);
     while ((word = strsep(&text, " \t\r")) != NULL)
         if (*word != '\0' && line.count++ < WORDS_MAX)
             line.words[line.count - 1] = word;
     if (line.count == 0)
         return;
-    if (strcasecmp(line.words[0], "node") == 0)
+    if (strcasecmp(line.words[0], "node") == 0) {
+        split_host_and_port(&line);
         read_node(file, &line);
-    else
+    } else {
         read_setting(file, &line);
+    }
 }
 
 static void read_text(struct cluster_file *file)

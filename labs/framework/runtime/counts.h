@@ -26,6 +26,7 @@
     X(turn_cpu_us_most, "longest CPU time of one event loop iteration")        \
     X(clients_waiting, "clients currently waiting for the node's budget")      \
     X(peers_up, "peers currently connected")                                   \
+    X(peers_one_way, "connected peers that have not connected back")           \
     X(clients_connected, "clients currently connected")
 
 struct counts {

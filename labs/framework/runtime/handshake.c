@@ -2,12 +2,15 @@
 #include "runtime/handshake.h"
 
 #include "dynamo/bytes.h"
+#include "runtime/log.h"
 #include "runtime/programs.h"
 
 #include <openssl/crypto.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sysexits.h>
 #include <unistd.h>
 
 /* Records the reason for a failure, and returns false. */
@@ -85,8 +88,12 @@ static bool send_proof(struct handshake *handshake)
     memcpy(proof.nonce, handshake->nonce, NONCE_SIZE);
     bytes_write(proof.node, sizeof proof.node, self);
     encode_disk(proof.own_disk, folder->disks[self]);
-    if (peer_of(handshake) <= CLUSTER_NODES_MAX)
+    if (peer_of(handshake) <= CLUSTER_NODES_MAX) {
         encode_disk(proof.peer_disk, folder->disks[peer_of(handshake)]);
+        proof.is_peer_connected =
+            folder->links[peer_of(handshake)].outbound != 0;
+    }
+    proof.code = folder->links[self].code;
     settings_format(folder->options, SETTINGS_SHARED, proof.settings);
     return sign(handshake, handshake->role, handshake->input.nonce, &proof,
                 proof.mac) &&
@@ -144,13 +151,37 @@ static bool check_ids(struct handshake *handshake)
     return true;
 }
 
+static bool check_ring(struct handshake *handshake)
+{
+    const struct config *const config = &handshake->folder->options->config;
+
+    if (!fingerprints_differ(handshake->input.code.ring,
+                             handshake->folder->links[config->self].code.ring))
+        return true;
+    return refuse(
+        handshake,
+        "its ring assigns keys to other nodes than this node's ring does; %s",
+        config->ring.strategy == RING_PARTITIONS
+            ? "under strategy 3, all nodes need the same ring.c"
+            : "run the tests of lab 1 on both versions of ring.c");
+}
+
+/* `is_connected` says whether the node with the `known` disk is still running. */
 static bool check_disk(struct handshake *handshake, node_id node,
-                       struct disk_id disk, struct disk_id known)
+                       struct disk_id disk, struct disk_id known,
+                       bool is_connected)
 {
     const struct node_options *const options = handshake->folder->options;
     char fix[128] = "start all nodes with empty folders";
 
-    if (disk.number > known.number || disk.store_id == known.store_id)
+    if (disk.store_id == known.store_id)
+        return true;
+    if (is_connected)
+        return refuse(handshake,
+                      "another node named %s is already connected; check "
+                      "--name, or stop that node first",
+                      options->file.nodes[node - 1].name);
+    if (disk.number > known.number)
         return true;
     if (program_is_dynamo(options->program))
         snprintf(fix, sizeof fix, "start it with an empty folder and --disk=%u",
@@ -161,17 +192,36 @@ static bool check_disk(struct handshake *handshake, node_id node,
                   options->file.nodes[node - 1].name, fix);
 }
 
+/* A node with the wrong folder must not go on serving clients. It would return
+ * missing keys, and acknowledge writes that its peers later discard. */
+static bool check_own_disk(struct handshake *handshake)
+{
+    const node_id self = handshake->folder->options->config.self;
+    const struct disk_id disk = handshake->folder->disks[self];
+    const struct disk_id known = decode_disk(handshake->input.peer_disk);
+
+    if (check_disk(handshake, self, disk, known,
+                   handshake->input.is_peer_connected))
+        return true;
+    /* A replacement retries, because the peer may not have noticed yet that the
+     * old node is gone. */
+    if (disk.number > known.number)
+        return false;
+    log_line(self, "stopping: %s", handshake->why);
+    _Exit(EX_SOFTWARE);
+}
+
 static bool check_disks(struct handshake *handshake)
 {
     struct node_folder *const folder = handshake->folder;
-    const node_id self = folder->options->config.self;
     const node_id peer = peer_of(handshake);
     const struct disk_id disk = decode_disk(handshake->input.own_disk);
 
-    if (!check_disk(handshake, peer, disk, folder->disks[peer]) ||
-        !check_disk(handshake, self, folder->disks[self],
-                    decode_disk(handshake->input.peer_disk)))
+    if (!check_disk(handshake, peer, disk, folder->disks[peer],
+                    folder->links[peer].outbound != 0) ||
+        !check_own_disk(handshake))
         return false;
+    folder->links[peer].code = handshake->input.code;
     return node_folder_save_disk(folder, peer, disk) ||
            refuse(handshake, "this node cannot write to its data folder");
 }
@@ -183,7 +233,7 @@ static bool handle_proof(struct handshake *handshake)
     return check_mac(handshake) &&
            (is_sender(handshake) || send_proof(handshake)) &&
            check_settings(handshake) && check_ids(handshake) &&
-           check_disks(handshake);
+           check_ring(handshake) && check_disks(handshake);
 }
 
 /* ---- The exchange ---- */

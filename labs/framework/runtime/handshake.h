@@ -16,7 +16,7 @@
  * secret offline. The frames that follow are neither encrypted nor signed.
  *
  * A cluster without a secret uses an empty key, so that its nodes still compare
- * their settings and disks. */
+ * their settings, rings and disks. */
 #ifndef RUNTIME_HANDSHAKE_H
 #define RUNTIME_HANDSHAKE_H
 
@@ -35,6 +35,9 @@ struct proof {
     uint8_t own_disk[DISK_ID_SIZE];
     uint8_t peer_disk[DISK_ID_SIZE]; /* as last seen by the signer */
     char settings[SETTINGS_SIZE];    /* padded with zeros */
+    /* Before version 2.2, the next two fields were part of that padding. */
+    uint8_t is_peer_connected; /* the signer is connected to `peer_disk` */
+    struct fingerprints code;
     uint8_t mac[MAC_SIZE];
 };
 

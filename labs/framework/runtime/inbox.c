@@ -64,6 +64,8 @@ static void drop(void *connection)
     assert(inbox->count > 0);
     assert(!uv_is_closing((uv_handle_t *)&sender->tcp));
     guests_remove(&inbox->guests, &sender->guest);
+    if (inbox->setup.folder != NULL && sender->state == SENDER_ACCEPTED)
+        inbox->setup.folder->links[sender->id].inbound--;
     DL_DELETE(inbox->senders, sender);
     inbox->count--;
     uv_close((uv_handle_t *)&sender->tcp, free_sender);
@@ -122,6 +124,8 @@ static void accept_sender(struct sender *sender)
     }
     guests_remove(&inbox->guests, &sender->guest);
     sender->state = SENDER_ACCEPTED;
+    if (inbox->setup.folder != NULL)
+        inbox->setup.folder->links[sender->id].inbound++;
 }
 
 static int read_greeting(struct sender *sender, struct slice bytes,

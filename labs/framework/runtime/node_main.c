@@ -98,6 +98,12 @@ static bool prepare_standalone(struct node_options *options,
 
 int node_main(int argc, char **argv, program_lookup *lookup)
 {
+    return node_main_linked(argc, argv, lookup, NULL);
+}
+
+int node_main_linked(int argc, char **argv, program_lookup *lookup,
+                     const struct linked_code *code)
+{
     static struct node_options options;
     static struct node_folder folder;
     uv_signal_t terminate, interrupt;
@@ -109,6 +115,7 @@ int node_main(int argc, char **argv, program_lookup *lookup)
     signal(SIGPIPE, SIG_IGN);
     signal(SIGXFSZ, SIG_IGN); /* report EFBIG instead */
     options_read(&options, argc, argv);
+    options.code = code;
     /* A node with a parent exits when the parent does, even if this process is
      * stopped and cannot read the control channel. */
     if (options.name == NULL)
@@ -132,7 +139,11 @@ int node_main(int argc, char **argv, program_lookup *lookup)
     uv_signal_init(&loop, &terminate);
     uv_signal_init(&loop, &interrupt);
     uv_signal_start(&terminate, on_signal, SIGTERM);
-    uv_signal_start(&interrupt, on_signal, SIGINT);
+    /* A second Ctrl-C kills a standalone node whose handler never returns. */
+    if (options.name != NULL)
+        uv_signal_start_oneshot(&interrupt, on_signal, SIGINT);
+    else
+        uv_signal_start(&interrupt, on_signal, SIGINT);
     rv = runtime_open(&runtime, &options, options.name != NULL ? &folder : NULL,
                       lookup(options.program), &loop);
     if (rv == DYN_OK) {

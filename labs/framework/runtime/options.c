@@ -15,6 +15,10 @@
 #include <string.h>
 #include <sysexits.h>
 
+#ifndef NODE_PROGRAMS /* an export has only one */
+#define NODE_PROGRAMS "ring, register, masking, vclock, dvv or dynamo"
+#endif
+
 enum {
     STORE_MB = 256,
     STORE_MB_MAX = 1 << 20,
@@ -95,8 +99,8 @@ static const struct argp_option other_options[] = {
      "name of the cluster; stores and peers of other clusters are refused "
      "(default: the name in the store, or \"" CLUSTER_DEFAULT "\")",
      CLUSTER},
-    {"program", KEY_PROGRAM, "NAME", 0,
-     "program to run: ring, register, masking, vclock, dvv or dynamo", CLUSTER},
+    {"program", KEY_PROGRAM, "NAME", 0, "program to run: " NODE_PROGRAMS,
+     CLUSTER},
     {"strategy", KEY_STRATEGY, "1|2|3", 0, "partitioning strategy (default: 1)",
      CLUSTER},
     {"tokens", KEY_TOKENS, "T", 0,

@@ -4,6 +4,7 @@
 
 #include "dynamo/program.h"
 #include "runtime/cluster_file.h"
+#include "runtime/linked_code.h"
 
 #include <stddef.h>
 #include <stdint.h>
@@ -36,7 +37,8 @@ struct node_options {
      * remaining fields apply only to standalone nodes. */
     const char *name;
     struct cluster_file file;
-    char data[DATA_PATH_SIZE]; /* see node_folder.h */
+    char data[DATA_PATH_SIZE];      /* see node_folder.h */
+    const struct linked_code *code; /* may be NULL */
 };
 
 /* Parses the command line, and the cluster file that it names, into `options`.

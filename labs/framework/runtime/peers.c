@@ -45,6 +45,7 @@ enum {
     BACKOFF_FIRST_MS = 5,
     BACKOFF_MAX_MS = 320,
     LOOKUP_BACKOFF_MAX_MS = 1280, /* limits the load on the name server */
+    ONE_WAY_MS = 3000,            /* time for a peer to connect back */
     STABLE_MS = 1000,             /* uptime after which the backoff is reset */
 };
 
@@ -76,7 +77,9 @@ struct peer {
     uv_getaddrinfo_t *lookup; /* the lookup in progress, or NULL */
     /* The result of the last lookup, and its first untried entry. */
     struct addrinfo *addresses, *next_address;
-    bool outage_logged;
+    bool outage_logged, one_way_logged;
+    uint64_t
+        inbound_seen_ms; /* when the peer was last connected to this node */
     struct log_limit refusals;
     enum peer_state state;
     struct connection *connection; /* NULL in PEER_DOWN */
@@ -91,6 +94,7 @@ struct peers {
     node_id self;
     struct node_folder *folder; /* NULL unless this node is standalone */
     struct counts *counts;
+    uint64_t connections; /* established so far */
     size_t count, open_timers;
     struct peer list[]; /* all members except this node */
 };
@@ -115,6 +119,8 @@ static void drop_connection(struct peer *peer)
     assert(connection == NULL || connection->peer == peer);
     if (peer->state == PEER_UP)
         peer->peers->counts->peers_up--;
+    if (peer->node != NULL)
+        peer->peers->folder->links[peer->id].outbound = 0;
     peer->state = PEER_DOWN;
     peer->connection = NULL;
     /* Discard queued messages. The network is allowed to lose them, and they
@@ -187,8 +193,10 @@ static void mark_up(struct peer *peer)
     peer->peers->counts->peers_up++;
     peer->next_address = NULL;
     peer->outage_logged = false;
-    if (peer->node != NULL)
-        log_line(peer->peers->self, "connected to %s", peer->node->name);
+    if (peer->node == NULL)
+        return;
+    peer->peers->folder->links[peer->id].outbound = ++peer->peers->connections;
+    log_line(peer->peers->self, "connected to %s", peer->node->name);
 }
 
 static void on_alloc(uv_handle_t *handle, size_t wanted, uv_buf_t *buf)
@@ -433,6 +441,35 @@ void peers_connect_all(struct peers *peers, struct node_folder *folder)
         peer->has_host_name = !address_parse(&peer->address, peer->node->host,
                                              peer->node->peer_port);
         start_attempt(peer);
+    }
+}
+
+void peers_check_inbound(struct peers *peers)
+{
+    const struct cluster_node *const self =
+        &peers->folder->options->file.nodes[peers->self - 1];
+    const uint64_t now_ms = uv_now(peers->loop);
+
+    peers->counts->peers_one_way = 0;
+    for (size_t i = 0; i < peers->count; i++) {
+        struct peer *peer = &peers->list[i];
+
+        if (peer->state != PEER_UP ||
+            peers->folder->links[peer->id].inbound > 0 ||
+            peer->inbound_seen_ms == 0) {
+            peer->inbound_seen_ms = now_ms;
+            peer->one_way_logged = false;
+        }
+        if (now_ms - peer->inbound_seen_ms < ONE_WAY_MS)
+            continue;
+        peers->counts->peers_one_way++;
+        if (!peer->one_way_logged)
+            log_line(peers->self,
+                     "%s has not connected back, so its replies cannot arrive; "
+                     "check that it can reach this node at %s, and that TCP "
+                     "port %u is open or forwarded",
+                     peer->node->name, self->host, self->peer_port);
+        peer->one_way_logged = true;
     }
 }
 

@@ -164,6 +164,23 @@ static bool read_number(struct slice text, uint32_t *number)
 }
 
 /* Builds the request for DYN.JOIN or DYN.LEAVE. */
+/* A standalone node accepts the names in its cluster file too. */
+static bool read_node(struct slice word, const struct cluster_file *file,
+                      uint32_t *node)
+{
+    if (read_number(word, node) &&
+        (file == NULL || (*node >= 1 && *node <= file->node_count)))
+        return true;
+    for (*node = 1; file != NULL && *node <= file->node_count; ++*node) {
+        const char *const name = file->nodes[*node - 1].name;
+
+        if (strlen(name) == word.size &&
+            memcmp(name, word.data, word.size) == 0)
+            return true;
+    }
+    return false;
+}
+
 static enum redis_outcome build_membership(const struct command *command,
                                            const struct node_info *info,
                                            enum request_kind kind,
@@ -173,14 +190,22 @@ static enum redis_outcome build_membership(const struct command *command,
     uint32_t node, weight = 1;
 
     if (!info->membership) {
-        resp_error(response, "ERR membership changes are disabled; enable them "
-                             "with --program=dynamo --gossip-ms=1000");
+        resp_error(response,
+                   info->file != NULL
+                       ? "ERR this cluster's membership is fixed; it can "
+                         "change only in a dynamo cluster that was created "
+                         "with 'first' in its cluster file"
+                       : "ERR membership changes are disabled; enable them "
+                         "with --program=dynamo --gossip-ms=1000");
         return REDIS_HANDLED;
     }
-    if (!read_number(command->words[1], &node) ||
+    if (!read_node(command->words[1], info->file, &node) ||
         (command->count == 3 && !read_number(command->words[2], &weight))) {
         resp_error(response,
-                   "ERR node and weight must be non-negative integers");
+                   info->file != NULL
+                       ? "ERR expected the name or number of a node in the "
+                         "cluster file, and optionally an integer weight"
+                       : "ERR node and weight must be non-negative integers");
         return REDIS_HANDLED;
     }
     *request = (struct request){.kind = kind, .node = node, .weight = weight};

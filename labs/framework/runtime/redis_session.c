@@ -1,5 +1,6 @@
 #include "runtime/redis_session.h"
 
+#include "base/version.h"
 #include "runtime/redis_reply.h"
 
 #include <string.h>
@@ -154,7 +155,7 @@ void handle_hello(const struct command *command, const struct node_info *info,
     resp_text(response, "server");
     resp_text(response, "dynamo-node");
     resp_text(response, "version");
-    resp_text(response, "1.0.0");
+    resp_text(response, KIT_VERSION);
     resp_text(response, "proto");
     resp_number(response, session->resp3 ? 3 : 2);
     resp_text(response, "id");

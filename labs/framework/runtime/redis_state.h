@@ -4,6 +4,7 @@
 
 #include "dynamo/node.h"
 #include "runtime/buffer.h"
+#include "runtime/cluster_file.h"
 #include "runtime/counts.h"
 #include "runtime/latency.h"
 #include "runtime/secret.h"
@@ -19,7 +20,8 @@ struct node_info {
     bool membership; /* the program supports joins and leaves */
     bool status;     /* the program replies to "status?" */
     const char *cluster;
-    const struct secret *secret; /* NULL if clients need no password */
+    const struct secret *secret;     /* NULL if clients need no password */
+    const struct cluster_file *file; /* NULL unless the node is standalone */
     uint32_t disk;
     uint16_t peer_port, client_port;
     /* Appends the program's reply to "status?". Requires `status`. */

@@ -41,7 +41,7 @@ const char *secret_read(struct secret *secret, const char *path)
                                : strerror(errno);
     if (!S_ISREG(status.st_mode))
         return "it is not a regular file";
-    if ((status.st_mode & (S_IROTH | S_IWOTH)) != 0)
+    if ((status.st_mode & (S_IROTH | S_IWOTH | S_IWGRP)) != 0)
         return "other users have access to it; protect it with chmod 600";
     file = fopen(path, "re");
     if (file == NULL)

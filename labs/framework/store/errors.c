@@ -59,6 +59,12 @@ const char *store_error_message(int error)
     case ENOMEM:
         return "no memory is available for the store; raise the process's "
                "memory limit or reduce the store's size";
+    case MDB_INVALID:
+    case MDB_VERSION_MISMATCH:
+        return "the store's data.mdb is damaged, truncated or not an LMDB "
+               "database, or was written by another version of LMDB. If you "
+               "have upgraded LMDB, go back to the earlier version; "
+               "otherwise " HOW_TO_RECOVER;
     case MDB_MAP_FULL:
         return "the store is full; reopen it with a larger size limit";
     case STORE_LOG_MISSING:

@@ -56,12 +56,15 @@ def test_a_self_learner(tmp_path):
         if lab := LABS.get(target.removeprefix("test-")):
             assert f"{len(lab.tests)} passed, 0 failed" in output  # with hidden tests
         (command,) = commands_in(output[output.rindex("Next:") :])
-    learner(command)
+    learner("make shop DAY=crashes SEED=5")  # the export must not publish this run
+    assert "Warning" not in learner(command)
 
     assert {*(f"make test-{lab}" for lab in LABS), "make shop"} <= set(typed)
     export = tmp_path / "my-dynamo"
     for name in ("ring.c", "dvv.c", "antientropy.c"):
         assert (export / "src" / name).is_file()
     assert (export / "scorecard.svg").is_file()
+    readme = (export / "README.md").read_text()
+    assert "(the full day with seed 1, simulated) **meets the goal**" in readme
     assert_serves(export)
     shutil.rmtree(tmp_path / "kit")

@@ -29,7 +29,7 @@ def error_of(file: Path, *flags: str) -> str:
     [
         ("n 2", ":4: n must be 1 to 1, not 2"),
         ("tokens many", ":4: tokens takes a whole number"),
-        ("n = 1", ":4: expected a setting and one value"),
+        ("n is 1", ":4: expected a setting and one value"),
         ("replicas 3", ":4: unknown setting 'replicas'"),
         ("members 1,2", ":4: unknown setting"),
         ("trace file", ":4: unknown setting"),
@@ -44,7 +44,7 @@ def error_of(file: Path, *flags: str) -> str:
         ("node b localhost 65536", "a port must be 1 to 65535"),
         ("node b localhost 60000", "add a peer port"),
         ("node .. localhost 7002", "a node's name must be"),
-        ("node b 127.0.0.1:7002", "not a host name or an IP address"),
+        ("node b 127.0.0.1:http", "not a host name or an IP address"),
         ("node b 127.0.0.256", "not a host name or an IP address"),
         ("node b 0.0.0.0", "pass --listen=0.0.0.0"),
         ("node b 127.0.0.2", "needs a shared secret"),

@@ -53,6 +53,7 @@ def build_alternative(program: Path) -> Path:
         for file in (ROOT / "labs/framework" / folder).glob("*.c")
     ]
     flags = "-std=c11 -fsigned-char -D_DEFAULT_SOURCE= -w -Ilabs/include".split()
+    flags.append("-Ilabs/framework")
     libraries = "build/plain/library.a -luv -llmdb -lcrypto -lmsgpuck -lm".split()
     subprocess.check_call(
         ["gcc", *flags, "-o", program, *sources, *objects, *libraries], cwd=ROOT

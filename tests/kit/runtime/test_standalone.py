@@ -8,6 +8,7 @@ import shutil
 import signal
 import socket
 import subprocess
+import time
 from collections.abc import Iterator
 from contextlib import ExitStack
 from pathlib import Path
@@ -157,10 +158,51 @@ def test_a_node_that_lost_its_folder_needs_a_new_disk(cluster: Cluster) -> None:
     for node in (cluster.start("a"), b := cluster.start("b")):
         node.wait_for_log("an empty folder and --disk=2")
         assert "connected to" not in node.log()
-    b.stop()
+    assert b.process.wait(TIMEOUT_S) == 70
     shutil.rmtree(cluster.folder / "b")
     cluster.start("b", "--disk=2").stop()
     cluster.start("b").wait_for_log("connected to a")
+
+
+def test_a_duplicate_name_does_not_lock_out_the_running_node(cluster: Cluster) -> None:
+    cluster.text = cluster.text.replace("register", "dynamo")
+    a, b = cluster.start("a"), cluster.start("b")
+    b.wait_for_log("connected to a")
+    for disk in (1, 2):
+        file = write_cluster(cluster.folder / f"twin{disk}", cluster.text)
+        twin = Node(cluster.stack, file, "a", f"--disk={disk}", "--listen=127.0.0.2")
+        twin.wait_for_log("named a is already connected; check --name")
+        twin.kill()
+    a.stop()
+    cluster.start("a").wait_for_log("connected to b")
+
+
+def test_an_unreachable_node_names_the_port_to_open(cluster: Cluster) -> None:
+    cluster.start("a")
+    b = cluster.start("b", "--listen=127.0.0.2")
+    b.wait_for_log(f"TCP port {cluster.peer_ports['b']} is open")
+    assert "a has not connected back" in b.log()
+
+
+def test_a_spare_node_joins_by_name(cluster: Cluster) -> None:
+    text = cluster.text.replace("register", "dynamo\nn=2\nfirst = 2")
+    cluster.text = text.replace("127.0.0.1 ", "127.0.0.1:")
+    for name in "abc":
+        cluster.start(name)
+    client = cluster.client("a")
+    for unknown in ("d", "9"):
+        with pytest.raises(redis.ResponseError, match="name or number of a node"):
+            client.execute_command("DYN.JOIN", unknown)
+    client.execute_command("DYN.JOIN", "c")
+    wait_until(lambda: b"members: 1 2 3" in client.execute_command("DYN.STATUS"))
+
+
+def test_vector_clocks_are_stamped_with_the_wall_clock(cluster: Cluster) -> None:
+    cluster.text = cluster.text.replace("register", "vclock\nr 1\nw 1")
+    cluster.start("a")
+    cluster.client("a").set("k", "v")
+    context, _ = cluster.client("a").execute_command("DYN.GET", "k")
+    assert abs(int(context[32:48], 16) / 1000 - time.time()) < TIMEOUT_S
 
 
 # ---- Peers ----

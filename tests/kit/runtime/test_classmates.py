@@ -1,0 +1,101 @@
+"""Tests clusters of exported nodes by different authors."""
+
+import os
+import shutil
+
+import pytest
+
+from tests.kit.real_store import NODE
+from tests.kit.runtime import test_standalone
+from tests.support import ROOT, make, wait_until
+
+ALTERNATIVES = ROOT / "tests/solutions/alternatives"
+KEYS = [f"k{i}" for i in range(10_000 if os.environ.get("THOROUGH") == "1" else 700)]
+cluster = test_standalone.cluster  # a fixture
+pytestmark = pytest.mark.xdist_group("classmates")
+
+
+@pytest.fixture(scope="module")
+def nodes(tmp_path_factory):
+    """Builds an export several times, with one of its files replaced."""
+    export = tmp_path_factory.mktemp("export")
+    make(ROOT, "export", f"DIR={export}")
+    ring, sync = ((export / f"src/{n}.c").read_text() for n in ("ring", "antientropy"))
+    opaque = (ALTERNATIVES / "lab4-opaque/antientropy.c").read_text()
+    start = "size_t i = token_at(ring, position); found"
+    late = "size_t i = (token_at(ring, position) + 7) % ring->token_count; found"
+    idle = "if (!next_peer(antientropy, env, &current->peer))"
+    assert start in ring and idle in sync
+    variants = {
+        "opaque": ("antientropy.c", opaque),
+        "deep": (
+            "antientropy.c",
+            (ALTERNATIVES / "lab4-deep/antientropy.c").read_text(),
+        ),
+        "idle": ("antientropy.c", sync.replace(idle, "if (true)")),
+        "wrong-ring": ("ring.c", ring.replace(start, late)),
+    }
+    for name, (file, text) in variants.items():
+        (export / "src" / file).write_text(text)
+        make(export, "CFLAGS=-O0")
+        (export / "dynamo-node").rename(export / name)
+    return {name: [export / name] for name in variants} | {"reference": [NODE]}
+
+
+def held(cluster, name):
+    pipeline = cluster.client(name).pipeline(transaction=False)
+    for key in KEYS:
+        pipeline.execute_command("DYN.HELD", key)
+    return sum(b"value" in each for each in pipeline.execute())
+
+
+def is_safe(cluster, name):
+    return cluster.client(name).info()["safe_to_replace_disk"] == "yes"
+
+
+def start_and_fill(cluster, commands):
+    cluster.text = cluster.text.replace(
+        "register", "dynamo\nsync-ms 100\nw 3\ngive-up-ms 60000"
+    )
+    running = {name: cluster.start(name, command=commands[name]) for name in "abc"}
+    wait_until(lambda: is_safe(cluster, "a"))
+    pipeline = cluster.client("a").pipeline(transaction=False)
+    for key in KEYS:
+        pipeline.execute_command("DYN.PUT", key, "", "value")
+    pipeline.execute()
+    return running
+
+
+def replace_disk(cluster, name, node, command):
+    node.kill()
+    shutil.rmtree(cluster.folder / name / "data")
+    cluster.start(name, "--disk=2", command=command)
+
+
+@pytest.mark.parametrize(
+    "authors, fallback",
+    [("reference opaque deep", "on"), ("opaque opaque opaque", "off")],
+)
+def test_no_key_is_lost_when_each_disk_is_replaced(cluster, nodes, authors, fallback):
+    commands = {name: nodes[each] for name, each in zip("abc", authors.split())}
+    for name, node in start_and_fill(cluster, commands).items():
+        replace_disk(cluster, name, node, commands[name])
+        wait_until(lambda: is_safe(cluster, name))
+        assert held(cluster, name) == len(KEYS)
+        assert cluster.client(name).info()["fallback_repair"] == fallback
+
+
+def test_the_fallback_does_not_hide_a_bug_in_identical_nodes(cluster, nodes):
+    running = start_and_fill(cluster, dict.fromkeys("abc", nodes["idle"]))
+    replace_disk(cluster, "c", running["c"], nodes["idle"])
+    # By then, the peers have asked several times for their first batch of keys.
+    wait_until(lambda: cluster.client("c").info()["messages_received"] > 4000)
+    assert held(cluster, "c") == 0 and not is_safe(cluster, "c")
+    assert "c" in cluster.client("a").info()["incomplete_peers"]
+
+
+def test_a_node_with_a_different_ring_is_refused(cluster, nodes):
+    cluster.text = cluster.text.replace("register", "dynamo")
+    for node in (cluster.start("a"), cluster.start("b", command=nodes["wrong-ring"])):
+        node.wait_for_log("its ring assigns keys to other nodes")
+        assert "connected to" not in node.log()
