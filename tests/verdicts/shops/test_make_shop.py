@@ -247,7 +247,7 @@ def test_direct_reads_work_on_real_processes(tmp_path):
     )
 
 
-# The counts of the six rules, and the cost, that release 2.1.0 reported with seed 3.
+# The six rules' counts and the cost, as reported by release 2.1.0 with seed 3.
 EDITION_4 = {
     "full": ([0, 0, 20, 0, 0, 67], 6.162),
     "crashes": ([0, 0, 0, 0, 0, 1], 6.2791),
@@ -260,6 +260,7 @@ EDITION_4 = {
 
 def test_an_earlier_class_keeps_its_days_and_limits(tmp_path):
     source = REFERENCE.replace("ATTEMPTS_MAX = 8", "ATTEMPTS_MAX = 5")
+    source = source.replace("retry_ms = 50", "retry_ms = 30")
     command = build("edition 4", "return shop->view->nodes[i];", "break;", source)
     (lab := tmp_path / "lab.toml").write_text(
         "edition = 4\n" + designs.LAB.path.read_text()
