@@ -92,7 +92,7 @@ def test_a_class_without_a_course_keeps_its_points(run, released, selection):
         assert points(record) == points(stored(released / f"{selection}-3"))
 
 
-@pytest.mark.parametrize("track", syllabus.TRACKS)
+@pytest.mark.parametrize("track", ["core", "full"])
 @pytest.mark.parametrize("in_course", [False, True])
 def test_a_class_of_edition_4_keeps_its_points_and_days(run, track, in_course):
     with tarfile.open(Path(__file__).parent / "golden/lab5-9ca8e84b.tar.xz") as tar:

@@ -1,4 +1,4 @@
-"""The closing picture: the student's sales day, without one mechanism at a time."""
+"""The final chart: the student's sales day, with each mechanism disabled in turn."""
 
 from __future__ import annotations
 

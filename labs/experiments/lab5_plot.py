@@ -504,7 +504,7 @@ EXPERIMENTS = (
     Experiment("writes", "Write buffering", draw_writes, write_values),
     Experiment("repair", "Admission control", draw_repair, repair_values),
     Experiment("pages", "Fan-out", draw_pages, fanout_values),
-    Experiment(
+    Experiment[Data](
         "bought",
         "What each lab bought you",
         lambda data: lab5_bought.draw(data.raw["bought"]),

@@ -1,4 +1,5 @@
-/* histogram_buckets.c: the bucket arithmetic that dynamo/histogram.h specifies. */
+/* histogram_buckets.c: the bucket arithmetic that dynamo/histogram.h
+ * specifies. */
 #include "histogram_fields.h"
 
 #include "dynamo/err.h"

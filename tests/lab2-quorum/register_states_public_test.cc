@@ -1,5 +1,5 @@
-// register_states_public_test.cc: explores the schedules of a get from every
-// combination of three replicas' versions.
+// register_states_public_test.cc: explores the schedules of a get, starting
+// from every combination of versions on three replicas.
 #include "lab2-quorum/register_fixture.h"
 
 #include <algorithm>
@@ -11,8 +11,8 @@ namespace
 
 // ---- Part B ----
 
-// The test plays three replicas of "x", with R = W = 2. The value of each version
-// is its counter.
+// The test plays three replicas of "x", with R = W = 2. The value of each
+// version is its counter.
 class ScheduledGet
 {
   public:
@@ -25,7 +25,8 @@ class ScheduledGet
     }
 
     // Step i delivers the pending reply with index (*schedule)[i], or else the
-    // oldest one. Advances to the next schedule, or returns false after the last.
+    // oldest one. Advances to the next schedule, or returns false after the
+    // last.
     bool Run(std::vector<size_t> *schedule)
     {
         constexpr size_t kMaxSteps = 40, kMaxVariedSteps = 5;
@@ -104,8 +105,8 @@ class ScheduledGet
                    " or a newer one",
                seen);
         Expect(returned <= MajorityVersion(),
-               "a get returns a version only after two replicas have it or a "
-               "newer one",
+               "a get returns a version only after two replicas have stored "
+               "that version or a newer one",
                seen + ", which a later get can miss");
         t_.Guards(Harm::None);
     }

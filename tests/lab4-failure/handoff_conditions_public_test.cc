@@ -33,7 +33,8 @@ std::string VersionNumber(uint64_t counter)
     return SetOf({{7, counter, "a"}});
 }
 
-// Compares how often a hint and its competitors appear in `sent`, from `first` on.
+// Compares how often a hint and its competitors appear in `sent`, from `first`
+// on.
 std::string DescribeAttempts(const SentMessages &sent, size_t first,
                              const HintHolder::Hint &hint)
 {

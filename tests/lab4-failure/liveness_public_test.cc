@@ -40,8 +40,8 @@ class BusyCluster
     {
         WriteOldKeys();
         BreakOtherNodes();
-        // A busy key can delay the other hints, for which handoff.h has no exact
-        // budget. This allows three rounds per hint.
+        // A busy key can delay the other hints, for which handoff.h has no
+        // exact budget. This allows three rounds per hint.
         const uint64_t budget_ms =
             setup_.sync_ms > 0
                 ? ConvergenceMs(setup_, missing_.size() + clients_.size())
@@ -127,7 +127,8 @@ class BusyCluster
         for (const Operation &put : world_.Operations())
             ExpectReplyCode(&world_, put.id, DYN_OK,
                             "a put succeeds while only one node is down");
-        // Without anti-entropy, only the hints on healthy nodes can be delivered.
+        // Without anti-entropy, only the hints on healthy nodes can be
+        // delivered.
         if (setup_.sync_ms == 0)
             missing_.erase(std::remove_if(missing_.begin(), missing_.end(),
                                           [this](const std::string &key) {
@@ -194,7 +195,8 @@ class BusyCluster
                 missing_.push_back(keys[i]);
     }
 
-    // Records the messages that name an old key, even in a student's own format.
+    // Records the messages that name an old key, even in a student's own
+    // format.
     void OnSend(uint32_t from, uint32_t to, std::string_view bytes)
     {
         constexpr size_t kKeySize = sizeof "old-1000" - 1, kMaxMentions = 8;
@@ -260,8 +262,8 @@ class BusyCluster
     std::string faults_;
 };
 
-// Returns two extremes, which are one large range and many small ones, followed by
-// random conditions. `spares` is the minimum number of nodes beyond N.
+// Returns two extremes, which are one large range and many small ones, followed
+// by random conditions. `spares` is the minimum number of nodes beyond N.
 std::vector<BusyConditions> DrawBusyConditions(Trial &t, uint32_t spares)
 {
     const auto between = [&](uint32_t min, uint32_t max) {
@@ -277,7 +279,8 @@ std::vector<BusyConditions> DrawBusyConditions(Trial &t, uint32_t spares)
              between(2, 40)}};
 }
 
-// Catches a scan of the hints that new writes or dead owners keep restarting.
+// Catches a hint scan that keeps restarting because of new writes or dead
+// owners.
 GRADED_WORLD(Handoff, MakesProgressInABusyDamagedCluster, 1, 0,
              "Healthy nodes deliver their hints to each other while clients "
              "keep writing and other nodes stay faulty.")
@@ -290,8 +293,8 @@ GRADED_WORLD(Handoff, MakesProgressInABusyDamagedCluster, 1, 0,
     }
 }
 
-// Catches a comparison that restarts after a write or at the end of a round. Hints
-// are off, because they would do the repair.
+// Catches a comparison that restarts after a write or at the end of a round.
+// Hints are off, because they would do the repair.
 GRADED_WORLD(AntiEntropy, MakesProgressInABusyDamagedCluster, 1, 0,
              "Healthy owners repair every older key while clients keep writing "
              "and other nodes stay faulty.")

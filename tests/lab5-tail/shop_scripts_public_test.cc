@@ -32,7 +32,8 @@ std::optional<size_t> OldestCall(const ScriptedShop &shop, bool is_put)
 }
 
 // Checks that the shop retries a call, because the races below arise only if it
-// does. The pages before and afterwards fill any budget for retries and hedges.
+// does. The page requests before and after it replenish any budget for retries
+// and hedges.
 void WarmUpAndExpectRetry(ScriptedShop &shop)
 {
     constexpr uint32_t kKey = 200;
@@ -115,8 +116,8 @@ GRADED_TEST(Shop, KeepsItemsWhenAGetReturnsLate,
     }
 }
 
-// Catches shops that mistake one call's result for another's, or that acknowledge
-// a change that joined a batch too late.
+// Catches shops that mistake one call's result for another's, or that
+// acknowledge a change that joined a batch too late.
 GRADED_PROPERTY(Shop, KeepsItemsInAnyOrderOfResults, 30,
                 "No acknowledged item is lost, whichever calls fail and in "
                 "whatever order the results arrive.")
@@ -224,8 +225,8 @@ GRADED_TEST(Shop, InventsNothingWhileTheStoreIsDown,
     }
 }
 
-// Catches retries without a limit, deadline or backoff. They accumulate during an
-// outage, and overwhelm the store when it returns.
+// Catches retries without a limit, deadline or backoff. They accumulate during
+// an outage, and overwhelm the store when it returns.
 GRADED_TEST(Shop, LimitsItsRetries,
             "If all calls for a request keep failing, the shop eventually "
             "stops retrying them, or backs off.")

@@ -116,7 +116,7 @@ def _search(
 
 
 def cheapest(count: int = 160) -> list[Outcome]:
-    """Returns the designs that meet the goal on every day with seed 1, by cost."""
+    """Returns the designs that pass all days with seed 1, sorted by cost."""
     draw, days = random.Random(0), [(1, day) for day in DAYS]
     first = [_redrawn({}, ["quorums", *VALUES], draw) for _ in range(count // 2)]
     tried = _search(first, {}, count, lambda choices: _evaluate(choices, days))

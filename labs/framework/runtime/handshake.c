@@ -158,15 +158,15 @@ static bool check_ring(struct handshake *handshake)
     if (!fingerprints_differ(handshake->input.code.ring,
                              handshake->folder->links[config->self].code.ring))
         return true;
-    return refuse(
-        handshake,
-        "its ring assigns keys to other nodes than this node's ring does; %s",
-        config->ring.strategy == RING_PARTITIONS
-            ? "under strategy 3, all nodes need the same ring.c"
-            : "run the tests of lab 1 on both versions of ring.c");
+    return refuse(handshake,
+                  "its ring and this node's ring disagree on key ownership; %s",
+                  config->ring.strategy == RING_PARTITIONS
+                      ? "under strategy 3, all nodes need the same ring.c"
+                      : "run the tests of lab 1 on both versions of ring.c");
 }
 
-/* `is_connected` says whether the node with the `known` disk is still running. */
+/* `is_connected` says whether the node with the `known` disk is still
+ * running. */
 static bool check_disk(struct handshake *handshake, node_id node,
                        struct disk_id disk, struct disk_id known,
                        bool is_connected)

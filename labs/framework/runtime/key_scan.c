@@ -14,8 +14,9 @@ enum {
     REPAIR_STEPS_MAX = 100, /* so that one bad key cannot block all others */
 };
 
-/* An operation number is this constant plus an index into the batch. The value is
- * arbitrary, but has the highest bit set, like that of all background work. */
+/* An operation number is this constant plus an index into the batch. The value
+ * is arbitrary, but has the highest bit set, like that of all background
+ * work. */
 static const uint64_t FIRST_OPERATION = UINT64_C(0xd3a91c57e60b4000);
 
 static struct slice contents(const struct buffer *buffer)
@@ -133,7 +134,8 @@ void key_scan_on_reply(struct key_scan *scan,
 
     if (reply->kind != MESSAGE_VERSIONS || !equals(&entry->key, reply->key))
         return;
-    /* A peer before version 2.2 runs no scan of its own, so take its versions. */
+    /* A peer before version 2.2 runs no scan of its own, so take its
+     * versions. */
     if (repair && !is_equal && reply->versions.size > 0)
         (void)replica->access->merge(replica->node, replica->env, reply->key,
                                      reply->versions);

@@ -3,13 +3,13 @@
  *
  * A scan uses only "versions?" and "merge", which every implementation answers.
  * It works on one batch of keys at a time, and compares the replies with copies
- * that it took earlier, so it finishes even if the keys keep changing. Call these
- * functions as part of a handler. */
+ * that it took earlier, so it finishes even if the keys keep changing. Call
+ * these functions as part of a handler. */
 #ifndef RUNTIME_KEY_SCAN_H
 #define RUNTIME_KEY_SCAN_H
 
+#include "base/linked_code.h"
 #include "runtime/buffer.h"
-#include "runtime/linked_code.h"
 
 enum { SCAN_BATCH_KEYS = 512 };
 

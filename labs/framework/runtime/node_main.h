@@ -2,7 +2,7 @@
 #ifndef RUNTIME_NODE_MAIN_H
 #define RUNTIME_NODE_MAIN_H
 
-#include "runtime/linked_code.h"
+#include "base/linked_code.h"
 
 /* Returns the program selected by --program, or NULL if the name is unknown. */
 typedef const struct program *program_lookup(const char *name);

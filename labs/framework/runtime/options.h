@@ -2,9 +2,9 @@
 #ifndef RUNTIME_OPTIONS_H
 #define RUNTIME_OPTIONS_H
 
+#include "base/linked_code.h"
 #include "dynamo/program.h"
 #include "runtime/cluster_file.h"
-#include "runtime/linked_code.h"
 
 #include <stddef.h>
 #include <stdint.h>

@@ -35,8 +35,8 @@ int peers_address(struct peers *peers, node_id peer,
  * must stay valid until the loop has finished. */
 void peers_connect_all(struct peers *peers, struct node_folder *folder);
 
-/* Logs the peers that a standalone node can reach, but that cannot reach it. Call
- * this periodically. */
+/* Logs the peers that a standalone node can reach, but that cannot reach it.
+ * Call this periodically. */
 void peers_check_inbound(struct peers *peers);
 
 /* Returns true if a large message might not fit into the peer's queue. */

@@ -7,8 +7,8 @@
 
 enum {
     REPORT_MS = 1000,
-    /* The pause between two repairing scans is this many rounds of anti-entropy,
-     * plus this multiple of the duration of the last scan. */
+    /* The pause between two repairing scans is this many rounds of
+     * anti-entropy, plus this multiple of the duration of the last scan. */
     PAUSE_ROUNDS = 10,
     PAUSE_FACTOR = 4,
 };
@@ -89,7 +89,8 @@ static bool is_member(const struct replica_audit *audit, node_id id)
     return audit->replica.access->is_member(audit->replica.node, id);
 }
 
-/* Returns true unless the node is a peer that may lack some of this node's keys. */
+/* Returns true unless the node is a peer that may lack some of this node's
+ * keys. */
 static bool is_complete(const struct replica_audit *audit, node_id id)
 {
     const struct audited_peer *const peer = &audit->peers[id];

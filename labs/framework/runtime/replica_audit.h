@@ -1,5 +1,5 @@
-/* replica_audit.h: tells a standalone "dynamo" node when every key has all of its
- * replicas again, and repairs a cluster whose nodes run different code.
+/* replica_audit.h: tells a standalone "dynamo" node when every key has all of
+ * its replicas again, and repairs a cluster whose nodes run different code.
  *
  * Whenever this node connects to a peer, it scans the keys that they share
  * (key_scan.h). It reports to all peers whether its scans are complete. A disk
@@ -7,7 +7,8 @@
  * disks.
  *
  * If all nodes have the same anti-entropy code, scans only read, so they cannot
- * hide a bug in that code. Otherwise they also repair, and repeat periodically. */
+ * hide a bug in that code. Otherwise they also repair, and repeat
+ * periodically. */
 #ifndef RUNTIME_REPLICA_AUDIT_H
 #define RUNTIME_REPLICA_AUDIT_H
 
@@ -24,8 +25,8 @@ void audit_close(struct replica_audit *audit);
 /* Advances the work on one peer. Call this periodically, as a handler. */
 void audit_step(struct replica_audit *audit, node_id id, bool has_hints);
 
-/* Offers a peer's message to the audit, as part of a handler. Returns true if the
- * program must not receive it. */
+/* Offers a peer's message to the audit, as part of a handler. Returns true if
+ * the program must not receive it. */
 bool audit_take(struct replica_audit *audit, node_id from,
                 const struct message *message);
 

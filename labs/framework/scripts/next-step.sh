@@ -149,7 +149,7 @@ suggest_rest_of_step() {
         exit "$status"
         ;;
     missed:*)
-        suggest "read the scorecard, fix the main cause, and play the day again" \
+        suggest "read the scorecard, fix the main cause, and rerun the day" \
             "shop${DAY:+ DAY=$DAY}${SEED:+ SEED=$SEED}${STORE:+ STORE=$STORE}"
         exit "$status"
         ;;

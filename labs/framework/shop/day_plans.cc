@@ -8,7 +8,7 @@ namespace
 {
 
 // The rules and plans of a released edition determine grades, so never change
-// them. Add those of a new edition instead.
+// them. Add a new edition with its own rules and plans instead.
 const DayRules kEdition4 = {4,
                             {{GoalRule::Missed, 10},
                              {GoalRule::Lost, 0},
@@ -34,7 +34,8 @@ const std::vector<uint32_t> kDailyLoad = {2, 2, 2, 2, 2, 2, 3, 3,  4,  4, 4, 5,
                                           5, 4, 4, 4, 5, 6, 9, 14, 14, 7, 3, 2};
 constexpr RequestMix kUsualMix = {20, 2};
 
-// Replaces five disks in turn, which covers all replicas of some keys for any N.
+// Replaces five disks in turn, which covers all replicas of some keys for any
+// N.
 FaultPlan NewDisks(uint32_t begin_ms)
 {
     return {FaultKind::NewDisk, begin_ms, 300, 5, false, 12000};

@@ -16,8 +16,9 @@ enum class FaultKind {
     Join,
     // A node restarts with an empty disk.
     NewDisk,
-    // The same, but first the node is cut off from its peers just as it receives
-    // a put. The first suitable put determines the node and the exact time.
+    // The same, but first the node is cut off from its peers just as it
+    // receives a put. The first suitable put determines the node and the exact
+    // time.
     LostDisk,
 };
 
@@ -41,7 +42,7 @@ struct RequestMix {
     bool removals = true;
 };
 
-// The things that a goal can count. scorecard.cc describes them.
+// The metrics that a goal can limit. scorecard.cc describes them.
 enum class GoalRule {
     Missed,
     Slow,
@@ -92,7 +93,7 @@ constexpr uint32_t kFullDayRequests = 10000;
 // Returns the plan that applies to a class of this edition, or null if there is
 // no such day.
 const DayPlan *FindDayPlan(const std::string &name, uint64_t edition);
-// The days are "full", and shorter ones with a single kind of trouble.
+// Returns "full", and the shorter days that each focus on one type of fault.
 std::vector<std::string> SalesDayNames();
 
 } // namespace judge

@@ -22,13 +22,13 @@ class ItemChecker
         evidence_.Add(call, values);
     }
     // The shop has replied DYN_OK to a change, or to a page. OnPage returns the
-    // removal requests whose items the page shows nevertheless.
+    // removal requests whose items still appear on the page.
     void OnChange(size_t request, uint64_t now_us);
     std::vector<size_t> OnPage(size_t request, uint64_t now_us,
                                const std::vector<std::string> &carts);
 
-    // Returns whether a put would be the first to store an item that no customer
-    // ever removes.
+    // Returns whether a put would be the first to store an item that no
+    // customer ever removes.
     bool AddsLastingItem(uint32_t key, const std::string &value) const;
 
     // Reports a key's contents after the day, as a new shop instance shows it.

@@ -20,7 +20,8 @@ constexpr MissCause kNodePaused = {
     "paused", "waited for a paused node",
     "A paused node neither replies nor fails, so only a timer can reveal it. "
     "Use the latencies on this page to decide when a call is unusually slow, "
-    "and is worth hedging. Its unanswered calls can also warn later requests."};
+    "and is worth hedging. If you track each node's calls in flight, later "
+    "requests can avoid the paused node."};
 constexpr MissCause kNodeSlow = {
     "slow", "waited in the queue of a slow node",
     "A slow node's queue grows for as long as it gets its usual share of "

@@ -145,9 +145,9 @@ class DayPlayer
                 RepeatRemoval(removal, request.instance);
     }
 
-    // A customer who is shown a removed item removes it again, so an item that a
-    // merge has brought back spoils only a few pages. These requests add load,
-    // but their latency is not scored.
+    // A customer who is shown a removed item removes it again, so an item that
+    // a merge has brought back spoils only a few pages. These requests add
+    // load, but their latency is not scored.
     void RepeatRemoval(size_t removal, uint32_t instance)
     {
         constexpr size_t kMaxRepeats = 8;
@@ -218,8 +218,8 @@ class DayPlayer
                             problem.text};
     }
 
-    // Completes the example of a lost item with the disk faults that may explain
-    // the loss.
+    // Annotates the example of a lost item with the disk faults that may
+    // explain the loss.
     void DescribeLostDisks()
     {
         Offences &lost = record_.items.lost;

@@ -14,7 +14,8 @@ namespace judge
 DayRecord PlayDay(const SalesDay &day, StoreMode mode,
                   const std::function<void(uint64_t now_us)> &progress = {});
 
-// Replays a simulated day, given its original plan, and returns the store's trace for these periods.
+// Replays a simulated day, given its original plan, and returns the store's
+// trace for these periods.
 std::string TraceOfDay(const SalesDay &day, const std::vector<Period> &periods);
 
 } // namespace judge

@@ -18,8 +18,8 @@ const char kSlowHint[] =
 const char kLostHint[] =
     "A put replaces every version in its context, so its cart must contain all "
     "of their items. If disks were lost, ask how many nodes had the item when "
-    "it was acknowledged, and what refills a new disk with carts that nobody "
-    "reads.";
+    "it was acknowledged, and which mechanism restores carts to a new disk if "
+    "they are never read.";
 const char kStaleHint[] = "A page can be out of date if it comes from a cache, "
                           "if it ignores a sibling, if R + W <= N, or if a "
                           "sloppy quorum has read from fallback nodes. ";

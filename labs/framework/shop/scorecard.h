@@ -35,8 +35,8 @@ struct Scorecard {
 
     std::vector<GoalRow> goal;
     std::vector<CauseCount> causes; // of the misses, most frequent first
-    // The latencies of all requests that count, in ascending order, with kNever for those
-    // that did not succeed.
+    // The latencies of all requests that count, in ascending order, with kNever
+    // for those that did not succeed.
     std::vector<uint64_t> latencies_us;
     double cost_ms = 0; // the nodes' working time per request
     double calls_per_request = 0, messages_per_request = 0;

@@ -24,7 +24,7 @@ class ScriptedShop
     size_t Submit(uint32_t instance, shop_action action, uint32_t key,
                   const std::string &item = "");
     bool HasSucceeded(size_t request) const;
-    // Returns the items of the first key on a page that has succeeded.
+    // Returns the items for the first key in a successful page response.
     std::set<std::string> Shown(size_t page) const;
 
     // The calls of kTested that have no result yet, oldest first.
@@ -32,7 +32,7 @@ class ScriptedShop
     {
         return pending_;
     }
-    // These take an index into Pending(). A call that is failed has no effect.
+    // These take an index into Pending(). Fail leaves the store unchanged.
     void Answer(size_t index);
     void Fail(size_t index);
 
@@ -40,8 +40,8 @@ class ScriptedShop
     bool WaitUntil(uint64_t ms, const std::function<bool()> &done);
     // Like WaitUntil, but also answers all calls.
     bool ServeUntil(uint64_t ms, const std::function<bool()> &done);
-    // Waits for a request's reply, and fails the test unless it is DYN_OK. Answers
-    // the calls of kTested only if the request is that instance's.
+    // Waits for a request's reply, and fails the test unless it is DYN_OK.
+    // Answers the calls of kTested only if the request is that instance's.
     size_t Complete(size_t request);
 
     // Unless `holds`, fails the test, and lists the events that concern `key`.

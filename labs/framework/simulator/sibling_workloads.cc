@@ -66,7 +66,8 @@ void AddReadModifyWriteClients(Trial &t, World *world, const Setup &setup,
     }
 }
 
-// Returns the position at which a get first returned the put's value, or kNever.
+// Returns the position at which a get first returned the put's value, or
+// kNever.
 static uint64_t FirstRead(const History &history, const Operation &put)
 {
     uint64_t first = kNever;

@@ -84,9 +84,10 @@ int PutValue(World *world, uint32_t node, const std::string &key,
              const std::string &value, int get, uint64_t ms,
              const std::string &rule);
 
-// With plain vector clocks, a put that timed out can still execute after the same
-// client's later puts, and overwrite them (coordinator.h). Returns a history in
-// which those later puts have an unknown outcome, so that they may be lost.
+// With plain vector clocks, a put that timed out can still execute after the
+// same client's later puts, and overwrite them (coordinator.h). Returns a
+// history in which those later puts have an unknown outcome, so that they may
+// be lost.
 History ExcuseLatePuts(const History &history);
 
 } // namespace judge

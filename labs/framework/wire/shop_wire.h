@@ -12,7 +12,7 @@
  *   a reply           a reply, with one encoded cart for each key of a page
  *   a call            a "sync" message to the node, with the tag as its
  *                     operation and the encoded request as its payload
- *   a direct read     consecutive "versions?" messages with the same key and tag
+ *   a direct read     consecutive "versions?" messages with one key and tag
  *   a result          a "sync" message from the node, whose payload is a struct
  *                     shop_wire_call followed by the encoded reply */
 #ifndef WIRE_SHOP_WIRE_H

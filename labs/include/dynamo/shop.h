@@ -135,11 +135,11 @@ struct slice shop_item(const struct shop_request *request);
 void shop_get(struct env *env, node_id node, const struct shop_key *key,
               uint64_t tag);
 
-/* Reads a key directly from `count` replicas, such as those that client_get
- * returns (section 6.4). Each node produces a result, as for a get. A successful
- * result has the merged versions of all nodes that have replied so far, so use
- * the one that completes your quorum. There is no read repair, and no fallback
- * to other nodes. */
+/* Reads a key directly from `count` replicas, for example the nodes selected by
+ * client_get (section 6.4). Each node produces a result, as for a get. A
+ * successful result has the merged versions of all nodes that have replied so
+ * far, so use the one that completes your quorum. There is no read repair, and
+ * no fallback to other nodes. */
 void shop_read_replicas(struct env *env, const node_id *nodes, size_t count,
                         const struct shop_key *key, uint64_t tag);
 

@@ -97,5 +97,5 @@ def test_the_fallback_does_not_hide_a_bug_in_identical_nodes(cluster, nodes):
 def test_a_node_with_a_different_ring_is_refused(cluster, nodes):
     cluster.text = cluster.text.replace("register", "dynamo")
     for node in (cluster.start("a"), cluster.start("b", command=nodes["wrong-ring"])):
-        node.wait_for_log("its ring assigns keys to other nodes")
+        node.wait_for_log("ring disagree on key ownership")
         assert "connected to" not in node.log()

@@ -1,4 +1,5 @@
-/* A shop whose design decisions are constants, which `make bench-shop` varies. */
+/* A shop whose design decisions are constants, which `make bench-shop`
+ * varies. */
 #include "dynamo/shop.h"
 
 #include "dynamo/err.h"
@@ -8,8 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Direct reads go to all replicas, or to only R of them. If a direct read is slow
- * or fails, the next attempt uses a coordinator. */
+/* Direct reads go to all replicas, or to only R of them. If a direct read is
+ * slow or fails, the next attempt uses a coordinator. */
 enum { VIA_COORDINATOR, FROM_ALL, FROM_QUORUM };
 
 static const uint32_t READS = 0;      /* one of the values above */
@@ -164,8 +165,8 @@ void shop_close(struct shop *shop)
     free(shop);
 }
 
-/* Chooses a node, and counts a call to it. Prefers nodes that the task has tried
- * least often, then replicas, and then nodes with few calls in flight. */
+/* Chooses a node, and counts a call to it. Prefers nodes that the task has
+ * tried least often, then replicas, and then nodes with few calls in flight. */
 static node_id take_node(struct shop *shop, struct task *task)
 {
     const struct client_view *const view = shop->view;

@@ -205,8 +205,8 @@ bool IsMachineAtFault(const SalesDay &day, const DayRecord &real)
 {
     if (real.HasStalled())
         return true;
-    // Slowness cannot explain a lost item. The day "restart" is a benchmark, so
-    // it is meant to measure the machine.
+    // Slowness cannot explain a lost item. The "restart" day benchmarks the
+    // machine itself, so its results are always shown.
     if (!real.items.lost.requests.empty() || day.name == "restart")
         return false;
     const DayRecord simulated = PlayDay(day, StoreMode::Simulated);

@@ -1,8 +1,8 @@
 /* linked_code.h: what a standalone node knows about the labs' code that it is
  * linked with. Nodes that run this code in a host, as all graded ones do, have
  * no such access. */
-#ifndef RUNTIME_LINKED_CODE_H
-#define RUNTIME_LINKED_CODE_H
+#ifndef BASE_LINKED_CODE_H
+#define BASE_LINKED_CODE_H
 
 #include "dynamo/program.h"
 #include "dynamo/ring.h"
