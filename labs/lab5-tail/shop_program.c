@@ -150,6 +150,9 @@ static int on_open(struct node **node, const struct config *config,
                                      .strategy = RING_TOKENS};
 
     shop_configure(&settings);
+    /* A shop that predates this field may have assigned the whole struct. */
+    if (settings.strategy == 0)
+        settings.strategy = RING_TOKENS;
     *node = allocate(sizeof **node);
     return env_put(env, slice_of("settings"),
                    (struct slice){(const uint8_t *)&settings, sizeof settings});

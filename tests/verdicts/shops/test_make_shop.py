@@ -260,7 +260,9 @@ EDITION_4 = {
 
 def test_an_earlier_class_keeps_its_days_and_limits(tmp_path):
     source = REFERENCE.replace("ATTEMPTS_MAX = 8", "ATTEMPTS_MAX = 5")
-    source = source.replace("retry_ms = 50", "retry_ms = 30")
+    # A shop of that edition may assign the struct, without its newer fields.
+    whole_struct = "*settings = (struct shop_settings){3, 2, 2, 1, 30, 300, 500, 1000}"
+    source = source.replace("settings->retry_ms = 50", whole_struct)
     command = build("edition 4", "return shop->view->nodes[i];", "break;", source)
     (lab := tmp_path / "lab.toml").write_text(
         "edition = 4\n" + designs.LAB.path.read_text()
