@@ -42,9 +42,9 @@ void cluster_file_read(struct cluster_file *file, const char *path);
 
 /* Prints an error and exits with status 64. `line` is 0 if the error concerns
  * the whole file. */
-_Noreturn void cluster_file_fail(const struct cluster_file *file, unsigned line,
-                                 const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
+void cluster_file_fail(const struct cluster_file *file, unsigned line,
+                       const char *format, ...)
+    __attribute__((noreturn, format(printf, 3, 4)));
 
 /* Exits with an error if `host` requires a secret and the file has none. */
 void cluster_file_check_host(const struct cluster_file *file, const char *host);
