@@ -134,9 +134,8 @@ def lab_version(lab: Lab, options: Options) -> str:
     if tools := puzzles.grading_tools(lab):
         files += [(name, options.judges / name) for name in tools]
         files += puzzles.paths(lab).items()
-    text = lab_toml(
-        replace(lab, edition=EDITION)
-    )  # the list of tests implies the edition
+    # The list of tests implies the edition.
+    text = lab_toml(replace(lab, edition=EDITION))
     text += ascii(provided_files(lab))
     replaced = {each.partition("=")[0] for each in options.with_reference}
     text += " ".join(sorted(replaced & set(lab.needs))) + str(options.total_s or "")

@@ -75,8 +75,8 @@ class BusyCluster
 
     Setup Completed(Setup setup)
     {
-        t_.SetMonitored(
-            false); // other tests check safety, and monitors are slow
+        // Other tests check safety, and monitors are slow.
+        t_.SetMonitored(false);
         setup.ring.tokens = conditions_.tokens;
         setup.retry_ms = kShortestRoundMs / 4;
         setup.give_up_ms = static_cast<uint32_t>(FailoverMs(setup, /*down=*/1));
@@ -122,8 +122,8 @@ class BusyCluster
             else
                 clients_.push_back({key, *owner});
         }
-        world_.Quiet(setup_.give_up_ms +
-                     kShortestRoundMs); // retries have ended
+        // Wait until the retries have ended.
+        world_.Quiet(setup_.give_up_ms + kShortestRoundMs);
         for (const Operation &put : world_.Operations())
             ExpectReplyCode(&world_, put.id, DYN_OK,
                             "a put succeeds while only one node is down");

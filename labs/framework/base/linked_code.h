@@ -32,8 +32,8 @@ struct linked_code {
     int (*preference_list)(const struct ring *ring, struct position position,
                            size_t n, node_id *list);
 
-    const struct replica_access
-        *replica; /* NULL without the program "dynamo" */
+    /* NULL without the program "dynamo". */
+    const struct replica_access *replica;
     /* Identifies the source code of anti-entropy. */
     const char *antientropy_id;
 };

@@ -50,11 +50,9 @@ def _purpose(path: Path) -> str:
 def _given_lines(work: Workspace, path: Path) -> int:
     """A starter includes the reference's code for any part that a course omits."""
     starter = work.starter(path.stem)
-    return (
-        0
-        if work.is_repository or not starter.is_file()
-        else starter.read_bytes().count(b"\n")
-    )
+    if work.is_repository or not starter.is_file():
+        return 0
+    return starter.read_bytes().count(b"\n")
 
 
 def _table(work: Workspace, choice: Choice, modules: Modules, folder: str) -> str:

@@ -6,8 +6,8 @@
 
 enum {
     BATCH_BYTES = 1 << 20,
-    KEYS_READ_MAX =
-        4 * SCAN_BATCH_KEYS, /* per step, to keep the node responsive */
+    /* Limits the work of one step, to keep the node responsive. */
+    KEYS_READ_MAX = 4 * SCAN_BATCH_KEYS,
     /* A batch is requested in each of its first steps, and then less often. */
     QUICK_STEPS = 3,
     RETRY_STEPS = 10,

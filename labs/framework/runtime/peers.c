@@ -78,8 +78,8 @@ struct peer {
     /* The result of the last lookup, and its first untried entry. */
     struct addrinfo *addresses, *next_address;
     bool outage_logged, one_way_logged;
-    uint64_t
-        inbound_seen_ms; /* when the peer was last connected to this node */
+    /* When the peer was last connected to this node. */
+    uint64_t inbound_seen_ms;
     struct log_limit refusals;
     enum peer_state state;
     struct connection *connection; /* NULL in PEER_DOWN */

@@ -163,7 +163,6 @@ static bool read_number(struct slice text, uint32_t *number)
     return value <= UINT32_MAX;
 }
 
-/* Builds the request for DYN.JOIN or DYN.LEAVE. */
 /* A standalone node accepts the names in its cluster file too. */
 static bool read_node(struct slice word, const struct cluster_file *file,
                       uint32_t *node)
@@ -181,6 +180,7 @@ static bool read_node(struct slice word, const struct cluster_file *file,
     return false;
 }
 
+/* Builds the request for DYN.JOIN or DYN.LEAVE. */
 static enum redis_outcome build_membership(const struct command *command,
                                            const struct node_info *info,
                                            enum request_kind kind,

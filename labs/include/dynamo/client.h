@@ -122,8 +122,8 @@ int client_give_up(struct client *client, uint64_t get);
  * After a get of the partition completes, choose the replica that replied
  * first, which is fast and usually has the value that was read (section 5).
  * This is optional if gets of the partition overlap, or if the view has changed
- * or a node has become missing since the get started. DYN_EUNAVAILABLE: the
- * client has no view. */
+ * or a node has become missing since the get started.
+ * DYN_EUNAVAILABLE: the client has no view. */
 int client_coordinator(const struct client *client, uint32_t partition,
                        node_id *node);
 
