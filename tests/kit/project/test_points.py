@@ -51,13 +51,17 @@ def test_every_selection_totals_100_in_whole_points(lab: Lab, track: str) -> Non
 @pytest.mark.parametrize("track", TRACKS)
 def test_points_reflect_effort(lab: Lab, track: str) -> None:
     """A part's share of the points is close to its share of the lines. The full
-    track has the same weights, although it adds codecs to only some of the parts."""
+    track has the same weights, although it adds codecs to only some of the parts.
+    The shop is worth more than its lines, and test_balance.py checks its points."""
     margin = 10 if track == "core" else 15
     lab = chosen(lab, Syllabus(track))
     lines = effort(lab)
-    for part in lab.parts:
-        share = 100 * lines[part.id] / sum(lines.values())
-        assert lab.points_of(part=part.id) == pytest.approx(share, abs=margin), part.id
+    points = {p.id: lab.points_of(part=p.id) for p in lab.parts if p.name != "shop"}
+    for part, worth in points.items():
+        share = 100 * lines[part] / sum(lines[each] for each in points)
+        assert 100 * worth / sum(points.values()) == pytest.approx(
+            share, abs=margin
+        ), part
 
 
 @each_lab

@@ -19,7 +19,13 @@ pytestmark = pytest.mark.xdist_group("classmates")
 def nodes(tmp_path_factory):
     """Builds an export several times, with one of its files replaced."""
     export = tmp_path_factory.mktemp("export")
-    make(ROOT, "export", f"DIR={export}")
+    # With a shop, the export would overwrite the scorecard that other tests read.
+    source = "build/classmates"
+    without_shop = shutil.ignore_patterns("shop.c", "provided")
+    shutil.copytree(
+        ROOT / "solution", ROOT / source, ignore=without_shop, dirs_exist_ok=True
+    )
+    make(ROOT, "export", f"SRC={source}", f"DIR={export}")
     ring, sync = ((export / f"src/{n}.c").read_text() for n in ("ring", "antientropy"))
     opaque = (ALTERNATIVES / "lab4-opaque/antientropy.c").read_text()
     start = "size_t i = token_at(ring, position); found"
