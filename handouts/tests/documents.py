@@ -175,7 +175,8 @@ def documents(package: Package) -> list[Document]:
     for name in package.files:
         if name.startswith("handouts/reference/"):
             continue  # the headers are the same in every course
-        if name.endswith(".md"):
+        # machines.md is copied into exports, and describes their files.
+        if name.endswith(".md") and name != "labs/framework/runtime/machines.md":
             found.append(from_markdown(name, package.read(name)))
         elif name.startswith("handouts/") and name.endswith(".html"):
             found.append(from_html(name, package.read(name)))

@@ -12,7 +12,7 @@ from handouts.diagrams import lab2_runs
 HANDOUTS = Path(__file__).resolve().parents[1]
 FIGURES = HANDOUTS / "figures"
 # These figures have no generator. Their SVG source is edited directly.
-NOT_GENERATED = {"lab3-dots.svg", "lab3-race.svg"}
+NOT_GENERATED = {"lab3-dots.svg", "lab3-race.svg", "lab5-shop.svg"}
 
 
 def comparable(path: Path) -> list[str]:

@@ -17,8 +17,10 @@ BLOCK = re.compile(r"(?ms)^```.*?^```\n")
 
 
 def demos() -> list[str]:
-    """Returns the Markdown of each lecture demo."""
-    return re.findall(r"(?ms)^### Demo \d.*?(?=^##)", TEACHING.read_text("utf-8"))
+    """Returns the Markdown of each lecture demo, except for the shop's. That one is a
+    shell script, which tests/verdicts/shops/test_make_shop.py runs."""
+    found = re.findall(r"(?ms)^### Demo \d.*?(?=^##)", TEACHING.read_text("utf-8"))
+    return [each for each in found if "metastable overload" not in each]
 
 
 def test_the_prompt_prints_what_the_readme_shows() -> None:
