@@ -599,6 +599,16 @@ def _hang_up(*_: object) -> None:
     raise KeyboardInterrupt
 
 
+def _retry_interrupt(error: sys.UnraisableHookArgs) -> None:
+    """Python discards an exception that is raised inside a finalizer. If that happens
+    to an interrupt, raises it again shortly afterwards."""
+    if error.exc_type is KeyboardInterrupt:
+        signal.signal(signal.SIGALRM, _interrupt)
+        signal.setitimer(signal.ITIMER_REAL, 0.05)
+    else:
+        sys.__unraisablehook__(error)
+
+
 def main(arguments: Sequence[str] | None = None, backend: Backend = Backend()) -> int:
     argv = list(sys.argv[1:] if arguments is None else arguments)
     if INSTALLED and argv[:1] == ["cluster"]:
@@ -619,6 +629,7 @@ def main(arguments: Sequence[str] | None = None, backend: Backend = Backend()) -
         # Run the garbage collector less often, because grading many students creates
         # many long-lived objects and little garbage.
         gc.set_threshold(100_000)
+        sys.unraisablehook = _retry_interrupt
         signal.signal(signal.SIGTERM, _interrupt)
         if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:  # nohup ignores it
             signal.signal(signal.SIGHUP, _hang_up)

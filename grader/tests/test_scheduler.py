@@ -319,6 +319,9 @@ def test_grading_resumes_after_random_kills(course: Course) -> None:
             # Restore SIGINT, which is ignored if the tests run in the background.
             preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
         )
+        # Python can lose a SIGINT that arrives while it is still importing the grader.
+        while not any(course.out.glob("results/*.json")) and process.poll() is None:
+            time.sleep(0.01)
         signum = signal.SIGKILL if round_ % 3 else signal.SIGINT
         try:
             process.wait(rng.uniform(0.3, 0.6 + round_))
@@ -337,6 +340,33 @@ def test_grading_resumes_after_random_kills(course: Course) -> None:
     assert all(course.result(name).score == 60 for name in names)
     time.sleep(0.1)
     assert not _running(bytes(course.root)), "a judge outlived the grader"
+
+
+INTERRUPTED_FINALIZER = """
+import signal, sys, time
+from grader.cli import main
+from grader.tests.fake_backend import FakeBackend
+
+class Garbage:
+    def __del__(self):
+        signal.raise_signal(signal.SIGTERM)
+
+class Interrupted(FakeBackend):
+    def detect_sandbox(self, *_):
+        Garbage()
+        time.sleep(60)
+        sys.exit("the signal was lost")
+
+sys.exit(main(backend=Interrupted()))
+"""
+
+
+def test_a_signal_during_a_finalizer_stops_grading(course: Course) -> None:
+    course.add_submission("ada")
+    python, _, _, *arguments = _grade_command(course)
+    command = [python, "-c", INTERRUPTED_FINALIZER, *arguments]
+    process = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
+    assert process.returncode == 130 and "grader: interrupted" in process.stderr
 
 
 @pytest.mark.parametrize("kill_server", [True, False])
