@@ -81,7 +81,6 @@ def _puzzle_tools(labs: Sequence[Lab], build: str = "build") -> list[str]:
 
 
 def _selection(labs: Sequence[Lab]) -> list[str]:
-    # With any TRACK, make builds the reference objects for all selections.
     tracks = [f"TRACK={lab.track}" for lab in labs if lab.origin]
     return ["LAB=" + ",".join(lab.id for lab in labs), *tracks[:1]]
 

@@ -155,6 +155,8 @@ def view(entry: Entry) -> View:
     }.get(result.status, "")
     if result.build is not None and result.build.status == BuildStatus.INFRA_ERROR:
         log = ""
+    # A notice must not reveal the results of hidden tests.
+    shows_failures = any(t.suite != "hidden" and not t.passed for t in result.tests)
     return View(
         _shown_tests(entry, result),
         log and redact(cut(visible(log))),
@@ -163,7 +165,10 @@ def view(entry: Entry) -> View:
             *_graded_files(result.files, lab),
             *(Notice(redact(visible(remark)), "") for remark in result.remarks),
             *(
-                Notice(redact(_need_message(need, lab)), redact(cut(visible(need.log))))
+                Notice(
+                    redact(_need_message(need, lab, shows_failures)),
+                    redact(cut(visible(need.log))),
+                )
                 for need in result.needs
                 if need.file not in lab.given
                 and (need.log or need.file not in lab.files)
@@ -185,9 +190,11 @@ def _graded_files(files: list[str], lab: Lab) -> list[Notice]:
     return [Notice(visible(f"Graded: {', '.join(files)}."), "")]
 
 
-def _need_message(need: Need, lab: Lab) -> str:
+def _need_message(need: Need, lab: Lab, shows_failures: bool) -> str:
     if need.file in lab.files:  # the file of an added part
         return f"Your {visible(need.file)} does not build, so it was not used."
+    if need.is_at_fault and shows_failures:
+        return visible(f"Check your {need.file} from an earlier lab: {need.why}.")
     if need.whose == "own":
         return f"Your own {visible(need.file)} from an earlier lab was used."
     return visible(

@@ -132,8 +132,12 @@ class Need:
 
     file: str
     whose: Literal["own", "reference"]
-    why: str = ""
+    why: str = ""  # why the file was replaced, or why the student's file is at fault
     log: str = ""  # the log of the failed build with the student's version
+
+    @property
+    def is_at_fault(self) -> bool:
+        return self.whose == "own" and bool(self.why)
 
 
 @dataclass

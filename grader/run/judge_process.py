@@ -45,6 +45,7 @@ class TestOutcome:
     unimplemented: bool = False  # whether the test reached a function that is a stub
     cause: str = ""  # see score.Outcome
     rule: str = ""
+    drawn_cases: tuple[int, ...] = ()  # the failed cases that depend on a secret seed
 
     __test__ = False
 
@@ -70,6 +71,7 @@ def _parse_outcome(table: dict[str, Any]) -> TestOutcome:
         "unimplemented" in table,
         str(table.get("cause") or ""),
         str(table.get("rule") or ""),
+        tuple(map(int, table.get("drawn_cases", ()))),
     )
 
 

@@ -59,6 +59,8 @@ def remark(outcome: Result, score: Breakdown | None) -> str:
     notes = (
         [f"using the reference version of {', '.join(replaced)}"] if replaced else []
     )
+    if blamed := [need.file for need in outcome.needs if need.is_at_fault]:
+        notes.append(f"fails because of {' and '.join(blamed)} from an earlier lab")
     if outcome.untouched:
         notes += [*outcome.remarks[:-1], "unmodified starter"]
     else:

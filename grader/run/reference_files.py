@@ -8,7 +8,8 @@ submission could #include the source and leak it.
 For a submission from an earlier package, the same applies to the files of added parts.
 """
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
+from functools import partial
 from pathlib import Path
 
 from grader.common.errors import GraderError
@@ -58,28 +59,39 @@ def check(lab: Lab, reference: Path) -> None:
             raise GraderError(f"{built} is missing; build it with 'make reference'")
 
 
-def build_with_reference(
-    lab: Lab, submission: Submission, reference: Path, build: Build
-) -> tuple[Built, list[Need]]:
-    """Builds a submission, falling back on reference files if necessary. Returns the
-    build to grade and the origin of each file from an earlier lab."""
+def build_inputs(
+    lab: Lab, submission: Submission, reference: Path, replaced: Collection[str]
+) -> tuple[list[str], dict[str, bytes]]:
+    """Returns the arguments for a Build in which the `replaced` files of earlier labs
+    come from the reference solution."""
     provided = {
         f"{PROVIDED_FOLDER}/{name}": data for name, data in provided_files(lab).items()
     }
     if submission.added_files_optional:
         lab = lab.for_earlier_package()
+    names, files = list(lab.files), {**submission.files, **provided}
+    for name in lab.needs:
+        if name in replaced:
+            built = reference_object(reference, name)
+            names.append(built.name)
+            files[built.name] = built.read_bytes()
+        else:
+            names.append(name)
+            files[name] = submission.earlier[name]
+    return names, files
+
+
+def build_with_reference(
+    lab: Lab, submission: Submission, reference: Path, build: Build
+) -> tuple[Built, list[Need]]:
+    """Builds a submission, falling back on reference files if necessary. Returns the
+    build to grade and the origin of each file from an earlier lab."""
+    inputs = partial(build_inputs, lab, submission, reference)
+    if submission.added_files_optional:
+        lab = lab.for_earlier_package()
 
     def with_reference(from_reference: Mapping[str, str]) -> Built:
-        names, files = list(lab.files), {**submission.files, **provided}
-        for name in lab.needs:
-            if name in from_reference:
-                built = reference_object(reference, name)
-                names.append(built.name)
-                files[built.name] = built.read_bytes()
-            else:
-                names.append(name)
-                files[name] = submission.earlier[name]
-        return build(names, files)
+        return build(*inputs(from_reference))
 
     first = with_reference(submission.reference)
     own = list(submission.earlier)

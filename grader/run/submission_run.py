@@ -13,21 +13,16 @@ from pathlib import Path
 from typing import Callable, Sequence
 
 from grader.common.errors import GraderError
-from grader.common.paths import judge_path
-from grader.legacy.editions import judge_flags
 from grader.run import machine_faults, puzzle_run
+from grader.run.earlier_lab_blame import with_blame
 from grader.run.job import Job
-from grader.run.judge_process import (
-    Judge,
-    JudgeDied,
-    JudgeTimeout,
-    TestOutcome,
-    judge_memory_mb,
-)
+from grader.run.judge_launcher import STANDARD_SEED, JudgeLauncher
+from grader.run.judge_process import Judge, JudgeDied, JudgeTimeout, TestOutcome
+from grader.run.reference_check import ReferenceCheck
 from grader.run.reference_files import build_with_reference, unwritten_parts
 from grader.run.time_budget import Budget
 from grader.intake.folder_reader import Refusal, read_regular
-from grader.results.result import STARTER, Build, Need, Result
+from grader.results.result import STARTER, Build, Need, Result, TestResult
 from grader.results.statuses import BuildStatus, Fault, Kind, Status, Verdict
 from grader.sandbox.command_prefix import host_limits
 from grader.sandbox.slot import Slot
@@ -107,6 +102,10 @@ class SubmissionRun:
         self.all_judges: list[Judge] = []  # includes judges that have exited
         # Suites whose judge died. Each of their remaining tests gets its own judge.
         self.crashed_suites: set[str] = set()
+        self.reference = ReferenceCheck(job, self.private / "reference")
+        # The tests that use the standard seed, because the reference failed a case.
+        self.reseeded: set[str] = set()
+        self.outcomes: dict[str, TestOutcome] = {}  # of the tests that ran in this run
 
     @property
     def last_build(self) -> Build | None:
@@ -204,6 +203,45 @@ class SubmissionRun:
             return TestOutcome(
                 stored.verdict, stored.kind, stored.message, stored.ms, stored.measures
             )
+        outcome = self._new_outcome(test)
+        if outcome.drawn_cases and not outcome.unimplemented:
+            outcome = self._checked_against_reference(test, outcome)
+        self.outcomes[test.name] = outcome
+        if self.lab.by_name.keys() <= {*self.stored_tests, *self.outcomes}:
+            self._blame_earlier_labs()
+        return outcome
+
+    def _checked_against_reference(
+        self, test: Test, failure: TestOutcome
+    ) -> TestOutcome:
+        """Reruns a test with the standard seed if the reference fails the same case."""
+        try:
+            with self.budget.paused():
+                if not self.reference.fails_any(test, failure.drawn_cases):
+                    return failure
+        except (GraderError, OSError) as error:
+            return TestOutcome.infra_error(str(error))
+        self._stop_judges()
+        self.reseeded.add(test.name)
+        # Measurements with another seed cannot be ranked with those of the class.
+        return replace(self._new_outcome(test), measures=())
+
+    def _blame_earlier_labs(self) -> None:
+        outcomes: dict[str, TestResult | TestOutcome] = dict(self.stored_tests)
+        outcomes.update(self.outcomes)
+        if self.slot is None or self.build().status != BuildStatus.OK:
+            return
+        failed = [
+            test
+            for test in sorted(self.lab.tests, key=lambda t: outcomes[t.name].ms)
+            if outcomes[test.name].verdict == Verdict.FAILED
+            and outcomes[test.name].kind != Kind.UNWRITTEN
+            and not (test.puzzle or test.retired)
+        ]
+        self._stop_judges()
+        self.needs = with_blame(self.job, self.slot, self.private, self.needs, failed)
+
+    def _new_outcome(self, test: Test) -> TestOutcome:
         build = self.build()
         if build.status == BuildStatus.INFRA_ERROR:
             # The test has not run, so do not record an external fault for it.
@@ -301,30 +339,12 @@ class SubmissionRun:
         if running is not None:
             running.stop()
         alone = alone or self.one_by_one or test.suite in self.crashed_suites
-        todo = [test.name] if alone else self._unjudged(test.suite)
+        seed = STANDARD_SEED if test.name in self.reseeded else None
+        todo = [test.name] if alone or seed else self._unjudged(test.suite)
         if test.name not in todo:
             todo = [test.name]
-        # Pass the seed in a private file, because other users can read arguments.
-        race = self.private / "race"
-        race.touch(mode=0o600)
-        race.write_text(self.job.seeds.race(self.job.fresh))
-        command = [
-            str(judge_path(self.options.judges, self.lab, test.suite)),
-            *self.flags,
-            f"--lab={self.lab.path}",
-            f"--seed={self.job.fresh.seed}",
-            *judge_flags(self.lab),
-            f"--shrink-s={self.lab.limits.shrink_s}",
-            f"--race={race}",
-        ]
-        judge = Judge(
-            self.options.confine,
-            command,
-            todo,
-            self.private,
-            test.suite,
-            memory_mb=judge_memory_mb(self.lab.limits.heap_mb),
-        )
+        launcher = JudgeLauncher(self.job, self.private, self.flags, seed)
+        judge = launcher.start(test.suite, todo)
         self.judges[test.suite] = judge
         self.all_judges.append(judge)
         return judge

@@ -8,8 +8,8 @@ doubled limit expires, the result is an infrastructure error.
 
 import os
 import time
-from collections.abc import Iterable
-from contextlib import suppress
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Protocol
 
@@ -39,6 +39,17 @@ class Budget:
         self.started = time.monotonic()
         self.until = self.started + max(0.0, left_s)
         self.extension_s = total_s
+
+    @contextmanager
+    def paused(self) -> Iterator[None]:
+        """Excludes the grader's own work from the submission's time."""
+        began = time.monotonic()
+        try:
+            yield
+        finally:
+            elapsed = time.monotonic() - began
+            self.started += elapsed
+            self.until += elapsed
 
     def is_over(self) -> bool:
         return time.monotonic() >= self.until

@@ -16,6 +16,7 @@ NAME.tests, next to the judge. The actions are:
   once FILE       acts like ended if FILE does not exist, and creates FILE
   garbage         writes a line that is not JSON
   knows SEED      passes only if the seed is SEED
+  drawn CASE      fails this random case, unless the seed is the standard one
   race            fails with the race seed as its message
   measure VALUE   passes, and records a value for the leaderboard
   die             makes the judge exit with an error
@@ -93,6 +94,11 @@ def main():
             elif action in ("cause", "rule"):
                 fields = {"harm": "safety violation", action: argument}
                 emit(out, test, "failed", "expectation", "was 3, not 4", **fields)
+            elif action == "drawn" and flags["seed"] != "0x1":
+                verdict = (
+                    "failed" if flags.get("case") in (None, argument) else "passed"
+                )
+                emit(out, test, verdict, drawn_cases=[int(argument)])
             elif action == "measure":
                 one = dict(name="Time", unit="ms", value=int(argument), best="least")
                 emit(out, test, "passed", measures=[one])

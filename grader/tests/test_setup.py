@@ -67,8 +67,7 @@ def test_the_package_has_no_unneeded_secrets(tmp_path: Path, lab: Lab) -> None:
     assert f"labs/{lab.slug}/lab.toml" in tables
     assert all(table.startswith(f"labs/{lab.slug}/") for table in tables)
     stems = {Path(n).stem.split("_")[0] for n in names if n.startswith("solution/")}
-    # A submission from an earlier package lacks the files of added parts.
-    assert stems == {Path(name).stem for name in (*lab.needs, *lab.added_files)}
+    assert stems == {Path(name).stem for name in lab.sources}
 
 
 def test_a_package_from_arm_works_on_x86(

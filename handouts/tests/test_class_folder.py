@@ -65,6 +65,23 @@ def test_the_folder_has_all_labs_and_no_dead_link(home: Path) -> None:
     assert dead_links(home / "handouts") == []
 
 
+def test_a_failure_names_the_faulty_file_from_an_earlier_lab(home: Path) -> None:
+    def break_function(file: str, function: str) -> None:
+        path = home / "starter" / file
+        pattern = rf"(?m)^int {function}\([^{{]*{{"
+        text, count = re.subn(pattern, r"\g<0> return DYN_EINVAL;", path.read_text())
+        assert count == 1
+        path.write_text(text)
+
+    for name in LABS["lab3"].sources:
+        shutil.copy(ROOT / "solution" / name, home / "starter")
+    command = "test-lab3", "T=Store.GetReturnsLatestPut", "SEED=1"
+    break_function("ring.c", "ring_open")
+    assert "Check your ring.c first" in make(home, *command, status=2)
+    break_function("siblings.c", "siblings_put")
+    assert "Check your" not in make(home, *command, status=2)
+
+
 def test_commands_use_the_lab_that_was_last_named(home: Path) -> None:
     def hosts(*words: str) -> list[str]:
         return re.findall(r"--host=(lab\d)=", make(home, "-n", *words))

@@ -26,7 +26,7 @@ FNR == 1 {
 /^added_files *=/ {
     added = $0
     gsub(/^[^=]*=|#.*|[][",]/, " ", added)
-    printf "added_files +=%s\nadded_%s +=%s\n", added, lab, added
+    printf "added_files +=%s\n", added
 }
 /^\[/ { key = "done" }
 key == "done" { next }

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -53,6 +54,9 @@ struct Verdict {
     // Set if the test failed because it reached a stub.
     std::optional<Place> unimplemented;
     uint64_t seed = 0;
+    // The failed cases that came from `seed`, rather than from the standard
+    // seed. The grader checks that the reference solution passes them.
+    std::set<uint64_t> drawn_cases;
     long ms = 0;
     uint64_t events = 0; // simulated events, summed over all runs
     std::string remark;  // an extra line for the terminal

@@ -115,6 +115,8 @@ bool WriteResult(const Verdict &v)
         line["fault"] = FaultName(v.fault);
     if (v.harm != Harm::None)
         line["harm"] = HarmName(v.harm);
+    if (v.status == Status::Failed && !v.drawn_cases.empty())
+        line["drawn_cases"] = v.drawn_cases;
     if (v.passes_without_monitors)
         line["cause"] = v.cause;
     else if (v.stopped_by_monitor)

@@ -206,16 +206,18 @@ class Runner
     void RejectHardCodedAnswers(Verdict *verdict)
     {
         constexpr uint64_t kCases = 4;
-        int failures = 0;
+        std::set<uint64_t> &failed = verdict->drawn_cases;
 
         if (!UsesStandardCases() || !TheOptions().seed_given ||
             verdict->status != Status::Passed)
             return;
         UseSeed(TheOptions().seed);
-        for (uint64_t i = 0; i < kCases && failures < 2; i++)
-            if (Attempt(ChoicesForCase(i), HostChoice::Reuse).violation &&
-                ++failures == 2)
-                RunCase(i, ChoicesForCase(i), verdict);
+        for (uint64_t i = 0; i < kCases && failed.size() < 2; i++)
+            if (Attempt(ChoicesForCase(i), HostChoice::Reuse).violation)
+                failed.insert(i);
+        if (failed.size() == 2)
+            RunCase(*failed.rbegin(), ChoicesForCase(*failed.rbegin()),
+                    verdict);
     }
 
     // Returns the cases to run in this process.
@@ -276,6 +278,9 @@ class Runner
         verdict->remark = RemarkOnScript(outcome);
         if (outcome.violation) {
             verdict->status = Status::Failed;
+            if (seed_ != kStandardSeed &&
+                (info_.race || !outcome.taken.empty()))
+                verdict->drawn_cases.insert(number);
             ReportFailure(number, std::move(outcome), verdict);
         }
     }

@@ -79,6 +79,7 @@ std::string SerializeVerdict(size_t at, const Verdict &v)
                              {"search", v.search},
                              {"harm", v.harm},
                              {"passes", v.passes_without_monitors},
+                             {"drawn_cases", v.drawn_cases},
                              {"stopped", v.stopped_by_monitor}};
 
     if (v.kind)
@@ -106,6 +107,7 @@ Verdict DeserializeVerdict(const nlohmann::json &fields)
     v.again = fields.at("again");
     v.harm = fields.at("harm");
     v.passes_without_monitors = fields.at("passes");
+    fields.at("drawn_cases").get_to(v.drawn_cases);
     v.stopped_by_monitor = fields.at("stopped");
     v.seed = fields.at("seed");
     v.ms = fields.at("ms");
