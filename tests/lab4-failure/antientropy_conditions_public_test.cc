@@ -4,6 +4,8 @@
 #include "lab4-failure/gossip_fixture.h"
 #include "simulator/any_cluster.h"
 
+#include <numeric>
+
 namespace judge
 {
 namespace
@@ -355,6 +357,60 @@ GRADED_WORLD(
             pair.ExpectLargeValueRepaired();
         pair.Close();
     }
+}
+
+// Comparing all ranges of this pair takes many rounds, even if none differs.
+void ExpectManyRangesRefilled(Trial &t)
+{
+    Setup setup = TimedStoreOf(/*nodes=*/12, /*n=*/6, /*round_ms=*/20);
+    std::vector<node_id> members(setup.nodes);
+
+    setup.ring.tokens = 64;
+    std::iota(members.begin(), members.end(), 11);
+    SyncCluster cluster(t, setup, members);
+    const node_id survivor = members[t.Choose(6)],
+                  wiped = members[6 + t.Choose(6)];
+    Sets shared;
+
+    for (const node_id node : members)
+        if (node != survivor && node != wiped)
+            cluster.Stop(node);
+    for (const auto &[owners, key] : KeyPerRange(cluster, "key"))
+        if (std::count(owners.begin(), owners.end(), survivor) > 0 &&
+            std::count(owners.begin(), owners.end(), wiped) > 0)
+            shared[key] = SetNumber(1);
+    cluster.Write(survivor, shared);
+    cluster.ExpectConvergence(
+        "if node " + std::to_string(wiped) + " has an empty disk, and shares " +
+        Count(shared.size(), "range") + " with its only healthy peer");
+    cluster.Close();
+}
+
+// The survivor never stores anything, so only its own rounds start a repair.
+void ExpectIdlePairRefilled(Trial &t)
+{
+    const Setup setup = TimedStoreOf(/*nodes=*/2, /*n=*/2, /*round_ms=*/20);
+    const auto wiped = static_cast<node_id>(t.Between(1, 2));
+    SyncCluster cluster(t, setup);
+
+    cluster.Write(3 - wiped, {{"x", SetNumber(1)}});
+    for (const uint64_t rounds : {600, 0, 3}) {
+        cluster.Run(rounds * setup.sync_ms);
+        cluster.Wipe(wiped);
+        cluster.ExpectConvergence(
+            "each time that node " + std::to_string(wiped) +
+            " loses its disk, after 600 rounds without a write");
+    }
+    cluster.Close();
+}
+
+// Catches a limit on the duration of a comparison, and slowly growing backoff.
+GRADED_WORLD(AntiEntropy, RefillsAnEmptyDisk, 1, 0,
+             "An owner with an empty disk regains every key, however many "
+             "ranges it shares and however long the cluster has been idle.")
+{
+    ExpectManyRangesRefilled(t);
+    ExpectIdlePairRefilled(t);
 }
 
 // Until it has handed a key off, a former owner holds an old copy of the key.
