@@ -46,12 +46,10 @@ RealClients::Connection RealClients::TakeConnection(node_id node)
     return {std::make_unique<RespClient>(cluster_->ClientPort(node)), 0};
 }
 
-int RealClients::Invoke(Operation operation, const std::string &context)
+static std::string InvokeEvent(const Operation &operation)
 {
-    Connection connection = TakeConnection(operation.node);
-    const int op = operation.id = static_cast<int>(history_.size());
     nlohmann::ordered_json event = {{"e", "invoke"},
-                                    {"op", op},
+                                    {"op", operation.id},
                                     {"client", operation.client},
                                     {"n", operation.node},
                                     {"do", operation.is_put ? "put" : "get"},
@@ -61,12 +59,22 @@ int RealClients::Invoke(Operation operation, const std::string &context)
         event["value"] = TraceBytes(operation.value);
     if (operation.context_of)
         event["context_of"] = *operation.context_of;
+    return event.dump();
+}
+
+int RealClients::Invoke(Operation operation, const std::string &context)
+{
+    Connection connection = TakeConnection(operation.node);
+    const int op = operation.id = static_cast<int>(history_.size());
+
     operation.invoked = ++position_;
     operation.invoked_us = cluster_->NowUs();
-    cluster_->TraceEvent(event.dump(),
-                         CallName(operation.node, connection.resp->LocalPort(),
-                                  ++connection.commands),
-                         op);
+    if (cluster_->Setup().traced)
+        cluster_->TraceEvent(InvokeEvent(operation),
+                             CallName(operation.node,
+                                      connection.resp->LocalPort(),
+                                      ++connection.commands),
+                             op);
     // Use DYN.GET and DYN.PUT because, unlike SET, each maps to a single
     // request. They also work with programs that have no contexts.
     if (operation.is_put)
@@ -99,15 +107,17 @@ void RealClients::Return(int op, const RespReply &reply)
         contexts_[op] = reply.elements[0].text;
         for (const RespReply &value : reply.elements[1].elements) {
             operation.values.push_back(value.text);
-            shown.push_back(TraceBytes(value.text));
+            if (cluster_->Setup().traced)
+                shown.push_back(TraceBytes(value.text));
         }
     }
-    cluster_->TraceEvent(nlohmann::ordered_json{
-        {"e", "return"},
-        {"op", op},
-        {"client", operation.client},
-        {"code", operation.code},
-        {"values", shown}}.dump());
+    if (cluster_->Setup().traced)
+        cluster_->TraceEvent(nlohmann::ordered_json{
+            {"e", "return"},
+            {"op", op},
+            {"client", operation.client},
+            {"code", operation.code},
+            {"values", shown}}.dump());
     idle_.emplace(operation.node, std::move(pending_.extract(op).mapped()));
 }
 
@@ -143,9 +153,12 @@ void RealClients::Poll(int ms)
         ops.push_back(op);
     }
     poll(descriptors.data(), descriptors.size(), ms);
-    for (const int op : ops) {
+    for (size_t i = 0; i < ops.size(); i++) {
+        const int op = ops[i];
         RespClient &resp = *pending_.at(op).resp;
 
+        if (descriptors[i].revents == 0 && !resp.Ended())
+            continue;
         if (const auto reply = resp.Poll())
             Return(op, *reply);
         else if (resp.Ended())

@@ -185,9 +185,8 @@ class RealDayStore : public DayStore
         const uint64_t wait_us = until_us - std::min(until_us, NowUs());
 
         if (!stepped_)
-            stage_.Advance(uint32_t(std::min<uint64_t>(
-                kTickMs, (wait_us + kUsPerMs - 1) / kUsPerMs)));
-        else if (wait_us > 0 && !std::exchange(is_settled_, true))
+            return Poll(wait_us);
+        if (wait_us > 0 && !std::exchange(is_settled_, true))
             stage_.Settle();
         else if (wait_us > 0)
             stage_.Advance(kTickMs);
@@ -210,6 +209,20 @@ class RealDayStore : public DayStore
     }
 
   private:
+    // Polling visits every call in flight. Doing so before each overdue event
+    // would make the harness the bottleneck of a flash sale.
+    std::vector<Finished> Poll(uint64_t wait_us)
+    {
+        constexpr uint64_t kMinIntervalUs = 2 * kUsPerMs;
+
+        if (wait_us == 0 && NowUs() < polled_us_ + kMinIntervalUs)
+            return {};
+        stage_.Advance(uint32_t(
+            std::min<uint64_t>(kTickMs, (wait_us + kUsPerMs - 1) / kUsPerMs)));
+        polled_us_ = NowUs();
+        return TakeFinished();
+    }
+
     std::vector<Finished> TakeFinished()
     {
         const auto done = std::stable_partition(
@@ -226,6 +239,7 @@ class RealDayStore : public DayStore
     RealStage stage_;
     const bool stepped_;
     const uint64_t opened_us_;
+    uint64_t polled_us_ = 0;
     std::vector<int> pending_;
     bool is_settled_ = true; // no operation has started since the last Settle
 };
