@@ -404,13 +404,81 @@ void ExpectIdlePairRefilled(Trial &t)
     cluster.Close();
 }
 
-// Catches a limit on the duration of a comparison, and slowly growing backoff.
+// A third owner dies at each message of a repair in turn, and stays down.
+void ExpectRefillAfterInterruptedRepair(Trial &t)
+{
+    const Setup setup = TimedStoreOf(/*nodes=*/3, /*n=*/3, /*round_ms=*/20);
+    const auto survivor = static_cast<node_id>(t.Between(1, 3));
+    const node_id dying = survivor % 3 + 1, wiped = dying % 3 + 1;
+    SyncCluster cluster(t, setup);
+
+    for (uint64_t last = 1; last <= 10; last++) {
+        uint64_t sent = 0;
+
+        cluster.unreachable = {wiped};
+        cluster.Write(survivor, {{"x", SetOf({{7, last, "a"}})}});
+        cluster.ExpectConvergence("while node " + std::to_string(wiped) +
+                                  " is down");
+        cluster.Run(3 * setup.sync_ms);
+        for (const node_id node : {survivor, dying})
+            cluster.WriteUnchecked(node, {{"y", SetOf({{node, last, "b"}})}});
+        cluster.faulty_network = [&](const SyncCluster::Packet &packet) {
+            if (packet.to != wiped && ++sent <= last)
+                cluster.Post(packet);
+        };
+        for (uint32_t ms = 0; ms < 4 * setup.sync_ms && sent <= last; ms++)
+            cluster.Run(1);
+        cluster.Run(2); // delivers the messages in flight
+        cluster.unreachable = {dying};
+        cluster.Wipe(wiped);
+        cluster.ExpectConvergence("after node " + std::to_string(dying) +
+                                  " died at message " + std::to_string(last) +
+                                  " of a repair, and node " +
+                                  std::to_string(wiped) + " lost its disk");
+    }
+    cluster.Close();
+}
+
+// The keys are long, binary or prefixes of each other, and some values are empty
+// or large. Each survivor has to rebuild its trees from its disk.
+void ExpectUnusualKeysRefilled(Trial &t)
+{
+    SyncCluster cluster(t, TimedStoreOf(/*nodes=*/2, /*n=*/2, /*round_ms=*/20));
+    const size_t value_sizes[] = {0, 1, 300, 9000};
+
+    for (const size_t count : {8, 24}) {
+        const node_id survivor = count == 8 ? 1 : 2;
+        Sets sets;
+
+        for (size_t i = 0; i < count; i++) {
+            std::string key(i < 16 ? KEY_SIZE_MAX - i : i - 15,
+                            "\0\xff"[i % 2]);
+
+            sets[key] =
+                SetOf({{7, count, std::string(value_sizes[i % 4], 'v')}});
+        }
+        cluster.Write(survivor, sets);
+        cluster.Node(survivor).CrashAndRestart();
+        cluster.ExpectConvergence(
+            "if several binary keys have nearly KEY_SIZE_MAX bytes");
+        cluster.Wipe(survivor);
+        cluster.ExpectConvergence(
+            "after a disk with long binary keys was lost");
+    }
+    cluster.Close();
+}
+
+// Catches a limit on the duration of a comparison, slowly growing backoff, a
+// request that is retried forever, and a buffer that fits only short keys.
 GRADED_WORLD(AntiEntropy, RefillsAnEmptyDisk, 1, 0,
-             "An owner with an empty disk regains every key, however many "
-             "ranges it shares and however long the cluster has been idle.")
+             "An owner with an empty disk regains every key, even if it shares "
+             "many ranges, the keys are long, the cluster has been idle, or "
+             "another owner has died during a repair.")
 {
     ExpectManyRangesRefilled(t);
     ExpectIdlePairRefilled(t);
+    ExpectRefillAfterInterruptedRepair(t);
+    ExpectUnusualKeysRefilled(t);
 }
 
 // Until it has handed a key off, a former owner holds an old copy of the key.
