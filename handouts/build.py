@@ -143,6 +143,7 @@ def self_study_pages(lab: Lab, handout: Path) -> dict[str, str]:
     """Returns a lab's pages for a self-study folder, which always has all labs."""
     next_lab = navigation.lab_after(lab, self_study_labs())
     pages = {home_page.NAME: self_study_home(), GUIDE: common_guide(True)}
+    pages |= home_page.examples(self_study_home())
     with tempfile.TemporaryDirectory() as folder:
         answers = Path(folder, f"{lab.id}-answers.html")
         for page in (handout, to_html(model_answers.markdown(lab), answers, lab)):

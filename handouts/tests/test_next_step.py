@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from handouts.build import self_study_labs
 from handouts.tools import package
 from labs.course.lab import ROOT, Lab, all_labs, lab_of
 from labs.course.syllabus import Syllabus, chosen
@@ -102,7 +103,7 @@ def test_a_class_gets_only_the_steps_that_it_has(tmp_path: Path) -> None:
     [
         ("A", ["test-lab1 PART=partitions"]),
         ("BC", ["test-lab1 PART=tokens"]),
-        ("ABC", ["test-lab1", "figures-lab1"]),
+        ("ABC", ["cluster LAB=lab1", "test-lab1", "figures-lab1"]),
     ],
 )
 def test_a_passing_part_leads_to_the_first_unfinished_one(
@@ -139,3 +140,39 @@ def test_puzzles_are_suggested_by_level_and_can_be_skipped(folder: Folder) -> No
     rest = ["puzzles LAB=lab2", "test-lab3"]
     assert folder.after("puzzles", "lab2") == ["step PUZZLE=b", *rest]
     assert folder.after("puzzles", "lab2", 1) == rest
+
+
+def test_the_short_path_offers_side_trips_instead_of_their_steps(
+    tmp_path: Path,
+) -> None:
+    (tmp_path / ".self-study").touch()
+    folder = Folder(tmp_path, self_study_labs())
+    assert folder.follow("lab1") == (
+        "test-lab1 warmup-lab2 test-lab2 test-lab3 figures-lab3 puzzles test-lab4 "
+        "test-lab5 shop"
+    )
+    assert re.findall(r"interest you: (.*) \(", folder.output) == [
+        "metrics",
+        "register, masking, staleness",
+        "outages",
+        "histogram, load, client, hedging, fanout",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("stored", "lab", "program", "name"),
+    [
+        ("ring", "lab1", "", "cluster"),
+        ("ring", "lab2", "", "cluster-lab2"),
+        ("register", "lab2", "ping", "cluster-warmup"),
+        ("dvv", "lab5", "", "cluster-lab5"),
+        ("dvv", "lab5", "dvv", "cluster"),
+    ],
+)
+def test_a_cluster_uses_only_its_own_labs_data(folder, stored, lab, program, name):
+    folder.write("build/cluster/cluster.json", f'{{"n":1,"program":"{stored}"}}')
+    command = ["sh", ROOT / "labs/framework/scripts/data-folder.sh", lab, program]
+    assert (
+        subprocess.check_output(command, cwd=folder.home, text=True)
+        == f"build/{name}\n"
+    )

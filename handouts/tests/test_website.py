@@ -13,6 +13,7 @@ from handouts.tests.links import dead_links
 from labs.course import frozen
 from labs.course.lab import lab_of
 from labs.course.syllabus import Syllabus
+from tests.support import run
 
 COURSE = """\
 name = "CS <244b>"
@@ -48,6 +49,7 @@ def test_the_site_has_only_the_released_labs(site: Path) -> None:
     for text in ("CS &lt;244b&gt;", "Work &lt;b&gt;alone", "30 September 2030"):
         assert text in home
     linked = {"lab1.html", "lab1.pdf", "dynamo-lab1.tar.gz", "guide.html", "reference"}
+    linked.add("sample-run.html")
     assert {path.name for path in site.iterdir()} == {"index.html", *linked}
     assert all(f'href="{name}' in home for name in linked)
     assert 'href="lab3' not in home and not (site / "reference/dvv.html").exists()
@@ -55,7 +57,7 @@ def test_the_site_has_only_the_released_labs(site: Path) -> None:
 
     for text in ("which write is newer?", "5 November 2030", "Not released yet"):
         assert text in home
-    assert "The debugger" in home and "The scorecard" not in home
+    assert "A failed run" in home and "The scorecard" not in home
     handout = " ".join((site / "lab1.html").read_text("utf-8").split())
     assert handout.partition("Expect to spend ")[2].partition(",")[0] + "<br>" in home
     assert 'href="index.html"' in handout
@@ -93,3 +95,9 @@ def test_a_handout_shows_its_author_and_date(tmp_path: Path) -> None:
     text = "---\nauthor: Ada\ndate: 5 October 2031\n---\n"
     page = build.to_html(text, tmp_path / "page.html").read_text("utf-8")
     assert "<p>Ada</p>" in page and "<p>5 October 2031</p>" in page
+
+
+def test_the_sample_run_is_up_to_date(tmp_path: Path) -> None:
+    trace = "handouts/diagrams/lab2-no-write-back.jsonl"
+    run("build/judge/trace-tool", "page", trace, tmp_path / "run.html")
+    run("cmp", tmp_path / "run.html", "handouts/examples/sample-run.html")

@@ -157,11 +157,15 @@ def reading_of(lab: Lab) -> reading.Reading:
     return reading.of_lab(lab, replace_directives(lab, text_of(lab), text))
 
 
-def hours_of(lab: Lab, part: str) -> str:
-    """Estimates the hours for a part. The lab's reading time is divided among the parts
-    in proportion to their lines of code."""
+def work_of(lab: Lab, part: str) -> tuple[int, int]:
+    """Returns a part's lines to write and words to read. The lab's reading is divided
+    among the parts in proportion to their lines of code."""
     lines = size(lab, part)
-    return reading.hours(lines, reading_of(lab).total * lines // (size(lab, "") or 1))
+    return lines, reading_of(lab).total * lines // (size(lab, "") or 1)
+
+
+def hours_of(lab: Lab, part: str) -> str:
+    return reading.hours(*work_of(lab, part))
 
 
 def lines_of(lab: Lab, part: str) -> str:

@@ -10,20 +10,22 @@ from html import escape
 from pathlib import Path
 from string import Template
 
-from handouts.tools import directives, plain_page, reference
+from handouts.tools import directives, plain_page, reading, reference
 from handouts.tools.policy import to_html as policy_html
 from labs.course.course_file import Course, due_text
-from labs.course.lab import Lab
+from labs.course.lab import Lab, Part
+from labs.course.short_path import side_trips
 
 NAME = "index.html"
 TEMPLATE = Path(__file__).with_name("home.html")
 FIGURES = Path(__file__).resolve().parents[1] / "figures"
+EXAMPLES = FIGURES.with_name("examples")
 CARD = """\
 <article class="lab" id="{id}">
 <div>
 <h3>{title}</h3>
 <p class="question">{question}</p>
-<p class="note">{topics}</p>
+{topics}
 </div>
 <p class="facts">{facts}</p>
 </article>"""
@@ -47,6 +49,42 @@ def question_of(lab: Lab) -> str:
     return found[2] if found else ""
 
 
+def topics(lab: Lab) -> str:
+    """Lists a lab's parts. Self-learners get a map, with the side trips set apart."""
+    if not lab.self_study:
+        return f'<p class="note">{escape(" · ".join(p.title for p in lab.parts))}</p>'
+
+    def stops(kind: str, label: str, parts: Sequence[Part]) -> str:
+        items = "".join(
+            f'<li><a href="{lab.id}.html#{part.anchor}">{escape(part.title)}</a> '
+            f"<span>{directives.hours_of(lab, part.id)}</span></li>"
+            for part in parts
+        )
+        return items and f'<div class="{kind}"><b>{label}</b><ul>{items}</ul></div>'
+
+    trips = side_trips(lab)
+    main = stops("path", "Short path", [p for p in lab.parts if p not in trips])
+    return f'<div class="map note">{main}{stops("trips", "Side trips", trips)}</div>'
+
+
+def short_path_hours(labs: Sequence[Lab]) -> str:
+    work = [
+        directives.work_of(lab, part.id)
+        for lab in labs
+        for part in lab.parts
+        if part not in side_trips(lab)
+    ]
+    return reading.hours(
+        sum(lines for lines, _ in work), sum(words for _, words in work)
+    )
+
+
+def examples(home: str) -> dict[str, str]:
+    """Returns the sample pages that a rendered home page links to, by name."""
+    linked = (path for path in EXAMPLES.glob("*.html") if f'"{path.name}"' in home)
+    return {path.name: path.read_text("utf-8") for path in sorted(linked)}
+
+
 def card(lab: Lab, files: Collection[str], due: datetime | None) -> str:
     links = [
         f'<a href="{name}">{label}</a>'
@@ -63,7 +101,7 @@ def card(lab: Lab, files: Collection[str], due: datetime | None) -> str:
         id=lab.id,
         title=title,
         question=escape(question_of(lab)),
-        topics=escape(" · ".join(part.title for part in lab.parts)),
+        topics=topics(lab),
         facts="<br>".join(facts),
     )
 
@@ -88,7 +126,8 @@ def render(labs: Sequence[Lab], files: Collection[str], course: Course | None) -
         paper=directives.PAPER,
         first=first.id,
         first_label=escape(first.label),
-        debugger=picture("step-page.png"),
+        run=picture("run-page.png"),
+        short_path=short_path_hours(labs),
         scorecard=picture("shop-page.png"),
         labs="\n".join(card(lab, files, due.get(lab.id)) for lab in labs),
         policy=policy(course),

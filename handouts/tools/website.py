@@ -74,7 +74,9 @@ def write(
     rebuilt = {lab.id: lab for lab in built}
     shown = [rebuilt.get(lab.id) or as_assigned(lab, out, course) for lab in planned]
     files = {path.name for path in out.iterdir()}
-    page.write_text(home_page.render(shown, files, course), "utf-8")
+    home = home_page.render(shown, files, course)
+    for name, text in {page.name: home, **home_page.examples(home)}.items():
+        (out / name).write_text(text, "utf-8")
     write_navigation(out, labs, page.name)
     released = ", ".join(lab.id for lab in labs)
     print(f"The website has {released}. Its home page is {page}.", file=sys.stderr)

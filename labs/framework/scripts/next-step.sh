@@ -17,14 +17,18 @@ scripts=${0%/*} finished=$hosts/finished
 exists() { [ -e "$1" ]; }
 tests_of() { awk -f "$scripts/list-tests.awk" "labs/$1"-*/lab.toml | grep ' test$'; }
 
-# Prints the steps of lab $1 that this folder has, in order.
+# Prints the steps of lab $1 that this folder has, in order. The experiments and the
+# puzzles may build on side trips, so they wait until those are finished.
 steps_of() {
     ! exists "labs/$1"-*/warmup-* || echo warmup
     echo test
-    if exists "labs/$1"-*/figures.c || exists "tests/$1"-*/*figures*.cc; then echo figures; fi
-    ! exists "labs/$1"-*/measure || echo measure
+    skipped=$(unfinished_parts "$1" side)
+    if [ -z "$skipped" ]; then
+        if exists "labs/$1"-*/figures.c || exists "tests/$1"-*/*figures*.cc; then echo figures; fi
+        ! exists "labs/$1"-*/measure || echo measure
+    fi
     ! tests_of "$1" | grep -q '^Shop[.]' || echo shop
-    ! exists "labs/$1"-*/puzzles/*.toml || echo puzzles
+    [ -n "$skipped" ] || ! exists "labs/$1"-*/puzzles/*.toml || echo puzzles
     [ -e .self-study ] || echo handin
 }
 
@@ -39,13 +43,16 @@ is_finished() {
     esac
 }
 
-# Prints the first part of lab $1 with a test that has never run, or last failed. $2 is
-# an optional pattern for the tests to consider.
-unfinished_part() {
-    tests_of "$1" | grep "${2:-}" | awk -v file="$hosts/failures/last-run" '
+# unfinished_parts LAB main|side [PATTERN] prints the parts with a test that has never run,
+# or last failed. PATTERN selects the tests to consider.
+unfinished_parts() {
+    tests_of "$1" | grep "${3:-}" | awk -v file="$hosts/failures/last-run" -v kind="$2" \
+        -v side_trips="$(grep '^side_trips' "labs/$1"-*/lab.toml)" '
         BEGIN { while ((getline <file) > 0) result[$1] = $2 }
-        result[$1] != "passed" && !found++ { print $3 }'
+        (index(side_trips, "\"" $3 "\"") ? "side" : "main") != kind { next }
+        result[$1] != "passed" && !seen[$3]++ { print $3 }'
 }
+unfinished_part() { unfinished_parts "$1" main "${2:-}" | head -n 1; }
 
 # Prints the easiest puzzle of the current lab that has no saved answer.
 unanswered_puzzle() {
@@ -102,10 +109,23 @@ suggest_step() {
     exit "$status"
 }
 
-suggest_comparison() {
-    suggest "compare your code with the reference in labs/solution/"
+# Suggests a cluster once, as soon as the lab's tests on real processes pass.
+suggest_cluster() {
+    case $ended in test | selection) ;; *) return ;; esac
+    [ ! -e "$finished/$current-cluster" ] && ! exists "labs/$current"-*/shop.mk &&
+        [ -z "$(unfinished_part "$current" '^Real')" ] || return
+    tests_of "$current" | sed -n '/^Real/s/ .*/ passed/p' | grep -qsF -f - "$hosts/failures/last-run" || return
+    suggest "run your store as a real cluster, and try crashing a node" "cluster LAB=$current"
+    touch "$finished/$current-cluster"
+}
+
+suggest_review() {
     [ ! -e "handouts/$current-answers.html" ] ||
-        suggest "answer the handout's questions; the model answers are in handouts/$current-answers.html"
+        suggest "answer the questions in $(answers_file "$folder" "$current"), and check them in handouts/$current-answers.html"
+    suggest "compare your code with the reference in labs/solution/"
+    trips=$(unfinished_parts "$current" side | xargs)
+    [ -z "$trips" ] ||
+        suggest "take any side trips that interest you: $(echo "$trips" | sed 's/ /, /g') (as in make test-$current PART=${trips%% *})"
 }
 
 suggest_export() {
@@ -164,6 +184,7 @@ suggest_rest_of_step() {
 
 record
 suggest_rest_of_step
+suggest_cluster
 reached=
 for toml in labs/*/lab.toml; do
     lab=$(lab_in "$toml")
@@ -172,7 +193,7 @@ for toml in labs/*/lab.toml; do
     for step in $(steps_of "$lab"); do
         is_finished "$lab" "$step" || suggest_step "$lab" "$step"
     done
-    if [ "$lab" = "$current" ] && [ -e .self-study ]; then suggest_comparison; fi
+    if [ "$lab" = "$current" ] && [ -e .self-study ]; then suggest_review; fi
 done
 suggest_export
 exit "$status"

@@ -40,7 +40,13 @@ show_tests() {
     printf '%s: building and testing' "$lab"
     [ -n "$unfinished" ] || next_lab=$lab
     if run_tests; then
-        [ -e .self-study ] && echo ' all tests pass' || echo ' all public tests pass'
+        if [ ! -e .self-study ]; then
+            echo ' all public tests pass'
+        elif grep -aq '^  todo ' "$log"; then
+            echo ' finished, except for side trips'
+        else
+            echo ' all tests pass'
+        fi
     else
         echo " not finished; make test-$lab shows why"
         failed=yes unfinished=yes

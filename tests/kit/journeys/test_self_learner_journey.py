@@ -1,4 +1,4 @@
-"""Follows a self-learner from `make start` to a running export.
+"""Follows a self-learner along the short path to an export, and then on all side trips.
 
 The learner types only the commands that the kit prints. The code comes from the
 alternative solutions, so that the journey does not depend on the reference's design.
@@ -8,12 +8,16 @@ Only `make test-more` compiles the C++ files again.
 import re
 import shutil
 
+from handouts.build import self_study_labs
 from handouts.tests.course_packages import THOROUGH
-from handouts.tests.test_class_folder import LABS
+from handouts.tests.sessions import free_ports
 from handouts.tests.test_export import assert_serves
+from labs.course.short_path import side_trips
+from labs.course.starter import partly_solved, to_write
 from tests.kit.journeys.clone import Shell, clean_clone, compiler_cache
 from tests.support import ROOT
 
+LABS = {lab.id: lab for lab in self_study_labs()}
 SOLUTIONS = ROOT / "tests/solutions"
 # These folders are searched in order, and the first match wins.
 ALTERNATIVES = "lab1-tree lab2-list lab3-lists lab4-deep lab4-ordered lab5-sparse"
@@ -25,6 +29,16 @@ def commands_in(text):
     return re.findall(r"(?m)^ +((?:make|cd) .*)", text)
 
 
+def solve(learner, lab, skipped=()):
+    parts = {part.id for part in lab.parts if part not in skipped}
+    for name in lab.files:
+        path = learner.folder / "starter" / name
+        if to_write(lab, name).keys() <= parts:
+            shutil.copy(next(d / name for d in SOURCES if (d / name).exists()), path)
+        elif to_write(lab, name).keys() & parts:
+            path.write_text(partly_solved(lab, name, parts))
+
+
 def do_the_work(learner, target):
     """Writes the files that a student would write before running this target."""
     starter = learner.folder / "starter"
@@ -34,8 +48,26 @@ def do_the_work(learner, target):
     elif kind == "puzzles":
         shutil.copytree(SOLUTIONS / "puzzles", starter / "puzzles", dirs_exist_ok=True)
     elif kind == "test":
-        for name in LABS[lab].files:
-            shutil.copy(next(d / name for d in SOURCES if (d / name).exists()), starter)
+        solve(learner, LABS[lab], side_trips(LABS[lab]))
+
+
+def follow(learner, output):
+    """Follows the Next: lines up to the export, and returns all of their commands."""
+    typed = []
+    while True:
+        for command in commands_in(output[output.rindex("Next:") :]):
+            assert command not in typed, "the Next: lines form a loop"
+            typed.append(command)
+            target = command.split()[1]
+            if target == "export":
+                return typed
+            if target == "cluster":
+                script = "printf 'put tea green\\nget tea\\nquit\\n'"
+                session = learner(f"{script} | {command} PORT={free_ports(5)}")
+                assert "\ngreen" in session and "error" not in session
+            else:
+                do_the_work(learner, target)
+                output = learner(command)
 
 
 def test_a_self_learner(tmp_path):
@@ -46,20 +78,21 @@ def test_a_self_learner(tmp_path):
     learner(change_folder)
     assert "Next:" in learner(command, status=2)
 
-    typed = []
-    while not command.startswith("make export"):
-        assert command not in typed, "the Next: lines form a loop"
-        typed.append(command)
-        target = command.split()[1]
-        do_the_work(learner, target)
-        output = learner(command)
-        if lab := LABS.get(target.removeprefix("test-")):
-            assert f"{len(lab.tests)} passed, 0 failed" in output  # with hidden tests
-        (command,) = commands_in(output[output.rindex("Next:") :])
+    typed = follow(learner, f"Next:\n  {command}")
     learner("make shop DAY=crashes SEED=5")  # the export must not publish this run
-    assert "Warning" not in learner(command)
-
+    output = learner(typed[-1])
+    assert "Warning" not in output and "reference version" not in output
     assert {*(f"make test-{lab}" for lab in LABS), "make shop"} <= set(typed)
+    assert "Next: ring_shares" in learner("make test-lab1 PART=metrics", status=2)
+
+    for lab in filter(side_trips, LABS.values()):
+        solve(learner, lab)
+        output = learner(f"make test-{lab.id}")
+        assert f"{len(lab.tests)} passed, 0 failed" in output  # with hidden tests
+        typed += follow(learner, output)
+    assert {f"make figures-{lab}" for lab in LABS} <= set(typed)
+    assert {f"make cluster LAB=lab{n}" for n in range(1, 5)} <= set(typed)
+
     export = tmp_path / "my-dynamo"
     for name in ("ring.c", "dvv.c", "antientropy.c"):
         assert (export / "src" / name).is_file()

@@ -58,6 +58,8 @@ void ScoreSummary::PrintPart(const Part &part) const
         std::printf("%19s", "not tested here");
     if (counts.ran < available)
         std::printf(", %d not run", available - counts.ran);
+    if (part.is_side_trip)
+        std::printf("  (side trip)");
     if (!TheLab().self_study)
         std::printf("  (worth %ld point%s)", part.whole_points,
                     part.whole_points == 1 ? "" : "s");

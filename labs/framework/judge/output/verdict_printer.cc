@@ -22,6 +22,8 @@ std::FILE *results = nullptr;
 ScoreSummary score_summary;
 int passed = 0, failed = 0, infra_errors = 0, searches = 0;
 int todos = 0; // failed tests that reached a stub
+int side_trip_todos = 0;
+bool ran_short_path = false;
 TodoList todo_list;
 int reports = 0; // failure reports so far
 // Maps each Verdict::cause to the test whose report describes it.
@@ -154,6 +156,12 @@ void PrintCounts()
     std::printf("\n");
 }
 
+// Unwritten side trips do not fail a run, unless it consists only of side trips.
+bool PassesShortPath()
+{
+    return ran_short_path && failed + infra_errors == side_trip_todos;
+}
+
 void PrintSummary()
 {
     std::fputs(todo_list.List().c_str(), stdout);
@@ -164,7 +172,8 @@ void PrintSummary()
     if (searches == 0)
         score_summary.Print();
     PrintCounts();
-    std::fputs(todo_list.Next().c_str(), stdout);
+    if (!PassesShortPath())
+        std::fputs(todo_list.Next().c_str(), stdout);
     if (TheOptions().only_case && failed + infra_errors + searches == 0)
         std::printf("Next: omit CASE= to run the test's other cases\n");
 }
@@ -191,6 +200,8 @@ bool Record(const Verdict &v, bool shown)
     searches += v.search;
     const bool todo = v.unimplemented.has_value();
     todos += todo;
+    side_trip_todos += todo && test.is_side_trip;
+    ran_short_path |= !test.is_side_trip;
     if (!v.Succeeded() && !TheOptions().quiet)
         todo_list.Add(v, test, shown);
     score_summary.Add(v, test);
@@ -212,7 +223,7 @@ int CloseReport()
         PrintSummary();
     if (results != nullptr)
         std::fclose(results);
-    return infra_errors > 0 ? 2 : failed > 0 ? 1 : 0;
+    return infra_errors > 0 ? 2 : failed > 0 && !PassesShortPath() ? 1 : 0;
 }
 
 } // namespace judge

@@ -2,6 +2,7 @@
 #include "judge/api/graded_test.h"
 #include "judge/runner/runner.h"
 #include "judge/runner/workers.h"
+#include "judge/support/lab_file.h"
 #include "judge/support/options.h"
 
 #include <gtest/gtest.h>
@@ -23,7 +24,8 @@ void RunAndRecord(const TrialInfo &info, TrialBody body)
 
     RecordOrExit(verdict);
     // The report is already printed, so GoogleTest only needs the outcome.
-    if (!verdict.Succeeded())
+    if (!verdict.Succeeded() &&
+        !(verdict.unimplemented && GradedAs(verdict.test).is_side_trip))
         ADD_FAILURE() << verdict.KindText();
 }
 

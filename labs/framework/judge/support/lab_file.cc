@@ -67,6 +67,19 @@ void DividePoints(double points, const std::vector<GradedTest *> &tests)
         tests[i]->points = hundredths[i] / 100;
 }
 
+// Marks the side trips, and moves their tests to the end of the order of work.
+void MarkSideTrips(const toml::array &names, LabFile *lab)
+{
+    for (const toml::node &name : names)
+        for (Part &part : lab->parts)
+            part.is_side_trip |= name.value<std::string>() == part.name;
+    for (auto &[name, test] : lab->tests)
+        if (lab->parts[test.place.first].is_side_trip) {
+            test.is_side_trip = true;
+            test.place.first += lab->parts.size();
+        }
+}
+
 // Rounds the parts' points exactly as labs/course/points.py does.
 void RoundPoints(LabFile *lab)
 {
@@ -215,6 +228,8 @@ LabFile LoadLab(const std::string &path)
     for (size_t i = 0; i < part_points.size(); i++)
         DividePoints(part_points[i], tests_by_part[i]);
     RoundPoints(&lab);
+    if (const toml::array *names = root["side_trips"].as_array())
+        MarkSideTrips(*names, &lab);
     return lab;
 }
 

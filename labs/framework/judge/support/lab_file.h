@@ -19,7 +19,8 @@ struct Part {
     // Total points for hidden tests, which student packages do not list
     // individually.
     double hidden_points = 0;
-    long whole_points = 0; // of all its tests, as the handout shows them
+    long whole_points = 0;     // of all its tests, as the handout shows them
+    bool is_side_trip = false; // see labs/course/short_path.py
 };
 
 struct GradedTest {
@@ -28,6 +29,7 @@ struct GradedTest {
     // The position in lab.toml of the test's part, and the position of the
     // test. Sorting by this pair gives the suggested order of work.
     std::pair<size_t, size_t> place;
+    bool is_side_trip = false;
 };
 
 struct LabFile {

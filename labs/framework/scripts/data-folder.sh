@@ -1,0 +1,18 @@
+#!/bin/sh
+# data-folder.sh: prints the default data folder of `make cluster` in a folder with
+# several labs.
+#
+#     sh data-folder.sh LAB PROGRAM
+#
+# Each lab has its own folder. Data in build/cluster, from a single lab's package or an
+# earlier release, stays in use for the lab that can open it.
+set -u
+lab=$1 program=$2
+[ "$program" != ping ] || lab=warmup
+stored=$(sed -n 's/.*"program": *"\([a-z]*\)".*/\1/p' build/cluster/cluster.json 2>/dev/null)
+case $lab:$stored in
+lab1:ring | lab2:register | lab2:masking | lab3:dvv | lab[35]:vclock | lab[45]:dynamo | lab[45]:failure | *:"${program:--}")
+    echo build/cluster
+    ;;
+*) echo "build/cluster-$lab" ;;
+esac
