@@ -12,7 +12,7 @@
  * handed off later. Replies are free. Once a message exceeds the remaining
  * budget, no more messages are sent.
  *
- * Policies are ranked by their total cost per request. It includes the
+ * Policies are measured by their total cost per request. It includes the
  * messages, OUTAGE_FAILURE_COST if the request fails, and OUTAGE_MISSING_COST
  * for each copy short of N, which anti-entropy must supply later. A node has a
  * copy if it ever replies to the request.

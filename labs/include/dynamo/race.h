@@ -3,7 +3,7 @@
  *
  * Each node of the store handles its requests one at a time. Nodes occasionally
  * pause for about a tenth of a second, and one node is slow. A get completes
- * with its first reply (R = 1). Clients are ranked by two metrics:
+ * with its first reply (R = 1). Clients are compared by two metrics:
  * - Tail cost: the 99.9th percentile of latency at half load, multiplied by the
  *   number of requests per get.
  * - Throughput: the gets per second that complete within 25 ms, with 100 users
