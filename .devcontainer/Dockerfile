@@ -2,7 +2,7 @@
 # and Arm.
 FROM debian:12
 COPY labs/packages.txt /opt/labs/
-COPY labs/framework/scripts/install-packages.sh /opt/labs/framework/scripts/
+COPY labs/framework/scripts/*-packages.sh labs/framework/scripts/find-python.sh /opt/labs/framework/scripts/
 RUN apt-get update -qq \
  && sh /opt/labs/framework/scripts/install-packages.sh student debug figures \
  && apt-get install -y -qq --no-install-recommends ca-certificates git less redis-tools sudo \

@@ -17,6 +17,6 @@ cd "$SLURM_SUBMIT_DIR"
 if [ "${SLURM_ARRAY_TASK_COUNT:-}" != "$SLURM_ARRAY_TASK_MAX" ]; then
     set -- --resume-shards "$@"
 fi
-exec /usr/bin/python3 -m grader grade \
+exec "$(sh labs/framework/scripts/find-python.sh)" -m grader grade \
     --share "$SLURM_ARRAY_TASK_ID/$SLURM_ARRAY_TASK_MAX" \
     --jobs "${SLURM_CPUS_PER_TASK:-1}" "$@"

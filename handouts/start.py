@@ -98,6 +98,8 @@ def main(arguments: list[str]) -> int:
     folder = Path(os.path.expanduser(given.folder))
     try:
         claim(folder)
+        if "PY" in os.environ:  # see find-python.sh
+            (folder / ".python").write_text(f"{sys.executable}\n", "utf-8")
         labs = build.self_study_labs()
         fill(folder, labs)
         if given.compile:

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import os
 import subprocess
+import sys
 import time
 from collections.abc import Callable, Mapping
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
-PYTHON = "/usr/bin/python3"  # the interpreter that has Debian's packages
+PYTHON = sys.executable
 TIMEOUT_S = 120.0  # generous even for a slow machine
 COMMAND_TIMEOUT_S = 1800.0  # a command may have to compile the judges
 

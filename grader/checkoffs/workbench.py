@@ -11,6 +11,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
+from grader.common import toolchain
 from grader.common.errors import GraderError
 from grader.common.options import Options
 from grader.common.paths import judge_path
@@ -84,7 +85,11 @@ class Workbench:
         work.mkdir(exist_ok=True)
         memory = f"--memory-mb={judge_memory_mb(self.lab.limits.heap_mb)}"
         prefix = [str(self.options.confine), "--supervise", memory]
-        prefix += ["--env=PATH=/usr/bin:/bin", f"--env=TMPDIR={work}", "--"]
+        prefix += [
+            f"--env=PATH={toolchain.search_path()}",
+            f"--env=TMPDIR={work}",
+            "--",
+        ]
         return Runner(self.lab, self.options.judges, flags, work, prefix)
 
     def start_judge(

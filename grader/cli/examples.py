@@ -11,6 +11,7 @@ import subprocess
 from pathlib import Path
 from typing import Sequence
 
+from grader.common import toolchain
 from grader.common.errors import GraderError
 from labs.course import questions
 from labs.course.attack_source import compose
@@ -173,7 +174,7 @@ def make_attack(attack: Attack, target: Path) -> None:
         compose(attack, target)
         return
     process = subprocess.run(
-        ["/usr/bin/python3", attack.source.name, str(target.resolve())],
+        [toolchain.python(), attack.source.name, str(target.resolve())],
         cwd=attack.source.parent,
         capture_output=True,
         text=True,

@@ -18,6 +18,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, Optional
 
+from grader.common import toolchain
 from grader.intake import unpack_main
 from grader.intake.folder_reader import (
     ONLY_SOURCES,
@@ -35,7 +36,6 @@ from grader.sandbox.process import NO_ENVIRONMENT
 from grader.sandbox.slot import Slot, SlotConfig
 from labs.course.lab import Limits
 
-PYTHON = "/usr/bin/python3"
 PROGRAM = Path(unpack_main.__file__)
 NOBODY = 65534
 MAX_CHAR_BYTES = 4  # bytes per character in the widest supported encoding, UTF-32
@@ -134,7 +134,7 @@ def _run_sandboxed(
         slot_config.confine, slot_config.level, slot_config.slot, slot_config.root
     ) as slot:
         done = slot.run_build(
-            [PYTHON, "-I", "-S", "-B", "@kit", "@source", "@out", *args],
+            [toolchain.python(), "-I", "-S", "-B", "@kit", "@source", "@out", *args],
             kit=PROGRAM,
             files=files,
             out=out,
@@ -165,7 +165,7 @@ def _run_unsandboxed(files: Mapping[str, bytes], args: list[str]) -> Output:
             user = {"user": NOBODY, "group": NOBODY, "extra_groups": ()}
         try:
             done: subprocess.CompletedProcess[bytes] = subprocess.run(
-                [PYTHON, "-I", "-S", "-B", program, work_dir, out, *args],
+                [toolchain.python(), "-I", "-S", "-B", program, work_dir, out, *args],
                 stdin=subprocess.DEVNULL,
                 stdout=subprocess.PIPE,
                 stderr=subprocess.STDOUT,

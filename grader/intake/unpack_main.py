@@ -19,6 +19,7 @@ import importlib
 import locale
 import os
 import resource
+import site
 import struct
 import sys
 import zlib
@@ -504,7 +505,8 @@ def main(folder: str, out: str, *args: str) -> None:
     set_resource_limits()
     # libarchive converts names to the encoding of the locale.
     locale.setlocale(locale.LC_CTYPE, "C.UTF-8")
-    sys.path += ["/usr/lib/python3/dist-packages"]
+    # Python runs with -S, so it has not added the folders of installed packages.
+    sys.path += site.getsitepackages([os.path.dirname(os.path.dirname(sys.executable))])
     library = Library()
     budget = Budget(*map(int, args[:4]))
     with open(f"{out}/found", "wb", buffering=0) as file:

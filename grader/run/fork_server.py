@@ -34,10 +34,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, NoReturn
 
+from grader.common import toolchain
 from grader.run.job import Job
 from labs.course.lab import ROOT
 
-PYTHON = "/usr/bin/python3"  # the interpreter that can import Debian's packages
 PR_SET_PDEATHSIG = 1
 AWAITED_SIGNALS = {signal.SIGTERM, signal.SIGCHLD}
 
@@ -109,7 +109,7 @@ def _start_server(log: int) -> subprocess.Popen[bytes]:
         "PYTHONPATH": str(ROOT),
     }
     return subprocess.Popen(
-        [PYTHON, "-m", "grader.run.worker", str(os.getpid())],
+        [toolchain.python(), "-m", "grader.run.worker", str(os.getpid())],
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
         stderr=log,

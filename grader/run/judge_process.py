@@ -17,6 +17,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Sequence
 
+from grader.common import toolchain
 from grader.run import machine_faults
 from grader.run.time_budget import cpu_time_s
 from grader.results.result import Measure
@@ -28,7 +29,7 @@ from labs.course.lab import Limits
 _POLL_S = 0.02
 # Signals that indicate that the judge was killed externally.
 _EXTERNAL_SIGNALS = (signal.SIGKILL, signal.SIGTERM, signal.SIGINT, signal.SIGHUP)
-_ENVIRONMENT = {"PATH": "/usr/bin:/bin", "LANG": "C.UTF-8", "LC_ALL": "C.UTF-8"}
+_ENVIRONMENT = {"LANG": "C.UTF-8", "LC_ALL": "C.UTF-8"}
 
 
 @dataclass(frozen=True)
@@ -127,7 +128,11 @@ class Judge:
         self.report = work / f"{name}.end"
         self.exit_report: dict[str, str] = {}  # the supervisor's report, read by stop()
         self.temporary = tempfile.mkdtemp(prefix=f"{name}.tmp.", dir=work)
-        environment = {**_ENVIRONMENT, "TMPDIR": self.temporary}
+        environment = {
+            **_ENVIRONMENT,
+            "PATH": toolchain.search_path(),
+            "TMPDIR": self.temporary,
+        }
         with open(self.log, "wb") as log, open(self.report, "wb") as report:
             self.process = subprocess.Popen(
                 [

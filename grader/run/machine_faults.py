@@ -65,7 +65,7 @@ int main(void)
 }
 """
 HEADERS = frozenset(re.findall(r"<(\S+)>", SOURCE))
-# Uses the same tools and flags as build-host.sh.
+# Uses the same tools and libraries as build-host.sh.
 SCRIPT = """\
 set -e
 out=$0
@@ -73,8 +73,8 @@ gcc -std=c11 -D_DEFAULT_SOURCE= -DHEAP_MB="$1" -gdwarf-4 -O0 \\
     -fsanitize=address,undefined -c trial.c -o "$out/part.o"
 nm "$out/part.o" | awk '/ T main/ { found = 1 } END { exit !found }'
 objcopy "$out/part.o" "$out/trial.o"
-gcc -fsanitize=address,undefined -static-libasan -static-libubsan -no-pie \\
-    -o "$out/host" "$out/trial.o" -l:libcrypto.a -l:libseccomp.a -lmsgpuck -lm
+gcc -fsanitize=address,undefined -no-pie \\
+    -o "$out/host" "$out/trial.o" -lcrypto -lseccomp -lmsgpuck -lm
 """
 
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from grader.common import toolchain
 from grader.run.job import Job
 from grader.run.judge_process import TestOutcome, judge_memory_mb
 from grader.results.statuses import BuildStatus, Kind, Verdict
@@ -30,7 +31,7 @@ def _launcher(job: Job, slot: Slot, private: Path) -> list[str]:
         "--supervise",
         f"--memory-mb={judge_memory_mb(heap_mb)}",
         f"--wall-ms={WALL_MS}",
-        "--env=PATH=/usr/bin:/bin",
+        f"--env=PATH={toolchain.search_path()}",
         f"--env=TMPDIR={private}",
         "--",
         str(job.options.judges / "dynamo-cluster"),

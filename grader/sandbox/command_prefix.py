@@ -18,18 +18,12 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-BWRAP = Path("/usr/bin/bwrap")
+from grader.common import toolchain
+
 CHANNEL = ("--keep=3",)  # the socket between a judge and its hosts' fork server
 ANNOUNCE = ("--announce=3",)  # notifies the judge once the sandbox is set up
 MB = 1 << 20
 
-# The directories that programs need at run time, and the additional ones that the
-# compiler needs. /usr is not exposed as a whole, because a clone of the course kit may
-# be in /usr/local/src or /usr/share.
-LIBRARIES = ("/usr/lib", "/usr/lib32", "/usr/lib64", "/usr/libx32")
-TOOLS = ("/usr/bin", "/usr/libexec", "/usr/include", "/etc/alternatives")
-LIBRARY_LINKS = ("/lib", "/lib32", "/lib64", "/libx32")
-TOOL_LINKS = ("/bin",)
 # Additional readable paths for the reduced sandbox, which uses the machine's own file
 # system. Missing paths are ignored.
 SETTINGS = ("/etc/ld.so.cache", "/etc/ssl/openssl.cnf", "/proc/self")
@@ -144,7 +138,7 @@ class Sandbox:
         inner = self._limits(limits)
         if compiles:
             temporary = "/tmp" if self.level == "full" else str(scratch)
-            inner += ["--env=PATH=/usr/bin:/bin", "--env=LC_ALL=C"]
+            inner += [f"--env=PATH={toolchain.search_path()}", "--env=LC_ALL=C"]
             inner += [f"--env=TMPDIR={temporary}", f"--env=HOME={temporary}"]
         if channel:
             inner += ANNOUNCE
@@ -181,21 +175,19 @@ class Sandbox:
     def _mounts(
         self, views: Sequence[View], limits: Limits, compiles: bool
     ) -> list[str]:
-        argv = [str(BWRAP), "--unshare-all", "--die-with-parent"]
+        argv = [toolchain.tool("bwrap"), "--unshare-all", "--die-with-parent"]
         argv += ["--hostname", "sandbox", "--uid", "1000", "--gid", "1000"]
-        tools, links = (TOOLS, TOOL_LINKS) if compiles else ((), ())
-        for path in LIBRARIES + tools:
-            argv += ["--ro-bind-try", path, path]
-        for link in map(Path, LIBRARY_LINKS + links):
-            if link.is_symlink():
-                argv += ["--symlink", str(link.readlink()), str(link)]
-            else:
-                argv += ["--ro-bind-try", str(link), str(link)]
         argv += ["--proc", "/proc"]
         argv += ["--ro-bind", str(self.confine), "/confine"]
         if compiles:
             argv += ["--dev", "/dev", "--remount-ro", "/dev"]
             argv += ["--size", str(limits.scratch_mb * MB), "--tmpfs", "/tmp"]
+        # A toolchain may be inside /tmp, so it is mounted after that folder.
+        for path in toolchain.folders(compiles):
+            if path.is_symlink():
+                argv += ["--symlink", str(path.readlink()), str(path)]
+            else:
+                argv += ["--ro-bind", str(path), str(path)]
         for view in views:
             how = "--bind" if view.writable else "--ro-bind"
             argv += [how, str(view.outside), view.inside]
@@ -204,8 +196,7 @@ class Sandbox:
     def _files(
         self, views: Sequence[View], scratch: Path | None, compiles: bool
     ) -> list[str]:
-        tools = TOOLS + TOOL_LINKS if compiles else ()
-        reads = LIBRARIES + LIBRARY_LINKS + SETTINGS + tools
+        reads = (*toolchain.folders(compiles), *SETTINGS)
         argv = [f"--read={path}" for path in reads]
         argv += [f"--read={self.confine}"]
         if compiles:

@@ -20,10 +20,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from types import TracebackType
 
+from grader.common import toolchain
 from grader.common.errors import GraderError
 from grader.sandbox.command_prefix import (
     BUILD_LIMITS,
-    BWRAP,
     HOST_LIMITS,
     SYMBOLIZER_LIMITS,
     Limits,
@@ -31,11 +31,11 @@ from grader.sandbox.command_prefix import (
     View,
 )
 from grader.sandbox.process import Completed, run_confined
+from grader.sandbox.shell_limits import raise_soft_limits
 from grader.sandbox.staging import require_traversable, stage
 from grader.sandbox.users import SlotUser, processes_of
 
 LEVELS = ("full", "reduced", "none")
-ADDR2LINE = "/usr/bin/addr2line"
 
 
 @dataclass(frozen=True)
@@ -67,6 +67,8 @@ def detect(confine: Path, wanted: str = "auto") -> Level:
         raise GraderError(
             f"there is no sandbox level '{wanted}'; use auto, {', '.join(LEVELS)}"
         )
+    raise_soft_limits()
+    _check_toolchain()
     reasons: list[str] = []
     for name in LEVELS if wanted == "auto" else (wanted,):
         problem = _try_level(confine, name)
@@ -78,9 +80,22 @@ def detect(confine: Path, wanted: str = "auto") -> Level:
     raise GraderError(f"no sandbox works on this machine ({'; '.join(reasons)})")
 
 
+def _check_toolchain() -> None:
+    if not os.path.isabs(toolchain.tool("gcc")):
+        raise GraderError(
+            "gcc is missing; install it, or activate its conda environment"
+        )
+    for prefix in toolchain.prefixes() if os.geteuid() == 0 else ():
+        if not all(path.stat().st_mode & 0o001 for path in (prefix, *prefix.parents)):
+            raise GraderError(
+                f"the sandbox's user cannot reach the tools in {prefix}; install them "
+                "in a public folder such as /opt, or grade as an ordinary user"
+            )
+
+
 def _try_level(confine: Path, name: str) -> str | None:
     """Returns the reason why a level does not work on this machine, or None."""
-    if name == "full" and not BWRAP.exists():
+    if name == "full" and not os.path.isabs(toolchain.tool("bwrap")):
         return "bubblewrap is not installed (apt-get install bubblewrap)"
     if name == "reduced" and os.geteuid() != 0 and _landlock(confine) == 0:
         return "the kernel lacks Landlock, and switching users requires root"
@@ -224,7 +239,7 @@ class Slot:
                 compiles=True,
                 scratch=self.folder / "tmp",
             ),
-            *(ADDR2LINE, "-f", "-p", "-e", host),
+            *(toolchain.tool("addr2line"), "-f", "-p", "-e", host),
         ]
         return [
             f"--host={host}",

@@ -1,4 +1,4 @@
-#!/usr/bin/python3 -IS
+#!/usr/bin/env -S python3 -IS
 """A scripted judge for the grader's tests, with the same command line as a real one.
 
 The host is a text file with lines of the form "TEST ACTION ARGUMENT". A test passes

@@ -1,4 +1,4 @@
-#!/usr/bin/python3 -IS
+#!/usr/bin/env -S python3 -IS
 """A judge that replays the verdicts recorded for a solution in replay.json."""
 
 import hashlib

@@ -68,7 +68,9 @@ def test_the_overview_names_a_faulty_file_from_an_earlier_lab(tmp_path, capsys):
     write_files(tmp_path / "in/bob", files)
     run("grade", "lab2", tmp_path, tmp_path / "in", "--track=core", "--parts=A,B")
     for student, is_blamed in ("ada", True), ("bob", False):
-        ring = load(tmp_path / f"out/results/{student}.json").needs[0]
+        result = load(tmp_path / f"out/results/{student}.json")
+        assert result is not None
+        ring = result.needs[0]
         assert (ring.file, ring.is_at_fault) == ("ring.c", is_blamed)
     message = "fails because of ring.c from an earlier lab"
     assert message in (tmp_path / "out/overview.html").read_text()

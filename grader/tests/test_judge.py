@@ -10,7 +10,7 @@ from grader.run.judge_process import Judge, JudgeDied
 
 # Starts a daemon in a new session and writes its PID to the file named by the second
 # argument. Then sleeps if the first argument is "stay", and otherwise exits.
-DAEMONISING = """#!/usr/bin/python3 -IS
+DAEMONISING = """#!/usr/bin/env -S python3 -IS
 import os, sys, time
 if os.fork() == 0:
     os.setsid()

@@ -20,8 +20,9 @@ from pathlib import Path
 
 import pytest
 
+from grader.common import toolchain
 from grader.common.errors import GraderError
-from grader.sandbox.command_prefix import BWRAP, Limits, _counts_per_namespace
+from grader.sandbox.command_prefix import Limits, _counts_per_namespace
 from grader.sandbox.process import OMITTED, OUTPUT_MAX, Completed
 from grader.sandbox.slot import Level, Slot, detect
 from grader.sandbox.staging import require_traversable
@@ -66,7 +67,7 @@ def probe(slot: Slot, folder: Path, empty: Path) -> Path:
     """Builds sandbox_probe.c in the slot and returns the key of the build."""
     out = folder / "probe-out"
     process = slot.run_build(
-        ["/usr/bin/gcc", "probe.c", "-o", "@out/host"],
+        [toolchain.tool("gcc"), "probe.c", "-o", "@out/host"],
         kit=empty,
         files={"probe.c": (HERE / "sandbox_probe.c").read_bytes()},
         out=out,
@@ -481,7 +482,8 @@ def test_detect_rejects_an_unknown_level(confine: Path) -> None:
 def test_without_bubblewrap_the_level_is_reduced(
     confine: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("grader.sandbox.slot.BWRAP", BWRAP.with_name("no-bwrap"))
+    tool = toolchain.tool
+    monkeypatch.setattr(toolchain, "tool", lambda n: n if n == "bwrap" else tool(n))
     level = detect(confine)
     assert level.name in ("reduced", "none")
     assert "bubblewrap is not installed" in level.reason

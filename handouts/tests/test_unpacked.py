@@ -194,7 +194,7 @@ def test_part_letters_are_case_insensitive(packed: Path, tmp_path: Path) -> None
             "",
             "labs/lab1-ring/lab.toml",
         ]
-        return subprocess.check_output(words, cwd=home, text=True)
+        return subprocess.run(words, cwd=home, text=True, capture_output=True).stdout
 
     assert chosen("b") == chosen("B") and "Strategy3." in chosen("b")
     assert "no part 'Z'. Choose one of: tokens partitions metrics" in chosen("Z")

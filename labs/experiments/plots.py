@@ -30,8 +30,8 @@ def set_up_matplotlib() -> None:
         import matplotlib
     except ImportError as error:
         raise FiguresError(
-            "matplotlib is missing: install the package python3-matplotlib and use "
-            "/usr/bin/python3"
+            "matplotlib is missing: install the package python3-matplotlib, or choose "
+            "another Python with PY=path"
         ) from error
     matplotlib.use("Agg")
     matplotlib.rcParams.update(

@@ -9,8 +9,9 @@
 # second clone as a user with sudo. The `installs` target runs tests/kit/installs.sh, as
 # root only.
 #
-# Two targets start from a clean copy of the system. `manual` runs the first example of
+# Three targets start from a clean copy of the system. `manual` runs the first example of
 # the instructor's manual. `gradescope` sets up and runs the autograder of each lab.
+# `conda` runs tests/kit/conda.sh as a user without sudo, and only on request.
 #
 # MODES selects how the system is entered. `pivot` uses pivot_root, so namespaces work
 # as they do on a real machine. `chroot` uses chroot, where namespaces are unavailable
@@ -96,7 +97,7 @@ enter() {
 # Prints the targets that user $2 runs in mode $1.
 targets_for() {
     for target in $targets; do
-        case $target in manual | gradescope) continue ;; esac
+        case $target in manual | gradescope | conda) continue ;; esac
         [ "$target" != installs ] || [ "$2" = root ] || continue
         if [ "$1" = chroot ] && [ -z "${MODES:-}" ]; then
             [ "$2" = root ] || continue
@@ -109,6 +110,14 @@ targets_for() {
 check_manual() {
     git clone -q --no-local "$here" "$folder/root/dynamo-labs" &&
         enter pivot sh -c 'cd ~/dynamo-labs && sh tests/kit/first-example.sh'
+}
+
+check_conda() {
+    installer=$(command -v micromamba) || { echo 'fresh.sh: install micromamba first' >&2 && return 1; }
+    cp "$installer" "$folder/usr/local/bin/" && rm "$folder/etc/sudoers.d/student" &&
+        chmod 755 "$folder" && git clone -q --no-local "$here" "$folder/home/student/dynamo-labs" &&
+        chroot "$folder" chown -R student: /home/student &&
+        enter pivot su student -c 'cd ~/dynamo-labs && sh tests/kit/conda.sh'
 }
 
 # Gradescope's containers have no namespaces, so this uses a chroot. Its default image is too
@@ -133,7 +142,7 @@ in_bare_system() (
 status=0
 for target in $targets; do
     case $target in
-    manual) in_bare_system check_manual || status=1 ;;
+    manual | conda) in_bare_system "check_$target" || status=1 ;;
     gradescope)
         for table in "$here"/labs/*/lab.toml; do
             lab=${table#"$here"/labs/}

@@ -13,6 +13,7 @@
  * request. */
 #include "confine.h"
 
+#include <asm/termbits.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <sched.h>
@@ -283,7 +284,9 @@ static void host_rules(scmp_filter_ctx ctx, const char *program)
         allow_if(ctx, SCMP_SYS(fcntl), 1, MASK_32, fcntl_commands[i]);
         allow_if(ctx, SCMP_SYS(fcntl64), 1, MASK_32, fcntl_commands[i]);
     }
-    allow_if(ctx, SCMP_SYS(ioctl), 1, MASK_32, TCGETS); /* for isatty() */
+    /* isatty() uses the second request since glibc 2.42. */
+    allow_if(ctx, SCMP_SYS(ioctl), 1, MASK_32, TCGETS);
+    allow_if(ctx, SCMP_SYS(ioctl), 1, MASK_32, TCGETS2);
 
     /* Allow a plain fork, but no threads or namespaces. RLIMIT_NPROC bounds the
      * number of processes, and labs/framework/host/lockdown.c prevents the

@@ -3,7 +3,7 @@
 #
 #     sh choose-tests.sh PART TESTS LAB_TOML...
 #
-# Prints "there FILTER" for the tests that match both, or an error message if there are
+# Prints a filter for the tests that match both, or fails with a message if there are
 # none. The filter lists them by name, because a pattern could also match tests that the
 # course omits. A test in an [[ungraded]] table matches only if PART is given or TESTS
 # names its suite. PART is a part's name or its letter.
@@ -19,7 +19,7 @@ listed=$(awk -f "${0%/*}/list-tests.awk" "$@")
 parts=$(echo "$listed" | awk '$4 == "test" && !seen[$3]++ { print $3 }' | paste -s -d ' ')
 if [ -n "$part" ] && ! echo "$listed" | awk '{ print $2; print $3 }' | grep -qixF -e "$part"; then
     echo "There is no part '$part'. Choose one of: $parts"
-    exit
+    exit 1
 fi
 # The patterns after a minus sign exclude tests.
 included=${tests%%-*}
@@ -32,7 +32,8 @@ found=$(echo "$listed" | awk -v part="$part" -v named=":$included" -v included="
         colon = ":"
     }')
 if [ -n "$found" ]; then
-    echo "there $found"
+    echo "$found"
+    exit
 elif for lab; do cat "${lab%/*}/history.toml" "${lab%/*}/renamed.toml"; done 2>/dev/null |
     grep -qxF "\"$tests\" = false"; then
     [ -e .self-study ] && cost= || cost=', and costs no points'
@@ -42,3 +43,4 @@ else
         "Use * to match any string, ? to match one character and : to separate names," \
         "or use PART=${parts%% *} to run all tests of a part"
 fi
+exit 1

@@ -16,7 +16,7 @@ fail() {
 }
 
 run_make() {
-    MAKEFLAGS= make --no-print-directory "$@" SRC="$src" SEED="$seed"
+    MAKEFLAGS='' make --no-print-directory "$@" SRC="$src" SEED="$seed"
 }
 
 # Replays a node from the recording $1.calls, whose trace is $1.jsonl.

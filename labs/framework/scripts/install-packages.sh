@@ -6,10 +6,14 @@
 #
 # The sections are listed at the top of that file.
 #
-# Does nothing if all packages are installed. If it cannot install them (the system is
-# not Debian, or the user has neither root nor sudo), it lists the missing packages and
-# exits with status 1. --check reports missing packages without installing them. --list
-# prints the packages in the sections.
+# Does nothing if the tools and libraries work, however they were installed. If it cannot
+# install the missing ones (the system is not Debian, or the user has neither root nor
+# sudo), it lists them and exits with status 1. --check reports missing packages without
+# installing them. --list prints the packages in the sections.
+#
+# FAILURE_MARK may name a file that records a failure. Later runs with the same file then
+# fail silently, so that parallel make jobs neither repeat the message nor call sudo again.
+# shellcheck disable=SC2086 # lists of packages are split on purpose
 set -u
 mode=install
 case ${1:-} in --*)
@@ -18,7 +22,8 @@ case ${1:-} in --*)
     ;;
 esac
 : "${1:?usage: install-packages.sh SECTION...}"
-list=$(dirname "$0")/../../packages.txt
+scripts=$(dirname "$0")
+list=$scripts/../../packages.txt
 
 wanted=$(awk -v sections=" $* " '
     /^#/ || NF == 0 { next }
@@ -47,82 +52,65 @@ if [ "$mode" = list ]; then
     installable $wanted | xargs -n 1
     exit
 fi
-use_container='open the folder in a container, as described in README.md'
+use_conda='use the conda environment that README.md describes, which needs no root'
+python=$(sh "$scripts/find-python.sh")
+# shellcheck source=labs/framework/scripts/probe-packages.sh
+. "$scripts/probe-packages.sh"
 
-has_header() {
-    compiler=gcc
-    [ "$1" = c ] || compiler=g++
-    ! command -v $compiler || echo "#include <$2>" | $compiler -x "$1" -M -
+fail() {
+    [ $# = 0 ] || echo "$*" >&2
+    [ -z "${FAILURE_MARK:-}" ] || : >"$FAILURE_MARK"
+    exit 1
 }
 
-# Succeeds if this system has the equivalent of the Debian package $1. Packages that no
-# build needs are not checked.
-has_equivalent() {
-    case $1 in
-    gcc | g++ | make | pandoc) command -v "$1" ;;
-    binutils) command -v objcopy ;;
-    python3) [ -x /usr/bin/python3 ] ;;
-    libc6-dev) has_header c gnu/libc-version.h ;;
-    libssl-dev) has_header c openssl/md5.h ;;
-    libmsgpuck-dev) has_header c msgpuck.h ;;
-    uthash-dev) has_header c uthash.h ;;
-    libseccomp-dev) has_header c seccomp.h ;;
-    liblmdb-dev) has_header c lmdb.h ;;
-    libuv1-dev) has_header c uv.h ;;
-    libhiredis-dev) has_header c hiredis/hiredis.h ;;
-    libedit-dev) has_header c histedit.h ;;
-    libgtest-dev) has_header c++ gtest/gtest.h ;;
-    libgmock-dev) has_header c++ gmock/gmock.h ;;
-    nlohmann-json3-dev) has_header c++ nlohmann/json_fwd.hpp ;;
-    libtomlplusplus-dev) has_header c++ toml++/toml.h ;;
-    *) unchecked="$unchecked $1" ;;
-    esac >/dev/null 2>&1
-}
-
-if ! command -v dpkg-query >/dev/null; then
-    missing='' unchecked=''
-    for package in $wanted; do
-        has_equivalent "$package" || missing="$missing $package"
-    done
-    # Some distributions package the sanitizers separately from gcc.
-    if command -v gcc >/dev/null && ! echo 'int main(void) { return 0; }' |
-        gcc -fsanitize=address,undefined -x c - -o /dev/null 2>/dev/null; then
-        missing="$missing libasan libubsan"
-    fi
-    if [ -n "$missing" ]; then
-        echo "This system lacks the equivalents of these Debian packages:$missing." \
-            "Install them, or $use_container." >&2
-        exit 1
-    fi
-    [ "$mode" = check ] || [ -z "$unchecked" ] ||
-        echo "This command also needs the equivalents of these Debian packages:$unchecked." >&2
-    exit 0
-fi
-
-# make -j may run this script twice in parallel, so serialize the runs with a lock. If
-# another program holds apt's lock, apt-get waits for up to five minutes.
+# make -j may run this script twice in parallel, so serialize the runs with a lock.
 exec 9<"$list"
 [ "$mode" = install ] && command -v flock >/dev/null && flock 9
-there=$(dpkg-query -W -f '${Package}=${db:Status-Status} ' $wanted 2>/dev/null)
+[ ! -e "${FAILURE_MARK:-}" ] || exit 1
+
+# A conda environment's compiler cannot use the system's libraries.
+compiler=$(command -v gcc)
+conda=${compiler%/bin/gcc} manager=none installed=
+if [ -d "$conda/conda-meta" ]; then
+    manager=conda
+elif command -v dpkg-query >/dev/null; then
+    manager=apt # asking dpkg is much faster than probing
+    installed=$(dpkg-query -W -f '${Package}=${db:Status-Status} ' $wanted 2>/dev/null)
+fi
 missing=
 for package in $wanted; do
-    case " $there" in *" $package=installed "*) ;; *) missing="$missing $package" ;; esac
+    case " $installed" in *" $package=installed "*) continue ;; esac
+    probe "$package"
+    case $?:$manager:$package in
+    1:conda:libmsgpuck-dev | 1:conda:uthash-dev)
+        [ "$mode" = check ] || "$python" "$scripts/fetch_library.py" "$package" "$conda" || fail
+        ;;
+    1:* | 2:apt:*) missing="$missing $package" ;;
+    esac
 done
 missing=$(installable $missing)
-[ -z "$missing" ] && exit 0
+[ -n "$missing" ] || exit 0
+case $manager in
+conda)
+    fail "The conda environment $conda lacks the equivalents of these Debian packages:$missing." \
+        "Update it from labs/environment.yml, or deactivate it."
+    ;;
+none)
+    case "$missing " in *' gcc '*) missing="$missing libasan libubsan" ;; esac
+    fail "This system lacks the equivalents of these Debian packages:$missing. Install them, or $use_conda."
+    ;;
+esac
 
 # Exits if apt's package lists have been downloaded, but lack a missing package.
 require_available() {
     apt_has make || return 0
-    missing=$(installable $missing)
     unavailable=
-    for package in $missing; do
+    for package in $(installable $missing); do
         apt_has "$package" || unavailable="$unavailable $package"
     done
-    [ -n "$unavailable" ] || return 0
-    echo "This command needs Debian 12, Ubuntu 24.04 or later: apt cannot find$unavailable." \
-        "Update your system and its package lists, or $use_container." >&2
-    exit 1
+    [ -z "$unavailable" ] ||
+        fail "This command needs Debian 12, Ubuntu 24.04 or later: apt cannot find$unavailable." \
+            "Update your system and its package lists, or $use_conda."
 }
 
 sudo=sudo
@@ -132,27 +120,23 @@ may_install() {
     [ -z "$sudo" ] || { command -v sudo && { true </dev/tty || sudo -n true; }; }
 }
 if ! (may_install) >/dev/null 2>&1; then
+    [ "$missing" != " $optional" ] || exit 0
     [ "$mode" = check ] || require_available
-    echo "These Debian packages are missing:$missing. Install them with:" \
-        "${sudo:+sudo }apt-get install$missing" >&2
-    exit 1
+    fail "These Debian packages are missing:$missing. Either $use_conda, or install them with:" \
+        "${sudo:+sudo }apt-get install$missing"
 fi
 echo "Installing:$missing"
-export DEBIAN_FRONTEND=noninteractive
-# The package lists may be missing or stale. If the installation fails, update them and
-# retry.
-install() {
-    $sudo env DEBIAN_FRONTEND=noninteractive \
-        apt-get -o DPkg::Lock::Timeout=300 install -y -qq --no-install-recommends \
-        $missing >"$log" 2>&1
-}
 log=$(mktemp)
 trap 'rm -f "$log"' EXIT
-if ! install; then
-    $sudo apt-get update -qq >>"$log" 2>&1 && require_available
-    if ! install; then
-        cat "$log" >&2
-        echo "apt-get could not install:$missing (see its output above)." >&2
-        exit 1
-    fi
-fi
+# This is one command, so that sudo asks only once. The package lists may be missing or
+# stale, so it retries after updating them.
+# shellcheck disable=SC2016
+$sudo env DEBIAN_FRONTEND=noninteractive optional="$optional" sh -c '
+    install() { apt-get -o DPkg::Lock::Timeout=300 install -y -qq --no-install-recommends "$@"; }
+    install "$@" && exit
+    apt-get update -qq
+    apt-cache madison "$optional" | grep -q . || set -- $(printf "%s\n" "$@" | grep -vx "$optional")
+    install "$@"' sh $missing >"$log" 2>&1 && exit
+require_available
+cat "$log" >&2
+fail "Could not install:$missing. Fix the error above, or $use_conda."

@@ -14,7 +14,7 @@ for toml in labs/*/lab.toml; do
     home=${toml%/*}
     names=$(cat "$home/history.toml" "$home/renamed.toml" 2>/dev/null |
         FILTER=$tests awk -f "$scripts/current-names.awk")
-    if sh "$scripts/choose-tests.sh" "$part" "$names" "$toml" | grep -q '^there ' ||
+    if sh "$scripts/choose-tests.sh" "$part" "$names" "$toml" >/dev/null ||
         grep -qsF "HUNT(${names%%.*}, ${names#*.}," "tests/${home#labs/}/hunts_test.cc"; then
         lab_in "$home"
     fi

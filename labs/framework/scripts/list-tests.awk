@@ -3,16 +3,17 @@
 #     awk -f list-tests.awk LAB_TOML...
 #
 # Each line has the test, its part's ID and name, and its table: "test" or "ungraded".
-# A test is either a line of the form { name = "...", ... } or a [[test]] table.
+# A test is either an inline table { name = "...", ... } or a [[test]] table.
 BEGIN { FS = "[\"']" }
+{ sub(/^[ \t]+/, "") }
 FNR == 1 || /^\[/ {
     end_table()
     file = FILENAME
     table = $0
-    gsub(/^\[+|\].*/, "", table)
+    gsub(/^\[+ *| *\].*/, "", table)
 }
 match($0, /^[a-z_]+/) { value[substr($0, 1, RLENGTH)] = $2 }
-/^[ \t]*[{]/ { add_test(inline("name"), inline("part"), "test") }
+/[{]/ { add_inline_tests($0) }
 END {
     end_table()
     for (i = 1; i <= parts; i++)
@@ -20,11 +21,18 @@ END {
             if (part_of[j] == order[i])
                 print name_of[j], labels[order[i]], table_of[j]
 }
-# Returns the string that the inline table on this line has for `key`.
-function inline(key,    quoted) {
-    if (match($0, "[{,][ \t]*" key "[ \t]*="))
-        split(substr($0, RSTART), quoted)
-    return quoted[2]
+# Reads a line token by token, because strings and comments may contain braces.
+function add_inline_tests(rest,    token, key, fields) {
+    while (match(rest, /"([^"\\]|\\.)*"|'[^']*'|[a-z_]+|[}]|#.*/)) {
+        token = substr(rest, RSTART, RLENGTH)
+        rest = substr(rest, RSTART + RLENGTH)
+        if (token == "}")
+            add_test(fields["name"], fields["part"], "test")
+        else if (token ~ /^["']/)
+            fields[key] = substr(token, 2, length(token) - 2)
+        else
+            key = token
+    }
 }
 function add_part(id, name) {
     if ((file, id) in labels)

@@ -9,6 +9,7 @@
 set -u
 folder=${2%/}
 folder=${folder#./}
+# shellcheck disable=SC2101 # the class is inside a bracket expression
 case $folder in
 -* | *[]\[[:space:]\"\'\`\$\#%\\:=,*?~\;\&\|\<\>\(\)\!{}]*) ;;
 *)

@@ -5,9 +5,11 @@ Each step gets the real output of the previous one, and no part of the kit is st
 
 import csv
 import json
+import os
 import platform
 import re
 import shutil
+import sys
 import tarfile
 import zipfile
 
@@ -18,6 +20,8 @@ from tests.kit.journeys.clone import Shell, add_compiled_objects, clean_clone
 from tests.support import ROOT, git, run
 
 OTHER_MACHINE = "aarch64" if platform.machine() == "x86_64" else "x86_64"
+# A conda environment has neither static libraries nor a cross compiler.
+IS_PORTABLE = not os.path.isdir(f"{sys.prefix}/conda-meta")
 EXPORT = """\
 Student,ID,SIS User ID,SIS Login ID,Section,Lab 1: The ring (71),Lab 2: Quorums (72)
     Points Possible,,,,,20.00,50.00
@@ -50,11 +54,11 @@ def hand_out(instructor):
     # A fixed secret makes the grader's random inputs the same in every run.
     (instructor.folder / "grades/.checkoff-secret").write_text("0" * 64)
     handout = manual("dynamo-labs handout")
-    assert "Warning" not in instructor(handout.replace("lab2", "lab1"))
+    assert ("Warning" not in instructor(handout.replace("lab2", "lab1"))) == IS_PORTABLE
     settings, site = instructor.folder / "course.toml", instructor.folder / "handout"
     policy = 'policy = """You may use:\n- <the paper>\n- your notes"""'
     settings.write_text(settings.read_text().replace('policy = ""', policy))
-    assert "Warning" not in instructor(handout)
+    assert ("Warning" not in instructor(handout)) == IS_PORTABLE
     for page in ("index.html", "lab1.html", "lab2.html"):
         assert "<br>- &lt;the paper&gt;<br>- your" in (site / page).read_text()
     assert (site / "lab2.pdf").read_bytes().startswith(b"%PDF")
@@ -63,7 +67,7 @@ def hand_out(instructor):
 
 def check_programs(folder):
     """The packaged programs must run without the libraries of this machine."""
-    for machine in (platform.machine(), OTHER_MACHINE):
+    for machine in (platform.machine(), OTHER_MACHINE) if IS_PORTABLE else ():
         for name in ("lab1-public", "lab2-public", "trace-tool", "dynamo-cluster"):
             program = folder.with_name(name)  # make also runs an executable copy
             shutil.copy(folder / "labs/judges" / machine / name, program)

@@ -35,10 +35,9 @@ fi
 # shellcheck disable=SC2086
 flake8 $py_folders || status=1
 mypy || status=1
-/usr/bin/python3 -B tests/kit/project/tidy.py || status=1
-for file in $(git ls-files -co --exclude-standard '*.sh' .ci/run); do
-    sh -n "$file" || status=1
-done
+"$(sh labs/framework/scripts/find-python.sh)" -B tests/kit/project/tidy.py || status=1
+git ls-files -co --exclude-standard '*.sh' .ci/run grader/packaging/dynamo-labs |
+    xargs shellcheck --external-sources --severity=warning || status=1
 # Run clang-tidy on the C code. The static analyzer is limited to 10,000 steps per function, which
 # covers 94 % of all basic blocks. `make test-more` uses the default of 225,000.
 shallow='-Xclang -analyzer-config -Xclang mode=shallow,max-inlinable-size=100,max-nodes=10000'

@@ -1,6 +1,7 @@
 """Checks what a newcomer's first commands install and print."""
 
 import json
+import os
 import shutil
 import subprocess
 
@@ -54,6 +55,31 @@ def test_an_old_debian_gets_one_message(tmp_path, user):
 def test_another_distribution_is_told_what_it_lacks(tmp_path):
     message = install_with(tmp_path, {"gcc": "grep -v lmdb", "g++": ""})
     assert "packages: liblmdb-dev." in message
+
+
+def stand_ins(folder, tools):
+    """Returns an environment in which scripts replace some of the system's tools."""
+    for name, text in ({"dpkg-query": "", "id": "echo 1000"} | tools).items():
+        (folder / name).write_text(f"#!/bin/sh\n{text}\n")
+        (folder / name).chmod(0o755)
+    return {"PATH": f"{folder}:{os.environ['PATH']}"}
+
+
+def test_working_tools_need_no_package_manager(clone, tmp_path):
+    environment = stand_ins(tmp_path, {"sudo": "exit 1"})
+    assert (
+        run("make", "deps", "build/deps-instructor", "-s", cwd=clone, env=environment)
+        == ""
+    )
+
+
+def test_a_refusing_sudo_is_asked_once(clone, tmp_path):
+    sudo = '[ "$1" = -n ] || { echo refused && exit 1; }'
+    tools = {"sudo": sudo, "gcc": "exit 1", "apt-cache": ""}
+    environment = stand_ins(tmp_path, tools)
+    for _ in range(2):
+        output = run("make", "start", "JOBS=4", cwd=clone, env=environment, status=2)
+        assert output.count("refused") == output.count("conda environment") == 1
 
 
 def test_grading_lab_1_does_not_compile_the_simulator(clone):

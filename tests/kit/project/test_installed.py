@@ -96,11 +96,10 @@ def test_reports_unwritable_cache_and_missing_packages(
     assert "cannot write to /dev/null/none" in result.stderr
 
     packages = run(program, "--packages", cwd=tmp_path).stdout.split()
-    optional = "pandoc", "weasyprint", "similarity-tester"
-    packages = [name for name in packages if name not in optional]
-    failing_query = tmp_path / "dpkg-query"
-    failing_query.write_text("#!/bin/sh\nexit 1\n")
-    failing_query.chmod(0o755)
+    packages = [name for name in packages if name == "gcc" or name.endswith("-dev")]
+    for name in ("dpkg-query", "gcc", "g++"):
+        (tmp_path / name).write_text("#!/bin/sh\nexit 1\n")
+        (tmp_path / name).chmod(0o755)
     path = f"{tmp_path}:{CLEAN['PATH']}"
     result = run(program, "check", cwd=tmp_path, PATH=path)
     assert (result.returncode, result.stdout) == (2, "")

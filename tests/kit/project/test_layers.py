@@ -37,7 +37,7 @@ LAYERS = (
     (f"{F}/shop/program/", f"{F}/scenario/interpreter/"),
     (f"{F}/cluster/launcher/",),
     (f"{F}/judge/linking/",),
-    ("labs/course/", f"{F}/svg.py", f"{F}/make/"),
+    ("labs/course/", f"{F}/svg.py", f"{F}/make/", f"{F}/scripts/"),
     (f"{F}/checkoff_questions/", f"{F}/step/", f"{F}/export/"),
     (f"{F}/puzzles/", "labs/experiments/"),
     ("grader/__init__.py",),

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import subprocess
 from pathlib import Path
 
 import pytest
@@ -13,13 +12,14 @@ from labs.course.errors import UserError
 from labs.course.lab import ROOT, TRACKS, all_labs, lab_of, load_lab
 from labs.course.starter import starter_of
 from labs.course.syllabus import Syllabus, chosen, parse
+from tests.support import run
 
 LAB = lab_of("lab4")
 
 
-def choose(part: str, path: Path = LAB.path) -> str:
+def choose(part: str, path: Path = LAB.path, status: int = 0) -> str:
     script = ROOT / "labs/framework/scripts/choose-tests.sh"
-    return subprocess.check_output(["sh", script, part, "", path], text=True)
+    return run("sh", script, part, "", path, status=status)
 
 
 def test_names_are_unique_across_the_course() -> None:
@@ -29,8 +29,8 @@ def test_names_are_unique_across_the_course() -> None:
 
 def test_a_name_selects_the_same_tests_as_its_letter() -> None:
     tests = ":".join(test.name for test in LAB.of(part="C"))
-    assert choose("handoff") == choose("Handoff") == choose("c") == f"there {tests}\n"
-    assert "Choose one of: detector sloppy handoff" in choose("hand")
+    assert choose("handoff") == choose("Handoff") == choose("c") == f"{tests}\n"
+    assert "Choose one of: detector sloppy handoff" in choose("hand", status=1)
 
 
 def test_a_selection_is_stored_as_letters(tmp_path: Path) -> None:
@@ -39,6 +39,36 @@ def test_a_selection_is_stored_as_letters(tmp_path: Path) -> None:
     assert course_file.load(path).labs == {"lab4": Syllabus("core", ("A", "D"))}
     with pytest.raises(UserError, match=r"no part 'tokens'.* handoff \(C\)"):
         chosen(LAB, parse("core", "tokens", LAB))
+
+
+@pytest.mark.parametrize(
+    "restyle",
+    [
+        lambda text: text,
+        lambda text: re.sub(r"(?m)^", "  ", text),
+        lambda text: re.sub(r"},\n +{", "}, {", text),
+        lambda text: re.sub(r"\[\n +{", "[{", text),
+        lambda text: text.replace("[[part]]", "[[ part ]]").replace("\n", "\r\n"),
+        lambda text: text.replace('{ name = "Hint.', '# { name = "Hint.'),
+        lambda text: text.replace('hint = "', 'hint = "}, { name = \\"A.B\\" # '),
+    ],
+)
+def test_the_awk_readers_agree_with_the_toml_parser(restyle, tmp_path: Path) -> None:
+    def awk(script: str) -> list[list[str]]:
+        program = ROOT / "labs/framework/scripts" / script
+        output = run("awk", "-f", program, path.relative_to(tmp_path), cwd=tmp_path)
+        return [line.split() for line in output.splitlines()]
+
+    path = tmp_path / "labs/lab4-failure/lab.toml"
+    path.parent.mkdir(parents=True)
+    path.write_text(restyle(LAB.path.read_text()))
+    lab = load_lab(path)
+    assert awk("list-tests.awk") == [
+        [test.name, part.id, part.name, "test"]
+        for part in lab.parts
+        for test in lab.of(part=part.id)
+    ]
+    assert ["files_lab4", ":=", *lab.files] in awk("lab-variables.awk")
 
 
 def test_names_are_optional(tmp_path: Path) -> None:

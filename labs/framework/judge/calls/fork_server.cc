@@ -1,6 +1,7 @@
 #include "judge/calls/fork_server.h"
 
 #include "judge/calls/crash_diagnosis.h"
+#include "judge/calls/shell_limits.h"
 #include "judge/support/child_reaper.h"
 #include "judge/support/printable.h"
 #include "judge/support/violation.h"
@@ -180,6 +181,7 @@ ForkServer::ForkServer(const std::vector<std::string> &argv) : judge_(getpid())
     std::vector<char *> pointers;
     int sockets[2], err[2];
 
+    NormalizeShellLimits();
     for (std::string &word : words)
         pointers.push_back(word.data());
     pointers.push_back(nullptr);

@@ -19,67 +19,90 @@ using nlohmann::json;
 // Parses untrusted MessagePack. It rejects input that is nested more deeply
 // than any valid reply, because a million nested arrays would overflow the
 // stack.
-class ShallowParser : public nlohmann::detail::json_sax_dom_parser<json>
+class ShallowParser final : public json::json_sax_t
 {
   public:
-    using Base = nlohmann::detail::json_sax_dom_parser<json>;
-
-    explicit ShallowParser(json *root) : Base(*root, false)
+    explicit ShallowParser(json *root) : root_(root)
     {
     }
-    bool start_array(std::size_t size)
+    bool start_array(std::size_t size) override
     {
-        return ++depth_ <= 6 && size <= 2u << 20 && CountValue() &&
-               Base::start_array(size);
+        if (open_.size() == kMaxDepth || size > kMaxValues ||
+            !Add(json::array()))
+            return false;
+        open_.push_back(open_.empty() ? root_ : &open_.back()->back());
+        return true;
     }
-    bool end_array()
+    bool end_array() override
     {
-        depth_--;
-        return Base::end_array();
-    }
-    bool start_object(std::size_t)
-    {
-        return false; // valid replies never contain maps
+        open_.pop_back();
+        return true;
     }
 
-    bool null()
+    // Valid replies never contain maps.
+    bool start_object(std::size_t) override
     {
-        return CountValue() && Base::null();
+        return false;
     }
-    bool boolean(bool value)
+    bool key(std::string &) override
     {
-        return CountValue() && Base::boolean(value);
+        return false;
     }
-    bool number_integer(json::number_integer_t value)
+    bool end_object() override
     {
-        return CountValue() && Base::number_integer(value);
+        return false;
     }
-    bool number_unsigned(json::number_unsigned_t value)
+
+    bool null() override
     {
-        return CountValue() && Base::number_unsigned(value);
+        return Add(nullptr);
     }
-    bool number_float(json::number_float_t value, const std::string &text)
+    bool boolean(bool value) override
     {
-        return CountValue() && Base::number_float(value, text);
+        return Add(value);
     }
-    bool string(std::string &value)
+    bool number_integer(json::number_integer_t value) override
     {
-        return CountValue() && Base::string(value);
+        return Add(value);
     }
-    bool binary(json::binary_t &value)
+    bool number_unsigned(json::number_unsigned_t value) override
     {
-        return CountValue() && Base::binary(value);
+        return Add(value);
+    }
+    bool number_float(json::number_float_t value, const std::string &) override
+    {
+        return Add(value);
+    }
+    bool string(std::string &value) override
+    {
+        return Add(std::move(value));
+    }
+    bool binary(json::binary_t &value) override
+    {
+        return Add(std::move(value));
+    }
+    bool parse_error(std::size_t, const std::string &,
+                     const json::exception &) override
+    {
+        return false;
     }
 
   private:
-    // Limits the number of values, to bound the judge's memory use. The largest
-    // valid reply has 2^20 values.
-    bool CountValue()
+    static constexpr size_t kMaxDepth = 6;
+    // Bounds the judge's memory use. The largest valid reply has 2^20 values.
+    static constexpr size_t kMaxValues = 2u << 20;
+
+    bool Add(json &&value)
     {
-        return ++values_ <= 2u << 20;
+        if (open_.empty())
+            *root_ = std::move(value);
+        else
+            open_.back()->push_back(std::move(value));
+        return ++values_ <= kMaxValues;
     }
 
-    int depth_ = 0;
+    json *const root_;
+    std::vector<json *> open_; // the unfinished arrays, outermost first
     size_t values_ = 0;
 };
 

@@ -3,6 +3,7 @@
 #include "base/version.h"
 #include "judge/api/graded_test.h"
 #include "judge/calls/host_pool.h"
+#include "judge/calls/shell_limits.h"
 #include "judge/output/verdict_printer.h"
 #include "judge/runner/cpu_affinity.h"
 #include "judge/runner/workers.h"
@@ -100,6 +101,7 @@ int main(int argc, char **argv)
                 "contains the code under test");
         if (!judge::TheOptions().nemesis.empty())
             judge::LoadNemesis(judge::TheOptions().nemesis);
+        judge::NormalizeShellLimits();
         judge::LoadTheLab();
         judge::OpenReport();
         if (judge::TheLab().is_subset && testing::GTEST_FLAG(filter) == "*")
