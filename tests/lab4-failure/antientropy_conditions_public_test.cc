@@ -439,8 +439,8 @@ void ExpectRefillAfterInterruptedRepair(Trial &t)
     cluster.Close();
 }
 
-// The keys are long, binary or prefixes of each other, and some values are empty
-// or large. Each survivor has to rebuild its trees from its disk.
+// The keys are long, binary or prefixes of each other, and some values are
+// empty or large. Each survivor has to rebuild its trees from its disk.
 void ExpectUnusualKeysRefilled(Trial &t)
 {
     SyncCluster cluster(t, TimedStoreOf(/*nodes=*/2, /*n=*/2, /*round_ms=*/20));
@@ -500,18 +500,6 @@ void ExpectFormerOwnersIgnored(Trial &t)
     cluster.Close();
 }
 
-// Joins need handoff and gossip, but part E can be completed without them.
-bool CanChangeMembers(const Setup &setup)
-{
-    try {
-        return CodeOfOpen(NodeOf(setup, /*self=*/1)) == DYN_OK;
-    } catch (const Violation &violation) {
-        if (!violation.unimplemented)
-            throw;
-        return false;
-    }
-}
-
 // Catches a protocol that assumes that a node owns all of its keys, or that all
 // nodes have the same ring, or that consumes the replies to hints.
 GRADED_WORLD(AntiEntropy, FollowsChangesOfOwnership, 1, 0,
@@ -523,7 +511,8 @@ GRADED_WORLD(AntiEntropy, FollowsChangesOfOwnership, 1, 0,
     std::vector<std::string> keys;
 
     ExpectFormerOwnersIgnored(t);
-    if (!CanChangeMembers(setup))
+    // Joins need handoff and gossip, but part E can be completed without them.
+    if (!CanOpen(setup))
         return;
     World world(t, setup);
     const uint32_t leaver = DrawNode(t, 2, 4);

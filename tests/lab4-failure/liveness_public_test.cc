@@ -2,6 +2,7 @@
 // writing, and while the faults outside a healthy core of nodes never end.
 #include "judge/api/placement_model.h"
 #include "lab4-failure/store_fixture.h"
+#include "lab4-failure/student_sloppy.h"
 #include "simulator/single_node.h"
 
 extern "C" {
@@ -16,11 +17,12 @@ namespace
 // ---- Parts C and E ----
 
 constexpr uint32_t kShortestRoundMs = 20; // ten round trips
+constexpr size_t kStrandedKeys = 8;
 
 struct BusyConditions {
     uint32_t nodes, n, tokens;
     uint32_t faulty;            // the number of nodes outside the core
-    uint32_t old_keys;          // written while one node of the core is down
+    uint32_t old_keys;          // the keys that one node of the core lacks
     uint32_t write_interval_ms; // of each client
 };
 
@@ -40,11 +42,15 @@ class BusyCluster
     {
         WriteOldKeys();
         BreakOtherNodes();
+        if (HasAllModules())
+            StrandHints();
         // A busy key can delay the other hints, for which handoff.h has no
         // exact budget. This allows three rounds per hint.
         const uint64_t budget_ms =
             setup_.sync_ms > 0
-                ? ConvergenceMs(setup_, missing_.size() + clients_.size())
+                ? ConvergenceMs(setup_,
+                                missing_.size() + clients_.size() +
+                                    (HasAllModules() ? kStrandedKeys : 0))
                 : RecoveryDetectionMs(setup_) +
                       (20 + 3 * conditions_.old_keys) * setup_.handoff_ms;
         uint64_t check_ms = 4 * kShortestRoundMs;
@@ -72,6 +78,13 @@ class BusyCluster
         int op = -1;
         uint64_t due_ms = 0;
     };
+
+    // Hints would repair a node that was merely down, so with all modules the
+    // stale node loses its disk instead.
+    bool HasAllModules() const
+    {
+        return setup_.sloppy != 0 && setup_.sync_ms > 0;
+    }
 
     Setup Completed(Setup setup)
     {
@@ -105,7 +118,8 @@ class BusyCluster
     {
         constexpr int kMaxTries = 2000;
 
-        world_.Crash(stale_);
+        if (!HasAllModules())
+            world_.Crash(stale_);
         for (int i = 0; i < kMaxTries && missing_.size() < conditions_.old_keys;
              i++) {
             const std::string prefix = clients_.empty()       ? "busy-"
@@ -126,7 +140,9 @@ class BusyCluster
         world_.Quiet(setup_.give_up_ms + kShortestRoundMs);
         for (const Operation &put : world_.Operations())
             ExpectReplyCode(&world_, put.id, DYN_OK,
-                            "a put succeeds while only one node is down");
+                            "a put succeeds while at most one node is down");
+        if (HasAllModules())
+            world_.Wipe(stale_);
         // Without anti-entropy, only the hints on healthy nodes can be
         // delivered.
         if (setup_.sync_ms == 0)
@@ -162,6 +178,15 @@ class BusyCluster
                 for (const uint32_t other : OthersThan(setup_, {node}))
                     world_.Cut(fault == 1 ? other : node,
                                fault == 1 ? node : other);
+        }
+    }
+
+    // Leaves the healthy nodes with hints that they can never deliver.
+    void StrandHints()
+    {
+        for (size_t i = 0; i < kStrandedKeys; i++) {
+            world_.BeginPut(core_[i % core_.size()], KeyNumber(i), "stranded");
+            world_.Quiet(kShortestRoundMs);
         }
     }
 
@@ -239,7 +264,7 @@ class BusyCluster
             seen += line;
         Violation violation =
             t_.ViolationOf("node " + std::to_string(IdOf(stale_)) +
-                               " receives the keys that it missed within " +
+                               " receives the keys that it lacks within " +
                                Count(budget_ms / kShortestRoundMs, "round") +
                                " of its restart",
                            seen);
@@ -293,18 +318,40 @@ GRADED_WORLD(Handoff, MakesProgressInABusyDamagedCluster, 1, 0,
     }
 }
 
-// Catches a comparison that restarts after a write or at the end of a round.
-// Hints are off, because they would do the repair.
+// Part E can be completed without sloppy.c and handoff.c.
+bool CanKeepHints(Trial &t)
+{
+    std::vector<target> targets;
+
+    return CanOpen(SloppyStoreOf(/*nodes=*/2, /*n=*/1, /*r=*/1, /*w=*/1)) &&
+           SloppyTargets(t, {1}, {false}, /*n=*/1, &targets) == DYN_OK;
+}
+
+// Catches a comparison that restarts after a write or at the end of a round, or
+// that waits for hinted handoff.
 GRADED_WORLD(AntiEntropy, MakesProgressInABusyDamagedCluster, 1, 0,
              "Healthy owners repair every older key while clients keep writing "
-             "and other nodes stay faulty.")
+             "and other nodes stay faulty. This test also uses sloppy.c and "
+             "handoff.c, if they are implemented.")
 {
-    for (const BusyConditions &each : DrawBusyConditions(t, /*spares=*/0)) {
-        Setup setup = SyncedStoreOf(each.nodes, each.n, /*r=*/1, /*w=*/1);
+    const auto run = [&](const BusyConditions &each, bool with_hints) {
+        Setup setup = (with_hints ? SloppyStoreOf : SyncedStoreOf)(
+            each.nodes, each.n, /*r=*/1, /*w=*/1);
 
         setup.sync_ms = kShortestRoundMs;
         BusyCluster(t, setup, each).ExpectRepair();
-    }
+    };
+    const std::vector<BusyConditions> drawn =
+        DrawBusyConditions(t, /*spares=*/0);
+
+    run(drawn[0], /*with_hints=*/false);
+    run(drawn[1], /*with_hints=*/false);
+    const bool has_hints = CanKeepHints(t);
+
+    run(drawn[2], has_hints);
+    run({4, 2, /*tokens=*/8, /*faulty=*/2, /*old_keys=*/10,
+         /*write_interval_ms=*/20},
+        has_hints);
 }
 
 } // namespace

@@ -340,4 +340,15 @@ void ExpectHintsDelivered(World *world, const Setup &setup, uint64_t ms)
     }
 }
 
+bool CanOpen(const Setup &setup)
+{
+    try {
+        return CodeOfOpen(NodeOf(setup, /*self=*/1)) == DYN_OK;
+    } catch (const Violation &violation) {
+        if (!violation.unimplemented)
+            throw;
+        return false;
+    }
+}
+
 } // namespace judge

@@ -92,4 +92,7 @@ Finding NoHintsRemain(const World &world);
 // longer than `ms`.
 void ExpectHintsDelivered(World *world, const Setup &setup, uint64_t ms);
 
+// Returns whether all modules that this cluster's nodes open are implemented.
+bool CanOpen(const Setup &setup);
+
 } // namespace judge
