@@ -98,6 +98,10 @@ def test_a_handout_shows_its_author_and_date(tmp_path: Path) -> None:
 
 
 def test_the_sample_run_is_up_to_date(tmp_path: Path) -> None:
-    trace = "handouts/diagrams/lab2-no-write-back.jsonl"
+    trace, original = (
+        tmp_path / "run.jsonl",
+        "handouts/diagrams/lab2-no-write-back.jsonl",
+    )
+    trace.write_text(run("sed", '1s/"page":"[^"]*",//', original))
     run("build/judge/trace-tool", "page", trace, tmp_path / "run.html")
     run("cmp", tmp_path / "run.html", "handouts/examples/sample-run.html")

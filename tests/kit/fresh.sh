@@ -114,7 +114,7 @@ check_manual() {
 
 check_conda() {
     installer=$(command -v micromamba) || { echo 'fresh.sh: install micromamba first' >&2 && return 1; }
-    cp "$installer" "$folder/usr/local/bin/" && rm "$folder/etc/sudoers.d/student" &&
+    cp "$installer" "$folder/usr/bin/" && rm "$folder/etc/sudoers.d/student" &&
         chmod 755 "$folder" && git clone -q --no-local "$here" "$folder/home/student/dynamo-labs" &&
         chroot "$folder" chown -R student: /home/student &&
         enter pivot su student -c 'cd ~/dynamo-labs && sh tests/kit/conda.sh'

@@ -10,6 +10,7 @@ from __future__ import annotations
 import argparse
 import math
 import os
+import subprocess
 import sys
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
@@ -91,7 +92,11 @@ def main() -> int:
         print_search(options.seeds)
     print(HEADER)
     for design in chosen:
-        cards = play_seeds(design, options.seeds, options.day)
+        try:
+            cards = play_seeds(design, options.seeds, options.day)
+        except subprocess.CalledProcessError:
+            unexpected.append(f"{design.name}: a day was stopped; see above")
+            continue
         print(row(design.name, cards), flush=True)
         if design.meets_goal is not None and options.day == "full":
             unexpected += [

@@ -24,7 +24,7 @@
  * only after its put has succeeded. Store items under their own names. You may
  * add other entries, such as tombstones, but must not show them.
  *
- * Shops that meet the goal are compared by their *cost*: the time that the nodes
+ * Shops that meet the goal are compared by *cost*: the time that the nodes
  * spend working, per request. A node handles one event at a time. Handling a
  * call, message or timer takes 0.3 ms, and a disk sync takes 1 ms. The
  * network between the nodes drops 1 % of the messages. */

@@ -11,7 +11,7 @@ namespace judge
 
 void NormalizeShellLimits()
 {
-    // AddressSanitizer reserves terabytes of address space, which it never uses.
+    // AddressSanitizer reserves terabytes of address space.
     // The stack size is fixed, so that deep recursion fails on every machine.
     static const struct {
         int resource;

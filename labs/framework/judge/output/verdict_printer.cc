@@ -156,7 +156,7 @@ void PrintCounts()
     std::printf("\n");
 }
 
-// Unwritten side trips do not fail a run, unless it consists only of side trips.
+// Unwritten side trips do not fail a run, unless it has no other tests.
 bool PassesShortPath()
 {
     return ran_short_path && failed + infra_errors == side_trip_todos;
