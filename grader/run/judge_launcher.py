@@ -29,7 +29,7 @@ class JudgeLauncher:
         case: int | None = None,
         shrink: bool = True,
     ) -> Judge:
-        """Runs the graded cases of the tests, or else a single case of the seed. Only
+        """Runs the tests' graded cases or, if `case` is given, only that case. Only
         one judge per suite and folder may run at a time."""
         job, lab = self.job, self.job.lab
         self.folder.mkdir(exist_ok=True)

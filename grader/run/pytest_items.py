@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -50,14 +49,14 @@ class LabItem(pytest.Item):
         raise NotImplementedError
 
     def setup(self) -> None:
-        start = time.monotonic()
+        start = self.run.budget.clock_s()
         try:
             self.outcome = self.evaluate()
         except Parked:
             self.session.shouldstop = PARKED
             pytest.skip("postponed because it is slow; other submissions go first")
         finally:
-            self.spent_ms = int((time.monotonic() - start) * 1000)
+            self.spent_ms = int((self.run.budget.clock_s() - start) * 1000)
         if self.outcome.verdict == Verdict.INFRA_ERROR:
             pytest.fail(visible(self.outcome.message), pytrace=False)
 

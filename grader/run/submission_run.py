@@ -208,7 +208,8 @@ class SubmissionRun:
             outcome = self._checked_against_reference(test, outcome)
         self.outcomes[test.name] = outcome
         if self.lab.by_name.keys() <= {*self.stored_tests, *self.outcomes}:
-            self._blame_earlier_labs()
+            with self.budget.paused():
+                self._blame_earlier_labs()
         return outcome
 
     def _checked_against_reference(

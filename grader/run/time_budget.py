@@ -39,6 +39,7 @@ class Budget:
         self.started = time.monotonic()
         self.until = self.started + max(0.0, left_s)
         self.extension_s = total_s
+        self.paused_s = 0.0
 
     @contextmanager
     def paused(self) -> Iterator[None]:
@@ -50,6 +51,11 @@ class Budget:
             elapsed = time.monotonic() - began
             self.started += elapsed
             self.until += elapsed
+            self.paused_s += elapsed
+
+    def clock_s(self) -> float:
+        """Returns the time on a monotonic clock that stops during pauses."""
+        return time.monotonic() - self.paused_s
 
     def is_over(self) -> bool:
         return time.monotonic() >= self.until

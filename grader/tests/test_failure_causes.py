@@ -2,6 +2,7 @@
 
 import shutil
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 
@@ -9,7 +10,7 @@ from grader.common.options import Options
 from grader.intake.find_submissions import find_submissions
 from grader.results.result import load
 from grader.results.statuses import Status
-from grader.run import scheduler
+from grader.run import scheduler, time_budget
 from grader.tests.test_checkoffs import run
 from labs.course.lab import lab_of
 from labs.course.merged_source import whole
@@ -33,6 +34,15 @@ def test_a_case_that_the_reference_fails_costs_no_points(
     course.add_submission("ada", "Ring.Finds drawn 7")
     course.grade(reference=course.root)
     assert course.result("ada").score == score
+
+
+def test_checking_the_reference_uses_none_of_the_time_limit(monkeypatch):
+    clock = SimpleNamespace(monotonic=lambda: 0)
+    monkeypatch.setattr(time_budget, "time", clock)
+    budget = time_budget.Budget(10, 10)
+    with budget.paused():
+        clock.monotonic = lambda: 60
+    assert not budget.is_over() and budget.clock_s() == 0
 
 
 def test_there_is_no_grade_if_the_reference_cannot_be_checked(course):

@@ -158,8 +158,8 @@ def reading_of(lab: Lab) -> reading.Reading:
 
 
 def work_of(lab: Lab, part: str) -> tuple[int, int]:
-    """Returns a part's lines to write and words to read. The lab's reading is divided
-    among the parts in proportion to their lines of code."""
+    """Returns the number of lines to write and words to read for a part. The lab's
+    reading is divided among the parts in proportion to their lines of code."""
     lines = size(lab, part)
     return lines, reading_of(lab).total * lines // (size(lab, "") or 1)
 

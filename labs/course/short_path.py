@@ -14,8 +14,8 @@ _HEADER = re.compile(r'#include "dynamo/(\w+)\.h"')
 
 @cache
 def side_trips(lab: Lab) -> tuple[Part, ...]:
-    """A part is needed if it starts a file of the store or the shop, or if another such
-    file calls one of its functions."""
+    """A part is needed if it introduces a file that the store or the shop uses, or if
+    another such file calls one of its functions."""
     finale = next((each for each in all_labs(lab.root) if each.store_lab), None)
     if not lab.self_study or finale is None or finale.store_lab is None:
         return ()
@@ -35,5 +35,5 @@ def side_trips(lab: Lab) -> tuple[Part, ...]:
             is_called = any(f"{each}(" in callers for each in _FUNCTION.findall(text))
             if is_called or (index == 0 and name in files):
                 needed.add(part)
-    # A lab that contributes nothing, such as an instructor's own, is taken as a whole.
+    # If the finale uses none of a lab's code, all of that lab's parts are required.
     return tuple(part for part in lab.parts if needed and part.id not in needed)

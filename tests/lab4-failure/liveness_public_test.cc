@@ -79,8 +79,8 @@ class BusyCluster
         uint64_t due_ms = 0;
     };
 
-    // Hints would repair a node that was merely down, so with all modules the
-    // stale node loses its disk instead.
+    // Hints would repair a node that was merely down, so if all modules are
+    // enabled, the test wipes the stale node's disk instead.
     bool HasAllModules() const
     {
         return setup_.sloppy != 0 && setup_.sync_ms > 0;

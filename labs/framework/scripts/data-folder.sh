@@ -4,8 +4,8 @@
 #
 #     sh data-folder.sh LAB PROGRAM
 #
-# Each lab has its own folder. Data in build/cluster, from a single lab's package or an
-# earlier release, stays in use for the lab that can open it.
+# Each lab has its own folder. If build/cluster has data from a single-lab package or an
+# earlier release, the lab that can open that data keeps using it.
 set -u
 lab=$1 program=$2
 [ "$program" != ping ] || lab=warmup

@@ -1,4 +1,4 @@
-"""Follows a self-learner along the short path to an export, and then on all side trips.
+"""Simulates a self-learner who exports the store first, and does the side trips later.
 
 The learner types only the commands that the kit prints. The code comes from the
 alternative solutions, so that the journey does not depend on the reference's design.
