@@ -34,7 +34,7 @@ FOLLOW = {
     ),
     "Submit the actual file instead": "tar czhf $0 starter",
     "Create the archive from inside your folder": EVERYTHING,
-    "Create a new .zip file": "/usr/bin/python3 -m zipfile -c $0 starter",
+    "Create a new .zip file": "python3 -m zipfile -c $0 starter",
     "Submit a single archive": "tar czf $0 starter",
     "Submit your C source code under this name": (
         f"mv saved starter/ring.c && {EVERYTHING}"

@@ -404,6 +404,7 @@ def test_gradescope_package(course: Course, tmp_path: Path) -> None:
         "grader/cli/parser.py",
         "grader/tests/x.py",
         "solution/ring.c",
+        "solution/quorum.c",
         "build/confine",
         "build/judge/lab1-public",
         "build/judge/lab1-hidden",
@@ -422,7 +423,8 @@ def test_gradescope_package(course: Course, tmp_path: Path) -> None:
             assert file.getinfo(name).external_attr >> 16 == stat.S_IFREG | 0o755
     assert "grader/cli/parser.py" in names
     assert [n for n in names if n.endswith("/lab1-hidden")]
-    assert not [n for n in names if n.startswith(("solution", "tests", "grader/tests"))]
+    private = [n for n in names if n.startswith(("solution", "tests", "grader/tests"))]
+    assert private == ["solution/ring.c"]  # failed cases are replayed on the reference
 
 
 def test_diff_names_students_and_tests(course: Course) -> None:

@@ -234,10 +234,10 @@ def test_student_page_lists_helper_files(course: Course) -> None:
 
 
 def test_gradescope_package_includes_reference_helpers(tmp_path: Path) -> None:
-    """Only files from earlier labs are packaged, for students who lack their own."""
+    """The files of later labs are not packaged."""
     (tmp_path / "solution/provided").mkdir(parents=True)
     ring = ("ring.c", "ring_walk.c", "provided/ring_walk.h")
-    for name in (*ring, "quorum.c", "provided/quorum_x.c"):
+    for name in (*ring, "vclock.c", "provided/vclock_x.c"):
         (tmp_path / "solution" / name).write_text("")
     lab = replace(load_lab(find_lab("lab2")), needs=("ring.c",))
     found = {path.name for path in files_of_package([lab], tmp_path)}

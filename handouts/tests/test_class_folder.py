@@ -50,8 +50,10 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
 
 @pytest.fixture
 def home(folder: Path) -> Path:
-    """Returns the working folder, with the starter files reset."""
+    """Returns the working folder, with the starter files and test results reset."""
     shutil.rmtree(folder / "starter")
+    for results in list(folder.glob("build/hosts/**/failures")):
+        shutil.rmtree(results)
     make(folder, "help", "LAB=lab1")
     return folder
 
