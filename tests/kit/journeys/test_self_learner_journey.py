@@ -81,7 +81,9 @@ def test_a_self_learner(tmp_path):
     typed = follow(learner, f"Next:\n  {command}")
     learner("make shop DAY=crashes SEED=5")  # the export must not publish this run
     output = learner(typed[-1])
-    assert "Warning" not in output and "reference version" not in output
+    assert "Warning" not in output
+    # The alternative coordinator is for lab 3 only. No stub may cause a replacement.
+    assert re.findall(r"reference version of (\S+):", output) == ["coordinator.c"]
     assert {*(f"make test-{lab}" for lab in LABS), "make shop"} <= set(typed)
     assert "Next: ring_shares" in learner("make test-lab1 PART=metrics", status=2)
 
