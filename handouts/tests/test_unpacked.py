@@ -12,7 +12,7 @@ import pytest
 from handouts.tools import package
 from labs.course import questions
 from labs.course.lab import lab_of
-from tests.support import PYTHON, make
+from tests.support import PYTHON, make, run
 
 
 @pytest.fixture(scope="module")
@@ -186,7 +186,7 @@ def test_git_ignores_only_build_products(packed: Path, tmp_path: Path) -> None:
 def test_part_letters_are_case_insensitive(packed: Path, tmp_path: Path) -> None:
     home = unpack(packed, tmp_path)
 
-    def chosen(part: str) -> str:
+    def chosen(part: str, status: int = 0) -> str:
         words = [
             "sh",
             "labs/framework/scripts/choose-tests.sh",
@@ -194,7 +194,7 @@ def test_part_letters_are_case_insensitive(packed: Path, tmp_path: Path) -> None
             "",
             "labs/lab1-ring/lab.toml",
         ]
-        return subprocess.run(words, cwd=home, text=True, capture_output=True).stdout
+        return run(*words, cwd=home, status=status)
 
     assert chosen("b") == chosen("B") and "Strategy3." in chosen("b")
-    assert "no part 'Z'. Choose one of: tokens partitions metrics" in chosen("Z")
+    assert "no part 'Z'. Choose one of: tokens partitions metrics" in chosen("Z", 1)

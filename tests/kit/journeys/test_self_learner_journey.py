@@ -68,6 +68,8 @@ def follow(learner, output):
             else:
                 do_the_work(learner, target)
                 output = learner(command)
+            if (lab := LABS.get(target.removeprefix("test-"))) and not side_trips(lab):
+                assert f"{len(lab.tests)} passed, 0 failed" in output
 
 
 def test_a_self_learner(tmp_path):
