@@ -81,7 +81,10 @@ def test_a_failure_names_the_faulty_file_from_an_earlier_lab(home: Path) -> None
     break_function("ring.c", "ring_open")
     assert "Check your ring.c first" in make(home, *command, status=2)
     break_function("siblings.c", "siblings_put")
-    assert "Check your" not in make(home, *command, status=2)
+    make(home, "help", "LAB=lab1")
+    # Like make progress, this run must not change the current lab.
+    assert "Check your" not in make(home, *command, "remember_lab=", status=2)
+    assert "The current lab is lab1." in make(home, "help")
 
 
 def test_commands_use_the_lab_that_was_last_named(home: Path) -> None:

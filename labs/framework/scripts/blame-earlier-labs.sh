@@ -21,7 +21,7 @@ passes_without() {
     host=$hosts/$lab/host
     if [ -n "$1" ]; then
         host=$mixed/$lab/host
-        MAKEFLAGS='' make "$host" H="$mixed" SRC="$folder" from_reference="$1" || return
+        MAKEFLAGS='' make "$host" H="$mixed" SRC="$folder" from_reference="$1" remember_lab= || return
     fi
     shift
     for test in $failed; do
