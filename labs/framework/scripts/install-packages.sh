@@ -77,7 +77,7 @@ elif command -v dpkg-query >/dev/null; then
     manager=apt # asking dpkg is much faster than probing
     installed=$(dpkg-query -W -f '${Package}=${db:Status-Status} ' $wanted 2>/dev/null)
 fi
-missing=
+missing='' unchecked=''
 for package in $wanted; do
     case " $installed" in *" $package=installed "*) continue ;; esac
     probe "$package"
@@ -86,10 +86,15 @@ for package in $wanted; do
         [ "$mode" = check ] || "$python" "$scripts/fetch_library.py" "$package" "$conda" || fail
         ;;
     1:* | 2:apt:*) missing="$missing $package" ;;
+    2:none:*) unchecked="$unchecked $package" ;;
     esac
 done
 missing=$(installable $missing)
-[ -n "$missing" ] || exit 0
+if [ -z "$missing" ]; then
+    [ "$mode" = check ] || [ -z "$unchecked" ] ||
+        echo "This command also needs the equivalents of these Debian packages:$unchecked." >&2
+    exit 0
+fi
 case $manager in
 conda)
     fail "The conda environment $conda lacks the equivalents of these Debian packages:$missing." \
