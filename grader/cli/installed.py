@@ -68,11 +68,12 @@ def build(
     course: Course, labs: Sequence[Lab], options: Options, target: str = "grading"
 ) -> None:
     """Builds the prerequisites for grading these labs, or another make target. In a
-    checkout without a course, make has built all but those of a stored selection."""
-    given = [reference_object(options.reference, f) for lab in labs for f in lab.given]
-    needed = _builds_on_demand(course) or not all(map(Path.exists, given))
+    checkout without a course, runs make only if a reference object is missing."""
+    names = {name for lab in labs for name in lab.sources}
+    objects = [reference_object(options.reference, name) for name in names]
+    needed = _builds_on_demand(course) or not all(map(Path.exists, objects))
     if needed and labs and options.judges == Options.judges:
-        _make(target, *_puzzle_tools(labs), *_selection(labs))
+        _make(target, *_puzzle_tools(labs), _lab_variable(labs))
 
 
 def _puzzle_tools(labs: Sequence[Lab], build: str = "build") -> list[str]:
@@ -80,9 +81,8 @@ def _puzzle_tools(labs: Sequence[Lab], build: str = "build") -> list[str]:
     return [f"{build}/judge/{name}" for name in names]
 
 
-def _selection(labs: Sequence[Lab]) -> list[str]:
-    tracks = [f"TRACK={lab.track}" for lab in labs if lab.origin]
-    return ["LAB=" + ",".join(lab.id for lab in labs), *tracks[:1]]
+def _lab_variable(labs: Sequence[Lab]) -> str:
+    return "LAB=" + ",".join(lab.id for lab in labs)
 
 
 def judges(labs: Sequence[Lab]) -> Path:
@@ -97,10 +97,12 @@ def cross_judges(labs: Sequence[Lab], machine: str) -> Path:
     """Builds the labs' judges for another architecture. Returns their build folder."""
     print(f"Compiling the judges for {machine}.", file=sys.stderr)
     try:
-        ids = ",".join(lab.id for lab in labs)
         tools = " ".join(_puzzle_tools(labs, f"build/cross/{machine}"))
         _make(
-            "cross-judges", f"MACHINE={machine}", f"LAB={ids}", f"PUZZLE_TOOLS={tools}"
+            "cross-judges",
+            f"MACHINE={machine}",
+            _lab_variable(labs),
+            f"PUZZLE_TOOLS={tools}",
         )
     except GraderError:
         raise GraderError(
@@ -112,7 +114,7 @@ def cross_judges(labs: Sequence[Lab], machine: str) -> Path:
 
 def packages(labs: Sequence[Lab], out: Path, *variables: str) -> None:
     """Builds the student packages in `out`."""
-    _make("packages", *_selection(labs), f"HANDOUT={out.resolve()}", *variables)
+    _make("packages", _lab_variable(labs), f"HANDOUT={out.resolve()}", *variables)
 
 
 def cluster(options: Sequence[str]) -> NoReturn:
