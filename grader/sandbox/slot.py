@@ -32,7 +32,7 @@ from grader.sandbox.command_prefix import (
 )
 from grader.sandbox.process import Completed, run_confined
 from grader.sandbox.shell_limits import raise_soft_limits
-from grader.sandbox.staging import require_traversable, stage
+from grader.sandbox.staging import blocking_folder, require_traversable, stage
 from grader.sandbox.users import SlotUser, processes_of
 
 LEVELS = ("full", "reduced", "none")
@@ -86,7 +86,7 @@ def _check_toolchain() -> None:
             "gcc is missing; install it, or activate its conda environment"
         )
     for prefix in toolchain.prefixes() if os.geteuid() == 0 else ():
-        if not all(path.stat().st_mode & 0o001 for path in (prefix, *prefix.parents)):
+        if blocking_folder(prefix):
             raise GraderError(
                 f"the sandbox's user cannot reach the tools in {prefix}; install them "
                 "in a public folder such as /opt, or grade as an ordinary user"

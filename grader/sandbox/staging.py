@@ -54,12 +54,15 @@ def _make_world_readable(path: Path) -> None:
         each.chmod(0o755 if executable else 0o644)
 
 
+def blocking_folder(path: Path) -> Path | None:
+    """Returns the innermost folder on a path that other users cannot traverse."""
+    folders = (path.resolve(), *path.resolve().parents)
+    return next((each for each in folders if not each.stat().st_mode & 0o001), None)
+
+
 def require_traversable(root: Path) -> None:
-    for folder in (root.resolve(), *root.resolve().parents):
-        if not folder.stat().st_mode & 0o001:
-            raise GraderError(
-                f"other users cannot traverse {folder}; {_remedy(folder)}"
-            )
+    if folder := blocking_folder(root):
+        raise GraderError(f"other users cannot traverse {folder}; {_remedy(folder)}")
 
 
 def _remedy(blocked: Path) -> str:
