@@ -460,5 +460,5 @@ def default_jobs() -> int:
 
 if sys.version_info < (3, 9):
     raise GraderError(
-        "the grader requires Python 3.9 or later; choose one with PY=path"
+        "the grader requires Python 3.9 or later; run it with a newer Python"
     )
