@@ -25,8 +25,9 @@ $(KIT)/%: $(F)/host/compile/%
 # path prefix dynamo-kit/ lets crash reports distinguish the kit's files from the
 # student's. In a host, memory that student code allocated must be freed with host_free.
 # PWD keeps this folder's path out of the objects, whose hash versions the grades.
+# Precise variable tracking would only add compile time, since students debug their own code.
 $(KIT)/obj/%.o: $$(call source,$$*.c) $(F)/make/kit.mk $(F)/make/options.mk | $(B)/deps-student
 	@mkdir -p $(@D) && PWD=/proc/self/cwd gcc $(CFLAGS) $(SANITIZE) --param asan-use-after-return=0 -O2 -MMD -MP \
-	    -ffile-prefix-map=labs/=dynamo-kit/ -DSTUDENT_FREE=host_free -Ilabs/include -I$(F)/host -I$(F) -Ilabs -c $< -o $@
+	    -fno-var-tracking-assignments -ffile-prefix-map=labs/=dynamo-kit/ -DSTUDENT_FREE=host_free -Ilabs/include -I$(F)/host -I$(F) -Ilabs -c $< -o $@
 # The library runs on behalf of student code, so undefined behaviour in it is fatal too.
 $(KIT)/obj/lib/%.o: CFLAGS += -fno-sanitize-recover=all

@@ -291,16 +291,16 @@ FailureText FailureReport::NothingFound(uint64_t runs) const
 
 std::string FailureReport::TraceHead(uint64_t number) const
 {
-    nlohmann::ordered_json head;
+    // debug.sh relies on the order of the fields. ordered_json would keep it
+    // too, but adds several seconds to the first build.
+    const auto field = [](const std::string &key, const nlohmann::json &value) {
+        return ",\"" + key + "\":" + value.dump();
+    };
 
-    head["test"] = name_;
-    head["rule"] = info_.rule;
-    head["seed"] = Hex(seed_);
-    head["case"] = number;
-    head["lab"] = TheLab().id;
-    head["page"] = HandoutPage() + "#" + Anchor();
-    const std::string text = head.dump();
-    return "," + text.substr(1, text.size() - 2);
+    return field("test", name_) + field("rule", info_.rule) +
+           field("seed", Hex(seed_)) + field("case", number) +
+           field("lab", TheLab().id) +
+           field("page", HandoutPage() + "#" + Anchor());
 }
 
 FailureText FailureReport::TextOfCalls(uint64_t number, int shrink_steps,

@@ -346,7 +346,7 @@ class Runner
         std::vector<std::string> lines;
 
         for (std::string line; std::getline(in, line);) {
-            auto event = nlohmann::ordered_json::parse(line);
+            auto event = nlohmann::json::parse(line);
 
             if (event.value("e", "") == "note")
                 continue;
