@@ -126,6 +126,10 @@ suggest_review() {
     trips=$(unfinished_parts "$current" side | xargs)
     [ -z "$trips" ] ||
         suggest "take any side trips that interest you: $(echo "$trips" | sed 's/ /, /g') (as in make test-$current PART=${trips%% *})"
+    # Unlike the other experiments, this one needs no side trip.
+    if [ -n "$trips" ] && [ "$ended" = shop ]; then
+        suggest "see what each lab bought you" "figures-$current ONLY=bought"
+    fi
 }
 
 suggest_export() {

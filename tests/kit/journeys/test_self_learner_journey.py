@@ -81,6 +81,7 @@ def test_a_self_learner(tmp_path):
     assert "Next:" in learner(command, status=2)
 
     typed = follow(learner, f"Next:\n  {command}")
+    assert list(learner.folder.glob("build/figures/lab5/bought/*.svg"))
     learner("make shop DAY=crashes SEED=5")  # the export must not publish this run
     output = learner(typed[-1])
     assert "Warning" not in output
