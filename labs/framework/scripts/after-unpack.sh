@@ -50,11 +50,19 @@ installed() {
 create() {
     if [ ! -e "$2" ] && [ ! -L "$2" ]; then
         mkdir -p starter && cp "$1" "$2" || exit
-        [ -n "$quiet" ] || echo "$2 is new. Write your $3 there."
+        if [ -n "$quiet" ]; then
+            return
+        elif [ -n "$unpacked" ]; then
+            echo "$2 is new. Write your $3 there."
+        else
+            echo "$2 was missing, so its starter was restored."
+        fi
     fi
 }
 
+unpacked=
 if ! installed | cmp -s - "$build/packed"; then
+    unpacked=yes
     earlier=$(cat "$build/packed" labs/*/checksums 2>/dev/null)
     # All files in a package have the same fixed timestamp, so make cannot detect
     # changes. Delete the build outputs to force a rebuild, but keep the student's data.
