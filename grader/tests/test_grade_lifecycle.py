@@ -225,7 +225,9 @@ def test_a_collected_roster_can_be_collected_again(course: Course, capsys: Any) 
         assert call(course, "collect", f"--roster={roster}", f"--to={roster}") == 0
         output = capsys.readouterr()
         assert output.out.startswith(f"{roster}: 1 grade for 2 students\n")
-        assert "1 refused: Tan, Wei." in output.err and "Warning" not in output.err
+        assert "1 refused: Tan, Wei." in output.err
+        warnings = re.findall("Warning.*", output.err)
+        assert all("sim_c is not installed" in warning for warning in warnings)
     assert roster.read_text("utf-8").splitlines()[2:] == [
         '"Ferro, Iva",1,iferro,S1,60',
         '"Tan, Wei",2,wtan,S1,EX',

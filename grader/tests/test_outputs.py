@@ -6,6 +6,7 @@ import io
 import json
 import os
 import re
+import shutil
 import stat
 import xml.etree.ElementTree as xml
 import zipfile
@@ -637,7 +638,8 @@ def test_parallel_and_serial_reports_are_identical(
         return {path.name: path.read_bytes() for path in course.out.rglob("*.html")}
 
     alone = pages()
-    assert len(alone) == 5  # three students, the overview and similar.html
+    assert len(alone.keys() - {"similar.html"}) == 4  # three students and the overview
+    assert ("similar.html" in alone) == bool(shutil.which("sim_c"))
     for path in course.out.rglob("*.html"):
         path.unlink()
     monkeypatch.setattr(report, "BATCH_SIZE", 1)
