@@ -440,14 +440,14 @@ void ExpectRefillAfterInterruptedRepair(Trial &t)
 }
 
 // The keys are long, binary or prefixes of each other, and some values are
-// empty or large. Each survivor has to rebuild its trees from its disk.
+// empty or large. Each writer has to rebuild its trees from its disk.
 void ExpectUnusualKeysRefilled(Trial &t)
 {
     SyncCluster cluster(t, TimedStoreOf(/*nodes=*/2, /*n=*/2, /*round_ms=*/20));
     const size_t value_sizes[] = {0, 1, 300, 9000};
 
     for (const size_t count : {8, 24}) {
-        const node_id survivor = count == 8 ? 1 : 2;
+        const node_id writer = count == 8 ? 1 : 2;
         Sets sets;
 
         for (size_t i = 0; i < count; i++) {
@@ -457,11 +457,11 @@ void ExpectUnusualKeysRefilled(Trial &t)
             sets[key] =
                 SetOf({{7, count, std::string(value_sizes[i % 4], 'v')}});
         }
-        cluster.Write(survivor, sets);
-        cluster.Node(survivor).CrashAndRestart();
+        cluster.Write(writer, sets);
+        cluster.Node(writer).CrashAndRestart();
         cluster.ExpectConvergence(
             "if several binary keys have nearly KEY_SIZE_MAX bytes");
-        cluster.Wipe(survivor);
+        cluster.Wipe(writer);
         cluster.ExpectConvergence(
             "after a disk with long binary keys was lost");
     }
