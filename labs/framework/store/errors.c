@@ -63,8 +63,8 @@ const char *store_error_message(int error)
     case MDB_VERSION_MISMATCH:
         return "the store's data.mdb is damaged, truncated or not an LMDB "
                "database, or was written by another version of LMDB. If you "
-               "have upgraded LMDB, go back to the earlier version; "
-               "otherwise " HOW_TO_RECOVER;
+               "have upgraded LMDB, go back to the earlier "
+               "version; " HOW_TO_RECOVER;
     case MDB_MAP_FULL:
         return "the store is full; reopen it with a larger size limit";
     case STORE_LOG_MISSING:
