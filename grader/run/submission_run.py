@@ -103,7 +103,8 @@ class SubmissionRun:
         # Suites whose judge died. Each of their remaining tests gets its own judge.
         self.crashed_suites: set[str] = set()
         self.reference = ReferenceCheck(job, self.private / "reference")
-        # The tests that use the standard seed, because the reference failed a case.
+        # The tests that fell back to the standard seed, because the reference solution
+        # failed a random case.
         self.reseeded: set[str] = set()
         self.outcomes: dict[str, TestOutcome] = {}  # of the tests that ran in this run
 

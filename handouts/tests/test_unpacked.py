@@ -33,7 +33,7 @@ def test_the_first_make_creates_the_starter_files(packed: Path, tmp_path: Path) 
     assert (home / "starter/ring.c").read_bytes() == starter
     assert "starter/ring.c is new" not in make(home, "help")
     (home / "starter/ring.c").unlink()
-    assert "starter/ring.c was missing, so its starter" in make(home, "help")
+    assert "starter/ring.c was missing, so the original" in make(home, "help")
 
 
 def test_a_newer_package_keeps_student_work_and_rebuilds(

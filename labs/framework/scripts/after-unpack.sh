@@ -55,7 +55,7 @@ create() {
         elif [ -n "$unpacked" ]; then
             echo "$2 is new. Write your $3 there."
         else
-            echo "$2 was missing, so its starter was restored."
+            echo "$2 was missing, so the original starter file was restored."
         fi
     fi
 }

@@ -126,7 +126,7 @@ suggest_review() {
     trips=$(unfinished_parts "$current" side | xargs)
     [ -z "$trips" ] ||
         suggest "take any side trips that interest you: $(echo "$trips" | sed 's/ /, /g') (as in make test-$current PART=${trips%% *})"
-    # Unlike the other experiments, this one needs no side trip.
+    # Unlike the other experiments, this one works without the optional parts.
     if [ -n "$trips" ] && [ "$ended" = shop ]; then
         suggest "see what each lab bought you" "figures-$current ONLY=bought"
     fi

@@ -1,8 +1,8 @@
 """Checks that a mutant with full marks in its own lab does no harm in later ones.
 
-A course omits some tests, so some mutants survive it. Running each of them under every
-later lab would take hours. They are therefore combined into a few solutions, and a
-solution that fails is bisected.
+Some mutants survive because a course omits some tests. Running every later lab's tests
+against each of these mutants would take hours, so they are combined into a few
+solutions, and any solution that fails is bisected.
 """
 
 import subprocess
@@ -136,7 +136,7 @@ def bisect(mutants, stage, test):
 
 
 def harmful(mutants, labs):
-    """Yields each mutant that passes its own lab and fails later, with the test."""
+    """Yields (mutant, stage, test) for each mutant that fails only in a later stage."""
     stages = {lab.id: list(lab.by_name) for lab in labs} | {EXPORT: [EXPORT]}
     survivors = list(mutants)
     for stage, tests in stages.items():
