@@ -2,7 +2,7 @@
  * This is part B.
  *
  * The interface is specified in dynamo/load.h. */
-/* Package edition 5. Keep this line. */
+/* Package edition 6. Keep this line. */
 #include "dynamo/load.h"
 
 #include "dynamo/err.h"

@@ -3,7 +3,7 @@
  * This is part H.
  *
  * The interface is specified in dynamo/outage.h. */
-/* Package edition 5. Keep this line. */
+/* Package edition 6. Keep this line. */
 #include "dynamo/outage.h"
 
 #include "dynamo/err.h"

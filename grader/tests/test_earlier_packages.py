@@ -28,7 +28,7 @@ from labs.course.lab import ROOT, TRACKS, Lab, all_labs, load_lab
 from labs.course.syllabus import Syllabus, chosen
 from tests.support import write_files
 
-EDITION = "/* Package edition 5. Keep this line. */\n"
+EDITION = "/* Package edition 6. Keep this line. */\n"
 SOLUTION = "/* @solution {} */\nint f(void);\n/* @starter\n// yours\n@end */\n"
 EVERY_TRACK = 'added = ["core", "full"]\nadded_files = ["extra.c"]\n'
 CORE_ONLY = 'added = ["core"]\nadded_files = ["extra.c"]\n'
@@ -341,7 +341,7 @@ def test_new_starters_next_to_earlier_work(
     starters = {name: starter.starter_of(lab, name) for name in lab.files}
     source, lab = Source(person("ada"), tmp_path), replace(lab, earlier_packages=True)
     write_files(tmp_path, {f"{folder}/{n}": t.encode() for n, t in starters.items()})
-    assert read_submission(source, lab).edition == 5
+    assert read_submission(source, lab).edition == 6
     # The first edition had neither the comment nor provided headers.
     newer = rf'{re.escape(EDITION)}|#include "\w+_\w+\.h"\n'
     older = {n: re.sub(newer, "", starters[n]) for n in lab.for_earlier_package().files}

@@ -2,7 +2,7 @@
  * This is part C.
  *
  * The interface is specified in dynamo/client.h. */
-/* Package edition 5. Keep this line. */
+/* Package edition 6. Keep this line. */
 #include "dynamo/client.h"
 
 #include "client_state.h"

@@ -2,7 +2,7 @@
  * preference lists.
  *
  * The interface is specified in dynamo/ring.h. */
-/* Package edition 5. Keep this line. */
+/* Package edition 6. Keep this line. */
 #include "dynamo/ring.h"
 
 #include "ring_support.h"
