@@ -239,10 +239,8 @@ def link_explorer(lab: Lab, out: Path) -> Path:
     objects += sorted(path for path in lab_objects if not path.name.startswith("calls"))
     objects += map(Path, (out / "objects").read_text().split())
     libraries = ["-lgmock", "-lgtest", "-lcrypto", "-lmsgpuck", "-lpthread"]
-    command: list[str | Path] = ["g++", "-no-pie", "-fsanitize=address,undefined"]
-    command += ["-Wl,--strip-debug"]
-    if shutil.which("ld.gold"):  # faster, but not included in Debian 13's binutils
-        command += ["-fuse-ld=gold"]
+    command: list[str | Path] = ["sh", KIT / "link.sh", "g++", "-no-pie"]
+    command += ["-fsanitize=address,undefined", "-Wl,--strip-debug"]
     subprocess.run([*command, "-o", out / "direct", *objects, *libraries], check=True)
     return out / "direct"
 

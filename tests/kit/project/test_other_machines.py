@@ -2,6 +2,7 @@
 
 import hashlib
 import os
+import shutil
 import tarfile
 
 import pytest
@@ -53,6 +54,26 @@ def test_system_headers_may_be_in_any_folder(tmp_path, header, include_path):
 @pytest.mark.parametrize("include_path", ["my env", "bin/../my env/"])
 def test_a_path_that_leaves_a_system_folder_is_rejected(tmp_path, include_path):
     assert "would be missing" in build_with_header(tmp_path, "../a.h", include_path, 2)
+
+
+@pytest.mark.parametrize(
+    ("name", "script"),
+    [
+        # conda's gcc adds this option to every link, and gold rejects it.
+        ("gcc", f'exec {shutil.which("gcc")} -Wl,-disable-new-dtags "$@"'),
+        # The gold of another toolchain must not run at all.
+        ("ld.gold", 'touch "$0.ran"'),
+    ],
+    ids=["wrapper", "foreign gold"],
+)
+def test_a_host_links_beside_another_toolchain(tmp_path, name, script):
+    files = {name: f"#!/bin/sh\n{script}\n", "ring.c": whole("ring.c")}
+    write_files(tmp_path, {path: text.encode() for path, text in files.items()})
+    (tmp_path / name).chmod(0o755)
+    command = ["sh", "build/kit/build-host.sh", "build/kit", tmp_path / "out", "lab1"]
+    environment = os.environ | {"PATH": f"{tmp_path}:{os.environ['PATH']}"}
+    assert run(*command, tmp_path / "ring.c", env=environment) == ""
+    assert (tmp_path / "out/host").exists() and not list(tmp_path.glob("*.ran"))
 
 
 def test_a_library_is_verified_and_unpacked(tmp_path, monkeypatch):
