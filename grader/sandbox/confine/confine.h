@@ -18,10 +18,14 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-/* System calls that Debian 11's headers may lack. Calls that were added since
- * Linux 5.1 have the same number on x86 and Arm. */
+/* System calls that older kernel headers lack. For such a call, SCMP_SYS either
+ * does not compile or yields a placeholder that matches nothing. Calls that
+ * were added since Linux 5.1 have the same number on x86 and Arm. */
 enum {
+    CALL_PIDFD_OPEN = 434,
+    CALL_CLONE3 = 435,
     CALL_CLOSE_RANGE = 436,
+    CALL_PIDFD_GETFD = 438,
     CALL_FACCESSAT2 = 439,
     CALL_PROCESS_MADVISE = 440,
     CALL_MOUNT_SETATTR = 442,

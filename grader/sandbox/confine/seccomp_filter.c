@@ -64,8 +64,8 @@ static const int build_denied[] = {
     SCMP_SYS(tgkill),
     SCMP_SYS(rt_sigqueueinfo),
     SCMP_SYS(rt_tgsigqueueinfo),
-    SCMP_SYS(pidfd_open),
-    SCMP_SYS(pidfd_getfd),
+    CALL_PIDFD_OPEN,
+    CALL_PIDFD_GETFD,
     SCMP_SYS(pidfd_send_signal),
     SCMP_SYS(setpriority),
     SCMP_SYS(sched_setscheduler),
@@ -142,7 +142,7 @@ static void build_rules(scmp_filter_ctx ctx)
         add(ctx, SCMP_ACT_ERRNO(EPERM), build_denied[i], 0, NULL);
     /* seccomp cannot inspect the flags of clone3, which are passed in memory.
      * ENOSYS makes the C library fall back to clone. */
-    add(ctx, SCMP_ACT_ERRNO(ENOSYS), SCMP_SYS(clone3), 0, NULL);
+    add(ctx, SCMP_ACT_ERRNO(ENOSYS), CALL_CLONE3, 0, NULL);
     static const uint64_t namespaces[] = {
         CLONE_NEWNS,  CLONE_NEWUSER, CLONE_NEWPID,   CLONE_NEWNET,
         CLONE_NEWIPC, CLONE_NEWUTS,  CLONE_NEWCGROUP};
