@@ -1,8 +1,8 @@
 """Checks that packages built on this machine link on Debian 11, and therefore on
-Ubuntu 22.04, the oldest supported system.
+Ubuntu 22.04, and with the glibc 2.28 of the conda environment.
 
 The judges are statically linked, but the explorers and the program of `make shop` are
-linked on the student's machine. Their objects may use only symbols that Debian 11's
+linked on the student's machine. Their objects may use only symbols that those
 libraries export, or that labs/framework/judge/linking/debian11_shims.cc defines.
 """
 
@@ -17,7 +17,7 @@ from labs.course.lab import all_labs
 from tests.support import ROOT
 
 LIBRARIES = ("libc.so.6", "libm.so.6", "libstdc++.so.6")
-DEBIAN_11 = {"GLIBC": (2, 31), "GLIBCXX": (3, 4, 28), "CXXABI": (1, 3, 12)}
+OLDEST = {"GLIBC": (2, 28), "GLIBCXX": (3, 4, 28), "CXXABI": (1, 3, 12)}
 
 
 def output(*words: str | Path) -> str:
@@ -26,18 +26,18 @@ def output(*words: str | Path) -> str:
 
 def too_new() -> set[str]:
     """Returns the symbols that this machine's libraries export only with version tags
-    newer than Debian 11's."""
+    newer than OLDEST."""
     old, new = set(), set()
     for library in LIBRARIES:
         path = output("g++", f"-print-file-name={library}").strip()
         listed = output("nm", "-D", "--defined-only", path)
         for name, family, number in re.findall(r"(\w+)@+([A-Z]+)_([\d.]+)\n", listed):
             version = tuple(map(int, number.split(".")))
-            (old if version <= DEBIAN_11[family] else new).add(name)
+            (old if version <= OLDEST[family] else new).add(name)
     return new - old
 
 
-def test_explorers_need_nothing_that_debian_11_lacks() -> None:
+def test_explorers_need_nothing_that_older_systems_lack() -> None:
     lacking = too_new()
     assert "stat" in lacking and "malloc" not in lacking
     for lab in filter(lambda lab: lab.has_nodes or lab.store, all_labs()):

@@ -97,13 +97,20 @@ void ReportFailureAndWait(const NodeFailure &failure)
 
 std::string DescribeExit(int status)
 {
+    // sigabbrev_np would need glibc 2.32.
+    static const std::pair<int, const char *> names[] = {
+        {SIGABRT, "ABRT"}, {SIGBUS, "BUS"},   {SIGFPE, "FPE"},
+        {SIGHUP, "HUP"},   {SIGILL, "ILL"},   {SIGINT, "INT"},
+        {SIGKILL, "KILL"}, {SIGPIPE, "PIPE"}, {SIGQUIT, "QUIT"},
+        {SIGSEGV, "SEGV"}, {SIGSYS, "SYS"},   {SIGTERM, "TERM"},
+        {SIGTRAP, "TRAP"}, {SIGXCPU, "XCPU"}, {SIGXFSZ, "XFSZ"}};
+
     if (!WIFSIGNALED(status))
         return "exited with status " + std::to_string(WEXITSTATUS(status));
-    const char *const name = sigabbrev_np(WTERMSIG(status));
-
-    return "was killed by " +
-           (name != nullptr ? std::string("SIG") + name
-                            : "signal " + std::to_string(WTERMSIG(status)));
+    for (const auto &[number, name] : names)
+        if (number == WTERMSIG(status))
+            return std::string("was killed by SIG") + name;
+    return "was killed by signal " + std::to_string(WTERMSIG(status));
 }
 
 NodeProcess::NodeProcess(std::vector<std::string> argv,

@@ -1,12 +1,11 @@
 // debian11_shims.cc: defines symbols that the precompiled tests need but that
-// Debian 11's libraries lack. Students link the precompiled tests with their
-// own code, against the libraries installed on their machines.
+// Debian 11's libraries or glibc 2.28 lack. Students link the precompiled tests
+// with their own code, against the libraries installed on their machines.
 #include <cstdarg>
 #include <exception>
 #include <fcntl.h>
 #include <ios>
 #include <new>
-#include <sys/single_threaded.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -41,12 +40,6 @@ __attribute__((weak)) int fstat(int fd, void *status)
 __attribute__((weak, alias("stat"))) int stat64(const char *, void *);
 __attribute__((weak, alias("fstat"))) int fstat64(int, void *);
 
-// Callers then print a signal's number instead of its name.
-__attribute__((weak)) const char *sigabbrev_np(int) noexcept
-{
-    return nullptr;
-}
-
 // std::exception_ptr::_M_release. This version leaks the exception, which
 // occurs only when a real cluster has failed.
 void release_exception(void *) __asm__(
@@ -56,11 +49,11 @@ __attribute__((weak, visibility("hidden"))) void release_exception(void *)
 {
 }
 
-} // extern "C"
-
 // Reporting the process as multithreaded (0) is always safe, although slightly
 // slower.
 __attribute__((weak)) char __libc_single_threaded = 0;
+
+} // extern "C"
 
 namespace std
 {
