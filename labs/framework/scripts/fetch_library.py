@@ -1,9 +1,10 @@
-"""Adds a library that conda-forge lacks to a conda environment.
+"""Adds libraries that conda-forge lacks to a conda environment.
 
-  python3 fetch_library.py PACKAGE PREFIX
+  python3 fetch_library.py PACKAGE... PREFIX
 
-The headers and the static library come from Debian 12's package, and are checked
-against a fixed checksum. This needs neither root nor Debian.
+The headers and the static library come from Debian 12's package, which is downloaded
+unless the user has put it in PREFIX. Either way, it must match a fixed checksum. This
+needs neither root nor Debian.
 """
 
 from __future__ import annotations
@@ -45,7 +46,7 @@ def download(path: str, sha256: str) -> bytes:
     problems = []
     for url in (f"{mirror}/pool/main/{path}" for mirror in MIRRORS):
         try:
-            with urlopen(url, timeout=60) as response:
+            with urlopen(url, timeout=30) as response:
                 data: bytes = response.read()
         except (OSError, HTTPException) as error:
             problems.append(f"cannot download {url} ({error})")
@@ -54,6 +55,16 @@ def download(path: str, sha256: str) -> bytes:
             return data
         problems.append(f"{url} has the wrong checksum")
     raise OSError(problems[0])
+
+
+def fetch(path: str, sha256: str, prefix: Path) -> bytes:
+    copy = prefix / Path(path).name
+    if not copy.exists():
+        return download(path, sha256)
+    data = copy.read_bytes()
+    if hashlib.sha256(data).hexdigest() != sha256:
+        raise OSError(f"{copy} has the wrong checksum")
+    return data
 
 
 def unpack(package: bytes, prefix: Path) -> None:
@@ -70,21 +81,30 @@ def unpack(package: bytes, prefix: Path) -> None:
                     target.write_bytes(content.read())
 
 
-def main(name: str, prefix: str) -> None:
-    source = PACKAGES.get((name, platform.machine()))
-    if source is None:
-        sys.exit(
-            f"Cannot download {name} for this architecture. Install it in {prefix}."
-        )
-    print(f"Adding {name} to the conda environment {prefix}.", file=sys.stderr)
-    try:
-        unpack(download(*source), Path(prefix))
-    except (OSError, subprocess.CalledProcessError) as error:
-        sys.exit(
-            f"Cannot add {name}: {error}. Check that you are online and can write to "
-            "the environment, and try again."
-        )
+def main(names: list[str], prefix: Path) -> None:
+    machine = platform.machine()
+    if any((name, machine) not in PACKAGES for name in names):
+        sys.exit(f"Cannot download {', '.join(names)} for {machine} into {prefix}.")
+    for index, name in enumerate(names):
+        print(f"Adding {name} to the conda environment {prefix}.", file=sys.stderr)
+        try:
+            package = fetch(*PACKAGES[name, machine], prefix)
+        except OSError as error:
+            paths = [PACKAGES[each, machine][0] for each in names[index:]]
+            sys.exit(
+                f"Cannot add {name}: {error}.\nDownload the following on another "
+                "machine or from another Debian mirror:\n"
+                + "".join(f"    {MIRRORS[0]}/pool/main/{path}\n" for path in paths)
+                + f"Put each file in {prefix}, and run the same command again."
+            )
+        try:
+            unpack(package, prefix)
+        except (OSError, subprocess.CalledProcessError) as error:
+            sys.exit(
+                f"Cannot add {name}: {error}. Check that you can write to the "
+                "environment, and try again."
+            )
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    main(sys.argv[1:-1], Path(sys.argv[-1]))

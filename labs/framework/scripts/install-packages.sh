@@ -77,18 +77,19 @@ elif command -v dpkg-query >/dev/null; then
     manager=apt # asking dpkg is much faster than probing
     installed=$(dpkg-query -W -f '${Package}=${db:Status-Status} ' $wanted 2>/dev/null)
 fi
-missing='' unchecked=''
+missing='' unchecked='' libraries=''
 for package in $wanted; do
     case " $installed" in *" $package=installed "*) continue ;; esac
     probe "$package"
     case $?:$manager:$package in
-    1:conda:libmsgpuck-dev | 1:conda:uthash-dev)
-        [ "$mode" = check ] || "$python" "$scripts/fetch_library.py" "$package" "$conda" || fail
-        ;;
+    1:conda:libmsgpuck-dev | 1:conda:uthash-dev) libraries="$libraries $package" ;;
     1:* | 2:apt:*) missing="$missing $package" ;;
     2:none:*) unchecked="$unchecked $package" ;;
     esac
 done
+if [ -n "$libraries" ] && [ "$mode" = install ]; then
+    "$python" "$scripts/fetch_library.py" $libraries "$conda" || fail
+fi
 missing=$(installable $missing)
 if [ -z "$missing" ]; then
     [ "$mode" = check ] || [ -z "$unchecked" ] ||
