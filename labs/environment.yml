@@ -1,18 +1,18 @@
-# The tools and libraries for any Linux, without root. With conda, mamba or micromamba:
+# The tools and libraries for Linux with glibc 2.28 or later, without root. README.md has
+# the commands. conda-forge lacks msgpuck and uthash, so the first make command adds them.
 #
-#     conda env create -f labs/environment.yml
-#     conda activate dynamo-labs
-#
-# conda-forge lacks msgpuck and uthash, so the first make command adds them.
+# `nodefaults` is not listed, because conda 26.7 tries to download it as a channel. The
+# README's commands exclude the packages of other channels instead.
 name: dynamo-labs
 channels:
   - conda-forge
-  - nodefaults
 dependencies:
   # Building and debugging
   - gcc
   - gxx
   - conda-gcc-specs
+  # Every x86_64 machine builds against the oldest supported glibc. Arm ignores this package.
+  - sysroot_linux-64 =2.28
   - binutils
   - make
   - gdb
