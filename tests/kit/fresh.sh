@@ -11,8 +11,8 @@
 #
 # Three targets start from a clean copy of the system. `manual` runs the first example of
 # the instructor's manual. `gradescope` sets up and runs the autograder of each lab.
-# `conda` runs tests/kit/conda.sh as a user without sudo. It runs only on request, and
-# needs the packages from `make handout`.
+# `conda` runs tests/kit/conda.sh as a user without sudo, before and after the system gets
+# its own gcc. It runs only on request, and needs the packages from `make handout`.
 #
 # MODES selects how the system is entered. `pivot` uses pivot_root, so namespaces work
 # as they do on a real machine. `chroot` uses chroot, where namespaces are unavailable
@@ -119,7 +119,9 @@ check_conda() {
         chmod 755 "$folder" && git clone -q --no-local "$here" "$folder/home/student/dynamo-labs" &&
         cp -r "$here/build/handout" "$folder/home/student/packages" &&
         chroot "$folder" chown -R student: /home/student &&
-        enter pivot su student -c 'cd ~/dynamo-labs && sh tests/kit/conda.sh'
+        enter pivot su student -c 'cd ~/dynamo-labs && sh tests/kit/conda.sh bare' &&
+        enter pivot sh -c 'apt-get update -qq && apt-get install -y -qq gcc binutils >/dev/null' &&
+        enter pivot su student -c 'cd ~/dynamo-labs && sh tests/kit/conda.sh mixed'
 }
 
 # Gradescope's containers have no namespaces, so this uses a chroot. Its default image is too

@@ -1,15 +1,19 @@
 """Tests the kit with limits and libraries that differ from Debian's defaults."""
 
+import errno
 import hashlib
+import json
 import os
+import platform
 import shutil
+import sys
 import tarfile
 
 import pytest
 
 from labs.course.merged_source import whole
 from labs.framework.scripts import fetch_library
-from tests.support import run, write_files
+from tests.support import ROOT, run, write_files
 
 
 def judge_with_limit(limit, status):
@@ -76,17 +80,83 @@ def test_a_host_links_beside_another_toolchain(tmp_path, name, script):
     assert (tmp_path / "out/host").exists() and not list(tmp_path.glob("*.ran"))
 
 
-def test_a_library_is_verified_and_unpacked(tmp_path, monkeypatch):
+@pytest.fixture
+def mirror(tmp_path, monkeypatch):
+    """Returns the pool of a mirror with the packages a and b, next to an empty env/."""
     write_files(tmp_path, {"usr/include/a.h": b"h", "usr/lib/arch/liba.a": b"a"})
     with tarfile.open(tmp_path / "data.tar.xz", "w:xz") as archive:
         archive.add(tmp_path / "usr", "./usr")
     script = "mkdir -p pool/main env/lib env/include && ar rc pool/main/a.deb data.*"
     run("sh", "-c", script, cwd=tmp_path)
-    checksum = hashlib.sha256((tmp_path / "pool/main/a.deb").read_bytes()).hexdigest()
+    pool = tmp_path / "pool/main"
+    shutil.copy(pool / "a.deb", pool / "b.deb")
+    checksum = hashlib.sha256((pool / "a.deb").read_bytes()).hexdigest()
+    packages = {(n, platform.machine()): (f"{n}.deb", checksum) for n in "ab"}
+    monkeypatch.setattr(fetch_library, "PACKAGES", packages)
     monkeypatch.setattr(fetch_library, "MIRRORS", [tmp_path.as_uri()])
+    return pool
+
+
+@pytest.mark.usefixtures("mirror")
+def test_a_library_is_verified_and_unpacked(tmp_path):
     with pytest.raises(OSError, match="wrong checksum"):
         fetch_library.download("a.deb", "0")
     fetch_library.MIRRORS.insert(0, (tmp_path / "retired").as_uri())
-    fetch_library.unpack(fetch_library.download("a.deb", checksum), tmp_path / "env")
+    fetch_library.main(["a"], tmp_path / "env")
     assert (tmp_path / "env/include/a.h").read_text() == "h"
     assert (tmp_path / "env/lib/liba.a").read_text() == "a"
+
+
+def test_libraries_can_be_downloaded_by_hand(tmp_path, mirror):
+    env, downloads = tmp_path / "env", mirror.rename(tmp_path / "downloads")
+    with pytest.raises(SystemExit, match=f"a.deb\n.*b.deb\nPut each file in {env},"):
+        fetch_library.main(["a", "b"], env)
+    (env / "a.deb").write_text("a proxy's error page")
+    with pytest.raises(SystemExit, match="env/a.deb has the wrong checksum"):
+        fetch_library.main(["a", "b"], env)
+    assert not (env / "include/a.h").exists()
+    shutil.copytree(downloads, env, dirs_exist_ok=True)
+    fetch_library.main(["a", "b"], env)
+    assert (env / "include/a.h").read_text() == "h"
+
+
+def test_packages_are_checked_again_in_a_new_environment(tmp_path):
+    def build(folder, status=0):
+        """Requests an object that is up to date after the first call."""
+        command = ["make", "-s", f"B={tmp_path}", tmp_path / "kit/obj/base/err.o"]
+        path = f"{tmp_path / folder}/bin:{os.environ['PATH']}"
+        return run(*command, env={"PATH": path}, status=status)
+
+    def create_environment(compiler):
+        shutil.rmtree(tmp_path / "env", ignore_errors=True)
+        script = f"#!/bin/sh\n{compiler}\n".encode()
+        files = {"bin/gcc": script, "bin/g++": script, "conda-meta/history": b""}
+        run("chmod", "-R", "+x", write_files(tmp_path / "env", files))
+
+    assert build("none") == ""
+    create_environment(f'[ "$1" = -dumpversion ] || touch {tmp_path}/probed')
+    assert build("env").count("run make clean") == 1
+    (tmp_path / "probed").unlink()
+    assert build("env") == "" and not (tmp_path / "probed").exists()
+    create_environment("! grep -q seccomp")
+    for _ in range(2):
+        assert "packages: libseccomp-dev." in build("env", status=2)
+
+
+@pytest.mark.parametrize(
+    ("number", "error"),
+    [(434, errno.EPERM), (435, errno.ENOSYS), (438, errno.EPERM)],
+    ids=["pidfd_open", "clone3", "pidfd_getfd"],
+)
+def test_the_sandbox_denies_calls_that_old_headers_lack(number, error):
+    """The arguments are invalid, so without the filter the error is different."""
+    call = f"c.CDLL(None, use_errno=True).syscall({number}, -1, 0, 0)"
+    python = [sys.executable, "-c", f"import ctypes as c; {call}; exit(c.get_errno())"]
+    run("build/confine", "--filter=build", "--", *python, status=error)
+
+
+def test_the_container_names_include_folders_that_a_clone_has():
+    container = json.loads((ROOT / ".devcontainer/devcontainer.json").read_bytes())
+    settings = container["customizations"]["vscode"]["settings"]
+    for path in settings["C_Cpp.default.includePath"]:
+        assert os.path.isdir(path.replace("${workspaceFolder}", str(ROOT)))
