@@ -310,8 +310,8 @@ Violation DiagnoseUndefined(const std::vector<std::string> &lines, size_t at)
             break;
         }
     if (MentionsFillPattern(text))
-        violation.seen += "The pointer is uninitialised: the tests fill memory "
-                          "from malloc with this pattern.\n";
+        violation.seen += "The pointer is uninitialised: the tests fill new "
+                          "memory with this pattern.\n";
     return violation;
 }
 

@@ -1,5 +1,6 @@
 #include "judge/output/verdict_printer.h"
 
+#include "judge/output/compiler_warnings.h"
 #include "judge/output/score_summary.h"
 #include "judge/output/todo_list.h"
 #include "judge/support/lab_file.h"
@@ -171,6 +172,7 @@ void PrintSummary()
                     TheLab().id.c_str());
     if (searches == 0)
         score_summary.Print();
+    std::fputs(SummarizeWarnings(TheOptions().host).c_str(), stdout);
     PrintCounts();
     if (!PassesShortPath())
         std::fputs(todo_list.Next().c_str(), stdout);

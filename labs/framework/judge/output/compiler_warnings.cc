@@ -1,0 +1,43 @@
+#include "judge/output/compiler_warnings.h"
+
+#include <algorithm>
+#include <fstream>
+#include <vector>
+
+namespace judge
+{
+
+std::string SummarizeWarnings(const std::string &host)
+{
+    constexpr size_t kShown = 3;
+    const std::string path = host.substr(0, host.rfind('/') + 1) + "warnings";
+    const std::string label = " warning:";
+    std::ifstream file(path);
+    std::vector<std::string> found;
+
+    for (std::string line; std::getline(file, line);) {
+        const size_t at = line.find(":" + label);
+
+        // Source excerpts are indented.
+        if (at == std::string::npos || line[0] == ' ')
+            continue;
+        line.erase(at + 1, label.size());
+        line.erase(0, line.rfind('/', at) + 1);
+        if (std::find(found.begin(), found.end(), line) == found.end())
+            found.push_back(line);
+    }
+    if (found.empty())
+        return "";
+    // Unused names are normal in unfinished code, so show the others first.
+    std::stable_partition(found.begin(), found.end(), [](const auto &line) {
+        return line.find("[-Wunused") == std::string::npos;
+    });
+    std::string text = "  " + std::to_string(found.size()) +
+                       " compiler warning" + (found.size() > 1 ? "s" : "") +
+                       " (full text in " + path + "):\n";
+    for (size_t i = 0; i < std::min(found.size(), kShown); i++)
+        text += "    " + found[i] + "\n";
+    return text;
+}
+
+} // namespace judge
