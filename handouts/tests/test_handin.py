@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -10,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from handouts.tests.bare_folders import append, bare_folder, solve
-from tests.support import ROOT, make
+from tests.support import ROOT, make, run, write_files
 
 STUB = "int f(int x) { (void)x; return DYN_ETODO; }\n"
 
@@ -66,3 +67,21 @@ def test_only_stubs_in_use_are_listed(
         env=os.environ | {"PROVIDED": "."},
     )
     assert output == b"f\n" * is_listed
+
+
+def test_only_files_from_before_an_update_keep_the_old_rules(tmp_path: Path) -> None:
+    home = bare_folder(tmp_path / "labs", "lab1")
+    ring, host = home / "starter/ring.c", "build/hosts/starter/lab1/host"
+    ring.write_text(re.sub(r"edition \d+", "edition 5", ring.read_text()))
+    append(ring, "int f(int a) { if (a) return 1; a++; }")
+    assert "error: 'f'" in make(home, host, status=2)
+
+    (home / ".self-study").touch()
+    make(home, host)
+    (home / ".self-study").unlink()
+    (home / host).unlink()
+    make(home, "handin", status=2)
+
+    write_files(home, {"old/packed": b"the files of an earlier release"})
+    run("sh", "labs/framework/scripts/after-unpack.sh", "old", cwd=home)
+    make(home, "handin")

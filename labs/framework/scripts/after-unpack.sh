@@ -45,6 +45,15 @@ installed() {
     cat labs/packed labs/*/checksums
 }
 
+# When a package of edition 6 or later first updates an older folder, lists the files that
+# must keep building (see hosts.mk). A course's starters have no edition comment, because
+# its packages always have the class's edition.
+record_older_files() {
+    [ -f "$build/packed" ] && ! grep -q missing-returns.awk "$build/packed" &&
+        grep -qs 'Package edition' labs/starter/* || return 0
+    files_before_edition_6 starter >labs/older-files
+}
+
 # create TEMPLATE FILE NOUN copies TEMPLATE to FILE, unless FILE exists. NOUN describes
 # the contents in the message to the student.
 create() {
@@ -64,6 +73,7 @@ unpacked=
 if ! installed | cmp -s - "$build/packed"; then
     unpacked=yes
     earlier=$(cat "$build/packed" labs/*/checksums 2>/dev/null)
+    record_older_files
     # All files in a package have the same fixed timestamp, so make cannot detect
     # changes. Delete the build outputs to force a rebuild, but keep the student's data.
     mkdir -p "$build" || exit

@@ -18,7 +18,7 @@ FNR == 1 {
     gsub(/[\t\r]/, " ")
     sub(/^ +/, "")
 }
-/^(source_kb|split_files) *=/ {
+/^(source_kb|split_files|edition) *=/ {
     split($0, words, /[ =#]+/)
     gsub(/_/, "", words[2])
     printf "%s_%s := %d\n", words[1], lab, words[2]

@@ -33,6 +33,11 @@ is_starter() {
     cmp -s "$1" "$2" || { [ -f "$1" ] && [ -f "$2" ] && [ "$(bare_code "$1")" = "$(bare_code "$2")" ]; }
 }
 
+# Prints the names of the C files in folder $1 that lack the comment of edition 6 or later.
+files_before_edition_6() {
+    (cd "$1" && grep -sLE 'Package edition ([6-9]|[1-9][0-9])' -- *.c) | grep -x '[a-z0-9]*[.]c' | xargs
+}
+
 from_first_include() {
     tr -d '\r' <"$1" | sed -n '/^#include/,$p'
 }

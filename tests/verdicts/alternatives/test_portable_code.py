@@ -95,11 +95,12 @@ static bool works(void)
 
     qsort(pairs, 2, sizeof *pairs, by_first);
     returns_a_value();
+    returns_nothing(1);
 #pragma GCC novector
     while (address == 0)
         ;
     return pairs[0].first == 1 && smaller(4, 3) == 3 && declared_too() == abs(-1) &&
-           implicit_type(5) == 5 && returns_nothing(0) == 2 && defined_later() == 6 &&
+           implicit_type(5) == 5 && defined_later() == 6 &&
            unnamed(0, 0, 0, zero, 0, 0, 7) == 7 && labels(3) == 12 && three() == 3 &&
            sizeof(struct tight) == 5;
 }

@@ -12,6 +12,10 @@ function is_in_library(name,    command, text) {
             in_library[text] = 1
         }
         close(command)
+        if (!("malloc" in in_library)) {
+            print "build-host.sh: nm failed to list the C library" >"/dev/stderr"
+            exit 3
+        }
     }
     return name in in_library
 }

@@ -1,0 +1,194 @@
+"""Checks that code which passes the tests also works when it is optimised."""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+from pathlib import Path
+
+import pytest
+
+from labs.course.lab import lab_of
+from labs.course.merged_source import whole
+from tests.support import ROOT, run
+from tests.verdicts import workbench
+
+LAB = lab_of("lab1")
+TEST = "RingLeave.RejectsNonMembers"
+TOLERATED = Path(__file__).with_name("tolerated.c").read_text()
+FILLS_LOCALS = int(run("gcc", "-dumpversion").split(".")[0]) >= 12
+fills_locals = pytest.mark.skipif(
+    not FILLS_LOCALS, reason="-ftrivial-auto-var-init needs gcc 12"
+)
+
+HELPERS = """
+#include <assert.h>
+#include <stdio.h>
+enum side { LEFT, RIGHT };
+static void die(const char *why) { puts(why); abort(); }
+static int step(int a) { return a > 9 ? DYN_EINVAL : DYN_OK; }
+#define UNREACHABLE() do { puts("bug"); die("bug"); } while (0)
+"""
+SWITCH = "switch ((enum side)a) { case LEFT: return 0; case RIGHT: return 1; }"
+# Bodies of `int f(int a)` that return 1 if `a` is 1.
+CORRECT = [
+    "if (a) return 1; assert(0);",
+    'if (a) return 1; assert(!"unreachable");',
+    "if (a) return 1; abort();",
+    'if (a) return 1; a++; die("bad");',
+    "if (a) return 1; UNREACHABLE();",
+    "for (;;) if (a) return 1;",
+    "while (true) { int b[2] = {a}; switch (b[0]) { default: return 1; } } a++;",
+    "bool forever = true; while (forever) { if (a) return 1; a++; }",
+    SWITCH,
+    SWITCH + ' fprintf(stderr, "unreachable");',
+    f"if (a < 0) {{ return 2; }} else {{ {SWITCH} }}",
+    "if (a < 1) return 0; else if (a >= 1) return 1;",
+    "int err = step(a); if (!err) return 1; if (err) return err;",
+    "for (int i = 0; i < 5; i++) if (i == a) return i;",
+    "\n#define NDEBUG\n#include <assert.h>\nif (a) return 1; a++; assert(0);",
+]
+MISSING = [
+    "",
+    "for (int i = 0; i < a; i++) { int err = step(i); if (err) return err; }",
+    "int err; while (a--) if ((err = step(a)) != DYN_OK) return err;",
+    "if (a < 0) return DYN_EINVAL; int err = step(a); if (err < 0) return err;",
+    "while (a--) if (a == 3) return DYN_ERANGE;",
+    "char *p = malloc(1); if (!p) goto out; *p = 0; out: free(p);",
+    "if (a) return; return 1;",
+    '\n#pragma GCC diagnostic ignored "-Wreturn-type"\nif (a) return 1; a++;',
+]
+# The build cannot tell this function from a correct one.
+SUBTLE = "int f(int a) { if (a > 5) return 1; }\n"
+CLEAR = "int f(int a) { if (a > 5) return 1; a++; }\n"
+CALLS_F = "static bool works(void) { volatile int kept = f(1); return kept || 1; }\n"
+MAIN = """#include "dynamo/ring.h"
+int main(void) { struct ring *r; ring_open(&r, &(struct ring_config){0}); }
+"""
+
+
+def functions(bodies: list[str]) -> str:
+    return HELPERS + "".join(
+        f"int f{i}(int a)\n{{\n{body}\n}}\n" for i, body in enumerate(bodies)
+    )
+
+
+def build(folder: Path, text: str, status: int = 0, **variables: str) -> str:
+    """Builds the reference's ring, which aborts unless works() in `text` is true."""
+    check = r"static bool works(void);\n\1    if (!works())\n        abort();\n"
+    ring = re.sub(r"(?m)^(int ring_open\([^)]*\)\n\{\n)", check, whole("ring.c"))
+    (folder / "ring.c").write_text(ring + text)
+    command = ["sh", workbench.KIT / "build-host.sh", workbench.KIT, folder, LAB.id]
+    return run(*command, folder / "ring.c", env=os.environ | variables, status=status)
+
+
+def failure(folder: Path) -> str:
+    result = workbench.judge(LAB, folder, [TEST])[TEST]
+    return "" if result.verdict == "passed" else result.message
+
+
+def run_optimised(folder: Path) -> None:
+    """Compiles the host's files as for the shop, and opens a ring."""
+    script = "labs/framework/scripts/compile-unsanitized.sh"
+    texts = folder.glob("compiled/*.o.i")
+    objects = run("sh", script, folder / "plain", "-O2", "-w", "--", *texts).split()
+    (folder / "main.c").write_text(MAIN)
+    inputs = [folder / "main.c", *objects, *ROOT.glob("labs/framework/base/*.c")]
+    options = ["-w", "-Wl,--gc-sections", "-Ilabs/include", "-Ilabs/framework"]
+    run("gcc", *options, "-o", folder / "main", *inputs, "-lcrypto", "-lm")
+    run(folder / "main")
+
+
+def test_correct_functions_are_accepted(tmp_path: Path) -> None:
+    calls = " && ".join(f"f{i}(1) == 1" for i in range(len(CORRECT)))
+    text = functions(CORRECT) + "static int no_result(int *a) { ++*a; }\n"
+    text += f"static bool works(void) {{ int a = 0; no_result(&a); return {calls}; }}\n"
+    build(tmp_path, text)
+    assert failure(tmp_path) == ""
+
+
+def test_a_missing_return_is_an_error_that_names_the_function(tmp_path: Path) -> None:
+    text = functions(MISSING) + "static bool works(void) { return true; }\n"
+    output = build(tmp_path, text, status=1)
+    named = re.findall(r"(?m)^ring\.c:\d+: error: 'f(\d+)'", output)
+    assert named == [str(i) for i in range(len(MISSING))], output
+
+
+def test_a_less_obvious_one_fails_the_test_that_reaches_it(tmp_path: Path) -> None:
+    build(tmp_path, SUBTLE + CALLS_F)
+    assert "f must return a value" in failure(tmp_path)
+
+
+def test_the_class_decides_whether_a_missing_return_counts(tmp_path: Path) -> None:
+    """All builds share a folder, so none may reuse the result of other rules."""
+    text = CLEAR + CALLS_F
+    build(tmp_path, text, EDITION="5")
+    assert failure(tmp_path) == ""
+    build(tmp_path, text, EDITION="6", EARLIER_FILES="quorum.c ring.c")
+    assert "f must return a value" in failure(tmp_path)
+    build(tmp_path, text, status=1, EDITION="6", EARLIER_FILES="quorum.c")
+    text += "/* Package edition 5. Keep this line. */\n"
+    build(tmp_path, text, status=1, EDITION="6")
+
+
+def test_a_split_file_follows_its_main_file(tmp_path: Path) -> None:
+    (tmp_path / "ring_more.c").write_text(CLEAR)
+    text = "int f(int a);\n" + CALLS_F
+    assert "ring_more.c:1: error: 'f'" in build(tmp_path, text, status=1)
+    build(tmp_path, text, EARLIER_FILES="ring.c")
+    build(tmp_path, text, EDITION="5")
+
+
+def test_warnings_precede_the_verdict_on_every_run(tmp_path: Path) -> None:
+    unused = "".join(f"static int unused{i};\n" for i in range(9))
+    text = unused + "static bool works(void) { return -1 < sizeof(int) || 1; }\n"
+    for _ in range(2):
+        build(tmp_path, text)
+    command = [workbench.judge_of(LAB, "public"), f"--host={tmp_path}/host"]
+    command += [f"--lab={LAB.path}", f"--gtest_filter={TEST}", f"--steps={tmp_path}/f"]
+    title, first, _, _, verdict = run(*command).splitlines()[-5:]
+    assert f"10 compiler warnings (full text in {tmp_path}/warnings)" in title
+    assert re.match(r" +ring\.c:\d+:\d+: comparison of integer", first)
+    assert verdict == "1 passed, 0 failed"
+
+
+@pytest.mark.parametrize(
+    ("body", "message"),
+    [
+        pytest.param(
+            "char *p; return *p;", "SEGV", marks=fills_locals, id="uninitialised"
+        ),
+        pytest.param(
+            "int *p; { int a = 1; p = &a; } return *p;", "out of scope", id="expired"
+        ),
+    ],
+)
+def test_the_tests_catch_it(tmp_path: Path, body: str, message: str) -> None:
+    build(tmp_path, f"static bool works(void) {{ {body} }}\n")
+    assert message in failure(tmp_path)
+
+
+@fills_locals
+def test_what_the_tests_tolerate_works_when_optimised(tmp_path: Path) -> None:
+    build(tmp_path, TOLERATED)
+    assert failure(tmp_path) == ""
+    run_optimised(tmp_path)
+
+
+def test_an_undeclared_function_works_when_optimised(tmp_path: Path) -> None:
+    """The caller reads an int, of which optimised code sets only the lowest byte."""
+    (tmp_path / "ring_more.c").write_text(
+        "_Bool is_six(int *a) { if (a[0] * a[1] == 6) return 1; return 0; }"
+    )
+    build(tmp_path, "static bool works(void) { return !is_six((int[]){32, 32}); }\n")
+    assert failure(tmp_path) == ""
+    run_optimised(tmp_path)
+
+
+@pytest.mark.parametrize("tool", ["awk", "readelf", "objcopy", "nm"])
+def test_a_broken_tool_is_not_a_build_error(tmp_path: Path, tool: str) -> None:
+    (tmp_path / tool).symlink_to(str(shutil.which("false")))
+    text = "int rand(void); static bool works(void) { return rand(); }\n"
+    output = build(tmp_path, text, status=3, PATH=f"{tmp_path}:{os.environ['PATH']}")
+    assert re.search(rf"build-host\.sh: {tool}\b.* failed", output)
