@@ -6,6 +6,8 @@ import re
 import shutil
 import socket
 import subprocess
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
@@ -15,9 +17,11 @@ from handouts.tests.test_class_folder import LABS
 from handouts.tools import package
 from labs.course.lab import all_labs
 from labs.framework.export import repository
+from labs.framework.export.quorums import Quorums
 from labs.framework.export.stores import STORES
 from tests.kit.real_store import free_ports
-from tests.support import ROOT, make
+from tests.support import ROOT, make, wait_until
+from tests.verdicts.optimised.test_undefined_behaviour import FILLS_LOCALS, TOLERATED
 
 pytestmark = pytest.mark.xdist_group("export")
 
@@ -39,28 +43,53 @@ def names(folder: Path) -> set[str]:
     return {path.name for path in folder.iterdir()}
 
 
-def assert_serves(export: Path) -> None:
-    """Builds the node, writes through the first one and reads through the last."""
+@contextmanager
+def cluster(export: Path, nodes: int) -> Iterator[str]:
+    """Runs make cluster, and yields its output once that many nodes are ready."""
+    command = ["timeout", "300", "make", "-s", "cluster"]
+    with subprocess.Popen(
+        command, cwd=export, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
+    ) as process:
+        try:
+            log = ""
+            while log.count("is ready") < nodes or "Ctrl-C" not in log:
+                assert process.stdout and (line := process.stdout.readline()), log
+                log += line
+            yield log
+        finally:
+            process.terminate()
+            process.communicate(timeout=60)
+
+
+def assert_serves(export: Path) -> int:
+    """Builds the node, writes through the first one and reads through the last.
+    Returns the first node's port."""
     make(export, "-j2", "CFLAGS=-O0")
     port, settings = free_ports(10), export / "cluster.conf"
     text = settings.read_text()
     for i, node in enumerate("abcde"):
         text = re.sub(rf"(node {node} \S+) \d+", rf"\1 {port + i} {port + i + 5}", text)
     settings.write_text(text)
-    command = ["timeout", "300", "make", "-s", "cluster"]
-    with subprocess.Popen(command, cwd=export, stderr=subprocess.PIPE) as cluster:
-        try:
-            log = b""
-            while log.count(b"is ready") < 5:
-                assert cluster.stderr and (line := cluster.stderr.readline()), log
-                log += line
-            assert redis(port, "SET", "tea", "green") == "OK"
-            assert redis(port + 4, "GET", "tea") == "green"
-        finally:
-            cluster.terminate()
-            cluster.communicate(timeout=60)
+    with cluster(export, 5):
+        assert redis(port, "SET", "tea", "green") == "OK"
+        wait_until(lambda: redis(port + 4, "GET", "tea") == "green")
+        wait_until(lambda: "peers_up:4" in redis(port, "INFO"))
     with pytest.raises(ConnectionRefusedError):
         socket.create_connection(("127.0.0.1", port))
+    return port
+
+
+def assert_refills_a_lost_folder(export: Path, port: int) -> None:
+    shutil.rmtree(export / "data/b")
+    with cluster(export, 4) as log:
+        (command,) = re.findall(r"\./dynamo-node .*", log)
+        assert command.endswith("b --disk=2")
+        with subprocess.Popen(command.split(), cwd=export) as node:
+            try:
+                wait_until(lambda: "peers_up:4" in redis(port, "INFO"))
+                wait_until(lambda: redis(port + 1, "GET", "tea") == "green")
+            finally:
+                node.terminate()
 
 
 def redis(port: int, *words: str) -> str:
@@ -94,20 +123,25 @@ def test_a_finished_course_becomes_a_working_store(home: Path, tmp_path: Path) -
     output = make(home, "export", f"DIR={export}")
 
     assert "instructor" not in output and "Your store is ready" in output
+    assert "keeps both versions" in output and output.count("Replacing the disk") == 5
     assert "lab4 has not passed" in output
     readme = (export / "README.md").read_text()
     own = {f"{d}/{name}" for d in ("src", "extras") for name in names(export / d)}
-    assert set(re.findall(r"(?m)^\| \[`(.*?)`", readme)) == own
+    rows = dict(re.findall(r"(?m)^\| \[`(.*?)`\S* \| (\d+)", readme))
+    assert rows == {n: str((export / n).read_text().count("\n")) for n in own}
     assert {"src/quorum_votes.c", "src/handoff.c", "extras/hedge.c"} <= own
     assert not {"src/ring_old.c", "src/ring_support.c", "src/gossip.c"} & own
     for path in export.rglob("*.[ch]"):
         assert not re.search(
-            r"Package edition|You[\s*]+implement", path.read_text()
+            r"Package edition|You[\s*]+implement|labs/provided", path.read_text()
         ), path
     assert not {path.suffix for path in export.rglob("*")} & {".py", ".cc", ".o"}
-    assert_serves(export)
+    assert_refills_a_lost_folder(export, assert_serves(export))
+
+    settings = export / "cluster.conf"
+    settings.write_text(settings.read_text().replace("n 3", Quorums(2, 1, 1).settings))
     demo = make(export, "demo", f"PORT={free_ports(10)}")
-    assert "keeps both versions" in demo and demo.count("Replacing the disk") == 5
+    assert "N=2, R=1 and W=1" in demo and "weaker than majorities" in demo
 
 
 def test_the_latest_finished_store_is_chosen(home: Path, tmp_path: Path) -> None:
@@ -116,33 +150,54 @@ def test_the_latest_finished_store_is_chosen(home: Path, tmp_path: Path) -> None
     append(home / "starter/quorum.c", "enum { STARTED };")
     output = make(home, "export", f"DIR={tmp_path}/a")
     assert "is still a stub" in output and "program ring" in output
-    assert_serves(tmp_path / "a")
+    assert "is ready" in output
 
     output = make(home, "export", f"DIR={tmp_path}/b", "PROGRAM=register")
     assert "reference version of quorum.c" in output
     assert names(tmp_path / "b/src") == {"ring.c"}
 
-    ring = home / "starter/ring.c"
-    crash = r"\1 *(volatile int *)0 = 1;"
-    ring.write_text(re.sub(r"(int ring_open.*\n{)", crash, ring.read_text()))
-    output = make(home, "export", f"DIR={tmp_path}/c", status=2)
-    assert re.search(r"ring\.c:\d+", output) and "ready" not in output
-
-    append(ring, "oops")
+    append(home / "starter/ring.c", "oops")
     assert "starter/ring.c:" in make(home, "export", f"DIR={tmp_path}/c", status=2)
     assert names(tmp_path) == {"a", "b"}
+
+
+def test_only_a_node_that_works_is_ready(home: Path, tmp_path: Path) -> None:
+    def export(name: str, text: str, status: int = 0) -> str:
+        solve(home, "lab1")
+        ring = home / "starter/ring.c"
+        check = r"static bool works(void);\n\1 if (!works()) abort();"
+        ring.write_text(re.sub(r"(int ring_open.*\n{)", check, ring.read_text()) + text)
+        flags = "CPPFLAGS=-DNDEBUG -D_FORTIFY_SOURCE=2"  # as in a conda environment
+        return make(home, "export", f"DIR={tmp_path}/{name}", flags, status=status)
+
+    if FILLS_LOCALS:
+        assert "is ready" in export("a", TOLERATED)
+    text = (
+        "static bool works(void) {\n#ifdef __OPTIMIZE__\nreturn 0;\n#endif\nreturn 1;}"
+    )
+    output = export("b", text, status=2)
+    assert "the demo failed" in output and not (tmp_path / "b").exists()
+    # The demo does not reach the end of this function.
+    output = export("c", "static bool works(void) { int a = 1; if (a) return 1; a++; }")
+    assert "'works' can end without returning" in output and "is ready" not in output
+
+
+def test_weak_quorums_are_named() -> None:
+    assert not Quorums(3, 2, 2).warning and not Quorums(1, 1, 1).warning
+    assert "reads can miss" in Quorums(2, 1, 1).warning
+    assert "reads can miss" not in Quorums(3, 3, 1).warning
+    assert "losing one disk" in Quorums(3, 3, 1).warning
 
 
 def test_a_class_gets_the_reference_only_as_objects(tmp_path: Path) -> None:
     home, export = bare_folder(tmp_path / "labs", "lab3"), tmp_path / "export"
     solve(home, "lab3")
     (export / ".git").mkdir(parents=True)
-    make(home, "export", f"DIR={export}")
+    assert "is ready" in make(home, "export", f"DIR={export}")
     assert {"ring.o", "quorum.o"} <= {p.name for p in export.glob("reference/*/*")}
     paths = (p for p in export.rglob("*.*") if p.parent.name not in ("src", "extras"))
     content = {str(path): path.read_bytes() for path in paths if path.is_file()}
     package.check_nothing_leaks(LABS["lab3"], content)
-    assert_serves(export)
 
 
 def test_the_repository_exports_the_reference(tmp_path: Path) -> None:

@@ -11,6 +11,14 @@ from pathlib import Path
 from labs.framework.export.modules import Modules
 from labs.framework.export.stores import FRAMEWORK
 
+AS_TESTED = """
+# The modules were tested without optimisation. These options keep that behaviour.
+{flags}
+"""
+UNOPTIMISED = """\
+# Remove -O0 after fixing the warnings about undeclared functions and missing returns.
+LIBS += -no-pie
+"""
 PRECOMPILED = """
 # These modules are available only as object files.
 MODULES += $(patsubst %,build/reference/%.o,{names})
@@ -28,6 +36,11 @@ def _symbols(path: Path, option: str) -> set[str]:
 
 def _target(source: str) -> str:
     return f"build/{source.removesuffix('.c')}.o"
+
+
+def _continued(*words: str) -> str:
+    lines = textwrap.wrap(" ".join(words), 84, break_on_hyphens=False)
+    return " \\\n    ".join(lines)
 
 
 def needs_libbsd(modules: Modules) -> bool:
@@ -63,21 +76,13 @@ def _renames(modules: Modules, kit: dict[str, bytes]) -> list[str]:
 
 def build_files(modules: Modules, kit: dict[str, bytes]) -> dict[str, bytes]:
     files = {}
-    targets = " ".join(["MODULES =", *map(_target, modules.compiled)])
-    lines = textwrap.wrap(targets, 84, break_on_hyphens=False)
     text = "# The modules that the node is linked from.\n"
-    text += " \\\n    ".join(lines) + "\n"
+    text += _continued("MODULES =", *map(_target, modules.compiled)) + "\n"
     if renames := _renames(modules, kit):
         text += "\n# Other files also use these names.\n" + "".join(renames)
-    if warned := [
-        _target(source)
-        for source, path in modules.compiled.items()
-        if Path(f"{path}.said").stat().st_size > 0
-    ]:
-        text += (
-            "\n# These files have warnings, some of which are errors since gcc 14.\n"
-        )
-        text += f"{' '.join(warned)}: FLAGS += -w -fpermissive\n"
+    text += AS_TESTED.format(flags=_continued("AS_TESTED =", *modules.flags))
+    if "-O0" in modules.flags:
+        text += UNOPTIMISED
     if needs_libbsd(modules):
         text += "\n# For strlcpy and strlcat.\nLIBS += -lbsd\n"
     names = " ".join(modules.precompiled)

@@ -1,4 +1,5 @@
-"""Removes the instructions for students from the comments of exported C files."""
+"""Adapts the comments of exported C files: removes the instructions for students, and
+updates the paths."""
 
 from __future__ import annotations
 
@@ -19,10 +20,32 @@ _INSTRUCTION = re.compile(
 _EDITION = re.compile(rb"/\* Package edition \d+\. Keep this line\. \*/\r?\n")
 # String literals are matched too, so that their contents are never taken for a comment.
 _COMMENT_OR_STRING = re.compile(rb'(?s)(/\*.*?\*/)|"(?:\\.|[^"\\\n])*"')
+_PATH = re.compile(rb"\blabs/[\w/-]+(?:\.\w+)?")
+_FOLDERS = {"labs/provided/": "provided/", "labs/framework/": "kit/", "labs/": "kit/"}
+# A student who does not use the provided code has none of it in the export.
+_PROVIDED = re.compile(
+    r" The provided code is described in labs/provided/\w+\.h\.".replace(
+        " ", _SPACE
+    ).encode()
+)
 
 
-def removed(source: bytes) -> bytes:
-    return _COMMENT_OR_STRING.sub(
-        lambda found: _INSTRUCTION.sub(b"", found[1]) if found[1] else found[0],
-        _EDITION.sub(b"", source),
-    )
+def for_visitors(files: dict[str, bytes]) -> dict[str, bytes]:
+    def new_path(found: re.Match[bytes]) -> bytes:
+        path = found[0].decode()
+        for old, new in _FOLDERS.items():
+            moved = new + path.removeprefix(old)
+            if path.startswith(old) and any(name.startswith(moved) for name in files):
+                return moved.encode()
+        return found[0]
+
+    def adapt(found: re.Match[bytes]) -> bytes:
+        if not found[1]:
+            return found[0]
+        return _PROVIDED.sub(b"", _PATH.sub(new_path, _INSTRUCTION.sub(b"", found[1])))
+
+    return files | {
+        name: _COMMENT_OR_STRING.sub(adapt, _EDITION.sub(b"", data))
+        for name, data in files.items()
+        if name.endswith((".c", ".h"))
+    }

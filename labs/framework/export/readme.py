@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import subprocess
+import textwrap
+from collections import Counter
+from dataclasses import dataclass
 from pathlib import Path
 from urllib.parse import quote
 
 from labs.framework.export.modules import Modules, module_of
+from labs.framework.export.quorums import Quorums
 from labs.framework.export.stores import Choice, Workspace, same_contents
 
 CONFLICTS = """## Conflicts
@@ -25,8 +30,8 @@ and a `DYN.PUT` with that context replaces them:
 FAILURES = """## Failures
 
 Kill any node, and the others keep serving its keys. They hand over the writes that it
-missed when it returns. If a node loses its folder, restart it with the next disk
-number, and anti-entropy refills it:
+missed when it returns. If a node loses its folder, `make cluster` starts only the
+others. Start that node with the next disk number, and anti-entropy refills it:
 
     ./dynamo-node --cluster cluster.conf --name a --disk=2
 
@@ -34,6 +39,14 @@ Wait until its `INFO` shows `safe_to_replace_disk:yes` before you replace anothe
 A cluster that was created with spare nodes can grow with `DYN.JOIN NAME`.
 
 """
+
+
+@dataclass(frozen=True)
+class Scorecard:
+    section: str  # of the README
+    picture: bytes
+    quorums: Quorums
+    meets_goal: bool
 
 
 def _purpose(path: Path) -> str:
@@ -47,17 +60,24 @@ def _purpose(path: Path) -> str:
     return found[1] if found else ""
 
 
-def _given_lines(work: Workspace, path: Path) -> int:
-    """A starter includes the reference's code for any part that a course omits."""
+def _own_lines(work: Workspace, path: Path) -> int | None:
+    """Counts the lines that the student added to the starter or changed. A starter
+    includes the reference's code for any part that a course omits."""
     starter = work.starter(path.stem)
     if work.is_repository or not starter.is_file():
-        return 0
-    return starter.read_bytes().count(b"\n")
+        return None
+    own, given = (
+        Counter(map(bytes.strip, each.read_bytes().splitlines()))
+        for each in (work.source / path.name, starter)
+    )
+    return sum((own - given).values())
 
 
-def _table(work: Workspace, choice: Choice, modules: Modules, folder: str) -> str:
+def _table(
+    work: Workspace, choice: Choice, files: dict[str, bytes], folder: str
+) -> str:
     rows = []
-    for name, data in modules.files.items():
+    for name in files:
         path = Path(name)
         if path.parent.name != folder:
             continue
@@ -68,22 +88,25 @@ def _table(work: Workspace, choice: Choice, modules: Modules, folder: str) -> st
             work.source / path.name, work.solution / path.name
         ):
             purpose += " (a copy of the reference solution)"
-        elif path.stem == module_of(path) and (given := _given_lines(work, path)):
-            purpose += f" (the course's skeleton had {given} lines)"
-        lines = len(data.splitlines())
+        elif path.stem == module_of(path) and (own := _own_lines(work, path)):
+            purpose += f" (I wrote or changed {own} of the lines)"
+        lines = len(files[name].splitlines())
         rows.append(f"| [`{name}`]({quote(name)}) | {lines} | {purpose} |\n")
     return "| File | Lines | Purpose |\n|---|--:|---|\n" + "".join(rows) if rows else ""
 
 
-def authors(work: Workspace, choice: Choice, modules: Modules) -> str:
+def authors(
+    work: Workspace, choice: Choice, modules: Modules, files: dict[str, bytes]
+) -> str:
+    """`files` has the final contents of the export."""
     text = ""
     opening = "I wrote these files, starting from the course's skeletons."
     if work.source == work.solution:
         opening = "These files are the course's reference solution."
-    if table := _table(work, choice, modules, "src"):
+    if table := _table(work, choice, files, "src"):
         text += f"{opening} They run in every node:\n\n{table}\n"
         opening = "These files are by the same author."
-    if table := _table(work, choice, modules, "extras"):
+    if table := _table(work, choice, files, "extras"):
         text += f"{opening} The node does not use them:\n\n{table}\n"
     text += (
         "The course provided the rest:\n\n"
@@ -101,9 +124,10 @@ def authors(work: Workspace, choice: Choice, modules: Modules) -> str:
     return text
 
 
-def features(program: str) -> str:
-    has_siblings = program in ("dvv", "dynamo")
-    return CONFLICTS * has_siblings + FAILURES * (program == "dynamo")
+def features(program: str, quorums: Quorums) -> str:
+    text = f"{textwrap.fill(quorums.warning, 100)}\n\n" if quorums.warning else ""
+    text += CONFLICTS * (program in ("dvv", "dynamo"))
+    return text + FAILURES * (program == "dynamo" and quorums.n > 1)
 
 
 def _play_sales_day(work: Workspace, choice: Choice) -> bool:
@@ -112,20 +136,31 @@ def _play_sales_day(work: Workspace, choice: Choice) -> bool:
     own = [f"{m}.c" for m in choice.store.modules if m not in choice.problems]
     command = ["make", "-s", "shop", f"SRC={work.source}", f"B={work.build}"]
     command += [f"files_store={' '.join(own)}", "DAY=full", "SEED=1", "STORE=", "REAL="]
+    if work.is_repository:
+        # A student's folder has only the files that its track and parts ask for.
+        absent = (m for m in work.assigned if not (work.source / f"{m}.c").exists())
+        listed = work.source / ".reference-files"
+        names = [f"{m}.c" for m in absent]
+        names += listed.read_text("utf-8").split() if listed.exists() else []
+        command += [f"from_reference={' '.join(names)}"]
     done = subprocess.run(
         command, env=os.environ | {"MAKEFLAGS": ""}, stdout=subprocess.DEVNULL
     )
     return done.returncode == 0
 
 
-def scorecard(work: Workspace, choice: Choice) -> tuple[str, dict[str, bytes]]:
-    """Returns the section about the sales day, and its picture."""
+def scorecard(work: Workspace, choice: Choice) -> Scorecard | None:
     has_shop = Path("labs/lab5-tail/shop.mk").is_file() and work.is_started("shop")
     if choice.store.program != "dynamo" or not has_shop:
-        return "", {}
+        return None
     if not _play_sales_day(work, choice):
         print("The README has no scorecard, because make shop failed.")
-        return "", {}
-    summary, picture = (work.build / f"shop/scorecard.{end}" for end in ("md", "svg"))
-    text = f"## Scorecard\n\n{summary.read_text('utf-8')}\n"
-    return text, {picture.name: picture.read_bytes()}
+        return None
+    summary, picture, data = (
+        (work.build / f"shop/scorecard.{end}").read_bytes()
+        for end in ("md", "svg", "json")
+    )
+    card = json.loads(data)
+    quorums = Quorums(*(card["settings"][name] for name in "nrw"))
+    section = f"## Scorecard\n\n{summary.decode()}\n"
+    return Scorecard(section, picture, quorums, card["meets_goal"])

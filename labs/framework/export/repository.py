@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 import textwrap
 from contextlib import ExitStack
@@ -11,6 +10,7 @@ from pathlib import Path
 from labs.course.errors import UserError
 from labs.framework.export import build_rules, course_text, readme
 from labs.framework.export.modules import Modules
+from labs.framework.export.quorums import Quorums
 from labs.framework.export.stores import FRAMEWORK, Choice, Store, Workspace
 
 PACKAGES = (
@@ -40,45 +40,36 @@ def _kit(store: Store) -> dict[str, bytes]:
     return {name: path.read_bytes() for name, path in paths.items()}
 
 
-def _shop_settings(work: Workspace) -> str:
-    """Returns lines of a cluster file, with the quorums that the scorecard shows."""
-    settings = json.loads((work.build / "shop/scorecard.json").read_bytes())["settings"]
-    return "\n".join(f"{name} {settings[name]}" for name in "nrw")
-
-
 def contents(
-    work: Workspace, choice: Choice, modules: Modules, scorecard: str = ""
+    work: Workspace, choice: Choice, modules: Modules, card: readme.Scorecard | None
 ) -> dict[str, bytes]:
-    store, files = choice.store, {}
-    replicas = "1" if store.program == "ring" else "3"
+    store, kit = choice.store, _kit(choice.store)
+    files = course_text.for_visitors(kit | modules.files)
+    default = Quorums(1, 1, 1) if store.program == "ring" else Quorums(3, 2, 2)
+    quorums = card.quorums if card else default
     values = {
         "PROGRAM": store.program,
         "SYMBOL": store.symbol,
-        "REPLICAS": replicas,
-        "QUORUMS": _shop_settings(work) if scorecard else f"n {replicas}",
+        "REPLICAS": str(default.n),
+        "QUORUMS": quorums.settings if card else f"n {default.n}",
         "ACCESS": "&lab4_replica_access" if store.program == "dynamo" else "NULL",
-        "FEATURES": readme.features(store.program),
+        "FEATURES": readme.features(store.program, quorums),
         "SUMMARY": textwrap.fill(store.summary, 100),
         "PACKAGES": PACKAGES + " libbsd-dev" * build_rules.needs_libbsd(modules),
-        "SCORECARD": scorecard,
-        "AUTHORS": readme.authors(work, choice, modules),
+        "SCORECARD": card.section if card else "",
+        "AUTHORS": readme.authors(work, choice, modules, files),
     }
     for path in FRAMEWORK.glob("export/template/*.in"):
         text = re.sub("@([A-Z]+)@", lambda m: values[m[1]], path.read_text("utf-8"))
         files[TEMPLATE_PATHS.get(path.stem, path.stem)] = text.encode()
-    kit = _kit(store) | {"kit/main.c": files["kit/main.c"]}
+    kit["kit/main.c"] = files["kit/main.c"]
+    if card:
+        files["scorecard.svg"] = card.picture
     holders = rb"\g<0>, and the author of src/ and extras/"
     files["LICENSE"] = re.sub(
         rb"(?m)^Copyright.*", holders, Path("LICENSE").read_bytes()
     )
-    return files | kit | modules.files | build_rules.build_files(modules, kit)
-
-
-def for_visitors(files: dict[str, bytes]) -> dict[str, bytes]:
-    return {
-        name: course_text.removed(data) if name.endswith((".c", ".h")) else data
-        for name, data in files.items()
-    }
+    return files | build_rules.build_files(modules, kit)
 
 
 def check_destination(work: Workspace, folder: Path) -> None:

@@ -27,6 +27,10 @@ class Store:
     host_only: tuple[str, ...] = ()  # needed by the lab's host, but not by a node
 
     @property
+    def lab(self) -> str:
+        return self.slug.partition("-")[0]
+
+    @property
     def modules(self) -> tuple[str, ...]:
         return self.earlier + self.new
 
@@ -132,11 +136,11 @@ class Workspace:
         paths = (self.solution / f"{module}.c", compiled)
         return next((path for path in paths if path.is_file()), None)
 
-    def run(self, script: Path, *words: str | Path, lab: str = "") -> list[str]:
+    def run(self, script: Path, *words: str | Path, **variables: str) -> list[str]:
         """Runs a shell script, and returns the lines that it prints."""
         done = subprocess.run(
             ["sh", script, *words],
-            env=os.environ | {"PROVIDED": str(self.provided), "FOR_LAB": lab},
+            env=os.environ | {"PROVIDED": str(self.provided)} | variables,
             capture_output=True,
             text=True,
             errors="replace",
@@ -173,7 +177,7 @@ def _problem(work: Workspace, store: Store, module: str) -> str:
     if replaced := work.run(
         FRAMEWORK / "scripts/replaced-files.sh",
         *(work.source, unlimited_kb, "", path.name),
-        lab=store.slug.partition("-")[0],
+        FOR_LAB=store.lab,
     ):
         return replaced[0].partition(": ")[2]
     callers = [*store.node_files, *FRAMEWORK.glob("lib/*.c")]

@@ -2,5 +2,5 @@
 
 .PHONY: export
 export: $(if $(DIR),kit) | $(B)/deps-step ## [store] write your store to a repository of its own: DIR=~/my-dynamo PROGRAM=
-	@$(PY) -u -m labs.framework.export $(call flag,--folder=,$(DIR)) --source=$(SRC) --build=$(B) --hosts=$(H) \
+	@EDITION=$(edition_$(firstword $(labs))) $(PY) -u -m labs.framework.export $(call flag,--folder=,$(DIR)) --source=$(SRC) --build=$(B) --hosts=$(H) \
 	    $(call flag,--program=,$(PROGRAM)) $(foreach l,$(or $(all_labs),$(labs)),$(files_$l))

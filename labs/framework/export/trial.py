@@ -1,0 +1,78 @@
+"""Builds a copy of an export with its own Makefile, and runs its demo."""
+
+from __future__ import annotations
+
+import os
+import random
+import shutil
+import socket
+import subprocess
+from contextlib import ExitStack, suppress
+from pathlib import Path
+
+from labs.course.errors import UserError
+
+HEADERS = "uv.h lmdb.h msgpuck.h uthash.h openssl/hmac.h".split()
+DEMO_PORTS = 10
+
+
+def _has_headers(names: list[str]) -> bool:
+    source = "".join(f"#include <{name}>\n" for name in names).encode()
+    return not subprocess.run(
+        ["gcc", "-E", "-"], input=source, capture_output=True
+    ).returncode
+
+
+def _build(folder: Path, files: dict[str, bytes]) -> None:
+    """Rewrites only the files that have changed, so that make can reuse its objects."""
+    for path in folder.rglob("*.[ch]"):
+        if str(path.relative_to(folder)) not in files:
+            path.unlink()
+    for name, data in files.items():
+        path = folder / name
+        if not path.is_file() or path.read_bytes() != data:
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_bytes(data)
+    environment = os.environ | {"MAKEFLAGS": ""}
+    environment.pop("CFLAGS", None)  # make has replaced the user's with the kit's
+    done = subprocess.run(
+        ["make", "-s", f"-j{len(os.sched_getaffinity(0))}"],
+        cwd=folder,
+        env=environment,
+        capture_output=True,
+        text=True,
+        errors="replace",
+    )
+    if done.returncode != 0:
+        raise UserError(f"the node does not build:\n{done.stderr}Fix these errors")
+
+
+def _free_ports() -> int | None:
+    """Returns the first of DEMO_PORTS unused ports, below the ephemeral range."""
+    for first in random.sample(range(10000, 30000, DEMO_PORTS), 20):
+        with suppress(OSError), ExitStack() as sockets:
+            for port in range(first, first + DEMO_PORTS):
+                sockets.enter_context(socket.socket()).bind(("127.0.0.1", port))
+            return first
+    return None
+
+
+def run(folder: Path, files: dict[str, bytes], needs_libbsd: bool) -> str:
+    """Returns why the demo could not run, or an empty string if it passed."""
+    if not _has_headers(HEADERS + ["bsd/string.h"] * needs_libbsd):
+        return "this machine lacks some of its libraries"
+    print("Building the exported node.", flush=True)
+    _build(folder, files)
+    if not shutil.which("redis-cli"):
+        return "its demo needs redis-cli, which this machine lacks"
+    if (port := _free_ports()) is None:
+        return "its demo found no free ports"
+    print("Running its demo.", flush=True)
+    environment = os.environ | {"PORT": str(port)}
+    if subprocess.run(["bash", "demo.sh"], cwd=folder, env=environment).returncode:
+        raise UserError(
+            "the demo failed, so nothing was exported. To repeat it, run make -C "
+            f"{folder} demo. To run the store with the sanitizers, which report the "
+            "line of a crash, run make cluster"
+        )
+    return ""
