@@ -11,15 +11,19 @@ from labs.course.lab import EDITION, Lab, Test
 from labs.course.syllabus import Syllabus, chosen
 
 NEW_FILES_EDITION = 4  # the last edition that added a file to a lab
+STRICT_BUILD_EDITION = 6  # the first edition in which a missing return does not build
 
 
 def latest_like(lab: Lab, edition: int) -> int:
-    """Returns the latest edition with the same parts and points as `edition`."""
+    """Returns the latest edition with the same parts, points and build errors as
+    `edition`."""
     if edition <= FIRST and lab.added_parts:
         return FIRST
     for number in range(edition, EDITION):
         adds_tests = any(test.since == number + 1 for test in lab.tests)
-        if adds_tests or tests_of(lab, number) or saved_copy(lab, number):
+        adds_errors = number + 1 == STRICT_BUILD_EDITION
+        changes_points = tests_of(lab, number) or saved_copy(lab, number)
+        if adds_tests or adds_errors or changes_points:
             return number
     return EDITION
 

@@ -300,6 +300,13 @@ def test_a_new_class_gets_the_points_of_its_package(
     assert found == totals
 
 
+@pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
+def test_edition_5_stays_5_even_if_the_tests_are_the_same(lab: Lab) -> None:
+    """Edition 6 has stricter build rules in every lab."""
+    assert editions.latest_like(lab, 5) == 5
+    assert editions.freeze(lab, Syllabus(), 5).edition == 5
+
+
 def test_every_current_starter_is_listed() -> None:
     """A later lab recognizes a starter of an earlier lab only by its hash. Otherwise it
     would be built with the stubs instead of the reference solution."""
