@@ -45,6 +45,12 @@ def find_course(named: str | None, out: str | None) -> Course:
     return course_file.load(folder / course_file.NAME) if folder else IMPLICIT_COURSE
 
 
+def blocking_folder(path: Path) -> Path | None:
+    """Returns the innermost folder on a path that other users cannot traverse."""
+    folders = (path.resolve(), *path.resolve().parents)
+    return next((each for each in folders if not each.stat().st_mode & 0o001), None)
+
+
 def judge_path(judges: Path, lab: Lab, suite: str) -> Path:
     return judges / f"{lab.id}-{suite}"
 

@@ -102,6 +102,7 @@ class Sandbox:
     level: str  # "full", "reduced" or "none"
     confine: Path  # must be readable by the sandbox user
     uid: int | None = None  # None keeps the caller's user ID
+    bwrap: str = ""  # by default, the first copy of bubblewrap that is found
 
     def path(self, view: View, *names: str) -> str:
         """Returns the path at which the sandboxed program sees a file in `view`."""
@@ -175,7 +176,8 @@ class Sandbox:
     def _mounts(
         self, views: Sequence[View], limits: Limits, compiles: bool
     ) -> list[str]:
-        argv = [toolchain.tool("bwrap"), "--unshare-all", "--die-with-parent"]
+        argv = [self.bwrap or toolchain.tool("bwrap")]
+        argv += ["--unshare-all", "--die-with-parent"]
         argv += ["--hostname", "sandbox", "--uid", "1000", "--gid", "1000"]
         argv += ["--proc", "/proc"]
         argv += ["--ro-bind", str(self.confine), "/confine"]
@@ -183,7 +185,7 @@ class Sandbox:
             argv += ["--dev", "/dev", "--remount-ro", "/dev"]
             argv += ["--size", str(limits.scratch_mb * MB), "--tmpfs", "/tmp"]
         # A toolchain may be inside /tmp, so it is mounted after that folder.
-        for path in toolchain.folders(compiles):
+        for path in toolchain.exposed_paths(compiles):
             if path.is_symlink():
                 argv += ["--symlink", str(path.readlink()), str(path)]
             else:
@@ -196,8 +198,9 @@ class Sandbox:
     def _files(
         self, views: Sequence[View], scratch: Path | None, compiles: bool
     ) -> list[str]:
-        reads = (*toolchain.folders(compiles), *SETTINGS)
-        argv = [f"--read={path}" for path in reads]
+        # A rule for a link would expose everything below the link's target.
+        reads = [p for p in toolchain.exposed_paths(compiles) if not p.is_symlink()]
+        argv = [f"--read={path}" for path in (*reads, *SETTINGS)]
         argv += [f"--read={self.confine}"]
         if compiles:
             argv += [f"--write={scratch}", "--write=/dev/null"]

@@ -22,6 +22,7 @@ from types import TracebackType
 
 from grader.common import toolchain
 from grader.common.errors import GraderError
+from grader.common.paths import blocking_folder
 from grader.sandbox.command_prefix import (
     BUILD_LIMITS,
     HOST_LIMITS,
@@ -32,7 +33,7 @@ from grader.sandbox.command_prefix import (
 )
 from grader.sandbox.process import Completed, run_confined
 from grader.sandbox.shell_limits import raise_soft_limits
-from grader.sandbox.staging import blocking_folder, require_traversable, stage
+from grader.sandbox.staging import require_traversable, stage
 from grader.sandbox.users import SlotUser, processes_of
 
 LEVELS = ("full", "reduced", "none")
@@ -43,6 +44,7 @@ class Level:
     name: str  # "full", "reduced" or "none"
     reason: str = ""  # why no stronger level is available; empty for "full"
     warning: str = ""  # describes the protection that this level lacks
+    bwrap: str = ""  # the copy of bubblewrap that works, if it is known
 
     @property
     def hides_files(self) -> bool:
@@ -71,11 +73,15 @@ def detect(confine: Path, wanted: str = "auto") -> Level:
     _check_toolchain()
     reasons: list[str] = []
     for name in LEVELS if wanted == "auto" else (wanted,):
-        problem = _try_level(confine, name)
-        if problem is None:
-            if name == "none" and not reasons:
-                reasons.append("the sandbox was disabled on request")
-            return Level(name, "; ".join(reasons), _warning(confine, name))
+        # AppArmor may permit namespaces only to the system's copy of bubblewrap, but
+        # that copy may be too old. Try each copy.
+        copies = toolchain.tools("bwrap") if name == "full" else []
+        for bwrap in copies or [""]:
+            problem = _try_level(confine, Level(name, bwrap=bwrap))
+            if problem is None:
+                if name == "none" and not reasons:
+                    reasons.append("the sandbox was disabled on request")
+                return Level(name, "; ".join(reasons), _warning(confine, name), bwrap)
         reasons.append(f"{name}: {problem}")
     raise GraderError(f"no sandbox works on this machine ({'; '.join(reasons)})")
 
@@ -93,17 +99,17 @@ def _check_toolchain() -> None:
             )
 
 
-def _try_level(confine: Path, name: str) -> str | None:
+def _try_level(confine: Path, level: Level) -> str | None:
     """Returns the reason why a level does not work on this machine, or None."""
-    if name == "full" and not os.path.isabs(toolchain.tool("bwrap")):
+    if level.name == "full" and not level.bwrap:
         return "bubblewrap is not installed (apt-get install bubblewrap)"
-    if name == "reduced" and os.geteuid() != 0 and _landlock(confine) == 0:
+    if level.name == "reduced" and os.geteuid() != 0 and _landlock(confine) == 0:
         return "the kernel lacks Landlock, and switching users requires root"
     with tempfile.TemporaryDirectory(prefix="dynamo-detect-") as folder:
         root = Path(folder)
         root.chmod(0o711)
         try:
-            with Slot(confine, Level(name), 0, root) as slot:
+            with Slot(confine, level, 0, root) as slot:
                 return slot.check()
         except OSError as error:
             return str(error)
@@ -161,7 +167,7 @@ class Slot:
         if os.geteuid() == 0:
             self._user = SlotUser(self.index)
             self.uid = self._user.uid
-        self.sandbox = Sandbox(self.level.name, staged, self.uid)
+        self.sandbox = Sandbox(self.level.name, staged, self.uid, self.level.bwrap)
         shutil.rmtree(self.folder, ignore_errors=True)
         self.folder.mkdir(mode=0o700)
         self._set_permissions(self.folder, 0o750)
@@ -190,18 +196,22 @@ class Slot:
         files: Mapping[str, bytes],
         out: Path,
         limits: Limits = BUILD_LIMITS,
+        incremental: bool = False,
     ) -> Completed:
         """Writes `files` to the slot's source folder and runs a build tool there.
 
         At the start of an argument, @kit, @source and @out expand to the sandbox's
         paths for the kit, the source folder and the output folder. `out` is only a key
         that identifies the build to host_flags(). The actual output folder is inside
-        the slot and is emptied first.
+        the slot and is emptied first, unless the build is `incremental`.
         """
         inner = self._out(out)
         self._reset_folder("src")
         self._reset_folder("tmp")
-        self._reset_folder(inner.name, inner)
+        if incremental:
+            self._unseal(inner)
+        else:
+            self._reset_folder(inner.name, inner)
         for name, data in files.items():
             if {"", ".", ".."} & set(name.split("/")) or name.count("/") > 1:
                 raise GraderError(f"'{name}' is not a plain file name; fix lab.toml")
@@ -256,6 +266,17 @@ class Slot:
     def host_file(self, out: Path) -> Path:
         """Returns the path, outside the sandbox, of the host from build `out`."""
         return self._out(out) / "host"
+
+    def move_host(self, out: Path, new: Path) -> None:
+        """Makes the host from build `out` the only output of build `new`."""
+        target = self.host_file(new)
+        target.parent.mkdir(exist_ok=True)
+        self.host_file(out).replace(target)
+        self._set_permissions(target.parent, 0o750)
+
+    def discard(self, out: Path) -> None:
+        """Deletes the output of build `out`."""
+        shutil.rmtree(self._out(out), ignore_errors=True)
 
     def check(self) -> str | None:
         """Returns a description of the slot's problem, or None if the slot works.
@@ -355,6 +376,12 @@ class Slot:
                 else:
                     path.unlink()
         self._set_permissions(out, 0o750)
+
+    def _unseal(self, out: Path) -> None:
+        """Makes sealed build output writable for the slot's user again."""
+        if self.uid is not None:
+            for path in (*out.rglob("*"), out):
+                os.chown(path, self.uid, self.uid, follow_symlinks=False)
 
     def _stage(self, path: Path, name: str) -> Path:
         """Returns a copy of a file or folder that every slot's user can read.

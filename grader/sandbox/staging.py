@@ -9,6 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from grader.common.errors import GraderError
+from grader.common.paths import blocking_folder
 
 
 def stage(path: Path, root: Path, name: str) -> Path:
@@ -52,12 +53,6 @@ def _make_world_readable(path: Path) -> None:
     for each in [path, *path.rglob("*")] if path.is_dir() else [path]:
         executable = each.is_dir() or each.stat().st_mode & 0o100
         each.chmod(0o755 if executable else 0o644)
-
-
-def blocking_folder(path: Path) -> Path | None:
-    """Returns the innermost folder on a path that other users cannot traverse."""
-    folders = (path.resolve(), *path.resolve().parents)
-    return next((each for each in folders if not each.stat().st_mode & 0o001), None)
 
 
 def require_traversable(root: Path) -> None:

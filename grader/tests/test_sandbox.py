@@ -482,8 +482,8 @@ def test_detect_rejects_an_unknown_level(confine: Path) -> None:
 def test_without_bubblewrap_the_level_is_reduced(
     confine: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    tool = toolchain.tool
-    monkeypatch.setattr(toolchain, "tool", lambda n: n if n == "bwrap" else tool(n))
+    tools = toolchain.tools
+    monkeypatch.setattr(toolchain, "tools", lambda n: [] if n == "bwrap" else tools(n))
     level = detect(confine)
     assert level.name in ("reduced", "none")
     assert "bubblewrap is not installed" in level.reason

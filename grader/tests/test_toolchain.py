@@ -2,7 +2,6 @@
 
 import os
 import shutil
-import tempfile
 from pathlib import Path
 
 import pytest
@@ -11,42 +10,107 @@ from grader.common import toolchain
 from grader.common.errors import GraderError
 from grader.common.options import Options
 from grader.sandbox.slot import Slot, detect
+from grader.tests.conftest import traversable_folder
 from labs.course.merged_source import whole
 from tests.support import PYTHON, run, write_files
+
+GCC = shutil.which("gcc")
+LINK = "-> "
+# The files in a home folder, where ~ stands for that folder. A program that prints
+# "wrapped" shows that the wrapper's options were used.
+LAYOUTS = {
+    "link": ({"bin/gcc": LINK + "../opt/gcc", "opt/gcc": f"{LINK}{GCC}"}, "plain"),
+    "wrapper": (
+        {
+            "bin/gcc": 'exec ~/current/gcc -isystem ~/sdk "$@"',
+            "current": LINK + "gcc-12",
+            "gcc-12/gcc": f"{LINK}{GCC}",
+            "sdk/site.h": "",
+        },
+        "wrapped",
+    ),
+    "wrapper-that-needs-home": (
+        {"bin/gcc": '. "$HOME/settings"; exec $real "$@"', "settings": f"real={GCC}"},
+        "plain",
+    ),
+    "two-wrappers": (
+        {"bin/gcc": 'exec ~/opt/cc "$@"', "opt/cc": f'exec {GCC} "$@"'},
+        "plain",
+    ),
+    "wrapper-that-searches-home": ({"bin/gcc": f'exec {GCC} -I~ -L~ "$@"'}, "plain"),
+    "ccache": ({"bin/gcc": f"{LINK}{shutil.which('ccache')}"}, "plain"),
+}
+SECRETS = "notes bin/notes lib/notes include/notes opt/notes gcc-12/notes".split()
+PROGRAM = b"""\
+#include <stdio.h>
+#if __has_include(<site.h>)
+int main(void) { return puts("wrapped") < 0; }
+#else
+int main(void) { return puts("plain") < 0; }
+#endif
+"""
+
+
+def forget_toolchain():
+    for function in vars(toolchain).values():
+        getattr(function, "cache_clear", lambda: None)()
 
 
 @pytest.fixture
 def home(monkeypatch):
-    """A home folder that is also the compiler's prefix."""
-    with tempfile.TemporaryDirectory() as name:
-        compiler = b'#!/bin/sh\ncat "${0%/bin/gcc}/$1" || exit\n: >"${0%/*}/new"\n'
-        files = {"bin/gcc": compiler, "include/a.h": b"header", "notes": b"secret"}
-        folder = write_files(Path(name), files | {"share/ring.c": b"secret"})
-        run("chmod", "-R", "777", folder)
-        others = toolchain.prefixes()
-        with monkeypatch.context() as patch:
-            patch.setenv("PATH", f"{folder}/bin:{os.environ['PATH']}")
-            found = toolchain.prefixes.__wrapped__()
-        monkeypatch.setattr(toolchain, "prefixes", lambda: (*found, *others))
-        monkeypatch.setattr(toolchain, "folders", toolchain.folders.__wrapped__)
+    """A home folder whose bin/ is first in PATH."""
+    with traversable_folder() as folder, monkeypatch.context() as patch:
+        patch.setenv("HOME", str(folder))
+        patch.setenv("PATH", f"{folder}/bin:{os.environ['PATH']}")
         yield folder
+    forget_toolchain()
+
+
+def install(home, layout):
+    for name, text in layout.items():
+        path = home / name
+        path.parent.mkdir(exist_ok=True)
+        if text.startswith(LINK):
+            path.symlink_to(text.removeprefix(LINK))
+        else:
+            path.write_text("#!/bin/sh\n" + text.replace("~", str(home)))
+    run("chmod", "-R", "777", home)
+    forget_toolchain()
 
 
 @pytest.mark.parametrize("name", ["full", "reduced"])
-def test_the_sandbox_exposes_only_the_toolchain_read_only(home, name):
+@pytest.mark.parametrize("layout", LAYOUTS)
+def test_the_sandbox_exposes_only_the_compiler(home, folder, layout, name):
+    if layout == "ccache" and not shutil.which("ccache"):
+        pytest.skip("ccache is not installed")
+    files, expected = LAYOUTS[layout]
+    install(home, files | dict.fromkeys(SECRETS, "secret"))
     try:
         level = detect(Options.confine, name)
     except GraderError as error:
         pytest.skip(str(error))
     if not level.hides_files:
         pytest.skip("the kernel lacks Landlock")
-    script = "gcc include/a.h; gcc notes; gcc share/ring.c"
-    with Slot(Options.confine, level, 0, home) as slot:
+    script = f'gcc a.c -o "$0/a" && "$0/a"; cd {home} && cat {" ".join(SECRETS)}'
+    script += "; echo >bin/new; echo >sdk/new"
+    with Slot(Options.confine, level, 0, folder) as slot:
         done = slot.run_build(
-            ["/bin/sh", "-c", script], kit=Options.confine, files={}, out=Path("out")
+            [*toolchain.compiler_launcher(), "/bin/sh", "-c", script, "@out"],
+            kit=Options.confine,
+            files={"a.c": PROGRAM},
+            out=Path("out"),
         )
-    assert b"header" in done.output and b"secret" not in done.output
-    assert not (home / "bin/new").exists()
+    assert done.output.startswith(expected.encode()), done.output
+    assert b"secret" not in done.output
+    assert not list(home.glob("*/new"))
+
+
+def test_a_refused_bubblewrap_does_not_hide_a_working_one(home):
+    if detect(Options.confine).name != "full":
+        pytest.skip("this machine lacks the full sandbox")
+    install(home, {"bin/gcc": f'exec {GCC} "$@"', "bin/bwrap": "exit 1"})
+    assert toolchain.tool("bwrap") == str(home / "bin/bwrap")
+    assert detect(Options.confine).name == "full"
 
 
 def test_the_chosen_python_is_used(tmp_path, monkeypatch):
