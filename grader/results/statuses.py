@@ -66,4 +66,5 @@ class Fault(StringEnum):
     # A process was killed externally or could not start, or the machine was overloaded.
     # run/machine_faults.py explains when this counts against the student.
     EXTERNAL = "external"
+    MACHINE = "machine"  # known-good files fail too; see run/known_good.py
     KIT = "kit"  # any other cause

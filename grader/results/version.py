@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import hashlib
-from dataclasses import replace
 from functools import cache
 from pathlib import Path
 from typing import Iterable
@@ -13,7 +12,7 @@ from grader.common.errors import GraderError
 from grader.common.options import Options
 from grader.common.paths import judge_path, reference_object
 from labs.course import puzzles
-from labs.course.lab import EDITION, ROOT, SUITES, Lab
+from labs.course.lab import ROOT, SUITES, Lab
 from labs.course.starter import provided_files
 from labs.course.syllabus import lab_toml
 
@@ -134,8 +133,7 @@ def lab_version(lab: Lab, options: Options) -> str:
     if tools := puzzles.grading_tools(lab):
         files += [(name, options.judges / name) for name in tools]
         files += puzzles.paths(lab).items()
-    # The list of tests implies the edition.
-    text = lab_toml(replace(lab, edition=EDITION))
+    text = lab_toml(lab)
     text += ascii(provided_files(lab))
     replaced = {each.partition("=")[0] for each in options.with_reference}
     text += " ".join(sorted(replaced & set(lab.needs))) + str(options.total_s or "")

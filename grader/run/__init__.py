@@ -13,6 +13,7 @@ written_work     stores written answers with the result
 submission_run   builds one submission and runs its tests
 backend          machine-dependent operations, which tests replace
 build            compiles a submission and classifies build failures
+known_good       checks the tools and the sandbox with files that must work
 reference_files  substitutes reference files for missing files of earlier labs
 judge_process    runs a judge and reads its verdicts
 judge_check      checks that lab.toml and the judges list the same tests

@@ -7,7 +7,7 @@ from contextlib import AbstractContextManager
 from pathlib import Path
 
 from grader.run import machine_faults
-from grader.run.build import Built, build
+from grader.run.build import Built, Target, build
 from grader.sandbox.private_paths import made_private
 from grader.sandbox.slot import Level, Slot, SlotConfig, detect
 
@@ -18,6 +18,8 @@ class Backend:
     The grader's own tests substitute a subclass. Instances are pickled as part of a
     Job.
     """
+
+    checks_tools = True  # whether to run the checks of known_good.py
 
     def detect_sandbox(self, confine: Path, wanted: str) -> Level:
         return detect(confine, wanted)
@@ -36,15 +38,16 @@ class Backend:
         self,
         slot: Slot,
         kit: Path,
-        lab: str,
+        target: Target,
         names: Sequence[str],
         files: Mapping[str, bytes],
         out: Path,
+        relink_by: float | None = None,
     ) -> Built:
-        return build(slot, kit, lab, names, files, out)
+        return build(slot, kit, target, names, files, out, relink_by=relink_by)
 
-    def diagnose_machine(self, slot: Slot, kit: Path, heap_mb: int) -> str | None:
-        return machine_faults.diagnose(slot, kit, heap_mb)
+    def check_memory(self, slot: Slot, kit: Path, heap_mb: int) -> str | None:
+        return machine_faults.check_memory(slot, kit, heap_mb)
 
     def is_busy(self) -> bool:
         return machine_faults.is_busy()

@@ -15,6 +15,8 @@ from grader.sandbox.slot import SlotConfig
 from labs.course.lab import Lab
 
 EXIT_STORE = 74  # the worker's exit status if the result could not be written
+# The search for a faulty file of an earlier lab adds at most this share to the time.
+BLAME_SHARE = 0.25
 
 
 @dataclass(frozen=True)
@@ -31,6 +33,7 @@ class Job:
     park_after_s: float | None = None
     pytest_args: tuple[str, ...] = ()
     backend: Backend = Backend()
+    blame_share: float = BLAME_SHARE
 
     def for_worker(self, number: int) -> "Job":
         """Returns a copy of the job for an xdist worker, with a separate slot."""

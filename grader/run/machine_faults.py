@@ -6,8 +6,8 @@ immediately, and no grade is recorded if it fails again. The fault counts agains
 student only if both of these conditions hold:
 
 - It occurred on every attempt, in both this run and the previous run.
-- A test program then succeeds when it is built with the same tools, runs in the same
-  sandbox, and uses as much memory as student code is allowed.
+- Known-good files still build and start (see known_good.py), and a test program in the
+  same sandbox can use as much memory as student code is allowed.
 
 As a result, other programs on the machine never cost a student points, but code that
 overloads the machine still gets a grade.
@@ -17,12 +17,12 @@ from __future__ import annotations
 
 import fcntl
 import os
-import re
 import tempfile
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
+from grader.common import toolchain
 from grader.sandbox.command_prefix import host_limits
 from grader.sandbox.slot import Slot
 from grader.sandbox.users import LOCK_FOLDER
@@ -38,43 +38,17 @@ STUDENT_AT_FAULT = (
     "in your code; look for a loop that keeps allocating memory"
 )
 
-SOURCE = """\
-#include <assert.h>
-#include <errno.h>
-#include <inttypes.h>
-#include <limits.h>
-#include <math.h>
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <stdio.h>
+AT_FAULT = "This machine is at fault"
+
+_FILLS_MEMORY = b"""\
 #include <stdlib.h>
 #include <string.h>
-/* Leak detection needs a thread, so disable it, as labs/framework/host/main.c does. */
-const char *__asan_default_options(void);
-const char *__asan_default_options(void) { return "detect_leaks=0"; }
 int main(void)
 {
     size_t size = (size_t)HEAP_MB << 20;
     char *held = malloc(size);
-    if (held == NULL)
-        return 1;
-    memset(held, 1, size);
-    free(held);
-    return 0;
+    return held == NULL || *(volatile char *)memset(held, 1, size) != 1;
 }
-"""
-HEADERS = frozenset(re.findall(r"<(\S+)>", SOURCE))
-# Uses the same tools and libraries as build-host.sh.
-SCRIPT = """\
-set -e
-out=$0
-gcc -std=c11 -D_DEFAULT_SOURCE= -DHEAP_MB="$1" -gdwarf-4 -O0 \\
-    -fsanitize=address,undefined -c trial.c -o "$out/part.o"
-nm "$out/part.o" | awk '/ T main/ { found = 1 } END { exit !found }'
-objcopy "$out/part.o" "$out/trial.o"
-gcc -fsanitize=address,undefined -no-pie \\
-    -o "$out/host" "$out/trial.o" -lcrypto -lseccomp -lmsgpuck -lm
 """
 
 
@@ -83,14 +57,15 @@ def is_busy() -> bool:
     return os.getloadavg()[0] > 2 * len(os.sched_getaffinity(0))
 
 
-def diagnose(slot: Slot, kit: Path, heap_mb: int) -> str | None:
-    """Builds and runs a test program to check the machine. Returns a description of the
-    problem, or None on success. The slot must be idle."""
-    out = Path("trial")
+def check_memory(slot: Slot, kit: Path, heap_mb: int) -> str | None:
+    """Checks that a sandboxed program can use `heap_mb` of memory. Returns a
+    description of the problem, or None on success. The slot must be idle."""
+    out = Path("memory")
+    command = ["gcc", "-O0", f"-DHEAP_MB={heap_mb}", "memory.c", "-o", "@out/host"]
     completed = slot.run_build(
-        ["/bin/sh", "-c", SCRIPT, "@out", str(heap_mb)],
+        [*toolchain.compiler_launcher(), toolchain.tool("env"), *command],
         kit=kit,
-        files={"trial.c": SOURCE.encode()},
+        files={"memory.c": _FILLS_MEMORY},
         out=out,
     )
     if completed.returncode == 0:
@@ -102,10 +77,7 @@ def diagnose(slot: Slot, kit: Path, heap_mb: int) -> str | None:
         action = "be built"
     output = completed.output.decode("utf-8", "replace").strip()[-500:]
     why = completed.reason or f"exit status {completed.returncode}"
-    return (
-        f"This machine is at fault: the grader's test program cannot {action} "
-        f"({why})\n{output}"
-    )
+    return f"{AT_FAULT}: the grader's test program cannot {action} ({why})\n{output}"
 
 
 @contextmanager

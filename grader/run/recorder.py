@@ -16,7 +16,7 @@ from grader.run.job import EXIT_STORE
 from grader.run.judge_process import TestOutcome
 from grader.run.submission_run import SubmissionRun
 from grader.results.result import Attempt, Build, Need, Result, TestResult
-from grader.results.statuses import Kind, Verdict
+from grader.results.statuses import Kind, Status, Verdict
 
 # Marks a parked submission, both in session.shouldstop and in the result's note.
 PARKED = "parked"
@@ -77,6 +77,8 @@ class Recorder:
         record: ItemRecord = pickle.loads(report.graded)
         if self.attempt is not None:
             self._add(record, self.attempt.result)
+            if self._is_last_verdict(record, self.attempt.result):
+                self._save_with_advice(self.attempt.result)
         if time.monotonic() > self.saved_at + SAVE_INTERVAL_S:
             self._save()
         hung = record.outcome.kind == Kind.HANG and record.spent_ms > 0
@@ -86,6 +88,18 @@ class Recorder:
 
     def pytest_sessionfinish(self) -> None:
         self._save(PARKED if self.parked else "")
+
+    def _is_last_verdict(self, record: ItemRecord, result: Result) -> bool:
+        lab = self.run.lab
+        is_new = record.name in lab.by_name and record.name not in self.run.stored_tests
+        judged = {t.name for t in result.tests if t.verdict != Verdict.INFRA_ERROR}
+        return is_new and lab.by_name.keys() <= judged
+
+    def _save_with_advice(self, result: Result) -> None:
+        """Stores the grade first, so that the search for advice cannot prevent it."""
+        self._save()
+        if result.status == Status.GRADED:
+            result.needs = self.run.needs = self.run.blame_earlier_labs(result)
 
     def _add(self, record: ItemRecord, result: Result) -> None:
         if record.build is not None:

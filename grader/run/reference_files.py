@@ -106,9 +106,14 @@ def build_with_reference(
     if len(own) > 1 and last.status == BuildStatus.OK:
         for name in own:
             fewer = {key: why for key, why in replaced.items() if key != name}
-            if with_reference(fewer).status == BuildStatus.OK:
+            built = with_reference(fewer)
+            if built.status == BuildStatus.INFRA_ERROR:
+                return built, _needs(lab, submission.reference, {})
+            if built.status == BuildStatus.OK:
                 replaced = fewer
         last = with_reference(replaced)
+    if last.status == BuildStatus.INFRA_ERROR:
+        return last, _needs(lab, submission.reference, {})
     logs = {name: first.log for name in own}
     return last, _needs(lab, replaced, logs)
 

@@ -3,7 +3,8 @@
 Each worker owns a sandbox slot and runs one pytest session per submission. If a test
 hangs or is slow, the submission is parked: it moves to a second queue, which is served
 once the first queue is empty. A submission with an infrastructure error also moves to
-the second queue, for one retry.
+the second queue, for one retry. Grading stops if known-good files fail for two
+submissions in a row, or twice for the same one.
 
 All state is kept in the stored results, so grading can be killed at any time and
 resumed later.
@@ -32,7 +33,7 @@ from grader.legacy.old_submissions import read_submission
 from grader.run import reference_files, written_work
 from grader.run.backend import Backend
 from grader.run.fork_server import ForkServer
-from grader.run.job import Job
+from grader.run.job import BLAME_SHARE, Job
 from grader.run.progress import Tally, format_score, remark
 from grader.run.sharding import StudentLocks
 from grader.intake import repositories
@@ -43,7 +44,7 @@ from grader.results.folders import out_folder, work_folder
 from grader.results.reader import load_lazily, with_tests
 from grader.results.result import STARTER, Result
 from grader.results.score import Breakdown, Scheme, breakdown
-from grader.results.statuses import Status
+from grader.results.statuses import Fault, Status
 from grader.sandbox.slot import Level, SlotConfig
 from labs.course.course_file import Course
 from labs.course.lab import ROOT, SUITES, Lab
@@ -106,6 +107,7 @@ class Grading:
         self.tally = Tally()
         self.total = self.width = 0
         self.error: GraderError | None = None
+        self.machine_faults = 0  # the number of consecutive jobs that reported one
         self.stopping = False
         self.servers: list[ForkServer] = []  # one per slot
         self.work = Path()
@@ -302,6 +304,7 @@ class Grading:
         if self.stopping:
             return
         outcome = attempt.result
+        self._check_machine(outcome)
         if outcome.complete:
             self._finished(task, outcome, started)
         elif parked:
@@ -314,6 +317,19 @@ class Grading:
             self._requeue(task, "the grader failed; this submission will be retried")
         else:
             self._finished(task, outcome, started)
+
+    def _check_machine(self, outcome: Result) -> None:
+        """Raises GraderError if the machine keeps failing on known-good files."""
+        build = outcome.build
+        problems = [build.log] if build and build.fault == Fault.MACHINE else []
+        problems += [t.message for t in outcome.tests if t.fault == Fault.MACHINE]
+        with self.lock:
+            self.machine_faults = self.machine_faults + 1 if problems else 0
+            if self.machine_faults >= INFRA_TRIES:
+                raise GraderError(
+                    f"{problems[0]}\nGrading has stopped, and stored grades are kept. "
+                    "Fix this machine, and run the same command again."
+                )
 
     def _requeue(self, task: Task, why: str) -> None:
         with self.lock:
@@ -345,8 +361,10 @@ class Grading:
             None if task.parked else park_after_s,
             self.plan.pytest_args,
             self.plan.backend,
+            BLAME_SHARE,
         )
-        limit = 2 * (self.options.total_s or self.lab.limits.total_s) + 120
+        total_s = self.options.total_s or self.lab.limits.total_s
+        limit = (2 + BLAME_SHARE) * total_s + 120
         job_exit = self.servers[slot_config.slot].run(job, log, limit)
         if job_exit.store_error:
             raise StoreError(job_exit.store_error)

@@ -10,24 +10,27 @@ import shutil
 import time
 from dataclasses import replace
 from pathlib import Path
-from typing import Callable, Sequence
+from typing import Callable, Mapping, Sequence
 
 from grader.common.errors import GraderError
 from grader.run import machine_faults, puzzle_run
+from grader.run.build import Built, Target
 from grader.run.earlier_lab_blame import with_blame
 from grader.run.job import Job
 from grader.run.judge_launcher import STANDARD_SEED, JudgeLauncher
 from grader.run.judge_process import Judge, JudgeDied, JudgeTimeout, TestOutcome
+from grader.run.known_good import KnownGood, lost_its_host
 from grader.run.reference_check import ReferenceCheck
-from grader.run.reference_files import build_with_reference, unwritten_parts
+from grader.run.reference_files import REFUSED, build_with_reference, unwritten_parts
 from grader.run.time_budget import Budget
 from grader.intake.folder_reader import Refusal, read_regular
-from grader.results.result import STARTER, Build, Need, Result, TestResult
+from grader.results.result import STARTER, Build, Need, Result
 from grader.results.statuses import BuildStatus, Fault, Kind, Status, Verdict
 from grader.sandbox.command_prefix import host_limits
 from grader.sandbox.slot import Slot
 from labs.course.lab import Test
 
+_HOST = Path("host")
 LIST_MAX = 64 * 1024  # the maximum size of the build's list of source files, in bytes
 NOT_BUILT = "Not run, because your code did not build. See the build log for details."
 UNWRITTEN = "Not run, because your {file} is missing, unmodified or does not build."
@@ -103,10 +106,12 @@ class SubmissionRun:
         # Suites whose judge died. Each of their remaining tests gets its own judge.
         self.crashed_suites: set[str] = set()
         self.reference = ReferenceCheck(job, self.private / "reference")
+        self.known_good = KnownGood(job, self.private / "known-good")
+        # The tests whose verdicts arrived before the known-good host last started.
+        self.confirmed: set[str] = set()
         # The tests that fell back to the standard seed, because the reference solution
         # failed a random case.
         self.reseeded: set[str] = set()
-        self.outcomes: dict[str, TestOutcome] = {}  # of the tests that ran in this run
 
     @property
     def last_build(self) -> Build | None:
@@ -149,20 +154,34 @@ class SubmissionRun:
         slot = self.slot = self.backend.slot(self.job.slot_config).__enter__()
         shutil.rmtree(self.private, ignore_errors=True)
         self.private.mkdir(parents=True, mode=0o700)
-        out = Path("host")
         built, self.needs = build_with_reference(
-            self.lab,
-            self.job.submission,
-            self.options.reference,
-            lambda names, files: self.backend.build(
-                slot, self.options.kit, self.lab.id, names, files, out
-            ),
+            self.lab, self.job.submission, self.options.reference, self._checked_build
         )
         if built.status == BuildStatus.OK:
-            self.files = self._built_from(slot.host_file(out)) or self.files
-            self.flags = slot.host_flags(out, host_limits(self.lab.limits.heap_mb))
+            self.files = self._built_from(slot.host_file(_HOST)) or self.files
+            self.flags = slot.host_flags(_HOST, host_limits(self.lab.limits.heap_mb))
         build = Build(built.status, built.log, fault=built.fault)
         return self._attribute_build(build) if built.fault == Fault.EXTERNAL else build
+
+    def _checked_build(self, names: Sequence[str], files: Mapping[str, bytes]) -> Built:
+        """Builds a host, and then checks the tools. Even a successful build needs the
+        check, because a broken tool may exit with status 0."""
+        assert self.slot is not None
+        slot, kit, target = self.slot, self.options.kit, Target.of(self.lab)
+
+        def build_once() -> Built:
+            self.known_good.discard(slot)
+            return self.backend.build(slot, kit, target, names, files, _HOST)
+
+        built = build_once()
+        with self.budget.paused():
+            problem = self.known_good.check_build(slot)
+            # A tool may have recovered just before the check, so repeat a failed build.
+            if not problem and built.status in REFUSED and not built.retryable:
+                built = build_once()
+                if built.status not in REFUSED:
+                    problem = self.known_good.check_build(slot)
+        return Built.infra_error(problem, Fault.MACHINE) if problem else built
 
     def _built_from(self, host: Path) -> list[str]:
         """Returns the source files that build-host.sh reports having compiled. The list
@@ -194,8 +213,9 @@ class SubmissionRun:
         """Returns a description of this machine's problem, or None if it is healthy."""
         assert self.slot is not None
         self._stop_judges()
-        heap_mb = self.lab.limits.heap_mb
-        return self.backend.diagnose_machine(self.slot, self.options.kit, heap_mb)
+        slot, kit, heap_mb = self.slot, self.options.kit, self.lab.limits.heap_mb
+        problem = self.known_good.check_build(slot)
+        return problem or self.backend.check_memory(slot, kit, heap_mb)
 
     def outcome(self, test: Test) -> TestOutcome:
         """Returns the stored outcome of a test, or runs the test if there is none."""
@@ -207,11 +227,23 @@ class SubmissionRun:
         outcome = self._new_outcome(test)
         if outcome.drawn_cases and not outcome.unimplemented:
             outcome = self._checked_against_reference(test, outcome)
-        self.outcomes[test.name] = outcome
-        if self.lab.by_name.keys() <= {*self.stored_tests, *self.outcomes}:
-            with self.budget.paused():
-                self._blame_earlier_labs()
+        if lost_its_host(outcome) and test.name not in self.confirmed:
+            if problem := self._check_start():
+                return TestOutcome.infra_error(problem, Fault.MACHINE)
         return outcome
+
+    def _check_start(self) -> str | None:
+        """Returns a description of the problem if the known-good host no longer starts.
+        One check covers all verdicts that have already arrived."""
+        assert self.slot is not None
+        arrived = {name for judge in self.judges.values() for name in judge.outcomes}
+        with self.budget.paused():
+            if self.known_good.check_start(self.slot) is None:
+                self.confirmed = arrived
+                return None
+            # The student's hosts may be using up the slot's resources.
+            self._stop_judges()
+            return self.known_good.check_build(self.slot)
 
     def _checked_against_reference(
         self, test: Test, failure: TestOutcome
@@ -228,20 +260,15 @@ class SubmissionRun:
         # Measurements with another seed cannot be ranked with those of the class.
         return replace(self._new_outcome(test), measures=())
 
-    def _blame_earlier_labs(self) -> None:
-        outcomes: dict[str, TestResult | TestOutcome] = dict(self.stored_tests)
-        outcomes.update(self.outcomes)
+    def blame_earlier_labs(self, result: Result) -> list[Need]:
+        """Returns the needs of a finished grade, with any faulty files marked."""
         if self.slot is None or self.build().status != BuildStatus.OK:
-            return
-        failed = [
-            test
-            for test in sorted(self.lab.tests, key=lambda t: outcomes[t.name].ms)
-            if outcomes[test.name].verdict == Verdict.FAILED
-            and outcomes[test.name].kind != Kind.UNWRITTEN
-            and not (test.puzzle or test.retired)
-        ]
+            return result.needs
         self._stop_judges()
-        self.needs = with_blame(self.job, self.slot, self.private, self.needs, failed)
+        self.known_good.discard(self.slot)
+        graded_s = min(result.spent_ms / 1000 + self.budget.paused_s, self.total_s)
+        time_s = self.job.blame_share * graded_s
+        return with_blame(self.job, self.slot, self.private, _HOST, result, time_s)
 
     def _new_outcome(self, test: Test) -> TestOutcome:
         build = self.build()
@@ -355,6 +382,7 @@ class SubmissionRun:
         for judge in self.judges.values():
             judge.stop()
         self.judges.clear()
+        self.confirmed.clear()  # a new judge may repeat their tests
 
     def close(self) -> None:
         self._stop_judges()

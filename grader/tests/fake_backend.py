@@ -9,6 +9,7 @@ with pytest's -p option makes the grader's plugin use the fake backend.
 
 from __future__ import annotations
 
+import os
 import shutil
 import sys
 from collections.abc import Mapping, Sequence
@@ -18,7 +19,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from grader.run.backend import Backend
-from grader.run.build import Built
+from grader.run.build import Built, Target
 from grader.results.statuses import BuildStatus, Fault
 from grader.sandbox.command_prefix import HOST_LIMITS, Limits
 from grader.sandbox.slot import Level, Slot, SlotConfig
@@ -34,14 +35,17 @@ class FakeSlot(Slot):
         return self
 
     def host_file(self, out: Path) -> Path:
-        return self.folder / "host"
+        return self.folder / out.name
 
     def host_flags(self, out: Path, limits: Limits = HOST_LIMITS) -> list[str]:
         return [f"--host={self.host_file(out)}"]
 
 
 class NeverBusyBackend(Backend):
-    """The real backend, except that it ignores the load from other tests."""
+    """The real backend, except that it ignores the load from other tests. To save time,
+    it builds the known-good files only for `make test-more`."""
+
+    checks_tools = os.environ.get("THOROUGH") == "1"
 
     def is_busy(self) -> bool:
         return False
@@ -50,6 +54,7 @@ class NeverBusyBackend(Backend):
 @dataclass(frozen=True)
 class FakeBackend(Backend):
     busy: bool = False
+    checks_tools = False
 
     def detect_sandbox(self, confine: Path, wanted: str) -> Level:
         return Level("none" if wanted == "auto" else wanted, "a fake")
@@ -66,10 +71,11 @@ class FakeBackend(Backend):
         self,
         slot: Slot,
         kit: Path,
-        lab: str,
+        target: Target,
         names: Sequence[str],
         files: Mapping[str, bytes],
         out: Path,
+        relink_by: float | None = None,
     ) -> Built:
         text = files[names[0]].decode("utf-8", "replace")
         if text.startswith("no build"):
@@ -82,7 +88,7 @@ class FakeBackend(Backend):
         (slot.folder / "sources").write_text("\n".join(names))
         return Built(BuildStatus.OK, "")
 
-    def diagnose_machine(self, slot: Slot, kit: Path, heap_mb: int) -> str | None:
+    def check_memory(self, slot: Slot, kit: Path, heap_mb: int) -> str | None:
         marker = kit / "sick-machine"
         if not marker.exists():
             return None

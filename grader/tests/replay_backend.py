@@ -7,12 +7,14 @@ submission with the same text. Archives are still opened in the real sandbox.
 Running this module runs the grader's command line with this backend.
 """
 
+from __future__ import annotations
+
 import json
 import sys
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from grader.run.build import Built
+from grader.run.build import Built, Target
 from grader.results.statuses import BuildStatus
 from grader.sandbox.slot import Level, Slot, detect
 from grader.tests.fake_backend import FakeBackend
@@ -27,10 +29,11 @@ class ReplayBackend(FakeBackend):
         self,
         slot: Slot,
         kit: Path,
-        lab: str,
+        target: Target,
         names: Sequence[str],
         files: Mapping[str, bytes],
         out: Path,
+        relink_by: float | None = None,
     ) -> Built:
         source = files[names[0]]
         recorded = json.loads((kit.parent / "replay.json").read_text("utf-8"))

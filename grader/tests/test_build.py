@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from grader.run.build import Built, build
+from grader.run.build import Built, Target, build
 from grader.results.statuses import BuildStatus
 from grader.sandbox.command_prefix import BUILD_LIMITS
 from grader.sandbox.slot import Slot, detect
@@ -51,7 +51,9 @@ class Builder:
         files = {"ring.c": source.encode()}
         out = self.folder / "out"
         build_limits = replace(BUILD_LIMITS, **limits)
-        return build(self.slot, self.kit, "lab1", list(files), files, out, build_limits)
+        return build(
+            self.slot, self.kit, Target("lab1"), list(files), files, out, build_limits
+        )
 
 
 @pytest.fixture

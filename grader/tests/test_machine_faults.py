@@ -17,7 +17,7 @@ import pytest
 
 from grader.common.errors import GraderError
 from grader.run import machine_faults, scheduler
-from grader.run.build import LARGE_MB, Built, build
+from grader.run.build import LARGE_MB, Built, Target, build
 from grader.run.judge_process import judge_memory_mb
 from grader.results.statuses import BuildStatus, Fault, Verdict
 from grader.sandbox import command_prefix
@@ -69,7 +69,7 @@ def built_after(slot: Slot, folder: Path, *failures: Completed) -> tuple[Built, 
     files = {"ring.c": b"int main(void) { return 0; }\n"}
     scripted = ScriptedSlot(slot, list(failures))
     out = folder / "out"
-    result = build(cast(Slot, scripted), kit, "lab1", ["ring.c"], files, out)
+    result = build(cast(Slot, scripted), kit, Target("lab1"), ["ring.c"], files, out)
     return result, scripted.builds
 
 
@@ -181,15 +181,7 @@ def test_a_killed_tool_is_detected(slot: Slot, tmp_path: Path) -> None:
 
 
 def test_a_healthy_machine_passes_the_check(slot: Slot, tmp_path: Path) -> None:
-    assert machine_faults.diagnose(slot, tmp_path, 8) is None
-
-
-def test_a_missing_tool_fails_the_check(
-    slot: Slot, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(machine_faults, "SCRIPT", "no-such-compiler trial.c")
-    output = machine_faults.diagnose(slot, tmp_path, 8)
-    assert output is not None and "no-such-compiler: not found" in output
+    assert machine_faults.check_memory(slot, tmp_path, 8) is None
 
 
 def test_a_host_may_use_the_labs_heap_limit(
@@ -202,10 +194,10 @@ def test_a_host_may_use_the_labs_heap_limit(
         "HOST_LIMITS",
         replace(command_prefix.HOST_LIMITS, memory_mb=100),
     )
-    assert machine_faults.diagnose(slot, tmp_path, 250) is None
+    assert machine_faults.check_memory(slot, tmp_path, 250) is None
     # Lower the limit below the amount that the program allocates.
     monkeypatch.setattr(command_prefix, "HOST_HEADROOM_MB", -400)
-    output = machine_faults.diagnose(slot, tmp_path, 250)
+    output = machine_faults.check_memory(slot, tmp_path, 250)
     assert output is not None and "cannot run with 250 MB of memory (memory)" in output
 
 
@@ -220,9 +212,9 @@ def test_the_memory_limit_applies_to_a_short_lived_host(
         pytest.skip(str(error))
     limits = replace(command_prefix.HOST_LIMITS, memory_mb=12)
     with Slot(confine, detected, 1, folder) as slot:
-        assert machine_faults.diagnose(slot, tmp_path, 16) is None
+        assert machine_faults.check_memory(slot, tmp_path, 16) is None
         for _ in range(5):
-            result = slot.run_host(Path("trial"), limits)
+            result = slot.run_host(Path("memory"), limits)
             assert (result.returncode, result.reason) == (-signal.SIGKILL, "memory")
 
 

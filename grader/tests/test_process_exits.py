@@ -15,7 +15,7 @@ import pytest
 
 from grader.common.errors import GraderError
 from grader.common.paths import judge_path
-from grader.run.build import build
+from grader.run.build import Target, build
 from grader.results.statuses import Fault
 from grader.sandbox.command_prefix import host_limits
 from grader.sandbox.slot import LEVELS, Slot, detect
@@ -91,7 +91,9 @@ def diagnose(request: pytest.FixtureRequest, folder: Path) -> Iterator[Diagnose]
     with Slot(confine, level, 0, root) as slot:
         out = Path("host")
         kit = bad_ring.kit_without_rules(source)  # the faults need inline assembly
-        built = build(slot, kit, "lab1", ["ring.c"], {"ring.c": text.encode()}, out)
+        built = build(
+            slot, kit, Target("lab1"), ["ring.c"], {"ring.c": text.encode()}, out
+        )
         assert built.status == "ok", built.log
         host = slot.host_file(out)
         program = host.read_bytes()
@@ -147,7 +149,7 @@ def test_a_large_cluster_runs_in_the_reduced_sandbox(folder: Path) -> None:
         names = [*lab.files, *lab.needs]
         paths = with_split(ROOT / "solution", names)
         files = {name: path.read_bytes() for name, path in paths.items()}
-        built = build(slot, bad_ring.KIT, lab.id, names, files, out)
+        built = build(slot, bad_ring.KIT, Target(lab.id), names, files, out)
         assert built.status == "ok", built.log
         judge = str(judge_path(ROOT / "build/judge", lab, "hidden"))
         flags = slot.host_flags(out, host_limits(lab.limits.heap_mb))
