@@ -133,7 +133,7 @@ def lab_version(lab: Lab, options: Options) -> str:
     if tools := puzzles.grading_tools(lab):
         files += [(name, options.judges / name) for name in tools]
         files += puzzles.paths(lab).items()
-    text = lab_toml(lab)
+    text = lab_toml(lab) + str(bool(lab.earlier_packages))
     text += ascii(provided_files(lab))
     replaced = {each.partition("=")[0] for each in options.with_reference}
     text += " ".join(sorted(replaced & set(lab.needs))) + str(options.total_s or "")

@@ -89,7 +89,8 @@ def test_results_from_another_machine_are_merged(
     assert call(course, "grade", str(course.submissions)) == 0
     expected = (course.out / "gradebook.csv").read_text()
     course.out.rename(other)
-    course.grade("ada", "bob")
+    only = "--only=ada", "--only=bob"
+    assert call(course, "grade", str(course.submissions), *only) == 0
     ours, theirs = (out / "results/ada.json" for out in (course.out, other))
     newest = course.result("ada")
     old = re.sub('"graded_at": "[^"]*"', '"graded_at": "2020"', theirs.read_text())
