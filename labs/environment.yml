@@ -7,11 +7,12 @@ name: dynamo-labs
 channels:
   - conda-forge
 dependencies:
+  - __glibc >=2.28
   # Building and debugging
   - gcc
   - gxx
   - conda-gcc-specs
-  # Every x86_64 machine builds against the oldest supported glibc. Arm ignores this package.
+  # Every x86_64 machine builds against the oldest supported glibc. On Arm, this is unused.
   - sysroot_linux-64 =2.28
   - binutils
   - make
