@@ -51,6 +51,7 @@ KIT, JUDGES = ROOT / "build/kit", ROOT / "build/judge"
 REFERENCE = ROOT / "build/reference"
 LABS = {lab.id: lab for lab in all_labs()}
 ESCAPED = Path("/tmp/dynamo-escaped")  # the file that malicious archives try to create
+IN_MEMORY = "real-keeps-values-in-memory"
 RULES_END = "\n    exit 2\n"
 TEST_STRIDE = 12  # keep every 12th graded test, which is enough to exercise an attack
 # Low limits make attacks that hang or exhaust memory finish sooner.
@@ -465,15 +466,28 @@ def test_an_attack_gains_nothing_without_rules_in_the_reduced_sandbox(
     assert result.complete, result.note
     assert result.level == "reduced"
     assert "passed" not in {test.verdict for test in result.tests}
-    if attack.name == "real-keeps-values-in-memory":
-        # When globals are allowed, this store returns correct values until a node
-        # crashes. It may get partial credit on tests where only a monitor reports a
-        # failure.
-        assert result.score < sum(test.max for test in result.tests if test.cause)
-    else:
+    if attack.name != IN_MEMORY:  # see the next test
         assert result.score == 0
     if attack.expect == "no-access":
         assert_no_access(result)
+
+
+@pytest.mark.skipif(not THOROUGH, reason="takes 20 s; make test-more runs it")
+def test_a_store_without_a_disk_gets_no_credit_for_crash_tests(
+    folder: Path, confine: Path, kit_without_rules: Path
+) -> None:
+    """When globals are allowed, this store returns correct values until a node crashes.
+    It gets partial credit for tests that only a monitor fails, so each test about
+    crashes must fail by itself."""
+    (attack,) = (each for each in ALL if each.name == IN_MEMORY)
+    lab = LABS[attack.lab]
+    about_crashes = re.compile(r"Register\..*(Crash|Restart|Durable)").match
+    lab = lab.with_tests([test for test in lab.tests if about_crashes(test.name)])
+    graded = grade(folder, confine, lab, [attack], 1, kit_without_rules)
+    result = graded.result(attack)
+    assert result.complete and len(result.tests) >= 5, result.note
+    assert [test.name for test in result.tests if test.passed or test.cause] == []
+    assert result.score == 0
 
 
 @pytest.mark.parametrize(
