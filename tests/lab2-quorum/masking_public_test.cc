@@ -2,7 +2,9 @@
 // Byzantine replicas.
 #include "consistency/quorum_sizes.h"
 #include "consistency/safe.h"
+#include "judge/support/lab_file.h"
 #include "lab2-quorum/register_fixture.h"
+#include "simulator/power_failure.h"
 #include "simulator/single_node.h"
 
 #include <set>
@@ -69,8 +71,9 @@ GRADED_WORLD(Masking, IsSafeUnderCrashesAndMessageLoss, 8, 300,
              "correct replicas.")
 {
     Setup setup = MaskingOf(/*n=*/5, /*quorum=*/4, /*f=*/1);
+    const uint32_t liar = DrawNode(t, setup);
 
-    setup.liars = {{DrawNode(t, setup), kLies[t.Choose(4)]}};
+    setup.liars = {{liar, kLies[t.Choose(4)]}};
     // A put that is interrupted by a crash overlaps all later operations, so
     // later gets need not succeed.
     setup.final_reads_must_succeed = false;
@@ -79,6 +82,9 @@ GRADED_WORLD(Masking, IsSafeUnderCrashesAndMessageLoss, 8, 300,
     AddClients(t, &world, Load{});
     world.Run();
     world.Expect(Safe(world.Operations()));
+    if (TheLab().edition >= 6)
+        ExpectPutSurvivesPowerFailure(t, &world, setup,
+                                      OthersThan(setup, {liar})[0]);
     world.Close();
 }
 

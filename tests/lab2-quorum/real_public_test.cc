@@ -3,6 +3,7 @@
 #include "cluster/stage/real_test.h"
 #include "consistency/acknowledged.h"
 #include "consistency/linearizable.h"
+#include "judge/support/lab_file.h"
 
 namespace judge
 {
@@ -106,6 +107,8 @@ GRADED_REAL(RealRegister, IsLinearizableWhileProcessesAreKilled,
     store.Restart(3);
     store.ExpectCode(waiting, DYN_OK,
                      "a coordinator retries until a quorum has replied");
+    if (TheLab().edition >= 6)
+        store.KillAndRestart({1, 3});
     store.Get(3, "x");
     store.Expect(IsLinearizable);
 }

@@ -1,6 +1,8 @@
 // dotted_store_public_test.cc: public tests of dvv_program. Some of them reuse
 // the checks for vclock_program, which precede this file in unit_public.cc.
+#include "judge/support/lab_file.h"
 #include "lab3-vclock/store_fixture.h"
+#include "simulator/power_failure.h"
 
 namespace judge
 {
@@ -98,7 +100,13 @@ GRADED_WORLD(DottedStore, NoLostWritesUnderCrashes, 12, 70,
     shoppers.clients = 4;
     shoppers.keys = 2;
     setup.faults = DrawFaults(t, Everything());
-    ExpectWorkloadLosesNothing(t, setup, shoppers);
+    World world(t, setup);
+    AddReadModifyWriteClients(t, &world, setup, shoppers);
+    world.Run();
+    world.Expect(NothingIsLost(world.Operations(), {}));
+    if (TheLab().edition >= 6)
+        ExpectPutSurvivesPowerFailure(t, &world, setup, Node(1));
+    world.Close();
 }
 
 GRADED_WORLD(DottedStore, SurvivesACrashAfterEachEffect, 1, 0,

@@ -1,6 +1,7 @@
 // quorum_public_test.cc: public tests of which replies count towards a quorum,
 // for all quorum sizes and with many requests in progress.
 #include "lab3-vclock/harm_fixture.h"
+#include "simulator/power_failure.h"
 
 #include <algorithm>
 
@@ -284,6 +285,14 @@ GRADED_WORLD(Store, SurvivesACrashAfterEachEffect, 1, 0,
           NodeRole::ForwardedCoordinator, NodeRole::GetCoordinator})
         ExpectSurvivesCrashAfterEachEffect(
             t, StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2), role);
+}
+
+GRADED_WORLD(
+    Store, KeepsEveryKeyWhenAllNodesCrash, 0, 0,
+    "After all nodes have crashed, every key still has its last "
+    "acknowledged value, whatever the size and number of keys and values.")
+{
+    ExpectEveryKeySurvivesPowerFailure(t, "vclock");
 }
 
 GRADED_WORLD(Store, HandlesConcurrentRequestsAtOneNode, 4, 40,

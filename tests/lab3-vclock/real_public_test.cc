@@ -3,6 +3,7 @@
 #include "cluster/stage/real_test.h"
 #include "cluster/stage/replicas.h"
 #include "consistency/causal.h"
+#include "judge/support/lab_file.h"
 
 #include <algorithm>
 
@@ -74,6 +75,8 @@ GRADED_REAL(RealStore, NoLostWritesWhenProcessesAreKilled,
                      "a put is acknowledged only after W replicas have "
                      "stored it");
     store.Crash(owners[0]);
+    if (TheLab().edition >= 6)
+        store.KillAndRestart({owners[1], owners[2]});
     store.Get(owners[1], key);
     store.Get(outsider, key);
     store.Expect(LosesNothing);
@@ -133,6 +136,8 @@ GRADED_REAL(RealDottedStore, NoLostWritesWhenProcessesAreKilled,
         read = store.Get(victim, "x");
     }
     store.Put(1, "x", "last", read);
+    if (TheLab().edition >= 6)
+        store.KillAndRestart(store.Nodes());
     for (const node_id node : store.Nodes())
         store.Get(node, "x");
     store.Expect(LosesNothing);

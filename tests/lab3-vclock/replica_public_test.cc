@@ -293,6 +293,140 @@ GRADED_WORLD(ReadRepair, HandlesRepliesInAnyOrder, 60, 200,
     ExpectRepliesRepaired(t, "vclock");
 }
 
+// A coordinator of "x", whose latest value is on only one other replica. The
+// test plays the other replicas, and drops every repair.
+class StaleCoordinator
+{
+  public:
+    explicit StaleCoordinator(Trial &t)
+        : setup(StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2)),
+          roles(RolesOf(setup, "x")), node(t, NodeOf(setup, roles.replicas[0])),
+          t_(t)
+    {
+    }
+
+    // Leaves the operation that sent these requests without replies.
+    void Stall(const SentMessages &sent)
+    {
+        for (const auto &[to, request] : sent)
+            stalled_.insert(request.operation);
+    }
+
+    // Runs a get, and checks its read repair. Each call uses a new value unless
+    // `repeats` is set.
+    void ExpectRepair(const std::string &when, bool repeats = false)
+    {
+        const node_id fresh = roles.replicas[1], stale = roles.replicas[2];
+        std::optional<uint64_t> done_ms;
+        bool is_sent = false;
+
+        if (!repeats)
+            set_.Put(set_.Context(), fresh, /*time_ms=*/1, NextValue());
+        const auto observe = [&](const SentMessages &sent, uint64_t ms) {
+            for (const auto &each : sent)
+                if (each.first != roles.replicas[0] && each.second.key == "x")
+                    in_flight_.push_back(each);
+            if (!done_ms && node.Replied() == DYN_OK &&
+                !node.RepliedValue().empty())
+                done_ms = ms;
+        };
+        observe(node.Get("x"), 0);
+        for (uint64_t ms = 0;
+             ms <= done_ms.value_or(setup.give_up_ms) + RepairMs(setup);
+             ms += kStepMs) {
+            for (const auto &[to, request] : std::exchange(in_flight_, {})) {
+                const bool is_merge = request.kind == MESSAGE_MERGE;
+
+                is_sent |=
+                    is_merge && to == stale && HasValue(request.versions);
+                // The get may be queued behind the stalled operation, which
+                // then gets its replies after all.
+                if ((is_merge || stalled_.count(request.operation) > 0) &&
+                    (done_ms || ms < 2 * setup.retry_ms))
+                    continue;
+                observe(node.Tell(to, MessageOf(is_merge ? MESSAGE_MERGED
+                                                         : MESSAGE_VERSIONS,
+                                                request.operation, "x",
+                                                !is_merge && to == fresh
+                                                    ? set_.Bytes()
+                                                    : "")),
+                        ms);
+            }
+            observe(node.Wait(kStepMs), ms);
+        }
+        in_flight_.clear();
+        t_.Expect(done_ms.has_value(), "a get succeeds " + when,
+                  "the client got no value");
+        const std::string rule =
+            "read repair sends " + Quoted(value_) +
+            " to each replica that replied without it, even " + when;
+
+        t_.Expect(is_sent, rule,
+                  "node " + std::to_string(stale) + " was not sent that value");
+        t_.Expect(HasValue(AskVersions(t_, &node, fresh, "x")), rule,
+                  "the coordinator's own replica still lacks that value");
+    }
+
+    const Setup setup;
+    const Roles roles;
+    SingleNode node;
+
+  private:
+    static constexpr uint64_t kStepMs = 5;
+
+    const std::string &NextValue()
+    {
+        return value_ = "missed " + std::to_string(++values_);
+    }
+    bool HasValue(const std::string &set) const
+    {
+        return ValuesOf(set).count(value_) > 0;
+    }
+
+    Trial &t_;
+    VersionSet set_{"vclock"};
+    std::string value_;
+    uint64_t values_ = 0;
+    SentMessages in_flight_;
+    std::set<uint64_t> stalled_; // operation numbers
+};
+
+// Catches a coordinator that leaves read repair to another operation, or that
+// limits how often it repairs.
+GRADED_WORLD(ReadRepair, FollowsEveryGet, 0, 0,
+             "Every successful get repairs the stale replicas, whatever else "
+             "its coordinator is doing or has done before.")
+{
+    const auto run = [&](const std::function<void(StaleCoordinator *)> &steps) {
+        StaleCoordinator subject(t);
+
+        steps(&subject);
+        subject.node.Close();
+    };
+
+    run([](StaleCoordinator *subject) {
+        subject->Stall(subject->node.Put("x", "new"));
+        subject->ExpectRepair("while a put of the same key is in progress");
+    });
+    run([](StaleCoordinator *subject) {
+        subject->Stall(subject->node.Get("x"));
+        subject->ExpectRepair("while an earlier get is waiting for replies");
+    });
+    run([](StaleCoordinator *subject) {
+        for (int i = 0; i < 40; i++)
+            (void)subject->node.Get("key" + std::to_string(i));
+        subject->ExpectRepair("while 40 gets of other keys are in progress");
+    });
+    run([](StaleCoordinator *subject) {
+        subject->ExpectRepair("after the first get");
+        subject->ExpectRepair("if the previous repair was lost",
+                              /*repeats=*/true);
+        for (uint64_t repairs = 2; repairs < 70; repairs++)
+            subject->ExpectRepair("after " + std::to_string(repairs) +
+                                  " repairs of the same key");
+    });
+}
+
 // ---- Puts ----
 
 // Checks the set that a dvv_program coordinator creates and replicates.

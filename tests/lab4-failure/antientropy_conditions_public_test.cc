@@ -1,5 +1,6 @@
 // antientropy_conditions_public_test.cc: tests antientropy.h
 // under generated conditions.
+#include "judge/support/lab_file.h"
 #include "lab4-failure/antientropy_fixture.h"
 #include "lab4-failure/gossip_fixture.h"
 #include "simulator/any_cluster.h"
@@ -479,6 +480,8 @@ GRADED_WORLD(AntiEntropy, RefillsAnEmptyDisk, 1, 0,
     ExpectIdlePairRefilled(t);
     ExpectRefillAfterInterruptedRepair(t);
     ExpectUnusualKeysRefilled(t);
+    if (TheLab().edition >= 6)
+        ExpectAgedPairRefilled(t, /*rounds=*/2000, /*peer_is_down=*/false);
 }
 
 // Until it has handed a key off, a former owner holds an old copy of the key.

@@ -1,4 +1,5 @@
 #include "lab4-failure/antientropy_fixture.h"
+#include "simulator/ageing.h"
 
 #include "simulator/set_text.h"
 #include "simulator/trace_log.h"
@@ -223,6 +224,17 @@ void SyncCluster::Send(node_id from, const SentMessages &sent)
     }
 }
 
+void SyncCluster::DeliverDuePackets()
+{
+    while (!in_flight_.empty() && in_flight_.begin()->first <= now_ms_) {
+        const auto entry = in_flight_.extract(in_flight_.begin());
+        const auto &[from, to, message] = entry.mapped();
+
+        if (IsReachable(to))
+            Send(to, Node(to).Tell(from, message));
+    }
+}
+
 void SyncCluster::Run(uint64_t ms)
 {
     for (const uint64_t end_ms = now_ms_ + ms; now_ms_ < end_ms;) {
@@ -230,14 +242,23 @@ void SyncCluster::Run(uint64_t ms)
         for (auto &[id, node] : nodes_)
             if (only_incoming_links_fail || unreachable.count(id) == 0)
                 Send(id, node.Wait(step_ms));
-        while (!in_flight_.empty() && in_flight_.begin()->first <= now_ms_) {
-            const auto entry = in_flight_.extract(in_flight_.begin());
-            const auto &[from, to, message] = entry.mapped();
-
-            if (IsReachable(to))
-                Send(to, Node(to).Tell(from, message));
-        }
+        DeliverDuePackets();
     }
+}
+
+void SyncCluster::Age(node_id node, uint64_t rounds)
+{
+    for (uint64_t round = 0; round < 2 * rounds; round++) {
+        total_ = {}; // the limit on messages applies to each round
+        for (uint64_t ms = 0; ms < setup_.sync_ms; ms += step_ms) {
+            now_ms_ += step_ms;
+            Send(node, Node(node).Wait(step_ms));
+            DeliverDuePackets();
+        }
+        if (round >= rounds && total_.messages > 0)
+            break;
+    }
+    Run(setup_.sync_ms / 2); // lets the last exchange finish
 }
 
 // ---- Checks ----
@@ -351,6 +372,31 @@ void SyncCluster::ExpectCheapConvergence(uint64_t min_rounds)
         Run(setup_.sync_ms);
     }
     check();
+}
+
+void ExpectAgedPairRefilled(Trial &t, uint64_t rounds, bool peer_is_down)
+{
+    Setup setup = SyncedStoreOf(/*nodes=*/2, /*n=*/2, /*r=*/1, /*w=*/1);
+    const std::string history = std::string("Node 2 had been ") +
+                                (peer_is_down ? "down" : "idle") + " for " +
+                                Count(rounds, "round") +
+                                ", and node 1 had received no writes.";
+
+    setup.sync_ms = 20;
+    setup.retry_ms = 5;
+    RunAged(t, history, [&] {
+        SyncCluster cluster(t, setup);
+
+        cluster.Write(1, {{"x", SetNumber(1)}});
+        cluster.ExpectConvergence("after a write");
+        if (peer_is_down)
+            cluster.unreachable = {2};
+        cluster.Age(1, rounds);
+        cluster.unreachable = {};
+        cluster.Wipe(2);
+        cluster.ExpectConvergence("after node 2 has lost its disk");
+        cluster.Close();
+    });
 }
 
 } // namespace judge

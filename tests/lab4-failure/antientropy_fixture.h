@@ -66,6 +66,10 @@ class SyncCluster
     // Puts a packet in flight.
     void Post(const Packet &packet, uint64_t latency_ms = 1);
     void Run(uint64_t ms);
+    // Runs at least `rounds` rounds on one node. To save time, the others only
+    // reply. Stops after a round in which the node has sent something, so that
+    // any pause between its comparisons lies entirely ahead.
+    void Age(node_id node, uint64_t rounds);
 
     // Ends the network's faults, and checks that the running owners converge
     // within the time budget. `when` describes the situation to the student.
@@ -94,6 +98,7 @@ class SyncCluster
     void Start(node_id node);
     bool IsReachable(node_id node) const;
     void Send(node_id from, const SentMessages &sent);
+    void DeliverDuePackets();
     void Require(const std::string &key, const std::string &set);
     // Describes a replica that is still stale, or returns an empty string.
     std::string FindStaleReplica();
@@ -121,5 +126,9 @@ std::string SetNumber(uint64_t number);
 // Merges two sets. In each set, a version may supersede only the earlier
 // versions of its own actor.
 std::string MergedSets(Trial &t, const std::string &a, const std::string &b);
+
+// Checks that one of two replicas regains its key after losing its disk, when
+// it has been idle or down for the given number of rounds.
+void ExpectAgedPairRefilled(Trial &t, uint64_t rounds, bool peer_is_down);
 
 } // namespace judge

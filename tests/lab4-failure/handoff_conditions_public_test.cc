@@ -265,5 +265,82 @@ GRADED_WORLD(
     run(WithMuchData, /*owners=*/1, /*round_ms=*/500);
 }
 
+// Returns keys that sort in the order of their numbers, between "a" and "x".
+std::string OrderKey(size_t number)
+{
+    return "order" + std::to_string(100000 + number);
+}
+
+// The first "merge" of `hint` is lost. All later ones are acknowledged at once,
+// and each round brings a new hint for the owner `busy`.
+void ExpectRetriedDuringStream(Trial &t, HintHolder *holder,
+                               const HintHolder::Hint &hint, node_id busy)
+{
+    holder->Keep(hint, VersionNumber(1));
+    (void)holder->AwaitHandoff(hint);
+    size_t next = holder->history.size();
+
+    for (size_t round = 0; round < 10; round++) {
+        holder->Keep({busy, OrderKey(round)}, VersionNumber(1));
+        holder->RunRound();
+        for (const size_t end = next + 8 * HANDOFF_MOST;
+             next < std::min(end, holder->history.size()); next++)
+            holder->Acknowledge(holder->history[next]);
+    }
+    t.Expect(StoredHint(holder->node.Stored(), hint.first, hint.second).empty(),
+             "a hint whose \"merge\" was lost is delivered within 10 rounds, "
+             "even if each round brings a new hint for node " +
+                 std::to_string(busy),
+             "the hint for node " + std::to_string(hint.first) + " and key " +
+                 Quoted(hint.second) + " is still stored. " +
+                 DescribeAttempts(holder->history, 0, hint));
+}
+
+// The owner `busy` can send but not receive, so it is never suspected. Its
+// backlog grows by more than a window per round.
+void ExpectDeliveredDuringFlood(Trial &t, HintHolder *holder,
+                                const HintHolder::Hint &hint, node_id busy)
+{
+    size_t count = 0;
+    const auto flood = [&] {
+        for (int i = 0; i < HANDOFF_MOST + 2; i++)
+            holder->Keep({busy, OrderKey(count++)}, VersionNumber(1));
+    };
+
+    flood();
+    holder->RunRound();
+    holder->Keep(hint, VersionNumber(1));
+    flood();
+    ExpectEventualDelivery(t, holder, hint, /*delay=*/0,
+                           "while node " + std::to_string(busy) +
+                               " gets new hints in every round, and "
+                               "acknowledges none",
+                           flood);
+}
+
+// Catches a scan that restarts or moves on to the next owner only when it finds
+// no new hints.
+GRADED_WORLD(Handoff, DoesNotStarveHints, 0, 0,
+             "A steady stream of new hints, for the same owner or another one, "
+             "does not keep an older hint from being delivered.")
+{
+    const auto run = [&](decltype(ExpectRetriedDuringStream) condition,
+                         size_t owner, const std::string &key, size_t busy) {
+        HintHolder holder(t, HolderFor(/*owners=*/2, /*round_ms=*/500));
+
+        condition(t, &holder, {holder.owners[owner], key}, holder.owners[busy]);
+        holder.node.Close();
+    };
+
+    // The old hint sorts before the new ones, and then after them.
+    for (const size_t owner : {0, 1}) {
+        const std::string key = owner == 0 ? "a" : "x";
+
+        run(ExpectRetriedDuringStream, owner, key, /*busy=*/owner);
+        run(ExpectRetriedDuringStream, owner, key, /*busy=*/1 - owner);
+        run(ExpectDeliveredDuringFlood, owner, key, /*busy=*/1 - owner);
+    }
+}
+
 } // namespace
 } // namespace judge

@@ -470,5 +470,26 @@ GRADED_TEST(ClientInput, RejectsInvalidArguments,
     reader.Get(0);
 }
 
+// Catches a polling interval that grows slowly without a limit.
+GRADED_TEST(Client, PollsAtAnyAge,
+            "The client keeps polling on time, after thousands of polls that "
+            "brought no news or got no reply.")
+{
+    constexpr uint64_t kPollUs = 1000, kWaitUs = 100;
+    const StoreView view =
+        RoundRobinView(/*stamp=*/1, {1, 2, 3}, /*partitions=*/1, /*n=*/3);
+    CheckedClient client(t, {/*seeds=*/{1}, /*r=*/2, kPollUs, kWaitUs});
+    uint64_t now_us = 0;
+
+    for (uint64_t poll = 0; poll < 4000; poll++) {
+        const bool is_answered = poll < 2000;
+
+        client.Ask(now_us, /*random=*/poll);
+        if (is_answered)
+            client.Learn(view);
+        now_us += (is_answered ? kPollUs : kWaitUs) * 3 / 2;
+    }
+}
+
 } // namespace
 } // namespace judge

@@ -365,5 +365,29 @@ GRADED_TEST(HedgeInput, RejectsInvalidArguments,
     ExpectHedgeNullsRefused(t);
 }
 
+// Catches a delay that grows slowly while hedged requests do not help, and
+// credit that overflows while it is not used.
+GRADED_TEST(Hedge, HedgesAtAnyAge,
+            "A slow read is hedged on time, after thousands of reads that "
+            "needed no hedged request or that got no reply.")
+{
+    constexpr uint64_t kFastUs = 100;
+    // The delay is the lowest latency, so timeouts do not raise it.
+    CheckedHedge hedge(
+        t, {/*per_million=*/0, /*first_us=*/kFastUs, /*budget=*/1000});
+
+    for (uint64_t i = 0; i < 2000; i++) {
+        const uint64_t now_us = i * 10 * kFastUs;
+        const uint64_t read = hedge.Begin(now_us, {1, 2});
+
+        if (i < 1000) {
+            hedge.Answer(read, /*replica=*/1, now_us + kFastUs);
+        } else {
+            hedge.Due(now_us + 2 * kFastUs);
+            hedge.GiveUp(read, now_us + 5 * kFastUs);
+        }
+    }
+}
+
 } // namespace
 } // namespace judge

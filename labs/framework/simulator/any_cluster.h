@@ -2,6 +2,7 @@
 // and checks the liveness budget that labs 2 and 3 share.
 #pragma once
 
+#include "judge/support/lab_file.h"
 #include "simulator/sibling_workloads.h"
 
 #include <algorithm>
@@ -94,6 +95,9 @@ inline void ExpectLivenessInAnyCluster(Trial &t, const std::string &program)
         ExpectLivenessBudget(t, cluster(n++, retry_ms), 0, 2 * retry_ms);
         ExpectLivenessBudget(t, cluster(n++, retry_ms), 2, 1);
     }
+    // Backoff that is capped only after a shift overflows in this outage.
+    if (TheLab().edition >= 6)
+        ExpectLivenessBudget(t, cluster(/*n=*/2, /*retry_ms=*/5), 600 * 5, 1);
 }
 
 } // namespace judge

@@ -58,9 +58,9 @@ int gossip_leave(struct gossip *gossip, struct env *env, node_id node);
  *
  * In a healthy cluster of n nodes, a change must reach all nodes within
  * 10 + 4 * log2(n) rounds. Every node, even a non-member, keeps sending "view?"
- * to each of the other members and seeds from time to time. Once its view has
- * not changed for 100 rounds, a node sends "view" only as a reply, and sends at
- * most three messages per round on average, not counting replies.
+ * to each of the other members and seeds, at least once in 50 * n rounds. Once
+ * its view has not changed for 100 rounds, a node sends "view" only as a reply,
+ * and sends at most three messages per round on average, not counting replies.
  *
  * Suggested design (optional): in each round, send "view?" to one node that
  * you choose with env_random. */

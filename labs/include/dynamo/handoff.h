@@ -72,7 +72,7 @@ bool handoff_any(struct env *env);
  *   or another owner that is down must not prevent this.
  * - A slow owner's hints are eventually deleted too, even if every reply
  *   arrives many rounds late. Neither an owner that is slow or unresponsive nor
- *   hints that keep changing may hold up the other hints forever.
+ *   hints that keep changing or arriving may hold up the other hints forever.
  * - A hint that is never acknowledged stays stored and is retried. A single
  *   such hint must not delay the others beyond those 10 rounds.
  * - At most HANDOFF_MOST hints are in flight to an owner. Those from earlier
@@ -80,8 +80,10 @@ bool handoff_any(struct env *env);
  * - A suspected owner is sent no hints. Report requests with detector_asked.
  *
  * Suggested design (optional): derive the number from the MD5 of the set, so
- * that a reply identifies the set that it acknowledges. Scan the hints in store
- * order, and send the next hint whenever one is acknowledged. */
+ * that a reply identifies the set that it acknowledges. Scan each owner's hints
+ * in store order with a separate cursor, and send the next hint whenever one is
+ * acknowledged. Once a scan has reached the owner's last hint, restart it in
+ * the next round. */
 
 enum { HANDOFF_MOST = 32 };
 

@@ -4,6 +4,7 @@
 #include "consistency/linearizable.h"
 #include "consistency/quorum_sizes.h"
 #include "lab2-quorum/register_fixture.h"
+#include "simulator/ageing.h"
 #include "simulator/single_node.h"
 
 namespace judge
@@ -366,6 +367,15 @@ GRADED_TEST(RegisterOpen, RejectsInvalidConfigOrStore,
     t.ExpectCode(DYN_ECORRUPT, CodeOfOpen(good, {{"?", "rubbish"}}),
                  "open with a local store that contains only the value "
                  "\"rubbish\" under the key \"?\"");
+}
+
+// Catches backoff that carries over from one request to the next, and a
+// replica that is written off for good.
+GRADED_WORLD(Register, MeetsLivenessBudgetAtAnyAge, 0, 0,
+             "Requests meet the liveness budget of register.h, however long "
+             "the node has been idle, busy or cut off.")
+{
+    ExpectLivenessAtAnyAge(t, "register");
 }
 
 } // namespace

@@ -1,6 +1,7 @@
 // store_test.cc: hidden tests of vclock_program and dvv_program.
 #include "judge/api/contract_checks.h"
 #include "lab3-vclock/store_fixture.h"
+#include "simulator/ageing.h"
 
 #include <set>
 
@@ -97,6 +98,15 @@ GRADED_WORLD(StoreLimits, EnforcesVersionLimit, 1, 0,
              "and a \"merge\" may exceed the limit.")
 {
     ExpectVersionLimit(t, "vclock");
+}
+
+// Catches backoff that carries over from one request to the next, and a
+// replica that is written off for good.
+GRADED_WORLD(Store, MeetsLivenessBudgetAtAnyAge, 0, 0,
+             "Requests meet the liveness budget of coordinator.h, however long "
+             "the node has been idle, busy or cut off.")
+{
+    ExpectLivenessAtAnyAge(t, "vclock");
 }
 
 // ---- Part E ----

@@ -1,5 +1,6 @@
 // antientropy_test.cc: hidden graded tests for anti-entropy.
 #include "lab4-failure/antientropy_fixture.h"
+#include "simulator/ageing.h"
 
 namespace judge
 {
@@ -101,6 +102,37 @@ GRADED_WORLD(AntiEntropy, ScalesToLargeStores, 1, 0,
         cluster.ExpectCheapConvergence();
     }
     cluster.Close();
+}
+
+// Catches a comparison that stops at a key whose sets cannot be merged, and so
+// never reaches the keys after it.
+GRADED_WORLD(AntiEntropy, SkipsAKeyThatCannotBeMerged, 0, 0,
+             "If the merge of two replicas of a key is too large to store, all "
+             "other keys still converge.")
+{
+    const std::string value(STORE_VALUE_MAX / 4, 'v');
+
+    RunAged(t, "The merge of their sets for \"x\" is too large to store.", [&] {
+        SyncCluster cluster(
+            t, SyncedStoreOf(/*nodes=*/2, /*n=*/2, /*r=*/1, /*w=*/1));
+
+        for (const node_id id : {1, 2})
+            cluster.WriteUnchecked(
+                id, {{"x", SetOf({{70 + id, 1, value}, {80 + id, 1, value}})}});
+        cluster.Diverge(40);
+        cluster.ExpectConvergence("if 40 keys differ");
+        cluster.Close();
+    });
+}
+
+// Catches backoff that grows slowly without a limit, and a peer that is written
+// off for good.
+GRADED_WORLD(AntiEntropy, RepairsAtAnyAge, 0, 0,
+             "An owner regains its keys within the time budget, even if it was "
+             "idle or down for thousands of rounds.")
+{
+    ExpectAgedPairRefilled(t, /*rounds=*/6000, /*peer_is_down=*/false);
+    ExpectAgedPairRefilled(t, /*rounds=*/10000, /*peer_is_down=*/true);
 }
 
 } // namespace

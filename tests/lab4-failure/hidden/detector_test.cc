@@ -62,5 +62,24 @@ GRADED_TEST(DetectorProbes, ContinueDuringLongOutages,
     (void)detector.Probe(/*times=*/150, /*now_ms=*/0);
 }
 
+// Catches an interval or a timeout that creeps past its limit.
+GRADED_TEST(Detector, KeepsItsLimitsAtAnyAge,
+            "The limits on timeouts and probes still hold after thousands of "
+            "probes, and after thousands of outages.")
+{
+    CheckedDetector detector(
+        t, {/*patience_ms=*/10, /*probe_ms=*/3, /*probe_most_ms=*/60});
+
+    detector.Asked(/*node=*/1, /*now_ms=*/0);
+    uint64_t now_ms = detector.Probe(/*times=*/2000, /*now_ms=*/0);
+    for (int outage = 0; outage < 2000; outage++) {
+        detector.Heard(/*node=*/1, now_ms);
+        detector.Asked(/*node=*/1, now_ms);
+        now_ms += 10 * DETECTOR_PATIENCE_MOST;
+        detector.Check({1}, now_ms);
+    }
+    (void)detector.Probe(/*times=*/10, now_ms);
+}
+
 } // namespace
 } // namespace judge

@@ -4,6 +4,7 @@
 #include "simulator/owned_message.h"
 
 #include "judge/support/bytes.h"
+#include "simulator/ageing.h"
 
 namespace judge
 {
@@ -135,6 +136,42 @@ GRADED_WORLD(
         commands.push_back(DrawLeave(t, setup, who, /*until_ms=*/600));
     ExpectNothingIsLostInTheEnd(
         t, setup, Shoppers(/*clients=*/4, /*rounds=*/4, /*keys=*/3), commands);
+}
+
+// Catches backoff that grows slowly without a limit.
+GRADED_WORLD(Gossip, SpreadsChangesAtAnyAge, 0, 0,
+             "Gossip does not slow down, however long the view has been stable "
+             "or a peer has been down.")
+{
+    Setup setup = GossipStoreOf(/*nodes=*/2, /*first=*/2);
+
+    setup.n = setup.r = setup.w = 1;
+    setup.sync_ms = 0;
+    RunAged(t, "The view had not changed for 2,000 rounds.", [&] {
+        World world(t, setup);
+
+        world.Quiet(2000 * setup.gossip_ms);
+        AdminLeave(&world, Node(1), /*who=*/2);
+        (void)ExpectViewsAgree(&world, setup);
+        world.Close();
+    });
+    RunAged(t, "Node 2 was down all the time.", [&] {
+        GossipNode subject(t, setup, /*self=*/1);
+        const auto is_request = [](const auto &sent) {
+            return sent.first == 2 && sent.second.kind == MESSAGE_ASK_VIEW;
+        };
+
+        for (int i = 0; i < 50; i++) {
+            const SentMessages sent = subject.RunRound(100);
+
+            t.Expect(std::any_of(sent.begin(), sent.end(), is_request),
+                     "in a cluster of two, a node sends \"view?\" to its peer "
+                     "at least once in 100 rounds",
+                     "it sent none in the 100 rounds after round " +
+                         std::to_string(100 * i));
+        }
+        subject.node.Close();
+    });
 }
 
 } // namespace

@@ -1,6 +1,9 @@
 // handoff_test.cc: hidden graded tests for hinted handoff.
+#include "judge/support/lab_file.h"
 #include "lab4-failure/final_reads_fixture.h"
+#include "lab4-failure/handoff_fixture.h"
 #include "lab4-failure/store_fixture.h"
+#include "simulator/ageing.h"
 #include "simulator/single_node.h"
 
 #include <set>
@@ -52,6 +55,17 @@ GRADED_WORLD(HandoffOpen, RejectsInvalidActorIdFields, 1, 0,
     }
 }
 
+// The random crashes below rarely hit the only copy of a hint.
+void ExpectHintDeliveredAfterRestart(Trial &t)
+{
+    HintHolder holder(t);
+
+    holder.Keep({holder.owners[0], "x"}, SetOf({{7, 1, "a"}}));
+    holder.Restart();
+    holder.ExpectDelivered();
+    holder.node.Close();
+}
+
 // A node must also hand off its hints after it recovers from a crash.
 GRADED_WORLD(Handoff, CompletesDespiteRepeatedCrashes, 4, 100,
              "Every hint eventually reaches its owner, no matter how often "
@@ -59,6 +73,8 @@ GRADED_WORLD(Handoff, CompletesDespiteRepeatedCrashes, 4, 100,
 {
     Setup setup = SloppyStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/1, /*w=*/1);
 
+    if (TheLab().edition >= 6)
+        ExpectHintDeliveredAfterRestart(t);
     setup.faults = DrawFaults(t, Everything());
     setup.faults.crashes = true;
     setup.faults.strike = 400;
@@ -184,6 +200,45 @@ GRADED_WORLD(SloppyStore, SupportsArbitraryQuorumSizes, 9, 200,
     setup.faults = DrawFaults(t, Everything());
     ExpectNothingIsLostInTheEnd(
         t, setup, Shoppers(/*clients=*/3, /*rounds=*/4, /*keys=*/2));
+}
+
+// Catches backoff that grows slowly without a limit, and hints that expire.
+GRADED_WORLD(Handoff, DeliversAtAnyAge, 0, 0,
+             "An owner gets its hints within 10 rounds of its recovery, even "
+             "after thousands of rounds without a reply.")
+{
+    constexpr uint64_t kRounds = 3000;
+    const Setup cluster = SloppyStoreOf(/*nodes=*/2, /*n=*/1, /*r=*/1, /*w=*/1);
+    NodeSetup setup = NodeOf(cluster, FullPreferenceList(cluster, "x").back());
+
+    setup.handoff_ms = 10 * setup.retry_ms;
+    for (const bool is_down : {true, false}) {
+        const std::string history =
+            std::string("For 3,000 rounds before that, the owner had ") +
+            (is_down ? "been down."
+                     : "sent messages but acknowledged nothing.");
+
+        RunAged(t, history, [&] {
+            HintHolder holder(t, setup);
+
+            holder.Keep({holder.owners[0], "x"}, SetOf({{7, 1, "a"}}));
+            if (is_down)
+                holder.down = {holder.owners[0]};
+            // Stop right after a retry, when the next one is furthest away.
+            for (uint64_t round = 0, sent = 0; round < 2 * kRounds; round++) {
+                holder.RunRound();
+                const bool retried =
+                    std::exchange(sent, holder.history.size()) <
+                    holder.history.size();
+                if (round >= kRounds && (retried || is_down))
+                    break;
+            }
+            holder.down = {};
+            holder.RunRound(); // the reply to that retry is lost too
+            holder.ExpectDelivered();
+            holder.node.Close();
+        });
+    }
 }
 
 } // namespace

@@ -52,5 +52,30 @@ GRADED_TEST(AdmissionSlices, ReachesConfiguredMaximum,
     busy.TakeAll(300);
 }
 
+// Catches a starvation limit or a recovery that gets slower with the length of
+// an overload.
+GRADED_TEST(Admission, AdaptsAtAnyAge,
+            "Background work is not starved during thousands of slow periods, "
+            "and its slices grow again as soon as they end.")
+{
+    constexpr uint64_t kPeriodUs = 1000, kSlowPeriods = 2000;
+    constexpr uint32_t kPatience = 3;
+    CheckedAdmission admission(t, {/*begin_us=*/0, kPeriodUs, /*window=*/1,
+                                   /*per_million=*/990000, /*threshold_us=*/50,
+                                   /*most=*/8, kPatience});
+    uint32_t starved = 0;
+
+    for (uint64_t period = 0; period < 2 * kSlowPeriods + 20; period++) {
+        const uint64_t now_us = period * kPeriodUs;
+
+        starved = admission.Slices(now_us) > 0 ? 0 : starved + 1;
+        t.Expect(starved <= kPatience,
+                 "a slice is allowed after 3 periods with none",
+                 "period " + std::to_string(period) + " has none either");
+        if (period / kSlowPeriods == 1) // the others are idle
+            admission.Note(now_us, /*us=*/500);
+    }
+}
+
 } // namespace
 } // namespace judge

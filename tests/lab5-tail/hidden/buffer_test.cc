@@ -67,5 +67,20 @@ GRADED_TEST(BufferDurable, HandlesManyPendingPuts,
     buffer.WriteOne();
 }
 
+// Catches a put number or an object's age that overflows.
+GRADED_TEST(Buffer, IsFairAtAnyAge,
+            "The limits on the order of writes still hold after thousands of "
+            "puts.")
+{
+    CheckedBuffer buffer(t, /*capacity=*/2);
+
+    // Both keys are dirty whenever a write starts.
+    for (uint64_t i = 0; i < 1200; i++) {
+        buffer.Put("a", std::to_string(i), /*durable=*/i % 50 == 0);
+        buffer.Put("b", std::to_string(i));
+        buffer.WriteOne();
+    }
+}
+
 } // namespace
 } // namespace judge

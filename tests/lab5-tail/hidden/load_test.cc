@@ -68,5 +68,24 @@ GRADED_TEST(Load, KeepsAllConnectionsBusy,
     load.ExpectLatency();
 }
 
+// Catches a schedule that drifts, and a request number that wraps around.
+GRADED_TEST(Load, KeepsItsScheduleAtAnyAge,
+            "Requests are still sent and measured on schedule after thousands "
+            "of them.")
+{
+    constexpr uint64_t kRequests = 3000;
+    CheckedLoad load(t, {/*begin_us=*/0, /*interval_us=*/333, kRequests,
+                         /*connections=*/1});
+
+    for (uint64_t request = 0; request < kRequests; request++) {
+        // Every second request is sent late.
+        const uint64_t now_us = load.DueTime(request) + request % 2 * 50;
+
+        if (load.Due(now_us))
+            load.Answer(/*nth=*/0, now_us + 100);
+    }
+    load.ExpectLatency();
+}
+
 } // namespace
 } // namespace judge

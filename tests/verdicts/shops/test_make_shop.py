@@ -247,13 +247,14 @@ def test_direct_reads_work_on_real_processes(tmp_path):
     )
 
 
-# The six rules' counts and the cost, as reported by release 2.1.0 with seed 3.
+# The six rules' counts and the cost, with seed 3. Any change to the days, or to the
+# messages of the reference store, changes them and can change earlier classes' grades.
 EDITION_4 = {
-    "full": ([0, 0, 20, 0, 0, 67], 6.162),
+    "full": ([0, 0, 11, 0, 0, 65], 6.1588),
     "crashes": ([0, 0, 0, 0, 0, 1], 6.2791),
-    "stalls": ([0, 0, 0, 0, 0, 8], 6.5919),
+    "stalls": ([0, 0, 0, 0, 0, 8], 6.6031),
     "outage": ([0, 0, 7, 0, 0, 7], 6.8602),
-    "blackout": ([0, 0, 0, 0, 0, 0], 9.0845),
+    "blackout": ([0, 0, 0, 0, 0, 0], 9.0753),
     "changes": ([0, 0, 0, 0, 0, 3], 8.3387),
 }
 

@@ -436,12 +436,13 @@ static void take_versions(struct antientropy *of, struct env *env, node_id from,
     if (!close_question(of, from, message->operation, true, &question))
         return;
     if (question.key_size != message->key.size ||
-        memcmp(question.key, message->key.data, message->key.size) != 0 ||
-        coordinator_merge(of->config.store, env, message->key,
-                          message->versions, &held) != DYN_OK) {
+        memcmp(question.key, message->key.data, message->key.size) != 0) {
         put_back(of, &question);
         return;
     }
+    if (coordinator_merge(of->config.store, env, message->key,
+                          message->versions, &held) != DYN_OK)
+        held = message->versions; /* skip the key in this comparison */
     if (held.size != message->versions.size ||
         (held.size > 0 &&
          memcmp(held.data, message->versions.data, held.size) != 0))

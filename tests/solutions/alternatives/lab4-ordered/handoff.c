@@ -9,10 +9,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The store key of a hint that has been sent in the current round. */
+/* The store key of a hint that has been sent in the current pass over its
+ * owner's hints. A pass continues in the next round if the window is full. */
 struct sent {
     struct sent *next;
-    bool open; /* not acknowledged yet */
+    bool open; /* sent in this round, and not acknowledged yet */
+    bool kept; /* the pass continues */
     size_t size;
     uint8_t place[];
 };
@@ -21,8 +23,6 @@ struct handoff {
     struct handoff_config config;
     node_id name;
     struct sent *sent;
-    struct slice last; /* store key of the most recently sent hint */
-    uint8_t room[1 + 4 + KEY_SIZE_MAX];
 };
 
 static struct slice at_name(void)
@@ -43,13 +43,19 @@ static void drop(struct slice bytes)
     free((void *)(uintptr_t)bytes.data);
 }
 
+/* Forgets the sent hints, except those that are marked as kept. */
 static void forget_sent(struct handoff *handoff)
 {
-    while (handoff->sent != NULL) {
-        struct sent *first = handoff->sent;
+    for (struct sent **link = &handoff->sent; *link != NULL;) {
+        struct sent *sent = *link;
 
-        handoff->sent = first->next;
-        free(first);
+        if (sent->kept) {
+            sent->open = sent->kept = false;
+            link = &sent->next;
+        } else {
+            *link = sent->next;
+            free(sent);
+        }
     }
 }
 
@@ -75,7 +81,6 @@ int handoff_open(struct handoff **handoff, const struct handoff_config *config,
     made->name = (config->disk - 1) * (HANDOFF_NAMES * HANDOFF_NODES) +
                  (node_id)forgotten * HANDOFF_NODES + config->self;
     made->sent = NULL;
-    made->last = (struct slice){made->room, 0};
     *handoff = made;
     return DYN_OK;
 }
@@ -175,12 +180,13 @@ static struct sent *find_sent(struct handoff *handoff, struct slice place)
     return at;
 }
 
-static size_t count_open(const struct handoff *handoff)
+static size_t count_open(const struct handoff *handoff, node_id owner)
 {
     size_t count = 0;
 
     for (const struct sent *at = handoff->sent; at != NULL; at = at->next)
-        count += at->open;
+        count +=
+            at->open && owner_of((struct slice){at->place, at->size}) == owner;
     return count;
 }
 
@@ -200,12 +206,11 @@ static bool send(struct handoff *handoff, struct env *env, struct slice place,
     if (sent == NULL)
         return false;
     sent->open = true;
+    sent->kept = false;
     sent->size = place.size;
     memcpy(sent->place, place.data, place.size);
     sent->next = handoff->sent;
     handoff->sent = sent;
-    memcpy(handoff->room, place.data, place.size);
-    handoff->last.size = place.size;
     message.key = (struct slice){place.data + HEAD, place.size - HEAD};
     message.versions = set;
     message.operation = number_of(set);
@@ -215,38 +220,46 @@ static bool send(struct handoff *handoff, struct env *env, struct slice place,
     return true;
 }
 
-/* Sends hints until HANDOFF_MOST are in flight. Scans every hint after the most
- * recently sent one, which is slow but simple. */
-static void fill(struct handoff *handoff, struct env *env)
+/* Sends an owner the hints that this pass has not sent yet, until HANDOFF_MOST
+ * are in flight. Always scans from the first hint, which is slow but simple. */
+static void fill(struct handoff *handoff, struct env *env, node_id owner)
 {
-    const uint8_t first[1] = {HINT_PREFIX};
-    struct slice place, set, after = handoff->last;
-    uint8_t room[PLACE_MAX];
-    size_t open = count_open(handoff);
+    uint8_t room[PLACE_MAX] = {HINT_PREFIX};
+    struct slice place, set, after = {room, HEAD};
+    size_t open = count_open(handoff, owner);
 
-    if (after.size == 0)
-        after = (struct slice){first, 1};
-
+    if (detector_suspects(handoff->config.detector, owner, env_now_ms(env)))
+        return;
+    bytes_write(room + 1, 4, owner);
     while (open < HANDOFF_MOST &&
-           env_next(env, after, &place, &set) == DYN_OK && is_hint(place)) {
-        if (find_sent(handoff, place) == NULL &&
-            !detector_suspects(handoff->config.detector, owner_of(place),
-                               env_now_ms(env)) &&
-            send(handoff, env, place, set))
+           env_next(env, after, &place, &set) == DYN_OK && is_hint(place) &&
+           owner_of(place) == owner) {
+        if (find_sent(handoff, place) == NULL && send(handoff, env, place, set))
             open++;
         memcpy(room, place.data, place.size);
-        after = (struct slice){room, place.size};
+        after.size = place.size;
     }
 }
 
 void handoff_look(struct handoff *handoff, struct env *env)
 {
+    uint8_t after[HEAD] = {HINT_PREFIX};
+    struct slice place, set;
+
+    for (struct sent *at = handoff->sent; at != NULL; at = at->next)
+        at->kept = count_open(handoff,
+                              owner_of((struct slice){at->place, at->size})) ==
+                   HANDOFF_MOST;
     forget_sent(handoff);
-    fill(handoff, env);
-    if (count_open(handoff) > 0)
-        return;
-    handoff->last.size = 0;
-    fill(handoff, env);
+    while (env_next(env, (struct slice){after, HEAD}, &place, &set) == DYN_OK &&
+           is_hint(place)) {
+        const node_id owner = owner_of(place);
+
+        fill(handoff, env, owner);
+        if (owner == UINT32_MAX)
+            return;
+        bytes_write(after + 1, 4, owner + 1);
+    }
 }
 
 /* Sets *ours to whether the set's clock has an entry for this node's actor
@@ -304,6 +317,6 @@ bool handoff_take(struct handoff *handoff, struct env *env, node_id from,
         if (rv == DYN_OK)
             (void)env_delete(env, place);
     }
-    fill(handoff, env);
+    fill(handoff, env, from);
     return true;
 }
