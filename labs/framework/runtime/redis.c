@@ -379,8 +379,13 @@ static enum redis_outcome run(enum word word, const struct command *command,
         resp_ok(response);
         return REDIS_QUIT;
     case WORD_DEL:
-        resp_error(response, "ERR Dynamo supports only get and put, and cannot "
-                             "delete keys; SET an empty value instead");
+        resp_error(response,
+                   info->contexts
+                       ? "ERR Dynamo supports only get and put, and cannot "
+                         "delete keys; read the key with DYN.GET, and DYN.PUT "
+                         "an empty value with its context"
+                       : "ERR Dynamo supports only get and put, and cannot "
+                         "delete keys; SET an empty value instead");
         break;
     case WORD_INCR:
         /* INCR is the first unsupported command that redis-benchmark sends, so
