@@ -144,7 +144,8 @@ static bool move_next_hint(struct rebalance *rebalance, struct env *env)
 
 void lab4_rebalance_start(struct rebalance *rebalance)
 {
-    assert(rebalance->config->gossip_ms > 0);
+    assert(rebalance->handoff != NULL);
+    rebalance->scans_started++;
     rebalance->phase = REBALANCE_REPLICAS;
     rebalance->cursor_size = 0;
     rebalance->needs_scan = false;

@@ -29,6 +29,7 @@ struct rebalance {
     /* True if, since the last scan started, this node has stored a key that it
      * does not own. */
     bool needs_scan;
+    uint64_t scans_started;
     uint64_t keys_scanned; /* replicas and hints visited by the last scan */
     size_t step_bytes;     /* size of the sets visited in the current step */
     size_t cursor_size;    /* 0 at the start of a phase */
@@ -36,7 +37,7 @@ struct rebalance {
 };
 
 /* Returns DYN_OK or DYN_ENOMEM. The other arguments must outlive `rebalance`.
- * `handoff` may be NULL if the membership is static, since no scan runs. */
+ * `handoff` may be NULL, but then no scan may be started. */
 int lab4_rebalance_init(struct rebalance *rebalance,
                         const struct config *config,
                         struct placement *placement, struct node *coordinator,

@@ -7,23 +7,6 @@
 #include "dynamo/program.h"
 #include "dynamo/ring.h"
 
-#include <stdbool.h>
-
-/* Direct access to the replica of a "dynamo" node. */
-struct replica_access {
-    /* Like coordinator_next and coordinator_merge (surroundings.h). */
-    int (*next)(struct node *node, struct env *env, struct slice after,
-                struct slice *key, struct slice *set);
-    int (*merge)(struct node *node, struct env *env, struct slice key,
-                 struct slice set);
-    /* Returns true if merging `other` into `set` would change nothing. */
-    bool (*includes)(struct node *node, struct slice set, struct slice other);
-    bool (*is_owner)(struct node *node, node_id id, struct slice key);
-    bool (*is_member)(struct node *node, node_id id);
-};
-
-extern const struct replica_access lab4_replica_access;
-
 struct linked_code {
     /* setup_ring, and functions of ring.h. */
     int (*open_ring)(struct ring **ring, const struct config *config);
@@ -32,8 +15,6 @@ struct linked_code {
     int (*preference_list)(const struct ring *ring, struct position position,
                            size_t n, node_id *list);
 
-    /* NULL without the program "dynamo". */
-    const struct replica_access *replica;
     /* Identifies the source code of anti-entropy. */
     const char *antientropy_id;
 };

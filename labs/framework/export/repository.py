@@ -52,7 +52,6 @@ def contents(
         "SYMBOL": store.symbol,
         "REPLICAS": str(default.n),
         "QUORUMS": quorums.settings if card else f"n {default.n}",
-        "ACCESS": "&lab4_replica_access" if store.program == "dynamo" else "NULL",
         "FEATURES": readme.features(store.program, quorums),
         "SUMMARY": textwrap.fill(store.summary, 100),
         "PACKAGES": PACKAGES + " libbsd-dev" * build_rules.needs_libbsd(modules),

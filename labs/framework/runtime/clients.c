@@ -34,8 +34,10 @@
 #include "runtime/listener.h"
 #include "runtime/log.h"
 #include "runtime/pipeline.h"
+#include "runtime/redis_local.h"
 #include "runtime/redis_reply.h"
 #include "runtime/redis_session.h"
+#include "runtime/replica_audit.h"
 #include "runtime/sets.h"
 #include "runtime/uploads.h"
 #include "runtime/write_out.h"
@@ -59,7 +61,6 @@ enum {
     PUT_WEIGHT = 3, /* the cost of writing a byte, relative to reading it */
     LONG_WAIT_MS = 500,
     UNSENT_MAX = 4 << 20, /* unsent or expected bytes at which reading pauses */
-    DONE_BYTES_MAX = 64 << 20,   /* bytes queued behind earlier responses */
     TOTAL_BYTES_MAX = 128 << 20, /* unsent bytes of all connections */
     WRITING_KEPT_MAX = 1 << 20   /* largest write buffer kept for reuse */
 };
@@ -73,9 +74,10 @@ struct client {
     struct guest guest;
     size_t guest_bytes; /* received while unauthenticated */
     struct command_reader *reader;
-    /* A command that is waiting for an earlier command on the same key or
-     * for the budget, or NULL. */
+    /* A command that is waiting for an earlier command on the same key, for the
+     * budget or for `query`, or NULL. */
     struct command *blocked;
+    uint64_t query; /* the audit's query for a blocked INFO, or 0 */
     struct pipeline pipeline;
     uint64_t commands;
     struct buffer queue;   /* output not yet passed to libuv */
@@ -267,7 +269,23 @@ static bool can_start_command(const struct client *client)
                    client->writing.size <
                UNSENT_MAX &&
            (client->blocked == NULL ||
-            !pipeline_blocks(pipeline, client->blocked));
+            !pipeline_blocks(pipeline, client->blocked)) &&
+           (client->query == 0 ||
+            audit_query_is_done(client->clients->setup.info->audit,
+                                client->query));
+}
+
+/* Returns true if the command is an INFO that must first wait until the peers
+ * have confirmed the result of the audit. */
+static bool begin_query(struct client *client, const struct command *command)
+{
+    const struct node_info *const info = client->clients->setup.info;
+
+    if (client->query != 0) /* the query is done */
+        client->query = 0;
+    else if (!is_guest(client) && redis_reads_audit(command, info))
+        client->query = audit_begin_query(info->audit);
+    return client->query != 0;
 }
 
 static struct pending_response *new_response(struct client *client,
@@ -317,15 +335,8 @@ static void submit_sets(struct clients *clients, bool gets_only)
     while ((set = sets_next(&clients->sets, clients->next_id + 1, gets_only)) !=
            NULL) {
         const struct call call = set->call;
-        const struct slice key = {set->key.data, set->key.size};
-        struct request request = {.kind = REQUEST_GET, .key = key};
+        const struct request request = sets_request(set);
 
-        if (set->has_context)
-            request = (struct request){
-                .kind = REQUEST_PUT,
-                .key = key,
-                .value = {set->value.data, set->value.size},
-                .context = {set->context.data, set->context.size}};
         clients->next_id++;
         assert(set->id == clients->next_id);
         clients->setup.counts->requests++;
@@ -495,7 +506,8 @@ static void process_commands(struct client *client, size_t quantum)
             else if (command_reader_buffered(client->reader) >= READ_SIZE)
                 upload_begin(&clients->uploads, &client->upload,
                              now_ms(clients));
-        } else if (pipeline_blocks(&client->pipeline, command)) {
+        } else if (pipeline_blocks(&client->pipeline, command) ||
+                   begin_query(client, command)) {
             client->blocked = command;
         } else if (!is_guest(client) &&
                    must_wait(clients, command, started < quantum)) {
@@ -582,21 +594,6 @@ static void count(struct clients *clients, enum request_kind kind,
         counts->siblings_most = reply->count;
 }
 
-static void complete_response(struct pending_response *response,
-                              const struct reply *reply)
-{
-    assert(response->form != RESPONSE_DEFERRED);
-    redis_reply(&response->bytes, response->form, response->resp3, reply);
-    if (response->pipeline->done_bytes + response->bytes.size >
-        DONE_BYTES_MAX) {
-        buffer_free(&response->bytes);
-        resp_error(&response->bytes,
-                   "ERR too much response data is queued on this connection; "
-                   "pipeline fewer commands");
-    }
-    pipeline_finish(response);
-}
-
 /* Handles the reply to either step of a SET: the get that fetches the context,
  * or the put. */
 static void reply_to_set(struct clients *clients, struct set *set,
@@ -613,7 +610,7 @@ static void reply_to_set(struct clients *clients, struct set *set,
     DL_FOREACH2(set->responses, response, set_next)
     {
         response->form = RESPONSE_WRITTEN;
-        complete_response(response, reply);
+        pipeline_reply(response, reply);
     }
     budget_release(clients->setup.budget, set->budget_id,
                    reply->code == DYN_OK);
@@ -630,7 +627,7 @@ bool clients_reply(struct clients *clients, request_id id,
     if (response != NULL) {
         *call = response->call;
         count(clients, response->kind, response->submitted_us, reply);
-        complete_response(response, reply);
+        pipeline_reply(response, reply);
     } else if (set != NULL) {
         *call = set->call;
         count(clients, set->has_context ? REQUEST_PUT : REQUEST_GET,

@@ -22,11 +22,14 @@ static int counter_next(struct store *store, struct slice after,
 static int counter_put(struct store *store, struct slice key,
                        struct slice value)
 {
+    struct hint_counter *const counter = (struct hint_counter *)store;
     struct slice old;
 
     if (key.data[0] == HINT_PREFIX &&
-        counter_get(store, key, &old) == DYN_ENOENT)
-        ((struct hint_counter *)store)->count++;
+        counter_get(store, key, &old) == DYN_ENOENT) {
+        counter->count++;
+        counter->created++;
+    }
     return base_of(store)->engine->put(base_of(store), key, value);
 }
 

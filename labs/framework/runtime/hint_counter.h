@@ -12,6 +12,7 @@ struct hint_counter {
     struct store store;
     struct store *base;
     uint64_t count;
+    uint64_t created; /* the number of hints added since the store was opened */
 };
 
 /* Initializes *counter, and counts the hints that `base` already contains. The

@@ -1,9 +1,13 @@
 #define _GNU_SOURCE
 #include "runtime/pipeline.h"
 
+#include "runtime/redis_reply.h"
+
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
+
+enum { DONE_BYTES_MAX = 64 << 20 }; /* bytes queued behind earlier responses */
 
 /* Takes a response from the free list and resets it, keeping its buffers.
  * Returns NULL if the list is empty. */
@@ -102,6 +106,21 @@ static void free_response(struct pending_response *response)
     buffer_free(&response->bytes);
     buffer_free(&response->key);
     free(response);
+}
+
+void pipeline_reply(struct pending_response *response,
+                    const struct reply *reply)
+{
+    assert(response->form != RESPONSE_DEFERRED);
+    redis_reply(&response->bytes, response->form, response->resp3, reply);
+    if (response->pipeline->done_bytes + response->bytes.size >
+        DONE_BYTES_MAX) {
+        buffer_free(&response->bytes);
+        resp_error(&response->bytes,
+                   "ERR too much response data is queued on this connection; "
+                   "pipeline fewer commands");
+    }
+    pipeline_finish(response);
 }
 
 bool pipeline_ready(const struct pipeline *pipeline)

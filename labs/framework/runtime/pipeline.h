@@ -57,6 +57,11 @@ size_t pipeline_expected_bytes(const struct pipeline *pipeline);
 /* Marks a response as complete. */
 void pipeline_finish(struct pending_response *response);
 
+/* Completes a response with the program's reply, or with an error if too much
+ * data is queued behind earlier responses. */
+void pipeline_reply(struct pending_response *response,
+                    const struct reply *reply);
+
 /* Returns true if the oldest response is complete and can be sent. */
 bool pipeline_ready(const struct pipeline *pipeline);
 

@@ -66,6 +66,13 @@ static bool wants_cluster_section(const struct command *command)
     return command->count == 1;
 }
 
+bool redis_reads_audit(const struct command *command,
+                       const struct node_info *info)
+{
+    return info->audit != NULL && command_word_is(command, 0, "INFO") &&
+           wants_cluster_section(command);
+}
+
 /* Client libraries check the fields of the Server section before they use a
  * connection. */
 void handle_info(const struct command *command, const struct node_info *info,

@@ -6,6 +6,10 @@
 #include "runtime/redis_parser.h"
 #include "runtime/redis_state.h"
 
+/* Returns true if the response includes the result of the replica audit. */
+bool redis_reads_audit(const struct command *command,
+                       const struct node_info *info);
+
 void handle_ping(const struct command *command, struct buffer *response);
 void handle_info(const struct command *command, const struct node_info *info,
                  const struct redis_session *session, struct buffer *response);

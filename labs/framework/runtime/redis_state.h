@@ -29,6 +29,7 @@ struct node_info {
     uint64_t (*next_timer_ms)(void *owner); /* see timers_next_ms; optional */
     void *owner;
     const uint64_t *hints; /* the number of stored hints; requires `status` */
+    struct replica_audit *audit; /* may be NULL */
     const struct counts *counts;
     const struct latency *gets, *puts;
 };

@@ -208,6 +208,18 @@ struct set *sets_next(struct sets *sets, request_id id, bool gets_only)
     return set;
 }
 
+struct request sets_request(const struct set *set)
+{
+    const struct slice key = {set->key.data, set->key.size};
+
+    if (!set->has_context)
+        return (struct request){.kind = REQUEST_GET, .key = key};
+    return (struct request){.kind = REQUEST_PUT,
+                            .key = key,
+                            .value = {set->value.data, set->value.size},
+                            .context = {set->context.data, set->context.size}};
+}
+
 struct set *sets_take(struct sets *sets, request_id id)
 {
     struct set *set;

@@ -60,6 +60,9 @@ void sets_detach(struct pending_response *response);
  * next request is the put. Returns NULL if no SET is ready. */
 struct set *sets_next(struct sets *sets, request_id id, bool gets_only);
 
+/* Returns the SET's next request, whose slices point into the SET. */
+struct request sets_request(const struct set *set);
+
 /* Returns the SET that is waiting for request `id`, or NULL. The caller must
  * pass the SET to sets_put or sets_finish. */
 struct set *sets_take(struct sets *sets, request_id id);

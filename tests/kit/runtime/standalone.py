@@ -22,6 +22,14 @@ STORE = b"\x85\x00\x03\x01\x06\x02\xc4\x01k\x03\x92\x01\x02\x04\xc4\x01v"
 FRAME = struct.pack("<IQ", 8 + len(STORE), 1) + STORE
 
 
+def reserve_port(stack: ExitStack) -> int:
+    """A node can listen on the port, but the kernel gives it to nobody else."""
+    holder = stack.enter_context(socket.socket())
+    holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    holder.bind(("127.0.0.1", 0))
+    return int(holder.getsockname()[1])
+
+
 def write_cluster(folder: Path, text: str, secret: bytes | None = SECRET) -> Path:
     folder.mkdir(exist_ok=True)
     if secret is not None:

@@ -2,11 +2,15 @@
 
 import os
 import shutil
+import time
+from contextlib import ExitStack
 
 import pytest
 
 from tests.kit.real_store import NODE
-from tests.kit.runtime import test_standalone
+from tests.kit.runtime import test_safe_disks, test_standalone
+from tests.kit.runtime.faulty_cluster import FaultyCluster
+from tests.kit.runtime.random_history import run_history
 from tests.support import ROOT, make, wait_until
 
 ALTERNATIVES = ROOT / "tests/solutions/alternatives"
@@ -105,3 +109,35 @@ def test_a_node_with_a_different_ring_is_refused(cluster, nodes):
     for node in (cluster.start("a"), cluster.start("b", command=nodes["wrong-ring"])):
         node.wait_for_log("ring disagree on key ownership")
         assert "connected to" not in node.log()
+
+
+def test_writes_through_a_wrong_ring_survive_its_correction(tmp_path, nodes):
+    programs = 3 * nodes["reference"] + 2 * nodes["wrong-ring"]
+    with ExitStack() as stack:
+        cluster = FaultyCluster(stack, tmp_path, programs, "give-up-ms 60000")
+        cluster.write(5, KEYS[:200])
+        for node in (4, 5):
+            cluster.crash(node)
+            cluster.programs[node] = NODE
+            cluster.start(node)
+        wait_until(lambda: cluster.is_safe(5))
+        assert all(cluster.client(1).get(key) for key in KEYS[:200])
+
+
+@pytest.mark.parametrize("seed", test_safe_disks.SEEDS)
+def test_a_random_history_of_a_mixed_cluster_has_no_false_yes(tmp_path, nodes, seed):
+    authors = ("reference", "opaque", "deep")
+    run_history(tmp_path, 1000 + seed, [nodes[author][0] for author in authors])
+
+
+def test_an_idle_mixed_cluster_does_not_resend_its_values(tmp_path, nodes):
+    programs = nodes["reference"] + nodes["opaque"] + nodes["deep"]
+    settings = ("sync-ms 50", "w 3", "retry-ms 1000", "give-up-ms 60000")
+    keys, size = KEYS[:30], 64 << 10
+    with ExitStack() as stack:
+        cluster = FaultyCluster(stack, tmp_path, programs, *settings)
+        cluster.write(1, keys, padding=size)
+        wait_until(lambda: cluster.is_safe(1))
+        before = cluster.forwarded_bytes()
+        time.sleep(4)  # long enough for a periodic scan
+        assert cluster.forwarded_bytes() - before < len(keys) * size / 4

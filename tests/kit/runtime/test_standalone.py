@@ -27,6 +27,7 @@ from tests.kit.runtime.standalone import (
     greeting,
     proof,
     receive,
+    reserve_port,
     write_cluster,
 )
 from tests.support import TIMEOUT_S, wait_until
@@ -47,19 +48,12 @@ class Cluster:
 
     def __init__(self, stack: ExitStack, folder: Path) -> None:
         self.stack, self.folder = stack, folder
-        self.ports = {name: self.reserve_port() for name in "abc"}
-        self.peer_ports = {name: self.reserve_port() for name in "abc"}
+        self.ports = {name: reserve_port(stack) for name in "abc"}
+        self.peer_ports = {name: reserve_port(stack) for name in "abc"}
         self.text = "cluster test\nprogram register\n" + "".join(
             f"node {name} 127.0.0.1 {self.ports[name]} {self.peer_ports[name]}\n"
             for name in "abc"
         )
-
-    def reserve_port(self) -> int:
-        """A node can listen on the port, but the kernel gives it to nobody else."""
-        holder = self.stack.enter_context(socket.socket())
-        holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        holder.bind(("127.0.0.1", 0))
-        return int(holder.getsockname()[1])
 
     def start(
         self, name: str, *flags: str, secret: bytes | None = SECRET, **options: Any
