@@ -21,7 +21,12 @@ _EDITION = re.compile(rb"/\* Package edition \d+\. Keep this line\. \*/\r?\n")
 # String literals are matched too, so that their contents are never taken for a comment.
 _COMMENT_OR_STRING = re.compile(rb'(?s)(/\*.*?\*/)|"(?:\\.|[^"\\\n])*"')
 _PATH = re.compile(rb"\blabs/[\w/-]+(?:\.\w+)?")
-_FOLDERS = {"labs/provided/": "provided/", "labs/framework/": "kit/", "labs/": "kit/"}
+_FOLDERS = {
+    "labs/provided/": "provided/",
+    "labs/framework/": "kit/",
+    "labs/include/": "kit/include/",
+    r"labs/lab\d+-\w+/": "kit/node/",
+}
 # A student who does not use the provided code has none of it in the export.
 _PROVIDED = re.compile(
     r" The provided code is described in labs/provided/\w+\.h\.".replace(
@@ -34,8 +39,8 @@ def for_visitors(files: dict[str, bytes]) -> dict[str, bytes]:
     def new_path(found: re.Match[bytes]) -> bytes:
         path = found[0].decode()
         for old, new in _FOLDERS.items():
-            moved = new + path.removeprefix(old)
-            if path.startswith(old) and any(name.startswith(moved) for name in files):
+            moved = re.sub(old, new, path)
+            if moved != path and any(name.startswith(moved) for name in files):
                 return moved.encode()
         return found[0]
 
