@@ -80,14 +80,27 @@ class KnownGood:
         """Builds the host and starts it. The slot must be idle."""
         if not self.job.backend.checks_tools:
             return None
-        if log := self._build(slot):
-            return self._describe(slot, log, built=False)
-        if log := self.check_start(slot):
-            return self._describe(slot, log, built=True)
-        return None
+        log = self._build(slot)
+        if log is None:
+            return self.check_start(slot)
+        return f"{AT_FAULT}: {self._culprit(slot)} failed on known-good files:\n{log}"
 
     def check_start(self, slot: Slot) -> str | None:
         """Runs one case of one test on the host that check_build() built."""
+        if log := self._run(slot):
+            return (
+                f"{AT_FAULT}: a host of known-good files does not run, so the linker "
+                f"(ld), a shared library or the sandbox failed:\n{log}"
+            )
+        return None
+
+    def discard(self, slot: Slot) -> None:
+        """Deletes the host, which contains the reference solution. Call this before
+        compiling student code, which can read the whole slot in the weaker sandboxes.
+        """
+        slot.discard(_OUT)
+
+    def _run(self, slot: Slot) -> str | None:
         job, lab = self.job, self.job.lab
         test = next((t for t in lab.tests if not (t.retired or t.puzzle)), None)
         if test is None or not job.backend.checks_tools:
@@ -104,12 +117,6 @@ class KnownGood:
         if lost_its_host(outcome) or outcome.verdict == Verdict.INFRA_ERROR:
             return outcome.message.strip() or outcome.kind
         return None
-
-    def discard(self, slot: Slot) -> None:
-        """Deletes the host, which contains the reference solution. Call this before
-        compiling student code, which can read the whole slot in the weaker sandboxes.
-        """
-        slot.discard(_OUT)
 
     def _build(self, slot: Slot) -> str | None:
         job, lab = self.job, self.job.lab
@@ -128,7 +135,8 @@ class KnownGood:
             return "the host lacks the compiled code"
         return None
 
-    def _describe(self, slot: Slot, log: str, built: bool) -> str:
+    def _culprit(self, slot: Slot) -> str:
+        """Returns the name of the tool that made the build fail."""
         # objcopy writes this object in the last step before linking.
         reached_linker = slot.host_file(_OUT).with_name("trial_split.o").exists()
         probed = slot.run_build(
@@ -139,12 +147,5 @@ class KnownGood:
         )
         lines = probed.output.decode("utf-8", "replace").splitlines()
         if probed.returncode == 1 and len(lines) == 1:
-            culprit = lines[0]
-        elif built:
-            culprit = "the linker (ld), a shared library or the sandbox"
-        else:
-            culprit = (
-                "the linker (ld) or a library" if reached_linker else "a build tool"
-            )
-        action = "run" if built else "build"
-        return f"{AT_FAULT}: {culprit} failed. Known-good files do not {action}:\n{log}"
+            return lines[0]
+        return "the linker (ld) or a library" if reached_linker else "a build tool"

@@ -3,8 +3,8 @@
 Each worker owns a sandbox slot and runs one pytest session per submission. If a test
 hangs or is slow, the submission is parked: it moves to a second queue, which is served
 once the first queue is empty. A submission with an infrastructure error also moves to
-the second queue, for one retry. Grading stops if known-good files fail for two
-submissions in a row, or twice for the same one.
+the second queue, for one retry. Grading stops if known-good files fail in two
+consecutive jobs.
 
 All state is kept in the stored results, so grading can be killed at any time and
 resumed later.

@@ -224,26 +224,30 @@ class SubmissionRun:
             return TestOutcome(
                 stored.verdict, stored.kind, stored.message, stored.ms, stored.measures
             )
-        outcome = self._new_outcome(test)
-        if outcome.drawn_cases and not outcome.unimplemented:
-            outcome = self._checked_against_reference(test, outcome)
-        if lost_its_host(outcome) and test.name not in self.confirmed:
+        for _ in range(2):
+            outcome = self._new_outcome(test)
+            if outcome.drawn_cases and not outcome.unimplemented:
+                outcome = self._checked_against_reference(test, outcome)
+            if not lost_its_host(outcome) or test.name in self.confirmed:
+                break
+            if self._check_start() is None:
+                break
+            # The student's hosts may be using up the slot's resources. If the check
+            # passes without them, the fault may also have been brief, so run again.
+            self._stop_judges()
             if problem := self._check_start():
                 return TestOutcome.infra_error(problem, Fault.MACHINE)
         return outcome
 
     def _check_start(self) -> str | None:
         """Returns a description of the problem if the known-good host no longer starts.
-        One check covers all verdicts that have already arrived."""
+        One successful check covers all verdicts that have already arrived."""
         assert self.slot is not None
         arrived = {name for judge in self.judges.values() for name in judge.outcomes}
         with self.budget.paused():
-            if self.known_good.check_start(self.slot) is None:
-                self.confirmed = arrived
-                return None
-            # The student's hosts may be using up the slot's resources.
-            self._stop_judges()
-            return self.known_good.check_build(self.slot)
+            problem = self.known_good.check_start(self.slot)
+        self.confirmed = set() if problem else arrived
+        return problem
 
     def _checked_against_reference(
         self, test: Test, failure: TestOutcome

@@ -163,21 +163,36 @@ def test_a_brief_fault_does_not_replace_an_earlier_file(machine: Machine) -> Non
     assert [need.whose for need in machine.grades()["ada"].needs] == ["own"]
 
 
-def test_a_library_that_vanishes_after_the_build(machine: Machine) -> None:
+@pytest.mark.parametrize("returns", [False, True])
+def test_a_library_that_vanishes_after_the_build(
+    machine: Machine, returns: bool
+) -> None:
     tools, judges = machine.tools, machine.work / "judges"
-    library = tools / "libsite.so"
+    library, moved = tools / "libsite.so", machine.work / "libsite.so"
     run("gcc", "-shared", "-x", "c", os.devnull, "-o", library)
     library.chmod(0o755)
     options = f"-L{tools} -Wl,-rpath,{tools},--no-as-needed -lsite"
     machine.install("gcc", f'exec {GCC} {options} "$@"')
-    # The judge deletes the library when it is started for the student's tests.
-    judge = f'#!/bin/sh\ncase "$*" in *--case=*) ;; *) rm {library} ;; esac\n'
-    judge += f'exec {Options.judges}/lab1-public "$@"\n'
+    # The second judge runs the student's test, and the next two check the machine.
+    judge = f"""#!/bin/sh
+        echo >>{judges}/starts
+        case $(wc -l <{judges}/starts)-{returns} in
+        2-*) mv {library} {moved} ;;
+        4-True) cp -p {moved} {library} ;;
+        esac
+        exec {Options.judges}/lab1-public "$@"
+        """
     write_files(judges, {"lab1-public": judge.encode()})
     (judges / "lab1-public").chmod(0o755)
-    with pytest.raises(GraderError, match="at fault: the linker .*\n(.*\n)*.*-lsite"):
+    if returns:
         machine.grade(options=Options(judges=judges))
-    assert not library.exists() and not machine.grades()
+        assert moved.exists() and machine.grades()["ada"].score > 0
+    else:
+        with pytest.raises(
+            GraderError, match="(?s)at fault: .*shared library.*libsite"
+        ):
+            machine.grade(options=Options(judges=judges))
+        assert not machine.grades()
 
 
 def test_no_command_exports_a_score(
