@@ -52,8 +52,8 @@ FORMER_NAMES = {
 GRADER_SYSTEM_TESTS = [
     f"grader/tests/test_{name}.py"
     for name in """answers_file answers_page attacks checkoffs course_folder decisions
-        earlier_packages failure_causes lab5_editions legitimate_work markers marks
-        migrate_names plugin provided_code random_terms sandbox scheduler
+        earlier_packages failure_causes known_good lab5_editions legitimate_work markers
+        marks migrate_names plugin provided_code random_terms sandbox scheduler
         score_properties setup sharding similarity slips slurm stored_files
         stored_options term two_terms""".split()
 ]
