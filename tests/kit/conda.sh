@@ -37,7 +37,7 @@ expect() {
     [ -n "$pattern" ] && grep -q "$pattern" build/conda.log
 }
 # Keep only the judges, which take longest to compile.
-rm -rf build/kit build/hosts build/reference build/confine build/examples my-labs/build/hosts
+rm -rf build/kit build/hosts build/reference build/confine build/cluster build/examples my-labs/build/hosts
 make start
 make -C my-labs test-lab1 2>&1 | grep ' not written yet$'
 expect ' 0 failed' make -C my-labs test-lab1 SRC=../solution
