@@ -16,6 +16,7 @@ stored_roster       stores the roster with the results
 teams               records in each result the team that submitted it
 stored_answers      reads a student's written answers from the results folder
 visibility          decides which parts of a result a student may see
+causes              attributes a student's lost points to their causes
 gradebook           writes the table of all scores as CSV
 roster              reads a gradebook exported from a platform
 roster_formats      describes each platform's gradebook

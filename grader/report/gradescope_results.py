@@ -6,6 +6,7 @@ from typing import Any
 
 from grader.common.errors import GraderError
 from grader.common.text import OUTPUT_MAX, cut, one_line, visible
+from grader.report.causes import causes
 from grader.report.class_results import Entry, Row
 from grader.report.visibility import ShownStatus, ShownTest, view
 from grader.results.result import write_atomically
@@ -30,11 +31,12 @@ def results_json(row: Row, hidden: str = "visible") -> dict[str, Any]:
         if entry.result is None:
             lines = ["No files were submitted for this lab.", *entry.adjustment_notes]
             output.append(heading + visible("\n\n".join(lines)))
-            tests += _other_items(entry, suffix)
+            tests += _other_items(entry, suffix, 0)
             continue
         student_view = view(entry)
         paragraphs = [student_view.note] if student_view.note else []
         if hidden == "visible":
+            paragraphs += _cause_list(entry, student_view.tests)
             paragraphs += map(visible, entry.breakdown.reasons)
         paragraphs += map(visible, entry.adjustment_notes)
         paragraphs += [f"{n.message}\n{n.log}".strip() for n in student_view.needs]
@@ -45,7 +47,8 @@ def results_json(row: Row, hidden: str = "visible") -> dict[str, Any]:
             output.append(heading + "\n\n".join(paragraphs))
         prefix = f"{entry.lab.id.removeprefix('lab')}." if several else ""
         tests += [_test(entry, test, prefix) for test in student_view.tests]
-        tests += _other_items(entry, suffix)
+        earned = total(test.points for test in student_view.tests)
+        tests += _other_items(entry, suffix, earned)
     for test in tests:
         if "public" not in test.get("tags", ()):
             test["visibility"] = hidden
@@ -75,15 +78,27 @@ def results_json(row: Row, hidden: str = "visible") -> dict[str, Any]:
     return table
 
 
-def _other_items(entry: Entry, suffix: str) -> list[dict[str, Any]]:
+def _cause_list(entry: Entry, tests: list[ShownTest]) -> list[str]:
+    """Returns a paragraph with the cost of each cause, if there are any."""
+    lines = [
+        f"  {cause.cost}: {' '.join(cause.title.split())}"
+        for cause in causes(entry, tests)
+        if cause.cost
+    ]
+    return ["\n".join(["Points lost:", *lines])] if lines else []
+
+
+def _other_items(entry: Entry, suffix: str, earned: float) -> list[dict[str, Any]]:
     """Returns entries for the points that do not come from tests, so that all entries
-    add up to the total."""
+    add up to the total. `earned` is the sum of the listed tests' points."""
     score, items = entry.breakdown, []
     if deduction := score.deduction:
         title = "Deduction" if deduction.points > 0 else "Repeated failures"
         items.append(_item(title + suffix, -deduction.points, deduction.reason))
     if allowance := score.allowance:
-        items.append(_item(f"Scaling{suffix}", allowance.points, allowance.reason))
+        # Unlike allowance.points, this includes tests that the lab no longer has.
+        added = total([score.tests or 0, -earned, *(-each["score"] for each in items)])
+        items.append(_item(f"Scaling{suffix}", added, allowance.reason))
     if change := total([score.code or 0, -(score.tests or 0)]):
         notes = " ".join(entry.adjustment_notes)
         items.append(_item(f"Adjustment{suffix}", change, notes))

@@ -50,6 +50,7 @@ class ShownTest(NamedTuple):
     max: float
     message: str
     unimplemented: bool = False  # never set for a hidden test
+    rule: str = ""  # the rule that a monitor saw broken; never set for a hidden test
 
 
 @dataclass(frozen=True)
@@ -129,11 +130,9 @@ def _shown_tests(entry: Entry, result: Result) -> list[ShownTest]:
             message = redact(cut(visible(message)))
         hidden = test.suite == "hidden"
         todo = not hidden and stored is not None and stored.unimplemented
-        shown.append(
-            ShownTest(
-                name, label, test.part, hidden, status, points, worth, message, todo
-            )
-        )
+        rule = "" if hidden or stored is None else stored.cause or stored.rule
+        fields = name, label, test.part, hidden, status, points, worth, message, todo
+        shown.append(ShownTest(*fields, rule and redact(visible(rule))))
     return shown
 
 

@@ -12,7 +12,7 @@ The steps are, in order:
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from decimal import ROUND_HALF_UP, Decimal
 from functools import cached_property
@@ -94,6 +94,22 @@ class Allowance:
 
 
 @dataclass(frozen=True)
+class Charges:
+    """The points that were lost in steps 1 to 3, before scaling."""
+
+    failed: Mapping[str, Outcome]  # the failed tests that count, by current name
+    cap: float  # see _cost()
+    harm: Deduction | None  # raises the cost of safety failures to the minimum
+    scale: float  # converts these points to the class's maximum
+
+    def cost(self, names: Collection[str]) -> float:
+        """Returns the scaled cost of these tests if all other tests had passed,
+        excluding `harm`."""
+        failed = [each for name, each in self.failed.items() if name in names]
+        return _cost(failed, self.cap) * self.scale
+
+
+@dataclass(frozen=True)
 class Breakdown:
     """A score, and how it was reached. A value is None if it does not exist yet."""
 
@@ -105,6 +121,7 @@ class Breakdown:
     code_max: float
     score: float | None  # after step 5
     max: float
+    charges: Charges | None
 
     @property
     def reasons(self) -> list[str]:
@@ -128,10 +145,11 @@ def breakdown(
 ) -> Breakdown:
     """Returns a student's score. `outcomes` is None if the student has no graded
     submission."""
-    tests = deduction = allowance = override = code = score = None
+    tests = deduction = allowance = override = code = score = charges = None
     if outcomes is not None:
         waived = [_waived(o, scheme) for o in outcomes] if scheme.waivers else outcomes
-        tests, deduction, allowance = _from_tests(waived, scheme, alternatives)
+        tests, best, allowance = _from_tests(waived, scheme, alternatives)
+        deduction, charges = best.deduction, best.charges(scheme)
     if decisions.score is not None:
         override = scaled(decisions.score, scheme.lab.points, scheme.max)
     base = tests if override is None else override
@@ -142,7 +160,7 @@ def breakdown(
             score = total([code, *marked])
     maximum = total([scheme.max, *(points for _, points in decisions.marks)])
     return Breakdown(
-        tests, deduction, allowance, override, code, scheme.max, score, maximum
+        tests, deduction, allowance, override, code, scheme.max, score, maximum, charges
     )
 
 
@@ -159,9 +177,17 @@ class _Sum(NamedTuple):
     score: float
     max: float
     deduction: Deduction | None
+    failed: Sequence[Outcome]
+    cap: float
+    harm: Deduction | None  # the part of `deduction` that is due to safety failures
 
     def out_of(self, maximum: float) -> float:
         return scaled(self.score, self.max, maximum) if self.max else 0
+
+    def charges(self, scheme: Scheme) -> Charges:
+        failed = {scheme.lab.current_name(each.name): each for each in self.failed}
+        scale = scheme.max / self.max if self.max else 0
+        return Charges(failed, self.cap, self.harm, scale)
 
 
 def _cost(failed: Sequence[Outcome], cap: float) -> float:
@@ -186,7 +212,7 @@ def _sum(outcomes: Sequence[Outcome], harm_share: float) -> _Sum:
     # A broken rule is often what causes the harm, so it counts towards the minimum.
     worth = _cost([f for f in failed if f.harm or f.cause or f.rule], cap)
     score = total([maximum, -_cost(failed, cap)])
-    reasons = []
+    reasons, harm = [], None
     if score > earned:
         reasons.append(
             "A broken rule is charged once, however many unrelated tests it stops, so "
@@ -202,27 +228,28 @@ def _sum(outcomes: Sequence[Outcome], harm_share: float) -> _Sum:
             f"{harm_share * 100:g}% of the lab's points; these tests are worth only "
             f"{number(worth)}, so the score is reduced by another {number(points)}."
         )
+        harm = Deduction(points, reasons[-1])
     deduction = Deduction(total([earned, -score]), " ".join(reasons))
-    return _Sum(score, maximum, deduction if reasons else None)
+    return _Sum(score, maximum, deduction if reasons else None, failed, cap, harm)
 
 
 def _from_tests(
     outcomes: Sequence[Outcome], scheme: Scheme, alternatives: Sequence[Alternative]
-) -> tuple[float, Deduction | None, Allowance | None]:
+) -> tuple[float, _Sum, Allowance | None]:
     whole = _sum(outcomes, scheme.lab.harm_share)
     ways = [(whole, Alternative((), "The points have changed since this was graded"))]
     ways += [(_sum_for(each, outcomes, scheme.lab), each) for each in alternatives]
     best, chosen = max(ways, key=lambda way: way[0].out_of(scheme.max))
     score = best.out_of(scheme.max)
     if best is whole and whole.max in (0, scheme.max):
-        return score, whole.deduction, None
+        return score, whole, None
     earned = total(each.points for each in outcomes if each.passed)
     added = total([score, -earned, best.deduction.points if best.deduction else 0])
     reason = (
         f"{chosen.reason}. The tests earned {number(best.score)} of {number(best.max)} "
         f"points, which is scaled to {number(score)} of {number(scheme.max)}."
     )
-    return score, best.deduction, Allowance(chosen.omitted, added, reason)
+    return score, best, Allowance(chosen.omitted, added, reason)
 
 
 def _sum_for(way: Alternative, outcomes: Sequence[Outcome], lab: Lab) -> _Sum:

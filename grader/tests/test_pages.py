@@ -7,12 +7,19 @@ import zipfile
 from pathlib import Path
 from typing import Any
 
-from grader.report.class_results import row
+import pytest
+
+from grader.common.students import Student
+from grader.report import attention
+from grader.report.class_results import LabResults, row
+from grader.report.pages import overview
+from grader.report.pages.report_formats import converted
 from grader.report.pages.student_page import student_page
 from grader.tests.conftest import HIDDEN, PUBLIC, Course, call
-from grader.tests.test_outputs import graded
+from grader.tests.test_outputs import graded, student_outputs
 from grader.tests.test_stored_files import grade
-from labs.course.lab import load_lab
+from labs.course.course_file import Course as CourseFile
+from labs.course.lab import lab_of, load_lab
 from tests.support import write_files
 
 REPORT = """\
@@ -38,20 +45,72 @@ def text_of(page: str | Path) -> str:
     return " ".join(html.unescape(re.sub(r"<[^>]+>", " ", page)).split())
 
 
+def titles(page: str) -> list[str]:
+    return [text_of(title) for title in re.findall(r"(?s)<h3>.*?</h3>", page)]
+
+
 def test_failures_come_first_and_are_grouped_by_cause(course: Course) -> None:
     messages = [REPORT.format(function) for function in ("find", "walk", "walk")]
     result = graded(course.lab, dict(zip(PUBLIC + HIDDEN, [*messages, "x", "y"])))
     page = student_page(row(course.lab, result))
-    titles = [text_of(title) for title in re.findall(r"(?s)<h3>.*?</h3>", page)]
     rule = "Broken rule: Your code makes no invalid memory accesses."
-    assert titles == [
+    assert titles(page) == [
+        "Hint: Try other orders. 40 points",
         f"{rule} (in walk at ring.c:7) 20 points",
         f"{rule} (in find at ring.c:7) 10 points",
-        "Hint: Try other orders. 40 points",
     ]
     in_view = text_of(page[: page.index("<details>")])
     assert "Expected [2, 0] Seen an overflow" in in_view and "Part A" not in in_view
-    assert "Failures" not in student_page(row(course.lab, graded(course.lab)))
+    text = converted(page.encode(), "report.txt").decode()
+    assert text.index("ring.c:7): 10 points") < text.index("Expected")
+    assert "Points lost" not in student_page(row(course.lab, graded(course.lab)))
+
+
+def test_a_broken_rule_is_one_cause_with_its_real_cost(course: Course) -> None:
+    result = graded(course.lab, {name: f"  Rule      {name}" for name in PUBLIC})
+    opens, finds, walk = (t for t in result.tests if t.name in PUBLIC)
+    opens.rule = finds.cause = walk.cause = "a get writes back"
+    page = student_page(row(course.lab, result))
+    assert titles(page) == ["Broken rule: a get writes back 10 points"]
+
+
+def test_other_failures_in_the_part_of_a_broken_rule_are_merged() -> None:
+    lab = lab_of("lab2")
+    same, other = lab.of("public", "B")[:4], lab.of("public", "A")[0]
+    report = "  Rule      {0}\n  Expected  {0}"
+    result = graded(lab, {t.name: report.format(t.name) for t in (*same, other)})
+    tests = {test.name: test for test in result.tests}
+    tests[same[0].name].rule = "a get writes back"
+    tests[same[1].name].message = REPORT.format("find")
+    found = titles(student_page(row(lab, result)))
+    expected = (
+        "2 other tests failed (part ",
+        other.name,
+        "ring.c:7",
+        "a get writes back",
+    )
+    assert len(found) == 4 and all(each in " ".join(found) for each in expected)
+
+
+def test_a_report_does_not_reveal_which_rule_a_hidden_test_broke(
+    course: Course,
+) -> None:
+    def outputs(stopped: str, other: str) -> list[str]:
+        result = graded(course.lab, {name: "x" for name in (PUBLIC[0], *HIDDEN)})
+        tests = {test.name: test for test in result.tests}
+        tests[PUBLIC[0]].rule = tests[stopped].cause = "a get writes back"
+        tests[stopped].message, tests[other].rule = "y", f"the rule of {other}"
+        return student_outputs(result, course.lab)
+
+    assert outputs(*HIDDEN) == outputs(*reversed(HIDDEN))
+    assert titles(outputs(*HIDDEN)[0])[0] == "2 hidden tests failed. 20 points"
+
+
+@pytest.mark.parametrize("rest", ["", "\nTry again.", " Try again." * 30])
+def test_a_plain_message_is_shown_once(course: Course, rest: str) -> None:
+    result = graded(course.lab, {PUBLIC[0]: f"No client saw a violation.{rest}"})
+    text = text_of(student_page(row(course.lab, result)))
+    assert text.count("No client saw") == 1 and rest.strip() in text
 
 
 def test_unimplemented_functions_are_one_cause(course: Course) -> None:
@@ -89,6 +148,24 @@ def test_the_overview_says_what_happened(course: Course) -> None:
         )
     ]
     assert positions == sorted(positions)
+
+
+@pytest.mark.parametrize("name", ["fall", "fall 2030"])
+def test_the_next_steps_have_paths_relative_to_the_course(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, name: str
+) -> None:
+    monkeypatch.setattr(overview, "INSTALLED", True)
+    lab, course = lab_of("lab1"), CourseFile(tmp_path / name / "course.toml", labs={})
+    out, result = course.results(lab.id), graded(lab)
+    result.student = Student("ada", "ada", canvas="501")
+    write_files(out, {"feedback.zip": b""})
+    results = [LabResults(lab, [(result, None)], folder=out, course=course)]
+    steps = attention.instructions(results, out)
+    page = overview.overview_page(results, [f"{out} is full"], steps)
+    assert ">grades/lab1 is full" in page
+    assert "collect --lab lab1 --roster canvas.csv</code>" in page
+    assert "upload grades/lab1/feedback.zip" in page and str(tmp_path) not in page
+    assert f"Run commands in the course folder '{name}'" in text_of(page)
 
 
 def test_a_groups_report_hides_one_members_adjustment(

@@ -12,10 +12,17 @@ import pytest
 
 from grader.common.students import Student
 from grader.legacy.old_scoring import alternatives
-from grader.results.result import Result
+from grader.report.adjustments import Adjustment
+from grader.report.class_results import Entry, Row
+from grader.report.gradescope_results import results_json
+from grader.report.marks import Mark
+from grader.report.pages.report_formats import converted
+from grader.report.pages.student_page import student_page
+from grader.results.result import Build, Result
 from grader.results.score import Decisions, Outcome, Scheme, breakdown, scaled
-from grader.results.statuses import Waiver
+from grader.results.statuses import BuildStatus, Status, Waiver
 from grader.tests.conftest import HIDDEN, PUBLIC, call
+from grader.tests.test_outputs import graded
 from labs.course import course_file
 
 LABS = [lab for c in course_file.recommended().values() for lab in c.chosen_labs()]
@@ -50,6 +57,64 @@ def test_passing_one_more_test_never_lowers_a_score(seed):
             scores.append(breakdown(outcomes, scheme, decisions, others).score or 0)
         assert scores == sorted(scores) and scores[0] >= 1.5, lab.id
         assert scores[-1] == scheme.max + decisions.bonus + 1.5
+
+
+def random_entry(rng, lab):
+    """Returns a graded entry that may have any kind of lost or added points."""
+    if rng.random() < 0.3:
+        lab = lab.with_tests(replace(t, points=rng.uniform(0.1, 3)) for t in lab.tests)
+    lenient, share = rng.random() < 0.3, rng.choice([0, 0.1, 0.333])
+    lab = replace(lab, earlier_packages=lenient, harm_share=share)
+    built, rate = rng.random() < 0.9, rng.choice([0.02, 0.1, 0.5])
+    failed = [t for t in lab.tests if rng.random() < rate or not (built or t.puzzle)]
+    result = graded(lab, {test.name: rng.choice("xyz") for test in failed})
+    result.edition = 1
+    if not built:
+        result.build = Build(BuildStatus.COMPILE_ERROR, "error")
+    for test in result.tests:
+        if built and not test.passed:
+            test.harm = "lost write" * (rng.random() < 0.2)
+            rule = rng.choice(["", "durable", "unique"])
+            test.cause, test.rule = rng.choice([(rule, ""), (rule, ""), ("", rule)])
+    if rng.random() < 0.1:
+        result = replace(result, status=Status.REFUSED, zero=True, tests=[], build=None)
+    if rng.random() < 0.2:  # the class's tests have changed since the grading
+        lab = lab.with_tests(rng.sample(lab.tests, len(lab.tests) - 5))
+    waivers = {t.name: rng.choice(list(Waiver)) for t in rng.sample(lab.tests, 2)}
+    adjustment = Adjustment(
+        rng.choice([None, None, None, 33.33]), rng.choice([0, 0, -7.5, -500, 1.005, 50])
+    )
+    marks = [Mark("checkoff", 4, rng.randint(0, 400) / 100)] * rng.randint(0, 1)
+    submitted = adjustment.score is None or rng.random() < 0.7
+    return Entry(
+        Scheme(lab, waivers),
+        result if submitted else None,
+        adjustment=adjustment,
+        marks=tuple(marks),
+    )
+
+
+def costs(pattern, text):
+    found = re.findall(pattern.format(r"([\d.]+) points?( added)?"), text, re.MULTILINE)
+    return [Decimal(points) * (-1 if added else 1) for points, added in found]
+
+
+@pytest.mark.parametrize("seed", range(10))
+def test_the_displayed_costs_add_up_to_the_points_lost(seed):
+    rng = random.Random(seed)
+    for lab in LABS:
+        row = Row(Student("ada", "ada"), (random_entry(rng, lab),))
+        page, exported = student_page(row), results_json(row)
+        shown = re.search(r"(?:<b>|score is )([\d.]+) of ([\d.]+)\b", page)
+        lost = Decimal(shown[2]) - Decimal(shown[1])
+        listed = costs("<i>{}</i></h3>", page)
+        assert sum(listed) == lost and listed == sorted(listed, reverse=True), lab.id
+        assert not listed or f'"total">{abs(lost)}'.removesuffix(".00") in page
+        assert costs(": {}$", converted(page.encode(), "a.txt").decode()) == listed
+        if row.results:
+            assert costs("^  {}: ", exported["output"]) == listed
+        points = sum(test["score"] for test in exported["tests"])
+        assert points == pytest.approx(float(shown[1]), abs=0.0051)
 
 
 def test_halves_are_rounded_up():

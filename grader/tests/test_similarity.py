@@ -1,5 +1,6 @@
 """Tests that disguised copies rank above honest work, and the page and the export."""
 
+import re
 import shutil
 from pathlib import Path
 from typing import Any
@@ -109,7 +110,7 @@ def test_the_page_and_earlier_terms(course: Course, capsys: Any) -> None:
     script = naive.replace("return", "/* <script> */ return")
     submit(course, ada=script, bob=renamed(naive), cyd=renamed(tree))
     steps = text_of(course.out / "overview.html")
-    assert "pairs of similar submissions (1)" in steps
+    assert re.search(r"similar submissions \(1\): (ada and bob|bob and ada) ", steps)
     page = course.out / "similar.html"
     assert "not proof" in text_of(page) and "<script>" in text_of(page)
     assert "<script>" not in page.read_text()

@@ -2,7 +2,6 @@
 
 report            writes all student pages and the overview
 student_page      the page for one student
-causes            groups a student's failed tests by their cause
 feedback          packs the student pages for a platform's bulk upload
 report_formats    converts a student page to plain text or an archive
 similar_page      shows similar submissions side by side

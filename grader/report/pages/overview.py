@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import re
+import shlex
 from dataclasses import dataclass, replace
 from math import ceil
+from pathlib import Path
 from statistics import mean, median
 from typing import Any, Sequence
 
-from grader.common.text import format_names, number, visible
+from grader.common.paths import INSTALLED
+from grader.common.text import Advice, format_names, number, visible
 from grader.report import attention
 from grader.report.class_results import Entry, LabResults, Row, label, rows
 from grader.report.pages.answers_page import AnswersLink
@@ -24,7 +28,7 @@ from grader.results.result import Result
 from grader.results.score import Breakdown
 from grader.results.statuses import Status
 from grader.results.seeds import explicit_seed
-from labs.course.lab import Lab, Part
+from labs.course.lab import ROOT, Lab, Part
 
 MAX_BARS = 13
 MOST_FAILED = 5  # the number of tests in the list of most-failed tests
@@ -283,6 +287,15 @@ def _to_review(
     return found
 
 
+def _relative(text: str, base: Path) -> Advice:
+    """Shortens the paths and commands in a message for a reader who works in `base`."""
+    course = re.escape(f" --course {shlex.quote(str(base))}")
+    folder = re.escape(str(base))
+    pattern = re.compile(rf"{course}(?!\.?[\w/-])|(?<![\w./-]){folder}/")
+    commands = text.commands if isinstance(text, Advice) else ()
+    return Advice(pattern.sub("", text), [pattern.sub("", each) for each in commands])
+
+
 def overview_page(
     course_results: Sequence[LabResults],
     warnings: Sequence[str] = (),
@@ -298,17 +311,24 @@ def overview_page(
     statistics = statistics or collect_statistics(
         students, table_context(students, course_results, None)
     )
+    course = course_results[0].course
+    base = course.folder if INSTALLED else ROOT  # python3 -m grader runs in the kit
+    kind = "kit's " if not INSTALLED else "" if course.is_implicit else "course "
     return (
         environment()
         .get_template("overview.html")
         .render(
             title=label([lab_results.lab for lab_results in course_results]),
-            course=course_results[0].course,
+            course=course,
+            base=f"the {kind}folder '{base.name}'",
             classes=[
                 _lab_summary(each, students, i, statistics.counts.get(each.lab.id, {}))
                 for i, each in enumerate(course_results)
             ],
-            findings=attention.findings(course_results),
+            findings=[
+                replace(each, advice=_relative(each.advice, base))
+                for each in attention.findings(course_results)
+            ],
             similar=similar,
             answers=answers,
             submissions=statistics.rows,
@@ -317,7 +337,7 @@ def overview_page(
             ),
             ungraded=_ungraded(students),
             to_review=_to_review(students, statistics.to_review),
-            warnings=warnings,
-            instructions=instructions,
+            warnings=[_relative(each, base) for each in warnings],
+            instructions=[_relative(each, base) for each in instructions],
         )
     )

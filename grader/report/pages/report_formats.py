@@ -43,10 +43,22 @@ def _seven_zip(page: bytes) -> bytes:
     return data.getvalue()
 
 
+def _with_summary(section: str) -> str:
+    """Lists a section's causes before their details, which plain text cannot fold."""
+    causes = re.findall(r"(?s)<h3>.*?</h3>", section)
+    if len(causes) < 2 or "<details" not in section:
+        return section
+    heading, end, rest = section.partition("</h2>")
+    rest = re.sub(r'(?s)<div class="cause">.*?</div>|<i>[^<]*</i>(?=</h3>)', "", rest)
+    return f"{heading}{end}{''.join(causes)}{rest.replace('h3>', 'h2>')}"
+
+
 def _text(page: bytes) -> bytes:
     """Strips the markup. Regular expressions suffice, because every tag comes from our
     own templates and all other text is escaped."""
-    pieces = re.split(r"</?(?:pre|dd)>", page.decode().partition("<main>")[2])
+    body = page.decode().partition("<main>")[2].replace(".</span><i>", "</span><i>")
+    body = "".join(map(_with_summary, re.split("(?=<h2)", body)))
+    pieces = re.split(r"</?(?:pre|dd)>", body)
     for i in range(0, len(pieces), 2):  # the other pieces are preformatted
         text = " ".join(pieces[i].split()).replace("</b>", " ")
         text = re.sub(r"</(?:p|div|h\d|summary)>|<br>", "\n", text)

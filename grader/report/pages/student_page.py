@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
+from grader.report.causes import Cause, causes, points_lost
 from grader.report.class_results import Entry, Row, label
-from grader.report.pages.causes import Cause, causes
 from grader.report.pages.templating import environment
 from grader.report.visibility import ShownTest, ShownStatus, View, reason, view
-from grader.results.statuses import BuildStatus, Status
+from grader.results.statuses import Status
 from labs.course.lab import Part, total
 
 
@@ -36,15 +36,16 @@ class LabView:
     seen: View | None = None
     parts: list[PartView] = field(default_factory=list)
     passed: int = 0  # the number of tests that passed
-    built: bool = True  # False if the build failed
+    lost: float | None = None  # the sum of the causes' points
     causes: list[Cause] = field(default_factory=list)
     refused: str = ""  # why a newer submission was refused
 
 
 def _lab_view(entry: Entry) -> LabView:
     lab, result = entry.lab, entry.result
-    shown = LabView(entry)
+    shown = LabView(entry, lost=points_lost(entry))
     if result is None:
+        shown.causes = causes(entry, [])
         return shown
     shown.seen = seen = view(entry)
     shown.parts = [
@@ -52,9 +53,7 @@ def _lab_view(entry: Entry) -> LabView:
         for part in lab.parts
     ]
     shown.passed = sum(test.status == ShownStatus.PASSED for test in seen.tests)
-    shown.built = result.build is None or result.build.status == BuildStatus.OK
-    puzzles = {test.name for test in lab.tests if test.puzzle}  # these need no build
-    shown.causes = causes([t for t in seen.tests if shown.built or t.name in puzzles])
+    shown.causes = causes(entry, seen.tests)
     if entry.newer is not None and entry.newer.status == Status.REFUSED:
         shown.refused = reason(entry.newer, lab)
     return shown

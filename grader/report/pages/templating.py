@@ -16,7 +16,9 @@ TEMPLATES = Path(__file__).parent / "templates"
 
 def commands(text: str) -> markupsafe.Markup:
     """Capitalizes a message and, if it is an Advice, formats its commands as code."""
-    html = str(markupsafe.escape(visible(text[:1].upper() + text[1:])))
+    starts_with_path = "/" in text.partition(" ")[0]
+    first = text[:1] if starts_with_path else text[:1].upper()
+    html = str(markupsafe.escape(visible(first + text[1:])))
     for command in text.commands if isinstance(text, Advice) else ():
         escaped = str(markupsafe.escape(visible(command)))
         html = html.replace(escaped, f"<code>{escaped}</code>")
