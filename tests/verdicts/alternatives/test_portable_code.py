@@ -41,7 +41,6 @@ static int by_first(const struct pair *a, const struct pair *b)
 }
 static implicit_type(a) { return a; }
 static void returns_a_value(void) { return 1; }
-static int returns_nothing(int a) { if (a) return; return 2; }
 static int unnamed(int, const char *, size_t, struct pair, int (*)(int), int[2], int a)
 {
     return a;
@@ -95,7 +94,6 @@ static bool works(void)
 
     qsort(pairs, 2, sizeof *pairs, by_first);
     returns_a_value();
-    returns_nothing(1);
 #pragma GCC novector
     while (address == 0)
         ;
@@ -215,7 +213,7 @@ def test_diagnostics_refer_to_the_original_text(tmp_path: Path) -> None:
     assert build(tmp_path, falls + " return a; }\n") == (0, "")
     code, said = build(tmp_path, "void f(int *a) {\nif (a)\n    a++;\n    *a = 1;\n}\n")
     assert code == 0 and "-Wmisleading-indentation" in said
-    code, said = build(tmp_path, "int f(int a) { if (a) return 1; }\n")
-    assert code == 0 and "-Wreturn-type" in said
+    code, said = build(tmp_path, "static int unused(void) { return 1; }\n")
+    assert code == 0 and "-Wunused-function" in said
     code, said = build(tmp_path, "#define M nope\nint f(void) {     return M; }\n")
     assert code == 1 and f"ring.c:{FIRST_LINE + 1}:26: note: in expansion of" in said

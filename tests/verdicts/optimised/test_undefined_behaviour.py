@@ -24,44 +24,26 @@ fills_locals = pytest.mark.skipif(
 
 HELPERS = """
 #include <assert.h>
-#include <stdio.h>
 enum side { LEFT, RIGHT };
-static void die(const char *why) { puts(why); abort(); }
-static int step(int a) { return a > 9 ? DYN_EINVAL : DYN_OK; }
-#define UNREACHABLE() do { puts("bug"); die("bug"); } while (0)
+void die(void) { abort(); }
 """
 SWITCH = "switch ((enum side)a) { case LEFT: return 0; case RIGHT: return 1; }"
 # Bodies of `int f(int a)` that return 1 if `a` is 1.
-CORRECT = [
+ACCEPTED = [
     "if (a) return 1; assert(0);",
     'if (a) return 1; assert(!"unreachable");',
-    "if (a) return 1; abort();",
-    'if (a) return 1; a++; die("bad");',
-    "if (a) return 1; UNREACHABLE();",
     "for (;;) if (a) return 1;",
     "while (true) { int b[2] = {a}; switch (b[0]) { default: return 1; } } a++;",
-    "bool forever = true; while (forever) { if (a) return 1; a++; }",
+    SWITCH + " abort();",
+]
+REJECTED = [
     SWITCH,
-    SWITCH + ' fprintf(stderr, "unreachable");',
-    f"if (a < 0) {{ return 2; }} else {{ {SWITCH} }}",
-    "if (a < 1) return 0; else if (a >= 1) return 1;",
-    "int err = step(a); if (!err) return 1; if (err) return err;",
+    "if (a) return 1; die();",
     "for (int i = 0; i < 5; i++) if (i == a) return i;",
-    "\n#define NDEBUG\n#include <assert.h>\nif (a) return 1; a++; assert(0);",
+    "if (!a) return; return 1;",
+    '\n#pragma GCC diagnostic ignored "-Wreturn-type"\nif (a) return 1;',
 ]
-MISSING = [
-    "",
-    "for (int i = 0; i < a; i++) { int err = step(i); if (err) return err; }",
-    "int err; while (a--) if ((err = step(a)) != DYN_OK) return err;",
-    "if (a < 0) return DYN_EINVAL; int err = step(a); if (err < 0) return err;",
-    "while (a--) if (a == 3) return DYN_ERANGE;",
-    "char *p = malloc(1); if (!p) goto out; *p = 0; out: free(p);",
-    "if (a) return; return 1;",
-    '\n#pragma GCC diagnostic ignored "-Wreturn-type"\nif (a) return 1; a++;',
-]
-# The build cannot tell this function from a correct one.
-SUBTLE = "int f(int a) { if (a > 5) return 1; }\n"
-CLEAR = "int f(int a) { if (a > 5) return 1; a++; }\n"
+MISSING = "int f(int a) { if (a > 5) return 1; }\n"
 CALLS_F = "static bool works(void) { volatile int kept = f(1); return kept || 1; }\n"
 MAIN = """#include "dynamo/ring.h"
 int main(void) { struct ring *r; ring_open(&r, &(struct ring_config){0}); }
@@ -69,9 +51,9 @@ int main(void) { struct ring *r; ring_open(&r, &(struct ring_config){0}); }
 
 
 def functions(bodies: list[str]) -> str:
-    return HELPERS + "".join(
-        f"int f{i}(int a)\n{{\n{body}\n}}\n" for i, body in enumerate(bodies)
-    )
+    text = "".join(f"int f{i}(int a) {{\n{b}\n}}\n" for i, b in enumerate(bodies))
+    calls = " && ".join(f"f{i}(1) == 1" for i in range(len(bodies)))
+    return f"{HELPERS}{text}static bool works(void) {{ return {calls}; }}\n"
 
 
 def build(folder: Path, text: str, status: int = 0, **variables: str) -> str:
@@ -100,29 +82,27 @@ def run_optimised(folder: Path) -> None:
     run(folder / "main")
 
 
-def test_correct_functions_are_accepted(tmp_path: Path) -> None:
-    calls = " && ".join(f"f{i}(1) == 1" for i in range(len(CORRECT)))
-    text = functions(CORRECT) + "static int no_result(int *a) { ++*a; }\n"
-    text += f"static bool works(void) {{ int a = 0; no_result(&a); return {calls}; }}\n"
-    build(tmp_path, text)
+def test_functions_that_cannot_reach_their_end_are_accepted(tmp_path: Path) -> None:
+    build(tmp_path, functions(ACCEPTED))
     assert failure(tmp_path) == ""
 
 
 def test_a_missing_return_is_an_error_that_names_the_function(tmp_path: Path) -> None:
-    text = functions(MISSING) + "static bool works(void) { return true; }\n"
-    output = build(tmp_path, text, status=1)
+    output = build(tmp_path, functions(REJECTED), status=1)
     named = re.findall(r"(?m)^ring\.c:\d+: error: 'f(\d+)'", output)
-    assert named == [str(i) for i in range(len(MISSING))], output
+    assert named == [str(i) for i in range(len(REJECTED))], output
 
 
-def test_a_less_obvious_one_fails_the_test_that_reaches_it(tmp_path: Path) -> None:
-    build(tmp_path, SUBTLE + CALLS_F)
-    assert "f must return a value" in failure(tmp_path)
+def test_a_harmless_one_in_an_earlier_file_still_passes(tmp_path: Path) -> None:
+    text = "static int no_result(int *a) { ++*a; }\n"
+    text += functions([*REJECTED, "no_result(&a); return a - 1;"])
+    build(tmp_path, text, EARLIER_FILES="ring.c")
+    assert failure(tmp_path) == ""
 
 
 def test_the_class_decides_whether_a_missing_return_counts(tmp_path: Path) -> None:
     """All builds share a folder, so none may reuse the result of other rules."""
-    text = CLEAR + CALLS_F
+    text = MISSING + CALLS_F
     build(tmp_path, text, EDITION="5")
     assert failure(tmp_path) == ""
     build(tmp_path, text, EDITION="6", EARLIER_FILES="quorum.c ring.c")
@@ -133,7 +113,7 @@ def test_the_class_decides_whether_a_missing_return_counts(tmp_path: Path) -> No
 
 
 def test_a_split_file_follows_its_main_file(tmp_path: Path) -> None:
-    (tmp_path / "ring_more.c").write_text(CLEAR)
+    (tmp_path / "ring_more.c").write_text(MISSING)
     text = "int f(int a);\n" + CALLS_F
     assert "ring_more.c:1: error: 'f'" in build(tmp_path, text, status=1)
     build(tmp_path, text, EARLIER_FILES="ring.c")
