@@ -189,8 +189,8 @@ static void fetch_sets(struct key_scans *scans, struct key_scan *scan,
             continue;
         if (is_owner(scans, scan->step.peer, entry->key))
             env_send(env, scan->step.peer,
-                     &(struct message){.kind = MESSAGE_ASK_VERSIONS,
-                                       .operation = scan->operation + i,
+                     &(struct message){.operation = scan->operation + i,
+                                       .kind = MESSAGE_ASK_VERSIONS,
                                        .key = entry->key});
         else /* the membership has changed */
             remove_entry(scan, i);
@@ -235,20 +235,20 @@ enum scan_state lab4_scans_step(struct key_scans *scans, struct env *env,
  * include hints, and versions that it holds only in memory. */
 
 static void on_digests(struct node *coordinator, struct env *env, node_id from,
-                       const struct message *request)
+                       const struct message *query)
 {
     uint8_t matches[1 + BATCH_KEYS] = {AUDIT_MATCHES};
     size_t size = 1;
 
-    for (size_t at = 1; at + HEADER_SIZE <= request->value.size;) {
-        const uint8_t *const record = request->value.data + at;
+    for (size_t at = 1; at + HEADER_SIZE <= query->value.size;) {
+        const uint8_t *const record = query->value.data + at;
         const size_t index = bytes_read(record + INDEX_AT, 2);
         const struct slice key = {record + HEADER_SIZE,
                                   bytes_read(record + KEY_SIZE_AT, 2)};
         struct slice set;
 
         at += HEADER_SIZE + key.size;
-        if (at > request->value.size || index >= BATCH_KEYS || key.size == 0 ||
+        if (at > query->value.size || index >= BATCH_KEYS || key.size == 0 ||
             key.size > KEY_SIZE_MAX)
             return;
         set = lab4_own_set(coordinator, env, key);
@@ -260,17 +260,17 @@ static void on_digests(struct node *coordinator, struct env *env, node_id from,
         }
         size = 1 + index + 1; /* the indexes are in ascending order */
     }
-    send_status(env, from, request->operation, (struct slice){matches, size});
+    send_status(env, from, query->operation, (struct slice){matches, size});
 }
 
 static void on_fetch(struct node *coordinator, struct env *env, node_id from,
-                     const struct message *request)
+                     const struct message *query)
 {
     const struct message reply = {
         .kind = MESSAGE_VERSIONS,
-        .operation = request->operation,
-        .key = request->key,
-        .versions = lab4_own_set(coordinator, env, request->key)};
+        .operation = query->operation,
+        .key = query->key,
+        .versions = lab4_own_set(coordinator, env, query->key)};
 
     env_send(env, from, &reply);
 }
@@ -324,8 +324,8 @@ static void on_versions(struct node *coordinator, struct key_scan *scan,
         remove_entry(scan, index);
     else if (scan->step.repair)
         env_send(env, scan->step.peer,
-                 &(struct message){.kind = MESSAGE_MERGE,
-                                   .operation = reply->operation,
+                 &(struct message){.operation = reply->operation,
+                                   .kind = MESSAGE_MERGE,
                                    .key = entry->key,
                                    .versions = entry->set});
 }
@@ -335,18 +335,19 @@ void lab4_scans_on_message(struct key_scans *scans, struct env *env,
 {
     struct node *const coordinator = scans->rebalance->coordinator;
     struct key_scan *const scan = find_scan(scans, from);
+    const enum message_kind kind = message->kind;
     const int type = message->value.size > 0 ? message->value.data[0] : 0;
 
     if (scan == NULL)
         return;
-    if (message->kind == MESSAGE_ASK_VERSIONS)
-        on_fetch(coordinator, env, from, message);
-    else if (message->kind == MESSAGE_VERSIONS)
-        on_versions(coordinator, scan, env, message);
-    else if (type == AUDIT_DIGESTS)
+    if (type == AUDIT_DIGESTS)
         on_digests(coordinator, env, from, message);
     else if (type == AUDIT_MATCHES)
         on_matches(scans, scan, env, message);
+    else if (kind == MESSAGE_ASK_VERSIONS)
+        on_fetch(coordinator, env, from, message);
+    else if (kind == MESSAGE_VERSIONS)
+        on_versions(coordinator, scan, env, message);
 }
 
 /* ---- Setup ---- */
