@@ -10,7 +10,7 @@ import subprocess
 from collections.abc import Sequence
 from pathlib import Path
 
-from labs.experiments.lab5_days import Scorecard, play
+from labs.experiments.lab5_days import Scorecard, play, reference_program, replay
 from labs.experiments.program import FiguresError
 
 SHOP = "Look at shop.c, its settings and the files that it calls, such as cart.c."
@@ -37,16 +37,19 @@ def blame(card: Scorecard, program: Path | None, references: Sequence[Path]) -> 
         return f"The shop is at fault, because this is the reference store. {SHOP}"
     linked, seed = program, int(card["seed"], 16)
 
-    def passes(own_files: int, seed: int = seed) -> bool:
-        mixed = _link(linked, references[own_files:])
-        replay = play(mixed, f"--day={card['day']}", f"--seed={seed}")
-        return bool(replay and replay["meets_goal"])
+    def passes(own: Sequence[Path], seed: int = seed) -> bool:
+        """Plays the day with the student's version of only these files."""
+        if own:
+            mixed = _link(linked, [each for each in references if each not in own])
+            result = play(mixed, f"--day={card['day']}", f"--seed={seed}")
+        else:
+            result = replay(reference_program(linked), card["day"], seed)
+        return bool(result and result["meets_goal"])
 
-    print("\nReplaying the day on the reference store.", flush=True)
-    if not passes(0):
+    if not passes([]):
         return f"The shop is at fault: it also fails on the reference store. {SHOP}"
     good, bad = 0, len(references)
-    if card["real"] and passes(bad):
+    if card["real"] and passes(references):
         return (
             "The same files meet the goal in the simulator, so the failure depends on "
             "timing. Add STORE=reference to see whether it also depends on your store."
@@ -54,16 +57,19 @@ def blame(card: Scorecard, program: Path | None, references: Sequence[Path]) -> 
     while bad - good > 1:
         print(f"Narrowing it down among {bad - good} of your files.", flush=True)
         middle = (good + bad) // 2
-        good, bad = (middle, bad) if passes(middle) else (good, middle)
-    text = (
-        "this shop meets the goal with STORE=reference, and your "
-        f"{references[good].stem}.c makes the difference."
-    )
+        good, bad = (middle, bad) if passes(references[:middle]) else (good, middle)
     print("Confirming the result with another seed.", flush=True)
-    other = (seed + 1) % 2**64
-    if passes(good, other) and not passes(bad, other):
-        return f"The store is at fault: {text} Run the tests of that file's lab."
+    # Close to a limit, any change can tip the result. The suspect must therefore
+    # cause the failure by itself, in an otherwise correct store.
+    suspect, other = references[good], (seed + 1) % 2**64
+    if not passes([suspect], other) and passes([], other):
+        return (
+            "The store is at fault: this shop meets the goal with STORE=reference, "
+            f"and your {suspect.stem}.c makes the difference with two seeds. "
+            "Run the tests of that file's lab."
+        )
     return (
-        f"The store may be at fault: {text} Another seed does not confirm this, so "
-        "either the bug is rare or the shop is close to a limit."
+        "This shop meets the goal with STORE=reference, but not on your store. The kit "
+        "does not know which file is at fault, if any, because a second seed did not "
+        "confirm the result."
     )

@@ -6,6 +6,7 @@ import json
 import os
 import subprocess
 import tempfile
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -20,6 +21,11 @@ def shop_program() -> Path | None:
     """Returns the program that make has linked with the student's store, if any."""
     path = Path(os.environ.get("SHOP_PROGRAM", ""))
     return path if path.is_file() else None
+
+
+def reference_program(program: Path) -> Path:
+    """Returns the program with the reference store, which make links next to it."""
+    return program.with_name("lab5-shop")
 
 
 def play(program: Path, *options: str) -> Scorecard | None:
@@ -38,3 +44,9 @@ def play(program: Path, *options: str) -> Scorecard | None:
             return None
         scorecard: Scorecard = json.loads(Path(out, "scorecard.json").read_bytes())
     return scorecard
+
+
+@cache
+def replay(program: Path, day: str, seed: int) -> Scorecard | None:
+    """Like play, but plays each day only once. The program must not change."""
+    return play(program, f"--day={day}", f"--seed={seed}")

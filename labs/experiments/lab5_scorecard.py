@@ -12,18 +12,16 @@ import subprocess
 import sys
 import textwrap
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from html import escape
 from pathlib import Path
 from typing import Any
 
 from labs.course.file_url import file_url
 from labs.experiments.lab5_blame import blame
+from labs.experiments.lab5_cost import HEADINGS, compare, cost_rows, explanation
 from labs.experiments.lab5_days import Scorecard, shop_program
-from labs.experiments.lab5_scorecard_plots import (
-    page_rule,
-    percentiles_svg,
-    timeline_svg,
-)
+from labs.experiments.lab5_scorecard_plots import percentiles_svg, timeline_svg
 from labs.experiments.page import Cell, table, template_of, verdict, write_page
 from labs.experiments.plots import set_up_matplotlib
 from labs.experiments.program import FiguresError
@@ -31,8 +29,8 @@ from labs.experiments.program import FiguresError
 FORMAT = 1
 
 
-def milliseconds(ms: float | None) -> str:
-    return "failed" if ms is None else f"{ms:,.1f} ms"
+def milliseconds(ms: float) -> str:
+    return f"{ms:,.1f} ms"
 
 
 def seconds(ms: float) -> str:
@@ -61,10 +59,15 @@ def quorums(card: Scorecard) -> str:
     return "N={n} R={r} W={w}".format(**card["settings"])
 
 
-def timers(card: Scorecard) -> str:
-    return "{retry_ms}, {give_up_ms}, {handoff_ms}, {sync_ms}".format(
-        **card["settings"]
+def percentile(name: str, share: str) -> Callable[[Scorecard], str]:
+    """A percentile has no value if more than `share` of the requests failed."""
+    return figure(
+        name, lambda ms: f"over {share} failed" if ms is None else milliseconds(ms)
     )
+
+
+def interval(name: str) -> Callable[[Scorecard], str]:
+    return lambda card: f"{ms:,} ms" if (ms := card["settings"][name]) else "off"
 
 
 def figure(name: str, show: Callable[[Any], str]) -> Callable[[Scorecard], str]:
@@ -73,9 +76,9 @@ def figure(name: str, show: Callable[[Any], str]) -> Callable[[Scorecard], str]:
 
 # The comparison table's rows, shown below the rows of the goal.
 FIGURES: dict[str, Callable[[Scorecard], str]] = {
-    "Median latency": figure("median_ms", milliseconds),
-    "99th percentile": figure("p99_ms", milliseconds),
-    "99.9th percentile": figure("p999_ms", milliseconds),
+    "Median latency": percentile("median_ms", "50%"),
+    "99th percentile": percentile("p99_ms", "1%"),
+    "99.9th percentile": percentile("p999_ms", "0.1%"),
     "Cost: the nodes' time per request": cost,
     "Calls per request": figure("calls_per_request", "{:.2f}".format),
     "Messages between nodes per request": figure(
@@ -87,7 +90,10 @@ FIGURES: dict[str, Callable[[Scorecard], str]] = {
     "Replicas and quorums": quorums,
     "Partitioning strategy": lambda card: str(card["settings"].get("strategy", 1)),
     "Sloppy quorums": lambda card: "on" if card["settings"]["sloppy"] else "off",
-    "retry_ms, give_up_ms, handoff_ms, sync_ms": timers,
+    "Retransmission interval (retry_ms)": interval("retry_ms"),
+    "Timeout of a get or put (give_up_ms)": interval("give_up_ms"),
+    "Hinted handoff interval (handoff_ms)": interval("handoff_ms"),
+    "Anti-entropy interval (sync_ms)": interval("sync_ms"),
 }
 
 
@@ -101,10 +107,8 @@ def tile(value: str, label: str, is_bad: bool = False) -> str:
     return f'<div class="{kind}"><b>{escape(value)}</b>{escape(label)}</div>'
 
 
-def rule_tile(rule: dict[str, Any]) -> str:
-    value = f"{rule['count']:,}" if rule["checked"] else "not checked"
-    is_bad = rule["count"] > rule["limit"] or not rule["checked"]
-    return tile(value, rule["title"].lower(), is_bad)
+def is_broken(rule: dict[str, Any]) -> bool:
+    return bool(rule["count"] > rule["limit"])
 
 
 def rule_cell(card: Scorecard, name: str) -> Cell:
@@ -112,31 +116,36 @@ def rule_cell(card: Scorecard, name: str) -> Cell:
     rule = card["goal"].get(name)
     if rule is None or not rule.get("checked", True):
         return Cell("not checked", muted=True)
-    text = f"{rule['count']:,} of {rule['out_of']:,}"
-    return Cell(text, highlighted=rule["count"] > rule["limit"])
+    text = rule.get("result") or f"{rule['count']:,} {name}"
+    return Cell(escape(text), highlighted=is_broken(rule))
 
 
 def tiles(card: Scorecard) -> str:
-    goal, p999_ms = card["goal"], card["figures"]["p999_ms"]
-    missed = goal["missed"]
-    on_time = 1 - missed["count"] / missed["out_of"]
     return "".join(
-        [
-            tile(
-                f"{on_time:.2%}",
-                f"within {card['deadline_ms']} ms",
-                missed["count"] > missed["limit"],
-            ),
-            tile(
-                milliseconds(p999_ms),
-                "99.9th percentile",
-                p999_ms is None or p999_ms > card["deadline_ms"],
-            ),
-            rule_tile(goal["lost"]),
-            rule_tile(goal[page_rule(card)]),
-            tile("–" if card["real"] else cost(card), "cost per request"),
-        ]
-    )
+        tile(rule["result"], f"{rule['rule']}.", is_broken(rule) or not rule["checked"])
+        for rule in card["goal"].values()
+    ) + tile(cost(card), "Cost: the nodes' working time per request.")
+
+
+def cost_html(rows: list[list[str]]) -> str:
+    if not rows:
+        return "<p class=note>Only simulated runs measure the cost.</p>"
+    return table(["ms per request", *HEADINGS], rows)
+
+
+def summary(card: Scorecard, rows: list[list[str]], findings: list[str]) -> str:
+    """Continues the program's output in the terminal."""
+    lines = [""]
+    for title in ("99.9th percentile", "Time to converge after closing"):
+        lines.append(f"{title}: {FIGURES[title](card)}")
+    if rows:
+        lines.append("")
+        for name, *values in [["Cost, in ms per request", *HEADINGS], *rows]:
+            cells = (v.rjust(len(title) + 2) for v, title in zip(values, HEADINGS))
+            lines.append(f"{name:30}{''.join(cells)}")
+    for finding in findings:
+        lines += ["", textwrap.fill(finding, 80)]
+    return "\n".join(lines)
 
 
 def hint(text: str) -> str:
@@ -144,17 +153,13 @@ def hint(text: str) -> str:
 
 
 def advice(card: Scorecard) -> str:
-    items = [
-        f"<b>{cause['count']:,} missed, starting at {escape(cause['when'])}:</b> "
-        f"the request {escape(cause['what'])}. {hint(cause['advice'])}"
-        for cause in card["causes"]
-    ]
+    items = [escape(cause["text"]) + hint(cause["advice"]) for cause in card["causes"]]
     items += [
-        f"<b>{escape(rule['title'])}: {rule['count']:,}.</b> "
+        f"{escape(rule['title'])}: {rule['count']:,}. "
         + escape(rule["explanation"])
         + hint(rule["advice"])
         for rule in card["goal"].values()
-        if rule["explanation"] and rule["count"] > rule["limit"]
+        if rule["explanation"] and is_broken(rule)
     ]
     if not items:
         return ""
@@ -164,21 +169,18 @@ def advice(card: Scorecard) -> str:
 
 def comparison(card: Scorecard, previous: Scorecard | None) -> str:
     cards = [card, previous] if previous else [card]
-    titles = ["", "Limit", "This run", "Previous run"][: 2 + len(cards)]
-    rows = []
-    for name, rule in card["goal"].items():
-        row: list[str | Cell] = [escape(rule["title"]), f"{rule['limit']:,}"]
-        rows.append([*row, *(rule_cell(each, name) for each in cards)])
+    titles = ["", "This run", "Previous run"][: 1 + len(cards)]
+    rows: list[list[str | Cell]] = [
+        [escape(rule["rule"]), *(rule_cell(each, name) for each in cards)]
+        for name, rule in card["goal"].items()
+    ]
     for title, show in FIGURES.items():
-        rows.append([escape(title), "", *(escape(show(each)) for each in cards)])
+        rows.append([escape(title), *(escape(show(each)) for each in cards)])
     for purpose in card["figures"]["messages"]:
         counts = (each["figures"].get("messages", {}).get(purpose) for each in cards)
         cells = ("not measured" if n is None else f"{n:,}" for n in counts)
-        rows.append([f"Messages for {escape(purpose)}", "", *cells])
-    markup = table(titles, rows)
-    if previous and describe_run(previous) != describe_run(card):
-        markup += f"<p class=note>The previous run was {describe_run(previous)}.</p>"
-    return markup
+        rows.append([f"Messages for {escape(purpose)}", *cells])
+    return table(titles, rows)
 
 
 def call_bar(call: dict[str, Any], due_ms: float, span_ms: float) -> str:
@@ -245,6 +247,9 @@ def page_values(
         advice=advice(card),
         percentiles=percentiles_svg(card, previous),
         comparison=comparison(card, previous),
+        previous=f"The previous run was {describe_run(previous)}."
+        if previous and describe_run(previous) != describe_run(card)
+        else "",
         slowest_note="Only simulated runs have traces."
         if card["real"]
         else "The trace shows the store's work on those calls.",
@@ -253,10 +258,7 @@ def page_values(
 
 
 def markdown(card: Scorecard) -> str:
-    rows = {
-        rule["title"]: f"{rule_cell(card, name).text} (limit: {rule['limit']:,})"
-        for name, rule in card["goal"].items()
-    }
+    rows = {rule["rule"]: rule["result"] for rule in card["goal"].values()}
     rows |= {title: show(card) for title, show in FIGURES.items()}
     return (
         "The course's final benchmark runs a shopping cart service on the store, "
@@ -288,17 +290,24 @@ def main() -> int:
         card = load(options.folder / "scorecard.json")
         if card is None:
             raise FiguresError(f"{options.folder} has no scorecard; run make shop")
-        set_up_matplotlib()
         previous = load(options.folder / "previous.json")
-        timeline = timeline_svg(card)
-        values = page_values(card, previous, options.trace_tool, timeline)
-        culprit = blame(card, shop_program(), options.reference)
-        values["blame"] = culprit and verdict(escape(culprit), good=False)
+        program = shop_program() if options.reference else None
+        if program and not card["meets_goal"] and card["day"] != "restart":
+            print("\nReplaying the day on the reference store.", flush=True)
+        with ThreadPoolExecutor(1) as pool:  # the replays run while we draw
+            pending = program and pool.submit(compare, card, program)
+            set_up_matplotlib()
+            timeline = timeline_svg(card)
+            values = page_values(card, previous, options.trace_tool, timeline)
+            costs = pending.result() if pending else None
+        found = blame(card, program, options.reference), explanation(card, costs)
+        findings = [text for text in found if text]
+        values["findings"] = "".join(verdict(escape(f), good=False) for f in findings)
+        values["cost"] = cost_html(cost_rows(card, costs, previous))
         write_page(template_of("lab5-scorecard"), page, values)
         page.with_suffix(".svg").write_text(timeline, "utf-8")
         page.with_suffix(".md").write_text(markdown(card), "utf-8")
-        if culprit:
-            print(f"\n{textwrap.fill(culprit, 80)}")
+        print(summary(card, cost_rows(card, costs), findings))
         print(f"\nScorecard: {file_url(page)}", flush=True)
     except BrokenPipeError:  # as in `make shop | head`
         sys.stdout = sys.stderr  # so that the unwritten text is not flushed at exit

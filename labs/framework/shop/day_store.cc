@@ -76,8 +76,8 @@ class SimulatedDayStore : public DayStore
     {
         Setup setup = StoreSetup<Setup>(settings);
 
-        setup.handler_us = 300; // as stated in shop.h
-        setup.sync_us = 1000;
+        setup.handler_us = kStoreHandlerUs;
+        setup.sync_us = kStoreSyncUs;
         setup.faults.loss = 10;
         setup.faults.jitter_us = 500;
         setup.uses_peers = false; // that host contains the shop
@@ -98,6 +98,7 @@ class SimulatedDayStore : public DayStore
         trial_.SetMonitored(false);
         if (traced)
             trial_.Trace("");
+        CountedHandlers() = {};
         stage_.emplace(trial_, setup);
     }
 
@@ -129,6 +130,13 @@ class SimulatedDayStore : public DayStore
 
         for (uint32_t node = 0; node < SHOP_NODES; node++)
             traffic.work_us += stage_->Simulator()->LoadOf(node).work_us;
+        traffic.handlers = CountedHandlers();
+        const auto [calls, messages, timers] = traffic.handlers;
+
+        // Apart from handlers, only syncs occupy a node.
+        traffic.syncs =
+            (traffic.work_us - (calls + messages + timers) * kStoreHandlerUs) /
+            kStoreSyncUs;
         return traffic;
     }
     size_t Queued(node_id node) override

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "cluster/stage/stage.h"
+#include "shop/counted_node.h"
 #include "shop/sales_day.h"
 #include "simulator/world.h"
 
@@ -22,6 +23,9 @@ constexpr const char *kMessagePurposes[] = {
     "gets and puts", "fallback writes", "anti-entropy comparisons",
     "handoffs and repairs", "gossip and probes"};
 
+// The time that a simulated node takes, as stated in shop.h.
+constexpr uint32_t kStoreHandlerUs = 300, kStoreSyncUs = 1000;
+
 // The store's totals since the start of the day.
 struct StoreTraffic {
     uint64_t messages = 0; // between different nodes
@@ -30,6 +34,9 @@ struct StoreTraffic {
     uint64_t bytes = 0, work_us = 0;
     // The number of messages for each of kMessagePurposes, in the simulator.
     std::array<uint64_t, std::size(kMessagePurposes)> by_purpose = {};
+    // The events that took up work_us, in the simulator.
+    HandlerCounts handlers;
+    uint64_t syncs = 0;
 };
 
 class DayStore

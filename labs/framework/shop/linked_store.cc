@@ -4,7 +4,7 @@
 //
 // Lab 5's judge links the reference store, which it can trust. The program of
 // `make shop` links the student's store, and produces no grades.
-#include "simulator/node_host.h"
+#include "shop/counted_node.h"
 
 // A package has no store for an architecture that it was not built for. Only
 // the shop's tests fail in that case.
@@ -14,6 +14,6 @@ namespace judge
 {
 
 [[maybe_unused]] static const bool uses_linked_store =
-    (SetNodeFactory(MakeDirectNode), true);
+    (SetCountedNodeFactory(MakeDirectNode), true);
 
 } // namespace judge

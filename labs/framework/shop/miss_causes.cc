@@ -54,8 +54,9 @@ constexpr MissCause kCollapse = {
     "after the original cause has ended. What limits their number, for one "
     "request and for the whole instance?"};
 constexpr MissCause kUnexplained = {
-    "other", "waited for calls, although no fault was active",
-    "Open its trace. A node may still have been working off a backlog."};
+    "other", "waited for the store while all nodes were healthy",
+    "A node may have been working off a backlog, or a message may have been "
+    "lost and retransmitted after retry_ms. The trace shows which."};
 
 // About a third of the deadline's worth of handlers.
 constexpr size_t kOverloadedQueue = 250;
@@ -109,8 +110,11 @@ const MissCause &CauseOfCall(const SalesDay &day, const StoreCall &call,
 MissAnalysis::MissAnalysis(const DayRecord &record)
     : record_(record), calls_by_key_(SHOP_PARTITIONS)
 {
-    for (size_t i = 0; i < record.calls.size(); i++)
+    for (size_t i = 0; i < record.calls.size(); i++) {
         calls_by_key_[record.calls[i].key].push_back(i);
+        if (record.calls[i].is_hedge)
+            hedges_.push_back(&record.calls[i]);
+    }
 }
 
 std::vector<StoreCall> MissAnalysis::CallsOf(size_t index) const
@@ -181,6 +185,39 @@ const MissCause &MissAnalysis::CauseOf(size_t index) const
         return reply.at_us == end_us && reply.code != DYN_OK ? kGaveUp
                                                              : kShopIdle;
     return CauseOfCall(record_.day, *longest, due_us, end_us);
+}
+
+bool MissAnalysis::WasDeniedHedge(size_t index) const
+{
+    constexpr uint64_t kLongUs = SHOP_DEADLINE_MS * kUsPerMs / 2,
+                       kRecentUs = 1000 * kUsPerMs;
+    constexpr long kMinHedges = 3;
+    const uint64_t due_us = record_.day.requests[index].due_us;
+    const uint64_t end_us = std::min(record_.replies[index].at_us,
+                                     due_us + SHOP_DEADLINE_MS * kUsPerMs);
+    const std::vector<StoreCall> calls = CallsOf(index);
+    const auto slow =
+        std::find_if(calls.begin(), calls.end(), [&](const StoreCall &call) {
+            return TimeInFlight(call, due_us, end_us) >= kLongUs;
+        });
+
+    // In an overload, a budget that runs out is doing its job.
+    if (slow == calls.end() || &CauseOf(index) == &kOverload)
+        return false;
+    for (const StoreCall &call : calls)
+        if (call.is_hedge && call.is_put == slow->is_put &&
+            call.sent_us >= slow->sent_us)
+            return false;
+    // A shop may hedge only its gets, so compare calls of the same kind.
+    const auto is_recent = [&](const StoreCall *hedge) {
+        return hedge->instance == slow->instance &&
+               hedge->is_put == slow->is_put &&
+               hedge->sent_us + kRecentUs >= slow->sent_us &&
+               hedge->sent_us <= slow->sent_us + kLongUs;
+    };
+
+    return std::count_if(hedges_.begin(), hedges_.end(), is_recent) >=
+           kMinHedges;
 }
 
 } // namespace judge

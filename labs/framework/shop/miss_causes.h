@@ -23,10 +23,14 @@ class MissAnalysis
     // the key that completed last.
     std::vector<StoreCall> CallsOf(size_t request) const;
     const MissCause &CauseOf(size_t request) const;
+    // Returns whether a request waited long for a call without hedging it,
+    // although its instance had just hedged several others.
+    bool WasDeniedHedge(size_t request) const;
 
   private:
     const DayRecord &record_;
     std::vector<std::vector<size_t>> calls_by_key_;
+    std::vector<const StoreCall *> hedges_; // in the order of sending
 };
 
 } // namespace judge

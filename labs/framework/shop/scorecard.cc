@@ -72,7 +72,7 @@ GoalRow RowOf(GoalRule rule, const DayRecord &record)
                 ""};
     case GoalRule::Slow:
         return {"slow",
-                "Slower than 20 ms",
+                "Requests slower than 20 ms",
                 CountSlowerThan(record, kSlowUs),
                 requests,
                 "The median latency is too high.",
@@ -98,6 +98,34 @@ GoalRow RowOf(GoalRule rule, const DayRecord &record)
     throw std::logic_error("unknown rule");
 }
 
+// States a rule in the words of the handout.
+std::string RuleText(const GoalLimit &limit)
+{
+    const std::string at_most = "At most " + std::to_string(limit.count);
+
+    switch (limit.rule) {
+    case GoalRule::Missed:
+        return at_most + " requests fail or take longer than " +
+               std::to_string(SHOP_DEADLINE_MS) + " ms";
+    case GoalRule::Slow:
+        return "The median latency is at most " +
+               std::to_string(kSlowUs / kUsPerMs) + " ms";
+    case GoalRule::Lost:
+        return "No added item is lost";
+    case GoalRule::Wrong:
+        return at_most + " pages are wrong";
+    case GoalRule::Stale:
+        return at_most + " pages are stale";
+    case GoalRule::Outdated:
+        return at_most + " pages are outdated";
+    case GoalRule::Invented:
+        return "No page is invented";
+    case GoalRule::Resurrected:
+        return "At most a quarter of the removed items are resurrected";
+    }
+    throw std::logic_error("unknown rule");
+}
+
 GoalRow RowOf(const GoalLimit &limit, const DayRecord &record)
 {
     GoalRow row = RowOf(limit.rule, record);
@@ -110,6 +138,9 @@ GoalRow RowOf(const GoalLimit &limit, const DayRecord &record)
     if (record.collapsed_us && limit.rule == GoalRule::Slow)
         row.count = 0;
     row.is_checked = !row.IsMet() || (!record.collapsed_us && row.out_of > 0);
+    row.rule = RuleText(limit);
+    row.result = row.is_checked ? std::to_string(row.count) + " " + row.name
+                                : "not checked";
     return row;
 }
 
@@ -122,14 +153,14 @@ std::vector<CauseCount> CountCauses(const DayRecord &record)
         if (!record.IsMissed(i))
             continue;
         const MissCause *const cause = &analysis.CauseOf(i);
-        const auto found = std::find_if(
+        auto found = std::find_if(
             causes.begin(), causes.end(),
             [&](const CauseCount &each) { return each.cause == cause; });
 
         if (found == causes.end())
-            causes.push_back({cause, 1, i});
-        else
-            found->count++;
+            found = causes.insert(found, {cause, 0, i});
+        found->count++;
+        found->unhedged += analysis.WasDeniedHedge(i);
     }
     std::stable_sort(causes.begin(), causes.end(),
                      [](const CauseCount &a, const CauseCount &b) {
@@ -144,11 +175,6 @@ std::string Decimal(double value, int digits)
 
     std::snprintf(text, sizeof text, "%.*f", digits, value);
     return text;
-}
-
-std::string LatencyText(uint64_t us)
-{
-    return us == kNever ? "failed" : Decimal(double(us) / kUsPerMs, 1) + " ms";
 }
 
 std::string Padded(std::string text, size_t width)
@@ -185,8 +211,21 @@ Scorecard::Scorecard(const DayRecord &record) : causes(CountCauses(record))
         gets += !call.is_put && call.code == DYN_OK;
         with_siblings += call.siblings > 1;
     }
-    for (const GoalLimit &limit : record.day.rules->goal)
-        goal.push_back(RowOf(limit, record));
+    for (const GoalLimit &limit : record.day.rules->goal) {
+        GoalRow &row = goal.emplace_back(RowOf(limit, record));
+
+        // This rule counts excused requests as fast, unlike the percentiles.
+        if (limit.rule == GoalRule::Slow && row.is_checked) {
+            const uint64_t us =
+                latencies_us.size() > row.limit
+                    ? latencies_us[latencies_us.size() - 1 - row.limit]
+                    : 0;
+
+            row.result = us == kNever
+                             ? "most failed"
+                             : Decimal(double(us) / kUsPerMs, 1) + " ms";
+        }
+    }
     // After a collapse, the totals cover only the requests until then.
     const double served = double(std::max<long>(
         1, std::count_if(record.day.requests.begin(), record.day.requests.end(),
@@ -232,6 +271,23 @@ std::string DescribeMoment(const SalesDay &day, uint64_t us)
     return DayTime(us);
 }
 
+std::string DescribeCause(const DayRecord &record, const CauseCount &cause)
+{
+    std::string text =
+        std::to_string(cause.count) + " missed, starting at " +
+        DescribeMoment(record.day, record.day.requests[cause.first].due_us) +
+        ": " + (cause.count == 1 ? "the" : "each") + " request " +
+        cause.cause->what + ".";
+
+    // The shop's budget is not visible, so a few cases prove nothing.
+    if (cause.unhedged >= 3 && 4 * cause.unhedged >= cause.count)
+        text += " The shop had probably run out of hedging budget: it did not "
+                "hedge " +
+                std::to_string(cause.unhedged) +
+                " of these requests, although it had just hedged others.";
+    return text;
+}
+
 std::vector<std::string> ExplainScorecard(const DayRecord &record,
                                           const Scorecard &card)
 {
@@ -239,11 +295,7 @@ std::vector<std::string> ExplainScorecard(const DayRecord &record,
 
     for (const CauseCount &each : card.causes)
         if (!card.goal[0].IsMet())
-            paragraphs.push_back(
-                std::to_string(each.count) + " missed, starting at " +
-                DescribeMoment(record.day,
-                               record.day.requests[each.first].due_us) +
-                ": the request " + each.cause->what + ".");
+            paragraphs.push_back(DescribeCause(record, each));
     for (const GoalRow &row : card.goal)
         if (!row.IsMet() && !row.explanation.empty())
             paragraphs.push_back(std::string(row.title) + ": " +
@@ -254,47 +306,21 @@ std::vector<std::string> ExplainScorecard(const DayRecord &record,
 
 std::string SummaryOf(const DayRecord &record, const Scorecard &card)
 {
-    constexpr size_t kTitleWidth = 22;
-    const auto line = [](const std::string &title, const std::string &value) {
-        return "  " + Padded(title, kTitleWidth) + value + "\n";
-    };
+    constexpr size_t kVerdictWidth = 6, kResultWidth = 17;
     std::string text;
 
-    for (const GoalRow &row : card.goal)
-        text += line(row.title,
-                     !row.is_checked
-                         ? "not checked"
-                         : Padded(std::to_string(row.count) + " of " +
-                                      std::to_string(row.out_of),
-                                  16) +
-                               (row.IsMet() ? "ok" : "TOO MANY") + " (limit " +
-                               std::to_string(row.limit) + ")");
+    for (const GoalRow &row : card.goal) {
+        const char *const verdict = row.IsMet() ? "ok" : "FAIL";
+
+        text += "  " + Padded(row.is_checked ? verdict : "", kVerdictWidth) +
+                Padded(row.result, kResultWidth) + row.rule + ".\n";
+    }
     if (const auto &excused = record.day.excused)
-        text += line("Not counted as missed",
-                     "requests from " + DayTime(excused->begin_us) + " to " +
-                         DayTime(excused->end_us));
-    text += line("Latency",
-                 "median " + LatencyText(card.PercentileUs(500000)) + ", p99 " +
-                     LatencyText(card.PercentileUs(990000)) + ", p99.9 " +
-                     LatencyText(card.PercentileUs(999000)));
-    if (record.mode == StoreMode::Simulated)
-        text += line("Cost", Decimal(card.cost_ms, 2) +
-                                 " ms of the nodes' time per request");
-    text += line("Traffic per request",
-                 Decimal(card.calls_per_request, 2) + " calls, " +
-                     Decimal(card.messages_per_request, 1) +
-                     " messages between nodes");
-    text +=
-        line("Gets with siblings", Decimal(100 * card.sibling_share, 1) + "%");
+        text += "\nThe requests from " + DayTime(excused->begin_us) + " to " +
+                DayTime(excused->end_us) + " do not count as missed.\n";
     if (record.collapsed_us)
-        text += line("Collapsed at",
-                     DayTime(*record.collapsed_us) + "; the day was cut short");
-    else
-        text += line("Time to converge",
-                     record.convergence_us
-                         ? DayTime(*record.convergence_us) +
-                               " from closing until all replicas agree"
-                         : "more than " + DayTime(kMaxConvergenceUs));
+        text += "\nThe store collapsed at " + DayTime(*record.collapsed_us) +
+                ", so the day was cut short.\n";
     text += card.MeetsGoal() ? "\nThe shop meets the goal.\n"
                              : "\nThe shop misses the goal:\n";
     for (const std::string &paragraph : ExplainScorecard(record, card))

@@ -17,6 +17,8 @@ struct GoalRow {
     // False if the rule is met only because there was nothing to check, or
     // because the day was cut short.
     bool is_checked = true;
+    std::string rule = {};   // in the handout's words
+    std::string result = {}; // such as "3 missed"
 
     bool IsMet() const
     {
@@ -27,7 +29,8 @@ struct GoalRow {
 struct CauseCount {
     const MissCause *cause;
     size_t count;
-    size_t first; // the first request with this cause
+    size_t first;        // the first request with this cause
+    size_t unhedged = 0; // see MissAnalysis::WasDeniedHedge
 };
 
 struct Scorecard {
@@ -50,6 +53,9 @@ struct Scorecard {
 
 // Formats a time, as in "12.345 s" or "38.012 s, during a flash sale".
 std::string DescribeMoment(const SalesDay &day, uint64_t us);
+
+// Explains a group of missed requests, in a sentence or two.
+std::string DescribeCause(const DayRecord &record, const CauseCount &cause);
 
 // Explains the rules of the goal that are not met, in unwrapped paragraphs.
 std::vector<std::string> ExplainScorecard(const DayRecord &record,

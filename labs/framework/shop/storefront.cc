@@ -156,22 +156,29 @@ void Storefront::CheckEventLimits()
 
 // ---- Calls ----
 
+// Returns an earlier call in flight that `call` duplicates, or null.
+const StoreCall *Storefront::EarlierCall(const OpenCall &call) const
+{
+    for (const auto &[number, other] : in_flight_)
+        if (other->instance == call.instance && other->key == call.key &&
+            other->is_put == call.is_put && other->sent_us < call.sent_us)
+            return &calls_[number];
+    return nullptr;
+}
+
 void Storefront::BeginCall(uint32_t instance, ShopActions::Call made,
                            bool is_timer)
 {
     const auto call = std::make_shared<OpenCall>(
         OpenCall{std::move(made), instance, store_.NowUs()});
     node_id node = call->node;
+    const StoreCall *const hedged = is_timer ? EarlierCall(*call) : nullptr;
+    const bool is_hedge = hedged != nullptr;
 
-    if (day_.ablation == Ablation::Hedging && is_timer)
-        for (const auto &[number, other] : in_flight_)
-            if (other->instance == instance && other->key == call->key &&
-                other->is_put == call->is_put &&
-                other->sent_us < call->sent_us) {
-                node = calls_[number].node;
-                break;
-            }
+    if (is_hedge && day_.ablation == Ablation::Hedging)
+        node = hedged->node;
     SendCall(call, node);
+    calls_.back().is_hedge = is_hedge;
     if (day_.ablation == Ablation::HedgeBudget)
         HedgeWithoutLimit(call, node);
 }

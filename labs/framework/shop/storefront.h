@@ -71,6 +71,7 @@ class Storefront
                   const std::function<ShopActions(ShopInstance &)> &handler,
                   bool is_timer = false);
     void CheckEventLimits();
+    const StoreCall *EarlierCall(const OpenCall &call) const;
     void BeginCall(uint32_t instance, ShopActions::Call made, bool is_timer);
     void SendCall(const CallRef &call, node_id node);
     void HedgeWithoutLimit(const CallRef &call, node_id last);

@@ -99,7 +99,7 @@ def test_the_page_is_self_contained_and_compares_two_runs(starter, reference, tm
     run(reference, tmp_path, "--store=<b>mine</b>")
     page = draw(tmp_path)
     assert "meets the goal" in page and "&lt;b&gt;mine" in page
-    assert f"<td>0 of 1,500</td><td class=far>{missed} of 1,500</td>" in page
+    assert f"<td>0 missed</td><td class=far>{missed} missed</td>" in page
     assert page.count("<iframe") == 10
     text = html.unescape(page)
     assert not re.search(r"<(script|img|link)[^>]* (src|href)=.(?!data:)", text)
@@ -207,15 +207,87 @@ def test_a_failed_day_names_the_store_file_or_the_shop():
     assert "The shop is at fault" in output
 
 
+CLOSE_GET = """    if (quorum_count(op->quorum, true) == op->peer_count)
+        pending_close(op, env);
+"""
+REPLY_TO_READ = "        env_send(env, from, &reply);\n    slice_free"
+# Correct but wasteful edits of coordinator.c, by the part of the cost that they raise.
+WASTE = {
+    "timers": (CLOSE_GET, ""),
+    "messages": (REPLY_TO_READ, "for (int i = 0; i < 2; i++)\n" + REPLY_TO_READ),
+    "disk syncs": (
+        "    slice_free(&reply.versions);\n",
+        """    (void)env_put(env, (struct slice){(const uint8_t *)"last", 4},
+        reply.key);
+    slice_free(&reply.versions);
+""",
+    ),
+}
+
+
+@pytest.mark.parametrize("part", WASTE)
+def test_the_part_that_makes_a_store_expensive_is_named(part):
+    source, (find, replace) = whole("coordinator.c"), WASTE[part]
+    assert source.count(find) == 1
+    files = {"coordinator.c": source.replace(find, replace)}
+    done = make_shop("costly", files, "DAY=crashes", "shop_flags=--traces=0")
+    print(done.stdout, done.stderr)
+    last_lines = " ".join(done.stdout.splitlines()[-14:])
+    page = (ROOT / "build/shop/scorecard.html").read_text()
+    for text in (last_lines, page.partition("<figure>")[0]):
+        assert f"The largest difference is in {part}:" in " ".join(text.split())
+    assert "Reference store" in last_lines and "Reference store" in page
+
+
+@pytest.mark.parametrize("choices", [{}, {"reads": 1, "strategy": 3}], ids=str)
+def test_the_parts_add_up_to_the_cost(choices):
+    figures = designs.play(designs.build(designs.tuned(choices)), 1, "crashes")[
+        "figures"
+    ]
+    parts = figures["cost_parts"]
+    assert sum(p["ms"] for p in parts.values()) == pytest.approx(
+        figures["cost_ms"], abs=1e-3
+    )
+    count = {name: part["count"] for name, part in parts.items()}
+    handlers = count["calls"] + count["messages"] + count["timers"]
+    assert 300 * handlers + 1000 * count["syncs"] == figures["work_us"]
+    assert min(count.values()) > 0
+    # Calls to a node that is down cost nothing.
+    assert 0.8 < count["calls"] / (1200 * figures["calls_per_request"]) < 1.02
+
+
+def test_the_rules_are_in_the_words_of_the_handout(reference, tmp_path):
+    handout = re.sub(r"\*| \(0.1%\)", "", (ROOT / "handouts/lab5.md").read_text())
+    (lab := tmp_path / "lab.toml").write_text(
+        "edition = 4\n" + designs.LAB.path.read_text()
+    )
+    for options in ([], [f"--lab={lab}"]):
+        output = run(
+            reference, tmp_path, "--day=crashes", "--traces=0", *options
+        ).stdout
+        for rule in card_in(tmp_path)["goal"].values():
+            assert rule["rule"] in handout and rule["rule"] in output
+
+
+def test_only_an_exhausted_hedging_budget_is_reported(starter, tmp_path):
+    # This shop spends its budget on calls that are not slow.
+    source = REFERENCE.replace("HEDGE_COST = 5", "HEDGE_COST = 20")
+    hasty = build("hasty", "HEDGE_MS = 40", "HEDGE_MS = 4", source)
+    for command, expected in ((hasty, True), (starter, False)):
+        output = " ".join(run(command, tmp_path, "--traces=0").stdout.split())
+        assert "misses the goal" in output
+        assert ("run out of hedging budget" in output) == expected, output
+
+
 def test_the_lecture_demo_collapses_and_claims_nothing_unchecked():
     demo = (ROOT / "grader/teaching.md").read_text().split("metastable overload")[1]
     script = re.findall(r"(?s)```sh\n(.*?)```", demo)[0]
     output = support.run("sh", "-ec", script, env={"PATH": os.environ["PATH"]})
     assert (
-        "during a flash sale" in " ".join(output.split()) and "Collapsed at" in output
+        "during a flash sale" in " ".join(output.split()) and "collapsed at" in output
     )
-    assert re.search("Lost items +not checked", output) and " ok " not in output
-    assert "Lost items | not checked" in (ROOT / "build/shop/scorecard.md").read_text()
+    assert re.search("not checked +No added item", output) and " ok " not in output
+    assert "is lost | not checked" in (ROOT / "build/shop/scorecard.md").read_text()
 
 
 def test_a_suspended_machine_is_blamed_and_gets_no_scorecard(reference, tmp_path):
@@ -228,7 +300,7 @@ def test_a_suspended_machine_is_blamed_and_gets_no_scorecard(reference, tmp_path
         process.send_signal(signal.SIGSTOP)
         time.sleep(2.5)
         process.send_signal(signal.SIGCONT)
-        assert b"Missed" not in process.communicate()[0]
+        assert b"the goal" not in process.communicate()[0]
     assert process.returncode == 1 and b"could not keep up" in os.read(leader, 1000)
     assert not (tmp_path / "scorecard.json").exists()
 

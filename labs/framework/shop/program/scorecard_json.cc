@@ -110,6 +110,20 @@ Json SlowestJson(const DayRecord &record, const SalesDay *replayed)
     return list;
 }
 
+Json CostPartsJson(const StoreTraffic &traffic, double cost_ms)
+{
+    const auto part = [&](uint64_t count, uint64_t each_us) {
+        const double share = double(count * each_us) / double(traffic.work_us);
+
+        return Json{{"count", count}, {"ms", Rounded(share * cost_ms)}};
+    };
+
+    return {{"calls", part(traffic.handlers.calls, kStoreHandlerUs)},
+            {"messages", part(traffic.handlers.messages, kStoreHandlerUs)},
+            {"timers", part(traffic.handlers.timers, kStoreHandlerUs)},
+            {"syncs", part(traffic.syncs, kStoreSyncUs)}};
+}
+
 Json FiguresJson(const DayRecord &record, const Scorecard &card)
 {
     const bool is_simulated = record.mode == StoreMode::Simulated;
@@ -122,6 +136,9 @@ Json FiguresJson(const DayRecord &record, const Scorecard &card)
         {"p99_ms", Milliseconds(card.PercentileUs(990000))},
         {"p999_ms", Milliseconds(card.PercentileUs(999000))},
         {"cost_ms", is_simulated ? Json(Rounded(card.cost_ms)) : Json()},
+        {"work_us", is_simulated ? Json(record.traffic.work_us) : Json()},
+        {"cost_parts",
+         is_simulated ? CostPartsJson(record.traffic, card.cost_ms) : Json()},
         {"calls_per_request", Rounded(card.calls_per_request)},
         {"messages_per_request", Rounded(card.messages_per_request)},
         {"message_bytes", is_simulated ? Json(record.traffic.bytes) : Json()},
@@ -191,6 +208,8 @@ std::string ScorecardJson(const DayRecord &record, const Scorecard &card,
 
     for (const GoalRow &row : card.goal)
         json["goal"][row.name] = {{"title", row.title},
+                                  {"rule", row.rule},
+                                  {"result", row.result},
                                   {"count", row.count},
                                   {"limit", row.limit},
                                   {"out_of", row.out_of},
@@ -205,6 +224,7 @@ std::string ScorecardJson(const DayRecord &record, const Scorecard &card,
              {"what", each.cause->what},
              {"when", DescribeMoment(record.day,
                                      record.day.requests[each.first].due_us)},
+             {"text", DescribeCause(record, each)},
              {"advice", each.cause->hint}});
     json["figures"] = FiguresJson(record, card);
     json["slowest"] = SlowestJson(record, replayed);

@@ -125,7 +125,7 @@ void UseHosts(const ShopOptions &options)
                   "--host=" + options.at(is_isolated ? "store-host" : "shop")});
     LoadTheLab();
     if (is_isolated)
-        SetNodeFactory(MakeIsolatedNode);
+        SetCountedNodeFactory(MakeIsolatedNode);
 }
 
 std::vector<char *> restart_argv;
