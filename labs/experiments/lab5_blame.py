@@ -28,6 +28,14 @@ def _link(program: Path, references: Sequence[Path]) -> Path:
     return mixed
 
 
+def _broken_rules(card: Scorecard | None) -> str:
+    """Shows by how much a day missed the goal, as in " (11 missed)"."""
+    if card is None:
+        return ""
+    rules = card["goal"].values()
+    return f" ({', '.join(r['result'] for r in rules if r['count'] > r['limit'])})"
+
+
 def blame(card: Scorecard, program: Path | None, references: Sequence[Path]) -> str:
     """Returns a paragraph for the student. `references` has the reference's object for
     each of the student's files in the store."""
@@ -47,7 +55,11 @@ def blame(card: Scorecard, program: Path | None, references: Sequence[Path]) -> 
         return bool(result and result["meets_goal"])
 
     if not passes([]):
-        return f"The shop is at fault: it also fails on the reference store. {SHOP}"
+        result = replay(reference_program(program), card["day"], seed)
+        return (
+            "The shop is at fault: it also fails on the reference store"
+            f"{_broken_rules(result)}. {SHOP}"
+        )
     good, bad = 0, len(references)
     if card["real"] and passes(references):
         return (

@@ -204,7 +204,7 @@ def test_a_failed_day_names_the_store_file_or_the_shop():
     assert "The store is at fault" in output and "your detector.c makes" in output
     assert "detector.c makes" in (ROOT / "build/shop/scorecard.html").read_text()
     output = make_shop("blame", LADDER["the starter"].files, "DAY=outage").stdout
-    assert "The shop is at fault" in output
+    assert re.search(r"The shop is at fault.* \(\d+ missed", " ".join(output.split()))
 
 
 CLOSE_GET = """    if (quorum_count(op->quorum, true) == op->peer_count)
