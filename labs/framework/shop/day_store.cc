@@ -2,9 +2,13 @@
 
 #include "cluster/stage/real_stage.h"
 #include "cluster/stage/simulated_stage.h"
+#include "judge/support/lab_file.h"
 
 extern "C" {
 #include "wire/wire.h"
+
+// Makes the reference store send hints in the order of editions 4 and 5.
+bool day_has_single_hint_scan = false;
 }
 
 #include <algorithm>
@@ -76,6 +80,7 @@ class SimulatedDayStore : public DayStore
     {
         Setup setup = StoreSetup<Setup>(settings);
 
+        day_has_single_hint_scan = TheLab().edition <= 5;
         setup.handler_us = kStoreHandlerUs;
         setup.sync_us = kStoreSyncUs;
         setup.faults.loss = 10;

@@ -127,8 +127,8 @@ enum { ANTIENTROPY_AGAIN = 2 };
 /* ---- Robustness (full track only) ----
  *
  * Replicas still converge after a malformed message, a set that is too large to
- * store, or a failed allocation. A key whose sets cannot be merged does not hold
- * up the other keys. antientropy_open and antientropy_storing may return
+ * store, or a failed allocation. A key whose sets cannot be merged does not
+ * hold up the other keys. antientropy_open and antientropy_storing may return
  * DYN_ENOMEM. */
 
 #endif
