@@ -27,7 +27,7 @@ _FIELD = re.compile(r"(?m)^  ([A-Z][a-z]+) +(.*(?:\n {12}.*)*)")
 _LOCATION = re.compile(r"\bin \w+ at [\w.-]+:\d+")
 _HANDOUT_LINK = re.compile(r"\(\S+\.html#\S+\)")
 _ONCE = (
-    "These tests cost less than they are worth, because a broken rule is charged once, "
+    "You lost only part of these tests' points, because a broken rule is charged once, "
     "however many unrelated tests it stops."
 )
 

@@ -47,7 +47,7 @@ class _Reruns:
     out: Path  # the graded build, whose objects are reused
     given: frozenset[str]  # the reference files that the graded host already had
     deadline: float
-    # The judge flags by replaced files, or None if those files do not build.
+    # Maps each set of replaced files to the judge's flags, or None if the build failed.
     hosts: dict[frozenset[str], list[str] | None] = field(default_factory=dict)
     verdicts: dict[tuple[str, frozenset[str]], bool] = field(default_factory=dict)
 

@@ -96,8 +96,8 @@ def test_the_overview_names_a_faulty_file_from_an_earlier_lab(
 
 @dataclass(frozen=True)
 class JoinsScripts(FakeBackend):
-    """The judge's script is the text of all files. A file may contain "kill on relink".
-    Creates the file kit/../relinked with the time that a relink is allowed."""
+    """Concatenates the files into the judge's script, which may say "kill on relink".
+    Writes the time limit of each relink to the file kit/../relinked."""
 
     def build(self, slot, kit, target, names, files, out, relink_by=None):
         script = b"\n".join(files[name] for name in names)

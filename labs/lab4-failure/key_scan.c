@@ -13,7 +13,7 @@ enum {
     BATCH_KEYS = 512,
     /* Limits the work of one step, to keep the node responsive. */
     KEYS_READ_MAX = 4 * BATCH_KEYS,
-    /* A batch is requested in each of its first steps, and then less often. */
+    /* A batch is retried at every step at first, and then every RETRY_STEPS. */
     QUICK_STEPS = 3,
     RETRY_STEPS = 10,
     REPAIR_STEPS_MAX = 100, /* so that one bad key cannot block all others */

@@ -41,7 +41,7 @@ struct audited_node {
 struct replica_audit {
     struct audit_setup setup;
     const struct config *config;
-    uint64_t first_generation; /* random, so that each start has its own */
+    uint64_t first_generation; /* random, so that a restart changes it */
     uint64_t epoch;            /* 0 unless every participant has a generation */
     uint64_t query;            /* the latest that this node has sent */
     bool is_mix_logged;

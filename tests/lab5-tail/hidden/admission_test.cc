@@ -52,8 +52,8 @@ GRADED_TEST(AdmissionSlices, ReachesConfiguredMaximum,
     busy.TakeAll(300);
 }
 
-// Catches a starvation limit or a recovery that gets slower with the length of
-// an overload.
+// Catches a controller that, after a long overload, starves background work for
+// longer or recovers more slowly.
 GRADED_TEST(Admission, AdaptsAtAnyAge,
             "Background work is not starved during thousands of slow periods, "
             "and its slices grow again as soon as they end.")

@@ -211,7 +211,7 @@ CLOSE_GET = """    if (quorum_count(op->quorum, true) == op->peer_count)
         pending_close(op, env);
 """
 REPLY_TO_READ = "        env_send(env, from, &reply);\n    slice_free"
-# Correct but wasteful edits of coordinator.c, by the part of the cost that they raise.
+# Correct but wasteful edits of coordinator.c, keyed by the cost that they increase.
 WASTE = {
     "timers": (CLOSE_GET, ""),
     "messages": (REPLY_TO_READ, "for (int i = 0; i < 2; i++)\n" + REPLY_TO_READ),

@@ -1,6 +1,7 @@
 // compiler_warnings.h: repeats the compiler's warnings next to the verdict.
 //
-// The compiler prints them only when it runs, and above all of the results.
+// Otherwise they would appear only after a recompilation, and would scroll off
+// the screen before the verdict.
 #pragma once
 
 #include <string>
