@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+import shutil
 import signal
 import subprocess
 import time
@@ -169,7 +170,7 @@ def test_the_summary_lists_only_the_selected_parts(
         )
     lab.write_text(text)
     run = bad_ring.judge(
-        starter,
+        Path(shutil.copy(starter, tmp_path)),  # without the fixture's warnings
         "RingLookup.FindsFirstTokenAtOrAfterPosition",
         lab=lab,
         results=results,
