@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import re
-import shutil
 import signal
 import subprocess
 import time
@@ -34,6 +33,7 @@ def starter(judge_built: None, tmp_path_factory: pytest.TempPathFactory) -> Path
     folder = tmp_path_factory.mktemp("starter")
     built = bad_ring.compile_host(folder, bad_ring.source(FAULTY_BODIES), rules=False)
     assert built.returncode == 0, built.stderr
+    (folder / "out/warnings").unlink()  # only the modified function causes them
     return folder / "out" / "host"
 
 
@@ -170,7 +170,7 @@ def test_the_summary_lists_only_the_selected_parts(
         )
     lab.write_text(text)
     run = bad_ring.judge(
-        Path(shutil.copy(starter, tmp_path)),  # without the fixture's warnings
+        starter,
         "RingLookup.FindsFirstTokenAtOrAfterPosition",
         lab=lab,
         results=results,
