@@ -3,6 +3,7 @@
 #include "consistency/invented_values.h"
 #include "consistency/linearizable.h"
 #include "consistency/quorum_sizes.h"
+#include "judge/support/lab_file.h"
 #include "lab2-quorum/register_fixture.h"
 #include "simulator/ageing.h"
 #include "simulator/single_node.h"
@@ -162,6 +163,16 @@ GRADED_WORLD(RegisterSizes, SupportsNonOverlappingQuorums, 12, 0,
     const auto &size = sizes[t.Choose(5)];
     Setup setup = RegisterOf(/*nodes=*/size.n, size.n, size.r, size.w);
 
+    // A register that stores nothing never invents a value either.
+    if (TheLab().edition >= 6) {
+        const char *const rule = "a get returns a put that all replicas have";
+        World healthy(t, setup);
+
+        PutNow(&healthy, Node(1), "x", "a", BudgetMs(setup), rule);
+        healthy.Quiet(setup.give_up_ms);
+        GetNow(&healthy, Node(1), "x", "a", BudgetMs(setup), rule);
+        healthy.Close();
+    }
     setup.faults = DrawFaults(t, Everything());
     World world(t, setup);
     AddClients(t, &world, Load{});
