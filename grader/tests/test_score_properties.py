@@ -106,6 +106,7 @@ def test_the_displayed_costs_add_up_to_the_points_lost(seed):
         row = Row(Student("ada", "ada"), (random_entry(rng, lab),))
         page, exported = student_page(row), results_json(row)
         shown = re.search(r"(?:<b>|score is )([\d.]+) of ([\d.]+)\b", page)
+        assert shown, page
         lost = Decimal(shown[2]) - Decimal(shown[1])
         listed = costs("<i>{}</i></h3>", page)
         assert sum(listed) == lost and listed == sorted(listed, reverse=True), lab.id
