@@ -27,7 +27,7 @@ HOSTILE = (
 
 
 class Page:
-    """A trace page loaded in the browser, with helpers for inspecting and using it."""
+    """The full trace view of a page, with helpers for inspecting and using it."""
 
     def __init__(
         self,
@@ -42,6 +42,8 @@ class Page:
         browser.get_log("browser")  # discard messages from earlier pages
         browser.get(path.as_uri())
         assert self.run("return innerHeight") == height
+        if self.count(".on-story"):
+            browser.find_element(By.ID, "switch").click()
         if not folded:
             self.press("u")
 

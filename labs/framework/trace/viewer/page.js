@@ -2,6 +2,27 @@
 
 const traceText = JSON.parse(element("trace-text").textContent);
 
+// ---- The story and the full trace ----
+
+// The URL's fragment selects the view, so that the browser's Back button returns to the story.
+const traceFragment = "#trace";
+const hasStory = () => links.story?.steps.length > 0;
+
+function showView() {
+  const onStory = hasStory() && location.hash !== traceFragment;
+  document.body.classList.toggle("on-story", onStory);
+  element("switch").replaceChildren(onStory ? "Full trace " : "Story ", html("kbd", {}, "s"));
+  drawView();
+  (onStory ? element("story") : scroller).focus({ preventScroll: true });
+}
+
+const drawView = () => (isStoryShown() ? drawStory() : arrange());
+
+function switchView() {
+  location.hash = isStoryShown() ? traceFragment : "#story";
+  showView();
+}
+
 // ---- Selection ----
 
 function choose(index, withPast) {
@@ -27,6 +48,7 @@ function chooseOperation(number) {
 // Jumps to a linked event without dimming the other events. Switches to the "All events" view if
 // the target is hidden.
 function goTo(index) {
+  if (isStoryShown()) switchView();
   if (filter.folded && routineEvents().has(index)) setFolded(false);
   if (!isVisible(index) && filter.only) showOnly(false);
   choose(index, false);
@@ -112,7 +134,7 @@ function onClick(pointer) {
 function onKey(key) {
   if (key.ctrlKey || key.metaKey || key.altKey || ["SELECT", "INPUT"].includes(key.target.tagName))
     return;
-  const actions = {
+  const traceKeys = {
     j: () => step(1),
     k: () => step(-1),
     f: () => showBroken(),
@@ -121,6 +143,7 @@ function onKey(key) {
     Escape: () => choose(none, false),
     "?": () => element("help").click(),
   };
+  const actions = { ...(isStoryShown() ? storyKeys : traceKeys), s: hasStory() && switchView };
   if (!actions[key.key]) return;
   key.preventDefault();
   actions[key.key]();
@@ -242,6 +265,7 @@ const paperWidth = 1430; // A4 landscape at the print zoom set in page.css
 function beforePrint() {
   beforePrint.dark = document.documentElement.dataset.theme === "dark";
   setTheme(false);
+  if (isStoryShown()) return;
   arrange(false, paperWidth);
   const middle = isVisible(chosen.index) ? yOf(chosen.index) : 0;
   const top = layout.height <= maxPrintHeight ? 0 : Math.max(0, middle - maxPrintHeight / 2);
@@ -250,7 +274,7 @@ function beforePrint() {
 
 function afterPrint() {
   setTheme(beforePrint.dark);
-  arrange();
+  drawView();
 }
 
 function begin() {
@@ -260,6 +284,9 @@ function begin() {
   filter.only = involved.size > 0;
   buildHeader();
   buildFilters();
+  if (hasStory()) buildStory();
+  element("switch").hidden = !hasStory();
+  element("switch").addEventListener("click", switchView);
   buildLegend("Hover over a node to see its store. Click an event to highlight its causes.");
   element("save-shiviz").addEventListener("click", () => save(`${name}.shiviz.log`, shivizText()));
   element("save-trace").addEventListener("click", () => save(`${name}.jsonl`, traceText));
@@ -277,13 +304,15 @@ function begin() {
   });
   element("stage").addEventListener("click", onClick);
   addEventListener("keydown", onKey);
-  addEventListener("resize", () => arrange());
+  addEventListener("resize", drawView);
+  addEventListener("hashchange", showView);
   addEventListener("beforeprint", beforePrint);
   addEventListener("afterprint", afterPrint);
   applyFilters();
   if (violations.length > 0) showBroken();
   else choose(none, false);
-  scroller.focus({ preventScroll: true });
+  showView();
+  if (isStoryShown() && !narrowScreen.matches) revealWrongStep();
   document.documentElement.dataset.ready = "yes";
 }
 

@@ -1,0 +1,209 @@
+// sketch.js: draws one step of the story. Arrows and labels occupy separate cells of a CSS grid, so
+// they cannot overlap at any width.
+//
+// A mark is { at, from, to, className, text }, where `at` is the index of its event, and `from` and
+// `to` are lanes: a node's number or `clientLane`. It is an arrow if they differ, or else a label.
+
+const clientLane = "clients";
+
+const eventsOfStep = (step) => step.events.map((index) => events[index]);
+const laneLabel = (at, lane, className, text) => ({ at, from: lane, to: lane, className, text });
+
+// ---- Operations and messages ----
+
+function resultOf({ kind, fields }, operation) {
+  if (kind === "abandon") return "no reply";
+  if (fields.code !== 0) return "error";
+  if (operation.do !== "get") return "ok";
+  return (fields.values ?? []).map((value) => `"${value}"`).join(", ") || "nothing";
+}
+
+// With `merge`, a request and its reply share one arrow.
+function operationMarks(step, merge) {
+  const own = eventsOfStep(step).filter(({ fields }) => operations.has(fields.op));
+  return [...new Set(own.map(({ fields }) => fields.op))].flatMap((number) => {
+    const operation = operations.get(number);
+    const find = (...kinds) => own.find((e) => e.fields.op === number && kinds.includes(e.kind));
+    const [start, end] = [find("invoke", "request"), find("reply", "return", "abandon")];
+    const request = operation.do + (operation.value === undefined ? "" : ` "${operation.value}"`);
+    const result = end && resultOf(end, operation);
+    const summary = `${request}: ${result}`;
+    const className = `call ${operation.do === "get" ? "get" : "put"}`;
+    const arrow = (event, from, to, text) => ({ at: event.index, from, to, className, text });
+    if (start && end && merge) return [arrow(start, clientLane, operation.node, summary)];
+    const replier = end?.kind === "abandon" ? clientLane : operation.node;
+    return [
+      start && arrow(start, clientLane, operation.node, request),
+      end && arrow(end, replier, clientLane, start ? result : summary),
+    ].filter(Boolean);
+  });
+}
+
+// Returns one mark per message, omitting retransmissions that had the same outcome.
+function messageMarks(step) {
+  const marks = new Map();
+  for (const event of eventsOfStep(step)) {
+    const message = messageOf(event);
+    if (!message) continue;
+    const { from, to, title, value, label } = message;
+    if (from === to && step.holds.some(({ node }) => node === to)) continue;
+    const fate = message.lost ? "lost" : message.end === none && !run.tested ? "in-flight" : "";
+    const text = (from === to ? "↻ " : "") + title + (value === undefined ? "" : ` "${value}"`);
+    const key = [from, to, text, fate].join();
+    const className = `message ${fate}`;
+    if (!marks.has(key))
+      marks.set(key, { at: event.index, from, to, className, text, hue: hue(label) });
+  }
+  return [...marks.values()];
+}
+
+// ---- Faults and stored values ----
+
+const faultLabels = {
+  crash: "crashes",
+  wipe: "loses disk",
+  pause: "paused",
+  full: "disk full",
+  fail: "disk error",
+  skew: "clock skew",
+};
+const recoveryLabels = { open: "starts", resume: "resumes", room: "disk freed" };
+
+// Returns one label per node, which lists its faults and recoveries in order.
+function nodeMarks(step) {
+  const marks = new Map();
+  for (const { kind, fields, index } of eventsOfStep(step)) {
+    const fault = kind === "slow" && fields.factor > 1 ? "slow" : faultLabels[kind];
+    const text = fault ?? (kind === "slow" ? "normal speed" : recoveryLabels[kind]);
+    if (!text) continue;
+    const mark = marks.get(fields.n);
+    if (!mark) marks.set(fields.n, laneLabel(index, fields.n, fault ? "fault" : "recovery", text));
+    else if (!mark.text.endsWith(text)) mark.text += `, ${text}`;
+  }
+  return [...marks.values()];
+}
+
+// Groups cut or join events around as few nodes as possible. Returns [node, events] pairs.
+function groupLinks(changes) {
+  if (changes.length === 0) return [];
+  const touching = (node) => changes.filter(({ fields }) => [fields.from, fields.to].includes(node));
+  const hub = changes
+    .flatMap(({ fields }) => [fields.from, fields.to])
+    .reduce((best, node) => (touching(node).length > touching(best).length ? node : best));
+  const group = touching(hub);
+  return [[hub, group], ...groupLinks(changes.filter((event) => !group.includes(event)))];
+}
+
+const linkChanges = (step, kind) => groupLinks(eventsOfStep(step).filter((e) => e.kind === kind));
+
+// Lists a node's peers by the direction of the changed link, as in "↔ 1, 3 → 4".
+function peersText(node, changes) {
+  const has = (from, to) => changes.some(({ fields }) => fields.from === from && fields.to === to);
+  const signOf = (peer) => ["", "→", "←", "↔"][has(node, peer) + 2 * has(peer, node)];
+  return ["↔", "→", "←"]
+    .map((sign) => [sign, nodes.filter((peer) => signOf(peer) === sign).join(", ")])
+    .filter(([, peers]) => peers !== "")
+    .flat()
+    .join(" ");
+}
+
+function linkMarks(step) {
+  const marks = (kind, className, verb) =>
+    linkChanges(step, kind).map(([node, changes]) =>
+      laneLabel(changes[0].index, node, className, `${verb} ${peersText(node, changes)}`),
+    );
+  return [...marks("cut", "partition", "cut"), ...marks("join", "recovery", "healed")];
+}
+
+function storeMarks(step) {
+  const writes = eventsOfStep(step).filter(({ kind }) => ["put", "delete"].includes(kind));
+  return step.holds.map(({ node, text }) => {
+    const write = writes.findLast(({ fields }) => fields.n === node);
+    return laneLabel(write?.index ?? events.length, node, "holds", text);
+  });
+}
+
+// Returns the periods in which a fault of the story affects a node, in the format of `intervals`.
+function storyIntervals(steps) {
+  const told = new Set(steps.flatMap((step) => step.events));
+  const joins = events.filter(({ kind }) => kind === "join");
+  const healedAt = ({ index, fields: { from, to } }) =>
+    joins.find((e) => e.index > index && e.fields.from === from && e.fields.to === to)?.index ??
+    events.length;
+  const partitions = steps
+    .flatMap((step) => linkChanges(step, "cut"))
+    .map(([node, cuts]) => {
+      return { kind: "cut", node, begin: cuts[0].index, end: Math.max(...cuts.map(healedAt)) };
+    });
+  return [...intervals.filter(({ kind, begin }) => kind !== "cut" && told.has(begin)), ...partitions];
+}
+
+// ---- Layout ----
+
+// Returns a step's marks in the order of their events. If there are more than `maxMessages`
+// messages, the last ones are kept, and a label counts the others.
+function marksOf(step, { maxMessages, merge }) {
+  const sent = messageMarks(step);
+  const omitted = sent.splice(0, Math.max(0, sent.length - maxMessages)).length;
+  const more = `+${omitted} message${omitted === 1 ? "" : "s"}`;
+  return [
+    ...operationMarks(step, merge),
+    ...sent,
+    ...nodeMarks(step),
+    ...linkMarks(step),
+    ...storeMarks(step),
+    ...(omitted > 0 ? [laneLabel(sent[0].at, clientLane, "omitted", more)] : []),
+  ].sort((a, b) => a.at - b.at);
+}
+
+// Each lane has two grid columns. Returns the grid line between them, where the lifeline runs.
+const centreOf = (lanes, lane) => 2 * lanes.indexOf(lane) + 2;
+
+// Returns the grid lines at which a mark starts and ends.
+function spanOf({ from, to }, lanes) {
+  const [left, right] = [centreOf(lanes, from), centreOf(lanes, to)].sort((a, b) => a - b);
+  if (from === to) return [left - 1, right + 1];
+  return [[from, to].includes(clientLane) ? 1 : left, right];
+}
+
+// Puts each mark in the first row below the earlier marks that it would cover.
+function placeMarks(marks, lanes) {
+  const placed = [];
+  for (const mark of marks) {
+    const [left, right] = spanOf(mark, lanes);
+    const rowAfter = (other) => {
+      if (other.right < left || right < other.left) return 1;
+      const overlaps = other.right > left && right > other.left;
+      return other.row + (overlaps || other.to === mark.from || other.from === mark.to ? 1 : 0);
+    };
+    placed.push({ ...mark, left, right, row: Math.max(1, ...placed.map(rowAfter)) });
+  }
+  return placed;
+}
+
+function markElement({ from, to, className, text, hue, row, left, right }, lanes) {
+  const direction = lanes.indexOf(from) < lanes.indexOf(to) ? "rightward" : "leftward";
+  const colour = hue === undefined ? "" : `;color:var(--k${hue})`;
+  return html(
+    "span",
+    {
+      class: `${from === to ? "spot" : `shaft ${direction}`} ${className}`,
+      style: `grid-area:${row}/${left}/auto/${right}${colour}`,
+      title: text,
+    },
+    html("span", { class: "label" }, text),
+  );
+}
+
+function sketchOf(step, lanes, faults, density) {
+  const last = step.events.at(-1);
+  const first = step.kind === "fault" ? last : step.events[0];
+  const lifelines = lanes.slice(1).map((lane) => {
+    const fault = faults.find(({ node, begin, end }) => node === lane && begin <= first && last < end);
+    const style = `grid-column:${centreOf(lanes, lane) - 1}/span 2`;
+    return html("span", { class: `lifeline ${fault?.kind ?? ""}`, style });
+  });
+  const marks = placeMarks(marksOf(step, density), lanes).map((mark) => markElement(mark, lanes));
+  // Screen readers get the step's sentence instead.
+  return html("span", { class: "sketch", "aria-hidden": "true" }, ...lifelines, ...marks);
+}

@@ -1,0 +1,118 @@
+// story.js: the opening view of a failed run, with one row for each step of `links.story`.
+
+// The story uses the first of these layouts that fits the window.
+const densities = [
+  { name: "roomy", maxMessages: 8, merge: false },
+  { name: "compact", maxMessages: 6, merge: false },
+  { name: "compact", maxMessages: 4, merge: true },
+  { name: "compact tight", maxMessages: 3, merge: true },
+  { name: "compact tight", maxMessages: 1, merge: true },
+];
+const scrollingDensity = densities[1];
+const narrowScreen = matchMedia("screen and (max-width: 760px)"); // must match story.css
+
+const isStoryShown = () => document.body.classList.contains("on-story");
+const stepHeadings = () => [...element("steps").querySelectorAll("summary")];
+
+// Returns the clients' lane, followed by the nodes that appear in the story.
+function storyLanes() {
+  const used = links.story.steps.flatMap((step) => [
+    step.node,
+    ...marksOf(step, { maxMessages: Infinity }).flatMap(({ from, to }) => [from, to]),
+  ]);
+  return [clientLane, ...nodes.filter((node) => used.includes(node))];
+}
+
+function eventList(step) {
+  const line = (event) =>
+    html(
+      "li",
+      {},
+      eventLink(event.index),
+      html("span", { class: "soft" }, timeText(event.fields.t)),
+      html("span", { class: "soft" }, describeRow([event]).who),
+      html("span", {}, descriptionOf(event)),
+    );
+  return html("ul", { class: "step-events" }, ...eventsOfStep(step).map(line));
+}
+
+function stepElement(step, position) {
+  const flag = step.wrong ? [" ", html("b", { class: "flag" }, "✖ first wrong step")] : [];
+  const heading = html(
+    "summary",
+    {},
+    html(
+      "span",
+      { class: "told" },
+      html("b", { class: "number" }, String(position + 1)),
+      html("span", { class: "sentence" }, step.text, ...flag),
+    ),
+    html("span", { class: "sketch" }),
+  );
+  const details = html("details", {}, heading, eventList(step));
+  details.addEventListener("toggle", () => details.scrollIntoView({ block: "nearest" }));
+  return html("li", { class: step.wrong ? "wrong" : null }, details);
+}
+
+function laneHeading(lane) {
+  if (lane === clientLane) return html("span", {}, operations.size > 0 ? "clients" : "");
+  const role = lane === run.tested ? "yours" : "test";
+  return html(
+    "b",
+    {},
+    html("span", { class: "prefix" }, "node "),
+    String(lane),
+    run.tested ? html("small", {}, ` (${role})`) : "",
+  );
+}
+
+// Draws the diagram in as much detail as fits. The wrong step always keeps its detail.
+function drawStory() {
+  const [story, { steps }] = [element("story"), links.story];
+  const [lanes, faults] = [storyLanes(), storyIntervals(steps)];
+  const draw = (density) => {
+    story.className = density.name;
+    stepHeadings().forEach((heading, i) => {
+      const detail = steps[i].wrong ? densities[0] : density;
+      heading.lastChild.replaceWith(sketchOf(steps[i], lanes, faults, detail));
+    });
+  };
+  const fits = (density) => {
+    draw(density);
+    return story.scrollHeight <= story.clientHeight;
+  };
+  story.style.setProperty("--columns", Math.max(2, 2 * (lanes.length - 1)));
+  element("lanes").replaceChildren(...lanes.map(laneHeading));
+  if (narrowScreen.matches) draw(densities[0]);
+  else if (!densities.some(fits)) draw(scrollingDensity);
+}
+
+function revealWrongStep() {
+  const heading = element("steps").querySelector(".wrong summary") ?? stepHeadings().at(-1);
+  heading?.scrollIntoView({ block: "nearest" });
+  return heading;
+}
+
+function focusStep(by) {
+  const headings = stepHeadings();
+  const current = headings.findIndex((each) => each.parentNode.contains(document.activeElement));
+  headings[clamp(0, current + by, headings.length - 1)]?.focus();
+}
+
+const storyKeys = {
+  j: () => focusStep(1),
+  k: () => focusStep(-1),
+  f: () => revealWrongStep()?.focus(),
+  Escape: () => stepHeadings().forEach((heading) => (heading.parentNode.open = false)),
+};
+
+function buildStory() {
+  const { sentence, rule, steps } = links.story;
+  const wrong = steps.findIndex((step) => step.wrong);
+  element("story-sentence").textContent = sentence;
+  element("story-rule").textContent = `Broken rule: ${rule}`;
+  element("steps").append(...steps.map(stepElement));
+  element("to-wrong").hidden = wrong === none;
+  element("to-wrong").textContent = `First wrong step: ${wrong + 1} of ${steps.length}`;
+  element("to-wrong").addEventListener("click", storyKeys.f);
+}
