@@ -10,6 +10,7 @@ import pytest
 from handouts import build
 from handouts.tests.course_packages import shortcuts
 from handouts.tests.links import dead_links
+from handouts.tools import sample_run
 from labs.course import frozen
 from labs.course.lab import lab_of
 from labs.course.syllabus import Syllabus
@@ -98,10 +99,8 @@ def test_a_handout_shows_its_author_and_date(tmp_path: Path) -> None:
 
 
 def test_the_sample_run_is_up_to_date(tmp_path: Path) -> None:
-    trace, original = (
-        tmp_path / "run.jsonl",
-        "handouts/diagrams/lab2-no-write-back.jsonl",
-    )
-    trace.write_text(run("sed", '1s/"page":"[^"]*",//', original))
-    run("build/judge/trace-tool", "page", trace, tmp_path / "run.html")
-    run("cmp", tmp_path / "run.html", "handouts/examples/sample-run.html")
+    """If this fails, regenerate sample-run.json as described in ../README.md."""
+    (tmp_path / "run.jsonl").write_text(sample_run.trace(), "utf-8")
+    (tmp_path / "site.html").write_text(sample_run.render(), "utf-8")
+    run("build/judge/trace-tool", "page", tmp_path / "run.jsonl", tmp_path / "run.html")
+    run("cmp", tmp_path / "run.html", tmp_path / "site.html")

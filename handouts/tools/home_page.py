@@ -10,7 +10,7 @@ from html import escape
 from pathlib import Path
 from string import Template
 
-from handouts.tools import directives, plain_page, reading, reference
+from handouts.tools import directives, plain_page, reading, reference, sample_run
 from handouts.tools.policy import to_html as policy_html
 from labs.course.course_file import Course, due_text
 from labs.course.lab import Lab, Part
@@ -19,7 +19,7 @@ from labs.course.short_path import side_trips
 NAME = "index.html"
 TEMPLATE = Path(__file__).with_name("home.html")
 FIGURES = Path(__file__).resolve().parents[1] / "figures"
-EXAMPLES = FIGURES.with_name("examples")
+SCORECARD = FIGURES.parent / "examples/sample-scorecard.html"
 CARD = """\
 <article class="lab" id="{id}">
 <div>
@@ -81,8 +81,11 @@ def short_path_hours(labs: Sequence[Lab]) -> str:
 
 def examples(home: str) -> dict[str, str]:
     """Returns the sample pages that a rendered home page links to, by name."""
-    linked = (path for path in EXAMPLES.glob("*.html") if f'"{path.name}"' in home)
-    return {path.name: path.read_text("utf-8") for path in sorted(linked)}
+    pages = {
+        sample_run.NAME: sample_run.render(),
+        SCORECARD.name: SCORECARD.read_text("utf-8"),
+    }
+    return {name: text for name, text in pages.items() if f'"{name}"' in home}
 
 
 def card(lab: Lab, files: Collection[str], due: datetime | None) -> str:
