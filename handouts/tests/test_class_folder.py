@@ -67,20 +67,55 @@ def test_the_folder_has_all_labs_and_no_dead_link(home: Path) -> None:
     assert dead_links(home / "handouts") == []
 
 
-def test_a_failure_names_the_faulty_file_from_an_earlier_lab(home: Path) -> None:
-    def break_function(file: str, function: str) -> None:
-        path = home / "starter" / file
-        pattern = rf"(?m)^int {function}\([^{{]*{{"
-        text, count = re.subn(pattern, r"\g<0> return DYN_EINVAL;", path.read_text())
-        assert count == 1
-        path.write_text(text)
+def break_function(path: Path, function: str, code: str = "return DYN_EINVAL;") -> None:
+    pattern = rf"(?m)^int {function}\([^{{]*{{"
+    text, count = re.subn(pattern, rf"\g<0> {code}", path.read_text())
+    assert count == 1
+    path.write_text(text)
 
+
+def last_screen(output: str) -> str:
+    """Returns what remains visible in a terminal of 24 rows and 100 columns."""
+    rows = [re.findall(".{1,100}", line) or [""] for line in output.splitlines()]
+    return "\n".join(sum(rows, [])[-24:])
+
+
+def test_a_run_ends_with_the_cause(home: Path) -> None:
+    """Warnings, stubs, scenarios, other causes and the blame compete for space."""
+    starter = home / "starter"
+    for name in LABS["lab3"].sources:
+        if name != "dvv.c":
+            shutil.copy(ROOT / "solution" / name, starter)
+    (starter / "scenarios").mkdir()
+    for number in range(6):
+        script = "cluster program vclock\nput x a\n"
+        (starter / f"scenarios/{number}.scenario").write_text(script)
+    misuse = "int a, b, c; char *volatile p = malloc(1); free(p); free(p);"
+    break_function(starter / "ring.c", "ring_open", misuse)
+    break_function(starter / "vclock.c", "vclock_truncate")
+    quick = "SEED=1", "more_judge_flags=--shrink-s=0"
+
+    output = make(home, "test-lab3", *quick, status=2)
+    assert "  todo  " in output and "FAILED  starter/scenarios/5" in output
+    assert "  ok  " not in output and re.search(r"FAIL  Truncation\S*: ", output)
+    ending = (
+        r"(?s)  FAIL  (\S+) \(and \d+ more[^\n]*\n.*Seen .*double free in ring_open at "
+        r".* compiler warnings.* passed, \d+ failed.*\nNext: \1, "
+    )
+    assert re.search(ending, last_screen(output)), output
+
+    shutil.copy(ROOT / "solution/vclock.c", starter)
+    output = make(home, "test-lab3", "PART=coordinator", *quick, status=2)
+    assert re.search(ending + ".*Check your ring.c first", last_screen(output)), output
+
+
+def test_a_failure_names_the_faulty_file_from_an_earlier_lab(home: Path) -> None:
     for name in LABS["lab3"].sources:
         shutil.copy(ROOT / "solution" / name, home / "starter")
     command = "test-lab3", "T=Store.GetReturnsLatestPut", "SEED=1"
-    break_function("ring.c", "ring_open")
+    break_function(home / "starter/ring.c", "ring_open")
     assert "Check your ring.c first" in make(home, *command, status=2)
-    break_function("siblings.c", "siblings_put")
+    break_function(home / "starter/siblings.c", "siblings_put")
     make(home, "help", "LAB=lab1")
     # Like make progress, this run must not change the current lab.
     assert "Check your" not in make(home, *command, "remember_lab=", status=2)
@@ -147,7 +182,7 @@ def test_the_archive_gets_the_same_grade(home: Path, tmp_path: Path) -> None:
     ada, bo = (json.loads(p.read_bytes()) for p in tmp_path.glob("out/results/*.json"))
     assert passed(ada) == passed(bo)
     assert ada["answers"] == bo["answers"] != ""
-    output = make(home, "test-lab2", "SEED=0x1", status=2)
+    output = make(home, "test-lab2", "T=*", "SEED=0x1", status=2)
     at_home = set(re.findall(r"(?m)^  ok +\w+ +(\S+)", output))
     public = {test.name for test in lab.of("public")}
     assert set() < passed(ada) & public == at_home < public

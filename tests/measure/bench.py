@@ -87,8 +87,8 @@ def save_to_verdict(lab: str, runs: int) -> list[float]:
 
 
 def save_to_failure(lab: str, source: Path, runs: int) -> list[float]:
-    """Returns, for each run, the seconds from saving a buggy file to the end of the
-    first failure report."""
+    """Returns, for each run, the seconds from saving a buggy file to the first line
+    that reports a failure."""
     times = []
     for run in range(runs + 1):
         save_edit(lab, source, run)
@@ -103,7 +103,7 @@ def save_to_failure(lab: str, source: Path, runs: int) -> list[float]:
         ) as judge:
             assert judge.stdout is not None
             for line in judge.stdout:
-                if line.startswith("  Again"):
+                if line.startswith("  FAIL"):
                     times.append(time.monotonic() - start)
                     break
             # Kill the whole process group, because leftover processes would slow down

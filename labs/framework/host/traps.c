@@ -58,10 +58,9 @@ static void on_fault(int signal, siginfo_t *info, void *context)
  * host and reports the hang without a stack trace. */
 static void on_stack_request(int signal)
 {
-    (void)signal;
     print("\n" HOST_MARKER_STACK "\n");
     __sanitizer_print_stack_trace(); // NOLINT(bugprone-signal-handler)
-    _exit(1);
+    _exit(signal == SIGABRT ? 128 + SIGABRT : 1);
 }
 
 void traps_install(void)
@@ -69,6 +68,7 @@ void traps_install(void)
     struct sigaction action;
 
     (void)signal(HOST_STACK_SIGNAL, on_stack_request);
+    (void)signal(SIGABRT, on_stack_request);
     if (sigaction(SIGSEGV, NULL, &sanitizer_action) != 0 ||
         !(sanitizer_action.sa_flags & SA_SIGINFO))
         return;

@@ -8,7 +8,7 @@
 #define HOST_TRAPS_H
 
 /* Installs a SIGSEGV handler that runs before AddressSanitizer's, and a handler
- * that prints the stack of a call that does not return. */
+ * that prints the stack of a call that hangs or aborts. */
 void traps_install(void);
 
 #endif

@@ -31,11 +31,13 @@ passes_without() {
 
 # The second check excludes failures that only the explorer can reproduce.
 if [ -z "$failed" ] || ! passes_without "$files" "$@" || passes_without '' "$@"; then exit 0; fi
-printf '\nThe failed tests pass without your files from earlier labs. Finding the cause ...\n'
+# The failure above must stay on the screen, so the result replaces this line.
+[ ! -t 1 ] || printf 'The failed tests pass without your files from earlier labs. Finding the cause ...'
 suspects=$files
 for file in $files; do
     others=$(echo "$suspects" | tr ' ' '\n' | grep -vxF "$file" | xargs)
     ! passes_without "$others" "$@" || suspects=$others
 done
+[ ! -t 1 ] || printf '\r\033[K'
 [ -z "$suspects" ] ||
     echo "Check your $(echo "$suspects" | sed 's/ / and /g') first: the failed tests pass with the reference version."

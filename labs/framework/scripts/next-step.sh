@@ -163,7 +163,7 @@ suggest_rest_of_step() {
     case $ended:$status in
     test:0 | selection:0 | warmup:0) ;;
     test:* | selection:* | case:*)
-        if [ "$ended" = test ] && exists "$folder"/scenarios/*.scenario && [ -z "$(unfinished_part "$current")" ]; then
+        if [ "$ended:$status" = test:4 ]; then # only a saved scenario failed
             suggest "fix the failure above, and run the tests and your scenarios again" "test-$current"
         fi
         exit "$status"

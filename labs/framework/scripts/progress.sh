@@ -20,7 +20,7 @@ flags='--shrink-s=0 --steps=build/progress-failures'
 # Runs the lab's tests, and prints a dot for each test and each compiled unit.
 run_tests() {
     {
-        make -s "test-$lab" SRC="$folder" T= PART= remember_lab= more_judge_flags="$flags" 2>&1
+        make -s "test-$lab" SRC="$folder" T= PART= brief="$check" remember_lab= more_judge_flags="$flags" 2>&1
         echo $? >"$log.status"
     } | tee "$log" | while IFS= read -r line; do
         case $line in '  ok  '* | '  FAIL  '* | '  ['*/*'] '*) printf . ;; esac

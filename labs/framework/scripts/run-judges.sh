@@ -1,10 +1,15 @@
 #!/bin/sh
-# run-judges.sh: runs several judges in sequence and combines their exit statuses.
+# run-judges.sh: runs several judges in sequence and prints one summary for all.
 #
 #     sh run-judges.sh TEST JUDGE... -- FLAG...
 #
 # If TEST is not empty, only the judges that contain a matching test are run. Exits with
-# the highest exit status of any judge.
+# the highest exit status of any judge, or with 4 if only a scenario failed.
+#
+# Optional environment variables:
+#     JUDGE_BRIEF     see judge/output/verdict_printer.h
+#     RUN_SCENARIOS   the command that tests the student's saved scenarios
+#     RUN_BLAME       the command that looks for a failure's cause in earlier labs
 set -u
 test=$1
 shift
@@ -14,13 +19,17 @@ while [ "$1" != -- ]; do
     shift
 done
 shift
+run=$(mktemp -d) || exit 3
+trap 'rm -rf "$run"' EXIT
+trap 'exit 130' HUP INT PIPE TERM
 worst=0 ran=0
 for judge in $judges; do
     if [ -n "$test" ]; then
         "$judge" "--gtest_filter=$test" --gtest_list_tests | grep -q '^  ' || continue
     fi
     ran=1
-    "$judge" "$@"
+    : >"$run/summary" # in case this judge dies, which would make the totals wrong
+    JUDGE_RUN=$run "$judge" "$@"
     status=$?
     [ $status -gt $worst ] && worst=$status
 done
@@ -30,5 +39,18 @@ if [ $ran -eq 0 ]; then
         "$judge" --gtest_list_tests
     done | awk '/^[^ ]/ { suite = $1 } /^  / { print "  " suite $1 }' >&2
     exit 1
+fi
+
+# Whatever failed is printed last. After a hang, the student's code does not run again.
+if [ $worst -eq 0 ]; then
+    cat "$run/summary"
+    eval "${RUN_SCENARIOS-}" || worst=4
+elif [ -e "$run/stopped" ]; then
+    [ -z "${RUN_SCENARIOS-}" ] || echo '  Your own scenarios were not run.'
+    cat "$run/summary"
+else
+    eval "${RUN_SCENARIOS-}"
+    cat "$run/summary"
+    eval "${RUN_BLAME-}"
 fi
 exit $worst

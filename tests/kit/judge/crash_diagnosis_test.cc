@@ -2,6 +2,7 @@
 // converted to harmless UTF-8 before it reaches a terminal or a JSON file.
 #include "judge/calls/crash_diagnosis.h"
 
+#include "judge/calls/fill_pattern.h"
 #include "judge/cases/choices.h"
 #include "judge/support/printable.h"
 
@@ -128,6 +129,20 @@ TEST(Tail, NeverSplitsACharacter)
                 text += letter;
             EXPECT_TRUE(IsUtf8(Tail(text, 3))) << letter << " " << shift;
         }
+}
+
+TEST(ExplainFillPattern, RecognisesOnlyFillPatterns)
+{
+    for (const char *text :
+         {"index 42405 out of bounds", "shift exponent 254 is",
+          "overflow: 200 * -16843010 cannot", "requested 22232771880 bytes",
+          "address 0xa5a5a5a5a5a5a5bd for"})
+        EXPECT_NE(ExplainFillPattern(text), "") << text;
+    for (const char *text :
+         {"ring.c:165:254: index -2 out of bounds", "READ of size 165",
+          "overflow: 2147483647 + 165 cannot", "(size=-1)",
+          "requested 4294967295 bytes", "address 0x602000000010 for"})
+        EXPECT_EQ(ExplainFillPattern(text), "") << text;
 }
 
 TEST(DiagnoseExit, ClassifiesTheExit)

@@ -50,6 +50,22 @@ BEHAVIOURS = {
     int *volatile *block = malloc(sizeof *block);
     HIDE(block);
     **block = 1; /* here */""",
+    "uninitialised_bool": """
+    bool *volatile block = malloc(sizeof *block);
+    return *block; /* here */""",
+    "uninitialised_index": """
+    int *volatile index = malloc(sizeof *index);
+    volatile int block[4] = {0};
+    return block[*index]; /* here */""",
+    "uninitialised_size": """
+    size_t *volatile count = malloc(sizeof *count);
+    memset(count, 0, *count); /* here */""",
+    "uninitialised_sum": """
+    int *volatile sum = malloc(sizeof *sum);
+    return *sum + *sum; /* here */""",
+    "uninitialised_free": """
+    void **volatile block = malloc(sizeof *block);
+    free(*block); /* here */""",
     "overflow_in_memcmp": """
     char *volatile block = calloc(4, 1);
     return memcmp(block, "\\0\\0\\0\\0abcd", 8 + ZERO); /* here */""",
@@ -299,13 +315,18 @@ IN_RING_LEAVE = {
     "null_pointer": sanitizer("null pointer"),
     "wild_pointer": sanitizer("SEGV", "pointer"),
     "uninitialised_pointer": sanitizer("The pointer is uninitialised"),
-    "overflow_in_memcmp": sanitizer("  in overflow_in_memcmp at"),
-    "overflow_in_printf": sanitizer("  in overflow_in_printf at"),
+    "uninitialised_bool": sanitizer("The value 165 is uninitialised"),
+    "uninitialised_index": sanitizer("The value -1515870811 is uninitialised"),
+    "uninitialised_size": sanitizer(" is uninitialised"),
+    "uninitialised_sum": sanitizer("The value -1515870811 is uninitialised"),
+    "uninitialised_free": sanitizer(" uninitialised"),
+    "overflow_in_memcmp": sanitizer("overflow in overflow_in_memcmp at"),
+    "overflow_in_printf": sanitizer("overflow in overflow_in_printf at"),
     "wild_length": sanitizer("in bytes_read at bytes.h:", "called from wild_length at"),
     "signed_overflow": sanitizer("signed integer overflow"),
     "division_by_zero": sanitizer("division by zero"),
     "shift_too_far": sanitizer("shift exponent 40"),
-    "aborts": Expected("crash", ("signal 6", "abort()")),
+    "aborts": Expected("crash", ("signal 6", "abort()", "abort in aborts at ring.c:")),
     "failed_assert": Expected("crash", ("ZERO == 1",), line=True),
     "exit_0": Expected("exit", ("exit status 0",)),
     "exit_98": Expected("exit", ("exit status 98",)),
@@ -366,7 +387,8 @@ def check_report(run: Run, test: str) -> None:
 
 def check_line(run: Run, behaviour: str) -> None:
     line = bad_ring.line_of(SOURCE, behaviour)
-    assert re.search(rf"\bring\.c:{line}\b", run.message), (line, run.message)
+    headline = rf"  Seen .*(\n.*)?\bring\.c:{line}\b"
+    assert re.search(headline, run.message), (line, run.message)
 
 
 def test_an_ungraded_header_is_rejected(judge_built: None, tmp_path: Path) -> None:

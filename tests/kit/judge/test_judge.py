@@ -286,9 +286,8 @@ def test_an_earlier_failure_comes_first(
     ]
     lab = in_order(tmp_path / "lab.toml", JOIN)
     later = bad_ring.judge(starter, both, lab=lab, results=results)
-    assert (
-        later.stdout.splitlines()[-1]
-        == "Next: ring_join in ring.c; 1 test depends on it"
+    assert later.stdout.splitlines()[-1] == (
+        "Next: ring_join in ring.c; 1 test depends on it. Then fix the failure above."
     )
 
 

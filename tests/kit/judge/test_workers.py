@@ -11,6 +11,8 @@ from pathlib import Path
 
 import pytest
 
+from labs.course.lab import lab_of
+from tests import support
 from tests.kit.judge import bad_ring
 from tests.kit.judge.bad_ring import EFFICIENCY, JUDGE, LEAVE
 
@@ -97,12 +99,45 @@ def test_only_a_previous_failure_overtakes_slow_tests(
     assert f"1 passed, 2 failed\nNext: {LEAVE}, which fails\n" in judged.stdout
 
 
-def test_a_hang_stops_the_run_only_at_home(run, tmp_path: Path) -> None:
-    lab = f"--lab={bad_ring.copy_lab(tmp_path / 'lab.toml', hang_s=2)}"
-    home = run("loops", IMPLEMENTED, lab, "--jobs=1")
-    assert home.kind == "hang" and home.status == 1
-    assert "skipped 1 of 2 tests" in home.stdout
-    assert len(run("loops", IMPLEMENTED, lab, "--quiet").results) == 2
+@pytest.mark.parametrize("jobs", ["--jobs=0", "--jobs=1"])
+def test_a_hang_stops_the_run_only_at_home(run, jobs: str, tmp_path: Path) -> None:
+    lab = f"--lab={bad_ring.copy_lab(tmp_path / 'lab.toml', hang_s=1)}"
+    home = run("loops", IMPLEMENTED, lab, jobs, "--results=")
+    assert "stopped in loops at ring.c:" in home.stdout and home.status == 1
+    assert "0 passed, 1 failed, 1 not run" in home.stdout
+    assert re.search(r"Part metrics .* not run", home.stdout)
+    assert len(run("loops", IMPLEMENTED, lab, jobs).results) == 2
+
+
+def run_judges(program: bytes, fault: str, folder: Path) -> str:
+    """Runs both suites as `make test-lab1` does, with placeholders for its hooks."""
+    number = list(FAULTY_BODIES).index(fault) + 1
+    host = bad_ring.committing(program, number, folder / "host")
+    lab = bad_ring.copy_lab(folder / "lab.toml", hang_s=1)
+    command = ["sh", support.ROOT / "labs/framework/scripts/run-judges.sh", ""]
+    command += [JUDGE, JUDGE.with_name("lab1-hidden"), "--", f"--host={host}"]
+    command += [f"--lab={lab}", f"--steps={folder}", "--jobs=2", "--shrink-s=0"]
+    hooks = {"RUN_SCENARIOS": "echo SCENARIOS", "RUN_BLAME": "echo BLAME"}
+    environment = os.environ | hooks | {"JUDGE_BRIEF": "yes"}
+    return support.run(*command, env=environment, status=1)
+
+
+def test_two_judges_end_with_one_failure(program: bytes, tmp_path: Path) -> None:
+    output = run_judges(program, "refuses", tmp_path)
+    (counts,) = re.findall(r"(\d+) passed, (\d+) failed, (\d+) not written", output)
+    assert sum(map(int, counts)) == len(lab_of("lab1").tests)
+    assert output.count("  Seen  ") == 1 and "  ok  " not in output
+    assert output.index("SCENARIOS") < output.index("  Seen  ") < output.index("BLAME")
+
+
+def test_nothing_runs_after_a_hang(program: bytes, tmp_path: Path) -> None:
+    output = run_judges(program, "loops", tmp_path)
+    assert not re.search("SCENARIOS|BLAME|hidden tests, seed", output)
+    assert "stopped in loops at ring.c:" in output.rpartition("  FAIL  ")[2]
+    (skipped,) = re.findall(r"(\d+) not run because", output)
+    recorded = (tmp_path / "last-run").read_text().splitlines()
+    assert len(recorded) + int(skipped) == len(lab_of("lab1").tests)
+    support.wait_until(lambda: not bad_ring.processes_of(f"{tmp_path}/host"))
 
 
 @pytest.mark.parametrize("jobs", ["--jobs=1", "--jobs=2"])

@@ -57,9 +57,9 @@ def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 def test_new_lab_can_be_tested(project: Path) -> None:
-    assert make(project, "test-lab6").count("1 passed, 0 failed") == 2
+    assert "2 passed, 0 failed" in make(project, "test-lab6")
     starter = make(project, "test-lab6", "SRC=starter", status=2)
-    assert starter.count("0 of  1 tests pass  (worth 100 points)") == 2
+    assert "0 of  2 tests pass  (worth 100 points)" in starter
     run(PYTHON, "-m", "grader", "check", "--strict", "--lab", "lab6", cwd=project)
 
 

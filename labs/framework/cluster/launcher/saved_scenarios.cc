@@ -2,9 +2,12 @@
 #include "cluster/launcher/commands.h"
 #include "cluster/launcher/console.h"
 #include "cluster/launcher/simulated_run.h"
+#include "judge/output/verdict.h"
+#include "judge/support/columns.h"
 #include "judge/support/printable.h"
 
 #include <set>
+#include <sstream>
 #include <utility>
 
 namespace judge
@@ -15,6 +18,7 @@ namespace
 struct ScenarioResult {
     std::string failure; // empty if the scenario passed
     size_t skipped_steps = 0;
+    bool hung = false;
 };
 
 bool IsForAnotherLab(const LaunchOptions &options, const Nemesis &script)
@@ -43,10 +47,27 @@ std::optional<ScenarioResult> TestScenario(const LaunchOptions &options,
         run.stage.Close();
         return ScenarioResult{"", run.interpreter.SkippedSteps()};
     } catch (const Violation &violation) {
-        return ScenarioResult{DescribeFailure(violation)};
+        return ScenarioResult{DescribeFailure(violation), 0,
+                              IsEndless(violation.kind)};
     } catch (const std::runtime_error &error) {
         return ScenarioResult{Printable(error.what()) + "\n"};
     }
+}
+
+// Returns the start of a failure's text, which must fit on one screen.
+std::string ScenarioSeenField(const std::string &failure)
+{
+    constexpr int kMaxRows = 14;
+    std::istringstream lines(failure);
+    std::string text;
+    size_t end = 0;
+
+    for (std::string line; std::getline(lines, line);)
+        text += Paragraph(text.empty() ? "  Seen      " : "            ", line);
+    for (int row = 0; row < kMaxRows && end < text.size(); row++)
+        end = text.find('\n', end) + 1;
+    return end == text.size() ? text
+                              : text.substr(0, end) + "            ...\n";
 }
 
 std::string DescribeScenarioResult(const LaunchOptions &options,
@@ -57,7 +78,7 @@ std::string DescribeScenarioResult(const LaunchOptions &options,
     const std::string quote = path.find(' ') == path.npos ? "" : "'";
 
     if (!result.failure.empty())
-        return "FAILED  " + path + "\n  Seen      " + result.failure +
+        return "FAILED  " + path + "\n" + ScenarioSeenField(result.failure) +
                "  Step      make step SCENARIO=" + quote + path + quote +
                (source == "starter" ? "" : " SRC=" + source) + "\n";
     if (result.skipped_steps == 0)
@@ -72,7 +93,7 @@ int TestScenarios(const LaunchOptions &options)
 {
     std::set<std::string> paths;
     std::string heading = "\nYour own scenarios:\n";
-    int status = 0;
+    std::string first_failure; // printed last, so that it stays on the screen
 
     for (const auto &entry :
          std::filesystem::directory_iterator(options.Text("scenario")))
@@ -84,12 +105,22 @@ int TestScenarios(const LaunchOptions &options)
 
         if (!result)
             continue;
-        Print(std::exchange(heading, "") +
-              DescribeScenarioResult(options, Printable(path), *result));
-        if (!result->failure.empty())
-            status = 1;
+        const std::string text =
+            DescribeScenarioResult(options, Printable(path), *result);
+
+        Print(std::exchange(heading, ""));
+        if (!result->failure.empty() && first_failure.empty())
+            first_failure = text;
+        else
+            Print(text);
+        if (result->hung && path != *paths.rbegin()) {
+            Print("The remaining scenarios were not run, because a call did "
+                  "not return.\n");
+            break;
+        }
     }
-    return status;
+    Print(first_failure);
+    return first_failure.empty() ? 0 : 1;
 }
 
 } // namespace judge

@@ -1,6 +1,7 @@
 #include "judge/api/graded_test.h"
 
 #include "judge/calls/crash_diagnosis.h"
+#include "judge/calls/fill_pattern.h"
 #include "judge/calls/host_pool.h"
 #include "judge/calls/host_reply.h"
 #include "judge/support/bytes.h"
@@ -122,15 +123,15 @@ void CheckHeap(uint64_t held, const std::vector<HeapBlock> &blocks,
     if (refused.size != 0) {
         const auto locations = Symbolize({Hex(refused.site)});
 
-        throw Violation{ViolationKind::Memory, "",
-                        "your code requested another " +
-                            std::to_string(refused.size) +
-                            " bytes, which exceeds the memory limit of " +
-                            std::to_string(TheLab().limits.heap_mb) + " MB" +
-                            (locations.empty() || locations[0].empty()
-                                 ? ""
-                                 : ", in " + locations[0]) +
-                            "\n"};
+        throw Violation{
+            ViolationKind::Memory, "",
+            "your code requested another " + std::to_string(refused.size) +
+                " bytes, which exceeds the memory limit of " +
+                std::to_string(TheLab().limits.heap_mb) + " MB" +
+                (locations.empty() || locations[0].empty()
+                     ? ""
+                     : ", in " + locations[0]) +
+                "\n" + ExplainFillPattern(std::to_string(refused.size))};
     }
     if (held == 0)
         return;
@@ -151,7 +152,14 @@ void CheckHeap(uint64_t held, const std::vector<HeapBlock> &blocks,
         seen += "  " +
                 (count > 1 ? std::to_string(count) + " blocks of " : "") +
                 line + "\n";
-    throw Violation{ViolationKind::Leak, "", seen};
+    Violation violation{ViolationKind::Leak, "", seen};
+    for (const std::string &location : locations)
+        if (violation.site.empty() && !location.empty()) {
+            violation.site = location;
+            violation.seen =
+                "leak of memory allocated in " + location + "\n" + seen;
+        }
+    throw violation;
 }
 
 std::string CodeName(int code)

@@ -2,6 +2,7 @@
 
 #include "host/markers.h"
 #include "judge/calls/allocation_stacks.h"
+#include "judge/calls/fill_pattern.h"
 #include "judge/calls/rule_advice.h"
 #include "judge/support/options.h"
 #include "judge/support/printable.h"
@@ -121,17 +122,54 @@ std::string FormatFrames(const std::vector<std::string> &frames,
     return text;
 }
 
-// Appends the stack of the error to violation->seen, and sets violation->site.
-void AddErrorStack(const std::vector<std::string> &lines, size_t from,
-                   Violation *violation)
+// Returns the index of the first line from `from` on that contains `text`, or
+// lines.size() if there is none.
+size_t FindLine(const std::vector<std::string> &lines, size_t from,
+                const char *text)
 {
-    const std::vector<std::string> frames = StudentFrames(lines, from);
+    while (from < lines.size() && lines[from].find(text) == std::string::npos)
+        from++;
+    return from;
+}
 
-    violation->seen += FormatFrames(frames, "in");
+// Returns the student's frames in the first stack trace from line `from` on.
+std::vector<std::string> NextStack(const std::vector<std::string> &lines,
+                                   size_t from)
+{
+    return StudentFrames(lines, FindLine(lines, from, "    #0 "));
+}
+
+// Returns one cycle of a recursion, or all frames if none is repeated.
+std::vector<std::string> RecursiveFrames(const std::vector<std::string> &frames)
+{
+    for (auto first = frames.begin(); first != frames.end(); ++first) {
+        const auto again = std::find(first + 1, frames.end(), *first);
+
+        if (again != frames.end())
+            return {first, again};
+    }
+    return frames;
+}
+
+// Builds a diagnosis whose first line has the cause and its location. `details`
+// and the stack follow.
+Violation Located(ViolationKind kind, const std::string &cause,
+                  const std::string &details,
+                  const std::vector<std::string> &frames)
+{
+    Violation violation{kind, "", cause};
+
     // Ignore frames in headers, because the location of an inline function does
     // not identify the bug.
-    if (!frames.empty() && frames[0].find(".c:") != std::string::npos)
-        violation->site = frames[0];
+    for (const std::string &frame : frames)
+        if (violation.site.empty() && frame.find(".c:") != std::string::npos) {
+            violation.site = frame;
+            violation.seen += " in " + frame;
+        }
+    violation.seen += "\n" + details;
+    if (frames != std::vector{violation.site})
+        violation.seen += FormatFrames(frames, "detected in");
+    return violation;
 }
 
 // Returns the last 4000 lines. A sanitizer's report follows the debug output.
@@ -149,99 +187,118 @@ std::vector<std::string> Lines(const std::string &text)
 }
 
 const struct {
-    const char *name;
+    const char *name, *cause;
     const char *meaning; // null if the process ran out of memory
 } kSanitizerErrors[] = {
-    {"heap-buffer-overflow",
+    {"heap-buffer-overflow", "buffer overflow",
      "access before the start or past the end of a heap block"},
-    {"stack-buffer-overflow",
+    {"stack-buffer-overflow", "buffer overflow",
      "access before the start or past the end of a local array"},
-    {"global-buffer-overflow",
+    {"global-buffer-overflow", "buffer overflow",
      "access before the start or past the end of a constant array"},
-    {"heap-use-after-free", "access to a block that has already been freed"},
-    {"stack-use-after-scope",
+    {"heap-use-after-free", "use after free",
+     "access to a block that has already been freed"},
+    {"stack-use-after-scope", "dangling pointer",
      "access to a local variable that has gone out of scope"},
-    {"stack-use-after-return",
+    {"stack-use-after-return", "dangling pointer",
      "access to a local variable of a function that has returned (the pointer "
      "is uninitialised, or was valid only during an earlier call)"},
-    {"stack-buffer-underflow", "access before the start of a local array"},
-    {"attempting double-free", "the same block was freed twice"},
-    {"attempting free on address which was not malloc()-ed",
+    {"stack-buffer-underflow", "buffer underflow",
+     "access before the start of a local array"},
+    {"attempting double-free", "double free", "the same block was freed twice"},
+    {"attempting free on address which was not malloc()-ed", "invalid free",
      "free was called on a pointer that malloc did not return (check that it "
      "is initialised)"},
-    {"stack-overflow", "the stack is exhausted (check for infinite recursion)"},
-    {"SEGV", "access to an invalid address (check for a NULL or uninitialised "
-             "pointer, or an index or length that is far too large)"},
-    {"FPE", "division by zero"},
-    {"memcpy-param-overlap",
+    {"stack-overflow", "stack overflow",
+     "the stack is exhausted (check for infinite recursion)"},
+    {"SEGV", "invalid pointer",
+     "access to an invalid address (check for a NULL or uninitialised "
+     "pointer, or an index or length that is far too large)"},
+    {"BUS", "invalid pointer", "access to an invalid address"},
+    {"unknown-crash", "invalid access", "access to an invalid address range"},
+    {"FPE", "arithmetic error", "division by zero"},
+    {"memcpy-param-overlap", "overlapping copy",
      "the source and destination of memcpy overlap (use memmove)"},
-    {"negative-size-param",
+    {"negative-size-param", "negative size",
      "a negative size was passed to a function such as memcpy"},
-    {"out of memory", nullptr},
-    {"failed to allocate", nullptr},
+    {"out of memory", "the code ran out of memory", nullptr},
+    {"failed to allocate", "the code ran out of memory", nullptr},
 };
+
+// Describes where the block in an AddressSanitizer report was freed and
+// allocated. Only the first stack of each kind is used, because a forged report
+// could contain hundreds.
+std::string BlockHistory(const std::vector<std::string> &lines, size_t at)
+{
+    const auto stack = [&](size_t heading, const char *label) {
+        std::vector<std::string> frames = StudentFrames(lines, heading + 1);
+
+        frames.resize(std::min<size_t>(frames.size(), 3));
+        return FormatFrames(frames, label);
+    };
+    const size_t freed = FindLine(lines, at, "freed by thread");
+    std::string text;
+
+    if (freed < lines.size() && record_allocation_stacks) {
+        text = stack(freed, "freed in");
+        if (text.empty())
+            text = "  Your code did not free this block. Either the "
+                   "pointer is uninitialised and\n"
+                   "  holds a leftover address, or it was kept from an "
+                   "earlier call. Arguments are\n"
+                   "  valid only during their call.\n";
+    }
+    return text +
+           stack(FindLine(lines, at, "allocated by thread"), "allocated in");
+}
 
 // Summarises the AddressSanitizer report that starts at line `at`.
 Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
 {
-    Violation violation{ViolationKind::Sanitizer, "", ""};
-    std::string &seen = violation.seen;
-    const std::string &headline = lines[at];
-    // Show each kind of stack trace only once, because a forged report could
-    // contain hundreds.
-    bool has_error_stack = false, freed = false, allocated = false,
-         located = false;
+    // Returns the part that matches `pattern` of the first line with `text`.
+    const auto excerpt = [&](const char *text, const char *pattern) {
+        const size_t i = FindLine(lines, at, text);
+        const auto match =
+            Match(i < lines.size() ? lines[i].substr(0, 300) : "", pattern);
+
+        return match.empty() ? "" : Printable(match[0]);
+    };
+    const std::string access =
+        excerpt(" of size ", "^(READ|WRITE) of size [0-9]+");
+    // Example: "0x60.. is located 0 bytes to the right of 4-byte region [0x60.."
+    const std::string where = excerpt(" is located ", "located[^[]*[^[ ]");
+    ViolationKind kind = ViolationKind::Sanitizer;
+    std::string cause = "memory error",
+                meaning = Printable(lines[at].substr(0, 300)) + "\n";
+    std::string details = ExplainFillPattern(access + " " + lines[at]);
 
     for (const auto &error : kSanitizerErrors)
-        if (headline.find(error.name) != std::string::npos) {
-            if (error.meaning == nullptr) {
-                violation.kind = ViolationKind::Memory;
-                seen = "the code ran out of memory\n";
-            } else {
-                seen = std::string("AddressSanitizer detected an error (") +
-                       error.name + "): " + error.meaning + "\n";
-            }
+        if (lines[at].find(error.name) != std::string::npos) {
+            cause = error.cause;
+            meaning.clear();
+            if (error.meaning == nullptr)
+                kind = ViolationKind::Memory;
+            else
+                meaning = std::string("AddressSanitizer (") + error.name +
+                          "): " + error.meaning + "\n";
             break;
         }
-    if (seen.empty())
-        seen = Printable(headline.substr(0, 300)) + "\n";
-    for (size_t i = at + 1; i < lines.size(); i++) {
-        const std::string &line = lines[i];
-
-        if (!has_error_stack && (line.rfind("READ of size", 0) == 0 ||
-                                 line.rfind("WRITE of size", 0) == 0)) {
-            seen += "  " + Printable(line.substr(0, line.find(" at "))) + "\n";
-            AddErrorStack(lines, i + 1, &violation);
-            has_error_stack = true;
-        } else if (!located && line.find(" is located ") != std::string::npos) {
-            located = true;
-            // Example: "0x60.. is located 0 bytes to the right of 4-byte
-            // region"
-            std::string where = line.substr(line.find("located"));
-            seen += "  " + Printable(where.substr(0, where.find(" ["))) + "\n";
-        } else if (!freed && record_allocation_stacks &&
-                   line.find("freed by thread") != std::string::npos) {
-            freed = true;
-            const std::string frames =
-                FormatFrames(StudentFrames(lines, i + 1), "freed in");
-            seen += !frames.empty()
-                        ? frames
-                        : "  Your code did not free this block. Either the "
-                          "pointer is uninitialised and\n"
-                          "  holds a leftover address, or it was kept from an "
-                          "earlier call. Arguments are\n"
-                          "  valid only during their call.\n";
-        } else if (!allocated &&
-                   line.find("allocated by thread") != std::string::npos) {
-            allocated = true;
-            seen += FormatFrames(StudentFrames(lines, i + 1), "allocated in");
-        } else if (!has_error_stack &&
-                   line.find("    #0 ") != std::string::npos) {
-            AddErrorStack(lines, i, &violation);
-            has_error_stack = true;
-        }
-    }
-    return violation;
+    // On x86, the kernel does not report an address as large as a fill pattern.
+    if (FindLine(lines, at, "dereference of a high value address") <
+        lines.size())
+        details = "The pointer or index is probably uninitialised: it is "
+                  "outside the address space.\n";
+    else if (FindLine(lines, at, "address points to the zero page") <
+             lines.size())
+        cause = "NULL pointer";
+    details += meaning;
+    if (!access.empty() || !where.empty())
+        details += "  " + access +
+                   (access.empty() || where.empty() ? "" : ", ") + where + "\n";
+    std::vector<std::string> frames = NextStack(lines, at);
+    if (lines[at].find("stack-overflow") != std::string::npos)
+        frames = RecursiveFrames(frames);
+    return Located(kind, cause, details + BlockHistory(lines, at), frames);
 }
 
 // Returns the C identifier that follows the last occurrence of `prefix`, or an
@@ -275,22 +332,8 @@ std::optional<Violation> DiagnoseTrap(const std::string &err,
         return std::nullopt;
     const RuleAdvice advice =
         symbol.empty() ? AdviceForVariable(variable) : AdviceForSymbol(symbol);
-    Violation violation{ViolationKind::Forbidden, "", advice.problem + "\n"};
-    while (at < lines.size() && lines[at].find("    #0 ") == std::string::npos)
-        at++;
-    AddErrorStack(lines, at, &violation);
-    violation.seen += advice.remedy + "\n";
-    return violation;
-}
-
-// Returns whether `text` mentions an address that starts with six equal bytes,
-// as a pointer does if it is read from a newly allocated block.
-bool MentionsFillPattern(const std::string &text)
-{
-    const auto match = Match(text, "0x([0-9a-f]{16})");
-
-    return !match.empty() && match[1].compare(0, 10, match[1], 2, 10) == 0 &&
-           match[1].rfind("00", 0) != 0 && match[1].rfind("ff", 0) != 0;
+    return Located(ViolationKind::Forbidden, advice.problem,
+                   advice.remedy + "\n", NextStack(lines, at));
 }
 
 Violation DiagnoseUndefined(const std::vector<std::string> &lines, size_t at)
@@ -302,17 +345,23 @@ Violation DiagnoseUndefined(const std::vector<std::string> &lines, size_t at)
 
     if (slash != std::string::npos)
         text = text.substr(slash + 1);
-    Violation violation{ViolationKind::Sanitizer, "",
-                        "undefined behaviour: " + Printable(text) + "\n"};
-    for (size_t i = at + 1; i < lines.size(); i++)
-        if (lines[i].find("#0 ") != std::string::npos) {
-            AddErrorStack(lines, i, &violation);
-            break;
-        }
-    if (MentionsFillPattern(text))
-        violation.seen += "The pointer is uninitialised: the tests fill new "
-                          "memory with this pattern.\n";
-    return violation;
+    const std::string fill = ExplainFillPattern(text);
+    const bool is_null = text.find("null pointer") != std::string::npos;
+    const auto place = Match(text, "^([^:]+:)([0-9]+):[0-9]+: runtime error: ");
+    std::vector<std::string> frames = NextStack(lines, at);
+
+    // The stack is missing if the sanitizer died while inspecting a bad address.
+    if (!place.empty() && frames.empty())
+        frames = {"code at " + Printable(place[1])};
+    // In optimised code, the sanitizer's line is more accurate than the stack's.
+    if (!place.empty() && !frames.empty() &&
+        frames[0].find(" at " + place[1]) != std::string::npos) {
+        frames[0] = frames[0].substr(0, frames[0].rfind(':') + 1) + place[2];
+        text.erase(0, place[0].size());
+    }
+    return Located(ViolationKind::Sanitizer,
+                   is_null ? "NULL pointer" : "undefined behaviour",
+                   fill + Printable(text) + "\n", frames);
 }
 
 const char *SyscallHint(int number)
@@ -362,11 +411,25 @@ std::string FormatOutput(const std::string &out, const std::string &err)
 
 Violation DiagnoseAbort(const std::string &out, const std::string &err)
 {
-    return {ViolationKind::Crash, "",
-            std::string("the code was killed by signal ") +
-                std::to_string(SIGABRT) + " (" + strsignal(SIGABRT) +
-                "): it called abort() or failed an assertion\n" +
-                FormatOutput(out, err)};
+    const size_t stack =
+        std::min(err.rfind("\n" HOST_MARKER_STACK), err.size());
+    std::string printed = err.substr(0, stack), assertion;
+    const std::vector<std::string> lines = Lines(printed);
+    const auto match = Match(lines.empty() ? "" : lines.back().substr(0, 1000),
+                             "[^/ ]+:[0-9]+: \\w+: Assertion .* failed[.]$");
+
+    if (!match.empty())
+        assertion = Printable(match[0]) + "\n";
+    Violation violation = Located(
+        ViolationKind::Crash, match.empty() ? "abort" : "failed assertion",
+        assertion + "the code was killed by signal " + std::to_string(SIGABRT) +
+            " (" + strsignal(SIGABRT) +
+            "): it called abort() or failed an assertion\n",
+        NextStack(Lines(err.substr(stack)), 0));
+    if (!match.empty() && lines.size() == 1)
+        printed.clear();
+    violation.seen += FormatOutput(out, printed);
+    return violation;
 }
 
 Violation DiagnoseForbidden(const std::string &out, const std::string &err)
@@ -531,7 +594,8 @@ Violation DiagnoseExit(int status, const std::string &out,
             if (line.rfind(no_memory, 0) == 0)
                 violation.seen +=
                     "before the error, " +
-                    Printable(line.substr(sizeof HOST_MARKER - 1, 200)) + "\n";
+                    Printable(line.substr(sizeof HOST_MARKER - 1, 200)) + "\n" +
+                    ExplainFillPattern(line);
         violation.seen += FormatOutput(out, "");
         return violation;
     }

@@ -2,6 +2,7 @@
 
 #include "host/markers.h"
 #include "judge/calls/crash_diagnosis.h"
+#include "judge/calls/hang_replay.h"
 #include "judge/support/options.h"
 #include "judge/support/printable.h"
 #include "judge/support/violation.h"
@@ -59,6 +60,7 @@ double CpuLimit(int hangs)
 }
 
 int hangs_seen = 0;
+std::string last_timeout; // the limit that the latest hang exceeded
 
 // Returns the amount of output, in megabytes, after which a call is assumed to
 // be in an infinite loop. A loop that prints short lines reaches the CPU time
@@ -74,7 +76,7 @@ bool flood_seen = false;
 // A call that uses more CPU time than this counts as slow. Most calls take
 // about a millisecond.
 constexpr double kSlowS = 0.2;
-bool slow_seen = false;
+double slowest_call_s = 0; // among the calls that returned
 
 } // namespace
 
@@ -187,6 +189,9 @@ void HostProcess::EnforceLimits(double *cpu_at_start)
         ThrowFlood();
     if (*cpu_at_start < 0)
         *cpu_at_start = usage.cpu_s;
+    if (HangReplay::active && !last_timeout.empty() &&
+        usage.cpu_s - *cpu_at_start > kSlowS + 2 * slowest_call_s)
+        ThrowHang(last_timeout);
     if (usage.cpu_s - *cpu_at_start > CpuLimit(hangs_seen))
         ThrowHang(std::to_string(static_cast<int>(CpuLimit(hangs_seen))) +
                   " seconds of CPU time");
@@ -229,12 +234,13 @@ void HostProcess::ThrowFlood()
     const std::string stack = StopAndDescribeStack();
 
     flood_seen = true;
-    Kill(ViolationKind::Flood,
-         "the code printed more than " +
-             std::to_string(printed_in_call_ >> 20) +
-             " MB without returning, and was stopped. Look for an infinite "
-             "loop around the statement that printed this output:\n" +
-             Tail(printed, 8) + stack);
+    last_timeout.clear(); // a replay ends at the output limit instead
+    Kill(ViolationKind::Flood, "the code printed more than " +
+                                   std::to_string(printed_in_call_ >> 20) +
+                                   " MB without returning\n" + stack +
+                                   "Look for an infinite loop around the "
+                                   "statement that printed this output:\n" +
+                                   Tail(printed, 8));
 }
 
 void HostProcess::ThrowHang(const std::string &time)
@@ -244,14 +250,15 @@ void HostProcess::ThrowHang(const std::string &time)
     const std::string printed = Printed();
 
     hangs_seen++;
+    last_timeout = time;
     Kill(ViolationKind::Hang,
-         "no reply after " + time +
-             (slow_seen ? ". Earlier calls were also slow, so the code may be "
-                          "correct but is far too slow. Look for work that is "
-                          "repeated unnecessarily."
-                        : ": the last call did not return. Look for a loop "
-                          "whose condition never becomes false.") +
-             "\n" + StopAndDescribeStack() +
+         "no reply after " + time + "\n" + StopAndDescribeStack() +
+             (slowest_call_s > kSlowS
+                  ? "Earlier calls were also slow, so the code may be correct "
+                    "but is far too slow. Look for work that is repeated "
+                    "unnecessarily.\n"
+                  : "The call did not return. Look for a loop whose condition "
+                    "never becomes false.\n") +
              (printed.empty() ? "" : "Output:\n" + Tail(printed, 12)));
 }
 
@@ -371,8 +378,9 @@ void HostProcess::Pump(const std::vector<uint8_t> &out,
         if (timed_out)
             ThrowHang(std::to_string(limits_.hang_s) + " seconds");
     }
-    if (cpu_at_start >= 0 && !slow_seen)
-        slow_seen = server_->UsageOf(index_).cpu_s - cpu_at_start > kSlowS;
+    if (cpu_at_start >= 0)
+        slowest_call_s = std::max(
+            slowest_call_s, server_->UsageOf(index_).cpu_s - cpu_at_start);
     in->erase(in->begin(), in->begin() + 4);
 }
 

@@ -7,7 +7,7 @@
 namespace judge
 {
 
-std::string SummarizeWarnings(const std::string &host)
+WarningSummary SummarizeWarnings(const std::string &host)
 {
     constexpr size_t kShown = 3;
     const std::string path = host.substr(0, host.rfind('/') + 1) + "warnings";
@@ -27,17 +27,18 @@ std::string SummarizeWarnings(const std::string &host)
             found.push_back(line);
     }
     if (found.empty())
-        return "";
+        return {};
     // Unused names are normal in unfinished code, so show the others first.
     std::stable_partition(found.begin(), found.end(), [](const auto &line) {
         return line.find("[-Wunused") == std::string::npos;
     });
-    std::string text = "  " + std::to_string(found.size()) +
-                       " compiler warning" + (found.size() > 1 ? "s" : "") +
-                       " (full text in " + path + "):\n";
+    const std::string count = "  " + std::to_string(found.size()) +
+                              " compiler warning" +
+                              (found.size() > 1 ? "s" : "");
+    std::string text = count + " (full text in " + path + "):\n";
     for (size_t i = 0; i < std::min(found.size(), kShown); i++)
         text += "    " + found[i] + "\n";
-    return text;
+    return {text, count + ": " + found[0]};
 }
 
 } // namespace judge

@@ -9,8 +9,13 @@
 namespace judge
 {
 
-// Returns a few lines about the warnings that build-host.sh saved next to
-// `host`, or an empty string if there are none.
-std::string SummarizeWarnings(const std::string &host);
+struct WarningSummary {
+    std::string lines; // the count, the file's path and the first few warnings
+    std::string one_line; // the count and the first warning, without a newline
+};
+
+// Summarises the warnings that build-host.sh saved next to `host`. Both strings
+// are empty if there are none.
+WarningSummary SummarizeWarnings(const std::string &host);
 
 } // namespace judge

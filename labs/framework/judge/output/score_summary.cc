@@ -23,6 +23,9 @@ std::string PartColumn(const std::string &id)
 void ScoreSummary::Add(const Verdict &verdict, const GradedTest &test)
 {
     suites_.insert(test.suite);
+    parts_[test.part].selected++;
+    if (verdict.skipped)
+        return;
     parts_[test.part].ran++;
     parts_[test.part].passed += verdict.status == Status::Passed;
     if (verdict.status == Status::Failed && test.points > 0) {
@@ -89,14 +92,14 @@ void ScoreSummary::Print() const
     bool is_whole_lab = true;
 
     for (const Part &part : TheLab().parts)
-        is_whole_lab &= CountsOf(part).ran == Available(part);
+        is_whole_lab &= CountsOf(part).selected == Available(part);
     // A test that lab.toml does not list has no suite.
     is_whole_lab &= suites_.count("") == 0;
     std::printf("\n");
     // A whole run also lists parts without tests, such as graded puzzles, so
     // that the points add up to the lab's total.
     for (const Part &part : TheLab().parts)
-        if (is_whole_lab || CountsOf(part).ran > 0)
+        if (is_whole_lab || CountsOf(part).selected > 0)
             PrintPart(part);
     if (!TheLab().self_study)
         PrintGradingRules();

@@ -26,7 +26,7 @@ class ScoreSummary
 
   private:
     struct Counts {
-        int passed = 0, ran = 0;
+        int passed = 0, ran = 0, selected = 0;
     };
 
     // Returns the counts of a part, which are 0 if none of its tests ran.

@@ -12,14 +12,6 @@ constexpr char kImproveStarter[] = "improve the starter";
 
 void TodoList::Add(const Verdict &verdict, const GradedTest &test, bool shown)
 {
-    if (!verdict.unimplemented) {
-        if (verdict.status != Status::NotFound &&
-            (!failure_ || test.place < failure_place_)) {
-            failure_ = verdict;
-            failure_place_ = test.place;
-        }
-        return;
-    }
     Place next = *verdict.unimplemented;
 
     if (next.function.empty())
@@ -30,6 +22,7 @@ void TodoList::Add(const Verdict &verdict, const GradedTest &test, bool shown)
         function = {next.function, next.file, verdict.test, test.place, 1};
     function.place = std::min(function.place, test.place);
     function.shown |= shown;
+    function.is_side_trip &= test.is_side_trip;
 }
 
 std::vector<TodoList::Function> TodoList::InOrder() const
@@ -38,9 +31,11 @@ std::vector<TodoList::Function> TodoList::InOrder() const
 
     for (const auto &[key, function] : functions_)
         order.push_back(function);
-    std::stable_sort(
-        order.begin(), order.end(),
-        [](const Function &a, const Function &b) { return a.place < b.place; });
+    std::stable_sort(order.begin(), order.end(),
+                     [](const Function &a, const Function &b) {
+                         return std::pair(a.is_side_trip, a.place) <
+                                std::pair(b.is_side_trip, b.place);
+                     });
     return order;
 }
 
@@ -60,35 +55,38 @@ std::string TodoList::List() const
     return text;
 }
 
-std::string TodoList::Next() const
+std::string TodoList::Next(const Verdict *failure) const
 {
-    const std::string failure =
-        !failure_ ? ""
-                  : failure_->test +
-                        (failure_->status == Status::InfraError
-                             ? ", which could not run; see its message above\n"
-                             : ", which fails\n");
+    const std::vector<Function> order = InOrder();
+    std::string fix;
 
-    if (functions_.empty())
-        return !failure_ ? ""
-                         : "Next: " + failure +
-                               (failure_->again.empty()
-                                    ? ""
-                                    : "      " + failure_->again + "\n");
-    const Function first = InOrder().front();
-    const bool fails = failure_ && failure_place_ < first.place;
+    if (failure != nullptr) {
+        fix = "Next: " + failure->test +
+              (failure->status == Status::InfraError
+                   ? ", which could not run; see its message above\n"
+                   : ", which fails\n");
+        if (order.empty() || order[0].is_side_trip)
+            return fix + (failure->again.empty()
+                              ? ""
+                              : "      " + failure->again + "\n");
+    }
+    if (order.empty())
+        return "";
+    const Function &first = order[0];
     const std::string &source = TheOptions().source;
-    std::string command;
+    const std::string stub =
+        first.name + (first.file.empty() ? "" : " in " + first.file) + "; " +
+        std::to_string(first.tests) +
+        (first.tests == 1 ? " test depends on it" : " tests depend on it");
 
+    if (failure != nullptr && GradedAs(failure->test).place < first.place)
+        return fix + "      then " + stub + "\n";
+    if (failure != nullptr)
+        return "Next: " + stub + ". Then fix the failure above.\n";
     if (first.name == kImproveStarter)
-        command = "      make shop" +
-                  (source == "starter" ? "" : " SRC=" + source) + "\n";
-    return "Next: " + (fails ? failure + "      then " : "") + first.name +
-           (first.file.empty() ? "" : " in " + first.file) + "; " +
-           std::to_string(first.tests) +
-           (first.tests == 1 ? " test depends on it\n"
-                             : " tests depend on it\n") +
-           command;
+        return "Next: " + stub + "\n      make shop" +
+               (source == "starter" ? "" : " SRC=" + source) + "\n";
+    return "Next: " + stub + "\n";
 }
 
 } // namespace judge

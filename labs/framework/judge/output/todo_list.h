@@ -6,7 +6,6 @@
 #include "judge/support/lab_file.h"
 
 #include <map>
-#include <optional>
 #include <string>
 #include <utility>
 
@@ -16,7 +15,7 @@ namespace judge
 class TodoList
 {
   public:
-    // Records a test that failed or reached a stub. A function is listed only
+    // Records a test that reached a stub. A function is listed only
     // if `shown` is true for at least one of its tests.
     void Add(const Verdict &verdict, const GradedTest &test, bool shown);
 
@@ -26,10 +25,10 @@ class TodoList
     std::string List() const;
 
     // Returns a line such as "Next: ring_open in ring.c; 12 tests depend on
-    // it". If a failed test comes before that function in the suggested order
-    // of work, the test is named first. If no test reached a stub, the
-    // command that repeats the failure follows. Returns "" if nothing failed.
-    std::string Next() const;
+    // it". `failure`, which may be null, is named first if it precedes that
+    // function in the suggested order of work, or if the function is part of a
+    // side trip. A second line may follow. Returns "" if nothing remains to do.
+    std::string Next(const Verdict *failure) const;
 
   private:
     struct Function {
@@ -39,13 +38,12 @@ class TodoList
         std::pair<size_t, size_t> place;
         int tests = 0;
         bool shown = false;
+        bool is_side_trip = true; // only tests of side trips depend on it
     };
 
     std::vector<Function> InOrder() const;
 
     std::map<std::string, Function> functions_; // keyed by name and file
-    std::optional<Verdict> failure_;            // the first test that failed
-    std::pair<size_t, size_t> failure_place_;
 };
 
 } // namespace judge

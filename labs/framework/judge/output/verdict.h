@@ -39,13 +39,19 @@ inline const StatusNames &NamesOf(Status status)
     return kNames[static_cast<int>(status)];
 }
 
+// Returns whether a violation means that a call did not return.
+inline bool IsEndless(ViolationKind kind)
+{
+    return kind == ViolationKind::Hang || kind == ViolationKind::Flood;
+}
+
 struct Verdict {
     std::string test; // "Suite.Name"
     Status status = Status::Passed;
     std::optional<ViolationKind> kind; // set for Failed and Found
     Fault fault = Fault::Student;      // meaningless if Succeeded()
     std::string message;               // the full failure report
-    std::string summary; // printed instead of `message` after several failures
+    std::string summary;      // the short report, which fits on one screen
     std::string cause, again; // see FailureText
     Harm harm = Harm::None;
     // If a monitor stopped the test, `cause` is the broken rule. The grader
@@ -63,6 +69,16 @@ struct Verdict {
     bool search = false; // the test is a search, which is worth no points
     std::string awaited; // see Trial::Await
     std::vector<Metric> measures;
+    // The failed run had random faults or real timing, so it is harder to
+    // follow than a directed test.
+    bool random_run = false;
+    // The test did not run, because another one hung. Only `test` is valid.
+    bool skipped = false;
+
+    bool Hung() const
+    {
+        return kind && IsEndless(*kind);
+    }
 
     bool Succeeded() const
     {
@@ -88,5 +104,9 @@ struct Verdict {
         again.clear();
     }
 };
+
+// Convert a verdict to and from one line of JSON, for other judge processes.
+std::string SerializeVerdict(const Verdict &verdict);
+Verdict DeserializeVerdict(const std::string &line);
 
 } // namespace judge

@@ -1,16 +1,22 @@
 #include "judge/output/verdict_printer.h"
 
 #include "judge/output/compiler_warnings.h"
+#include "judge/output/failure_list.h"
 #include "judge/output/score_summary.h"
 #include "judge/output/todo_list.h"
+#include "judge/support/columns.h"
 #include "judge/support/lab_file.h"
 #include "judge/support/options.h"
+#include "judge/support/printable.h"
 
 #include <cerrno>
 #include <cinttypes>
 #include <cstdio>
+#include <cstdlib>
 #include <cstring>
+#include <fstream>
 #include <nlohmann/json.hpp>
+#include <sstream>
 #include <stdexcept>
 #include <unistd.h>
 
@@ -27,14 +33,44 @@ int side_trip_todos = 0;
 bool ran_short_path = false;
 TodoList todo_list;
 int reports = 0; // failure reports so far
-// Maps each Verdict::cause to the test whose report describes it.
-std::map<std::string, std::string> reported_causes;
+FailureList failure_list;
+int skipped_tests = 0;
+bool is_brief = false, run_stopped = false;
+std::string run_folder; // empty unless run-judges.sh started this judge
+const bool on_terminal = isatty(STDOUT_FILENO) != 0;
 
-bool Colour()
+// Reads and removes an environment variable, so that explorers do not inherit it.
+std::string TakeVariable(const char *name)
 {
-    static const bool terminal = isatty(STDOUT_FILENO) != 0;
+    const char *found = std::getenv(name);
+    std::string value = found == nullptr ? "" : found;
 
-    return terminal;
+    unsetenv(name);
+    return value;
+}
+
+void ClearProgress()
+{
+    if (is_brief && on_terminal)
+        std::fputs("\r\033[K", stdout);
+}
+
+std::string FitToLine(const std::string &text, size_t columns = kColumns)
+{
+    return (Width(text) <= columns ? text
+                                   : Utf8Prefix(text, columns - 3) + "...") +
+           "\n";
+}
+
+// Returns the number of rows that `text` occupies on the screen.
+size_t ScreenRows(const std::string &text)
+{
+    std::istringstream lines(text);
+    size_t rows = 0;
+
+    for (std::string line; std::getline(lines, line);)
+        rows += line.empty() ? 1 : (Width(line) + kColumns - 1) / kColumns;
+    return rows;
 }
 
 int MaxFullReports()
@@ -54,36 +90,35 @@ void PrintReport(const Verdict &v)
         std::fputs(v.summary.c_str(), stdout);
 }
 
-// Returns the earlier test that failed for the same reason, or "" if this is
-// the first one.
-std::string EarlierFailureLike(const Verdict &v)
-{
-    const std::string &cause =
-        v.status == Status::InfraError ? v.message : v.cause;
+constexpr size_t kMarkColumns = 8;
 
-    if (cause.empty() || v.Succeeded())
-        return "";
-    const auto [entry, is_new] = reported_causes.emplace(cause, v.test);
-    return is_new ? "" : entry->second;
-}
-
-// Returns false if standard output cannot be written.
-bool PrintLine(const Verdict &v, const GradedTest &test)
+void PrintMark(const Verdict &v)
 {
     const char *mark = !v.awaited.empty() ? "todo" : NamesOf(v.status).mark;
     const char *colour = !v.awaited.empty() ? ""
                          : v.Succeeded()    ? "\033[32m"
                                             : "\033[31m";
 
-    std::printf("  %s%-4s%s  ", Colour() ? colour : "", mark,
-                Colour() ? "\033[0m" : "");
-    if (!v.search)
-        std::printf("%s  ", PartColumn(test.part).c_str());
-    const std::string earlier = EarlierFailureLike(v);
-    if (earlier.empty())
-        std::printf("%s\n", v.test.c_str());
+    std::printf("  %s%-4s%s  ", on_terminal ? colour : "", mark,
+                on_terminal ? "\033[0m" : "");
+}
+
+// `earlier` is the first test that failed for the same reason, if any.
+void PrintVerdict(const Verdict &v, const std::string &earlier)
+{
+    const std::string part =
+        v.search ? "" : PartColumn(GradedAs(v.test).part) + "  ";
+
+    PrintMark(v);
+    if (!earlier.empty())
+        std::printf("%s%s (fails like %s)\n", part.c_str(), v.test.c_str(),
+                    earlier.c_str());
+    else if (is_brief && !v.Succeeded())
+        std::fputs(
+            FitToLine(v.test + ": " + Gist(v), kColumns - kMarkColumns).c_str(),
+            stdout);
     else
-        std::printf("%s (fails like %s)\n", v.test.c_str(), earlier.c_str());
+        std::printf("%s%s\n", part.c_str(), v.test.c_str());
     if (!v.remark.empty())
         std::printf("        %s\n", v.remark.c_str());
     if (!v.awaited.empty())
@@ -93,8 +128,22 @@ bool PrintLine(const Verdict &v, const GradedTest &test)
     for (const Metric &m : v.measures)
         std::printf("        %s: %g %s\n", m.name.c_str(), m.value,
                     m.unit.c_str());
-    if (earlier.empty())
+    if (earlier.empty() && !is_brief)
         PrintReport(v);
+}
+
+// Returns whether a test gets a line in a brief run, instead of only being counted.
+bool IsNoteworthy(const Verdict &v, const std::string &earlier)
+{
+    if (!v.Succeeded())
+        return earlier.empty();
+    return TheOptions().changes || !v.remark.empty() || !v.awaited.empty() ||
+           !v.measures.empty();
+}
+
+// Returns false if standard output cannot be written.
+bool FlushOutput()
+{
     if (std::fflush(stdout) == 0)
         return true;
     if (errno != EPIPE) // EPIPE just means that the reader has exited
@@ -154,6 +203,9 @@ void PrintCounts()
                 passed, failed + infra_errors - todos);
     if (todos > 0)
         std::printf(", %d not written yet", todos);
+    if (skipped_tests > 0)
+        std::printf(", %d not run because a call did not return",
+                    skipped_tests);
     std::printf("\n");
 }
 
@@ -163,27 +215,142 @@ bool PassesShortPath()
     return ran_short_path && failed + infra_errors == side_trip_todos;
 }
 
+// Ends a brief run. Optional lines are dropped until the failure fits on a screen.
+void PrintLastScreen(const Verdict &v)
+{
+    // Of the 24 rows, the heading and the counts take two. Another two are left
+    // for the lines from blame-earlier-labs.sh and make, or from watch.sh.
+    constexpr size_t kRows = 20;
+    const std::string body = v.summary.empty() ? v.message : v.summary;
+    const std::string others = failure_list.DescribeOthers();
+    const WarningSummary all = SummarizeWarnings(TheOptions().host);
+    std::string warnings = all.lines, next = todo_list.Next(&v), gap = "\n";
+    const auto overflows = [&] {
+        return ScreenRows(body + gap + warnings + next) > kRows;
+    };
+
+    if (overflows())
+        next = FitToLine(next.substr(0, next.find('\n')));
+    if (overflows() && !warnings.empty()) {
+        std::fputs(warnings.c_str(), stdout);
+        warnings = FitToLine(all.one_line);
+    }
+    if (overflows())
+        gap.clear();
+    std::printf("\n");
+    PrintMark(v);
+    const std::string heading =
+        FitToLine(v.test + (others.empty() ? "" : " (" + others + ")"),
+                  kColumns - kMarkColumns);
+    std::fputs((heading + body + gap + warnings).c_str(), stdout);
+    PrintCounts();
+    std::fputs(next.c_str(), stdout);
+}
+
 void PrintSummary()
 {
+    const Verdict *failure = failure_list.Best();
+
     std::fputs(todo_list.List().c_str(), stdout);
     if (reports > MaxFullReports() || failed - todos > reports + searches)
         std::printf("\n  To see the full report for any test, run: make "
                     "test-%s T=Suite.Test\n",
                     TheLab().id.c_str());
+    if (skipped_tests > 0)
+        std::printf("  To run the skipped tests anyway, select them with PART= "
+                    "or T=.\n");
     if (searches == 0)
         score_summary.Print();
-    std::fputs(SummarizeWarnings(TheOptions().host).c_str(), stdout);
+    if (is_brief && failure != nullptr) {
+        PrintLastScreen(*failure);
+        return;
+    }
+    std::fputs(SummarizeWarnings(TheOptions().host).lines.c_str(), stdout);
     PrintCounts();
     if (!PassesShortPath())
-        std::fputs(todo_list.Next().c_str(), stdout);
+        std::fputs(todo_list.Next(failure).c_str(), stdout);
     if (TheOptions().only_case && failed + infra_errors + searches == 0)
         std::printf("Next: omit CASE= to run the test's other cases\n");
 }
 
+// Adds a verdict to the totals. Returns the first test that failed for the same
+// reason, or "" if there is none.
+std::string CountVerdict(const Verdict &v, bool shown)
+{
+    const GradedTest &test = GradedAs(v.test);
+
+    score_summary.Add(v, test);
+    if (v.skipped) {
+        skipped_tests++;
+        return "";
+    }
+    (v.Succeeded()                    ? passed
+     : v.status == Status::InfraError ? infra_errors
+                                      : failed)++;
+    searches += v.search;
+    ran_short_path |= !test.is_side_trip;
+    run_stopped |= v.Hung() && StopsAtFirstHang();
+    if (v.unimplemented) {
+        todos++;
+        side_trip_todos += test.is_side_trip;
+        todo_list.Add(v, test, shown);
+    } else if (!v.Succeeded() && v.status != Status::NotFound &&
+               !TheOptions().quiet) {
+        return failure_list.Add(v);
+    }
+    return "";
+}
+
+// Returns false if the verdict cannot be saved.
+bool SaveForNextJudge(const Verdict &v, bool shown)
+{
+    std::ofstream file(run_folder + "/verdicts", std::ios::app);
+
+    if (run_stopped)
+        std::ofstream(run_folder + "/stopped").close();
+    if (file << shown << " " << SerializeVerdict(v) << std::flush)
+        return true;
+    std::fprintf(stderr, "judge: cannot write to %s; is the disk full?\n",
+                 run_folder.c_str());
+    return false;
+}
+
+void CountEarlierJudges()
+{
+    std::ifstream file(run_folder + "/verdicts");
+    bool shown = false;
+
+    for (std::string line; file >> shown && std::getline(file, line);)
+        CountVerdict(DeserializeVerdict(line), shown);
+}
+
 } // namespace
+
+bool StopsAtFirstHang()
+{
+    return !TheOptions().quiet && TheOptions().results.empty();
+}
+
+bool IsRunStopped()
+{
+    return run_stopped;
+}
+
+void ShowProgress(size_t finished, size_t total)
+{
+    if (!is_brief || !on_terminal)
+        return;
+    ClearProgress();
+    std::printf("  %zu of %zu tests finished ...", finished, total);
+    std::fflush(stdout);
+}
 
 void OpenReport()
 {
+    is_brief = !TakeVariable("JUDGE_BRIEF").empty();
+    run_folder = TakeVariable("JUDGE_RUN");
+    if (!run_folder.empty())
+        CountEarlierJudges();
     if (!TheOptions().results.empty()) {
         results = std::fopen(TheOptions().results.c_str(), "ae");
         if (results == nullptr)
@@ -194,33 +361,31 @@ void OpenReport()
 
 bool Record(const Verdict &v, bool shown)
 {
-    const GradedTest &test = GradedAs(v.test);
+    const std::string earlier = CountVerdict(v, shown);
 
-    (v.Succeeded()                    ? passed
-     : v.status == Status::InfraError ? infra_errors
-                                      : failed)++;
-    searches += v.search;
-    const bool todo = v.unimplemented.has_value();
-    todos += todo;
-    side_trip_todos += todo && test.is_side_trip;
-    ran_short_path |= !test.is_side_trip;
-    if (!v.Succeeded() && !TheOptions().quiet)
-        todo_list.Add(v, test, shown);
-    score_summary.Add(v, test);
     if (results != nullptr && !WriteResult(v))
         return false;
-    // Tests that reached a stub are listed together at the end.
-    if (TheOptions().quiet || !shown)
+    if (!run_folder.empty() && !SaveForNextJudge(v, shown))
+        return false;
+    if (TheOptions().quiet || !shown || v.skipped)
         return true;
-    if (!todo)
-        return PrintLine(v, test);
-    if (!v.remark.empty())
+    ClearProgress();
+    // Tests that reached a stub are listed together at the end.
+    if (!v.unimplemented && (!is_brief || IsNoteworthy(v, earlier)))
+        PrintVerdict(v, earlier);
+    else if (!v.remark.empty())
         std::printf("        %s\n", v.remark.c_str());
-    return true;
+    return FlushOutput();
 }
 
 int CloseReport()
 {
+    ClearProgress();
+    if (!run_folder.empty() && std::freopen((run_folder + "/summary").c_str(),
+                                            "w", stdout) == nullptr) {
+        std::perror("judge: cannot write the summary");
+        return 3;
+    }
     if (!TheOptions().quiet)
         PrintSummary();
     if (results != nullptr)

@@ -1,5 +1,13 @@
 // verdict_printer.h: prints verdicts to the terminal, and writes them as JSON
 // Lines for the grader.
+//
+// scripts/run-judges.sh controls the output with two environment variables:
+//
+// - If JUDGE_BRIEF is not empty, each cause of failure gets one line, and the run
+//   ends with the summary of one failure. Otherwise every test gets a line.
+// - JUDGE_RUN names a folder that is shared by the judges of one run. Each judge
+//   adds to the file `verdicts`, and writes the closing text for all verdicts so
+//   far to `summary` instead of printing it. The file `stopped` marks a hang.
 #pragma once
 
 #include "judge/output/verdict.h"
@@ -15,6 +23,15 @@ void OpenReport();
 // Counts a verdict, appends it to the results, and prints it if `shown` is
 // true. Returns false if the output or the results cannot be written.
 [[nodiscard]] bool Record(const Verdict &verdict, bool shown);
+
+// Returns whether this run ends at its first hang. Runs whose results are read
+// by a program, such as the grader, need a verdict for every test.
+bool StopsAtFirstHang();
+// Returns whether a hang has ended the run, possibly in an earlier judge.
+bool IsRunStopped();
+
+// Updates the progress line of a brief run on a terminal.
+void ShowProgress(size_t finished, size_t total);
 
 // Prints the table of parts and points. Returns the judge's exit status.
 int CloseReport();

@@ -1,6 +1,7 @@
 #include "judge/runner/explore.h"
 
 #include "judge/cases/shrink.h"
+#include "judge/support/child_reaper.h"
 #include "judge/support/options.h"
 #include "judge/support/violation.h"
 
@@ -29,6 +30,7 @@ constexpr int kExplorerReportFd = 3;
 // can be low, because a suspected hang only ends the exploration.
 constexpr int kHangMs = 5 * 1000;
 constexpr int kHangCpuMs = 4 * 1000;
+constexpr int kSuspectMs = 500; // of CPU time without output
 constexpr size_t kMaxReportBytes = 4 << 20;
 constexpr int kShrinkAttempts = 4000;
 constexpr int kShrinkSeconds = 15;
@@ -86,6 +88,32 @@ std::optional<Violation> RunOnce(TrialBody body, Choices choices,
     _exit(125);
 }
 
+// Kills an explorer and closes its pipe on destruction.
+class ExplorerProcess
+{
+  public:
+    ExplorerProcess(pid_t pid, int reports) : pid_(pid), reports_(reports)
+    {
+        RegisterChild(pid_);
+    }
+    ExplorerProcess(const ExplorerProcess &) = delete;
+    ExplorerProcess &operator=(const ExplorerProcess &) = delete;
+    ~ExplorerProcess()
+    {
+        close(reports_);
+        if (pid_ > 0) {
+            kill(pid_, SIGKILL);
+            while (waitpid(pid_, nullptr, 0) < 0 && errno == EINTR)
+                continue;
+        }
+        UnregisterChild(pid_);
+    }
+
+  private:
+    const pid_t pid_; // negative if fork failed
+    const int reports_;
+};
+
 // Decides whether a silent explorer has hung. A long case may take minutes on a
 // busy machine, so the decision is based on CPU time rather than wall time.
 class HangDetector
@@ -97,6 +125,10 @@ class HangDetector
     void OutputReceived()
     {
         output_ms_ = last_ms_ = CpuMs();
+    }
+    bool IsSuspect() const
+    {
+        return CpuMs() - output_ms_ > kSuspectMs;
     }
     // Called after every kHangMs without output. Returns true if the explorer
     // is blocked or has used too much CPU time.
@@ -190,8 +222,9 @@ std::optional<ExplorerFailure> ReadFound(const std::string &line)
 
 } // namespace
 
-std::optional<ExplorerFailure> RunExplorer(const std::string &test,
-                                           uint64_t first, uint64_t cases)
+std::optional<ExplorerFailure>
+RunExplorer(const std::string &test, uint64_t first, uint64_t cases,
+            const std::function<bool(uint64_t)> &hangs)
 {
     const Options &options = TheOptions();
     std::vector<std::string> arguments = {options.direct,
@@ -209,7 +242,8 @@ std::optional<ExplorerFailure> RunExplorer(const std::string &test,
     std::optional<uint64_t> at;
     std::string text;
     int ends[2];
-    bool done = false;
+    bool done = false, checked_in_hosts = false;
+    int silent_ms = 0;
 
     if (options.direct.empty() || pipe2(ends, O_CLOEXEC) != 0)
         return std::nullopt;
@@ -221,14 +255,26 @@ std::optional<ExplorerFailure> RunExplorer(const std::string &test,
     if (pid == 0)
         ExecExplorer(judge, argv, ends[1]);
     close(ends[1]);
+    const ExplorerProcess explorer(pid, ends[0]);
     HangDetector hang_detector(pid);
     Progress progress(cases);
     while (pid > 0) {
         pollfd waiting = {ends[0], POLLIN, 0};
         char buffer[65536];
 
-        const int ready = poll(&waiting, 1, kHangMs);
+        const int ready = poll(&waiting, 1, kSuspectMs);
         if (ready < 0 && errno == EINTR)
+            continue;
+        if (ready == 0 && at && !checked_in_hosts &&
+            hang_detector.IsSuspect()) {
+            checked_in_hosts = true;
+            kill(pid, SIGSTOP);
+            if (hangs(*at))
+                break;
+            kill(pid, SIGCONT);
+        }
+        silent_ms = ready == 0 ? (silent_ms + kSuspectMs) % kHangMs : 0;
+        if (silent_ms > 0)
             continue;
         if (ready == 0 && !hang_detector.HasHung())
             continue;
@@ -252,12 +298,6 @@ std::optional<ExplorerFailure> RunExplorer(const std::string &test,
                 done = true;
             }
         }
-    }
-    close(ends[0]);
-    if (pid > 0) {
-        kill(pid, SIGKILL);
-        while (waitpid(pid, nullptr, 0) < 0 && errno == EINTR)
-            continue;
     }
     // If the explorer crashed or hung, return the case that it was running.
     // Rerunning that case in isolated hosts will reveal the cause.

@@ -8,6 +8,7 @@
 #include "judge/cases/case_sequence.h"
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -25,8 +26,13 @@ struct ExplorerFailure {
 // Starts the explorer (--direct=PROGRAM) on `cases` cases of a test, numbered
 // from `first`. Returns nullopt if no case failed, or if the explorer is
 // missing or could not run.
-std::optional<ExplorerFailure> RunExplorer(const std::string &test,
-                                           uint64_t first, uint64_t cases);
+//
+// The first time that a case is suspiciously slow, the explorer is paused while
+// `hangs` runs that case in hosts. If it returns true, that case is the result. An
+// infinite loop therefore does not have to time out in both processes.
+std::optional<ExplorerFailure>
+RunExplorer(const std::string &test, uint64_t first, uint64_t cases,
+            const std::function<bool(uint64_t)> &hangs);
 
 // Runs `cases` in the explorer process, and reports to the judge on descriptor
 // 3.

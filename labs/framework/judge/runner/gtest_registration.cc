@@ -1,5 +1,6 @@
 // gtest_registration.cc: registers graded tests with GoogleTest.
 #include "judge/api/graded_test.h"
+#include "judge/output/verdict_printer.h"
 #include "judge/runner/runner.h"
 #include "judge/runner/workers.h"
 #include "judge/support/lab_file.h"
@@ -18,6 +19,10 @@ void RunAndRecord(const TrialInfo &info, TrialBody body)
         return;
     if (TheOptions().explore) {
         RunAsExplorer(info, body);
+        return;
+    }
+    if (IsRunStopped()) {
+        RecordSkipped(info);
         return;
     }
     const Verdict verdict = RunGradedTest(info, body);

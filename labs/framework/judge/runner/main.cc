@@ -110,7 +110,7 @@ int main(int argc, char **argv)
         std::fprintf(stderr, "judge: %s\n", error.what());
         return 3;
     }
-    if (!judge::TheOptions().quiet)
+    if (!judge::TheOptions().quiet && !judge::IsRunStopped())
         std::printf("%s: %s%s, seed 0x%" PRIx64 "\n\n",
                     judge::TheLab().id.c_str(), judge::TheLab().title.c_str(),
                     TitleSuffix(), judge::TheOptions().seed);

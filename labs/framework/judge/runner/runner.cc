@@ -5,6 +5,7 @@
 #include "judge/api/allocation_passes.h"
 #include "judge/calls/allocation_stacks.h"
 #include "judge/calls/crash_diagnosis.h"
+#include "judge/calls/hang_replay.h"
 #include "judge/calls/host_pool.h"
 #include "judge/cases/case_sequence.h"
 #include "judge/cases/shrink.h"
@@ -52,7 +53,6 @@ uint64_t HashName(const std::string &name)
 constexpr uint64_t kStandardSeed = 1, kFirstBoundaryCase = 10000;
 
 int failures_shrunk = 0; // number of failures shrunk so far
-bool hang_repeated = false;
 
 class Runner
 {
@@ -438,15 +438,24 @@ class Runner
         const auto only = TheOptions().only_case;
         if (!TheOptions().trace.empty() || (only && info_.turns > 0))
             return false;
-        const auto found = RunExplorer(name_, only.value_or(0),
-                                       only ? 1 : uint64_t(info_.explored));
+        Outcome outcome;
+        bool hung = false;
+        const auto hangs = [&](uint64_t number) {
+            outcome = Attempt(ChoicesForCase(number), HostChoice::Reuse);
+            hung = outcome.violation && IsEndless(outcome.violation->kind);
+            return hung;
+        };
+        const auto found =
+            RunExplorer(name_, only.value_or(0),
+                        only ? 1 : uint64_t(info_.explored), hangs);
 
         if (!found)
             return false;
-        Outcome outcome =
-            Attempt(found->choices.empty() ? ChoicesForCase(found->number)
-                                           : Choices(found->choices),
-                    HostChoice::Reuse);
+        if (!hung)
+            outcome =
+                Attempt(found->choices.empty() ? ChoicesForCase(found->number)
+                                               : Choices(found->choices),
+                        HostChoice::Reuse);
         if (!outcome.violation)
             return false;
         verdict->status = Status::Failed;
@@ -568,15 +577,17 @@ class Runner
         Outcome shown = std::move(first);
 
         trace_head_ = report_->TraceHead(number);
-        const bool is_endless =
-            kind == ViolationKind::Hang || kind == ViolationKind::Flood;
+        verdict->random_run =
+            info_.real || shown.draws_faults || shown.violation->is_summary;
+        const bool is_endless = IsEndless(kind);
         if (!is_endless && !info_.real && !shown.violation->is_summary)
             shown = ShrinkAndConfirm(number, std::move(shown), &shrink_steps);
         tracing_ = true;
-        // Reproducing a hang takes seconds, so only the first one is recorded.
+        std::optional<HangReplay> replay;
+        if (is_endless && !TheOptions().quiet)
+            replay.emplace();
         if (is_endless && !info_.real && RecordsFailures() &&
-            shown.session->Script().empty() &&
-            !std::exchange(hang_repeated, true)) {
+            shown.session->Script().empty()) {
             recording_ = true;
             Outcome again = Attempt(Choices(shown.taken), HostChoice::Fresh);
             if (again.violation && again.violation->kind == kind)
@@ -647,12 +658,15 @@ class Runner
         const auto start = Clock::now();
         const auto time_limit = std::chrono::duration<double>(
             double(TheOptions().shrink_s) / ++failures_shrunk);
+        bool hung = false;
         const auto fails = [&](SteppedCase &candidate) {
-            if (Clock::now() - start > time_limit)
+            if (hung || Clock::now() - start > time_limit)
                 return false;
             const Outcome outcome =
                 Attempt(Choices(candidate.choices), HostChoice::Reuse);
 
+            hung = StopsAtFirstHang() && outcome.violation &&
+                   IsEndless(outcome.violation->kind);
             candidate = {outcome.taken, outcome.step_starts};
             return outcome.violation && outcome.violation->kind == kind &&
                    // Shrinking must not change the score.
@@ -729,6 +743,15 @@ void RecordOrExit(const Verdict &verdict, bool shown)
         return;
     StopAllProcesses();
     std::_Exit(3);
+}
+
+void RecordSkipped(const TrialInfo &info)
+{
+    Verdict verdict;
+
+    verdict.test = std::string(info.suite) + "." + info.name;
+    verdict.skipped = true;
+    RecordOrExit(verdict);
 }
 
 } // namespace judge

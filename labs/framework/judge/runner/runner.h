@@ -16,4 +16,7 @@ void RunAsExplorer(const TrialInfo &info, TrialBody body);
 // kills all child processes and exits with status 3.
 void RecordOrExit(const Verdict &verdict, bool shown = true);
 
+// Records that a test did not run, because another test hung.
+void RecordSkipped(const TrialInfo &info);
+
 } // namespace judge

@@ -1,6 +1,7 @@
 #include "judge/runner/workers.h"
 
 #include "judge/calls/host_pool.h"
+#include "judge/output/verdict_printer.h"
 #include "judge/runner/cpu_affinity.h"
 #include "judge/runner/previous_results.h"
 #include "judge/runner/runner.h"
@@ -16,7 +17,6 @@
 #include <fcntl.h>
 #include <gtest/gtest.h>
 #include <map>
-#include <nlohmann/json.hpp>
 #include <numeric>
 #include <poll.h>
 #include <sys/mman.h>
@@ -61,68 +61,6 @@ struct Worker {
 
 bool planning = false;
 std::vector<Planned> plan;
-
-// Serializes a verdict as one line of JSON that starts with the test's index.
-std::string SerializeVerdict(size_t at, const Verdict &v)
-{
-    nlohmann::json fields = {{"test", v.test},
-                             {"status", v.status},
-                             {"fault", v.fault},
-                             {"message", v.message},
-                             {"summary", v.summary},
-                             {"cause", v.cause},
-                             {"again", v.again},
-                             {"seed", v.seed},
-                             {"ms", v.ms},
-                             {"events", v.events},
-                             {"remark", v.remark},
-                             {"search", v.search},
-                             {"harm", v.harm},
-                             {"passes", v.passes_without_monitors},
-                             {"drawn_cases", v.drawn_cases},
-                             {"stopped", v.stopped_by_monitor}};
-
-    if (v.kind)
-        fields["kind"] = *v.kind;
-    fields["awaited"] = v.awaited;
-    if (v.unimplemented)
-        fields["stub"] = {v.unimplemented->function, v.unimplemented->file};
-    for (const Metric &m : v.measures)
-        fields["measures"].push_back({m.name, m.unit, m.value, m.best});
-    return nlohmann::json::array({at, fields})
-               .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) +
-           "\n";
-}
-
-Verdict DeserializeVerdict(const nlohmann::json &fields)
-{
-    Verdict v;
-
-    v.test = fields.at("test");
-    v.status = fields.at("status");
-    v.fault = fields.at("fault");
-    v.message = fields.at("message");
-    v.summary = fields.at("summary");
-    v.cause = fields.at("cause");
-    v.again = fields.at("again");
-    v.harm = fields.at("harm");
-    v.passes_without_monitors = fields.at("passes");
-    fields.at("drawn_cases").get_to(v.drawn_cases);
-    v.stopped_by_monitor = fields.at("stopped");
-    v.seed = fields.at("seed");
-    v.ms = fields.at("ms");
-    v.events = fields.at("events");
-    v.awaited = fields.at("awaited");
-    v.remark = fields.at("remark");
-    v.search = fields.at("search");
-    if (fields.contains("kind"))
-        v.kind = fields.at("kind").get<ViolationKind>();
-    if (fields.contains("stub"))
-        v.unimplemented = Place{fields["stub"][0], fields["stub"][1]};
-    for (const auto &m : fields.value("measures", nlohmann::json::array()))
-        v.measures.push_back({m[0], m[1], m[2], m[3]});
-    return v;
-}
 
 void SendToMainProcess(int to, const std::string &line)
 {
@@ -174,6 +112,7 @@ std::vector<size_t> Order(bool longest_first)
     return order;
 }
 
+// For each test, sends a line with its index, and later a line with its verdict.
 [[noreturn]] void RunWorker(Taken *taken, const std::vector<size_t> &order,
                             int verdicts)
 {
@@ -181,15 +120,12 @@ std::vector<size_t> Order(bool longest_first)
     for (const size_t at : order) {
         if (taken[at].exchange(true))
             continue;
-        SendToMainProcess(verdicts, "[" + std::to_string(at) + "]\n");
+        SendToMainProcess(verdicts, std::to_string(at) + "\n");
         const Verdict verdict = RunGradedTest(plan[at].info, plan[at].body);
-        const bool hung = verdict.kind == ViolationKind::Hang ||
-                          verdict.kind == ViolationKind::Flood;
 
-        // Earlier tests still run, because they may show a more basic failure.
-        if (hung && !TheOptions().quiet)
-            std::fill(taken + at, taken + plan.size(), true);
-        SendToMainProcess(verdicts, SerializeVerdict(at, verdict));
+        SendToMainProcess(verdicts, SerializeVerdict(verdict));
+        if (verdict.Hung() && StopsAtFirstHang())
+            break;
     }
     StopAllProcesses();
     _exit(testing::UnitTest::GetInstance()->ad_hoc_test_result().Failed() ? 3
@@ -223,21 +159,28 @@ class Printer
     void Take(size_t at, const Verdict &verdict)
     {
         waiting_.emplace(at, verdict);
+        stopped_ |= verdict.Hung() && StopsAtFirstHang();
         while (waiting_.count(printed_) > 0)
             PrintFirst();
+        ShowProgress(printed_ + waiting_.size(), plan.size());
     }
 
-    // Prints the verdicts that are waiting for a test that never started.
+    // Returns whether a hang has ended the run. Its verdict may still be waiting.
+    bool Stopped() const
+    {
+        return stopped_;
+    }
+
+    // Counts the unfinished tests, and prints the verdicts that waited for them.
     void Finish()
     {
-        while (!waiting_.empty())
-            PrintFirst();
-        if (printed_ < plan.size() && !TheOptions().quiet)
-            std::printf("\n  The run stopped early because a call did not "
-                        "return. It skipped %zu of %zu tests.\n"
-                        "  To run them anyway, select "
-                        "them with PART= or T=.\n",
-                        plan.size() - printed_, plan.size());
+        while (printed_ < plan.size())
+            if (waiting_.count(printed_) > 0)
+                PrintFirst();
+            else if (stopped_)
+                RecordSkipped(plan[printed_++].info);
+            else
+                printed_++; // a worker died, which fails the run
     }
 
   private:
@@ -248,11 +191,11 @@ class Printer
         const bool fails = !verdict.Succeeded() && !verdict.unimplemented;
 
         RecordOrExit(verdict, is_new || fails || !TheOptions().changes);
-        std::fflush(stdout);
         waiting_.erase(waiting_.begin());
         printed_++;
     }
 
+    bool stopped_ = IsRunStopped();
     size_t printed_ = 0;
     std::map<size_t, Verdict> waiting_; // keyed by position in the plan
 };
@@ -270,14 +213,14 @@ bool ReadFromWorker(Worker *worker, Printer *printer)
         return false;
     worker->text.append(buffer, static_cast<size_t>(got));
     for (size_t end; (end = worker->text.find('\n')) != std::string::npos;) {
-        const auto message = nlohmann::json::parse(worker->text.substr(0, end));
+        const std::string line = worker->text.substr(0, end);
 
         worker->text.erase(0, end + 1);
-        worker->at = message[0].get<size_t>();
-        if (message.size() == 1)
-            continue;
-        printer->Take(*worker->at, DeserializeVerdict(message[1]));
-        worker->at.reset();
+        if (worker->at)
+            printer->Take(*std::exchange(worker->at, std::nullopt),
+                          DeserializeVerdict(line));
+        else
+            worker->at = std::stoul(line);
     }
     return true;
 }
@@ -331,9 +274,10 @@ int RunInWorkers(size_t count)
     size_t restarts = plan.size();
 
     std::fflush(stdout);
-    for (size_t i = 0; i < std::min(count, plan.size()); i++)
+    for (size_t i = 0; i < std::min(count, plan.size()) && !printer.Stopped();
+         i++)
         workers.push_back(StartWorker(taken, Order(i == 1)));
-    while (!workers.empty()) {
+    while (!workers.empty() && !printer.Stopped()) {
         std::vector<pollfd> waiting;
 
         for (const Worker &worker : workers)
@@ -349,6 +293,12 @@ int RunInWorkers(size_t count)
                 if (WIFSIGNALED(status) && restarts-- > 0)
                     workers.push_back(StartWorker(taken, Order(false)));
             }
+    }
+    // Hosts, explorers and real nodes die with their worker.
+    for (Worker &worker : workers) {
+        kill(worker.pid, SIGKILL);
+        worker.at.reset();
+        ReapWorker(&worker, &printer);
     }
     printer.Finish();
     return worst;

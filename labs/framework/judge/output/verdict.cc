@@ -1,0 +1,74 @@
+#include "judge/output/verdict.h"
+
+#include <nlohmann/json.hpp>
+
+namespace judge
+{
+
+std::string SerializeVerdict(const Verdict &v)
+{
+    nlohmann::json fields = {{"test", v.test},
+                             {"status", v.status},
+                             {"fault", v.fault},
+                             {"message", v.message},
+                             {"summary", v.summary},
+                             {"cause", v.cause},
+                             {"again", v.again},
+                             {"seed", v.seed},
+                             {"ms", v.ms},
+                             {"events", v.events},
+                             {"remark", v.remark},
+                             {"search", v.search},
+                             {"random_run", v.random_run},
+                             {"skipped", v.skipped},
+                             {"harm", v.harm},
+                             {"passes", v.passes_without_monitors},
+                             {"drawn_cases", v.drawn_cases},
+                             {"stopped", v.stopped_by_monitor}};
+
+    if (v.kind)
+        fields["kind"] = *v.kind;
+    fields["awaited"] = v.awaited;
+    if (v.unimplemented)
+        fields["stub"] = {v.unimplemented->function, v.unimplemented->file};
+    for (const Metric &m : v.measures)
+        fields["measures"].push_back({m.name, m.unit, m.value, m.best});
+    return fields.dump(-1, ' ', false,
+                       nlohmann::json::error_handler_t::replace) +
+           "\n";
+}
+
+Verdict DeserializeVerdict(const std::string &line)
+{
+    const auto fields = nlohmann::json::parse(line);
+    Verdict v;
+
+    v.test = fields.at("test");
+    v.status = fields.at("status");
+    v.fault = fields.at("fault");
+    v.message = fields.at("message");
+    v.summary = fields.at("summary");
+    v.cause = fields.at("cause");
+    v.again = fields.at("again");
+    v.harm = fields.at("harm");
+    v.passes_without_monitors = fields.at("passes");
+    fields.at("drawn_cases").get_to(v.drawn_cases);
+    v.stopped_by_monitor = fields.at("stopped");
+    v.seed = fields.at("seed");
+    v.ms = fields.at("ms");
+    v.events = fields.at("events");
+    v.awaited = fields.at("awaited");
+    v.remark = fields.at("remark");
+    v.search = fields.at("search");
+    v.random_run = fields.at("random_run");
+    v.skipped = fields.at("skipped");
+    if (fields.contains("kind"))
+        v.kind = fields.at("kind").get<ViolationKind>();
+    if (fields.contains("stub"))
+        v.unimplemented = Place{fields["stub"][0], fields["stub"][1]};
+    for (const auto &m : fields.value("measures", nlohmann::json::array()))
+        v.measures.push_back({m[0], m[1], m[2], m[3]});
+    return v;
+}
+
+} // namespace judge
