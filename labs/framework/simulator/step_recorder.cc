@@ -132,6 +132,14 @@ void StepRecorder::CrashInHandler()
                 entries_.end() - 1, entries_.end());
 }
 
+void StepRecorder::BeginDemo()
+{
+    demo_ = entries_.size();
+    Add(Kind::Action,
+        "# The following steps expose the bug. Until it is fixed, "
+        "the judge runs them\n# as part of the previous step.");
+}
+
 void StepRecorder::Fail(const std::string &rule, bool repeats)
 {
     if (!rule_.empty())
@@ -200,6 +208,8 @@ std::string StepRecorder::Body() const
 
     while (end < entries_.size() && entries_[end].event <= failed_at_)
         end++;
+    const size_t failure = std::min(end, demo_);
+
     for (size_t i = 0; i < end; i++)
         if (entries_[i].kind != Kind::Routine || i + kDetailedSteps >= end)
             detailed.insert(entries_[i].time_us);
@@ -208,7 +218,7 @@ std::string StepRecorder::Body() const
             continue;
         text += RunLinesFor(entries_[i].time_us - time_us);
         time_us = entries_[i].time_us;
-        if (i == end - std::min(end, kStepsAfterBreakpoint))
+        if (i == failure - std::min(failure, kStepsAfterBreakpoint))
             text += "breakpoint\n";
         text += entries_[i].line + "\n";
     }

@@ -46,6 +46,8 @@ class StepRecorder
 
     // ---- Recording the failure ----
 
+    // Marks the remaining steps as a CrashDemo (monitors/monitor.h).
+    void BeginDemo();
     // Records the violated rule. `repeats` is true if a replay detects the
     // violation without an explicit check.
     void Fail(const std::string &rule, bool repeats);
@@ -78,6 +80,7 @@ class StepRecorder
     uint64_t now_us_ = 0;
     // The index of the last entry that ran handlers, and its number of effects.
     size_t handler_ = 0, effects_ = 0;
+    size_t demo_ = SIZE_MAX;      // the index of a CrashDemo's first entry
     uint64_t failed_at_ = kNever; // the event that broke the guarantees
     std::string rule_, ending_;
     bool repeats_ = false, too_long_ = false;

@@ -30,9 +30,13 @@ const std::vector<node_id> &World::State::OwnersOf(std::string_view key)
 void World::State::Break(const BrokenRule &broken)
 {
     Violation violation = t.ViolationOf(broken.rule, broken.seen);
+    BrokenRule shown = broken;
 
-    Mark(broken.rule, broken.seen, broken.ops, IndexOf(broken.node), {},
-         broken.at.value_or(LatestEvent()));
+    shown.at = broken.at.value_or(LatestEvent());
+    if (broken.demo && trace.On())
+        Demonstrate(*broken.demo, &shown);
+    Mark(shown.rule, shown.seen, shown.ops, IndexOf(shown.node), {}, shown.at);
+    violation.seen = shown.seen;
     violation.harm = broken.harm;
     violation.rule = broken.rule;
     throw violation;

@@ -202,6 +202,7 @@ void World::State::Deliver(const Event &event)
     in_flight.erase(found);
     RecordNodeEvent(event.node, event.kind, taken.stable_id, event.depth);
     cause = taken.cause;
+    latest_delivery = taken.original;
     Effects effects;
     int decoded = DYN_OK;
     events++;

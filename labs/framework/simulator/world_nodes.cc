@@ -50,7 +50,7 @@ void World::State::Start(uint32_t node)
     const NodeSetup opened = SetupOf(node);
     // Each incarnation of each node gets a different seed, even if all choices
     // are 0.
-    const uint64_t choice = t.Choose(1u << 30);
+    const uint64_t choice = demonstrating ? 0 : t.Choose(1u << 30);
     const uint64_t seed =
         MixSeed(choice, uint64_t{state.id} << 32 | state.incarnation);
     if (recorder)
@@ -91,6 +91,8 @@ void World::State::Mark(const std::string &rule, const std::string &text,
 {
     std::string list;
 
+    if (demonstrating)
+        return;
     if (recorder)
         recorder->Fail(rule, true);
     for (const int op : ops)

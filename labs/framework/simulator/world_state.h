@@ -337,7 +337,22 @@ struct World::State final : MonitoredCluster {
     {
         return trace.Next() - 1;
     }
+    uint64_t latest_delivery = 0;
+    uint64_t LatestDelivery() const override
+    {
+        return latest_delivery;
+    }
     [[noreturn]] void Break(const BrokenRule &broken) override;
+
+    // ---- Crash demonstrations (CrashDemo in monitors/monitor.h) ----
+
+    bool demonstrating = false;
+    // Updates `broken` with the result. The run cannot continue afterwards.
+    void Demonstrate(const CrashDemo &demo, BrokenRule *broken);
+    void SendDemoInput(const CrashDemo &demo, BrokenRule *broken);
+    // Returns whether to deliver a message while `node` is being examined.
+    bool IsDemoMessage(const CrashDemo &demo, uint32_t node,
+                       uint64_t number) const;
 
     // ---- Time ----
 

@@ -152,6 +152,22 @@ def test_stops_in_the_handler_of_the_faulty_event() -> None:
     assert f"from {faulty['to']}, number {faulty['operation']}\n" in output
 
 
+def test_reaches_a_branch_that_runs_only_after_a_crash() -> None:
+    folder = WORK / "forgotten"
+    shutil.copytree(ROOT / "solution", folder, dirs_exist_ok=True)
+    path = folder / "coordinator.c"
+    label, new = "case FORWARD_FORGOTTEN:", "case FORWARD_NEW:"
+    wrong = f'{label}\nenv_note(env, "wrong branch");\n/* fallthrough */\n'
+    text = path.read_text().replace(label, "").replace(new, wrong + new)
+    path.write_text(text)
+    line = text[: text.index("wrong branch")].count("\n") + 1
+    source = f"SRC={folder.relative_to(ROOT)}"
+    report = make("test-lab3", "T=Store.GetReturnsLatestPut", "SEED=1", source)
+    # `finish` hits the breakpoint only if the selected handler takes the branch.
+    output = make(*debug_command(report), gdb=(f"break coordinator.c:{line}", "finish"))
+    assert re.search(r"Breakpoint \d+, on_forward .*wrong branch", output, re.S), output
+
+
 def test_event_chooses_any_handler_on_any_node() -> None:
     report = failure(WORLD, "acknowledges", FALSE_ACKNOWLEDGEMENT)
     events = events_of_page(report)

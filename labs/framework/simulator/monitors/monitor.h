@@ -11,6 +11,7 @@
 #include "judge/support/harm.h"
 #include "simulator/node_host.h"
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -18,6 +19,34 @@
 
 namespace judge
 {
+
+// Describes how to demonstrate a violation that a restarted copy has revealed.
+// If the run is traced, the simulator crashes and restarts the node itself and
+// provides this input, so that the report and the debuggers show the damage.
+// The verdict never depends on the result.
+struct CrashDemo {
+    enum Input {
+        Get,       // a client's get at the restarted node
+        Put,       // a client's put at the restarted node
+        GetAtPeer, // a client's get at another node, preferably `peer`
+        Duplicate, // another delivery of a message from `peer`
+    };
+
+    Input input;
+    std::string key;
+    // Called for each message about `key` that the restarted node sends. If the
+    // message shows the damage, returns a replacement for BrokenRule::seen.
+    // Otherwise returns an empty string.
+    std::function<std::string(const message &)> explain;
+    node_id peer = 0;
+    // Whether that message is the faulty event, instead of BrokenRule::at.
+    bool blames_restarted_node = false;
+    // For Get and Put, optionally selects messages that stay in flight.
+    std::function<bool(const message &)> is_delayed = {};
+    // For Duplicate, the message's number in the trace, and its encoding.
+    uint64_t original = 0;
+    std::string bytes = {};
+};
 
 struct BrokenRule {
     std::string rule; // the rule, as a sentence
@@ -27,6 +56,7 @@ struct BrokenRule {
     std::vector<int> ops = {}; // the client operations involved
     // The trace event that broke the rule, if it is not the latest event.
     std::optional<uint64_t> at = {};
+    std::optional<CrashDemo> demo = {};
 };
 
 // A monitor's view of the cluster.
@@ -46,6 +76,8 @@ class MonitoredCluster
     virtual uint64_t NowUs() const = 0;
     virtual uint64_t LatestEvent() const = 0;  // its number in the trace
     virtual bool AssumesNoCrashes() const = 0; // see Trial::AssumeNoCrashes
+    // Returns the number under which the latest delivered message was sent.
+    virtual uint64_t LatestDelivery() const = 0;
 
     // Records the violation in the trace and fails the test.
     [[noreturn]] virtual void Break(const BrokenRule &broken) = 0;

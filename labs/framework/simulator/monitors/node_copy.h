@@ -1,6 +1,7 @@
 // node_copy.h: a temporary node that is opened on a copy of another node's
 // store. It shows how that node would behave after a crash, without any
-// knowledge of the store's layout. A copy does not appear in the trace.
+// knowledge of the store's layout. A copy does not appear in the trace, so a
+// monitor that reports its behaviour adds a CrashDemo (monitor.h).
 #pragma once
 
 #include "simulator/node_host.h"

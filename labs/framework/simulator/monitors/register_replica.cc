@@ -1,5 +1,6 @@
 // register_replica.cc: checks that a register's replica replies to every
 // request, and keeps every version that it has acknowledged or reported.
+#include "simulator/key_text.h"
 #include "simulator/monitors/register_monitors.h"
 #include "simulator/monitors/register_versions.h"
 #include "trace/reader.h"
@@ -66,7 +67,7 @@ class RegisterReplica : public Monitor
         // If the handler has written something, assume that it was the value.
         // Otherwise a later reply of this node reveals the mistake.
         if (message.kind == MESSAGE_STORED && !has_written_)
-            CheckDurable(node, key, version);
+            CheckDurable(node, to, key, version);
         promise = {version, cluster_.LatestEvent()};
     }
 
@@ -158,19 +159,32 @@ class RegisterReplica : public Monitor
              Harm::None, node});
     }
 
-    void CheckDurable(node_id node, const std::string &key,
+    void CheckDurable(node_id node, node_id peer, const std::string &key,
                       const TraceVersion &version)
     {
         const TraceVersion durable = DurableVersion(cluster_, node, key);
 
-        if (durable < version)
-            cluster_.Break(
-                {"a replica stores a value before it replies \"stored\"",
-                 NodeName(node) + " acknowledged version " + Shown(version) +
-                     " of " + Quoted(key) +
-                     ", but if it crashed now, it would restart with version " +
-                     Shown(durable),
-                 Harm::Unsafe, node});
+        if (durable >= version)
+            return;
+        const std::string cause = NodeName(node) + " acknowledged version " +
+                                  Shown(version) + " of " + KeyText(key) +
+                                  " before storing it. ";
+        const auto explain = [&](const message &sent) -> std::string {
+            if (!IsRegisterReply(sent.kind) || VersionIn(sent) >= version)
+                return "";
+            return cause +
+                   "It then crashed, restarted and reported the older "
+                   "version " +
+                   Shown(VersionIn(sent));
+        };
+
+        cluster_.Break({"a replica stores a value before it replies \"stored\"",
+                        cause + "Its disk still held version " + Shown(durable),
+                        Harm::Unsafe,
+                        node,
+                        {},
+                        {},
+                        CrashDemo{CrashDemo::GetAtPeer, key, explain, peer}});
     }
 };
 

@@ -2,6 +2,7 @@
 // one to its puts, and that neither versions nor operation numbers can be
 // reused after a crash.
 #include "judge/support/bytes.h"
+#include "simulator/key_text.h"
 #include "simulator/monitors/node_copy.h"
 #include "simulator/monitors/register_monitors.h"
 #include "simulator/monitors/register_versions.h"
@@ -51,8 +52,7 @@ class RegisterUniqueness : public Monitor
                      FromBigEndian(std::string(bytes.rbegin(), bytes.rend())));
 
         if (number <= UINT32_MAX)
-            nodes_[node].saved = {std::string(key), number,
-                                  cluster_.LatestEvent()};
+            nodes_[node].saved = {number, cluster_.LatestEvent()};
     }
 
     void OnHandlerEnd(node_id) override
@@ -89,7 +89,6 @@ class RegisterUniqueness : public Monitor
     // A write that appears to store a counter. It helps to explain a violation,
     // but proving one requires restarting a copy of the node.
     struct SavedCounter {
-        std::string key;
         uint64_t value, event;
     };
 
@@ -106,26 +105,43 @@ class RegisterUniqueness : public Monitor
     bool has_written_ = false; // in the current handler
     bool wiped_ = false;
 
-    // Explains why a restarted node would use the number `used` again.
-    std::string Advice(node_id node, uint64_t used)
+    // Reports that a restarted node uses the number `used` again. `what` names
+    // the number, and `is_reuse` recognises a message that contains it.
+    void FailReuse(const char *rule, node_id node, uint64_t used,
+                   const std::string &what, CrashDemo demo,
+                   const std::function<bool(const message &)> &is_reuse)
     {
         const std::optional<SavedCounter> &saved = nodes_[node].saved;
+        const std::string use =
+            NodeName(node) + " used " + what + " for " + KeyText(demo.key);
+        std::string advice = "It saved no counter before sending: save one "
+                             "first, and load it in on_open";
 
-        if (!saved)
-            return "It saved no counter before this message: save one first, "
-                   "and load it in on_open";
-        const std::string write = std::to_string(saved->value) + " under " +
-                                  Quoted(saved->key) + " at " +
-                                  At(saved->event);
-
-        if (saved->value < used)
-            return "It last saved " + write +
-                   ", which is too low: save at least " + std::to_string(used) +
-                   " before sending";
-        return "It did save " + write +
-               ", but a restarted node does not continue from there: "
-               "check that on_open loads this key, and that the next number is "
-               "higher";
+        demo.blames_restarted_node = saved && saved->value >= used;
+        if (saved)
+            advice =
+                "It had saved the counter " + std::to_string(saved->value) +
+                (demo.blames_restarted_node
+                     ? ", but did not continue from there: check that on_open "
+                       "loads it, and that the next number is higher"
+                     : ", which is too low: save at least " +
+                           std::to_string(used) + " before sending");
+        demo.explain = [&](const message &sent) {
+            return is_reuse(sent)
+                       ? use +
+                             ", crashed, and reused it for another request. " +
+                             advice
+                       : "";
+        };
+        cluster_.Break(
+            {rule,
+             use + ", and a copy that was restarted from its disk reused it. " +
+                 advice,
+             Harm::Unsafe,
+             node,
+             {},
+             {},
+             demo});
     }
 
     void CheckQuery(node_id node, const message &query)
@@ -140,15 +156,13 @@ class RegisterUniqueness : public Monitor
                 .try_emplace({query.kind, query.operation, key},
                              cluster_.LatestEvent())
                 .first->second;
-        const auto describe = [&](uint64_t operation) {
-            return Quoted(message_label(query.kind)) + " for " + Quoted(key) +
-                   " with operation " + std::to_string(operation);
-        };
 
         if (first < state.opened)
             cluster_.Break(
                 {rule,
-                 NodeName(node) + " sent " + describe(query.operation) +
+                 NodeName(node) + " sent " + Quoted(message_label(query.kind)) +
+                     " for " + KeyText(key) + " with operation " +
+                     std::to_string(query.operation) +
                      ", as it did before its restart, at " + At(first),
                  Harm::Unsafe, node});
         if (std::exchange(state.has_queried, true) ||
@@ -162,13 +176,13 @@ class RegisterUniqueness : public Monitor
                        }))
             if (to != node &&
                 state.queries.count({sent.kind, sent.operation, key}) > 0)
-                cluster_.Break(
-                    {rule,
-                     NodeName(node) + " has sent " + describe(sent.operation) +
-                         ". If it crashed now, it would use that number again "
-                         "for its next request. " +
-                         Advice(node, sent.operation),
-                     Harm::Unsafe, node});
+                FailReuse(rule, node, sent.operation,
+                          "operation number " + std::to_string(sent.operation),
+                          {is_get ? CrashDemo::Get : CrashDemo::Put, key, {}},
+                          [used = sent.operation](const message &again) {
+                              return IsRegisterQuery(again.kind) &&
+                                     again.operation == used;
+                          });
     }
 
     void CheckVersion(node_id node, const message &message)
@@ -256,21 +270,24 @@ class RegisterUniqueness : public Monitor
             }
             return stores;
         };
+        CrashDemo demo = {CrashDemo::Put, key, {}};
 
+        demo.is_delayed = [below](const message &reply) {
+            return reply.version.counter > below;
+        };
         for (const auto &[to, sent] : ProbeCopy(
                  cluster_.ConfigOf(node), cluster_.StoreOf(node),
                  "put after " + std::to_string(below) + " " + key, put_again))
             if (sent.kind == MESSAGE_STORE &&
                 TraceVersion(sent.version.counter, sent.version.writer) ==
                     version)
-                cluster_.Break(
-                    {"a node never uses a version twice, even after a crash",
-                     NodeName(node) + " sent the new version " +
-                         Shown(version) + " of " + Quoted(key) +
-                         ". If it crashed now, it could give the same version "
-                         "to a put of another value. " +
-                         Advice(node, version.first),
-                     Harm::Unsafe, node});
+                FailReuse(
+                    "a node never uses a version twice, even after a crash",
+                    node, version.first, "version " + Shown(version), demo,
+                    [&](const message &again) {
+                        return again.kind == MESSAGE_STORE &&
+                               VersionIn(again) == version;
+                    });
     }
 };
 

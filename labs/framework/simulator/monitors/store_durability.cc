@@ -22,11 +22,6 @@ class DurabilityRules : public StoreRules
         const node_id node = put.coordinator;
         const SetRef needed =
             put.handler == state_.handler ? set : Restricted(*set, put.version);
-        const auto what = [&] {
-            return NodeText(node) + " sent the new version " +
-                   Text(*put.version, state_.dotted) + " of " +
-                   state_.NameOf(put);
-        };
         const SetRef stored = state_.FindShortfall(node, key, needed);
 
         // If the set is the result of a get, the store need not include it.
@@ -34,14 +29,15 @@ class DurabilityRules : public StoreRules
             (needed == set || !Covers(*stored, put.version)))
             Fail("a coordinator stores a new version before it sends the "
                  "version to any node",
-                 what(), node, key, *stored, *needed);
-        CheckPromises(node, key, what);
+                 NodeText(node) + " sent the new version of " +
+                     KeyText(key.name) + " from " + state_.NameOf(put) +
+                     " before storing it",
+                 node, put.node, key, *stored, *needed);
+        CheckPromises(node, put.node, key);
     }
 
     void OnSend(const KeyMessage &sent) override
     {
-        const auto what = [&] { return SendText(sent); };
-
         if (IsAck(sent.raw.kind) && sent.request != nullptr) {
             const SetRef &set = sent.request->set;
 
@@ -49,9 +45,9 @@ class DurabilityRules : public StoreRules
                     state_.FindShortfall(sent.node, sent.key, set))
                 Fail("a replica acknowledges a set only after it has stored "
                      "the result of merging it",
-                     what() + " to acknowledge " + Text(*set), sent.node,
-                     sent.key, *stored, *set);
-            CheckPromises(sent.node, sent.key, what);
+                     SendText(sent) + " without having stored the merged set",
+                     sent.node, sent.peer, sent.key, *stored, *set);
+            CheckPromises(sent.node, sent.peer, sent.key);
         } else if (sent.raw.kind == MESSAGE_VERSIONS) {
             CheckReport(sent);
         }
@@ -69,27 +65,45 @@ class DurabilityRules : public StoreRules
         return std::make_shared<VersionSet>(std::move(part));
     }
 
-    [[noreturn]] void Fail(const std::string &rule, const std::string &what,
-                           node_id node, const Key &key,
+    // `peer` is a node that is likely to read the key from `node`.
+    [[noreturn]] void Fail(const std::string &rule, const std::string &cause,
+                           node_id node, node_id peer, Key &key,
                            const VersionSet &stored, const VersionSet &needed)
     {
-        state_.Break({rule,
-                      what + ". If it crashed at that moment, it would " +
-                          "restart with " + Text(stored) + ", which " +
-                          ShortfallText(stored, needed),
-                      Harm::Unsafe, node, MissingPuts(key, stored, needed)});
+        const auto describe = [&](const VersionSet &set) {
+            return Text(set) + ", which " + ShortfallText(set, needed);
+        };
+        const auto explain = [&](const message &sent) -> std::string {
+            const SetRef set = sent.kind == MESSAGE_VERSIONS
+                                   ? key.decoder.Decode(View(sent.versions))
+                                   : nullptr;
+
+            if (set == nullptr || Includes(*set, needed))
+                return "";
+            return cause + ". It then crashed, restarted and reported " +
+                   describe(*set);
+        };
+
+        state_.Break(
+            {rule,
+             cause + ". Its disk held " + describe(stored),
+             Harm::Unsafe,
+             node,
+             MissingPuts(key, stored, needed),
+             {},
+             CrashDemo{CrashDemo::GetAtPeer, key.name, explain, peer}});
     }
 
     // Checks that a write has not replaced versions that it should have kept.
-    template <typename Describe>
-    void CheckPromises(node_id node, Key &key, const Describe &what)
+    void CheckPromises(node_id node, node_id peer, Key &key)
     {
         const SetRef &promised = key.holdings[node].promised;
 
         if (const SetRef stored = state_.FindShortfall(node, key, promised))
             Fail(kKeepsRule,
-                 what() + ", and previously held " + Text(*promised), node, key,
-                 *stored, *promised);
+                 NodeText(node) + " overwrote or deleted its stored set of " +
+                     KeyText(key.name) + " instead of merging into it",
+                 node, peer, key, *stored, *promised);
     }
 
     void CheckReport(const KeyMessage &sent)
@@ -113,7 +127,9 @@ class DurabilityRules : public StoreRules
         if (const SetRef stored =
                 state_.FindShortfall(sent.node, sent.key, sent.set))
             Fail("a replica reports only versions that it has stored",
-                 SendText(sent), sent.node, sent.key, *stored, *sent.set);
+                 NodeText(sent.node) + " reported versions of " +
+                     KeyText(sent.key.name) + " that it had not stored",
+                 sent.node, sent.peer, sent.key, *stored, *sent.set);
     }
 };
 

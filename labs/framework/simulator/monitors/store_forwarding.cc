@@ -160,7 +160,7 @@ class ForwardingRules : public StoreRules
         origins_[node].crashed = state_.cluster.LatestEvent();
         for (auto &[ends, link] : links_)
             if (ends.first == node && !link.received.empty()) {
-                link.before_crash = *link.received.rbegin();
+                link.before_crash = link.received.rbegin()->first;
                 link.answered.clear();
             }
     }
@@ -207,7 +207,8 @@ class ForwardingRules : public StoreRules
 
     // The puts that one node has received from one origin.
     struct Link {
-        std::set<uint64_t> received;
+        // Maps each operation number to its message's number in the trace.
+        std::map<uint64_t, uint64_t> received;
         uint64_t before_crash = 0;   // the highest number at the latest crash
         std::set<uint64_t> answered; // since the latest crash
 
@@ -349,14 +350,38 @@ class ForwardingRules : public StoreRules
                 continue;
             origin.reserved = sent.operation;
             if (sent.operation <= used)
-                Fail(kNumberRule, put.node, put,
-                     NodeText(put.node) + " forwarded " + state_.NameOf(put) +
-                         " as operation " + std::to_string(used) +
-                         ". If it crashed at that moment and restarted, it "
-                         "would forward its next put as operation " +
-                         std::to_string(sent.operation),
-                     Harm::Unsafe);
+                FailNumberAfterCrash(key, put, sent.operation);
         }
+    }
+
+    [[noreturn]] void FailNumberAfterCrash(const Key &key, const Put &put,
+                                           uint64_t next)
+    {
+        const uint64_t used = put.forward->number;
+        const std::string cause =
+            NodeText(put.node) +
+            "'s operation numbers did not survive a restart. It forwarded " +
+            state_.NameOf(put) + " with number " + std::to_string(used);
+        const auto explain = [&](const message &sent) -> std::string {
+            if (!IsForward(sent.kind) || sent.operation > used)
+                return "";
+            return cause +
+                   ", crashed, and forwarded its next put with number " +
+                   std::to_string(sent.operation);
+        };
+        CrashDemo demo = {CrashDemo::Put, key.name, explain};
+
+        demo.blames_restarted_node = true;
+        state_.Break({kNumberRule,
+                      cause +
+                          ", and a copy that was restarted from its disk "
+                          "continued with " +
+                          std::to_string(next),
+                      Harm::Unsafe,
+                      put.node,
+                      {put.op},
+                      {},
+                      demo});
     }
 
     void ReceiveResult(const KeyMessage &received)
@@ -379,7 +404,8 @@ class ForwardingRules : public StoreRules
         const node_id node = received.node;
         const uint64_t number = received.raw.operation;
         Link &link = links_[{node, received.peer}];
-        const auto [at, is_new] = link.received.insert(number);
+        const auto [at, is_new] =
+            link.received.emplace(number, state_.cluster.LatestDelivery());
 
         if (std::distance(at, link.received.end()) > FORWARDS_KEPT)
             return;
@@ -424,17 +450,50 @@ class ForwardingRules : public StoreRules
                 if (const SetRef set = key.decoder.Decode(reply.versions))
                     sets.push_back(set);
         if (sets.size() == 2 && !Includes(*sets[0], *sets[1]))
-            Fail("a forwarded put is executed at most once, even if its "
-                 "coordinator crashes",
-                 node, put,
-                 NodeText(node) + " has executed " + state_.NameOf(put) +
-                     ", which " + NodeText(put.node) +
-                     " forwarded as operation " +
-                     std::to_string(forward.operation) +
-                     ". If it crashed now and restarted, a retransmission "
-                     "would change its set from " +
-                     Text(*sets[0]) + " to " + Text(*sets[1]),
-                 Harm::Unsafe);
+            FailDuplicate(key, put, forward, *sets[0], *sets[1]);
+    }
+
+    [[noreturn]] void FailDuplicate(Key &key, const Put &put,
+                                    const OwnedMessage &forward,
+                                    const VersionSet &before,
+                                    const VersionSet &after)
+    {
+        const node_id node = put.coordinator;
+        const auto change = [&](const VersionSet &set) {
+            std::string text = " treated a retransmitted " +
+                               Label(forward.kind) + " from " +
+                               NodeText(put.node) + " as new";
+
+            for (const Version *version : set.versions)
+                if (!Covers(before, version))
+                    return text + ", and created the version " +
+                           Text(version->clock) + " after " +
+                           Text(put.version->clock);
+            return text;
+        };
+        const auto explain = [&](const message &) -> std::string {
+            const SetRef set = state_.AskCopy(node, key);
+
+            if (set == nullptr || Includes(before, *set))
+                return "";
+            return NodeText(node) + " executed " + state_.NameOf(put) +
+                   " twice. After a crash and restart, it" + change(*set);
+        };
+        CrashDemo demo = {CrashDemo::Duplicate, key.name, explain, put.node};
+
+        demo.blames_restarted_node = true;
+        demo.original = links_[{node, put.node}].received[forward.operation];
+        demo.bytes = BytesOf(forward);
+        state_.Break({"a forwarded put is executed at most once, even if its "
+                      "coordinator crashes",
+                      NodeText(node) + " executed " + state_.NameOf(put) +
+                          ". A copy that was restarted from its disk" +
+                          change(after),
+                      Harm::Unsafe,
+                      node,
+                      {put.op},
+                      {},
+                      demo});
     }
 
     std::map<node_id, Origin> origins_;

@@ -148,7 +148,7 @@ std::string Label(message_kind kind)
 std::string SendText(const KeyMessage &sent)
 {
     return NodeText(sent.node) + " sent " + NodeText(sent.peer) + " " +
-           Label(sent.raw.kind) + " for key " + Quoted(sent.key.name) +
+           Label(sent.raw.kind) + " for " + KeyText(sent.key.name) +
            (sent.set != nullptr ? " with " + Text(*sent.set) : "");
 }
 

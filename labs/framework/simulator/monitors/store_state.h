@@ -2,6 +2,7 @@
 // messages and client operations, and is kept up to date by store_monitors.cc.
 #pragma once
 
+#include "simulator/key_text.h"
 #include "simulator/monitors/monitor.h"
 #include "simulator/monitors/version_set.h"
 

@@ -1,0 +1,78 @@
+"""Checks that a bug which needs a crash is reported with that crash and its damage."""
+
+import json
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from labs.course.lab import ROOT, Lab
+from tests.kit.step_session import Reply, events, reference_hosts, session
+from tests.verdicts import workbench
+from tests.verdicts.mutants import mutant
+from tests.verdicts.mutants.test_failure_steps import build, outline
+
+# For each mutant: the kind of the faulty message, whether it follows the crash, and
+# the kind of the message in which the restarted node shows the damage.
+DEMOS = {
+    "lab2-register-answers-before-storing": ("stored", False, "value"),
+    "lab2-register-operations-forgotten": ("version?", False, "version?"),
+    "lab2-register-counter-from-replicas": ("store", True, "store"),
+    "lab3-monitor-sends-before-storing": ("merge", False, "versions"),
+    "lab3-monitor-numbers-stored-after-forwarding": ("forward", True, "forward"),
+    "lab3-monitor-stores-only-the-first-forward-number": ("merge", True, "merge"),
+}
+
+
+def trace_of(lab: Lab, test: str, out: Path) -> list[Reply]:
+    """Runs a test that fails on the host in `out`, and returns the reported events."""
+    path = out / f"{test}.jsonl"
+    path.unlink(missing_ok=True)
+    subprocess.run(
+        [str(workbench.judge_of(lab, "public")), f"--lab={lab.path}"]
+        + [f"--host={out}/host", f"--steps={out}", f"--gtest_filter={test}"]
+        + [f"--seed={workbench.SEED}", "--shrink-s=0"],
+        cwd=ROOT,
+        capture_output=True,
+    )
+    return [json.loads(line) for line in path.read_text().splitlines()[1:]]
+
+
+@pytest.mark.parametrize("name", DEMOS)
+def test_the_crash_is_in_the_trace_and_the_steps(name: str, tmp_path: Path) -> None:
+    faulty_kind, follows_crash, damage = DEMOS[name]
+    bug = mutant.load(name)
+    test = next(test for test in bug.caught_by if bug.lab.suites[test] == "public")
+    hosts = build(bug.lab, mutant.edited(bug), tmp_path)
+    trace = trace_of(bug.lab, test, tmp_path)
+    violation = trace[-1]
+    node, faulty = violation["n"], trace[violation["at"]]
+    (crash,) = (event["i"] for event in trace if event["e"] == "crash")
+    own = [event for event in trace[crash:] if event.get("n") == node]
+    assert [event["e"] for event in own[:2]] == ["crash", "open"]
+    assert damage in [event["kind"] for event in own if event["e"] == "send"]
+    assert (faulty["n"], faulty["kind"]) == (node, faulty_kind)
+    assert (faulty["i"] > crash) == follows_crash
+    assert "crash" in violation["text"] and len(violation["text"]) <= 3 * 88
+
+    lines = (tmp_path / f"{test}.scenario").read_text().splitlines()
+    assert f"crash {node}" in lines[lines.index("breakpoint") :]
+    steps = "".join(f"-{line}\n" for line in lines)
+    assert outline(events(session(steps, hosts=hosts))) == outline(trace)
+    fixed = session(steps, hosts=reference_hosts(bug.lab.id))
+    assert events(fixed, "crash")
+    assert not any(reply["error"] or reply["violation"] for reply in fixed)
+
+
+def test_a_second_bug_does_not_change_the_verdict(tmp_path: Path) -> None:
+    """The test fails before its first get, so only the demonstration sends "read?"."""
+    bug = mutant.load("lab2-register-answers-before-storing")
+    text = mutant.edited(bug)["register.c"]
+    branch = "if (request->kind == MESSAGE_READ) {"
+    assert branch in text
+    text = text.replace(branch, branch + "*(volatile int *)0 = 1;")
+    build(bug.lab, {"register.c": text}, tmp_path)
+    trace = trace_of(bug.lab, "Register.PutReachesAllReplicas", tmp_path)
+    (violation,) = (event for event in trace if event["e"] == "violation")
+    assert trace[-2]["e"] == "recv" and trace[violation["at"]]["kind"] == "stored"
+    assert "before storing it. Its disk still held" in violation["text"]
