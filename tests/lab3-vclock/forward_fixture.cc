@@ -88,17 +88,17 @@ bool ForwardChecker::Deliver(size_t sender, Put *put,
     const uint64_t number = put->message.operation;
     const auto higher = static_cast<size_t>(
         std::distance(from.puts.upper_bound(number), from.puts.end()));
-    std::string facts = "The coordinator has received " +
-                        Count(higher, "higher number") + " from that node";
+    std::string facts = "It arrived after " + Count(higher, "higher number") +
+                        " from that node";
     const Entries stored = node_.Stored();
     const std::string before = set_;
 
     if (crashes_ > put->crashes_before)
-        facts += ", and has restarted since the put first arrived. Before the "
-                 "restart, the highest number from that node was " +
-                 std::to_string(from.highest_before_crash) +
-                 " and the most recent was " +
-                 std::to_string(from.last_before_crash);
+        facts = "The coordinator had restarted. Before that, the highest "
+                "number from that node was " +
+                std::to_string(from.highest_before_crash) +
+                " and the most recent was " +
+                std::to_string(from.last_before_crash);
     else if (higher >= FORWARDS_KEPT)
         facts += " (FORWARDS_KEPT is " + std::to_string(FORWARDS_KEPT) + ")";
     from.last = number;

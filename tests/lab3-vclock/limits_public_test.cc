@@ -438,7 +438,9 @@ void ExpectReplicaTruthfulWithoutMemory(Trial &t, const std::string &program)
         t.Expect(values.count("a") == 1 && (!stored || values.count(value) > 0),
                  "the set contains every version that the node has "
                  "acknowledged, even if an allocation failed",
-                 ShowSet(reply->versions));
+                 "the node acknowledged the value " +
+                     Quoted(values.count("a") == 1 ? value : "a") +
+                     ", but it holds " + ShowSet(reply->versions));
         t.Guards(Harm::None);
         return reply->versions;
     };
@@ -522,10 +524,13 @@ void ExpectGetCompleteWithoutMemory(Trial &t, const std::string &program)
         },
         [&] {
             t.Guards(Harm::Unsafe);
-            t.Expect(served.replied != DYN_OK || served.values.size() == 2,
-                     "a get that returns DYN_OK has the values from both "
-                     "replies, even if an allocation failed",
-                     ShowValues({served.values.begin(), served.values.end()}));
+            t.Expect(
+                served.replied != DYN_OK || served.values.size() == 2,
+                "a get that returns DYN_OK has the values from both "
+                "replies, even if an allocation failed",
+                "the node counted a reply towards R without merging it, and "
+                "returned " +
+                    ShowValues({served.values.begin(), served.values.end()}));
             t.Guards(Harm::None);
             queries = node.BeginGets("x", /*count=*/1);
         });

@@ -153,14 +153,22 @@ void ExpectGetReturnsMerge(Trial &t, const std::string &program,
     t.Guards(HarmOfValues(values, merged.Values()));
     t.Expect(values == merged.Values(),
              get + " returns " + ShowValues(merged.Values()),
-             ShowValues(values));
+             "the get returned " + Count(values.size(), "value") + " for the " +
+                 Count(merged.Values().size(), "concurrent version") +
+                 " in its replies: " + ShowValues(values));
     const std::string context = ContextBytes(key, merged.Context());
     t.Guards(HarmOfClock(ClockInContext(served.context), merged.Context()));
+    const size_t entries = ClockInContext(served.context).size();
     // An empty context is equivalent to one with an empty clock.
     t.Expect(served.context == context ||
                  (served.context.empty() && merged.Context().empty()),
              "the context of " + get + " is " + ShowContext(key, context),
-             ShowContext(key, served.context));
+             (entries > 0 && entries < merged.Context().size()
+                  ? "the context has only " + std::to_string(entries) +
+                        " of the merged clock's " +
+                        std::to_string(merged.Context().size()) + " entries: "
+                  : "") +
+                 ShowContext(key, served.context));
     t.Guards(Harm::None);
     node.Close();
 }

@@ -3,6 +3,7 @@
 
 #include "simulator/set_text.h"
 #include "simulator/trace_log.h"
+#include "trace/reader.h"
 
 extern "C" {
 #include "wire/wire.h"
@@ -106,6 +107,8 @@ void SyncCluster::Wipe(node_id node)
 {
     Stop(node);
     Start(node);
+    wipes_[node]++;
+    unrepaired_.insert(node);
     for (const auto &[key, set] : merged_)
         differing_.insert(key);
 }
@@ -201,7 +204,12 @@ void SyncCluster::Send(node_id from, const SentMessages &sent)
         if (to == from) // SingleNode has delivered the message
             continue;
         const size_t bytes = BytesOf(message).size();
+        PairTraffic &pair = pairs_[std::minmax(from, to)];
 
+        pair.messages++;
+        pair.last_round = round_;
+        if (differing_.count(message.key) > 0)
+            pair.latest[message.key] = {from, message.kind};
         for (Traffic *sum : {&total_, &traffic_[message.kind]}) {
             sum->messages++;
             sum->bytes += bytes;
@@ -293,28 +301,71 @@ void SyncCluster::ExpectOnlyOnOwners(const std::string &key)
         if (std::count(owners.begin(), owners.end(), id) == 0 &&
             Held(id, key) == merged_[key])
             Fail("anti-entropy copies a key only to its owners",
-                 "node " + std::to_string(id) + " holds \"" + TraceBytes(key) +
-                     "\", which it does not own");
+                 NodeName(id) + " holds " + KeyText(key) +
+                     ", which it does not own");
 }
 
-std::string SyncCluster::FindStaleReplica()
+std::optional<node_id> SyncCluster::FindStaleReplica()
 {
     for (; !differing_.empty(); differing_.erase(differing_.begin())) {
         const std::string &key = *differing_.begin();
 
-        for (const node_id owner : OwnersOf(key)) {
-            if (!IsReachable(owner))
-                continue;
-            if (const std::string set = Held(owner, key); set != merged_[key])
-                return "for \"" + TraceBytes(key) + "\" in " +
-                       Show(NodeOfKey(key, 3)) + ", node " +
-                       std::to_string(owner) + " still holds " +
-                       SetText(Slice(set)) + " instead of " +
-                       SetText(Slice(merged_[key]));
-        }
+        for (const node_id owner : OwnersOf(key))
+            if (IsReachable(owner) && Held(owner, key) != merged_[key])
+                return owner;
         ExpectOnlyOnOwners(key);
     }
-    return "";
+    return std::nullopt;
+}
+
+// Describes how far two nodes got in repairing a key.
+std::string SyncCluster::DescribeExchange(const std::string &key, node_id a,
+                                          node_id b)
+{
+    const PairTraffic &pair = pairs_[std::minmax(a, b)];
+    const auto latest = pair.latest.find(key);
+
+    if (pair.messages == 0)
+        return "The two nodes sent each other nothing in those rounds";
+    const std::string text =
+        "The two nodes sent each other " + Count(pair.messages, "message") +
+        (2 * pair.last_round < round_
+             ? " (none after round " + std::to_string(pair.last_round) + ")"
+             : "");
+
+    if (latest != pair.latest.end())
+        return text + ". The last one for this key was a " +
+               Quoted(message_label(latest->second.second)) + " from " +
+               NodeName(latest->second.first);
+    // The payload of a student's own protocol is opaque.
+    if (traffic_.count(MESSAGE_SYNC) > 0)
+        return text;
+    return text +
+           ", but never requested or sent the versions of this key, which is "
+           "in " +
+           Show(NodeOfKey(key, 3));
+}
+
+std::string SyncCluster::DescribeStuckKey(const std::string &key, node_id node)
+{
+    std::map<node_id, std::string> sets;
+
+    for (const node_id owner : OwnersOf(key))
+        if (IsReachable(owner))
+            sets[owner] = Held(owner, key);
+    auto [stale, holder, text] =
+        DescribeStaleReplica(key, /*dotted=*/true, sets, node);
+
+    (void)Held(stale, key); // the report shows the most recently active node
+    if (unrepaired_.count(stale) > 0)
+        text += wipes_[stale] == 1
+                    ? ", after the first wipe of " + NodeName(stale) + "'s disk"
+                    : ", after wipe " + std::to_string(wipes_[stale]) + " of " +
+                          NodeName(stale) +
+                          "'s disk (earlier wipes were repaired)";
+    return text + ". " +
+           (holder ? DescribeExchange(key, stale, *holder)
+                   : "The writes add up to " + SetText(Slice(merged_[key])));
 }
 
 void SyncCluster::ExpectConvergence(
@@ -322,21 +373,24 @@ void SyncCluster::ExpectConvergence(
 {
     const uint64_t rounds =
         ConvergenceMs(setup_, differing_.size() * step_ms) / setup_.sync_ms + 1;
-    std::string stale;
+    std::optional<node_id> stale;
 
     faulty_network = nullptr;
     total_ = {};
     traffic_.clear();
-    for (uint64_t round = 0; round < rounds; round++) {
+    pairs_.clear();
+    for (round_ = 1; round_ <= rounds; round_++) {
         before_each_round();
         Run(setup_.sync_ms);
         stale = FindStaleReplica();
-        if (stale.empty())
+        if (!stale) {
+            unrepaired_.clear();
             return;
+        }
     }
     Fail("the owners of each key converge within " + std::to_string(rounds) +
              " rounds " + when,
-         stale + ". In that time, " + TrafficText());
+         DescribeStuckKey(*differing_.begin(), *stale) + ".");
 }
 
 void SyncCluster::ExpectCheapConvergence(uint64_t min_rounds)

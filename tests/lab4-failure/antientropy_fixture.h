@@ -95,13 +95,21 @@ class SyncCluster
         uint64_t messages = 0, bytes = 0;
     };
 
+    struct PairTraffic {
+        uint64_t messages = 0, last_round = 0;
+        // The sender and kind of the latest message about each differing key.
+        std::map<std::string, std::pair<node_id, message_kind>> latest;
+    };
+
     void Start(node_id node);
     bool IsReachable(node_id node) const;
     void Send(node_id from, const SentMessages &sent);
     void DeliverDuePackets();
     void Require(const std::string &key, const std::string &set);
-    // Describes a replica that is still stale, or returns an empty string.
-    std::string FindStaleReplica();
+    // Returns a node whose replica of the first key in differing_ is stale.
+    std::optional<node_id> FindStaleReplica();
+    std::string DescribeStuckKey(const std::string &key, node_id node);
+    std::string DescribeExchange(const std::string &key, node_id a, node_id b);
     void ExpectOnlyOnOwners(const std::string &key);
     std::string TrafficText() const;
     [[noreturn]] void Fail(const std::string &expected,
@@ -119,6 +127,10 @@ class SyncCluster
     // The traffic since the start of the last ExpectConvergence.
     Traffic total_;
     std::map<message_kind, Traffic> traffic_;
+    std::map<std::pair<node_id, node_id>, PairTraffic> pairs_; // lower ID first
+    uint64_t round_ = 0; // of the last ExpectConvergence, starting at 1
+    std::map<node_id, uint64_t> wipes_; // the number of wipes of each node
+    std::set<node_id> unrepaired_; // wiped since the replicas last converged
 };
 
 // Returns a distinct single-version set for each number.

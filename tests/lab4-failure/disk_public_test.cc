@@ -126,7 +126,10 @@ void ExpectDisksHaveSeparateNumbers(Trial &t, const Setup &setup, node_id self)
                      ", operation numbers start at " + std::to_string(lowest) +
                      " or higher, because each earlier disk may have had "
                      "2^44 - 1 operations, and they increase across a restart",
-                 std::to_string(first) + ", then " + std::to_string(second));
+                 "on disk " + std::to_string(disk) +
+                     ", the node forwarded its first put with number " +
+                     std::to_string(first) + ", and with " +
+                     std::to_string(second) + " after a restart");
         t.Guards(Harm::None);
         t.Expect(second >> 63 == 0,
                  "the coordinator's operation numbers are below 2^63",

@@ -350,10 +350,10 @@ void ExpectSettled(World *world, const Setup &setup,
 
     // Some data may still be in flight to former owners. Allow time for them to
     // pass it on to the new owners.
-    ExpectWithin(
+    ExpectRepairedWithin(
         world, setup.give_up_ms + 2 * kHandoffTimeoutMs + ConvergenceMs(setup),
         5 * setup.sync_ms, [&] {
-            const Finding hints = NoHintsRemain(*world);
+            const RepairFinding hints = NoHintsRemain(*world);
 
             return hints.verdict == Finding::Verdict::Holds
                        ? ReplicasAgree(*world, setup, members, keys)

@@ -2,6 +2,7 @@
 // under generated conditions.
 #include "judge/api/placement_model.h"
 #include "lab4-failure/handoff_fixture.h"
+#include "trace/reader.h"
 
 namespace judge
 {
@@ -83,9 +84,10 @@ void ExpectEventualDelivery(
     }
     Violation violation = t.ViolationOf(
         "a hint is eventually delivered and deleted " + when,
-        "the hint for node " + std::to_string(hint.first) + " and key \"" +
-            hint.second + "\" is still stored after " + Count(rounds, "round") +
-            ". " + DescribeAttempts(holder->history, first, hint));
+        NodeName(holder->setup.self) + " still holds a hint with " +
+            KeyText(hint.second) + " for " + NodeName(hint.first) + " after " +
+            Count(rounds, "round") + ". " +
+            DescribeAttempts(holder->history, first, hint));
 
     violation.is_summary = true; // the trace would show only the other hints
     throw violation;
@@ -291,8 +293,8 @@ void ExpectRetriedDuringStream(Trial &t, HintHolder *holder,
              "a hint whose \"merge\" was lost is delivered within 10 rounds, "
              "even if each round brings a new hint for node " +
                  std::to_string(busy),
-             "the hint for node " + std::to_string(hint.first) + " and key " +
-                 Quoted(hint.second) + " is still stored. " +
+             NodeName(holder->setup.self) + " still holds a hint with " +
+                 KeyText(hint.second) + " for " + NodeName(hint.first) + ". " +
                  DescribeAttempts(holder->history, 0, hint));
 }
 

@@ -4,6 +4,7 @@
 #include "judge/api/placement_model.h"
 #include "judge/support/actor_text.h"
 #include "simulator/set_text.h"
+#include "trace/reader.h"
 
 extern "C" {
 #include "dynamo/timers.h"
@@ -63,6 +64,12 @@ std::string ShowHint(const HintHolder::Hint &hint)
 {
     return "the hint for node " + std::to_string(hint.first) + " and key \"" +
            TraceBytes(hint.second) + "\"";
+}
+
+// Like ShowHint, but in the form that a failure's story recognises.
+std::string HintText(const HintHolder::Hint &hint)
+{
+    return "hint with " + KeyText(hint.second) + " for " + NodeName(hint.first);
 }
 
 } // namespace
@@ -157,7 +164,9 @@ void HintHolder::Keep(const Hint &hint, const std::string &set)
         ShowHint(hint) +
             " is stored under the key that handoff.h specifies, and holds " +
             Text(*merged),
-        Text(*Stored(hint)));
+        NodeName(setup.self) + " acknowledged a " + HintText(hint) +
+            " without storing the merged set. The stored hint is " +
+            Text(*Stored(hint)));
 }
 
 void HintHolder::KeepMany(node_id owner, size_t count, const std::string &set)
@@ -207,7 +216,11 @@ void HintHolder::Put(const Hint &hint)
                 std::to_string(setup.disk) + ", stored generation " +
                 std::to_string(generation_) + ", node " +
                 std::to_string(setup.self) + ")",
-            SetText(Slice(set)));
+            NodeName(setup.self) +
+                (actor ? " used the actor ID " + ActorText(*actor) +
+                             " instead of " + ActorText(ActorId())
+                       : " did not store the value") +
+                " in its " + HintText(hint));
 }
 
 void HintHolder::RunRound()
@@ -254,7 +267,11 @@ HintHolder::Handoff HintHolder::AwaitHandoff(const Hint &hint)
     t_.Fail("within 10 rounds, the node sends " + ShowHint(hint) +
                 " to that node, in a \"merge\" whose operation has the highest "
                 "bit set",
-            "no such message");
+            NodeName(setup.self) + " did not send its " + HintText(hint) +
+                (node.HasTimer(TIMER_HANDOFF)
+                     ? ", although handoff rounds were running"
+                     : ". No handoff round is scheduled, so check that "
+                       "handoff_any returns true"));
 }
 
 void HintHolder::ExpectDelivered(const Hint &ignored)
@@ -262,6 +279,8 @@ void HintHolder::ExpectDelivered(const Hint &ignored)
     const auto is_wanted = [&](const Hint &hint) {
         return hint != ignored && down.count(hint.first) == 0;
     };
+
+    const size_t first = history.size() - unanswered_.size();
 
     for (int round = 0;; round++, RunRound()) {
         // The limit stops a node that answers every reply with a duplicate.
@@ -280,12 +299,24 @@ void HintHolder::ExpectDelivered(const Hint &ignored)
 
         if (kept == hints_.end())
             return;
-        t_.Expect(round < kHandoffRounds,
-                  "an owner that replies immediately gets all of its hints "
-                  "within 10 rounds, and the node deletes them",
-                  ShowHint(HintOf(kept->first)) +
-                      " is still stored (hints left: " +
-                      std::to_string(hints_.size()) + ")");
+        if (round < kHandoffRounds)
+            continue;
+        const Hint stuck = HintOf(kept->first);
+        const bool was_sent =
+            std::any_of(history.begin() + long(first), history.end(),
+                        [&](const Handoff &each) {
+                            return Hint(each.first, each.second.key) == stuck;
+                        });
+
+        t_.Fail("an owner that replies immediately gets all of its hints "
+                "within 10 rounds, and the node deletes them",
+                NodeName(setup.self) +
+                    (was_sent ? " sent its " + HintText(stuck) +
+                                    ", but kept it after the acknowledgement"
+                              : " skipped its " + HintText(stuck) +
+                                    " in all of those rounds, although the "
+                                    "owner was up") +
+                    " (" + Count(hints_.size(), "hint") + " left)");
     }
 }
 
@@ -300,7 +331,9 @@ void HintHolder::ExpectReported(const std::string &key)
         t_.Expect(Includes(*reported, *Stored({owner, key})),
                   "the \"versions\" reply includes " + ShowHint({owner, key}) +
                       ", " + Text(*Stored({owner, key})),
-                  Text(*reported));
+                  NodeName(setup.self) + " omitted its " +
+                      HintText({owner, key}) + ", and replied with " +
+                      Text(*reported));
     t_.Guards(Harm::None);
 }
 
@@ -345,15 +378,22 @@ void HintHolder::CheckForgotten(const Hint &hint, const stores::VersionSet &old)
     if (!Includes(*Merged(now, delivered), old))
         t_.Fail(ShowHint(hint) + " keeps " + Text(old) +
                     " until that node has acknowledged all of it",
-                "the hint is now " + Text(*now) +
-                    ", and the owner has acknowledged " + Text(*delivered));
+                NodeName(setup.self) +
+                    (now->clock.empty() ? " deleted its "
+                                        : " dropped versions from its ") +
+                    HintText(hint) + ", although " + NodeName(hint.first) +
+                    " had acknowledged " +
+                    (delivered->clock.empty() ? "none of it"
+                                              : "only " + Text(*delivered)));
     if (counter < stores::CounterOf(old.clock, ActorId()) &&
         StoredGeneration(node.Stored()) <= generation_)
         t_.Fail("the node stores a higher generation under NAME_KEY before it "
                 "deletes " +
                     ShowHint(hint) + ", " + Text(old) +
                     ", which is its only record of its latest counter",
-                "the stored generation is " +
+                NodeName(setup.self) + " deleted its " + HintText(hint) +
+                    " without retiring the actor ID " + ActorText(ActorId()) +
+                    ". The stored generation is still " +
                     std::to_string(StoredGeneration(node.Stored())));
     t_.Guards(Harm::None);
 }

@@ -4,6 +4,7 @@
 #include "lab4-failure/store_fixture.h"
 #include "lab4-failure/student_sloppy.h"
 #include "simulator/single_node.h"
+#include "trace/reader.h"
 
 extern "C" {
 #include "wire/wire.h"
@@ -56,7 +57,7 @@ class BusyCluster
         uint64_t check_ms = 4 * kShortestRoundMs;
 
         world_.Restart(stale_);
-        began_us_ = world_.NowUs();
+        has_restarted_ = true;
         for (uint64_t ms = 1; !missing_.empty(); ms++) {
             StepClients(ms);
             world_.Quiet(1);
@@ -77,6 +78,11 @@ class BusyCluster
         uint32_t node;
         int op = -1;
         uint64_t due_ms = 0;
+    };
+
+    struct Mention {
+        node_id from, to;
+        message_kind kind;
     };
 
     // Hints would repair a node that was merely down, so if all modules are
@@ -163,15 +169,13 @@ class BusyCluster
 
     void BreakOtherNodes()
     {
-        const char *const kFaults[] = {" is down.", " cannot receive.",
-                                       " cannot send."};
+        constexpr uint64_t kFaults = 3; // down, cannot receive, cannot send
 
         for (const uint32_t node : OthersThan(setup_, core_)) {
             if (node == stale_)
                 continue;
-            const uint64_t fault = t_.Choose(std::size(kFaults));
+            const uint64_t fault = t_.Choose(kFaults);
 
-            faults_ += "\nNode " + std::to_string(IdOf(node)) + kFaults[fault];
             if (fault == 0)
                 world_.Crash(node);
             else
@@ -220,48 +224,45 @@ class BusyCluster
                 missing_.push_back(keys[i]);
     }
 
-    // Records the messages that name an old key, even in a student's own
-    // format.
+    // Records the latest message that names each old key, even in a student's
+    // own format.
     void OnSend(uint32_t from, uint32_t to, std::string_view bytes)
     {
-        constexpr size_t kKeySize = sizeof "old-1000" - 1, kMaxMentions = 8;
+        constexpr size_t kKeySize = sizeof "old-1000" - 1;
         message sent;
 
-        for (size_t at = bytes.find("old-"); began_us_ && at != bytes.npos;
-             at = bytes.find("old-", at + 1)) {
-            auto &lines = mentions_[std::string(bytes.substr(at, kKeySize))];
-
-            if (lines.size() < kMaxMentions &&
-                message_decode(&sent, Slice(bytes)) == DYN_OK)
-                lines.push_back(
-                    "\n" +
-                    std::to_string((world_.NowUs() - *began_us_) / 1000) +
-                    " ms: node " + std::to_string(IdOf(from)) + " sends " +
-                    DescribeMessage(Owned(sent)) + " to node " +
-                    std::to_string(IdOf(to)));
-        }
+        for (size_t at = bytes.find("old-"); has_restarted_ && at != bytes.npos;
+             at = bytes.find("old-", at + 1))
+            if (message_decode(&sent, Slice(bytes)) == DYN_OK)
+                mentions_[std::string(bytes.substr(at, kKeySize))] = {
+                    IdOf(from), IdOf(to), sent.kind};
     }
 
     [[noreturn]] void Fail(const std::string &key, uint64_t budget_ms)
     {
         const std::optional<uint32_t> holder = HintHolderOf(key);
+        const auto mention = mentions_.find(key);
         std::string seen =
-            "it still lacks " + Count(missing_.size(), "key") + ", including " +
-            Quoted(key) + ", which the healthy node " +
-            std::to_string(IdOf(holder.value_or(*CoOwner(key)))) +
-            (holder ? " holds as a hint." : " stores.");
+            "after " +
+            std::string(HasAllModules() ? "a disk wipe, " : "an outage, ") +
+            NodeName(IdOf(stale_)) + " still lacks " + KeyText(key) +
+            ", which " + NodeName(IdOf(holder.value_or(*CoOwner(key)))) +
+            (holder ? " holds as a hint. " : " has. ");
 
-        seen += "\nThe cluster has " + Count(setup_.nodes, "node") +
-                " and N = " + std::to_string(setup_.n) + "." + faults_ +
-                "\nA round lasts ten round trips. Clients rewrite two other "
-                "keys every " +
-                std::to_string(conditions_.write_interval_ms) + " ms.\n";
-        seen +=
-            mentions_[key].empty()
-                ? "No message has named that key since the restart."
-                : "The first messages that named that key after the restart:";
-        for (const std::string &line : mentions_[key])
-            seen += line;
+        seen += mention == mentions_.end()
+                    ? "No message named it"
+                    : "It was last named in a " +
+                          Quoted(message_label(mention->second.kind)) +
+                          " from " + NodeName(mention->second.from) + " to " +
+                          NodeName(mention->second.to);
+        seen += ". Meanwhile, a round lasted only ten round trips, and clients "
+                "rewrote two other keys every " +
+                std::to_string(conditions_.write_interval_ms) + " ms";
+        if (conditions_.faulty > 0)
+            seen +=
+                ". " + Count(conditions_.faulty, "other node") +
+                " stayed unreachable" +
+                (HasAllModules() ? ", so some hints were undeliverable" : "");
         Violation violation =
             t_.ViolationOf("node " + std::to_string(IdOf(stale_)) +
                                " receives the keys that it lacks within " +
@@ -275,7 +276,7 @@ class BusyCluster
 
     Trial &t_;
     const BusyConditions conditions_;
-    std::optional<uint64_t> began_us_; // the time of the stale node's restart
+    bool has_restarted_ = false; // refers to the stale node
     const Setup setup_;
     World world_;
     const Placement placement_;
@@ -283,8 +284,7 @@ class BusyCluster
     std::vector<uint32_t> core_; // the other healthy nodes
     std::vector<std::string> missing_;
     std::vector<BusyClient> clients_;
-    std::map<std::string, std::vector<std::string>> mentions_; // by key
-    std::string faults_;
+    std::map<std::string, Mention> mentions_; // by key
 };
 
 // Returns two extremes, which are one large range and many small ones, followed

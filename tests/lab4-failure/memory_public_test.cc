@@ -127,8 +127,8 @@ GRADED_TEST(HandoffMemory, HandlesResourceExhaustion,
                  "holds " +
                      SetText(Slice(all.Bytes())) +
                      " and the value \"new\" with counter 2",
-                 "the hint is " + SetText(Slice(hint())) +
-                     ", and the node sent " + DescribeSent(sent));
+                 "the node did not abandon the put, and its hint is now " +
+                     SetText(Slice(hint())));
     });
     // AwaitReply runs handoff rounds, in which the owners reply.
     const auto expect_no_reuse = [&](uint64_t before) {
@@ -139,8 +139,11 @@ GRADED_TEST(HandoffMemory, HandlesResourceExhaustion,
                  "the node either keeps the hint that contains its counter, or "
                  "stores a generation above " +
                      std::to_string(before) + " and below HANDOFF_NAMES",
-                 "the hint is " + SetText(Slice(hint())) +
-                     ", and the generation is " + std::to_string(after));
+                 (after < HANDOFF_NAMES
+                      ? "the node deleted the hint without changing its actor "
+                        "ID, so it can reuse a dot. The generation is "
+                      : "the generation has reached ") +
+                     std::to_string(after));
         t.Guards(Harm::None);
     };
     FailEachAllocation(
@@ -324,7 +327,9 @@ GRADED_TEST(AntiEntropy, HandlesAllocationFailure,
         t.Expect(!acknowledged || HasValue(set, value),
                  "the node holds the value \"" + value +
                      "\", because it has acknowledged the write",
-                 SetText(Slice(set)));
+                 "the node acknowledged a write of "
+                 "key a that it had not stored. It holds " +
+                     (set.empty() ? "nothing" : SetText(Slice(set))));
         t.Guards(Harm::None);
     };
 

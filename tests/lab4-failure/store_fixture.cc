@@ -4,6 +4,7 @@
 #include "simulator/monitors/node_copy.h"
 #include "simulator/set_text.h"
 #include "simulator/single_node.h"
+#include "simulator/step_control.h"
 #include "simulator/trace_log.h"
 #include "trace/event_text.h"
 
@@ -121,19 +122,36 @@ uint64_t RecoveryDetectionMs(const Setup &setup)
     return 21 * setup.retry_ms;
 }
 
+void ExpectRepairedWithin(World *world, uint64_t ms, uint64_t pause_ms,
+                          const std::function<RepairFinding()> &check)
+{
+    const uint64_t deadline_us = world->NowUs() + ms * 1000;
+
+    ExpectWithin(world, ms, pause_ms, [&] {
+        RepairFinding finding = check();
+
+        if (world->NowUs() >= deadline_us) {
+            finding.text =
+                "after " + std::to_string(ms) + " ms, " + finding.text;
+            StepControl(*world).ExpectRepaired(finding, finding.node);
+        }
+        return finding;
+    });
+}
+
 void ExpectReplicasAgree(World *world, const Setup &setup,
                          const std::vector<std::string> &keys)
 {
     const uint64_t ms = ConvergenceMs(setup, keys.size());
 
-    ExpectWithin(world, ms, 5 * setup.sync_ms, [&] {
+    ExpectRepairedWithin(world, ms, 5 * setup.sync_ms, [&] {
         return ReplicasAgree(*world, setup, AllNodes(setup), keys);
     });
 }
 
-Finding ReplicasAgree(const World &world, const Setup &setup,
-                      const std::vector<uint32_t> &members,
-                      const std::vector<std::string> &keys)
+RepairFinding ReplicasAgree(const World &world, const Setup &setup,
+                            const std::vector<uint32_t> &members,
+                            const std::vector<std::string> &keys)
 {
     const std::string rule =
         "once the faults have ended, all replicas of a key soon hold the "
@@ -151,30 +169,31 @@ Finding ReplicasAgree(const World &world, const Setup &setup,
         const std::vector<uint32_t> owners =
             ReplicasAmong(setup, members, keys[i]);
         const std::string &first = held[owners[0]][i];
+        std::map<node_id, std::string> sets;
+        std::vector<std::string> names;
 
+        for (const uint32_t owner : owners) {
+            sets[IdOf(owner)] = held[owner][i];
+            names.push_back(NodeName(IdOf(owner)));
+        }
         for (const uint32_t other : setup.gossip_ms > 0
                                         ? OthersThan(setup, owners)
                                         : std::vector<uint32_t>())
             if (!held[other][i].empty())
-                return Broken("a node that no longer owns a key transfers its "
-                              "versions to the key's owners",
-                              "for key \"" + keys[i] + "\", node " +
-                                  std::to_string(IdOf(other)) +
-                                  " still holds " +
-                                  SetText(Slice(held[other][i])));
+                return {Broken("a node that no longer owns a key transfers its "
+                               "versions to the key's owners",
+                               NodeName(IdOf(other)) + " still holds " +
+                                   KeyText(keys[i]) +
+                                   ", which now belongs to " + Listed(names)),
+                        IdOf(other)};
 
-        for (const uint32_t owner : owners)
-            if (held[owner][i].empty())
-                return Broken(rule, "for key \"" + keys[i] + "\", node " +
-                                        std::to_string(IdOf(owner)) +
-                                        " is an owner but holds no versions");
-            else if (held[owner][i] != first)
-                return Broken(rule,
-                              "for key \"" + keys[i] + "\", node " +
-                                  std::to_string(IdOf(owners[0])) + " holds " +
-                                  SetText(Slice(first)) + ", but node " +
-                                  std::to_string(IdOf(owner)) + " holds " +
-                                  SetText(Slice(held[owner][i])));
+        for (const auto &[owner, set] : sets)
+            if (set.empty() || set != first) {
+                const StaleReplica stale =
+                    DescribeStaleReplica(keys[i], /*dotted=*/true, sets, owner);
+
+                return {Broken(rule, stale.text), stale.node};
+            }
     }
     return {};
 }
@@ -259,18 +278,29 @@ uint64_t StoredGeneration(const Entries &stored)
 namespace
 {
 
-// Describes the owner, key and versions of the first hint in a store.
-std::string FirstHint(const Entries &stored)
+// Reports the first hint in the store of `holder`.
+RepairFinding RemainingHint(node_id holder, const Entries &stored)
 {
-    const auto [store_key, set] =
-        *stored.lower_bound(std::string(1, static_cast<char>(HINT_PREFIX)));
+    const char *const rule =
+        "once all nodes are up and the network has healed, every hint "
+        "is delivered to its owner and then deleted";
+    const std::string &store_key =
+        stored.lower_bound(std::string(1, static_cast<char>(HINT_PREFIX)))
+            ->first;
 
     if (store_key.size() <= 5)
-        return "stored under " + TraceBytes(store_key) +
-               ", which is too short to contain an owner and a key";
-    return "for node " + std::to_string(FromBigEndian(store_key.substr(1, 4))) +
-           ", key \"" + TraceBytes(store_key.substr(5)) +
-           "\": " + SetText(Slice(set));
+        return {Broken(rule, NodeName(holder) +
+                                 " has an entry under HINT_PREFIX whose name "
+                                 "is too short to contain an owner and a key"),
+                holder};
+    const auto owner =
+        static_cast<node_id>(FromBigEndian(store_key.substr(1, 4)));
+
+    return {Broken(rule, NodeName(holder) + " still holds a hint with " +
+                             KeyText(store_key.substr(5)) + " for " +
+                             NodeName(owner) + " (" +
+                             Count(CountHints(stored), "hint") + " left)"),
+            owner};
 }
 
 // Returns whether some hint has a version that its owner has never received.
@@ -307,24 +337,18 @@ bool IsAnyHintUndelivered(const World &world, const Setup &setup)
 
 } // namespace
 
-Finding NoHintsRemain(const World &world)
+RepairFinding NoHintsRemain(const World &world)
 {
     for (const uint32_t node : NodeRange(1, world.Nodes().size()))
-        if (const size_t kept = CountHints(world.Stored(node)); kept > 0)
-            return Broken(
-                "once all nodes are up and the network has healed, every hint "
-                "is delivered to its owner and then deleted",
-                "node " + std::to_string(IdOf(node)) + " still has " +
-                    std::to_string(kept) +
-                    (kept == 1 ? " hint, " : " hints; the first is ") +
-                    FirstHint(world.Stored(node)));
+        if (CountHints(world.Stored(node)) > 0)
+            return RemainingHint(IdOf(node), world.Stored(node));
     return {};
 }
 
 void ExpectHintsDelivered(World *world, const Setup &setup, uint64_t ms)
 {
     for (uint64_t waited = 0;; waited += 50) {
-        Finding finding = NoHintsRemain(*world);
+        RepairFinding finding = NoHintsRemain(*world);
 
         if (finding.verdict == Finding::Verdict::Holds)
             return;
@@ -334,7 +358,10 @@ void ExpectHintsDelivered(World *world, const Setup &setup, uint64_t ms)
             // A hint that is delivered but never deleted does no harm.
             if (IsAnyHintUndelivered(*world, setup))
                 finding.pattern = "lost write";
-            world->Expect(finding);
+            else
+                finding.text += ". The owner has these versions, but the hint "
+                                "was never deleted";
+            StepControl(*world).ExpectRepaired(finding, finding.node);
         }
         world->Quiet(50);
     }

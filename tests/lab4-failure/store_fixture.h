@@ -4,6 +4,7 @@
 
 #include "judge/api/stored_hints.h"
 #include "lab4-failure/set_model.h"
+#include "simulator/key_text.h"
 #include "simulator/node_numbers.h"
 #include "simulator/owned_message.h"
 #include "simulator/sibling_workloads.h"
@@ -51,12 +52,19 @@ void VaryQuorums(Trial &t, Setup *setup);
 // Returns the time allowed for all replicas to converge once the faults have
 // ended, if `keys` keys differ.
 uint64_t ConvergenceMs(const Setup &setup, uint64_t keys = 1);
+// The result of checking that repair has finished.
+struct RepairFinding : Finding {
+    node_id node = 0; // the node whose replica is out of date
+};
+// Like ExpectWithin, but a failure names that node's latest wipe or outage.
+void ExpectRepairedWithin(World *world, uint64_t ms, uint64_t pause_ms,
+                          const std::function<RepairFinding()> &check);
 // Checks that all owners of each key hold the same non-empty encoded set.
 // If the membership can change (gossip_ms > 0), also checks that only a key's
 // owners among `members` hold the key.
-Finding ReplicasAgree(const World &world, const Setup &setup,
-                      const std::vector<uint32_t> &members,
-                      const std::vector<std::string> &keys);
+RepairFinding ReplicasAgree(const World &world, const Setup &setup,
+                            const std::vector<uint32_t> &members,
+                            const std::vector<std::string> &keys);
 // Runs the simulation until all replicas agree. Fails the test if that takes
 // longer than ConvergenceMs.
 void ExpectReplicasAgree(World *world, const Setup &setup,
@@ -87,7 +95,7 @@ std::string StoredHint(const Entries &stored, node_id owner,
                        const std::string &key);
 // Returns the number that is stored under NAME_KEY, or 0 if there is none.
 uint64_t StoredGeneration(const Entries &stored);
-Finding NoHintsRemain(const World &world);
+RepairFinding NoHintsRemain(const World &world);
 // Runs the simulation until no node has any hints. Fails the test if that takes
 // longer than `ms`.
 void ExpectHintsDelivered(World *world, const Setup &setup, uint64_t ms);

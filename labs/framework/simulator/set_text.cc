@@ -1,7 +1,10 @@
 #include "simulator/set_text.h"
 
 #include "judge/support/encoding_text.h"
+#include "simulator/key_text.h"
+#include "simulator/monitors/version_set.h"
 #include "simulator/node_host.h"
+#include "trace/reader.h"
 
 namespace judge
 {
@@ -31,6 +34,47 @@ std::vector<std::string> SetValues(std::string_view bytes)
 
     VersionSetText(bytes, &values);
     return values;
+}
+
+StaleReplica DescribeStaleReplica(const std::string &key, bool dotted,
+                                  const std::map<node_id, std::string> &sets,
+                                  node_id suspect)
+{
+    stores::SetDecoder decoder(key, dotted);
+    std::vector<node_id> candidates = {suspect};
+
+    for (const auto &[node, bytes] : sets)
+        candidates.push_back(node);
+    for (const node_id node : candidates)
+        for (const auto &[holder, bytes] : sets) {
+            const stores::SetRef own = decoder.Decode(sets.at(node)),
+                                 other = decoder.Decode(bytes);
+
+            if (own == nullptr || other == nullptr)
+                continue;
+            for (const stores::Version *version : other->versions)
+                if (!Covers(*own, version))
+                    return {node, holder,
+                            NodeName(node) + " still lacks " +
+                                (own->versions.empty()
+                                     ? ""
+                                     : "the version " + Text(*version, dotted) +
+                                           " of ") +
+                                KeyText(key) + ", which " + NodeName(holder) +
+                                " has"};
+        }
+    // The sets are equal, too large to compare, or differ in some other way.
+    const std::string &own = sets.at(suspect);
+    const std::string text = NodeName(suspect) + " holds " +
+                             (own.empty() ? "nothing" : SetText(Slice(own))) +
+                             " for " + KeyText(key);
+
+    for (const auto &[holder, bytes] : sets)
+        if (bytes != own)
+            return {suspect, holder,
+                    text + ", but " + NodeName(holder) + " holds " +
+                        SetText(Slice(bytes))};
+    return {suspect, {}, text + ", and no other reachable owner has more"};
 }
 
 } // namespace judge

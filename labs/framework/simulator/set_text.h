@@ -3,6 +3,7 @@
 
 #include "judge/support/contract.h"
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -23,5 +24,17 @@ std::optional<std::string> ShortSetText(std::string_view bytes);
 // Returns the values in an encoded set, or an empty list if the encoding is
 // invalid.
 std::vector<std::string> SetValues(std::string_view bytes);
+
+struct StaleReplica {
+    node_id node = 0;
+    std::optional<node_id> holder; // a replica that has what `node` lacks
+    std::string text;
+};
+
+// Compares the encoded sets of a key's replicas, and describes one replica that
+// lacks a version of another. Prefers `suspect`, which must be in `sets`.
+StaleReplica DescribeStaleReplica(const std::string &key, bool dotted,
+                                  const std::map<node_id, std::string> &sets,
+                                  node_id suspect);
 
 } // namespace judge

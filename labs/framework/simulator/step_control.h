@@ -64,6 +64,9 @@ class StepControl
 
     // Adds a violation to the trace, without ending the run.
     void Mark(const ViolationEvent &violation);
+    // Like World::Expect, for a finding that `node` has not been repaired. Adds
+    // the node's latest wipe or outage to the text.
+    void ExpectRepaired(Finding finding, node_id node);
 
   private:
     World::State &state_;

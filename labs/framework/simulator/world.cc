@@ -325,32 +325,40 @@ StepRecorder *World::Recorder()
 
 void World::Expect(const Finding &finding)
 {
+    state_->Expect(finding, {});
+}
+
+void World::State::Expect(const Finding &finding, std::optional<uint32_t> node)
+{
     if (finding.verdict == Finding::Verdict::Undecided)
         throw std::runtime_error("the checker could not reach a verdict: " +
                                  finding.text);
     // A stub that fails every put never loses a write, so the checkers alone
     // would not catch it.
     for (const Operation &op : Operations())
-        if (op.code == DYN_ETODO)
-            Break("every handler is implemented",
-                  DescribeOperation(op) + " returned DYN_ETODO", {op.id});
+        if (op.code == DYN_ETODO) {
+            const char *const rule = "every handler is implemented";
+
+            if (recorder)
+                recorder->Fail(rule, false);
+            Fail(rule, DescribeOperation(op) + " returned DYN_ETODO", {op.id});
+        }
     if (finding.verdict == Finding::Verdict::Broken) {
         std::string text = finding.text;
 
         // Tracing is enabled only for runs that appear in a report.
-        if (state_->trace.On() && finding.at) {
-            const std::string where =
-                DescribeHolders(state_->trace.Text(), finding);
+        if (trace.On() && finding.at) {
+            const std::string where = DescribeHolders(trace.Text(), finding);
 
             text += (where.empty() ? "" : ". ") + where;
         }
-        if (StepRecorder *const recorder = Recorder()) {
+        if (recorder) {
             recorder->Fail(finding.rule, false);
             recorder->ExpectGuarantees();
         }
-        state_->Mark(finding.rule, text, finding.operations, {},
-                     finding.missing, finding.at);
-        Violation violation = state_->t.ViolationOf(finding.rule, text);
+        Mark(finding.rule, text, finding.operations, node, finding.missing,
+             finding.at);
+        Violation violation = t.ViolationOf(finding.rule, text);
         violation.harm = HarmOf(finding);
         throw violation;
     }

@@ -34,6 +34,7 @@ void World::State::Wipe(uint32_t node)
     // change.
     for (auto &member : joined)
         member.second.reset();
+    state.wiped_at = trace.Next();
     Log("wipe", node);
     Notify(&Monitor::OnWipe, state.id);
     for (const auto &[number, message] : in_flight)

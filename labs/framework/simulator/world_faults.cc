@@ -157,6 +157,8 @@ void World::State::SetCut(uint32_t from, uint32_t to, bool on)
     cut[from * nodes.size() + to] = on;
     if (recorder)
         recorder->Link(ids[from], ids[to], on);
+    if (on)
+        nodes[to].cut_at = trace.Next();
     Log(on ? "cut" : "join")
         .Number("from", nodes[from].id)
         .Number("to", nodes[to].id);

@@ -139,6 +139,7 @@ void World::State::Die(uint32_t node, size_t unsynced_kept)
         Lose(event, "down");
     state.parked.clear();
     ResetProcessor(node);
+    state.crashed_at = trace.Next();
     Log("crash", node).Number("lost", lost);
     Notify(&Monitor::OnCrash, state.id);
     for (const auto &[request, op] : state.requests)

@@ -144,6 +144,9 @@ struct World::State final : MonitoredCluster {
         // The undo log of the unsynced writes, oldest first.
         std::vector<Undo> undo;
         bool unsynced = false;
+        // The events of the latest wipe, and of the latest crash or cut of an
+        // incoming link.
+        std::optional<uint64_t> wiped_at, crashed_at, cut_at;
         bool paused = false;
         std::vector<Event> parked; // events queued during a pause
         Processor processor;
@@ -399,6 +402,9 @@ struct World::State final : MonitoredCluster {
 
     [[noreturn]] void Fail(const std::string &expected, const std::string &seen,
                            const std::vector<int> &ops = {});
+
+    // Implements World::Expect. `node` is the node that the finding is about.
+    void Expect(const Finding &finding, std::optional<uint32_t> node);
 
     void Mark(const std::string &rule, const std::string &text,
               const std::vector<int> &ops, std::optional<uint32_t> node,

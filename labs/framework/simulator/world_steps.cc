@@ -2,6 +2,7 @@
 #include "scenario/message_pattern.h"
 #include "simulator/step_control.h"
 #include "simulator/world_state.h"
+#include "trace/reader.h"
 
 #include <algorithm>
 #include <utility>
@@ -239,6 +240,25 @@ void StepControl::Mark(const ViolationEvent &violation)
 {
     state_.Mark(violation.rule, violation.text, violation.ops, {}, {},
                 violation.at);
+}
+
+void StepControl::ExpectRepaired(Finding finding, node_id node)
+{
+    const std::optional<uint32_t> index = state_.IndexOf(node);
+
+    if (index) {
+        const World::State::Node &stale = state_.nodes[*index];
+        const std::string name = ". " + NodeName(node);
+
+        if (stale.wiped_at)
+            finding.text += name + (stale.disk > 2 ? " last" : "") +
+                            " lost its disk at " + At(*stale.wiped_at);
+        else if (stale.crashed_at > stale.cut_at)
+            finding.text += name + " last crashed at " + At(*stale.crashed_at);
+        else if (stale.cut_at)
+            finding.text += name + " last lost a link at " + At(*stale.cut_at);
+    }
+    state_.Expect(finding, index);
 }
 
 } // namespace judge

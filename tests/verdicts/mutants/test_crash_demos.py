@@ -64,6 +64,23 @@ def test_the_crash_is_in_the_trace_and_the_steps(name: str, tmp_path: Path) -> N
     assert not any(reply["error"] or reply["violation"] for reply in fixed)
 
 
+def test_the_explorer_runs_the_same_crash(tmp_path: Path) -> None:
+    bug = mutant.load("lab3-monitor-sends-before-storing")
+    build(bug.lab, mutant.edited(bug), tmp_path)
+    path = tmp_path / "run.jsonl"
+    flags = [f"--lab={bug.lab.path}", f"--trace={path}", "--seed=1", "--case=0"]
+    flags += ["--gtest_filter=Store.NoLostWritesUnderCrashes", "--shrink-s=0"]
+    traces = []
+    for command in (
+        [str(workbench.judge_of(bug.lab, "public")), f"--host={tmp_path}/host"],
+        [str(workbench.link_explorer(bug.lab, tmp_path)), "--explore", "--host=none"],
+    ):
+        subprocess.run(command + flags, cwd=ROOT, capture_output=True)
+        traces.append(path.read_text().splitlines()[1:])
+        path.unlink()
+    assert traces[0] == traces[1] and "It then crashed" in traces[0][-1]
+
+
 def test_a_second_bug_does_not_change_the_verdict(tmp_path: Path) -> None:
     """The test fails before its first get, so only the demonstration sends "read?"."""
     bug = mutant.load("lab2-register-answers-before-storing")

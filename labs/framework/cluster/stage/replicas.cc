@@ -3,9 +3,11 @@
 #include "judge/support/bytes.h"
 #include "judge/support/encoding_text.h"
 #include "judge/support/printable.h"
+#include "simulator/key_text.h"
 #include "simulator/set_text.h"
 #include "simulator/single_node.h"
 #include "simulator/student_placement.h"
+#include "trace/reader.h"
 
 extern "C" {
 #include "dynamo/handoff.h"
@@ -67,7 +69,7 @@ KeyCopy CopyFromRegister(const OwnedMessage &reply)
 
 std::string Describe(node_id node, const KeyCopy &replica)
 {
-    return "node " + std::to_string(node) + " holds " +
+    return NodeName(node) + " holds " +
            (replica.values.empty() ? "nothing" : replica.text);
 }
 
@@ -182,13 +184,14 @@ std::string Divergence(Stage &stage, const std::vector<std::string> &keys,
 {
     const NodeSetup setup = stage.SetupOf(1);
     const Placement placement = CurrentPlacement(stage, live);
+    const bool keeps_sets =
+        setup.program != "register" && setup.program != "masking";
     std::map<node_id, std::vector<KeyCopy>> replicas;
 
     for (const node_id node : live.empty() ? setup.members : live)
         for (const StoredHint &hint : HintsAt(stage, node))
-            return "node " + std::to_string(node) +
-                   " still holds a hint with the key " + Quoted(hint.key) +
-                   " for node " + std::to_string(hint.owner);
+            return NodeName(node) + " still holds a hint with " +
+                   KeyText(hint.key) + " for " + NodeName(hint.owner);
     for (size_t i = 0; i < keys.size(); i++) {
         const std::vector<node_id> owners = placement.Owners(keys[i], setup.n);
 
@@ -199,9 +202,16 @@ std::string Divergence(Stage &stage, const std::vector<std::string> &keys,
                           &other = replicas[owner][i];
 
             if (other.encoded != first.encoded)
-                return "for the key " + Quoted(keys[i]) + ", " +
-                       Describe(owners[0], first) + ", but " +
-                       Describe(owner, other);
+                return keeps_sets
+                           ? DescribeStaleReplica(keys[i],
+                                                  setup.program != "vclock",
+                                                  {{owners[0], first.encoded},
+                                                   {owner, other.encoded}},
+                                                  owner)
+                                 .text
+                           : "for " + KeyText(keys[i]) + ", " +
+                                 Describe(owners[0], first) + ", but " +
+                                 Describe(owner, other);
         }
     }
     return "";

@@ -1,10 +1,12 @@
 // hint_monitor.cc: checks when a node may modify or delete a hint (handoff.h).
 #include "judge/support/actor_text.h"
 #include "judge/support/bytes.h"
+#include "simulator/key_text.h"
 #include "simulator/monitors/repair_monitors.h"
 #include "simulator/monitors/version_set.h"
 #include "simulator/set_text.h"
 #include "simulator/trace_log.h"
+#include "trace/reader.h"
 
 extern "C" {
 #include "dynamo/handoff.h"
@@ -142,10 +144,9 @@ class HintMonitor : public Monitor
         const auto &[node, owner, key] = hint;
 
         cluster_.Break({rule,
-                        "node " + std::to_string(node) + " " + verb +
-                            " its hint for node " + std::to_string(owner) +
-                            " and key \"" + TraceBytes(key) +
-                            "\", which held " + SetText(Slice(set)) + ", " +
+                        NodeName(node) + " " + verb + " its hint with " +
+                            KeyText(key) + " for " + NodeName(owner) +
+                            ", which held " + SetText(Slice(set)) + ", " +
                             details,
                         Harm::Unsafe, node});
     }

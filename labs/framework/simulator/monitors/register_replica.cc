@@ -57,7 +57,7 @@ class RegisterReplica : public Monitor
             cluster_.Break({"a replica keeps the highest version that it has "
                             "acknowledged or reported, even across a crash",
                             NodeName(node) + " reported version " +
-                                Shown(version) + " of " + Quoted(key) +
+                                Shown(version) + " of " + KeyText(key) +
                                 ", but its reply at " + At(promise.event) +
                                 " showed that it held version " +
                                 Shown(promise.version),

@@ -24,6 +24,8 @@ namespace
 // Restarted copies are slow. Unless there is a reason for suspicion, only the
 // first few versions after each start of a node are checked with a copy.
 constexpr unsigned kProbedVersions = 2;
+// Values up to this size may be prefixes of each other by coincidence.
+constexpr size_t kMaxShortValue = 60;
 
 class RegisterUniqueness : public Monitor
 {
@@ -200,12 +202,19 @@ class RegisterUniqueness : public Monitor
                 CheckNotReusable(node, key, version);
         } else if (const std::string *value = known.ValueOf(version);
                    value != nullptr && *value != View(message.value)) {
+            const std::string sent(View(message.value));
+            const std::string difference =
+                sent.size() > kMaxShortValue && value->rfind(sent, 0) == 0
+                    ? "only the first " + Count(sent.size(), "byte") +
+                          " of its " + std::to_string(value->size()) +
+                          "-byte value"
+                    : "the value " + Quoted(sent) +
+                          ", but that version was already used for " +
+                          Quoted(*value);
+
             cluster_.Break({"a version never names two different values",
                             NodeName(node) + " sent version " + Shown(version) +
-                                " of " + Quoted(key) + " with the value " +
-                                Quoted(std::string(View(message.value))) +
-                                ", but that version was already used for " +
-                                Quoted(*value),
+                                " of " + KeyText(key) + " with " + difference,
                             Harm::Unsafe, node});
         }
     }
@@ -216,7 +225,7 @@ class RegisterUniqueness : public Monitor
                      const TraceVersion &version, const std::string &value)
     {
         const std::string seen = NodeName(node) + " sent version " +
-                                 Shown(version) + " of " + Quoted(key) +
+                                 Shown(version) + " of " + KeyText(key) +
                                  " with the value " + Quoted(value);
         std::vector<int> puts;
         std::vector<std::string> others;

@@ -22,8 +22,8 @@ class ReplyRules : public StoreRules
                      NodeText(request.node) + " sent no matching reply to " +
                          Label(request.kind) + " from " +
                          NodeText(request.from) + " with operation " +
-                         std::to_string(request.number) + " for key " +
-                         Quoted(request.key->name) +
+                         std::to_string(request.number) + " for " +
+                         KeyText(request.key->name) +
                          (request.set != nullptr ? " with " + Text(*request.set)
                                                  : ""),
                      Harm::None,

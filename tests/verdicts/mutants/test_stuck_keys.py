@@ -1,0 +1,55 @@
+"""Checks that a failed repair is reported as one key that one node lacks."""
+
+import re
+from pathlib import Path
+
+import pytest
+
+from tests.kit.step_session import Reply
+from tests.verdicts.mutants import mutant
+from tests.verdicts.mutants.test_crash_demos import trace_of
+from tests.verdicts.mutants.test_failure_steps import build
+
+
+def failure(name: str, test: str, out: Path) -> list[Reply]:
+    bug = mutant.load(name)
+    build(bug.lab, mutant.edited(bug), out)
+    return trace_of(bug.lab, test, out)
+
+
+def test_the_key_the_nodes_and_the_wipe_match_the_trace(tmp_path: Path) -> None:
+    test = "NewDisk.RecoversKeysFromPeers"
+    trace = failure("lab4-sync-silent-about-nothing", test, tmp_path)
+    pattern = r"n(\d) still lacks key (\w+), which n(\d) has\. .* its disk at #(\d+)"
+    found = re.search(pattern, trace[-1]["text"])
+    assert found, trace[-1]
+    stale, holder, wipe = int(found[1]), int(found[3]), trace[int(found[4])]
+    assert (wipe["e"], wipe["n"], trace[-1]["n"]) == ("wipe", stale, stale)
+    writes = {
+        e["n"]: e["i"] for e in trace if e["e"] == "put" and e["key"].endswith(found[2])
+    }
+    assert holder in writes and writes[stale] < wipe["i"]
+
+
+@pytest.mark.parametrize(
+    "name, test, pattern",
+    [
+        (
+            "lab4-sync-key-fetch-never-abandoned",
+            "AntiEntropy.RefillsAnEmptyDisk",
+            r"n(\d) still lacks key x, .* after wipe \d of .*none after round",
+        ),
+        (
+            "lab4-handoff-never-looks",
+            "SloppyStore.NoLostWritesUnderRandomFaults",
+            r"n\d still holds a hint with key \w+ for n(\d)",
+        ),
+    ],
+)
+def test_the_violation_names_the_stale_node(
+    name: str, test: str, pattern: str, tmp_path: Path
+) -> None:
+    violation = failure(name, test, tmp_path)[-1]
+    found = re.search(pattern, violation["text"])
+    assert found and int(found[1]) == violation["n"], violation
+    assert len(violation["text"]) <= 3 * 88
