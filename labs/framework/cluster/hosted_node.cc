@@ -3,6 +3,7 @@
 #include "cluster/node_process.h"
 #include "cluster/process_tree.h"
 #include "judge/api/graded_test.h"
+#include "judge/calls/fill_pattern.h"
 #include "judge/calls/host_pool.h"
 #include "judge/support/lab_file.h"
 #include "judge/support/options.h"

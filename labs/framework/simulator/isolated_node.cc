@@ -1,6 +1,7 @@
 // isolated_node.cc: a NodeHost that runs the node in its own host process.
 #include "judge/api/graded_test.h"
 #include "judge/calls/allocation_stacks.h"
+#include "judge/calls/fill_pattern.h"
 #include "judge/calls/host_pool.h"
 #include "judge/calls/host_process.h"
 #include "judge/support/lab_file.h"

@@ -21,7 +21,7 @@ LAB = lab_of("lab1")
 TEST = "RingLeave.RejectsNonMembers"
 SORT = re.compile(r"^    qsort\(tokens, count, .*\n", re.M)  # in ring_join
 VARIABLE = "wrote to the global or static variable '{}'"
-SYMBOL = "used '{}', which student code may not use"
+SYMBOL = "used the forbidden name '{}'"
 
 
 @dataclass(frozen=True)
@@ -125,7 +125,7 @@ def test_a_mistake_is_named(name: str, program: bytes, tmp_path: Path) -> None:
     line = mistaken_source().partition(f"{{ {mistake.code} }}")[0].count("\n") + 1
     assert (result.verdict, result.kind) == ("failed", "forbidden"), result.message
     assert mistake.problem in result.message
-    assert re.search(rf"\n +in \w+ at ring\.c:{line}\n", result.message), result.message
+    assert re.search(rf"' in \w+ at ring\.c:{line}\n", result.message), result.message
     assert mistake.advice in " ".join(result.message.split())
 
 

@@ -1,6 +1,5 @@
 #include "judge/calls/fill_pattern.h"
 
-#include "judge/calls/host_pool.h"
 #include "judge/support/host_limits.h"
 #include "judge/support/regex.h"
 
@@ -13,6 +12,7 @@ namespace judge
 namespace
 {
 
+unsigned node_host_fill = 0xa5;
 constexpr unsigned kLocalFill = 0xfe; // gcc's -ftrivial-auto-var-init=pattern
 
 // Returns whether `value` is within `slack` of a signed or unsigned integer whose
@@ -44,6 +44,16 @@ bool IsMultipleOfFill(uint64_t value, unsigned fill)
 }
 
 } // namespace
+
+unsigned NodeHostFill()
+{
+    return node_host_fill;
+}
+
+void SetNodeHostFill(unsigned fill)
+{
+    node_host_fill = fill;
+}
 
 std::string ExplainFillPattern(const std::string &text)
 {

@@ -13,7 +13,6 @@ namespace
 
 std::shared_ptr<Session> idle, second;
 std::vector<std::function<void()>> stop_callbacks;
-unsigned node_host_fill = 0xa5;
 
 } // namespace
 
@@ -66,16 +65,6 @@ void StopAllProcesses()
 {
     StopIdleHosts();
     ForkServer::KillAll();
-}
-
-unsigned NodeHostFill()
-{
-    return node_host_fill;
-}
-
-void SetNodeHostFill(unsigned fill)
-{
-    node_host_fill = fill;
 }
 
 } // namespace judge

@@ -34,9 +34,4 @@ void OnStopIdleHosts(std::function<void()> action);
 // exits.
 void StopAllProcesses();
 
-// Get and set the byte that fills newly allocated memory in the hosts that run
-// cluster nodes.
-unsigned NodeHostFill();
-void SetNodeHostFill(unsigned fill);
-
 } // namespace judge

@@ -57,7 +57,7 @@ RuleAdvice AdviceForSymbol(const std::string &symbol)
     const auto renamed = Match(symbol, "^__isoc[0-9]+_(.+)$");
     const std::string name = renamed.empty() ? symbol : renamed[1];
     RuleAdvice advice = {
-        "the code used '" + name + "', which student code may not use",
+        "the code used the forbidden name '" + name + "'",
         "Remove it, or replace it with one of the \"Allowed functions\" in the "
         "guide."};
 

@@ -88,7 +88,7 @@ std::string Gist(const Verdict &verdict)
     // The node and the time would take up half of the available space.
     const auto field = Match(
         verdict.summary,
-        "Seen +([Oo]n node [0-9]+, at [0-9]+ ms: )?([^\n]*(\n {12}[^\n]*)*)");
+        "Seen +([Oo]n [a-z ]*node [0-9][^:]*: )?([^\n]*(\n {12}[^\n]*)*)");
     const std::string seen = field.empty() ? verdict.message : field[2];
     // The diagnosis of a memory error starts with a complete headline.
     std::istringstream words(

@@ -5,6 +5,7 @@
 #include "judge/api/allocation_passes.h"
 #include "judge/calls/allocation_stacks.h"
 #include "judge/calls/crash_diagnosis.h"
+#include "judge/calls/fill_pattern.h"
 #include "judge/calls/hang_replay.h"
 #include "judge/calls/host_pool.h"
 #include "judge/cases/case_sequence.h"
