@@ -41,6 +41,16 @@ std::string Unescaped(const std::string &text)
     return bytes;
 }
 
+// Returns the escaped string `text` without its first `count` bytes.
+std::string AfterBytes(const std::string &text, size_t count)
+{
+    size_t at = 0;
+
+    for (size_t i = 0; i < count && at < text.size(); i++)
+        at += text.compare(at, 2, "\\x") == 0 ? 4 : 1;
+    return text.substr(std::min(at, text.size()));
+}
+
 // Returns the number that a stored value of 4 or 8 bytes most likely encodes.
 // The byte order is the program's choice, so this picks the order that yields
 // the smaller number. Returns nullopt unless its most significant byte is 0.
@@ -53,30 +63,6 @@ std::optional<uint64_t> StoredInteger(std::string bytes)
 
     std::reverse(bytes.begin(), bytes.end());
     return std::min(big_endian, FromBigEndian(bytes));
-}
-
-// Formats a counter as a number, and a register's record (register_record.h) as
-// a version and a value. Other values are quoted.
-std::string DescribeStoredValue(const TraceRun &run, const std::string &value)
-{
-    constexpr size_t kVersionBytes = 12;
-    const std::string bytes = Unescaped(value);
-
-    if (const auto number = StoredInteger(bytes))
-        return std::to_string(*number);
-    if ((run.program != "register" && run.program != "masking") ||
-        bytes.size() < kVersionBytes)
-        return Quoted(value);
-    const uint64_t writer = FromBigEndian(bytes.substr(8, 4));
-    size_t at = 0;
-
-    if (std::count(run.nodes.begin(), run.nodes.end(), writer) == 0)
-        return Quoted(value);
-    for (size_t i = 0; i < kVersionBytes && at < value.size(); i++)
-        at += value.compare(at, 2, "\\x") == 0 ? 4 : 1;
-    return std::to_string(FromBigEndian(bytes.substr(0, 8))) + "." +
-           std::to_string(writer) + " " +
-           Quoted(value.substr(std::min(at, value.size())));
 }
 
 // Returns the contents of a field in TraceEvent::others, if it is a string.
@@ -109,15 +95,6 @@ std::string PayloadName(const std::string &bytes)
     return name.size() <= kMaxLength && bytes[name.size()] == '\0'
                ? name
                : name.substr(0, 1);
-}
-
-// Formats a key without quotes, unless that would be ambiguous.
-std::string DescribeKey(const std::string &key)
-{
-    const bool bare =
-        !key.empty() && key.find_first_of(" \",:;()[]") == std::string::npos;
-
-    return bare ? key : Quoted(key);
 }
 
 std::string ClientName(const TraceEvent &event)
@@ -291,10 +268,8 @@ struct EventFormatter {
 
     std::string DiskFailure() const
     {
-        for (const auto &[name, value] : event.others)
-            if (name == "what" &&
-                value.find(kFailedByFullDisk) != std::string::npos)
-                return "cannot write because its disk is full, and exits";
+        if (OtherField(event, "what") == kFailedByFullDisk)
+            return "cannot write because its disk is full, and exits";
         return "cannot sync because of a disk error, and exits";
     }
 
@@ -542,32 +517,96 @@ std::string DescribeFiring(const TraceEvent &fire)
     return "fires (" + TimerDetail(fire) + ")";
 }
 
+std::string DescribeKey(const std::string &key)
+{
+    const bool bare =
+        !key.empty() && key.find_first_of(" \",:;()[]") == std::string::npos;
+
+    return bare ? key : Quoted(key);
+}
+
+std::string DescribeStoredValue(const TraceRun &run, const std::string &value)
+{
+    constexpr size_t kVersionBytes = 12;
+    const std::string bytes = Unescaped(value);
+
+    if (const auto number = StoredInteger(bytes))
+        return std::to_string(*number);
+    if ((run.program != "register" && run.program != "masking") ||
+        bytes.size() < kVersionBytes)
+        return Quoted(value);
+    const uint64_t writer = FromBigEndian(bytes.substr(8, 4));
+
+    if (std::count(run.nodes.begin(), run.nodes.end(), writer) == 0)
+        return Quoted(value);
+    return std::to_string(FromBigEndian(bytes.substr(0, 8))) + "." +
+           std::to_string(writer) + " " +
+           Quoted(AfterBytes(value, kVersionBytes));
+}
+
+StoreKey ParseStoreKey(const std::string &key,
+                       const std::optional<std::string> &handled)
+{
+    const std::string bytes = Unescaped(key);
+    const auto prefix = static_cast<uint8_t>(bytes[0]);
+    const auto node = [&] { return FromBigEndian(bytes.substr(1, 4)); };
+
+    // register_node.h and coordinator_node.h list the library's keys.
+    if (key == "n" || key == "noperations")
+        return {"its operation number limit", StoreKey::kOperationLimit};
+    if (key == "ncounter")
+        return {"its counter"};
+    if (key == "f")
+        return {"its storage format"};
+    if (bytes.size() == 5 && prefix == 'o' && bytes[1] == '\0')
+        return {"the highest put number forwarded by " + NodeName(node())};
+    if (bytes.size() == 1 && prefix == NAME_KEY)
+        return {"the number of retired actor IDs", StoreKey::kGeneration};
+    if (bytes.size() == 1 && prefix == GOSSIP_VIEW_KEY)
+        return {"the view", StoreKey::kView};
+    if (bytes.size() > 5 && prefix == HINT_PREFIX)
+        return {"the hint for " + NodeName(node()) + " (key " +
+                    DescribeKey(AfterBytes(key, 5)) + ")",
+                StoreKey::kData, AfterBytes(key, 5), node()};
+    if (bytes.size() > 1 && prefix == 'k' && key != handled)
+        return {"key " + DescribeKey(key.substr(1)), StoreKey::kData,
+                key.substr(1)};
+    if (handled && key.size() >= handled->size() &&
+        key.substr(key.size() - handled->size()) == handled)
+        return {"key " + DescribeKey(*handled), StoreKey::kData, handled};
+    return {DescribeKey(key)};
+}
+
 std::string DescribeStoreKey(const std::string &key)
 {
-    size_t at = 0;
-    const auto byte = [&] {
-        const bool escaped = key.compare(at, 2, "\\x") == 0;
-        const std::string text = key.substr(at, escaped ? 4 : 1);
+    return ParseStoreKey(key).name;
+}
 
-        at += text.size();
-        return text.size() == 4 ? std::stoul(text.substr(2), nullptr, 16)
-               : text.empty()   ? 0
-                                : static_cast<uint8_t>(text[0]);
-    };
-    const unsigned long prefix = byte();
+std::optional<std::string> OtherField(const TraceEvent &event,
+                                      const std::string &name)
+{
+    for (const auto &[field, json] : event.others)
+        if (field == name)
+            return StringField(json).value_or(json);
+    return std::nullopt;
+}
 
-    if (prefix == NAME_KEY && at == key.size())
-        return "the number of retired actor IDs";
-    if (prefix == GOSSIP_VIEW_KEY && at == key.size())
-        return "the view";
-    if (prefix != HINT_PREFIX)
-        return DescribeKey(key);
-    unsigned long owner = 0;
-    for (int i = 0; i < 4; i++)
-        owner = owner << 8 | byte();
-    return at >= key.size() ? DescribeKey(key)
-                            : "the hint for " + NodeName(owner) + " (key " +
-                                  DescribeKey(key.substr(at)) + ")";
+std::vector<uint64_t> ReferencesIn(const std::string &text,
+                                   const std::string &prefix)
+{
+    std::vector<uint64_t> numbers;
+
+    for (size_t at = text.find(prefix); at != std::string::npos;
+         at = text.find(prefix, at + 1)) {
+        const size_t begin = at + prefix.size();
+        const size_t digits =
+            std::min(text.find_first_not_of("0123456789", begin), text.size()) -
+            begin;
+
+        if (digits > 0 && digits < 19)
+            numbers.push_back(std::stoull(text.substr(begin, digits)));
+    }
+    return numbers;
 }
 
 EventDescription DescribeEvent(const Trace &trace, const TraceLinks &links,

@@ -48,9 +48,41 @@ const char *UndeliveredMark(const Trace &trace);
 // Describes a "fire" event without the timer's ID.
 std::string DescribeFiring(const TraceEvent &fire);
 
-// Describes a key in a node's local store, as in "the hint for n5 (key x)".
-// `key` is escaped as in the trace.
+// Formats a key without quotes, unless that would be ambiguous.
+std::string DescribeKey(const std::string &key);
+
+// Formats a counter as a number, and a register's record (register_record.h) as
+// a version and a value. Other values are quoted.
+std::string DescribeStoredValue(const TraceRun &run, const std::string &value);
+
+// The meaning of a key in a node's local store.
+struct StoreKey {
+    std::string name; // such as "the hint for n5 (key x)"
+    enum Kind {
+        kBookkeeping,
+        kOperationLimit,
+        kData,
+        kView,
+        kGeneration
+    } kind = kBookkeeping;
+    std::optional<std::string> client_key = {}; // set for kData
+    std::optional<uint64_t> owner = {};         // set for a hint
+};
+
+// `key` is escaped as in the trace. `handled` is the client key that the node
+// was handling, which identifies data that a program stores in its own layout.
+StoreKey ParseStoreKey(const std::string &key,
+                       const std::optional<std::string> &handled = {});
 std::string DescribeStoreKey(const std::string &key);
+
+// Returns a field of TraceEvent::others. A string is returned without quotes.
+std::optional<std::string> OtherField(const TraceEvent &event,
+                                      const std::string &name);
+
+// Returns the numbers that follow `prefix` (trace/format.h) in `text`, in
+// order of appearance.
+std::vector<uint64_t> ReferencesIn(const std::string &text,
+                                   const std::string &prefix);
 
 // Describes a client operation, as in: put x "b"
 std::string DescribeClientOp(const Trace &trace,

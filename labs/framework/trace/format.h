@@ -10,11 +10,23 @@ constexpr char kPrints[] = "prints: ";
 // The prefix of a note about a reply that no client receives.
 constexpr char kIgnoredReply[] = "env_reply has no effect: ";
 
+// The prefix of a note about a message that the library refused to send.
+constexpr char kNotSent[] = "not sent: ";
+
+// The prefix of a note that stands for an administrator's request.
+constexpr char kAdminCommand[] = "administrator command: ";
+
+// The prefixes of the notes in which a test of one node records a client's
+// request, the node's reply, and a crash in the middle of a handler.
+constexpr char kClientRequest[] = "client request: ";
+constexpr char kClientReply[] = "replies with ";
+constexpr char kPowerFails[] = "the power fails before ";
+
 // The note that the library writes when a timer fires that it did not set.
 constexpr char kForeignTimer[] = "this timer was not set through pending.h";
 
 // The text of a violation refers to operations as "op 3" and to events as
-// "#178". The timeline of a failure report shows everything that is referenced
+// "#178". The story of a failure includes everything that is referenced
 // this way.
 constexpr char kOperationPrefix[] = "op ";
 constexpr char kEventPrefix[] = "#";

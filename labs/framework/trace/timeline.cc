@@ -21,51 +21,11 @@ std::string Counted(size_t number, const std::string &noun)
     return std::to_string(number) + " " + noun + (number == 1 ? "" : "s");
 }
 
-// Returns the mark of a fault, a recovery or a violation, or null for any other
-// event.
-const char *FaultMark(const std::string &kind)
-{
-    static const std::map<std::string, const char *> marks = {
-        {"crash", "!!"}, {"wipe", "!!"}, {"fail", "!!"},  {"violation", "!!"},
-        {"cut", "--"},   {"join", "--"}, {"pause", "--"}, {"resume", "--"},
-        {"slow", "--"},  {"skew", "--"}, {"full", "--"},  {"room", "--"},
-        {"open", "  "},  {"phase", "=="}};
-    const auto mark = marks.find(kind);
-
-    return mark == marks.end() ? nullptr : mark->second;
-}
-
-TimelineLine NarrativeLine(const Trace &trace, const TraceLinks &links,
-                           size_t index)
-{
-    const TraceEvent &event = trace.events[index];
-    TimelineLine line = LineOfEvent(trace, links, index);
-
-    if (const char *const mark = FaultMark(event.kind))
-        line.mark = mark;
-    else if (event.kind == "invoke")
-        line.mark = ">>";
-    else if (event.kind == "return" || event.kind == "abandon")
-        line.mark = "<<";
-    else if (event.kind == "lose")
-        line.mark = "xx";
-    else if (event.kind == "send")
-        line.child = Left("-> " + NodeName(*event.to), 6) + " ";
-    else
-        line.child = line.what;
-    if (event.kind == "violation") // the explanation is printed at the end
-        line.what = "broken rule: " + *event.rule;
-    if (!event.op) // otherwise the text includes it
-        line.op = links.events[index].op;
-    return line;
-}
-
 class TimelineWriter
 {
   public:
-    TimelineWriter(const Trace &trace, size_t max_lines, size_t columns)
-        : trace_(trace), links_(LinkTraceWithRoles(trace)),
-          max_lines_(max_lines), columns_(columns)
+    TimelineWriter(const Trace &trace, size_t columns)
+        : trace_(trace), links_(LinkTraceWithRoles(trace)), columns_(columns)
     {
         for (const size_t index : links_.violations) {
             const TraceEvent &event = trace.events[index];
@@ -74,8 +34,7 @@ class TimelineWriter
             if (!event.ops.empty())
                 for (const uint64_t op :
                      ReferencesIn(*event.text, kOperationPrefix))
-                    if (mentioned_.insert(op).second)
-                        mentioned_in_order_.push_back(op);
+                    mentioned_.insert(op);
             if (event.missing)
                 missing_.insert(*event.missing);
         }
@@ -87,18 +46,8 @@ class TimelineWriter
 
         for (const uint64_t op : InOrder())
             timeline.operations += Operation(op);
-        max_lines_ -= std::min(
-            max_lines_,
-            static_cast<size_t>(std::count(timeline.operations.begin(),
-                                           timeline.operations.end(), '\n')));
-        const std::vector<TimelineLine> lines =
-            BuildTimelineLines(trace_, links_, ops_);
-        timeline.run =
-            RenderLines(lines, SelectTimelineLines(lines, links_, ops_,
-                                                   missing_, max_lines_));
-        timeline.left_out = OmissionNote();
+        timeline.story = BuildStory(trace_, links_);
         timeline.length = Length();
-        timeline.missed_quorum = MissedQuorum();
         timeline.hint = TimerHint();
         timeline.faulty_event = DescribeFaultyEvent();
         if (const size_t handler = SuspectHandler(trace_, links_);
@@ -110,7 +59,7 @@ class TimelineWriter
         return timeline;
     }
 
-    std::string Narrate(const std::optional<std::string> &key)
+    std::string Narrate(const std::optional<std::string> &key, size_t max_lines)
     {
         std::vector<TimelineLine> lines;
 
@@ -121,13 +70,13 @@ class TimelineWriter
             if (key && link.key != key && event.key != key &&
                 FaultMark(event.kind) == nullptr)
                 continue;
-            lines.push_back(NarrativeLine(trace_, links_, i));
+            lines.push_back(LineOfEvent(trace_, links_, i));
             lines.back().focus = event.kind == "violation" ||
                                  (link.op && ops_.count(*link.op) > 0 &&
                                   i < links_.violations.back());
         }
         // Reserve up to a third of the lines for the most recent faults.
-        for (size_t i = lines.size(), left = max_lines_ / 3;
+        for (size_t i = lines.size(), left = max_lines / 3;
              left > 0 && i-- > 0;)
             if (FaultMark(trace_.events[lines[i].index].kind) != nullptr) {
                 lines[i].focus = true;
@@ -138,8 +87,7 @@ class TimelineWriter
             (key ? "; showing only events for key " + *key : "");
 
         return Paragraph("", title) +
-               RenderLines(lines, SelectTimelineLines(lines, links_, {}, {},
-                                                      max_lines_)) +
+               RenderLines(lines, SelectTimelineLines(lines, max_lines)) +
                "\n" + Conclusion();
     }
 
@@ -306,30 +254,6 @@ class TimelineWriter
         return lines;
     }
 
-    // Describes the first operation that completed without a quorum. Operations
-    // that the violation's text mentions are examined first, in order of
-    // appearance.
-    std::string MissedQuorum() const
-    {
-        std::vector<uint64_t> ops = mentioned_in_order_;
-
-        for (const uint64_t op : InOrder())
-            ops.push_back(op);
-        for (const uint64_t op : ops) {
-            const auto found = links_.operations.find(op);
-
-            if (found == links_.operations.end())
-                continue;
-            for (const ReplicaReplies &it :
-                 ReplicaRepliesTo(trace_, links_, found->second))
-                if (it.from.size() - it.late <
-                    std::max<uint64_t>(it.required, 1))
-                    return "When op " + std::to_string(op) + " completed, " +
-                           ReplyCount(it);
-        }
-        return "";
-    }
-
     std::string RenderLines(const std::vector<TimelineLine> &lines,
                             const std::set<size_t> &chosen)
     {
@@ -351,23 +275,6 @@ class TimelineWriter
                 text += Line(lines[i]);
         }
         return text;
-    }
-
-    // Lists the other nodes that performed the same action, without duplicates
-    // and in order of first occurrence.
-    static std::string AlsoText(const TimelineLine &line, uint64_t first)
-    {
-        std::vector<uint64_t> nodes;
-        std::string text;
-
-        for (const uint64_t node : line.also)
-            if (node != first &&
-                std::find(nodes.begin(), nodes.end(), node) == nodes.end())
-                nodes.push_back(node);
-        for (const uint64_t node : nodes)
-            text += (text.empty() ? "; same at " : ", ") + NodeName(node);
-        return text +
-               (line.also.size() > nodes.size() ? ", more than once" : "");
     }
 
     std::string Line(const TimelineLine &line)
@@ -392,26 +299,8 @@ class TimelineWriter
         current_handler_ = line.handler != kNoEvent ? line.handler : line.index;
         const std::string op =
             line.op ? " (op " + std::to_string(*line.op) + ")" : "";
-        const std::string also = AlsoText(line, event.n.value_or(0));
-        const std::string times =
-            line.times == 1 ? ""
-                            : "  [" + std::to_string(line.times) +
-                                  " times, last at " + Number(line.last) + "]";
 
-        return Paragraph(first, line.what + op + line.after + also + times,
-                         columns_);
-    }
-
-    std::string OmissionNote() const
-    {
-        return (ops_.empty()
-                    ? std::string("This is an abridged timeline.")
-                    : "The timeline shows only the events of " +
-                          std::string(ops_.size() == 1 ? "this operation"
-                                                       : "these operations") +
-                          ", and omits timers and most local writes.") +
-               " The trace viewer and the .jsonl file next to it contain all " +
-               Counted(trace_.events.size(), "event") + ".";
+        return Paragraph(first, line.what + op, columns_);
     }
 
     // Returns the index of the event at which the test's final operations
@@ -450,12 +339,10 @@ class TimelineWriter
 
     const Trace &trace_;
     const TraceLinks links_;
-    size_t max_lines_;
     const size_t columns_;
     std::set<uint64_t> ops_, missing_;
     std::set<uint64_t>
         mentioned_; // operations mentioned in the violation's text
-    std::vector<uint64_t> mentioned_in_order_;
     // The handler whose effects are currently being printed.
     size_t current_handler_ = kNoEvent;
     uint64_t last_time_us_ = 0;
@@ -464,12 +351,11 @@ class TimelineWriter
 } // namespace
 
 FailureTimeline BuildFailureTimeline(const std::string &jsonl,
-                                     const std::string &rule, size_t max_lines,
-                                     size_t columns)
+                                     const std::string &rule, size_t columns)
 {
     const Trace trace = ReadTrace(jsonl);
 
-    return TimelineWriter(trace, max_lines, columns).Render(rule);
+    return TimelineWriter(trace, columns).Render(rule);
 }
 
 std::string Narrative(const std::string &jsonl, const NarrativeOptions &options)
@@ -478,7 +364,7 @@ std::string Narrative(const std::string &jsonl, const NarrativeOptions &options)
     const size_t max_lines =
         options.max_events > 0 ? options.max_events : SIZE_MAX;
 
-    return TimelineWriter(trace, max_lines, kColumns).Narrate(options.key);
+    return TimelineWriter(trace, kColumns).Narrate(options.key, max_lines);
 }
 
 } // namespace judge

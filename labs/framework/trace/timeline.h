@@ -1,7 +1,8 @@
-// timeline.h: renders a trace as text. The timeline of a failure report has
-// only the events that are relevant to the failure. The narrative of trace-tool
-// has the same layout, with one line for every event.
+// timeline.h: renders a trace as text, either for a failure report, or as the
+// narrative of trace-tool, which has one line for every event.
 #pragma once
+
+#include "trace/story.h"
 
 #include <cstddef>
 #include <optional>
@@ -15,16 +16,9 @@ struct FailureTimeline {
     // shown with its interval, its result and the replies that its coordinator
     // had received. Empty if the violation names no operations.
     std::string operations;
-    // The events of those operations, interleaved with node and network faults.
-    // Covers all operations if the violation names none.
-    std::string run;
-    // A note that explains which events were omitted.
-    std::string left_out;
+    Story story;
     // A sentence that gives the number of events in the run.
     std::string length;
-    // A sentence about the first operation that completed before enough
-    // replicas had replied. Empty if there is none.
-    std::string missed_quorum;
     // The first event that broke the rule, followed on a second line by its
     // handler. Empty if the violation names no event.
     std::string faulty_event;
@@ -36,14 +30,10 @@ struct FailureTimeline {
     bool broken_rule = false;
 };
 
-// Builds the timeline for the trace `jsonl`, wrapped to `columns`. `max_lines`
-// limits the combined length of `operations` and `run`. It is a soft limit:
-// important events, such as the client requests and replies involved in the
-// violation, are always shown, and wrapping may add lines. Throws
-// std::runtime_error if the trace is invalid.
+// Describes the failure in the trace `jsonl`. `operations` is wrapped to
+// `columns`. Throws std::runtime_error if the trace is invalid.
 FailureTimeline BuildFailureTimeline(const std::string &jsonl,
-                                     const std::string &rule, size_t max_lines,
-                                     size_t columns);
+                                     const std::string &rule, size_t columns);
 
 struct NarrativeOptions {
     // The approximate number of events to print, or 0 for no limit. Events near

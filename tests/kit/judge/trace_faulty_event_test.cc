@@ -78,20 +78,20 @@ TEST(FaultyEventTest, MapsEventsToTheirHandlers)
     EXPECT_EQ(FaultyEvent(trace, links), kNoEvent);
 }
 
-// The faulty event belongs to an operation that the violation does not name,
-// and the timeline has no room for optional lines.
-TEST(FaultyEventTest, TheTimelineShowsTheEventItsHandlerAndItsCauses)
+// The faulty event belongs to an operation that the violation does not name.
+TEST(FaultyEventTest, TheReportShowsTheEventAndItsHandler)
 {
     const FailureTimeline timeline =
-        BuildFailureTimeline(BrokenAt(12), "Register.Sees", 1, 120);
+        BuildFailureTimeline(BrokenAt(12), "Register.Sees", 120);
 
     EXPECT_EQ(timeline.faulty_event,
               "#12 n1 -> n1: stored x 1.1 number=1\n"
               "in the handler of #11 n1 <- n1: store x 1.1 \"b\" number=1");
-    for (const char *part : {">>     #2 ", " #3 ", " #11 ", "=>    #12 ",
-                             "stored x 1.1 number=1 (op 0)  [BREAKS THE RULE]",
-                             "store x 1.1 \"b\" number=1 (op 0)\n      #11 "})
-        EXPECT_EQ(Times(timeline.run, part), 1u) << part << timeline.run;
+    const std::string story = FormatShortStory(timeline.story, 3);
+
+    for (const char *part : {"Node 1 receives \"store\"",
+                             "It replies \"stored\"", "<- first wrong step"})
+        EXPECT_EQ(Times(story, part), 1u) << part << story;
 }
 
 TEST(FaultyEventTest, SuspectsTheLastWriteBeforeAQuery)
@@ -114,7 +114,7 @@ TEST(FaultyEventTest, SuspectsTheLastWriteBeforeAQuery)
     EXPECT_EQ(trace.Suspect(), after_query);
 }
 
-TEST(FaultyEventTest, ALongTimelineKeepsTheCrashAndTheFirstDelivery)
+TEST(FaultyEventTest, ALongStoryKeepsTheCrashAndTheFirstDelivery)
 {
     TestedNodeTrace trace;
     const auto other_puts = [&](int first) {
@@ -130,14 +130,17 @@ TEST(FaultyEventTest, ALongTimelineKeepsTheCrashAndTheFirstDelivery)
     other_puts(300);
     trace.Message(2, 1, "forward", 13);
     trace.Write();
-    const std::string run =
-        BuildFailureTimeline(WithViolation(trace.text, {"R", "t"}), "R", 12, 96)
-            .run;
+    const std::string story = FormatStory(
+        BuildFailureTimeline(
+            WithViolation(trace.text, {"R", "forwarded as operation 13"}), "R",
+            96)
+            .story);
 
-    EXPECT_EQ(Times(run, "forward x number=13"), 2u) << run;
-    EXPECT_EQ(Times(run, "CRASHES"), 1u) << run;
-    EXPECT_EQ(Times(run, R"(f = 13)"), 1u) << run;
-    EXPECT_EQ(Times(run, "n2 ->"), 0u) << run;
+    EXPECT_EQ(Times(story, "\"forward\" with number 13 "), 2u) << story;
+    EXPECT_EQ(Times(story, "crashes, then restarts"), 1u) << story;
+    EXPECT_EQ(Times(story, "goes through 40 \"forward\" messages"), 2u)
+        << story;
+    EXPECT_EQ(Times(story, "stores 13"), 1u) << story;
 }
 
 TEST(FaultyEventTest, AddsAViolationOnlyOnce)

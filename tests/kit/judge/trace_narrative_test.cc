@@ -22,7 +22,7 @@ const char kExpectedNarrative[] =
     ">>     #2       1.0 ms  client 0    put x \"b\" begins (op 0), sent to "
     "n1\n"
     "       #3       1.0 ms  n1          put x \"b\" arrives (op 0)\n"
-    "       #4                             local store: kx = "
+    "       #4                             local store: key x = "
     "\"\\x00\\x00\\x00\\x01b\" (op 0)\n"
     "       #5                             local store is synced (op 0)\n"
     "       #6                             -> n2  store x 1.1 \"b\" number=1  "

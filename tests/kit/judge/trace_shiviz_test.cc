@@ -32,7 +32,7 @@ TEST(ShiVizTest, WritesItsFormat)
         "n1 {\"client0\":1,\"n1\":2} 1.0ms #3\n"
         "n1: put x \"b\" arrives (op 0)\n"
         "n1 {\"client0\":1,\"n1\":3} 1.0ms #4\n"
-        R"(n1: local store: kx = "\x00\x00\x00\x01b")"
+        R"(n1: local store: key x = "\x00\x00\x00\x01b")"
         "\n"
         "n1 {\"client0\":1,\"n1\":4} 1.0ms #5\n"
         "n1: local store is synced\n"

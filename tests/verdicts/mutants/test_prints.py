@@ -36,16 +36,16 @@ def add_prints(text: str) -> str:
 
 
 @pytest.mark.parametrize(("name", "file"), FAILURES)
-def test_output_appears_in_the_timeline(name: str, file: str, tmp_path: Path) -> None:
+def test_output_appears_in_the_story(name: str, file: str, tmp_path: Path) -> None:
     mutant = load(name)
     (tmp_path / file).write_text(add_prints(edited(mutant)[file]))
     assert workbench.build(mutant.lab, tmp_path, tmp_path) == (0, "")
     test = mutant.caught_by[0]
     result = workbench.judge(mutant.lab, tmp_path, [test])[test]
     assert result.kind == "expectation", result.message
-    timeline = result.message.split("  What happened\n")[1]
-    assert re.search(r"prints: at 0x[0-9a-f]+\n", timeline), timeline
-    assert "prints: and so on" in timeline
+    story = result.message.split("  What happened")[1]
+    assert re.search(r"prints: at 0x[0-9a-f]+\n", story), story
+    assert "prints: and so on" in story
     assert "prints: at 0x" in (tmp_path / f"steps/{test}.jsonl").read_text()
 
 

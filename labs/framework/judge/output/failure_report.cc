@@ -1,5 +1,6 @@
 #include "judge/output/failure_report.h"
 
+#include "judge/output/failure_summary.h"
 #include "judge/output/relevant_steps.h"
 #include "judge/support/bytes.h"
 #include "judge/support/columns.h"
@@ -19,8 +20,6 @@ namespace judge
 {
 namespace
 {
-
-constexpr size_t kSummaryIndent = 6;
 
 // Returns the general coding rule that a violation of this kind breaks, or ""
 // if the test's own rule applies.
@@ -150,13 +149,13 @@ std::string Source()
     return source.empty() || source == "starter" ? "" : " SRC=" + source;
 }
 
-std::string Shifted(const std::string &lines, size_t columns = 4)
+std::string Shifted(const std::string &lines)
 {
     std::string text, line;
     std::istringstream in(lines);
 
     while (std::getline(in, line))
-        text += std::string(line.empty() ? 0 : columns, ' ') + line + "\n";
+        text += std::string(line.empty() ? 0 : 4, ' ') + line + "\n";
     return text;
 }
 
@@ -270,9 +269,8 @@ FailureText FailureReport::Text(uint64_t number, int shrink_steps,
 
 FailureText FailureReport::Brief(const Violation &violation)
 {
-    const std::string seen = "  Seen      " + Indented(violation.seen);
-
-    return {seen, Shifted(seen, kSummaryIndent)};
+    return {"  Seen      " + Indented(violation.seen),
+            FormatSummary({violation.seen})};
 }
 
 FailureText FailureReport::NothingFound(uint64_t runs) const
@@ -286,7 +284,7 @@ FailureText FailureReport::NothingFound(uint64_t runs) const
     return {Paragraph("  Rule      ", info_.rule) + "            (" +
                 HandoutPage() + "#" + Anchor() + ")\n" + seen + "  Again     " +
                 Command("test", 0) + "\n",
-            Shifted(seen, kSummaryIndent)};
+            seen};
 }
 
 std::string FailureReport::TraceHead(uint64_t number) const
@@ -313,28 +311,35 @@ FailureText FailureReport::TextOfCalls(uint64_t number, int shrink_steps,
 
     if (!steps.empty() && !violation.is_summary)
         text += StepsField(outcome, files_);
-    std::string finding;
     if (!violation.expected.empty())
-        finding += "  Expected  " + Indented(violation.expected);
-    finding += "  Seen      " + Indented(violation.seen);
-    text += finding + Printed(outcome);
+        text += "  Expected  " + Indented(violation.expected);
+    text += "  Seen      " + Indented(violation.seen) + Printed(outcome);
     if (shrink_steps > 0)
         text += "  Found     " + Found(number, shrink_steps) +
                 " to the steps above.\n";
-    return {text + Commands(number, outcome), Shifted(finding, kSummaryIndent)};
+    FailureSummary summary = {violation.seen, violation.expected};
+
+    if (violation.kind == ViolationKind::Expectation)
+        summary.rule = info_.rule;
+    if (violation.kind != ViolationKind::Leak && !violation.is_summary)
+        for (const size_t index : RelevantSteps(steps, violation))
+            summary.calls.push_back(FormatStep(steps, index));
+    const ReportCommands commands = Commands(number, outcome);
+
+    summary.commands = commands.again + commands.debug;
+    return {text + commands.again + commands.step + commands.debug,
+            FormatSummary(summary)};
 }
 
-// Describes the violation first, followed by the timeline that led to it.
+// Describes the violation first, followed by the story of the run.
 FailureText FailureReport::TextOfRun(uint64_t number, int shrink_steps,
                                      const Outcome &outcome) const
 {
-    // The timeline rarely explains a leak, so keep it short in that case.
-    constexpr size_t kLines = 38, kLinesForLeak = 12;
     const Violation &violation = *outcome.violation;
-    const FailureTimeline timeline = BuildFailureTimeline(
-        outcome.trace, violation.expected,
-        violation.kind == ViolationKind::Leak ? kLinesForLeak : kLines,
-        kColumns - 4);
+    const FailureTimeline timeline =
+        BuildFailureTimeline(outcome.trace, violation.expected,
+
+                             kColumns - 4);
     const bool is_other_rule =
         timeline.broken_rule && !IsSameRule(info_.rule, violation.expected);
     std::string finding;
@@ -360,12 +365,16 @@ FailureText FailureReport::TextOfRun(uint64_t number, int shrink_steps,
     text += Printed(outcome);
     if (!timeline.operations.empty())
         text += "\n" + Shifted(timeline.operations) + "\n";
-    text += "  What happened\n" + Shifted(timeline.run) +
-            Paragraph("    ", timeline.left_out);
+    // The events of a run do not explain a leak.
+    if (violation.kind != ViolationKind::Leak)
+        text += FormatStory(timeline.story);
     if (shrink_steps > 0)
         text += Paragraph("  Found     ",
                           Found(number, shrink_steps) + ". " + timeline.length);
-    text += Faults(number, shrink_steps, outcome) + Commands(number, outcome);
+    const ReportCommands commands = Commands(number, outcome);
+
+    text += Faults(number, shrink_steps, outcome) + commands.again +
+            commands.step + commands.debug;
     if (!info_.real && FailedInNode(outcome))
         text += violation.kind == ViolationKind::Expectation &&
                         !timeline.suspect_handler.empty()
@@ -375,11 +384,20 @@ FailureText FailureReport::TextOfRun(uint64_t number, int shrink_steps,
                     : "            (add EVENT=NUMBER to stop in the handler of "
                       "an event)\n";
     const std::string picture = files_.SaveTrace(outcome.trace);
-    std::string summary = Shifted(finding, kSummaryIndent);
-    if (!timeline.missed_quorum.empty())
-        summary += Paragraph(std::string(kSummaryIndent + 12, ' '),
-                             timeline.missed_quorum);
-    return {text + picture, summary + Shifted(picture, kSummaryIndent)};
+    FailureSummary summary = {violation.seen, violation.expected};
+
+    summary.hint = timeline.hint;
+    summary.commands = commands.again + commands.debug;
+    if (violation.kind == ViolationKind::Expectation) {
+        if (timeline.broken_rule)
+            summary.seen = timeline.story.sentence;
+        if (!IsSameRule(info_.rule, violation.expected))
+            summary.rule = info_.rule;
+        summary.story = timeline.story;
+        summary.optional_command = commands.debug;
+        summary.commands = commands.again + picture;
+    }
+    return {text + picture, FormatSummary(summary)};
 }
 
 std::string FailureReport::Rule(const Violation &violation) const
@@ -459,8 +477,8 @@ std::string FailureReport::Faults(uint64_t number, int shrink_steps,
            " replays these faults)\n";
 }
 
-std::string FailureReport::Commands(uint64_t number,
-                                    const Outcome &outcome) const
+FailureReport::ReportCommands
+FailureReport::Commands(uint64_t number, const Outcome &outcome) const
 {
     const std::string again = "  Again     " + Command("test", number) + "\n";
     const std::string debug = "  Debug     " + Command("debug", number) + "\n";
@@ -470,10 +488,10 @@ std::string FailureReport::Commands(uint64_t number,
             : "";
 
     if (info_.real || !FailedInNode(outcome))
-        return again + (files_.SaveCalls(*outcome.session) ? debug : "");
+        return {again, "", files_.SaveCalls(*outcome.session) ? debug : ""};
     // If there is no recording, the command runs the test again to create one.
     files_.SaveNodeCalls(outcome.calls);
-    return again + step + debug;
+    return {again, step, debug};
 }
 
 // Returns the make command that reruns case `number`.

@@ -1,6 +1,6 @@
 // failure_report.h: builds the report that a student sees for a failed test.
-// See failure_files.h for the accompanying files, and trace/timeline.h for
-// the timeline of a cluster run.
+// See failure_files.h for the accompanying files, and trace/story.h for
+// the story of a cluster run.
 #pragma once
 
 #include "judge/api/graded_test.h"
@@ -15,8 +15,7 @@ namespace judge
 
 struct FailureText {
     std::string full;
-    std::string
-        summary; // only the expected and actual behaviour, and the trace's URL
+    std::string summary; // see failure_summary.h
     // A key that is equal for failures that probably come from the same bug.
     // Empty if the failure cannot be compared with others.
     std::string cause = {};
@@ -43,6 +42,11 @@ class FailureReport
     std::string TraceHead(uint64_t number) const;
 
   private:
+    // Each member is a line of the report, or empty if it does not apply.
+    struct ReportCommands {
+        std::string again, step, debug;
+    };
+
     FailureText TextOfCalls(uint64_t number, int shrink_steps,
                             const Outcome &outcome) const;
     FailureText TextOfRun(uint64_t number, int shrink_steps,
@@ -54,7 +58,7 @@ class FailureReport
     std::string Found(uint64_t number, int shrink_steps) const;
     std::string Faults(uint64_t number, int shrink_steps,
                        const Outcome &outcome) const;
-    std::string Commands(uint64_t number, const Outcome &outcome) const;
+    ReportCommands Commands(uint64_t number, const Outcome &outcome) const;
     std::string Command(const std::string &target, uint64_t number) const;
 
     const TrialInfo info_;

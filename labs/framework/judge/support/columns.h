@@ -19,6 +19,12 @@ size_t Width(const std::string &text);
 std::string Right(const std::string &text, size_t width);
 std::string Left(const std::string &text, size_t width);
 
+// Truncates `text` to `width` columns, the last three of which become dots.
+std::string Shortened(const std::string &text, size_t width);
+
+// Returns the number of terminal lines that `text` takes, after wrapping.
+size_t ScreenLines(const std::string &text);
+
 // Wraps `text` as a paragraph that starts with the prefix `first`. Continuation
 // lines are indented by the width of the prefix.
 std::string Paragraph(const std::string &first, std::string text,

@@ -1,0 +1,81 @@
+#include "judge/output/failure_summary.h"
+
+#include "judge/support/columns.h"
+#include "trace/story_phrases.h"
+
+#include <algorithm>
+#include <sstream>
+
+namespace judge
+{
+namespace
+{
+
+// Wraps a labelled field, and truncates it to `max_lines` lines.
+std::string SummaryField(const std::string &label, const std::string &text,
+                         size_t max_lines)
+{
+    std::istringstream paragraphs(Abbreviated(text));
+    std::string wrapped, field, line;
+
+    while (std::getline(paragraphs, line))
+        if (!line.empty())
+            wrapped +=
+                Paragraph(Left(wrapped.empty() ? "  " + label : "", 12), line);
+    std::istringstream lines(wrapped);
+    for (size_t left = max_lines; left > 0 && std::getline(lines, line); left--)
+        field += (left == 1 && lines.peek() != EOF
+                      ? Shortened(line + " ...", kColumns)
+                      : line) +
+                 "\n";
+    return field;
+}
+
+std::string LastCalls(const std::vector<std::string> &calls, size_t max_lines)
+{
+    std::string text;
+    size_t shown = 0;
+
+    for (auto at = calls.rbegin(); at != calls.rend(); ++at, shown++) {
+        if (ScreenLines(*at + text) >= max_lines)
+            break;
+        text.insert(0, *at);
+    }
+    if (shown == 0)
+        return "";
+    return (shown == calls.size() ? "  Steps\n" : "  Last steps\n") + text;
+}
+
+} // namespace
+
+std::string FormatSummary(const FailureSummary &summary)
+{
+    const bool has_story = !summary.story.steps.empty();
+    std::string text;
+    const auto lines_left = [&] {
+        return kSummaryLines -
+               std::min(kSummaryLines, ScreenLines(text + summary.commands));
+    };
+    const auto add = [&](const char *label, const std::string &field,
+                         size_t max_lines) {
+        text += SummaryField(label, field, std::min(max_lines, lines_left()));
+    };
+
+    add("Seen", summary.seen, has_story ? 5 : 11);
+    add("Expected", summary.expected, has_story ? 3 : 4);
+    add("Hint", summary.hint, 3);
+    if (!has_story) {
+        add("Rule", summary.rule, 3);
+        return text + LastCalls(summary.calls, lines_left()) + summary.commands;
+    }
+    text += FormatShortStory(summary.story, lines_left());
+    // The story takes priority over these lines.
+    for (const std::string &extra :
+         {SummaryField("Test", summary.rule, kSummaryLines),
+          summary.optional_command})
+        if (ScreenLines(extra) <= lines_left())
+            text += extra;
+    return text + summary.commands;
+}
+
+} // namespace judge

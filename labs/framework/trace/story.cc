@@ -1,0 +1,294 @@
+#include "trace/story.h"
+
+#include "judge/support/columns.h"
+#include "judge/support/regex.h"
+#include "trace/event_text.h"
+#include "trace/faulty_event.h"
+#include "trace/story_phrases.h"
+#include "trace/story_steps.h"
+
+#include <algorithm>
+#include <cctype>
+#include <cstring>
+
+namespace judge
+{
+namespace
+{
+
+bool StepHas(const StoryStep &step, size_t index)
+{
+    return std::binary_search(step.events.begin(), step.events.end(), index);
+}
+
+// Returns the number of the first step that describes an event, or 0.
+size_t StepNumberOf(const Story &story, size_t index)
+{
+    for (size_t i = 0; i < story.steps.size(); i++)
+        if (StepHas(story.steps[i], index))
+            return i + 1;
+    return 0;
+}
+
+// Adds the messages that delivered a step's writes and replies.
+void AddDeliveries(const StoryScope &scope, StoryStep *step)
+{
+    std::set<size_t> events;
+
+    for (const size_t index : step->events) {
+        const TraceEvent &event = scope.trace.events[index];
+        const size_t handler = scope.links.events[index].handler;
+
+        events.insert({index, scope.links.events[index].send});
+        if (event.kind == "return")
+            events.insert(scope.links.operations.at(*event.op).reply);
+        if (handler != kNoEvent && event.kind != "timer")
+            events.insert({handler, scope.links.events[handler].send});
+    }
+    events.erase(kNoEvent);
+    step->events.assign(events.begin(), events.end());
+}
+
+// Marks the step of the faulty event. If the violation names none, marks the
+// first step that is wrong in itself.
+void MarkWrongStep(const StoryScope &scope, Story *story)
+{
+    bool is_found = false;
+
+    for (StoryStep &step : story->steps) {
+        if (scope.faulty != kNoEvent)
+            step.is_wrong = StepHas(step, scope.faulty);
+        step.is_wrong = step.is_wrong && !is_found;
+        is_found |= step.is_wrong;
+        step.event_number =
+            scope.trace
+                .events[StepHas(step, scope.faulty) ? scope.faulty
+                                                    : step.events.back()]
+                .number;
+    }
+}
+
+// Attaches debug output to the step of its handler, or else to the latest step
+// of its operation.
+void AttachNotes(const StoryScope &scope, Story *story)
+{
+    constexpr size_t kMaxNotes = 6;
+    std::map<size_t, StoryStep *> by_event;
+    std::map<uint64_t, StoryStep *> by_operation;
+
+    for (StoryStep &step : story->steps)
+        for (const size_t index : step.events)
+            by_event[index] = &step;
+    for (size_t i = 0; i < scope.end; i++) {
+        const TraceEvent &event = scope.trace.events[i];
+        const EventLink &link = scope.links.events[i];
+
+        if (link.op && by_event.count(i) > 0)
+            by_operation[*link.op] = by_event[i];
+        if (event.kind != "note" || by_event.count(i) > 0)
+            continue;
+        StoryStep *step = by_event.count(link.handler) > 0
+                              ? by_event[link.handler]
+                          : link.op ? by_operation[*link.op]
+                                    : nullptr;
+        if (step == nullptr)
+            continue;
+        step->notes.push_back(NodeName(*event.n) + " " + *event.text);
+        if (step->notes.size() > kMaxNotes) {
+            step->notes.erase(step->notes.begin());
+            step->notes[0] = "(earlier output is in the trace viewer)";
+        }
+    }
+}
+
+// Rewrites the reference at the start of `text`, such as "op 3 (get x)",
+// "at #178" or "n3". Returns its length, or 0, and its replacement.
+std::pair<size_t, std::string> RewriteReference(const StoryScope &scope,
+                                                const Story &story,
+                                                const std::string &text)
+{
+    if (const auto node = Match(text, "^n([0-9]+)\\b"); !node.empty())
+        return {node[0].size(), "node " + node[1]};
+    if (const auto event = Match(text, "^(at )?#([0-9]{1,15})"); !event.empty())
+        if (const size_t step = StepNumberOf(
+                story, FindEvent(scope.trace, std::stoull(event[2]))))
+            return {event[0].size(), (event[1].empty() ? "step " : "in step ") +
+                                         std::to_string(step)};
+    const auto op = Match(text, R"(^op ([0-9]{1,15}))"
+                                R"(( \((get|put) ("[^"]*"|[^")]|bytes\))*\))?)"
+                                R"(( by [a-z0-9 ]{1,20} at n[0-9]+)?)");
+    if (op.empty() || scope.ops.count(std::stoull(op[1])) == 0)
+        return {};
+    const OperationLink &it = scope.links.operations.at(std::stoull(op[1]));
+    const size_t step = StepNumberOf(story, it.invoke);
+
+    if (step == 0)
+        return {};
+    return {op[0].size(), "the " + *scope.trace.events[it.invoke].action +
+                              " in step " + std::to_string(step)};
+}
+
+// Rewrites all references in `text`. Keys and values are left alone.
+std::string InStoryTerms(const StoryScope &scope, const Story &story,
+                         const std::string &text)
+{
+    std::string out;
+    bool is_quoted = false, is_in_set = false;
+
+    for (size_t at = 0; at < text.size();) {
+        const bool starts_word =
+            at == 0 || text[at - 1] == ' ' || text[at - 1] == '(';
+        const bool follows_key =
+            at >= 4 && text.compare(at - 4, 4, "key ") == 0;
+        const bool is_reference =
+            starts_word && !is_quoted && !is_in_set && !follows_key &&
+            std::strchr("noa#", text[at]) != nullptr &&
+            text.find_first_of("0123456789", at) <= at + 4;
+        auto [length, words] =
+            is_reference ? RewriteReference(scope, story, text.substr(at))
+                         : std::pair<size_t, std::string>{};
+
+        if (length > 0) {
+            // Avoid "the get in step 2 returned "a" in step 2".
+            if (words.rfind("in step", 0) == 0 &&
+                out.find(words + " ") != std::string::npos) {
+                out.pop_back();
+                words.clear();
+            } else if (at >= 2 && text[at - 2] == '.')
+                words[0] = static_cast<char>(std::toupper(words[0]));
+            out += words;
+            at += length;
+        } else if (!is_quoted && text.compare(at, 4, "\\x0a") == 0) {
+            out += ' ';
+            at += 4;
+        } else {
+            is_quoted ^= text[at] == '"';
+            is_in_set = text[at] == '{' || (is_in_set && text[at] != '}');
+            out += text[at++];
+        }
+    }
+    out.erase(out.find_last_not_of(' ') + 1);
+    return out;
+}
+
+std::string StorySetting(const StoryScope &scope)
+{
+    const TraceRun &run = scope.trace.run;
+    std::string text =
+        run.tested ? "the test drives " + NodesPhrase({*run.tested}) + " alone"
+                   : std::to_string(run.nodes.size()) +
+                         (run.world == "real" ? " real" : "") +
+                         (run.nodes.size() == 1 ? " node" : " nodes");
+
+    for (const auto &[name, value] :
+         {std::pair{"N", run.n}, {"R", run.r}, {"W", run.w}, {"f", run.f}})
+        if (value > 0)
+            text += std::string(", ") + name + "=" + std::to_string(value);
+    if (scope.keys.size() == 1)
+        text += ", key " + DescribeKey(*scope.keys.begin());
+    return text;
+}
+
+std::string StepParagraph(const Story &story, size_t index, bool is_detailed)
+{
+    const StoryStep &step = story.steps[index];
+    std::string text = Paragraph(
+        Right(std::to_string(index + 1), 5) + ". ",
+        step.text + (is_detailed
+                         ? " [#" + std::to_string(step.event_number) + "]"
+                         : ""));
+
+    if (step.is_wrong) {
+        const std::string mark = "  <- first wrong step\n";
+
+        text.pop_back();
+        const bool fits =
+            Width(text.substr(text.rfind('\n') + 1) + mark) <= kColumns + 1;
+        text += (fits ? "" : "\n     ") + mark;
+    }
+    for (size_t i = 0; is_detailed && i < step.notes.size(); i++)
+        text += Paragraph("         | ", step.notes[i]);
+    return text;
+}
+
+// Selects steps by importance, and later steps before earlier ones. Gaps in the
+// numbering show where steps were omitted.
+std::string FitStory(const Story &story, size_t max_lines, bool is_detailed)
+{
+    constexpr size_t kRecent = 3;
+    const size_t count = story.steps.size();
+    std::set<std::pair<int, size_t>, std::greater<>> order;
+    std::map<size_t, std::string> shown;
+    size_t lines = 1;
+
+    for (size_t i = 0; i < count; i++) {
+        const StoryStep &step = story.steps[i];
+
+        order.insert({step.is_wrong ? 9
+                                    : std::max(2 * step.rank,
+                                               i + kRecent >= count ? 3 : 0),
+                      i});
+    }
+    for (const auto &[importance, index] : order) {
+        const std::string text = StepParagraph(story, index, is_detailed);
+
+        lines += ScreenLines(text);
+        if (lines > max_lines)
+            break;
+        shown[index] = text;
+    }
+    if (shown.empty())
+        return "";
+    std::string text =
+        Shortened("  What happened (" +
+                      (shown.size() == count
+                           ? ""
+                           : std::to_string(shown.size()) + " of " +
+                                 std::to_string(count) + " steps; ") +
+                      story.setting,
+                  kColumns - 1) +
+        ")\n";
+    for (const auto &[index, paragraph] : shown)
+        text += paragraph;
+    return text;
+}
+
+} // namespace
+
+Story BuildStory(const Trace &trace, const TraceLinks &links)
+{
+    Story story;
+
+    if (links.violations.empty())
+        return story;
+    const StoryScope scope(trace, links);
+
+    story.rule = Abbreviated(*scope.violation.rule);
+    story.setting = StorySetting(scope);
+    story.steps =
+        trace.run.tested ? TestedNodeSteps(scope) : ClusterSteps(scope);
+    for (StoryStep &step : story.steps)
+        AddDeliveries(scope, &step);
+    MarkWrongStep(scope, &story);
+    AttachNotes(scope, &story);
+    for (StoryStep &step : story.steps)
+        step.text = InStoryTerms(scope, story, step.text);
+    AppendSentence(
+        &story.sentence,
+        InStoryTerms(scope, story, Abbreviated(*scope.violation.text)));
+    return story;
+}
+
+std::string FormatStory(const Story &story)
+{
+    constexpr size_t kMaxLines = 80;
+
+    return FitStory(story, kMaxLines, true);
+}
+
+std::string FormatShortStory(const Story &story, size_t max_lines)
+{
+    return FitStory(story, max_lines, false);
+}
+
+} // namespace judge

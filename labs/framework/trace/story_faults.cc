@@ -1,0 +1,176 @@
+// story_faults.cc: selects and describes the faults in a story.
+#include "trace/event_text.h"
+#include "trace/format.h"
+#include "trace/story_phrases.h"
+#include "trace/story_steps.h"
+
+namespace judge
+{
+namespace
+{
+
+// Describes a node's fault or recovery, starting with a singular verb.
+std::string FaultPredicate(const TraceEvent &event)
+{
+    if (event.kind == "crash" && *event.lost > 0)
+        return "crashes, losing " + std::to_string(*event.lost) +
+               (*event.lost == 1 ? " unsynced write" : " unsynced writes");
+    if (event.kind == "crash")
+        return "crashes";
+    if (event.kind == "open")
+        return event.code == 0 ? "restarts" : "fails to start";
+    if (event.kind == "wipe")
+        return "loses all stored data";
+    if (event.kind == "fail")
+        return OtherField(event, "what") == kFailedByFullDisk
+                   ? "runs out of disk space"
+                   : "has a disk error";
+    if (event.kind == "pause")
+        return "is paused";
+    if (event.kind == "resume")
+        return "resumes";
+    if (event.kind == "slow")
+        return *event.factor > 1 ? "slows down" : "returns to normal speed";
+    if (event.kind == "skew")
+        return "has a clock skew of " + std::to_string(*event.ms) + " ms";
+    return *event.text;
+}
+
+// Describes cut or join events. Each clause covers the senders that have the
+// same set of receivers.
+std::string LinksClause(const Trace &trace, const std::vector<size_t> &events)
+{
+    std::map<uint64_t, std::set<uint64_t>> receivers;
+    std::map<std::set<uint64_t>, std::set<uint64_t>> senders;
+    std::vector<std::string> links;
+
+    for (const size_t index : events)
+        receivers[*trace.events[index].from].insert(*trace.events[index].to);
+    for (const auto &[from, to] : receivers)
+        senders[to].insert(from);
+    const bool is_cut = trace.events[events[0]].kind == "cut";
+    for (const auto &[to, from] : senders)
+        links.push_back(NodesPhrase(from) +
+                        (is_cut ? " can no longer reach " : " can reach ") +
+                        NodesPhrase(to) + (is_cut ? "" : " again"));
+    return ListPhrase(links);
+}
+
+// Returns the nodes that handled, or were sent, anything that the story follows.
+std::set<uint64_t> NodesInvolved(const StoryScope &scope)
+{
+    std::set<uint64_t> nodes;
+
+    for (size_t i = 0; i <= scope.end; i++) {
+        const TraceEvent &event = scope.trace.events[i];
+
+        if (i < scope.end && !scope.keys.empty() && !scope.Follows(i) &&
+            scope.handlers.count(i) == 0)
+            continue;
+        for (const auto &node : {event.n, event.to})
+            if (node)
+                nodes.insert(*node);
+    }
+    return nodes;
+}
+
+} // namespace
+
+std::set<size_t> RelevantFaults(const StoryScope &scope)
+{
+    const std::set<uint64_t> nodes = NodesInvolved(scope);
+    // The start of each fault that is in effect, by its kind and its nodes.
+    std::map<std::string, size_t> active;
+    std::set<size_t> faults;
+    size_t last_result = 0;
+    const auto id = [](const char *kind, uint64_t node, uint64_t peer = 0) {
+        return kind + NodeName(node) + NodeName(peer);
+    };
+    const auto blame = [&](const std::string &fault) {
+        if (active.count(fault) > 0)
+            faults.insert(active[fault]);
+    };
+    // A recovery is relevant if its fault was.
+    const auto update = [&](const std::string &fault, bool starts, size_t i) {
+        if (starts)
+            active.emplace(fault, i);
+        else if (const auto start = active.extract(fault);
+                 start && faults.count(start.mapped()) > 0)
+            faults.insert(i);
+    };
+
+    for (size_t i = 0; i < scope.end; i++) {
+        const TraceEvent &event = scope.trace.events[i];
+        const TraceEvent *message = scope.MessageOf(i);
+        const std::string &kind = event.kind;
+
+        if (kind == "return" || kind == "abandon")
+            last_result = i;
+        // A pause during which no operation ended has only delayed messages.
+        if (kind == "resume" && !scope.shows_timers)
+            if (const auto pause = active.find(id("pause", *event.n));
+                pause != active.end() && pause->second > last_result)
+                faults.erase(pause->second);
+        if (kind == "cut" || kind == "join")
+            update(id("cut", *event.from, *event.to), kind == "cut", i);
+        else if (kind == "pause" || kind == "resume")
+            update(id("pause", *event.n), kind == "pause", i);
+        else if (kind == "slow")
+            update(id("slow", *event.n), *event.factor > 1, i);
+        else if (kind == "crash" || kind == "open")
+            update(id("crash", *event.n), kind == "crash", i);
+        if (event.n && nodes.count(*event.n) > 0 &&
+            (kind == "crash" || kind == "wipe" || kind == "fail" ||
+             kind == "skew" || (kind == "open" && event.code != 0) ||
+             event.text == "starts lying" || event.text == "stops lying"))
+            faults.insert(i);
+        if (!scope.keys.empty() && !scope.Follows(i))
+            continue;
+        if (event.why == "cut" && message != nullptr)
+            blame(id("cut", *message->n, *message->to));
+        if (kind == "send" || kind == "invoke")
+            blame(id("pause", event.to.value_or(*event.n)));
+        if (kind == "send" && scope.shows_timers)
+            blame(id("slow", *event.n));
+    }
+    return faults;
+}
+
+StoryStep FaultStep(const StoryScope &scope, const std::vector<size_t> &events)
+{
+    const std::vector<TraceEvent> &all = scope.trace.events;
+    StoryStep step = {"fault", all[events[0]].n, "", events};
+    std::set<uint64_t> previous; // the subject of the last sentence
+
+    for (size_t at = 0; at < events.size();) {
+        const TraceEvent &first = all[events[at]];
+        const bool is_link = first.kind == "cut" || first.kind == "join";
+        std::vector<size_t> alike;
+        std::set<uint64_t> nodes;
+
+        for (; at < events.size() && all[events[at]].kind == first.kind &&
+               (is_link ||
+                FaultPredicate(all[events[at]]) == FaultPredicate(first));
+             at++) {
+            alike.push_back(events[at]);
+            if (!is_link)
+                nodes.insert(*all[events[at]].n);
+        }
+        const std::string clause =
+            is_link ? LinksClause(scope.trace, alike)
+                    : NodesClause(nodes, FaultPredicate(first));
+
+        if (!is_link && nodes == previous)
+            step.text.insert(step.text.size() - 1,
+                             ", then" +
+                                 clause.substr(NodesPhrase(nodes).size()));
+        else
+            AppendSentence(&step.text, clause);
+        previous = nodes;
+        if (first.kind == "crash" || first.kind == "wipe")
+            step.rank = StoryStep::kState;
+    }
+    return step;
+}
+
+} // namespace judge

@@ -1,0 +1,351 @@
+// story_operation.cc: describes client operations and background changes.
+#include "judge/support/contract.h"
+#include "trace/event_text.h"
+#include "trace/replica_replies.h"
+#include "trace/story_phrases.h"
+#include "trace/story_steps.h"
+
+#include <algorithm>
+#include <cstdlib>
+
+namespace judge
+{
+namespace
+{
+
+// Groups nodes by a phrase that applies to them, in order of first occurrence.
+using NodeGroups = std::vector<std::pair<std::string, std::set<uint64_t>>>;
+
+void AddToGroup(NodeGroups *groups, const std::string &phrase, uint64_t node)
+{
+    for (auto at = groups->rbegin(); at != groups->rend(); ++at) {
+        if (at->first == phrase) {
+            at->second.insert(node);
+            return;
+        }
+        if (at->second.count(node) > 0)
+            break; // keep each node's events in order
+    }
+    groups->push_back({phrase, {node}});
+}
+
+std::string ResultPhrase(const TraceEvent &result)
+{
+    std::vector<std::string> values;
+
+    for (const std::string &value : result.values)
+        values.push_back("\"" + Abbreviated(value) + "\"");
+    return values.empty()      ? "nothing"
+           : values.size() > 5 ? std::to_string(values.size()) + " siblings"
+                               : ListPhrase(values);
+}
+
+// Describes a lose event from the receiver's point of view.
+std::string LossPredicate(const StoryScope &scope, size_t index)
+{
+    const TraceEvent &message = *scope.MessageOf(index);
+
+    return "misses a \"" + *message.label + "\" from " +
+           NodesPhrase({*message.n}) +
+           (scope.trace.events[index].why == "loss" ? " (message lost)" : "");
+}
+
+class OperationWriter
+{
+  public:
+    OperationWriter(const StoryScope &scope, uint64_t op, size_t first_step)
+        : scope_(scope), events_(scope.trace.events), op_(op),
+          operation_(scope.links.operations.at(op)),
+          invoke_(events_[operation_.invoke]), is_put_(invoke_.action == "put"),
+          is_named_(scope.ops.count(op) > 0),
+          name_(first_step == 0 ? ""
+                : is_put_       ? OperationPhrase(scope, op)
+                          : "the get from step " + std::to_string(first_step))
+    {
+    }
+
+    StoryStep Write(const std::vector<size_t> &events)
+    {
+        // The exact time of an unremarkable put's success does not matter.
+        const bool is_brief =
+            is_put_ && !is_named_ && name_.empty() &&
+            std::count(events.begin(), events.end(), operation_.end) > 0 &&
+            events_[operation_.end].code == 0;
+
+        step_ = {"operation", invoke_.n, "", events};
+        for (const size_t index : events) {
+            const TraceEvent &event = events_[index];
+
+            if (index == operation_.invoke)
+                AddStart(is_brief);
+            else if (index == operation_.end && !is_brief)
+                AddEnd(event);
+            else if (event.kind == "recv")
+                AddRead(index);
+            else if (event.kind == "send")
+                AddForward(event);
+            else if (event.kind == "lose")
+                AddToGroup(&changes_, LossPredicate(scope_, index),
+                           *scope_.MessageOf(index)->to);
+            else if (event.kind == "put" || event.kind == "delete")
+                AddWrite(index);
+        }
+        Flush();
+        if (is_named_)
+            step_.rank = StoryStep::kEvidence;
+        return step_;
+    }
+
+  private:
+    // Returns the operation's full name the first time, if the step needs it.
+    std::string Subject()
+    {
+        return name_.empty() ? "the " + *invoke_.action
+                             : std::exchange(name_, "");
+    }
+
+    void AddStart(bool has_succeeded)
+    {
+        const std::string key = DescribeKey(*scope_.KeyOf(operation_.invoke));
+        const std::string client =
+            invoke_.name == "you" ||
+                    (!invoke_.name && invoke_.client.value_or(-1) < 0)
+                ? "a client"
+                : DescribeEvent(scope_.trace, scope_.links, operation_.invoke)
+                      .who;
+        const std::string place =
+            (scope_.keys.size() > 1 ? " for key " + key : "") + " at " +
+            NodesPhrase({*invoke_.n});
+
+        if (is_put_)
+            AppendSentence(&step_.text,
+                           client + (has_succeeded ? " successfully" : "") +
+                               " puts " + Value() + place + Context());
+        else if (step_.events.size() > 1 &&
+                 events_[step_.events[1]].kind == "recv")
+            name_ = client + "'s get" + place;
+        else
+            AppendSentence(&step_.text, client + " starts a get" + place);
+    }
+
+    std::string Value() const
+    {
+        return "\"" + Abbreviated(invoke_.value.value_or("")) + "\"";
+    }
+
+    // Describes the get whose context the put carries.
+    std::string Context()
+    {
+        const auto field = OtherField(invoke_, "context_of");
+        const auto get = field ? scope_.links.operations.find(
+                                     std::strtoull(field->c_str(), nullptr, 10))
+                               : scope_.links.operations.end();
+
+        if (get == scope_.links.operations.end() ||
+            get->second.end == kNoEvent ||
+            events_[get->second.end].values.empty())
+            return "";
+        return ", having read " + ResultPhrase(events_[get->second.end]);
+    }
+
+    void AddForward(const TraceEvent &send)
+    {
+        Flush();
+        AppendSentence(&step_.text, Subject() + " is forwarded to " +
+                                        NodesPhrase({*send.to}));
+    }
+
+    void AddRead(size_t index)
+    {
+        const TraceEvent &message = *scope_.MessageOf(index);
+
+        if (index > operation_.reply) {
+            AddToGroup(&changes_,
+                       "replies late with " + ValuesPhrase(scope_, message),
+                       *message.n);
+        } else {
+            if (!changes_.empty())
+                Flush();
+            AddToGroup(&reads_, ValuesPhrase(scope_, message), *message.n);
+        }
+    }
+
+    void AddWrite(size_t index)
+    {
+        const std::string repeated = "stores " + Value();
+        std::string text = WritePhrase(scope_, index);
+
+        if (!is_put_)
+            text += events_[index].holds ? " by read repair" : " by write-back";
+        else if (name_.empty() && text.rfind(repeated, 0) == 0 &&
+                 text.find('"', repeated.size()) == std::string::npos)
+            text.replace(0, repeated.size(), "stores it");
+        AddToGroup(&changes_, text, *events_[index].n);
+        step_.holds[*events_[index].n] = HoldsPhrase(scope_, index);
+        step_.rank = StoryStep::kState;
+    }
+
+    std::string TakeReads()
+    {
+        std::vector<std::string> reads;
+
+        for (const auto &[values, nodes] : std::exchange(reads_, {}))
+            reads.push_back(values + " from " + NodesPhrase(nodes));
+        return " reads " + ListPhrase(reads);
+    }
+
+    void Flush()
+    {
+        if (!reads_.empty())
+            AppendSentence(&step_.text, Subject() + TakeReads());
+        for (const auto &[predicate, nodes] : std::exchange(changes_, {}))
+            AppendSentence(&step_.text, NodesClause(nodes, predicate));
+    }
+
+    void AddEnd(const TraceEvent &end)
+    {
+        if (!changes_.empty())
+            Flush();
+        std::string text = Subject();
+
+        if (!reads_.empty())
+            text += TakeReads() + ", and";
+        if (end.kind == "abandon")
+            text += " is abandoned without a reply";
+        else if (end.code != 0)
+            text += std::string(" fails with ") +
+                    dyn_error_name(static_cast<int>(*end.code));
+        else
+            text += is_put_ ? " succeeds" : " returns " + ResultPhrase(end);
+        if (is_named_ && end.code != 0)
+            text += " after " +
+                    std::to_string((end.time_us - invoke_.time_us) / 1000) +
+                    " ms";
+        if (is_named_ && SkipsWriteBack()) {
+            text += " without writing it back";
+            step_.is_wrong = true;
+        }
+        AppendSentence(&step_.text, text + (is_named_ ? Evidence() : ""));
+    }
+
+    // Returns whether a register's get had to write its result back, but
+    // neither sent nor stored it.
+    bool SkipsWriteBack() const
+    {
+        const auto replies =
+            ReplicaRepliesTo(scope_.trace, scope_.links, operation_);
+
+        if (is_put_ || replies.empty() || !replies[0].not_requested ||
+            events_[operation_.reply].values.empty())
+            return false;
+        for (size_t i = operation_.invoke; i < operation_.reply; i++)
+            if (events_[i].kind == "put" && scope_.Follows(i) &&
+                scope_.links.events[i].op == op_)
+                return false;
+        return true;
+    }
+
+    // Describes the acknowledgements and duplicate replies that the coordinator
+    // had received when it replied to the client.
+    std::string Evidence()
+    {
+        std::set<uint64_t> acknowledged, duplicated;
+        std::set<std::pair<uint64_t, std::string>> seen;
+        std::string text;
+
+        for (size_t i = operation_.invoke;
+             i < std::min(operation_.reply, operation_.end); i++) {
+            const TraceEvent *reply = scope_.MessageOf(i);
+
+            if (events_[i].kind != "recv" || events_[i].n != invoke_.n ||
+                scope_.links.events[i].op != op_ || reply == nullptr ||
+                !IsReplyLabel(*reply->label))
+                continue;
+            const bool is_duplicate =
+                !seen.insert({*reply->n, *reply->label}).second;
+
+            if (is_duplicate && is_put_ && *QuorumOf(*reply->label) != 'W')
+                continue;
+            if (is_duplicate)
+                duplicated.insert(*reply->n);
+            else if (*QuorumOf(*reply->label) == 'W')
+                acknowledged.insert(*reply->n);
+            else if (reply->code && reply->code != events_[operation_.end].code)
+                text += ", after " + NodesPhrase({*reply->n}) + " replied " +
+                        dyn_error_name(static_cast<int>(*reply->code));
+            else
+                continue;
+            step_.events.push_back(i);
+        }
+        if (!acknowledged.empty())
+            text += ", acknowledged by " + NodesPhrase(acknowledged);
+        if (!duplicated.empty())
+            text += " (with a duplicate reply from " + NodesPhrase(duplicated) +
+                    ")";
+        return text;
+    }
+
+    const StoryScope &scope_;
+    const std::vector<TraceEvent> &events_;
+    const uint64_t op_;
+    const OperationLink &operation_;
+    const TraceEvent &invoke_;
+    const bool is_put_, is_named_;
+    std::string name_;           // see Subject
+    NodeGroups reads_, changes_; // not yet part of the text
+    StoryStep step_;
+};
+
+// Describes the trigger of a write that belongs to no client operation.
+std::string WriteCause(const StoryScope &scope, size_t write)
+{
+    const size_t handler = scope.links.events[write].handler;
+
+    if (handler == kNoEvent)
+        return "";
+    const TraceEvent *message = scope.MessageOf(handler);
+    const std::string &task = scope.links.events[handler].task;
+
+    if (message != nullptr)
+        return " after a \"" + *message->label + "\"" +
+               KeySuffix(scope, handler) + " from " +
+               NodesPhrase({*message->n}) +
+               (task.empty() ? "" : " (" + task + ")");
+    return scope.trace.events[handler].kind == "open"   ? " while starting"
+           : scope.trace.events[handler].kind == "fire" ? " when a timer fires"
+                                                        : "";
+}
+
+} // namespace
+
+StoryStep OperationStep(const StoryScope &scope, uint64_t op,
+                        const std::vector<size_t> &events, size_t first_step)
+{
+    return OperationWriter(scope, op, first_step).Write(events);
+}
+
+StoryStep ChangeStep(const StoryScope &scope, const std::vector<size_t> &events)
+{
+    StoryStep step = {"change", scope.trace.events[events[0]].n, "", events};
+    NodeGroups changes;
+
+    for (const size_t index : events) {
+        const TraceEvent &event = scope.trace.events[index];
+
+        if (event.kind == "lose") {
+            AddToGroup(&changes, LossPredicate(scope, index),
+                       *scope.MessageOf(index)->to);
+            continue;
+        }
+        AddToGroup(&changes,
+                   WritePhrase(scope, index) + WriteCause(scope, index),
+                   *event.n);
+        step.holds[*event.n] = HoldsPhrase(scope, index);
+        step.rank = StoryStep::kState;
+    }
+    for (const auto &[predicate, nodes] : changes)
+        AppendSentence(&step.text, NodesClause(nodes, predicate));
+    return step;
+}
+
+} // namespace judge

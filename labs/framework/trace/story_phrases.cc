@@ -1,0 +1,254 @@
+#include "trace/story_phrases.h"
+
+#include "judge/support/columns.h"
+#include "judge/support/contract.h"
+#include "trace/event_text.h"
+
+#include <cctype>
+
+namespace judge
+{
+namespace
+{
+
+constexpr size_t kMaxPhraseColumns = 70;
+
+// Extracts the values from the text of a version set (encoding_text.h).
+std::string SetPhrase(const StoryScope &scope, const std::string &set)
+{
+    const std::string whole = "{" + Shortened(set, kMaxPhraseColumns) + "}";
+    const std::string versions = set.substr(0, set.rfind(" of <")) + " | ";
+    std::vector<std::string> values;
+
+    if (set == "none" || set.empty())
+        return "nothing";
+    if (scope.shows_versions || set.find("...(") != std::string::npos)
+        return whole;
+    for (size_t at = 0; at < versions.size();) {
+        const size_t next = versions.find(" | ", at);
+        const size_t close = versions.find(set[0] == '<' ? "> " : ") ", at);
+
+        if (next == std::string::npos || close >= next - 1)
+            return whole;
+        const std::string value = versions.substr(close + 2, next - close - 2);
+        values.push_back(
+            "\"" +
+            (value == "''"
+                 ? ""
+                 : (value.size() > 24 ? Shortened(value, 11) : value)) +
+            "\"");
+        at = next + 3;
+    }
+    return values.size() > 5 ? std::to_string(values.size()) + " siblings"
+                             : ListPhrase(values);
+}
+
+std::string RecordPhrase(const StoryScope &scope, const std::string &version,
+                         const std::string &quoted)
+{
+    if (version == "0.0" && quoted == "\"\"")
+        return "nothing";
+    // A test of one node invents versions, so the order of the steps does not
+    // show which value is newer.
+    return Abbreviated(quoted) +
+           (!version.empty() && (scope.shows_versions || scope.trace.run.tested)
+                ? " (version " + version + ")"
+                : "");
+}
+
+// A reply only echoes its request's number. If the violation is about forwarded
+// puts, the numbers of other requests are irrelevant too.
+bool ShowsNumberOf(const StoryScope &scope, size_t send)
+{
+    const TraceEvent &message = scope.trace.events[send];
+
+    if (!scope.shows_numbers || !message.operation || !message.key)
+        return false;
+    if (scope.is_about_forwarding)
+        return IsForwardLabel(*message.label);
+    return !IsReplyLabel(*message.label) || message.n != scope.trace.run.tested;
+}
+
+std::string NumberPhrase(uint64_t operation)
+{
+    const std::string text = DescribeOperationNumber(operation);
+
+    return "number " + text.substr(text.find('=') + 1);
+}
+
+} // namespace
+
+std::string Abbreviated(std::string text)
+{
+    constexpr size_t kKept = 8; // a multiple of the length of an escape
+
+    for (size_t at = 0; (at = text.find("...(", at)) != std::string::npos;) {
+        const size_t start = text.find_last_of("\" ", at) + 1;
+
+        if (at > start + kKept) {
+            text.erase(start + kKept, at - start - kKept);
+            at = start + kKept;
+        }
+        at++;
+    }
+    return text;
+}
+
+void AppendSentence(std::string *text, std::string clause)
+{
+    if (clause.empty())
+        return;
+    // Identifiers are case-sensitive.
+    if (clause.find_first_of("_.") >= clause.find(' '))
+        clause[0] = static_cast<char>(
+            std::toupper(static_cast<unsigned char>(clause[0])));
+    *text += (text->empty() ? "" : " ") + clause +
+             (clause.back() == '.' || clause.back() == '?' ? "" : ".");
+}
+
+std::string ListPhrase(const std::vector<std::string> &items)
+{
+    std::string text;
+
+    for (size_t i = 0; i < items.size(); i++) {
+        if (i > 0 && i + 1 < items.size())
+            text += ", ";
+        else if (i > 0)
+            text +=
+                text.find(" and ") == std::string::npos ? " and " : ", and ";
+        text += items[i];
+    }
+    return text;
+}
+
+std::string NodesPhrase(const std::set<uint64_t> &nodes)
+{
+    constexpr size_t kMaxListed = 12;
+    std::vector<std::string> numbers;
+
+    if (nodes.size() > kMaxListed)
+        return std::to_string(nodes.size()) + " nodes";
+    for (const uint64_t node : nodes)
+        numbers.push_back(std::to_string(node));
+    return (nodes.size() == 1 ? "node " : "nodes ") + ListPhrase(numbers);
+}
+
+std::string NodesClause(const std::set<uint64_t> &nodes, std::string predicate)
+{
+    static const std::map<std::string, std::string> irregular = {
+        {"is", "are"},
+        {"has", "have"},
+        {"crashes", "crash"},
+        {"misses", "miss"},
+        {"replies", "reply"}};
+    const std::string verb = predicate.substr(0, predicate.find_first_of(" ,"));
+
+    if (nodes.size() > 1)
+        predicate.replace(0, verb.size(),
+                          irregular.count(verb) > 0
+                              ? irregular.at(verb)
+                              : verb.substr(0, verb.size() - 1));
+    return NodesPhrase(nodes) + " " + predicate;
+}
+
+std::string KeySuffix(const StoryScope &scope, size_t index)
+{
+    const auto key = scope.KeyOf(index);
+
+    return !key || (scope.keys.size() == 1 && scope.Follows(index))
+               ? ""
+               : " for key " + DescribeKey(*key);
+}
+
+std::string ValuesPhrase(const StoryScope &scope, const TraceEvent &event)
+{
+    if (event.holds)
+        return SetPhrase(scope, *event.holds);
+    if (event.kind == "put") {
+        const std::string text =
+            DescribeStoredValue(scope.trace.run, *event.value);
+        const size_t quote = text.find('"');
+
+        if (quote != 0 && quote != std::string::npos)
+            return RecordPhrase(scope, text.substr(0, quote - 1),
+                                text.substr(quote));
+        return text.find("\\x") == std::string::npos ? Abbreviated(text)
+                                                     : "a new value";
+    }
+    if (const auto set = OtherField(event, "versions"))
+        return SetPhrase(scope, *set);
+    if (event.label == "version" || event.label == "stored")
+        return "version " + VersionOf(event);
+    if (event.value || !VersionOf(event).empty())
+        return RecordPhrase(scope, VersionOf(event),
+                            "\"" + event.value.value_or("") + "\"");
+    return "";
+}
+
+std::string WritePhrase(const StoryScope &scope, size_t index)
+{
+    const TraceEvent &write = scope.trace.events[index];
+    const StoreKey key = scope.StoreKeyOf(index);
+    const std::string suffix = KeySuffix(scope, index);
+    const std::string hint =
+        key.owner ? " hint for " + NodesPhrase({*key.owner}) : "";
+
+    if (write.kind == "delete")
+        return "deletes " + (!key.client_key ? key.name
+                             : key.owner     ? "the" + hint + suffix
+                                             : "the stored value" + suffix);
+    const std::string values = ValuesPhrase(scope, write);
+    if (!key.client_key)
+        return "stores " + values + " as " + key.name;
+    return "stores " + values + suffix + (key.owner ? " as a" + hint : "");
+}
+
+std::string HoldsPhrase(const StoryScope &scope, size_t index)
+{
+    const TraceEvent &write = scope.trace.events[index];
+    const bool is_hint = scope.StoreKeyOf(index).owner.has_value();
+
+    if (write.kind == "delete")
+        return is_hint ? "hint deleted" : "deleted";
+    return (is_hint ? "hint: " : "") + ValuesPhrase(scope, write);
+}
+
+std::string MessagePhrase(const StoryScope &scope, size_t send)
+{
+    const TraceEvent &message = scope.trace.events[send];
+    const std::string payload = DescribePayload(message).name;
+    std::vector<std::string> fields;
+
+    if (const std::string values = ValuesPhrase(scope, message);
+        !values.empty())
+        fields.push_back(values);
+    if (message.code)
+        fields.push_back(dyn_error_name(static_cast<int>(*message.code)));
+    for (const std::string name :
+         {"context", "owner", "disk", "view", "path", "tree"})
+        if (const auto value = OtherField(message, name);
+            value && (name != "context" || scope.shows_versions))
+            fields.push_back((name == message.label ? "" : name + " ") +
+                             Shortened(*value, kMaxPhraseColumns));
+    if (ShowsNumberOf(scope, send))
+        fields.push_back(NumberPhrase(*message.operation));
+    return "\"" + *message.label + (payload.empty() ? "" : ":" + payload) +
+           "\"" + KeySuffix(scope, send) +
+           (fields.empty() ? "" : " with " + ListPhrase(fields));
+}
+
+std::string OperationPhrase(const StoryScope &scope, uint64_t op)
+{
+    const size_t index = scope.links.operations.at(op).invoke;
+
+    if (index == kNoEvent)
+        return "an earlier operation";
+    const TraceEvent &invoke = scope.trace.events[index];
+    return (invoke.action == "put"
+                ? "the put of \"" + Abbreviated(invoke.value.value_or("")) +
+                      "\""
+                : "the get at " + NodesPhrase({*invoke.n})) +
+           KeySuffix(scope, index);
+}
+
+} // namespace judge

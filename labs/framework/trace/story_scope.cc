@@ -1,0 +1,191 @@
+#include "trace/story_scope.h"
+
+#include "judge/support/regex.h"
+#include "trace/event_text.h"
+#include "trace/faulty_event.h"
+#include "trace/format.h"
+#include "trace/story_phrases.h"
+
+#include <algorithm>
+
+namespace judge
+{
+
+bool IsLibraryWarning(const TraceEvent &event)
+{
+    return event.kind == "note" && (event.text->rfind(kIgnoredReply, 0) == 0 ||
+                                    event.text->rfind(kNotSent, 0) == 0);
+}
+
+StoryScope::StoryScope(const Trace &run, const TraceLinks &run_links)
+    : trace(run), links(run_links), end(links.violations.front()),
+      violation(trace.events[end]), faulty(FaultyEvent(trace, links)),
+      effects_(trace.events.size())
+{
+    const std::string text = *violation.rule + " " + *violation.text;
+
+    shows_versions = !Match(text, "version [0-9]|<[0-9]+[:/]|actor").empty();
+    shows_numbers =
+        !Match(text, "(as |with |\\()operation [0-9]|number[^=]|no counter")
+             .empty();
+    is_about_forwarding = !Match(text, "forward|operation [0-9]+ from").empty();
+    shows_timers =
+        !Match(text, "timer|_ms|[0-9] ms|retransmits|retries").empty();
+    for (size_t i = 0; i < end; i++)
+        if (links.events[i].handler != kNoEvent)
+            effects_[links.events[i].handler].push_back(i);
+    FindOperations();
+    FindHandlers();
+    FindKeys();
+}
+
+std::optional<std::string> StoryScope::KeyOf(size_t index) const
+{
+    const TraceEvent &event = trace.events[index];
+    std::optional<std::string> key = links.events[index].key;
+
+    if (event.kind == "put" || event.kind == "delete")
+        key = StoreKeyOf(index).client_key;
+    else if (event.kind == "send")
+        key = event.key;
+    else if (const TraceEvent *message = MessageOf(index))
+        key = message->key;
+    if (!key)
+        return std::nullopt;
+    // The size of a truncated store key includes its prefix.
+    const std::string name = Abbreviated(*key);
+    const size_t size = name.find("...(");
+    return size == std::string::npos ? name : name.substr(0, size) + "...";
+}
+
+bool StoryScope::Follows(size_t index) const
+{
+    const auto key = KeyOf(index);
+
+    return key && keys.count(*key) > 0;
+}
+
+StoreKey StoryScope::StoreKeyOf(size_t write) const
+{
+    const size_t handler = links.events[write].handler;
+
+    return ParseStoreKey(*trace.events[write].key,
+                         handler == kNoEvent ? std::nullopt
+                                             : links.events[handler].key);
+}
+
+const std::vector<size_t> &StoryScope::EffectsOf(size_t handler) const
+{
+    return effects_[handler];
+}
+
+const TraceEvent *StoryScope::MessageOf(size_t index) const
+{
+    const size_t send = links.events[index].send;
+
+    return send == kNoEvent ? nullptr : &trace.events[send];
+}
+
+void StoryScope::FindOperations()
+{
+    std::vector<uint64_t> named =
+        ReferencesIn(*violation.text, kOperationPrefix);
+
+    named.insert(named.end(), violation.ops.begin(), violation.ops.end());
+    if (faulty != kNoEvent && trace.events[faulty].op)
+        named.push_back(*trace.events[faulty].op);
+    for (const uint64_t op : named)
+        if (links.operations.count(op) > 0 &&
+            links.operations.at(op).invoke < end)
+            ops.insert(op);
+}
+
+void StoryScope::FindHandlers()
+{
+    std::vector<size_t> events = {faulty};
+    size_t warning = kNoEvent;
+
+    // A multi-line text may be a stack trace, whose frames look like events.
+    if (violation.text->find("\\x0a") == std::string::npos)
+        for (const uint64_t number :
+             ReferencesIn(*violation.text, kEventPrefix))
+            events.push_back(FindEvent(trace, number));
+    for (size_t i = 0; i < end; i++)
+        if (IsLibraryWarning(trace.events[i]))
+            warning = i;
+    events.push_back(warning);
+    // The step of an operation already describes its start and its result.
+    for (const size_t index : events)
+        if (index < end &&
+            (!trace.events[index].op || BeginsHandler(trace.events[index])))
+            handlers.insert(HandlerOf(trace, links, index));
+    for (const uint64_t op : ops)
+        FindStrayReplies(op);
+    handlers.insert(stray_replies.begin(), stray_replies.end());
+    if (trace.run.tested)
+        handlers.insert(SuspectHandler(trace, links));
+    handlers.erase(handlers.lower_bound(end), handlers.end());
+}
+
+// Finds the replies to other requests that either completed `op`, or carry an
+// operation number that its coordinator has reused.
+void StoryScope::FindStrayReplies(uint64_t op)
+{
+    const OperationLink &operation = links.operations.at(op);
+    const TraceEvent &invoke = trace.events[operation.invoke];
+    const size_t completion = HandlerOf(trace, links, operation.reply);
+    std::set<std::optional<uint64_t>> numbers;
+
+    for (size_t i = operation.invoke; i < std::min(operation.reply, end); i++) {
+        const TraceEvent &event = trace.events[i];
+        const TraceEvent *reply = MessageOf(i);
+
+        if (event.n != invoke.n)
+            continue;
+        if (links.events[i].op == op) {
+            if (event.kind == "send" && !IsReplyLabel(*event.label))
+                numbers.insert(event.operation);
+        } else if (event.kind == "recv" && reply != nullptr &&
+                   IsReplyLabel(*reply->label)) {
+            const bool is_reused =
+                reply->key == invoke.key && numbers.count(reply->operation) > 0;
+
+            shows_numbers |= is_reused;
+            if (is_reused || i == completion)
+                stray_replies.insert(i);
+        }
+    }
+}
+
+void StoryScope::FindKeys()
+{
+    const auto follow = [&](size_t index) {
+        if (const auto key = index < end ? KeyOf(index) : std::nullopt)
+            keys.insert(*key);
+    };
+
+    for (const uint64_t op : ops)
+        follow(links.operations.at(op).invoke);
+    follow(faulty);
+    // A liveness failure names a key that is stuck.
+    const std::string text = Abbreviated(*violation.text) + " ";
+    std::set<std::string> known;
+    std::map<size_t, std::string> mentions; // by position in the text
+
+    for (size_t i = 0; keys.empty() && i < end; i++)
+        if (const auto key = KeyOf(i); key && known.insert(*key).second)
+            for (const std::string &name : {"\"" + *key + "\"", *key + " ",
+                                            *key + ",", *key + ".", *key + ":"})
+                mentions[text.find("key " + name)] = *key;
+    mentions.erase(std::string::npos);
+    if (!mentions.empty())
+        keys.insert(mentions.begin()->second);
+    // Otherwise, the test was probably checking the last key that it used.
+    for (size_t i = end; keys.empty() && faulty == kNoEvent && i-- > 0;)
+        if (trace.run.tested ? trace.events[i].kind == "recv" &&
+                                   trace.events[i].n == trace.run.tested
+                             : trace.events[i].kind == "invoke")
+            follow(i);
+}
+
+} // namespace judge

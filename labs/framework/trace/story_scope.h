@@ -1,0 +1,62 @@
+// story_scope.h: determines the keys, operations and events that a story
+// (story.h) is about, and how much detail its violation requires.
+#pragma once
+
+#include "trace/event_text.h"
+
+#include <set>
+#include <string>
+#include <vector>
+
+namespace judge
+{
+
+struct StoryScope {
+    // The trace must contain a violation.
+    StoryScope(const Trace &run, const TraceLinks &run_links);
+
+    // Returns the client key that an event concerns, in abbreviated form.
+    std::optional<std::string> KeyOf(size_t index) const;
+    // Returns whether the event concerns one of `keys`.
+    bool Follows(size_t index) const;
+    StoreKey StoreKeyOf(size_t write) const;
+    const std::vector<size_t> &EffectsOf(size_t handler) const;
+    // Returns the message of a recv, lose or copy event, and otherwise null.
+    const TraceEvent *MessageOf(size_t index) const;
+
+    const Trace &trace;
+    const TraceLinks &links;
+    const size_t end; // the index of the violation
+    const TraceEvent &violation;
+    const size_t faulty; // see FaultyEvent
+
+    std::set<uint64_t> ops; // the operations that the violation names
+    std::set<std::string> keys;
+    // The handlers that are described in full, whichever key they concern.
+    std::set<size_t> handlers;
+    // Replies that may have been counted towards the wrong operation.
+    std::set<size_t> stray_replies;
+    // These details are shown only if the violation mentions them.
+    bool shows_versions = false, shows_numbers = false, shows_timers = false;
+    bool is_about_forwarding = false;
+
+  private:
+    void FindOperations();
+    void FindHandlers();
+    void FindStrayReplies(uint64_t op);
+    void FindKeys();
+
+    std::vector<std::vector<size_t>> effects_; // indexed by handler
+};
+
+// Returns whether a message asks its receiver to coordinate a put.
+inline bool IsForwardLabel(const std::string &label)
+{
+    return label == "forward" || label == "stand in";
+}
+
+// Returns whether the event is a note that the kit wrote about a misuse of the
+// library, as opposed to the student's own debug output.
+bool IsLibraryWarning(const TraceEvent &event);
+
+} // namespace judge

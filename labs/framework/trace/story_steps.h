@@ -1,0 +1,48 @@
+// story_steps.h: builds the steps of a story (story.h).
+#pragma once
+
+#include "trace/story.h"
+#include "trace/story_scope.h"
+
+#include <set>
+#include <vector>
+
+namespace judge
+{
+
+// Returns the operations, faults and changes of replicas in a cluster's run.
+std::vector<StoryStep> ClusterSteps(const StoryScope &scope);
+
+// Returns the inputs and reactions of a node that a test drives by itself.
+std::vector<StoryStep> TestedNodeSteps(const StoryScope &scope);
+
+// Describes one handler: its trigger, followed by its effects in order.
+StoryStep HandlerStep(const StoryScope &scope, size_t handler);
+
+// Adds a sentence about a handler's effects to `step`.
+void AddEffects(const StoryScope &scope, size_t handler,
+                const std::string &subject, StoryStep *step);
+
+// Describes an effect other than a send, or returns "" if it is irrelevant.
+std::string EffectPredicate(const StoryScope &scope, size_t index);
+
+// Returns whether a periodic timer fired, and was never set again.
+bool IsLastFiring(const StoryScope &scope, size_t handler);
+
+// Describes an operation's progress. `events` are its invoke, return and
+// abandon events, and the writes and message deliveries or losses to mention.
+// `first_step` is the number of the step that started it, or 0 for this one.
+StoryStep OperationStep(const StoryScope &scope, uint64_t op,
+                        const std::vector<size_t> &events, size_t first_step);
+
+// Describes writes and lost messages that belong to no client operation.
+StoryStep ChangeStep(const StoryScope &scope,
+                     const std::vector<size_t> &events);
+
+// Returns the faults and recoveries that affected the story's keys or nodes.
+std::set<size_t> RelevantFaults(const StoryScope &scope);
+
+// Describes consecutive faults and recoveries.
+StoryStep FaultStep(const StoryScope &scope, const std::vector<size_t> &events);
+
+} // namespace judge

@@ -1,0 +1,153 @@
+// story_tested_node.cc: selects the steps for a node that a test drives alone.
+#include "trace/faulty_event.h"
+#include "trace/story_phrases.h"
+#include "trace/story_steps.h"
+
+#include <algorithm>
+
+namespace judge
+{
+namespace
+{
+
+// Returns whether a tested node's handler adds nothing to the story: a check
+// that the test accepted, a probe, a retransmission or an idle timer.
+bool IsRoutine(const StoryScope &scope, size_t handler)
+{
+    const TraceEvent &event = scope.trace.events[handler];
+    const TraceEvent *message = scope.MessageOf(handler);
+    const bool is_check = IsQuery(scope.trace, scope.links, handler);
+
+    if (event.kind == "note" || IsLastFiring(scope, handler) ||
+        (message != nullptr && !is_check && message->label != "ping" &&
+         message->label != "pong"))
+        return false;
+    for (const size_t index : scope.EffectsOf(handler)) {
+        const TraceEvent &effect = scope.trace.events[index];
+
+        if (effect.kind == "send"
+                ? !is_check && effect.key &&
+                      (scope.links.events[index].relation != "retransmission" ||
+                       scope.shows_timers)
+                : effect.kind != "timer" && handler > 0 &&
+                      !EffectPredicate(scope, index).empty())
+            return false;
+    }
+    return true;
+}
+
+// Returns whether a handler deals only with keys that the story does not follow.
+bool IsAboutOtherKeys(const StoryScope &scope, const StoryStep &step)
+{
+    bool has_key = false;
+
+    for (const size_t index : step.events) {
+        if (scope.Follows(index))
+            return false;
+        has_key |= scope.KeyOf(index).has_value();
+    }
+    return has_key;
+}
+
+// Returns one step that counts the inputs and crashes of several steps.
+StoryStep CountingStep(const StoryScope &scope,
+                       const std::vector<StoryStep> &steps)
+{
+    StoryStep total = {"message", scope.trace.run.tested};
+    std::map<std::string, size_t> counts;
+    std::vector<std::string> items;
+
+    for (const StoryStep &step : steps) {
+        const TraceEvent &event = scope.trace.events[step.events[0]];
+        const TraceEvent *message = scope.MessageOf(step.events[0]);
+
+        counts[message != nullptr     ? "\"" + *message->label + "\" message"
+               : event.kind == "fire" ? "timer"
+               : event.kind == "note" ? "request"
+               : event.kind == "open" ? "restart"
+                                      : "fault"]++;
+        total.events.push_back(step.events[0]);
+    }
+    for (const auto &[noun, count] : counts)
+        items.push_back(std::to_string(count) + " " + noun +
+                        (count == 1 ? "" : "s"));
+    AppendSentence(&total.text, NodesPhrase({*total.node}) + " goes through " +
+                                    ListPhrase(items));
+    total.rank = StoryStep::kState;
+    return total;
+}
+
+// Replaces runs of steps about other keys with counts. In a very long story,
+// only the evidence, the last fault and the last few steps remain.
+std::vector<StoryStep> FoldSteps(const StoryScope &scope,
+                                 const std::vector<StoryStep> &steps)
+{
+    constexpr size_t kLong = 8, kVeryLong = 30, kRecent = 3;
+    std::vector<StoryStep> folded, run;
+    size_t last_fault = kNoEvent;
+
+    for (size_t i = 0; i < steps.size(); i++)
+        if (steps[i].kind == "fault")
+            last_fault = i;
+    for (size_t i = 0; i < steps.size(); i++) {
+        const StoryStep &step = steps[i];
+        const bool is_kept = steps.size() <= kLong ||
+                             step.rank == StoryStep::kEvidence ||
+                             i == last_fault || i + kRecent >= steps.size();
+
+        if (!is_kept &&
+            (steps.size() > kVeryLong || IsAboutOtherKeys(scope, step))) {
+            run.push_back(step);
+            continue;
+        }
+        if (!run.empty())
+            folded.push_back(run.size() == 1 ? run[0]
+                                             : CountingStep(scope, run));
+        run.clear();
+        folded.push_back(step);
+    }
+    return folded;
+}
+
+} // namespace
+
+std::vector<StoryStep> TestedNodeSteps(const StoryScope &scope)
+{
+    const std::set<size_t> faults = RelevantFaults(scope);
+    const size_t suspect = SuspectHandler(scope.trace, scope.links);
+    std::vector<size_t> causes, handlers;
+    std::vector<StoryStep> steps;
+
+    if (suspect != kNoEvent)
+        causes = EventsLeadingTo(scope.trace, scope.links, suspect);
+    for (size_t i = 0; i < scope.end; i++)
+        if (scope.trace.events[i].n == scope.trace.run.tested &&
+            (BeginsHandler(scope.trace.events[i]) || faults.count(i) > 0))
+            handlers.push_back(i);
+    for (const size_t index : handlers) {
+        const TraceEvent &event = scope.trace.events[index];
+        const bool is_evidence =
+            index == handlers.back() || scope.handlers.count(index) > 0;
+
+        if (faults.count(index) > 0 &&
+            (event.kind != "open" || IsRoutine(scope, index))) {
+            std::vector<size_t> events;
+
+            if (event.kind != "crash" && !steps.empty() &&
+                steps.back().kind == "fault") {
+                events = steps.back().events;
+                steps.pop_back();
+            }
+            events.push_back(index);
+            steps.push_back(FaultStep(scope, events));
+        } else if (is_evidence || !IsRoutine(scope, index)) {
+            steps.push_back(HandlerStep(scope, index));
+            if (is_evidence || IsLastFiring(scope, index) ||
+                std::count(causes.begin(), causes.end(), index) > 0)
+                steps.back().rank = StoryStep::kEvidence;
+        }
+    }
+    return FoldSteps(scope, steps);
+}
+
+} // namespace judge

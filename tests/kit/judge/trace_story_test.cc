@@ -1,0 +1,190 @@
+// trace_story_test.cc: tests which steps a story has, and how they are worded.
+#include "trace/story.h"
+
+#include "judge/output/failure_summary.h"
+#include "judge/support/columns.h"
+#include "kit/judge/trace_sample.h"
+#include "trace/message_roles.h"
+
+#include <gtest/gtest.h>
+
+namespace judge
+{
+namespace
+{
+
+Story StoryOfTrace(const std::string &jsonl)
+{
+    const Trace trace = ReadTrace(jsonl);
+
+    return BuildStory(trace, LinkTraceWithRoles(trace));
+}
+
+Story StoryOfEvents(const std::vector<std::string> &events)
+{
+    std::string trace = "{\"trace\":1,\"nodes\":[1,2],\"n\":2,\"r\":1}\n";
+
+    for (size_t i = 0; i < events.size(); i++)
+        trace += "{\"i\":" + std::to_string(i) +
+                 ",\"t\":" + std::to_string(1000 * i) + "," + events[i] + "}\n";
+    return StoryOfTrace(trace);
+}
+
+using Sentences = std::vector<std::string>;
+
+Sentences StepTexts(const Story &story)
+{
+    Sentences texts;
+
+    for (const StoryStep &step : story.steps)
+        texts.push_back(step.text);
+    return texts;
+}
+
+const char kGetStarts[] =
+    R"("e":"invoke","op":1,"client":0,"n":1,"do":"get","key":"x")";
+const char kGetArrives[] = R"("e":"request","n":1,"op":1,"request":1)";
+const char kGetFails[] = R"("e":"violation","rule":"R","text":"t","ops":[1])";
+
+std::string ReadRequest(int message)
+{
+    return R"("e":"send","n":1,"to":2,"kind":"read?","operation":0,"key":"x","m":)" +
+           std::to_string(message);
+}
+
+TEST(StoryTest, HasOperationsFaultsAndChanges)
+{
+    EXPECT_EQ(
+        StepTexts(StoryOfTrace(kStaleGet)),
+        (Sentences{"Client 0 puts \"b\" at node 1. Node 1 stores a new value. "
+                   "Node 2 misses a \"store\" from node 1 (message lost). The "
+                   "put succeeds, acknowledged by node 1.",
+                   "Node 1 crashes.",
+                   "Client 1's get at node 2 reads nothing from node 2, and "
+                   "returns nothing."}));
+}
+
+TEST(StoryTest, IsEmptyWithoutAViolation)
+{
+    EXPECT_TRUE(StoryOfEvents({kGetStarts, kGetArrives}).steps.empty());
+}
+
+TEST(StoryTest, FollowsTheStuckKey)
+{
+    const Story story = StoryOfEvents(
+        {R"("e":"send","n":2,"to":1,"m":2,"kind":"merged","key":"x1")",
+         R"("e":"recv","n":1,"from":2,"m":2)",
+         R"("e":"delete","n":1,"key":"\\xf1\\x00\\x00\\x00\\x02x1")",
+         R"("e":"delete","n":1,"key":"\\xf1\\x00\\x00\\x00\\x02x")", kGetStarts,
+         R"("e":"violation","rule":"R","text":"n2 lacks key x1, value \"n2\"")"});
+
+    EXPECT_EQ(story.sentence, "Node 2 lacks key x1, value \"n2\".");
+    EXPECT_EQ(StepTexts(story), Sentences{"Node 1 deletes the hint for node 2 "
+                                          "after a \"merged\" from node 2."});
+}
+
+TEST(StoryTest, HasOnlyFaultsThatAffectTheKey)
+{
+    const Sentences steps = StepTexts(StoryOfEvents(
+        {R"("e":"cut","from":2,"to":1)", R"("e":"cut","from":1,"to":2)",
+         R"("e":"crash","n":7,"lost":0)", R"("e":"skew","n":1,"ms":-5)",
+         kGetStarts, kGetArrives, ReadRequest(1),
+         R"("e":"lose","m":1,"why":"cut")", R"("e":"fail","n":2,"what":"full")",
+         R"("e":"crash","n":2,"lost":1)", R"("e":"wipe","n":2)",
+         R"("e":"open","n":2,"code":0)", kGetFails}));
+
+    EXPECT_EQ(
+        steps.at(0),
+        "Node 1 can no longer reach node 2. Node 1 has a clock skew of -5 ms.");
+    EXPECT_EQ(steps.at(2),
+              "Node 2 runs out of disk space, then crashes, losing 1 unsynced "
+              "write, then loses all stored data, then restarts.");
+}
+
+TEST(StoryTest, OmitsRetransmissionsAndReportsAStuckOperation)
+{
+    std::vector<std::string> events = {kGetStarts, kGetArrives};
+
+    for (int m = 0; m < 50; m++)
+        events.insert(
+            events.end(),
+            {R"("e":"timer","n":1,"timer":1,"after_ms":50,"kind":1,"arg":1)",
+             R"("e":"fire","n":1,"timer":1,"kind":1,"arg":1)", ReadRequest(m),
+             R"("e":"lose","why":"loss","m":)" + std::to_string(m)});
+    events.push_back(kGetFails);
+    EXPECT_EQ(StepTexts(StoryOfEvents(events)),
+              (Sentences{"Client 0 starts a get at node 1. Node 2 misses a "
+                         "\"read?\" from node 1 (message lost).",
+                         "The get at node 1 is still waiting after 202 ms. "
+                         "Node 1 has no pending timer."}));
+}
+
+// 0 is a valid operation number.
+TEST(StoryTest, HasAReplyThatWasCountedForTheWrongOperation)
+{
+    const std::string story = FormatStory(StoryOfEvents(
+        {R"("e":"invoke","op":0,"client":0,"n":1,"do":"get","key":"x")",
+         R"("e":"request","n":1,"op":0,"request":1)", ReadRequest(1),
+         R"("e":"recv","n":2,"from":1,"m":1)",
+         R"("e":"send","n":2,"to":1,"m":2,"kind":"value","operation":0,)"
+         R"("key":"x")",
+         R"("e":"crash","n":1,"lost":0)", R"("e":"open","n":1,"code":0)",
+         kGetStarts, kGetArrives, ReadRequest(3),
+         R"("e":"recv","n":1,"from":2,"m":2)",
+         R"("e":"reply","n":1,"op":1,"request":2,"code":0,"values":[])",
+         R"("e":"return","op":1,"client":0,"code":0,"values":[])", kGetFails}));
+
+    EXPECT_EQ(Times(story, "and number 0 from node 2 (a reply to a request"),
+              1u)
+        << story;
+}
+
+// A get may wrongly leave its write-back to a concurrent get on the same node.
+TEST(StoryTest, HasOtherGetsOnlyIfTheyOverlapOnTheSameNode)
+{
+    const std::string story = FormatStory(StoryOfEvents(
+        {R"("e":"invoke","op":7,"client":7,"n":1,"do":"get","key":"x")",
+         R"("e":"return","op":7,"client":7,"code":0,"values":[])",
+         R"("e":"invoke","op":8,"client":8,"n":2,"do":"get","key":"x")",
+         R"("e":"invoke","op":9,"client":9,"n":1,"do":"get","key":"x")",
+         kGetStarts, kGetFails}));
+
+    EXPECT_EQ(Times(story, "Client "), 2u) << story;
+    EXPECT_EQ(Times(story, "Client 9 "), 1u) << story;
+}
+
+TEST(StoryTest, AbridgesAHandlerWithThousandsOfEffects)
+{
+    std::vector<std::string> events = {kGetStarts, kGetArrives};
+
+    for (int m = 0; m < 2000; m++)
+        events.insert(events.end(), {ReadRequest(m),
+                                     R"("e":"note","n":1,"text":"prints: x")"});
+    events.push_back(R"("e":"violation","rule":"R","text":"t","at":1)");
+    const std::string story = FormatStory(StoryOfEvents(events));
+
+    EXPECT_LT(ScreenLines(story), 15u) << story;
+    EXPECT_EQ(Times(story, "prints: x"), 5u) << story;
+}
+
+TEST(StoryTest, ASummaryKeepsTheWrongStepAndTheCommands)
+{
+    const std::string endless(5000, 'x');
+    FailureSummary summary = {endless, endless, endless, endless};
+
+    summary.commands = "  Again     " + std::string(150, 'y') + "\n";
+    summary.calls.assign(100, "call\n");
+    EXPECT_EQ(ScreenLines(FormatSummary(summary)), kSummaryLines);
+    summary.story.steps.assign(100, {"fault", 1, "Node 1 crashes."});
+    summary.story.steps[6].is_wrong = true;
+    const std::string text = FormatSummary(summary);
+
+    EXPECT_EQ(ScreenLines(text), kSummaryLines);
+    for (const std::string &part :
+         Sentences{summary.commands, "4 of 100 steps",
+                   " 7. Node 1 crashes.  <- first wrong step\n", "100. "})
+        EXPECT_EQ(Times(text, part), 1u) << part << text;
+}
+
+} // namespace
+} // namespace judge

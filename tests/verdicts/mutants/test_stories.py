@@ -1,0 +1,142 @@
+"""Checks the stories of the harmful mutants against their traces.
+
+The checks read each step's sentences, and look for events that support them. They share
+no code with the judge. `make test-more` checks all harmful mutants.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import subprocess
+from collections import Counter
+from functools import cache
+
+import pytest
+
+from labs.course.lab import ROOT
+from tests.verdicts.mutants.mutant import evaluate, load, selected_mutants
+from tests.verdicts.workbench import JUDGES, WORK
+
+HARMFUL = [
+    name
+    for lab in ("lab2", "lab3", "lab4")
+    for name in selected_mutants(lab)
+    if load(name).harm
+]
+NODES = r"[Nn]odes? ((?:\d+(?:, | and ))*\d+)"
+# Each pattern claims that its nodes appear in this field of this kind of event.
+NODE_CLAIMS = [
+    (NODES + " stores? ", "put", "n"),
+    (NODES + " deletes? ", "delete", "n"),
+    (NODES + " crash", "crash", "n"),
+    (NODES + " restart", "open", "n"),
+    (NODES + " (?:is|are) paused", "pause", "n"),
+    (NODES + ' receives "', "recv", "n"),
+    (NODES + " miss", "send", "to"),
+    (NODES + " can no longer", "cut", "from"),
+    ("can no longer reach " + NODES, "cut", "to"),
+    ("can reach " + NODES, "join", "to"),
+    ("acknowledged by " + NODES, "recv", "from"),
+    (r'(?:"|\)|}|nothing) from ' + NODES, "send", "n"),
+    ("forwarded to " + NODES, "send", "to"),
+    (r'(?:It|The node|and|,) sends "[^.]*? to ' + NODES, "send", "to"),
+    (r"""(?:puts "[^"]*"|'s get|starts a get) at """ + NODES, "invoke", "n"),
+]
+# Each pattern claims that the step has an event with these fields.
+EVENT_CLAIMS = [
+    ("succeeds|successfully", {"e": "return", "code": 0}),
+    ("returns nothing", {"e": "return", "values": []}),
+    ("is abandoned", {"e": "abandon"}),
+    ("all stored data", {"e": "wipe"}),
+    ("then restart", {"e": "open"}),
+    ("message lost", {"e": "lose", "why": "loss"}),
+    ("It stores|The node stores", {"e": "put"}),
+    ("handles .* timer", {"e": "fire"}),
+]
+
+
+def story_of(trace):
+    command = [JUDGES / "trace-tool", "links", trace, "-"]
+    story = json.loads(subprocess.check_output(command))["story"]
+    return story["steps"], [json.loads(x) for x in trace.read_text().splitlines()[1:]]
+
+
+@cache
+def stories(name):
+    evaluate(name)
+    return [story_of(path) for path in sorted((WORK / name / "steps").glob("*.jsonl"))]
+
+
+def unsupported_claims(step, trace):
+    text, events = step["text"], [trace[index] for index in step["events"]]
+    # A test's own notes are quoted as they are.
+    if events[0]["e"] == "note" and events[0]["text"][1:] in text:
+        return
+    for pattern, kind, field in NODE_CLAIMS:
+        nodes = {event.get(field) for event in events if event["e"] == kind}
+        for claim in re.finditer(pattern, text):
+            if not set(map(int, re.findall(r"\d+", claim[1]))) <= nodes:
+                yield claim[0]
+    for pattern, fields in EVENT_CLAIMS:
+        if re.search(pattern, text) and not any(
+            fields.items() <= event.items() for event in events
+        ):
+            yield pattern
+    # A put is named by its value, which is part of an earlier step.
+    for value in re.findall(r'put of "([^"]*?)(?:"|\.\.\.)', text):
+        if not any(e.get("do") and e.get("value", "").startswith(value) for e in trace):
+            yield value
+    contexts = {event.get("context_of") for event in events}
+    events += [e for e in trace if e["e"] == "return" and e["op"] in contexts]
+    strings = [
+        string
+        for event in events
+        for field in ("value", "holds", "versions", "kind", "text", "key", "payload")
+        for string in [str(event.get(field, "")), *event.get("values", [])]
+    ]
+    for quoted in re.findall(r'put of "[^"]*"|"(?:sync:)?([^"]*)"|{(.*?)}', text):
+        value, dots, _ = "".join(quoted).partition("...")
+        whole = re.escape(value) + ("" if dots else r"(?!\w)")
+        if not any(re.search(whole, string) for string in strings):
+            yield value
+
+
+@pytest.mark.parametrize("name", HARMFUL)
+def test_every_step_is_backed_by_events(name):
+    for steps, trace in stories(name):
+        violation = next(event for event in trace if event["e"] == "violation")
+        latest_write = {}
+        assert steps
+        for step in steps:
+            assert not list(unsupported_claims(step, trace)), step["text"]
+            assert not re.search(r"\b(would|could)\b|\bo\\x00|\\xf1", step["text"])
+            for event in (trace[index] for index in step["events"]):
+                assert event["i"] <= violation["i"]
+                if event["e"] in ("put", "delete", "crash"):
+                    assert latest_write.get(event["n"], 0) <= event["i"], step["text"]
+                    latest_write[event["n"]] = event["i"]
+        if "at" in violation:
+            (wrong,) = (step for step in steps if step["wrong"])
+            assert violation["at"] in [trace[index]["i"] for index in wrong["events"]]
+
+
+@pytest.mark.parametrize(
+    "invention",
+    [
+        "Node 9 stores it.",
+        "Node 1 crashes.",
+        'It reads "zz".',
+        "The get returns nothing.",
+    ],
+)
+def test_an_invented_sentence_is_detected(invention):
+    steps, trace = story_of(ROOT / "handouts/diagrams/lab2-no-write-back.jsonl")
+    assert not list(unsupported_claims(steps[0], trace))
+    assert list(unsupported_claims({**steps[0], "text": invention}, trace))
+
+
+def test_most_stories_are_short():
+    lengths = [len(steps) for name in reversed(HARMFUL) for steps, _ in stories(name)]
+    print("Stories by number of steps:", sorted(Counter(lengths).items()))
+    assert sum(length <= 12 for length in lengths) >= 0.75 * len(lengths) > 0
