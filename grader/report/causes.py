@@ -19,11 +19,16 @@ from grader.report.visibility import ShownStatus, ShownTest
 from grader.results.statuses import BuildStatus, Status
 from labs.course.lab import Lab, total
 
-SHOWN_FIELDS = ("Expected", "Seen", "Again")
+STORY = "What happened"
+SHOWN_FIELDS = ("Expected", "Seen", STORY, "Again")
 TITLE_MAX = 200  # characters
 FIELD_MAX = 800  # characters; the full report has the rest
+STORY_STEPS_MAX = 12  # a longer story is only in the full report
 # A field of the judge's report starts with a label. Further lines are indented.
 _FIELD = re.compile(r"(?m)^  ([A-Z][a-z]+) +(.*(?:\n {12}.*)*)")
+_STORY = re.compile(rf"(?m)^  {STORY} (\(.*\))((?:\n(?: +\d|   ).*)+)")
+_STEP_START = re.compile(r"\n {1,4}(?=\d+\. )")
+_STEP_NOTE = re.compile(r"\n {9}.*")  # output of the student's code
 _LOCATION = re.compile(r"\bin \w+ at [\w.-]+:\d+")
 _HANDOUT_LINK = re.compile(r"\(\S+\.html#\S+\)")
 _ONCE = (
@@ -47,7 +52,11 @@ class Failure:
     @property
     def main_fields(self) -> list[tuple[str, str]]:
         labels = filter(self.fields.__contains__, SHOWN_FIELDS)
-        return [(label, cut(self.fields[label], FIELD_MAX)) for label in labels]
+        return [(label, self._shown(label)) for label in labels]
+
+    def _shown(self, label: str) -> str:
+        text = self.fields[label]
+        return text if label == STORY else cut(text, FIELD_MAX)
 
 
 @dataclass(frozen=True)
@@ -69,6 +78,12 @@ def _fields(message: str) -> dict[str, str]:
     found: dict[str, str] = {}
     for label, text in _FIELD.findall(message):
         found.setdefault(label, text.replace("\n" + " " * 12, "\n"))
+    if story := _STORY.search(message):
+        # Undo the terminal's line wrapping, so that the steps fit any width.
+        wrapped = _STEP_START.split(_STEP_NOTE.sub("", story[2]))[1:]
+        steps = [" ".join(step.split()) for step in wrapped]
+        if 0 < len(steps) <= STORY_STEPS_MAX:
+            found[STORY] = "\n".join([*steps, story[1]])
     return found
 
 

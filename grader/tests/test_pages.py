@@ -20,7 +20,7 @@ from grader.tests.test_outputs import graded, student_outputs
 from grader.tests.test_stored_files import grade
 from labs.course.course_file import Course as CourseFile
 from labs.course.lab import lab_of, load_lab
-from tests.support import write_files
+from tests.support import ROOT, write_files
 
 REPORT = """\
   Rule      Your code makes no invalid memory accesses.
@@ -64,6 +64,19 @@ def test_failures_come_first_and_are_grouped_by_cause(course: Course) -> None:
     text = converted(page.encode(), "report.txt").decode()
     assert text.index("ring.c:7): 10 points") < text.index("Expected")
     assert "Points lost" not in student_page(row(course.lab, graded(course.lab)))
+
+
+def test_the_story_of_a_public_test_is_shown_with_its_cause(course: Course) -> None:
+    report = (ROOT / "handouts/examples/lab2-failure.txt").read_text("utf-8")
+
+    def page(test: str) -> str:
+        return student_page(row(course.lab, graded(course.lab, {test: report})))
+
+    (story,) = re.findall(r"(?s)<dt>What happened</dt><dd>(.*?)</dd>", page(PUBLIC[0]))
+    *steps, setting = story.splitlines()
+    assert all(step.startswith(f"{i}. ") for i, step in enumerate(steps, 1))
+    assert "first wrong step" in steps[-1] and "N=3" in setting
+    assert "first wrong step" not in page(HIDDEN[0])
 
 
 def test_a_broken_rule_is_one_cause_with_its_real_cost(course: Course) -> None:
