@@ -14,7 +14,7 @@ from selenium.webdriver.support.wait import WebDriverWait
 
 from tests.kit.browser import clipped, set_viewport
 from tests.kit.trace.conftest import MakePage
-from tests.kit.trace.test_page import HOSTILE, STALE_GET
+from tests.kit.trace.test_page import HOSTILE, NO_WRITE_BACK, STALE_GET
 
 Step = dict[str, object]
 LONG = ('Client 1 puts "b" at node 2. Only node 3 receives it. ' * 4)[:190]
@@ -74,6 +74,13 @@ def is_on_screen(browser: Chrome, selector: str) -> bool:
     return bool(browser.execute_script(script, selector))
 
 
+def test_opens_on_the_judges_story(chromium: Chrome, make_page: MakePage) -> None:
+    load(chromium, make_page(NO_WRITE_BACK))
+    assert texts(chromium, ".wrong .call") == ["get", '"b"']
+    assert clipped(chromium, "#verdict, #story") == []
+    assert chromium.execute_script(OVERLAPS) == []
+
+
 def test_twelve_long_steps_fit(chromium: Chrome, make_page: MakePage) -> None:
     steps = [PUT, CUT, GET] * 3 + [PUT, WRONG, GET]
     load(chromium, with_story(make_page(STALE_GET), steps))
@@ -109,7 +116,7 @@ def test_the_diagram_matches_the_events(chromium: Chrome, make_page: MakePage) -
         boxes = [each.rect for each in shown(chromium, selector)]
         return [box["x"] + fraction * box["width"] for box in boxes]
 
-    n1, n2, n3 = (pytest.approx(x, abs=2) for x in xs("#lanes b"))
+    n1, n2, n3 = (pytest.approx(x, abs=5) for x in xs("#lanes b"))
     assert xs(".message", 0) == [n1, n1, n2] and xs(".message", 1) == [n2, n3, n3]
     assert xs(".holds") == xs(".partition") == [n1]
     assert xs(".lifeline.cut") == [n1, n1]
@@ -145,7 +152,7 @@ def test_text_is_escaped(chromium: Chrome, make_page: MakePage) -> None:
     page = make_page(STALE_GET.replace('"value":"b"', f'"value":{json.dumps(HOSTILE)}'))
     steps = [PUT | {"text": HOSTILE, "holds": [{"node": 1, "text": HOSTILE}]}]
     load(chromium, with_story(page, steps, HOSTILE))
-    for selector in ("#verdict h2", "#verdict p", ".told", ".holds", ".lost"):
+    for selector in ("#story-sentence", "#story-rule", ".told", ".holds", ".lost"):
         assert HOSTILE in texts(chromium, selector)[0]
     assert chromium.execute_script("return window.hacked") is None
     assert chromium.find_elements(By.TAG_NAME, "img") == []

@@ -3,8 +3,10 @@
 //
 // A mark is { at, from, to, className, text }, where `at` is the index of its event, and `from` and
 // `to` are lanes: a node's number or `clientLane`. It is an arrow if they differ, or else a label.
+// The mark of a message also has its `kind`.
 
 const clientLane = "clients";
+const maxOperations = 3; // per step
 
 const eventsOfStep = (step) => step.events.map((index) => events[index]);
 const laneLabel = (at, lane, className, text) => ({ at, from: lane, to: lane, className, text });
@@ -21,7 +23,10 @@ function resultOf({ kind, fields }, operation) {
 // With `merge`, a request and its reply share one arrow.
 function operationMarks(step, merge) {
   const own = eventsOfStep(step).filter(({ fields }) => operations.has(fields.op));
-  return [...new Set(own.map(({ fields }) => fields.op))].flatMap((number) => {
+  const numbers = [...new Set(own.map(({ fields }) => fields.op))];
+  if (numbers.length > maxOperations)
+    return [laneLabel(own[0].index, clientLane, "omitted", `${numbers.length} operations`)];
+  return numbers.flatMap((number) => {
     const operation = operations.get(number);
     const find = (...kinds) => own.find((e) => e.fields.op === number && kinds.includes(e.kind));
     const [start, end] = [find("invoke", "request"), find("reply", "return", "abandon")];
@@ -39,20 +44,25 @@ function operationMarks(step, merge) {
   });
 }
 
+// The trace of a single node does not record the delivery of the messages that it sends.
+function isInFlightAfter(step, { end }) {
+  return end === none ? !run.tested : end > step.events.at(-1);
+}
+
 // Returns one mark per message, omitting retransmissions that had the same outcome.
 function messageMarks(step) {
   const marks = new Map();
   for (const event of eventsOfStep(step)) {
     const message = messageOf(event);
     if (!message) continue;
-    const { from, to, title, value, label } = message;
+    const { from, to, title, value, version, label } = message;
     if (from === to && step.holds.some(({ node }) => node === to)) continue;
-    const fate = message.lost ? "lost" : message.end === none && !run.tested ? "in-flight" : "";
-    const text = (from === to ? "↻ " : "") + title + (value === undefined ? "" : ` "${value}"`);
+    const fate = message.lost ? "lost" : isInFlightAfter(step, message) ? "in-flight" : "";
+    const contents = value === undefined ? version : `"${value}"`;
+    const text = [from === to && "↻", title, contents].filter(Boolean).join(" ");
     const key = [from, to, text, fate].join();
     const className = `message ${fate}`;
-    if (!marks.has(key))
-      marks.set(key, { at: event.index, from, to, className, text, hue: hue(label) });
+    if (!marks.has(key)) marks.set(key, { at: event.index, from, to, className, text, kind: label });
   }
   return [...marks.values()];
 }
@@ -75,12 +85,18 @@ function nodeMarks(step) {
   for (const { kind, fields, index } of eventsOfStep(step)) {
     const fault = kind === "slow" && fields.factor > 1 ? "slow" : faultLabels[kind];
     const text = fault ?? (kind === "slow" ? "normal speed" : recoveryLabels[kind]);
-    if (!text) continue;
+    if (!text || (!fault && step.kind !== "fault" && !run.tested)) continue;
     const mark = marks.get(fields.n);
     if (!mark) marks.set(fields.n, laneLabel(index, fields.n, fault ? "fault" : "recovery", text));
     else if (!mark.text.endsWith(text)) mark.text += `, ${text}`;
   }
   return [...marks.values()];
+}
+
+// Returns a label if a timer started the step.
+function timerMarks(step) {
+  const { kind, fields, index, tags } = events[step.events[0]] ?? {};
+  return kind === "fire" ? [laneLabel(index, fields.n, "timer", `${tags.name ?? ""} timer`)] : [];
 }
 
 // Groups cut or join events around as few nodes as possible. Returns [node, events] pairs.
@@ -124,8 +140,9 @@ function storeMarks(step) {
 }
 
 // Returns the periods in which a fault of the story affects a node, in the format of `intervals`.
+// `since` is the index of the step that introduces the fault.
 function storyIntervals(steps) {
-  const told = new Set(steps.flatMap((step) => step.events));
+  const stepOf = (index) => steps.findIndex((step) => step.events.includes(index));
   const joins = events.filter(({ kind }) => kind === "join");
   const healedAt = ({ index, fields: { from, to } }) =>
     joins.find((e) => e.index > index && e.fields.from === from && e.fields.to === to)?.index ??
@@ -135,24 +152,27 @@ function storyIntervals(steps) {
     .map(([node, cuts]) => {
       return { kind: "cut", node, begin: cuts[0].index, end: Math.max(...cuts.map(healedAt)) };
     });
-  return [...intervals.filter(({ kind, begin }) => kind !== "cut" && told.has(begin)), ...partitions];
+  return [...intervals.filter(({ kind }) => kind !== "cut"), ...partitions]
+    .map((interval) => ({ ...interval, since: stepOf(interval.begin) }))
+    .filter(({ since }) => since !== none);
 }
 
 // ---- Layout ----
 
 // Returns a step's marks in the order of their events. If there are more than `maxMessages`
-// messages, the last ones are kept, and a label counts the others.
+// messages, the earliest kinds are omitted. Drawing part of a kind would misstate a quorum.
 function marksOf(step, { maxMessages, merge }) {
-  const sent = messageMarks(step);
-  const omitted = sent.splice(0, Math.max(0, sent.length - maxMessages)).length;
-  const more = `+${omitted} message${omitted === 1 ? "" : "s"}`;
+  const all = messageMarks(step);
+  let sent = all;
+  while (sent.length > maxMessages) sent = sent.filter(({ kind }) => kind !== sent[0].kind);
   return [
     ...operationMarks(step, merge),
     ...sent,
+    ...timerMarks(step),
     ...nodeMarks(step),
     ...linkMarks(step),
     ...storeMarks(step),
-    ...(omitted > 0 ? [laneLabel(sent[0].at, clientLane, "omitted", more)] : []),
+    ...(sent !== all ? [laneLabel(all[0].at, clientLane, "omitted", "messages omitted")] : []),
   ].sort((a, b) => a.at - b.at);
 }
 
@@ -166,24 +186,26 @@ function spanOf({ from, to }, lanes) {
   return [[from, to].includes(clientLane) ? 1 : left, right];
 }
 
-// Puts each mark in the first row below the earlier marks that it would cover.
+// Puts each mark in the first row below the earlier marks that it would cover. An arrow is below
+// all earlier marks, except that messages of the same kind can share a row.
 function placeMarks(marks, lanes) {
   const placed = [];
   for (const mark of marks) {
     const [left, right] = spanOf(mark, lanes);
     const rowAfter = (other) => {
-      if (other.right < left || right < other.left) return 1;
       const overlaps = other.right > left && right > other.left;
-      return other.row + (overlaps || other.to === mark.from || other.from === mark.to ? 1 : 0);
+      if (mark.from === mark.to) return overlaps ? other.row + 1 : 1;
+      const isSameKind = mark.kind !== undefined && mark.kind === other.kind;
+      return other.row + (overlaps || !isSameKind ? 1 : 0);
     };
     placed.push({ ...mark, left, right, row: Math.max(1, ...placed.map(rowAfter)) });
   }
   return placed;
 }
 
-function markElement({ from, to, className, text, hue, row, left, right }, lanes) {
+function markElement({ from, to, className, text, kind, row, left, right }, lanes) {
   const direction = lanes.indexOf(from) < lanes.indexOf(to) ? "rightward" : "leftward";
-  const colour = hue === undefined ? "" : `;color:var(--k${hue})`;
+  const colour = kind === undefined ? "" : `;color:var(--k${hue(kind)})`;
   return html(
     "span",
     {
@@ -197,9 +219,10 @@ function markElement({ from, to, className, text, hue, row, left, right }, lanes
 
 function sketchOf(step, lanes, faults, density) {
   const last = step.events.at(-1);
-  const first = step.kind === "fault" ? last : step.events[0];
+  const position = links.story.steps.indexOf(step);
+  const active = faults.filter(({ since, end }) => since <= position && last < end);
   const lifelines = lanes.slice(1).map((lane) => {
-    const fault = faults.find(({ node, begin, end }) => node === lane && begin <= first && last < end);
+    const fault = active.find(({ node }) => node === lane);
     const style = `grid-column:${centreOf(lanes, lane) - 1}/span 2`;
     return html("span", { class: `lifeline ${fault?.kind ?? ""}`, style });
   });

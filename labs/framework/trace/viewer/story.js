@@ -2,13 +2,15 @@
 
 // The story uses the first of these layouts that fits the window.
 const densities = [
-  { name: "roomy", maxMessages: 8, merge: false },
-  { name: "compact", maxMessages: 6, merge: false },
-  { name: "compact", maxMessages: 4, merge: true },
-  { name: "compact tight", maxMessages: 3, merge: true },
-  { name: "compact tight", maxMessages: 1, merge: true },
+  { name: "roomy", maxMessages: 12, merge: false },
+  { name: "medium", maxMessages: 12, merge: false },
+  { name: "compact", maxMessages: 12, merge: false },
+  { name: "compact", maxMessages: 6, merge: true },
+  { name: "compact tight", maxMessages: 6, merge: true },
+  { name: "compact tight", maxMessages: 2, merge: true },
 ];
 const scrollingDensity = densities[1];
+const maxFittingSteps = 20; // a longer story is easier to read if it scrolls
 const narrowScreen = matchMedia("screen and (max-width: 760px)"); // must match story.css
 
 const isStoryShown = () => document.body.classList.contains("on-story");
@@ -18,7 +20,7 @@ const stepHeadings = () => [...element("steps").querySelectorAll("summary")];
 function storyLanes() {
   const used = links.story.steps.flatMap((step) => [
     step.node,
-    ...marksOf(step, { maxMessages: Infinity }).flatMap(({ from, to }) => [from, to]),
+    ...marksOf(step, densities[0]).flatMap(({ from, to }) => [from, to]),
   ]);
   return [clientLane, ...nodes.filter((node) => used.includes(node))];
 }
@@ -30,7 +32,7 @@ function eventList(step) {
       {},
       eventLink(event.index),
       html("span", { class: "soft" }, timeText(event.fields.t)),
-      html("span", { class: "soft" }, describeRow([event]).who),
+      html("span", { class: "soft" }, event.who),
       html("span", {}, descriptionOf(event)),
     );
   return html("ul", { class: "step-events" }, ...eventsOfStep(step).map(line));
@@ -49,7 +51,8 @@ function stepElement(step, position) {
     ),
     html("span", { class: "sketch" }),
   );
-  const details = html("details", {}, heading, eventList(step));
+  const details = html("details", {}, heading);
+  heading.addEventListener("click", () => details.append(eventList(step)), { once: true });
   details.addEventListener("toggle", () => details.scrollIntoView({ block: "nearest" }));
   return html("li", { class: step.wrong ? "wrong" : null }, details);
 }
@@ -84,7 +87,7 @@ function drawStory() {
   story.style.setProperty("--columns", Math.max(2, 2 * (lanes.length - 1)));
   element("lanes").replaceChildren(...lanes.map(laneHeading));
   if (narrowScreen.matches) draw(densities[0]);
-  else if (!densities.some(fits)) draw(scrollingDensity);
+  else if (steps.length > maxFittingSteps || !densities.some(fits)) draw(scrollingDensity);
 }
 
 function revealWrongStep() {
@@ -110,7 +113,7 @@ function buildStory() {
   const { sentence, rule, steps } = links.story;
   const wrong = steps.findIndex((step) => step.wrong);
   element("story-sentence").textContent = sentence;
-  element("story-rule").textContent = `Broken rule: ${rule}`;
+  element("story-rule").textContent = rule;
   element("steps").append(...steps.map(stepElement));
   element("to-wrong").hidden = wrong === none;
   element("to-wrong").textContent = `First wrong step: ${wrong + 1} of ${steps.length}`;
