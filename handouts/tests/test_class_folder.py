@@ -100,7 +100,7 @@ def test_a_run_ends_with_the_cause(home: Path) -> None:
     assert "  ok  " not in output and re.search(r"FAIL  Truncation\S*: ", output)
     ending = (
         r"(?s)  FAIL  (\S+) \(and \d+ more[^\n]*\n.*Seen .*double free in ring_open at "
-        r".* compiler warnings.* passed, \d+ failed.*\nNext: \1, "
+        r".*make test-lab3 T=\1.* compiler warnings.* passed, \d+ failed.*\nNext: \1, "
     )
     assert re.search(ending, last_screen(output)), output
 

@@ -578,8 +578,8 @@ class Runner
         Outcome shown = std::move(first);
 
         trace_head_ = report_->TraceHead(number);
-        verdict->random_run =
-            info_.real || shown.draws_faults || shown.violation->is_summary;
+        verdict->random_run = info_.real || info_.explored > 0 ||
+                              shown.draws_faults || shown.violation->is_summary;
         const bool is_endless = IsEndless(kind);
         if (!is_endless && !info_.real && !shown.violation->is_summary)
             shown = ShrinkAndConfirm(number, std::move(shown), &shrink_steps);
