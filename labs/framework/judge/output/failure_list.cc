@@ -59,8 +59,9 @@ const Verdict *FailureList::Best() const
     const auto key = [this](const Verdict &v) {
         const int rank = FailureRank(v);
 
+        // A test that passes without monitors is about something else.
         return std::tuple(rank, rank == 0 ? -CountAlike(v) : 0, v.random_run,
-                          GradedAs(v.test).place);
+                          v.passes_without_monitors, GradedAs(v.test).place);
     };
     const Verdict *best = nullptr;
 
